@@ -1,68 +1,78 @@
-/** What becomes of a duel when one leader is left, some acceptors are alive, and nothing is lost any more. */
+/**
+ * Decides whether a single remaining leader reaches a decision, given a set of live acceptors and
+ * no further message loss. It explores the reachable states and propagates backwards from the
+ * decided ones.
+ */
 import type { Duel, DuelState, Surroundings } from '../../../model/duel.js';
 import { duelSteps, renumbered } from '../../../model/duel.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { setOf } from '../../../model/quorum.js';
 import { keyOf } from './duel-graph.js';
 
-/** What all runs from a state come to: every one decides; some do; or none. */
+/** Whether all runs from a state decide, some do, or none does. */
 export type Outcome = 'always' | 'sometimes' | 'never';
 
-/** Answers for any state; what was found is kept. */
+/** Computes and caches the outcome for any state, leader and set of live acceptors. */
 export class Alone {
   private readonly known = new Map<string, Outcome>();
 
   constructor(private readonly duel: Duel) {}
 
-  /** How many different situations were looked at. */
+  /** The number of distinct situations explored. */
   get size(): number {
     return this.known.size;
   }
 
   outcome(state: DuelState, leader: number, alive: AcceptorSet): Outcome {
     if (state.decided) return 'always';
-    const start = situation(state, leader, alive);
+    const start = normalizeSituation(state, leader, alive);
     const key = keyOfSituation(start);
     if (!this.known.has(key)) this.explore(start, key);
     return this.known.get(key)!;
   }
 
-  /** Everything that follows from here and is not known yet, and then what leads to a decision, from behind. */
+  /**
+   * Explores all uncached situations reachable from `start`, then propagates outcomes backwards.
+   */
   private explore(start: Situation, startKey: string): void {
-    const found = new Map([[startKey, nodeOf(start)]]);
-    for (const [key, node] of found) {
+    const nodes = new Map([[startKey, createNode(start)]]);
+    for (const [key, node] of nodes) {
       for (const { next } of duelSteps(this.duel, node.at.state, node.at.around)) {
         node.steps++;
-        const to = { state: next, around: node.at.around };
-        const toKey = keyOfSituation(to);
-        const known = next.decided ? 'always' : this.known.get(toKey);
-        if (known !== undefined) node.ends.push(known);
+        const target = { state: next, around: node.at.around };
+        const targetKey = keyOfSituation(target);
+        const cachedOutcome = next.decided ? 'always' : this.known.get(targetKey);
+        if (cachedOutcome !== undefined) node.ends.push(cachedOutcome);
         else {
-          const after = found.get(toKey) ?? nodeOf(to);
-          found.set(toKey, after);
-          after.before.push(key);
+          const targetNode = nodes.get(targetKey) ?? createNode(target);
+          nodes.set(targetKey, targetNode);
+          targetNode.before.push(key);
         }
       }
     }
-    const all = [...found.keys()];
-    const hopeful = spread(
-      found,
-      all.filter((key) => found.get(key)!.ends.some((end) => end !== 'never')),
+    const allKeys = [...nodes.keys()];
+    const mayDecide = propagateBackwards(
+      nodes,
+      allKeys.filter((key) => nodes.get(key)!.ends.some((outcome) => outcome !== 'never')),
       () => true,
     );
-    const isCertain = (node: Node): boolean => node.steps > 0 && node.certain === node.steps;
-    for (const node of found.values())
-      node.certain = node.ends.filter((end) => end === 'always').length;
-    const certain = spread(
-      found,
-      all.filter((key) => isCertain(found.get(key)!)),
+    const alwaysDecides = (node: SituationNode): boolean =>
+      node.steps > 0 && node.certain === node.steps;
+    for (const node of nodes.values())
+      node.certain = node.ends.filter((outcome) => outcome === 'always').length;
+    const mustDecide = propagateBackwards(
+      nodes,
+      allKeys.filter((key) => alwaysDecides(nodes.get(key)!)),
       (node) => {
         node.certain++;
-        return isCertain(node);
+        return alwaysDecides(node);
       },
     );
-    for (const key of all)
-      this.known.set(key, certain.has(key) ? 'always' : hopeful.has(key) ? 'sometimes' : 'never');
+    for (const key of allKeys)
+      this.known.set(
+        key,
+        mustDecide.has(key) ? 'always' : mayDecide.has(key) ? 'sometimes' : 'never',
+      );
   }
 }
 
@@ -71,56 +81,67 @@ interface Situation {
   readonly around: Surroundings;
 }
 
-interface Node {
+interface SituationNode {
   readonly at: Situation;
-  /** The situations that a step leads from to this one, one for each step. */
+  /** The keys of this node's predecessors, once per step. */
   readonly before: string[];
-  /** Of steps to what was known already. */
+  /** The outcomes of the steps whose targets are decided or already cached. */
   readonly ends: Outcome[];
   steps: number;
-  /** How many of its steps lead to where every run decides. */
+  /** The number of this node's steps that lead to a situation in which every run decides. */
   certain: number;
 }
 
-const nodeOf = (at: Situation): Node => ({ at, before: [], ends: [], steps: 0, certain: 0 });
+const createNode = (nodeSituation: Situation): SituationNode => ({
+  at: nodeSituation,
+  before: [],
+  ends: [],
+  steps: 0,
+  certain: 0,
+});
 
-/** From these to what leads to them, step by step; `joins` is asked once for each step. */
-function spread(
-  found: ReadonlyMap<string, Node>,
-  from: readonly string[],
-  joins: (node: Node) => boolean,
+/**
+ * Propagates backwards from `seeds` and returns the nodes reached. `shouldInclude` is called once
+ * per step, until it accepts the step's source.
+ */
+function propagateBackwards(
+  nodes: ReadonlyMap<string, SituationNode>,
+  seeds: readonly string[],
+  shouldInclude: (node: SituationNode) => boolean,
 ): Set<string> {
-  const reached = new Set(from);
+  const reached = new Set(seeds);
   for (const key of reached)
-    for (const earlier of found.get(key)!.before)
-      if (!reached.has(earlier) && joins(found.get(earlier)!)) reached.add(earlier);
+    for (const predecessor of nodes.get(key)!.before)
+      if (!reached.has(predecessor) && shouldInclude(nodes.get(predecessor)!))
+        reached.add(predecessor);
   return reached;
 }
 
-/** Other leaders and dead acceptors do nothing any more: only what the dead have answered matters. The living come first. */
-function situation(
+/**
+ * Normalizes a state for one leader. Other leaders and dead acceptors take no more steps, so only
+ * the replies of dead acceptors are kept. Live acceptors come first.
+ */
+function normalizeSituation(
   { acceptors, campaigns }: DuelState,
   leader: number,
   alive: AcceptorSet,
 ): Situation {
   const isAlive = (index: number): boolean => ((alive >> index) & 1) === 1;
-  const order = [...acceptors.keys()].sort(
-    (one, other) => Number(isAlive(other)) - Number(isAlive(one)),
-  );
+  const order = [...acceptors.keys()].sort((a, b) => Number(isAlive(b)) - Number(isAlive(a)));
   const state = renumbered({
     acceptors: order.map((index) =>
       isAlive(index) ? acceptors[index]! : { promised: 0, vote: null },
     ),
-    campaigns: campaigns.map((campaign, index) =>
+    campaigns: campaigns.map((attempt, index) =>
       index === leader
-        ? { ...campaign, answers: order.map((acceptor) => campaign.answers[acceptor]!) }
+        ? { ...attempt, answers: order.map((acceptor) => attempt.answers[acceptor]!) }
         : { ballot: 0, value: null, answers: order.map(() => null) },
     ),
     decided: false,
   });
-  const living = setOf([...acceptors.keys()].filter(isAlive).map((_, index) => index));
-  return { state, around: { leaders: [leader], alive: living, patient: true, crashes: false } };
+  const liveSet = setOf([...acceptors.keys()].filter(isAlive).map((_, index) => index));
+  return { state, around: { leaders: [leader], alive: liveSet, patient: true, crashes: false } };
 }
 
-const keyOfSituation = ({ state, around }: Situation): string =>
-  `${around.leaders[0]!} ${around.alive} ${keyOf(state, false)}`;
+const keyOfSituation = ({ state, around: environment }: Situation): string =>
+  `${environment.leaders[0]!} ${environment.alive} ${keyOf(state, false)}`;

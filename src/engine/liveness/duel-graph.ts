@@ -1,4 +1,7 @@
-/** All states of a duel, and whether a decision stays possible in all of them. */
+/**
+ * Builds the state graph of dueling leaders, and checks that a decision stays reachable from every
+ * state.
+ */
 import type {
   Answer,
   Campaign,
@@ -16,7 +19,10 @@ export interface DuelEdge {
   readonly action: DuelAction;
 }
 
-/** Numbered in the order in which they were found, breadth first: `edges[leadsTo[n]]` is the last step of a shortest run to state n. */
+/**
+ * States are numbered in breadth-first order. `edges[parentEdge[n]]` is the last step of a shortest
+ * run to state n.
+ */
 export interface DuelGraph {
   readonly states: readonly DuelState[];
   readonly edges: readonly DuelEdge[];
@@ -25,19 +31,23 @@ export interface DuelGraph {
 
 const MAX_STATES = 2_000_000;
 
-/** `merged`: states that differ only in the names of acceptors are one, and so are those that differ in campaigns that are over. Throws LimitError. */
-export function duelGraph(duel: Duel, around: Surroundings, merged: boolean): DuelGraph {
-  const simplest = (state: DuelState): DuelState => (merged ? withoutDead(duel, state) : state);
+/**
+ * Builds the graph. With `mergesStates`, states that differ only in the order of acceptors or in
+ * dead leader attempts count as one. Throws LimitError if there are too many states.
+ */
+export function duelGraph(duel: Duel, environment: Surroundings, mergesStates: boolean): DuelGraph {
+  const simplify = (state: DuelState): DuelState =>
+    mergesStates ? withoutDead(duel, state) : state;
   const states = [initialDuel(duel)];
-  const ids = new Map([[keyOf(states[0]!, merged), 0]]);
+  const ids = new Map([[keyOf(states[0]!, mergesStates), 0]]);
   const edges: DuelEdge[] = [];
   const leadsTo = [-1];
   for (let from = 0; from < states.length; from++) {
-    for (const { action, next } of duelSteps(duel, states[from]!, around)) {
-      const state = simplest(next);
-      const key = keyOf(state, merged);
-      const known = ids.get(key);
-      if (known === undefined) {
+    for (const { action, next } of duelSteps(duel, states[from]!, environment)) {
+      const state = simplify(next);
+      const key = keyOf(state, mergesStates);
+      const existingId = ids.get(key);
+      if (existingId === undefined) {
         if (states.length === MAX_STATES)
           throw new LimitError(
             'DUEL_TOO_LARGE',
@@ -47,53 +57,56 @@ export function duelGraph(duel: Duel, around: Surroundings, merged: boolean): Du
         ids.set(key, states.push(state) - 1);
         leadsTo.push(edges.length);
       }
-      if (known !== from) edges.push({ from, to: known ?? states.length - 1, action });
+      if (existingId !== from) edges.push({ from, to: existingId ?? states.length - 1, action });
     }
   }
   return { states, edges, leadsTo };
 }
 
-/** The steps of a shortest run to this state. */
+/** Returns the steps of a shortest run to this state. */
 export function wayTo({ edges, leadsTo }: DuelGraph, state: number): DuelEdge[] {
-  const way: DuelEdge[] = [];
+  const path: DuelEdge[] = [];
   for (let edge = edges[leadsTo[state]!]; edge !== undefined; edge = edges[leadsTo[edge.from]!])
-    way.unshift(edge);
-  return way;
+    path.unshift(edge);
+  return path;
 }
 
-const answerText = (answer: Answer): string =>
-  answer === null
+const replyKey = (reply: Answer): string =>
+  reply === null
     ? ''
-    : typeof answer === 'string'
-      ? answer
-      : `${answer.ballot}:${voteText(answer.vote)}`;
-const voteText = (vote: { readonly ballot: number; readonly value: number } | null): string =>
+    : typeof reply === 'string'
+      ? reply
+      : `${reply.ballot}:${voteKey(reply.vote)}`;
+const voteKey = (vote: { readonly ballot: number; readonly value: number } | null): string =>
   vote === null ? '-' : `${vote.ballot}.${vote.value}`;
 
-/** Equal for equal states; merged: also for those that differ only in the order of acceptors. All decided states are one. */
-export function keyOf({ acceptors, campaigns, decided }: DuelState, merged: boolean): string {
+/**
+ * Returns a key that identifies the state, up to the order of acceptors if `mergesStates` is set.
+ * All decided states share one key.
+ */
+export function keyOf({ acceptors, campaigns, decided }: DuelState, mergesStates: boolean): string {
   if (decided) return 'decided';
   const columns = acceptors.map(
     ({ promised, vote }, index) =>
-      `${promised} ${voteText(vote)} ${campaigns.map(({ answers }: Campaign) => answerText(answers[index]!)).join(' ')}`,
+      `${promised} ${voteKey(vote)} ${campaigns.map(({ answers }: Campaign) => replyKey(answers[index]!)).join(' ')}`,
   );
-  return `${(merged ? columns.sort() : columns).join('; ')}; ${campaigns.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')}`;
+  return `${(mergesStates ? columns.sort() : columns).join('; ')}; ${campaigns.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')}`;
 }
 
-/** The first state from which no run decides; undefined if there is none. */
+/** Returns the first state from which no run decides, or undefined if there is none. */
 export function firstHopeless({ states, edges }: DuelGraph): number | undefined {
-  const before: number[][] = states.map(() => []);
-  for (const { from, to } of edges) before[to]!.push(from);
-  const hopeful = new Uint8Array(states.length);
-  const open = states.flatMap(({ decided }, state) => (decided ? [state] : []));
-  for (const state of open) hopeful[state] = 1;
-  for (let state = open.pop(); state !== undefined; state = open.pop()) {
-    for (const earlier of before[state]!) {
-      if (hopeful[earlier] === 1) continue;
-      hopeful[earlier] = 1;
-      open.push(earlier);
+  const predecessors: number[][] = states.map(() => []);
+  for (const { from, to } of edges) predecessors[to]!.push(from);
+  const canDecide = new Uint8Array(states.length);
+  const worklist = states.flatMap(({ decided }, state) => (decided ? [state] : []));
+  for (const state of worklist) canDecide[state] = 1;
+  for (let state = worklist.pop(); state !== undefined; state = worklist.pop()) {
+    for (const predecessor of predecessors[state]!) {
+      if (canDecide[predecessor] === 1) continue;
+      canDecide[predecessor] = 1;
+      worklist.push(predecessor);
     }
   }
-  const hopeless = hopeful.indexOf(0);
-  return hopeless < 0 ? undefined : hopeless;
+  const undecidableState = canDecide.indexOf(0);
+  return undecidableState < 0 ? undefined : undecidableState;
 }

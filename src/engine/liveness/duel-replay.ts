@@ -1,4 +1,7 @@
-/** A run of a duel, in the model with ballots that have numbers: what a lasso stands for, round after round. */
+/**
+ * Replays a lasso in the concrete model, with ever higher ballot numbers, to confirm that it
+ * represents a real infinite run.
+ */
 import type { Duel, DuelState } from '../../../model/duel.js';
 import { initialDuel, renamed } from '../../../model/duel.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
@@ -10,11 +13,14 @@ import type { Lasso } from './lasso.js';
 export interface Replay {
   readonly protocol: Synod;
   readonly actions: readonly Action[];
-  /** Before the first action, and after each of them. */
+  /** The state before the first action and after each action. */
   readonly clusters: readonly Cluster[];
 }
 
-/** The stem, and so many rounds of the cycle. Throws if an action is not enabled in the model, or leads to another state: then the renaming was wrong. */
+/**
+ * Replays the stem and `rounds` repetitions of the cycle. Throws if an action is not enabled or
+ * leads to a different state, which would mean that renumbering ballots was unsound.
+ */
 export function replay(
   duel: Duel,
   { states }: Pick<DuelGraph, 'states'>,
@@ -30,26 +36,26 @@ export function replay(
   });
   const clusters = [initialCluster(protocol)];
   const actions: Action[] = [];
-  let real = initialDuel(duel);
-  let opened = 0;
+  let concreteState = initialDuel(duel);
+  let openedCount = 0;
   for (const edge of edges) {
-    const numbers = numbersOf(states[edge.from]!, real);
-    const fresh = edge.action.kind === 'prepare' ? ++opened : 0;
-    const action = concrete(edge, (ballot) => numbers.get(ballot) ?? fresh);
+    const ballotMap = mapToConcreteBallots(states[edge.from]!, concreteState);
+    const newBallot = edge.action.kind === 'prepare' ? ++openedCount : 0;
+    const action = toModelAction(edge, (ballot) => ballotMap.get(ballot) ?? newBallot);
     if (!isEnabled(protocol, clusters.at(-1)!, action))
       throw new Error(`${JSON.stringify(action)} is not enabled`);
     const { next } = take(protocol, clusters.at(-1)!, action);
     actions.push(action);
     clusters.push(next);
-    real = realised(states[edge.to]!, edge, next, real, fresh);
+    concreteState = concretizeState(states[edge.to]!, edge, next, concreteState, newBallot);
   }
   return { protocol, actions, clusters };
 }
 
-/** From the ballots of a state to those of the run. */
-function numbersOf(state: DuelState, real: DuelState): Map<Ballot, Ballot> {
-  const [from, to] = [ballotsOf(state), ballotsOf(real)];
-  return new Map(from.map((ballot, index) => [ballot, to[index]!]));
+/** Maps the normalized ballots of a graph state to the concrete ballots of the run. */
+function mapToConcreteBallots(state: DuelState, concreteState: DuelState): Map<Ballot, Ballot> {
+  const [normalized, concreteBallots] = [ballotsOf(state), ballotsOf(concreteState)];
+  return new Map(normalized.map((ballot, index) => [ballot, concreteBallots[index]!]));
 }
 
 function ballotsOf(state: DuelState): Ballot[] {
@@ -58,19 +64,19 @@ function ballotsOf(state: DuelState): Ballot[] {
   return ballots;
 }
 
-function concrete({ action }: DuelEdge, number: (ballot: Ballot) => Ballot): Action {
+function toModelAction({ action }: DuelEdge, toConcrete: (ballot: Ballot) => Ballot): Action {
   switch (action.kind) {
     case 'prepare':
-      return { kind: 'prepare', ballot: number(action.ballot) };
+      return { kind: 'prepare', ballot: toConcrete(action.ballot) };
     case 'promise':
-      return { kind: 'promise', acceptor: action.acceptor, ballot: number(action.ballot) };
+      return { kind: 'promise', acceptor: action.acceptor, ballot: toConcrete(action.ballot) };
     case 'accept':
-      return { kind: 'accept', ballot: number(action.ballot), value: action.value };
+      return { kind: 'accept', ballot: toConcrete(action.ballot), value: action.value };
     case 'vote':
       return {
         kind: 'vote',
         acceptor: action.acceptor,
-        ballot: number(action.ballot),
+        ballot: toConcrete(action.ballot),
         value: action.value,
       };
     case 'crash':
@@ -78,29 +84,36 @@ function concrete({ action }: DuelEdge, number: (ballot: Ballot) => Ballot): Act
   }
 }
 
-/** The state after the step with the ballots of the run: what acceptors remember is read from the model, and must have the same order. */
-function realised(
+/**
+ * Returns the state after the step with concrete ballots, read from the model. Throws unless they
+ * are ordered as in the graph state.
+ */
+function concretizeState(
   after: DuelState,
   { action }: DuelEdge,
   cluster: Cluster,
   before: DuelState,
-  fresh: Ballot,
+  newBallot: Ballot,
 ): DuelState {
   const acceptors = cluster.acceptors.map(({ state }) => state as DuelState['acceptors'][number]);
-  const campaigns = after.campaigns.map((campaign, leader) => {
-    const known = before.campaigns[leader]!;
-    const ballot = action.kind === 'prepare' && action.leader === leader ? fresh : known.ballot;
-    const answers = campaign.answers.map((answer, index) => {
-      if (answer === null || typeof answer === 'string') return answer;
+  const campaigns = after.campaigns.map((attempt, leader) => {
+    const previousAttempt = before.campaigns[leader]!;
+    const ballot =
+      action.kind === 'prepare' && action.leader === leader ? newBallot : previousAttempt.ballot;
+    const answers = attempt.answers.map((reply, index) => {
+      if (reply === null || typeof reply === 'string') return reply;
       return cluster.acceptors[index]!.history.promises.find(
         (promise) => promise.ballot === ballot,
       )!;
     });
-    return { ...campaign, ballot, answers };
+    return { ...attempt, ballot, answers };
   });
-  const real = { acceptors, campaigns, decided: after.decided };
-  const order = numbersOf(after, real);
-  if (JSON.stringify(renamed(after, (ballot) => order.get(ballot)!)) !== JSON.stringify(real))
+  const concreteState = { acceptors, campaigns, decided: after.decided };
+  const ballotMap = mapToConcreteBallots(after, concreteState);
+  if (
+    JSON.stringify(renamed(after, (ballot) => ballotMap.get(ballot)!)) !==
+    JSON.stringify(concreteState)
+  )
     throw new Error('the run does not come to the state that the lasso names');
-  return real;
+  return concreteState;
 }

@@ -1,4 +1,7 @@
-/** Which rules a duel can have: such as only compare ballots. A rule that knows a ballot by its number does something else when ballots are numbered anew. */
+/**
+ * Checks that a protocol only compares ballots. The liveness checker renumbers ballots, which is
+ * unsound for rules that depend on their numeric values.
+ */
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import { EMPTY_HISTORY } from '../../../model/history.js';
 import type { Leader } from '../../../model/leader.js';
@@ -6,19 +9,24 @@ import type { Synod } from '../../../model/synod.js';
 import { allows } from '../../../model/guard.js';
 import type { Ballot, PromiseMessage, Vote } from '../../../model/words.js';
 
-/** Numbers of the same order, none of them as before. */
-const moved = (ballot: Ballot): Ballot => (ballot === 0 ? 0 : 3 * ballot + 4);
+/** An order-preserving renumbering that changes every ballot except 0. */
+const shiftBallot = (ballot: Ballot): Ballot => (ballot === 0 ? 0 : 3 * ballot + 4);
 
-const BALLOTS = [1, 2, 3];
-const votes = (values: number): (Vote | null)[] => [
+const SAMPLE_BALLOTS = [1, 2, 3];
+const sampleVotes = (values: number): (Vote | null)[] => [
   null,
-  ...BALLOTS.flatMap((ballot) => Array.from({ length: values }, (_, value) => ({ ballot, value }))),
+  ...SAMPLE_BALLOTS.flatMap((ballot) =>
+    Array.from({ length: values }, (_, value) => ({ ballot, value })),
+  ),
 ];
-const movedVote = <V extends { readonly ballot: Ballot }>(vote: V | null): V | null =>
-  vote && { ...vote, ballot: moved(vote.ballot) };
-const text = (value: unknown): string => JSON.stringify(value);
+const shiftVote = <V extends { readonly ballot: Ballot }>(vote: V | null): V | null =>
+  vote && { ...vote, ballot: shiftBallot(vote.ballot) };
+const toJson = (value: unknown): string => JSON.stringify(value);
 
-/** Why these rules cannot be used; undefined if they can: they remember a promise and a vote, all acceptors are alike, and ballots are only compared. */
+/**
+ * Returns the reason why the liveness checker cannot use this protocol, or undefined if it can.
+ * Acceptors must be identical, store only a promise and a vote, and only compare ballots.
+ */
 export function notForDuels({ machines, leader, quorums, values }: Synod): string | undefined {
   const machine = machines[0]!;
   if (machines.some((other) => other !== machine)) return 'its acceptors are not alike';
@@ -31,72 +39,85 @@ export function notForDuels({ machines, leader, quorums, values }: Synod): strin
     return 'its acceptors remember more than a promise and a vote';
   if (
     leader.hearsNacks === true ||
-    !comparesOnly(machine as AcceptorMachine<AcceptorState>, values) ||
+    !acceptorComparesOnly(machine as AcceptorMachine<AcceptorState>, values) ||
     !leaderComparesOnly(leader, quorums, values)
   )
     return 'its rules do more with ballots than compare them';
   return undefined;
 }
 
-/** Every step from every state of three ballots is the same among other numbers of the same order. */
-function comparesOnly(machine: AcceptorMachine<AcceptorState>, values: number): boolean {
-  const movedState = ({ promised, vote }: AcceptorState): AcceptorState => ({
-    promised: moved(promised),
-    vote: movedVote(vote),
+/**
+ * Returns whether every acceptor step, from every state over three ballots, commutes with
+ * renumbering.
+ */
+function acceptorComparesOnly(machine: AcceptorMachine<AcceptorState>, values: number): boolean {
+  const shiftState = ({ promised, vote }: AcceptorState): AcceptorState => ({
+    promised: shiftBallot(promised),
+    vote: shiftVote(vote),
   });
-  const states = [0, ...BALLOTS].flatMap((promised) =>
-    votes(values).map((vote): AcceptorState => ({ promised, vote })),
+  const states = [0, ...SAMPLE_BALLOTS].flatMap((promised) =>
+    sampleVotes(values).map((vote): AcceptorState => ({ promised, vote })),
   );
   return states.every((state) => {
-    const steps = (from: AcceptorState, ballot: Ballot) => [
-      machine.prepare(from, ballot),
-      ...Array.from({ length: values }, (_, value) => machine.accept(from, ballot, value)),
-      { state: machine.restart(from), replies: [] },
+    const stepsFrom = (source: AcceptorState, ballot: Ballot) => [
+      machine.prepare(source, ballot),
+      ...Array.from({ length: values }, (_, value) => machine.accept(source, ballot, value)),
+      { state: machine.restart(source), replies: [] },
     ];
-    return BALLOTS.every((ballot) => {
-      const expected = steps(state, ballot).map((step) => ({
-        state: movedState(step.state),
+    return SAMPLE_BALLOTS.every((ballot) => {
+      const expected = stepsFrom(state, ballot).map((step) => ({
+        state: shiftState(step.state),
         replies: step.replies.map((reply) => ({
           ...reply,
-          ballot: moved(reply.ballot),
-          ...(reply.kind === 'promise' && { vote: movedVote(reply.vote) }),
+          ballot: shiftBallot(reply.ballot),
+          ...(reply.kind === 'promise' && { vote: shiftVote(reply.vote) }),
         })),
       }));
-      return text(steps(movedState(state), moved(ballot))) === text(expected);
+      return toJson(stepsFrom(shiftState(state), shiftBallot(ballot))) === toJson(expected);
     });
   });
 }
 
-/** Two promises in the highest ballot, with any reports below it. */
+/**
+ * Returns whether the leader's guard is unchanged by renumbering, for promises that report any two
+ * lower votes.
+ */
 function leaderComparesOnly(leader: Leader, quorums: Synod['quorums'], values: number): boolean {
-  const ballot = BALLOTS.at(-1)! + 1;
-  const promise = (vote: Vote | null, of: Ballot): PromiseMessage => ({
+  const ballot = SAMPLE_BALLOTS.at(-1)! + 1;
+  const createPromise = (vote: Vote | null, promisedBallot: Ballot): PromiseMessage => ({
     kind: 'promise',
-    ballot: of,
+    ballot: promisedBallot,
     vote,
   });
-  const mayAccept = (reports: readonly (Vote | null)[], of: Ballot, value: number): boolean => {
-    const heard = Array.from({ length: quorums.acceptors }, (_, acceptor) =>
+  const mayAccept = (
+    reports: readonly (Vote | null)[],
+    promisedBallot: Ballot,
+    value: number,
+  ): boolean => {
+    const promisesByAcceptor = Array.from({ length: quorums.acceptors }, (_, acceptor) =>
       leader.hears(
-        { ...EMPTY_HISTORY, promises: [promise(reports[acceptor % reports.length]!, of)] },
-        of,
+        {
+          ...EMPTY_HISTORY,
+          promises: [createPromise(reports[acceptor % reports.length]!, promisedBallot)],
+        },
+        promisedBallot,
       ),
     );
     return allows(leader.mayAccept, {
-      ballot: of,
+      ballot: promisedBallot,
       value,
       opened: true,
       proposed: [],
-      heard,
+      heard: promisesByAcceptor,
       quorums,
     });
   };
-  return votes(values).every((one) =>
-    votes(values).every((other) =>
+  return sampleVotes(values).every((firstVote) =>
+    sampleVotes(values).every((secondVote) =>
       Array.from({ length: values }, (_, value) => value).every(
         (value) =>
-          mayAccept([one, other], ballot, value) ===
-          mayAccept([movedVote(one), movedVote(other)], moved(ballot), value),
+          mayAccept([firstVote, secondVote], ballot, value) ===
+          mayAccept([shiftVote(firstVote), shiftVote(secondVote)], shiftBallot(ballot), value),
       ),
     ),
   );

@@ -1,102 +1,127 @@
-/** Runs that never end: a way to a state, and a cycle from there. */
+/** Finds infinite runs as lassos: a path to a state, followed by a cycle through it. */
 import type { DuelEdge, DuelGraph } from './duel-graph.js';
 import { wayTo } from './duel-graph.js';
 
-/** The steps that lead to the cycle, and those of the cycle, which comes back to the same state up to renaming of ballots. */
+/** The stem leads to the cycle, which returns to the same state up to renumbering of ballots. */
 export interface Lasso {
   readonly stem: readonly DuelEdge[];
   readonly cycle: readonly DuelEdge[];
 }
 
-/** A shortest cycle at the end of a shortest way to any, in a graph that was not merged; null if every run ends. */
+/**
+ * Returns a shortest path to a state on a cycle, with a shortest cycle through that state, or null
+ * if every run ends. The graph must not have merged states.
+ */
 export function lassoOf(graph: DuelGraph): Lasso | null {
-  const after = successorsIn(graph);
-  const cyclic = statesOnCycles(graph, after);
-  const start = cyclic.indexOf(1);
+  const outgoingEdges = outgoingEdgesOf(graph);
+  const isOnCycle = statesOnCycles(graph, outgoingEdges);
+  const start = isOnCycle.indexOf(1);
   if (start < 0) return null;
-  return { stem: wayTo(graph, start), cycle: shortestCycle(graph, after, start, cyclic) };
+  return {
+    stem: wayTo(graph, start),
+    cycle: shortestCycle(graph, outgoingEdges, start, isOnCycle),
+  };
 }
 
-const successorsIn = ({ states, edges }: DuelGraph): number[][] => {
-  const after: number[][] = states.map(() => []);
-  edges.forEach(({ from }, edge) => after[from]!.push(edge));
-  return after;
+const outgoingEdgesOf = ({ states, edges }: DuelGraph): number[][] => {
+  const outgoingEdges: number[][] = states.map(() => []);
+  edges.forEach(({ from }, edge) => outgoingEdges[from]!.push(edge));
+  return outgoingEdges;
 };
 
-/** Marks the states that some cycle goes through: those whose strongly connected component has other states, for no step leads back at once. */
-function statesOnCycles({ states, edges }: DuelGraph, after: readonly number[][]): Uint8Array {
+/**
+ * Marks the states that lie on a cycle. The graph has no self-loops, so these are the states whose
+ * strongly connected component has more than one member.
+ */
+function statesOnCycles(
+  { states, edges }: DuelGraph,
+  outgoingEdges: readonly number[][],
+): Uint8Array {
   const component = components(states.length, (state) =>
-    after[state]!.map((edge) => edges[edge]!.to),
+    outgoingEdges[state]!.map((edge) => edges[edge]!.to),
   );
   const sizes = new Map<number, number>();
   for (const id of component) sizes.set(id, (sizes.get(id) ?? 0) + 1);
   return Uint8Array.from(component, (id) => (sizes.get(id)! > 1 ? 1 : 0));
 }
 
-/** Strongly connected components (Tarjan 1972), without recursion: for each node the number of its component. */
-export function components(count: number, next: (node: number) => readonly number[]): Int32Array {
-  const [component, index, low] = [
+/**
+ * Returns each node's strongly connected component, by an iterative version of Tarjan's algorithm
+ * (1972).
+ */
+export function components(
+  count: number,
+  successorsOf: (node: number) => readonly number[],
+): Int32Array {
+  const [component, index, lowLink] = [
     new Int32Array(count).fill(-1),
     new Int32Array(count).fill(-1),
     new Int32Array(count),
   ];
   const stack: number[] = [];
-  let [found, numbered] = [0, 0];
+  let [componentCount, nextIndex] = [0, 0];
   for (let root = 0; root < count; root++) {
     if (index[root]! >= 0) continue;
     const calls: { readonly node: number; readonly rest: number[] }[] = [];
     const enter = (node: number): void => {
-      index[node] = low[node] = numbered++;
+      index[node] = lowLink[node] = nextIndex++;
       stack.push(node);
-      calls.push({ node, rest: [...next(node)] });
+      calls.push({ node, rest: [...successorsOf(node)] });
     };
     enter(root);
     for (let call = calls.at(-1); call !== undefined; call = calls.at(-1)) {
       const { node, rest } = call;
-      const to = rest.pop();
-      if (to !== undefined) {
-        if (index[to]! < 0) enter(to);
-        else if (component[to]! < 0) low[node] = Math.min(low[node]!, index[to]!);
+      const successor = rest.pop();
+      if (successor !== undefined) {
+        if (index[successor]! < 0) enter(successor);
+        else if (component[successor]! < 0)
+          lowLink[node] = Math.min(lowLink[node]!, index[successor]!);
         continue;
       }
       calls.pop();
       const caller = calls.at(-1)?.node;
-      if (caller !== undefined) low[caller] = Math.min(low[caller]!, low[node]!);
-      if (low[node] !== index[node]) continue;
+      if (caller !== undefined) lowLink[caller] = Math.min(lowLink[caller]!, lowLink[node]!);
+      if (lowLink[node] !== index[node]) continue;
       for (let member = stack.pop()!; ; member = stack.pop()!) {
-        component[member] = found;
+        component[member] = componentCount;
         if (member === node) break;
       }
-      found++;
+      componentCount++;
     }
   }
   return component;
 }
 
-/** Breadth first from the state back to itself. */
+/** Finds a shortest cycle through `start` by breadth-first search. */
 function shortestCycle(
   { edges, states }: DuelGraph,
-  after: readonly number[][],
+  outgoingEdges: readonly number[][],
   start: number,
-  cyclic: Uint8Array,
+  isOnCycle: Uint8Array,
 ): DuelEdge[] {
-  const by = new Int32Array(states.length).fill(-1);
+  const parentEdges = new Int32Array(states.length).fill(-1);
   const queue = [start];
-  for (let at = 0; at < queue.length; at++) {
-    for (const edge of after[queue[at]!]!) {
+  for (let queueIndex = 0; queueIndex < queue.length; queueIndex++) {
+    for (const edge of outgoingEdges[queue[queueIndex]!]!) {
       const { to } = edges[edge]!;
-      if (to === start) return [...back(edges, by, start, queue[at]!), edges[edge]!];
-      if (by[to]! >= 0 || cyclic[to] === 0) continue;
-      by[to] = edge;
+      if (to === start)
+        return [...pathFromStart(edges, parentEdges, start, queue[queueIndex]!), edges[edge]!];
+      if (parentEdges[to]! >= 0 || isOnCycle[to] === 0) continue;
+      parentEdges[to] = edge;
       queue.push(to);
     }
   }
   throw new Error('a state on a cycle comes back to itself');
 }
 
-function back(edges: readonly DuelEdge[], by: Int32Array, start: number, from: number): DuelEdge[] {
-  const way: DuelEdge[] = [];
-  for (let state = from; state !== start; state = edges[by[state]!]!.from)
-    way.unshift(edges[by[state]!]!);
-  return way;
+function pathFromStart(
+  edges: readonly DuelEdge[],
+  parentEdges: Int32Array,
+  start: number,
+  end: number,
+): DuelEdge[] {
+  const path: DuelEdge[] = [];
+  for (let state = end; state !== start; state = edges[parentEdges[state]!]!.from)
+    path.unshift(edges[parentEdges[state]!]!);
+  return path;
 }

@@ -18,33 +18,33 @@ import { explore } from '../engine.js';
 import { components, lassoOf } from './lasso.js';
 import { liveness } from './liveness.js';
 
-const HIGHER = { again: true, above: 'all' } as const;
-const duelOf = (acceptors: number, leaders: number, parts: Partial<Duel> = {}): Duel => ({
+const RETRY_HIGHER = { again: true, above: 'all' } as const;
+const createDuel = (acceptors: number, leaders: number, overrides: Partial<Duel> = {}): Duel => ({
   leaders,
   values: 2,
   quorums: majorities(acceptors),
   machine: referenceAcceptor,
   leader: referenceLeader,
-  retry: HIGHER,
-  ...parts,
+  retry: RETRY_HIGHER,
+  ...overrides,
 });
 const machineOf = (id: string): AcceptorMachine<AcceptorState> =>
   mutantNamed(id)!.machine!(0, 3) as AcceptorMachine<AcceptorState>;
-const ANYTHING = { leaders: [0, 1], alive: 0b111, patient: false, crashes: true };
-const FAIR = { leaders: [0, 1], alive: 0b111, patient: true, crashes: false };
+const WITH_FAULTS = { leaders: [0, 1], alive: 0b111, patient: false, crashes: true };
+const FAULT_FREE = { leaders: [0, 1], alive: 0b111, patient: true, crashes: false };
 
-/** A state after some steps. */
-function after(duel: Duel, around: Surroundings, choices: readonly number[]): DuelState {
+/** Returns the state reached by taking the steps that `choices` selects. */
+function stateAfter(duel: Duel, environment: Surroundings, choices: readonly number[]): DuelState {
   return choices.reduce((state, choice) => {
-    const steps = duelSteps(duel, state, around);
+    const steps = duelSteps(duel, state, environment);
     return steps.length === 0 ? state : steps[choice % steps.length]!.next;
   }, initialDuel(duel));
 }
 
-describe('ballots up to their order', () => {
-  const runs = fc.array(fc.nat(1000), { maxLength: 40 });
+describe('ballot renumbering', () => {
+  const arbitraryChoices = fc.array(fc.nat(1000), { maxLength: 40 });
 
-  it('make no difference: the same steps lead to the same states, whatever numbers ballots have (A=3, two leaders, reference and mutants)', () => {
+  it('does not change the steps or their targets (A=3, two leaders, reference and mutants)', () => {
     const machines = [
       referenceAcceptor,
       ...['A1', 'A5', 'A23', 'A24', 'H1', 'H4', 'D1'].map(machineOf),
@@ -52,21 +52,23 @@ describe('ballots up to their order', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...machines),
-        runs,
+        arbitraryChoices,
         fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 30, maxLength: 30 }),
         (machine, choices, gaps) => {
-          const duel = duelOf(3, 2, { machine });
-          const state = after(duel, ANYTHING, choices);
-          const spread = renamed(state, (ballot) =>
+          const duel = createDuel(3, 2, { machine });
+          const state = stateAfter(duel, WITH_FAULTS, choices);
+          const spreadState = renamed(state, (ballot) =>
             gaps.slice(0, ballot).reduce((sum, gap) => sum + gap, 0),
           );
-          const [plain, wide] = [
-            duelSteps(duel, state, ANYTHING),
-            duelSteps(duel, spread, ANYTHING),
+          const [originalSteps, spreadSteps] = [
+            duelSteps(duel, state, WITH_FAULTS),
+            duelSteps(duel, spreadState, WITH_FAULTS),
           ];
-          expect(wide.map(({ next }) => next)).toEqual(plain.map(({ next }) => next));
-          expect(wide.map(({ action: { kind } }) => kind)).toEqual(
-            plain.map(({ action: { kind } }) => kind),
+          expect(spreadSteps.map(({ next }) => next)).toEqual(
+            originalSteps.map(({ next }) => next),
+          );
+          expect(spreadSteps.map(({ action: { kind } }) => kind)).toEqual(
+            originalSteps.map(({ action: { kind } }) => kind),
           );
         },
       ),
@@ -74,10 +76,10 @@ describe('ballots up to their order', () => {
     );
   });
 
-  it('are numbered 1, 2, ... without gaps, and once', () => {
+  it('is idempotent', () => {
     fc.assert(
-      fc.property(runs, (choices) => {
-        const state = after(duelOf(3, 2), ANYTHING, choices);
+      fc.property(arbitraryChoices, (choices) => {
+        const state = stateAfter(createDuel(3, 2), WITH_FAULTS, choices);
         expect(renumbered(state)).toEqual(state);
       }),
       { numRuns: 100 },
@@ -85,58 +87,64 @@ describe('ballots up to their order', () => {
   });
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'campaigns that are over change nothing: a decision is possible with them exactly if it is without them (A=2)',
+    'and dropping dead leader attempts preserve whether a decision is possible (A=2)',
     () => {
-      const duel = duelOf(2, 2);
-      const around = { leaders: [0, 1], alive: 0b11, patient: false, crashes: false };
-      const whole = duelGraph(duel, around, false);
-      const merged = duelGraph(duel, around, true);
-      expect(firstHopeless(whole)).toBe(firstHopeless(merged));
-      expect(merged.states.length).toBeLessThan(whole.states.length / 2);
-      for (const state of whole.states.filter(({ decided }) => !decided).slice(0, 500)) {
-        const kinds = (of: DuelState): number =>
-          duelSteps(duel, of, around).filter(({ action: { kind } }) => kind === 'accept').length;
-        expect(kinds(withoutDead(duel, state))).toBeLessThanOrEqual(kinds(state));
+      const duel = createDuel(2, 2);
+      const environment = { leaders: [0, 1], alive: 0b11, patient: false, crashes: false };
+      const fullGraph = duelGraph(duel, environment, false);
+      const mergedGraph = duelGraph(duel, environment, true);
+      expect(firstHopeless(fullGraph)).toBe(firstHopeless(mergedGraph));
+      expect(mergedGraph.states.length).toBeLessThan(fullGraph.states.length / 2);
+      for (const state of fullGraph.states.filter(({ decided }) => !decided).slice(0, 500)) {
+        const countAccepts = (duelState: DuelState): number =>
+          duelSteps(duel, duelState, environment).filter(
+            ({ action: { kind } }) => kind === 'accept',
+          ).length;
+        expect(countAccepts(withoutDead(duel, state))).toBeLessThanOrEqual(countAccepts(state));
       }
     },
   );
 });
 
-describe('liveness (ballots without end)', () => {
+describe('liveness with unbounded ballots', () => {
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'of the reference: a decision stays possible, a leader alone decides, two may compete for ever (A=3)',
+    'the reference can always decide, a lone leader does, and two may compete forever (A=3)',
     () => {
-      const found = liveness(duelOf(3, 2));
-      expect([found.hopeless, found.stuck, found.neededAtFirst]).toEqual([null, null, 2]);
-      // Accepted by one, and the other of the quorum has promised: its vote decides. A leader must have proposed, so there is no shorter way.
-      expect([found.fewest!.alive, found.fewest!.steps.length]).toEqual([0b010, 5]);
+      const result = liveness(createDuel(3, 2));
+      expect([result.hopeless, result.stuck, result.neededAtFirst]).toEqual([null, null, 2]);
+      // One quorum member has voted and the other has promised, so its vote alone decides. A leader
+      // must have proposed first, so no shorter run exists.
+      expect([result.fewest!.alive, result.fewest!.steps.length]).toEqual([0b010, 5]);
       expect([
-        found.endless!.leaders,
-        found.endless!.lasso.stem.length,
-        found.endless!.lasso.cycle.length,
+        result.endless!.leaders,
+        result.endless!.lasso.stem.length,
+        result.endless!.lasso.cycle.length,
       ]).toEqual([2, 5, 16]);
     },
   );
 
-  it('of the reference, where both acceptors are needed (A=2)', () => {
-    const found = liveness(duelOf(2, 2));
-    expect([found.hopeless, found.stuck, found.neededAtFirst, found.endless!.leaders]).toEqual([
+  it('the reference with two acceptors needs both, and two leaders can livelock (A=2)', () => {
+    const result = liveness(createDuel(2, 2));
+    expect([result.hopeless, result.stuck, result.neededAtFirst, result.endless!.leaders]).toEqual([
       null,
       null,
       2,
       2,
     ]);
-    // In a round each of two leaders opens a ballot, gets two promises, proposes, and is refused twice.
-    expect(found.endless!.lasso.cycle.length).toBe(2 * (1 + 2 + 1 + 2));
+    // In one cycle, each of the two leaders opens a ballot, gets two promises, proposes, and is
+    // rejected twice.
+    expect(result.endless!.lasso.cycle.length).toBe(2 * (1 + 2 + 1 + 2));
   });
 
-  const STUCK = [['A23', 'accept uses > where >= is meant', 2, 1]] as const;
-  const SLOWLY = [['A24', 'refuses any second value', 3, 2]] as const;
-  it.each(process.env.PAXCHECK_SLOW === 'all' ? [...STUCK, ...SLOWLY] : STUCK)(
-    'of %s (%s, A=%i, %i leaders), which no invariant of safety catches: stuck',
+  const STUCK_MUTANTS = [['A23', 'accept uses > where >= is meant', 2, 1]] as const;
+  const SLOW_STUCK_MUTANTS = [['A24', 'refuses any second value', 3, 2]] as const;
+  it.each(
+    process.env.PAXCHECK_SLOW === 'all' ? [...STUCK_MUTANTS, ...SLOW_STUCK_MUTANTS] : STUCK_MUTANTS,
+  )(
+    '%s (%s, A=%i, %i leaders) gets stuck although it satisfies every safety invariant',
     (id, _, acceptors, leaders) => {
-      const found = liveness(duelOf(acceptors, leaders, { machine: machineOf(id) }));
-      expect(found.stuck).not.toBeNull();
+      const result = liveness(createDuel(acceptors, leaders, { machine: machineOf(id) }));
+      expect(result.stuck).not.toBeNull();
       const properties = explore(synodWith(mutantNamed(id)!, 3, 2, 2)).properties.filter(
         ({ name }) => name !== 'FreshBallotDecides' && name !== 'CanChoose',
       );
@@ -147,41 +155,50 @@ describe('liveness (ballots without end)', () => {
   it.each([
     ['never', { again: false, above: 'all' }],
     ['own', { again: true, above: 'own' }],
-  ] as const)('of leaders that retry %s: stuck, though a decision stays possible', (_, retry) => {
-    const found = liveness(duelOf(2, 2, { retry }));
-    expect(found.hopeless).toBeNull();
-    expect(found.stuck).toMatchObject({ outcome: 'never' });
+  ] as const)(
+    'leaders with retry policy %s get stuck although a decision stays possible',
+    (_, retry) => {
+      const result = liveness(createDuel(2, 2, { retry }));
+      expect(result.hopeless).toBeNull();
+      expect(result.stuck).toMatchObject({ outcome: 'never' });
+    },
+  );
+
+  it('a phase 1 quorum of all acceptors makes every acceptor necessary (A=3, 3 and 1)', () => {
+    expect(liveness(createDuel(3, 1, { quorums: flexible(3, 3, 1) })).neededAtFirst).toBe(3);
   });
 
-  it('of quorums of all: every acceptor is needed from the start (A=3, 3 and 1)', () => {
-    expect(liveness(duelOf(3, 1, { quorums: flexible(3, 3, 1) })).neededAtFirst).toBe(3);
-  });
-
-  it('one leader alone cannot go on for ever (A=3)', () => {
-    expect(liveness(duelOf(3, 1)).endless).toBeNull();
+  it('a single leader cannot livelock (A=3)', () => {
+    expect(liveness(createDuel(3, 1)).endless).toBeNull();
   });
 });
 
-describe('a leader left alone', () => {
-  it('may decide, or not, where a step may lead round: what can still decide is not said never to (votes only for x, A=1)', () => {
-    // Votes for one of two values only; a leader without a report proposes its own, which is refused, and comes round: leader 1 never decides, leader 0 does.
-    const picky: AcceptorMachine<AcceptorState> = {
+describe('a single remaining leader', () => {
+  it('always or never decides, depending on whether its value is accepted (votes only for x, A=1)', () => {
+    // The acceptor votes only for value 0. Without a reported vote each leader proposes its own
+    // value, so leader 0 decides and leader 1 retries forever.
+    const singleValueAcceptor: AcceptorMachine<AcceptorState> = {
       ...referenceAcceptor,
       accept: (state, ballot, value) =>
         value === 0 ? referenceAcceptor.accept(state, ballot, value) : { state, replies: [] },
     };
-    const alone = new Alone(duelOf(1, 2, { machine: picky, quorums: majorities(1) }));
-    const start = initialDuel(duelOf(1, 2));
-    expect([alone.outcome(start, 0, 1), alone.outcome(start, 1, 1)]).toEqual(['always', 'never']);
+    const soloAnalysis = new Alone(
+      createDuel(1, 2, { machine: singleValueAcceptor, quorums: majorities(1) }),
+    );
+    const start = initialDuel(createDuel(1, 2));
+    expect([soloAnalysis.outcome(start, 0, 1), soloAnalysis.outcome(start, 1, 1)]).toEqual([
+      'always',
+      'never',
+    ]);
   });
 
-  it('decides sometimes where it may choose (proposes either value, A=1)', () => {
-    const picky: AcceptorMachine<AcceptorState> = {
+  it('sometimes decides if it can choose between values (proposes either value, A=1)', () => {
+    const singleValueAcceptor: AcceptorMachine<AcceptorState> = {
       ...referenceAcceptor,
       accept: (state, ballot, value) =>
         value === 1 ? referenceAcceptor.accept(state, ballot, value) : { state, replies: [] },
     };
-    // Its own value is not allowed, any other is.
+    // The leader may propose any value except its own.
     const leader = {
       ...referenceLeader,
       mayAccept: {
@@ -193,47 +210,47 @@ describe('a leader left alone', () => {
         },
       },
     };
-    const alone = new Alone({
-      ...duelOf(1, 1, { machine: picky, quorums: majorities(1), leader }),
+    const soloAnalysis = new Alone({
+      ...createDuel(1, 1, { machine: singleValueAcceptor, quorums: majorities(1), leader }),
       values: 3,
     });
-    expect(alone.outcome(initialDuel(duelOf(1, 1)), 0, 1)).toBe('sometimes');
+    expect(soloAnalysis.outcome(initialDuel(createDuel(1, 1)), 0, 1)).toBe('sometimes');
   });
 });
 
-describe('the run that never ends', () => {
+describe('a livelock', () => {
   it.runIf(process.env.PAXCHECK_SLOW).each([
     ['the reference', referenceAcceptor, 2],
     ['A23', machineOf('A23'), 1],
   ] as const)(
     'replays in the model for 100 rounds without a decision, in ever higher ballots (%s, A=3)',
     (_, machine, leaders) => {
-      const duel = duelOf(3, 2, { machine });
-      const graph = duelGraph(duel, { ...FAIR, leaders: [0, 1].slice(0, leaders) }, false);
+      const duel = createDuel(3, 2, { machine });
+      const graph = duelGraph(duel, { ...FAULT_FREE, leaders: [0, 1].slice(0, leaders) }, false);
       const lasso = lassoOf(graph)!;
       const { protocol, actions, clusters } = replay(duel, graph, lasso, 100);
       expect(actions).toHaveLength(lasso.stem.length + 100 * lasso.cycle.length);
       expect(
         clusters.filter((cluster) => chosenValues(saidIn(protocol, cluster)).length > 0),
       ).toEqual([]);
-      const opened = actions.flatMap((action) =>
+      const openedBallots = actions.flatMap((action) =>
         action.kind === 'prepare' ? [action.ballot] : [],
       );
-      expect(opened).toEqual([...opened].sort((one, other) => one - other));
-      expect(new Set(opened).size).toBeGreaterThanOrEqual(100);
+      expect(openedBallots).toEqual([...openedBallots].sort((a, b) => a - b));
+      expect(new Set(openedBallots).size).toBeGreaterThanOrEqual(100);
     },
   );
 });
 
-describe('rules that only compare ballots', () => {
-  it('are those of the reference, and not those that know a ballot by its number or remember more', () => {
+describe('the check that rules only compare ballots', () => {
+  it('accepts the reference, and rejects mutants that use ballot numbers or keep more state', () => {
     expect(notForDuels(synod(3, 1, 2))).toBeUndefined();
-    const refused = MUTANTS.filter(
+    const unsupportedIds = MUTANTS.filter(
       ({ role }) => role === 'acceptor' || role === 'durability' || role === 'leader',
     )
       .filter((mutant) => notForDuels(synodWith(mutant, 3, 1, 2)) !== undefined)
       .map(({ id }) => id);
-    expect(refused.sort()).toEqual([
+    expect(unsupportedIds.sort()).toEqual([
       'A19',
       'A20',
       'A21',
@@ -249,21 +266,21 @@ describe('rules that only compare ballots', () => {
 });
 
 describe('strongly connected components', () => {
-  it('are the sets of nodes that reach each other (brute force, up to 8 nodes)', () => {
+  it('are the sets of mutually reachable nodes (brute force, up to 8 nodes)', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(7), fc.nat(7)), { maxLength: 20 }), (pairs) => {
         const next = (node: number): number[] =>
           pairs.flatMap(([from, to]) => (from === node ? [to] : []));
-        const reaches = (from: number): Set<number> => {
-          const seen = new Set([from]);
-          for (const node of seen) for (const to of next(node)) seen.add(to);
-          return seen;
+        const reachableFrom = (from: number): Set<number> => {
+          const visited = new Set([from]);
+          for (const node of visited) for (const to of next(node)) visited.add(to);
+          return visited;
         };
-        const found = components(8, next);
-        for (let one = 0; one < 8; one++)
-          for (let other = 0; other < 8; other++)
-            expect(found[one] === found[other]).toBe(
-              reaches(one).has(other) && reaches(other).has(one),
+        const result = components(8, next);
+        for (let a = 0; a < 8; a++)
+          for (let b = 0; b < 8; b++)
+            expect(result[a] === result[b]).toBe(
+              reachableFrom(a).has(b) && reachableFrom(b).has(a),
             );
       }),
       { numRuns: 200 },

@@ -1,4 +1,14 @@
-/** Whether a cluster gets anywhere: what must stay possible, what must happen, and how a run can go on for ever without a decision. */
+/**
+ * Checks the liveness of the model with unbounded ballots.
+ *
+ * The rules only compare ballots, so ballots are renumbered after every step and the state graph is
+ * finite (see model/dueling-leaders.ts). Three questions are answered on it: whether a decision
+ * stays reachable from every state (backward reachability); whether a leader left alone with a live
+ * quorum always decides (solo-leader.ts); and whether competing leaders can run forever without
+ * deciding (a lasso, found through strongly connected components). Each analysis is linear in the
+ * size of its graph. liveness.test.ts replays lassos in the concrete model, and checks that
+ * renumbering changes no step.
+ */
 import type { Duel, DuelState } from '../../../model/duel.js';
 import { liveSets } from '../../../model/properties/possibility.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
@@ -9,13 +19,13 @@ import { duelGraph, firstHopeless, wayTo } from './duel-graph.js';
 import type { Lasso } from './lasso.js';
 import { lassoOf } from './lasso.js';
 
-/** A run to a state, and the state. */
+/** A run and the state in which it ends. */
 export interface Way {
   readonly steps: readonly DuelEdge[];
   readonly state: DuelState;
 }
 
-/** A leader left alone with these acceptors, after this run. */
+/** A run after which only this leader and these acceptors remain. */
 export interface Remainder extends Way {
   readonly leader: number;
   readonly alive: AcceptorSet;
@@ -23,64 +33,72 @@ export interface Remainder extends Way {
 
 export interface Liveness {
   readonly duel: Duel;
-  /** Up to renaming of ballots and acceptors. */
+  /** The number of states, up to renumbering ballots and permuting acceptors. */
   readonly states: number;
   readonly steps: number;
-  /** Situations of one leader left alone, up to the same. */
+  /** The number of distinct situations explored with a single remaining leader. */
   readonly situations: number;
-  /** After this run nothing can decide any more; null: a decision stays possible in every state. */
+  /** A run after which no decision is possible, or null if one stays possible in every state. */
   readonly hopeless: Way | null;
-  /** From here a leader alone, with a quorum of each phase alive, does not always decide; null: it does, from every state. */
+  /**
+   * A run after which a lone leader with live quorums for both phases does not always decide, or
+   * null if there is none.
+   */
   readonly stuck: (Remainder & { readonly outcome: 'sometimes' | 'never' }) | null;
-  /** The acceptors from the start without which nothing is ever decided: no smaller set decides. */
+  /**
+   * The smallest number of live acceptors with which a decision is possible from the initial state.
+   */
   readonly neededAtFirst: number;
-  /** The state in which the fewest acceptors are enough for a decision. */
+  /** An undecided state in which the fewest live acceptors are enough for a decision. */
   readonly fewest: Remainder | null;
-  /** Leaders that open a ballot only when they are refused, no message lost: a run without a decision and without an end; null if there is none. */
+  /**
+   * An infinite run without a decision, although no message is lost and leaders retry only when
+   * rejected. Null if there is none.
+   */
   readonly endless: Endless | null;
 }
 
-/** By one leader alone, or by all of them in competition. */
+/** An infinite undecided run, and the number of leaders that take part in it. */
 export interface Endless {
   readonly leaders: number;
   readonly graph: DuelGraph;
   readonly lasso: Lasso;
 }
 
-/** `duel` must have rules that only compare ballots. */
+/** Runs all liveness checks. The rules of `duel` must only compare ballots. */
 export function liveness(duel: Duel): Liveness {
   const graph = duelGraph(
     duel,
-    { ...everybody(duel, duel.leaders), patient: false, crashes: true },
+    { ...allAlive(duel, duel.leaders), patient: false, crashes: true },
     true,
   );
-  const hopeless = firstHopeless(graph);
-  const alone = new Alone(duel);
+  const undecidableState = firstHopeless(graph);
+  const soloAnalysis = new Alone(duel);
   return {
     duel,
     states: graph.states.length,
     steps: graph.edges.length,
-    hopeless: hopeless === undefined ? null : wayAndState(graph, hopeless),
-    stuck: firstStuck(duel, graph, alone),
-    neededAtFirst: fewestAtFirst(duel, graph, alone),
-    fewest: fewestOf(duel, graph, alone),
-    endless: endlessOf(duel),
-    situations: alone.size,
+    hopeless: undecidableState === undefined ? null : runToState(graph, undecidableState),
+    stuck: findStuckLeader(duel, graph, soloAnalysis),
+    neededAtFirst: findMinAcceptorsFromStart(duel, graph, soloAnalysis),
+    fewest: findSmallestDecidingSet(duel, graph, soloAnalysis),
+    endless: findLivelock(duel),
+    situations: soloAnalysis.size,
   };
 }
 
-/** All acceptors, and so many leaders. */
-const everybody = ({ quorums }: Duel, leaders: number) => ({
+/** Returns an environment with all acceptors alive and this many active leaders. */
+const allAlive = ({ quorums }: Duel, leaders: number) => ({
   leaders: Array.from({ length: leaders }, (_, leader) => leader),
   alive: (1 << quorums.acceptors) - 1,
 });
 
-/** By as few leaders as can bring it about. */
-function endlessOf(duel: Duel): Endless | null {
+/** Finds a livelock with as few leaders as possible. */
+function findLivelock(duel: Duel): Endless | null {
   for (let leaders = 1; leaders <= duel.leaders; leaders++) {
     const graph = duelGraph(
       duel,
-      { ...everybody(duel, leaders), patient: true, crashes: false },
+      { ...allAlive(duel, leaders), patient: true, crashes: false },
       false,
     );
     const lasso = lassoOf(graph);
@@ -89,46 +107,57 @@ function endlessOf(duel: Duel): Endless | null {
   return null;
 }
 
-const wayAndState = (graph: DuelGraph, state: number): Way => ({
+const runToState = (graph: DuelGraph, state: number): Way => ({
   steps: wayTo(graph, state),
   state: graph.states[state]!,
 });
 
-function firstStuck(duel: Duel, graph: DuelGraph, alone: Alone): Liveness['stuck'] {
-  const sets = liveSets(duel);
+function findStuckLeader(duel: Duel, graph: DuelGraph, soloAnalysis: Alone): Liveness['stuck'] {
+  const acceptorSets = liveSets(duel);
   for (const [index, state] of graph.states.entries()) {
     for (let leader = 0; leader < duel.leaders; leader++) {
-      for (const alive of sets) {
-        const outcome = alone.outcome(state, leader, alive);
-        if (outcome !== 'always') return { ...wayAndState(graph, index), leader, alive, outcome };
+      for (const alive of acceptorSets) {
+        const outcome = soloAnalysis.outcome(state, leader, alive);
+        if (outcome !== 'always') return { ...runToState(graph, index), leader, alive, outcome };
       }
     }
   }
   return null;
 }
 
-const fewestAtFirst = (
+const findMinAcceptorsFromStart = (
   { quorums: { acceptors } }: Duel,
   { states }: DuelGraph,
-  alone: Alone,
+  soloAnalysis: Alone,
 ): number => {
   for (let size = 0; size <= acceptors; size++)
     if (
-      setsOfSize(acceptors, size).some((alive) => alone.outcome(states[0]!, 0, alive) !== 'never')
+      setsOfSize(acceptors, size).some(
+        (alive) => soloAnalysis.outcome(states[0]!, 0, alive) !== 'never',
+      )
     )
       return size;
   return Infinity;
 };
 
-/** In the order of the size of the set, then of the length of the run. */
-function fewestOf(duel: Duel, graph: DuelGraph, alone: Alone): Remainder | null {
+/**
+ * Finds the smallest set of live acceptors that can decide from some state, preferring shorter
+ * runs.
+ */
+function findSmallestDecidingSet(
+  duel: Duel,
+  graph: DuelGraph,
+  soloAnalysis: Alone,
+): Remainder | null {
   for (let size = 1; size <= duel.quorums.acceptors; size++) {
-    const sets = setsOfSize(duel.quorums.acceptors, size);
+    const acceptorSets = setsOfSize(duel.quorums.acceptors, size);
     for (const [index, state] of graph.states.entries()) {
       if (state.decided) continue;
       for (let leader = 0; leader < duel.leaders; leader++) {
-        const alive = sets.find((set) => alone.outcome(state, leader, set) !== 'never');
-        if (alive !== undefined) return { ...wayAndState(graph, index), leader, alive };
+        const alive = acceptorSets.find(
+          (set) => soloAnalysis.outcome(state, leader, set) !== 'never',
+        );
+        if (alive !== undefined) return { ...runToState(graph, index), leader, alive };
       }
     }
   }

@@ -3,35 +3,45 @@ import { expect, it } from 'vitest';
 import { numbersIn, readBits, setBits, setBitsTogether } from './bits.js';
 
 const WORDS = 8;
-const words = fc.uint32Array({ minLength: WORDS, maxLength: WORDS });
-const bitOf = (bits: Uint32Array, number: number): boolean => numbersIn(bits).includes(number);
+const arbitraryWords = fc.uint32Array({ minLength: WORDS, maxLength: WORDS });
+const hasBit = (bits: Uint32Array, bitIndex: number): boolean => numbersIn(bits).includes(bitIndex);
 
-it('bits are read from any place, as one by one', () => {
+it('readBits at any offset matches reading bit by bit', () => {
   fc.assert(
-    fc.property(words, fc.nat(WORDS * 32 - 1), fc.nat(WORDS * 32), (bits, from, wanted) => {
-      const count = Math.min(wanted, WORDS * 32 - from);
-      const to = new Uint32Array(WORDS + 1);
-      readBits(Uint32Array.of(...bits, 0), from, count, to);
-      expect(numbersIn(to)).toEqual(
-        Array.from({ length: count }, (_, at) => at).filter((at) => bitOf(bits, from + at)),
-      );
-    }),
+    fc.property(
+      arbitraryWords,
+      fc.nat(WORDS * 32 - 1),
+      fc.nat(WORDS * 32),
+      (bits, from, requestedCount) => {
+        const count = Math.min(requestedCount, WORDS * 32 - from);
+        const to = new Uint32Array(WORDS + 1);
+        readBits(Uint32Array.of(...bits, 0), from, count, to);
+        expect(numbersIn(to)).toEqual(
+          Array.from({ length: count }, (_, index) => index).filter((index) =>
+            hasBit(bits, from + index),
+          ),
+        );
+      },
+    ),
   );
 });
 
-it('bits are set at any place, besides those that are set; by one thread or several', () => {
+it('setBits and its atomic version add bits at any offset and keep the existing ones', () => {
   fc.assert(
     fc.property(
-      words,
+      arbitraryWords,
       fc.uint32Array({ minLength: 1, maxLength: 3 }),
       fc.nat((WORDS - 3) * 32),
-      (before, set, to) => {
+      (initialBits, source, to) => {
         const expected = [
-          ...new Set([...numbersIn(before), ...numbersIn(set).map((number) => to + number)]),
-        ].sort((one, other) => one - other);
-        for (const act of [setBits, setBitsTogether]) {
-          const bits = Uint32Array.of(...before, 0);
-          act(bits, to, set, set.length);
+          ...new Set([
+            ...numbersIn(initialBits),
+            ...numbersIn(source).map((bitIndex) => to + bitIndex),
+          ]),
+        ].sort((a, b) => a - b);
+        for (const setFunction of [setBits, setBitsTogether]) {
+          const bits = Uint32Array.of(...initialBits, 0);
+          setFunction(bits, to, source, source.length);
           expect(numbersIn(bits)).toEqual(expected);
         }
       },

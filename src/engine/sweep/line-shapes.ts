@@ -1,37 +1,46 @@
 /**
- * Which states of a line were reached is its *shape*: a set of rows of the first seat. A sheet has many lines and few
- * shapes, so whatever follows from the shape alone is worked out once for all lines that have it.
+ * Interns the patterns of lines (see line.ts). A line's pattern is the set of first-position rows
+ * whose states are reached. A bitset has many lines but few patterns, so whatever depends only on
+ * the pattern is computed once.
  */
 import { readBits } from './bits.js';
 import { lowestBit } from '../space/inputs.js';
 import type { RowFacts } from './pass-tables.js';
 
 export interface Shape {
-  /** Bit i stands for row `first` + i: those that were found, and the same with those that the first seat's own steps lead to. */
+  /**
+   * Bit i of `reachedRows` and `rows` stands for row `firstRow` + i. `reachedRows` were set on
+   * arrival; `rows` is their closure under the first position's own steps.
+   */
   readonly first: number;
   readonly found: Uint32Array;
   readonly rows: Uint32Array;
-  /** How many rows a line has that can have this shape. */
+  /** The number of states in a line with this pattern. */
   readonly width: number;
-  /** Rows beyond the line: where acceptors may be exchanged, the first overtakes the second there. */
+  /**
+   * Successor rows outside the line, where the first acceptor overtakes an interchangeable second
+   * one.
+   */
   readonly beyond: readonly number[];
-  /** How many rows are in it; and how many of them go with each number of messages that the first seat has said, from `said` on. */
+  /**
+   * The number of rows. `states` is their histogram by message count, starting at `minMessages`.
+   */
   readonly size: number;
   readonly said: number;
   readonly states: readonly number[];
-  /** Rows alike, three numbers each: messages that the first seat has said, its steps, and how many there are. */
+  /** Triples of a message count, an out-degree, and the number of rows with both. */
   readonly steps: readonly number[];
-  /** What the first seat has voted for in some row, and what it has settled in every one. */
+  /** The union of the rows' vote masks. `settled` is the intersection of their settled masks. */
   readonly votes: number;
   readonly settled: number;
-  /** A step from one of the rows breaks a step invariant. */
+  /** Whether a step from one of the rows violates a step invariant. */
   readonly isBroken: boolean;
-  /** To be counted: lines, by what all other seats have said. */
+  /** The number of lines seen with this pattern, by the other positions' total message count. */
   readonly lines: number[];
 }
 
-/** Words of one piece of memory, which many sets share. */
-const PIECE = 1 << 12;
+/** The size of an allocation that many patterns share. */
+const ARENA_WORDS = 1 << 12;
 
 export class Shapes {
   private piece = new Uint32Array(0);
@@ -39,7 +48,9 @@ export class Shapes {
   private readonly line: Uint32Array;
   private last: Shape | null = null;
 
-  /** `facts`: of the first seat; `lengths`: how many lengths of runs there are. */
+  /**
+   * `rowTable` belongs to the first position. `lengthCount` is the number of possible run lengths.
+   */
   constructor(
     private readonly facts: RowFacts,
     private readonly lengths: number,
@@ -47,19 +58,22 @@ export class Shapes {
     this.line = new Uint32Array((facts.entry.length >>> 5) + 1);
   }
 
-  /** The shape of the line that begins at number `start`, of so many states, none of which is in it before row `first`. */
-  at(bits: Uint32Array, start: number, width: number, first: number): Shape {
-    const words = (width - first + 31) >>> 5;
-    readBits(bits, start + first, width - first, this.line);
-    if (this.last !== null && this.isLine(this.last, width, first)) return this.last;
-    let hash = width * 0x10001 + first;
+  /**
+   * Returns the pattern of the `width` states that start at bit `start`. No row before `firstRow`
+   * is reached.
+   */
+  at(bits: Uint32Array, start: number, width: number, firstRow: number): Shape {
+    const words = (width - firstRow + 31) >>> 5;
+    readBits(bits, start + firstRow, width - firstRow, this.line);
+    if (this.last !== null && this.isLine(this.last, width, firstRow)) return this.last;
+    let hash = width * 0x10001 + firstRow;
     for (let word = 0; word < words; word++)
       hash = Math.imul(hash ^ this.line[word]!, 0x9e3779b1) ^ (hash >>> 15);
-    const alike = this.byHash.get(hash);
-    const known = alike?.find((shape) => this.isLine(shape, width, first));
-    this.last = known ?? this.shapeOf(this.copy(this.line, words), width, first);
-    if (alike === undefined) this.byHash.set(hash, [this.last]);
-    else if (known === undefined) alike.push(this.last);
+    const bucket = this.byHash.get(hash);
+    const existing = bucket?.find((pattern) => this.isLine(pattern, width, firstRow));
+    this.last = existing ?? this.shapeOf(this.copy(this.line, words), width, firstRow);
+    if (bucket === undefined) this.byHash.set(hash, [this.last]);
+    else if (existing === undefined) bucket.push(this.last);
     return this.last;
   }
 
@@ -68,81 +82,83 @@ export class Shapes {
   }
 
   private isLine(
-    { found, width, first }: Shape,
-    wantedWidth: number,
-    wantedFirst: number,
+    { found: reachedRows, width, first: firstRow }: Shape,
+    lineWidth: number,
+    lineFirstRow: number,
   ): boolean {
-    if (width !== wantedWidth || first !== wantedFirst) return false;
-    for (let word = 0; word < found.length; word++)
-      if (found[word] !== this.line[word]) return false;
+    if (width !== lineWidth || firstRow !== lineFirstRow) return false;
+    for (let word = 0; word < reachedRows.length; word++)
+      if (reachedRows[word] !== this.line[word]) return false;
     return true;
   }
 
   private copy(words: Uint32Array, count: number): Uint32Array {
-    if (this.piece.length < count) this.piece = new Uint32Array(Math.max(PIECE, count));
+    if (this.piece.length < count) this.piece = new Uint32Array(Math.max(ARENA_WORDS, count));
     const copy = this.piece.subarray(0, count);
     this.piece = this.piece.subarray(count);
     for (let word = 0; word < count; word++) copy[word] = words[word]!;
     return copy;
   }
 
-  private shapeOf(found: Uint32Array, width: number, first: number): Shape {
+  private shapeOf(reachedRows: Uint32Array, width: number, firstRow: number): Shape {
     const { from, to, said, votes, settled, broken } = this.facts;
-    let rows = found;
-    const beyond: number[] = [];
+    let rows = reachedRows;
+    const overflowRows: number[] = [];
     const states: number[] = [];
-    const steps: number[] = [];
+    const degreeGroups: number[] = [];
     let size = 0;
-    let least = 0;
-    let cast = 0;
-    let agreed = -1;
-    let isBroken = false;
-    for (let bit = 0; bit < width - first; bit++) {
-      const rest = rows[bit >>> 5]! >> (bit & 31);
-      if (rest === 0) {
+    let minMessages = 0;
+    let voteUnion = 0;
+    let settledIntersection = -1;
+    let hasViolatingStep = false;
+    for (let bit = 0; bit < width - firstRow; bit++) {
+      const remainingBits = rows[bit >>> 5]! >> (bit & 31);
+      if (remainingBits === 0) {
         bit |= 31;
         continue;
       }
-      bit += lowestBit(rest);
-      const row = first + bit;
-      if (size++ === 0) least = said[row]!;
-      while (states.length <= said[row]! - least) states.push(0);
-      states[said[row]! - least]!++;
-      let alike = 0;
+      bit += lowestBit(remainingBits);
+      const row = firstRow + bit;
+      if (size++ === 0) minMessages = said[row]!;
+      while (states.length <= said[row]! - minMessages) states.push(0);
+      states[said[row]! - minMessages]!++;
+      let group = 0;
       while (
-        alike < steps.length &&
-        (steps[alike] !== said[row] || steps[alike + 1] !== from[row + 1]! - from[row]!)
+        group < degreeGroups.length &&
+        (degreeGroups[group] !== said[row] ||
+          degreeGroups[group + 1] !== from[row + 1]! - from[row]!)
       )
-        alike += 3;
-      if (alike === steps.length) steps.push(said[row]!, from[row + 1]! - from[row]!, 0);
-      steps[alike + 2]!++;
-      cast |= votes[row]!;
-      agreed &= settled[row]!;
-      isBroken ||= broken[row] !== 0;
+        group += 3;
+      if (group === degreeGroups.length)
+        degreeGroups.push(said[row]!, from[row + 1]! - from[row]!, 0);
+      degreeGroups[group + 2]!++;
+      voteUnion |= votes[row]!;
+      settledIntersection &= settled[row]!;
+      hasViolatingStep ||= broken[row] !== 0;
       for (let step = from[row]!; step < from[row + 1]!; step++) {
-        const next = to[step]! - first;
-        // Steps lead to higher rows.
-        if (next >= width - first) {
-          if (!beyond.includes(next + first)) beyond.push(next + first);
-        } else if (((rows[next >>> 5]! >>> (next & 31)) & 1) === 0) {
-          if (rows === found) rows = this.copy(found, found.length);
-          rows[next >>> 5]! |= 1 << (next & 31);
+        const nextBit = to[step]! - firstRow;
+        // Steps always lead to higher rows, so this loop will still visit them.
+        if (nextBit >= width - firstRow) {
+          if (!overflowRows.includes(nextBit + firstRow)) overflowRows.push(nextBit + firstRow);
+        } else if (((rows[nextBit >>> 5]! >>> (nextBit & 31)) & 1) === 0) {
+          if (rows === reachedRows) rows = this.copy(reachedRows, reachedRows.length);
+          rows[nextBit >>> 5]! |= 1 << (nextBit & 31);
         }
       }
     }
     return {
-      first,
-      found,
+      first: firstRow,
+      found: reachedRows,
       rows,
       width,
-      beyond,
+      beyond: overflowRows,
       size,
-      said: least,
+      said: minMessages,
       states,
-      steps,
-      votes: cast,
-      settled: agreed,
-      isBroken,
+      steps: degreeGroups,
+      votes: voteUnion,
+      settled: settledIntersection,
+      isBroken: hasViolatingStep,
       lines: new Array<number>(this.lengths).fill(0),
     };
   }

@@ -1,20 +1,26 @@
 /**
- * A *line* of a sheet is all states in which only the acceptor of the first seat differs. They follow each other, in the
- * order of its rows. Here is what the other seats say about a line; line-shapes.ts has what its states say.
+ * A cursor over the lines of a state bitset. A line is the run of consecutive states that differ
+ * only in the row of the acceptor at the first position. This file has what the other positions
+ * determine about a line; line-patterns.ts has what its reached states determine.
  */
 import type { Offers } from './offers.js';
 import type { RowFacts } from './pass-tables.js';
 import type { Seats, Sheet } from './sheet.js';
 
 export class Line {
-  /** The numbers of its states. */
+  /** The range of the line's state indices. */
   start = 0;
   end = 0;
-  /** For each seat its row; the first seat has that of the state that is looked at. */
+  /**
+   * The row at each position. The first position has the row of the state that is being checked.
+   */
   readonly row: Int32Array;
-  /** For each acceptor its entry (see blocks.ts), the first seat's as above. */
+  /** The same rows as block entries (see blocks.ts), indexed by acceptor. */
   readonly entries: Int32Array;
-  /** But for the first seat: the messages that were said, the steps out, what leaders hear (see Offers), and whether a step breaks a step invariant. */
+  /**
+   * Totals over all positions but the first: messages sent, enabled steps, the key of their
+   * promises (see `EnabledProposalCache`), and whether a step violates a step invariant.
+   */
   said = 0;
   steps = 0;
   heard = 0;
@@ -29,13 +35,13 @@ export class Line {
     [this.row, this.entries] = [new Int32Array(facts.length), new Int32Array(facts.length)];
   }
 
-  /** Goes to the line of this state. */
+  /** Moves the cursor to the line that contains this state. */
   goTo(state: number): void {
     const {
       row,
-      facts,
-      seats,
-      offers,
+      facts: rowTables,
+      seats: positions,
+      offers: proposalCache,
       entries,
       sheet: { terms, widest },
     } = this;
@@ -43,65 +49,79 @@ export class Line {
     this.steps = 0;
     this.heard = 0;
     this.isBroken = false;
-    let rest = state;
-    for (let seat = row.length - 1; seat > 0; seat--) {
-      const { entry, said, from, broken } = facts[seat]!;
-      const here = lastUpTo(rest, terms, seat * widest, entry.length, row[seat]!);
-      rest -= terms[seat * widest + here]!;
-      row[seat] = here;
-      entries[seats.acceptor[seat]!] = entry[here]!;
-      this.said += said[here]!;
-      this.steps += from[here + 1]! - from[here]!;
-      if (offers !== null) this.heard += offers.heard[seat]![here]!;
-      this.isBroken ||= broken[here] !== 0;
+    let remainder = state;
+    for (let position = row.length - 1; position > 0; position--) {
+      const { entry, said, from, broken } = rowTables[position]!;
+      const positionRow = findRowByTerm(
+        remainder,
+        terms,
+        position * widest,
+        entry.length,
+        row[position]!,
+      );
+      remainder -= terms[position * widest + positionRow]!;
+      row[position] = positionRow;
+      entries[positions.acceptor[position]!] = entry[positionRow]!;
+      this.said += said[positionRow]!;
+      this.steps += from[positionRow + 1]! - from[positionRow]!;
+      if (proposalCache !== null) this.heard += proposalCache.heard[position]![positionRow]!;
+      this.isBroken ||= broken[positionRow] !== 0;
     }
-    this.start = state - rest;
-    this.end = this.start + (seats.last[0] === 1 ? facts[0]!.entry.length : row[1]! + 1);
+    this.start = state - remainder;
+    this.end = this.start + (positions.last[0] === 1 ? rowTables[0]!.entry.length : row[1]! + 1);
   }
 
-  /** The line, or the state, that this one becomes when the seat has row `next`: the number of its first state. The first seat had row zero. */
-  after(seat: number, next: number): number {
+  /**
+   * Returns the first state index of the line reached when `position` steps to `nextRow`. For
+   * position 0, returns the index of the single state reached.
+   */
+  after(position: number, nextRow: number): number {
     const {
       row,
-      seats,
+      seats: positions,
       sheet: { terms, widest },
     } = this;
-    let number = seat === 0 ? this.start : this.start - terms[seat * widest + row[seat]!]!;
-    // Those that may be exchanged are in order: the rows between move down by one seat.
-    for (; seats.last[seat] === 0 && row[seat + 1]! < next; seat++)
-      number +=
-        terms[seat * widest + row[seat + 1]!]! - terms[(seat + 1) * widest + row[seat + 1]!]!;
-    return number + terms[seat * widest + next]!;
+    let stateIndex =
+      position === 0 ? this.start : this.start - terms[position * widest + row[position]!]!;
+    // Interchangeable acceptors stay sorted, so the rows in between move down by one position.
+    for (; positions.last[position] === 0 && row[position + 1]! < nextRow; position++)
+      stateIndex +=
+        terms[position * widest + row[position + 1]!]! -
+        terms[(position + 1) * widest + row[position + 1]!]!;
+    return stateIndex + terms[position * widest + nextRow]!;
   }
 
-  /** Puts the first seat into this row. */
+  /** Selects the state of the line in which the first position has this row. */
   look(row: number): void {
     this.row[0] = row;
     this.entries[this.seats.acceptor[0]!] = this.facts[0]!.entry[row]!;
   }
 }
 
-/** The last of the terms from `first` on that is not above the number; they ascend. Most often it is that of row `guess`. */
-function lastUpTo(
-  number: number,
+/**
+ * Returns the last row whose rank term is at most `stateIndex`. Terms ascend from `firstTerm`, and
+ * the search starts at row `guess`, which is usually right.
+ */
+function findRowByTerm(
+  stateIndex: number,
   terms: Int32Array,
-  first: number,
-  rows: number,
+  firstTerm: number,
+  rowCount: number,
   guess: number,
 ): number {
   let low = 0;
-  let high = rows;
-  if (terms[first + guess]! <= number) low = guess;
+  let high = rowCount;
+  if (terms[firstTerm + guess]! <= stateIndex) low = guess;
   else high = guess;
   for (let step = 1; low + step < high; step *= 2) {
-    if (terms[first + low + step]! > number) {
+    if (terms[firstTerm + low + step]! > stateIndex) {
       high = low + step;
       break;
     }
   }
   while (high - low > 1) {
     const middle = (low + high) >>> 1;
-    if (terms[first + middle]! <= number) low = middle;
+    if (terms[firstTerm + middle]! <= stateIndex) low = middle;
     else high = middle;
   }
   return low;

@@ -1,6 +1,7 @@
 /**
- * What leaders may propose in the states of a line (see line-shapes.ts). That depends on what they hear from each acceptor;
- * many rows sound the same, so the leaders are asked once for each way in which all others can sound.
+ * Caches the proposals that are enabled in the states of a line (see line.ts). They depend only on
+ * each acceptor's promises, and many rows have the same promises. So the leaders' guards are
+ * evaluated once per combination of promises at the other positions.
  */
 import { setBits } from './bits.js';
 import { lowestBit } from '../space/inputs.js';
@@ -10,55 +11,62 @@ import type { Space } from '../space/space.js';
 import { classes } from '../space/symmetry.js';
 
 export interface Offer {
-  /** The rows of the first seat in which something may be proposed, as bits. */
+  /** The bitset of the first-position rows in which any proposal is enabled. */
   readonly rows: Uint32Array;
-  /** For each proposal the rows of the first seat in which it may be made, as bits. */
+  /** For each proposal, the bitset of the first-position rows in which it is enabled. */
   readonly leaps: readonly { readonly way: Leap; readonly rows: Uint32Array }[];
-  /** By what is heard from the first seat: how many proposals may be made. */
+  /** The number of enabled proposals, by the first position's promise class. */
   readonly proposals: Uint8Array;
 }
 
 export class Offers {
-  /** By what is heard from the others; null if nothing may be proposed. */
+  /** The results by the other positions' promise key. Null means that no proposal is enabled. */
   private readonly known = new Map<number, Offer | null>();
-  /** For each row of the first seat a number for what is heard from it. */
+  /** The promise class of each row at the first position. */
   readonly fromFirst: Int32Array;
-  /** The same for every seat, but so that the numbers of all others add up to one for all that is heard from them. */
+  /**
+   * The promise class of each position and row, weighted so that the sum over the other positions
+   * is a unique key.
+   */
   readonly heard: readonly Float64Array[];
-  /** For each thing that can be heard from the first seat the rows with it, and one of them. */
+  /**
+   * The bitset of first-position rows in each promise class. `representativeRows` has one row of
+   * each.
+   */
   private readonly rows: Uint32Array[] = [];
   private readonly examples: number[] = [];
   private readonly first: number;
-  /** With very many acceptors the sums are not exact; then nothing is remembered. */
+  /** False if there are so many acceptors that the keys lose precision. Nothing is cached then. */
   private readonly isExact: boolean;
 
   constructor(
     private readonly space: Space,
-    seats: Seats,
+    positions: Seats,
     private readonly sheet: Sheet,
     private readonly facts: readonly RowFacts[],
     private readonly proposals: readonly Proposals[],
   ) {
-    const byKind = new Map<RowFacts, Int32Array>();
-    const numbers = facts.map((rows, seat) => {
-      if (!byKind.has(rows)) byKind.set(rows, this.heardFrom(seats.acceptor[seat]!, rows));
-      return byKind.get(rows)!;
+    const classesByTable = new Map<RowFacts, Int32Array>();
+    const promiseClasses = facts.map((rows, position) => {
+      if (!classesByTable.has(rows))
+        classesByTable.set(rows, this.heardFrom(positions.acceptor[position]!, rows));
+      return classesByTable.get(rows)!;
     });
-    this.fromFirst = numbers[0]!;
+    this.fromFirst = promiseClasses[0]!;
     let weight = 1;
-    this.heard = numbers.map((heard, seat) => {
-      const weighted = Float64Array.from(heard, (number) => number * weight);
-      if (seat > 0) weight *= Math.max(...heard) + 1;
+    this.heard = promiseClasses.map((rowClasses, position) => {
+      const weighted = Float64Array.from(rowClasses, (classId) => classId * weight);
+      if (position > 0) weight *= Math.max(...rowClasses) + 1;
       return weighted;
     });
     this.isExact = weight <= Number.MAX_SAFE_INTEGER;
-    this.first = seats.acceptor[0]!;
-    for (const [row, number] of this.fromFirst.entries()) {
-      if (number === this.rows.length) {
+    this.first = positions.acceptor[0]!;
+    for (const [row, classId] of this.fromFirst.entries()) {
+      if (classId === this.rows.length) {
         this.rows.push(this.noRows());
         this.examples.push(row);
       }
-      this.rows[number]![row >>> 5]! |= 1 << (row & 31);
+      this.rows[classId]![row >>> 5]! |= 1 << (row & 31);
     }
   }
 
@@ -66,46 +74,53 @@ export class Offers {
     return new Uint32Array((this.facts[0]!.entry.length + 31) >>> 5);
   }
 
-  /** For each row of the acceptor a number, from zero on: with the same one, these leaders hear the same. */
+  /** Numbers the acceptor's rows from 0, so that rows with the same promises share a number. */
   private heardFrom(acceptor: number, { entry }: RowFacts): Int32Array {
     const { leader, blocks } = this.space;
     return classes(
-      Array.from(entry, (at) =>
-        this.proposals.map(({ ballot }) => leader.heard(ballot, acceptor, blocks.row[at]!)),
+      Array.from(entry, (blockEntry) =>
+        this.proposals.map(({ ballot }) => leader.heard(ballot, acceptor, blocks.row[blockEntry]!)),
       ),
     );
   }
 
-  /** What may be proposed where `heard` is heard from the others, whose entries these are. */
-  at(heard: number, entries: Int32Array): Offer | null {
-    const known = this.known.get(heard);
-    if (known !== undefined) return known;
-    const offer = this.ask(entries);
-    if (this.isExact) this.known.set(heard, offer);
-    return offer;
+  /**
+   * Returns the enabled proposals, given the promise key and the entries of the other positions.
+   */
+  at(promiseKey: number, entries: Int32Array): Offer | null {
+    const cached = this.known.get(promiseKey);
+    if (cached !== undefined) return cached;
+    const enabled = this.ask(entries);
+    if (this.isExact) this.known.set(promiseKey, enabled);
+    return enabled;
   }
 
   private ask(entries: Int32Array): Offer | null {
-    const leaps = new Map<Leap, Uint32Array>();
+    const rowsByMove = new Map<Leap, Uint32Array>();
     const proposals = new Uint8Array(this.examples.length);
-    const any = this.noRows();
-    for (let heard = 0; heard < proposals.length; heard++) {
-      entries[this.first] = this.facts[0]!.entry[this.examples[heard]!]!;
+    const anyEnabledRows = this.noRows();
+    for (let classId = 0; classId < proposals.length; classId++) {
+      entries[this.first] = this.facts[0]!.entry[this.examples[classId]!]!;
       for (const { ballot, ways } of this.proposals) {
         for (
           let values = this.space.leader.fresh(ballot, this.sheet.sent, entries);
           values !== 0;
           values &= values - 1
         ) {
-          const way = ways[lowestBit(values)]!;
-          if (!leaps.has(way)) leaps.set(way, this.noRows());
-          setBits(leaps.get(way)!, 0, this.rows[heard]!, any.length);
-          if (proposals[heard]!++ === 0) setBits(any, 0, this.rows[heard]!, any.length);
+          const move = ways[lowestBit(values)]!;
+          if (!rowsByMove.has(move)) rowsByMove.set(move, this.noRows());
+          setBits(rowsByMove.get(move)!, 0, this.rows[classId]!, anyEnabledRows.length);
+          if (proposals[classId]!++ === 0)
+            setBits(anyEnabledRows, 0, this.rows[classId]!, anyEnabledRows.length);
         }
       }
     }
-    return leaps.size === 0
+    return rowsByMove.size === 0
       ? null
-      : { rows: any, leaps: [...leaps].map(([way, rows]) => ({ way, rows })), proposals };
+      : {
+          rows: anyEnabledRows,
+          leaps: [...rowsByMove].map(([move, rows]) => ({ way: move, rows })),
+          proposals,
+        };
   }
 }

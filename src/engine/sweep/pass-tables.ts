@@ -1,4 +1,7 @@
-/** What a pass over a sheet looks up: what the rows of its acceptors do, and where messages of leaders lead. */
+/**
+ * The lookup tables for one pass over a state bitset: the steps of each acceptor row, and the
+ * targets of leader messages.
+ */
 import { firstEntry } from '../space/blocks.js';
 import { lowestBit } from '../space/inputs.js';
 import type { Lifts } from '../space/lifts.js';
@@ -8,146 +11,172 @@ import { leapsFrom } from './sheets.js';
 import type { Space } from '../space/space.js';
 import type { Watch } from '../invariants/watch.js';
 
-/** Of the whole sweep. */
+/** The data that all passes of a sweep share. */
 export interface PassSources {
   readonly space: Space;
   readonly sheets: Sheets;
   readonly lifts: Lifts;
-  /** For each kind of acceptor: row of the table -> messages said. */
+  /** For each machine, the number of messages sent in each table row. */
   readonly said: readonly Int32Array[];
-  /** For each kind of acceptor room for what its rows are met (see RowFacts). */
+  /** For each machine, the storage for `RowTable.visitCounts`. */
   readonly met: readonly Float64Array[];
 }
 
-/** What is counted, for each length of runs. */
+/** The state counts, step counts and out-degree histograms, each indexed by run length. */
 export interface LevelTally {
   readonly states: Float64Array;
-  /** By input, then prepare and accept. */
+  /** Per run length, the step counts by input, then of prepares and accepts. */
   readonly counts: Float64Array;
   readonly degrees: Float64Array;
 }
 
-/** What a sweep gives to its passes. */
+/** Everything that a pass needs from its sweep. */
 export interface PassMeans extends PassSources {
   readonly watch: Watch;
   readonly tally: LevelTally;
-  /** Marks states of a sheet as reached: those from number `to` on that are set in the first `words` words of `states`. */
-  readonly reach: (sheet: Sheet, to: number, states: Uint32Array, words: number) => void;
+  /**
+   * Marks states as reached, by ORing the first `words` words of `states` into the bitset at
+   * `firstState`.
+   */
+  readonly reach: (bitset: Sheet, firstState: number, states: Uint32Array, words: number) => void;
 }
 
-/** Where a message of a leader leads. */
+/** The effect of one leader message: the target bitset, and how rows map into it. */
 export interface Leap {
   readonly sheet: Sheet;
-  /** For each seat: row here -> row there. */
+  /** For each position, maps a source row to its row in the target bitset. */
   readonly rows: readonly Int32Array[];
-  /** For each seat and row the term there, seat by seat, -1 where a row leads nowhere; null if rows may come out of order. */
+  /**
+   * The target's rank term for each position and source row, or -1 if the row has no target. Null
+   * if the mapping can change the order of rows.
+   */
   readonly terms: Int32Array | null;
 }
 
 export interface Proposals {
   readonly ballot: number;
-  /** By value; null where it was proposed. */
+  /** The move for each value, or null if the value cannot be proposed. */
   readonly ways: readonly (Leap | null)[];
 }
 
-/** For each row of a kind of acceptor. */
+/** The properties of one machine's rows in one bitset, as arrays indexed by row. */
 export interface RowFacts {
   readonly entry: Int32Array;
   readonly said: Int32Array;
-  /** As in the blocks. */
+  /** The masks of the same name in `Blocks`. */
   readonly votes: Int32Array;
   readonly settled: Int32Array;
-  /** Inputs that break a step invariant. */
+  /** The mask of the available inputs that violate a step invariant. */
   readonly broken: Int32Array;
-  /** Where its steps begin; they end where those of the next row begin. */
+  /** The index of the row's first step. Its steps end where those of the next row begin. */
   readonly from: Int32Array;
-  /** For each step the row after it. */
+  /** The target row of each step. */
   readonly to: Int32Array;
-  /** For each step its input. */
+  /** The input of each step. */
   readonly input: Int32Array;
-  /** To be counted: for each length of runs and row how often an acceptor in it was met. Zeros before and after: the sheets use the same memory, one after the other. */
+  /**
+   * How often an acceptor was seen in each row, by run length. Passes reuse this memory, so it is
+   * zero before and after each pass.
+   */
   readonly met: Float64Array;
 }
 
-/** For each kind of acceptor what its rows do; `lengths`: how many lengths of runs there are. */
-export const factsOf = (sources: PassSources, sheet: Sheet, lengths: number): RowFacts[] =>
-  sheet.places.map((_, kind) => factsOfKind(sources, sheet, kind, lengths));
+/** Builds the row table of each machine. `lengthCount` is the number of possible run lengths. */
+export const factsOf = (sources: PassSources, bitset: Sheet, lengthCount: number): RowFacts[] =>
+  bitset.places.map((_, machineId) => buildRowTable(sources, bitset, machineId, lengthCount));
 
-function factsOfKind(
+function buildRowTable(
   { space, said, met }: PassSources,
-  { places, numbers, sent, block }: Sheet,
-  kind: number,
-  lengths: number,
+  { places: rowOffsets, numbers, sent: sentMessages, block }: Sheet,
+  machineId: number,
+  lengthCount: number,
 ): RowFacts {
   const { blocks, inputs } = space;
-  const available = sent | inputs.spontaneous;
-  const width = inputs.actions.length;
-  const first = firstEntry(blocks, blocks.kindOf.indexOf(kind), block);
-  const entry = places[kind]!.map((place) => first + place);
+  const availableInputs = sentMessages | inputs.spontaneous;
+  const inputCount = inputs.actions.length;
+  const baseEntry = firstEntry(blocks, blocks.kindOf.indexOf(machineId), block);
+  const entry = rowOffsets[machineId]!.map((rowOffset) => baseEntry + rowOffset);
   const [from, to, input] = [new Int32Array(entry.length + 1), [] as number[], [] as number[]];
-  for (const [row, at] of entry.entries()) {
+  for (const [row, blockEntry] of entry.entries()) {
     from[row] = input.length;
-    for (let open = blocks.changes[at]! & available; open !== 0; open &= open - 1) {
-      input.push(lowestBit(open));
-      to.push(numbers[kind]![blocks.next[at * width + lowestBit(open)]!]!);
+    for (
+      let pendingInputs = blocks.changes[blockEntry]! & availableInputs;
+      pendingInputs !== 0;
+      pendingInputs &= pendingInputs - 1
+    ) {
+      input.push(lowestBit(pendingInputs));
+      to.push(
+        numbers[machineId]![blocks.next[blockEntry * inputCount + lowestBit(pendingInputs)]!]!,
+      );
     }
   }
   from[entry.length] = input.length;
   return {
     entry,
-    said: entry.map((at) => said[kind]![blocks.row[at]!]!),
-    votes: entry.map((at) => blocks.votes[at]!),
-    settled: entry.map((at) => blocks.settled[at]!),
-    broken: entry.map((at) => blocks.broken[at]! & available),
+    said: entry.map((blockEntry) => said[machineId]![blocks.row[blockEntry]!]!),
+    votes: entry.map((blockEntry) => blocks.votes[blockEntry]!),
+    settled: entry.map((blockEntry) => blocks.settled[blockEntry]!),
+    broken: entry.map((blockEntry) => blocks.broken[blockEntry]! & availableInputs),
     from,
     to: Int32Array.from(to),
     input: Int32Array.from(input),
-    met: met[kind]!.subarray(0, lengths * entry.length),
+    met: met[machineId]!.subarray(0, lengthCount * entry.length),
   };
 }
 
-/** Where messages of leaders lead from this sheet. */
+/** Builds the moves for all leader messages that can be sent from this bitset. */
 export function waysFrom(
-  { space, lifts, sheets }: PassSources,
-  from: Sheet,
+  { space, lifts: blockTransitions, sheets: sweepLayout }: PassSources,
+  source: Sheet,
 ): { readonly prepares: Leap[]; readonly proposals: Proposals[] } {
   const { ballots, values } = space.inputs;
-  const leaps = leapsFrom(space, lifts, from.sent)!;
-  const ways = leaps.map(({ sent, places }): Leap => {
-    const sheet = sheets.bySent.get(sent)!;
-    const rows = Array.from(sheets.seats.acceptor, (acceptor, seat) => {
-      const kind = sheets.seats.kind[seat]!;
-      return from.places[kind]!.map(
-        (place) => sheet.numbers[kind]![places === null ? place : places[acceptor]![place]!] ?? -1,
+  const messages = leapsFrom(space, blockTransitions, source.sent)!;
+  const moves = messages.map(({ sent: sentMessages, places: rowOffsets }): Leap => {
+    const bitset = sweepLayout.bySent.get(sentMessages)!;
+    const rows = Array.from(sweepLayout.seats.acceptor, (acceptor, position) => {
+      const machineId = sweepLayout.seats.kind[position]!;
+      return source.places[machineId]!.map(
+        (rowOffset) =>
+          bitset.numbers[machineId]![
+            rowOffsets === null ? rowOffset : rowOffsets[acceptor]![rowOffset]!
+          ] ?? -1,
       );
     });
-    return { sheet, rows, terms: rows.every(isInOrder) ? termsOf(from, sheet, rows) : null };
+    return {
+      sheet: bitset,
+      rows,
+      terms: rows.every(preservesOrder) ? buildTargetTerms(source, bitset, rows) : null,
+    };
   });
-  const wayOf = (proposal: number): Leap | null =>
-    ways[leaps.findIndex(({ bit }) => bit === ballots + proposal)] ?? null;
+  const moveFor = (proposal: number): Leap | null =>
+    moves[messages.findIndex(({ bit }) => bit === ballots + proposal)] ?? null;
   const proposals = Array.from({ length: ballots }, (_, index) => ({
     ballot: index + 1,
-    ways: Array.from({ length: values }, (_, value) => wayOf(index * values + value)),
+    ways: Array.from({ length: values }, (_, value) => moveFor(index * values + value)),
   }));
   return {
-    prepares: ways.filter((_, way) => leaps[way]!.bit < ballots),
-    proposals: proposals.filter((each) => each.ways.some((way) => way !== null)),
+    prepares: moves.filter((_, moveIndex) => messages[moveIndex]!.bit < ballots),
+    proposals: proposals.filter((ballotMoves) => ballotMoves.ways.some((move) => move !== null)),
   };
 }
 
-function termsOf(
-  { widest: here }: Sheet,
+function buildTargetTerms(
+  { widest: sourceMaxRows }: Sheet,
   { terms, widest }: Sheet,
   rows: readonly Int32Array[],
 ): Int32Array {
-  const result = new Int32Array(rows.length * here);
-  for (const [seat, map] of rows.entries())
-    map.forEach(
-      (there, row) => (result[seat * here + row] = there < 0 ? -1 : terms[seat * widest + there]!),
+  const result = new Int32Array(rows.length * sourceMaxRows);
+  for (const [position, rowMap] of rows.entries())
+    rowMap.forEach(
+      (targetRow, row) =>
+        (result[position * sourceMaxRows + row] =
+          targetRow < 0 ? -1 : terms[position * widest + targetRow]!),
     );
   return result;
 }
 
-/** No row comes before one that was before it; those that lead nowhere do not count. */
-const isInOrder = (rows: Int32Array): boolean =>
-  rows.filter((row) => row >= 0).every((row, at, others) => at === 0 || row > others[at - 1]!);
+/** Returns whether the map preserves the order of rows, ignoring rows without a target. */
+const preservesOrder = (rows: Int32Array): boolean =>
+  rows
+    .filter((row) => row >= 0)
+    .every((row, index, mappedRows) => index === 0 || row > mappedRows[index - 1]!);

@@ -1,4 +1,4 @@
-/** Counts the states of the lines of a sheet by the length of runs, and the steps out of them. */
+/** Counts the states of a bitset's lines, and their outgoing steps, by run length. */
 import { numbersIn } from './bits.js';
 import { lowestBit } from '../space/inputs.js';
 import type { Line } from './line.js';
@@ -7,14 +7,16 @@ import type { PassMeans, RowFacts } from './pass-tables.js';
 import { MAX_DEGREE } from '../bfs/part.js';
 import type { Shape } from './line-shapes.js';
 
-const degreeAt = (length: number, degree: number): number =>
+const degreeIndex = (length: number, degree: number): number =>
   length * (MAX_DEGREE + 1) + Math.min(degree, MAX_DEGREE);
 
 export class Counter {
-  /** Of a level: one for each input, then prepares and proposals. */
+  /** The number of step counters per level: one per input, plus prepares and proposals. */
   private readonly columns: number;
 
-  /** `sent`: messages of leaders, but for those in the first state. */
+  /**
+   * `baseLength` is the number of leader messages, minus the number of messages in the start state.
+   */
   constructor(
     private readonly means: PassMeans,
     private readonly facts: readonly RowFacts[],
@@ -25,38 +27,43 @@ export class Counter {
     this.columns = means.space.inputs.actions.length + 2;
   }
 
-  /** Counts what does not follow from the shape alone: the steps of the other seats, proposals, and all steps out of each state. */
-  count(line: Line, shape: Shape, offer: Offer | null): void {
+  /**
+   * Counts what the pattern alone does not determine: the other positions' rows, the proposals, and
+   * the out-degrees.
+   */
+  count(line: Line, pattern: Shape, enabledProposals: Offer | null): void {
     const {
-      facts,
+      facts: rowTables,
       means: {
         tally: { degrees },
       },
     } = this;
-    const { lines, said, states, steps } = shape;
-    const others = this.sent + line.said;
-    const taken = this.prepares + line.steps;
+    const { lines, said, states, steps } = pattern;
+    const otherMessages = this.sent + line.said;
+    const otherSteps = this.prepares + line.steps;
     lines[line.said]!++;
-    for (let seat = 1; seat < facts.length; seat++) {
-      const { met, entry } = facts[seat]!;
+    for (let position = 1; position < rowTables.length; position++) {
+      const { met, entry } = rowTables[position]!;
       for (
-        let more = 0, at = (others + said) * entry.length + line.row[seat]!;
-        more < states.length;
-        more++, at += entry.length
+        let extraMessages = 0, index = (otherMessages + said) * entry.length + line.row[position]!;
+        extraMessages < states.length;
+        extraMessages++, index += entry.length
       )
-        met[at]! += states[more]!;
+        met[index]! += states[extraMessages]!;
     }
-    for (let at = 0; at < steps.length; at += 3)
-      degrees[degreeAt(others + steps[at]!, taken + steps[at + 1]!)]! += steps[at + 2]!;
-    if (offer !== null) this.countProposals(others, taken, shape, offer);
+    for (let index = 0; index < steps.length; index += 3)
+      degrees[degreeIndex(otherMessages + steps[index]!, otherSteps + steps[index + 1]!)]! +=
+        steps[index + 2]!;
+    if (enabledProposals !== null)
+      this.countProposals(otherMessages, otherSteps, pattern, enabledProposals);
   }
 
-  /** Counts proposals, and the states from which there are any once more: as those with more steps. */
+  /** Counts the proposals, and moves the states that have any to their higher out-degree. */
   private countProposals(
-    others: number,
-    taken: number,
+    otherMessages: number,
+    otherSteps: number,
     { rows, first }: Shape,
-    offer: Offer,
+    enabledProposals: Offer,
   ): void {
     const {
       columns,
@@ -65,55 +72,61 @@ export class Counter {
       },
     } = this;
     const { said, from } = this.facts[0]!;
-    const heard = this.offers!.fromFirst;
+    const promiseClasses = this.offers!.fromFirst;
     for (let word = 0; word < rows.length; word++) {
       for (
-        let rest = rows[word]! & offer.rows[(first >>> 5) + word]!;
-        rest !== 0;
-        rest &= rest - 1
+        let remainingBits = rows[word]! & enabledProposals.rows[(first >>> 5) + word]!;
+        remainingBits !== 0;
+        remainingBits &= remainingBits - 1
       ) {
-        const row = first + word * 32 + lowestBit(rest);
-        const length = others + said[row]!;
-        const degree = taken + from[row + 1]! - from[row]!;
-        const proposals = offer.proposals[heard[row]!]!;
+        const row = first + word * 32 + lowestBit(remainingBits);
+        const length = otherMessages + said[row]!;
+        const degree = otherSteps + from[row + 1]! - from[row]!;
+        const proposals = enabledProposals.proposals[promiseClasses[row]!]!;
         counts[(length + 1) * columns - 1]! += proposals;
-        degrees[degreeAt(length, degree)]!--;
-        degrees[degreeAt(length, degree + proposals)]!++;
+        degrees[degreeIndex(length, degree)]!--;
+        degrees[degreeIndex(length, degree + proposals)]!++;
       }
     }
   }
 
-  /** Adds up what follows from how often shapes and rows were met. To be called once, at the end. */
-  end(shapes: readonly Shape[]): void {
+  /**
+   * Converts the visit counts of patterns and rows to state and step counts. Call it once, at the
+   * end.
+   */
+  end(patterns: readonly Shape[]): void {
     const {
       columns,
       means: { tally },
     } = this;
-    const { said: saidIn, met: metFirst } = this.facts[0]!;
-    for (const { lines, rows, first, said, states } of shapes) {
-      const list = numbersIn(rows);
-      for (let others = 0; others < lines.length; others++) {
-        const times = lines[others]!;
-        if (times === 0) continue;
-        for (let more = 0; more < states.length; more++) {
-          const number = states[more]!;
-          const length = this.sent + others + said + more;
-          tally.states[length]! += times * number;
-          tally.counts[(length + 1) * columns - 2]! += times * number * this.prepares;
+    const { said: messagesByRow, met: firstVisitCounts } = this.facts[0]!;
+    for (const { lines, rows, first, said, states } of patterns) {
+      const rowIndices = numbersIn(rows);
+      for (let otherMessages = 0; otherMessages < lines.length; otherMessages++) {
+        const occurrences = lines[otherMessages]!;
+        if (occurrences === 0) continue;
+        for (let extraMessages = 0; extraMessages < states.length; extraMessages++) {
+          const stateCount = states[extraMessages]!;
+          const length = this.sent + otherMessages + said + extraMessages;
+          tally.states[length]! += occurrences * stateCount;
+          tally.counts[(length + 1) * columns - 2]! += occurrences * stateCount * this.prepares;
         }
-        for (const bit of list)
-          metFirst[(this.sent + others + saidIn[first + bit]!) * saidIn.length + first + bit]! +=
-            times;
+        for (const bit of rowIndices)
+          firstVisitCounts[
+            (this.sent + otherMessages + messagesByRow[first + bit]!) * messagesByRow.length +
+              first +
+              bit
+          ]! += occurrences;
       }
     }
     for (const { from, input, met, said } of new Set(this.facts)) {
-      for (let at = 0; at < met.length; at++) {
-        const times = met[at]!;
-        if (times === 0) continue;
-        const row = at % said.length;
-        const base = ((at - row) / said.length) * columns;
+      for (let index = 0; index < met.length; index++) {
+        const occurrences = met[index]!;
+        if (occurrences === 0) continue;
+        const row = index % said.length;
+        const base = ((index - row) / said.length) * columns;
         for (let step = from[row]!; step < from[row + 1]!; step++)
-          tally.counts[base + input[step]!]! += times;
+          tally.counts[base + input[step]!]! += occurrences;
       }
       met.fill(0);
     }

@@ -1,90 +1,114 @@
 /**
- * One sheet for several threads. A *stripe* is all states in which the acceptor of the last seat has the same row; each thread takes the
- * next one that nobody has. A step raises the row of one acceptor, so a state comes from a state of the same stripe with a smaller number, or
- * from an earlier stripe: where the last seat is of its own kind, from one whose row has a step to this one. Where acceptors may be
- * exchanged their rows are sorted, and what has row p in the seat before comes from stripe p as well, when an acceptor has overtaken the one that was last.
+ * Lets several threads process one bitset. A stripe is the set of states with the same row at the
+ * last position, and each thread claims the next free stripe.
+ *
+ * A step raises one acceptor's row, so a state's predecessors are earlier in the same stripe or in
+ * an earlier stripe. If the last acceptor is not interchangeable, that is a stripe whose row has a
+ * step to this one. If it is, rows are kept sorted, and a state with second-to-last row p can also
+ * come from stripe p, when an acceptor overtakes the last one.
  */
 import type { RowFacts } from './pass-tables.js';
 import type { Seats, Sheet } from './sheet.js';
 
-/** Smaller sheets are done before others could join in. */
-const LEAST = 2 ** 20;
-/** Where a thread's share of a layer is so many times a sheet, who is done finds another one. */
-const FEW = 2;
-/** Looks at a stripe before its thread is left to sleep. */
-const LOOKS = 2000;
+/** Smaller bitsets are finished before other threads could join. */
+const MIN_STRIPED_STATES = 2 ** 20;
+/**
+ * A bitset is not worth striping if a thread's share of the layer is at least this many times its
+ * size.
+ */
+const SHARE_FACTOR = 2;
+/** How often a thread polls a stripe before it sleeps. */
+const SPIN_COUNT = 2000;
 
-/** The last seat may be exchanged with the one before it. */
+/** Returns whether the last two positions are interchangeable. */
 export const isSorted = ({ last }: Seats): boolean => last.at(-2) === 0;
 
-/** For each row of the last seat those from which a step leads to it: its stripe waits for theirs. */
+/**
+ * Returns, for each row of the last position, the rows with a step to it. Its stripe depends on
+ * theirs.
+ */
 export function rowsBefore({ entry, from, to }: RowFacts): number[][] {
-  const before = Array.from(entry, (): number[] => []);
+  const dependencies = Array.from(entry, (): number[] => []);
   for (let row = 0; row < entry.length; row++)
-    for (let step = from[row]!; step < from[row + 1]!; step++) before[to[step]!]!.push(row);
-  return before;
+    for (let step = from[row]!; step < from[row + 1]!; step++) dependencies[to[step]!]!.push(row);
+  return dependencies;
 }
 
 export interface Front {
-  /** The next stripe that nobody has taken; -1 if there is none. */
+  /** Claims the next free stripe, or returns -1 if none is left. */
   readonly take: () => number;
-  /** All states of the stripe in which the row of the seat before the last is below this can be gone over. `before`: the stripes that it waits for. Waits a while for more than were known. */
-  readonly openTo: (stripe: number, before: readonly number[], known: number) => number;
-  /** Tells that the stripe is done. */
+  /**
+   * Returns the bound on the second-to-last row below which the stripe's states are ready, given
+   * the stripes that it depends on. Waits briefly if the bound does not exceed `previousBound`.
+   */
+  readonly openTo: (
+    stripe: number,
+    dependencies: readonly number[],
+    previousBound: number,
+  ) => number;
+  /** Marks the stripe as finished. */
   readonly close: (stripe: number) => void;
 }
 
-/** How many stripes the sheet has. */
-export const stripesOf = ({ places }: Sheet, { kind }: Seats): number =>
-  places[kind.at(-1)!]!.length;
+/** Returns the number of stripes in the bitset. */
+export const stripesOf = ({ places: rowOffsets }: Sheet, { kind: machineId }: Seats): number =>
+  rowOffsets[machineId.at(-1)!]!.length;
 
-/** Whether others can join the thread that goes over this sheet. */
-export const isWide = ({ size }: Sheet, { rank }: Seats, least = LEAST): boolean =>
-  rank.length > 2 && size >= least;
+/** Returns whether the bitset is large enough, and has enough acceptors, for several threads. */
+export const isWide = ({ size }: Sheet, { rank }: Seats, minStates = MIN_STRIPED_STATES): boolean =>
+  rank.length > 2 && size >= minStates;
 
-/** Of the sheets of a layer that have states those for which others would have to wait: the largest, and those that are taken last. */
-export function waitedFor(reached: readonly Sheet[], threads: number): Sheet[] {
-  const all = reached.reduce((sum, { size }) => sum + size, 0);
-  return reached.filter(
-    ({ size }, at) => at >= reached.length - threads || size * FEW * threads > all,
+/**
+ * Returns the bitsets of a layer that could keep other threads waiting: the largest and the last
+ * ones.
+ */
+export function waitedFor(reachedBitsets: readonly Sheet[], threads: number): Sheet[] {
+  const totalSize = reachedBitsets.reduce((sum, { size }) => sum + size, 0);
+  return reachedBitsets.filter(
+    ({ size }, index) =>
+      index >= reachedBitsets.length - threads || size * SHARE_FACTOR * threads > totalSize,
   );
 }
 
-/** How many stripes are taken, and for each whether it is done. */
+/** Allocates the shared counter of claimed stripes, followed by a finished flag per stripe. */
 export const frontMemory = (stripes: number): SharedArrayBuffer =>
   new SharedArrayBuffer((1 + stripes) * 4);
 
-/** `sorted`: see isSorted; `patience`: milliseconds to wait for the others before control is given back; `check` throws if one of them has failed. */
+/**
+ * Creates a thread's view of the stripe scheduler. `maxWaitMs` limits each wait for other threads,
+ * and `throwIfFailed` throws if one of them has failed.
+ */
 export function frontIn(
   memory: SharedArrayBuffer,
-  sorted: boolean,
-  patience: number,
-  check: () => void,
+  isInterchangeable: boolean,
+  maxWaitMs: number,
+  throwIfFailed: () => void,
 ): Front {
   const view = new Int32Array(memory);
   const isDone = (stripe: number): boolean => Atomics.load(view, 1 + stripe) === 1;
-  /** All stripes before this one are done. */
-  let done = 0;
-  const openNow = (stripe: number, before: readonly number[]): number => {
-    while (done < stripe && isDone(done)) done++;
-    if (done === stripe) return Infinity;
-    if (!before.every((other) => other < done || isDone(other))) return 0;
-    return sorted ? done : Infinity;
+  /** All stripes before this one are finished. */
+  let firstUnfinished = 0;
+  const currentBound = (stripe: number, dependencies: readonly number[]): number => {
+    while (firstUnfinished < stripe && isDone(firstUnfinished)) firstUnfinished++;
+    if (firstUnfinished === stripe) return Infinity;
+    if (!dependencies.every((dependency) => dependency < firstUnfinished || isDone(dependency)))
+      return 0;
+    return isInterchangeable ? firstUnfinished : Infinity;
   };
   return {
     take: () => {
       const stripe = Atomics.add(view, 0, 1);
       return stripe < view.length - 1 ? stripe : -1;
     },
-    openTo: (stripe, before, known) => {
-      check();
-      for (let looks = 0; looks < LOOKS; looks++) {
-        const open = openNow(stripe, before);
-        if (open > known) return open;
+    openTo: (stripe, dependencies, previousBound) => {
+      throwIfFailed();
+      for (let spin = 0; spin < SPIN_COUNT; spin++) {
+        const bound = currentBound(stripe, dependencies);
+        if (bound > previousBound) return bound;
       }
-      // The first that is not done: more can be open only after it.
-      Atomics.wait(view, 1 + done, 0, patience);
-      return openNow(stripe, before);
+      // Wait for the first unfinished stripe, because the ready bound can only rise with it.
+      Atomics.wait(view, 1 + firstUnfinished, 0, maxWaitMs);
+      return currentBound(stripe, dependencies);
     },
     close: (stripe) => {
       Atomics.store(view, 1 + stripe, 1);
@@ -93,6 +117,6 @@ export function frontIn(
   };
 }
 
-/** Whether stripes are left. */
+/** Returns whether any stripe is still unclaimed. */
 export const hasStripes = (memory: SharedArrayBuffer): boolean =>
   Atomics.load(new Int32Array(memory), 0) < memory.byteLength / 4 - 1;

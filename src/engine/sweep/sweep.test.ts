@@ -22,43 +22,49 @@ import { sheetsOf } from './sheets.js';
 import type { SweepPart } from './sweep.js';
 import { Sweep } from './sweep.js';
 
-/** Null where the space cannot be laid out. */
-function sweep(protocol: Synod, options: ExploreOptions): Exploration | null {
+/** Explores by sweeping, or returns null if the space cannot be swept. */
+function exploreBySweeping(protocol: Synod, options: ExploreOptions): Exploration | null {
   const plan = planOf(protocol, options);
-  const sheets = sheetsOf(plan.space, Infinity);
-  if (sheets === null) return null;
-  const whole = new Sweep(plan.space, plan.goal, sheets);
-  return explorationOf(plan, whole.sum([toItsEnd(whole.run())]));
+  const sweepLayout = sheetsOf(plan.space, Infinity);
+  if (sweepLayout === null) return null;
+  const sweeper = new Sweep(plan.space, plan.goal, sweepLayout);
+  return explorationOf(plan, sweeper.sum([toItsEnd(sweeper.run())]));
 }
 
-/** All but the memory. */
-const facts = ({
+/** Drops the memory use and thread count, which differ between strategies. */
+const comparableFields = ({
   bytes: _,
   threads: __,
   ...exploration
 }: Exploration & { threads?: number }): unknown => exploration;
 const SYMMETRIES = ['none', 'acceptors', 'values', 'full'] as const;
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-/** What is looked at for each mutant: every symmetry, to the end and only until consensus breaks; `npm test` pairs the simplest of both and the hardest. */
-const WAYS = SYMMETRIES.flatMap((symmetry) =>
+/**
+ * The options tried for each mutant: every symmetry, with and without `exhaust`. `npm test` runs
+ * only the simplest and the hardest combination.
+ */
+const OPTION_SETS = SYMMETRIES.flatMap((symmetry) =>
   [true, false].map((exhaust) => ({ symmetry, exhaust })),
-).filter(({ symmetry, exhaust }) => SLOW || symmetry === (exhaust ? 'none' : 'full'));
+).filter(({ symmetry, exhaust }) => RUN_SLOW_TESTS || symmetry === (exhaust ? 'none' : 'full'));
 
 const canBeSwept = (id: string): boolean =>
   sheetsOf(planOf(synodWith(mutantNamed(id)!, 2, 2, 2), {}).space, Infinity) !== null;
-const SWEPT = MUTANTS.map(({ id }) => id).filter(canBeSwept);
-/** Those of which a shortest run that breaks agreement is known. */
-const BROKEN = KNOWN_LENGTHS.filter(
+const SWEEPABLE_IDS = MUTANTS.map(({ id }) => id).filter(canBeSwept);
+/** The mutants and bounds with a known shortest agreement violation. */
+const UNSAFE_CASES = KNOWN_LENGTHS.filter(
   ({ id, property, length, acceptors, ballots }) =>
-    property === undefined && length !== null && acceptors * ballots <= 9 && SWEPT.includes(id),
+    property === undefined &&
+    length !== null &&
+    acceptors * ballots <= 9 &&
+    SWEEPABLE_IDS.includes(id),
 ).map(({ id, acceptors, ballots, values }) => [id, acceptors, ballots, values] as const);
 
-describe('a sweep finds what a search finds', () => {
-  it('not where a step may say nothing or a crash loses something', () => {
+describe('the sweep agrees with the search', () => {
+  it('and is unavailable if a step sends no message or a crash loses state', () => {
     expect(['A1', 'P10', 'D1'].map(canBeSwept)).toEqual([false, false, false]);
-    expect(SWEPT.length).toBeGreaterThan(35);
-    expect(BROKEN.length).toBeGreaterThan(30);
+    expect(SWEEPABLE_IDS.length).toBeGreaterThan(35);
+    expect(UNSAFE_CASES.length).toBeGreaterThan(30);
   });
 
   it.each([
@@ -66,44 +72,51 @@ describe('a sweep finds what a search finds', () => {
     ['C1', 3, 2],
     ['C4', 2, 3],
   ] as const)(
-    'of a register, whose invariants are asked once for a line: %s (A=%i B=%i)',
+    'for a register, whose invariants are checked once per line: %s (A=%i B=%i)',
     (id, acceptors, ballots) => {
       const protocol = registerWith(
         REGISTER_MUTANTS.find((mutant) => mutant.id === id)!,
         acceptors,
         ballots,
       );
-      for (const way of WAYS) {
-        const swept = sweep(protocol, way)!;
+      for (const optionSet of OPTION_SETS) {
+        const swept = exploreBySweeping(protocol, optionSet)!;
         expect(
-          swept.properties.some(({ kind, holds }) => kind === 'state' && holds === false),
+          swept.properties.some(
+            ({ kind: machineId, holds }) => machineId === 'state' && holds === false,
+          ),
         ).toBe(true);
-        expect(facts(swept)).toEqual(facts(explore(protocol, { ...way, sweep: false })));
+        expect(comparableFields(swept)).toEqual(
+          comparableFields(explore(protocol, { ...optionSet, sweep: false })),
+        );
       }
     },
   );
 
-  /** `npm test` takes some of them. */
-  const SOME = SWEPT.filter((_, at) => SLOW || at % 8 === 0);
+  /** `npm test` runs a sample of the mutants. */
+  const SAMPLED_IDS = SWEEPABLE_IDS.filter((_, index) => RUN_SLOW_TESTS || index % 8 === 0);
 
-  it.each(SOME)(
-    '%s (A=2 B=2 V=2): states, levels, steps, findings and their runs; whole, and ended where consensus breaks',
+  it.each(SAMPLED_IDS)(
+    'for %s in states, levels, steps and counterexamples, with and without exhaust (A=2 B=2 V=2)',
     (id) => {
       const protocol = synodWith(mutantNamed(id)!, 2, 2, 2);
-      for (const way of WAYS)
-        expect(facts(sweep(protocol, way)!)).toEqual(
-          facts(explore(protocol, { ...way, sweep: false })),
+      for (const optionSet of OPTION_SETS)
+        expect(comparableFields(exploreBySweeping(protocol, optionSet)!)).toEqual(
+          comparableFields(explore(protocol, { ...optionSet, sweep: false })),
         );
     },
   );
 
-  it.each(SOME)('%s (A=3 B=2 V=2, A=2 B=2 V=1)', (id) => {
+  it.each(SAMPLED_IDS)('for %s at other bounds (A=3 B=2 V=2, A=2 B=2 V=1)', (id) => {
     for (const protocol of [
       synodWith(mutantNamed(id)!, 3, 2, 2),
       synodWith(mutantNamed(id)!, 2, 2, 1),
     ]) {
-      const swept = sweep(protocol, {});
-      if (swept !== null) expect(facts(swept)).toEqual(facts(explore(protocol, { sweep: false })));
+      const swept = exploreBySweeping(protocol, {});
+      if (swept !== null)
+        expect(comparableFields(swept)).toEqual(
+          comparableFields(explore(protocol, { sweep: false })),
+        );
     }
   });
 
@@ -114,16 +127,19 @@ describe('a sweep finds what a search finds', () => {
     [3, 2, 3],
     [2, 3, 2],
     [3, 1, 4],
-  ])('the reference (A=%i B=%i V=%i), every symmetry', (acceptors, ballots, values) => {
-    for (const symmetry of SYMMETRIES) {
-      const protocol = synod(acceptors, ballots, values);
-      expect(facts(sweep(protocol, { symmetry })!)).toEqual(
-        facts(explore(protocol, { symmetry, sweep: false })),
-      );
-    }
-  });
+  ])(
+    'for the reference protocol under every symmetry (A=%i B=%i V=%i)',
+    (acceptors, ballots, values) => {
+      for (const symmetry of SYMMETRIES) {
+        const protocol = synod(acceptors, ballots, values);
+        expect(comparableFields(exploreBySweeping(protocol, { symmetry })!)).toEqual(
+          comparableFields(explore(protocol, { symmetry, sweep: false })),
+        );
+      }
+    },
+  );
 
-  it('with flexible and grid quorums, whole and not', () => {
+  it('with flexible and grid quorums, with and without exhaust', () => {
     const protocols = [
       synod(3, 2, 2, { quorums: flexible(3, 2, 2) }),
       synod(4, 2, 2, { quorums: grid(2, 2) }),
@@ -131,28 +147,31 @@ describe('a sweep finds what a search finds', () => {
     ];
     for (const protocol of protocols) {
       for (const exhaust of [true, false])
-        expect(facts(sweep(protocol, { exhaust })!)).toEqual(
-          facts(explore(protocol, { exhaust, sweep: false })),
+        expect(comparableFields(exploreBySweeping(protocol, { exhaust })!)).toEqual(
+          comparableFields(explore(protocol, { exhaust, sweep: false })),
         );
     }
   });
 
-  it.each(BROKEN.filter((_, at) => SLOW || at % 4 === 0))(
-    '%s breaks agreement after as many actions, by the same run (A=%i B=%i V=%i)',
+  it.each(UNSAFE_CASES.filter((_, index) => RUN_SLOW_TESTS || index % 4 === 0))(
+    'on the counterexample by which %s violates agreement (A=%i B=%i V=%i)',
     (id, acceptors, ballots, values) => {
       const protocol = synodWith(mutantNamed(id)!, acceptors, ballots, values);
-      const [swept, searched] = [sweep(protocol, {})!, explore(protocol, { sweep: false })];
+      const [swept, searchResult] = [
+        exploreBySweeping(protocol, {})!,
+        explore(protocol, { sweep: false }),
+      ];
       expect(swept.verdict).toBe('unsafe');
-      expect(facts(swept)).toEqual(facts(searched));
+      expect(comparableFields(swept)).toEqual(comparableFields(searchResult));
     },
   );
 });
 
-describe('whatever the cluster is made of', () => {
+describe('the sweep agrees with the search on random clusters', () => {
   const machines: readonly AcceptorMachine[] = [
     referenceAcceptor,
     ...MUTANTS.flatMap(({ id, machine }) =>
-      machine !== undefined && SWEPT.includes(id) ? [machine(0, 3)] : [],
+      machine !== undefined && SWEEPABLE_IDS.includes(id) ? [machine(0, 3)] : [],
     ),
   ];
   const leaders = [referenceLeader, ...MUTANTS.flatMap(({ leader }) => leader ?? [])];
@@ -169,32 +188,34 @@ describe('whatever the cluster is made of', () => {
     quorums: fc.constantFrom(...quorums),
   });
 
-  it('acceptors of several kinds, any leader of the catalogue, any quorums (A=3 B=2 V=2)', () => {
+  it('with mixed acceptors, any catalogue leader and any quorums (A=3 B=2 V=2)', () => {
     let swept = 0;
     fc.assert(
       fc.property(
         clusters,
-        fc.constantFrom(...WAYS),
+        fc.constantFrom(...OPTION_SETS),
         fc.boolean(),
-        ({ each, ...parts }, way, together) => {
-          const protocol = synod(3, 2, 2, { machines: each, ...parts });
-          const found = together
-            ? sweepInStripes(protocol, way)?.exploration
-            : sweep(protocol, way);
-          if (found === null || found === undefined) return;
+        ({ each, ...overrides }, optionSet, together) => {
+          const protocol = synod(3, 2, 2, { machines: each, ...overrides });
+          const sweepResult = together
+            ? sweepInStripes(protocol, optionSet)?.exploration
+            : exploreBySweeping(protocol, optionSet);
+          if (sweepResult === null || sweepResult === undefined) return;
           swept++;
-          expect(facts(found)).toEqual(facts(explore(protocol, { ...way, sweep: false })));
+          expect(comparableFields(sweepResult)).toEqual(
+            comparableFields(explore(protocol, { ...optionSet, sweep: false })),
+          );
         },
       ),
-      { numRuns: SLOW ? 300 : 10 },
+      { numRuns: RUN_SLOW_TESTS ? 300 : 10 },
     );
-    expect(swept).toBeGreaterThan(SLOW ? 100 : 3);
+    expect(swept).toBeGreaterThan(RUN_SLOW_TESTS ? 100 : 3);
   });
 });
 
-describe('when to sweep', () => {
+describe('strategy selection and interruption', () => {
   const protocol = synod(3, 3, 2);
-  const told = (
+  const exploreAndObserve = (
     limits: SearchLimits & { sweep?: boolean },
   ): { swept: boolean; exploration: Exploration } => {
     let swept = false;
@@ -207,26 +228,26 @@ describe('when to sweep', () => {
     return { swept, exploration };
   };
 
-  it('larger spaces are swept, unless there is a limit of states, too little memory, or a wish', () => {
-    expect(told({})).toMatchObject({
+  it('a large space is swept unless there is a state limit, too little memory, or sweep is false', () => {
+    expect(exploreAndObserve({})).toMatchObject({
       swept: true,
       exploration: { distinct: 185369, complete: true },
     });
-    expect(told({ sweep: false })).toMatchObject({
+    expect(exploreAndObserve({ sweep: false })).toMatchObject({
       swept: false,
       exploration: { distinct: 185369 },
     });
-    expect(told({ maxStates: 1_000_000 })).toMatchObject({
+    expect(exploreAndObserve({ maxStates: 1_000_000 })).toMatchObject({
       swept: false,
       exploration: { distinct: 185369 },
     });
-    expect(told({ maxBytes: 300_000 })).toMatchObject({
+    expect(exploreAndObserve({ maxBytes: 300_000 })).toMatchObject({
       swept: false,
       exploration: { limit: 'memory' },
     });
   });
 
-  it('an interrupted sweep says what the search before it had covered', () => {
+  it('an interrupted sweep reports what the initial search covered', () => {
     let swept = false;
     const exploration = explore(protocol, {
       symmetry: 'none',
@@ -243,16 +264,16 @@ describe('when to sweep', () => {
   });
 
   it.each([1, 2])(
-    'what an interrupted sweep has found is told, with a run that shows it (P1, A=3 B=3 V=2, %i threads)',
+    'an interrupted sweep reports its violation with a valid run (P1, A=3 B=3 V=2, %i threads)',
     async (threads) => {
       let done = 0;
-      const late = {
-        progress: (now: { readonly done?: number }) => void (done = now.done ?? 0),
+      const interruptHalfway = {
+        progress: (progress: { readonly done?: number }) => void (done = progress.done ?? 0),
         interrupted: () => (done > 0.5 ? ('interrupt' as const) : null),
       };
       const { verdict, limit, properties } = await exploreRecipe(
         { acceptors: 3, ballots: 3, values: 2, symmetry: 'none', exhaust: true, mutant: 'P1' },
-        { threads, alone: 0, ...late },
+        { threads, alone: 0, ...interruptHalfway },
       );
       expect({ verdict, limit }).toEqual({ verdict: 'unsafe', limit: 'interrupt' });
       const { run } = properties.find(({ name }) => name === 'Agreement')!;
@@ -265,65 +286,69 @@ describe('when to sweep', () => {
     },
   );
 
-  it('sheets that cannot be numbered are left to a search (A=13)', () => {
+  it('a space whose bitsets are too large is left to the search (A=13)', () => {
     expect(sheetsOf(planOf(synod(13, 3, 2), {}).space, Infinity)).toBeNull();
   });
 });
 
-/** Two that sweep together, in turn: no sheet is too small for stripes. */
+/** Sweeps with two interleaved participants on one thread, striping bitsets of any size. */
 function sweepInStripes(
   protocol: Synod,
   options: ExploreOptions,
 ): { exploration: Exploration; striped: number } | null {
   const plan = planOf(protocol, options);
-  const sheets = sheetsOf(plan.space, Infinity);
-  if (sheets === null) return null;
-  const arena = arenaFor(2, sheets, 1);
+  const sweepLayout = sheetsOf(plan.space, Infinity);
+  if (sweepLayout === null) return null;
+  const sharedMemory = arenaFor(2, sweepLayout, 1);
   const sweeps = [0, 1].map((id) => {
-    const whole = new Sweep(plan.space, plan.goal, sheets);
-    return { whole, rounds: whole.run(join(arena, sheets, id, 0)) };
+    const sweeper = new Sweep(plan.space, plan.goal, sweepLayout);
+    return { whole: sweeper, rounds: sweeper.run(join(sharedMemory, sweepLayout, id, 0)) };
   });
-  const parts = new Map<number, SweepPart>();
-  for (let round = 0; parts.size < 2; round++) {
-    // Now one is faster, now the other: who comes to a part too soon has to wait.
+  const threadResults = new Map<number, SweepPart>();
+  for (let round = 0; threadResults.size < 2; round++) {
+    // Alternate which participant is faster, so that each sometimes has to wait for the other.
     const turns = round % 30 < 15 ? [0, 1, 1, 1, 1] : [1, 0, 0, 0, 0];
     for (const id of turns) {
-      if (parts.has(id)) continue;
+      if (threadResults.has(id)) continue;
       const next = sweeps[id]!.rounds.next();
-      if (next.done) parts.set(id, next.value);
+      if (next.done) threadResults.set(id, next.value);
     }
   }
   return {
-    exploration: explorationOf(plan, sweeps[0]!.whole.sum([...parts.values()])),
-    striped: arena.fronts.filter((front) => front !== null && new Int32Array(front)[0]! > 0).length,
+    exploration: explorationOf(plan, sweeps[0]!.whole.sum([...threadResults.values()])),
+    striped: sharedMemory.fronts.filter(
+      (stripeMemory) => stripeMemory !== null && new Int32Array(stripeMemory)[0]! > 0,
+    ).length,
   };
 }
 
-describe('sheets are gone over in stripes', () => {
-  it.each([...SWEPT.filter((_, at) => SLOW || at % 8 === 0), 'reference'])(
-    '%s (A=3 B=2 V=2): as a search, whole, and ended where consensus breaks',
+describe('a striped sweep agrees with the search', () => {
+  it.each([...SWEEPABLE_IDS.filter((_, index) => RUN_SLOW_TESTS || index % 8 === 0), 'reference'])(
+    'for %s, with and without exhaust (A=3 B=2 V=2)',
     (id) => {
       const protocol = id === 'reference' ? synod(3, 2, 2) : synodWith(mutantNamed(id)!, 3, 2, 2);
-      for (const way of WAYS) {
-        const { exploration, striped } = sweepInStripes(protocol, way)!;
+      for (const optionSet of OPTION_SETS) {
+        const { exploration, striped } = sweepInStripes(protocol, optionSet)!;
         expect(striped).toBeGreaterThan(0);
-        expect(facts(exploration)).toEqual(facts(explore(protocol, { ...way, sweep: false })));
+        expect(comparableFields(exploration)).toEqual(
+          comparableFields(explore(protocol, { ...optionSet, sweep: false })),
+        );
       }
     },
   );
 
-  it('of four acceptors, of which some may be exchanged (A=4 B=2 V=2)', () => {
+  it('for four acceptors, with and without acceptor symmetry (A=4 B=2 V=2)', () => {
     for (const protocol of [synod(4, 2, 2), synod(4, 2, 2, { quorums: grid(2, 2) })]) {
-      expect(facts(sweepInStripes(protocol, {})!.exploration)).toEqual(
-        facts(explore(protocol, { sweep: false })),
+      expect(comparableFields(sweepInStripes(protocol, {})!.exploration)).toEqual(
+        comparableFields(explore(protocol, { sweep: false })),
       );
     }
   });
 });
 
-describe('threads sweep together', () => {
-  // Its states cannot be counted: see count.ts.
-  const recipe = {
+describe('a multi-threaded sweep', () => {
+  // H6 cannot be counted (see count.ts), so it is swept.
+  const config = {
     acceptors: 3,
     ballots: 3,
     values: 2,
@@ -331,18 +356,18 @@ describe('threads sweep together', () => {
     exhaust: true,
     mutant: 'H6',
   } as const;
-  it.each(SLOW ? [1, 2, 3] : [2])(
-    'with the same result (A=3 B=3 V=2, %i threads)',
+  it.each(RUN_SLOW_TESTS ? [1, 2, 3] : [2])(
+    'gives the same result as the search (A=3 B=3 V=2, %i threads)',
     async (threads) => {
       let swept = false;
-      const together = await exploreRecipe(recipe, {
+      const together = await exploreRecipe(config, {
         threads,
         alone: 0,
         progress: ({ done }) => (swept ||= done !== undefined),
       });
       expect(swept).toBe(true);
-      expect(facts(together)).toEqual(
-        facts(
+      expect(comparableFields(together)).toEqual(
+        comparableFields(
           explore(synodWith(mutantNamed('H6')!, 3, 3, 2), {
             symmetry: 'none',
             exhaust: true,
@@ -353,22 +378,24 @@ describe('threads sweep together', () => {
     },
   );
 
-  it.runIf(SLOW)(
-    'that of a mutant too: what breaks, where, and by which run (P11, A=3 B=3 V=2, 2 threads)',
+  it.runIf(RUN_SLOW_TESTS)(
+    'finds the same violations and counterexamples (P11, A=3 B=3 V=2, 2 threads)',
     async () => {
       const together = await exploreRecipe(
-        { ...recipe, symmetry: 'full', exhaust: false, mutant: 'P11' },
+        { ...config, symmetry: 'full', exhaust: false, mutant: 'P11' },
         { threads: 2, alone: 0 },
       );
-      expect(facts(together)).toEqual(
-        facts(explore(synodWith(mutantNamed('P11')!, 3, 3, 2), { symmetry: 'full', sweep: false })),
+      expect(comparableFields(together)).toEqual(
+        comparableFields(
+          explore(synodWith(mutantNamed('P11')!, 3, 3, 2), { symmetry: 'full', sweep: false }),
+        ),
       );
     },
   );
 
-  it('an interruption ends them', async () => {
+  it('stops when interrupted', async () => {
     let swept = false;
-    const { limit } = await exploreRecipe(recipe, {
+    const { limit } = await exploreRecipe(config, {
       threads: 2,
       alone: 0,
       progress: ({ done }) => (swept ||= done !== undefined),

@@ -1,8 +1,13 @@
 /**
- * Exploration without a search: sheet by sheet (see sheet.ts), each in one pass from its lowest state to its highest.
- * A step of an acceptor leads to a higher state of the same sheet, a message of a leader to a later sheet; so when the pass
- * comes to a state it is known whether it can be reached, and nothing waits anywhere. The breadth-first search is the
- * twin: `sweep.test.ts` wants the same states, steps, levels and findings from both.
+ * The sweep: exhaustive exploration without a queue or a hash table.
+ *
+ * States are grouped by the leader messages sent, and each group is a bitset with one bit per
+ * possible state (see state-bitset.ts). An acceptor step leads to a higher index in the same
+ * bitset, and a leader message to a later bitset, so this order is topological. When the single
+ * pass arrives at a state, all its predecessors have been processed and its bit is final. The cost
+ * is one bit per possible state, and one word operation moves up to 32 states. It requires a graded
+ * space, where a state's level follows from its number of messages. sweep.test.ts requires the same
+ * states, steps, levels and findings as the breadth-first search.
  */
 import { ONE, setBits } from './bits.js';
 import { firstEntry } from '../space/blocks.js';
@@ -21,71 +26,83 @@ import type { Sheets } from './sheets.js';
 import type { Space } from '../space/space.js';
 import { Watch, isAfter } from '../invariants/watch.js';
 
-/** How those who sweep together share the work: every sheet is taken once, or in stripes, and a layer begins when the one before it is done. */
+/**
+ * Distributes a sweep among threads. Each bitset is claimed once, or shared in stripes, and a layer
+ * starts when the previous one is finished.
+ */
 export interface Team {
-  /** The next sheet of the layer that nobody has taken, or that has stripes left. */
+  /**
+   * Claims the next free bitset of the layer, or one with unclaimed stripes. Returns null if there
+   * is none.
+   */
   readonly take: (layer: number) => Sheet | null;
-  /** How the sheet is shared out; null if it is taken whole. */
-  readonly frontOf: (layer: number, sheet: Sheet) => Front | null;
-  /** Tells that a sheet of the layer that was taken is done, or a stripe. */
+  /** Returns the bitset's stripe scheduler, or null if one thread processes it whole. */
+  readonly frontOf: (layer: number, bitset: Sheet) => Front | null;
+  /** Reports that a whole bitset or a stripe of the layer is finished. */
   readonly finish: (layer: number) => void;
-  /** Whether all of the layer is done; waits a while for that. */
+  /** Returns whether the layer is finished, after waiting briefly if it is not. */
   readonly isDone: (layer: number) => boolean;
-  /** What all of them together have met so far, if this one has met so many states, and they take so much memory. */
+  /** Publishes this thread's state count and memory use, and returns the totals of all threads. */
   readonly total: (states: number, bytes: number) => Met;
-  /** The shortest run that ends the exploration, as far as anybody knows; this one knows of one of this length, or of none: Infinity. */
+  /**
+   * Publishes the length of this thread's shortest stopping finding (Infinity for none), and
+   * returns the minimum over all threads.
+   */
   readonly bound: (length: number) => number;
-  /** Whether the sheet has a state; if not, it is taken whole. */
-  readonly isReached: (sheet: Sheet) => boolean;
-  /** Marks a state of a later layer as reached. */
+  /** Returns whether the bitset has any reached state. An empty bitset is never striped. */
+  readonly isReached: (bitset: Sheet) => boolean;
+  /** Marks states as reached in a bitset that other threads may also write to. */
   readonly reach: PassMeans['reach'];
 }
 
 export type Met = Pick<Progress, 'states' | 'bytes'>;
 
-function alone({ layers }: Sheets): Team {
-  const sheets = layers.map((layer) => layer.values());
+function singleThreadScheduler({ layers }: Sheets): Team {
+  const iterators = layers.map((layer) => layer.values());
   return {
-    take: (layer) => sheets[layer]!.next().value ?? null,
+    take: (layer) => iterators[layer]!.next().value ?? null,
     frontOf: () => null,
     finish: () => undefined,
     isDone: () => true,
     total: (states, bytes) => ({ states, bytes }),
     bound: (length) => length,
     isReached: ({ bits }) => bits !== null,
-    reach,
+    reach: markReached,
   };
 }
 
-/** What one of the team has counted and found. */
+/** One thread's counts and findings. */
 export interface SweepPart extends LevelTally {
   readonly found: ReadonlyMap<number, { readonly length: number; readonly key: Uint32Array }>;
   readonly bytes: number;
-  /** States. */
+  /** The number of states visited. */
   readonly met: number;
 }
 
-/** How long a pass takes, more or less: the larger the sheet, the fewer of its states are reached. */
-const workOf = ({ size }: Sheet): number => Math.sqrt(size);
+/**
+ * Estimates the cost of a pass. The larger a bitset is, the smaller the share of its states that is
+ * reached.
+ */
+const estimateWork = ({ size }: Sheet): number => Math.sqrt(size);
 
-/** The work that comes before each sheet, and all of it. */
-function planned({ layers }: Sheets): {
+/** Estimates the work that precedes each bitset, and the total. */
+function estimateSchedule({ layers }: Sheets): {
   readonly before: ReadonlyMap<Sheet, number>;
   readonly work: number;
 } {
   const before = new Map<Sheet, number>();
   let work = 0;
-  for (const sheet of layers.flat()) {
-    before.set(sheet, work);
-    work += workOf(sheet);
+  for (const bitset of layers.flat()) {
+    before.set(bitset, work);
+    work += estimateWork(bitset);
   }
   return { before, work };
 }
 
-/** Marks states as reached; a sheet gets its words when the first state of it is. */
-function reach(sheet: Sheet, to: number, states: Uint32Array, words: number): void {
-  sheet.bits ??= new Uint32Array(sheet.words);
-  setBits(sheet.bits, to, states, words);
+/** Marks states as reached, and allocates the bitset on first use. */
+function markReached(bitset: Sheet, firstState: number, states: Uint32Array, words: number): void {
+  bitset.bits ??= new Uint32Array(bitset.words);
+  setBits(bitset.bits, firstState, states, words);
 }
 
 export class Sweep {
@@ -116,144 +133,159 @@ export class Sweep {
     return this.space.inputs.actions.length + 2;
   }
 
-  /** Goes over the sheets that nobody else takes; yields how far it is, now and then. */
-  *run(team: Team = alone(this.sheets)): Generator<Progress, SweepPart> {
-    const { space, sheets, said, watch, tally } = this;
-    const met = said.map(() => new Float64Array(tally.states.length * sheets.widest));
-    const means = {
+  /** Processes the bitsets that this thread claims, yielding progress periodically. */
+  *run(scheduler: Team = singleThreadScheduler(this.sheets)): Generator<Progress, SweepPart> {
+    const { space, sheets: sweepLayout, said, watch: monitor, tally } = this;
+    const visitCounts = said.map(() => new Float64Array(tally.states.length * sweepLayout.widest));
+    const context = {
       space,
-      sheets,
+      sheets: sweepLayout,
       said,
-      met,
-      watch,
+      met: visitCounts,
+      watch: monitor,
       tally,
-      reach: team.reach,
+      reach: scheduler.reach,
       lifts: new Lifts(space.blocks, space.inputs, space.canonical),
     };
-    team.reach(sheets.first, this.indexOf(sheets.first, sheets.start), ONE, 1);
-    const { before, work } = planned(sheets);
-    for (const number of sheets.layers.keys()) {
-      for (let sheet = team.take(number); sheet !== null; sheet = team.take(number)) {
-        const front = team.frontOf(number, sheet);
-        if (team.isReached(sheet)) {
-          const pass = new Pass(means, sheet, this.startLength);
-          const isBefore = before.get(sheet)!;
-          const told = (): Progress => ({
-            ...team.total(this.states, this.bytes + pass.bytes),
-            done: (isBefore + pass.done * workOf(sheet)) / work,
+    scheduler.reach(sweepLayout.first, this.indexOf(sweepLayout.first, sweepLayout.start), ONE, 1);
+    const { before, work } = estimateSchedule(sweepLayout);
+    for (const layerIndex of sweepLayout.layers.keys()) {
+      for (
+        let bitset = scheduler.take(layerIndex);
+        bitset !== null;
+        bitset = scheduler.take(layerIndex)
+      ) {
+        const stripeScheduler = scheduler.frontOf(layerIndex, bitset);
+        if (scheduler.isReached(bitset)) {
+          const pass = new Pass(context, bitset, this.startLength);
+          const precedingWork = before.get(bitset)!;
+          const currentProgress = (): Progress => ({
+            ...scheduler.total(this.states, this.bytes + pass.bytes),
+            done: (precedingWork + pass.done * estimateWork(bitset)) / work,
           });
-          for (const _ of front === null
-            ? this.whole(pass, team)
-            : this.striped(pass, team, front, number))
-            yield told();
+          for (const _ of stripeScheduler === null
+            ? this.whole(pass, scheduler)
+            : this.striped(pass, scheduler, stripeScheduler, layerIndex))
+            yield currentProgress();
           pass.finish();
           this.bytes += pass.bytes;
         }
-        if (front === null) team.finish(number);
+        if (stripeScheduler === null) scheduler.finish(layerIndex);
       }
-      const next = sheets.layers[number + 1]?.[0];
-      while (!team.isDone(number))
+      const nextBitset = sweepLayout.layers[layerIndex + 1]?.[0];
+      while (!scheduler.isDone(layerIndex))
         yield {
-          ...team.total(this.states, this.bytes),
-          done: next === undefined ? 1 : before.get(next)! / work,
+          ...scheduler.total(this.states, this.bytes),
+          done: nextBitset === undefined ? 1 : before.get(nextBitset)! / work,
         };
     }
     return this.part;
   }
 
-  /** What it has counted and found so far. */
+  /** This thread's counts and findings so far. */
   get part(): SweepPart {
-    const { watch, tally, bytes, states: met } = this;
+    const { watch: monitor, tally, bytes, states: met } = this;
     return {
       ...tally,
       found: new Map(
-        [...watch.found].map(([index, key]) => [index, { length: watch.lengths[index]!, key }]),
+        [...monitor.found].map(([index, key]) => [index, { length: monitor.lengths[index]!, key }]),
       ),
       bytes,
       met,
     };
   }
 
-  private *whole(pass: Pass, team: Team): Generator<undefined, void> {
+  private *whole(pass: Pass, scheduler: Team): Generator<undefined, void> {
     pass.enterAll();
-    yield* this.through(pass, team);
+    yield* this.through(pass, scheduler);
   }
 
-  /** Takes stripes of the sheet as long as there are any. */
+  /** Claims and processes stripes of the bitset until none is left. */
   private *striped(
     pass: Pass,
-    team: Team,
-    front: Front,
+    scheduler: Team,
+    stripeScheduler: Front,
     layer: number,
   ): Generator<undefined, void> {
-    const before = pass.stripesBefore();
-    for (let stripe = front.take(); stripe >= 0; stripe = front.take()) {
+    const dependencies = pass.stripesBefore();
+    for (let stripe = stripeScheduler.take(); stripe >= 0; stripe = stripeScheduler.take()) {
       const width = pass.widthOf(stripe);
       for (let row = 0; row < width;) {
-        const open = Math.min(width, front.openTo(stripe, before[stripe]!, row));
-        // Where threads take turns, this is the chance of the others to go too far.
+        const readyRows = Math.min(
+          width,
+          stripeScheduler.openTo(stripe, dependencies[stripe]!, row),
+        );
+        // Yield here, so that tests that interleave threads can expose a bound that is too high.
         yield;
-        if (open <= row) continue;
-        pass.enter(stripe, row, open);
-        yield* this.through(pass, team);
-        row = open;
+        if (readyRows <= row) continue;
+        pass.enter(stripe, row, readyRows);
+        yield* this.through(pass, scheduler);
+        row = readyRows;
       }
-      front.close(stripe);
-      team.finish(layer);
+      stripeScheduler.close(stripe);
+      scheduler.finish(layer);
     }
   }
 
-  /** Goes over what was entered, and gives control back now and then. */
-  private *through(pass: Pass, team: Team): Generator<undefined, void> {
+  /** Processes the pass's current range, yielding between slices. */
+  private *through(pass: Pass, scheduler: Team): Generator<undefined, void> {
     for (;;) {
-      this.states += pass.goOn(team.bound(this.stopAt));
+      this.states += pass.goOn(scheduler.bound(this.stopAt));
       if (pass.isThrough) return;
       yield;
     }
   }
 
-  /** What was found when it was interrupted: every run is one, but there may be shorter ones. */
-  glimpse(parts: readonly SweepPart[]): Glimpse {
-    const findings = [...shortest(parts)].map(([index, { length, key }]): Finding => ({
-      property: this.goal.properties[index]!.name,
-      length,
-      key,
-    }));
+  /**
+   * Returns the findings of an interrupted sweep. They are real, but shorter counterexamples may
+   * exist.
+   */
+  glimpse(threadResults: readonly SweepPart[]): Glimpse {
+    const findings = [...pickShortestFindings(threadResults)].map(
+      ([index, { length, key }]): Finding => ({
+        property: this.goal.properties[index]!.name,
+        length,
+        key,
+      }),
+    );
     return {
       findings,
-      met: parts.reduce((sum, { met }) => sum + met, 0),
+      met: threadResults.reduce((sum, { met }) => sum + met, 0),
       among: (keys, level) => this.among(keys, level),
     };
   }
 
-  /** What came of it all: if consensus is broken, what a search that ends there would have seen. */
-  sum(parts: readonly SweepPart[]): Explored {
-    const found = shortest(parts);
+  /**
+   * Combines the results of all threads. After a stopping finding, it reports only the levels that
+   * a breadth-first search would have covered.
+   */
+  sum(threadResults: readonly SweepPart[]): Explored {
+    const shortestFindings = pickShortestFindings(threadResults);
     const { properties, stopAt } = this.goal;
-    const last = Math.min(
-      ...[...found].map(([index, { length }]) =>
+    const lastLevel = Math.min(
+      ...[...shortestFindings].map(([index, { length }]) =>
         stopAt?.(properties[index]!.name) ? length : Infinity,
       ),
     );
-    const all = addUp(parts);
-    // Every level up to the last has a state.
-    const levels = [...all.states.subarray(0, Math.min(all.states.length, last + 1))].filter(
-      (states) => states > 0,
-    );
-    const findings = [...found]
-      .filter(([, { length }]) => length <= last)
+    const totals = sumTallies(threadResults);
+    // No level before the last one is empty.
+    const levels = [
+      ...totals.states.subarray(0, Math.min(totals.states.length, lastLevel + 1)),
+    ].filter((states) => states > 0);
+    const findings = [...shortestFindings]
+      .filter(([, { length }]) => length <= lastLevel)
       .sort(
-        ([one, { length }], [other, { length: otherLength }]) =>
-          length - otherLength || one - other,
+        ([indexA, { length }], [indexB, { length: otherLength }]) =>
+          length - otherLength || indexA - indexB,
       )
       .map(([index, { length, key }]): Finding => ({
         property: properties[index]!.name,
         length,
         key,
       }));
-    const complete = last === Infinity;
-    const upTo = (numbers: Float64Array, width: number): Float64Array =>
-      perColumn(numbers.subarray(0, Math.min(numbers.length, last * width)), width);
+    const complete = lastLevel === Infinity;
+    const sumUpToLastLevel = (numbers: Float64Array, width: number): Float64Array =>
+      sumColumns(numbers.subarray(0, Math.min(numbers.length, lastLevel * width)), width);
     return {
       result: {
         distinct: levels.reduce((sum, states) => sum + states, 0),
@@ -263,91 +295,100 @@ export class Sweep {
         limit: null,
         exploredLength: levels.length - 1,
         frontier: complete ? 0 : levels.at(-1)!,
-        bytes: parts.reduce((sum, { bytes }) => sum + bytes, 0),
+        bytes: threadResults.reduce((sum, { bytes }) => sum + bytes, 0),
       },
       tallies: [
-        { counts: upTo(all.counts, this.width), degrees: upTo(all.degrees, MAX_DEGREE + 1) },
+        {
+          counts: sumUpToLastLevel(totals.counts, this.width),
+          degrees: sumUpToLastLevel(totals.degrees, MAX_DEGREE + 1),
+        },
       ],
       among: (keys, level) => this.among(keys, level),
     };
   }
 
-  /** The shortest run that ends the exploration, as far as is known here. */
+  /** The length of this thread's shortest finding that ends the exploration, or Infinity. */
   private get stopAt(): number {
     const { properties, stopAt } = this.goal;
     return properties.reduce(
-      (least, { name }, index) =>
-        stopAt?.(name) ? Math.min(least, this.watch.lengths[index]!) : least,
+      (shortestLength, { name }, index) =>
+        stopAt?.(name) ? Math.min(shortestLength, this.watch.lengths[index]!) : shortestLength,
       Infinity,
     );
   }
 
-  /** The number of the state with these rows, by acceptor. */
+  /** Returns the index of the state in which each acceptor has the given row. */
   private indexOf({ terms, widest }: Sheet, rows: Int32Array): number {
     const sorted = rows.slice();
     this.space.canonical.sort(sorted);
     return Array.from(
       this.sheets.seats.acceptor,
-      (acceptor, seat) => terms[seat * widest + sorted[acceptor]!]!,
+      (acceptor, position) => terms[position * widest + sorted[acceptor]!]!,
     ).reduce((sum, term) => sum + term, 0);
   }
 
-  /** Messages sent and said in the state with these rows, by acceptor. */
-  private lengthOf({ sent, block, places }: Sheet, rows: Int32Array): number {
+  /** Returns the total number of messages in the state in which each acceptor has the given row. */
+  private lengthOf(
+    { sent: sentMessages, block, places: rowOffsets }: Sheet,
+    rows: Int32Array,
+  ): number {
     const { blocks } = this.space;
     return rows.reduce((sum, row, acceptor) => {
-      const kind = blocks.kindOf[acceptor]!;
+      const machineId = blocks.kindOf[acceptor]!;
       return (
         sum +
-        this.said[kind]![blocks.row[firstEntry(blocks, acceptor, block) + places[kind]![row]!]!]!
+        this.said[machineId]![
+          blocks.row[firstEntry(blocks, acceptor, block) + rowOffsets[machineId]![row]!]!
+        ]!
       );
-    }, bitsIn(sent));
+    }, bitsIn(sentMessages));
   }
 
   private among(keys: readonly Uint32Array[], level: number): Uint32Array[] {
     const { blocks, layout } = this.space;
-    const places = new Int32Array(blocks.kindOf.length);
+    const rowOffsets = new Int32Array(blocks.kindOf.length);
     return keys.filter((key) => {
-      const sheet = this.sheets.bySent.get(unpack(layout, key, 0, places));
-      if (sheet === undefined) return false;
-      const rows = places.map(
-        (place, acceptor) => sheet.numbers[blocks.kindOf[acceptor]!]![place]!,
+      const bitset = this.sheets.bySent.get(unpack(layout, key, 0, rowOffsets));
+      if (bitset === undefined) return false;
+      const rows = rowOffsets.map(
+        (rowOffset, acceptor) => bitset.numbers[blocks.kindOf[acceptor]!]![rowOffset]!,
       );
       return (
         !rows.includes(-1) &&
-        sheet.has(this.indexOf(sheet, rows)) &&
-        this.lengthOf(sheet, rows) - this.startLength === level
+        bitset.has(this.indexOf(bitset, rows)) &&
+        this.lengthOf(bitset, rows) - this.startLength === level
       );
     });
   }
 }
 
-/** For each property the finding with the shortest runs; of several the largest state. */
-function shortest(parts: readonly SweepPart[]): SweepPart['found'] {
+/** Picks each property's shortest finding. Ties go to the largest state. */
+function pickShortestFindings(threadResults: readonly SweepPart[]): SweepPart['found'] {
   const best = new Map<number, { readonly length: number; readonly key: Uint32Array }>();
-  for (const [index, finding] of parts.flatMap(({ found }) => [...found])) {
-    const known = best.get(index);
+  for (const [index, finding] of threadResults.flatMap(({ found }) => [...found])) {
+    const current = best.get(index);
     if (
-      known === undefined ||
-      finding.length < known.length ||
-      (finding.length === known.length && isAfter(finding.key, 0, known.key))
+      current === undefined ||
+      finding.length < current.length ||
+      (finding.length === current.length && isAfter(finding.key, 0, current.key))
     )
       best.set(index, finding);
   }
   return best;
 }
 
-function addUp(parts: readonly LevelTally[]): LevelTally {
-  const all = (of: (tally: LevelTally) => Float64Array): Float64Array => added(parts.map(of));
+function sumTallies(threadResults: readonly LevelTally[]): LevelTally {
+  const sumOf = (select: (tally: LevelTally) => Float64Array): Float64Array =>
+    added(threadResults.map(select));
   return {
-    states: all(({ states }) => states),
-    counts: all(({ counts }) => counts),
-    degrees: all(({ degrees }) => degrees),
+    states: sumOf(({ states }) => states),
+    counts: sumOf(({ counts }) => counts),
+    degrees: sumOf(({ degrees }) => degrees),
   };
 }
 
-function perColumn(numbers: Float64Array, width: number): Float64Array {
+function sumColumns(numbers: Float64Array, width: number): Float64Array {
   const sums = new Float64Array(width);
-  numbers.forEach((number, at) => (sums[at % width]! += number));
+  numbers.forEach((value, index) => (sums[index % width]! += value));
   return sums;
 }

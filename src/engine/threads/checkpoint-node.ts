@@ -1,7 +1,8 @@
 /**
- * Saves a search at the end of a level, and reads it back. Each part writes its states to a file of its own; when all
- * have, the manifest that names them replaces the one before in one step, and only then older files go. So whenever the
- * process is killed, there is one complete checkpoint or none. Everything is under a checksum.
+ * Saves a search at the end of a level and restores it. Each partition writes its states to its own
+ * file. When all have finished, a new manifest atomically replaces the old one, and only then are
+ * older files deleted. So a killed process leaves one complete checkpoint or none. Every file has a
+ * checksum.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -34,13 +35,13 @@ const VERSION = 1;
 const MANIFEST = 'checkpoint.json';
 const CHUNK_BYTES = 1 << 20;
 
-/** What one part has written. */
+/** Describes the file that one partition wrote. The manifest stores these property names. */
 export interface SavedPart {
   readonly kind: 'saved';
   readonly serial: number;
   readonly file: string;
   readonly states: number;
-  /** How many of each level; where levels are kept they follow each other in the file. */
+  /** The number of states per level. If the search retains levels, the file is in level order. */
   readonly levels: readonly number[];
   readonly sha256: string;
   readonly counts: readonly number[];
@@ -48,11 +49,12 @@ export interface SavedPart {
 }
 
 export interface Checkpoint {
+  /** The model configuration that the search ran with. */
   readonly recipe: Recipe;
   readonly serial: number;
   readonly words: number;
   readonly byteOrder: string;
-  /** New states in each level, those of the last one not expanded yet. */
+  /** The number of new states in each level. The last level has not been expanded. */
   readonly levels: readonly number[];
   readonly findings: readonly {
     readonly property: string;
@@ -62,17 +64,20 @@ export interface Checkpoint {
   readonly files: readonly Omit<SavedPart, 'kind' | 'serial'>[];
 }
 
-const damaged = (dir: string, what: string): CheckpointError =>
+const damagedError = (dir: string, problem: string): CheckpointError =>
   new CheckpointError(
     'DAMAGED',
-    `the checkpoint in ${dir} is damaged: ${what}`,
+    `the checkpoint in ${dir} is damaged: ${problem}`,
     'it cannot be resumed from; remove that folder and start again without --resume',
   );
 
-/** Before the search: whoever waits for it should not learn later that nothing was saved. Throws CheckpointError. */
+/**
+ * Creates the checkpoint folder and checks that it is writable, so that a long search does not fail
+ * to save later. Throws CheckpointError.
+ */
 export function makeFolder(dir: string): void {
   try {
-    // Not recursive: below /proc that never ends (Node 20).
+    // Not recursive, because a recursive mkdir under /proc never returns in Node 20.
     if (!existsSync(dir)) mkdirSync(dir);
     if (!statSync(dir).isDirectory()) throw Object.assign(new Error(), { code: 'ENOTDIR' });
     accessSync(dir, constants.W_OK);
@@ -85,25 +90,25 @@ export function makeFolder(dir: string): void {
   }
 }
 
-/** Writes the states of a part, each with its level as its tag. Throws the file system's errors. */
-export function writePart(dir: string, serial: number, id: number, part: Part): SavedPart {
+/** Writes a partition's states, each tagged with its level. File system errors propagate. */
+export function writePart(dir: string, serial: number, id: number, partition: Part): SavedPart {
   const file = `states-${serial}-${id}.bin`;
   const descriptor = openSync(join(dir, file), 'w');
   const hash = createHash('sha256');
   const buffer = new Uint32Array(CHUNK_BYTES / 4);
   const levels: number[] = [];
-  let [used, states] = [0, 0];
+  let [usedWords, states] = [0, 0];
   const flush = (): void => {
-    const bytes = new Uint8Array(buffer.buffer, 0, used * 4);
+    const bytes = new Uint8Array(buffer.buffer, 0, usedWords * 4);
     hash.update(bytes);
-    for (let at = 0; at < bytes.length;) at += writeSync(descriptor, bytes, at);
-    used = 0;
+    for (let offset = 0; offset < bytes.length;) offset += writeSync(descriptor, bytes, offset);
+    usedWords = 0;
   };
   try {
-    part.forEachKept((keys, at, tag) => {
-      if (used + part.words > buffer.length) flush();
-      copyWithTag(keys, at, buffer, used, part.words, tag);
-      used += part.words;
+    partition.forEachKept((keys, offset, tag) => {
+      if (usedWords + partition.words > buffer.length) flush();
+      copyWithTag(keys, offset, buffer, usedWords, partition.words, tag);
+      usedWords += partition.words;
       states++;
       levels[tag - 1] = (levels[tag - 1] ?? 0) + 1;
     });
@@ -119,40 +124,40 @@ export function writePart(dir: string, serial: number, id: number, part: Part): 
     states,
     levels: Array.from(levels, (count?: number) => count ?? 0),
     sha256: hash.digest('hex'),
-    counts: [...part.counts],
-    degrees: [...part.degrees],
+    counts: [...partition.counts],
+    degrees: [...partition.degrees],
   };
 }
 
-/** Puts the new manifest in the place of the old one, and removes what only the old one named. */
+/** Atomically replaces the manifest, then deletes the state files that it no longer needs. */
 export function writeManifest(
   dir: string,
-  recipe: Recipe,
+  config: Recipe,
   { levels, findings }: Pick<Search, 'levels' | 'findings'>,
-  saved: readonly SavedPart[],
+  savedPartitions: readonly SavedPart[],
   words: number,
 ): void {
   const checkpoint: Checkpoint = {
-    recipe,
-    serial: saved[0]!.serial,
+    recipe: config,
+    serial: savedPartitions[0]!.serial,
     words,
     byteOrder: endianness(),
     levels,
     findings: findings.map(({ property, length, key }) => ({ property, length, key: [...key] })),
-    files: saved.map(({ kind: _, serial: __, ...file }) => file),
+    files: savedPartitions.map(({ kind: _, serial: __, ...file }) => file),
   };
-  const temporary = join(dir, `${MANIFEST}.new`);
+  const temporaryPath = join(dir, `${MANIFEST}.new`);
   writeFileSync(
-    temporary,
+    temporaryPath,
     JSON.stringify({ format: FORMAT, version: VERSION, sha256: checksum(checkpoint), checkpoint }),
     { flush: true },
   );
-  renameSync(temporary, join(dir, MANIFEST));
-  const named = new Set(checkpoint.files.map(({ file }) => file));
+  renameSync(temporaryPath, join(dir, MANIFEST));
+  const currentFiles = new Set(checkpoint.files.map(({ file }) => file));
   for (const file of readdirSync(dir))
     if (
       /^states-\d+-\d+\.bin$/.test(file) &&
-      !named.has(file) &&
+      !currentFiles.has(file) &&
       serialOf(file) <= checkpoint.serial
     )
       rmSync(join(dir, file), { force: true });
@@ -162,29 +167,36 @@ const serialOf = (file: string): number => Number(file.split('-')[1]);
 const checksum = (data: unknown): string =>
   createHash('sha256').update(JSON.stringify(data)).digest('hex');
 
-/** The checkpoint in the folder, verified to the last byte; null if there is none. Throws CheckpointError. */
+/**
+ * Reads the checkpoint in the folder and verifies all its files. Returns null if there is none.
+ * Throws CheckpointError.
+ */
 export function readCheckpoint(dir: string): Checkpoint | null {
   let text: string;
   try {
     text = readFileSync(join(dir, MANIFEST), 'utf8');
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
-    throw damaged(dir, `${MANIFEST} cannot be read (${(error as NodeJS.ErrnoException).code})`);
+    throw damagedError(
+      dir,
+      `${MANIFEST} cannot be read (${(error as NodeJS.ErrnoException).code})`,
+    );
   }
-  const checkpoint = parse(dir, text);
+  const checkpoint = parseManifest(dir, text);
   for (const { file, states, sha256 } of checkpoint.files)
-    verify(dir, file, states * checkpoint.words * 4, sha256);
+    verifyFile(dir, file, states * checkpoint.words * 4, sha256);
   return checkpoint;
 }
 
-function parse(dir: string, text: string): Checkpoint {
+function parseManifest(dir: string, text: string): Checkpoint {
   let data: { format?: unknown; version?: unknown; sha256?: unknown; checkpoint?: unknown } | null;
   try {
     data = JSON.parse(text) as typeof data;
   } catch {
-    throw damaged(dir, `${MANIFEST} is not JSON`);
+    throw damagedError(dir, `${MANIFEST} is not JSON`);
   }
-  if (data?.format !== FORMAT) throw damaged(dir, `${MANIFEST} is not a checkpoint of paxcheck`);
+  if (data?.format !== FORMAT)
+    throw damagedError(dir, `${MANIFEST} is not a checkpoint of paxcheck`);
   if (data.version !== VERSION)
     throw new CheckpointError(
       'OTHER_SEARCH',
@@ -192,7 +204,7 @@ function parse(dir: string, text: string): Checkpoint {
       'resume it with the paxcheck that wrote it, or start again',
     );
   if (data.checkpoint === undefined || checksum(data.checkpoint) !== data.sha256)
-    throw damaged(dir, `the checksum of ${MANIFEST} is wrong`);
+    throw damagedError(dir, `the checksum of ${MANIFEST} is wrong`);
   const checkpoint = data.checkpoint as Checkpoint;
   if (checkpoint.byteOrder !== endianness())
     throw new CheckpointError(
@@ -203,17 +215,17 @@ function parse(dir: string, text: string): Checkpoint {
   return checkpoint;
 }
 
-function verify(dir: string, file: string, bytes: number, sha256: string): void {
+function verifyFile(dir: string, file: string, bytes: number, sha256: string): void {
   const path = join(dir, file);
   const size = statSync(path, { throwIfNoEntry: false })?.size;
-  if (size === undefined) throw damaged(dir, `${file} is missing`);
-  if (size !== bytes) throw damaged(dir, `${file} has ${size} bytes, expected ${bytes}`);
+  if (size === undefined) throw damagedError(dir, `${file} is missing`);
+  if (size !== bytes) throw damagedError(dir, `${file} has ${size} bytes, expected ${bytes}`);
   const hash = createHash('sha256');
   forEachChunk(path, (chunk) => hash.update(chunk));
-  if (hash.digest('hex') !== sha256) throw damaged(dir, `the checksum of ${file} is wrong`);
+  if (hash.digest('hex') !== sha256) throw damagedError(dir, `the checksum of ${file} is wrong`);
 }
 
-/** The bytes from `start` on, in chunks. */
+/** Calls `visit` with successive chunks of `length` bytes of the file, from offset `start`. */
 function forEachChunk(
   path: string,
   visit: (chunk: Uint8Array<ArrayBuffer>) => void,
@@ -223,68 +235,75 @@ function forEachChunk(
   const descriptor = openSync(path, 'r');
   const buffer = new Uint8Array(CHUNK_BYTES);
   try {
-    for (let at = start; at < start + length;) {
-      const read = readSync(
+    for (let offset = start; offset < start + length;) {
+      const bytesRead = readSync(
         descriptor,
         buffer,
         0,
-        Math.min(buffer.length, start + length - at),
-        at,
+        Math.min(buffer.length, start + length - offset),
+        offset,
       );
-      if (read === 0) return;
-      visit(buffer.subarray(0, read));
-      at += read;
+      if (bytesRead === 0) return;
+      visit(buffer.subarray(0, bytesRead));
+      offset += bytesRead;
     }
   } finally {
     closeSync(descriptor);
   }
 }
 
-/** Gives the part those of the saved states that are its own. */
-export function restore(dir: string, { files, words, levels }: Checkpoint, part: Part): void {
-  const last = levels.length - 1;
-  const size = words * 4;
-  part.makeRoom(levels);
-  if (!part.levels.keeps)
-    for (const { file } of files) takeBack(join(dir, file), 0, Infinity, part, last);
+/** Loads the saved states that the partition owns. */
+export function restore(dir: string, { files, words, levels }: Checkpoint, partition: Part): void {
+  const lastLevel = levels.length - 1;
+  const stateBytes = words * 4;
+  partition.makeRoom(levels);
+  if (!partition.levels.keeps)
+    for (const { file } of files) restoreRange(join(dir, file), 0, Infinity, partition, lastLevel);
   else {
-    const starts = files.map(() => 0);
-    for (let level = 0; level <= last; level++) {
+    const fileOffsets = files.map(() => 0);
+    for (let level = 0; level <= lastLevel; level++) {
       files.forEach((file, index) => {
-        const length = (file.levels[level] ?? 0) * size;
-        takeBack(join(dir, file.file), starts[index]!, length, part, last);
-        starts[index]! += length;
+        const length = (file.levels[level] ?? 0) * stateBytes;
+        restoreRange(join(dir, file.file), fileOffsets[index]!, length, partition, lastLevel);
+        fileOffsets[index]! += length;
       });
-      if (level < last) part.nextLevel();
+      if (level < lastLevel) partition.nextLevel();
     }
   }
-  part.nextLevel(last);
-  if (part.isFirst) addTallies(part, files);
+  partition.nextLevel(lastLevel);
+  if (partition.isFirst) addTallies(partition, files);
 }
 
-/** A range of a file, state by state; chunks may end within one. */
-function takeBack(path: string, start: number, length: number, part: Part, last: number): void {
-  const { words } = part;
-  let rest = new Uint8Array(0);
-  const eachChunk = (chunk: Uint8Array<ArrayBuffer>): void => {
-    const bytes = new Uint8Array(rest.length + chunk.length);
-    bytes.set(rest);
-    bytes.set(chunk, rest.length);
-    const whole = bytes.length - (bytes.length % (words * 4));
-    const states = new Uint32Array(bytes.buffer, 0, whole / 4);
-    for (let at = 0; at < states.length; at += words) part.takeBack(states, at, last);
-    rest = bytes.slice(whole);
+/** Restores the states in a byte range of a file. A state can straddle two chunks. */
+function restoreRange(
+  path: string,
+  start: number,
+  length: number,
+  partition: Part,
+  lastLevel: number,
+): void {
+  const { words } = partition;
+  let leftover = new Uint8Array(0);
+  const restoreChunk = (chunk: Uint8Array<ArrayBuffer>): void => {
+    const bytes = new Uint8Array(leftover.length + chunk.length);
+    bytes.set(leftover);
+    bytes.set(chunk, leftover.length);
+    const completeBytes = bytes.length - (bytes.length % (words * 4));
+    const states = new Uint32Array(bytes.buffer, 0, completeBytes / 4);
+    for (let offset = 0; offset < states.length; offset += words)
+      partition.takeBack(states, offset, lastLevel);
+    leftover = bytes.slice(completeBytes);
   };
-  forEachChunk(path, eachChunk, start, length);
+  forEachChunk(path, restoreChunk, start, length);
 }
 
-function addTallies(part: Part, files: Checkpoint['files']): void {
+function addTallies(partition: Part, files: Checkpoint['files']): void {
   for (const { counts, degrees } of files) {
-    counts.forEach((count, at) => (part.counts[at]! += count));
-    degrees.forEach((count, at) => (part.degrees[at]! += count));
+    counts.forEach((count, index) => (partition.counts[index]! += count));
+    degrees.forEach((count, index) => (partition.degrees[index]! += count));
   }
 }
 
-/** The findings as the search has them. */
+/** Converts the checkpoint's findings to the form that the search uses. */
 export const findingsOf = ({ findings }: Checkpoint): Finding[] =>
   findings.map(({ property, length, key }) => ({ property, length, key: Uint32Array.from(key) }));

@@ -23,18 +23,21 @@ afterEach(() => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-const saving = (threads: number, resume = true): Parameters<typeof exploreRecipe>[1] => ({
+const checkpointOptions = (
+  threads: number,
+  resume = true,
+): Parameters<typeof exploreRecipe>[1] => ({
   threads,
   checkpoint: { dir, every: 0, resume },
 });
 
-/** Saves the search and ends it after so many states, as a kill between two levels would. */
-const until = (recipe: Recipe, threads: number, maxStates: number): Promise<unknown> =>
-  exploreRecipe(recipe, { ...saving(threads), maxStates });
+/** Runs a checkpointed search and stops it after `maxStates` states, as if it had been killed. */
+const searchUntil = (config: Recipe, threads: number, maxStates: number): Promise<unknown> =>
+  exploreRecipe(config, { ...checkpointOptions(threads), maxStates });
 
-describe('a search that was saved', () => {
-  // D2 is not graded: its states are compared with all earlier ones.
-  const recipes: Recipe[] = [
+describe('a checkpointed search', () => {
+  // D2 is not graded, so its states are compared with those of all earlier levels.
+  const configs: Recipe[] = [
     { acceptors: 3, ballots: 3, values: 2 },
     { mutant: 'D2', acceptors: 3, ballots: 2, values: 2, exhaust: true },
     { mutant: 'A1', acceptors: 3, ballots: 3, values: 2, exhaust: true },
@@ -42,26 +45,26 @@ describe('a search that was saved', () => {
   it
     .runIf(process.env.PAXCHECK_SLOW)
     .each(
-      recipes.filter(({ mutant }) => process.env.PAXCHECK_SLOW !== undefined || mutant === 'D2'),
+      configs.filter(({ mutant }) => process.env.PAXCHECK_SLOW !== undefined || mutant === 'D2'),
     )(
-    'goes on with another number of threads, and ends with the same (mutant $mutant)',
-    async (recipe) => {
-      const { bytes: _, threads: _t, ...expected } = await exploreRecipe(recipe, { threads: 1 });
-      await until(recipe, 1, 500);
-      await until(recipe, 3, 3000);
+    'resumes with a different number of threads and gives the same result (mutant $mutant)',
+    async (config) => {
+      const { bytes: _, threads: _t, ...expected } = await exploreRecipe(config, { threads: 1 });
+      await searchUntil(config, 1, 500);
+      await searchUntil(config, 3, 3000);
       for (const threads of [2, 1]) {
         const {
           bytes: __,
           threads: __t,
-          ...resumed
-        } = await exploreRecipe(recipe, { threads, checkpoint: { dir, every: 1e9, resume: true } });
-        expect(resumed).toEqual(expected);
+          ...resumedResult
+        } = await exploreRecipe(config, { threads, checkpoint: { dir, every: 1e9, resume: true } });
+        expect(resumedResult).toEqual(expected);
       }
     },
   );
 
-  it('leaves one checkpoint behind, nothing else', async () => {
-    await until({ acceptors: 3, ballots: 3, values: 2 }, 2, 5000);
+  it('leaves only the files of its latest checkpoint', async () => {
+    await searchUntil({ acceptors: 3, ballots: 3, values: 2 }, 2, 5000);
     expect(
       readdirSync(dir)
         .map((file) => file.replace(/-\d+-/, '-n-'))
@@ -69,10 +72,10 @@ describe('a search that was saved', () => {
     ).toEqual(['checkpoint.json', 'states-n-0.bin', 'states-n-1.bin']);
   });
 
-  it('is not taken for another one', async () => {
-    await until({ acceptors: 3, ballots: 3, values: 2 }, 1, 5000);
+  it('cannot be resumed with different bounds', async () => {
+    await searchUntil({ acceptors: 3, ballots: 3, values: 2 }, 1, 5000);
     await expect(
-      exploreRecipe({ acceptors: 3, ballots: 2, values: 2 }, saving(1)),
+      exploreRecipe({ acceptors: 3, ballots: 2, values: 2 }, checkpointOptions(1)),
     ).rejects.toMatchObject({
       name: 'CheckpointError',
       code: 'OTHER_SEARCH',
@@ -85,30 +88,30 @@ describe('a search that was saved', () => {
       dir,
       readdirSync(dir).find((file) => file.startsWith('states'))!,
     );
-  const flip = (file: string): void => {
+  const flipBit = (file: string): void => {
     const bytes = readFileSync(file);
     bytes[bytes.length >> 1]! ^= 4;
     writeFileSync(file, bytes);
   };
   it.each<[string, () => void]>([
-    ['a bit of the states flipped', () => flip(stateFile())],
-    ['a bit of the manifest flipped', () => flip(join(dir, 'checkpoint.json'))],
+    ['a bit of the states flipped', () => flipBit(stateFile())],
+    ['a bit of the manifest flipped', () => flipBit(join(dir, 'checkpoint.json'))],
     ['the states cut', () => writeFileSync(stateFile(), readFileSync(stateFile()).subarray(8))],
     ['the states longer', () => appendFileSync(stateFile(), 'x')],
     ['the states gone', () => rmSync(stateFile())],
     ['the manifest empty', () => writeFileSync(join(dir, 'checkpoint.json'), '')],
     ['the manifest of something else', () => writeFileSync(join(dir, 'checkpoint.json'), '[1]')],
-  ])('is refused when damaged: %s', async (_, damage) => {
-    await until({ acceptors: 3, ballots: 3, values: 2 }, 1, 5000);
+  ])('is rejected if it is damaged: %s', async (_, damage) => {
+    await searchUntil({ acceptors: 3, ballots: 3, values: 2 }, 1, 5000);
     damage();
     await expect(
-      exploreRecipe({ acceptors: 3, ballots: 3, values: 2 }, saving(1)),
+      exploreRecipe({ acceptors: 3, ballots: 3, values: 2 }, checkpointOptions(1)),
     ).rejects.toMatchObject({ name: 'CheckpointError', code: 'DAMAGED' });
   });
 });
 
-/** Runs the program; kills it after so many milliseconds, if it is not at its end before. */
-async function run(threads: number, killAfter?: number): Promise<string> {
+/** Runs the CLI and returns its output. Kills it after `killAfterMs` unless it has finished. */
+async function runCli(threads: number, killAfterMs?: number): Promise<string> {
   const child = spawn(
     process.execPath,
     [
@@ -129,26 +132,26 @@ async function run(threads: number, killAfter?: number): Promise<string> {
     ],
     { stdio: ['ignore', 'pipe', 'inherit'] },
   );
-  let text = '';
-  child.stdout.on('data', (chunk: Buffer) => (text += chunk.toString()));
-  const end = new Promise<void>((resolve) => child.on('close', () => resolve()));
-  if (killAfter !== undefined)
-    await Promise.race([end, setTimeout(killAfter).then(() => child.kill('SIGKILL'))]);
-  await end;
-  return text;
+  let output = '';
+  child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  const closed = new Promise<void>((resolve) => child.on('close', () => resolve()));
+  if (killAfterMs !== undefined)
+    await Promise.race([closed, setTimeout(killAfterMs).then(() => child.kill('SIGKILL'))]);
+  await closed;
+  return output;
 }
 
 describe('a search that is killed at a random moment', () => {
   const times = process.env.PAXCHECK_SLOW ? 20 : 1;
   it(
-    `goes on and ends with the same counts (A=3 B=3 V=2, ${times} times, 1 and 2 threads)`,
+    `resumes and ends with the same counts (A=3 B=3 V=2, ${times} times, 1 and 2 threads)`,
     { timeout: 600_000 },
     async () => {
-      for (let time = 0; time < times; time++) {
+      for (let attempt = 0; attempt < times; attempt++) {
         rmSync(dir, { recursive: true, force: true });
-        await run(1 + (time % 2), 400 + Math.random() * 1000);
-        await run(2 - (time % 2), 400 + Math.random() * 1000);
-        expect(JSON.parse(await run(1 + (time % 2)))).toMatchObject({
+        await runCli(1 + (attempt % 2), 400 + Math.random() * 1000);
+        await runCli(2 - (attempt % 2), 400 + Math.random() * 1000);
+        expect(JSON.parse(await runCli(1 + (attempt % 2)))).toMatchObject({
           verdict: 'conforms',
           complete: true,
           distinct: 185369,

@@ -1,4 +1,7 @@
-/** A count that threads share: all go the same way through the first ballots, and who comes first to a piece of the rest counts it. */
+/**
+ * Counts states on several threads. Every thread repeats the first ballots, and the first to reach
+ * a work item for the remaining ballots claims it.
+ */
 import type { CountedPart } from '../count/count.js';
 import { addedUp, counting, countingPart } from '../count/count.js';
 import type { Takes } from '../count/sheets.js';
@@ -8,30 +11,35 @@ import type { Progress } from '../bfs/search.js';
 import type { CountTask } from './tasks-node.js';
 import type { Workers } from './workers-node.js';
 
-/** In the ledger: the number of the next piece that nobody has taken, or that no more are to be. */
-const CLOSED = -1;
+/** The shared counter holds the index of the next unclaimed work item, or this value to cancel. */
+const CANCELLED = -1;
 
-function takingFrom(ledger: Int32Array): Takes {
-  let piece = 0;
-  return () => Atomics.compareExchange(ledger, 0, piece, piece + 1) === piece++;
+function createWorkClaimer(workCounter: Int32Array): Takes {
+  let workItem = 0;
+  return () => Atomics.compareExchange(workCounter, 0, workItem, workItem + 1) === workItem++;
 }
 
-/** What another thread does. Null if there is no count, or none is wanted any more. */
+/**
+ * Counts a worker thread's share. Returns null if the space cannot be counted or the count was
+ * cancelled.
+ */
 export function countPart(
   { space, goal }: Plan,
-  { ledger, maxBytes }: CountTask,
+  { ledger: workCounter, maxBytes }: CountTask,
 ): CountedPart | null {
-  const pieces = countingPart(space, goal, maxBytes, takingFrom(ledger));
+  const countSteps = countingPart(space, goal, maxBytes, createWorkClaimer(workCounter));
   return orOutOfMemory(() => {
-    while (Atomics.load(ledger, 0) !== CLOSED) {
-      const { done, value } = pieces.next();
+    while (Atomics.load(workCounter, 0) !== CANCELLED) {
+      const { done, value } = countSteps.next();
       if (done) return value;
     }
     return null;
   });
 }
 
-/** `isEager`: others are called at once. */
+/**
+ * Returns a strategy that counts with worker threads. With `isEager`, they get their tasks at once.
+ */
 export const countingWith = (workers: Workers, threads: number, isEager: boolean): Counting =>
   function* (space, goal, maxBytes) {
     const task: CountTask = {
@@ -39,26 +47,26 @@ export const countingWith = (workers: Workers, threads: number, isEager: boolean
       ledger: new Int32Array(new SharedArrayBuffer(4)),
       maxBytes: maxBytes / threads,
     };
-    const pieces = countingPart(space, goal, task.maxBytes, takingFrom(task.ledger));
-    const parts: (CountedPart | null)[] = [];
-    const areThere = workers.calling(threads - 1, isEager);
-    let [counters, last]: [number, Progress] = [1, { states: 0, bytes: 0, done: 0 }];
-    let next = pieces.next();
-    for (; !next.done; next = pieces.next()) {
-      last = next.value;
-      while (counters < threads && areThere(last.done!))
+    const countSteps = countingPart(space, goal, task.maxBytes, createWorkClaimer(task.ledger));
+    const partialCounts: (CountedPart | null)[] = [];
+    const areWorkersAvailable = workers.calling(threads - 1, isEager);
+    let [activeThreads, lastProgress]: [number, Progress] = [1, { states: 0, bytes: 0, done: 0 }];
+    let next = countSteps.next();
+    for (; !next.done; next = countSteps.next()) {
+      lastProgress = next.value;
+      while (activeThreads < threads && areWorkersAvailable(lastProgress.done!))
         workers.give(
-          counters++,
+          activeThreads++,
           task,
-          (message) => message.kind === 'counted' && parts.push(message.part) > 0,
+          (message) => message.kind === 'counted' && partialCounts.push(message.part) > 0,
         );
-      yield last;
+      yield lastProgress;
     }
-    if (next.value === null) Atomics.store(task.ledger, 0, CLOSED);
-    parts.push(next.value);
-    while (parts.length < counters) yield last;
-    // What did not fit into a share of the memory may fit into all of it.
-    return parts.every((part) => part !== null)
-      ? addedUp(space, parts)
+    if (next.value === null) Atomics.store(task.ledger, 0, CANCELLED);
+    partialCounts.push(next.value);
+    while (partialCounts.length < activeThreads) yield lastProgress;
+    // A count that exceeded one thread's share of the memory may fit into all of it.
+    return partialCounts.every((partialCount) => partialCount !== null)
+      ? addedUp(space, partialCounts)
       : yield* counting(space, goal, maxBytes);
   };

@@ -1,4 +1,4 @@
-/** What was saved of a search cannot be used. */
+/** Thrown if a checkpoint cannot be written or resumed. */
 export class CheckpointError extends Error {
   override readonly name = 'CheckpointError';
   constructor(
@@ -10,7 +10,7 @@ export class CheckpointError extends Error {
   }
 }
 
-/** Another thread of the exploration has failed. */
+/** Thrown in a thread because another thread of the exploration has failed. */
 export class CrewError extends Error {
   override readonly name = 'CrewError';
 

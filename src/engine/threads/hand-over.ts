@@ -1,42 +1,42 @@
-/** What one thread has searched, for several to go on from: a checkpoint that stays in memory. */
+/** An in-memory checkpoint, with which a single-threaded search continues on several threads. */
 import type { Part } from '../bfs/part.js';
 import type { Resumed, Search, Tally } from '../bfs/search.js';
 import { copyWithTag } from '../space/layout.js';
 
 export interface HandOver extends Resumed, Tally {
-  /** With their tags. Where levels are kept, in their order. */
+  /** The packed states with their level tags, in level order if the search retains levels. */
   readonly states: Uint32Array;
 }
 
-/** At the end of a level. */
-export function handOver({ part, levels, findings }: Search): HandOver {
-  const { words } = part;
-  const states = new Uint32Array(new SharedArrayBuffer(part.stored * words * 4));
-  let to = 0;
-  part.forEachKept((keys, at, tag) => {
-    copyWithTag(keys, at, states, to, words, tag);
-    to += words;
+/** Copies the search's states into shared memory. Call it at the end of a level. */
+export function handOver({ part: partition, levels, findings }: Search): HandOver {
+  const { words } = partition;
+  const states = new Uint32Array(new SharedArrayBuffer(partition.stored * words * 4));
+  let target = 0;
+  partition.forEachKept((keys, offset, tag) => {
+    copyWithTag(keys, offset, states, target, words, tag);
+    target += words;
   });
   return {
     states,
     levels: [...levels],
     findings: [...findings],
-    counts: part.counts.slice(),
-    degrees: part.degrees.slice(),
+    counts: partition.counts.slice(),
+    degrees: partition.degrees.slice(),
   };
 }
 
-/** Gives the part the states that are its own. */
-export function takeOver({ states, levels, counts, degrees }: HandOver, part: Part): void {
-  const last = levels.length - 1;
-  part.makeRoom(levels);
-  let at = 0;
+/** Loads the snapshot's states that the partition owns. */
+export function takeOver({ states, levels, counts, degrees }: HandOver, partition: Part): void {
+  const lastLevel = levels.length - 1;
+  partition.makeRoom(levels);
+  let offset = 0;
   levels.forEach((count, level) => {
-    for (const end = at + count * part.words; at < end; at += part.words)
-      part.takeBack(states, at, last);
-    if (part.levels.keeps || level === last) part.nextLevel(level);
+    for (const end = offset + count * partition.words; offset < end; offset += partition.words)
+      partition.takeBack(states, offset, lastLevel);
+    if (partition.levels.keeps || level === lastLevel) partition.nextLevel(level);
   });
-  if (!part.isFirst) return;
-  part.counts.set(counts);
-  part.degrees.set(degrees);
+  if (!partition.isFirst) return;
+  partition.counts.set(counts);
+  partition.degrees.set(degrees);
 }

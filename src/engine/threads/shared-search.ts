@@ -1,26 +1,34 @@
 /**
- * Parts of a search on several threads, over shared memory. Nothing in it is written by two threads at once: each has
- * its own standing and its own box to every other one, both twice, for rounds that alternate. What a part writes in a
- * round the others read in the next, and between the two everybody waits for everybody. So no two parts can race for a
- * state either: each state belongs to one of them.
+ * The multi-threaded breadth-first search, over shared memory.
+ *
+ * States are partitioned by hash, and each thread keeps the visited set and queue of its own
+ * partition, so no two threads race for a state. Threads work in bulk-synchronous rounds: a
+ * successor owned by another thread goes into a mailbox for that pair of threads, and is read in
+ * the next round, after a barrier. Mailboxes and statuses are double-buffered by round parity and
+ * have a single writer each, so only the barrier needs atomics. The overhead is one copy per
+ * foreign successor and one barrier per round. threads.test.ts requires the same counts and
+ * counterexamples as a single thread.
  */
 import type { Crew, Standing } from '../bfs/rounds.js';
 import { CrewError } from './errors.js';
 
-/** States that fit into a box; what does not waits for the next round. */
-const BOX = 1 << 14;
-/** The counters of boxes lie so many words apart: two threads that write to one line of the cache take it from each other every time. */
-const APART = 32;
-const NUMBERS = 6;
-/** Tries before a thread goes to sleep. */
-const SPINS = 4000;
+/** The capacity of a mailbox. Further states wait for the next round. */
+const MAILBOX_STATES = 1 << 14;
+/**
+ * The distance between mailbox counters, which keeps them on separate cache lines to avoid false
+ * sharing.
+ */
+const COUNTER_STRIDE_WORDS = 32;
+const STATUS_FIELDS = 6;
+/** How often a thread polls the barrier before it sleeps. */
+const SPIN_COUNT = 4000;
 
-/** Shared by all threads of a search. */
+/** The memory that all threads of a search share. */
 export interface Meeting {
   readonly parts: number;
   readonly words: number;
   readonly properties: number;
-  /** How many have arrived; how many rounds are over; whether a thread has failed. */
+  /** Three counters: the threads that have arrived, the completed rounds, and a failure flag. */
   readonly gate: SharedArrayBuffer;
   readonly standings: SharedArrayBuffer;
   readonly found: SharedArrayBuffer;
@@ -28,22 +36,22 @@ export interface Meeting {
   readonly filled: SharedArrayBuffer;
 }
 
-export function meetingFor(parts: number, words: number, properties: number): Meeting {
+export function meetingFor(partitionCount: number, words: number, properties: number): Meeting {
   return {
-    parts,
+    parts: partitionCount,
     words,
     properties,
     gate: new SharedArrayBuffer(12),
-    standings: new SharedArrayBuffer(2 * parts * NUMBERS * 8),
-    found: new SharedArrayBuffer(2 * parts * properties * (1 + words) * 4),
-    boxes: new SharedArrayBuffer(2 * parts * parts * BOX * words * 4),
-    filled: new SharedArrayBuffer(2 * parts * parts * APART * 4),
+    standings: new SharedArrayBuffer(2 * partitionCount * STATUS_FIELDS * 8),
+    found: new SharedArrayBuffer(2 * partitionCount * properties * (1 + words) * 4),
+    boxes: new SharedArrayBuffer(2 * partitionCount * partitionCount * MAILBOX_STATES * words * 4),
+    filled: new SharedArrayBuffer(2 * partitionCount * partitionCount * COUNTER_STRIDE_WORDS * 4),
   };
 }
 
 const [ARRIVED, ROUNDS, FAILED] = [0, 1, 2] as const;
 
-/** Tells everybody that the search cannot go on. */
+/** Tells all threads that the search has failed. */
 export function giveUp({ gate }: Meeting): void {
   const view = new Int32Array(gate);
   Atomics.store(view, FAILED, 1);
@@ -59,13 +67,15 @@ export class SharedCrew implements Crew {
   private readonly boxes: Uint32Array;
   private readonly filled: Int32Array;
   private round = 0;
-  /** The number of rounds that were over when this part arrived; -1 while it works. */
+  /**
+   * The number of completed rounds when this thread arrived at the barrier, or -1 while it works.
+   */
   private arrivedAt = -1;
-  /** What did not fit into the boxes, for each part. */
+  /** For each partition, the words of the states that did not fit into its mailbox. */
   private readonly late: number[][];
   private caughtUp = 0;
 
-  /** `patience`: milliseconds to wait for the others before control is given back. */
+  /** `maxWaitMs` limits each wait for the other threads before control returns to the caller. */
   constructor(
     private readonly meeting: Meeting,
     readonly id: number,
@@ -80,7 +90,10 @@ export class SharedCrew implements Crew {
     this.late = Array.from({ length: meeting.parts }, () => []);
   }
 
-  /** States that were late in this round or are for the next one: they are nowhere else on record. */
+  /**
+   * The number of overflow states that were sent in this round or still wait. No other count
+   * includes them.
+   */
   private get backlog(): number {
     return (
       this.late.reduce((sum, words) => sum + words.length, 0) / this.meeting.words + this.caughtUp
@@ -91,46 +104,47 @@ export class SharedCrew implements Crew {
     return this.late.some((words) => words.length > 0);
   }
 
-  private box(round: number, from: number, to: number): number {
-    return ((round & 1) * this.parts + from) * this.parts + to;
+  private box(round: number, from: number, target: number): number {
+    return ((round & 1) * this.parts + from) * this.parts + target;
   }
 
-  readonly post = (owner: number, keys: Uint32Array, at: number): void => {
+  readonly post = (owner: number, keys: Uint32Array, offset: number): void => {
     const { words } = this.meeting;
-    const box = this.box(this.round, this.id, owner);
-    const count = this.filled[box * APART]!;
-    if (count === BOX) {
-      for (let word = 0; word < words; word++) this.late[owner]!.push(keys[at + word]!);
+    const mailbox = this.box(this.round, this.id, owner);
+    const count = this.filled[mailbox * COUNTER_STRIDE_WORDS]!;
+    if (count === MAILBOX_STATES) {
+      for (let word = 0; word < words; word++) this.late[owner]!.push(keys[offset + word]!);
       return;
     }
-    const to = (box * BOX + count) * words;
-    for (let word = 0; word < words; word++) this.boxes[to + word] = keys[at + word]!;
-    this.filled[box * APART] = count + 1;
+    const target = (mailbox * MAILBOX_STATES + count) * words;
+    for (let word = 0; word < words; word++) this.boxes[target + word] = keys[offset + word]!;
+    this.filled[mailbox * COUNTER_STRIDE_WORDS] = count + 1;
   };
 
-  collect(receive: (keys: Uint32Array, at: number) => void): void {
+  collect(receive: (keys: Uint32Array, offset: number) => void): void {
     const { words } = this.meeting;
     this.caughtUp = 0;
-    for (let other = 0; other < this.parts; other++) {
-      if (other === this.id) continue;
-      this.filled[this.box(this.round, this.id, other) * APART] = 0;
-      this.sendLate(other);
-      const box = this.box(this.round + 1, other, this.id);
-      for (let i = 0, count = this.filled[box * APART]!; i < count; i++)
-        receive(this.boxes, (box * BOX + i) * words);
+    for (let peer = 0; peer < this.parts; peer++) {
+      if (peer === this.id) continue;
+      this.filled[this.box(this.round, this.id, peer) * COUNTER_STRIDE_WORDS] = 0;
+      this.sendLate(peer);
+      const mailbox = this.box(this.round + 1, peer, this.id);
+      for (let i = 0, count = this.filled[mailbox * COUNTER_STRIDE_WORDS]!; i < count; i++)
+        receive(this.boxes, (mailbox * MAILBOX_STATES + i) * words);
     }
   }
 
-  private sendLate(other: number): void {
-    if (this.late[other]!.length === 0) return;
-    const late = Uint32Array.from(this.late[other]!);
-    this.late[other] = [];
-    this.caughtUp += late.length / this.meeting.words;
-    for (let at = 0; at < late.length; at += this.meeting.words) this.post(other, late, at);
+  private sendLate(peer: number): void {
+    if (this.late[peer]!.length === 0) return;
+    const overflowWords = Uint32Array.from(this.late[peer]!);
+    this.late[peer] = [];
+    this.caughtUp += overflowWords.length / this.meeting.words;
+    for (let offset = 0; offset < overflowWords.length; offset += this.meeting.words)
+      this.post(peer, overflowWords, offset);
   }
 
-  meet(standing: Standing): boolean {
-    if (this.arrivedAt < 0) this.arrive(standing);
+  meet(status: Standing): boolean {
+    if (this.arrivedAt < 0) this.arrive(status);
     if (!this.isOver()) return false;
     if (Atomics.load(this.gate, FAILED) !== 0) throw new CrewError();
     this.arrivedAt = -1;
@@ -138,8 +152,8 @@ export class SharedCrew implements Crew {
     return true;
   }
 
-  private arrive(standing: Standing): void {
-    this.write(standing);
+  private arrive(status: Standing): void {
+    this.write(status);
     this.arrivedAt = Atomics.load(this.gate, ROUNDS);
     if (Atomics.add(this.gate, ARRIVED, 1) + 1 < this.parts) return;
     Atomics.store(this.gate, ARRIVED, 0);
@@ -148,45 +162,47 @@ export class SharedCrew implements Crew {
   }
 
   private isOver(): boolean {
-    for (let spin = 0; spin < SPINS; spin++)
+    for (let spin = 0; spin < SPIN_COUNT; spin++)
       if (Atomics.load(this.gate, ROUNDS) !== this.arrivedAt) return true;
     Atomics.wait(this.gate, ROUNDS, this.arrivedAt, this.patience);
-    // Who was woken looks again: the call may have been meant for the round before, by a thread that was held up.
+    // Check again after waking: a delayed thread's notification may be meant for the previous
+    // round.
     return Atomics.load(this.gate, ROUNDS) !== this.arrivedAt;
   }
 
   private write({ open, waiting, stored, bytes, stop, save, found }: Standing): void {
-    const place = (this.round & 1) * this.parts + this.id;
+    const statusIndex = (this.round & 1) * this.parts + this.id;
     this.standings.set(
       [open + this.backlog, waiting, stored, bytes, stop, save ? 1 : 0],
-      place * NUMBERS,
+      statusIndex * STATUS_FIELDS,
     );
     const width = 1 + this.meeting.words;
     for (let index = 0; index < this.meeting.properties; index++) {
-      const at = (place * this.meeting.properties + index) * width;
+      const offset = (statusIndex * this.meeting.properties + index) * width;
       const key = found.get(index);
-      this.found[at] = key === undefined ? 0 : 1;
-      if (key !== undefined) this.found.set(key, at + 1);
+      this.found[offset] = key === undefined ? 0 : 1;
+      if (key !== undefined) this.found.set(key, offset + 1);
     }
   }
 
-  /** The standings of the round that is over. */
+  /** Returns the statuses of the round that just ended. */
   all(): readonly Standing[] {
-    return Array.from({ length: this.parts }, (_, part) =>
-      this.read(((this.round + 1) & 1) * this.parts + part),
+    return Array.from({ length: this.parts }, (_, partition) =>
+      this.read(((this.round + 1) & 1) * this.parts + partition),
     );
   }
 
-  private read(place: number): Standing {
+  private read(statusIndex: number): Standing {
     const [open, waiting, stored, bytes, stop, save] = this.standings.subarray(
-      place * NUMBERS,
-      (place + 1) * NUMBERS,
+      statusIndex * STATUS_FIELDS,
+      (statusIndex + 1) * STATUS_FIELDS,
     ) as unknown as [number, number, number, number, number, number];
     const found = new Map<number, Uint32Array>();
     const { properties, words } = this.meeting;
     for (let index = 0; index < properties; index++) {
-      const at = (place * properties + index) * (1 + words);
-      if (this.found[at] === 1) found.set(index, this.found.slice(at + 1, at + 1 + words));
+      const offset = (statusIndex * properties + index) * (1 + words);
+      if (this.found[offset] === 1)
+        found.set(index, this.found.slice(offset + 1, offset + 1 + words));
     }
     return { open, waiting, stored, bytes, stop, save: save === 1, found };
   }

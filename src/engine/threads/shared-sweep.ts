@@ -1,6 +1,8 @@
 /**
- * A sweep on several threads, over shared memory. Within a layer nobody writes to a sheet that another one goes over, but
- * for large ones, in which those who have nothing else to do join in (stripes.ts); to the sheets of later layers all write at once, bit by bit. Nobody waits for a thread that has not begun: it joins in where the others are.
+ * The multi-threaded sweep, over shared memory. Within a layer, each bitset is processed by one
+ * thread, except that idle threads help with large ones (see stripes.ts). All threads write to the
+ * bitsets of later layers, with atomic ORs. Nobody waits for a thread that is still starting; it
+ * joins at the current layer.
  */
 import { once } from '../../base/once.js';
 import { setBits, setBitsTogether } from '../sweep/bits.js';
@@ -18,67 +20,87 @@ import type { Sheets } from '../sweep/sheets.js';
 import type { Met, Team } from '../sweep/sweep.js';
 import { CrewError } from './errors.js';
 
-/** Shared by all threads of a sweep. */
+/** The memory that all threads of a sweep share. */
 export interface Arena {
   readonly parts: number;
-  /** Whether a thread has failed; the shortest run that ends the exploration; then for each layer how many sheets are taken whole, and how much is done: sheets and stripes. */
+  /**
+   * A failure flag, the length of the shortest stopping finding, and two counters per layer: the
+   * bitsets claimed, and the bitsets and stripes finished.
+   */
   readonly gate: SharedArrayBuffer;
-  /** For each thread 1 once it has taken a sheet. */
+  /** For each thread, 1 once it has claimed a bitset. */
   readonly busy: SharedArrayBuffer;
-  /** For each thread its states, and the bytes that they take. */
+  /** Each thread's number of visited states and their memory use. */
   readonly met: SharedArrayBuffer;
-  /** The bits of every sheet, layer by layer; then a word that says whether any is set. */
+  /**
+   * The words of every bitset in layer order, each followed by a flag that is set once it has a
+   * reached state.
+   */
   readonly bits: readonly SharedArrayBuffer[];
-  /** For each sheet how far its stripes are; null if it can only be taken whole. */
+  /** Each bitset's stripe scheduler memory, or null if it cannot be striped. */
   readonly fronts: readonly (SharedArrayBuffer | null)[];
 }
 
-/** `least`: the smallest sheet that several threads go over together. */
-export const arenaFor = (parts: number, { layers, seats }: Sheets, least?: number): Arena => ({
-  parts,
-  gate: gateFor(layers.length),
-  busy: new SharedArrayBuffer(parts * 4),
-  met: new SharedArrayBuffer(parts * 16),
+/**
+ * Allocates the shared memory. `minStripedStates` is the size of the smallest bitset that can be
+ * striped.
+ */
+export const arenaFor = (
+  threadCount: number,
+  { layers, seats }: Sheets,
+  minStripedStates?: number,
+): Arena => ({
+  parts: threadCount,
+  gate: allocateControl(layers.length),
+  busy: new SharedArrayBuffer(threadCount * 4),
+  met: new SharedArrayBuffer(threadCount * 16),
   bits: layers.flat().map(({ words }) => new SharedArrayBuffer((words + 1) * 4)),
   fronts: layers
     .flat()
-    .map((sheet) => (isWide(sheet, seats, least) ? frontMemory(stripesOf(sheet, seats)) : null)),
+    .map((bitset) =>
+      isWide(bitset, seats, minStripedStates) ? frontMemory(stripesOf(bitset, seats)) : null,
+    ),
 });
 
-const [FAILED, BOUND] = [0, 1] as const;
-const takenAt = (layer: number): number => 2 + 2 * layer;
-const doneAt = (layer: number): number => 3 + 2 * layer;
+const [FAILED, STOP_LENGTH] = [0, 1] as const;
+const claimedIndex = (layer: number): number => 2 + 2 * layer;
+const finishedIndex = (layer: number): number => 3 + 2 * layer;
 const UNBOUNDED = 2 ** 31 - 1;
 
-function gateFor(layers: number): SharedArrayBuffer {
-  const gate = new SharedArrayBuffer((2 + 2 * layers) * 4);
-  new Int32Array(gate)[BOUND] = UNBOUNDED;
-  return gate;
+function allocateControl(layers: number): SharedArrayBuffer {
+  const control = new SharedArrayBuffer((2 + 2 * layers) * 4);
+  new Int32Array(control)[STOP_LENGTH] = UNBOUNDED;
+  return control;
 }
 
-/** Tells everybody that the sweep cannot go on. */
-export function abandon({ gate }: Arena): void {
-  const view = new Int32Array(gate);
+/** Tells all threads that the sweep has been aborted. */
+export function abandon({ gate: control }: Arena): void {
+  const view = new Int32Array(control);
   Atomics.store(view, FAILED, 1);
-  for (let at = 1; at < view.length; at++) Atomics.notify(view, at);
+  for (let index = 1; index < view.length; index++) Atomics.notify(view, index);
 }
 
-/** Whether the thread with this number has done any of it; known when all sheets are done. */
+/**
+ * Returns whether the thread has done any work. The answer is final once all bitsets are finished.
+ */
 export const hasPart = ({ busy }: Arena, id: number): boolean =>
   Atomics.load(new Int32Array(busy), id) === 1;
 
 const isReached = ({ bits }: Sheet): boolean => bits!.at(-1) === 1;
 
-/** Which sheets go in stripes, and how many sheets and stripes there are to be done. The same for all threads, once the layer before is done. */
-function workOf(
+/**
+ * Selects the bitsets to stripe, and counts the layer's work items. All threads get the same result
+ * once the previous layer is finished.
+ */
+function planLayer(
   layer: readonly Sheet[],
   threads: number,
-  fronts: ReadonlyMap<Sheet, SharedArrayBuffer | null>,
+  stripeMemory: ReadonlyMap<Sheet, SharedArrayBuffer | null>,
 ): { readonly striped: ReadonlyMap<Sheet, SharedArrayBuffer>; readonly pieces: number } {
   const striped = new Map(
     waitedFor(layer.filter(isReached), threads)
-      .filter((sheet) => fronts.get(sheet) !== null)
-      .map((sheet) => [sheet, fronts.get(sheet)!]),
+      .filter((bitset) => stripeMemory.get(bitset) !== null)
+      .map((bitset) => [bitset, stripeMemory.get(bitset)!]),
   );
   return {
     striped,
@@ -89,69 +111,84 @@ function workOf(
   };
 }
 
-/** The thread with this number joins in with its sheets, which use the shared memory from now on. `patience`: milliseconds to wait for the others before control is given back; `isAlone`: nobody else has been given the arena yet. */
+/**
+ * Backs this thread's bitsets with the shared memory and returns its scheduler. `maxWaitMs` limits
+ * each wait for other threads. `isAlone` returns true while no other thread has the memory, which
+ * avoids atomics.
+ */
 export function join(
-  { parts, gate, busy, met, bits, fronts }: Arena,
+  { parts: threadCount, gate: control, busy, met, bits, fronts: stripeMemory }: Arena,
   { layers, seats }: Sheets,
   id: number,
-  patience: number,
+  maxWaitMs: number,
   isAlone = (): boolean => false,
 ): Team {
   const totals = new Float64Array(met);
-  const view = new Int32Array(gate);
-  for (const [at, sheet] of layers.flat().entries()) sheet.bits = new Uint32Array(bits[at]!);
-  const frontsBySheet = new Map(layers.flat().map((sheet, at) => [sheet, fronts[at] ?? null]));
-  const workIn = once((layer: number) => workOf(layers[layer]!, parts, frontsBySheet));
-  const check = (): void => {
+  const view = new Int32Array(control);
+  for (const [index, bitset] of layers.flat().entries())
+    bitset.bits = new Uint32Array(bits[index]!);
+  const stripeMemoryByBitset = new Map(
+    layers.flat().map((bitset, index) => [bitset, stripeMemory[index] ?? null]),
+  );
+  const layerPlan = once((layer: number) =>
+    planLayer(layers[layer]!, threadCount, stripeMemoryByBitset),
+  );
+  const throwIfFailed = (): void => {
     if (Atomics.load(view, FAILED) === 1) throw new CrewError();
   };
   return {
     take: (layer) => {
-      check();
-      const { striped } = workIn(layer);
-      // Each takes a sheet of its own while there are any: they write to fewer places at once.
-      const own = layers[layer]![Atomics.add(view, takenAt(layer), 1)];
-      const sheet = own ?? [...striped].find(([, memory]) => hasStripes(memory))?.[0] ?? null;
-      if (sheet !== null) Atomics.store(new Int32Array(busy), id, 1);
-      return sheet;
+      throwIfFailed();
+      const { striped } = layerPlan(layer);
+      // Prefer an unclaimed bitset to a stripe, so that threads write to the same places less
+      // often.
+      const unclaimedBitset = layers[layer]![Atomics.add(view, claimedIndex(layer), 1)];
+      const bitset =
+        unclaimedBitset ?? [...striped].find(([, memory]) => hasStripes(memory))?.[0] ?? null;
+      if (bitset !== null) Atomics.store(new Int32Array(busy), id, 1);
+      return bitset;
     },
-    frontOf: (layer, sheet) => {
-      const memory = workIn(layer).striped.get(sheet) ?? null;
-      return memory && frontIn(memory, isSorted(seats), patience, check);
+    frontOf: (layer, bitset) => {
+      const memory = layerPlan(layer).striped.get(bitset) ?? null;
+      return memory && frontIn(memory, isSorted(seats), maxWaitMs, throwIfFailed);
     },
     finish: (layer) => {
-      Atomics.add(view, doneAt(layer), 1);
-      Atomics.notify(view, doneAt(layer));
+      Atomics.add(view, finishedIndex(layer), 1);
+      Atomics.notify(view, finishedIndex(layer));
     },
     isDone: (layer) => {
-      check();
-      const done = Atomics.load(view, doneAt(layer));
-      if (done < workIn(layer).pieces) Atomics.wait(view, doneAt(layer), done, patience);
-      return Atomics.load(view, doneAt(layer)) === workIn(layer).pieces;
+      throwIfFailed();
+      const done = Atomics.load(view, finishedIndex(layer));
+      if (done < layerPlan(layer).pieces) Atomics.wait(view, finishedIndex(layer), done, maxWaitMs);
+      return Atomics.load(view, finishedIndex(layer)) === layerPlan(layer).pieces;
     },
     total: (states, bytes) => {
       totals.set([states, bytes], id * 2);
       const sums: Met = { states: 0, bytes: 0 };
       return totals.reduce(
-        ({ states: one, bytes: other }, number, at) =>
-          at % 2 === 0
-            ? { states: one + number, bytes: other }
-            : { states: one, bytes: other + number },
+        ({ states: stateSum, bytes: byteSum }, value, index) =>
+          index % 2 === 0
+            ? { states: stateSum + value, bytes: byteSum }
+            : { states: stateSum, bytes: byteSum + value },
         sums,
       );
     },
     bound: (length) => {
-      check();
-      for (let known = Atomics.load(view, BOUND); length < known; known = Atomics.load(view, BOUND))
-        Atomics.compareExchange(view, BOUND, known, length);
-      const known = Atomics.load(view, BOUND);
-      return known === UNBOUNDED ? Infinity : known;
+      throwIfFailed();
+      for (
+        let sharedLength = Atomics.load(view, STOP_LENGTH);
+        length < sharedLength;
+        sharedLength = Atomics.load(view, STOP_LENGTH)
+      )
+        Atomics.compareExchange(view, STOP_LENGTH, sharedLength, length);
+      const sharedLength = Atomics.load(view, STOP_LENGTH);
+      return sharedLength === UNBOUNDED ? Infinity : sharedLength;
     },
     isReached,
-    reach: ({ bits }, to, states, words) => {
+    reach: ({ bits }, firstState, states, words) => {
       if (bits![bits!.length - 1] === 0) bits![bits!.length - 1] = 1;
-      if (isAlone()) setBits(bits!, to, states, words);
-      else setBitsTogether(bits!, to, states, words);
+      if (isAlone()) setBits(bits!, firstState, states, words);
+      else setBitsTogether(bits!, firstState, states, words);
     },
   };
 }

@@ -1,4 +1,4 @@
-/** What threads are told to do, and what they tell. */
+/** The messages between the main thread and its workers. */
 import type { Checkpoint, SavedPart } from './checkpoint-node.js';
 import type { CountedPart } from '../count/count.js';
 import type { HandOver } from './hand-over.js';
@@ -9,12 +9,12 @@ import type { Arena } from './shared-sweep.js';
 import type { SweepPart } from '../sweep/sweep.js';
 import type { TableImage } from '../bfs/visited.js';
 
-/** What a thread is to do, once it has made the space. */
+/** A task for a worker that has built its state space. */
 export type WorkerTask = CountTask | SearchTask | SweepTask;
 
 export interface CountTask {
   readonly kind: 'count';
-  /** Shared: which pieces are taken. */
+  /** The shared index of the next unclaimed work item. */
   readonly ledger: Int32Array;
   readonly maxBytes: number;
 }
@@ -27,25 +27,25 @@ export interface SweepTask {
 
 export interface SearchTask {
   readonly kind: 'search';
-  /** Null for the only thread. */
+  /** Null if the search has only one thread. */
   readonly meeting: Meeting | null;
   readonly id: number;
   readonly limits: Pick<SearchLimits, 'maxStates' | 'maxBytes'>;
   readonly dir?: string;
-  /** The number of the next checkpoint. */
+  /** The serial number of the next checkpoint. */
   readonly serial: number;
   readonly resumed?: Checkpoint;
   readonly handedOver?: HandOver;
 }
 
-/** What a thread has at its end. */
+/** A partition's counts and stored states at the end of a search. */
 export interface PartReport extends Tally {
   readonly kind: 'end';
   readonly table: TableImage;
   readonly levels: LevelsImage;
 }
 
-/** A part could not save its states; the search goes on. */
+/** Reports that a partition could not save its states. The search continues. */
 export interface Unsaved {
   readonly kind: 'unsaved';
   readonly reason: string;
@@ -61,7 +61,7 @@ export interface CountReport {
   readonly part: CountedPart | null;
 }
 
-/** The thread has made the space. */
+/** Reports that the worker has built its state space. */
 export interface Ready {
   readonly kind: 'ready';
 }

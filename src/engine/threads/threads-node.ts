@@ -1,6 +1,7 @@
 /**
- * Exploration that stays responsive, on one thread or on several. A search shares the states by their hashes, and may be
- * saved now and then; a sweep shares the sheets, and a count its pieces.
+ * Runs an exploration on one or more threads without blocking the event loop. The search is divided
+ * by state hash and can write checkpoints; the sweep is divided by bitset, and counting by work
+ * item.
  */
 import { counting } from '../count/count.js';
 import { countingWith } from './count-node.js';
@@ -49,23 +50,29 @@ import { StateTable } from '../bfs/visited.js';
 
 export interface ThreadOptions extends SearchLimits, Pick<ExploreOptions, 'sweep'> {
   readonly threads: number;
-  /** One thread searches so many states before others join in, ready or not, and counts none alone. Default: as many as that pays for. */
+  /**
+   * The number of states that one thread searches before the others join, whether or not they are
+   * ready. Setting it also starts the other threads at once for counting. By default they join when
+   * that pays off.
+   */
   readonly alone?: number;
   readonly checkpoint?: CheckpointOptions;
-  /** Told what went wrong without ending the search. */
+  /** Called with problems that do not end the search. */
   readonly warn?: (message: string) => void;
 }
 
 export interface CheckpointOptions {
   readonly dir: string;
-  /** At the end of a level, if so much time has passed since the last. Milliseconds. */
+  /**
+   * The minimum time between checkpoints, in milliseconds. They are written at the end of a level.
+   */
   readonly every: number;
   readonly resume: boolean;
 }
 
-/** Milliseconds to wait for others before control is given back, and before a thread that has nothing else to do looks again. */
-const PATIENCE_MS = 20;
-const SLEEP_MS = 1000;
+/** How long the main thread waits for others before it yields. Workers wait WORKER_WAIT_MS. */
+const MAIN_WAIT_MS = 20;
+const WORKER_WAIT_MS = 1000;
 
 export interface PartSearch {
   readonly search: Search;
@@ -73,37 +80,40 @@ export interface PartSearch {
   readonly report: () => PartReport;
 }
 
-/** The search of one part; `patience`: milliseconds after which it gives control back while it waits for others. */
+/** Sets up the search of one partition. `maxWaitMs` limits each wait for the other threads. */
 export function searchPart(
   plan: Plan,
   task: SearchTask,
-  patience: number,
-  tell: (saved: Attempt) => void,
-  more: Pick<ThreadOptions, 'interrupted' | 'progress'> & { wantsToSave?: () => boolean } = {},
+  maxWaitMs: number,
+  onSaved: (saveResult: Attempt) => void,
+  hooks: Pick<ThreadOptions, 'interrupted' | 'progress'> & { wantsToSave?: () => boolean } = {},
 ): PartSearch {
-  const crew = task.meeting === null ? null : new SharedCrew(task.meeting, task.id, patience);
+  const group = task.meeting === null ? null : new SharedCrew(task.meeting, task.id, maxWaitMs);
   let { serial } = task;
   const search: Search = new Search({
     space: plan.space,
     goal: plan.goal,
     limits: {
       ...task.limits,
-      ...(more.interrupted && { interrupted: more.interrupted }),
-      ...(more.progress && { progress: more.progress }),
+      ...(hooks.interrupted && { interrupted: hooks.interrupted }),
+      ...(hooks.progress && { progress: hooks.progress }),
     },
-    crew: crew ?? new Alone(),
+    crew: group ?? new Alone(),
     share:
-      crew === null ? {} : { post: crew.post, allocate: (bytes) => new SharedArrayBuffer(bytes) },
+      group === null ? {} : { post: group.post, allocate: (bytes) => new SharedArrayBuffer(bytes) },
     save: ({ part }) => {
-      if (task.dir !== undefined) tell(attempt(task.dir, serial++, task.id, part));
+      if (task.dir !== undefined) onSaved(trySavePartition(task.dir, serial++, task.id, part));
     },
-    ...(more.wantsToSave && { wantsToSave: more.wantsToSave }),
+    ...(hooks.wantsToSave && { wantsToSave: hooks.wantsToSave }),
   });
-  const { resumed, handedOver, dir } = task;
-  if (resumed !== undefined && dir !== undefined) restore(dir, resumed, search.part);
-  if (handedOver !== undefined) takeOver(handedOver, search.part);
+  const { resumed: resumedCheckpoint, handedOver: snapshot, dir } = task;
+  if (resumedCheckpoint !== undefined && dir !== undefined)
+    restore(dir, resumedCheckpoint, search.part);
+  if (snapshot !== undefined) takeOver(snapshot, search.part);
   const rounds = search.run(
-    resumed ? { levels: resumed.levels, findings: findingsOf(resumed) } : handedOver,
+    resumedCheckpoint
+      ? { levels: resumedCheckpoint.levels, findings: findingsOf(resumedCheckpoint) }
+      : snapshot,
   );
   const report = (): PartReport => {
     const { counts, degrees, table, levels } = search.part;
@@ -112,37 +122,40 @@ export function searchPart(
   return { search, rounds, report };
 }
 
-function attempt(dir: string, serial: number, id: number, part: Part): Attempt {
+function trySavePartition(dir: string, serial: number, id: number, partition: Part): Attempt {
   try {
-    return writePart(dir, serial, id, part);
+    return writePart(dir, serial, id, partition);
   } catch (error) {
     return { kind: 'unsaved', reason: (error as Error).message };
   }
 }
 
-/** What a thread does in a sweep. If that is abandoned, it tells what it has found. */
-export function sweepPart(plan: Plan, { arena, id }: SweepTask): SweepPart {
-  const sheets = sheetsFor(plan, { maxBytes: Infinity })!;
-  const sweep = new Sweep(plan.space, plan.goal, sheets);
+/** Runs a worker's share of a sweep. If the sweep is aborted, returns the results so far. */
+export function sweepPart(plan: Plan, { arena: sharedMemory, id }: SweepTask): SweepPart {
+  const sweepLayout = sheetsFor(plan, { maxBytes: Infinity })!;
+  const sweep = new Sweep(plan.space, plan.goal, sweepLayout);
   try {
-    return toItsEnd(sweep.run(join(arena, sheets, id, SLEEP_MS)));
+    return toItsEnd(sweep.run(join(sharedMemory, sweepLayout, id, WORKER_WAIT_MS)));
   } catch (error) {
     if (error instanceof CrewError) return sweep.part;
     throw error;
   }
 }
 
-/** Explores what the recipe makes. Throws LimitError if the bounds do not fit, CheckpointError if what was saved cannot be used. */
+/**
+ * Explores the configured model. Throws LimitError if the bounds are too large, and CheckpointError
+ * if a checkpoint cannot be used.
+ */
 export async function exploreRecipe(
-  recipe: Recipe,
+  config: Recipe,
   options: ThreadOptions,
 ): Promise<Exploration & { readonly threads: number }> {
-  const workers = new Workers(recipe);
+  const workers = new Workers(config);
   try {
-    if (isLong(recipe) && maySweep(options)) workers.start(options.threads - 1);
-    const plan = planOf(protocolOf(recipe), optionsOf(recipe));
+    if (isLong(config) && maySweep(options)) workers.start(options.threads - 1);
+    const plan = planOf(protocolOf(config), optionsOf(config));
     return {
-      ...explorationOf(plan, await exploreWith(workers, recipe, plan, options)),
+      ...explorationOf(plan, await exploreWithWorkers(workers, config, plan, options)),
       threads: workers.threads,
     };
   } finally {
@@ -150,116 +163,133 @@ export async function exploreRecipe(
   }
 }
 
-/** Others take as long to begin as one thread does to search so many states, and to sweep so many possible ones for each of these. */
-const ALONE = 1 << 20;
-const SWEPT_FOR_ONE = 1 << 6;
+/**
+ * One thread searches this many states in the time that workers take to start. It sweeps
+ * SWEEP_SPEEDUP times as many possible states.
+ */
+const DEFAULT_SOLO_STATES = 1 << 20;
+const SWEEP_SPEEDUP = 1 << 6;
 
-async function exploreWith(
+async function exploreWithWorkers(
   workers: Workers,
-  recipe: Recipe,
+  config: Recipe,
   plan: Plan,
   options: ThreadOptions,
 ): Promise<Explored> {
-  const { threads, checkpoint, interrupted, progress, alone: most = ALONE } = options;
-  const coordinator = new Coordinator(workers, recipe, plan, options);
+  const {
+    threads,
+    checkpoint,
+    interrupted,
+    progress,
+    alone: soloStates = DEFAULT_SOLO_STATES,
+  } = options;
+  const coordinator = new SearchCoordinator(workers, config, plan, options);
   if (checkpoint !== undefined) return coordinator.run();
   if (threads === 1) return inSlices(exploring(plan, options, { count: counting }), workers);
   const isEager = options.alone !== undefined;
   let [isSwept, isLarge] = [maySweep(options), false];
-  let handedOver: HandOver | undefined;
-  const alone: ThreadOptions = {
+  let snapshot: HandOver | undefined;
+  const soloOptions: ThreadOptions = {
     ...options,
-    interrupted: () => interrupted?.() ?? (handedOver === undefined ? null : 'states'),
-    progress: (now) => {
-      if (!isSwept && now.states > most / 2) workers.start(threads - 1);
-      isLarge = !isSwept && now.states > most;
-      progress?.(now);
+    interrupted: () => interrupted?.() ?? (snapshot === undefined ? null : 'states'),
+    progress: (current) => {
+      if (!isSwept && current.states > soloStates / 2) workers.start(threads - 1);
+      isLarge = !isSwept && current.states > soloStates;
+      progress?.(current);
     },
   };
-  function* trying(): ReturnType<Sweeping> {
-    const swept = yield* sweeping(workers, plan, alone);
-    isSwept = swept !== null;
-    return swept;
+  function* trySweep(): ReturnType<Sweeping> {
+    const sweepResult = yield* sweepWithWorkers(workers, plan, soloOptions);
+    isSwept = sweepResult !== null;
+    return sweepResult;
   }
-  const rounds = exploring(plan, alone, {
+  const rounds = exploring(plan, soloOptions, {
     count: countingWith(workers, threads, isEager),
-    sweeping: trying,
+    sweeping: trySweep,
     wantsToSave: () => isLarge && (isEager || workers.areReady),
     save: (search) => {
       if (isEager || isGrowing(search.levels))
-        handedOver = orOutOfMemory(() => handOver(search)) ?? undefined;
+        snapshot = orOutOfMemory(() => handOver(search)) ?? undefined;
     },
   });
   try {
-    const found = await inSlices(rounds, workers);
-    return handedOver !== undefined && found.result.limit === 'states'
-      ? await coordinator.run(handedOver)
-      : found;
+    const outcome = await inSlices(rounds, workers);
+    return snapshot !== undefined && outcome.result.limit === 'states'
+      ? await coordinator.run(snapshot)
+      : outcome;
   } catch (error) {
     throw await workers.causeOf(error);
   }
 }
 
-/** Once levels shrink, what is left is searched sooner than all is handed over. */
+/** Once levels shrink, finishing alone is faster than copying all states to the other threads. */
 const isGrowing = (levels: readonly number[]): boolean => levels.at(-1)! > (levels.at(-2) ?? 0);
 
-/** Sweeps with as many threads as are worth it. */
-function* sweeping(workers: Workers, plan: Plan, options: ThreadOptions): ReturnType<Sweeping> {
-  const { threads, alone = ALONE } = options;
-  const sheets = sheetsFor(plan, options);
-  const arena =
-    sheets === null || sheets.size <= alone * SWEPT_FOR_ONE
+/** Sweeps with worker threads if the space is large enough, and otherwise on this thread. */
+function* sweepWithWorkers(
+  workers: Workers,
+  plan: Plan,
+  options: ThreadOptions,
+): ReturnType<Sweeping> {
+  const { threads, alone = DEFAULT_SOLO_STATES } = options;
+  const sweepLayout = sheetsFor(plan, options);
+  const sharedMemory =
+    sweepLayout === null || sweepLayout.size <= alone * SWEEP_SPEEDUP
       ? null
-      : orOutOfMemory(() => arenaFor(threads, sheets));
-  if (sheets === null || arena === null) return yield* sweepingAlone(plan, sheets, options);
-  const parts = new Map<number, SweepPart>();
-  const areThere = workers.calling(threads - 1, options.alone !== undefined);
+      : orOutOfMemory(() => arenaFor(threads, sweepLayout));
+  if (sweepLayout === null || sharedMemory === null)
+    return yield* sweepingAlone(plan, sweepLayout, options);
+  const workerResults = new Map<number, SweepPart>();
+  const areWorkersAvailable = workers.calling(threads - 1, options.alone !== undefined);
   let isShared = false;
-  const callIfDue = (done: number): void => {
-    if (isShared || !areThere(done)) return;
+  const assignWorkersIfDue = (done: number): void => {
+    if (isShared || !areWorkersAvailable(done)) return;
     isShared = true;
     for (let id = 1; id < threads; id++)
       workers.give(
         id,
-        { kind: 'sweep', arena, id },
-        (message) => message.kind === 'swept' && parts.set(id, message.part).has(id),
+        { kind: 'sweep', arena: sharedMemory, id },
+        (message) => message.kind === 'swept' && workerResults.set(id, message.part).has(id),
       );
   };
-  callIfDue(0);
-  return yield* sweepingTogether(plan, sheets, arena, parts, () => !isShared, {
+  assignWorkersIfDue(0);
+  return yield* runSharedSweep(plan, sweepLayout, sharedMemory, workerResults, () => !isShared, {
     ...options,
-    progress: (now) => {
-      callIfDue(now.done!);
-      options.progress?.(now);
+    progress: (current) => {
+      assignWorkersIfDue(current.done!);
+      options.progress?.(current);
     },
   });
 }
 
-function* sweepingTogether(
+function* runSharedSweep(
   plan: Plan,
-  sheets: Sheets,
-  arena: Arena,
-  parts: ReadonlyMap<number, SweepPart>,
+  sweepLayout: Sheets,
+  sharedMemory: Arena,
+  workerResults: ReadonlyMap<number, SweepPart>,
   isAlone: () => boolean,
   limits: SearchLimits,
 ): ReturnType<Sweeping> {
-  const sweep = new Sweep(plan.space, plan.goal, sheets);
-  const own = yield* untilInterrupted(
-    sweep.run(join(arena, sheets, 0, PATIENCE_MS, isAlone)),
+  const sweep = new Sweep(plan.space, plan.goal, sweepLayout);
+  const ownResult = yield* untilInterrupted(
+    sweep.run(join(sharedMemory, sweepLayout, 0, MAIN_WAIT_MS, isAlone)),
     limits,
   );
-  if (own === null) abandon(arena);
-  // Who came too late to do anything is not waited for.
-  const others = Array.from({ length: arena.parts - 1 }, (_, index) => index + 1).filter((id) =>
-    hasPart(arena, id),
-  );
-  while (!others.every((id) => parts.has(id))) yield;
-  const theirs = others.map((id) => parts.get(id)!);
-  return own === null ? sweep.glimpse([sweep.part, ...theirs]) : sweep.sum([own, ...theirs]);
+  if (ownResult === null) abandon(sharedMemory);
+  // Do not wait for workers that started too late to claim any work.
+  const activeWorkerIds = Array.from(
+    { length: sharedMemory.parts - 1 },
+    (_, index) => index + 1,
+  ).filter((id) => hasPart(sharedMemory, id));
+  while (!activeWorkerIds.every((id) => workerResults.has(id))) yield;
+  const otherResults = activeWorkerIds.map((id) => workerResults.get(id)!);
+  return ownResult === null
+    ? sweep.glimpse([sweep.part, ...otherResults])
+    : sweep.sum([ownResult, ...otherResults]);
 }
 
-/** A search that several threads share, or that is saved now and then. */
-class Coordinator {
+/** Coordinates a search that runs on several threads or writes checkpoints. */
+class SearchCoordinator {
   private readonly reports = new Map<number, PartReport>();
   private lastSave = performance.now();
   private saved: Attempt[] = [];
@@ -272,35 +302,35 @@ class Coordinator {
     private readonly options: ThreadOptions,
   ) {}
 
-  async run(handedOver?: HandOver): Promise<Explored> {
+  async run(snapshot?: HandOver): Promise<Explored> {
     const { threads, checkpoint, maxStates, maxBytes } = this.options;
     if (checkpoint !== undefined) makeFolder(checkpoint.dir);
-    const resumed = checkpoint?.resume ? this.checkpointToResume(checkpoint.dir) : null;
+    const resumedCheckpoint = checkpoint?.resume ? this.checkpointToResume(checkpoint.dir) : null;
     const { layout } = this.plan.space;
-    const meeting =
+    const sharedMemory =
       threads > 1 ? meetingFor(threads, layout.words, this.plan.goal.properties.length) : null;
     const task = {
       kind: 'search',
-      meeting,
+      meeting: sharedMemory,
       limits: {
         ...(maxStates !== undefined && { maxStates }),
         ...(maxBytes !== undefined && { maxBytes }),
       },
-      serial: resumed === null ? 0 : resumed.serial + 1,
+      serial: resumedCheckpoint === null ? 0 : resumedCheckpoint.serial + 1,
       ...(checkpoint && { dir: checkpoint.dir }),
-      ...(resumed && { resumed }),
-      ...(handedOver && { handedOver }),
+      ...(resumedCheckpoint && { resumed: resumedCheckpoint }),
+      ...(snapshot && { handedOver: snapshot }),
     } as const;
     for (let id = 1; id < threads; id++)
       this.workers.give(id, { ...task, id }, (message) => this.hear(id, message));
     const { search, rounds, report } = searchPart(
       this.plan,
       { ...task, id: 0 },
-      PATIENCE_MS,
-      (saved) => this.onSavedHere(search, saved),
+      MAIN_WAIT_MS,
+      (saveResult) => this.onSavedHere(search, saveResult),
       this.extras(checkpoint?.every),
     );
-    const result = await this.finish(rounds, meeting);
+    const result = await this.finish(rounds, sharedMemory);
     this.reports.set(0, report());
     await this.workers.until(() => this.reports.size === threads);
     return { result, tallies: [...this.reports.values()], among: this.among() };
@@ -311,20 +341,21 @@ class Coordinator {
     if (checkpoint !== null && JSON.stringify(checkpoint.recipe) !== JSON.stringify(this.recipe)) {
       throw new CheckpointError(
         'OTHER_SEARCH',
-        `the checkpoint in ${dir} is of another search: ${differences(checkpoint.recipe, this.recipe)}`,
+        `the checkpoint in ${dir} is of another search: ${describeDifferences(checkpoint.recipe, this.recipe)}`,
         'resume with the same bounds and options that it was started with, or name another folder',
       );
     }
     return checkpoint;
   }
 
-  private extras(every: number | undefined): Parameters<typeof searchPart>[4] {
+  private extras(intervalMs: number | undefined): Parameters<typeof searchPart>[4] {
     const { interrupted, progress } = this.options;
     return {
       ...(interrupted && { interrupted }),
       ...(progress && { progress }),
-      ...(every !== undefined && {
-        wantsToSave: () => this.saved.length === 0 && performance.now() - this.lastSave >= every,
+      ...(intervalMs !== undefined && {
+        wantsToSave: () =>
+          this.saved.length === 0 && performance.now() - this.lastSave >= intervalMs,
       }),
     };
   }
@@ -337,36 +368,36 @@ class Coordinator {
 
   private async finish(
     rounds: Generator<undefined, SearchResult>,
-    meeting: Meeting | null,
+    sharedMemory: Meeting | null,
   ): Promise<SearchResult> {
     try {
       return await inSlices(rounds, this.workers);
     } catch (error) {
-      if (meeting !== null) giveUp(meeting);
+      if (sharedMemory !== null) giveUp(sharedMemory);
       throw await this.workers.causeOf(error);
     }
   }
 
-  private onSavedHere({ levels, findings }: Search, saved: Attempt): void {
+  private onSavedHere({ levels, findings }: Search, saveResult: Attempt): void {
     this.snapshot = { levels: [...levels], findings: [...findings] };
     this.lastSave = performance.now();
-    this.onSaved(saved);
+    this.onSaved(saveResult);
   }
 
-  /** When all parts have saved their states, the checkpoint is complete. */
-  private onSaved(saved: Attempt): void {
-    this.saved.push(saved);
+  /** Collects the partitions' save results, and writes the manifest once all have arrived. */
+  private onSaved(saveResult: Attempt): void {
+    this.saved.push(saveResult);
     if (this.saved.length < this.options.threads) return;
-    const parts = this.saved.flatMap((part) => (part.kind === 'saved' ? [part] : []));
-    const failed = this.saved.find((part) => part.kind === 'unsaved');
+    const savedPartitions = this.saved.flatMap((part) => (part.kind === 'saved' ? [part] : []));
+    const failure = this.saved.find((part) => part.kind === 'unsaved');
     this.saved = [];
     try {
-      if (failed !== undefined) throw new Error(failed.reason);
+      if (failure !== undefined) throw new Error(failure.reason);
       writeManifest(
         this.options.checkpoint!.dir,
         this.recipe,
         this.snapshot,
-        parts,
+        savedPartitions,
         this.plan.space.layout.words,
       );
     } catch (error) {
@@ -375,21 +406,26 @@ class Coordinator {
   }
 
   private among(): Among {
-    const parts = [...this.reports.values()].map(({ table, levels }) => ({
+    const partitions = [...this.reports.values()].map(({ table, levels }) => ({
       table: StateTable.of(table),
       levels: Levels.of(levels, this.plan.space.graded),
     }));
     return (keys, level) =>
-      parts.flatMap(({ table, levels }) => statesAmong(table, levels, keys, level));
+      partitions.flatMap(({ table, levels }) => statesAmong(table, levels, keys, level));
   }
 }
 
-/** What one recipe says otherwise than the other. */
-function differences(saved: Recipe, asked: Recipe): string {
-  const names = [...new Set([...Object.keys(saved), ...Object.keys(asked)])] as (keyof Recipe)[];
-  const shown = (value: unknown): string => (value === undefined ? 'none' : JSON.stringify(value));
+/** Describes the fields in which two model configurations differ. */
+function describeDifferences(savedConfig: Recipe, requestedConfig: Recipe): string {
+  const names = [
+    ...new Set([...Object.keys(savedConfig), ...Object.keys(requestedConfig)]),
+  ] as (keyof Recipe)[];
+  const format = (value: unknown): string => (value === undefined ? 'none' : JSON.stringify(value));
   return names
-    .filter((name) => shown(saved[name]) !== shown(asked[name]))
-    .map((name) => `${name} was ${shown(saved[name])}, and is ${shown(asked[name])} now`)
+    .filter((name) => format(savedConfig[name]) !== format(requestedConfig[name]))
+    .map(
+      (name) =>
+        `${name} was ${format(savedConfig[name])}, and is ${format(requestedConfig[name])} now`,
+    )
     .join('; ');
 }

@@ -10,20 +10,22 @@ import type { Recipe } from '../recipe.js';
 import { SharedCrew, meetingFor } from './shared-search.js';
 import { exploreRecipe } from './threads-node.js';
 
-/** What must not depend on the number of threads; memory does. */
-const facts = ({
+/**
+ * Drops the memory use and thread count. All other fields must not depend on the number of threads.
+ */
+const comparableFields = ({
   bytes: _,
   threads: __,
   ...exploration
 }: Exploration & { threads?: number }): unknown => exploration;
 
-describe('threads that search: the same counts, findings and runs as one', () => {
-  const recipes: (Recipe & { mutant?: string })[] = [
+describe('a multi-threaded search has the same counts, findings and runs as one thread', () => {
+  const configs: (Recipe & { mutant?: string })[] = [
     { acceptors: 3, ballots: 3, values: 2, reduce: true },
     { acceptors: 3, ballots: 3, values: 2, symmetry: 'none', exhaust: true },
     { acceptors: 3, ballots: 3, values: 2 },
     { acceptors: 4, ballots: 2, values: 2, symmetry: 'acceptors' },
-    // Not graded: a crash changes nothing that was said.
+    // These include spaces that are not graded, because a crash adds no message.
     ...(process.env.PAXCHECK_SLOW ? ['A1', 'A7', 'P9', 'L6', 'D2', 'Q1'] : ['A7', 'D2']).map(
       (mutant) => ({
         mutant,
@@ -34,22 +36,25 @@ describe('threads that search: the same counts, findings and runs as one', () =>
       }),
     ),
   ];
-  it.each(recipes.filter((_, at) => process.env.PAXCHECK_SLOW !== undefined || at % 2 === 1))(
-    '$mutant (A=$acceptors B=$ballots V=$values), 2 threads, and 3 with the slow tests',
-    async (recipe) => {
-      const alone = facts(explore(protocolOf(recipe), { ...optionsOf(recipe), sweep: false }));
+  it.each(configs.filter((_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 2 === 1))(
+    '$mutant (A=$acceptors B=$ballots V=$values), on 2 threads, and on 3 in the slow tests',
+    async (config) => {
+      const singleThreadResult = comparableFields(
+        explore(protocolOf(config), { ...optionsOf(config), sweep: false }),
+      );
       for (const threads of process.env.PAXCHECK_SLOW ? [2, 3] : [2])
-        expect(facts(await exploreRecipe(recipe, { threads, alone: 1000, sweep: false }))).toEqual(
-          alone,
-        );
+        expect(
+          comparableFields(await exploreRecipe(config, { threads, alone: 1000, sweep: false })),
+        ).toEqual(singleThreadResult);
     },
   );
 
   it.runIf(process.env.PAXCHECK_SLOW)(
-    'a shortest run that breaks agreement is as long as is known (2 threads)',
+    'agreement counterexamples have the known shortest lengths (2 threads)',
     async () => {
       for (const { id, acceptors, ballots, values, length } of KNOWN_LENGTHS.filter(
-        ({ id: known, property }) => ['A1', 'A2', 'L7'].includes(known) && property === undefined,
+        ({ id: mutantId, property }) =>
+          ['A1', 'A2', 'L7'].includes(mutantId) && property === undefined,
       )) {
         const { properties } = await exploreRecipe(
           { mutant: id, acceptors, ballots, values, properties: ['Agreement'] },
@@ -64,30 +69,33 @@ describe('threads that search: the same counts, findings and runs as one', () =>
   );
 });
 
-describe('threads that join in', () => {
+describe('worker threads', () => {
   it.each([
     { acceptors: 3, ballots: 3, values: 2 },
     { mutant: 'D2', acceptors: 3, ballots: 2, values: 2, exhaust: true },
-  ])('go on where the first one was: $mutant (A=$acceptors B=$ballots)', async (recipe) => {
-    const lengths: number[] = [];
-    const { threads } = await exploreRecipe(recipe, {
-      threads: 2,
-      alone: 200,
-      sweep: false,
-      progress: ({ length }) => lengths.push(length!),
-    });
-    expect(threads).toBe(2);
-    expect(lengths).toEqual([...lengths].sort((one, other) => one - other));
-  });
+  ])(
+    'continue from the level that the main thread reached: $mutant (A=$acceptors B=$ballots)',
+    async (config) => {
+      const lengths: number[] = [];
+      const { threads } = await exploreRecipe(config, {
+        threads: 2,
+        alone: 200,
+        sweep: false,
+        progress: ({ length }) => lengths.push(length!),
+      });
+      expect(threads).toBe(2);
+      expect(lengths).toEqual([...lengths].sort((first, second) => first - second));
+    },
+  );
 
-  it('share a count: whoever takes which piece, it is what a sweep finds (A=4 B=3 V=2)', () => {
+  it('can split a count in three and still match the sweep (A=4 B=3 V=2)', () => {
     const protocol = protocolOf({ acceptors: 4, ballots: 3, values: 2 });
     const plan = planOf(protocol, {});
-    const parts = [0, 1, 2].map((piece) =>
-      toItsEnd(countingPart(plan.space, plan.goal, Infinity, () => piece++ % 3 === 0))!,
+    const partialCounts = [0, 1, 2].map((workItem) =>
+      toItsEnd(countingPart(plan.space, plan.goal, Infinity, () => workItem++ % 3 === 0))!,
     );
-    expect(facts(explorationOf(plan, addedUp(plan.space, parts)!))).toEqual(
-      facts(explore(protocol)),
+    expect(comparableFields(explorationOf(plan, addedUp(plan.space, partialCounts)!))).toEqual(
+      comparableFields(explore(protocol)),
     );
   });
 
@@ -95,24 +103,26 @@ describe('threads that join in', () => {
     { acceptors: 5, ballots: 4, values: 2 },
     { mutant: 'P3', acceptors: 3, ballots: 3, values: 2 },
   ])(
-    'count as one does, and go on together where there is no count: $mutant (A=$acceptors B=$ballots)',
-    async (recipe) => {
-      const together = await exploreRecipe(recipe, { threads: 2, alone: 0 });
-      expect(together.threads).toBe(2);
-      expect(facts(together)).toEqual(facts(await exploreRecipe(recipe, { threads: 1 })));
+    'match one thread, whether or not the space can be counted: $mutant (A=$acceptors B=$ballots)',
+    async (config) => {
+      const threadedResult = await exploreRecipe(config, { threads: 2, alone: 0 });
+      expect(threadedResult.threads).toBe(2);
+      expect(comparableFields(threadedResult)).toEqual(
+        comparableFields(await exploreRecipe(config, { threads: 1 })),
+      );
     },
   );
 });
 
-describe('limits end in inconclusive, with what was covered', () => {
-  const recipe: Recipe = { acceptors: 3, ballots: 3, values: 2, symmetry: 'none' };
-  it.each([1, 2])('states, memory, time (%i threads)', async (threads) => {
+describe('a limit gives an inconclusive result with its coverage', () => {
+  const config: Recipe = { acceptors: 3, ballots: 3, values: 2, symmetry: 'none' };
+  it.each([1, 2])('for the state, memory and time limits (%i threads)', async (threads) => {
     for (const [limit, options] of [
       ['states', { maxStates: 10_000 }],
       ['memory', { maxBytes: 1_000_000 }],
       ['time', { interrupted: () => 'time' as const }],
     ] as const) {
-      const result = await exploreRecipe(recipe, {
+      const result = await exploreRecipe(config, {
         threads,
         alone: 1000,
         sweep: false,
@@ -131,11 +141,14 @@ describe('limits end in inconclusive, with what was covered', () => {
   });
 });
 
-describe('the crew', () => {
-  it('delivers every state once, also those that do not fit into a box (2 parts, 60,000 states in one round)', () => {
-    const meeting = meetingFor(2, 2, 0);
-    const [one, other] = [new SharedCrew(meeting, 0, 0), new SharedCrew(meeting, 1, 0)];
-    const standing = {
+describe('the shared partition group', () => {
+  it('delivers every state once, even if a mailbox overflows (2 partitions, 60,000 states in one round)', () => {
+    const sharedMemory = meetingFor(2, 2, 0);
+    const [first, second] = [
+      new SharedCrew(sharedMemory, 0, 0),
+      new SharedCrew(sharedMemory, 1, 0),
+    ];
+    const status = {
       open: 0,
       waiting: 0,
       stored: 0,
@@ -144,35 +157,35 @@ describe('the crew', () => {
       save: false,
       found: new Map(),
     };
-    const seen: number[] = [];
+    const received: number[] = [];
     let rounds = 0;
     for (let open = 1; open > 0; rounds++) {
-      one.collect(() => expect.unreachable());
-      other.collect((keys, at) => seen.push(keys[at]!));
+      first.collect(() => expect.unreachable());
+      second.collect((keys, index) => received.push(keys[index]!));
       let posted = 0;
       if (rounds === 0)
-        for (; posted < 60_000; posted++) one.post(1, Uint32Array.of(posted + 1, 7), 0);
-      expect(one.isBehind).toBe(rounds < 3);
-      expect(one.meet({ ...standing, open: posted })).toBe(false);
-      expect(other.meet(standing)).toBe(true);
-      expect(one.meet(standing)).toBe(true);
-      open = one.all().reduce((sum, each) => sum + each.open, 0);
-      expect(other.all()).toEqual(one.all());
+        for (; posted < 60_000; posted++) first.post(1, Uint32Array.of(posted + 1, 7), 0);
+      expect(first.isBehind).toBe(rounds < 3);
+      expect(first.meet({ ...status, open: posted })).toBe(false);
+      expect(second.meet(status)).toBe(true);
+      expect(first.meet(status)).toBe(true);
+      open = first.all().reduce((sum, partitionStatus) => sum + partitionStatus.open, 0);
+      expect(second.all()).toEqual(first.all());
     }
     expect(rounds).toBeGreaterThan(3);
-    expect(seen).toEqual(Array.from({ length: 60_000 }, (_, index) => index + 1));
+    expect(received).toEqual(Array.from({ length: 60_000 }, (_, index) => index + 1));
   });
 
-  it('is not let through by a call that was meant for an earlier round: a thread may be held up before it wakes the others', async () => {
-    const meeting = meetingFor(2, 2, 0);
-    const caller = new Worker(
+  it('does not pass the barrier on a late notification from an earlier round', async () => {
+    const sharedMemory = meetingFor(2, 2, 0);
+    const notifier = new Worker(
       'const { workerData: gate, parentPort } = require("node:worker_threads"); parentPort.postMessage(0); for (;;) Atomics.notify(new Int32Array(gate), 1);',
-      { eval: true, workerData: meeting.gate },
+      { eval: true, workerData: sharedMemory.gate },
     );
     try {
-      await new Promise((resolve) => caller.once('message', resolve));
-      const crew = new SharedCrew(meeting, 0, 50);
-      const standing = {
+      await new Promise((resolve) => notifier.once('message', resolve));
+      const group = new SharedCrew(sharedMemory, 0, 50);
+      const status = {
         open: 0,
         waiting: 0,
         stored: 0,
@@ -181,9 +194,9 @@ describe('the crew', () => {
         save: false,
         found: new Map(),
       };
-      for (let time = 0; time < 5; time++) expect(crew.meet(standing)).toBe(false);
+      for (let attempt = 0; attempt < 5; attempt++) expect(group.meet(status)).toBe(false);
     } finally {
-      await caller.terminate();
+      await notifier.terminate();
     }
   });
 });

@@ -1,4 +1,7 @@
-/** A thread of an exploration: makes the same space from the same recipe, and does the parts that it is then given. */
+/**
+ * The entry point of a worker thread. It builds the same state space from the model configuration,
+ * then runs the tasks that it receives.
+ */
 import { parentPort, workerData } from 'node:worker_threads';
 import { planOf } from '../engine.js';
 import type { Plan } from '../engine.js';
@@ -18,7 +21,7 @@ import { toItsEnd } from '../bfs/search.js';
 import { giveUp } from './shared-search.js';
 import { abandon } from './shared-sweep.js';
 
-function search(plan: Plan, task: SearchTask): void {
+function runSearchTask(plan: Plan, task: SearchTask): void {
   const { rounds, report } = searchPart(plan, task, Infinity, (message) =>
     parentPort!.postMessage(message),
   );
@@ -26,18 +29,18 @@ function search(plan: Plan, task: SearchTask): void {
   parentPort!.postMessage(report());
 }
 
-function sweep(plan: Plan, task: SweepTask): void {
+function runSweepTask(plan: Plan, task: SweepTask): void {
   const report: SweepReport = { kind: 'swept', part: sweepPart(plan, task) };
   parentPort!.postMessage(report);
 }
 
-const recipe = workerData as Recipe;
-const plan = planOf(protocolOf(recipe), optionsOf(recipe));
+const config = workerData as Recipe;
+const plan = planOf(protocolOf(config), optionsOf(config));
 parentPort!.postMessage({ kind: 'ready' } satisfies Ready);
 parentPort!.on('message', (task: WorkerTask) => {
   try {
-    if (task.kind === 'search') search(plan, task);
-    else if (task.kind === 'sweep') sweep(plan, task);
+    if (task.kind === 'search') runSearchTask(plan, task);
+    else if (task.kind === 'sweep') runSweepTask(plan, task);
     else
       parentPort!.postMessage({
         kind: 'counted',

@@ -1,4 +1,4 @@
-/** The threads besides the one that explores, and how that one stays responsive. */
+/** Manages the worker threads, and keeps the main thread responsive while it explores. */
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import type { Recipe } from '../recipe.js';
@@ -6,23 +6,29 @@ import { CrewError } from './errors.js';
 import type { FromWorker, WorkerTask } from './tasks-node.js';
 import { worthSharing } from './worth.js';
 
-/** Time for signals and messages, now and then. */
+/** How long the main thread works before it handles signals and messages. */
 const SLICE_MS = 50;
 
-/** Works to the end, and lets signals and messages through; throws what a thread has thrown. */
-export async function inSlices<T>(rounds: Generator<undefined, T>, workers: Workers): Promise<T> {
-  let last = performance.now();
+/**
+ * Runs a generator to completion, yielding to the event loop between time slices. Rethrows a
+ * worker's error.
+ */
+export async function inSlices<T>(
+  generator: Generator<undefined, T>,
+  workers: Workers,
+): Promise<T> {
+  let sliceStart = performance.now();
   for (;;) {
-    const { done, value } = rounds.next();
+    const { done, value } = generator.next();
     if (done) return value;
-    if (performance.now() - last < SLICE_MS) continue;
+    if (performance.now() - sliceStart < SLICE_MS) continue;
     await setImmediate();
     workers.check();
-    last = performance.now();
+    sliceStart = performance.now();
   }
 }
 
-/** The threads besides this one. */
+/** The worker threads of one exploration. */
 export class Workers {
   private readonly workers: Worker[] = [];
   private failure: Error | null = null;
@@ -31,7 +37,10 @@ export class Workers {
 
   constructor(private readonly recipe: Recipe) {}
 
-  /** Starts as many, if they were not. They make the space, for that takes its time, and then wait for their tasks. */
+  /**
+   * Starts workers until there are `count`. Each builds its state space, which takes time, and then
+   * waits for a task.
+   */
   start(count: number): void {
     while (this.workers.length < count) {
       const worker = new Worker(new URL('./worker.js', import.meta.url), {
@@ -43,32 +52,38 @@ export class Workers {
     }
   }
 
-  /** For work that begins now. What it returns is told the part that is done, starts so many once that pays, and says whether they can be given their tasks. */
-  calling(count: number, isEager: boolean): (done: number) => boolean {
-    const isWorth = worthSharing(performance.now() - this.since);
-    return (done) => {
-      if (isWorth(done)) this.start(count);
+  /**
+   * Returns a function to call with the fraction done of work that starts now. It starts `count`
+   * workers once that pays off, and returns whether they can be given tasks.
+   */
+  calling(count: number, isEager: boolean): (doneFraction: number) => boolean {
+    const isWorthStarting = worthSharing(performance.now() - this.since);
+    return (doneFraction) => {
+      if (isWorthStarting(doneFraction)) this.start(count);
       return isEager || this.areReady;
     };
   }
 
-  /** There are some, and a task would not have to wait for them. */
+  /** Whether there are workers and all have built their state space. */
   get areReady(): boolean {
     return this.ready > 0 && this.ready === this.workers.length;
   }
 
-  /** How many there were, this one included. */
+  /** The number of threads, including the main thread. */
   get threads(): number {
     return 1 + this.workers.length;
   }
 
-  /** To the thread with this number, from one on. `take`: what it tells; true if that was its last word. */
-  give(id: number, task: WorkerTask, take: (message: FromWorker) => boolean): void {
+  /**
+   * Sends a task to the worker with this 1-based id. `onMessage` returns true for the task's last
+   * message.
+   */
+  give(id: number, task: WorkerTask, onMessage: (message: FromWorker) => boolean): void {
     this.start(id);
     const worker = this.workers[id - 1]!;
     let isDone = false;
     worker.on('message', (message: FromWorker) => {
-      if (take(message)) isDone = true;
+      if (onMessage(message)) isDone = true;
     });
     worker.on('exit', () => {
       if (!isDone) this.failure ??= new CrewError();
@@ -76,20 +91,20 @@ export class Workers {
     worker.postMessage(task);
   }
 
-  /** Throws what one of them has thrown. */
+  /** Throws the first error of any worker. */
   check(): void {
     if (this.failure !== null) throw this.failure;
   }
 
-  /** Waits for them; throws what one of them throws. */
-  async until(isReady: () => boolean): Promise<void> {
-    while (!isReady()) {
+  /** Waits until the condition holds. Rethrows a worker's error. */
+  async until(condition: () => boolean): Promise<void> {
+    while (!condition()) {
       this.check();
       await setImmediate();
     }
   }
 
-  /** What another thread has failed with, if that is all that is known. */
+  /** Replaces a PeerThreadError with the error that the failed worker actually threw. */
   async causeOf(error: unknown): Promise<unknown> {
     return error instanceof CrewError
       ? this.until(() => false).catch((cause: unknown) => cause)

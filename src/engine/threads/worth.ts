@@ -1,10 +1,19 @@
-/** When other threads are worth calling. Each makes the same tables first, and compiles the same code, on a core that the compiler of the first thread would use. */
+/**
+ * Decides when worker threads pay off. Each must first build the same tables and compile the same
+ * code, on a core that the main thread's JIT compiler would otherwise use.
+ */
 import type { Recipe } from '../recipe.js';
 
-/** From here on a protocol takes seconds, in acceptors and ballots besides the first, times slots. */
-const LONG: Readonly<Record<string, number>> = { synod: 16, register: 9, multi: 9 };
+/**
+ * The size from which a protocol takes seconds, measured as (acceptors - 1) * (ballots - 1) *
+ * slots.
+ */
+const MIN_SLOW_SIZE: Readonly<Record<string, number>> = { synod: 16, register: 9, multi: 9 };
 
-/** The bounds alone say that it takes seconds. A mutant may break at once. */
+/**
+ * Returns whether the bounds alone predict a run of seconds. Mutants are excluded because they may
+ * fail at once.
+ */
 export const isLong = ({
   protocol,
   mutant,
@@ -17,18 +26,24 @@ export const isLong = ({
   mutant === undefined &&
   reduce !== true &&
   values > 1 &&
-  (acceptors - 1) * (ballots - 1) * slots >= (LONG[protocol ?? 'synod'] ?? Infinity);
+  (acceptors - 1) * (ballots - 1) * slots >= (MIN_SLOW_SIZE[protocol ?? 'synod'] ?? Infinity);
 
-/** Milliseconds in which code gets fast. */
-const WARMING = 400;
-/** The part that is done says too little at first: the last parts are often empty. */
-const CAUTION = 4;
+/** The time that the JIT compiler takes to warm up. */
+const WARM_UP_MS = 400;
+/** Discounts the estimate of the remaining time, because the last work items are often empty. */
+const SAFETY_FACTOR = 4;
 
-/** For work that begins now, after so many milliseconds of making tables: whether others should be called when this part of it is done. */
-export function worthSharing(tables: number): (done: number) => boolean {
-  const started = performance.now();
-  return (done) => {
-    const spent = performance.now() - started;
-    return spent >= WARMING && spent * (1 - done) >= CAUTION * (tables + WARMING) * done;
+/**
+ * Returns a function that tells, from the fraction done of work that starts now, whether to start
+ * workers. `setupMs` is the time that building the tables took.
+ */
+export function worthSharing(setupMs: number): (doneFraction: number) => boolean {
+  const startTime = performance.now();
+  return (doneFraction) => {
+    const elapsedMs = performance.now() - startTime;
+    return (
+      elapsedMs >= WARM_UP_MS &&
+      elapsedMs * (1 - doneFraction) >= SAFETY_FACTOR * (setupMs + WARM_UP_MS) * doneFraction
+    );
   };
 }

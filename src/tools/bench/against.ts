@@ -1,52 +1,60 @@
-/** Old and new: our rows and the inner loops, by their names. What only one side has is left out, and said so. */
+/**
+ * Compares two benchmark results by row name: paxcheck's tasks and the microbenchmarks. New rows
+ * without an old counterpart are omitted and counted in a note.
+ */
 import { OURS } from './peers/ours.js';
 import type { BenchResults } from './results.js';
 import { median } from './statistics.js';
 import { tableText } from './results-text.js';
 
-interface Row {
+interface Timing {
   readonly value: number;
   readonly unit: 's' | 'ns';
 }
 
-function rowsOf({ tasks, micro }: Pick<BenchResults, 'tasks' | 'micro'>): Map<string, Row> {
-  const ours = tasks.flatMap(({ id, results }) =>
+function timingsByName({
+  tasks,
+  micro,
+}: Pick<BenchResults, 'tasks' | 'micro'>): Map<string, Timing> {
+  const paxcheckTimings = tasks.flatMap(({ id, results }) =>
     results.flatMap(({ who, mode, status, times }) =>
       who === OURS && status === 'measured'
         ? [[`${id}, ${mode}`, { value: median(times), unit: 's' }] as const]
         : [],
     ),
   );
-  return new Map<string, Row>([
-    ...ours,
+  return new Map<string, Timing>([
+    ...paxcheckTimings,
     ...micro.map(({ id, samples }) => [id, { value: median(samples), unit: 'ns' }] as const),
   ]);
 }
 
-const show = ({ value, unit }: Row): string => `${value.toFixed(unit === 's' ? 2 : 1)} ${unit}`;
+const formatTiming = ({ value, unit }: Timing): string =>
+  `${value.toFixed(unit === 's' ? 2 : 1)} ${unit}`;
 
-export function describeChange(old: BenchResults, now: BenchResults): string[] {
-  const [before, after] = [rowsOf(old), rowsOf(now)];
-  const common = [...after].filter(([name]) => before.has(name));
-  const rows = common.map(([name, row]) => [
+export function describeChange(baseline: BenchResults, current: BenchResults): string[] {
+  const [oldTimings, newTimings] = [timingsByName(baseline), timingsByName(current)];
+  const commonRows = [...newTimings].filter(([name]) => oldTimings.has(name));
+  const rows = commonRows.map(([name, row]) => [
     name,
-    show(before.get(name)!),
-    show(row),
-    (before.get(name)!.value / row.value).toFixed(2),
+    formatTiming(oldTimings.get(name)!),
+    formatTiming(row),
+    (oldTimings.get(name)!.value / row.value).toFixed(2),
   ]);
-  const others = after.size - common.length;
-  const machines =
-    old.machine.cpu === now.machine.cpu && old.machine.node === now.machine.node
+  const unmatchedCount = newTimings.size - commonRows.length;
+  const machineWarning =
+    baseline.machine.cpu === current.machine.cpu && baseline.machine.node === current.machine.node
       ? []
       : [
-          `  warning: the old results are of another machine or Node: ${old.machine.cpu}, ${old.machine.node}`,
+          `  warning: the old results are of another machine or Node: ${baseline.machine.cpu}, ${baseline.machine.node}`,
         ];
-  const left = others === 0 ? [] : [`  ${others} rows have no counterpart in the old results`];
+  const unmatchedNote =
+    unmatchedCount === 0 ? [] : [`  ${unmatchedCount} rows have no counterpart in the old results`];
   return [
-    `Against ${old.startedAt} (above 1: faster now)`,
+    `Against ${baseline.startedAt} (above 1: faster now)`,
     ...tableText([['what', 'old', 'new', 'old/new'], ...rows], 1),
-    ...machines,
-    ...left,
+    ...machineWarning,
+    ...unmatchedNote,
     '',
   ];
 }

@@ -1,9 +1,14 @@
 /**
- * Our engine beside other model checkers: who is here, everybody in turn at every task, then the inner loops.
+ * Benchmarks the engine against other model checkers: finds the installed ones, runs all contenders
+ * in turn on each task, then runs the microbenchmarks.
  *
- * task.ts and commands.ts have the tasks, each with its right answer, rounds.ts has everybody take turns, and stopwatch.ts measures. `peers` are those
- * who are measured, `loops` the inner loops of our engine. results.ts is what comes of it as a file, results-text.ts as text, against.ts
- * beside an older one. main.ts is `npm run bench`; logs-main.ts is `npm run bench:logs`, about checking long logs.
+ * - task.ts and commands.ts define the tasks and their expected answers;
+ * - rounds.ts schedules the runs, and stopwatch.ts measures them;
+ * - peers/ has the programs that are measured, and loops/ the microbenchmarks;
+ * - results.ts is the file format, results-text.ts the report, and compare-results.ts the
+ *   comparison with an earlier run;
+ * - main.ts is `npm run bench`, and logs-main.ts is `npm run bench:logs`, which measures trace
+ *   checking.
  */
 import { join } from 'node:path';
 import { driving, starting } from './commands.js';
@@ -27,30 +32,32 @@ import { breakingA1, exploring } from './task.js';
 import { tlc } from './peers/tlc.js';
 import { FAR, LONG, QUICK, YARDSTICK } from './peers/yardstick.js';
 
-/** Who takes longer than so many seconds runs once only. */
-const PATIENCE = 120;
+/** A contender whose first run takes longer than this is not run again. */
+const MAX_REPEAT_SECONDS = 120;
 const QUICK_SAMPLES = 3;
 
 export interface Roll {
   readonly present: readonly Peer[];
-  /** Name -> what is missing, and the command that installs it. */
+  /** By peer name, what is missing and the command that installs it. */
   readonly skipped: Readonly<Record<string, string>>;
 }
 
 export function rollCall(peers: readonly Peer[]): Roll {
-  const missing = peers.map((peer) => [peer, peer.missing()] as const);
+  const peerProblems = peers.map((peer) => [peer, peer.missing()] as const);
   return {
-    present: missing.flatMap(([peer, what]) => (what === undefined ? [peer] : [])),
+    present: peerProblems.flatMap(([peer, problem]) => (problem === undefined ? [peer] : [])),
     skipped: Object.fromEntries(
-      missing.flatMap(([{ name }, what]) => (what === undefined ? [] : [[name, what]])),
+      peerProblems.flatMap(([{ name }, problem]) =>
+        problem === undefined ? [] : [[name, problem]],
+      ),
     ),
   };
 }
 
 export const describeSkipped = ({ skipped }: Roll): string[] =>
-  Object.entries(skipped).map(([name, what]) => `skipped ${name}: ${what}`);
+  Object.entries(skipped).map(([name, problem]) => `skipped ${name}: ${problem}`);
 
-const TEXTS: Readonly<Record<Options['text'], readonly Text[]>> = {
+const ENCODINGS: Readonly<Record<Options['text'], readonly Text[]>> = {
   packed: ['packed'],
   faithful: ['faithful'],
   both: ['packed', 'faithful'],
@@ -59,71 +66,83 @@ const TEXTS: Readonly<Record<Options['text'], readonly Text[]>> = {
 function tasksFor(
   { quick, text, only, beside }: Options,
   peers: readonly Peer[],
-  means: Means,
+  harness: Means,
 ): Task[] {
-  const ours = { who: OURS, main: builtCopy(means.newFolder(), means.say), root: ROOT };
+  const currentBuild = { who: OURS, main: builtCopy(harness.newFolder(), harness.say), root: ROOT };
   const builds =
     beside === undefined
-      ? [ours]
-      : [ours, { who: EARLIER, main: join(beside, MAIN), root: beside }];
-  const alone = quick ? [] : [...FAR, LONG].map((bounds) => exploring(bounds, [], [], [ours]));
+      ? [currentBuild]
+      : [currentBuild, { who: EARLIER, main: join(beside, MAIN), root: beside }];
+  const paxcheckOnlyTasks = quick
+    ? []
+    : [...FAR, LONG].map((bounds) => exploring(bounds, [], [], [currentBuild]));
   const explorations = [
-    ...(quick ? QUICK : YARDSTICK).map((bounds) => exploring(bounds, peers, TEXTS[text], builds)),
-    ...alone,
+    ...(quick ? QUICK : YARDSTICK).map((bounds) =>
+      exploring(bounds, peers, ENCODINGS[text], builds),
+    ),
+    ...paxcheckOnlyTasks,
     breakingA1(builds),
   ];
   const commands = [...starting(builds), ...(quick ? [] : driving(builds))];
   return [...(only === 'commands' ? [] : explorations), ...(only === 'peers' ? [] : commands)];
 }
 
-async function inTurn(tasks: readonly Task[], runs: number, means: Means): Promise<TaskResults[]> {
-  const all: TaskResults[] = [];
+async function runTasks(
+  tasks: readonly Task[],
+  runs: number,
+  harness: Means,
+): Promise<TaskResults[]> {
+  const taskResults: TaskResults[] = [];
   for (const task of tasks) {
-    means.say(`${task.id}: ${task.title}`);
+    harness.say(`${task.id}: ${task.title}`);
     const { id, title, unit, right, goal } = task;
-    all.push({
+    taskResults.push({
       id,
       title,
       unit,
       right,
       ...(goal && { goal }),
-      results: await takeTurns(task, { runs, patience: PATIENCE }, means),
+      results: await takeTurns(task, { runs, patience: MAX_REPEAT_SECONDS }, harness),
     });
   }
-  return all;
+  return taskResults;
 }
 
-/** Says on the way what it does. Throws ToolError if our own sources do not compile. */
+/**
+ * Runs the benchmark and logs its progress. Throws ToolError if paxcheck's sources do not compile.
+ */
 export async function bench(
   options: Options,
-  workshop: Workshop,
+  tempDirs: Workshop,
   stopwatch: Stopwatch,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<BenchResults> {
   const { only, runs, quick } = options;
   const startedAt = new Date().toISOString();
   const machine = thisMachine();
-  say(describeMachine(machine));
+  log(describeMachine(machine));
   const warning = loadWarning(machine);
-  if (warning !== undefined) say(warning);
-  const roll = rollCall(
+  if (warning !== undefined) log(warning);
+  const availability = rollCall(
     only === 'micro' || only === 'commands'
       ? []
       : [stateright, rumur, spin, tlc(options.tlc), limit],
   );
-  for (const line of describeSkipped(roll)) say(line);
-  const means: Means = {
-    newFolder: workshop.newFolder,
+  for (const line of describeSkipped(availability)) log(line);
+  const harness: Means = {
+    newFolder: tempDirs.newFolder,
     run: (program) => stopwatch.run(program),
-    say,
+    say: log,
   };
   const tasks =
-    only === 'micro' ? [] : await inTurn(tasksFor(options, roll.present, means), runs, means);
-  const micro =
+    only === 'micro'
+      ? []
+      : await runTasks(tasksFor(options, availability.present, harness), runs, harness);
+  const microResults =
     only === 'peers' || only === 'commands'
       ? []
-      : microTimes(quick ? QUICK_SAMPLES : Math.max(runs, QUICK_SAMPLES), say);
-  const peers = Object.fromEntries(roll.present.map((peer) => [peer.name, peer.version()]));
+      : microTimes(quick ? QUICK_SAMPLES : Math.max(runs, QUICK_SAMPLES), log);
+  const peers = Object.fromEntries(availability.present.map((peer) => [peer.name, peer.version()]));
   return {
     format: 'paxcheck-bench',
     version: 1,
@@ -131,8 +150,8 @@ export async function bench(
     machine,
     runs,
     peers,
-    skipped: roll.skipped,
+    skipped: availability.skipped,
     tasks,
-    micro,
+    micro: microResults,
   };
 }

@@ -1,16 +1,22 @@
-/** Commands that no peer has: short ones, which are all start-up, and correct adapters under `drive`. */
+/**
+ * Benchmark tasks that no peer has: short commands dominated by start-up, and `drive` with correct
+ * adapters.
+ */
 import { join } from 'node:path';
-import type { Build } from './peers/ours.js';
+import type { PaxcheckBuild } from './peers/ours.js';
 import { UNSAFE } from './peers/ours.js';
 import type { Task } from './task.js';
 
-/** `args`: for a checkout in this folder; `word`: in the first line of a good output. */
-const command = (
-  builds: readonly Build[],
+/**
+ * Creates a task for one CLI command. `args` receives the checkout's root, and the first output
+ * line must contain `expectedWord`.
+ */
+const commandTask = (
+  builds: readonly PaxcheckBuild[],
   id: string,
   title: string,
   args: (root: string) => string[],
-  word: string,
+  expectedWord: string,
   exitCode = 0,
 ): Task => ({
   id,
@@ -24,14 +30,15 @@ const command = (
       command: process.execPath,
       args: [main, ...args(root)],
       exitCode,
-      read: (output) => (output.split('\n')[0]!.includes(`${word}: `) ? { count: 1 } : undefined),
+      read: (output) =>
+        output.split('\n')[0]!.includes(`${expectedWord}: `) ? { count: 1 } : undefined,
     }),
   })),
 });
 
-export const starting = (builds: readonly Build[]): Task[] => [
-  command(builds, 'help', 'the list of commands', () => ['--help'], 'Usage'),
-  command(
+export const starting = (builds: readonly PaxcheckBuild[]): Task[] => [
+  commandTask(builds, 'help', 'the list of commands', () => ['--help'], 'Usage'),
+  commandTask(
     builds,
     'check',
     'a short log, and what its broken rule can cost',
@@ -48,9 +55,9 @@ const ADAPTERS = {
   cluster: 'node.mjs',
 };
 
-export const driving = (builds: readonly Build[]): Task[] =>
+export const driving = (builds: readonly PaxcheckBuild[]): Task[] =>
   Object.entries(ADAPTERS).map(([role, file]) =>
-    command(
+    commandTask(
       builds,
       `drive-${role}`,
       `a correct ${role} in JavaScript`,

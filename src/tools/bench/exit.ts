@@ -1,4 +1,4 @@
-/** The exit code of a comparison: somebody wrong weighs more than somebody slow. */
+/** The benchmark's exit codes. A wrong answer takes precedence over a timeout. */
 import type { TaskResults } from './results.js';
 
 export const EXIT = { done: 0, wrong: 1, gaveUp: 2, badInput: 3, usage: 64 } as const;

@@ -1,4 +1,7 @@
-/** Logs of a cluster of five acceptors that decides slot after slot: in real order, node by node, and with one wrong line near the end. */
+/**
+ * Generates Multi-Paxos traces of a five-acceptor cluster for benchmarking: totally ordered, per
+ * node, as plain-text logs, and with one invalid event near the end.
+ */
 import { closeSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TraceHeader } from '../../trace/wire/wire.js';
@@ -6,10 +9,12 @@ import type { TraceHeader } from '../../trace/wire/wire.js';
 const ACCEPTORS = ['a1', 'a2', 'a3', 'a4', 'a5'];
 const LEADERS = ['p1', 'p2'];
 const LEARNERS = ['l1', 'l2'];
-const WINDOW = 8;
-/** Slots until the other leader takes over; and in logs with many elections. */
-const REIGN = 20_000;
-export const SHORT_REIGN = WINDOW;
+const WINDOW_SLOTS = 8;
+/**
+ * The number of slots between leader changes. SHORT_TERM_SLOTS is for traces with many elections.
+ */
+const TERM_SLOTS = 20_000;
+export const SHORT_REIGN = WINDOW_SLOTS;
 
 const header = (order: TraceHeader['order']): TraceHeader => ({
   format: 'paxos-trace',
@@ -38,12 +43,12 @@ const header = (order: TraceHeader['order']): TraceHeader => ({
   source: { implementation: 'paxcheck bench' },
 });
 
-class LineFile {
+class BufferedLineWriter {
   private readonly descriptor: number;
   private lines: string[];
   private size = 0;
 
-  /** `order`: null for what is no trace. */
+  /** Writes a trace header with this `order`, or no header if it is null. */
   constructor(path: string, order: TraceHeader['order'] | null) {
     this.descriptor = openSync(path, 'w');
     this.lines = order === null ? [] : [JSON.stringify(header(order))];
@@ -67,8 +72,10 @@ class LineFile {
   }
 }
 
-/** The same events in other words, among lines that say nothing, and the map that tells them. */
-const MAP = `format: paxcheck-map
+/**
+ * The map that converts the plain-text logs, which also contain irrelevant lines, back to events.
+ */
+const MAP_YAML = `format: paxcheck-map
 version: 1
 name: bench
 header: { profile: multi, complete: [prepare, promise, accept, accepted, decided, applied], quorums: { kind: majority, of: '^a' } }
@@ -81,7 +88,7 @@ lines:
   - { match: 'decides slot %{int:slot}: (?<value>command [0-9]+)', events: [{ kind: decided, slot: '{slot}', value: '{value}' }] }
   - { match: 'applies slot %{int:slot}: (?<value>command [0-9]+)', events: [{ kind: applied, slot: '{slot}', value: '{value}' }] }
 `;
-const WORDS: Readonly<Record<string, string>> = {
+const VERB_BY_KIND: Readonly<Record<string, string>> = {
   prepare: 'opens',
   promise: 'promises',
   accept: 'proposes in',
@@ -90,23 +97,23 @@ const WORDS: Readonly<Record<string, string>> = {
   applied: 'applies',
 };
 
-interface Said {
+interface EventFields {
   readonly kind: string;
   readonly ballot?: readonly [number, string];
   readonly slot?: number;
   readonly from?: number;
 }
 
-function inOtherWords(
-  at: string,
-  { kind, ballot, slot, from }: Said,
+function formatPlainTextLines(
+  nodeId: string,
+  { kind, ballot, slot, from }: EventFields,
   value: string | undefined,
 ): string {
-  const what =
+  const details =
     slot === undefined
       ? `ballot ${ballot![0]} from slot ${from}`
       : `slot ${slot}${ballot === undefined ? '' : `, ballot ${ballot[0]}`}: ${value}`;
-  return `2026-01-01T00:00:00.000Z ${at} ${WORDS[kind]} ${what}\n2026-01-01T00:00:00.001Z ${at} sent 3 messages, 2 of them at once, and waits for the others`;
+  return `2026-01-01T00:00:00.000Z ${nodeId} ${VERB_BY_KIND[kind]} ${details}\n2026-01-01T00:00:00.001Z ${nodeId} sent 3 messages, 2 of them at once, and waits for the others`;
 }
 
 export interface LogFiles {
@@ -114,54 +121,59 @@ export interface LogFiles {
   readonly mapped: readonly string[];
   readonly whole: string;
   readonly wrong: string;
-  /** The line that is wrong in it. */
+  /** The line number of the invalid event in `invalidTrace`. */
   readonly wrongLine: number;
   readonly byNode: readonly string[];
   readonly events: number;
 }
 
-/** Writes so many events, or a few more, into files of this folder. */
-export function writeLogs(folder: string, events: number, reign = REIGN): LogFiles {
+/** Writes at least `events` events, in every format, into the folder. */
+export function writeLogs(folder: string, events: number, termSlots = TERM_SLOTS): LogFiles {
   const paths = {
     whole: join(folder, 'log.ndjson'),
     wrong: join(folder, 'wrong.ndjson'),
     map: join(folder, 'map.yaml'),
   };
-  writeFileSync(paths.map, MAP);
-  const [whole, wrong] = [new LineFile(paths.whole, 'total'), new LineFile(paths.wrong, 'total')];
+  writeFileSync(paths.map, MAP_YAML);
+  const [validWriter, invalidWriter] = [
+    new BufferedLineWriter(paths.whole, 'total'),
+    new BufferedLineWriter(paths.wrong, 'total'),
+  ];
   const nodes = new Map(
     [...ACCEPTORS, ...LEADERS, ...LEARNERS].map((id) => [
       id,
       {
         path: join(folder, `${id}.ndjson`),
-        file: new LineFile(join(folder, `${id}.ndjson`), 'per-node'),
+        file: new BufferedLineWriter(join(folder, `${id}.ndjson`), 'per-node'),
         mapped: join(folder, `${id}.log`),
-        log: new LineFile(join(folder, `${id}.log`), null),
+        log: new BufferedLineWriter(join(folder, `${id}.log`), null),
         next: 0,
       },
     ]),
   );
   let count = 0;
   let wrongLine = 0;
-  const add = (at: string, rest: string, value?: string): void => {
-    const line = `{"at":"${at}",${rest}${value === undefined ? '' : `,"value":"${value}"`}`;
+  const addEvent = (nodeId: string, fieldsJson: string, value?: string): void => {
+    const line = `{"at":"${nodeId}",${fieldsJson}${value === undefined ? '' : `,"value":"${value}"`}`;
     count++;
-    whole.add(`${line}}`);
-    const isWrong =
-      wrongLine === 0 && count > events * 0.99 && rest.startsWith('"kind":"accepted"');
-    if (isWrong) wrongLine = count + 1;
-    wrong.add(isWrong ? `{"at":"${at}",${rest},"value":"not proposed"}` : `${line}}`);
-    const node = nodes.get(at)!;
+    validWriter.add(`${line}}`);
+    const isInvalid =
+      wrongLine === 0 && count > events * 0.99 && fieldsJson.startsWith('"kind":"accepted"');
+    if (isInvalid) wrongLine = count + 1;
+    invalidWriter.add(
+      isInvalid ? `{"at":"${nodeId}",${fieldsJson},"value":"not proposed"}` : `${line}}`,
+    );
+    const node = nodes.get(nodeId)!;
     node.file.add(`${line},"i":${node.next++}}`);
-    node.log.add(inOtherWords(at, JSON.parse(`{${rest}}`) as Said, value));
+    node.log.add(formatPlainTextLines(nodeId, JSON.parse(`{${fieldsJson}}`) as EventFields, value));
   };
-  for (let slot = 0, round = 0; count < events; slot += WINDOW) {
-    if (slot % reign === 0) takeOver(add, ++round, slot);
-    decide(add, round, slot);
+  for (let slot = 0, round = 0; count < events; slot += WINDOW_SLOTS) {
+    if (slot % termSlots === 0) logElection(addEvent, ++round, slot);
+    logDecisions(addEvent, round, slot);
   }
   for (const file of [
-    whole,
-    wrong,
+    validWriter,
+    invalidWriter,
     ...[...nodes.values()].flatMap((node) => [node.file, node.log]),
   ])
     file.close();
@@ -174,30 +186,35 @@ export function writeLogs(folder: string, events: number, reign = REIGN): LogFil
   };
 }
 
-type Add = (at: string, rest: string, value?: string) => void;
+type AddEvent = (nodeId: string, fieldsJson: string, value?: string) => void;
 
 const leaderOf = (round: number): string => LEADERS[round % LEADERS.length]!;
 
-function takeOver(add: Add, round: number, slot: number): void {
+function logElection(addEvent: AddEvent, round: number, slot: number): void {
   const ballot = `[${round},"${leaderOf(round)}"]`;
-  add(leaderOf(round), `"kind":"prepare","ballot":${ballot},"from":${slot}`);
-  for (const at of ACCEPTORS.slice(1))
-    add(at, `"kind":"promise","ballot":${ballot},"from":${slot},"votes":[]`);
+  addEvent(leaderOf(round), `"kind":"prepare","ballot":${ballot},"from":${slot}`);
+  for (const nodeId of ACCEPTORS.slice(1))
+    addEvent(nodeId, `"kind":"promise","ballot":${ballot},"from":${slot},"votes":[]`);
 }
 
-/** A window of slots, side by side; now and then a vote is missing. */
-function decide(add: Add, round: number, first: number): void {
+/** Logs the deciding of one window of slots, in parallel. Some votes are omitted. */
+function logDecisions(addEvent: AddEvent, round: number, firstSlot: number): void {
   const ballot = `[${round},"${leaderOf(round)}"]`;
-  const slots = Array.from({ length: WINDOW }, (_, index) => first + index);
+  const slots = Array.from({ length: WINDOW_SLOTS }, (_, index) => firstSlot + index);
   for (const slot of slots)
-    add(leaderOf(round), `"kind":"accept","ballot":${ballot},"slot":${slot}`, `command ${slot}`);
+    addEvent(
+      leaderOf(round),
+      `"kind":"accept","ballot":${ballot},"slot":${slot}`,
+      `command ${slot}`,
+    );
   for (const slot of slots)
     ACCEPTORS.forEach(
-      (at, index) =>
+      (nodeId, index) =>
         (slot + index) % 7 !== 0 &&
-        add(at, `"kind":"accepted","ballot":${ballot},"slot":${slot}`, `command ${slot}`),
+        addEvent(nodeId, `"kind":"accepted","ballot":${ballot},"slot":${slot}`, `command ${slot}`),
     );
   for (const kind of ['decided', 'applied'])
     for (const slot of slots)
-      for (const at of LEARNERS) add(at, `"kind":"${kind}","slot":${slot}`, `command ${slot}`);
+      for (const nodeId of LEARNERS)
+        addEvent(nodeId, `"kind":"${kind}","slot":${slot}`, `command ${slot}`);
 }

@@ -1,4 +1,4 @@
-/** `npm run bench:logs`: checking of long logs beside JSON.parse of the same lines. */
+/** `npm run bench:logs`: measures checking long traces against JSON.parse of the same lines. */
 import { Command, CommanderError, InvalidArgumentError } from '@commander-js/extra-typings';
 import { builtCopy } from './peers/dist.js';
 import { Workshop } from './peers/files.js';
@@ -8,8 +8,8 @@ import { describeMachine, loadWarning, thisMachine } from './machine.js';
 import { median } from './statistics.js';
 import { Stopwatch } from './stopwatch.js';
 
-/** What anybody would do who only wants the lines as objects. */
-const PARSE = `
+/** The baseline: a minimal script that only parses each line. */
+const PARSE_SCRIPT = `
 const { createReadStream } = await import('node:fs');
 const { StringDecoder } = await import('node:string_decoder');
 for (const file of process.argv.slice(1)) {
@@ -28,33 +28,38 @@ for (const file of process.argv.slice(1)) {
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
-interface Measured {
+interface Measurement {
   readonly seconds: number;
   readonly peakBytes: number | undefined;
 }
 
-interface Who {
+interface LogBenchCase {
   readonly name: string;
   readonly args: readonly string[];
   readonly exitCode: number;
-  /** Part of what it must say. */
+  /** Text that the output must contain. */
   readonly says: string;
 }
 
-const whole = (text: string): number => {
+const parsePositiveInteger = (text: string): number => {
   if (!/^[1-9]\d{0,8}$/.test(text))
     throw new InvalidArgumentError('Expected a whole number above 0.');
   return Number(text);
 };
 
-/** `often`: logs with many elections. */
-function contenders(
+/** Lists the commands to measure. `electionHeavy` holds the traces with many elections. */
+function benchCases(
   main: string,
   { whole: log, wrong, wrongLine, byNode, map, mapped }: LogFiles,
-  often: LogFiles,
-): Who[] {
+  electionHeavy: LogFiles,
+): LogBenchCase[] {
   return [
-    { name: 'JSON.parse', args: ['--input-type=module', '-e', PARSE, log], exitCode: 0, says: '' },
+    {
+      name: 'JSON.parse',
+      args: ['--input-type=module', '-e', PARSE_SCRIPT, log],
+      exitCode: 0,
+      says: '',
+    },
     { name: 'check, real order', args: [main, 'check', log], exitCode: 0, says: 'conforms' },
     {
       name: 'check, one line wrong',
@@ -76,72 +81,73 @@ function contenders(
     },
     {
       name: 'check, many elections',
-      args: [main, 'check', often.whole],
+      args: [main, 'check', electionHeavy.whole],
       exitCode: 0,
       says: 'conforms',
     },
     {
       name: '  one line wrong',
-      args: [main, 'check', often.wrong],
+      args: [main, 'check', electionHeavy.wrong],
       exitCode: 1,
-      says: `line ${often.wrongLine} breaks vote-has-proposal`,
+      says: `line ${electionHeavy.wrongLine} breaks vote-has-proposal`,
     },
     {
       name: '  node by node',
-      args: [main, 'check', ...often.byNode],
+      args: [main, 'check', ...electionHeavy.byNode],
       exitCode: 0,
       says: 'conforms',
     },
   ];
 }
 
-async function measure(stopwatch: Stopwatch, who: Who): Promise<Measured> {
+async function measure(stopwatch: Stopwatch, benchCase: LogBenchCase): Promise<Measurement> {
   const run = await stopwatch.run({
     command: process.execPath,
-    args: who.args,
+    args: benchCase.args,
     read: () => undefined,
   });
-  if (run.exitCode !== who.exitCode || !run.output.includes(who.says))
+  if (run.exitCode !== benchCase.exitCode || !run.output.includes(benchCase.says))
     throw new Error(
-      `${who.name}: expected exit code ${who.exitCode} and "${who.says}", got ${run.exitCode}: ${run.output.slice(0, 200)}${run.complaint}`,
+      `${benchCase.name}: expected exit code ${benchCase.exitCode} and "${benchCase.says}", got ${run.exitCode}: ${run.output.slice(0, 200)}${run.complaint}`,
     );
   return run;
 }
 
-const megabytes = (bytes: number | undefined): string =>
+const formatMegabytes = (bytes: number | undefined): string =>
   bytes === undefined ? '-' : `${Math.round(bytes / 2 ** 20)} MB`;
 
-async function compare(
+async function runComparison(
   events: number,
   runs: number,
   maxSeconds: number,
 ): Promise<Map<string, number>> {
-  const workshop = new Workshop();
-  const stopwatch = new Stopwatch(workshop.folder, maxSeconds);
+  const tempDirs = new Workshop();
+  const stopwatch = new Stopwatch(tempDirs.folder, maxSeconds);
   process.once('SIGINT', () => {
     stopwatch.stop();
-    workshop.clear();
+    tempDirs.clear();
     process.exit(130);
   });
   try {
-    const files = writeLogs(workshop.newFolder(), events);
-    const all = contenders(
-      builtCopy(workshop.newFolder(), (line) => void process.stderr.write(`${line}\n`)),
+    const files = writeLogs(tempDirs.newFolder(), events);
+    const cases = benchCases(
+      builtCopy(tempDirs.newFolder(), (line) => void process.stderr.write(`${line}\n`)),
       files,
-      writeLogs(workshop.newFolder(), events, SHORT_REIGN),
+      writeLogs(tempDirs.newFolder(), events, SHORT_REIGN),
     );
-    const measured = new Map(all.map(({ name }): [string, Measured[]] => [name, []]));
-    // In turn, so that what else happens on the machine happens to all of them.
+    const measurements = new Map(cases.map(({ name }): [string, Measurement[]] => [name, []]));
+    // Interleave the cases, so that background load affects all of them equally.
     for (let run = 0; run < runs; run++)
-      for (const who of all) measured.get(who.name)!.push(await measure(stopwatch, who));
+      for (const benchCase of cases)
+        measurements.get(benchCase.name)!.push(await measure(stopwatch, benchCase));
     const seconds = new Map(
-      [...measured].map(([name, times]) => [name, median(times.map((time) => time.seconds))]),
+      [...measurements].map(([name, times]) => [name, median(times.map((time) => time.seconds))]),
     );
     print(`${files.events.toLocaleString('en')} events, median of ${runs}`);
-    for (const [name, times] of measured) {
-      const own = seconds.get(name)!;
+    for (const [name, times] of measurements) {
+      const medianSeconds = seconds.get(name)!;
       print(
-        `  ${name.padEnd(22)} ${own.toFixed(2).padStart(7)} s  ${(files.events / own / 1e6).toFixed(2)} M events/s  ${(seconds.get('JSON.parse')! / own).toFixed(2)} of the speed of JSON.parse  ${megabytes(times[0]!.peakBytes)}`,
+        `  ${name.padEnd(22)} ${medianSeconds.toFixed(2).padStart(7)} s  ${(files.events / medianSeconds / 1e6).toFixed(2)} M events/s  ${(seconds.get('JSON.parse')! / medianSeconds).toFixed(2)} of the speed of JSON.parse  ${formatMegabytes(times[0]!.peakBytes)}`,
       );
     }
     print(
@@ -152,7 +158,7 @@ async function compare(
     );
     return seconds;
   } finally {
-    workshop.clear();
+    tempDirs.clear();
   }
 }
 
@@ -164,11 +170,11 @@ try {
     .option(
       '--events <n>',
       'events of the longest log; a tenth of them first, for the growth',
-      whole,
+      parsePositiveInteger,
       1_000_000,
     )
-    .option('--runs <n>', 'runs of each, in turn', whole, 3)
-    .option('--max-seconds <s>', 'end a run that takes longer', whole, 900)
+    .option('--runs <n>', 'runs of each, in turn', parsePositiveInteger, 3)
+    .option('--max-seconds <s>', 'end a run that takes longer', parsePositiveInteger, 900)
     .exitOverride()
     .parse(process.argv)
     .opts();
@@ -178,11 +184,15 @@ try {
       .filter((line) => line !== undefined)
       .join('\n'),
   );
-  const small = await compare(Math.ceil(options.events / 10), options.runs, options.maxSeconds);
-  const large = await compare(options.events, options.runs, options.maxSeconds);
+  const smallTraceSeconds = await runComparison(
+    Math.ceil(options.events / 10),
+    options.runs,
+    options.maxSeconds,
+  );
+  const largeTraceSeconds = await runComparison(options.events, options.runs, options.maxSeconds);
   for (const name of ['check, real order', 'check, node by node', 'check, many elections'])
     print(
-      `ten times the events take ${(large.get(name)! / small.get(name)!).toFixed(1)} times the time (${name})`,
+      `ten times the events take ${(largeTraceSeconds.get(name)! / smallTraceSeconds.get(name)!).toFixed(1)} times the time (${name})`,
     );
 } catch (error) {
   if (!(error instanceof CommanderError)) throw error;

@@ -1,4 +1,4 @@
-/** The machine as far as it matters to times, and a warning if it is not ours alone. */
+/** Describes the host that timings were taken on, and warns if it is busy. */
 import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
 
 export interface Machine {
@@ -7,7 +7,7 @@ export interface Machine {
   readonly memoryBytes: number;
   readonly system: string;
   readonly node: string;
-  /** Mean number of running processes in the last minute, when we began. */
+  /** The one-minute load average at the start of the benchmark. */
   readonly load: number;
 }
 
@@ -23,11 +23,11 @@ export function thisMachine(): Machine {
   };
 }
 
-/** Where and when a time was taken that is kept. */
+/** Where and when a recorded timing was taken. */
 export interface Taken {
-  /** As 2026-12-24. */
+  /** An ISO date, such as 2026-12-24. */
   readonly date: string;
-  /** What times depend on most. */
+  /** The CPU model, core count and Node version. */
   readonly machine: string;
 }
 
@@ -39,11 +39,11 @@ export function takenNow(): Taken {
   };
 }
 
-const QUIET = 0.5;
+const MAX_QUIET_LOAD = 0.5;
 
-/** Undefined if the machine is quiet enough. */
+/** Returns a warning if the load is too high for reliable timings, else undefined. */
 export const loadWarning = ({ load, cores }: Machine): string | undefined =>
-  load > QUIET
+  load > MAX_QUIET_LOAD
     ? `warning: load average ${load.toFixed(2)} on ${cores} cores: others are at work here, and times will be too long, those of 2 threads most of all`
     : undefined;
 

@@ -1,4 +1,4 @@
-/** `npm run bench`: the table on stdout, what happens on the way on stderr. */
+/** `npm run bench`: prints the result table to stdout and progress to stderr. */
 import { CommanderError } from '@commander-js/extra-typings';
 import { describeChange } from './against.js';
 import { describeMicro, describeTask } from './results-text.js';
@@ -13,10 +13,10 @@ import { bench, describeSkipped } from './bench.js';
 import { Stopwatch } from './stopwatch.js';
 import { ToolError } from './peers/tools.js';
 
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
-const INTERRUPTED = 130;
+const log = (line: string): void => void process.stderr.write(`${line}\n`);
+const INTERRUPTED_EXIT_CODE = 130;
 
-function describe(results: BenchResults, old: BenchResults | undefined): string[] {
+function describeResults(results: BenchResults, baseline: BenchResults | undefined): string[] {
   const { machine, peers, skipped, tasks, micro } = results;
   const warning = loadWarning(machine);
   return [
@@ -27,39 +27,39 @@ function describe(results: BenchResults, old: BenchResults | undefined): string[
     '',
     ...tasks.flatMap(describeTask),
     ...(micro.length === 0 ? [] : describeMicro(micro)),
-    ...(old === undefined ? [] : describeChange(old, results)),
+    ...(baseline === undefined ? [] : describeChange(baseline, results)),
   ];
 }
 
 async function measure(options: Options): Promise<number> {
-  const old = options.against === undefined ? undefined : readResults(options.against);
-  const workshop = new Workshop();
-  const stopwatch = new Stopwatch(workshop.folder, options.maxSeconds);
+  const baseline = options.against === undefined ? undefined : readResults(options.against);
+  const tempDirs = new Workshop();
+  const stopwatch = new Stopwatch(tempDirs.folder, options.maxSeconds);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
       stopwatch.stop();
-      workshop.clear();
-      process.exit(INTERRUPTED);
+      tempDirs.clear();
+      process.exit(INTERRUPTED_EXIT_CODE);
     });
   }
   try {
-    const results = await bench(options, workshop, stopwatch, say);
+    const results = await bench(options, tempDirs, stopwatch, log);
     if (options.json !== undefined) writeResults(options.json, results);
-    process.stdout.write(describe(results, old).join('\n'));
+    process.stdout.write(describeResults(results, baseline).join('\n'));
     return exitCodeOf(results.tasks);
   } finally {
-    workshop.clear();
+    tempDirs.clear();
   }
 }
 
 try {
   process.exitCode = await measure(optionsFrom(process.argv.slice(2)));
 } catch (error) {
-  // Commander has said what is wrong, or has shown the help.
+  // Commander has already printed the error or the help.
   if (error instanceof CommanderError)
     process.exitCode = error.exitCode === 0 ? EXIT.done : EXIT.usage;
   else if (error instanceof ResultsError || error instanceof ToolError) {
-    say(`bench: ${error.message}`);
+    log(`bench: ${error.message}`);
     process.exitCode = error instanceof ResultsError ? EXIT.badInput : EXIT.wrong;
   } else throw error;
 }

@@ -5,15 +5,15 @@ import { Workshop } from './peers/files.js';
 import { optionsFrom } from './options.js';
 import { readResults } from './results.js';
 
-const workshop = new Workshop();
+const tempDirs = new Workshop();
 beforeAll(() => void vi.spyOn(process.stderr, 'write').mockReturnValue(true));
 afterAll(() => {
   vi.restoreAllMocks();
-  workshop.clear();
+  tempDirs.clear();
 });
 
-describe('options', () => {
-  it('three runs, with --quick one, unless said otherwise', () => {
+describe('benchmark options', () => {
+  it('default to three runs, or one with --quick', () => {
     expect(
       [[], ['--quick'], ['--quick', '--runs', '5']].map((args) => optionsFrom(args).runs),
     ).toEqual([3, 1, 5]);
@@ -27,7 +27,7 @@ describe('options', () => {
     ['--json', 'no-such-folder/x.json'],
     ['--no-such-option'],
     ['what'],
-  ])('%s %s is refused', (...args) => {
+  ])('%s %s is rejected', (...args) => {
     expect(() => optionsFrom(args)).toThrow(expect.objectContaining({ exitCode: 1 }));
   });
 
@@ -36,8 +36,8 @@ describe('options', () => {
     ['another format', '{"format":"itf"}'],
     ['another version', '{"format":"paxcheck-bench","version":2}'],
     ['null', 'null'],
-  ])('--against: %s is bad input', (_what, text) => {
-    const file = join(workshop.newFolder(), 'old.json');
+  ])('--against rejects a file that is %s', (_description, text) => {
+    const file = join(tempDirs.newFolder(), 'old.json');
     writeFileSync(file, text);
     expect(() => readResults(file)).toThrow(expect.objectContaining({ name: 'ResultsError' }));
   });

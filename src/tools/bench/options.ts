@@ -17,7 +17,7 @@ export interface Options {
   readonly against?: string;
 }
 
-const EXAMPLES = `
+const HELP_EXAMPLES = `
 Examples:
   npm run bench -- --quick                        is everything there, does everybody count right? Half a minute
   npm run bench -- --json before.json             all bounds, three runs each, kept for later
@@ -48,7 +48,7 @@ const builtCheckout = (text: string): string => {
   return folder;
 };
 
-/** Said before hours of work, not after. */
+/** Checks that the output file is writable now, instead of failing after hours of measuring. */
 const writableFile = (text: string): string => {
   const file = userFile(text);
   try {
@@ -61,7 +61,10 @@ const writableFile = (text: string): string => {
 
 const DEFAULT_RUNS = 3;
 
-/** Throws CommanderError: with exit code 0 for --help, else for wrong usage. */
+/**
+ * Parses the arguments. Throws CommanderError, with exit code 0 for --help and non-zero for wrong
+ * usage.
+ */
 export function optionsFrom(args: readonly string[]): Options {
   const command = new Command('npm run bench --')
     .description(
@@ -101,9 +104,13 @@ export function optionsFrom(args: readonly string[]): Options {
       'another checkout, built, that takes turns with this one',
       builtCheckout,
     )
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', HELP_EXAMPLES)
     .allowExcessArguments(false)
     .exitOverride();
-  const { quick = false, runs, ...others } = command.parse([...args], { from: 'user' }).opts();
-  return { ...others, quick, runs: runs ?? (quick ? 1 : DEFAULT_RUNS) };
+  const {
+    quick = false,
+    runs,
+    ...otherOptions
+  } = command.parse([...args], { from: 'user' }).opts();
+  return { ...otherOptions, quick, runs: runs ?? (quick ? 1 : DEFAULT_RUNS) };
 }

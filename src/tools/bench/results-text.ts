@@ -1,109 +1,120 @@
-/** The results for people. */
+/** Formats benchmark results for the terminal. */
 import { OURS, THREADS } from './peers/ours.js';
 import type { MicroResult } from './loops/loops.js';
 import type { TaskResults } from './results.js';
 import type { Result } from './rounds.js';
 import { median, rangeText } from './statistics.js';
 
-/** A table: the first columns are words and begin on the left, the others are numbers and end on the right. Two blanks between columns. */
-export function tableText(rows: readonly (readonly string[])[], words: number): string[] {
+/**
+ * Formats a table with two spaces between columns. The first `textColumns` columns are left-aligned
+ * and the others right-aligned.
+ */
+export function tableText(rows: readonly (readonly string[])[], textColumns: number): string[] {
   const widths = rows[0]!.map((_, column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0)),
   );
-  const cell = (text: string, column: number): string =>
-    column < words ? text.padEnd(widths[column]!) : text.padStart(widths[column]!);
-  return rows.map((row) => `  ${row.map(cell).join('  ')}`.trimEnd());
+  const padCell = (text: string, column: number): string =>
+    column < textColumns ? text.padEnd(widths[column]!) : text.padStart(widths[column]!);
+  return rows.map((row) => `  ${row.map(padCell).join('  ')}`.trimEnd());
 }
 
-const countText = (count: number): string => count.toLocaleString('en');
+const formatCount = (count: number): string => count.toLocaleString('en');
 
-/** What ratios refer to: the first one, who is ours; undefined if no time of it may be compared. */
-const baseOf = ({ results }: TaskResults): number | undefined => {
+/**
+ * Returns paxcheck's median time, which all ratios refer to, or undefined if it has no valid time.
+ */
+const baselineSeconds = ({ results }: TaskResults): number | undefined => {
   const [first] = results;
   return first?.who === OURS && first.status === 'measured' ? median(first.times) : undefined;
 };
 
 export function describeTask(task: TaskResults): string[] {
-  const base = baseOf(task);
-  const isStates = task.unit === 'states';
-  const head = [
+  const baseline = baselineSeconds(task);
+  const countsStates = task.unit === 'states';
+  const header = [
     'who',
     'mode',
     task.unit,
     'median s',
     'min–max s',
     'theirs/ours',
-    ...(isStates ? ['peak bytes/state'] : []),
+    ...(countsStates ? ['peak bytes/state'] : []),
   ];
-  const rows = task.results.map((result) => rowOf(result, base, isStates));
-  const complaints = task.results.flatMap(({ who, mode, status, detail }) =>
+  const rows = task.results.map((result) => resultRow(result, baseline, countsStates));
+  const problemLines = task.results.flatMap(({ who, mode, status, detail }) =>
     status === 'measured'
       ? []
       : [`  ${status.toUpperCase()}: ${who}, ${mode}: ${detail ?? ''}; not compared`],
   );
   return [
     `${task.id}: ${task.title}`,
-    ...tableText([head, ...rows], 2),
-    ...complaints,
-    ...describeGoal(task, base),
+    ...tableText([header, ...rows], 2),
+    ...problemLines,
+    ...describeGoal(task, baseline),
     ...describeThreads(task),
     '',
   ];
 }
 
-/** Whether we are as fast as we want to be; nothing where one of both was not measured. */
-function describeGoal({ goal, results }: TaskResults, base: number | undefined): string[] {
-  if (goal === undefined || base === undefined) return [];
-  const { most, of, reason } = goal;
+/**
+ * Reports whether paxcheck meets the task's speed goal. Returns no lines if either side was not
+ * measured.
+ */
+function describeGoal({ goal, results }: TaskResults, baseline: number | undefined): string[] {
+  if (goal === undefined || baseline === undefined) return [];
+  const { most: limit, of: reference, reason } = goal;
   const result =
-    of === 'seconds'
+    reference === 'seconds'
       ? undefined
       : results.find(
-          ({ who, mode, status }) => who === of.who && mode === of.mode && status === 'measured',
+          ({ who, mode, status }) =>
+            who === reference.who && mode === reference.mode && status === 'measured',
         );
-  if (of !== 'seconds' && result === undefined) return [];
-  const reached = result === undefined ? base : base / median(result.times);
-  const unit = of === 'seconds' ? 's' : `of ${of.who}, ${of.mode}`;
-  const outcome = reached <= most ? 'met' : 'missed';
+  if (reference !== 'seconds' && result === undefined) return [];
+  const achieved = result === undefined ? baseline : baseline / median(result.times);
+  const unit = reference === 'seconds' ? 's' : `of ${reference.who}, ${reference.mode}`;
+  const outcome = achieved <= limit ? 'met' : 'missed';
   return [
-    `  goal: at most ${most} ${unit}; ${outcome} with ${reached.toFixed(2)}${outcome === 'missed' && reason !== undefined ? `: ${reason}` : ''}`,
+    `  goal: at most ${limit} ${unit}; ${outcome} with ${achieved.toFixed(2)}${outcome === 'missed' && reason !== undefined ? `: ${reason}` : ''}`,
   ];
 }
 
-/** Of the time of one thread, where that needs so many seconds. */
-const TWO_THREADS = { most: 0.6, from: 2 };
+/**
+ * The goal for two threads, as a fraction of one thread's time. It applies from `minSeconds` on.
+ */
+const TWO_THREAD_GOAL = { most: 0.6, from: 2 };
 
 function describeThreads({ results }: TaskResults): string[] {
-  const [one, two] = THREADS.map((wanted) =>
+  const [oneThread, twoThreads] = THREADS.map((threadMode) =>
     results.find(
-      ({ who, mode, status }) => who === OURS && mode === wanted && status === 'measured',
+      ({ who, mode, status }) => who === OURS && mode === threadMode && status === 'measured',
     ),
   );
-  if (one === undefined || two === undefined) return [];
-  const most = median(one.times) < TWO_THREADS.from ? 1 : TWO_THREADS.most;
-  const reached = median(two.times) / median(one.times);
-  const goal = `  goal: two threads in at most ${most} of the time of one`;
-  if (reached <= most) return [`${goal}; met with ${reached.toFixed(2)}`];
-  const busy =
-    one.cores === undefined
+  if (oneThread === undefined || twoThreads === undefined) return [];
+  const limit = median(oneThread.times) < TWO_THREAD_GOAL.from ? 1 : TWO_THREAD_GOAL.most;
+  const achieved = median(twoThreads.times) / median(oneThread.times);
+  const goal = `  goal: two threads in at most ${limit} of the time of one`;
+  if (achieved <= limit) return [`${goal}; met with ${achieved.toFixed(2)}`];
+  const busyCoresNote =
+    oneThread.cores === undefined
       ? ''
-      : `, and with V8's compiler and collector one thread keeps ${median(one.cores).toFixed(2)} cores busy already`;
+      : `, and with V8's compiler and collector one thread keeps ${median(oneThread.cores).toFixed(2)} cores busy already`;
   const reason =
-    two.answer?.threads === 1
+    twoThreads.answer?.threads === 1
       ? 'the run is too short for a second thread, and none was started'
-      : `each thread of Node makes its own tables and compiles its own code, writes to shared memory are atomic${busy}`;
-  return [`${goal}; missed with ${reached.toFixed(2)}: ${reason}`];
+      : `each thread of Node makes its own tables and compiles its own code, writes to shared memory are atomic${busyCoresNote}`;
+  return [`${goal}; missed with ${achieved.toFixed(2)}: ${reason}`];
 }
 
-function rowOf(
+function resultRow(
   { who, mode, status, answer, times, peakBytes }: Result,
-  base: number | undefined,
-  isStates: boolean,
+  baseline: number | undefined,
+  countsStates: boolean,
 ): string[] {
-  const count = answer === undefined ? '-' : countText(answer.count);
+  const count = answer === undefined ? '-' : formatCount(answer.count);
   if (status !== 'measured') return [who, mode, count, status, '', ''];
   const time = median(times);
-  const memory = isStates
+  const memory = countsStates
     ? [
         peakBytes === undefined || answer === undefined
           ? '-'
@@ -116,7 +127,7 @@ function rowOf(
     count,
     time.toFixed(2),
     rangeText(times, 2),
-    base === undefined ? '-' : (time / base).toFixed(2),
+    baseline === undefined ? '-' : (time / baseline).toFixed(2),
     ...memory,
   ];
 }

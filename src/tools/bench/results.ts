@@ -1,4 +1,7 @@
-/** What `--json` writes and `--against` reads: the format "paxcheck-bench", version 1. Times in seconds, of inner loops in nanoseconds. */
+/**
+ * The file format "paxcheck-bench" version 1, which `--json` writes and `--against` reads. Task
+ * times are in seconds and microbenchmark times in nanoseconds.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Answer } from './peers/peers.js';
 import type { Machine } from './machine.js';
@@ -7,6 +10,7 @@ import type { Result } from './rounds.js';
 import type { Task } from './task.js';
 
 export interface TaskResults extends Pick<Task, 'id' | 'title' | 'unit' | 'goal'> {
+  /** The expected answer. */
   readonly right: Answer;
   readonly results: readonly Result[];
 }
@@ -17,15 +21,15 @@ export interface BenchResults {
   readonly startedAt: string;
   readonly machine: Machine;
   readonly runs: number;
-  /** Name -> what it says about itself. */
+  /** Each peer's version string, by name. */
   readonly peers: Readonly<Record<string, string>>;
-  /** Name -> why it was not there. */
+  /** The reason why each skipped peer was unavailable, by name. */
   readonly skipped: Readonly<Record<string, string>>;
   readonly tasks: readonly TaskResults[];
   readonly micro: readonly MicroResult[];
 }
 
-/** The file cannot be compared with. */
+/** Thrown if a results file cannot be read or has the wrong format. */
 export class ResultsError extends Error {
   override readonly name = 'ResultsError';
 }
@@ -33,7 +37,7 @@ export class ResultsError extends Error {
 export const writeResults = (file: string, results: BenchResults): void =>
   writeFileSync(file, `${JSON.stringify(results, null, 2)}\n`);
 
-/** Throws ResultsError. */
+/** Reads a results file. Throws ResultsError. */
 export function readResults(file: string): BenchResults {
   let data: unknown;
   try {

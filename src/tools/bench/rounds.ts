@@ -1,36 +1,41 @@
 /**
- * Everybody in turn, several times, in alternating order: what slows the machine for a while slows all alike. Answers come before
- * times: who counts wrong is out, and no time of his is compared.
+ * Runs a task's contenders in turn for several rounds, in alternating order, so that a temporary
+ * slowdown affects all of them equally. A contender with a wrong answer is dropped, and its times
+ * are not compared.
  */
 import type { Answer, Contender, Program } from './peers/peers.js';
 import type { Run } from './stopwatch.js';
 import type { Task } from './task.js';
 
-/** `gave up`: the limit of time ended it. `failed`: it could not be compiled, or did not come to a proper end. */
+/**
+ * `gave up`: the run hit the time limit. `failed`: the program did not compile or did not finish
+ * normally.
+ */
 export type Status = 'measured' | 'wrong' | 'failed' | 'gave up';
 
 export interface Result {
+  /** The name of the program. Results files contain this property name. */
   readonly who: string;
   readonly mode: string;
   status: Status;
-  /** Why it is not `measured`. */
+  /** The reason why the status is not `measured`. */
   detail?: string;
   answer?: Answer;
-  /** Seconds of each run. */
+  /** The wall-clock seconds of each run. */
   readonly times: number[];
   peakBytes?: number;
-  /** Of each run: CPU time over time on the clock. */
+  /** The CPU time of each run divided by its wall-clock time. */
   cores?: number[];
 }
 
 export interface Rules {
   readonly runs: number;
-  /** Who takes longer than so many seconds runs once only. */
+  /** A contender whose first run takes longer than this is not run again. */
   readonly patience: number;
 }
 
 export interface Means {
-  /** An empty folder that nobody else gets. */
+  /** Creates a new, empty folder for exclusive use. */
   readonly newFolder: () => string;
   readonly run: (program: Program) => Promise<Run>;
   readonly say: (line: string) => void;
@@ -41,8 +46,8 @@ interface Participant {
   readonly result: Result;
 }
 
-/** Results in the order of the task's contenders. */
-export async function takeTurns(task: Task, rules: Rules, means: Means): Promise<Result[]> {
+/** Measures all contenders of the task, and returns their results in the task's order. */
+export async function takeTurns(task: Task, options: Rules, harness: Means): Promise<Result[]> {
   const results: Result[] = [];
   const participants: Participant[] = [];
   for (const contender of task.contenders) {
@@ -53,36 +58,43 @@ export async function takeTurns(task: Task, rules: Rules, means: Means): Promise
       times: [],
     };
     results.push(result);
-    const program = await prepared(contender, result, means);
+    const program = await tryPrepare(contender, result, harness);
     if (program !== undefined) participants.push({ program, result });
   }
-  for (let round = 1; round <= rules.runs; round++) {
+  for (let round = 1; round <= options.runs; round++) {
     for (const participant of round % 2 === 1 ? participants : [...participants].reverse()) {
-      if (participant.result.status !== 'measured' || participant.result.times[0]! > rules.patience)
+      if (
+        participant.result.status !== 'measured' ||
+        participant.result.times[0]! > options.patience
+      )
         continue;
-      noteRun(task, participant, await means.run(participant.program));
-      means.say(`  round ${round} of ${rules.runs}: ${describe(participant.result)}`);
+      recordRun(task, participant, await harness.run(participant.program));
+      harness.say(`  round ${round} of ${options.runs}: ${describeResult(participant.result)}`);
     }
   }
   return results;
 }
 
-async function prepared(
+async function tryPrepare(
   contender: Contender,
   result: Result,
-  means: Means,
+  harness: Means,
 ): Promise<Program | undefined> {
   try {
-    return await contender.prepare(means.newFolder());
+    return await contender.prepare(harness.newFolder());
   } catch (error) {
     result.status = 'failed';
     result.detail = error instanceof Error ? error.message : String(error);
-    means.say(`  ${describe(result)}`);
+    harness.say(`  ${describeResult(result)}`);
     return undefined;
   }
 }
 
-function noteRun({ right, unit }: Task, { program, result }: Participant, run: Run): void {
+function recordRun(
+  { right: expected, unit }: Task,
+  { program, result }: Participant,
+  run: Run,
+): void {
   const answer = run.exitCode === (program.exitCode ?? 0) ? program.read(run.output) : undefined;
   if (run.tooSlow) fail(result, 'gave up', `no answer after ${run.seconds.toFixed(0)} s`);
   else if (answer === undefined)
@@ -91,10 +103,10 @@ function noteRun({ right, unit }: Task, { program, result }: Participant, run: R
       'failed',
       `exit code ${run.exitCode ?? 'none'}: ${run.complaint || run.output.trim().slice(-300)}`,
     );
-  else if (answer.count !== right.count)
-    fail(result, 'wrong', `${answer.count} ${unit}, but ${right.count} is right`);
-  else if (answer.depth !== undefined && answer.depth !== right.depth)
-    fail(result, 'wrong', `depth ${answer.depth}, but ${right.depth} is right`);
+  else if (answer.count !== expected.count)
+    fail(result, 'wrong', `${answer.count} ${unit}, but ${expected.count} is right`);
+  else if (answer.depth !== undefined && answer.depth !== expected.depth)
+    fail(result, 'wrong', `depth ${answer.depth}, but ${expected.depth} is right`);
   if (answer !== undefined) result.answer = answer;
   if (result.status !== 'measured') return;
   result.times.push(run.seconds);
@@ -109,5 +121,5 @@ function fail(result: Result, status: Status, detail: string): void {
   result.times.length = 0;
 }
 
-const describe = ({ who, mode, status, detail, times }: Result): string =>
+const describeResult = ({ who, mode, status, detail, times }: Result): string =>
   `${who}, ${mode}: ${status === 'measured' ? `${times.at(-1)!.toFixed(2)} s` : `${status}: ${detail ?? ''}`}`;

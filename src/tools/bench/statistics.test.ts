@@ -8,16 +8,16 @@ describe('statistics', () => {
     [[3, 1, 2], 2],
     [[4, 1, 3, 2], 2.5],
     [[10, 9, 100], 10],
-  ])('the median of %j is %d', (numbers, middle) => {
-    expect(median(numbers)).toBe(middle);
+  ])('the median of %j is %d', (numbers, expected) => {
+    expect(median(numbers)).toBe(expected);
   });
 
-  it('the range of one run is no range', () => {
+  it('a single run has no range', () => {
     expect(rangeText([1.234], 2)).toBe('one run');
     expect(rangeText([2, 1.234], 2)).toBe('1.23–2.00');
   });
 
-  it('tables: words on the left, numbers on the right', () => {
+  it('tables align text left and numbers right', () => {
     expect(
       tableText(
         [

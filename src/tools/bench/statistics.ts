@@ -1,8 +1,8 @@
-/** The middle of several measurements, and their range. */
+/** Summary statistics for repeated measurements. */
 
-/** Of one number at least; of an even count, the mean of the two in the middle. */
+/** Returns the median of a non-empty list. For an even count, it is the mean of the middle two. */
 export function median(numbers: readonly number[]): number {
-  const sorted = [...numbers].sort((one, other) => one - other);
+  const sorted = [...numbers].sort((a, b) => a - b);
   const middle = sorted.length >> 1;
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }
@@ -10,7 +10,7 @@ export function median(numbers: readonly number[]): number {
 export const least = (numbers: readonly number[]): number => Math.min(...numbers);
 export const most = (numbers: readonly number[]): number => Math.max(...numbers);
 
-/** `1.20–1.31`; one number alone has no range. */
+/** Formats the range as `1.20–1.31`, or as `one run` for a single measurement. */
 export const rangeText = (numbers: readonly number[], digits: number): string =>
   numbers.length < 2
     ? 'one run'

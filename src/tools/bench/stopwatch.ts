@@ -1,4 +1,7 @@
-/** One process under the clock: wall-clock time from start to end; and where GNU time is there to tell, its CPU time and peak memory. */
+/**
+ * Measures a child process: its wall-clock time and, if GNU time is installed, its CPU time and
+ * peak memory.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
@@ -7,22 +10,25 @@ import type { Program } from './peers/peers.js';
 
 export interface Run {
   readonly seconds: number;
-  /** Of all its threads. On a busy machine it says more than `seconds`. */
+  /** The CPU time of all its threads. On a busy machine it is more reliable than `seconds`. */
   readonly cpuSeconds?: number;
   readonly peakBytes: number | undefined;
   readonly output: string;
-  /** The end of what it wrote to stderr. */
+  /** The last part of the process's stderr. */
   readonly complaint: string;
-  /** Null: a signal ended it. */
+  /** Null if a signal ended the process. */
   readonly exitCode: number | null;
   readonly tooSlow: boolean;
 }
 
 const GNU_TIME = '/usr/bin/time';
-const COMPLAINT_LENGTH = 500;
+const STDERR_TAIL_CHARS = 500;
 
-/** With extra certificates Node reads all that it has before it runs anything: that is the set-up of a machine, and takes longer than its start. */
-const PLAIN = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+/**
+ * With extra CA certificates, Node loads all certificates at start-up. That takes longer than the
+ * start-up itself, so the variable is unset.
+ */
+const CHILD_ENV = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 
 const hasGnuTime = (): boolean => {
   const { error, stderr } = spawnSync(GNU_TIME, ['-f', '%M', process.execPath, '--version'], {
@@ -35,70 +41,76 @@ export class Stopwatch {
   readonly measuresMemory = hasGnuTime();
   #running: ChildProcess | undefined;
 
-  /** Programs run in `folder`, and no longer than so many seconds. */
+  /** Programs run in `folder` and are killed after `maxSeconds`. */
   constructor(
     private readonly folder: string,
     private readonly maxSeconds: number,
   ) {}
 
-  /** Never rejects: a program that cannot be started is a run with a complaint. */
+  /**
+   * Runs and measures the program. Never rejects: a failure to start is reported in `stderrTail`.
+   */
   async run({ command, args }: Program): Promise<Run> {
     const usageFile = join(this.folder, 'usage');
-    // The kernel tells GNU time once the process has ended. It costs a millisecond, the same for everybody.
-    const [program, ...rest] = this.measuresMemory
+    // GNU time reads the usage from the kernel after the process ends. It adds a millisecond to
+    // every contender.
+    const [program, ...programArgs] = this.measuresMemory
       ? [GNU_TIME, '-o', usageFile, '-f', '%M %U %S', command, ...args]
       : [command, ...args];
-    const started = performance.now();
-    // A group of its own, so that ending it ends all that it started.
-    const child = spawn(program, rest, {
+    const startTime = performance.now();
+    // Use a separate process group, so that killing it also kills its children.
+    const child = spawn(program, programArgs, {
       cwd: this.folder,
-      env: PLAIN,
+      env: CHILD_ENV,
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     this.#running = child;
-    let [output, complaint, tooSlow] = ['', '', false];
+    let [output, stderrTail, hasTimedOut] = ['', '', false];
     child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));
     child.stderr
       .setEncoding('utf8')
-      .on('data', (text: string) => (complaint = (complaint + text).slice(-COMPLAINT_LENGTH)));
+      .on('data', (text: string) => (stderrTail = (stderrTail + text).slice(-STDERR_TAIL_CHARS)));
     const timer = setTimeout(() => {
-      tooSlow = true;
+      hasTimedOut = true;
       this.stop();
     }, this.maxSeconds * 1000);
     const exitCode = await new Promise<number | null>((resolve) => {
       child.on('error', (error) => {
-        complaint = error.message;
+        stderrTail = error.message;
         resolve(null);
       });
       child.on('close', resolve);
     });
-    const seconds = (performance.now() - started) / 1000;
+    const seconds = (performance.now() - startTime) / 1000;
     clearTimeout(timer);
     this.#running = undefined;
     return {
       seconds,
-      ...(this.measuresMemory ? usageIn(usageFile) : { peakBytes: undefined }),
+      ...(this.measuresMemory ? readUsageFile(usageFile) : { peakBytes: undefined }),
       output,
-      complaint: complaint.trim(),
+      complaint: stderrTail.trim(),
       exitCode,
-      tooSlow,
+      tooSlow: hasTimedOut,
     };
   }
 
-  /** Ends what is running now. */
+  /** Kills the running program, if there is one. */
   stop(): void {
     if (this.#running?.pid === undefined) return;
     try {
       process.kill(-this.#running.pid, 'SIGKILL');
     } catch {
-      // It has ended by itself.
+      // The process has already exited.
     }
   }
 }
 
-/** GNU time writes kilobytes and seconds, after a line on the exit code if that is not 0. */
-function usageIn(file: string): Pick<Run, 'cpuSeconds' | 'peakBytes'> {
+/**
+ * Parses GNU time's output: kilobytes and seconds, preceded by a line about the exit code if that
+ * is not 0.
+ */
+function readUsageFile(file: string): Pick<Run, 'cpuSeconds' | 'peakBytes'> {
   try {
     const [kilobytes, user, system] = readFileSync(file, 'utf8')
       .trim()

@@ -1,27 +1,31 @@
-/** A task: something with one right answer, and those who are measured at it. */
+/** Defines benchmark tasks. A task has one expected answer and a list of contenders. */
 import type { Answer, Contender, Peer, Text } from './peers/peers.js';
-import type { Build } from './peers/ours.js';
+import type { PaxcheckBuild } from './peers/ours.js';
 import { oursAtA1, oursExploring } from './peers/ours.js';
 import type { Bounds } from './peers/yardstick.js';
 import { FASTEST } from './peers/stateright.js';
 import { A1_ACTIONS, boundsId, depthOf } from './peers/yardstick.js';
 
-/** What the first contender wants: at most so many seconds, or such a part of the time of this peer. */
+/**
+ * The speed goal for the first contender: at most `most` seconds, or that fraction of the time of
+ * the peer in `of`.
+ */
 export interface Goal {
   readonly most: number;
   readonly of: { readonly who: string; readonly mode: string } | 'seconds';
-  /** Why it is out of reach so far, where that is known. */
+  /** Why the goal has not been met so far, if known. */
   readonly reason?: string;
 }
 
 export interface Task {
-  /** Unique, and the same in every version: results of different versions are compared by it. */
+  /** A unique id that is stable across versions, because results are compared by it. */
   readonly id: string;
   readonly title: string;
   readonly unit: 'states' | 'actions' | 'answers';
+  /** The expected answer. Results files contain this property name. */
   readonly right: Answer;
   readonly goal?: Goal;
-  /** The first is the one that ratios refer to. */
+  /** Ratios refer to the first contender. */
   readonly contenders: readonly Contender[];
 }
 
@@ -36,25 +40,29 @@ const titleOf = ({ acceptors, ballots, slots, isRegister, values, symmetry }: Bo
     symmetry === 'none' ? 'every state' : 'up to renaming',
   ].join(', ');
 
-const A1_SECONDS = 0.3;
+const A1_GOAL_SECONDS = 0.3;
 
-/** Fewer states than this take a peer less time than Node takes to load our code. */
-const MANY = 1_000_000;
-const COLD =
+/** Below this many states, a peer finishes before Node has loaded paxcheck. */
+const STARTUP_BOUND_STATES = 1_000_000;
+const COLD_START_REASON =
   'the time is the start of Node, and code that runs once, before anything is compiled for speed';
 
 export const exploring = (
   bounds: Bounds,
   peers: readonly Peer[],
-  texts: readonly Text[],
-  builds: readonly Build[],
+  encodings: readonly Text[],
+  builds: readonly PaxcheckBuild[],
 ): Task => ({
   id: boundsId(bounds),
   title: titleOf(bounds),
   unit: 'states',
   right: { count: bounds.states, depth: depthOf(bounds) },
   ...(bounds.goal !== undefined && {
-    goal: { most: bounds.goal, of: FASTEST, ...(bounds.states < MANY && { reason: COLD }) },
+    goal: {
+      most: bounds.goal,
+      of: FASTEST,
+      ...(bounds.states < STARTUP_BOUND_STATES && { reason: COLD_START_REASON }),
+    },
   }),
   contenders: [
     ...builds.flatMap((build) => oursExploring(bounds, build)),
@@ -63,15 +71,15 @@ export const exploring = (
         ({ knowsAll }) =>
           knowsAll === true || (bounds.slots === undefined && bounds.isRegister !== true),
       )
-      .flatMap((peer) => texts.flatMap((text) => peer.contenders(bounds, text))),
+      .flatMap((peer) => encodings.flatMap((encoding) => peer.contenders(bounds, encoding))),
   ],
 });
 
-export const breakingA1 = (builds: readonly Build[]): Task => ({
+export const breakingA1 = (builds: readonly PaxcheckBuild[]): Task => ({
   id: 'A1',
   title: 'the acceptor of the blog post (mutant A1) to its shortest violation',
   unit: 'actions',
   right: { count: A1_ACTIONS },
-  goal: { most: A1_SECONDS, of: 'seconds', reason: COLD },
+  goal: { most: A1_GOAL_SECONDS, of: 'seconds', reason: COLD_START_REASON },
   contenders: builds.map(oursAtA1),
 });

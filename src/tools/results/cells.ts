@@ -1,24 +1,29 @@
-/** Cells and tables of spec/results.md. */
+/** Formats the cells and tables of spec/results.md. */
 import { count } from '../../base/base.js';
 import type { Comparison } from '../tla/comparison.js';
 import type { Ours } from '../tla/ours.js';
 import type { Answer } from '../tla/tlc.js';
 
-export const answer = (of: Ours | Answer | undefined): string => {
-  if (of?.kind === 'holds') return `${count(of.distinct)} / ${of.depth}`;
-  return of?.kind === 'broken' ? `${of.invariant} ${of.length}` : '';
+export const answer = (outcome: Ours | Answer | undefined): string => {
+  if (outcome?.kind === 'holds') return `${count(outcome.distinct)} / ${outcome.depth}`;
+  return outcome?.kind === 'broken' ? `${outcome.invariant} ${outcome.length}` : '';
 };
 
-/** What TLC says beside our answer. Its time only if it is known where it was taken. */
-export function theirs({ agrees, tlc, why, taken }: Comparison): string {
-  if (tlc === undefined || tlc.kind === 'not finished') return why ?? '';
+/**
+ * Formats TLC's result relative to the engine's. Its time is shown only if the machine is recorded.
+ */
+export function theirs({ agrees, tlc, why: skipReason, taken }: Comparison): string {
+  if (tlc === undefined || tlc.kind === 'not finished') return skipReason ?? '';
   const seconds = taken !== undefined && 'seconds' in tlc ? [`${tlc.seconds.toFixed(0)} s`] : [];
   return [agrees === true ? 'the same' : `DIFFERS: ${answer(tlc)}`, ...seconds].join(', ');
 }
 
-export const table = (head: readonly string[], rows: readonly (readonly string[])[]): string[] => [
-  `| ${head.join(' | ')} |`,
-  `|${'---|'.repeat(head.length)}`,
+export const table = (
+  header: readonly string[],
+  rows: readonly (readonly string[])[],
+): string[] => [
+  `| ${header.join(' | ')} |`,
+  `|${'---|'.repeat(header.length)}`,
   ...rows.map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`),
 ];
 

@@ -5,64 +5,73 @@ import type { Recorded } from '../tla/comparison.js';
 import type { RecordedSearch } from './explored.js';
 import { askExplore, SEARCHES } from './explored.js';
 
-const read = (name: string): unknown =>
+const readSpecJson = (name: string): unknown =>
   JSON.parse(readFileSync(new URL(`../../../spec/${name}`, import.meta.url), 'utf8'));
-const { searches } = read('results.json') as { searches: RecordedSearch[] };
-const { rows } = read('tla/results.json') as Recorded;
+const { searches } = readSpecJson('results.json') as { searches: RecordedSearch[] };
+const { rows } = readSpecJson('tla/results.json') as Recorded;
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
-/** Among the slow tests, but for the longest. */
-const isSlow = ({ id }: RecordedSearch): boolean =>
-  SLOW && (id !== 'chosen-has-votes' || process.env.PAXCHECK_SLOW === 'all');
-/** Logs and what else is explored elsewhere have their lengths in the tests of the engine. */
-const isQuick = ({ protocol, id, bounds, states }: RecordedSearch): boolean =>
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+/** Selects every search for the slow tests, except that the longest needs PAXCHECK_SLOW=all. */
+const isInSlowSuite = ({ id }: RecordedSearch): boolean =>
+  RUN_SLOW_TESTS && (id !== 'chosen-has-votes' || process.env.PAXCHECK_SLOW === 'all');
+/**
+ * Selects the searches that `npm test` repeats. The engine's own tests cover the other families.
+ */
+const isInFastSuite = ({ protocol, id, bounds, states }: RecordedSearch): boolean =>
   id !== undefined &&
   states === undefined &&
   ((protocol === 'synod' && bounds[1]! <= 3) || (protocol === 'register' && bounds[1] === 2));
-const found = (protocol: string, id: string, bounds: string): RecordedSearch | undefined =>
+const findSearch = (protocol: string, id: string, bounds: string): RecordedSearch | undefined =>
   searches.find(
     (search) => search.protocol === protocol && search.id === id && search.bounds.join() === bounds,
   );
 
-describe('what was recorded of "explore" (spec/results.json)', () => {
-  it('is of every known bug, and every safe variant (if not: npm run results -- --record)', () => {
+describe('the recorded searches (spec/results.json)', () => {
+  it('cover every mutant and safe variant (if not: npm run results -- --record)', () => {
     expect(searches.map(({ protocol, id, bounds }) => ({ protocol, id, bounds }))).toEqual(
       SEARCHES.map((search) => ({ id: undefined, ...search })),
     );
   });
 
-  // If a model was changed on purpose: take its lines out of the file, and let "npm run results -- --record" ask again.
-  it.each(searches.filter((search) => isSlow(search) || isQuick(search)))(
-    'is what it says today: $protocol $id $bounds',
+  // After an intended change to a model, delete its lines from the file and run "npm run results --
+  // --record".
+  it.each(searches.filter((search) => isInSlowSuite(search) || isInFastSuite(search)))(
+    'match the current engine: $protocol $id $bounds',
     (search) => {
       const { protocol, id, bounds } = search;
       expect(askExplore({ protocol, ...(id !== undefined && { id }), bounds })).toEqual(search);
     },
   );
 
-  it('has the lengths that three other programs found', () => {
-    const known = KNOWN_LENGTHS.filter(({ acceptors }) => acceptors === 3);
-    expect(known.length).toBeGreaterThan(50);
-    for (const { id, acceptors, ballots, values, length, property = 'Agreement' } of known)
+  it('match the lengths that three other programs found', () => {
+    const knownLengths = KNOWN_LENGTHS.filter(({ acceptors }) => acceptors === 3);
+    expect(knownLengths.length).toBeGreaterThan(50);
+    for (const { id, acceptors, ballots, values, length, property = 'Agreement' } of knownLengths)
       expect([
         id,
         property,
-        found('synod', id, [acceptors, ballots, values].join())?.breaks[property] ?? null,
+        findSearch('synod', id, [acceptors, ballots, values].join())?.breaks[property] ?? null,
       ]).toEqual([id, property, length]);
   });
 
-  it('has the lengths that TLC found, of one decision, of registers and of logs', () => {
-    const compared = rows.flatMap(({ name, tlc }) => {
+  it("match TLC's lengths for single-decree Paxos, registers and replicated logs", () => {
+    const lengthPairs = rows.flatMap(({ name, tlc }) => {
       const [, family, id, bounds] = /^(Register |Log |)([A-Z]\d+) \((.*)\)$/.exec(name) ?? [];
       const search =
         id === undefined
           ? undefined
-          : found({ 'Register ': 'register', 'Log ': 'multi' }[family!] ?? 'synod', id, bounds!);
+          : findSearch(
+              { 'Register ': 'register', 'Log ': 'multi' }[family!] ?? 'synod',
+              id,
+              bounds!,
+            );
       return search === undefined || tlc?.kind !== 'broken'
         ? []
         : [[name, search.breaks[tlc.invariant], tlc.length] as const];
     });
-    expect(compared.length).toBeGreaterThan(50);
-    expect(compared.filter(([, ours, theirs]) => ours !== theirs)).toEqual([]);
+    expect(lengthPairs.length).toBeGreaterThan(50);
+    expect(lengthPairs.filter(([, engineLength, tlcLength]) => engineLength !== tlcLength)).toEqual(
+      [],
+    );
   });
 });

@@ -1,4 +1,7 @@
-/** What `paxcheck explore` says of each known bug, and of variants that are safe, kept because some have millions of states. */
+/**
+ * Defines and runs the `paxcheck explore` searches of every mutant and safe variant. The results
+ * are recorded because some searches have millions of states.
+ */
 import { leaseProtocol } from '../../../model/lease/lease.js';
 import { LEASE_MUTANTS } from '../../../model/lease/mutants.js';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
@@ -24,13 +27,13 @@ import type { Relative } from '../../engine/recipe.js';
 import { protocolOf } from '../../engine/recipe.js';
 import { exploreProtocol } from '../../engine/protocol.js';
 
-/** Acceptors, ballots, slots where there are any, and values where they are no ballots. */
+/** The bounds of a search. Each family's `boundsLegend` says what the numbers mean. */
 export type Bounds = readonly number[];
 
-/** A known bug, wherever the model has its list. */
-type Bug = Pick<Mutant, 'id' | 'title' | 'breaks'>;
+/** The fields that the mutants of all protocol families share. */
+type MutantSummary = Pick<Mutant, 'id' | 'title' | 'breaks'>;
 
-interface Found extends Pick<Exploration, 'distinct' | 'depth'> {
+interface SearchOutcome extends Pick<Exploration, 'distinct' | 'depth'> {
   readonly properties: readonly {
     readonly name: string;
     readonly holds: boolean | null;
@@ -39,51 +42,64 @@ interface Found extends Pick<Exploration, 'distinct' | 'depth'> {
 }
 
 interface Family {
-  /** The heading in spec/results.md. */
+  /** The family's heading in spec/results.md. */
   readonly title: string;
-  /** What the bounds of its rows are. */
+  /** The meaning of the numbers in the family's bounds. */
   readonly boundsAre: string;
-  readonly bugs: readonly Bug[];
-  /** What is asked of a bug. */
+  readonly bugs: readonly MutantSummary[];
+  /** Returns the bounds at which a mutant is explored. */
   readonly bounds: (id: string) => readonly Bounds[];
-  readonly find: (id: string, bounds: Bounds) => Found;
+  readonly find: (id: string, bounds: Bounds) => SearchOutcome;
 }
 
-const named = <M extends Bug>(mutants: readonly M[], id: string): M =>
-  mutants.find((one) => one.id === id)!;
+const findMutant = <M extends MutantSummary>(mutants: readonly M[], id: string): M =>
+  mutants.find((candidate) => candidate.id === id)!;
 
-/** Other numbers of ballots: A24 breaks nothing in two, A25 more in three, and H8 has few states. */
-const MORE: Readonly<Record<string, readonly Bounds[]>> = {
+/**
+ * Extra bounds: A24 violates nothing in two ballots, A25 violates more in three, and H8 has few
+ * states.
+ */
+const EXTRA_BOUNDS: Readonly<Record<string, readonly Bounds[]>> = {
   A24: [[3, 2, 2]],
   A25: [[3, 3, 2]],
   H8: [[3, 4, 2]],
 };
 
-/** With three acceptors, wherever something is known. */
-const atThree = (id: string): readonly Bounds[] => {
-  const known = KNOWN_LENGTHS.filter((row) => row.id === id && row.acceptors === 3).map(
+/** Returns the three-acceptor bounds that have a known result for this mutant. */
+const threeAcceptorBounds = (id: string): readonly Bounds[] => {
+  const knownBounds = KNOWN_LENGTHS.filter((row) => row.id === id && row.acceptors === 3).map(
     ({ acceptors, ballots, values }) => [acceptors, ballots, values],
   );
   return [
-    ...new Map([...known, ...(MORE[id] ?? [])].map((bounds) => [bounds.join(), bounds])).values(),
-  ].sort(([, one], [, other]) => one! - other!);
+    ...new Map(
+      [...knownBounds, ...(EXTRA_BOUNDS[id] ?? [])].map((bounds) => [bounds.join(), bounds]),
+    ).values(),
+  ].sort(([, left], [, right]) => left! - right!);
 };
 
-const RECONFIGURED = [BOUNDS_OF_RECONFIGURATION.acceptors, BOUNDS_OF_RECONFIGURATION.ballots, 2, 2];
+const RECONFIGURATION_BOUNDS = [
+  BOUNDS_OF_RECONFIGURATION.acceptors,
+  BOUNDS_OF_RECONFIGURATION.ballots,
+  2,
+  2,
+];
 const LEASE_TITLES = Object.keys(LEASE_MUTANTS) as (keyof typeof LEASE_MUTANTS)[];
 
-/** Bounds are acceptors, ballots, slots where there are any, and values where they are no ballots. */
-const inCluster =
+/**
+ * Returns a function that explores a mutant with the packed engine. Bounds are acceptors, ballots,
+ * then slots and values where they apply.
+ */
+const exploreWithEngine =
   (protocol?: Relative): Family['find'] =>
-  (mutant, [acceptors = 0, ballots = 0, ...more]) =>
+  (mutant, [acceptors = 0, ballots = 0, ...otherBounds]) =>
     explore(
       protocolOf({
         ...(protocol !== undefined && { protocol }),
         mutant,
         acceptors,
         ballots,
-        values: more.at(-1) ?? 0,
-        ...(more.length > 1 && { slots: more[0]! }),
+        values: otherBounds.at(-1) ?? 0,
+        ...(otherBounds.length > 1 && { slots: otherBounds[0]! }),
       }),
     );
 
@@ -92,22 +108,22 @@ export const FAMILIES = {
     title: 'One decision',
     boundsAre: 'acceptors, ballots, values',
     bugs: MUTANTS,
-    bounds: atThree,
-    find: inCluster(),
+    bounds: threeAcceptorBounds,
+    find: exploreWithEngine(),
   },
   register: {
     title: 'Registers',
     boundsAre: 'acceptors, ballots',
     bugs: REGISTER_MUTANTS,
-    bounds: (id) => [[3, ballotsFor(named(REGISTER_MUTANTS, id))]],
-    find: inCluster('register'),
+    bounds: (id) => [[3, ballotsFor(findMutant(REGISTER_MUTANTS, id))]],
+    find: exploreWithEngine('register'),
   },
   multi: {
     title: 'Logs of many decisions',
     boundsAre: 'acceptors, ballots, slots, values of each slot',
     bugs: LOG_MUTANTS,
     bounds: () => [[3, BALLOTS_OF_LOG_MUTANTS, 2, 2]],
-    find: inCluster('multi'),
+    find: exploreWithEngine('multi'),
   },
   execution: {
     title: 'Nodes that execute a log',
@@ -123,21 +139,21 @@ export const FAMILIES = {
     title: 'Logs that decide about their members',
     boundsAre: 'acceptors, ballots, slots, values of each slot',
     bugs: RECONFIGURATION_MUTANTS,
-    // With five acceptors {a1, a2, a3} become {a3, a4, a5}.
-    bounds: (id) => [RECONFIGURED, ...(id === 'R1' ? [[5, 2, 1, 2]] : [])],
-    find: inCluster('reconfiguration'),
+    // With five acceptors, {a1, a2, a3} is replaced by {a3, a4, a5}.
+    bounds: (id) => [RECONFIGURATION_BOUNDS, ...(id === 'R1' ? [[5, 2, 1, 2]] : [])],
+    find: exploreWithEngine('reconfiguration'),
   },
   fast: {
     title: 'Fast ballots',
     boundsAre: 'acceptors, ballots, values',
     bugs: FAST_MUTANTS,
-    bounds: (id) => [[named(FAST_MUTANTS, id).acceptors, BALLOTS_OF_FAST_MUTANTS, 2]],
-    find: inCluster('fast'),
+    bounds: (id) => [[findMutant(FAST_MUTANTS, id).acceptors, BALLOTS_OF_FAST_MUTANTS, 2]],
+    find: exploreWithEngine('fast'),
   },
   lease: {
     title: 'Reads under a lease',
     boundsAre: 'ticks of the term and of the drift',
-    // They have no ids.
+    // Lease mutants have no ids, so their titles are used.
     bugs: LEASE_TITLES.map((title) => ({ id: title, title, breaks: 'agreement' })),
     bounds: () => [[3, 1]],
     find: (id, [term, drift]) =>
@@ -176,21 +192,24 @@ export type FamilyName = keyof typeof FAMILIES;
 
 export interface Search {
   readonly protocol: FamilyName;
-  /** Absent: the reference, with `--reduce`. */
+  /** The mutant's id. If absent, the reference protocol is explored with `--reduce`. */
   readonly id?: string;
   readonly bounds: Bounds;
 }
 
 export interface RecordedSearch extends Search {
-  /** Actions in the shortest run to each property that breaks, in that order; null: what should be possible never is. */
+  /**
+   * The counterexample length of each violated property, shortest first. Null marks an unreachable
+   * possibility.
+   */
   readonly breaks: Readonly<Record<string, number | null>>;
-  /** Of what is safe: states, and the same up to renaming. */
+  /** For a safe variant, the number of states. `renamed` is the number up to symmetry. */
   readonly states?: number;
   readonly renamed?: number;
   readonly depth?: number;
 }
 
-const REDUCED: readonly Bounds[] = [
+const REDUCED_BOUNDS: readonly Bounds[] = [
   [3, 3, 2],
   [3, 4, 2],
   [5, 3, 2],
@@ -198,25 +217,25 @@ const REDUCED: readonly Bounds[] = [
   [5, 4, 2],
 ];
 
-const isWrong = ({ breaks }: Bug): boolean => breaks !== 'nothing';
+const isFaulty = ({ breaks }: MutantSummary): boolean => breaks !== 'nothing';
 
-/** Of variants that are safe the page has counts, and only where there is one decision. */
-const bugsOf = (protocol: FamilyName): readonly Bug[] =>
-  FAMILIES[protocol].bugs.filter((bug) => isWrong(bug) || protocol === 'synod');
+/** Returns the family's mutants. Safe variants are included only for single-decree Paxos. */
+const mutantsToExplore = (protocol: FamilyName): readonly MutantSummary[] =>
+  FAMILIES[protocol].bugs.filter((mutant) => isFaulty(mutant) || protocol === 'synod');
 
 export const SEARCHES: readonly Search[] = [
   ...(Object.keys(FAMILIES) as FamilyName[]).flatMap((protocol) =>
-    bugsOf(protocol).flatMap(({ id }) =>
+    mutantsToExplore(protocol).flatMap(({ id }) =>
       FAMILIES[protocol].bounds(id).map((bounds) => ({ protocol, id, bounds })),
     ),
   ),
-  ...REDUCED.map((bounds) => ({ protocol: 'synod' as const, bounds })),
+  ...REDUCED_BOUNDS.map((bounds) => ({ protocol: 'synod' as const, bounds })),
 ];
 
-export const isSameSearch = (one: Search, other: Search): boolean =>
-  one.protocol === other.protocol &&
-  one.id === other.id &&
-  one.bounds.join() === other.bounds.join();
+export const isSameSearch = (left: Search, right: Search): boolean =>
+  left.protocol === right.protocol &&
+  left.id === right.id &&
+  left.bounds.join() === right.bounds.join();
 
 export function askExplore(search: Search): RecordedSearch {
   const { protocol, id, bounds } = search;
@@ -232,13 +251,13 @@ export function askExplore(search: Search): RecordedSearch {
       }).distinct,
     };
   const { properties, distinct, depth } = FAMILIES[protocol].find(id, bounds);
-  const broken = properties
+  const violations = properties
     .filter(({ holds }) => holds === false)
     .map(({ name, run }) => [name, run?.transitions.length ?? null] as const);
   const breaks = Object.fromEntries(
-    broken.sort(([, one], [, other]) => (one ?? Infinity) - (other ?? Infinity)),
+    violations.sort(([, left], [, right]) => (left ?? Infinity) - (right ?? Infinity)),
   );
-  if (broken.length > 0) return { ...search, breaks };
+  if (violations.length > 0) return { ...search, breaks };
   return {
     ...search,
     breaks,

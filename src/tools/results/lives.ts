@@ -1,4 +1,7 @@
-/** What `paxcheck live` says, kept because it takes a while: of the reference, and of what no invariant of safety catches. */
+/**
+ * Defines and runs the `paxcheck live` checks of the reference protocol and of the bugs that no
+ * safety invariant catches. The results are recorded because the checks are slow.
+ */
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import type { Duel } from '../../../model/duel.js';
 import { RETRIES } from '../../../model/duel.js';
@@ -8,7 +11,7 @@ import { synod } from '../../../model/synod.js';
 import { liveness } from '../../engine/liveness/liveness.js';
 import { plural } from '../../base/base.js';
 
-/** The mutant and the way to retry, as the options of `paxcheck live` name them. */
+/** A mutant and a retry policy, named as in the options of `paxcheck live`. */
 export interface Asked {
   readonly acceptors: number;
   readonly mutant?: string;
@@ -17,13 +20,19 @@ export interface Asked {
 
 export interface RecordedLife extends Asked {
   readonly states: number;
-  /** Steps after which a leader left alone with a quorum need not decide; null: it always does. */
+  /**
+   * The number of steps after which a lone leader with a live quorum may fail to decide, or null if
+   * it always decides.
+   */
   readonly stuckAfter: number | null;
-  /** Steps of a run without end and without a decision, to the cycle and in it; null: there is none. */
+  /** The stem and cycle lengths of an infinite run without a decision, or null if there is none. */
   readonly endless: readonly [stem: number, cycle: number] | null;
 }
 
-/** Each in the smallest cluster that shows it; a test holds the list to the catalogue. */
+/**
+ * Each case uses the smallest cluster that shows its result. A test compares the list with the
+ * mutant catalogue.
+ */
 export const ASKED: readonly Asked[] = [
   { acceptors: 2, mutant: 'A23' },
   { acceptors: 2, retry: 'never' },
@@ -32,12 +41,12 @@ export const ASKED: readonly Asked[] = [
   { acceptors: 3, mutant: 'A24' },
 ];
 
-export const isSameLife = (one: Asked, other: Asked): boolean =>
-  one.acceptors === other.acceptors && one.mutant === other.mutant && one.retry === other.retry;
+export const isSameLife = (left: Asked, right: Asked): boolean =>
+  left.acceptors === right.acceptors && left.mutant === right.mutant && left.retry === right.retry;
 
-/** With two leaders. */
-export function askLive(asked: Asked): RecordedLife {
-  const { acceptors, mutant, retry = 'higher' } = asked;
+/** Runs the liveness check with two leaders. */
+export function askLive(livenessCase: Asked): RecordedLife {
+  const { acceptors, mutant, retry = 'higher' } = livenessCase;
   const { machines, quorums, leader } =
     mutant === undefined
       ? synod(acceptors, 1, 2)
@@ -52,7 +61,7 @@ export function askLive(asked: Asked): RecordedLife {
   };
   const { states, stuck, endless } = liveness(duel);
   return {
-    ...asked,
+    ...livenessCase,
     states,
     stuckAfter: stuck?.steps.length ?? null,
     endless: endless && [endless.lasso.stem.length, endless.lasso.cycle.length],

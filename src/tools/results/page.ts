@@ -1,4 +1,7 @@
-/** spec/results.md: what was found within which bounds, and who else says so. */
+/**
+ * Renders spec/results.md: the results within each set of bounds, and which other tools confirm
+ * them.
+ */
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import type { Taken } from '../bench/machine.js';
 import type { Recorded } from '../tla/comparison.js';
@@ -11,7 +14,7 @@ import type { RecordedProof } from './proofs.js';
 import { isOfRegister, registerLines } from './registers.js';
 import { reducedCounts, safeVariants, shortestRuns } from './shortest-runs.js';
 
-/** What was found by each of those who were asked; every part is recorded, so that the page needs none of them. */
+/** The recorded results of each tool. The page is rendered from these, without running any tool. */
 export interface Findings {
   readonly searches: readonly RecordedSearch[];
   readonly tlc: Recorded;
@@ -19,12 +22,12 @@ export interface Findings {
   readonly lives: readonly RecordedLife[];
 }
 
-/** On which machines, and on which days. */
-function takenText(all: readonly (Taken | undefined)[]): string {
-  const taken = all.filter((one) => one !== undefined);
-  const dates = taken.map(({ date }) => date).sort();
+/** Describes the machines and dates of the recorded timings. */
+function describeTimingOrigins(allOrigins: readonly (Taken | undefined)[]): string {
+  const origins = allOrigins.filter((candidate) => candidate !== undefined);
+  const dates = origins.map(({ date }) => date).sort();
   const [first, last] = [dates[0], dates.at(-1)];
-  return `${[...new Set(taken.map(({ machine }) => machine))].join('; ')}; ${first === last ? first : `${first} to ${last}`}`;
+  return `${[...new Set(origins.map(({ machine }) => machine))].join('; ')}; ${first === last ? first : `${first} to ${last}`}`;
 }
 
 function modelLines({ searches, tlc: { tlc, rows, graphs } }: Findings): string[] {
@@ -54,7 +57,7 @@ function modelLines({ searches, tlc: { tlc, rows, graphs } }: Findings): string[
 }
 
 function proofLines(proofs: readonly RecordedProof[]): string[] {
-  const ofReference = (rule: RecordedProof['quorums']): RecordedProof[] =>
+  const referenceProofs = (rule: RecordedProof['quorums']): RecordedProof[] =>
     proofs.filter(
       ({ protocol, id, quorums }) => protocol === undefined && id === undefined && quorums === rule,
     );
@@ -65,39 +68,41 @@ function proofLines(proofs: readonly RecordedProof[]): string[] {
     '',
     ...table(
       ['obligations', 'majorities', 'flexible quorums'],
-      obligationRows([...ofReference('majority'), ...ofReference('flexible')]),
+      obligationRows([...referenceProofs('majority'), ...referenceProofs('flexible')]),
     ),
     '',
-    ...ofReference('any').map(
+    ...referenceProofs('any').map(
       ({ fails }) => `With quorums that need not meet, these fail: ${fails.join('; ')}.`,
     ),
   ];
 }
 
 function mutantRows({ tlc: { rows }, proofs }: Findings): string[][] {
-  const asked = new Map(rows.map((row) => [idOf(row), row]));
+  const rowById = new Map(rows.map((row) => [idOf(row), row]));
   return MUTANTS.map(({ id, breaks }) => {
-    const row = asked.get(id);
-    const proof = proofs.find((one) => one.protocol === undefined && one.id === id);
+    const row = rowById.get(id);
+    const proof = proofs.find(
+      (candidate) => candidate.protocol === undefined && candidate.id === id,
+    );
     const bounds = row?.name.slice(id.length + 1);
-    const theirAnswer =
+    const tlcCell =
       row === undefined
         ? 'the reference itself'
         : row.tlc === undefined
           ? theirs(row)
           : `${bounds}: ${breaks === 'nothing' ? `${answer(row.ours)}, ` : ''}${theirs(row)}`;
-    return [id, proof === undefined ? '' : failing(proof), theirAnswer];
+    return [id, proof === undefined ? '' : failing(proof), tlcCell];
   });
 }
 
-const LEADERS = {
+const RETRY_DESCRIPTIONS = {
   higher: 'the reference',
   never: 'leaders that give up when they are refused',
   own: 'leaders whose next ballot is only above their own',
 } as const;
 
-/** The whole page. */
-export const resultsPage = (findings: Findings): string =>
+/** Renders the whole page as Markdown. */
+export const resultsPage = (results: Findings): string =>
   `${[
     '# Results',
     '',
@@ -110,27 +115,28 @@ export const resultsPage = (findings: Findings): string =>
     '| Agreement 17 | the invariant Agreement, broken by a shortest run of 17 actions |',
     '| the same, 14 s | TLC gives the same answer, and takes 14 s |',
     '',
-    `Times are CPU time, each of one run: ${takenText([...findings.tlc.rows, ...findings.proofs].map(({ taken }) => taken))}.`,
+    `Times are CPU time, each of one run: ${describeTimingOrigins([...results.tlc.rows, ...results.proofs].map(({ taken }) => taken))}.`,
     '',
-    ...modelLines(findings),
+    ...modelLines(results),
     '',
-    ...shortestRuns(findings.searches, findings.tlc.rows),
-    ...safeVariants(findings.searches),
+    ...shortestRuns(results.searches, results.tlc.rows),
+    ...safeVariants(results.searches),
     '',
     '## Who else catches them',
     '',
     '- *prove*: the obligations that fail, as "move: clauses". A failing obligation is a hole in the proof; a run that comes of it is for the explorer to find.',
     '- *TLC*: the same run, or of safe variants the same states up to renaming.',
     '',
-    ...table(['mutant', 'prove', 'TLC'], mutantRows(findings)),
+    ...table(['mutant', 'prove', 'TLC'], mutantRows(results)),
     '',
     '`paxcheck live` says of the reference, and of what no invariant of safety catches ([liveness.md](liveness.md)):',
     '',
-    ...findings.lives.map(
-      (life) => `- ${life.mutant ?? LEADERS[life.retry ?? 'higher']}: ${lifeText(life)}.`,
+    ...results.lives.map(
+      (livenessResult) =>
+        `- ${livenessResult.mutant ?? RETRY_DESCRIPTIONS[livenessResult.retry ?? 'higher']}: ${lifeText(livenessResult)}.`,
     ),
     '',
-    ...proofLines(findings.proofs),
+    ...proofLines(results.proofs),
     '',
-    ...registerLines(findings),
+    ...registerLines(results),
   ].join('\n')}\n`;

@@ -1,52 +1,69 @@
-/** What Z3 said, as tables: obligations by kind and move, with what fails and the time they took together. */
+/**
+ * Formats Z3's results as tables: obligations grouped by kind and action, with their failures and
+ * total time.
+ */
 import { count } from '../../base/base.js';
 import type { RecordedProof } from './proofs.js';
 
-/** A part of the obligations: "consecution: vote", "Voting: initiation", ... */
-const partOf = (id: string): string =>
+/** Returns an obligation's group, such as "consecution: vote" or "Voting: initiation". */
+const obligationGroupOf = (id: string): string =>
   /^(?:\w+: )?(?:consecution: .*(?=: )|initiation|implication|refinement|possible)/.exec(id)?.[0] ??
   id;
 
-const seconds = (milliseconds: readonly number[]): string =>
-  `${(milliseconds.reduce((sum, one) => sum + one, 0) / 1000).toFixed(1)} s`;
+const formatTotalSeconds = (milliseconds: readonly number[]): string =>
+  `${(milliseconds.reduce((sum, duration) => sum + duration, 0) / 1000).toFixed(1)} s`;
 
-/** "15 hold, 1.2 s", or what does not. */
-function outcome({ obligations = {}, fails, unknown }: RecordedProof, part?: string): string {
-  const ids = Object.keys(obligations).filter((id) => part === undefined || partOf(id) === part);
-  const wrong = [
+/**
+ * Summarizes a group of obligations, such as "15 hold, 1.2 s", and names those that are not proved.
+ */
+function summarizeGroup(
+  { obligations = {}, fails, unknown }: RecordedProof,
+  group?: string,
+): string {
+  const ids = Object.keys(obligations).filter(
+    (id) => group === undefined || obligationGroupOf(id) === group,
+  );
+  const unproved = [
     ...fails.map((id) => ({ id, word: 'FAILS' })),
     ...unknown.map((id) => ({ id, word: 'unknown' })),
   ].filter(({ id }) => ids.includes(id));
-  const time = seconds(ids.map((id) => obligations[id]!));
+  const time = formatTotalSeconds(ids.map((id) => obligations[id]!));
   return [
-    `${count(ids.length - wrong.length)} hold`,
-    ...(part === undefined
-      ? [`${wrong.length} do not`]
-      : wrong.map(({ id, word }) => `${id.slice(part.length + 2)} ${word}`)),
+    `${count(ids.length - unproved.length)} hold`,
+    ...(group === undefined
+      ? [`${unproved.length} do not`]
+      : unproved.map(({ id, word }) => `${id.slice(group.length + 2)} ${word}`)),
     time,
   ].join(', ');
 }
 
-/** A row for each part, a column for each rule of quorums. */
+/** Returns one row per obligation group, with one column per proof. */
 export function obligationRows(proofs: readonly RecordedProof[]): string[][] {
-  const parts = [
-    ...new Set(proofs.flatMap(({ obligations = {} }) => Object.keys(obligations).map(partOf))),
+  const groups = [
+    ...new Set(
+      proofs.flatMap(({ obligations = {} }) => Object.keys(obligations).map(obligationGroupOf)),
+    ),
   ];
   return [
-    ...parts.map((part) => [part, ...proofs.map((proof) => outcome(proof, part))]),
-    ['together', ...proofs.map((proof) => outcome(proof))],
+    ...groups.map((group) => [group, ...proofs.map((proof) => summarizeGroup(proof, group))]),
+    ['together', ...proofs.map((proof) => summarizeGroup(proof))],
   ];
 }
 
-/** The obligations that a mutant fails, each move once. */
+/** Formats the obligations that a mutant fails, grouped by action. */
 export function failing({ fails, verdict }: RecordedProof): string {
-  const moves = new Map<string, string[]>();
+  const clausesByAction = new Map<string, string[]>();
   for (const id of fails) {
     const parts = id.replace(/^consecution: /, '').split(': ');
     const clause = parts.pop()!;
-    moves.set(parts.join(': '), [...(moves.get(parts.join(': ')) ?? []), clause]);
+    clausesByAction.set(parts.join(': '), [
+      ...(clausesByAction.get(parts.join(': ')) ?? []),
+      clause,
+    ]);
   }
   return fails.length === 0
     ? verdict
-    : [...moves].map(([move, clauses]) => `${move}: ${clauses.join(', ')}`).join('; ');
+    : [...clausesByAction]
+        .map(([action, clauses]) => `${action}: ${clauses.join(', ')}`)
+        .join('; ');
 }

@@ -1,4 +1,7 @@
-/** Answers of Z3, kept so that they can be shown without it: for the reference all of them, for mutants what fails. */
+/**
+ * Records Z3's results so that they can be shown without running it: every obligation of the
+ * reference protocol, and the failed ones of each mutant.
+ */
 import { createHash } from 'node:crypto';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
@@ -13,105 +16,114 @@ import type { Solver } from '../../prove/formula/solver.js';
 import type { System } from '../../prove/system/system.js';
 import { registerNamed, ruleFor, systemNamed } from '../../prove/system/variants.js';
 
-/** What to prove: the reference, or a mutant by its id. */
+/** What to prove: the reference protocol, or the mutant with this id. */
 export interface Subject {
-  /** Absent: one decision. */
+  /** Absent for single-decree Paxos. */
   readonly protocol?: 'register';
   readonly id?: string;
   readonly quorums: QuorumRule;
 }
 
 export interface RecordedProof extends Subject {
-  /** Of the texts that Z3 was given: an answer to other formulas is none. */
+  /** The hash of the SMT queries, which shows whether the record is still current. */
   readonly sha256: string;
   readonly solver: string;
   readonly verdict: Proof['verdict'];
-  /** Ids of obligations. */
+  /** The ids of the obligations that fail. `unknown` has those that Z3 could not decide. */
   readonly fails: readonly string[];
   readonly unknown: readonly string[];
-  /** Of the reference: milliseconds of CPU time for each. */
+  /** For the reference protocol only, the CPU milliseconds of each obligation. */
   readonly obligations?: Readonly<Record<string, number>>;
-  /** Of these times. */
+  /** Where and when those times were measured. */
   readonly taken?: Taken;
 }
 
-const REFERENCES: readonly Subject[] = [
+const REFERENCE_TARGETS: readonly Subject[] = [
   { quorums: 'majority' },
   { quorums: 'flexible' },
   { quorums: 'any' },
 ];
-const asMutants = (mutants: readonly Mutant[]): Subject[] =>
+const mutantTargets = (mutants: readonly Mutant[]): Subject[] =>
   mutants.map(({ id }) => ({ id, quorums: ruleFor(id) }));
 
 export const SUBJECTS: readonly Subject[] = [
-  ...[...REFERENCES, ...asMutants(MUTANTS)],
-  ...[...REFERENCES, ...asMutants(REGISTER_MUTANTS)].map((subject) => ({
+  ...[...REFERENCE_TARGETS, ...mutantTargets(MUTANTS)],
+  ...[...REFERENCE_TARGETS, ...mutantTargets(REGISTER_MUTANTS)].map((target) => ({
     protocol: 'register' as const,
-    ...subject,
+    ...target,
   })),
 ];
 
-export const isSameSubject = (one: Subject, other: Subject): boolean =>
-  one.protocol === other.protocol && one.id === other.id && one.quorums === other.quorums;
+export const isSameSubject = (left: Subject, right: Subject): boolean =>
+  left.protocol === right.protocol && left.id === right.id && left.quorums === right.quorums;
 
 export const systemFor = ({ protocol, id, quorums }: Subject): System =>
   protocol === 'register' ? registerNamed(id, quorums) : systemNamed(id, quorums);
 
-export function fingerprint(subject: Subject): string {
-  const system = systemFor(subject);
+export function fingerprint(target: Subject): string {
+  const system = systemFor(target);
   const hash = createHash('sha256');
   for (const obligation of obligationsOf(system))
-    hash.update(smtOf(obligation, sortNamesFor(subject.quorums, system)));
+    hash.update(smtOf(obligation, sortNamesFor(target.quorums, system)));
   return hash.digest('hex');
 }
 
-/** Of all threads: Z3 has its own. */
+/** Returns the CPU time of all threads, because Z3 runs on its own. */
 function cpuMilliseconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }
 
-/** Proves what has no answer yet, or one to other formulas. `onProof` is told all answers after each. */
+/**
+ * Proves every target whose record is missing or outdated. After each one, calls `onProof` with all
+ * records and the new one.
+ */
 export async function proveMissing(
-  known: readonly RecordedProof[],
+  existingRecords: readonly RecordedProof[],
   solver: Solver,
-  onProof: (all: readonly RecordedProof[], last: RecordedProof) => void,
+  onProof: (records: readonly RecordedProof[], newRecord: RecordedProof) => void,
 ): Promise<void> {
-  const memory = remembering(solver);
-  let all = known.filter((proof) => SUBJECTS.some((subject) => isSameSubject(subject, proof)));
-  for (const subject of SUBJECTS) {
-    const sha256 = fingerprint(subject);
-    if (all.some((proof) => isSameSubject(subject, proof) && proof.sha256 === sha256)) continue;
-    // Times are of the reference only, and not of what was asked before.
+  const cachingSolver = remembering(solver);
+  let records = existingRecords.filter((proof) =>
+    SUBJECTS.some((target) => isSameSubject(target, proof)),
+  );
+  for (const target of SUBJECTS) {
+    const sha256 = fingerprint(target);
+    if (records.some((proof) => isSameSubject(target, proof) && proof.sha256 === sha256)) continue;
+    // Only the reference protocol is timed, so it must bypass the cache.
     const proof = await prove(
-      systemFor(subject),
-      subject.quorums,
-      subject.id === undefined ? solver : memory,
+      systemFor(target),
+      target.quorums,
+      target.id === undefined ? solver : cachingSolver,
       { counterexamples: 1, now: cpuMilliseconds },
     );
-    const last = recorded(subject, sha256, proof);
-    all = SUBJECTS.flatMap((one) =>
-      one === subject ? [last] : all.filter((other) => isSameSubject(one, other)),
+    const newRecord = toRecord(target, sha256, proof);
+    records = SUBJECTS.flatMap((candidate) =>
+      candidate === target
+        ? [newRecord]
+        : records.filter((record) => isSameSubject(candidate, record)),
     );
-    onProof(all, last);
+    onProof(records, newRecord);
   }
 }
 
-function recorded(
-  subject: Subject,
+function toRecord(
+  target: Subject,
   sha256: string,
   { judged, solver, verdict }: Proof,
 ): RecordedProof {
-  const idsOf = (wanted: string): string[] =>
-    judged.filter(({ outcome }) => outcome === wanted).map(({ obligation }) => obligation.id);
+  const idsOf = (wantedOutcome: string): string[] =>
+    judged
+      .filter(({ outcome }) => outcome === wantedOutcome)
+      .map(({ obligation }) => obligation.id);
   return {
-    ...subject,
+    ...target,
     sha256,
     solver,
     verdict,
     fails: idsOf('fails'),
     unknown: idsOf('unknown'),
-    ...(subject.id === undefined && {
+    ...(target.id === undefined && {
       obligations: Object.fromEntries(
         judged.map(({ obligation, milliseconds }) => [obligation.id, Math.round(milliseconds)]),
       ),

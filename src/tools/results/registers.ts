@@ -1,4 +1,4 @@
-/** The part of spec/results.md on registers: the same questions to the same tools. */
+/** Renders the section of spec/results.md on registers. */
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import type { Comparison, Recorded } from '../tla/comparison.js';
 import { answer, table, theirs } from './cells.js';
@@ -7,12 +7,15 @@ import type { RecordedProof } from './proofs.js';
 import type { RecordedSearch } from './explored.js';
 import { breaksText } from './shortest-runs.js';
 
-const PREFIX = 'Register ';
+const ROW_NAME_PREFIX = 'Register ';
 
-export const isOfRegister = ({ name }: Comparison): boolean => name.startsWith(PREFIX);
+export const isOfRegister = ({ name }: Comparison): boolean => name.startsWith(ROW_NAME_PREFIX);
 
-/** "Register A1 (3,3)": none of the reference. */
-const mutantIn = ({ name }: Comparison): string | undefined =>
+/**
+ * Extracts the mutant id from a row name such as "Register A1 (3,3)". Returns undefined for the
+ * reference protocol.
+ */
+const mutantIdOf = ({ name }: Comparison): string | undefined =>
   /^Register ([A-Z]\d+) /.exec(name)?.[1];
 
 export function registerLines({
@@ -25,17 +28,19 @@ export function registerLines({
   readonly proofs: readonly RecordedProof[];
 }): string[] {
   const rows = tlc.rows.filter(isOfRegister);
-  const own = proofs.filter(({ protocol }) => protocol === 'register');
-  const references = own.filter(({ id }) => id === undefined);
+  const registerProofs = proofs.filter(({ protocol }) => protocol === 'register');
+  const references = registerProofs.filter(({ id }) => id === undefined);
   const mutants = REGISTER_MUTANTS.map(({ id, title }) => {
-    const row = rows.find((one) => mutantIn(one) === id);
-    const proof = own.find((one) => one.id === id);
-    const found = searches.find((search) => search.protocol === 'register' && search.id === id);
+    const row = rows.find((candidate) => mutantIdOf(candidate) === id);
+    const proof = registerProofs.find((candidate) => candidate.id === id);
+    const recordedSearch = searches.find(
+      (search) => search.protocol === 'register' && search.id === id,
+    );
     return [
-      row?.name.slice(PREFIX.length) ?? id,
+      row?.name.slice(ROW_NAME_PREFIX.length) ?? id,
       title,
-      found !== undefined
-        ? breaksText(found)
+      recordedSearch !== undefined
+        ? breaksText(recordedSearch)
         : row === undefined
           ? 'all invariants hold'
           : answer(row.ours),
@@ -51,7 +56,7 @@ export function registerLines({
     ...table(
       ['what', 'paxcheck', 'TLC'],
       rows
-        .filter((row) => mutantIn(row) === undefined)
+        .filter((row) => mutantIdOf(row) === undefined)
         .map((row) => [row.name, answer(row.ours), theirs(row)]),
     ),
     '',

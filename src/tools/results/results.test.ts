@@ -13,51 +13,55 @@ import { failing, obligationRows } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
 import { fingerprint, SUBJECTS, systemFor } from './proofs.js';
 
-const text = (name: string): string =>
+const readSpecFile = (name: string): string =>
   readFileSync(new URL(`../../../spec/${name}`, import.meta.url), 'utf8');
-const { searches, proofs, lives } = JSON.parse(text('results.json')) as {
+const {
+  searches,
+  proofs,
+  lives: livenessResults,
+} = JSON.parse(readSpecFile('results.json')) as {
   searches: RecordedSearch[];
   proofs: RecordedProof[];
   lives: RecordedLife[];
 };
 
-describe('what was recorded (spec/results.json)', () => {
-  it('is what spec/results.md shows (npm run results writes it)', () => {
-    expect(text('results.md')).toBe(
+describe('the recorded results (spec/results.json)', () => {
+  it('match spec/results.md (npm run results writes it)', () => {
+    expect(readSpecFile('results.md')).toBe(
       resultsPage({
-        tlc: JSON.parse(text('tla/results.json')) as Recorded,
+        tlc: JSON.parse(readSpecFile('tla/results.json')) as Recorded,
         searches,
         proofs,
-        lives,
+        lives: livenessResults,
       }),
     );
   });
 
-  it('are the answers to the formulas of today, of the reference and every mutant (if not: npm run results -- --record)', () => {
+  it('match the current formulas of the reference and every mutant (if not: npm run results -- --record)', () => {
     expect(
       proofs.map(({ protocol, id, quorums, sha256 }) => ({ protocol, id, quorums, sha256 })),
     ).toEqual(
-      SUBJECTS.map((subject) => ({
+      SUBJECTS.map((target) => ({
         protocol: undefined,
         id: undefined,
-        ...subject,
-        sha256: fingerprint(subject),
+        ...target,
+        sha256: fingerprint(target),
       })),
     );
   });
 
-  it('has a failing obligation for each mutant that breaks something, and none that is not decided', () => {
-    const wrong = (mutants: readonly Mutant[]) =>
+  it('have a failing obligation for each unsafe or deviating mutant, and no undecided obligation', () => {
+    const faultyMutantIds = (mutants: readonly Mutant[]) =>
       mutants
         .filter(({ breaks }) => breaks !== 'nothing' && breaks !== 'progress')
         .map(({ id }) => id);
     expect(
       proofs.filter(({ id, fails }) => id !== undefined && fails.length > 0).map(({ id }) => id),
-    ).toEqual([...wrong(MUTANTS), ...wrong(REGISTER_MUTANTS)]);
+    ).toEqual([...faultyMutantIds(MUTANTS), ...faultyMutantIds(REGISTER_MUTANTS)]);
     expect(proofs.flatMap(({ unknown }) => unknown)).toEqual([]);
   });
 
-  it('has every obligation of the reference, for both kinds of quorum', () => {
+  it('have every obligation of the reference protocol, for each quorum rule', () => {
     for (const proof of proofs.filter(({ id }) => id === undefined)) {
       expect(Object.keys(proof.obligations!)).toEqual(
         obligationsOf(systemFor(proof)).map(({ id }) => id),
@@ -66,33 +70,40 @@ describe('what was recorded (spec/results.json)', () => {
     }
   });
 
-  it('has what "live" says of every mutant that breaks progress only', () => {
-    expect(lives.map(({ acceptors, mutant, retry }) => ({ acceptors, mutant, retry }))).toEqual(
-      ASKED.map((asked) => ({ mutant: undefined, retry: undefined, ...asked })),
+  it('have a liveness result for every mutant that violates only progress', () => {
+    expect(
+      livenessResults.map(({ acceptors, mutant, retry }) => ({ acceptors, mutant, retry })),
+    ).toEqual(
+      ASKED.map((livenessCase) => ({ mutant: undefined, retry: undefined, ...livenessCase })),
     );
-    expect(lives.flatMap(({ mutant }) => mutant ?? []).sort()).toEqual(
+    expect(livenessResults.flatMap(({ mutant }) => mutant ?? []).sort()).toEqual(
       MUTANTS.filter(({ breaks }) => breaks === 'progress')
         .map(({ id }) => id)
         .sort(),
     );
     expect(
-      lives
+      livenessResults
         .filter(({ stuckAfter }) => stuckAfter === null)
         .map(({ mutant, retry }) => mutant ?? retry),
     ).toEqual([undefined]);
   });
 
   it.each(
-    lives.filter(({ acceptors }) => acceptors < 3 || process.env.PAXCHECK_SLOW !== undefined),
-  )('is what "live" says now: $mutant $retry (A=$acceptors, two leaders)', (life) => {
-    const { acceptors, mutant, retry } = life;
-    expect(askLive({ acceptors, ...(mutant && { mutant }), ...(retry && { retry }) })).toEqual(
-      life,
-    );
-  });
+    livenessResults.filter(
+      ({ acceptors }) => acceptors < 3 || process.env.PAXCHECK_SLOW !== undefined,
+    ),
+  )(
+    'match the current liveness checker: $mutant $retry (A=$acceptors, two leaders)',
+    (livenessResult) => {
+      const { acceptors, mutant, retry } = livenessResult;
+      expect(askLive({ acceptors, ...(mutant && { mutant }), ...(retry && { retry }) })).toEqual(
+        livenessResult,
+      );
+    },
+  );
 });
 
-describe('tables of proofs', () => {
+describe('proof tables', () => {
   const proof: RecordedProof = {
     quorums: 'majority',
     sha256: '',
@@ -112,7 +123,7 @@ describe('tables of proofs', () => {
     },
   };
 
-  it('sum up what holds, and name what does not', () => {
+  it('count the obligations that hold and name the others', () => {
     expect(obligationRows([proof])).toEqual([
       ['initiation', '1 hold, SafeAt unknown, 1.5 s'],
       ['consecution: promise, reports no vote', '0 hold, SafeAt FAILS, PromiseStored FAILS, 0.1 s'],
@@ -121,7 +132,7 @@ describe('tables of proofs', () => {
     ]);
   });
 
-  it('name each move once', () => {
+  it('name each action once', () => {
     expect(failing(proof)).toBe('promise, reports no vote: SafeAt, PromiseStored');
     expect(failing({ ...proof, fails: [], verdict: 'proved' })).toBe('proved');
   });

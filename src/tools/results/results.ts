@@ -1,6 +1,7 @@
 /**
- * `npm run results`: writes spec/results.md from what was recorded. With --record, `paxcheck explore`
- * (explored.ts), Z3 (proofs.ts) and `paxcheck live` (lives.ts) are asked first. page.ts is the text, proof-tables.ts its tables.
+ * `npm run results`: writes spec/results.md from the recorded results. With --record, it first runs
+ * the missing searches (searches.ts), proofs (proofs.ts) and liveness checks (liveness-cases.ts).
+ * page.ts renders the page.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { z3Solver } from '../../prove/formula/z3-node.js';
@@ -14,35 +15,44 @@ import type { RecordedProof } from './proofs.js';
 import { proveMissing } from './proofs.js';
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
-const file = (name: string): URL => new URL(`../../../spec/${name}`, import.meta.url);
-const read = (name: string): unknown => JSON.parse(readFileSync(file(name), 'utf8'));
+const specFile = (name: string): URL => new URL(`../../../spec/${name}`, import.meta.url);
+const readSpecJson = (name: string): unknown => JSON.parse(readFileSync(specFile(name), 'utf8'));
 
-let { searches, proofs, lives } = read('results.json') as {
+let {
+  searches,
+  proofs,
+  lives: livenessResults,
+} = readSpecJson('results.json') as {
   readonly searches: readonly RecordedSearch[];
   readonly proofs: readonly RecordedProof[];
   readonly lives: readonly RecordedLife[];
 };
 
-/** A line for each answer. After each, so that what takes minutes can be interrupted. */
+/**
+ * Writes results.json with one line per result. It is called after every result, so that a long
+ * recording can be interrupted.
+ */
 function save(): void {
-  const lines = (answers: readonly object[]): string =>
-    answers.map((answer) => `\n${JSON.stringify(answer)}`).join(',');
+  const lines = (records: readonly object[]): string =>
+    records.map((entry) => `\n${JSON.stringify(entry)}`).join(',');
   writeFileSync(
-    file('results.json'),
-    `{"searches": [${lines(searches)}],\n"proofs": [${lines(proofs)}],\n"lives": [${lines(lives)}]}\n`,
+    specFile('results.json'),
+    `{"searches": [${lines(searches)}],\n"proofs": [${lines(proofs)}],\n"lives": [${lines(livenessResults)}]}\n`,
   );
 }
 
 function recordSearches(): void {
-  for (const asked of SEARCHES.filter(
-    (one) => !searches.some((known) => isSameSearch(one, known)),
+  for (const pending of SEARCHES.filter(
+    (candidate) => !searches.some((recordedEntry) => isSameSearch(candidate, recordedEntry)),
   )) {
-    const found = askExplore(asked);
-    searches = SEARCHES.flatMap((one) =>
-      one === asked ? [found] : searches.filter((known) => isSameSearch(one, known)),
+    const searchResult = askExplore(pending);
+    searches = SEARCHES.flatMap((candidate) =>
+      candidate === pending
+        ? [searchResult]
+        : searches.filter((recordedEntry) => isSameSearch(candidate, recordedEntry)),
     );
     save();
-    print(`explore: ${JSON.stringify(found)}`);
+    print(`explore: ${JSON.stringify(searchResult)}`);
   }
 }
 
@@ -50,26 +60,41 @@ async function record(): Promise<void> {
   recordSearches();
   const solver = await z3Solver();
   try {
-    await proveMissing(proofs, solver, (all, { protocol = 'synod', id, quorums, verdict }) => {
-      proofs = all;
-      save();
-      print(`prove ${protocol}, ${id ?? `the reference, quorums: ${quorums}`}: ${verdict}`);
-    });
+    await proveMissing(
+      proofs,
+      solver,
+      (allProofs, { protocol = 'synod', id, quorums, verdict }) => {
+        proofs = allProofs;
+        save();
+        print(`prove ${protocol}, ${id ?? `the reference, quorums: ${quorums}`}: ${verdict}`);
+      },
+    );
   } finally {
     solver.close();
   }
-  for (const asked of ASKED.filter((one) => !lives.some((life) => isSameLife(one, life)))) {
-    const life = askLive(asked);
-    lives = ASKED.flatMap((one) =>
-      one === asked ? [life] : lives.filter((known) => isSameLife(one, known)),
+  for (const pending of ASKED.filter(
+    (candidate) => !livenessResults.some((livenessResult) => isSameLife(candidate, livenessResult)),
+  )) {
+    const livenessResult = askLive(pending);
+    livenessResults = ASKED.flatMap((candidate) =>
+      candidate === pending
+        ? [livenessResult]
+        : livenessResults.filter((recordedEntry) => isSameLife(candidate, recordedEntry)),
     );
     save();
-    print(`live ${asked.mutant ?? asked.retry ?? 'the reference'}: ${lifeText(life)}`);
+    print(
+      `live ${pending.mutant ?? pending.retry ?? 'the reference'}: ${lifeText(livenessResult)}`,
+    );
   }
 }
 
 if (process.argv.includes('--record')) await record();
 writeFileSync(
-  file('results.md'),
-  resultsPage({ tlc: read('tla/results.json') as Recorded, searches, proofs, lives }),
+  specFile('results.md'),
+  resultsPage({
+    tlc: readSpecJson('tla/results.json') as Recorded,
+    searches,
+    proofs,
+    lives: livenessResults,
+  }),
 );

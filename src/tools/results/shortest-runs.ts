@@ -1,4 +1,7 @@
-/** The parts of spec/results.md on known bugs, and on variants that are safe: what `paxcheck explore` finds. */
+/**
+ * Renders the sections of spec/results.md on what `paxcheck explore` finds for mutants and safe
+ * variants.
+ */
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { count } from '../../base/base.js';
 import type { Comparison } from '../tla/comparison.js';
@@ -6,35 +9,35 @@ import { table, theirs } from './cells.js';
 import type { Bounds, FamilyName, RecordedSearch } from './explored.js';
 import { FAMILIES } from './explored.js';
 
-const inBounds = (bounds: Bounds): string => `(${bounds.join()})`;
+const formatBounds = (bounds: Bounds): string => `(${bounds.join()})`;
 
-/** "SafeAt 14, Agreement 17". */
+/** Formats the violations and their lengths, such as "SafeAt 14, Agreement 17". */
 export const breaksText = ({ breaks }: RecordedSearch): string =>
   Object.entries(breaks)
     .map(([name, length]) => `${name} ${length ?? 'never'}`)
     .join(', ') || 'nothing';
 
-/** Those with another number of acceptors than three. */
-const elsewhere = (id: string): string =>
+/** Formats the mutant's known lengths for clusters that do not have three acceptors. */
+const formatOtherClusterSizes = (id: string): string =>
   KNOWN_LENGTHS.flatMap((row) =>
     row.id === id && row.acceptors !== 3 && row.length !== null
       ? [
-          `${inBounds([row.acceptors, row.ballots, row.values])}: ${row.property ?? 'Agreement'} ${row.length}`,
+          `${formatBounds([row.acceptors, row.ballots, row.values])}: ${row.property ?? 'Agreement'} ${row.length}`,
         ]
       : [],
   )
     .sort()
     .join('; ') || '-';
 
-const foundOf = (
+const searchesFor = (
   searches: readonly RecordedSearch[],
   protocol: FamilyName,
   id: string,
 ): RecordedSearch[] =>
   searches.filter((search) => search.protocol === protocol && search.id === id);
 
-/** Id, title, and what breaks. */
-const rowsOf = (searches: readonly RecordedSearch[], protocol: FamilyName): string[][] =>
+/** Returns a table row for each faulty mutant: its id, title and violations. */
+const mutantRows = (searches: readonly RecordedSearch[], protocol: FamilyName): string[][] =>
   FAMILIES[protocol].bugs.flatMap(({ id, title, breaks }) =>
     breaks === 'nothing'
       ? []
@@ -42,15 +45,18 @@ const rowsOf = (searches: readonly RecordedSearch[], protocol: FamilyName): stri
           [
             id,
             title,
-            foundOf(searches, protocol, id)
-              .map((search) => `${inBounds(search.bounds)}: ${breaksText(search)}`)
+            searchesFor(searches, protocol, id)
+              .map((search) => `${formatBounds(search.bounds)}: ${breaksText(search)}`)
               .join('; '),
           ],
         ],
   );
 
-/** Rows of TLC on logs are called "Log M1 (3,2,2,2)". */
-const ofLogs = (rows: readonly Comparison[], id: string): string =>
+/**
+ * Formats TLC's results for a replicated log mutant. Their rows have names such as "Log M1
+ * (3,2,2,2)".
+ */
+const formatLogTlcCell = (rows: readonly Comparison[], id: string): string =>
   rows
     .filter(({ name }) => name.startsWith(`Log ${id} `))
     .map(theirs)
@@ -70,7 +76,7 @@ export const shortestRuns = (
   '',
   ...table(
     ['bug', 'what it does', 'breaks', 'with other numbers of acceptors'],
-    rowsOf(searches, 'synod').map((cells) => [...cells, elsewhere(cells[0]!)]),
+    mutantRows(searches, 'synod').map((cells) => [...cells, formatOtherClusterSizes(cells[0]!)]),
   ),
   '',
   ...(['multi', 'execution', 'reconfiguration', 'fast', 'lease', 'whole'] as const).flatMap(
@@ -82,14 +88,17 @@ export const shortestRuns = (
       ...(protocol === 'multi'
         ? table(
             ['bug', 'what it does', 'breaks', 'TLC'],
-            rowsOf(searches, protocol).map((cells) => [...cells, ofLogs(rows, cells[0]!)]),
+            mutantRows(searches, protocol).map((cells) => [
+              ...cells,
+              formatLogTlcCell(rows, cells[0]!),
+            ]),
           )
         : protocol === 'lease' || protocol === 'whole'
           ? table(
               [protocol === 'whole' ? 'without the rule' : 'bug', 'breaks'],
-              rowsOf(searches, protocol).map((cells) => cells.slice(1)),
+              mutantRows(searches, protocol).map((cells) => cells.slice(1)),
             )
-          : table(['bug', 'what it does', 'breaks'], rowsOf(searches, protocol))),
+          : table(['bug', 'what it does', 'breaks'], mutantRows(searches, protocol))),
       '',
     ],
   ),
@@ -104,10 +113,10 @@ export const safeVariants = (searches: readonly RecordedSearch[]): string[] => [
     ['variant', 'what it does', 'bounds', 'states', 'up to renaming', 'depth'],
     FAMILIES.synod.bugs.flatMap(({ id, title, breaks }) =>
       breaks === 'nothing'
-        ? foundOf(searches, 'synod', id).map(({ bounds, states, renamed, depth }) => [
+        ? searchesFor(searches, 'synod', id).map(({ bounds, states, renamed, depth }) => [
             id,
             title,
-            inBounds(bounds),
+            formatBounds(bounds),
             count(states!),
             count(renamed!),
             String(depth),
@@ -121,6 +130,6 @@ export const reducedCounts = (searches: readonly RecordedSearch[]): string[] =>
   table(
     ['what', 'states that are left'],
     searches.flatMap(({ id, bounds, renamed }) =>
-      id === undefined ? [[`Synod ${inBounds(bounds)}`, count(renamed!)]] : [],
+      id === undefined ? [[`Synod ${formatBounds(bounds)}`, count(renamed!)]] : [],
     ),
   );

@@ -1,4 +1,7 @@
-/** Implementations that were driven: what came of each is recorded in conformance/adapters/reports.json, with the command that shows it again. */
+/**
+ * Tests the bundled adapters and renders their pages. conformance/adapters/reports.json records
+ * each report with the command that reproduces it.
+ */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,28 +18,28 @@ import { sitePage } from './pages.js';
 import type { RunsReport } from './runs.js';
 import { loopOver, reportOfRuns, runsSubject } from './runs.js';
 
-interface Driven {
-  /** The folder of its adapter, in which the commands are run. */
+interface DrivenImplementation {
+  /** The adapter's folder, in which the commands run. */
   readonly folder: string;
   readonly install: string;
-  /** After `paxcheck drive`. */
+  /** The arguments of `paxcheck drive`. */
   readonly drive: string;
 }
 
-/** It writes a log of its own, by a seed. */
-interface Logged extends Omit<Driven, 'drive'> {
+/** An implementation that writes its own trace for a given seed. */
+interface TracedImplementation extends Omit<DrivenImplementation, 'drive'> {
   readonly check: string;
   readonly implementation: RunsReport['implementation'];
 }
 
-type Asked = Driven | Logged;
+type ImplementationEntry = DrivenImplementation | TracedImplementation;
 
-const PIP =
+const PIP_INSTALL =
   'python3 -m pip install --quiet --no-deps --require-hashes --upgrade --target build -r requirements.txt';
 
-const CARGO = 'cargo build --locked --target-dir build';
+const CARGO_BUILD = 'cargo build --locked --target-dir build';
 
-const IMPLEMENTATIONS: readonly Asked[] = [
+const IMPLEMENTATIONS: readonly ImplementationEntry[] = [
   {
     folder: 'c',
     install: 'mkdir -p build && cc -O2 -o build/acceptor acceptor.c',
@@ -69,26 +72,26 @@ const IMPLEMENTATIONS: readonly Asked[] = [
     install: 'npm ci --ignore-scripts --no-audit --no-fund',
     drive: '--role cluster --schedules 300 --runs 200 -- node node.mjs',
   },
-  { folder: 'composable-paxos', install: PIP, drive: '-- python3 adapter.py' },
+  { folder: 'composable-paxos', install: PIP_INSTALL, drive: '-- python3 adapter.py' },
   {
     folder: 'composable-paxos',
-    install: PIP,
+    install: PIP_INSTALL,
     drive: '--role cluster --schedules 300 --runs 200 -- python3 adapter.py',
   },
-  { folder: 'essential-paxos', install: PIP, drive: '--ballots 2 -- python3 adapter.py' },
-  { folder: 'konsensus', install: PIP, drive: '-- python3 adapter.py' },
-  { folder: 'pypi-paxos', install: PIP, drive: '-- python3 adapter.py' },
-  { folder: 'pypi-paxos', install: PIP, drive: '--role leader -- python3 adapter.py' },
-  { folder: 'pypi-paxos', install: PIP, drive: '--role learner -- python3 adapter.py' },
+  { folder: 'essential-paxos', install: PIP_INSTALL, drive: '--ballots 2 -- python3 adapter.py' },
+  { folder: 'konsensus', install: PIP_INSTALL, drive: '-- python3 adapter.py' },
+  { folder: 'pypi-paxos', install: PIP_INSTALL, drive: '-- python3 adapter.py' },
+  { folder: 'pypi-paxos', install: PIP_INSTALL, drive: '--role leader -- python3 adapter.py' },
+  { folder: 'pypi-paxos', install: PIP_INSTALL, drive: '--role learner -- python3 adapter.py' },
   {
     folder: 'omnipaxos',
-    install: CARGO,
+    install: CARGO_BUILD,
     check: 'build/debug/omnipaxos-trace $seed | npx paxcheck check -',
     implementation: { name: 'omnipaxos', version: '0.2.4' },
   },
   {
     folder: 'tikv-raft',
-    install: CARGO,
+    install: CARGO_BUILD,
     check: 'build/debug/tikv-raft-trace $seed | npx paxcheck check -',
     implementation: { name: 'raft (TiKV)', version: '0.7.0' },
   },
@@ -101,51 +104,64 @@ const IMPLEMENTATIONS: readonly Asked[] = [
 ];
 
 type Report = AcceptorReport | RoleReport | ClusterReport | RunsReport;
-type Recorded = Asked & { readonly report: Report };
+type RecordedImplementation = ImplementationEntry & { readonly report: Report };
 
-/** What shows it again, in the folder of its adapter. */
-const commandOf = (one: Asked): string =>
-  'drive' in one ? `npx paxcheck drive ${one.drive}` : loopOver(one.check);
+/** Returns the command that reproduces the report in the adapter's folder. */
+const commandOf = (entry: ImplementationEntry): string =>
+  'drive' in entry ? `npx paxcheck drive ${entry.drive}` : loopOver(entry.check);
 
-const fileIn = (root: string): string => join(root, 'conformance/adapters/reports.json');
-const recordedIn = (root: string): readonly Recorded[] =>
-  existsSync(fileIn(root))
-    ? (JSON.parse(readFileSync(fileIn(root), 'utf8')) as readonly Recorded[])
+const reportsPath = (root: string): string => join(root, 'conformance/adapters/reports.json');
+const readRecordedReports = (root: string): readonly RecordedImplementation[] =>
+  existsSync(reportsPath(root))
+    ? (JSON.parse(readFileSync(reportsPath(root), 'utf8')) as readonly RecordedImplementation[])
     : [];
 
-/** Drives those in these folders, or all, as far as this machine can; the others keep their reports. Throws if there is no such folder. */
+/**
+ * Tests the implementations in `folders` (default: all) that can run on this machine. The others
+ * keep their recorded reports. Throws if a folder is unknown.
+ */
 export function recordImplementations(root: string, folders: readonly string[] = []): void {
-  const stranger = folders.find((name) => !IMPLEMENTATIONS.some(({ folder }) => folder === name));
-  if (stranger !== undefined)
+  const unknownFolder = folders.find(
+    (name) => !IMPLEMENTATIONS.some(({ folder }) => folder === name),
+  );
+  if (unknownFolder !== undefined)
     throw new Error(
-      `--record ${stranger}: there is no such folder; there are ${[...new Set(IMPLEMENTATIONS.map(({ folder }) => folder))].join(', ')}`,
+      `--record ${unknownFolder}: there is no such folder; there are ${[...new Set(IMPLEMENTATIONS.map(({ folder }) => folder))].join(', ')}`,
     );
-  const before = recordedIn(root);
-  const after = IMPLEMENTATIONS.flatMap((one) => {
-    const name = `${one.folder}: ${commandOf(one)}`;
-    const cwd = join(root, 'conformance/adapters', one.folder);
+  const oldRecords = readRecordedReports(root);
+  const newRecords = IMPLEMENTATIONS.flatMap((entry) => {
+    const name = `${entry.folder}: ${commandOf(entry)}`;
+    const cwd = join(root, 'conformance/adapters', entry.folder);
     const report =
-      folders.length === 0 || folders.includes(one.folder)
-        ? reportOf(root, cwd, one)
+      folders.length === 0 || folders.includes(entry.folder)
+        ? testImplementation(root, cwd, entry)
         : 'not asked for';
-    const old = before.find(
-      (each) => each.folder === one.folder && commandOf(each) === commandOf(one),
+    const oldRecord = oldRecords.find(
+      (record) => record.folder === entry.folder && commandOf(record) === commandOf(entry),
     );
     process.stderr.write(
       typeof report === 'string'
-        ? `${old === undefined ? 'skipped' : 'kept'} ${name}: ${report}\n`
+        ? `${oldRecord === undefined ? 'skipped' : 'kept'} ${name}: ${report}\n`
         : `${report.verdict} ${name}\n`,
     );
-    if (typeof report !== 'string') return [{ ...one, report }];
-    return old === undefined ? [] : [{ ...old, ...one }];
+    if (typeof report !== 'string') return [{ ...entry, report }];
+    return oldRecord === undefined ? [] : [{ ...oldRecord, ...entry }];
   });
-  writeFileSync(fileIn(root), `[${after.map((one) => `\n${JSON.stringify(one)}`).join(',')}\n]\n`);
+  writeFileSync(
+    reportsPath(root),
+    `[${newRecords.map((entry) => `\n${JSON.stringify(entry)}`).join(',')}\n]\n`,
+  );
 }
 
-/** The report, or why there is none. */
-function reportOf(root: string, cwd: string, asked: Asked): Report | string {
-  const installed = spawnSync('bash', ['-c', asked.install], { cwd, encoding: 'utf8' });
-  if (installed.status !== 0) return installed.stderr.trim().split('\n').at(-1) ?? 'not installed';
+/** Installs and tests one implementation. Returns its report, or the reason why there is none. */
+function testImplementation(
+  root: string,
+  cwd: string,
+  entry: ImplementationEntry,
+): Report | string {
+  const installResult = spawnSync('bash', ['-c', entry.install], { cwd, encoding: 'utf8' });
+  if (installResult.status !== 0)
+    return installResult.stderr.trim().split('\n').at(-1) ?? 'not installed';
   const paxcheck = [
     '--import',
     join(root, 'src/cli/loader/register.mjs'),
@@ -153,16 +169,16 @@ function reportOf(root: string, cwd: string, asked: Asked): Report | string {
   ]
     .map((word) => `'${word}'`)
     .join(' ');
-  if ('check' in asked)
+  if ('check' in entry)
     return reportOfRuns(
-      asked.check,
-      asked.implementation,
+      entry.check,
+      entry.implementation,
       cwd,
       `'${process.execPath}' ${paxcheck}`,
     );
   const { stdout, stderr } = spawnSync(
     'bash',
-    ['-c', `'${process.execPath}' ${paxcheck} drive --json ${asked.drive}`],
+    ['-c', `'${process.execPath}' ${paxcheck} drive --json ${entry.drive}`],
     { cwd, encoding: 'utf8', maxBuffer: 2 ** 28 },
   );
   const report = JSON.parse(stdout === '' ? 'null' : stdout) as
@@ -171,7 +187,7 @@ function reportOf(root: string, cwd: string, asked: Asked): Report | string {
   return 'error' in report ? report.error.message : report;
 }
 
-function subjectOf(report: Report): SubjectReport {
+function toSubjectReport(report: Report): SubjectReport {
   if (report.role === 'log') return runsSubject(report);
   if (report.role === 'cluster') return clusterSubject(report).subject;
   return report.role === 'acceptor' ? subjectReport(report) : roleSubject(report).subject;
@@ -181,34 +197,34 @@ const nameOf = ({
   report: {
     implementation: { name, version },
   },
-}: Recorded): string => (version === undefined ? name : `${name} ${version}`);
+}: RecordedImplementation): string => (version === undefined ? name : `${name} ${version}`);
 
-/** A page for each implementation, and one that lists them. */
+/** Renders a page and badges for each implementation, and an index page. */
 export function implementationPages(root: string): Map<string, string> {
-  const recorded = recordedIn(root);
+  const recorded = readRecordedReports(root);
   const folders = new Map(
-    recorded.map(({ folder }) => [folder, recorded.filter((one) => one.folder === folder)]),
+    recorded.map(({ folder }) => [folder, recorded.filter((entry) => entry.folder === folder)]),
   );
   const pages = new Map(
-    [...folders].flatMap(([folder, all]) => {
-      const place = `implementations/${folder}.html`;
-      const badges = all.map(({ report }): [string, string] => [
+    [...folders].flatMap(([folder, records]) => {
+      const pagePath = `implementations/${folder}.html`;
+      const badges = records.map(({ report }): [string, string] => [
         `implementations/${folder}-${report.role}.svg`,
-        badgeFormat('badge').report(subjectOf(report)),
+        badgeFormat('badge').report(toSubjectReport(report)),
       ]);
       return [
         ...badges,
-        [place, sitePage(root, place, nameOf(all[0]!), html`${all.map(section)}`)] as [
-          string,
-          string,
-        ],
+        [
+          pagePath,
+          sitePage(root, pagePath, nameOf(records[0]!), html`${records.map(renderSection)}`),
+        ] as [string, string],
       ];
     }),
   );
   const rows = [...folders.values()].flat().map(
     (
-      one,
-    ) => html`<tr><th scope="row"><a href="implementations/${one.folder}.html#${one.report.role}">${nameOf(one)}</a></th><td>${one.report.role}</td><td><span class="${one.report.verdict}">${one.report.verdict}</span></td><td>${subjectOf(one.report).within}</td></tr>
+      entry,
+    ) => html`<tr><th scope="row"><a href="implementations/${entry.folder}.html#${entry.report.role}">${nameOf(entry)}</a></th><td>${entry.report.role}</td><td><span class="${entry.report.verdict}">${entry.report.verdict}</span></td><td>${toSubjectReport(entry.report).within}</td></tr>
 `,
   );
   pages.set(
@@ -225,10 +241,10 @@ export function implementationPages(root: string): Map<string, string> {
   return pages;
 }
 
-function section(recorded: Recorded): Html {
+function renderSection(recorded: RecordedImplementation): Html {
   const { folder, install, report } = recorded;
   return html`<section aria-labelledby="${report.role}"><h2 id="${report.role}">As ${report.role}</h2>
-<p><img src="${folder}-${report.role}.svg" alt="${report.verdict}: ${subjectOf(report).within}"/></p>
+<p><img src="${folder}-${report.role}.svg" alt="${report.verdict}: ${toSubjectReport(report).within}"/></p>
 <p>To see it again, in <code>conformance/adapters/${folder}</code>:</p>
 <pre class="scroll" tabindex="0">${
     install === ''
@@ -236,7 +252,7 @@ function section(recorded: Recorded): Html {
       : html`${install}
 `
   }${commandOf(recorded)}</pre>
-<pre class="scroll" tabindex="0">${subjectOf(report).whole.map(
+<pre class="scroll" tabindex="0">${toSubjectReport(report).whole.map(
     (line) => html`${line}
 `,
   )}</pre></section>

@@ -12,16 +12,16 @@ it('the site has every page and heading that it links to', () => {
     ['learn.html', ''],
   ]);
   expect(deadLinks(pages)).toEqual([]);
-  for (const place of [
+  for (const pagePath of [
     'index.html',
     'spec/guide.html',
     'spec/synod.html',
     'conformance/adapters/README.html',
   ])
-    expect([...pages.keys()]).toContain(place);
+    expect([...pages.keys()]).toContain(pagePath);
 });
 
-it('a link to no page, or to no heading of it, is told with its page', () => {
+it('a link to a missing page or heading is reported with its source page', () => {
   const pages = new Map([
     [
       'index.html',

@@ -1,4 +1,7 @@
-/** The README, and every file that a page links to, as HTML: Markdown is rendered, sources are shown as they are, folders as a list. */
+/**
+ * Renders the README, and every file reachable from it by links, as HTML. Markdown is rendered,
+ * source files are shown verbatim, and folders become lists.
+ */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Tokens } from 'marked';
@@ -7,31 +10,31 @@ import { pageOf } from '../../report/html/html-page.js';
 import type { Html } from '../../report/html/html.js';
 import { html, verbatim } from '../../report/html/html.js';
 
-const START = 'README.md';
-const HOME = 'index.html';
+const START_FILE = 'README.md';
+const HOME_PAGE = 'index.html';
 const VERSION_FILE = 'package.json';
 
-/** What is on the site and is no file of the project. */
-const MADE: readonly (readonly [path: string, name: string])[] = [
-  [HOME, 'paxcheck'],
+/** The pages that the navigation bar links to. */
+const NAVIGATION_PAGES: readonly (readonly [path: string, name: string])[] = [
+  [HOME_PAGE, 'paxcheck'],
   ['learn.html', 'Learn Paxos step by step'],
   ['implementations.html', 'Implementations and their verdicts'],
 ];
 
 const isPicture = (path: string): boolean => /\.(png|svg)$/.test(path);
-const isElsewhere = (link: string): boolean => /^[a-z][a-z0-9+.-]*:/i.test(link);
+const isExternalLink = (link: string): boolean => /^[a-z][a-z0-9+.-]*:/i.test(link);
 
-/** Where a file of the project is on the site. */
-const placeOf = (path: string): string =>
-  path === START
-    ? HOME
+/** Returns the site path of a project file. */
+const sitePathOf = (path: string): string =>
+  path === START_FILE
+    ? HOME_PAGE
     : isPicture(path)
       ? path
       : `${path.replace(/\/$/, '/index').replace(/\.md$/, '')}.html`;
 
-const up = (from: string): string => '../'.repeat(from.split('/').length - 1);
+const pathToRoot = (pagePath: string): string => '../'.repeat(pagePath.split('/').length - 1);
 
-/** As GitHub names headings, so that links in the sources work in both. */
+/** Derives a heading's anchor as GitHub does, so that the same links work in both places. */
 const anchorOf = (text: string): string =>
   text
     .toLowerCase()
@@ -39,13 +42,14 @@ const anchorOf = (text: string): string =>
     .trim()
     .replaceAll(/\s/g, '-');
 
-/** Title and way home are the same on every page. `at`: the place of the page. */
-export function sitePage(root: string, at: string, title: string, main: Html): string {
+/** Wraps `main` in the common title and navigation. `pagePath` is the page's path on the site. */
+export function sitePage(root: string, pagePath: string, title: string, main: Html): string {
   const { version } = JSON.parse(readFileSync(join(root, VERSION_FILE), 'utf8')) as {
     readonly version: string;
   };
-  const about = MADE.map(
-    ([path, name], index) => html`${index > 0 ? ' · ' : ''}<a href="${up(at)}${path}">${name}</a>`,
+  const about = NAVIGATION_PAGES.map(
+    ([path, name], index) =>
+      html`${index > 0 ? ' · ' : ''}<a href="${pathToRoot(pagePath)}${path}">${name}</a>`,
   );
   return pageOf({
     version,
@@ -56,30 +60,30 @@ export function sitePage(root: string, at: string, title: string, main: Html): s
   }).text;
 }
 
-/** Each page by its place; all links between them are relative. */
+/** Renders all reachable documents, keyed by site path. All links between them are relative. */
 export function documentPages(root: string): Map<string, string | Uint8Array> {
   const pages = new Map<string, string | Uint8Array>();
-  const waiting = [START];
-  for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) {
-    const place = placeOf(path);
-    if (pages.has(place)) continue;
-    const follow = (link: string): string => {
-      const target = linkedFrom(root, path, link);
+  const pendingFiles = [START_FILE];
+  for (let path = pendingFiles.pop(); path !== undefined; path = pendingFiles.pop()) {
+    const pagePath = sitePathOf(path);
+    if (pages.has(pagePath)) continue;
+    const rewriteLink = (link: string): string => {
+      const target = resolveLink(root, path, link);
       if (target === null) return link;
-      waiting.push(target.path);
-      return `${up(place)}${placeOf(target.path)}${target.anchor}`;
+      pendingFiles.push(target.path);
+      return `${pathToRoot(pagePath)}${sitePathOf(target.path)}${target.anchor}`;
     };
-    pages.set(place, contentOf(root, path, place, follow));
+    pages.set(pagePath, renderFile(root, path, pagePath, rewriteLink));
   }
   return pages;
 }
 
-function linkedFrom(
+function resolveLink(
   root: string,
   page: string,
   link: string,
 ): { readonly path: string; readonly anchor: string } | null {
-  if (isElsewhere(link) || link.startsWith('#')) return null;
+  if (isExternalLink(link) || link.startsWith('#')) return null;
   const [target = '', anchor] = link.split('#');
   const path = posix.join(posix.dirname(page), target);
   if (!existsSync(join(root, path)))
@@ -90,11 +94,11 @@ function linkedFrom(
   };
 }
 
-function contentOf(
+function renderFile(
   root: string,
   path: string,
-  place: string,
-  follow: (link: string) => string,
+  pagePath: string,
+  rewriteLink: (link: string) => string,
 ): string | Uint8Array {
   const file = join(root, path);
   if (isPicture(path)) return readFileSync(file);
@@ -102,7 +106,7 @@ function contentOf(
     const names = readdirSync(file).sort();
     return sitePage(
       root,
-      place,
+      pagePath,
       path,
       html`<ul>${names.map((name) => html`<li><code>${name}</code></li>`)}</ul>`,
     );
@@ -111,63 +115,76 @@ function contentOf(
   if (!path.endsWith('.md'))
     return sitePage(
       root,
-      place,
+      pagePath,
       path,
-      html`<pre class="scroll" tabindex="0">${verbatim(escaped(text))}</pre>`,
+      html`<pre class="scroll" tabindex="0">${verbatim(escapeHtml(text))}</pre>`,
     );
   const [, title = path, body = text] = /^# ([^\n]+)\n([^]*)$/.exec(text) ?? [];
-  return sitePage(root, place, title.replaceAll('`', ''), verbatim(rendered(body, follow)));
+  return sitePage(
+    root,
+    pagePath,
+    title.replaceAll('`', ''),
+    verbatim(renderMarkdown(body, rewriteLink)),
+  );
 }
 
-const escaped = (text: string): string =>
+const escapeHtml = (text: string): string =>
   text
     .replaceAll('&', '&amp;')
     .replaceAll('<', '&lt;')
     .replaceAll('>', '&gt;')
     .replaceAll('"', '&quot;');
 
-/** The pages are ours; HTML in them is none but comments. */
-function rendered(markdown: string, follow: (link: string) => string): string {
-  const seen = new Map<string, number>();
+/**
+ * Renders Markdown and rewrites its links. Raw HTML is dropped, because the project's pages use it
+ * only for comments.
+ */
+function renderMarkdown(markdown: string, rewriteLink: (link: string) => string): string {
+  const anchorCounts = new Map<string, number>();
   const marked = new Marked({
     renderer: {
       html: () => '',
       heading({ tokens, depth }: Tokens.Heading) {
         const text = this.parser.parseInline(tokens);
         const anchor = anchorOf(text);
-        const before = seen.get(anchor) ?? 0;
-        seen.set(anchor, before + 1);
-        return `<h${depth} id="${anchor}${before > 0 ? `-${before}` : ''}">${text}</h${depth}>\n`;
+        const earlierCount = anchorCounts.get(anchor) ?? 0;
+        anchorCounts.set(anchor, earlierCount + 1);
+        return `<h${depth} id="${anchor}${earlierCount > 0 ? `-${earlierCount}` : ''}">${text}</h${depth}>\n`;
       },
       link({ href, tokens }: Tokens.Link) {
-        return `<a href="${escaped(follow(href))}">${this.parser.parseInline(tokens)}</a>`;
+        return `<a href="${escapeHtml(rewriteLink(href))}">${this.parser.parseInline(tokens)}</a>`;
       },
       image: ({ href, text }: Tokens.Image) =>
-        `<img src="${escaped(follow(href))}" alt="${escaped(text)}" style="max-width:100%">`,
+        `<img src="${escapeHtml(rewriteLink(href))}" alt="${escapeHtml(text)}" style="max-width:100%">`,
       code: ({ text }: Tokens.Code) =>
-        `<pre class="scroll" tabindex="0"><code>${escaped(text)}</code></pre>\n`,
+        `<pre class="scroll" tabindex="0"><code>${escapeHtml(text)}</code></pre>\n`,
     },
   });
   return marked.parse(markdown, { async: false });
 }
 
-/** Links that lead to no page, or to no heading of it, each as a sentence. */
+/** Returns a message for each link whose page or heading does not exist. */
 export function deadLinks(pages: ReadonlyMap<string, string | Uint8Array>): string[] {
-  const textOf = (place: string): string | undefined => {
-    const content = pages.get(place);
+  const textOf = (pagePath: string): string | undefined => {
+    const content = pages.get(pagePath);
     return typeof content === 'string' ? content : content === undefined ? undefined : '';
   };
-  return [...pages].flatMap(([place, content]) => {
+  return [...pages].flatMap(([pagePath, content]) => {
     if (typeof content !== 'string') return [];
     const links = [...content.matchAll(/ (?:href|src)="([^"]*)"/g)]
       .map(([, link]) => link!.replaceAll('&amp;', '&'))
-      .filter((link) => !isElsewhere(link));
+      .filter((link) => !isExternalLink(link));
     return links
       .filter((link) => {
         const [target = '', anchor] = link.split('#');
-        const found = textOf(target === '' ? place : posix.join(posix.dirname(place), target));
-        return found === undefined || (anchor !== undefined && !found.includes(`id="${anchor}"`));
+        const targetText = textOf(
+          target === '' ? pagePath : posix.join(posix.dirname(pagePath), target),
+        );
+        return (
+          targetText === undefined ||
+          (anchor !== undefined && !targetText.includes(`id="${anchor}"`))
+        );
       })
-      .map((link) => `${place} links to ${link}, which is not there`);
+      .map((link) => `${pagePath} links to ${link}, which is not there`);
   });
 }

@@ -1,11 +1,14 @@
-/** Libraries whose logs are judged run by run: there is no acceptor in them that could be driven by itself. */
+/**
+ * Reports on libraries that are tested by checking the traces of seeded runs, because they have no
+ * acceptor that could be driven alone.
+ */
 import { spawnSync } from 'node:child_process';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { SubjectReport } from '../../report/formats/subject-report.js';
 
-const SEEDS = 20;
+const SEED_COUNT = 20;
 
 export interface RunsReport {
   readonly role: 'log';
@@ -13,23 +16,29 @@ export interface RunsReport {
   readonly verdict: Verdict;
   readonly runs: number;
   readonly events: number;
-  /** How often each rule was put to the test. */
+  /** How often each rule was exercised. */
   readonly exercised: Readonly<Record<string, number>>;
-  /** What was said of the first run that does not conform, or of the last one. */
+  /** The text report of the first run that does not conform, or else of the last run. */
   readonly told: readonly string[];
 }
 
-/** For each seed, until one run does not conform. `check`: a command with `$seed`. */
+/**
+ * Returns a shell loop that runs `check`, a command that uses `$seed`, until a run does not
+ * conform.
+ */
 export const loopOver = (check: string): string =>
-  `for seed in $(seq ${SEEDS}); do ${check} || break; done`;
+  `for seed in $(seq ${SEED_COUNT}); do ${check} || break; done`;
 
-interface Judged {
+interface CheckSummary {
   readonly verdict: Verdict;
   readonly events: number;
   readonly exercised: Readonly<Record<string, number>>;
 }
 
-/** The report, or why there is none. `paxcheck`: the command. */
+/**
+ * Checks the seeded runs. Returns the report, or the reason why there is none. `paxcheck` is the
+ * shell command that starts the CLI.
+ */
 export function reportOfRuns(
   check: string,
   implementation: RunsReport['implementation'],
@@ -48,18 +57,18 @@ export function reportOfRuns(
       });
     const { stdout, stderr } = run('--json');
     const [line = ''] = String(stdout).split('\n');
-    const judged = JSON.parse(line === '' ? 'null' : line) as Judged | null;
-    if (judged?.verdict === undefined)
+    const summary = JSON.parse(line === '' ? 'null' : line) as CheckSummary | null;
+    if (summary?.verdict === undefined)
       return String(stderr).trim().split('\n').at(-1) ?? 'no verdict';
     runs++;
-    events += judged.events;
-    for (const [id, times] of Object.entries(judged.exercised))
+    events += summary.events;
+    for (const [id, times] of Object.entries(summary.exercised))
       exercised[id] = (exercised[id] ?? 0) + times;
-    if (judged.verdict === 'conforms' && runs < SEEDS) continue;
+    if (summary.verdict === 'conforms' && runs < SEED_COUNT) continue;
     return {
       role: 'log',
       implementation,
-      verdict: judged.verdict,
+      verdict: summary.verdict,
       runs,
       events,
       exercised,
@@ -75,7 +84,7 @@ export function runsSubject({
   runs,
   events,
   exercised,
-  told,
+  told: reportLines,
 }: RunsReport): SubjectReport {
   const rules = Object.entries(exercised).map(([id, times]) => ({
     id,
@@ -90,12 +99,12 @@ export function runsSubject({
     findings: [],
     rules,
     within: `${plural(runs, 'run')} of 3 nodes, ${plural(events, 'event')}`,
-    summary: told[0] ?? '',
+    summary: reportLines[0] ?? '',
     whole: [
       `${plural(runs, 'run')}, ${plural(events, 'event')}; how often each rule was put to the test:`,
       ...Object.entries(exercised).map(([id, times]) => `  ${id.padEnd(24)}${times}`),
-      `the last run: ${told[0] ?? ''}`,
-      ...told.slice(1),
+      `the last run: ${reportLines[0] ?? ''}`,
+      ...reportLines.slice(1),
     ],
   };
 }

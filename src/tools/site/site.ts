@@ -1,6 +1,8 @@
 /**
- * `npm run site`: a folder for any web server, under any path: the README and all pages that it leads to (pages.ts), the teaching page, and a page
- * for each implementation that was driven (implementations.ts). `-- --record` drives them first, as far as this machine can; `--record=go,rust` those in these folders.
+ * `npm run site`: builds a static site that works under any path. It has the README and all pages
+ * reachable from it (pages.ts), the teaching page, and a page per tested implementation
+ * (implementations.ts). `-- --record` first retests the implementations that can run on this
+ * machine, and `--record=go,rust` only those in the named folders.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,12 +13,13 @@ import { implementationPages, recordImplementations } from './implementations.js
 import { deadLinks, documentPages } from './pages.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const isRecord = (word: string): boolean => /^--record(=|$)/.test(word);
-const record = process.argv.find(isRecord);
-const args = process.argv.slice(2).filter((word) => !isRecord(word));
+const isRecordFlag = (arg: string): boolean => /^--record(=|$)/.test(arg);
+const recordFlag = process.argv.find(isRecordFlag);
+const args = process.argv.slice(2).filter((arg) => !isRecordFlag(arg));
 const folder = resolve(args[0] ?? 'site');
 
-if (record !== undefined) recordImplementations(ROOT, record.split('=')[1]?.split(',') ?? []);
+if (recordFlag !== undefined)
+  recordImplementations(ROOT, recordFlag.split('=')[1]?.split(',') ?? []);
 
 const pages = new Map([...documentPages(ROOT), ...implementationPages(ROOT)]);
 rmSync(folder, { recursive: true, force: true });
@@ -25,15 +28,15 @@ for (const [path, content] of pages) {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, content);
 }
-const learn = join(folder, 'learn.html');
-// It is written whatever its size, which is asked elsewhere.
-const { stderr } = spawnSync(process.execPath, [join(ROOT, '.ci/page.mjs'), learn], {
+const teachingPagePath = join(folder, 'learn.html');
+// The page is written even if it exceeds its size budget, which is checked elsewhere.
+const { stderr } = spawnSync(process.execPath, [join(ROOT, '.ci/page.mjs'), teachingPagePath], {
   encoding: 'utf8',
 });
-if (!existsSync(learn)) throw new Error(stderr);
-const dead = deadLinks(new Map([...pages, ['learn.html', '']]));
-for (const link of dead) process.stderr.write(`${link}\n`);
+if (!existsSync(teachingPagePath)) throw new Error(stderr);
+const brokenLinks = deadLinks(new Map([...pages, ['learn.html', '']]));
+for (const link of brokenLinks) process.stderr.write(`${link}\n`);
 process.stdout.write(
   `${pages.size + 1} files in ${folder}; put them on any web server, under any path\n`,
 );
-process.exitCode = dead.length > 0 ? 1 : 0;
+process.exitCode = brokenLinks.length > 0 ? 1 : 0;

@@ -1,21 +1,22 @@
-/** Whether two answers to the same question agree. */
+/** Compares the engine's result with TLC's for the same query. */
 import type { Taken } from '../bench/machine.js';
 import type { Ours } from './ours.js';
 import type { Answer } from './tlc.js';
 
 export interface Comparison {
   readonly name: string;
-  /** Null: there is nothing to compare. */
+  /** Whether the results agree, or null if they could not be compared. */
   readonly agrees: boolean | null;
+  /** The engine's result. */
   readonly ours?: Ours;
   readonly tlc?: Answer;
-  /** Why nothing was compared. */
+  /** The reason why the results were not compared. */
   readonly why?: string;
-  /** Of the answer of TLC. */
+  /** Where and when TLC's result was measured. */
   readonly taken?: Taken;
 }
 
-/** As spec/tla/results.json has it. */
+/** The contents of spec/tla/results.json. */
 export interface Recorded {
   readonly tlc: string;
   readonly seconds: number;
@@ -23,41 +24,58 @@ export interface Recorded {
   readonly graphs: readonly { readonly name: string; readonly same: boolean }[];
 }
 
-/** By states and depth, or by the invariant and the length of a shortest run. Totals differ by how a step is counted. */
-export function compare(name: string, ours: Ours, tlc: Answer): Comparison {
+/**
+ * Compares states and depth, or the violated invariant and counterexample length. Generated-state
+ * totals are not compared, because the tools count steps differently.
+ */
+export function compare(name: string, engineOutcome: Ours, tlc: Answer): Comparison {
   if (tlc.kind === 'not finished')
     return {
       name,
       agrees: null,
-      ours,
+      ours: engineOutcome,
       tlc,
       why: `TLC did not finish in ${Math.round(tlc.seconds)} s`,
     };
-  return { name, agrees: isSame(ours, tlc), ours, tlc };
+  return { name, agrees: outcomesAgree(engineOutcome, tlc), ours: engineOutcome, tlc };
 }
 
-function isSame(ours: Ours, tlc: Answer): boolean {
-  if (ours.kind === 'holds')
-    return tlc.kind === 'holds' && tlc.distinct === ours.distinct && tlc.depth === ours.depth;
-  return tlc.kind === 'broken' && tlc.invariant === ours.invariant && tlc.length === ours.length;
+function outcomesAgree(engineOutcome: Ours, tlc: Answer): boolean {
+  if (engineOutcome.kind === 'holds')
+    return (
+      tlc.kind === 'holds' &&
+      tlc.distinct === engineOutcome.distinct &&
+      tlc.depth === engineOutcome.depth
+    );
+  return (
+    tlc.kind === 'broken' &&
+    tlc.invariant === engineOutcome.invariant &&
+    tlc.length === engineOutcome.length
+  );
 }
 
-export function lineOf({ name, agrees, ours, tlc, why }: Comparison): string {
-  if (agrees === null) return `${name}: not compared: ${why ?? ''}`;
+export function lineOf({
+  name,
+  agrees,
+  ours: engineOutcome,
+  tlc,
+  why: skipReason,
+}: Comparison): string {
+  if (agrees === null) return `${name}: not compared: ${skipReason ?? ''}`;
   return agrees
-    ? `${name}: ${textOf(ours!)}`
-    : `${name}: DIFFERS: ours: ${textOf(ours!)}; TLC: ${textOf(tlc!)}`;
+    ? `${name}: ${describeOutcome(engineOutcome!)}`
+    : `${name}: DIFFERS: ours: ${describeOutcome(engineOutcome!)}; TLC: ${describeOutcome(tlc!)}`;
 }
 
-function textOf(answer: Ours | Answer): string {
-  switch (answer.kind) {
+function describeOutcome(outcome: Ours | Answer): string {
+  switch (outcome.kind) {
     case 'holds':
-      return `${answer.distinct} states, depth ${answer.depth}`;
+      return `${outcome.distinct} states, depth ${outcome.depth}`;
     case 'broken':
-      return `${answer.invariant} breaks after ${answer.length} steps`;
+      return `${outcome.invariant} breaks after ${outcome.length} steps`;
     case 'not finished':
       return 'not finished';
     case 'failed':
-      return answer.why;
+      return outcome.why;
   }
 }

@@ -1,4 +1,4 @@
-/** The state graphs of TLC and of our engine, state by state and edge by edge, under the obvious mapping. */
+/** Compares the state graphs of TLC and the engine, state by state and edge by edge. */
 import type { Cluster } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import type { Vote } from '../../../model/words.js';
@@ -11,59 +11,62 @@ import { dumpedGraph } from './tlc.js';
 import type { TlaValue } from './values.js';
 import { parseTla } from './values.js';
 
-/** States as text, and edges between them; those that lead nowhere else are left out. */
+/** A graph whose states and edges are strings. Self-loops are omitted. */
 export interface TextGraph {
   readonly states: ReadonlySet<string>;
   readonly edges: ReadonlySet<string>;
 }
 
-/** What one graph has and the other has not; nothing if they are the same. */
+/** Returns the states and edges that only one of the two graphs has. */
 export async function graphsDiffer(tlc: Tlc, bounds: Bounds): Promise<string[]> {
-  const theirs = readDump(
+  const tlcGraph = readDump(
     await dumpedGraph(tlc, { module: 'Synod', ...bounds, invariants: ['Agreement'] }),
   );
-  return differences(ourGraph(bounds), theirs);
+  return differences(ourGraph(bounds), tlcGraph);
 }
 
-export function differences(ours: TextGraph, theirs: TextGraph): string[] {
-  const missing = (who: string, one: ReadonlySet<string>, other: ReadonlySet<string>): string[] =>
-    [...one].filter((text) => !other.has(text)).map((text) => `only ${who}: ${text}`);
+export function differences(engineGraph: TextGraph, tlcGraph: TextGraph): string[] {
+  const onlyIn = (owner: string, left: ReadonlySet<string>, right: ReadonlySet<string>): string[] =>
+    [...left].filter((text) => !right.has(text)).map((text) => `only ${owner}: ${text}`);
   return [
-    ...missing('ours', ours.states, theirs.states),
-    ...missing('TLC', theirs.states, ours.states),
-    ...missing('ours', ours.edges, theirs.edges),
-    ...missing('TLC', theirs.edges, ours.edges),
+    ...onlyIn('ours', engineGraph.states, tlcGraph.states),
+    ...onlyIn('TLC', tlcGraph.states, engineGraph.states),
+    ...onlyIn('ours', engineGraph.edges, tlcGraph.edges),
+    ...onlyIn('TLC', tlcGraph.edges, engineGraph.edges),
   ];
 }
 
 export function ourGraph({ acceptors, ballots, values }: Bounds): TextGraph {
   const graph = graphOf(spaceOf(synod(acceptors, ballots, values), 'none', []));
-  const texts = graph.states.map(({ cluster }) => JSON.stringify(cluster));
+  const stateKeys = graph.states.map(({ cluster }) => JSON.stringify(cluster));
   return {
-    states: new Set(texts),
+    states: new Set(stateKeys),
     edges: new Set(
       graph.edges
         .filter(({ from, to }) => from !== to)
-        .map(({ from, to }) => edge(texts[from]!, texts[to]!)),
+        .map(({ from, to }) => formatEdge(stateKeys[from]!, stateKeys[to]!)),
     ),
   };
 }
 
-const edge = (from: string, to: string): string => `${from} -> ${to}`;
+const formatEdge = (from: string, to: string): string => `${from} -> ${to}`;
 
-/** A dump of TLC: a node for each state with its variables, and edges by the numbers of nodes. */
+/**
+ * Parses TLC's DOT dump, in which each node is labelled with its variables and edges refer to node
+ * numbers.
+ */
 export function readDump(dot: string): TextGraph {
-  const texts = new Map<string, string>();
+  const stateKeys = new Map<string, string>();
   for (const [, id, label] of dot.matchAll(/^(-?\d+) \[label="((?:[^"\\]|\\.)*)"/gm))
-    texts.set(id!, JSON.stringify(clusterOf(variablesIn(label!))));
+    stateKeys.set(id!, JSON.stringify(clusterOf(parseVariables(label!))));
   const edges = new Set<string>();
   for (const [, from, to] of dot.matchAll(/^(-?\d+) -> (-?\d+)/gm))
-    if (from !== to) edges.add(edge(texts.get(from!)!, texts.get(to!)!));
-  return { states: new Set(texts.values()), edges };
+    if (from !== to) edges.add(formatEdge(stateKeys.get(from!)!, stateKeys.get(to!)!));
+  return { states: new Set(stateKeys.values()), edges };
 }
 
-/** The label of a node: "/\ name = value" for each variable. */
-function variablesIn(label: string): Record<string, TlaValue> {
+/** Parses a node label, which has "/\ name = value" for each variable. */
+function parseVariables(label: string): Record<string, TlaValue> {
   const text = label.replaceAll('\\n', '\n').replaceAll('\\"', '"').replaceAll('\\\\', '\\');
   return Object.fromEntries(
     text
@@ -81,11 +84,14 @@ interface TlaVote {
   readonly value: string;
 }
 
-/** Acceptors are 1, 2, ... and values v1, v2, ... */
+/** Converts a TLA+ vote. Ballot 0 means no vote, and values are named v1, v2 and so on. */
 const voteOf = ({ ballot, value }: TlaVote): Vote | null =>
   ballot === 0 ? null : { ballot, value: Number(value.slice(1)) - 1 };
 
-/** The obvious mapping: what an acceptor remembers is its state, what it has sent its history. */
+/**
+ * Converts TLA+ variables to a cluster: an acceptor's memory becomes its state, and its sent
+ * messages its history.
+ */
 export function clusterOf(variables: Record<string, TlaValue>): Cluster {
   const { memory, prepares, promises, accepts, votes } = variables as unknown as {
     memory: readonly { promised: number; vote: TlaVote }[];
@@ -95,26 +101,26 @@ export function clusterOf(variables: Record<string, TlaValue>): Cluster {
     votes: { from: number; vote: TlaVote }[];
   };
   const acceptors = memory.map(({ promised, vote }, index) => {
-    const given = promises
+    const sentPromises = promises
       .filter(({ from }) => from === index + 1)
       .map((promise) => ({
         kind: 'promise' as const,
         ballot: promise.ballot,
         vote: voteOf(promise.vote),
       }));
-    const cast = votes
+    const castVotes = votes
       .filter(({ from }) => from === index + 1)
-      .map((each) => ({ kind: 'accepted' as const, ...voteOf(each.vote)! }));
+      .map((message) => ({ kind: 'accepted' as const, ...voteOf(message.vote)! }));
     return {
       state: { promised, vote: voteOf(vote) },
-      history: [...given, ...cast].reduce(say, EMPTY_HISTORY),
+      history: [...sentPromises, ...castVotes].reduce(say, EMPTY_HISTORY),
     };
   });
   return {
-    prepares: [...prepares].sort((one, other) => one - other),
+    prepares: [...prepares].sort((left, right) => left - right),
     accepts: accepts
       .map((vote) => voteOf(vote)!)
-      .sort((one, other) => one.ballot - other.ballot || one.value - other.value),
+      .sort((left, right) => left.ballot - right.ballot || left.value - right.value),
     acceptors,
   };
 }

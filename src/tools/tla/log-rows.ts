@@ -1,22 +1,25 @@
-/** What is asked of logs: correct ones, and every mutant in the smallest bounds that show it. */
+/**
+ * The TLC queries for replicated logs: the reference protocol, and every mutant at the smallest
+ * bounds that expose it.
+ */
 import { BALLOTS_OF_LOG_MUTANTS, LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import type { Question, Row } from './model.js';
 import { replacedInLogs } from './mutants.js';
 
-type Size = readonly [acceptors: number, ballots: number, slots: number, values: number];
+type LogBounds = readonly [acceptors: number, ballots: number, slots: number, values: number];
 
-const CORRECT: readonly Size[] = [
+const REFERENCE_BOUNDS: readonly LogBounds[] = [
   [2, 2, 2, 1],
   [2, 2, 2, 2],
   [3, 1, 3, 1],
   [3, 2, 2, 1],
 ];
-const SYMMETRIC: readonly Size[] = [[3, 2, 2, 2]];
+const SYMMETRIC_BOUNDS: readonly LogBounds[] = [[3, 2, 2, 2]];
 
-/** `values`: in each slot. */
-const question = (
-  [acceptors, ballots, slots, values]: Size,
-  parts: Partial<Question> = {},
+/** Builds a query. `values` is the number of values per slot. */
+const logQuery = (
+  [acceptors, ballots, slots, values]: LogBounds,
+  overrides: Partial<Question> = {},
 ): Question => ({
   module: 'Log',
   acceptors,
@@ -24,26 +27,29 @@ const question = (
   slots,
   values,
   invariants: ['Agreement'],
-  ...parts,
+  ...overrides,
 });
 
 export function logRows(): Row[] {
-  const replaced = replacedInLogs();
-  const size: Size = [3, BALLOTS_OF_LOG_MUTANTS, 2, 2];
+  const overridesByMutant = replacedInLogs();
+  const mutantBounds: LogBounds = [3, BALLOTS_OF_LOG_MUTANTS, 2, 2];
   return [
-    ...CORRECT.map((one) => ({ name: `Log (${one.join()})`, question: question(one) })),
-    ...SYMMETRIC.map((one) => ({
-      name: `Log (${one.join()}) up to renaming`,
-      question: question(one, { symmetric: true }),
+    ...REFERENCE_BOUNDS.map((bounds) => ({
+      name: `Log (${bounds.join()})`,
+      question: logQuery(bounds),
+    })),
+    ...SYMMETRIC_BOUNDS.map((bounds) => ({
+      name: `Log (${bounds.join()}) up to renaming`,
+      question: logQuery(bounds, { symmetric: true }),
     })),
     ...LOG_MUTANTS.flatMap(({ id }) => {
-      const operators = replaced.get(id);
+      const operators = overridesByMutant.get(id);
       return operators === undefined
         ? []
         : [
             {
-              name: `Log ${id} (${size.join()})`,
-              question: question(size, {
+              name: `Log ${id} (${mutantBounds.join()})`,
+              question: logQuery(mutantBounds, {
                 module: operators.module,
                 symmetric: true,
                 mutant: { id, replaced: operators },

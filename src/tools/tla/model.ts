@@ -1,4 +1,7 @@
-/** What TLC is asked: a module within bounds, and what must hold. */
+/**
+ * Defines a TLC query, which is a module with bounds and invariants, and generates its
+ * configuration file.
+ */
 import { sizeOf } from '../../../model/quorum.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { majorities } from '../../../model/quorum.js';
@@ -12,36 +15,42 @@ export interface Bounds {
 
 export interface Question extends Bounds {
   readonly module: string;
-  /** Its values are ballots, so that `values` says nothing. */
+  /** Set for a register, whose values are ballots, so that `values` is ignored. */
   readonly isRegister?: boolean;
-  /** Of a log, whose `values` are those of each slot. */
+  /** The number of slots of a replicated log, each with `values` values. */
   readonly slots?: number;
-  /** States that differ only in the names of acceptors and values are one; of a register or a log, in those of acceptors. */
+  /**
+   * Whether to use symmetry reduction: over acceptors and values, or only over acceptors for a
+   * register or replicated log.
+   */
   readonly symmetric?: boolean;
-  /** Invariants by name. */
+  /** The names of the invariants to check. */
   readonly invariants: readonly string[];
-  /** Of behaviours: what the module says it refines. */
+  /** The name of a temporal property that states a refinement. */
   readonly refines?: string;
-  /** The operators in place of others, and the quorums. */
+  /** The mutant, which determines the quorums, and its operator overrides. */
   readonly mutant?: { readonly id: string; readonly replaced?: Replaced };
 }
 
-/** A question with a name: a row of spec/tla/results.json. */
+/** A named query, which is one row of spec/tla/results.json. */
 export interface Row {
   readonly name: string;
   readonly question: Question;
-  /** Why TLC is not asked. */
+  /** The reason why TLC is not run on this query. */
   readonly notAsked?: string;
 }
 
-const numbers = (from: number, to: number): number[] =>
+const inclusiveRange = (from: number, to: number): number[] =>
   Array.from({ length: to - from + 1 }, (_, index) => from + index);
-const names = (prefix: string, count: number): string =>
-  numbers(1, count)
+const numberedNames = (prefix: string, count: number): string =>
+  inclusiveRange(1, count)
     .map((number) => `${prefix}${number}`)
     .join(', ');
 
-/** The smallest quorums of the mutant, or majorities. All that are at least as large are quorums, too. */
+/**
+ * Returns the smallest quorum sizes of the mutant, or of majorities. Every larger set is also a
+ * quorum.
+ */
 function quorumSizes({ acceptors, mutant }: Question): readonly [phase1: number, phase2: number] {
   const { phase1, phase2 } =
     mutantNamed(mutant?.id ?? '')?.quorums?.(acceptors) ?? majorities(acceptors);
@@ -49,8 +58,11 @@ function quorumSizes({ acceptors, mutant }: Question): readonly [phase1: number,
   return [smallest(phase1), smallest(phase2)];
 }
 
-/** Acceptors are model values where they may be renamed, and numbers where a mutant asks who they are. */
-export function configText(question: Question): string {
+/**
+ * Generates TLC's configuration. Acceptors are model values under symmetry, and otherwise numbers,
+ * which some mutants need.
+ */
+export function configText(query: Question): string {
   const {
     module,
     isRegister = false,
@@ -62,30 +74,30 @@ export function configText(question: Question): string {
     invariants,
     refines,
     mutant,
-  } = question;
-  const [size1, size2] = quorumSizes(question);
+  } = query;
+  const [size1, size2] = quorumSizes(query);
   const constants = [
-    `Value = {${isRegister ? numbers(0, ballots).join(', ') : slots === undefined ? names('v', values) : numbers(0, slots * values - 1).join(', ')}}`,
+    `Value = {${isRegister ? inclusiveRange(0, ballots).join(', ') : slots === undefined ? numberedNames('v', values) : inclusiveRange(0, slots * values - 1).join(', ')}}`,
     ...(slots === undefined ? [] : [`Slots = ${slots}`, 'Agreement <- AgreementInSlots']),
     ...(module === 'Consensus'
       ? []
       : [
-          `Acceptor = {${names(symmetric ? 'a' : '', acceptors)}}`,
+          `Acceptor = {${numberedNames(symmetric ? 'a' : '', acceptors)}}`,
           `MaxBallot = ${ballots}`,
           `Size1 = ${size1}`,
           `Size2 = ${size2}`,
         ]),
     ...(module === 'Consensus' || module === 'Voting' ? [] : ['None = None']),
     ...Object.entries(mutant?.replaced?.operators ?? {}).map(
-      ([operator, by]) => `${operator} <- ${by}`,
+      ([operator, replacement]) => `${operator} <- ${replacement}`,
     ),
   ];
-  const isOther = isRegister || slots !== undefined;
+  const hasOnlyAcceptorSymmetry = isRegister || slots !== undefined;
   return [
     `SPECIFICATION ${isRegister ? 'RegisterSpec' : slots === undefined ? 'Spec' : 'LogSpec'}`,
     ...(invariants.length > 0 ? [`INVARIANTS ${invariants.join(' ')}`] : []),
     ...(refines === undefined ? [] : [`PROPERTY ${refines}`]),
-    ...(symmetric ? [`SYMMETRY ${isOther ? 'AcceptorSymmetry' : 'Symmetry'}`] : []),
+    ...(symmetric ? [`SYMMETRY ${hasOnlyAcceptorSymmetry ? 'AcceptorSymmetry' : 'Symmetry'}`] : []),
     'CONSTANTS',
     ...constants.map((constant) => `  ${constant}`),
     '',

@@ -1,4 +1,7 @@
-/** The mutants of spec/tla: an operator "A1_AfterVote" stands for AfterVote in mutant A1, and "Register_A9_Reported" for Reported in A9 of registers. */
+/**
+ * Finds the mutants in spec/tla by operator name. "A1_AfterVote" overrides AfterVote in mutant A1,
+ * and "Register_A9_Reported" overrides Reported in register mutant A9.
+ */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
@@ -13,7 +16,7 @@ const MUTANT_MODULES = [
 const REGISTER_MODULE = 'RegisterMutants';
 const LOG_MODULE = 'LogMutants';
 
-/** A module, and the operators in it that stand for others. */
+/** A mutant's module, and the map from each overridden operator to its replacement. */
 export interface Replaced {
   readonly module: string;
   readonly operators: Readonly<Record<string, string>>;
@@ -22,7 +25,7 @@ export interface Replaced {
 export const moduleFile = (module: string): string =>
   fileURLToPath(new URL(`../../../spec/tla/${module}.tla`, import.meta.url));
 
-/** Every file that TLC may need, whichever module it is asked for. */
+/** Every module file that TLC may need for any query. */
 export const MODULE_FILES: readonly string[] = [
   ...MODULES,
   ...MUTANT_MODULES,
@@ -30,8 +33,11 @@ export const MODULE_FILES: readonly string[] = [
   LOG_MODULE,
 ].map(moduleFile);
 
-/** By the id of the mutant. What is replaced is in no comment, and at the beginning of a line. */
-function replacedIn(modules: readonly string[]): Map<string, Replaced> {
+/**
+ * Scans the modules for overrides, by mutant id. A definition must start at the beginning of a
+ * line, and none may be inside a comment.
+ */
+function scanOverrides(modules: readonly string[]): Map<string, Replaced> {
   const mutants = new Map<string, Replaced>();
   for (const module of modules) {
     for (const [, name, id, operator] of readFileSync(moduleFile(module), 'utf8').matchAll(
@@ -46,17 +52,20 @@ function replacedIn(modules: readonly string[]): Map<string, Replaced> {
   return mutants;
 }
 
-export const replacedOperators = (): Map<string, Replaced> => replacedIn(MUTANT_MODULES);
+export const replacedOperators = (): Map<string, Replaced> => scanOverrides(MUTANT_MODULES);
 
-export const replacedInLogs = (): Map<string, Replaced> => replacedIn([LOG_MODULE]);
+export const replacedInLogs = (): Map<string, Replaced> => scanOverrides([LOG_MODULE]);
 
-/** Those of registers: their own, and those of one decision that have a meaning there. */
+/**
+ * Returns the overrides of register mutants: their own, or else those of the single-decree mutant
+ * with the same id.
+ */
 export function replacedInRegisters(): Map<string, Replaced> {
-  const [own, all] = [replacedIn([REGISTER_MODULE]), replacedOperators()];
+  const [registerSpecific, singleDecree] = [scanOverrides([REGISTER_MODULE]), replacedOperators()];
   return new Map(
     REGISTER_MUTANTS.flatMap(({ id }) => {
-      const replaced = own.get(id) ?? all.get(id);
-      return replaced === undefined ? [] : [[id, { ...replaced, module: REGISTER_MODULE }]];
+      const overrides = registerSpecific.get(id) ?? singleDecree.get(id);
+      return overrides === undefined ? [] : [[id, { ...overrides, module: REGISTER_MODULE }]];
     }),
   );
 }

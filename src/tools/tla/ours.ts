@@ -1,4 +1,4 @@
-/** The same questions to our engine. */
+/** Runs a TLC query on paxcheck's engine. */
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import { log } from '../../../model/log.js';
 import { logMutantNamed, logWith } from '../../../model/mutants/log-mutants.js';
@@ -16,25 +16,26 @@ import { exploreProtocol } from '../../engine/protocol.js';
 import type { Answer } from './tlc.js';
 import type { Question } from './model.js';
 
-/** What both can be asked for. */
+/** The part of TLC's result that the engine also produces. */
 export type Ours =
   | Omit<Extract<Answer, { kind: 'holds' }>, 'generated' | 'seconds'>
   | Omit<Extract<Answer, { kind: 'broken' }>, 'seconds'>;
 
-export function answerOurs(question: Question): Ours {
-  const { module, slots, acceptors, ballots, values, symmetric = false, invariants } = question;
-  if (module === 'Voting') return voting({ ballots, values, quorums: majorities(acceptors) });
-  const result = explore(protocolOf(question), {
+export function answerOurs(query: Question): Ours {
+  const { module, slots, acceptors, ballots, values, symmetric = false, invariants } = query;
+  if (module === 'Voting')
+    return exploreVoting({ ballots, values, quorums: majorities(acceptors) });
+  const result = explore(protocolForQuery(query), {
     symmetry: !symmetric ? 'none' : slots === undefined ? 'full' : 'acceptors',
     properties: invariants.map((name) => propertyNamed(name)!),
   });
-  const broken = result.properties.find(({ holds }) => holds === false);
-  if (broken !== undefined)
-    return { kind: 'broken', invariant: broken.name, length: broken.run!.transitions.length };
+  const violation = result.properties.find(({ holds }) => holds === false);
+  if (violation !== undefined)
+    return { kind: 'broken', invariant: violation.name, length: violation.run!.transitions.length };
   return { kind: 'holds', distinct: result.distinct, depth: result.depth };
 }
 
-function protocolOf({
+function protocolForQuery({
   isRegister = false,
   slots,
   acceptors,
@@ -57,14 +58,16 @@ function protocolOf({
   return synodWith(mutantNamed(mutant.id)!, acceptors, ballots, values);
 }
 
-function voting(protocol: Voting): Ours {
+function exploreVoting(protocol: Voting): Ours {
   const { distinct, depth, properties } = exploreProtocol(votingProtocol(protocol), {
     maxStates: Infinity,
   });
-  const [broken] = properties
+  const [violation] = properties
     .flatMap(({ name, run }) =>
       run === undefined ? [] : [{ invariant: name, length: run.transitions.length }],
     )
-    .sort((one, other) => one.length - other.length);
-  return broken === undefined ? { kind: 'holds', distinct, depth } : { kind: 'broken', ...broken };
+    .sort((a, b) => a.length - b.length);
+  return violation === undefined
+    ? { kind: 'holds', distinct, depth }
+    : { kind: 'broken', ...violation };
 }

@@ -1,4 +1,7 @@
-/** What is asked of both: the bounds of spec/bugs.md, and every mutant in the smallest cluster that shows it. */
+/**
+ * The queries that both TLC and the engine run: the bounds of spec/bugs.md, and every mutant in the
+ * smallest cluster that exposes it.
+ */
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import type { Row } from './model.js';
@@ -6,9 +9,9 @@ import { replacedOperators } from './mutants.js';
 import { logRows } from './log-rows.js';
 import { registerRows } from './register-rows.js';
 
-type Size = readonly [acceptors: number, ballots: number, values: number];
+type SynodBounds = readonly [acceptors: number, ballots: number, values: number];
 
-const SYNOD: readonly Size[] = [
+const SYNOD_BOUNDS: readonly SynodBounds[] = [
   [1, 2, 1],
   [2, 2, 2],
   [2, 3, 2],
@@ -24,15 +27,15 @@ const SYNOD: readonly Size[] = [
   [4, 2, 2],
   [5, 2, 1],
 ];
-const SYMMETRIC: readonly Size[] = [
+const SYMMETRIC_BOUNDS: readonly SynodBounds[] = [
   [3, 2, 2],
   [3, 3, 2],
   [3, 3, 3],
   [4, 3, 2],
   [5, 2, 2],
 ];
-/** TLC finds some thousands of states a second. */
-const LARGE: readonly Size[] = [
+/** These are too large for TLC, which finds a few thousand states per second. */
+const LARGE_BOUNDS: readonly SynodBounds[] = [
   [3, 4, 1],
   [3, 4, 2],
   [4, 3, 1],
@@ -40,15 +43,15 @@ const LARGE: readonly Size[] = [
   [5, 2, 2],
   [5, 3, 1],
 ];
-const LARGE_SYMMETRIC: readonly Size[] = [
+const LARGE_SYMMETRIC_BOUNDS: readonly SynodBounds[] = [
   [3, 4, 2],
   [3, 5, 2],
   [4, 4, 2],
   [5, 3, 2],
   [7, 3, 2],
 ];
-const TOO_LARGE = 'not asked: TLC would need far more than two minutes';
-const VOTING: readonly Size[] = [
+const TOO_LARGE_REASON = 'not asked: TLC would need far more than two minutes';
+const VOTING_BOUNDS: readonly SynodBounds[] = [
   [3, 2, 2],
   [3, 3, 1],
   [3, 3, 2],
@@ -57,17 +60,17 @@ const VOTING: readonly Size[] = [
   [4, 3, 2],
   [3, 4, 2],
 ];
-const REFINED: readonly Size[] = [
+const REFINEMENT_BOUNDS: readonly SynodBounds[] = [
   [2, 2, 2],
   [3, 2, 1],
 ];
 
-const bounds = ([acceptors, ballots, values]: Size) => ({ acceptors, ballots, values });
-const sizeName = ([acceptors, ballots, values]: Size): string =>
+const toBounds = ([acceptors, ballots, values]: SynodBounds) => ({ acceptors, ballots, values });
+const formatBounds = ([acceptors, ballots, values]: SynodBounds): string =>
   `(${acceptors},${ballots},${values})`;
 
-/** Invariants of Synod.tla besides the one that a mutant is known to break. */
-const ALL = [
+/** The invariants of Synod.tla that are checked when no particular violation is expected. */
+const SYNOD_INVARIANTS = [
   'OneValuePerBallot',
   'VoteHasProposal',
   'VotesSafe',
@@ -77,30 +80,34 @@ const ALL = [
   'Agreement',
 ] as const;
 
-const synod = (size: Size, symmetric: boolean): Row => ({
-  name: `Synod ${sizeName(size)}${symmetric ? ' up to renaming' : ''}`,
-  question: { module: 'Synod', ...bounds(size), symmetric, invariants: ['Agreement'] },
+const synodRow = (size: SynodBounds, symmetric: boolean): Row => ({
+  name: `Synod ${formatBounds(size)}${symmetric ? ' up to renaming' : ''}`,
+  question: { module: 'Synod', ...toBounds(size), symmetric, invariants: ['Agreement'] },
 });
-const notAsked = (row: Row): Row => ({ ...row, notAsked: TOO_LARGE });
+const skipAsTooLarge = (row: Row): Row => ({ ...row, notAsked: TOO_LARGE_REASON });
 
-const correct: readonly Row[] = [
-  ...SYNOD.map((size) => synod(size, false)),
-  ...LARGE.map((size) => notAsked(synod(size, false))),
-  ...SYMMETRIC.map((size) => synod(size, true)),
-  ...LARGE_SYMMETRIC.map((size) => notAsked(synod(size, true))),
+const referenceRows: readonly Row[] = [
+  ...SYNOD_BOUNDS.map((size) => synodRow(size, false)),
+  ...LARGE_BOUNDS.map((size) => skipAsTooLarge(synodRow(size, false))),
+  ...SYMMETRIC_BOUNDS.map((size) => synodRow(size, true)),
+  ...LARGE_SYMMETRIC_BOUNDS.map((size) => skipAsTooLarge(synodRow(size, true))),
   {
     name: 'Synod (3,2,2), every invariant',
-    question: { module: 'Synod', ...bounds([3, 2, 2]), invariants: [...ALL, 'QuorumsIntersect'] },
+    question: {
+      module: 'Synod',
+      ...toBounds([3, 2, 2]),
+      invariants: [...SYNOD_INVARIANTS, 'QuorumsIntersect'],
+    },
   },
-  ...REFINED.map((size): Row => ({
-    name: `Synod ${sizeName(size)} refines Voting`,
-    question: { module: 'Synod', ...bounds(size), invariants: [], refines: 'RefinesVoting' },
+  ...REFINEMENT_BOUNDS.map((size): Row => ({
+    name: `Synod ${formatBounds(size)} refines Voting`,
+    question: { module: 'Synod', ...toBounds(size), invariants: [], refines: 'RefinesVoting' },
   })),
-  ...VOTING.map((size): Row => ({
-    name: `Voting ${sizeName(size)}`,
+  ...VOTING_BOUNDS.map((size): Row => ({
+    name: `Voting ${formatBounds(size)}`,
     question: {
       module: 'Voting',
-      ...bounds(size),
+      ...toBounds(size),
       invariants: ['OneValuePerBallot', 'VotesSafe', 'AtMostOneChosen'],
     },
   })),
@@ -108,7 +115,7 @@ const correct: readonly Row[] = [
     name: 'Voting (3,2,2) refines Consensus',
     question: {
       module: 'Voting',
-      ...bounds([3, 2, 2]),
+      ...toBounds([3, 2, 2]),
       invariants: [],
       refines: 'RefinesConsensus',
     },
@@ -116,19 +123,20 @@ const correct: readonly Row[] = [
 ];
 
 function mutantRows(): Row[] {
-  const replaced = replacedOperators();
+  const overridesByMutant = replacedOperators();
   return MUTANTS.filter(({ id }) => id !== 'H9').map(({ id, role }): Row => {
-    const known = smallestBounds(id);
-    if (known === undefined)
+    const knownBounds = smallestBounds(id);
+    if (knownBounds === undefined)
       throw new Error(
         `${id} has no bounds: write its smallest cluster into model/mutants/known-lengths.ts`,
       );
-    const operators = replaced.get(id);
+    const operators = overridesByMutant.get(id);
     const [acceptors, ballots, property] =
       role === 'legitimate'
         ? [3, 2, 'Agreement']
-        : [known.acceptors, known.ballots, known.property ?? 'Agreement'];
-    // Up to renaming, where no acceptor is asked who it is: otherwise TLC takes minutes.
+        : [knownBounds.acceptors, knownBounds.ballots, knownBounds.property ?? 'Agreement'];
+    // Use symmetry unless the mutant depends on an acceptor's identity. Without it TLC takes
+    // minutes.
     const symmetric = acceptors > 2 && id !== 'A19' && id !== 'A20';
     const question = {
       module: operators?.module ?? 'Synod',
@@ -136,11 +144,11 @@ function mutantRows(): Row[] {
       ballots,
       values: 2,
       symmetric,
-      invariants: role === 'legitimate' ? ALL : [property],
+      invariants: role === 'legitimate' ? SYNOD_INVARIANTS : [property],
       mutant: { id, ...(operators && { replaced: operators }) },
     };
     return {
-      name: `${id} ${sizeName([acceptors, ballots, 2])}`,
+      name: `${id} ${formatBounds([acceptors, ballots, 2])}`,
       question,
       ...(property === 'FreshBallotDecides' && {
         notAsked: 'what may still happen is no invariant: see paxcheck explore',
@@ -149,4 +157,9 @@ function mutantRows(): Row[] {
   });
 }
 
-export const rows = (): Row[] => [...correct, ...mutantRows(), ...registerRows(), ...logRows()];
+export const rows = (): Row[] => [
+  ...referenceRows,
+  ...mutantRows(),
+  ...registerRows(),
+  ...logRows(),
+];

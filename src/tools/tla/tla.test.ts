@@ -18,34 +18,34 @@ import { rows } from './rows.js';
 import { read } from './tlc.js';
 import { parseTla } from './values.js';
 
-const replaced = replacedOperators();
+const overridesByMutant = replacedOperators();
 
 describe('the mutants of spec/tla', () => {
-  it('are those of the catalogue, but for quorums, which are sizes, and for what is the reference', () => {
-    const known = MUTANTS.filter(({ id, role }) => role !== 'quorum' && id !== 'H9').map(
+  it('match the catalogue, except for quorum mutants and H9, which need no override', () => {
+    const expectedIds = MUTANTS.filter(({ id, role }) => role !== 'quorum' && id !== 'H9').map(
       ({ id }) => id,
     );
-    expect([...replaced.keys()].sort()).toEqual([...known].sort());
+    expect([...overridesByMutant.keys()].sort()).toEqual([...expectedIds].sort());
   });
 
-  it('have an operator for each mutant of registers, but for quorums and the reference', () => {
-    const known = REGISTER_MUTANTS.filter(({ id, role }) => role !== 'quorum' && id !== 'H9').map(
-      ({ id }) => id,
-    );
-    expect([...replacedInRegisters().keys()].sort()).toEqual([...known].sort());
+  it('cover every register mutant, except for quorum mutants and H9', () => {
+    const expectedIds = REGISTER_MUTANTS.filter(
+      ({ id, role }) => role !== 'quorum' && id !== 'H9',
+    ).map(({ id }) => id);
+    expect([...replacedInRegisters().keys()].sort()).toEqual([...expectedIds].sort());
     expect(replacedInRegisters().get('A9')!.operators).toEqual({
       Reported: 'Register_A9_Reported',
     });
   });
 
-  it('have an operator for each mutant of logs that goes wrong', () => {
+  it('cover every faulty replicated log mutant', () => {
     expect([...replacedInLogs().keys()]).toEqual(
       LOG_MUTANTS.filter(({ breaks }) => breaks !== 'nothing').map(({ id }) => id),
     );
   });
 
-  it('replace operators that Synod.tla, Register.tla or Log.tla has, and take as many arguments', () => {
-    const synod = ['Synod', 'Register', 'Log']
+  it('override operators of Synod.tla, Register.tla or Log.tla with the same arity', () => {
+    const baseModulesText = ['Synod', 'Register', 'Log']
       .map((module) => readFileSync(moduleFile(module), 'utf8'))
       .join('\n');
     const arity = (text: string, name: string): number | undefined => {
@@ -54,16 +54,19 @@ describe('the mutants of spec/tla', () => {
     };
     const text = MODULE_FILES.map((file) => readFileSync(file, 'utf8')).join('\n');
     for (const { operators } of [
-      ...replaced.values(),
+      ...overridesByMutant.values(),
       ...replacedInRegisters().values(),
       ...replacedInLogs().values(),
     ]) {
-      for (const [operator, by] of Object.entries(operators))
-        expect([by, arity(text, by)]).toEqual([by, arity(synod, operator) ?? 'no such operator']);
+      for (const [operator, replacement] of Object.entries(operators))
+        expect([replacement, arity(text, replacement)]).toEqual([
+          replacement,
+          arity(baseModulesText, operator) ?? 'no such operator',
+        ]);
     }
   });
 
-  it('are asked with their operators and quorums', () => {
+  it('get their overrides and quorum sizes in the TLC configuration', () => {
     const text = (name: string): string =>
       configText(
         rows().find((row) => row.name === name || row.name.startsWith(`${name} (`))!.question,
@@ -80,7 +83,7 @@ describe('the mutants of spec/tla', () => {
   });
 });
 
-describe('what TLC prints', () => {
+describe("TLC's output", () => {
   it.each([
     ['{1, 2}', [1, 2]],
     [
@@ -89,15 +92,18 @@ describe('what TLC prints', () => {
     ],
     ['(a1 :> {<<1, v1>>} @@ a2 :> {})', { a1: [[1, 'v1']], a2: [] }],
     ['-7', -7],
-  ])('is read: %s', (text, value) => {
+  ])('parses as a value: %s', (text, value) => {
     expect(parseTla(text)).toEqual(value);
   });
 
-  it.each(['{1, 2', '[a |-> ]', '1 2', '', '{1 2}', '#'])('or refused: %s', (text) => {
-    expect(() => parseTla(text)).toThrow(SyntaxError);
-  });
+  it.each(['{1, 2', '[a |-> ]', '1 2', '', '{1 2}', '#'])(
+    'is rejected if it is not a valid value: %s',
+    (text) => {
+      expect(() => parseTla(text)).toThrow(SyntaxError);
+    },
+  );
 
-  it('is an answer', () => {
+  it('parses as a success, a violation or a failure', () => {
     expect(
       read(
         'Model checking completed. No error has been found.\n23,563 states generated, 3,921 distinct states found, 0 states left on queue.\nThe depth of the complete state graph search is 17.\n',
@@ -117,7 +123,7 @@ describe('what TLC prints', () => {
       why: 'Error: something else',
     });
     expect(read('', 'no java', 2)).toEqual({ kind: 'failed', why: 'no java' });
-    // Not all of the space: states are left.
+    // The search is incomplete, because states are left on the queue.
     expect(
       read(
         'No error has been found.\n9 states generated, 8 distinct states found, 1 states left on queue.\nThe depth of the complete state graph search is 3.\n',
@@ -128,8 +134,8 @@ describe('what TLC prints', () => {
   });
 });
 
-describe('a comparison', () => {
-  const ours = { kind: 'holds', distinct: 25, depth: 9 } as const;
+describe('comparing results', () => {
+  const engineResult = { kind: 'holds', distinct: 25, depth: 9 } as const;
   it.each([
     [{ kind: 'holds', distinct: 25, generated: 82, depth: 9, seconds: 1 }, true],
     [{ kind: 'holds', distinct: 24, generated: 82, depth: 9, seconds: 1 }, false],
@@ -137,50 +143,56 @@ describe('a comparison', () => {
     [{ kind: 'broken', invariant: 'Agreement', length: 8, seconds: 1 }, false],
     [{ kind: 'failed', why: 'no memory' }, false],
     [{ kind: 'not finished', seconds: 120 }, null],
-  ] as const)('with %j', (tlc, agrees) => {
-    expect(compare('x', ours, tlc).agrees).toBe(agrees);
+  ] as const)('requires the same states and depth, given TLC result %j', (tlc, agrees) => {
+    expect(compare('x', engineResult, tlc).agrees).toBe(agrees);
   });
 
-  it('of shortest runs asks for the invariant and the length', () => {
-    const broken = { kind: 'broken', invariant: 'Agreement', length: 8 } as const;
-    expect(compare('x', broken, { ...broken, seconds: 1 }).agrees).toBe(true);
-    expect(compare('x', broken, { ...broken, length: 9, seconds: 1 }).agrees).toBe(false);
-    expect(compare('x', broken, { ...broken, invariant: 'Validity', seconds: 1 }).agrees).toBe(
-      false,
-    );
+  it('requires the same invariant and length for counterexamples', () => {
+    const violation = { kind: 'broken', invariant: 'Agreement', length: 8 } as const;
+    expect(compare('x', violation, { ...violation, seconds: 1 }).agrees).toBe(true);
+    expect(compare('x', violation, { ...violation, length: 9, seconds: 1 }).agrees).toBe(false);
+    expect(
+      compare('x', violation, { ...violation, invariant: 'Validity', seconds: 1 }).agrees,
+    ).toBe(false);
   });
 });
 
-describe('graphs (A=1 B=1 V=1)', () => {
-  const nobody =
+describe('state graphs (A=1 B=1 V=1)', () => {
+  const idleAcceptorLabel =
     '/\\\\ memory = <<[promised |-> 0, vote |-> [ballot |-> 0, value |-> None]]>>\\n/\\\\ promises = {}\\n/\\\\ accepts = {}\\n/\\\\ votes = {}\\n/\\\\ nacks = {}\\n/\\\\ prepares = ';
-  const dump = `strict digraph DiskGraph {\n1 [label="${nobody}{}",style = filled]\n1 -> 1 [label="Crash"];\n1 -> -2 [label="Prepare"];\n-2 [label="${nobody}{1}"];\n}`;
+  const dump = `strict digraph DiskGraph {\n1 [label="${idleAcceptorLabel}{}",style = filled]\n1 -> 1 [label="Crash"];\n1 -> -2 [label="Prepare"];\n-2 [label="${idleAcceptorLabel}{1}"];\n}`;
 
-  it('are read from a dump, without steps that lead nowhere', () => {
+  it('are parsed from a dump, without self-loops', () => {
     const { states, edges } = readDump(dump);
     expect([states.size, edges.size]).toEqual([2, 1]);
-    const ours = ourGraph({ acceptors: 1, ballots: 1, values: 1 });
+    const engineResult = ourGraph({ acceptors: 1, ballots: 1, values: 1 });
     expect(
-      [...states].every((state) => ours.states.has(state)) &&
-        [...edges].every((one) => ours.edges.has(one)),
+      [...states].every((state) => engineResult.states.has(state)) &&
+        [...edges].every((edge) => engineResult.edges.has(edge)),
     ).toBe(true);
   });
 
-  it('differ where one of them lacks a state or an edge', () => {
-    const ours = ourGraph({ acceptors: 1, ballots: 1, values: 1 });
-    expect(differences(ours, ours)).toEqual([]);
-    const [state] = [...ours.states];
-    const [edge] = [...ours.edges];
-    expect(differences(ours, { ...ours, states: new Set([...ours.states].slice(1)) })).toEqual([
-      `only ours: ${state}`,
-    ]);
-    expect(differences({ ...ours, edges: new Set([...ours.edges].slice(1)) }, ours)).toEqual([
-      `only TLC: ${edge}`,
-    ]);
+  it('differ if one lacks a state or an edge', () => {
+    const engineResult = ourGraph({ acceptors: 1, ballots: 1, values: 1 });
+    expect(differences(engineResult, engineResult)).toEqual([]);
+    const [state] = [...engineResult.states];
+    const [edge] = [...engineResult.edges];
+    expect(
+      differences(engineResult, {
+        ...engineResult,
+        states: new Set([...engineResult.states].slice(1)),
+      }),
+    ).toEqual([`only ours: ${state}`]);
+    expect(
+      differences(
+        { ...engineResult, edges: new Set([...engineResult.edges].slice(1)) },
+        engineResult,
+      ),
+    ).toEqual([`only TLC: ${edge}`]);
   });
 });
 
-describe('what was recorded (spec/tla/results.json)', () => {
+describe('the recorded comparisons (spec/tla/results.json)', () => {
   const recorded = JSON.parse(
     readFileSync(new URL('../../../spec/tla/results.json', import.meta.url), 'utf8'),
   ) as {
@@ -198,7 +210,7 @@ describe('what was recorded (spec/tla/results.json)', () => {
   };
   const byName = new Map(rows().map((row) => [row.name, row]));
 
-  it('has every question, and no difference', () => {
+  it('cover every query and show no difference', () => {
     expect(recorded.rows.map(({ name }) => name)).toEqual([...byName.keys()]);
     expect(recorded.rows.filter(({ agrees }) => agrees === false)).toEqual([]);
     expect(recorded.rows.filter(({ agrees }) => agrees === true).length).toBeGreaterThan(60);
@@ -214,7 +226,7 @@ describe('what was recorded (spec/tla/results.json)', () => {
             ((tlc.distinct ?? 0) < 5_000 && (tlc.length ?? 0) < 10)),
       )
       .map((row) => [row.name, row] as const),
-  )('is what our engine finds: %s', (name, { tlc }) => {
+  )('match the current engine: %s', (name, { tlc }) => {
     expect(tlc).toMatchObject(answerOurs(byName.get(name)!.question));
   });
 });

@@ -1,6 +1,7 @@
 /**
- * `npm run tla`: TLC and our engine, asked the same. The questions are in rows.ts; tlc.ts and ours.ts ask them, comparison.ts holds
- * the answers to each other, and graphs.ts compares whole graphs of states.
+ * `npm run tla`: runs the same queries on TLC and the engine. rows.ts lists the queries, tlc.ts and
+ * engine-query.ts run them, comparison.ts compares the results, and graphs.ts compares whole state
+ * graphs.
  */
 import { Command, CommanderError } from '@commander-js/extra-typings';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -19,7 +20,7 @@ import { rows } from './rows.js';
 import { ask } from './tlc.js';
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
-const RECORD = fileURLToPath(new URL('../../../spec/tla/results.json', import.meta.url));
+const RESULTS_FILE = fileURLToPath(new URL('../../../spec/tla/results.json', import.meta.url));
 
 const command = new Command('npm run tla --')
   .description('Asks TLC and our engine the same, and compares states, depth and shortest runs')
@@ -46,48 +47,49 @@ const command = new Command('npm run tla --')
 async function main(): Promise<number> {
   const options = command.parse().opts();
   const jar = jarFile(options.tlc);
-  const missing = missingTlc(jar);
-  if (missing !== undefined) {
-    process.stderr.write(`TLC: ${missing}\nWhat it said elsewhere: spec/tla/results.json\n`);
+  const missingTools = missingTlc(jar);
+  if (missingTools !== undefined) {
+    process.stderr.write(`TLC: ${missingTools}\nWhat it said elsewhere: spec/tla/results.json\n`);
     return EXIT.badInput;
   }
-  const workshop = new Workshop();
+  const tempDirs = new Workshop();
   try {
-    const recorded = JSON.parse(readFileSync(RECORD, 'utf8')) as Recorded;
-    const known = new Map(recorded.rows.map((row) => [row.name, row]));
-    const isOpen = (name: string): boolean =>
-      known.get(name)?.tlc === undefined || known.get(name)!.tlc!.kind === 'not finished';
-    const asked = rows().filter(
+    const recorded = JSON.parse(readFileSync(RESULTS_FILE, 'utf8')) as Recorded;
+    const recordedByName = new Map(recorded.rows.map((row) => [row.name, row]));
+    const isUnfinished = (name: string): boolean =>
+      recordedByName.get(name)?.tlc === undefined ||
+      recordedByName.get(name)!.tlc!.kind === 'not finished';
+    const selectedQueries = rows().filter(
       ({ name }) =>
-        name.startsWith(options.only ?? '') && (options.unfinished !== true || isOpen(name)),
+        name.startsWith(options.only ?? '') && (options.unfinished !== true || isUnfinished(name)),
     );
-    const found = [];
-    for (const row of asked) {
-      const comparison = await compareRow(row, jar, workshop.newFolder(), options.seconds);
+    const comparisons = [];
+    for (const row of selectedQueries) {
+      const comparison = await compareRow(row, jar, tempDirs.newFolder(), options.seconds);
       print(lineOf(comparison));
-      found.push(comparison);
+      comparisons.push(comparison);
     }
     const graphs =
       options.only === undefined && options.unfinished !== true
-        ? await compareGraphs(jar, workshop, options.seconds)
+        ? await compareGraphs(jar, tempDirs, options.seconds)
         : [];
     if (options.record === true) {
-      for (const row of found) known.set(row.name, row);
-      const all = rows().flatMap(({ name }) => known.get(name) ?? []);
+      for (const row of comparisons) recordedByName.set(row.name, row);
+      const allRows = rows().flatMap(({ name }) => recordedByName.get(name) ?? []);
       writeFileSync(
-        RECORD,
-        `${JSON.stringify({ tlc: tlcVersion(jar), seconds: options.seconds, rows: all, graphs: graphs.length > 0 ? graphs : recorded.graphs }, null, 1)}\n`,
+        RESULTS_FILE,
+        `${JSON.stringify({ tlc: tlcVersion(jar), seconds: options.seconds, rows: allRows, graphs: graphs.length > 0 ? graphs : recorded.graphs }, null, 1)}\n`,
       );
     }
-    const wrong =
-      found.filter(({ agrees }) => agrees === false).length +
+    const mismatchCount =
+      comparisons.filter(({ agrees }) => agrees === false).length +
       graphs.filter(({ same }) => !same).length;
     print(
-      `${found.filter(({ agrees }) => agrees === true).length} agree, ${wrong} differ, ${found.filter(({ agrees }) => agrees === null).length} not compared`,
+      `${comparisons.filter(({ agrees }) => agrees === true).length} agree, ${mismatchCount} differ, ${comparisons.filter(({ agrees }) => agrees === null).length} not compared`,
     );
-    return wrong === 0 ? EXIT.done : EXIT.wrong;
+    return mismatchCount === 0 ? EXIT.done : EXIT.wrong;
   } finally {
-    workshop.clear();
+    tempDirs.clear();
   }
 }
 
@@ -112,26 +114,26 @@ async function compareRow(
 
 async function compareGraphs(
   jar: string,
-  workshop: Workshop,
+  tempDirs: Workshop,
   maxSeconds: number,
 ): Promise<{ readonly name: string; readonly same: boolean }[]> {
-  const found = [];
+  const comparisons = [];
   for (const [acceptors, ballots, values] of [
     [2, 2, 2],
     [3, 2, 1],
     [3, 2, 2],
   ] as const) {
     const name = `Synod (${acceptors},${ballots},${values})`;
-    const different = await graphsDiffer(
-      { jar, folder: workshop.newFolder(), maxSeconds },
+    const differences = await graphsDiffer(
+      { jar, folder: tempDirs.newFolder(), maxSeconds },
       { acceptors, ballots, values },
     );
     print(
-      `graph of ${name}: ${different.length === 0 ? 'the same, state by state and edge by edge' : different.slice(0, 3).join('; ')}`,
+      `graph of ${name}: ${differences.length === 0 ? 'the same, state by state and edge by edge' : differences.slice(0, 3).join('; ')}`,
     );
-    found.push({ name, same: different.length === 0 });
+    comparisons.push({ name, same: differences.length === 0 });
   }
-  return found;
+  return comparisons;
 }
 
 try {

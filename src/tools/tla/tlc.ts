@@ -1,4 +1,4 @@
-/** TLC, asked one question. */
+/** Runs one query on TLC and parses its output. */
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Stopwatch } from '../bench/stopwatch.js';
@@ -8,7 +8,10 @@ import type { Question } from './model.js';
 import { configText } from './model.js';
 import { MODULE_FILES } from './mutants.js';
 
-/** `seconds` are CPU time: TLC on a busy machine takes no more of it. Absent where nobody could tell. */
+/**
+ * TLC's result. `seconds` is CPU time, which does not grow on a busy machine, and is absent if it
+ * could not be measured. For an unfinished run it is wall-clock time.
+ */
 export type Answer =
   | {
       readonly kind: 'holds';
@@ -17,7 +20,10 @@ export type Answer =
       readonly depth: number;
       readonly seconds?: number;
     }
-  /** `length`: of the run to the state in which the invariant is broken; TLC goes breadth first, so it is a shortest one. */
+  /**
+   * `length` is that of the counterexample, which is a shortest one because TLC searches breadth
+   * first.
+   */
   | {
       readonly kind: 'broken';
       readonly invariant: string;
@@ -29,45 +35,48 @@ export type Answer =
 
 export interface Tlc {
   readonly jar: string;
-  /** An empty folder for what it reads and writes. */
+  /** An empty folder for TLC's input and output. */
   readonly folder: string;
   readonly maxSeconds: number;
 }
 
-/** Asks; never rejects because of what TLC does. */
+/** Runs the query. A TLC failure or timeout is returned as a result, not thrown. */
 export async function ask(
   { jar, folder, maxSeconds }: Tlc,
-  question: Question,
-  more: readonly string[] = [],
+  query: Question,
+  extraArgs: readonly string[] = [],
 ): Promise<Answer> {
   await Promise.all(MODULE_FILES.map((file) => copyFile(file, join(folder, basename(file)))));
-  await writeFile(join(folder, 'question.cfg'), configText(question));
+  await writeFile(join(folder, 'question.cfg'), configText(query));
   const args = tlcArguments(
     jar,
     folder,
     join(folder, 'question.cfg'),
-    join(folder, `${question.module}.tla`),
-    more,
+    join(folder, `${query.module}.tla`),
+    extraArgs,
   );
-  const { output, complaint, tooSlow, seconds, cpuSeconds } = await new Stopwatch(
-    folder,
-    maxSeconds,
-  ).run({ command: 'java', args, read: () => undefined });
-  return tooSlow ? { kind: 'not finished', seconds } : read(output, complaint, cpuSeconds);
+  const {
+    output,
+    complaint: stderrTail,
+    tooSlow,
+    seconds,
+    cpuSeconds,
+  } = await new Stopwatch(folder, maxSeconds).run({ command: 'java', args, read: () => undefined });
+  return tooSlow ? { kind: 'not finished', seconds } : read(output, stderrTail, cpuSeconds);
 }
 
-/** The state graph, as TLC writes it for Graphviz. */
-export async function dumpedGraph(tlc: Tlc, question: Question): Promise<string> {
-  const answer = await ask(tlc, question, [
+/** Returns the state graph in the DOT format that TLC dumps. */
+export async function dumpedGraph(tlc: Tlc, query: Question): Promise<string> {
+  const outcome = await ask(tlc, query, [
     '-dump',
     'dot,actionlabels',
     join(tlc.folder, 'graph.dot'),
   ]);
-  if (answer.kind !== 'holds') throw new Error(`TLC did not finish: ${JSON.stringify(answer)}`);
+  if (outcome.kind !== 'holds') throw new Error(`TLC did not finish: ${JSON.stringify(outcome)}`);
   return readFile(join(tlc.folder, 'graph.dot'), 'utf8');
 }
 
-export function read(output: string, complaint: string, cpuSeconds?: number): Answer {
+export function read(output: string, stderrTail: string, cpuSeconds?: number): Answer {
   const seconds = cpuSeconds === undefined ? {} : { seconds: cpuSeconds };
   const invariant = /^Error: Invariant (\w+) is violated/m.exec(output)?.[1];
   if (invariant !== undefined)
@@ -84,7 +93,7 @@ export function read(output: string, complaint: string, cpuSeconds?: number): An
   if (!output.includes('No error has been found') || counts === null || depth === undefined)
     return {
       kind: 'failed',
-      why: (/^Error: .*$/m.exec(output)?.[0] ?? complaint) || output.slice(-300),
+      why: (/^Error: .*$/m.exec(output)?.[0] ?? stderrTail) || output.slice(-300),
     };
   const [generated, distinct] = [counts[1]!, counts[2]!].map((text) =>
     Number(text.replaceAll(',', '')),

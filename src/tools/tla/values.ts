@@ -1,19 +1,22 @@
-/** Values as TLC prints them: sets, tuples, records, functions, numbers and names. */
+/** Parses values as TLC prints them: sets, tuples, records, functions, numbers and names. */
 
 export type TlaValue =
   number | string | readonly TlaValue[] | { readonly [field: string]: TlaValue };
 
-/** Sets and tuples become lists, records and functions objects. Throws SyntaxError for anything else. */
+/**
+ * Parses a value. Sets and tuples become arrays, and records and functions become objects. Throws
+ * SyntaxError on invalid input.
+ */
 export function parseTla(text: string): TlaValue {
-  const reader = new Reader(text);
-  const value = reader.value();
-  reader.end();
+  const parser = new TlaValueParser(text);
+  const value = parser.value();
+  parser.end();
   return value;
 }
 
 const TOKEN = /\s*(<<|>>|\|->|:>|@@|[{}[\](),]|-?\d+|\w+|"[^"]*")/y;
 
-class Reader {
+class TlaValueParser {
   private at = 0;
 
   constructor(private readonly text: string) {}
@@ -40,32 +43,32 @@ class Reader {
       throw new SyntaxError(`the end expected, got "${this.text.slice(this.at, this.at + 20)}"`);
   }
 
-  private list(close: string): TlaValue[] {
+  private list(closingToken: string): TlaValue[] {
     const members: TlaValue[] = [];
-    while (this.peek() !== close) {
+    while (this.peek() !== closingToken) {
       if (members.length > 0) this.expect(',');
       members.push(this.value());
     }
-    this.expect(close);
+    this.expect(closingToken);
     return members;
   }
 
-  private fields(arrow: string, comma: string, close: string): Record<string, TlaValue> {
+  private fields(arrow: string, separator: string, closingToken: string): Record<string, TlaValue> {
     const fields: [string, TlaValue][] = [];
-    while (this.peek() !== close) {
-      if (fields.length > 0) this.expect(comma);
+    while (this.peek() !== closingToken) {
+      if (fields.length > 0) this.expect(separator);
       const name = this.next();
       this.expect(arrow);
       fields.push([name, this.value()]);
     }
-    this.expect(close);
+    this.expect(closingToken);
     return Object.fromEntries(fields);
   }
 
   private peek(): string {
-    const before = this.at;
+    const savedPosition = this.at;
     const token = this.next();
-    this.at = before;
+    this.at = savedPosition;
     return token;
   }
 
@@ -78,8 +81,9 @@ class Reader {
     return token;
   }
 
-  private expect(wanted: string): void {
+  private expect(expectedToken: string): void {
     const token = this.next();
-    if (token !== wanted) throw new SyntaxError(`"${wanted}" expected, got "${token}"`);
+    if (token !== expectedToken)
+      throw new SyntaxError(`"${expectedToken}" expected, got "${token}"`);
   }
 }

@@ -1,5 +1,6 @@
 /**
- * The inner loops of the engine, each beside its slow twin where it has one, and in turn; sample.ts has the states that they run on.
+ * Microbenchmarks of the engine's inner loops, each next to its simpler version if it has one.
+ * sample.ts provides the states that they run on.
  */
 import { synod } from '../../../../model/synod.js';
 import { PROPERTIES } from '../../../../model/properties/invariants.js';
@@ -21,147 +22,166 @@ import { randomSequence } from '../../../base/random.js';
 import { entriesOf, successorSample } from './sample.js';
 
 export interface MicroResult {
-  /** The same in every version. */
+  /** An id that is stable across versions. */
   readonly id: string;
+  /** The unit of work that a sample refers to. */
   readonly per: string;
-  /** Nanoseconds. */
+  /** The nanoseconds per unit in each sample. */
   readonly samples: readonly number[];
 }
 
-interface Loop {
+interface MicroBenchmark {
   readonly id: string;
   readonly per: string;
-  /** Does it all once; returns how many units that were. Throws if what came out is not right. */
+  /**
+   * Runs the loop once and returns the number of units processed. Throws if the result is wrong.
+   */
   readonly run: () => number;
 }
 
-const BATCH = 256;
-const KEYS = 1 << 19;
-const STATES = 20_000;
+const BATCH_SIZE = 256;
+const KEY_COUNT = 1 << 19;
+const SAMPLE_STATES = 20_000;
 
-function tableLoops(): Loop[] {
+function tableLoops(): MicroBenchmark[] {
   const random = randomSequence(1);
-  // As in the table: the upper eight bits of the last word are its own.
-  const keys = Uint32Array.from({ length: KEYS * 2 }, (_, at) =>
-    at % 2 === 0 ? random() : random() >>> 8,
+  // The top eight bits of the last word are reserved for the table's tag.
+  const keys = Uint32Array.from({ length: KEY_COUNT * 2 }, (_, index) =>
+    index % 2 === 0 ? random() : random() >>> 8,
   );
-  const fresh = new Int32Array(BATCH);
-  const fill = (add: 'addAll' | 'addAnyWidth') => (): number => {
+  const newIndices = new Int32Array(BATCH_SIZE);
+  const fillTableWith = (methodName: 'addAll' | 'addAnyWidth') => (): number => {
     const table = new StateTable(2, false);
-    for (let at = 0; at < KEYS; at += BATCH)
-      table[add](keys.subarray(at * 2, (at + BATCH) * 2), BATCH, 1, fresh);
-    return mustBe(KEYS, table.size);
+    for (let index = 0; index < KEY_COUNT; index += BATCH_SIZE)
+      table[methodName](
+        keys.subarray(index * 2, (index + BATCH_SIZE) * 2),
+        BATCH_SIZE,
+        1,
+        newIndices,
+      );
+    return assertCount(KEY_COUNT, table.size);
   };
   return [
-    { id: 'table insert', per: 'random state', run: fill('addAll') },
-    { id: 'table insert, any width', per: 'random state', run: fill('addAnyWidth') },
+    { id: 'table insert', per: 'random state', run: fillTableWith('addAll') },
+    { id: 'table insert, any width', per: 'random state', run: fillTableWith('addAnyWidth') },
   ];
 }
 
-function canonicalLoop(space: Space, places: readonly Place[]): Loop {
+function canonicalLoop(space: Space, sampleStates: readonly Place[]): MicroBenchmark {
   const rows = new Int32Array(space.tables.length);
   return {
     id: 'canonical form',
     per: 'successor, A5 B3 V2 full',
     run: () => {
-      for (const place of places) {
-        rows.set(place.rows);
-        space.canonical.apply(place.sent, rows);
+      for (const state of sampleStates) {
+        rows.set(state.rows);
+        space.canonical.apply(state.sent, rows);
       }
-      return places.length;
+      return sampleStates.length;
     },
   };
 }
 
-const SEARCHED = 185_369;
+const EXPECTED_STATES = 185_369;
 
-function successorLoops(): Loop[] {
+function successorLoops(): MicroBenchmark[] {
   const space = spaceOf(synod(3, 3, 2), 'none', []);
-  const places = successorSample(space, STATES);
+  const sampleStates = successorSample(space, SAMPLE_STATES);
   return [
     {
       id: 'search',
       per: 'state, A3 B3 V2 none',
       run: () =>
-        mustBe(SEARCHED, toItsEnd(new Search({ space, goal: { properties: [] } }).run()).distinct),
+        assertCount(
+          EXPECTED_STATES,
+          toItsEnd(new Search({ space, goal: { properties: [] } }).run()).distinct,
+        ),
     },
-    { id: 'sweep', per: 'state, A3 B3 V2 none', run: () => mustBe(SEARCHED, swept(space)) },
+    {
+      id: 'sweep',
+      per: 'state, A3 B3 V2 none',
+      run: () => assertCount(EXPECTED_STATES, countBySweeping(space)),
+    },
     {
       id: 'successorsOf',
       per: 'state, A3 B3 V2 none',
       run: () => {
-        for (const { sent, rows } of places) successorsOf(space, sent, rows);
-        return places.length;
+        for (const { sent: sentMessages, rows } of sampleStates)
+          successorsOf(space, sentMessages, rows);
+        return sampleStates.length;
       },
     },
   ];
 }
 
-function swept(space: Space): number {
+function countBySweeping(space: Space): number {
   const sweep = new Sweep(space, { properties: [] }, sheetsOf(space, Infinity)!);
   return sweep.sum([toItsEnd(sweep.run())]).result.distinct;
 }
 
-function checkLoops(space: Space, places: readonly Place[]): Loop[] {
-  const [together, marks] = [allHold(space), noMarks(space)];
+function checkLoops(space: Space, sampleStates: readonly Place[]): MicroBenchmark[] {
+  const [combinedCheck, masks] = [allHold(space), noMarks(space)];
   const checks = PROPERTIES.filter(
     (property) => property.kind === 'state' && isAnsweredTogether(space, property),
   ).map((property) => checkOf(space, property));
-  const states = places.map((place) => ({ place, ...entriesOf(space, place) }));
+  const states = sampleStates.map((state) => ({ place: state, ...entriesOf(space, state) }));
   const per = 'state, A5 B3 V2 full';
   return [
     {
       id: 'all invariants',
       per,
       run: () =>
-        mustBe(
+        assertCount(
           states.length,
-          states.filter(({ sent, entries }) => together(sent, mark(space, entries, marks))).length,
+          states.filter(({ sent: sentMessages, entries }) =>
+            combinedCheck(sentMessages, mark(space, entries, masks)),
+          ).length,
         ),
     },
     {
       id: 'all invariants, one by one',
       per,
       run: () =>
-        mustBe(
+        assertCount(
           states.length,
-          states.filter(({ place: { sent, rows } }) => checks.every((check) => check(sent, rows)))
-            .length,
+          states.filter(({ place: { sent: sentMessages, rows } }) =>
+            checks.every((check) => check(sentMessages, rows)),
+          ).length,
         ),
     },
   ];
 }
 
-function mustBe(expected: number, count: number): number {
+function assertCount(expected: number, count: number): number {
   if (count !== expected)
     throw new Error(`an inner loop came to ${count} where ${expected} is right`);
   return count;
 }
 
-/** Short loops are repeated until the clock can tell. */
-const LEAST_MS = 50;
+/** Short loops are repeated for at least this long, so that the clock can measure them. */
+const MIN_SAMPLE_MS = 50;
 
-function timeOf({ run }: Loop): number {
-  const started = performance.now();
+function nanosecondsPerUnit({ run }: MicroBenchmark): number {
+  const startTime = performance.now();
   let units = 0;
-  while (performance.now() - started < LEAST_MS) units += run();
-  return ((performance.now() - started) * 1e6) / units;
+  while (performance.now() - startTime < MIN_SAMPLE_MS) units += run();
+  return ((performance.now() - startTime) * 1e6) / units;
 }
 
-/** So many samples of each, in turn, after one that warms up. */
-export function microTimes(samples: number, say: (line: string) => void): MicroResult[] {
-  say('inner loops ...');
+/** Takes `samples` interleaved samples of each loop, after one warm-up round. */
+export function microTimes(samples: number, log: (line: string) => void): MicroResult[] {
+  log('inner loops ...');
   const space = spaceOf(synod(5, 3, 2), 'full', []);
-  const places = successorSample(space, STATES);
+  const sampleStates = successorSample(space, SAMPLE_STATES);
   const loops = [
     ...tableLoops(),
-    canonicalLoop(space, places),
+    canonicalLoop(space, sampleStates),
     ...successorLoops(),
-    ...checkLoops(space, places),
+    ...checkLoops(space, sampleStates),
   ];
   const times = loops.map((): number[] => []);
-  for (const loop of loops) timeOf(loop);
+  for (const loop of loops) nanosecondsPerUnit(loop);
   for (let round = 0; round < samples; round++)
-    loops.forEach((loop, index) => times[index]!.push(timeOf(loop)));
+    loops.forEach((loop, index) => times[index]!.push(nanosecondsPerUnit(loop)));
   return loops.map(({ id, per }, index) => ({ id, per, samples: times[index]! }));
 }

@@ -1,6 +1,6 @@
 /**
- * Our own code as users get it: built, and from the sources as they are now. What is measured is a copy, so that somebody
- * who builds or edits at the same time does not change it under the clock.
+ * Provides a build of the current sources, as users would get it. The benchmark measures a copy, so
+ * that a concurrent build or edit cannot affect it.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, readdirSync, statSync, symlinkSync } from 'node:fs';
@@ -10,23 +10,23 @@ import { ToolError } from './tools.js';
 
 export const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
 export const MAIN = 'dist/src/cli/main.js';
-const SOURCES = ['model', 'src', 'conformance', 'spec/schema'];
-const NOT_BUILT = join('src', 'bench') + sep;
+const SOURCE_FOLDERS = ['model', 'src', 'conformance', 'spec/schema'];
+const UNSHIPPED_PREFIX = join('src', 'tools') + sep;
 
-/** Milliseconds since 1970; 0 if it is not there. */
-const changedAt = (file: string): number =>
+/** Returns the file's modification time in milliseconds, or 0 if it does not exist. */
+const modifiedAtMs = (file: string): number =>
   statSync(join(ROOT, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
-function lastChange(): number {
-  const files = SOURCES.flatMap((folder) =>
+function latestSourceChangeMs(): number {
+  const files = SOURCE_FOLDERS.flatMap((folder) =>
     readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((file) =>
       join(folder, file),
     ),
   );
   return Math.max(
     ...files
-      .filter((file) => !file.startsWith(NOT_BUILT) && !file.endsWith('.test.ts'))
-      .map(changedAt),
+      .filter((file) => !file.startsWith(UNSHIPPED_PREFIX) && !file.endsWith('.test.ts'))
+      .map(modifiedAtMs),
   );
 }
 
@@ -40,15 +40,18 @@ function compileInto(folder: string): void {
   }
 }
 
-/** Puts a built copy into the empty folder; returns the file to run. Throws ToolError if the sources do not compile. */
-export function builtCopy(folder: string, say: (line: string) => void): string {
-  if (changedAt(MAIN) >= lastChange())
+/**
+ * Puts a built copy into the empty folder and returns its entry file. Throws ToolError if the
+ * sources do not compile.
+ */
+export function builtCopy(folder: string, log: (line: string) => void): string {
+  if (modifiedAtMs(MAIN) >= latestSourceChangeMs())
     cpSync(join(ROOT, 'dist'), join(folder, 'dist'), { recursive: true });
   else {
-    say('dist/ is missing or older than the sources: compiling them elsewhere ...');
+    log('dist/ is missing or older than the sources: compiling them elsewhere ...');
     compileInto(folder);
   }
-  // They say that files are ES modules, and where the packages are.
+  // The copy needs package.json to load as ES modules, and node_modules for its dependencies.
   cpSync(join(ROOT, 'package.json'), join(folder, 'package.json'));
   symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'), 'junction');
   return join(folder, MAIN);

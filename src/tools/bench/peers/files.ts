@@ -1,9 +1,12 @@
-/** Files: where the user's are, and a folder of our own that does not outlive us. */
+/** Resolves the user's paths, and manages temporary folders. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
-/** Relative to where the user stands: npm runs scripts in the package's folder, and tells the user's in INIT_CWD. */
+/**
+ * Resolves a path against the user's working directory. npm runs scripts in the package folder and
+ * passes that directory in INIT_CWD.
+ */
 export const userFile = (path: string): string =>
   resolve(process.env.INIT_CWD ?? process.cwd(), path);
 
@@ -11,7 +14,7 @@ export class Workshop {
   readonly folder = mkdtempSync(join(tmpdir(), 'paxcheck-bench-'));
   #count = 0;
 
-  /** An empty folder that nobody else gets. */
+  /** Creates a new, empty folder for exclusive use. */
   newFolder = (): string => {
     const folder = join(this.folder, String(++this.#count));
     mkdirSync(folder);

@@ -1,25 +1,31 @@
-/** Numbers as sets of bits, for texts that keep many flags in one integer. Exact up to 53 bits. */
+/**
+ * Bit-mask helpers for generating models that pack many flags into one integer. They are exact up
+ * to 53 bits.
+ */
 import type { Bounds } from './yardstick.js';
 
-/** From `first` to `end`, without `end`. */
+/** Returns the integers from `first` up to, but excluding, `end`. */
 export const range = (first: number, end: number): number[] =>
   Array.from({ length: Math.max(0, end - first) }, (_, index) => first + index);
 
-/** The number with these bits; no place twice. */
-export const bits = (places: readonly number[]): number =>
-  places.reduce((sum, place) => sum + 2 ** place, 0);
+/** Returns the mask with these distinct bit positions set. */
+export const bits = (positions: readonly number[]): number =>
+  positions.reduce((sum, position) => sum + 2 ** position, 0);
 
-/** Where the flags of a cluster lie: a column of 2B bits for each acceptor, in it a promise and a vote for each ballot. */
+/**
+ * The bit layout of a cluster: each acceptor has a column of 2B bits, with a promise bit and a vote
+ * bit per ballot.
+ */
 export class Columns {
   readonly width: number;
   readonly acceptors: readonly number[];
   readonly ballots: readonly number[];
   readonly values: readonly number[];
   readonly majority: number;
-  /** Columns are sorted and values numbered by their first use. */
+  /** Whether columns are kept sorted and values are numbered in order of first use. */
   readonly full: boolean;
 
-  /** Everything counts from 0 but values: 0 stands for none. */
+  /** Acceptors and ballots count from 0. Values count from 1, and 0 means none. */
   constructor({ acceptors, ballots, values, symmetry }: Bounds) {
     this.full = symmetry === 'full';
     this.width = 2 * ballots;
@@ -29,26 +35,40 @@ export class Columns {
     this.majority = Math.floor(acceptors / 2) + 1;
   }
 
-  start = (a: number): number => a * this.width;
-  promise = (a: number, b: number): number => this.start(a) + 2 * b;
-  vote = (a: number, b: number): number => this.promise(a, b) + 1;
-  /** The column of `a` from this place up. */
-  upFrom = (a: number, place: number): number => bits(range(place, this.start(a + 1)));
+  start = (acceptor: number): number => acceptor * this.width;
+  promise = (acceptor: number, ballot: number): number => this.start(acceptor) + 2 * ballot;
+  vote = (acceptor: number, ballot: number): number => this.promise(acceptor, ballot) + 1;
+  /** Returns the mask of the acceptor's column from this bit position upwards. */
+  upFrom = (acceptor: number, position: number): number =>
+    bits(range(position, this.start(acceptor + 1)));
 
-  /** Mask and bits of "a promised in b and reports no vote in `lowest` or above". */
+  /**
+   * Returns the mask and expected bits for "the acceptor promised `ballot` and reports no vote in
+   * `lowest` or above".
+   */
   reportsNoneFrom = (
-    a: number,
-    b: number,
+    acceptor: number,
+    ballot: number,
     lowest: number,
   ): readonly [mask: number, bits: number] => {
-    const promise = bits([this.promise(a, b)]);
-    return [promise + bits(range(lowest, b).map((c) => this.vote(a, c))), promise];
+    const promise = bits([this.promise(acceptor, ballot)]);
+    return [
+      promise + bits(range(lowest, ballot).map((votedBallot) => this.vote(acceptor, votedBallot))),
+      promise,
+    ];
   };
 
-  /** Mask and bits of "a promised in b and reports its vote in c". */
-  reports = (a: number, b: number, c: number): readonly [mask: number, bits: number] => {
-    const [mask, promise] = this.reportsNoneFrom(a, b, c + 1);
-    const vote = bits([this.vote(a, c)]);
+  /**
+   * Returns the mask and expected bits for "the acceptor promised `ballot` and reports its vote in
+   * `votedBallot`".
+   */
+  reports = (
+    acceptor: number,
+    ballot: number,
+    votedBallot: number,
+  ): readonly [mask: number, bits: number] => {
+    const [mask, promise] = this.reportsNoneFrom(acceptor, ballot, votedBallot + 1);
+    const vote = bits([this.vote(acceptor, votedBallot)]);
     return [mask + vote, promise + vote];
   };
 }

@@ -1,4 +1,7 @@
-/** The model by hand in C: how fast one thread can be. No product, so no peer to beat, but the distance that is left. */
+/**
+ * The model hand-written in C, which shows how fast one thread can be. It is a lower bound to
+ * compare with, not a competing tool.
+ */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Contender, Peer, Program } from './peers.js';
@@ -36,8 +39,8 @@ export const limit: Peer = {
   name: 'limit',
   missing: () => missingPrograms({ gcc: 'gcc' }),
   version: () => firstLineOf('gcc', ['--version']),
-  contenders: (bounds, text): readonly Contender[] =>
-    text === 'packed'
+  contenders: (bounds, encoding): readonly Contender[] =>
+    encoding === 'packed'
       ? [{ who: 'limit', mode: 'by hand in C', prepare: (folder) => prepare(bounds, folder) }]
       : [],
 };

@@ -1,16 +1,16 @@
-/** Our own command line, as a user would run it: built, and with the start of Node on the clock. */
+/** Runs paxcheck's built CLI as a user would. The timings include Node's start-up. */
 import type { Answer, Contender } from './peers.js';
 import type { Bounds } from './yardstick.js';
 
 export const OURS = 'paxcheck';
-/** Another checkout. */
+/** The contender name of another checkout, given with --beside. */
 export const EARLIER = 'earlier';
 
-export interface Build {
+export interface PaxcheckBuild {
   readonly who: string;
-  /** The built command line. */
+  /** The path of the built CLI's entry file. */
   readonly main: string;
-  /** The checkout. */
+  /** The root folder of the checkout. */
   readonly root: string;
 }
 
@@ -25,8 +25,8 @@ interface ExplorationJson {
   readonly violation?: { readonly length: number };
 }
 
-/** Undefined for anything else than the JSON of `explore`. */
-function explorationIn(output: string): ExplorationJson | undefined {
+/** Parses the JSON output of `explore`, or returns undefined for any other output. */
+function parseExploration(output: string): ExplorationJson | undefined {
   try {
     const json = JSON.parse(output) as Partial<ExplorationJson>;
     return typeof json.distinct === 'number' && typeof json.depth === 'number'
@@ -37,24 +37,26 @@ function explorationIn(output: string): ExplorationJson | undefined {
   }
 }
 
-function countOfStates(output: string): Answer | undefined {
-  const json = explorationIn(output);
+function readStateCount(output: string): Answer | undefined {
+  const json = parseExploration(output);
   return json?.complete === true && json.verdict === 'conforms'
     ? { count: json.distinct, depth: json.depth, threads: json.threads }
     : undefined;
 }
 
-function lengthOfViolation(output: string): Answer | undefined {
-  const length = explorationIn(output)?.violation?.length;
+function readViolationLength(output: string): Answer | undefined {
+  const length = parseExploration(output)?.violation?.length;
   return length === undefined ? undefined : { count: length };
 }
 
-/** One thread, the base of all ratios, and two. */
+/**
+ * Returns the contenders for one thread, which is the baseline of all ratios, and for two threads.
+ */
 export function oursExploring(
   { acceptors, ballots, slots, isRegister, values, symmetry }: Bounds,
-  { who, main }: Build,
+  { who, main }: PaxcheckBuild,
 ): Contender[] {
-  const family = isRegister
+  const protocolArgs = isRegister
     ? ['--protocol', 'register', '--invariant', 'NoLostUpdate']
     : [
         '--values',
@@ -72,29 +74,29 @@ export function oursExploring(
     String(ballots),
     '--symmetry',
     symmetry,
-    ...family,
+    ...protocolArgs,
     '--json',
   ];
-  return THREADS.map((mode, others) => ({
+  return THREADS.map((mode, extraThreads) => ({
     who,
     mode,
     prepare: async () => ({
       command: process.execPath,
-      args: [...args, '--threads', String(1 + others)],
-      read: countOfStates,
+      args: [...args, '--threads', String(1 + extraThreads)],
+      read: readStateCount,
     }),
   }));
 }
 
 export const UNSAFE = 1;
 
-export const oursAtA1 = ({ who, main }: Build): Contender => ({
+export const oursAtA1 = ({ who, main }: PaxcheckBuild): Contender => ({
   who,
   mode: 'as it comes',
   prepare: async () => ({
     command: process.execPath,
     args: [main, 'explore', '--mutant', 'A1', '--json'],
     exitCode: UNSAFE,
-    read: lengthOfViolation,
+    read: readViolationLength,
   }),
 });

@@ -1,47 +1,54 @@
 /**
- * Who is measured: a program that was made ready for a task, and how its answer is read.
+ * The types of the programs that are measured.
  *
- * Each has a file of its own in this folder: stateright, spin, rumur, tlc, limit (by hand in C), and ours. yardstick.ts has the bounds that all
- * explore, tools.ts and files.ts what it takes to make them ready. The texts of the models are packed, or faithful to Paxos.tla.
+ * Each peer has its own file in this folder: stateright, spin, rumur, tlc, limit (hand-written C)
+ * and paxcheck. workloads.ts has the bounds that they explore, and tools.ts and files.ts help to
+ * build them. A peer's model is either hand-packed or faithful to Paxos.tla.
  */
 import type { Bounds } from './yardstick.js';
 
-/** What a program found: distinct states (or actions of the shortest violation), and its depth as TLC counts it. */
+/**
+ * A program's result: the number of distinct states (or of actions in the shortest counterexample),
+ * and the depth as TLC reports it.
+ */
 export interface Answer {
   readonly count: number;
   readonly depth?: number;
-  /** Of ours: how many it has called. */
+  /** The number of threads that paxcheck used. Other programs omit it. */
   readonly threads?: number;
 }
 
-/** Ready to run: nothing is compiled any more. */
+/** A compiled program that is ready to run. */
 export interface Program {
   readonly command: string;
   readonly args: readonly string[];
-  /** The exit code of a good run. Default: 0. */
+  /** The exit code of a successful run. Default: 0. */
   readonly exitCode?: number;
-  /** Undefined: the output does not say that the search came to its end without an error. */
+  /** Parses the output. Returns undefined unless it shows a complete search without errors. */
   readonly read: (output: string) => Answer | undefined;
 }
 
 export interface Contender {
+  /** The name of the program, as it appears in results files. */
   readonly who: string;
-  /** How the model is written and searched; with `who` unique within a task. */
+  /** How the model is encoded and searched. Together with `who`, it is unique within a task. */
   readonly mode: string;
-  /** Writes and compiles what it needs in this empty folder, which nobody else uses. Not timed. Throws ToolError. */
+  /**
+   * Generates and compiles the program in this empty folder, outside the timing. Throws ToolError.
+   */
   readonly prepare: (folder: string) => Promise<Program>;
 }
 
-/** Hand-packed, or with every variable of Paxos.tla. */
+/** How a peer's model is written: packed by hand, or with every variable of Paxos.tla. */
 export type Text = 'packed' | 'faithful';
 
 /** Another model checker. */
 export interface Peer {
   readonly name: string;
-  /** What it lacks here and how to get it; undefined if nothing. */
+  /** Returns what is not installed and how to get it, or undefined if the peer can run. */
   readonly missing: () => string | undefined;
   readonly version: () => string;
-  /** Its text knows logs and registers, too. */
+  /** Set if the peer's model also covers replicated logs and registers. */
   readonly knowsAll?: true;
-  readonly contenders: (bounds: Bounds, text: Text) => readonly Contender[];
+  readonly contenders: (bounds: Bounds, encoding: Text) => readonly Contender[];
 }

@@ -1,4 +1,7 @@
-/** The hand-packed text for rumur: the whole state in one integer, every guard a mask, no loops. */
+/**
+ * Generates the hand-packed model for rumur: the whole state is one integer, every guard is a mask,
+ * and there are no loops.
+ */
 import type { Bounds } from './yardstick.js';
 import { Columns, bits, range } from './flags.js';
 
@@ -7,103 +10,122 @@ const rule = (name: string, guard: string, next: string): string =>
 const routine = (head: string, locals: readonly string[], lines: readonly string[]): string =>
   `function ${head}; var ${locals.map((name) => `${name}: Word;`).join(' ')}\nbegin\n${lines.join('\n')}\nend;`;
 
-/** Rumur takes `w & mask` for a logical "and", and `mask & w` for what it is. */
-const matches = (word: string, [mask, wanted]: readonly [number, number]): string =>
-  `(${mask} & ${word}) = ${wanted}`;
+/**
+ * The mask must come first: rumur parses `w & mask` as a logical AND, but `mask & w` as a bitwise
+ * one.
+ */
+const matches = (word: string, [mask, expectedBits]: readonly [number, number]): string =>
+  `(${mask} & ${word}) = ${expectedBits}`;
 
 /**
- * Columns of the acceptors, then a bit for each prepare, then two for the value of each ballot. With symmetry, columns are kept
- * sorted and values numbered by their first use: much faster than rumur's own reduction, and as exact.
+ * The state has the acceptors' columns, one bit per prepare, and two bits for each ballot's value.
+ * With symmetry, columns are kept sorted and values are numbered in order of first use, which is as
+ * exact as rumur's own reduction and much faster.
  */
-class Packed {
+class RumurModelWriter {
   readonly #columns: Columns;
 
   constructor(bounds: Bounds) {
     this.#columns = new Columns(bounds);
   }
 
-  #preparePlace = (b: number): number => this.#columns.start(this.#columns.acceptors.length) + b;
-  #valuePlace = (b: number): number => this.#preparePlace(this.#columns.ballots.length) + 2 * b;
-  #valueIn = (b: number): string => `((w >> ${this.#valuePlace(b)}) & 3)`;
-  #count = (places: readonly number[]): string =>
-    places.map((place) => `((w >> ${place}) & 1)`).join(' + ');
+  #preparePlace = (ballot: number): number =>
+    this.#columns.start(this.#columns.acceptors.length) + ballot;
+  #valuePlace = (ballot: number): number =>
+    this.#preparePlace(this.#columns.ballots.length) + 2 * ballot;
+  #valueIn = (ballot: number): string => `((w >> ${this.#valuePlace(ballot)}) & 3)`;
+  #count = (positions: readonly number[]): string =>
+    positions.map((position) => `((w >> ${position}) & 1)`).join(' + ');
 
   text(): string {
     const { acceptors, ballots } = this.#columns;
     return [
-      // As wide as a machine word: rumur reads that faster than just the bits in use.
+      // Use a full machine word, which rumur reads faster than only the bits in use.
       'type Word: 0..9223372036854775806;',
       'var s: Word;',
-      ...ballots.map((b) => this.#showsSafe(b)),
+      ...ballots.map((ballot) => this.#showsSafe(ballot)),
       this.#agreement(),
       ...(this.#columns.full
-        ? [...acceptors.map((a) => this.#settle(a)), this.#numberValues()]
+        ? [...acceptors.map((acceptor) => this.#settle(acceptor)), this.#numberValues()]
         : []),
       'startstate begin s := 0; end;',
-      ...ballots.flatMap((b) => [this.#prepare(b), ...this.#answers(b), ...this.#accepts(b)]),
+      ...ballots.flatMap((ballot) => [
+        this.#prepare(ballot),
+        ...this.#answers(ballot),
+        ...this.#accepts(ballot),
+      ]),
       'invariant "Agreement" agreement(s);',
       '',
     ].join('\n');
   }
 
-  #prepare(b: number): string {
-    const prepared = bits([this.#preparePlace(b)]);
-    return rule(`prepare ${b}`, matches('s', [prepared, 0]), `s + ${prepared}`);
+  #prepare(ballot: number): string {
+    const prepareMask = bits([this.#preparePlace(ballot)]);
+    return rule(`prepare ${ballot}`, matches('s', [prepareMask, 0]), `s + ${prepareMask}`);
   }
 
-  #answers(b: number): string[] {
+  #answers(ballot: number): string[] {
     const { acceptors, promise, vote, upFrom } = this.#columns;
-    const prepared = bits([this.#preparePlace(b)]);
-    const value = bits([this.#valuePlace(b), this.#valuePlace(b) + 1]);
-    const grown = (a: number, place: number): string =>
-      this.#columns.full ? `settle${a}(s + ${bits([place])})` : `s + ${bits([place])}`;
-    return acceptors.flatMap((a) => [
+    const prepareMask = bits([this.#preparePlace(ballot)]);
+    const valueMask = bits([this.#valuePlace(ballot), this.#valuePlace(ballot) + 1]);
+    const withBitSet = (acceptor: number, position: number): string =>
+      this.#columns.full ? `settle${acceptor}(s + ${bits([position])})` : `s + ${bits([position])}`;
+    return acceptors.flatMap((acceptor) => [
       rule(
-        `promise ${a} ${b}`,
-        matches('s', [upFrom(a, promise(a, b)) + prepared, prepared]),
-        grown(a, promise(a, b)),
+        `promise ${acceptor} ${ballot}`,
+        matches('s', [upFrom(acceptor, promise(acceptor, ballot)) + prepareMask, prepareMask]),
+        withBitSet(acceptor, promise(acceptor, ballot)),
       ),
       rule(
-        `vote ${a} ${b}`,
-        `(${value} & s) != 0 & ${matches('s', [upFrom(a, vote(a, b)), 0])}`,
-        grown(a, vote(a, b)),
+        `vote ${acceptor} ${ballot}`,
+        `(${valueMask} & s) != 0 & ${matches('s', [upFrom(acceptor, vote(acceptor, ballot)), 0])}`,
+        withBitSet(acceptor, vote(acceptor, ballot)),
       ),
     ]);
   }
 
-  #accepts(b: number): string[] {
-    const place = this.#valuePlace(b);
-    const prepared = bits([this.#preparePlace(b)]);
-    const isOpen = matches('s', [bits([place, place + 1]) + prepared, prepared]);
-    const next = (v: number): string =>
-      this.#columns.full ? `numberValues(s + ${v * 2 ** place})` : `s + ${v * 2 ** place}`;
-    return this.#columns.values.map((v) =>
-      rule(`accept ${b} ${v}`, `${isOpen} & showsSafe${b}(s, ${v})`, next(v)),
+  #accepts(ballot: number): string[] {
+    const position = this.#valuePlace(ballot);
+    const prepareMask = bits([this.#preparePlace(ballot)]);
+    const isOpen = matches('s', [bits([position, position + 1]) + prepareMask, prepareMask]);
+    const next = (value: number): string =>
+      this.#columns.full
+        ? `numberValues(s + ${value * 2 ** position})`
+        : `s + ${value * 2 ** position}`;
+    return this.#columns.values.map((value) =>
+      rule(`accept ${ballot} ${value}`, `${isOpen} & showsSafe${ballot}(s, ${value})`, next(value)),
     );
   }
 
-  /** A quorum promised in b, and it reports either no vote, or its highest for v. */
-  #showsSafe(b: number): string {
+  /**
+   * Generates the check that a quorum promised the ballot, and reports either no vote or its
+   * highest vote for the value.
+   */
+  #showsSafe(ballot: number): string {
     const { acceptors, majority, promise, reports, reportsNoneFrom } = this.#columns;
     const noneFrom = (lowest: number): string[] =>
       acceptors.map(
-        (a) => `if ${matches('w', reportsNoneFrom(a, b, lowest))} then n := n + 1; end;`,
+        (acceptor) =>
+          `if ${matches('w', reportsNoneFrom(acceptor, ballot, lowest))} then n := n + 1; end;`,
       );
-    const highestIn = (c: number): string[] => [
-      `if ${this.#valueIn(c)} = v then n := 0; hit := 0;`,
-      ...noneFrom(c + 1),
-      ...acceptors.map((a) => `if ${matches('w', reports(a, b, c))} then hit := 1; end;`),
+    const highestIn = (votedBallot: number): string[] => [
+      `if ${this.#valueIn(votedBallot)} = v then n := 0; hit := 0;`,
+      ...noneFrom(votedBallot + 1),
+      ...acceptors.map(
+        (acceptor) =>
+          `if ${matches('w', reports(acceptor, ballot, votedBallot))} then hit := 1; end;`,
+      ),
       `if n >= ${majority} & hit = 1 then return true; end; end;`,
     ];
     return routine(
-      `showsSafe${b}(w: Word; v: Word): boolean`,
+      `showsSafe${ballot}(w: Word; v: Word): boolean`,
       ['n', 'hit'],
       [
-        `if ${this.#count(acceptors.map((a) => promise(a, b)))} < ${majority} then return false; end;`,
+        `if ${this.#count(acceptors.map((acceptor) => promise(acceptor, ballot)))} < ${majority} then return false; end;`,
         'n := 0;',
         ...noneFrom(0),
         `if n >= ${majority} then return true; end;`,
-        ...range(0, b).flatMap(highestIn),
+        ...range(0, ballot).flatMap(highestIn),
         'return false;',
       ],
     );
@@ -111,11 +133,11 @@ class Packed {
 
   #agreement(): string {
     const { acceptors, ballots, majority, vote } = this.#columns;
-    const isChosen = (b: number): string =>
-      `${this.#count(acceptors.map((a) => vote(a, b)))} >= ${majority}`;
+    const isChosen = (ballot: number): string =>
+      `${this.#count(acceptors.map((acceptor) => vote(acceptor, ballot)))} >= ${majority}`;
     const lines = ballots.map(
-      (b) =>
-        `if ${isChosen(b)} then if chosen = 0 then chosen := ${this.#valueIn(b)}; elsif chosen != ${this.#valueIn(b)} then return false; end; end;`,
+      (ballot) =>
+        `if ${isChosen(ballot)} then if chosen = 0 then chosen := ${this.#valueIn(ballot)}; elsif chosen != ${this.#valueIn(ballot)} then return false; end; end;`,
     );
     return routine(
       'agreement(w: Word): boolean',
@@ -124,35 +146,38 @@ class Packed {
     );
   }
 
-  /** Only the column of a grew: one pass to the right restores the order. */
-  #settle(a: number): string {
+  /**
+   * Generates the routine that re-sorts the columns. Only this acceptor's column grew, so one pass
+   * to the right is enough.
+   */
+  #settle(acceptor: number): string {
     const { acceptors, start, width } = this.#columns;
-    const column = (at: number): string => `(w >> ${start(at)}) & ${2 ** width - 1}`;
-    const step = (at: number): string =>
-      `x := ${column(at)}; y := ${column(at + 1)}; if x <= y then return w; end; w := w + ((x - y) << ${start(at + 1)}) - ((x - y) << ${start(at)});`;
+    const column = (index: number): string => `(w >> ${start(index)}) & ${2 ** width - 1}`;
+    const step = (index: number): string =>
+      `x := ${column(index)}; y := ${column(index + 1)}; if x <= y then return w; end; w := w + ((x - y) << ${start(index + 1)}) - ((x - y) << ${start(index)});`;
     return routine(
-      `settle${a}(grown: Word): Word`,
+      `settle${acceptor}(grown: Word): Word`,
       ['w', 'x', 'y'],
-      ['w := grown;', ...range(a, acceptors.length - 1).map(step), 'return w;'],
+      ['w := grown;', ...range(acceptor, acceptors.length - 1).map(step), 'return w;'],
     );
   }
 
   #numberValues(): string {
     const { ballots, values } = this.#columns;
-    const numbered = (b: number): string => {
+    const renumberBallot = (ballot: number): string => {
       const cases = values.map(
-        (v) =>
-          `x = ${v} then if number${v} = 0 then number${v} := next; next := next + 1; end; w := w + (number${v} << ${this.#valuePlace(b)});`,
+        (value) =>
+          `x = ${value} then if number${value} = 0 then number${value} := next; next := next + 1; end; w := w + (number${value} << ${this.#valuePlace(ballot)});`,
       );
-      return `x := ${this.#valueIn(b)}; w := w - (x << ${this.#valuePlace(b)}); if ${cases.join(' elsif ')} end;`;
+      return `x := ${this.#valueIn(ballot)}; w := w - (x << ${this.#valuePlace(ballot)}); if ${cases.join(' elsif ')} end;`;
     };
-    const start = values.map((v) => `number${v} := 0;`).join(' ');
+    const start = values.map((value) => `number${value} := 0;`).join(' ');
     return routine(
       'numberValues(grown: Word): Word',
-      ['w', 'x', 'next', ...values.map((v) => `number${v}`)],
-      [`w := grown; next := 1; ${start}`, ...ballots.map(numbered), 'return w;'],
+      ['w', 'x', 'next', ...values.map((value) => `number${value}`)],
+      [`w := grown; next := 1; ${start}`, ...ballots.map(renumberBallot), 'return w;'],
     );
   }
 }
 
-export const packedText = (bounds: Bounds): string => new Packed(bounds).text();
+export const packedText = (bounds: Bounds): string => new RumurModelWriter(bounds).text();

@@ -1,4 +1,7 @@
-/** Rumur (Murphi to C). The faithful text leaves symmetry to rumur, exhaustively; the packed one brings its own canonical form. */
+/**
+ * The rumur peer, which compiles Murphi to C. The faithful model uses rumur's exhaustive symmetry
+ * reduction; the packed model has its own canonical form.
+ */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Answer, Contender, Peer, Program, Text } from './peers.js';
@@ -7,46 +10,51 @@ import { packedText } from './rumur-text.js';
 import { compile, firstLineOf, missingPrograms, numberIn, useTool } from './tools.js';
 
 const BYTES_PER_SLOT = 8;
-const MOST_OCCUPIED = 0.75;
-/** With a few kilobytes its verifier ends in a segmentation fault. */
-const LEAST_ROOM = 2 ** 20;
+const MAX_LOAD_FACTOR = 0.75;
+/** With only a few kilobytes, rumur's verifier crashes with a segmentation fault. */
+const MIN_CAPACITY_BYTES = 2 ** 20;
 
-async function faithfulText({ acceptors, ballots, values }: Bounds): Promise<string> {
+async function loadFaithfulModel({ acceptors, ballots, values }: Bounds): Promise<string> {
   return `const A: ${acceptors}; B: ${ballots}; V: ${values};\n${await readFile(new URL('synod-faithful.m', import.meta.url), 'utf8')}`;
 }
 
-function read(output: string): Answer | undefined {
+function parseOutput(output: string): Answer | undefined {
   const count = numberIn(output, /(\d+) states, \d+ rules fired/);
   return output.includes('No error found') && count !== undefined ? { count } : undefined;
 }
 
-async function prepare(bounds: Bounds, text: Text, folder: string): Promise<Program> {
+async function prepare(bounds: Bounds, encoding: Text, folder: string): Promise<Program> {
   await writeFile(
     join(folder, 'model.m'),
-    text === 'packed' ? packedText(bounds) : await faithfulText(bounds),
+    encoding === 'packed' ? packedText(bounds) : await loadFaithfulModel(bounds),
   );
-  const reduction = text === 'faithful' && bounds.symmetry === 'full' ? 'exhaustive' : 'off';
-  // Room for all states from the start, and neither deadlocks nor traces to look for: what makes it fastest.
-  const room = Math.max(LEAST_ROOM, Math.ceil((bounds.states * BYTES_PER_SLOT) / MOST_OCCUPIED));
-  const forSpeed = [
+  const reduction = encoding === 'faithful' && bounds.symmetry === 'full' ? 'exhaustive' : 'off';
+  // Rumur is fastest with room for all states from the start, and without deadlock detection or
+  // traces.
+  const capacityBytes = Math.max(
+    MIN_CAPACITY_BYTES,
+    Math.ceil((bounds.states * BYTES_PER_SLOT) / MAX_LOAD_FACTOR),
+  );
+  const speedFlags = [
     '--deadlock-detection',
     'off',
     '--counterexample-trace',
     'off',
     '--set-capacity',
-    String(room),
+    String(capacityBytes),
   ];
   await useTool(folder, 'rumur', [
     '--threads',
     '1',
     '--symmetry-reduction',
     reduction,
-    ...forSpeed,
+    ...speedFlags,
     '--output',
     'model.c',
     'model.m',
   ]);
-  // Its table of states needs an exchange of 16 bytes at once, which x64 compilers do not assume.
+  // Rumur's state table needs a 16-byte compare-and-swap, which x64 compilers do not enable by
+  // default.
   await compile(folder, [
     '-std=c11',
     ...(process.arch === 'x64' ? ['-mcx16'] : []),
@@ -55,13 +63,13 @@ async function prepare(bounds: Bounds, text: Text, folder: string): Promise<Prog
     'model',
     '-lpthread',
   ]);
-  return { command: join(folder, 'model'), args: [], read };
+  return { command: join(folder, 'model'), args: [], read: parseOutput };
 }
 
-const modeOf = (text: Text, { symmetry }: Bounds): string =>
+const modeOf = (encoding: Text, { symmetry }: Bounds): string =>
   symmetry === 'none'
-    ? text
-    : text === 'packed'
+    ? encoding
+    : encoding === 'packed'
       ? 'packed, sorted by hand'
       : 'faithful, exhaustive reduction';
 
@@ -69,11 +77,11 @@ export const rumur: Peer = {
   name: 'rumur',
   missing: () => missingPrograms({ rumur: 'rumur', gcc: 'gcc' }),
   version: () => firstLineOf('rumur', ['--version']),
-  contenders: (bounds, text): readonly Contender[] => [
+  contenders: (bounds, encoding): readonly Contender[] => [
     {
       who: 'rumur',
-      mode: modeOf(text, bounds),
-      prepare: (folder) => prepare(bounds, text, folder),
+      mode: modeOf(encoding, bounds),
+      prepare: (folder) => prepare(bounds, encoding, folder),
     },
   ],
 };

@@ -1,60 +1,71 @@
-/** The text for spin with every variable of Paxos.tla, a byte each. Without symmetry. */
+/**
+ * Generates the model for spin with every variable of Paxos.tla, one byte each, and without
+ * symmetry.
+ */
 import type { Bounds } from './yardstick.js';
 import { range } from './flags.js';
 
-/** Ballots are stored + 1 (0: none), values from 1 (0: none); a promise as 1 + 4 * the ballot of the vote it reports + its value. */
-const promiseOf = (ballot: string | number, value: string | number): string =>
+/**
+ * Encodes a promise as 1 + 4 * reported ballot + reported value. Ballots and values are stored from
+ * 1, with 0 for none.
+ */
+const encodePromise = (ballot: string | number, value: string | number): string =>
   `1 + ${ballot} * 4 + ${value}`;
 
-/** The value reported by a quorum for b: none at all, or v in the highest ballot. */
-function showsSafe({ acceptors }: Bounds, b: number, v: number): string {
-  const cells = range(0, acceptors).map((a) => `promises[${a}].by[${b}]`);
+/**
+ * Generates the condition that a quorum's promises report either no vote, or `value` in the highest
+ * ballot.
+ */
+function showsSafe({ acceptors }: Bounds, ballot: number, value: number): string {
+  const cells = range(0, acceptors).map((acceptor) => `promises[${acceptor}].by[${ballot}]`);
   const majority = (terms: readonly string[]): string =>
     `2 * (${terms.join(' + ')}) > ${acceptors}`;
   const noVote = majority(cells.map((cell) => `(${cell} == 1)`));
-  const highestIn = (c: number): string => {
+  const highestIn = (otherBallot: number): string => {
     const notAbove = majority(
-      cells.map((cell) => `(${cell} != 0 && ${cell} < ${1 + (c + 1) * 4})`),
+      cells.map((cell) => `(${cell} != 0 && ${cell} < ${1 + (otherBallot + 1) * 4})`),
     );
-    return `((${cells.map((cell) => `${cell} == ${promiseOf(c, v)}`).join(' || ')}) && ${notAbove})`;
+    return `((${cells.map((cell) => `${cell} == ${encodePromise(otherBallot, value)}`).join(' || ')}) && ${notAbove})`;
   };
-  return `(${[noVote, ...range(1, b + 1).map(highestIn)].join(' || ')})`;
+  return `(${[noVote, ...range(1, ballot + 1).map(highestIn)].join(' || ')})`;
 }
 
-/** No two ballots have majorities for different values. */
-function agreement({ acceptors, ballots, values }: Bounds, b: number): string {
-  const chosen = (c: number, v: number): string =>
+/** Generates the condition that no other ballot has a majority for a different value. */
+function agreement({ acceptors, ballots, values }: Bounds, ballot: number): string {
+  const chosen = (otherBallot: number, value: number): string =>
     `2 * (${range(0, acceptors)
-      .map((a) => `(votes[${a}].by[${c}] == ${v})`)
+      .map((acceptor) => `(votes[${acceptor}].by[${otherBallot}] == ${value})`)
       .join(' + ')}) > ${acceptors}`;
-  const names = range(1, values + 1);
-  const others = range(0, ballots).filter((c) => c !== b);
-  const clashes = names.flatMap((v) =>
-    others.flatMap((c) =>
-      names.filter((w) => w !== v).map((w) => `!(${chosen(b, v)} && ${chosen(c, w)})`),
+  const valueIds = range(1, values + 1);
+  const otherBallots = range(0, ballots).filter((otherBallot) => otherBallot !== ballot);
+  const noConflictTerms = valueIds.flatMap((value) =>
+    otherBallots.flatMap((otherBallot) =>
+      valueIds
+        .filter((otherValue) => otherValue !== value)
+        .map((otherValue) => `!(${chosen(ballot, value)} && ${chosen(otherBallot, otherValue)})`),
     ),
   );
-  return clashes.length === 0 ? 'true' : clashes.join(' && ');
+  return noConflictTerms.length === 0 ? 'true' : noConflictTerms.join(' && ');
 }
 
-function optionsOf(bounds: Bounds, b: number): string[] {
-  const promise = (a: number): string =>
-    `prepares[${b}] && promised[${a}] < ${b + 1} -> promised[${a}] = ${b + 1}; promises[${a}].by[${b}] = ${promiseOf(`votedIn[${a}]`, `votedFor[${a}]`)}`;
-  const vote = (a: number): string =>
-    `accepts[${b}] && !votes[${a}].by[${b}] && promised[${a}] <= ${b + 1} -> promised[${a}] = ${b + 1}; votedIn[${a}] = ${b + 1}; votedFor[${a}] = accepts[${b}]; votes[${a}].by[${b}] = accepts[${b}]; assert(${agreement(bounds, b)})`;
+function ballotActions(bounds: Bounds, ballot: number): string[] {
+  const promise = (acceptor: number): string =>
+    `prepares[${ballot}] && promised[${acceptor}] < ${ballot + 1} -> promised[${acceptor}] = ${ballot + 1}; promises[${acceptor}].by[${ballot}] = ${encodePromise(`votedIn[${acceptor}]`, `votedFor[${acceptor}]`)}`;
+  const vote = (acceptor: number): string =>
+    `accepts[${ballot}] && !votes[${acceptor}].by[${ballot}] && promised[${acceptor}] <= ${ballot + 1} -> promised[${acceptor}] = ${ballot + 1}; votedIn[${acceptor}] = ${ballot + 1}; votedFor[${acceptor}] = accepts[${ballot}]; votes[${acceptor}].by[${ballot}] = accepts[${ballot}]; assert(${agreement(bounds, ballot)})`;
   return [
-    `!prepares[${b}] -> prepares[${b}] = 1`,
-    ...range(0, bounds.acceptors).flatMap((a) => [promise(a), vote(a)]),
+    `!prepares[${ballot}] -> prepares[${ballot}] = 1`,
+    ...range(0, bounds.acceptors).flatMap((acceptor) => [promise(acceptor), vote(acceptor)]),
     ...range(1, bounds.values + 1).map(
-      (v) =>
-        `!accepts[${b}] && prepares[${b}] && ${showsSafe(bounds, b, v)} -> accepts[${b}] = ${v}`,
+      (value) =>
+        `!accepts[${ballot}] && prepares[${ballot}] && ${showsSafe(bounds, ballot, value)} -> accepts[${ballot}] = ${value}`,
     ),
   ];
 }
 
 export function faithfulText(bounds: Bounds): string {
   const { acceptors, ballots } = bounds;
-  const options = range(0, ballots).flatMap((b) => optionsOf(bounds, b));
+  const options = range(0, ballots).flatMap((ballot) => ballotActions(bounds, ballot));
   return `typedef PerBallot { byte by[${ballots}] };
 byte promised[${acceptors}], votedIn[${acceptors}], votedFor[${acceptors}], prepares[${ballots}], accepts[${ballots}];
 PerBallot promises[${acceptors}], votes[${acceptors}];

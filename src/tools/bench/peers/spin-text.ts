@@ -1,4 +1,6 @@
-/** The hand-packed text for spin: the state in two integers, every guard a mask. */
+/**
+ * Generates the hand-packed model for spin: the state is two integers, and every guard is a mask.
+ */
 import type { Bounds } from './yardstick.js';
 import { Columns, bits, range } from './flags.js';
 import { ToolError } from './tools.js';
@@ -6,10 +8,11 @@ import { ToolError } from './tools.js';
 const sum = (terms: readonly string[]): string => terms.map((term) => `(${term})`).join(' + ');
 
 /**
- * `said`: a column for each acceptor. `asked`: a bit for each prepare, then two for the value of each ballot.
- * With symmetry, columns are kept sorted and values numbered by their first use.
+ * In the generated model, `said` has one column per acceptor, and `asked` has one bit per prepare
+ * and two bits for each ballot's value. With symmetry, columns are kept sorted and values are
+ * numbered in order of first use.
  */
-class Packed {
+class SpinModelWriter {
   readonly #columns: Columns;
 
   constructor(bounds: Bounds) {
@@ -20,16 +23,17 @@ class Packed {
       );
   }
 
-  #valuePlace = (b: number): number => this.#columns.ballots.length + 2 * b;
-  #valueIn = (b: number): string => `((asked >> ${this.#valuePlace(b)}) & 3)`;
+  #valuePlace = (ballot: number): number => this.#columns.ballots.length + 2 * ballot;
+  #valueIn = (ballot: number): string => `((asked >> ${this.#valuePlace(ballot)}) & 3)`;
   #isMajority = (count: string): string => `(${count} >= ${this.#columns.majority})`;
-  #says = ([mask, wanted]: readonly [number, number]): string => `(said & ${mask}) == ${wanted}`;
+  #says = ([mask, expectedBits]: readonly [number, number]): string =>
+    `(said & ${mask}) == ${expectedBits}`;
 
   text(): string {
-    const options = this.#columns.ballots.flatMap((b) => [
-      this.#prepare(b),
-      ...this.#answers(b),
-      ...this.#accepts(b),
+    const options = this.#columns.ballots.flatMap((ballot) => [
+      this.#prepare(ballot),
+      ...this.#answers(ballot),
+      ...this.#accepts(ballot),
     ]);
     const lines = options.map((option) => `  :: d_step { ${option} }`);
     return [
@@ -44,52 +48,71 @@ class Packed {
     ].join('\n');
   }
 
-  #prepare = (b: number): string => `!(asked & ${bits([b])}) -> asked = asked | ${bits([b])}`;
+  #prepare = (ballot: number): string =>
+    `!(asked & ${bits([ballot])}) -> asked = asked | ${bits([ballot])}`;
 
-  #answers(b: number): string[] {
+  #answers(ballot: number): string[] {
     const { acceptors, promise, vote, upFrom } = this.#columns;
-    const value = bits([this.#valuePlace(b), this.#valuePlace(b) + 1]);
-    const settle = (a: number): string => (this.#columns.full ? `; c_code { settle(${a}); }` : '');
-    return acceptors.flatMap((a) => [
-      `(asked & ${bits([b])}) && !(said & ${upFrom(a, promise(a, b))}) -> said = said | ${bits([promise(a, b)])}${settle(a)}`,
-      `(asked & ${value}) && !(said & ${upFrom(a, vote(a, b))}) -> said = said | ${bits([vote(a, b)])}${settle(a)}; assert(${this.#agreesWith(b)})`,
+    const valueMask = bits([this.#valuePlace(ballot), this.#valuePlace(ballot) + 1]);
+    const sortColumns = (acceptor: number): string =>
+      this.#columns.full ? `; c_code { settle(${acceptor}); }` : '';
+    return acceptors.flatMap((acceptor) => [
+      `(asked & ${bits([ballot])}) && !(said & ${upFrom(acceptor, promise(acceptor, ballot))}) -> said = said | ${bits([promise(acceptor, ballot)])}${sortColumns(acceptor)}`,
+      `(asked & ${valueMask}) && !(said & ${upFrom(acceptor, vote(acceptor, ballot))}) -> said = said | ${bits([vote(acceptor, ballot)])}${sortColumns(acceptor)}; assert(${this.#agreesWith(ballot)})`,
     ]);
   }
 
-  #accepts(b: number): string[] {
-    const place = this.#valuePlace(b);
+  #accepts(ballot: number): string[] {
+    const position = this.#valuePlace(ballot);
     const rename = this.#columns.full ? '; c_code { numberValues(); }' : '';
     return this.#columns.values.map(
-      (v) =>
-        `(asked & ${bits([b, place, place + 1])}) == ${bits([b])} && ${this.#showsSafe(b, v)} -> asked = asked | ${v * 2 ** place}${rename}`,
+      (value) =>
+        `(asked & ${bits([ballot, position, position + 1])}) == ${bits([ballot])} && ${this.#showsSafe(ballot, value)} -> asked = asked | ${value * 2 ** position}${rename}`,
     );
   }
 
-  /** A quorum promised in b, and it reports either no vote, or its highest for v. */
-  #showsSafe(b: number, v: number): string {
+  /**
+   * Generates the condition that a quorum promised the ballot, and reports either no vote or its
+   * highest vote for `value`.
+   */
+  #showsSafe(ballot: number, value: number): string {
     const { acceptors, promise, reports, reportsNoneFrom } = this.#columns;
     const quorum = this.#isMajority(
-      sum(acceptors.map((a) => `(said & ${bits([promise(a, b)])}) != 0`)),
+      sum(acceptors.map((acceptor) => `(said & ${bits([promise(acceptor, ballot)])}) != 0`)),
     );
     const noneFrom = (lowest: number): string =>
-      this.#isMajority(sum(acceptors.map((a) => this.#says(reportsNoneFrom(a, b, lowest)))));
-    const highestIn = (c: number): string =>
-      `(${this.#valueIn(c)} == ${v} && ${noneFrom(c + 1)} && (${acceptors.map((a) => this.#says(reports(a, b, c))).join(' || ')}))`;
-    return `${quorum} && (${[noneFrom(0), ...range(0, b).map(highestIn)].join(' || ')})`;
+      this.#isMajority(
+        sum(acceptors.map((acceptor) => this.#says(reportsNoneFrom(acceptor, ballot, lowest)))),
+      );
+    const highestIn = (otherBallot: number): string =>
+      `(${this.#valueIn(otherBallot)} == ${value} && ${noneFrom(otherBallot + 1)} && (${acceptors.map((acceptor) => this.#says(reports(acceptor, ballot, otherBallot))).join(' || ')}))`;
+    return `${quorum} && (${[noneFrom(0), ...range(0, ballot).map(highestIn)].join(' || ')})`;
   }
 
-  /** Asserted after each vote in b: no other step can break agreement. */
-  #agreesWith(b: number): string {
+  /**
+   * Generates the agreement assertion that follows each vote. No other step can violate agreement.
+   */
+  #agreesWith(ballot: number): string {
     const { acceptors, ballots, vote } = this.#columns;
-    const chosenIn = (c: number): string =>
-      this.#isMajority(sum(acceptors.map((a) => `(said & ${bits([vote(a, c)])}) != 0`)));
-    const others = ballots
-      .filter((c) => c !== b)
-      .map((c) => `(${this.#valueIn(b)} == ${this.#valueIn(c)} || !${chosenIn(c)})`);
-    return others.length === 0 ? 'true' : `!${chosenIn(b)} || (${others.join(' && ')})`;
+    const chosenIn = (otherBallot: number): string =>
+      this.#isMajority(
+        sum(acceptors.map((acceptor) => `(said & ${bits([vote(acceptor, otherBallot)])}) != 0`)),
+      );
+    const otherBallotTerms = ballots
+      .filter((otherBallot) => otherBallot !== ballot)
+      .map(
+        (otherBallot) =>
+          `(${this.#valueIn(ballot)} == ${this.#valueIn(otherBallot)} || !${chosenIn(otherBallot)})`,
+      );
+    return otherBallotTerms.length === 0
+      ? 'true'
+      : `!${chosenIn(ballot)} || (${otherBallotTerms.join(' && ')})`;
   }
 
-  /** In C, so that no auxiliary variable becomes part of the state. Only one column grew: one pass restores the order. */
+  /**
+   * Generates the canonicalization in embedded C, so that no helper variable becomes part of the
+   * state. Only one column grew, so one pass re-sorts them.
+   */
   #canonicalForm(): string {
     const { acceptors, ballots, width } = this.#columns;
     return `c_code {
@@ -112,4 +135,4 @@ static void numberValues(void) {
   }
 }
 
-export const packedText = (bounds: Bounds): string => new Packed(bounds).text();
+export const packedText = (bounds: Bounds): string => new SpinModelWriter(bounds).text();

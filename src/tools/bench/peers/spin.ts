@@ -1,4 +1,8 @@
-/** Spin (Promela to C): one process, each action one d_step, Agreement asserted. Depth first is its home, breadth first what we do. */
+/**
+ * The spin peer, which compiles Promela to C. The model is one process with one d_step per action,
+ * and asserts Agreement. It runs depth first, which is spin's default, and breadth first like
+ * paxcheck.
+ */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Answer, Contender, Peer, Program, Text } from './peers.js';
@@ -7,25 +11,33 @@ import { faithfulText } from './spin-faithful.js';
 import { packedText } from './spin-text.js';
 import { compile, firstLineOf, missingPrograms, numberIn, useTool } from './tools.js';
 
-type Order = 'depth first' | 'breadth first';
+type SearchOrder = 'depth first' | 'breadth first';
 
-/** The depth that spin reports is that of the state graph only when it searches breadth first, and it counts actions, not states. */
-function read(order: Order, output: string): Answer | undefined {
+/**
+ * Parses spin's output. Its depth is that of the state graph only in a breadth-first search, and it
+ * counts actions instead of states.
+ */
+function parseSpinOutput(order: SearchOrder, output: string): Answer | undefined {
   const count = numberIn(output, /^\s*(\d+) states, stored/m);
   const actions = numberIn(output, /depth reached (\d+)/);
-  const isWhole =
+  const isComplete =
     output.includes('errors: 0') && !/max search depth too small|Search not completed/.test(output);
-  if (!isWhole || count === undefined || actions === undefined) return undefined;
+  if (!isComplete || count === undefined || actions === undefined) return undefined;
   return order === 'breadth first' ? { count, depth: actions + 1 } : { count };
 }
 
-async function prepare(bounds: Bounds, text: Text, order: Order, folder: string): Promise<Program> {
+async function prepare(
+  bounds: Bounds,
+  encoding: Text,
+  order: SearchOrder,
+  folder: string,
+): Promise<Program> {
   await writeFile(
     join(folder, 'model.pml'),
-    text === 'packed' ? packedText(bounds) : faithfulText(bounds),
+    encoding === 'packed' ? packedText(bounds) : faithfulText(bounds),
   );
   await useTool(folder, 'spin', ['-a', 'model.pml']);
-  // One process has no interleavings to reduce, and nothing is checked but safety.
+  // A single process has no interleavings to reduce, and only safety is checked.
   await compile(folder, [
     '-DSAFETY',
     '-DNOFAIR',
@@ -35,12 +47,13 @@ async function prepare(bounds: Bounds, text: Text, order: Order, folder: string)
     '-o',
     'pan',
   ]);
-  // A table of about as many slots as states was the fastest. Runs are short: no action happens twice.
-  const slots = Math.max(16, Math.ceil(Math.log2(bounds.states)));
+  // A table with about one slot per state was fastest. Runs are short, because no action happens
+  // twice.
+  const log2Slots = Math.max(16, Math.ceil(Math.log2(bounds.states)));
   return {
     command: join(folder, 'pan'),
-    args: [`-w${slots}`, '-m10000'],
-    read: (output) => read(order, output),
+    args: [`-w${log2Slots}`, '-m10000'],
+    read: (output) => parseSpinOutput(order, output),
   };
 }
 
@@ -48,13 +61,13 @@ export const spin: Peer = {
   name: 'spin',
   missing: () => missingPrograms({ spin: 'spin', gcc: 'gcc' }),
   version: () => firstLineOf('spin', ['-V']),
-  contenders: (bounds, text): readonly Contender[] => {
-    if (text === 'faithful' && bounds.symmetry === 'full') return [];
-    const orders: readonly Order[] = ['depth first', 'breadth first'];
+  contenders: (bounds, encoding): readonly Contender[] => {
+    if (encoding === 'faithful' && bounds.symmetry === 'full') return [];
+    const orders: readonly SearchOrder[] = ['depth first', 'breadth first'];
     return orders.map((order) => ({
       who: 'spin',
-      mode: `${text}, ${order}`,
-      prepare: (folder) => prepare(bounds, text, order, folder),
+      mode: `${encoding}, ${order}`,
+      prepare: (folder) => prepare(bounds, encoding, order, folder),
     }));
   },
 };

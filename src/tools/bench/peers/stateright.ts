@@ -1,4 +1,7 @@
-/** Stateright (Rust): depth first, which is its fastest way. It keeps a hash of each state, so its count is all but certain to be exact. */
+/**
+ * The Stateright peer (Rust), run depth first, which is its fastest mode. It stores only a hash of
+ * each state, so its count is exact with high probability.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,25 +9,26 @@ import type { Contender, Peer, Program } from './peers.js';
 import type { Bounds } from './yardstick.js';
 import { firstLineOf, missingPrograms, numberIn, useTool } from './tools.js';
 
-/** Of all peers. */
+/** The fastest of all peers, which speed goals refer to. */
 export const FASTEST = { who: 'stateright', mode: 'depth first' } as const;
 
-const CRATE = fileURLToPath(new URL('stateright', import.meta.url));
+const CRATE_DIR = fileURLToPath(new URL('stateright', import.meta.url));
 
 async function prepare(
   { acceptors, ballots, slots = 1, isRegister, values, symmetry }: Bounds,
   threads: number,
   folder: string,
 ): Promise<Program> {
-  const bounds = {
+  const boundsEnv = {
     SYNOD_ACCEPTORS: String(acceptors),
     SYNOD_BALLOTS: String(ballots),
     SYNOD_VALUES: String(isRegister ? ballots : values),
     SYNOD_SLOTS: String(slots),
     SYNOD_REGISTER: isRegister ? '1' : '0',
   };
-  // Beside the folder, not in it: what it depends on takes a minute to compile, and is the same for all bounds.
-  const libraries = join(folder, '..', 'stateright');
+  // Build next to the folder so that all bounds share the dependencies, which take a minute to
+  // compile.
+  const targetDir = join(folder, '..', 'stateright');
   await useTool(
     folder,
     'cargo',
@@ -33,33 +37,37 @@ async function prepare(
       '--quiet',
       '--locked',
       '--path',
-      CRATE,
+      CRATE_DIR,
       '--target-dir',
-      libraries,
+      targetDir,
       '--root',
       folder,
       '--no-track',
     ],
-    { RUSTFLAGS: '-C target-cpu=native', ...bounds },
+    { RUSTFLAGS: '-C target-cpu=native', ...boundsEnv },
   );
-  const read = (output: string) => {
+  const parseOutput = (output: string) => {
     const count = numberIn(output, /^(\d+) states/);
     return count === undefined ? undefined : { count };
   };
-  return { command: join(folder, 'bin', 'synod'), args: [String(threads), symmetry], read };
+  return {
+    command: join(folder, 'bin', 'synod'),
+    args: [String(threads), symmetry],
+    read: parseOutput,
+  };
 }
 
-const versionIn = (lock: string): string =>
-  /name = "stateright"\nversion = "(.+)"/.exec(lock)?.[1] ?? 'unknown';
+const versionIn = (lockFile: string): string =>
+  /name = "stateright"\nversion = "(.+)"/.exec(lockFile)?.[1] ?? 'unknown';
 
 export const stateright: Peer = {
   name: 'stateright',
   knowsAll: true,
   missing: () => missingPrograms({ cargo: 'cargo' }),
   version: () =>
-    `Stateright ${versionIn(readFileSync(join(CRATE, 'Cargo.lock'), 'utf8'))}, ${firstLineOf('cargo', ['--version'])}`,
-  contenders: (bounds, text): readonly Contender[] =>
-    text === 'packed'
+    `Stateright ${versionIn(readFileSync(join(CRATE_DIR, 'Cargo.lock'), 'utf8'))}, ${firstLineOf('cargo', ['--version'])}`,
+  contenders: (bounds, encoding): readonly Contender[] =>
+    encoding === 'packed'
       ? [1, 2].map((threads) => ({
           ...FASTEST,
           ...(threads > 1 && { mode: `${FASTEST.mode}, ${threads} threads` }),

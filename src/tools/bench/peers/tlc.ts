@@ -1,4 +1,7 @@
-/** TLC, the model checker of TLA+. Its jar is not ours to bring along: --tlc, TLA2TOOLS_JAR, or tla2tools.jar in the current folder. */
+/**
+ * The peer for TLC, the TLA+ model checker. Its jar is not bundled: it comes from --tlc,
+ * TLA2TOOLS_JAR, or tla2tools.jar in the current folder.
+ */
 import { copyFile, writeFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,20 +14,25 @@ import { firstLineOf, missingPrograms, numberIn } from './tools.js';
 const MODULES: Readonly<Record<Text, string>> = { packed: 'SynodPacked', faithful: 'Synod' };
 const JAR_URL = 'https://github.com/tlaplus/tlaplus/releases/latest/download/tla2tools.jar';
 
-const names = (prefix: string, count: number): string =>
+const numberedNames = (prefix: string, count: number): string =>
   Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`).join(', ');
 
-const configText = ({ acceptors, ballots, values, symmetry }: Bounds): string => `SPECIFICATION Spec
+const formatConfig = ({
+  acceptors,
+  ballots,
+  values,
+  symmetry,
+}: Bounds): string => `SPECIFICATION Spec
 INVARIANT Agreement
 ${symmetry === 'full' ? 'SYMMETRY Symmetry' : ''}
 CONSTANTS
-  Acceptor = {${names('a', acceptors)}}
-  Value = {${names('v', values)}}
+  Acceptor = {${numberedNames('a', acceptors)}}
+  Value = {${numberedNames('v', values)}}
   MaxBallot = ${ballots}
   None = None
 `;
 
-function read(output: string): Answer | undefined {
+function parseOutput(output: string): Answer | undefined {
   const count = numberIn(
     output,
     /^\d+ states generated, (\d+) distinct states found, 0 states left/m,
@@ -35,24 +43,33 @@ function read(output: string): Answer | undefined {
     : undefined;
 }
 
-async function prepare(jar: string, bounds: Bounds, text: Text, folder: string): Promise<Program> {
-  const name = MODULES[text];
+async function prepare(
+  jar: string,
+  bounds: Bounds,
+  encoding: Text,
+  folder: string,
+): Promise<Program> {
+  const name = MODULES[encoding];
   const module = join(folder, `${name}.tla`);
   const config = join(folder, `${name}.cfg`);
   await copyFile(fileURLToPath(new URL(`${name}.tla`, import.meta.url)), module);
-  await writeFile(config, configText(bounds));
-  return { command: 'java', args: tlcArguments(jar, folder, config, module), read };
+  await writeFile(config, formatConfig(bounds));
+  return { command: 'java', args: tlcArguments(jar, folder, config, module), read: parseOutput };
 }
 
-/** For java. What TLC writes stays in the folder: states, and modules of its own that it unpacks. */
+/**
+ * Returns the arguments for java. Everything that TLC writes, including states and unpacked
+ * modules, stays in `folder`.
+ */
 export function tlcArguments(
   jar: string,
   folder: string,
   config: string,
   module: string,
-  more: readonly string[] = [],
+  extraArgs: readonly string[] = [],
 ): string[] {
-  // The cluster stops when all is said: for TLC a deadlock, which -deadlock tells it to leave alone.
+  // The cluster stops once all messages are sent. -deadlock tells TLC not to report that as a
+  // deadlock.
   const options = [
     '-deadlock',
     '-workers',
@@ -63,7 +80,7 @@ export function tlcArguments(
     join(folder, 'states'),
     '-config',
     config,
-    ...more,
+    ...extraArgs,
   ];
   return [
     '-XX:+UseParallelGC',
@@ -76,28 +93,28 @@ export function tlcArguments(
   ];
 }
 
-export const jarFile = (named: string | undefined): string =>
-  userFile(named ?? process.env.TLA2TOOLS_JAR ?? 'tla2tools.jar');
+export const jarFile = (jarOption: string | undefined): string =>
+  userFile(jarOption ?? process.env.TLA2TOOLS_JAR ?? 'tla2tools.jar');
 
-/** What is missing, and how to get it; undefined if nothing is. */
+/** Returns what is needed to run TLC and how to get it, or undefined if nothing is missing. */
 export const missingTlc = (jar: string): string | undefined =>
   missingPrograms({ java: 'default-jre-headless' }) ??
   (existsSync(jar)
     ? undefined
     : `no tla2tools.jar here; curl -LO ${JAR_URL}, then --tlc FILE or TLA2TOOLS_JAR`);
 
-/** TLC says who it is when it is asked for nothing, and then complains. */
+/** Returns TLC's version, which it prints before its usage error when run without arguments. */
 export const tlcVersion = (jar: string): string => firstLineOf('java', ['-cp', jar, 'tlc2.TLC']);
 
-/** With the jar that --tlc named, if any. */
-export function tlc(named: string | undefined): Peer {
-  const jar = jarFile(named);
+/** Creates the TLC peer, with the jar that --tlc names, if any. */
+export function tlc(jarOption: string | undefined): Peer {
+  const jar = jarFile(jarOption);
   return {
     name: 'tlc',
     missing: () => missingTlc(jar),
     version: () => tlcVersion(jar),
-    contenders: (bounds, text) => [
-      { who: 'tlc', mode: text, prepare: (folder) => prepare(jar, bounds, text, folder) },
+    contenders: (bounds, encoding) => [
+      { who: 'tlc', mode: encoding, prepare: (folder) => prepare(jar, bounds, encoding, folder) },
     ],
   };
 }

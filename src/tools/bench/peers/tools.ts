@@ -1,15 +1,15 @@
-/** The programs that peers need: whether they are there, and running them outside the clock. */
+/** Finds the external tools that peers need, and runs them outside the timing. */
 import { execFile, spawnSync } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** A tool failed while a peer was made ready. */
+/** Thrown if a tool fails while a peer is being built. */
 export class ToolError extends Error {
   override readonly name = 'ToolError';
 }
 
-const isProgram = (file: string): boolean => {
+const isExecutableFile = (file: string): boolean => {
   try {
     accessSync(file, constants.X_OK);
     return statSync(file).isFile();
@@ -21,18 +21,24 @@ const isProgram = (file: string): boolean => {
 const isInstalled = (program: string): boolean =>
   (process.env.PATH ?? '')
     .split(delimiter)
-    .some((folder) => folder !== '' && isProgram(join(folder, program)));
+    .some((folder) => folder !== '' && isExecutableFile(join(folder, program)));
 
-/** What is missing of these programs (name -> Debian package), and the command that installs it. */
+/**
+ * Returns a message that names the missing programs and how to install them, or undefined.
+ * `packages` maps each program to its Debian package.
+ */
 export function missingPrograms(packages: Readonly<Record<string, string>>): string | undefined {
   const missing = Object.keys(packages).filter((program) => !isInstalled(program));
   if (missing.length === 0) return undefined;
   return `no ${missing.join(', ')} here; on Debian: apt-get install ${missing.map((program) => packages[program]).join(' ')}`;
 }
 
-const run = promisify(execFile);
+const execFileAsync = promisify(execFile);
 
-/** Runs a tool to its end, with this environment besides ours. Throws ToolError with the end of what it printed. */
+/**
+ * Runs a tool to completion with additional environment variables. Throws ToolError with the end of
+ * its output.
+ */
 export async function useTool(
   folder: string,
   command: string,
@@ -40,7 +46,7 @@ export async function useTool(
   environment: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   try {
-    await run(command, args, {
+    await execFileAsync(command, args, {
       cwd: folder,
       maxBuffer: 1 << 26,
       env: { ...process.env, ...environment },
@@ -57,11 +63,14 @@ export async function useTool(
   }
 }
 
-/** Every peer in C is compiled alike. */
+/** Compiles C code with the same flags for every peer. */
 export const compile = (folder: string, args: readonly string[]): Promise<void> =>
   useTool(folder, 'gcc', ['-O3', '-march=native', '-w', ...args]);
 
-/** The first line with something on it that the tool prints, whatever its exit code; or an empty text. */
+/**
+ * Returns the first non-empty line that the tool prints, whatever its exit code, or an empty
+ * string.
+ */
 export function firstLineOf(command: string, args: readonly string[]): string {
   const { error, stdout } = spawnSync(command, args, {
     encoding: 'utf8',
@@ -70,8 +79,8 @@ export function firstLineOf(command: string, args: readonly string[]): string {
   return error === undefined ? stdout.trim().split('\n')[0]!.trim() : '';
 }
 
-/** The number that the first group of the pattern matches. */
+/** Returns the number that the pattern's first group matches. */
 export function numberIn(output: string, pattern: RegExp): number | undefined {
-  const found = pattern.exec(output)?.[1];
-  return found === undefined ? undefined : Number(found.replaceAll(',', ''));
+  const digits = pattern.exec(output)?.[1];
+  return digits === undefined ? undefined : Number(digits.replaceAll(',', ''));
 }
