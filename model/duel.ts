@@ -235,12 +235,12 @@ function proposableValues(
   leader: number,
 ): Value[] {
   const { ballot, answers } = campaigns[leader]!;
-  const heard = promisesIn(answers).map((promises) =>
+  const promisesByAcceptor = promisesIn(answers).map((promises) =>
     rules.hears({ ...EMPTY_HISTORY, promises }, ballot),
   );
   const allowedValues = proposable(
     rules,
-    { ballot, opened: true, proposed: [], heard, quorums },
+    { ballot, opened: true, proposed: [], heard: promisesByAcceptor, quorums },
     values,
   );
   const preferredValue = leader % values;

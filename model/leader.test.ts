@@ -29,14 +29,14 @@ const voteIn = (ballot: number, value: number): Vote => ({ ballot, value });
  * promises by acceptor.
  */
 const context = (
-  heard: readonly (readonly PromiseMessage[])[],
+  promisesHeld: readonly (readonly PromiseMessage[])[],
   parts: Partial<ProposalContext> = {},
 ): ProposalContext => ({
   ballot: 3,
   value: x,
   opened: true,
   proposed: [],
-  heard,
+  heard: promisesHeld,
   quorums: majorities(3),
   ...parts,
 });
@@ -86,8 +86,8 @@ describe('the leader of ballot 3 (A=3 B=3 V=2)', () => {
   });
 
   it('may repeat its proposal but not propose a second value [one-value-per-ballot]', () => {
-    const heard = [[promise(3)], [promise(3)], []];
-    expect(proposableValues(context(heard, { proposed: [y] }))).toEqual([y]);
+    const promisesHeld = [[promise(3)], [promise(3)], []];
+    expect(proposableValues(context(promisesHeld, { proposed: [y] }))).toEqual([y]);
   });
 
   it('must have opened its ballot', () => {
@@ -122,28 +122,30 @@ describe('the adoption rule', () => {
 
   it('allows a value exactly if no reported vote outranks all votes for it (B=5 V=3) [accept-takes-highest-vote]', () => {
     fc.assert(
-      fc.property(promises, fc.nat({ max: 2 }), (heard, value) => {
-        const reported = heard.flatMap(({ vote }) => vote ?? []);
+      fc.property(promises, fc.nat({ max: 2 }), (promisesHeld, value) => {
+        const reported = promisesHeld.flatMap(({ vote }) => vote ?? []);
         const isSupported = reported.every((vote) =>
           reported.some((other) => other.value === value && other.ballot >= vote.ballot),
         );
-        expect(adoptsHighest(heard, value, 5)).toBe(isSupported);
+        expect(adoptsHighest(promisesHeld, value, 5)).toBe(isSupported);
       }),
     );
   });
 
   it('always allows at least one value (B=5 V=3)', () => {
     fc.assert(
-      fc.property(promises, (heard) => {
-        expect([0, 1, 2].some((value) => adoptsHighest(heard, value, 5))).toBe(true);
+      fc.property(promises, (promisesHeld) => {
+        expect([0, 1, 2].some((value) => adoptsHighest(promisesHeld, value, 5))).toBe(true);
       }),
     );
   });
 
   it('the order of the promises does not matter (B=5 V=3)', () => {
     fc.assert(
-      fc.property(promises, fc.nat({ max: 2 }), (heard, value) => {
-        expect(adoptsHighest([...heard].reverse(), value, 5)).toBe(adoptsHighest(heard, value, 5));
+      fc.property(promises, fc.nat({ max: 2 }), (promisesHeld, value) => {
+        expect(adoptsHighest([...promisesHeld].reverse(), value, 5)).toBe(
+          adoptsHighest(promisesHeld, value, 5),
+        );
       }),
     );
   });
@@ -155,7 +157,7 @@ describe('the fast search for a quorum that allows a value', () => {
       fc.record({ ballot: fc.integer({ min: 1, max: 4 }), value: fc.nat(1) }),
       { nil: null },
     );
-    const heard = fc.array(
+    const promisesHeld = fc.array(
       fc.array(
         vote.map((reported) => promise(3, reported)),
         { maxLength: 3 },
@@ -164,7 +166,7 @@ describe('the fast search for a quorum that allows a value', () => {
     );
     fc.assert(
       fc.property(
-        heard,
+        promisesHeld,
         fc.constantFrom(majorities(4), flexible(4, 1, 4), flexible(4, 2, 3), grid(2, 2)),
         fc.nat(1),
         (messages, quorums, value) => {

@@ -92,7 +92,7 @@ export function inSlot(layout: Slots, context: ProposalContext): ProposalContext
   const slot = slotOf(layout, context.value);
   const valuesPerSlot = valuesInSlot(layout);
   const { ballot, opened, quorums } = context;
-  let heard: ProposalContext['heard'] | undefined;
+  let projectedPromises: ProposalContext['heard'] | undefined;
   return {
     ballot,
     opened,
@@ -102,7 +102,9 @@ export function inSlot(layout: Slots, context: ProposalContext): ProposalContext
       .filter((value) => slotOf(layout, value) === slot)
       .map((value) => value % valuesPerSlot),
     get heard() {
-      return (heard ??= context.heard.map((promises) => promisesIn(layout, promises, slot)));
+      return (projectedPromises ??= context.heard.map((promises) =>
+        promisesIn(layout, promises, slot),
+      ));
     },
     get log() {
       return { slot, slots: layout, proposed: context.proposed, heard: context.heard };

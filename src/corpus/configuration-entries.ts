@@ -4,7 +4,7 @@
  */
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import { configuredHeader } from './log-run.js';
+import { configuredHeader } from './log-headers.js';
 import { partialForm } from './rule-forms.js';
 
 const OLD_MEMBERS = ['a1', 'a2', 'a3'];

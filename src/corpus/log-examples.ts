@@ -3,7 +3,7 @@
  */
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CorpusEntry } from './corpus.js';
-import { logHeader } from './log-run.js';
+import { logHeader } from './log-headers.js';
 
 interface LogExample {
   readonly rule: string;

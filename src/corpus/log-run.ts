@@ -2,7 +2,10 @@
  * A minimal Multi-Paxos simulator that generates the trace of a correct cluster, or of one with an
  * injected bug.
  */
-import type { ReportedVote, TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import type { ReportedVote, TraceEvent } from '../trace/wire/wire.js';
+import { ACCEPTORS, LEADERS, LEARNERS, RECONFIGURABLE_ACCEPTORS } from './log-headers.js';
+
+export { configuredHeader, logHeader } from './log-headers.js';
 
 /** The injectable bugs. Each affects acceptor a1, all leaders, or all learners. */
 export const LOG_BUGS = [
@@ -38,22 +41,6 @@ export interface LogRunOptions {
   readonly random: () => number;
 }
 
-const ACCEPTORS = ['a1', 'a2', 'a3'];
-const LEADERS = ['p1', 'p2'];
-const LEARNERS = ['l1', 'l2'];
-const COMPLETE_KINDS = [
-  'prepare',
-  'promise',
-  'accept',
-  'accepted',
-  'decided',
-  'applied',
-  'crash',
-  'restart',
-  'snapshot',
-  'propose',
-];
-
 interface Vote {
   readonly ballot: number;
   readonly value: string;
@@ -88,59 +75,8 @@ interface Learner {
   next: number;
 }
 
-/** Returns the trace header for runs without reconfiguration. */
-export const logHeader = (
-  title: string,
-  complete: readonly string[] = COMPLETE_KINDS,
-): TraceHeader => ({
-  format: 'paxos-trace',
-  version: '1.0',
-  title,
-  profile: 'multi',
-  nodes: [
-    ...ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const] })),
-    ...LEADERS.map((id) => ({ id, roles: ['leader' as const] })),
-    ...LEARNERS.map((id) => ({ id, roles: ['learner' as const] })),
-  ],
-  quorums: { kind: 'majority' },
-  ballots: { kind: 'integer' },
-  order: 'total',
-  complete: [...complete],
-  durable: 'before-send',
-  noop: 'noop',
-  source: { implementation: 'paxcheck simulation' },
-});
-
 /** The smallest quorum size of any configuration. */
 const MIN_QUORUM_SIZE = 2;
-
-const RECONFIGURABLE_ACCEPTORS = [...ACCEPTORS, 'a4', 'a5'];
-
-/**
- * Returns the trace header for runs with reconfiguration: five acceptors, of which the first three
- * are the initial members.
- */
-export const configuredHeader = (
-  title: string,
-  complete: readonly string[] = [...COMPLETE_KINDS, 'configure'],
-): TraceHeader => {
-  const header = logHeader(title, complete);
-  return {
-    ...header,
-    nodes: [
-      ...RECONFIGURABLE_ACCEPTORS.map((id) => ({ id, roles: ['acceptor' as const] })),
-      ...header.nodes.filter(({ roles }) => !roles.includes('acceptor')),
-    ],
-    quorums: {
-      kind: 'weighted',
-      weights: Object.fromEntries(
-        RECONFIGURABLE_ACCEPTORS.map((id) => [id, ACCEPTORS.includes(id) ? 1 : 0]),
-      ),
-      phase1: 2,
-      phase2: 2,
-    },
-  };
-};
 
 class MultiPaxosSimulator {
   readonly events: TraceEvent[] = [];
@@ -161,6 +97,7 @@ class MultiPaxosSimulator {
   private fresh = 0;
   /** The configurations created so far, indexed by epoch. */
   private readonly configurations: RunConfiguration[] = [{ from: 0, members: ACCEPTORS }];
+  /** The highest epoch that each node has adopted. */
   private readonly adopted = new Map<string, number>();
   private used = -1;
 
@@ -179,8 +116,8 @@ class MultiPaxosSimulator {
     return items[this.below(items.length)]!;
   }
 
-  private has(bug: LogBug | ConfigurationBug, at?: string): boolean {
-    return this.options.bug === bug && (at === undefined || at === 'a1');
+  private has(bug: LogBug | ConfigurationBug, node?: string): boolean {
+    return this.options.bug === bug && (node === undefined || node === 'a1');
   }
 
   step(): void {
@@ -226,20 +163,24 @@ class MultiPaxosSimulator {
   }
 
   /** Logs the node's adoption of every new configuration that starts at or before `slot`. */
-  private adopt(at: string, slot: number): void {
-    for (let epoch = (this.adopted.get(at) ?? 0) + 1; epoch < this.configurations.length; epoch++) {
+  private adopt(node: string, slot: number): void {
+    for (
+      let epoch = (this.adopted.get(node) ?? 0) + 1;
+      epoch < this.configurations.length;
+      epoch++
+    ) {
       const { from, members } = this.configurations[epoch]!;
       if (from > slot) break;
-      this.adopted.set(at, epoch);
+      this.adopted.set(node, epoch);
       const nonMembers = RECONFIGURABLE_ACCEPTORS.filter((id) => !members.includes(id));
       this.events.push({
-        at,
+        at: node,
         kind: 'configure',
         epoch,
         quorums: { kind: 'majority' },
-        from: this.has('one leader takes it to begin later') && at === 'p1' ? from + 1 : from,
+        from: this.has('one leader takes it to begin later') && node === 'p1' ? from + 1 : from,
         members:
-          this.has('one leader holds another configuration') && at === 'p1'
+          this.has('one leader holds another configuration') && node === 'p1'
             ? nonMembers
             : [...members],
       });
@@ -256,40 +197,41 @@ class MultiPaxosSimulator {
   }
 
   private prepare(): void {
-    const at = this.pick(LEADERS);
+    const node = this.pick(LEADERS);
     const decided = this.learners.get(this.pick(LEARNERS))!.next;
-    this.leaders.set(at, {
+    this.leaders.set(node, {
       ballot: (this.highest += 1),
       from: this.below(decided + 1),
       promises: new Map(),
       proposed: new Map(),
     });
-    const { ballot, from } = this.leaders.get(at)!;
-    this.events.push({ at, kind: 'prepare', ballot, ...(from > 0 && { from }) });
+    const { ballot, from } = this.leaders.get(node)!;
+    this.events.push({ at: node, kind: 'prepare', ballot, ...(from > 0 && { from }) });
   }
 
   private promise(): void {
-    const [at, to] = [this.pick(this.names), this.pick(LEADERS)];
-    const acceptor = this.acceptors.get(at)!;
+    const [node, to] = [this.pick(this.names), this.pick(LEADERS)];
+    const acceptor = this.acceptors.get(node)!;
     const { ballot, from, promises } = this.leaders.get(to)!;
     if (ballot === 0 || ballot <= acceptor.promised) return;
-    if (!this.has('votes below its promise', at) || this.below(2) === 0) acceptor.promised = ballot;
+    if (!this.has('votes below its promise', node) || this.below(2) === 0)
+      acceptor.promised = ballot;
     const reported = [...acceptor.votes]
       .filter(([slot]) => slot >= from && slot >= acceptor.floor)
       .sort(([a], [b]) => a - b);
-    const votes = this.has('forgets its votes in promises', at)
+    const votes = this.has('forgets its votes in promises', node)
       ? []
-      : this.has('reports only its first vote', at)
+      : this.has('reports only its first vote', node)
         ? reported.slice(0, 1)
         : reported;
-    promises.set(at, { votes: new Map(votes), floor: acceptor.floor });
+    promises.set(node, { votes: new Map(votes), floor: acceptor.floor });
     const reportedVotes = votes.map(([slot, vote]): ReportedVote => ({
       slot,
       ballot: vote.ballot,
       value: vote.value,
     }));
     this.events.push({
-      at,
+      at: node,
       kind: 'promise',
       ballot,
       ...(from > 0 && { from }),
@@ -299,8 +241,8 @@ class MultiPaxosSimulator {
   }
 
   private propose(): void {
-    const at = this.pick(LEADERS);
-    const { ballot, from, promises, proposed } = this.leaders.get(at)!;
+    const node = this.pick(LEADERS);
+    const { ballot, from, promises, proposed } = this.leaders.get(node)!;
     if (
       ballot === 0 ||
       (promises.size < MIN_QUORUM_SIZE && !this.has('leader does not wait for promises'))
@@ -312,7 +254,7 @@ class MultiPaxosSimulator {
     if (slot >= this.options.slots || proposed.has(slot)) return;
     if (!this.isQuorum(slot, promises.keys()) && !this.has('leader does not wait for promises'))
       return;
-    if (!this.has('adopts after it proposed')) this.adopt(at, slot);
+    if (!this.has('adopts after it proposed')) this.adopt(node, slot);
     const reported = [...promises.values()]
       .flatMap(({ votes }) => votes.get(slot) ?? [])
       .sort((a, b) => b.ballot - a.ballot);
@@ -321,16 +263,17 @@ class MultiPaxosSimulator {
       reported.length === 0 || this.has('leader takes its own value')
         ? ownValue
         : reported[0]!.value;
-    if (value === ownValue && ownValue !== 'noop') this.events.push({ at, kind: 'propose', value });
+    if (value === ownValue && ownValue !== 'noop')
+      this.events.push({ at: node, kind: 'propose', value });
     proposed.set(slot, value);
-    this.events.push({ at, kind: 'accept', ballot, slot, value });
-    this.adopt(at, slot);
+    this.events.push({ at: node, kind: 'accept', ballot, slot, value });
+    this.adopt(node, slot);
     this.used = Math.max(this.used, slot);
   }
 
-  private vote(at = this.pick(this.names), isUnlogged = false): void {
+  private vote(node = this.pick(this.names), isUnlogged = false): void {
     const to = this.pick(LEADERS);
-    const acceptor = this.acceptors.get(at)!;
+    const acceptor = this.acceptors.get(node)!;
     const { ballot, proposed } = this.leaders.get(to)!;
     const unvotedProposals = [...proposed].filter(
       ([slot]) => slot >= acceptor.floor && acceptor.votes.get(slot)?.ballot !== ballot,
@@ -343,8 +286,8 @@ class MultiPaxosSimulator {
     const key = this.has('learner counts votes of different ballots')
       ? `${slot} ${value}`
       : `${slot} ${ballot} ${value}`;
-    this.tallies.set(key, (this.tallies.get(key) ?? new Set()).add(at));
-    this.events.push({ at, kind: 'accepted', ballot, slot, value });
+    this.tallies.set(key, (this.tallies.get(key) ?? new Set()).add(node));
+    this.events.push({ at: node, kind: 'accepted', ballot, slot, value });
   }
 
   private decide(): void {
@@ -354,35 +297,36 @@ class MultiPaxosSimulator {
     if (chosen.length === 0) return;
     const [slot, value] = ((keyParts: string[]) =>
       [Number(keyParts[0]), keyParts.at(-1)!] as const)(this.pick(chosen)[0].split(' '));
-    const at = this.pick(LEARNERS);
-    const { decided } = this.learners.get(at)!;
+    const node = this.pick(LEARNERS);
+    const { decided } = this.learners.get(node)!;
     if (decided.has(slot)) return;
-    this.adopt(at, slot);
+    this.adopt(node, slot);
     decided.set(slot, value);
-    this.events.push({ at, kind: 'decided', slot, value });
+    this.events.push({ at: node, kind: 'decided', slot, value });
   }
 
   private apply(): void {
-    const at = this.pick(LEARNERS);
-    const learner = this.learners.get(at)!;
+    const node = this.pick(LEARNERS);
+    const learner = this.learners.get(node)!;
     if (this.has('learner skips a slot') && this.below(3) === 0) learner.next += 1;
     const value = learner.decided.get(learner.next);
     if (value === undefined) return;
     // Applying a no-op is not logged.
-    if (value !== 'noop') this.events.push({ at, kind: 'applied', slot: learner.next, value });
+    if (value !== 'noop')
+      this.events.push({ at: node, kind: 'applied', slot: learner.next, value });
     learner.next += 1;
   }
 
   private restart(): void {
-    const at = this.pick(this.names);
-    const acceptor = this.acceptors.get(at)!;
-    if (this.has('loses its votes in a restart', at)) acceptor.votes = new Map();
+    const node = this.pick(this.names);
+    const acceptor = this.acceptors.get(node)!;
+    if (this.has('loses its votes in a restart', node)) acceptor.votes = new Map();
     const logsRecoveredState = this.below(2) === 0;
-    if (this.below(2) === 0) this.vote(at, true);
+    if (this.below(2) === 0) this.vote(node, true);
     this.events.push(
-      { at, kind: 'crash' },
+      { at: node, kind: 'crash' },
       {
-        at,
+        at: node,
         kind: 'restart',
         ...(logsRecoveredState && { promised: acceptor.promised === 0 ? [] : acceptor.promised }),
       },
@@ -390,16 +334,16 @@ class MultiPaxosSimulator {
   }
 
   private trim(): void {
-    const at = this.pick(this.names);
-    const acceptor = this.acceptors.get(at)!;
+    const node = this.pick(this.names);
+    const acceptor = this.acceptors.get(node)!;
     const applied = Math.min(...[...this.learners.values()].map(({ next }) => next));
-    const upto = this.has('trims what is not decided', at)
+    const upto = this.has('trims what is not decided', node)
       ? this.below(this.options.slots)
       : this.below(applied + 1) - 1;
     if (upto < acceptor.floor) return;
     acceptor.floor = upto + 1;
     for (const slot of [...acceptor.votes.keys()]) if (slot <= upto) acceptor.votes.delete(slot);
-    this.events.push({ at, kind: 'trim', upto });
+    this.events.push({ at: node, kind: 'trim', upto });
   }
 }
 

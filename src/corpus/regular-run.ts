@@ -25,8 +25,8 @@ export function regularRun(
       const from = slot === 0 ? {} : { from: Math.max(0, slot - pick([0, 0, 1])) };
       events.push(
         { at: leader, kind: 'prepare', ballot, ...from },
-        ...['a1', 'a2', 'a3'].map((at): TraceEvent => ({
-          at,
+        ...['a1', 'a2', 'a3'].map((node): TraceEvent => ({
+          at: node,
           kind: 'promise',
           ballot,
           ...from,
@@ -36,7 +36,7 @@ export function regularRun(
     }
     const value = slot > slots / 2 && happens(anomalyRate) ? 'something else' : pick(values);
     if (anomalyRate < 0.05) events.push({ at: 'p1', kind: 'propose', value });
-    const emit = (at: string, kind: string): void => {
+    const emit = (node: string, kind: string): void => {
       if (happens(anomalyRate)) return;
       const corruption = happens(anomalyRate)
         ? { value: 'another' }
@@ -44,7 +44,7 @@ export function regularRun(
           ? { slot: Math.max(0, slot - pick([1, 6])) }
           : {};
       events.push({
-        at,
+        at: node,
         kind,
         ...((kind === 'accept' || kind === 'accepted') && {
           ballot: happens(anomalyRate) ? pick([1, ballot + 1]) : ballot,
@@ -55,15 +55,15 @@ export function regularRun(
       } as TraceEvent);
     };
     emit(happens(anomalyRate) ? pick(['p1', 'p2']) : leader, 'accept');
-    for (const at of ['a1', 'a2', 'a3']) emit(at, 'accepted');
-    for (const kind of ['decided', 'applied']) for (const at of ['l1', 'l2']) emit(at, kind);
-    const at = pick(['a1', 'p1', 'p2', 'l1']);
+    for (const node of ['a1', 'a2', 'a3']) emit(node, 'accepted');
+    for (const kind of ['decided', 'applied']) for (const node of ['l1', 'l2']) emit(node, kind);
+    const node = pick(['a1', 'p1', 'p2', 'l1']);
     if (happens(anomalyRate))
       events.push(
-        { at, kind: 'crash' },
-        ...(happens(0.8) ? [{ at, kind: 'restart' } as const] : []),
+        { at: node, kind: 'crash' },
+        ...(happens(0.8) ? [{ at: node, kind: 'restart' } as const] : []),
       );
-    if (happens(anomalyRate)) events.push({ at, kind: 'lost' });
+    if (happens(anomalyRate)) events.push({ at: node, kind: 'lost' });
     if (happens(anomalyRate))
       events.push(
         ...['a1', 'a2', 'a3'].map((acceptor): TraceEvent => ({

@@ -56,8 +56,8 @@ function markResultValidated(result: CheckResult): CheckResult {
  * import { check, clusterOf, explore, readTraces, traceOfRun, writeTrace } from 'paxcheck';
  *
  * const cluster = clusterOf({ ballots: 2, mutant: 'A4' });
- * const broken = explore(cluster).properties.find(({ name }) => name === 'Agreement');
- * const [header, ...events] = traceOfRun(cluster, broken!.run!);
+ * const agreement = explore(cluster).properties.find(({ name }) => name === 'Agreement');
+ * const [header, ...events] = traceOfRun(cluster, agreement!.run!);
  * for await (const trace of readTraces(writeTrace(header, events), 'run.ndjson')) {
  *   check(trace).verdict; // => 'unsafe'
  * }
@@ -122,8 +122,8 @@ export async function checkAll(
  *
  * const checker = createChecker({ nodes: [{ id: 'a1', roles: ['acceptor'] }], complete: ['promise', 'accepted'] });
  * checker.add({ at: 'a1', kind: 'promise', ballot: 2, votes: [] }); // => []
- * const [wrong] = checker.add({ at: 'a1', kind: 'accepted', ballot: 1, value: 'x' });
- * wrong!.rule; // => 'promise-kept'
+ * const [finding] = checker.add({ at: 'a1', kind: 'accepted', ballot: 1, value: 'x' });
+ * finding!.rule; // => 'promise-kept'
  * ```
  */
 export function createChecker(header: CheckerHeader, options: CheckOptions = {}): Checker {

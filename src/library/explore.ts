@@ -201,8 +201,8 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
  * import { clusterOf, describeRun, explore } from 'paxcheck';
  *
  * const cluster = clusterOf({ ballots: 2, mutant: 'A4' });
- * const broken = explore(cluster).properties.find(({ name }) => name === 'Agreement');
- * describeRun(cluster, broken!.run!)[0]!.trim(); // => '1. the leader of ballot 1 sends prepare(1)'
+ * const agreement = explore(cluster).properties.find(({ name }) => name === 'Agreement');
+ * describeRun(cluster, agreement!.run!)[0]!.trim(); // => '1. the leader of ballot 1 sends prepare(1)'
  * ```
  */
 export function describeRun(protocol: Synod, run: Run, names?: Names): string[] {

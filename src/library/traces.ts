@@ -97,8 +97,8 @@ const eventValidator = withFields({ at: aText, kind: oneOf(EVENT_KINDS) });
  * import { clusterOf, explore, traceOfRun, writeTrace } from 'paxcheck';
  *
  * const cluster = clusterOf({ ballots: 2, mutant: 'A4' });
- * const broken = explore(cluster).properties.find(({ name }) => name === 'Agreement');
- * const [header, ...events] = traceOfRun(cluster, broken!.run!);
+ * const agreement = explore(cluster).properties.find(({ name }) => name === 'Agreement');
+ * const [header, ...events] = traceOfRun(cluster, agreement!.run!);
  * writeTrace(header, events).split('\n').length === events.length + 2; // => true
  * ```
  */
@@ -124,8 +124,8 @@ export function writeTrace(header: TraceHeader, events: Iterable<TraceEvent>): s
  * import { clusterOf, explore, traceOfRun } from 'paxcheck';
  *
  * const cluster = clusterOf({ ballots: 2, mutant: 'A4' });
- * const broken = explore(cluster).properties.find(({ name }) => name === 'Agreement');
- * const [header, first] = traceOfRun(cluster, broken!.run!, { id: 'two values' });
+ * const agreement = explore(cluster).properties.find(({ name }) => name === 'Agreement');
+ * const [header, first] = traceOfRun(cluster, agreement!.run!, { id: 'two values' });
  * header.id; // => 'two values'
  * first!.kind; // => 'prepare'
  * ```

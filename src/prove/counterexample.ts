@@ -101,16 +101,18 @@ async function solveInScope(
   const { choices, text } = groundProblem(system, obligation, stateConstraint, scope);
   const { answer, truths } = await solver.solve(text, timeoutMs);
   if (answer !== 'sat') return null;
-  const given = choices.find((_, index) => truths.has(`chosen!${index}`))!;
+  const bindings = choices.find((_, index) => truths.has(`chosen!${index}`))!;
   const before: Truth = (relation, args) =>
     fixedAtom(system, scope, relation, args) ?? truths.has(propositionName(relation, args));
   const after =
-    obligation.move === null ? before : truthAfter(system, obligation.move, scope, before, given);
+    obligation.move === null
+      ? before
+      : truthAfter(system, obligation.move, scope, before, bindings);
   return {
     scope,
     before,
     after,
-    given,
+    given: bindings,
     broken: obligation.clause && brokenInstance(obligation.clause.formula, scope, after),
   };
 }
@@ -168,7 +170,7 @@ function groundProblem(
       .map(({ formula }) => formula),
   );
   const choices = [...assignments(scope, constants)]
-    .map((given) => ({ given, formula: ground(moveFormula, scope, atoms, given) }))
+    .map((bindings) => ({ given: bindings, formula: ground(moveFormula, scope, atoms, bindings) }))
     .filter(({ formula }) => formula !== false);
   const choiceImplications = choices.map(({ formula }, index) =>
     groundOr([groundNot(`chosen!${index}`), formula]),
@@ -183,5 +185,5 @@ function groundProblem(
     `(assert ${groundToSmt(problem)})`,
     '',
   ].join('\n');
-  return { choices: choices.map(({ given }) => given), text };
+  return { choices: choices.map(({ given: bindings }) => bindings), text };
 }

@@ -153,7 +153,7 @@ describe('the formulas of the prover allow exactly the steps of the model', () =
     '%s: same steps (A=2 B=2 V=2, a sample of states)',
     { timeout: 600_000 },
     (id) => {
-      const mutant = MUTANTS.find((one) => one.id === id)!;
+      const mutant = MUTANTS.find((candidate) => candidate.id === id)!;
       const { steps } = compareSteps(
         systemNamed(id, 'majority'),
         synodWith(mutant, 2, 2, 2),
@@ -168,7 +168,7 @@ describe('the formulas of the prover allow exactly the steps of the model', () =
     '%s: same steps (A=3 B=3 V=2, a sample of states)',
     { timeout: 600_000 },
     (id) => {
-      const mutant = MUTANTS.find((one) => one.id === id)!;
+      const mutant = MUTANTS.find((candidate) => candidate.id === id)!;
       expect(
         compareSteps(systemNamed(id, 'majority'), synodWith(mutant, 3, 3, 2), 4000, 40).steps,
       ).toBeGreaterThan(40);
@@ -205,13 +205,13 @@ describe('Multi-Paxos projected onto one slot', () => {
   test.runIf(RUNS_ALL_SLOW_TESTS).each(['majority', 'flexible'] as const)(
     'takes only steps that the formulas allow (A=2 B=2, 2 slots, V=1, %s)',
     (rule) => {
-      const [protocol, one, system] = [log(2, 2, 2, 1), synod(2, 2, 1), logSystem(rule)];
-      const scope = scopeOf(one);
+      const [protocol, singleDecree, system] = [log(2, 2, 2, 1), synod(2, 2, 1), logSystem(rule)];
+      const scope = scopeOf(singleDecree);
       const allowedByState = new Map<string, Set<string>>();
       const observedSteps = new Set<string>();
       for (const cluster of reachable(protocol, Infinity)) {
         for (const slot of [0, 1]) {
-          const interpretation = truthOf(system, one, projectOntoSlot(slot, cluster));
+          const interpretation = truthOf(system, singleDecree, projectOntoSlot(slot, cluster));
           const currentKey = keyOfTruth(system, scope, interpretation);
           const next =
             allowedByState.get(currentKey) ??
@@ -234,7 +234,7 @@ describe('Multi-Paxos projected onto one slot', () => {
             const nextKey = keyOfTruth(
               system,
               scope,
-              truthOf(system, one, projectOntoSlot(slot, step.next)),
+              truthOf(system, singleDecree, projectOntoSlot(slot, step.next)),
             );
             expect(next.has(nextKey), `${keyOfAction(step.action)} seen from slot ${slot}`).toBe(
               true,
