@@ -49,13 +49,13 @@ const eventKey = (at: string, i: number | string): string => `${i} ${at}`;
  * it.
  */
 export function causesOf(compiled: Compiled): number[][] {
-  const sent = new SentMessages();
+  const sentMessages = new SentMessages();
   return compiled.trace.events.map(({ event }, eventIndex) => {
     const causes = new Set([
-      ...messageCauses(event, compiled, sent),
-      ...explicitCauses(event, sent),
+      ...messageCauses(event, compiled, sentMessages),
+      ...explicitCauses(event, sentMessages),
     ]);
-    recordMessage(event, eventIndex, compiled, sent);
+    recordMessage(event, eventIndex, compiled, sentMessages);
     return [...causes].sort((a, b) => a - b);
   });
 }
@@ -68,20 +68,26 @@ function explicitCauses({ cause }: TraceEvent, { numbered }: SentMessages): numb
 const toIndexList = (eventIndex: number | undefined): number[] =>
   eventIndex === undefined ? [] : [eventIndex];
 
-function messageCauses(event: TraceEvent, compiled: Compiled, sent: SentMessages): number[] {
+function messageCauses(
+  event: TraceEvent,
+  compiled: Compiled,
+  sentMessages: SentMessages,
+): number[] {
   const { phase1, phase2 } = compiled.quorums;
   switch (event.kind) {
     case 'promise':
-      return toIndexList(sent.prepares.get(ballotKey(event, compiled)));
+      return toIndexList(sentMessages.prepares.get(ballotKey(event, compiled)));
     case 'accepted':
-      return toIndexList(sent.accepts.get(voteKey(event, compiled)));
+      return toIndexList(sentMessages.accepts.get(voteKey(event, compiled)));
     case 'nack':
       return toIndexList(
-        (event.of === 'prepare' ? sent.prepares : sent.proposals).get(ballotKey(event, compiled)),
+        (event.of === 'prepare' ? sentMessages.prepares : sentMessages.proposals).get(
+          ballotKey(event, compiled),
+        ),
       );
     case 'accept':
       return repliesUsed(
-        sent.promises.get(ballotKey(event, compiled)) ?? [],
+        sentMessages.promises.get(ballotKey(event, compiled)) ?? [],
         event.quorum,
         phase1,
         compiled,
@@ -93,10 +99,10 @@ function messageCauses(event: TraceEvent, compiled: Compiled, sent: SentMessages
       const { ballot, quorum } = event as Fields;
       const keys =
         ballot === undefined
-          ? [...(sent.votedIn.get(compiled.valueOf(event.value)) ?? [])]
+          ? [...(sentMessages.votedIn.get(compiled.valueOf(event.value)) ?? [])]
           : [voteKey(event, compiled)];
       const candidates = keys.map((key) =>
-        repliesUsed(sent.votes.get(key) ?? [], quorum, phase2, compiled),
+        repliesUsed(sentMessages.votes.get(key) ?? [], quorum, phase2, compiled),
       );
       return (candidates.find(({ isQuorum }) => isQuorum) ?? candidates[0])?.places ?? [];
     }
@@ -142,27 +148,34 @@ function recordMessage(
   event: TraceEvent,
   eventIndex: number,
   compiled: Compiled,
-  sent: SentMessages,
+  sentMessages: SentMessages,
 ): void {
-  if (event.i !== undefined) recordFirst(sent.numbered, eventKey(event.at, event.i), eventIndex);
+  if (event.i !== undefined)
+    recordFirst(sentMessages.numbered, eventKey(event.at, event.i), eventIndex);
   switch (event.kind) {
     case 'prepare':
-      recordFirst(sent.prepares, ballotKey(event, compiled), eventIndex);
+      recordFirst(sentMessages.prepares, ballotKey(event, compiled), eventIndex);
       break;
     case 'promise':
-      recordReply(sent.promises, ballotKey(event, compiled), {
+      recordReply(sentMessages.promises, ballotKey(event, compiled), {
         acceptor: event.at,
         place: eventIndex,
       });
       break;
     case 'accept':
-      recordFirst(sent.accepts, voteKey(event, compiled), eventIndex);
-      recordFirst(sent.proposals, ballotKey(event, compiled), eventIndex);
+      recordFirst(sentMessages.accepts, voteKey(event, compiled), eventIndex);
+      recordFirst(sentMessages.proposals, ballotKey(event, compiled), eventIndex);
       break;
     case 'accepted': {
       const value = compiled.valueOf(event.value);
-      sent.votedIn.set(value, (sent.votedIn.get(value) ?? new Set()).add(voteKey(event, compiled)));
-      recordReply(sent.votes, voteKey(event, compiled), { acceptor: event.at, place: eventIndex });
+      sentMessages.votedIn.set(
+        value,
+        (sentMessages.votedIn.get(value) ?? new Set()).add(voteKey(event, compiled)),
+      );
+      recordReply(sentMessages.votes, voteKey(event, compiled), {
+        acceptor: event.at,
+        place: eventIndex,
+      });
       break;
     }
     default:

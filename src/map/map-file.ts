@@ -260,12 +260,12 @@ class MapCompiler {
         show(unknownField),
         didYouMean(unknownField, fields, 'remove it'),
       );
-    const eventIndex = isWhole({ profile })
+    const positionField = isWhole({ profile })
       ? NEEDS_LENGTH.has(kind) && 'upto'
       : isLog({ profile }) && SLOT_KINDS.has(kind) && !('upto' in event) && 'slot';
     const requiredFields = [
       ...REQUIRED_FIELDS.get(kind)!.filter((field) => isRequiredInMap(kind, field)),
-      ...(eventIndex === false ? [] : [eventIndex]),
+      ...(positionField === false ? [] : [positionField]),
     ];
     const missingField = requiredFields.find((field) => !(field in event));
     if (missingField !== undefined)

@@ -53,14 +53,15 @@ export class Values {
   }
 
   /**
-   * Returns the value of an event in this slot and ballot, or undefined if it is unknown. `logged`
-   * is the value on the event's own line.
+   * Returns the value of an event in this slot and ballot, or undefined if it is unknown.
+   * `loggedValue` is the value on the event's own line.
    */
-  of(slot: Slot, ballot: string | undefined, logged?: unknown): unknown {
-    if (logged !== undefined && !isBareSize(logged)) return logged;
+  of(slot: Slot, ballot: string | undefined, loggedValue?: unknown): unknown {
+    if (loggedValue !== undefined && !isBareSize(loggedValue)) return loggedValue;
     const slotProposals = this.slots.get(slot);
-    if (slotProposals instanceof Map) return this.resolve(slot, slotProposals).of(ballot, logged);
-    if (logged !== undefined) return logged;
+    if (slotProposals instanceof Map)
+      return this.resolve(slot, slotProposals).of(ballot, loggedValue);
+    if (loggedValue !== undefined) return loggedValue;
     if (ballot === undefined) return slotProposals?.logged ?? this.nameOfOnly(slotProposals);
     return slotProposals?.ballot === ballot
       ? (slotProposals.logged ?? this.nameIfNew(slotProposals))
@@ -84,7 +85,7 @@ export class Values {
     return values;
   }
 
-  private record(slot: Slot, ballot: string, logged: unknown, sameAs?: string): void {
+  private record(slot: Slot, ballot: string, loggedValue: unknown, sameAs?: string): void {
     const slotProposals = this.slots.get(slot);
     const existing =
       slotProposals instanceof Map
@@ -93,11 +94,11 @@ export class Values {
           ? slotProposals
           : undefined;
     if (existing !== undefined) {
-      existing.logged ??= logged;
+      existing.logged ??= loggedValue;
       existing.sameAs ??= sameAs;
       return;
     }
-    const proposal = { ballot, logged, sameAs };
+    const proposal = { ballot, logged: loggedValue, sameAs };
     if (slotProposals === undefined) this.slots.set(slot, proposal);
     else if (slotProposals instanceof Map) slotProposals.set(ballot, proposal);
     else
@@ -135,9 +136,9 @@ class SlotValues {
     if (!isRegister(header)) this.nameUnknown();
   }
 
-  of(ballot: string | undefined, logged: unknown): unknown {
+  of(ballot: string | undefined, loggedValue: unknown): unknown {
     if (ballot === undefined) {
-      if (logged !== undefined) return this.bySize.get(logged as string) ?? logged;
+      if (loggedValue !== undefined) return this.bySize.get(loggedValue as string) ?? loggedValue;
       const slotValues = distinctValues([
         ...this.names.values(),
         this.proposals.get(NO_BALLOT)?.logged,
@@ -145,7 +146,7 @@ class SlotValues {
       return slotValues.length > 1 ? undefined : (slotValues[0] ?? NOT_LOGGED);
     }
     const name = this.names.get(ballot);
-    return logged === undefined || sizeOf(name) === logged ? name : logged;
+    return loggedValue === undefined || sizeOf(name) === loggedValue ? name : loggedValue;
   }
 
   private group(ascending: readonly Proposal[]): void {
@@ -160,12 +161,14 @@ class SlotValues {
   }
 
   private nameOf(origin: Proposal, group: readonly Proposal[]): unknown {
-    const logged = firstLoggedValue(group);
-    if (logged === undefined) return isNewValue(origin) ? nameForNewValue(origin) : undefined;
-    if (!isBareSize(logged)) return logged;
-    const earlierValue = this.bySize.get(logged as string);
-    if (earlierValue === undefined) return logged;
-    return isNewValue(origin) ? `${logged as string}, ${nameForNewValue(origin)}` : earlierValue;
+    const loggedValue = firstLoggedValue(group);
+    if (loggedValue === undefined) return isNewValue(origin) ? nameForNewValue(origin) : undefined;
+    if (!isBareSize(loggedValue)) return loggedValue;
+    const earlierValue = this.bySize.get(loggedValue as string);
+    if (earlierValue === undefined) return loggedValue;
+    return isNewValue(origin)
+      ? `${loggedValue as string}, ${nameForNewValue(origin)}`
+      : earlierValue;
   }
 
   private name(group: readonly Proposal[], name: unknown): void {
@@ -184,7 +187,7 @@ class SlotValues {
     const origins = [...this.groups.keys()];
     const lastNewIndex = origins.map(isNewValue).lastIndexOf(true);
     const knownValues = origins.map(({ ballot }) => this.names.get(ballot));
-    const decided = this.proposals.get(NO_BALLOT)?.logged;
+    const decidedValue = this.proposals.get(NO_BALLOT)?.logged;
     for (const [index, origin] of origins.entries()) {
       const group = this.groups.get(origin)!;
       if (knownValues[index] !== undefined || (index > lastNewIndex && group.length === 1))
@@ -194,7 +197,7 @@ class SlotValues {
       );
       const candidates = distinctValues([
         ...possibleValues,
-        ...(knownValues.includes(decided) ? [] : [decided]),
+        ...(knownValues.includes(decidedValue) ? [] : [decidedValue]),
       ]);
       if (candidates.length <= 1) this.name(group, candidates[0] ?? NOT_LOGGED);
     }
@@ -202,7 +205,7 @@ class SlotValues {
 }
 
 const firstLoggedValue = (group: readonly Proposal[]): unknown =>
-  group.find(({ logged }) => logged !== undefined)?.logged;
+  group.find(({ logged: loggedValue }) => loggedValue !== undefined)?.logged;
 
 /** Returns true if two logged values differ. Logged values take precedence over `sameAs`. */
 function contradicts(a: unknown, b: unknown): boolean {

@@ -49,8 +49,8 @@ function traceWithConfigurations(
       const members = membersOf(
         [...slotQuorums.phase1, ...slotQuorums.phase2].reduce((union, set) => union | set, 0),
       ).map(PLAIN_NAMES.acceptor);
-      return ['p1', 'p2'].map((at) => ({
-        at,
+      return ['p1', 'p2'].map((stepIndex) => ({
+        at: stepIndex,
         kind: 'configure',
         epoch: slot,
         from: slot + 1,
@@ -58,9 +58,9 @@ function traceWithConfigurations(
         quorums,
       }));
     });
-  const events = transitions.flatMap((transition, at) => {
+  const events = transitions.flatMap((transition, stepIndex) => {
     const [, ...stepEvents] = traceOfRun(protocol, {
-      start: transitions[at - 1]?.next ?? start,
+      start: transitions[stepIndex - 1]?.next ?? start,
       transitions: [transition],
     });
     return [...stepEvents, ...newConfigureEvents(transition.next)];

@@ -62,8 +62,8 @@ const voteEncoderFor = (protocol: Synod): VoteEncoder =>
         : slotVoteEncoder(protocol);
 
 function toQuorumRule(quorums: Quorums): QuorumRule {
-  const areSameSets = (one: readonly number[], other: readonly number[]): boolean =>
-    one.length === other.length && one.every((set) => other.includes(set));
+  const areSameSets = (a: readonly number[], b: readonly number[]): boolean =>
+    a.length === b.length && a.every((set) => b.includes(set));
   const majority = setsOfSize(quorums.acceptors, Math.floor(quorums.acceptors / 2) + 1);
   if (areSameSets(quorums.phase1, majority) && areSameSets(quorums.phase2, majority))
     return { kind: 'majority' };

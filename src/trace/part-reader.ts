@@ -140,8 +140,8 @@ export class PartReader extends HeldPart {
         },
       }),
     };
-    this.reader = new TraceReader(file, (_context, place) =>
-      place.line === headerLine ? partConsumer : discardingConsumer,
+    this.reader = new TraceReader(file, (_context, position) =>
+      position.line === headerLine ? partConsumer : discardingConsumer,
     );
   }
 
@@ -167,8 +167,8 @@ export class PartReader extends HeldPart {
   override async pull(): Promise<void> {
     await this.load();
     this.enough = Infinity;
-    const piece = this.rest.subarray(0, PULL_BYTES);
-    this.rest = this.rest.subarray(piece.length);
-    this.reader.push(piece);
+    const bytes = this.rest.subarray(0, PULL_BYTES);
+    this.rest = this.rest.subarray(bytes.length);
+    this.reader.push(bytes);
   }
 }

@@ -405,10 +405,12 @@ function closeTrace(
       { ...details, hint: 'the file seems to be cut after this line: copy it again' },
     );
   }
-  const unknownKindWarnings = [...unknown].map(([kind, { line, count: times }]): TraceWarning => {
-    const message = `${times === 1 ? 'ignored' : `ignored here and ${times - 1} more times`}: ${unknownKind(kind)}`;
-    return { line, code: 'UNKNOWN_KIND', message };
-  });
+  const unknownKindWarnings = [...unknown].map(
+    ([kind, { line, count: occurrenceCount }]): TraceWarning => {
+      const message = `${occurrenceCount === 1 ? 'ignored' : `ignored here and ${occurrenceCount - 1} more times`}: ${unknownKind(kind)}`;
+      return { line, code: 'UNKNOWN_KIND', message };
+    },
+  );
   taker.end({
     warnings: [...warnings, ...unknownKindWarnings],
     ...(ignored.length > 0 && { ignored }),

@@ -10,14 +10,14 @@ async function hashChunks(
   ...chunks: readonly Uint8Array[]
 ): Promise<{ ended: readonly Content[]; passed: Buffer }> {
   const hasher = new Contents();
-  const passed: Uint8Array[] = [];
+  const passedChunks: Uint8Array[] = [];
   for await (const chunk of hasher.through(
     (async function* () {
       yield* chunks;
     })(),
   ))
-    passed.push(chunk);
-  return { ended: hasher.ended, passed: Buffer.concat(passed) };
+    passedChunks.push(chunk);
+  return { ended: hasher.ended, passed: Buffer.concat(passedChunks) };
 }
 
 const fingerprintsOf = async (text: string): Promise<readonly Content[]> =>
@@ -97,8 +97,8 @@ describe('trace fingerprints', () => {
             bytes.length,
           ];
           const chunks = ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
-          const { ended, passed } = await hashChunks(...chunks);
-          expect(passed.equals(bytes)).toBe(true);
+          const { ended, passed: passedChunks } = await hashChunks(...chunks);
+          expect(passedChunks.equals(bytes)).toBe(true);
           expect(ended).toEqual((await hashChunks(bytes)).ended);
         },
       ),

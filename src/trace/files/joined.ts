@@ -22,7 +22,7 @@ import { skipLines } from './skip.js';
  */
 export interface JoinedSource extends TraceSourceFile {
   readonly segments: readonly Segment[];
-  /** The files, oldest first. `passedOver` counts the lines that hold no event. */
+  /** The files, oldest first. `skippedLines` counts the lines that hold no event. */
   readonly files: readonly { readonly file: string; readonly passedOver: number }[];
 }
 

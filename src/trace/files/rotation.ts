@@ -91,9 +91,9 @@ function splitName(
   const [, stem = '', ending] = NUMBERED_NAME.exec(name) ?? [];
   if (ending !== undefined && (LOG_EXTENSION.test(stem) || isGiven(stem)))
     return { name: stem, suffix: suffixOf(ending) };
-  const [, before = '', number, after = ''] = INFIX_NUMBERED_NAME.exec(name) ?? [];
-  if (number !== undefined && isGiven(before + after))
-    return { name: before + after, suffix: suffixOf(number) };
+  const [, nameStart = '', number, nameEnd = ''] = INFIX_NUMBERED_NAME.exec(name) ?? [];
+  if (number !== undefined && isGiven(nameStart + nameEnd))
+    return { name: nameStart + nameEnd, suffix: suffixOf(number) };
   return { name, suffix: { kind: 'none' } };
 }
 

@@ -5,7 +5,7 @@ import type { Trace } from '../trace.js';
 import { readTraces } from '../trace.js';
 import { unwrapped } from './wrapped.js';
 
-type Wrap = (line: string) => string;
+type LineWrapper = (line: string) => string;
 const mergeFields = (before: object, line: string, after: object = {}): string =>
   `{${[before, JSON.parse(line), after]
     .map((part) => JSON.stringify(part).slice(1, -1))
@@ -18,12 +18,12 @@ const sortKeys = (line: string): string =>
     ),
   );
 const jsonLogger =
-  (record: (line: string) => object): Wrap =>
+  (record: (line: string) => object): LineWrapper =>
   (line) =>
     JSON.stringify(record(line));
 
 /** For each logging system, a function that wraps a trace line as that system would. */
-const LOGGERS: Readonly<Record<string, Wrap>> = {
+const LOGGERS: Readonly<Record<string, LineWrapper>> = {
   pino: (line) => mergeFields({ level: 30, time: 1734500000000, pid: 42, hostname: 'n1' }, line),
   'pino, of a child, with times in nanoseconds': (line) =>
     mergeFields({ level: 30, time: 1, pid: 42, hostname: 'n1', module: 'acceptor' }, line, {
@@ -109,13 +109,18 @@ async function readEmbedded(
   }: { size?: number; isLive?: boolean; encoding?: BufferEncoding } = {},
 ): Promise<{ traces: Trace[]; passed: number }> {
   const traces: Trace[] = [];
-  let passed = 0;
+  let skippedLines = 0;
   for await (const trace of readTraces(
-    unwrapped(inChunks(text, size, encoding), 'log', (lines) => void (passed = lines), isLive),
+    unwrapped(
+      inChunks(text, size, encoding),
+      'log',
+      (lines) => void (skippedLines = lines),
+      isLive,
+    ),
     'log',
   ))
     traces.push(trace);
-  return { traces, passed };
+  return { traces, passed: skippedLines };
 }
 
 const linesOf = (id: string): string[] =>
@@ -143,10 +148,10 @@ describe.each(Object.entries(LOGGERS))('%s', (_, wrap) => {
       } = await readEmbedded(lines.join('\n'));
       const {
         traces: [extractedTrace],
-        passed,
+        passed: skippedLines,
       } = await readEmbedded(`${lines.map(wrap).join('\n')}\n`);
       expect(extractedTrace).toEqual(plainTrace);
-      expect(passed).toBe(0);
+      expect(skippedLines).toBe(0);
     }
     const { traces } = await readEmbedded(violatingLines.map(wrap).join('\n'));
     expect(check(traces[0]!).first?.rule).toBe('promise-reports-highest-vote');
@@ -163,11 +168,11 @@ describe.each(Object.entries(LOGGERS))('%s', (_, wrap) => {
       (__, position) => UNRELATED_LINES[position % UNRELATED_LINES.length] === '',
     ).length;
     for (const readOptions of [{ size: 7 }, { size: 1e6 }, { size: 50, isLive: true }]) {
-      const { traces, passed } = await readEmbedded(text, readOptions);
+      const { traces, passed: skippedLines } = await readEmbedded(text, readOptions);
       expect(
         traces.map(({ headerLine, events }) => [headerLine, events.map(({ line }) => line)]),
       ).toEqual([[2, violatingLines.slice(1).map((__, position) => 2 * position + 4)]]);
-      expect(passed).toBe(violatingLines.length - blankLines);
+      expect(skippedLines).toBe(violatingLines.length - blankLines);
     }
   });
 
@@ -292,11 +297,11 @@ it('switches from plain trace to log file at the first stray line, at any positi
         { size: 1e6 },
         { size: 41, isLive: true },
       ]) {
-        const { traces, passed } = await readEmbedded(text, readOptions);
+        const { traces, passed: skippedLines } = await readEmbedded(text, readOptions);
         expect(traces[0]!.events.map(({ line }) => line)).toEqual(
           events.map((_, index) => index + (index < position ? 2 : 4)),
         );
-        expect(passed).toBe(2);
+        expect(skippedLines).toBe(2);
       }
     }
   }

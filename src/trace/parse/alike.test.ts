@@ -11,15 +11,15 @@ test.each([
 ])('prints confusable texts differently: %s', (_, ...texts) => {
   const [baseline, ...lookalikes] = texts.map((text) => printable(`got ${JSON.stringify(text)}`));
   expect(baseline).toBe(`got "${texts[0]}"`);
-  for (const other of lookalikes)
-    expect(other).toMatch(/^got "[\w\u00e9 ]*(\\u[0-9a-f]{4})+[\w\\]*"$/);
+  for (const otherText of lookalikes)
+    expect(otherText).toMatch(/^got "[\w\u00e9 ]*(\\u[0-9a-f]{4})+[\w\\]*"$/);
   expect(new Set([baseline, ...lookalikes]).size).toBe(texts.length);
 });
 
 test('shortens long values with the same start to different strings', () => {
-  const [first, other] = ['a', 'b'].map((end) => shorten('k'.repeat(100) + end));
+  const [first, otherText] = ['a', 'b'].map((end) => shorten('k'.repeat(100) + end));
   expect(first).toMatch(/^k{32}…#[0-9a-f]{6}$/);
-  expect(first).not.toBe(other);
+  expect(first).not.toBe(otherText);
   expect(shorten('k'.repeat(40))).toBe('k'.repeat(40));
 });
 

@@ -73,9 +73,9 @@ function scanArray(cursor: Cursor, depth: number): void {
  */
 function scanEmptyBrackets(cursor: Cursor, closingBracket: string): boolean {
   cursor.at += 1;
-  const empty = skipSpace(cursor) === closingBracket;
-  if (empty) cursor.at += 1;
-  return empty;
+  const isEmpty = skipSpace(cursor) === closingBracket;
+  if (isEmpty) cursor.at += 1;
+  return isEmpty;
 }
 
 /** Consumes a comma and returns true, or consumes the closing bracket and returns false. */

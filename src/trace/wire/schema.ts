@@ -129,9 +129,9 @@ export class Checks {
   private objectCheck(schema: Schema): (data: JsonRecord) => Complaint | null {
     const { required = [], properties = {}, additionalProperties = true, discriminator } = schema;
     const declaredProperties = new Map(
-      Object.entries(properties).map(([name, property], place) => [
+      Object.entries(properties).map(([name, property], schemaOrder) => [
         name,
-        { place, check: this.of(property) },
+        { place: schemaOrder, check: this.of(property) },
       ]),
     );
     const validateAdditional =
