@@ -2,9 +2,9 @@
  * `paxcheck check`: checks an implementation's logs against the rules.
  *
  * This folder handles many input files and the related commands. discovery.ts finds the sources,
- * run.ts checks them in one thread or several (threads.ts), and check-file.ts produces the outcomes for
- * each file. follow.ts checks a growing log, merge/ combines the results of several jobs, and
- * shrink.ts minimizes a trace.
+ * run.ts checks them in one thread or several (threads.ts), and check-file.ts produces the
+ * outcomes for each file. follow.ts checks a growing log, merge/ combines the results of several
+ * jobs, and shrink.ts minimizes a trace.
  */
 import { Command, Option } from '@commander-js/extra-typings';
 import { finish } from './formats.js';
