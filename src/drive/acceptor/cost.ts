@@ -21,6 +21,7 @@ import {
 import { chosenValues } from '../../../model/learner.js';
 import { log, logAcceptor } from '../../../model/log.js';
 import { promisesOf, propertiesOf } from '../../../model/properties/invariants.js';
+import { modelProfileOf } from '../../../model/profiles.js';
 import { saidIn, synod } from '../../../model/synod.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
 import { LimitError } from '../../base/base.js';
@@ -269,7 +270,7 @@ export function brokenConsensus({ exploration, protocol, clients }: ClusterResul
       name:
         name === validityProperty.name
           ? 'Validity'
-          : protocol.profile === 'bit'
+          : modelProfileOf(protocol).allowsUpdates
             ? 'NoLostUpdate'
             : name,
       run,

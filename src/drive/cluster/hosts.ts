@@ -1,4 +1,4 @@
-/** Where the nodes of a cluster run: a process for each, or one process, or a module, for all of them. */
+/** Hosts the nodes of a cluster: one process per node, or one process or module for all of them. */
 import type {
   ClientDeed,
   DriveCaps,
@@ -8,39 +8,45 @@ import type {
 } from '../../trace/wire/wire.js';
 import type { CommandBody, Connection } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
-import { profileOf } from '../adapter/profile.js';
-import { DEEDS } from '../adapter/request.js';
+import { driveProfileOf } from '../adapter/profiles.js';
 
-/** What is asked of one node. */
+/** A command for one running node. */
 export type NodeRequest = Extract<
   CommandBody,
   { command: 'propose' | 'deliver' | 'fire' | 'state' }
 >;
 
-/** What a node is told when it begins. */
+/** The fields of a node's `init` command. */
 export type NodeInit = Omit<InitCommand, 'id' | 'command'>;
 
 export interface Hosts {
   readonly hello: HelloAnswer;
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
-  /** What clients can do to its register; with nothing here they ask for a value, and no more. */
+  /**
+   * The register operations that the nodes support. If it is empty, clients send plain proposals.
+   */
   readonly deeds: Set<ClientDeed>;
-  /** Says with what `init` will be called next for its node: where nodes are processes of their own, they begin all at once. */
+  /** Pipelines a node's next `init`, so that nodes in separate processes initialize in parallel. */
   ahead?(body: NodeInit): void;
-  /** A node with this disk: new, or restarted. Throws DriverError, as the others do. */
+  /** Starts or restarts a node on the given disk. Like the other methods, it throws DriverError. */
   init(body: NodeInit): Promise<NodeAnswer>;
   ask(node: string, body: NodeRequest): Promise<NodeAnswer>;
-  /** Ends the node as a power failure would. */
+  /** Crashes the node abruptly, without letting it clean up. */
   crash(node: string): Promise<void>;
   close(): Promise<void>;
 }
 
-/** All that there is, until a node says that it does not know it. */
-const deedsOf = (hello: HelloAnswer): Set<ClientDeed> =>
-  new Set(profileOf(hello) === 'register' ? DEEDS : []);
+/**
+ * Returns all operation types for a register and none otherwise. One is removed when a node answers
+ * `unsupported`.
+ */
+const initialOperationTypes = (hello: HelloAnswer): Set<ClientDeed> =>
+  new Set(driveProfileOf(hello).operationTypes);
 
-/** The same nodes, taken for a register though they do not say so: clients ask for values as before. */
+/**
+ * Returns a view of the same nodes as an undeclared register. Clients still send plain proposals.
+ */
 export const asRegister = (hosts: Hosts): Hosts => ({
   hello: { ...hosts.hello, profiles: ['register'] },
   caps: hosts.caps,
@@ -53,7 +59,10 @@ export const asRegister = (hosts: Hosts): Hosts => ({
   close: () => hosts.close(),
 });
 
-/** Starts what the nodes need; `connect` makes the connection to a process. Throws DriverError; closes what it started. */
+/**
+ * Starts the processes for the nodes through `connect`. On failure, closes them and throws
+ * DriverError.
+ */
 export async function openHosts(
   nodes: readonly string[],
   connect: (node: string) => Connection,
@@ -63,8 +72,8 @@ export async function openHosts(
     await Promise.all([...connections.values()].map((connection) => connection.close()));
   };
   try {
-    const [first = '', ...others] = nodes;
-    const hello = await connections.get(first)!.start();
+    const [firstNode = '', ...otherNodes] = nodes;
+    const hello = await connections.get(firstNode)!.start();
     if (!hello.roles.some((role) => role === 'node' || role === 'cluster')) {
       throw new DriverError(
         'ADAPTER_ERROR',
@@ -73,17 +82,18 @@ export async function openHosts(
         'name node among the roles in the answer to hello; other roles: --role',
       );
     }
-    if (hello.caps?.cluster === true) return new Together(connections.get(first)!, hello, close);
-    for (const node of others) await connections.get(node)!.start();
-    return new Apart(connections, hello, close);
+    if (hello.caps?.cluster === true)
+      return new SingleProcessHosts(connections.get(firstNode)!, hello, close);
+    for (const node of otherNodes) await connections.get(node)!.start();
+    return new ProcessPerNodeHosts(connections, hello, close);
   } catch (error) {
     await close();
     throw error;
   }
 }
 
-/** One process is all nodes: only itself can end one of them. */
-class Together implements Hosts {
+/** Hosts all nodes in one process, so a node can crash only by the `crash` command. */
+class SingleProcessHosts implements Hosts {
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
   readonly deeds: Set<ClientDeed>;
@@ -93,26 +103,26 @@ class Together implements Hosts {
     readonly hello: HelloAnswer,
     readonly close: () => Promise<void>,
   ) {
-    this.deeds = deedsOf(hello);
+    this.deeds = initialOperationTypes(hello);
     this.caps = hello.caps ?? {};
     this.canCrash = this.caps.crash === true;
   }
 
   init(body: NodeInit): Promise<NodeAnswer> {
-    return must(this.connection, { command: 'init', ...body });
+    return callExpectingOk(this.connection, { command: 'init', ...body });
   }
 
   ask(node: string, body: NodeRequest): Promise<NodeAnswer> {
-    return answerOf(this.connection, { ...body, node });
+    return sendCommand(this.connection, { ...body, node });
   }
 
   async crash(node: string): Promise<void> {
-    await must(this.connection, { command: 'crash', node });
+    await callExpectingOk(this.connection, { command: 'crash', node });
   }
 }
 
-/** A process for each node. */
-class Apart implements Hosts {
+/** Hosts each node in its own process. */
+class ProcessPerNodeHosts implements Hosts {
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
   readonly deeds: Set<ClientDeed>;
@@ -123,7 +133,7 @@ class Apart implements Hosts {
     readonly hello: HelloAnswer,
     readonly close: () => Promise<void>,
   ) {
-    this.deeds = deedsOf(hello);
+    this.deeds = initialOperationTypes(hello);
     this.caps = hello.caps ?? {};
     this.canCrash = this.caps.crash === true || this.caps.restart === true;
   }
@@ -135,22 +145,22 @@ class Apart implements Hosts {
 
   async init(body: NodeInit): Promise<NodeAnswer> {
     const connection = this.connections.get(body.node)!;
-    const isBack = this.ended.delete(body.node);
-    if (isBack) await connection.start();
-    const answer = await must(connection, { command: 'init', ...body });
-    // It will be killed again, most likely.
-    if (isBack) connection.prepare?.();
+    const wasKilled = this.ended.delete(body.node);
+    if (wasKilled) await connection.start();
+    const answer = await callExpectingOk(connection, { command: 'init', ...body });
+    // This node will probably be killed again, so start its next process early.
+    if (wasKilled) connection.prepare?.();
     return answer;
   }
 
   ask(node: string, body: NodeRequest): Promise<NodeAnswer> {
-    return answerOf(this.connections.get(node)!, { ...body, node });
+    return sendCommand(this.connections.get(node)!, { ...body, node });
   }
 
   async crash(node: string): Promise<void> {
     const connection = this.connections.get(node)!;
     if (this.caps.crash === true) {
-      await must(connection, { command: 'crash', node });
+      await callExpectingOk(connection, { command: 'crash', node });
       return;
     }
     await connection.kill();
@@ -158,17 +168,20 @@ class Apart implements Hosts {
   }
 }
 
-/** The answers of nodes have a schema of their own, by which they were checked. */
-const answerOf = async (connection: Connection, body: CommandBody): Promise<NodeAnswer> =>
+/**
+ * Sends a command to a node. The cast is safe because the answer was validated against the node
+ * schema.
+ */
+const sendCommand = async (connection: Connection, body: CommandBody): Promise<NodeAnswer> =>
   (await connection.call(body)) as unknown as NodeAnswer;
 
-async function must(connection: Connection, body: CommandBody): Promise<NodeAnswer> {
-  const answer = await answerOf(connection, body);
+async function callExpectingOk(connection: Connection, body: CommandBody): Promise<NodeAnswer> {
+  const answer = await sendCommand(connection, body);
   if ('ok' in answer) return answer;
-  const why = 'skip' in answer ? answer.skip.reason : 'unsupported';
+  const reason = 'skip' in answer ? answer.skip.reason : 'unsupported';
   throw new DriverError(
     'ADAPTER_ERROR',
-    `the adapter does not do ${body.command}: ${why}`,
+    `the adapter does not do ${body.command}: ${reason}`,
     { command: JSON.stringify(body) },
     'claim in hello only what the adapter can do',
   );

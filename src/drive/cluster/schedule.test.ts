@@ -2,10 +2,10 @@ import { describe, expect, test } from 'vitest';
 import type { NodeAction, Schedule } from './schedule.js';
 import { readSchedule, showAction } from './schedule.js';
 
-const schedule = (actions: readonly unknown[]): string =>
+const scheduleJson = (actions: readonly unknown[]): string =>
   JSON.stringify({ format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions });
 
-const ALL: readonly [NodeAction, string][] = [
+const ACTION_EXAMPLES: readonly [NodeAction, string][] = [
   [{ do: 'propose', node: 'n1', value: 'x' }, 'propose "x" at n1'],
   [{ do: 'deliver', from: 'n1', to: 'n2', message: { a: 1 } }, 'deliver n1 -> n2: {"a":1}'],
   [{ do: 'drop', from: 'n1', to: 'n2', message: null }, 'drop n1 -> n2: null'],
@@ -24,11 +24,13 @@ const ALL: readonly [NodeAction, string][] = [
   ],
 ];
 
-describe('schedules as files', () => {
-  test('every action is read as it was written, and shown', () => {
-    const actions = ALL.map(([action]) => action);
-    expect((readSchedule(schedule(actions)) as Schedule).actions).toEqual(actions);
-    expect(ALL.map(([action]) => showAction(action))).toEqual(ALL.map(([, text]) => text));
+describe('schedule files', () => {
+  test('parses and formats every kind of action', () => {
+    const actions = ACTION_EXAMPLES.map(([action]) => action);
+    expect((readSchedule(scheduleJson(actions)) as Schedule).actions).toEqual(actions);
+    expect(ACTION_EXAMPLES.map(([action]) => showAction(action))).toEqual(
+      ACTION_EXAMPLES.map(([, text]) => text),
+    );
   });
 
   test.each<[string, string, string]>([
@@ -54,35 +56,43 @@ describe('schedules as files', () => {
     ],
     [
       'an unknown action',
-      schedule([{ do: 'heal' }, { do: 'explode' }]),
+      scheduleJson([{ do: 'heal' }, { do: 'explode' }]),
       'action 2: "do" is "explode"',
     ],
-    ['an action in capitals', schedule([{ do: 'HEAL' }]), 'did you mean "heal"?'],
-    ['no action', schedule([null]), 'action 1: it is no object'],
+    ['an action in capitals', scheduleJson([{ do: 'HEAL' }]), 'did you mean "heal"?'],
+    ['no action', scheduleJson([null]), 'action 1: it is no object'],
     [
       'an unknown node',
-      schedule([{ do: 'crash', node: 'n4' }]),
+      scheduleJson([{ do: 'crash', node: 'n4' }]),
       'action 1: "node" is "n4", and none of n1, n2, n3',
     ],
     [
       'an action without "do"',
-      schedule([{ do: 'heal' }, { from: 'n1', to: 'n1', message: {} }]),
+      scheduleJson([{ do: 'heal' }, { from: 'n1', to: 'n1', message: {} }]),
       'action 2: it has no "do"',
     ],
-    ['a crash of nobody', schedule([{ do: 'crash' }]), 'action 1: it has no "node"'],
+    ['a crash of nobody', scheduleJson([{ do: 'crash' }]), 'action 1: it has no "node"'],
     [
       'no message',
-      schedule([{ do: 'deliver', from: 'n1', to: 'n2' }]),
+      scheduleJson([{ do: 'deliver', from: 'n1', to: 'n2' }]),
       'action 1: it has no "message"',
     ],
-    ['groups of nobody', schedule([{ do: 'partition', groups: [['x']] }]), 'action 1: "groups"'],
-    ['a timer that is none', schedule([{ do: 'fire', node: 'n1', timer: 1 }]), 'action 1: "timer"'],
+    [
+      'groups of nobody',
+      scheduleJson([{ do: 'partition', groups: [['x']] }]),
+      'action 1: "groups"',
+    ],
+    [
+      'a timer that is none',
+      scheduleJson([{ do: 'fire', node: 'n1', timer: 1 }]),
+      'action 1: "timer"',
+    ],
     [
       'steps that are none',
-      schedule([{ do: 'quiet', node: 'n1', steps: -1 }]),
+      scheduleJson([{ do: 'quiet', node: 'n1', steps: -1 }]),
       'action 1: "steps"',
     ],
-  ])('refuses %s', (_, text, problem) => {
+  ])('rejects a file with %s', (_, text, problem) => {
     expect(readSchedule(text)).toEqual(expect.stringContaining(problem));
   });
 });

@@ -1,11 +1,14 @@
-/** A schedule: what the kit does to a cluster, step by step. It names messages by what they are, so that it can be cut and run again. */
+/**
+ * A schedule is the list of actions that the harness applies to a cluster. It identifies messages
+ * by content, so that it can be shrunk and replayed.
+ */
 import { shortened } from '../../report/text/lines.js';
 import { didYouMean } from '../../trace/parse/nearest.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../adapter/request.js';
 import { DEEDS, showRequest } from '../adapter/request.js';
 
-/** A message on its way. */
+/** A message with its sender and recipient. */
 export interface Envelope {
   readonly from: string;
   readonly to: string;
@@ -19,7 +22,10 @@ export type NodeAction =
   | { readonly do: 'crash' | 'restart'; readonly node: string }
   | { readonly do: 'partition'; readonly groups: readonly (readonly string[])[] }
   | { readonly do: 'heal' }
-  /** Heal, restart everybody, and leave one node alone with its client until a value is decided, for so many steps at most. */
+  /**
+   * The liveness phase: heals the network, restarts all nodes and sends requests to one node until
+   * a value is decided, for at most `steps` steps.
+   */
   | { readonly do: 'quiet'; readonly node: string; readonly steps: number };
 
 export interface Schedule {
@@ -30,21 +36,22 @@ export interface Schedule {
   readonly actions: readonly NodeAction[];
 }
 
-const MAX_SHOWN = 100;
+const MAX_VALUE_CHARS = 100;
 
-const shown = (value: unknown): string => shortened(JSON.stringify(value), MAX_SHOWN);
+const formatTruncated = (value: unknown): string =>
+  shortened(JSON.stringify(value), MAX_VALUE_CHARS);
 
-/** `deliver n1 -> n2: {"kind":"prepare"}`. */
+/** Formats an action, for example `deliver n1 -> n2: {"kind":"prepare"}`. */
 export function showAction(action: NodeAction): string {
   switch (action.do) {
     case 'propose':
-      return `${showRequest(action, shown)} at ${action.node}`;
+      return `${showRequest(action, formatTruncated)} at ${action.node}`;
     case 'deliver':
     case 'drop':
     case 'duplicate':
-      return `${action.do} ${action.from} -> ${action.to}: ${shown(action.message)}`;
+      return `${action.do} ${action.from} -> ${action.to}: ${formatTruncated(action.message)}`;
     case 'fire':
-      return `fire timer ${shown(action.timer)} of ${action.node}`;
+      return `fire timer ${formatTruncated(action.timer)} of ${action.node}`;
     case 'crash':
     case 'restart':
       return `${action.do} ${action.node}`;
@@ -57,25 +64,25 @@ export function showAction(action: NodeAction): string {
   }
 }
 
-/** The node that does something in this step; null: only the network does. */
+/** Returns the node that handles the action, or null if only the network is involved. */
 export const actingNode = (action: NodeAction): string | null =>
   'node' in action ? action.node : action.do === 'deliver' ? action.to : null;
 
-type Fields = Readonly<Record<string, unknown>>;
+type JsonFields = Readonly<Record<string, unknown>>;
 
-const isObject = (value: unknown): value is Fields =>
+const isObject = (value: unknown): value is JsonFields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
-const isCount = (value: unknown, most: number): value is number =>
-  Number.isInteger(value) && (value as number) >= 0 && (value as number) <= most;
+const isCount = (value: unknown, max: number): value is number =>
+  Number.isInteger(value) && (value as number) >= 0 && (value as number) <= max;
 
-/** The most nodes that a cluster may have. */
+/** The maximum number of nodes in a cluster. */
 export const MAX_NODES = 7;
 
-/** The ids of so many nodes: n1, n2, ... */
+/** Returns the node ids n1, n2, and so on. */
 export const nodeIds = (count: number): string[] =>
   Array.from({ length: count }, (_, index) => `n${index + 1}`);
 
-const KINDS: readonly NodeAction['do'][] = [
+const ACTION_KINDS: readonly NodeAction['do'][] = [
   'propose',
   'deliver',
   'drop',
@@ -88,33 +95,36 @@ const KINDS: readonly NodeAction['do'][] = [
   'quiet',
 ];
 
-/** What is wrong with a step of a file; null if nothing is. */
-function problemWithAction(action: unknown, nodes: readonly string[]): string | null {
+/** Describes why an action in a schedule file is invalid, or returns null if it is valid. */
+function findActionProblem(action: unknown, nodes: readonly string[]): string | null {
   if (!isObject(action)) return 'it is no object';
-  const has = (name: string): string | null => (name in action ? null : `it has no "${name}"`);
-  const isNode = (name: string): string | null =>
-    has(name) ??
+  const checkPresent = (name: string): string | null =>
+    name in action ? null : `it has no "${name}"`;
+  const checkNodeField = (name: string): string | null =>
+    checkPresent(name) ??
     (nodes.includes(action[name] as string)
       ? null
-      : `"${name}" is ${shown(action[name])}, and none of ${nodes.join(', ')}`);
+      : `"${name}" is ${formatTruncated(action[name])}, and none of ${nodes.join(', ')}`);
   switch (action.do) {
     case 'propose':
       return (
-        isNode('node') ??
-        has('value') ??
+        checkNodeField('node') ??
+        checkPresent('value') ??
         (action.does === undefined || DEEDS.includes(action.does as ClientDeed)
           ? null
-          : `"does" is ${shown(action.does)}, and none of ${DEEDS.join(', ')}`)
+          : `"does" is ${formatTruncated(action.does)}, and none of ${DEEDS.join(', ')}`)
       );
     case 'deliver':
     case 'drop':
     case 'duplicate':
-      return isNode('from') ?? isNode('to') ?? has('message');
+      return checkNodeField('from') ?? checkNodeField('to') ?? checkPresent('message');
     case 'fire':
-      return isNode('node') ?? (typeof action.timer === 'string' ? null : '"timer" is no string');
+      return (
+        checkNodeField('node') ?? (typeof action.timer === 'string' ? null : '"timer" is no string')
+      );
     case 'crash':
     case 'restart':
-      return isNode('node');
+      return checkNodeField('node');
     case 'partition':
       return Array.isArray(action.groups) &&
         action.groups.every(
@@ -126,18 +136,18 @@ function problemWithAction(action: unknown, nodes: readonly string[]): string | 
       return null;
     case 'quiet':
       return (
-        isNode('node') ??
+        checkNodeField('node') ??
         (isCount(action.steps, 1_000_000) ? null : '"steps" is no number of steps')
       );
     default:
       return (
-        has('do') ??
-        `"do" is ${shown(action.do)} (${didYouMean(String(action.do), KINDS, `it can be ${KINDS.join(', ')}`)})`
+        checkPresent('do') ??
+        `"do" is ${formatTruncated(action.do)} (${didYouMean(String(action.do), ACTION_KINDS, `it can be ${ACTION_KINDS.join(', ')}`)})`
       );
   }
 }
 
-/** The schedule that this text is, or a sentence that says why it is none. */
+/** Parses a schedule file. Returns a description of the problem if it is invalid. */
 export function readSchedule(text: string): Schedule | string {
   if (text.trim() === '') return 'it is empty';
   let data: unknown;
@@ -148,15 +158,16 @@ export function readSchedule(text: string): Schedule | string {
   }
   if (!isObject(data) || data.format !== 'paxcheck-schedule')
     return 'its "format" is not "paxcheck-schedule"';
-  if (data.version !== 1) return `its "version" is ${shown(data.version)}; this paxcheck reads 1`;
+  if (data.version !== 1)
+    return `its "version" is ${formatTruncated(data.version)}; this paxcheck reads 1`;
   if (!isCount(data.nodes, MAX_NODES) || data.nodes < 1)
     return `"nodes" is no number from 1 to ${MAX_NODES}`;
   if (!isCount(data.seed, 2 ** 31 - 1)) return '"seed" is no number from 0 to 2147483647';
   if (!Array.isArray(data.actions)) return '"actions" is no list';
   const nodes = nodeIds(data.nodes);
-  for (const [at, action] of data.actions.entries()) {
-    const problem = problemWithAction(action, nodes);
-    if (problem !== null) return `action ${at + 1}: ${problem}`;
+  for (const [index, action] of data.actions.entries()) {
+    const problem = findActionProblem(action, nodes);
+    if (problem !== null) return `action ${index + 1}: ${problem}`;
   }
   return data as unknown as Schedule;
 }

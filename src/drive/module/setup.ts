@@ -1,7 +1,10 @@
 /** Disks and transcript recording, which every kind of `drive` run needs. */
-import type { Recorder } from '../adapter/connection.js';
+import type { Connection, Recorder } from '../adapter/connection.js';
+import type { DriverOptions } from '../adapter/driver.js';
+import { Driver } from '../adapter/driver.js';
 import { DriverError } from '../adapter/error.js';
 import type { NodeModule } from './module.js';
+import { LocalConnection } from './module.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { namedDisks, temporaryDisks } from '../adapter/temp-folder.js';
 
@@ -42,4 +45,32 @@ export async function onDisks<T>(disks: Disks, work: () => Promise<T>): Promise<
   } finally {
     disks.remove();
   }
+}
+
+/** A connection to an implementation under test, not yet started, and the disks for its nodes. */
+export interface DriveTarget {
+  readonly connection: Connection;
+  readonly disks: Disks;
+}
+
+/** Creates the target for an adapter command. The caller must close it and remove its disks. */
+export function createCommandTarget(
+  command: readonly string[],
+  options: Transcribed & Omit<DriverOptions, 'record'>,
+): DriveTarget {
+  const disks = temporaryDisks();
+  return {
+    connection: new Driver(command, { ...options, record: recorderFor(options, disks) }),
+    disks,
+  };
+}
+
+/** Creates the target for a module in this process. The caller must remove its disks. */
+export function createModuleTarget(
+  module: NodeModule,
+  name: string,
+  options: Transcribed,
+): DriveTarget {
+  const disks = disksFor(module);
+  return { connection: new LocalConnection(module, name, recorderFor(options, disks)), disks };
 }

@@ -68,9 +68,7 @@ export function composeRoleReport(session: Session): RoleReport {
     version: 1,
     role: subject.role,
     ...(session.isRegister && { profile: 'register' as const }),
-    ...((subject.profile === 'multi' || subject.profile === 'fast') && {
-      profile: subject.profile,
-    }),
+    ...(subject.profile.roleReportProfile && { profile: subject.profile.roleReportProfile }),
     implementation: subject.implementation,
     verdict,
     tested: wasTested,
@@ -340,7 +338,7 @@ function listUnchecked({
           `values other than x and y${subject.valueKind === 'json' ? ', as words and within objects' : ''}`,
         ]),
     ...(subject.isLog && !record.namesSlots ? ['several slots: its answers name none'] : []),
-    `quorums other than majorities${subject.profile === 'fast' ? ' and the smallest that are safe where clients propose' : ''}, ${record.namesSlots ? `more than ${subject.role === 'leader' ? 'three' : 'two'} slots` : 'several slots'}, reconfiguration`,
+    `quorums other than majorities${subject.profile.hasFastBallots ? ' and the smallest that are safe where clients propose' : ''}, ${record.namesSlots ? `more than ${subject.role === 'leader' ? 'three' : 'two'} slots` : 'several slots'}, reconfiguration`,
   ];
 }
 
@@ -394,8 +392,9 @@ function suggestNextSteps(
         ? 'let the adapter answer propose with prepare, and the promises of a majority with accept'
         : 'let the adapter answer the votes of a majority with decided',
     ];
-  const adviceByRule =
-    profile === 'fast' ? { ...ADVICE_BY_RULE, ...FAST_PAXOS_ADVICE } : ADVICE_BY_RULE;
+  const adviceByRule = profile.hasFastBallots
+    ? { ...ADVICE_BY_RULE, ...FAST_PAXOS_ADVICE }
+    : ADVICE_BY_RULE;
   const advice = [
     ...new Set(
       rules.flatMap((rule) =>

@@ -1,13 +1,9 @@
 /** Runs the leader and learner suites on adapters and modules. */
-import type { Connection } from '../adapter/connection.js';
-import { Driver } from '../adapter/driver.js';
 import type { DriverOptions } from '../adapter/driver.js';
 import { SUITE_DEFAULTS } from '../suite/findings.js';
-import { LocalConnection } from '../module/module.js';
 import type { NodeModule } from '../module/module.js';
-import { disksFor, onDisks, recorderFor } from '../module/setup.js';
-import type { Disks } from '../adapter/temp-folder.js';
-import { temporaryDisks } from '../adapter/temp-folder.js';
+import type { DriveTarget } from '../module/setup.js';
+import { createCommandTarget, createModuleTarget, onDisks } from '../module/setup.js';
 import type { RoleReport } from './report.js';
 import type { RoleOptions } from './roles.js';
 import { roleSuite } from './roles.js';
@@ -24,13 +20,7 @@ export async function driveRoleCommandLine(
   command: readonly string[],
   options: RoleDriveOptions = {},
 ): Promise<RoleReport> {
-  const disks = temporaryDisks();
-  return driveRole(
-    role,
-    new Driver(command, { ...options, record: recorderFor(options, disks) }),
-    disks,
-    options,
-  );
+  return driveRole(role, createCommandTarget(command, options), options);
 }
 
 /** Runs the leader or learner suite on a module in this process. Throws DriverError. */
@@ -40,19 +30,12 @@ export async function driveRoleModule(
   name: string,
   options: RoleDriveOptions = {},
 ): Promise<RoleReport> {
-  const disks = disksFor(module);
-  return driveRole(
-    role,
-    new LocalConnection(module, name, recorderFor(options, disks)),
-    disks,
-    options,
-  );
+  return driveRole(role, createModuleTarget(module, name, options), options);
 }
 
 function driveRole(
   role: RoleName,
-  connection: Connection,
-  disks: Disks,
+  { connection, disks }: DriveTarget,
   options: RoleDriveOptions,
 ): Promise<RoleReport> {
   const { seed, maxStates } = { ...SUITE_DEFAULTS, ...options };

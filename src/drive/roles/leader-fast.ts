@@ -8,7 +8,7 @@ import { LEADERS } from '../scenario/ballots.js';
 import type { Values } from '../scenario/values.js';
 import { X, Y } from '../scenario/values.js';
 import type { LeaderCue, Situation } from './leader-game.js';
-import { exchange, promise, propose, retry } from './leader-game.js';
+import { exchange, promise, propose, retry, rivalsVote } from './leader-script.js';
 import { NO_BUDGET } from './leader-moves.js';
 import type { LeaderState, RivalBallot } from './leader-state.js';
 import { keyOf } from './leader-state.js';
@@ -22,10 +22,6 @@ const fastRivalBallot = (
   voters: [...clientValues.keys()],
   wanted: clientValues,
 });
-
-const rivalsVote =
-  (...ballots: readonly RivalBallot[]): LeaderCue =>
-  () => ({ kind: 'rivals', ballots });
 
 /**
  * Returns the leader's latest accept if its ballot is fast, which shows as several values in that

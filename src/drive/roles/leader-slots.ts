@@ -3,14 +3,10 @@ import type { Ballots } from '../scenario/ballots.js';
 import { LEADERS } from '../scenario/ballots.js';
 import type { Values } from '../scenario/values.js';
 import type { LeaderCue, Situation } from './leader-game.js';
-import { exchange, promise, propose, retry, vote } from './leader-game.js';
+import { exchange, promise, propose, retry, rivalsVote, vote } from './leader-script.js';
 import type { Budget } from './leader-moves.js';
 import { NO_BUDGET } from './leader-moves.js';
 import type { RivalBallot } from './leader-state.js';
-
-const rivalsVote =
-  (...ballots: readonly RivalBallot[]): LeaderCue =>
-  () => ({ kind: 'rivals', ballots });
 
 /**
  * Gets a value chosen in `chosenSlot`. The second acceptor misses that and votes only in
@@ -36,20 +32,22 @@ const STALE_VOTE_IN_SLOT_1: RivalBallot = { quorum: [0, 1], voters: [1], slot: 1
 const trimAndPromise = (position: 0 | -1 = 0): LeaderCue =>
   exchange('prepare', position, { kind: 'trim' });
 
+/** Builds a Multi-Paxos situation. The overrides change the fault budget or the number of slots. */
+type SituationBuilder = (
+  name: string,
+  script: readonly LeaderCue[],
+  overrides?: Partial<Budget> & { readonly slots?: number },
+) => Situation;
+
 export function slotSituations(
   ballots: Ballots,
   values: Values,
   noop: unknown,
   canFire: boolean,
 ): Situation[] {
-  const retrySteps = canFire ? [retry, promise, promise] : [];
   // As p2, the leader's first ballot is above those of both rivals.
   const setting = { node: LEADERS[2], acceptors: 3, ballots, values, noop };
-  const situation = (
-    name: string,
-    script: readonly LeaderCue[],
-    { slots = 2, ...budgetOverrides }: Partial<Budget> & { readonly slots?: number } = {},
-  ): Situation => ({
+  const situation: SituationBuilder = (name, script, { slots = 2, ...budgetOverrides } = {}) => ({
     name,
     setting: { ...setting, slots },
     script,
@@ -63,7 +61,16 @@ export function slotSituations(
     },
     length: 2,
   });
-  const threeSlots = { slots: 3, rivals: 0, fires: 0 };
+  return [
+    ...twoSlotSituations(situation, canFire),
+    ...trimmedSlotSituations(situation, canFire),
+    ...threeSlotSituations(situation),
+  ];
+}
+
+/** Tests that the leader adopts the highest vote of each slot separately and fills gaps. */
+function twoSlotSituations(situation: SituationBuilder, canFire: boolean): Situation[] {
+  const retrySteps = canFire ? [retry, promise, promise] : [];
   return [
     situation('two acceptors report votes in a slot each, the higher in slot 2', [
       votesInSlots(1, 2),
@@ -94,6 +101,12 @@ export function slotSituations(
       propose,
       ...retrySteps,
     ]),
+  ];
+}
+
+/** Tests that the leader does not count a promise for a slot that the acceptor has trimmed. */
+function trimmedSlotSituations(situation: SituationBuilder, canFire: boolean): Situation[] {
+  return [
     situation('an acceptor has trimmed slot 1, and the next one did not vote there', [
       rivalsVote(CHOSEN_IN_SLOT_1),
       propose,
@@ -122,7 +135,13 @@ export function slotSituations(
           ),
         ]
       : []),
-    // A leader that handles only two slots, or only one gap, would pass the two-slot situations.
+  ];
+}
+
+/** Catches a leader that handles only two slots, or only one gap, and so passes the other tests. */
+function threeSlotSituations(situation: SituationBuilder): Situation[] {
+  const threeSlots = { slots: 3, rivals: 0, fires: 0 };
+  return [
     situation(
       'an acceptor reports votes in three slots',
       [oneVoteIn(), propose, promise, promise],

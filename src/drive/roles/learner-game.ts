@@ -83,108 +83,62 @@ const restartLearner = (): LearnerMove => ({ kind: 'restart' });
 /** Distinct values that JavaScript's `String()` converts to the same text. */
 const OBJECT_VALUES = [{ of: 'x' }, { of: 'y' }, { of: 'z' }] as const;
 
-export const learnerSettings = (
-  restart: 'crash' | 'kill' | 'none',
+/** Builds a setting with three acceptors and no faults, unless the overrides say otherwise. */
+const createSetting = (
+  name: string,
+  opened: number,
+  length: number,
+  overrides: Partial<LearnerSetting> = {},
+): LearnerSetting => ({
+  name,
+  acceptors: 3,
+  opened,
+  late: 0,
+  repeats: 0,
+  restarts: 0,
+  length,
+  ...overrides,
+});
+
+/** Returns the settings in which every learner is tested, as far as it supports them. */
+export function learnerSettings(
+  restartMode: 'crash' | 'kill' | 'none',
   ballots: Ballots,
   values: Values,
   valueKind: ValueKind,
-): LearnerSetting[] => {
-  const [distantBallots, oneAndTenBallots] = [ballots.farApart(), ballots.oneAndTen()];
-  const defaultBudget = { late: 0, repeats: 1, restarts: 0 };
+): LearnerSetting[] {
+  const withNumbering = (name: string, apart: Ballots | null): LearnerSetting[] =>
+    apart === null ? [] : [createSetting(name, 2, 2, { apart })];
+  // Restarts that need a new process are slow, so place them where there is a vote to forget.
+  const restartAfterVote = createSetting('it restarts after a vote', 2, 2, {
+    script: [openBallot, deliverVote, restartLearner],
+    repeats: 1,
+  });
+  const objectValues = createSetting('3 acceptors, 2 ballots, values are objects', 2, 3, {
+    values: values.called(...OBJECT_VALUES),
+  });
   return [
-    {
-      name: '3 acceptors, 1 ballot',
-      acceptors: 3,
-      opened: 1,
+    createSetting('3 acceptors, 1 ballot', 1, 4, {
       late: 1,
       repeats: 2,
-      restarts: Number(restart === 'crash'),
-      length: 4,
-    },
-    // Restarts that need a new process are slow, so place them where there is a vote to forget.
-    ...(restart === 'none'
-      ? []
-      : [
-          {
-            name: 'it restarts after a vote',
-            script: [openBallot, deliverVote, restartLearner],
-            acceptors: 3,
-            opened: 2,
-            ...defaultBudget,
-            length: 2,
-          },
-        ]),
-    {
-      name: '3 acceptors, 2 ballots',
-      acceptors: 3,
-      opened: 2,
-      late: 1,
-      repeats: 1,
-      restarts: 0,
-      length: 4,
-    },
-    ...(distantBallots === null
-      ? []
-      : [
-          {
-            name: '3 acceptors, 2 ballots far apart',
-            acceptors: 3,
-            opened: 2,
-            apart: distantBallots,
-            ...defaultBudget,
-            repeats: 0,
-            length: 2,
-          },
-        ]),
-    ...(oneAndTenBallots === null
-      ? []
-      : [
-          {
-            name: '3 acceptors, ballots 1 and 10',
-            acceptors: 3,
-            opened: 2,
-            apart: oneAndTenBallots,
-            ...defaultBudget,
-            repeats: 0,
-            length: 2,
-          },
-        ]),
-    ...(valueKind === 'json'
-      ? [
-          {
-            name: '3 acceptors, 2 ballots, values are objects',
-            acceptors: 3,
-            opened: 2,
-            values: values.called(...OBJECT_VALUES),
-            ...defaultBudget,
-            repeats: 0,
-            length: 3,
-          },
-        ]
-      : []),
-    {
-      name: '3 acceptors, 3 ballots',
-      acceptors: 3,
-      opened: 3,
-      ...defaultBudget,
-      repeats: 0,
-      length: 4,
-    },
+      restarts: Number(restartMode === 'crash'),
+    }),
+    ...(restartMode === 'none' ? [] : [restartAfterVote]),
+    createSetting('3 acceptors, 2 ballots', 2, 4, { late: 1, repeats: 1 }),
+    ...withNumbering('3 acceptors, 2 ballots far apart', ballots.farApart()),
+    ...withNumbering('3 acceptors, ballots 1 and 10', ballots.oneAndTen()),
+    ...(valueKind === 'json' ? [objectValues] : []),
+    createSetting('3 acceptors, 3 ballots', 3, 4),
     // A learner that counts only duplicated votes gets too few duplicates in the other settings to
     // decide wrongly.
-    {
-      name: '3 acceptors, 3 ballots, votes come twice',
+    createSetting('3 acceptors, 3 ballots, votes come twice', 3, 2, {
       script: [openBallot, deliverVote, redeliverVote],
-      acceptors: 3,
-      opened: 3,
-      ...defaultBudget,
       repeats: 2,
-      length: 2,
-    },
-    { name: '4 acceptors', acceptors: 4, opened: 1, ...defaultBudget, length: 5 },
-    { name: '5 acceptors', acceptors: 5, opened: 1, ...defaultBudget, length: 6 },
+    }),
+    createSetting('4 acceptors', 1, 5, { acceptors: 4, repeats: 1 }),
+    createSetting('5 acceptors', 1, 6, { acceptors: 5, repeats: 1 }),
   ];
-};
+}
 
 /**
  * Returns the Fast Paxos settings: each setting with a fast first ballot, plus the one-ballot

@@ -8,7 +8,8 @@ import { Runner } from '../scenario/runner.js';
 import type { RoleSubject } from '../scenario/subject.js';
 import type { Values } from '../scenario/values.js';
 import { step } from './explore.js';
-import { leaderGame, twoClients } from './leader-game.js';
+import { leaderGame } from './leader-game.js';
+import { twoClients } from './leader-situations.js';
 import { newLeader, placeOf } from './leader-state.js';
 import type { RoleReport } from './report.js';
 

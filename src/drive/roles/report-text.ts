@@ -6,6 +6,7 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
 import { implementationText, indent, list, numbered } from '../../report/text/lines.js';
+import { driveProfileNamed } from '../adapter/profiles.js';
 import type { RoleCase, RoleReport } from './report.js';
 
 export function describeRole(
@@ -20,7 +21,7 @@ export function describeRole(
     ...(consequence
       ? [
           '',
-          `consequence: ${plural(consequence.actions, 'more action')} to a ${report.profile === 'register' ? 'lost update' : 'disagreement'} (${consequence.cluster})`,
+          `consequence: ${plural(consequence.actions, 'more action')} to a ${driveProfileNamed(report.profile).failureWording.noun} (${consequence.cluster})`,
           ...indent(consequence.run),
           `  ${consequence.because}`,
         ]

@@ -9,8 +9,8 @@ import { once } from '../../base/once.js';
 import type { ValueKind } from '../acceptor/acceptor.js';
 import type { CommandBody, Connection } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
-import type { Profile } from '../adapter/profile.js';
-import { profileOf } from '../adapter/profile.js';
+import type { DriveProfile } from '../adapter/profiles.js';
+import { driveProfileOf } from '../adapter/profiles.js';
 import type { ClientRequest } from '../adapter/request.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { Ballots, LEADERS } from './ballots.js';
@@ -52,7 +52,7 @@ export interface RoleSubject {
   readonly valueKind: ValueKind;
   /** Whether the adapter declares a register; undefined if it declares no profile. */
   readonly isRegister: boolean | undefined;
-  readonly profile: Profile;
+  readonly profile: DriveProfile;
   /** True for Multi-Paxos. */
   readonly isLog: boolean;
   /** For Multi-Paxos: the no-op value, which needs no client request, if there is one. */
@@ -124,7 +124,7 @@ class ConnectedRole implements RoleSubject {
   readonly ballots: Ballots;
   readonly valueKind: ValueKind;
   readonly isRegister: boolean | undefined;
-  readonly profile: Profile;
+  readonly profile: DriveProfile;
   readonly noop: unknown;
   private place: Place = { node: '', acceptors: [''] };
   private disk = '';
@@ -146,8 +146,8 @@ class ConnectedRole implements RoleSubject {
   ) {
     this.implementation = hello.implementation;
     this.caps = hello.caps ?? {};
-    this.isRegister = hello.profiles && profileOf(hello) === 'register';
-    this.profile = profileOf(hello);
+    this.profile = driveProfileOf(hello);
+    this.isRegister = hello.profiles && this.profile.hasMutableValue;
     this.noop = hello.noop;
     this.valueKind = hello.values?.kind ?? 'string';
     this.ballots = new Ballots(
@@ -157,7 +157,7 @@ class ConnectedRole implements RoleSubject {
   }
 
   get isLog(): boolean {
-    return this.profile === 'multi';
+    return this.profile.hasSlots;
   }
 
   get restarts(): 'crash' | 'kill' | 'none' {
@@ -252,7 +252,7 @@ class ConnectedRole implements RoleSubject {
         any === undefined ? 'without a value' : 'with "any" and with a value',
         'name the value that the leader proposes',
       );
-    if (any === true && this.profile !== 'fast')
+    if (any === true && !this.profile.hasFastBallots)
       throw invalidAcceptError(
         'that lets clients propose, and did not say that they may',
         'let the answer to hello say "profiles": ["fast"]; or propose a value',
@@ -283,7 +283,7 @@ class ConnectedRole implements RoleSubject {
       ...(role === 'leader' && { leaders: [...LEADERS] }),
       role,
       quorums: { kind: 'majority' },
-      ...(this.profile === 'fast' && { fastQuorums: fastRule(placement.acceptors.length) }),
+      ...(this.profile.hasFastBallots && { fastQuorums: fastRule(placement.acceptors.length) }),
       ballots:
         ballots.kind === 'integer' ? { kind: 'integer' } : { kind: 'pair', owners: [...LEADERS] },
       dir,

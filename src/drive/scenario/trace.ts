@@ -128,7 +128,7 @@ function buildHeader({ role, node, acceptors, isRegister, values, noop }: Cast):
   return {
     format: 'paxos-trace',
     version: values.isFast ? '1.3' : '1.0',
-    profile: values.isLog || values.isFast ? values.profile : 'synod',
+    profile: values.profile.scenarioTraceProfile,
     nodes: [
       ...acceptorNodes,
       ...(values.isFast ? [{ id: CLIENT_ID, roles: ['client' as const] }] : []),

@@ -5,7 +5,8 @@
 import { anyOf } from '../../../model/synod.js';
 import type { Value } from '../../../model/words.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
-import type { Profile } from '../adapter/profile.js';
+import type { DriveProfile } from '../adapter/profiles.js';
+import { driveProfileNamed } from '../adapter/profiles.js';
 import { sameJson, showValue } from '../module/token-text.js';
 
 /**
@@ -45,7 +46,7 @@ export class Values {
 
   /** `names` gives the wire values of x, y and z. */
   constructor(
-    readonly profile: Profile = 'synod',
+    readonly profile: DriveProfile = driveProfileNamed(),
     private readonly names: readonly [unknown, unknown, unknown] = [
       PLAIN_NAMES.value(X),
       PLAIN_NAMES.value(Y),
@@ -58,12 +59,12 @@ export class Values {
   }
 
   get isLog(): boolean {
-    return this.profile === 'multi';
+    return this.profile.hasSlots;
   }
 
   /** True for Fast Paxos, where clients propose directly in some ballots. */
   get isFast(): boolean {
-    return this.profile === 'fast';
+    return this.profile.hasFastBallots;
   }
 
   token(value: Value): unknown {

@@ -5,33 +5,36 @@ import { memoryStore } from '../module/model-acceptor.js';
 import type { NodeModule } from '../module/node.js';
 import { aroundTen } from './around-ten.js';
 
-interface Promised {
+interface PromiseFields {
   readonly kind: string;
   readonly vote?: { readonly ballot: number } | null;
 }
 
-/** Of two votes it takes for the higher what is so as text: 0.7 is above 0.14. */
-const comparesText = mishearing((message) => {
-  const promised = message as Promised;
-  return promised.kind === 'promise' && promised.vote
-    ? { ...promised, vote: { ...promised.vote, ballot: Number(`0.${promised.vote.ballot}`) } }
+/** Nodes that order vote ballots as text, simulated by comparing 0.7 with 0.14. */
+const textComparingNodes = mishearing((message) => {
+  const promiseMessage = message as PromiseFields;
+  return promiseMessage.kind === 'promise' && promiseMessage.vote
+    ? {
+        ...promiseMessage,
+        vote: { ...promiseMessage.vote, ballot: Number(`0.${promiseMessage.vote.ballot}`) },
+      }
     : message;
 });
 
-async function broken(module: NodeModule): Promise<(string | undefined)[]> {
-  const found = [];
+async function violatedRules(module: NodeModule): Promise<(string | undefined)[]> {
+  const rules = [];
   for await (const {
     cluster: { journal },
   } of aroundTen(await labOf(module)))
-    found.push(journal.broken?.rule);
-  return found;
+    rules.push(journal.broken?.rule);
+  return rules;
 }
 
-test('nodes that compare ballots as text take the lower of two votes for the higher', async () => {
-  expect((await broken(comparesText))[0]).toBe('accept-takes-highest-vote');
+test('catches nodes that compare ballots as text and adopt the lower vote', async () => {
+  expect((await violatedRules(textComparingNodes))[0]).toBe('accept-takes-highest-vote');
 });
 
-test('nodes that sort the votes on their disk as text come back with the lower', async () => {
+test('catches nodes that sort the votes on their disk as text and recover the lower one', async () => {
   const disks = memoryStore();
   const save = (dir: string, state: object): void => {
     const votes = [disks.load(dir), state].flatMap(
@@ -39,17 +42,15 @@ test('nodes that sort the votes on their disk as text come back with the lower',
     );
     disks.save(dir, {
       ...state,
-      vote:
-        votes.sort((one, other) => (String(one.ballot) < String(other.ballot) ? -1 : 1)).at(-1) ??
-        null,
+      vote: votes.sort((a, b) => (String(a.ballot) < String(b.ballot) ? -1 : 1)).at(-1) ?? null,
     });
   };
-  expect(await broken(nodeModule('right', { ...disks, save }))).toEqual([
+  expect(await violatedRules(nodeModule('right', { ...disks, save }))).toEqual([
     undefined,
     'restart-remembers',
   ]);
 });
 
-test('correct nodes break no rule there', async () => {
-  expect(await broken(nodeModule('right'))).toEqual([undefined, undefined]);
+test('correct nodes violate no rule with two-digit ballots', async () => {
+  expect(await violatedRules(nodeModule('right'))).toEqual([undefined, undefined]);
 });

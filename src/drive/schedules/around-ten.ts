@@ -1,57 +1,74 @@
 /**
- * Votes in a ballot of one digit and in one of two: whoever compares ballots as text takes the lower for the higher. Other schedules have too few
- * ballots for that.
+ * Scripted schedules with votes in a one-digit and a two-digit ballot, which expose nodes that
+ * compare ballots as text. Other schedules open too few ballots for that.
  */
 import type { Cluster } from '../cluster/cluster.js';
 import type { Lab, Ran } from '../cluster/lab.js';
 import { begin, isPairQuorum, make } from './half-way.js';
 
-/** Unless nodes tell their ballots: so many lead from the second to one of two digits, where each is one more than the last. */
-const STEPS = 9;
+/**
+ * The number of ballots to open if nodes do not report them: enough to get from 2 to two digits in
+ * steps of one.
+ */
+const BALLOTS_TO_REACH_TEN = 9;
 
-/** Two runs, of nodes that try again by a timer; in the second a node reads its votes from its disk. */
-export async function* aroundTen(lab: Lab): AsyncGenerator<Ran> {
+/**
+ * Yields two runs for nodes that retry on a timer. In the second, a node recovers its votes from
+ * disk.
+ */
+export async function* aroundTen(harness: Lab): AsyncGenerator<Ran> {
   const {
     nodes: [first = '', second = '', third = ''],
     options,
     hosts,
-  } = lab;
-  if (!isPairQuorum(lab) || options.schedules === 0) return;
-  let cluster = await lab.fresh();
-  // As text, 1 comes before 10, too: so the first vote is in a later ballot.
-  await unheard(lab, cluster, first, 1);
-  await make(lab, cluster, { pair: [first, second], voters: [first] });
-  await unheard(lab, cluster, second, STEPS);
-  await make(lab, cluster, { pair: [second, third], voters: [second] });
-  await make(lab, cluster, { pair: [second, first], voters: [second, first] });
-  yield lab.finish(cluster, null);
+  } = harness;
+  if (!isPairQuorum(harness) || options.schedules === 0) return;
+  let cluster = await harness.fresh();
+  // 1 sorts before 10 as text too, so skip a ballot before the first vote.
+  await openIsolatedBallots(harness, cluster, first, 1);
+  await make(harness, cluster, { pair: [first, second], voters: [first] });
+  await openIsolatedBallots(harness, cluster, second, BALLOTS_TO_REACH_TEN);
+  await make(harness, cluster, { pair: [second, third], voters: [second] });
+  await make(harness, cluster, { pair: [second, first], voters: [second, first] });
+  yield harness.finish(cluster, null);
   if (!hosts.canCrash || options.crashes === 0 || options.isLate()) return;
-  cluster = await lab.fresh();
-  await unheard(lab, cluster, first, 1);
-  await make(lab, cluster, { pair: [first, second], voters: [first] });
-  await unheard(lab, cluster, second, STEPS);
-  // The first has not promised, so that its vote is for another value.
-  await make(lab, cluster, { pair: [second, third], voters: [second, first], restarts: first });
-  await make(lab, cluster, { pair: [third, first], voters: [third, first] });
-  yield lab.finish(cluster, null);
+  cluster = await harness.fresh();
+  await openIsolatedBallots(harness, cluster, first, 1);
+  await make(harness, cluster, { pair: [first, second], voters: [first] });
+  await openIsolatedBallots(harness, cluster, second, BALLOTS_TO_REACH_TEN);
+  // The first node votes without having promised, so its new vote is for a different value.
+  await make(harness, cluster, { pair: [second, third], voters: [second, first], restarts: first });
+  await make(harness, cluster, { pair: [third, first], voters: [third, first] });
+  yield harness.finish(cluster, null);
 }
 
-/** Opens ballots of which nobody else hears, up to one of two digits. */
-async function unheard(lab: Lab, cluster: Cluster, leader: string, most: number): Promise<void> {
+/**
+ * Makes an isolated leader open up to `maxBallots` ballots, stopping at the first with two digits.
+ */
+async function openIsolatedBallots(
+  harness: Lab,
+  cluster: Cluster,
+  leader: string,
+  maxBallots: number,
+): Promise<void> {
   await cluster.apply({
     do: 'partition',
-    groups: [[leader], lab.nodes.filter((node) => node !== leader)],
+    groups: [[leader], harness.nodes.filter((node) => node !== leader)],
   });
-  const before = new Set(cluster.inFlight);
-  for (let ballot = 0; ballot < most && !hasTwoDigits(cluster, leader); ballot++) {
-    await begin(lab, cluster, leader);
-    for (const { from, to, message } of cluster.inFlight.filter((one) => !before.has(one)))
+  const earlierMessages = new Set(cluster.inFlight);
+  for (let ballot = 0; ballot < maxBallots && !hasTwoDigitBallot(cluster, leader); ballot++) {
+    await begin(harness, cluster, leader);
+    for (const { from, to, message } of cluster.inFlight.filter(
+      (inFlightMessage) => !earlierMessages.has(inFlightMessage),
+    ))
       await cluster.apply({ do: to === leader ? 'deliver' : 'drop', from, to, message });
   }
 }
 
-function hasTwoDigits({ journal: { events } }: Cluster, leader: string): boolean {
-  const latest = events.filter((event) => event.kind === 'prepare' && event.at === leader).at(-1);
-  const ballot = latest?.kind === 'prepare' ? latest.ballot : 0;
+function hasTwoDigitBallot({ journal: { events } }: Cluster, leader: string): boolean {
+  const latestPrepare = events
+    .filter((event) => event.kind === 'prepare' && event.at === leader)
+    .at(-1);
+  const ballot = latestPrepare?.kind === 'prepare' ? latestPrepare.ballot : 0;
   return Number(Array.isArray(ballot) ? ballot[0] : ballot) >= 10;
 }

@@ -1,4 +1,7 @@
-/** Nodes that seem to choose two values, and may be a register: whose value changes, and is to. */
+/**
+ * Detects nodes that appear to choose two values but are an undeclared register, whose value is
+ * meant to change.
+ */
 import { changesKnowingly } from '../../check/profiles/register/register.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import type { Hosts } from '../cluster/hosts.js';
@@ -10,15 +13,18 @@ import { playQuiet } from '../cluster/quiet-phase.js';
 import { asChanging } from '../roles/register.js';
 import type { ClusterReport } from './report.js';
 
-/** In a quiet network clients ask the same node for one value after the other, and each is decided. */
-async function isChanging(lab: Lab): Promise<boolean> {
-  const cluster = await lab.fresh();
-  const [node] = lab.nodes;
+/**
+ * Returns true if, without faults, one node decides three client values in turn, each time knowing
+ * the previous decision.
+ */
+async function behavesLikeRegister(harness: Lab): Promise<boolean> {
+  const cluster = await harness.fresh();
+  const [node] = harness.nodes;
   for (const value of [0, 1, 2].map(valueNumbered))
     if (
       (await playQuiet(cluster, {
         node: node!,
-        steps: lab.options.quietSteps,
+        steps: harness.options.quietSteps,
         requests: [{ value }],
       })) !== null
     )
@@ -26,32 +32,35 @@ async function isChanging(lab: Lab): Promise<boolean> {
   const { journal } = cluster;
   return (
     journal.quick().verdict !== 'unsafe' &&
-    changesKnowingly(journal.events.map((event, at) => ({ event, line: at + 1 })))
+    changesKnowingly(journal.events.map((event, index) => ({ event, line: index + 1 })))
   );
 }
 
-/** Whoever decides without the others keeps no value at all, be it one that changes. */
-async function decidesAlone(lab: Lab): Promise<boolean> {
-  const [node, ...others] = lab.nodes;
-  if (others.length === 0) return false;
-  const cluster = await lab.fresh();
-  await cluster.apply({ do: 'partition', groups: [[node!], others] });
+/** Returns true if an isolated node decides. Such a cluster is not a register either. */
+async function decidesAlone(harness: Lab): Promise<boolean> {
+  const [node, ...otherNodes] = harness.nodes;
+  if (otherNodes.length === 0) return false;
+  const cluster = await harness.fresh();
+  await cluster.apply({ do: 'partition', groups: [[node!], otherNodes] });
   await cluster.apply({ do: 'propose', node: node!, value: valueNumbered(0) });
-  await cluster.deliver(lab.options.actions);
+  await cluster.deliver(harness.options.actions);
   return cluster.journal.events.some(({ kind }) => kind === 'decided' || kind === 'chosen');
 }
 
-/** The report; or, if that is what they look like, that of the same nodes driven as a register. `drive`: runs the suite on these. */
+/**
+ * Returns the report, unless it is unsafe and the nodes behave like an undeclared register. In that
+ * case, reruns the suite as a register through `runSuite` and returns that report.
+ */
 export async function unlessChanging(
   report: ClusterReport,
   hosts: Hosts,
   disks: Disks,
   options: Partial<ClusterOptions>,
-  drive: (hosts: Hosts) => Promise<ClusterReport>,
+  runSuite: (hosts: Hosts) => Promise<ClusterReport>,
 ): Promise<ClusterReport> {
   if (report.verdict !== 'unsafe' || hosts.hello.profiles !== undefined) return report;
-  const nodes = asRegister(hosts);
-  const lab = new Lab(nodes, disks, { ...CLUSTER_DEFAULTS, ...options });
-  if (!(await isChanging(lab)) || (await decidesAlone(lab))) return report;
-  return asChanging(await drive(nodes), ({ findings }) => findings.length === 0);
+  const registerHosts = asRegister(hosts);
+  const harness = new Lab(registerHosts, disks, { ...CLUSTER_DEFAULTS, ...options });
+  if (!(await behavesLikeRegister(harness)) || (await decidesAlone(harness))) return report;
+  return asChanging(await runSuite(registerHosts), ({ findings }) => findings.length === 0);
 }

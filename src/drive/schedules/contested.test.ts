@@ -5,19 +5,19 @@ import type { NodeBug } from '../../../conformance/subjects/node.js';
 import { contested } from './contested.js';
 import { costNow } from './failures.js';
 
-async function worst(bug: NodeBug): Promise<string> {
+async function worstVerdict(bug: NodeBug): Promise<string> {
   const module = nodeModule(bug);
-  // They do not tell what they come back with, which would give them away at once.
-  const lab = await labOf({
+  // Suppress the report of recovered state, which would reveal the bug immediately.
+  const harness = await labOf({
     ...module,
     createNode: async (init) => Object.assign(await module.createNode(init), { start: undefined }),
   });
   let verdict = 'conforms';
   for await (const {
     cluster: { journal },
-  } of contested(lab))
+  } of contested(harness))
     if (journal.broken !== undefined && verdict !== 'unsafe')
-      verdict = costNow(journal, lab.options);
+      verdict = costNow(journal, harness.options);
   return verdict;
 }
 
@@ -25,6 +25,9 @@ test.each([
   ['right', 'conforms'],
   ['keeps-ballot', 'unsafe'],
   ['promise-of-vote', 'unsafe'],
-] as const)('where two values have a vote each, %s: %s', async (bug, verdict) => {
-  expect(await worst(bug)).toBe(verdict);
-});
+] as const)(
+  'with one vote for each of two values, the %s node gets the verdict %s',
+  async (bug, verdict) => {
+    expect(await worstVerdict(bug)).toBe(verdict);
+  },
+);

@@ -1,60 +1,65 @@
 /**
- * Two values with a vote each, and a third ballot that takes over the older one. Now all depends on what its voters remember: whoever forgets the
- * promise, or the ballot of a vote for the same value again, lets the other value in. Elsewhere these mistakes break a rule, and cost nothing.
+ * Scripted schedules in which two values have one vote each and a third ballot adopts the older
+ * one. Safety then depends on the third ballot's voters: one that forgets its promise, or keeps the
+ * old ballot for its repeated vote, lets the other value be chosen. In other schedules these bugs
+ * violate a rule without any safety impact.
  */
 import type { Lab, Ran } from '../cluster/lab.js';
 import type { Attempt } from './half-way.js';
-import { begin, deliver, isPairQuorum, make, play } from './half-way.js';
+import { begin, deliver, dropMatching, isPairQuorum, make, play } from './half-way.js';
 
-export async function* contested(lab: Lab): AsyncGenerator<Ran> {
+export async function* contested(harness: Lab): AsyncGenerator<Ran> {
   const {
     nodes: [first = '', second = '', third = ''],
     options,
     hosts,
-  } = lab;
-  if (!isPairQuorum(lab)) return;
+  } = harness;
+  if (!isPairQuorum(harness)) return;
   const mayRestart = hosts.canCrash && options.crashes > 0;
-  const all = [...plans(first, second, third), ...plans(first, third, second)].filter(
-    (attempts) => mayRestart || attempts.every(({ restarts }) => restarts === undefined),
-  );
-  for (const attempts of all.slice(0, options.schedules))
-    if (!options.isLate()) yield play(lab, attempts);
+  const allPlans = [
+    ...contestedPlans(first, second, third),
+    ...contestedPlans(first, third, second),
+  ].filter((attempts) => mayRestart || attempts.every(({ restarts }) => restarts === undefined));
+  for (const attempts of allPlans.slice(0, options.schedules))
+    if (!options.isLate()) yield play(harness, attempts);
 }
 
-function plans(older: string, rival: string, neutral: string): Attempt[][] {
-  const votes: Attempt[] = [
-    { pair: [older, rival], voters: [older] },
-    { pair: [rival, neutral], voters: [rival] },
+function contestedPlans(olderVoter: string, rival: string, neutralNode: string): Attempt[][] {
+  const conflictingBallots: Attempt[] = [
+    { pair: [olderVoter, rival], voters: [olderVoter] },
+    { pair: [rival, neutralNode], voters: [rival] },
   ];
-  const returns: Attempt = { pair: [rival, older], voters: [rival, older] };
+  const rivalRetry: Attempt = { pair: [rival, olderVoter], voters: [rival, olderVoter] };
   return (
     [
-      [older, neutral],
-      [neutral, older],
+      [olderVoter, neutralNode],
+      [neutralNode, olderVoter],
     ] as const
   ).flatMap((pair) => [
-    [...votes, { pair, voters: pair }, returns],
-    [...votes, { pair, voters: pair, restarts: older }, returns],
-    // What the rival has proposed arrives after the restart.
-    ...pair.map((restarts) => [...votes, { pair, voters: [], restarts }]),
+    [...conflictingBallots, { pair, voters: pair }, rivalRetry],
+    [...conflictingBallots, { pair, voters: pair, restarts: olderVoter }, rivalRetry],
+    // The rival's delayed proposal arrives after the restart.
+    ...pair.map((restarts) => [...conflictingBallots, { pair, voters: [], restarts }]),
   ]);
 }
 
-/** One run: the answers to a leader's prepare arrive only when a rival's value is chosen, and it has opened its next ballot. */
-export async function* answeredLate(lab: Lab): AsyncGenerator<Ran> {
+/**
+ * Yields one run in which the replies to a leader's prepare arrive only after a rival's value is
+ * chosen and the leader has opened its next ballot.
+ */
+export async function* answeredLate(harness: Lab): AsyncGenerator<Ran> {
   const {
     nodes: [leader = '', voter = '', rival = ''],
     options,
-  } = lab;
-  if (!isPairQuorum(lab) || options.schedules === 0) return;
-  const cluster = await lab.fresh();
-  await begin(lab, cluster, leader);
+  } = harness;
+  if (!isPairQuorum(harness) || options.schedules === 0) return;
+  const cluster = await harness.fresh();
+  await begin(harness, cluster, leader);
   await deliver(cluster, ({ to }) => to !== rival);
-  await make(lab, cluster, { pair: [rival, voter], voters: [rival, voter] });
-  for (const { from, to, message } of cluster.inFlight.filter((one) => one.from === rival))
-    await cluster.apply({ do: 'drop', from, to, message });
+  await make(harness, cluster, { pair: [rival, voter], voters: [rival, voter] });
+  await dropMatching(cluster, ({ from }) => from === rival);
   await cluster.apply({ do: 'heal' });
-  await begin(lab, cluster, leader);
+  await begin(harness, cluster, leader);
   await cluster.deliver(options.actions);
-  yield lab.finish(cluster, null);
+  yield harness.finish(cluster, null);
 }

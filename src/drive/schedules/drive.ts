@@ -1,4 +1,7 @@
-/** Whole nodes of an implementation, driven as a cluster. See spec/driver-protocol.md, "Whole clusters". */
+/**
+ * Drives complete nodes of an implementation as a cluster. See spec/driver-protocol.md, "Whole
+ * clusters".
+ */
 import type { Connection } from '../adapter/connection.js';
 import { Driver } from '../adapter/driver.js';
 import type { DriverOptions } from '../adapter/driver.js';
@@ -7,7 +10,7 @@ import type { Disks } from '../adapter/temp-folder.js';
 import { temporaryDisks } from '../adapter/temp-folder.js';
 import { DriverError } from '../adapter/error.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
-import { profileOf } from '../adapter/profile.js';
+import { driveProfileOf } from '../adapter/profiles.js';
 import type { Hosts } from '../cluster/hosts.js';
 import { openHosts } from '../cluster/hosts.js';
 import { quorumsFor, refuseQuorums } from '../cluster/journal.js';
@@ -23,32 +26,38 @@ import { clusterSuite, replaySchedule } from './search.js';
 
 export interface DriveClusterOptions
   extends Partial<ClusterOptions>, Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'> {
-  /** Given every line of the conversation, as NDJSON, with the node whose process it is; the same for the same subject and options. */
+  /**
+   * Receives every command and answer as a line of NDJSON, tagged with the process's node. The same
+   * implementation and options give the same transcript.
+   */
   readonly transcript?: (line: string) => void;
-  /** Called with a few words on what is being done. */
+  /** Receives short descriptions of the current activity. */
   readonly progress?: (text: string) => void;
-  /** Seconds after which nothing new is begun. */
+  /** The time in seconds after which no new run starts. */
   readonly maxSeconds?: number | undefined;
-  /** Run this schedule, and nothing else. */
+  /** A schedule to replay instead of running the suite. */
   readonly replay?: Schedule;
 }
 
-/** Runs the cluster suite on an adapter: a command line, started without a shell, once or once for each node. Throws DriverError; leaves nothing behind. */
+/**
+ * Runs the cluster suite on an adapter command, started without a shell, once or once per node.
+ * Throws DriverError. Always removes its processes and temporary files.
+ */
 export async function driveClusterCommand(
   command: readonly string[],
   options: DriveClusterOptions = {},
 ): Promise<ClusterReport> {
   const disks = temporaryDisks();
   const { timeout, startTimeout, maxBytes } = options;
-  const limits = {
+  const adapterLimits = {
     ...(timeout !== undefined && { timeout }),
     ...(startTimeout !== undefined && { startTimeout }),
     ...(maxBytes !== undefined && { maxBytes }),
   };
-  return drive(
+  return replayOrSearch(
     (node) =>
       new Driver(command, {
-        ...limits,
+        ...adapterLimits,
         answering: 'node',
         record: recorderFor(options, disks, node),
       }),
@@ -64,92 +73,124 @@ export async function driveClusterModule(
   options: DriveClusterOptions = {},
 ): Promise<ClusterReport> {
   const disks = disksFor(module);
-  return drive(() => new LocalNodes(module, name, recorderFor(options, disks)), disks, options);
+  return replayOrSearch(
+    () => new LocalNodes(module, name, recorderFor(options, disks)),
+    disks,
+    options,
+  );
 }
 
-function drive(
-  connect: (node: string) => Connection,
+type ConnectToNode = (node: string) => Connection;
+
+/** Replays `options.replay` or runs the suite, then removes the disks. */
+function replayOrSearch(
+  connect: ConnectToNode,
   disks: Disks,
   options: DriveClusterOptions,
 ): Promise<ClusterReport> {
-  const { replay, progress, maxSeconds = Infinity } = options;
-  const end = performance.now() + 1000 * maxSeconds;
-  const limited = { isLate: () => performance.now() > end, ...options };
-  const withNodes = async <R>(count: number, use: (hosts: Hosts) => Promise<R>): Promise<R> => {
-    const nodes = nodeIds(count);
-    const hosts = await openHosts(nodes, connect);
-    try {
-      refuseQuorums(hosts.hello, nodes);
-      return await use(hosts);
-    } finally {
-      await hosts.close();
-    }
-  };
-  return onDisks(disks, async () => {
-    if (replay !== undefined)
-      return withNodes(replay.nodes, (hosts) => replaySchedule(hosts, disks, replay, options));
-    const nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
-    const divided =
-      (count: number) =>
-      (hosts: Hosts): Promise<ClusterReport> =>
-        clusterSuite(hosts, disks, { ...limited, ...ONLY_HALVES, nodes: count }, progress);
-    // It takes two short runs, and what it finds no other run does.
-    const halved = hasNoHalf(nodes)
-      ? await unlessFailing(() =>
-          withNodes(nodes + 1, (hosts) =>
-            goesByMajorities(hosts.hello) ? divided(nodes + 1)(hosts) : Promise.resolve(null),
-          ),
-        )
-      : null;
-    // What is wrong with fewer nodes, too, is shown with these.
-    if (isUnsafe(halved) && !isUnsafe(await withNodes(nodes, divided(nodes)))) return halved;
-    const [report, hello] = await withNodes(nodes, async (hosts) => {
-      const suite = (some: Hosts): Promise<ClusterReport> =>
-        clusterSuite(some, disks, limited, progress);
-      return [
-        await unlessChanging(await suite(hosts), hosts, disks, limited, suite),
-        hosts.hello,
-      ] as const;
-    });
-    if (
-      report.verdict !== 'conforms' ||
-      halved === null ||
-      !goesByMajorities(hello) ||
-      limited.isLate()
-    )
-      return report;
-    // Three nodes choose only what all of them voted for, where clients propose: nobody has to find out what that was.
-    const isAll = profileOf(hello) === 'fast';
-    return withOneMore(
-      report,
-      isAll,
-      isAll
-        ? await unlessFailing(() =>
-            withNodes(nodes + 1, (hosts) =>
-              clusterSuite(hosts, disks, { ...limited, nodes: nodes + 1 }, progress),
-            ),
-          )
-        : halved,
-    );
-  });
+  const { replay, maxSeconds = Infinity } = options;
+  const deadline = performance.now() + 1000 * maxSeconds;
+  return onDisks(disks, () =>
+    replay === undefined
+      ? searchClusterSizes(connect, disks, {
+          isLate: () => performance.now() > deadline,
+          ...options,
+        })
+      : withNodes(connect, replay.nodes, (hosts) => replaySchedule(hosts, disks, replay, options)),
+  );
 }
 
-const ONLY_HALVES = { schedules: 0, runs: 0 };
+/** Starts hosts for `nodeCount` nodes, runs `action` on them and closes them. */
+async function withNodes<R>(
+  connect: ConnectToNode,
+  nodeCount: number,
+  action: (hosts: Hosts) => Promise<R>,
+): Promise<R> {
+  const nodes = nodeIds(nodeCount);
+  const hosts = await openHosts(nodes, connect);
+  try {
+    refuseQuorums(hosts.hello, nodes);
+    return await action(hosts);
+  } finally {
+    await hosts.close();
+  }
+}
 
-/** Nor has one node. */
-const hasNoHalf = (nodes: number): boolean => nodes % 2 === 1 && nodes > 1 && nodes < MAX_NODES;
+/** Runs the suite with the requested number of nodes, and with one more where that finds more bugs. */
+async function searchClusterSizes(
+  connect: ConnectToNode,
+  disks: Disks,
+  options: DriveClusterOptions & Pick<ClusterOptions, 'isLate'>,
+): Promise<ClusterReport> {
+  const nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
+  const runSuite = (hosts: Hosts, overrides?: Partial<ClusterOptions>): Promise<ClusterReport> =>
+    clusterSuite(hosts, disks, { ...options, ...overrides }, options.progress);
+  const runHalvesOnly = (hosts: Hosts, nodeCount: number): Promise<ClusterReport> =>
+    runSuite(hosts, { ...HALVES_ONLY_OPTIONS, nodes: nodeCount });
 
-/** Quorums that are named are those of so many nodes. */
-const goesByMajorities = (hello: HelloAnswer): boolean =>
+  // An even split takes only two short runs and finds quorum bugs that no other schedule does.
+  const evenSplitReport = needsExtraNodeToSplit(nodes)
+    ? await catchAdapterFailure(() =>
+        withNodes(connect, nodes + 1, async (hosts) =>
+          usesMajorityQuorums(hosts.hello) ? runHalvesOnly(hosts, nodes + 1) : null,
+        ),
+      )
+    : null;
+  // If the requested cluster size shows the same bug, report it with that smaller size instead.
+  if (
+    isUnsafe(evenSplitReport) &&
+    !isUnsafe(await withNodes(connect, nodes, (hosts) => runHalvesOnly(hosts, nodes)))
+  )
+    return evenSplitReport;
+
+  const { report, hello } = await withNodes(connect, nodes, async (hosts) => ({
+    report: await unlessChanging(await runSuite(hosts), hosts, disks, options, runSuite),
+    hello: hosts.hello,
+  }));
+  if (
+    report.verdict !== 'conforms' ||
+    evenSplitReport === null ||
+    !usesMajorityQuorums(hello) ||
+    options.isLate()
+  )
+    return report;
+  if (!driveProfileOf(hello).hasFastBallots)
+    return mergeExtraNodeReport(report, false, evenSplitReport);
+
+  // With three nodes a fast quorum is all of them, so collision recovery is trivial. Run the full
+  // suite with one more node.
+  const extraNodeReport = await catchAdapterFailure(() =>
+    withNodes(connect, nodes + 1, (hosts) => runSuite(hosts, { nodes: nodes + 1 })),
+  );
+  return mergeExtraNodeReport(report, true, extraNodeReport);
+}
+
+const HALVES_ONLY_OPTIONS = { schedules: 0, runs: 0 };
+
+/**
+ * Returns true for an odd cluster that can be split evenly with one more node. Single nodes and
+ * clusters of the maximum size are excluded.
+ */
+const needsExtraNodeToSplit = (nodes: number): boolean =>
+  nodes % 2 === 1 && nodes > 1 && nodes < MAX_NODES;
+
+/**
+ * Returns true if the adapter declares no explicit quorums, which would be valid for only one
+ * cluster size.
+ */
+const usesMajorityQuorums = (hello: HelloAnswer): boolean =>
   quorumsFor(hello).kind === 'majority' && hello.fastQuorums === undefined;
 
 const isUnsafe = (report: ClusterReport | DriverError | null): report is ClusterReport =>
   report !== null && !(report instanceof DriverError) && report.verdict === 'unsafe';
 
-/** The report, or why the adapter fails with so many nodes. Throws where it says not even hello, which is the same with any number. */
-async function unlessFailing<R>(drive: () => Promise<R>): Promise<R | DriverError> {
+/**
+ * Returns the result, or the adapter's error for this cluster size. Rethrows a failure in `hello`,
+ * which does not depend on the size.
+ */
+async function catchAdapterFailure<R>(action: () => Promise<R>): Promise<R | DriverError> {
   try {
-    return await drive();
+    return await action();
   } catch (error) {
     if (!(error instanceof DriverError) || error.command?.includes('"command":"hello"') === true)
       throw error;
@@ -157,25 +198,32 @@ async function unlessFailing<R>(drive: () => Promise<R>): Promise<R | DriverErro
   }
 }
 
-/** The report, or that of one node more, if that is worse: divided in halves, or with all other schedules, too. */
-function withOneMore(
+/**
+ * Combines the report with that of the run with one more node, which replaces it if it has
+ * findings. `ranFullSuite` is false if that run only split the cluster in halves.
+ */
+function mergeExtraNodeReport(
   report: ClusterReport,
-  isAll: boolean,
-  more: ClusterReport | DriverError,
+  ranFullSuite: boolean,
+  extraNodeReport: ClusterReport | DriverError,
 ): ClusterReport {
   const nodes = report.bounds.nodes + 1;
-  if (more instanceof DriverError)
+  if (extraNodeReport instanceof DriverError)
     return {
       ...report,
       notChecked: [
         ...report.notChecked,
-        `${nodes} nodes${isAll ? '' : ', divided in halves'}: the adapter fails there (${more.message.split('\n')[0]!})`,
+        `${nodes} nodes${ranFullSuite ? '' : ', divided in halves'}: the adapter fails there (${extraNodeReport.message.split('\n')[0]!})`,
       ],
     };
-  return more.findings.length > 0
-    ? more
+  return extraNodeReport.findings.length > 0
+    ? extraNodeReport
     : {
         ...report,
-        bounds: { ...report.bounds, halves: nodes, ...(isAll && { oneMore: more.bounds.runs }) },
+        bounds: {
+          ...report.bounds,
+          halves: nodes,
+          ...(ranFullSuite && { oneMore: extraNodeReport.bounds.runs }),
+        },
       };
 }

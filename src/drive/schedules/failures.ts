@@ -1,4 +1,4 @@
-/** In which way a run is wrong, how grave that is, and whether two runs went the same way. */
+/** Classifies failing runs, estimates their safety impact and compares two runs of one schedule. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { CostLimits } from '../../check/diagnosis/cost.js';
 import type { CheckResult } from '../../check/types/result.js';
@@ -10,28 +10,31 @@ import type { Journal } from '../cluster/journal.js';
 import type { Ran } from '../cluster/lab.js';
 import type { SystematicResult } from './systematic.js';
 
-/** The worst first. `consensus`: broken in this very run. `safety`: a rule is broken that may cost agreement. */
+/**
+ * The kinds of failure, most severe first. `consensus`: the run itself violates consensus.
+ * `safety`: it violates a rule that agreement may depend on.
+ */
 export type Failure = 'consensus' | 'safety' | 'stuck' | 'deviation';
 
-/** A wrong run, as short as it got, judged, and run again. */
+/** A failing run after it has been shrunk, checked and rerun. */
 export interface Shown {
   readonly failure: Failure;
   readonly ran: Ran;
   readonly result: CheckResult;
-  /** What the second run of the same schedule did otherwise; null if nothing. */
+  /** How a second run of the same schedule differed, or null if it did not. */
   readonly differs: string | null;
 }
 
 export interface Explored {
   readonly systematic: SystematicResult | null;
-  /** Runs of ballots that get half-way. */
+  /** The number of runs with partial ballots, or null if that stage was skipped. */
   readonly halfWay: number | null;
-  /** Random runs. */
+  /** The number of random runs, or null if that stage was skipped. */
   readonly random: number | null;
   readonly values?: OddValues;
 }
 
-/** Values other than letters that were asked for, and the one at which a node failed. */
+/** The edge-case values that were tested, and the one on which a node failed, if any. */
 export interface OddValues {
   readonly asked: readonly unknown[];
   readonly failed?: { readonly value: unknown; readonly why: string };
@@ -41,13 +44,15 @@ export function failureOf({ cluster: { journal }, stuck }: Ran): Failure | null 
   if (journal.split !== undefined) return 'consensus';
   if (journal.broken !== undefined) return 'safety';
   if (stuck !== null) return 'stuck';
-  return deviationIn(journal.quick().findings) === undefined ? null : 'deviation';
+  return findDeviation(journal.quick().findings) === undefined ? null : 'deviation';
 }
 
-const deviationIn = (findings: readonly Finding[]): Finding | undefined =>
+const findDeviation = (findings: readonly Finding[]): Finding | undefined =>
   findings.find(({ severity }) => severity === 'deviation');
 
-/** The line by which a run is wrong in this way; undefined if it is none, but that liveness fails. */
+/**
+ * Returns the finding that gives the run this kind of failure; undefined for a liveness failure.
+ */
 export function wrongLineOf({ cluster: { journal } }: Ran, failure: Failure): Finding | undefined {
   switch (failure) {
     case 'consensus':
@@ -57,94 +62,106 @@ export function wrongLineOf({ cluster: { journal } }: Ran, failure: Failure): Fi
     case 'stuck':
       return undefined;
     case 'deviation':
-      return deviationIn(journal.quick().findings);
+      return findDeviation(journal.quick().findings);
   }
 }
 
-/** Wrong in this way by the same rule. */
-export const isWrongAs = (first: Ran, failure: Failure, ran: Ran): boolean =>
+/** Returns true if `run` has the same kind of failure as `originalRun`, with the same rule. */
+export const isWrongAs = (originalRun: Ran, failure: Failure, run: Ran): boolean =>
   failure === 'consensus' || failure === 'safety'
-    ? wrongLineOf(ran, failure)?.rule === wrongLineOf(first, failure)!.rule
-    : failureOf(ran) === failure &&
-      wrongLineOf(ran, failure)?.rule === wrongLineOf(first, failure)?.rule;
+    ? wrongLineOf(run, failure)?.rule === wrongLineOf(originalRun, failure)!.rule
+    : failureOf(run) === failure &&
+      wrongLineOf(run, failure)?.rule === wrongLineOf(originalRun, failure)?.rule;
 
-/** Nothing after the step in which the wrong line was logged is needed. */
-export function upToFinding(ran: Ran, failure: Failure): Ran {
-  const finding = wrongLineOf(ran, failure);
+/** Truncates the run's actions after the step that logged the failing event. */
+export function upToFinding(run: Ran, failure: Failure): Ran {
+  const finding = wrongLineOf(run, failure);
   return finding === undefined
-    ? ran
-    : { ...ran, actions: ran.cluster.performed.slice(0, ran.cluster.journal.stepOf(finding) + 1) };
+    ? run
+    : { ...run, actions: run.cluster.performed.slice(0, run.cluster.journal.stepOf(finding) + 1) };
 }
 
-/** Null if both runs went the same way. */
-export function differenceOf(one: Ran, other: Ran): string | null {
-  if (other.failed !== null) return `action ${other.failed + 1} could not be done the second time`;
-  const [first, second] = [one, other].map(({ cluster }) => cluster.answers.map(canonicalJson)) as [
-    string[],
-    string[],
-  ];
-  for (let at = 0; at < Math.max(first.length, second.length); at++) {
-    if (first[at] !== second[at])
-      return `answer ${at + 1} was ${first[at] ?? 'not given'}, and the second time ${second[at] ?? 'not given'}`;
+/**
+ * Describes the first difference between two runs of one schedule, or returns null if there is
+ * none.
+ */
+export function differenceOf(firstRun: Ran, secondRun: Ran): string | null {
+  if (secondRun.failed !== null)
+    return `action ${secondRun.failed + 1} could not be done the second time`;
+  const [firstAnswers, secondAnswers] = [firstRun, secondRun].map(({ cluster }) =>
+    cluster.answers.map(canonicalJson),
+  ) as [string[], string[]];
+  for (let index = 0; index < Math.max(firstAnswers.length, secondAnswers.length); index++) {
+    if (firstAnswers[index] !== secondAnswers[index])
+      return `answer ${index + 1} was ${firstAnswers[index] ?? 'not given'}, and the second time ${secondAnswers[index] ?? 'not given'}`;
   }
   return null;
 }
 
-/** What a broken rule can cost takes an exploration; so many runs that break the same rule in much the same place are looked at, and in all. */
-const MAX_ALIKE = 2;
-const MAX_EXPLORATIONS = 20;
+/** Impact searches are expensive, so they are limited per violation signature and in total. */
+const MAX_SEARCHES_PER_SIGNATURE = 2;
+const MAX_IMPACT_SEARCHES = 20;
 
-/** The first line that breaks each rule that matters. */
-function brokenRules(journal: Journal): readonly Finding[] {
-  const serious = journal.quick().findings.filter(isSerious);
-  return serious.filter(({ rule }, at) => serious.findIndex((other) => other.rule === rule) === at);
+/** Returns the first finding for each violated safety or consensus rule. */
+function firstFindingPerRule(recorder: Journal): readonly Finding[] {
+  const seriousFindings = recorder.quick().findings.filter(isSerious);
+  return seriousFindings.filter(
+    ({ rule }, index) => seriousFindings.findIndex((other) => other.rule === rule) === index,
+  );
 }
 
-/** The rules that were broken, and what there was by then to be lost: the same mistake is harmless where all is decided, or only one value was ever proposed. */
-export function placeOf(journal: Journal): string {
-  const { events } = journal;
-  const broken = brokenRules(journal);
-  const before = events.slice(0, broken.at(-1)?.line);
-  const different = (kind: string, field: 'ballot' | 'value'): number =>
+/**
+ * Returns a signature of the violated rules and of what was at stake by then. The same bug is
+ * harmless if a value is already decided or only one was ever proposed.
+ */
+export function placeOf(recorder: Journal): string {
+  const { events } = recorder;
+  const violations = firstFindingPerRule(recorder);
+  const eventsBefore = events.slice(0, violations.at(-1)?.line);
+  const countDistinct = (kind: string, field: 'ballot' | 'value'): number =>
     new Set(
-      before.flatMap((event) =>
+      eventsBefore.flatMap((event) =>
         event.kind === kind && field in event
           ? [canonicalJson((event as unknown as Readonly<Record<string, unknown>>)[field])]
           : [],
       ),
     ).size;
   return [
-    ...broken.map(({ rule }) => rule),
-    different('accept', 'value'),
-    Math.min(3, different('accepted', 'ballot')),
-    before.some(({ kind }) => kind === 'decided' || kind === 'chosen'),
+    ...violations.map(({ rule }) => rule),
+    countDistinct('accept', 'value'),
+    Math.min(3, countDistinct('accepted', 'ballot')),
+    eventsBefore.some(({ kind }) => kind === 'decided' || kind === 'chosen'),
   ].join();
 }
 
-/** What can happen after the wrong lines, with everybody correct from there on. Where the first is harmless, one that breaks another rule may not be. */
-export const costNow = (journal: Journal, limits: CostLimits): Verdict =>
-  journal.judged(limits, brokenRules(journal).length === 1 ? 1 : MAX_CONSEQUENCES).verdict;
+/**
+ * Searches for the safety impact, assuming that all nodes behave correctly from here on. If several
+ * rules are violated, more than the first is examined, since the first may be harmless.
+ */
+export const costNow = (recorder: Journal, limits: CostLimits): Verdict =>
+  recorder.judged(limits, firstFindingPerRule(recorder).length === 1 ? 1 : MAX_CONSEQUENCES)
+    .verdict;
 
-/** What broken rules can cost. */
+/** Searches for the safety impact of failing runs within a budget, and caches the results. */
 export class Judge {
-  private left = MAX_EXPLORATIONS;
+  private left = MAX_IMPACT_SEARCHES;
   private readonly alike = new Map<string, number>();
   private readonly known = new WeakMap<Ran, Verdict>();
 
   constructor(private readonly limits: CostLimits) {}
 
-  /** With no explorations left it is not known. */
-  costOf(ran: Ran): Verdict {
-    const cost = this.known.get(ran) ?? this.explored(ran);
-    this.known.set(ran, cost);
-    return cost;
+  /** Returns the verdict on the run's impact; `inconclusive` if the budget is exhausted. */
+  costOf(run: Ran): Verdict {
+    const verdict = this.known.get(run) ?? this.explored(run);
+    this.known.set(run, verdict);
+    return verdict;
   }
 
   private explored({ cluster: { journal } }: Ran): Verdict {
-    const kind = placeOf(journal);
-    const before = this.alike.get(kind) ?? 0;
-    if (before >= MAX_ALIKE || this.left <= 0) return 'inconclusive';
-    this.alike.set(kind, before + 1);
+    const signature = placeOf(journal);
+    const searchCount = this.alike.get(signature) ?? 0;
+    if (searchCount >= MAX_SEARCHES_PER_SIGNATURE || this.left <= 0) return 'inconclusive';
+    this.alike.set(signature, searchCount + 1);
     this.left--;
     return costNow(journal, this.limits);
   }

@@ -5,12 +5,12 @@ import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
 import { describeClusterReport } from './report-text.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
-const few: DriveClusterOptions = { schedules: 40, runs: 20 };
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+const smallBounds: DriveClusterOptions = { schedules: 40, runs: 20 };
 
-describe('whole nodes where clients may propose in some ballots', () => {
-  it('a correct one conforms; one node more is asked as much', async () => {
-    const report = await driveClusterModule(fastNode('right'), 'right', few);
+describe('Fast Paxos clusters', () => {
+  it('a correct node conforms, and the full suite also runs with one more node', async () => {
+    const report = await driveClusterModule(fastNode('right'), 'right', smallBounds);
     expect(report).toMatchObject({
       verdict: 'conforms',
       tested: true,
@@ -35,7 +35,7 @@ describe('whole nodes where clients may propose in some ballots', () => {
     ['F2', 'accept-takes-highest-vote', { nodes: 4 }],
     ['F3', 'one-vote-per-ballot', {}],
   ])(
-    '%s is unsafe, and breaks %s',
+    '%s is unsafe and violates %s',
     async (bug, rule, options) => {
       expect(
         await driveClusterModule(fastNode(bug), bug, { shrinkRuns: 50, ...options }),
@@ -44,21 +44,24 @@ describe('whole nodes where clients may propose in some ballots', () => {
     120_000,
   );
 
-  it.runIf(SLOW)(
-    'goes by the quorums that the nodes name',
+  it.runIf(RUN_SLOW_TESTS)(
+    'uses the fast quorums that the nodes declare',
     async () => {
-      const named = (phase2: number) =>
+      const driveWithFastQuorum = (phase2: number) =>
         driveClusterModule(
           { ...fastNode('right'), fastQuorums: { kind: 'flexible', phase1: 3, phase2 } },
           'named',
-          { ...few, nodes: 4 },
+          { ...smallBounds, nodes: 4 },
         );
-      expect(await named(4)).toMatchObject({ verdict: 'conforms', bounds: { nodes: 4 } });
-      expect(await named(2)).toMatchObject({
+      expect(await driveWithFastQuorum(4)).toMatchObject({
+        verdict: 'conforms',
+        bounds: { nodes: 4 },
+      });
+      expect(await driveWithFastQuorum(2)).toMatchObject({
         verdict: 'unsafe',
         findings: [{ rule: 'quorums-intersect' }],
       });
-      await expect(named(5)).rejects.toMatchObject({
+      await expect(driveWithFastQuorum(5)).rejects.toMatchObject({
         code: 'ADAPTER_INVALID_ANSWER',
         hint: expect.stringContaining('--nodes'),
       });

@@ -1,72 +1,85 @@
 /**
- * Ballots that get half-way, one after the other: each has a majority for its phase 1, and not all of it votes, or the votes reach few.
- * This is how a cluster comes by votes for different values, and what is made of these is what most rules are there for. It takes more
- * messages that are late at the right places than random schedules have.
+ * Scripted schedules of consecutive partial ballots: each gets a majority in phase 1, but only some
+ * nodes vote, or few learn of the votes. This leaves votes for different values, the case that most
+ * Paxos rules exist for. Random schedules rarely delay enough messages at the right points to get
+ * there.
  */
 import type { Cluster, InFlight } from '../cluster/cluster.js';
 import { quorumsFor } from '../cluster/journal.js';
 import type { Lab, Ran } from '../cluster/lab.js';
 import type { ClientRequest } from '../adapter/request.js';
 
-/** The two that hear each other, the leader first, and who votes: of them, or one that promised nothing as well. */
+/**
+ * The script of one ballot: the two nodes that communicate (leader first), and the nodes that vote.
+ * A voter may be outside the pair and so vote without a promise.
+ */
 export interface Attempt {
   readonly pair: readonly [leader: string, other: string];
   readonly voters: readonly string[];
-  /** Crashes and comes back when they have voted, and only then what is late arrives. */
+  /** A node that crashes and restarts after the votes and before delayed messages arrive. */
   readonly restarts?: string;
-  /** A client asks for this first, though the leader may have set a timer. */
+  /** A client request that starts the ballot, even if the leader has a timer pending. */
   readonly request?: ClientRequest;
 }
 
-/** Larger clusters have too many majorities. */
-const NODES = 3;
+/** The scripts assume three nodes, because larger clusters have too many majorities. */
+const SCRIPTED_CLUSTER_SIZE = 3;
 
-/** Schedules in which two of three nodes go on without the third are for such clusters. What a register loses, majorities.ts looks for. */
+/**
+ * Returns true if the scripts apply: three nodes with majority quorums, at least two proposals and
+ * no register operations. register-majorities.ts covers registers.
+ */
 export const isPairQuorum = ({ nodes, options, hosts: { deeds, hello } }: Lab): boolean =>
-  nodes.length === NODES &&
+  nodes.length === SCRIPTED_CLUSTER_SIZE &&
   quorumsFor(hello).kind === 'majority' &&
   options.proposals >= 2 &&
   deeds.size === 0;
 
-/** The first ballot that a leader opens may be refused, and tell it of a higher one. */
-const BALLOTS = 2;
+/**
+ * The number of ballots that a leader may open per script, because its first may be rejected by a
+ * higher promise.
+ */
+const MAX_BALLOT_ATTEMPTS = 2;
 
-/** Messages go to and fro so often in phase 1, where nodes do not tell when it ends. */
-const PHASE_1 = 2;
+/** The number of delivery waves that phase 1 takes, for nodes that do not report when it ends. */
+const PHASE_1_WAVES = 2;
 
-export async function* ballotsHalfWay(lab: Lab): AsyncGenerator<Ran> {
-  const { nodes, options, hosts } = lab;
-  if (!isPairQuorum(lab)) return;
-  const whole = pairsOf(nodes).map((pair): Attempt => ({ pair, voters: pair }));
-  const mayRestart = hosts.canCrash && options.crashes >= RESTARTS;
-  let left = options.schedules;
-  for (const attempts of [...(mayRestart ? restarting(nodes) : []), ...plans(nodes)]) {
-    const ran = await play(lab, attempts);
-    yield ran;
-    const { broken, split } = ran.cluster.journal;
-    // Where a rule was broken, each pair may finish what it finds.
-    for (const last of broken !== undefined && split === undefined ? whole : [])
-      if (--left > 0 && !options.isLate()) yield play(lab, [...attempts, last]);
-    if (--left <= 0 || options.isLate()) return;
+export async function* ballotsHalfWay(harness: Lab): AsyncGenerator<Ran> {
+  const { nodes, options, hosts } = harness;
+  if (!isPairQuorum(harness)) return;
+  const completeBallots = pairsOf(nodes).map((pair): Attempt => ({ pair, voters: pair }));
+  const mayRestart = hosts.canCrash && options.crashes >= RESTARTS_PER_PLAN;
+  let remainingRuns = options.schedules;
+  for (const scripts of [...(mayRestart ? restartPlans(nodes) : []), ...threeBallotPlans(nodes)]) {
+    const run = await play(harness, scripts);
+    yield run;
+    const { broken, split } = run.cluster.journal;
+    // After a rule violation, append a complete ballot by each pair to turn it into a disagreement.
+    for (const finalBallot of broken !== undefined && split === undefined ? completeBallots : [])
+      if (--remainingRuns > 0 && !options.isLate()) yield play(harness, [...scripts, finalBallot]);
+    if (--remainingRuns <= 0 || options.isLate()) return;
   }
 }
 
-/** A broken rule may not show in what these nodes report: only what they decide in the end does. */
+/**
+ * Returns true if the nodes may omit accept or accepted events, so that a violation may show only
+ * in their decisions.
+ */
 export const isReticent = ({
   hosts: {
     hello: { complete = [] },
   },
 }: Lab): boolean => !complete.includes('accept') || !complete.includes('accepted');
 
-export async function play(lab: Lab, attempts: readonly Attempt[]): Promise<Ran> {
-  const cluster = await lab.fresh();
-  for (const attempt of attempts)
-    if (cluster.journal.split === undefined) await make(lab, cluster, attempt);
-  if (isReticent(lab) && cluster.journal.split === undefined) {
+export async function play(harness: Lab, scripts: readonly Attempt[]): Promise<Ran> {
+  const cluster = await harness.fresh();
+  for (const script of scripts)
+    if (cluster.journal.split === undefined) await make(harness, cluster, script);
+  if (isReticent(harness) && cluster.journal.split === undefined) {
     await cluster.apply({ do: 'heal' });
-    await cluster.deliver(lab.options.actions);
+    await cluster.deliver(harness.options.actions);
   }
-  return lab.finish(cluster, null);
+  return harness.finish(cluster, null);
 }
 
 const pairsOf = (nodes: readonly string[]): Attempt['pair'][] =>
@@ -74,114 +87,133 @@ const pairsOf = (nodes: readonly string[]): Attempt['pair'][] =>
     nodes.filter((node) => node !== leader).map((other) => [leader, other] as const),
   );
 
-/** In each run of these. */
-const RESTARTS = 2;
+/** The number of restarts in each restart plan. */
+const RESTARTS_PER_PLAN = 2;
 
-/** Two attempts each, and the node that both have in common restarts after either: it has promised, or voted, and must not forget. */
-function restarting([one = '', common = '', other = '']: readonly string[]): Attempt[][] {
-  const first = [[], [common], [one, common]].map((voters): Attempt => ({
-    pair: [one, common],
+/**
+ * Returns plans of two ballots whose common node restarts after each, so it must recover its
+ * promise or vote.
+ */
+function restartPlans([
+  firstNode = '',
+  commonNode = '',
+  thirdNode = '',
+]: readonly string[]): Attempt[][] {
+  const firstBallots = [[], [commonNode], [firstNode, commonNode]].map((voters): Attempt => ({
+    pair: [firstNode, commonNode],
     voters,
-    restarts: common,
+    restarts: commonNode,
   }));
-  const second = [
-    [other, common],
-    [common, other],
+  const secondBallots = [
+    [thirdNode, commonNode],
+    [commonNode, thirdNode],
   ].flatMap(([leader = '', voter = '']) =>
-    [[leader], [other, common]].map((voters): Attempt => ({
+    [[leader], [thirdNode, commonNode]].map((voters): Attempt => ({
       pair: [leader, voter],
       voters,
-      restarts: common,
+      restarts: commonNode,
     })),
   );
-  return first.flatMap((before) => second.map((after) => [before, after]));
+  return firstBallots.flatMap((firstBallot) =>
+    secondBallots.map((secondBallot) => [firstBallot, secondBallot]),
+  );
 }
 
-/** Three attempts each: fewer show few bugs. Those in which most nodes vote come first. */
-function plans(nodes: readonly string[]): Attempt[][] {
+/**
+ * Returns plans of three ballots, since fewer reveal few bugs. Plans with more distinct voters come
+ * first.
+ */
+function threeBallotPlans(nodes: readonly string[]): Attempt[][] {
   const pairs = pairsOf(nodes);
   const pair = pairs[0]!;
-  const all = pairs.flatMap(([leader, other]) =>
+  const allBallots = pairs.flatMap(([leader, other]) =>
     [[leader], [other], [leader, other]].map((voters): Attempt => ({
       pair: [leader, other],
       voters,
     })),
   );
-  // Nodes are alike but for their names. If the first value is chosen at once, there is no other one.
-  const first = pair.map((voter): Attempt => ({ pair, voters: [voter] }));
-  const last = all.filter(({ pair: [, other], voters }) => voters.includes(other));
-  // Or an acceptor votes in a ballot that it has not promised, and what was proposed to it before arrives only then.
-  const unheard: Attempt = { pair, voters: [] };
-  const beside = pairs.map((two): Attempt => ({
+  // Nodes are symmetric, so fix the first pair. It gets only one vote, because a chosen value would
+  // rule out conflicts.
+  const firstBallots = pair.map((voter): Attempt => ({ pair, voters: [voter] }));
+  const finalBallots = allBallots.filter(({ pair: [, other], voters }) => voters.includes(other));
+  // Alternatively, an acceptor votes in a ballot that it has not promised, and only then receives
+  // an earlier proposal.
+  const ballotWithoutVotes: Attempt = { pair, voters: [] };
+  const ballotsWithOutsideVoter = pairs.map((two): Attempt => ({
     pair: two,
     voters: [two[0], ...nodes.filter((node) => !two.includes(node))],
   }));
-  const votersIn = (attempts: readonly Attempt[]): number =>
-    new Set(attempts.flatMap(({ voters }) => voters)).size;
-  const beginnings = [
-    ...first.flatMap((one) => all.map((two) => [one, two])),
-    ...beside.map((two) => [unheard, two]),
+  const countVoters = (scripts: readonly Attempt[]): number =>
+    new Set(scripts.flatMap(({ voters }) => voters)).size;
+  const prefixes = [
+    ...firstBallots.flatMap((one) => allBallots.map((two) => [one, two])),
+    ...ballotsWithOutsideVoter.map((two) => [ballotWithoutVotes, two]),
   ];
-  return beginnings
-    .flatMap((both) => last.map((three) => [...both, three]))
-    .sort((one, other) => votersIn(other) - votersIn(one));
+  return prefixes
+    .flatMap((prefix) => finalBallots.map((thirdBallot) => [...prefix, thirdBallot]))
+    .sort((one, other) => countVoters(other) - countVoters(one));
 }
 
-/** New messages come before old ones: those of earlier attempts arrive when this one is over. */
+/**
+ * Runs one scripted ballot. Messages left over from earlier ballots are delivered only at its end.
+ */
 export async function make(
-  lab: Lab,
+  harness: Lab,
   cluster: Cluster,
   { pair, voters, restarts, request }: Attempt,
 ): Promise<void> {
   const { journal } = cluster;
-  const alone = (group: readonly string[]): Promise<boolean> =>
+  const isolate = (group: readonly string[]): Promise<boolean> =>
     cluster.apply({
       do: 'partition',
-      groups: [[...group], lab.nodes.filter((node) => !group.includes(node))],
+      groups: [[...group], harness.nodes.filter((node) => !group.includes(node))],
     });
-  await alone(pair);
-  const [before, late] = [journal.events.length, new Set(cluster.inFlight)];
-  // Of phase 1: whoever has not heard it by then votes without a promise.
-  let early = late;
+  await isolate(pair);
+  const [firstEventIndex, delayedMessages] = [journal.events.length, new Set(cluster.inFlight)];
+  // The phase 1 messages. A node that has not received them by phase 2 votes without a promise.
+  let phase1Messages = delayedMessages;
   const isPhase2 = (): boolean =>
-    journal.events.slice(before).some(({ kind }) => kind === 'accept');
-  for (let ballot = 0; ballot < BALLOTS && !isPhase2(); ballot++) {
-    await begin(lab, cluster, pair[0], ballot === 0 ? request : undefined);
-    for (let wave = 0; wave < PHASE_1 && !isPhase2(); wave++) {
-      early = new Set(cluster.inFlight);
-      await deliver(cluster, (message) => !late.has(message));
+    journal.events.slice(firstEventIndex).some(({ kind }) => kind === 'accept');
+  for (let ballot = 0; ballot < MAX_BALLOT_ATTEMPTS && !isPhase2(); ballot++) {
+    await begin(harness, cluster, pair[0], ballot === 0 ? request : undefined);
+    for (let wave = 0; wave < PHASE_1_WAVES && !isPhase2(); wave++) {
+      phase1Messages = new Set(cluster.inFlight);
+      await deliver(cluster, (message) => !delayedMessages.has(message));
     }
-    // What a leader sends upon the answers to its prepare is taken for its proposal.
+    // Without accept events, treat whatever the leader sends after the promises as its proposal.
     if (
-      isReticent(lab) &&
+      isReticent(harness) &&
       !journal.events.some(({ kind }) => kind === 'accept') &&
-      cluster.inFlight.some((message) => !early.has(message) && message.from === pair[0])
+      cluster.inFlight.some((message) => !phase1Messages.has(message) && message.from === pair[0])
     )
       break;
   }
-  if (voters.some((node) => !pair.includes(node))) await alone(voters);
-  const asked = new Set(cluster.inFlight);
-  await deliver(cluster, (message) => !early.has(message) && voters.includes(message.to));
-  await deliver(cluster, (message) => !asked.has(message));
+  if (voters.some((node) => !pair.includes(node))) await isolate(voters);
+  const messagesBeforeVotes = new Set(cluster.inFlight);
+  await deliver(cluster, (message) => !phase1Messages.has(message) && voters.includes(message.to));
+  await deliver(cluster, (message) => !messagesBeforeVotes.has(message));
   if (restarts !== undefined) {
     for (const action of ['crash', 'restart'] as const)
       await cluster.apply({ do: action, node: restarts });
-    // From whoever was cut off, too.
+    // Heal, so that delayed messages from the isolated node arrive too.
     await cluster.apply({ do: 'heal' });
   }
-  await deliver(cluster, (message) => late.has(message));
+  await deliver(cluster, (message) => delayedMessages.has(message));
 }
 
-/** A leader that waits for something opens another ballot when its time is up. The timer of one that no client has asked since it started may be for something else. */
+/**
+ * Makes the leader open a ballot by firing its timer or sending a client request. If no client has
+ * contacted it since it started, its timer may serve another purpose, so it gets a request as well.
+ */
 export async function begin(
-  lab: Lab,
+  harness: Lab,
   cluster: Cluster,
   leader: string,
   request?: ClientRequest,
 ): Promise<void> {
-  const waiting = cluster.timers.find(({ node }) => node === leader);
-  if (waiting !== undefined && request === undefined) {
-    await cluster.apply({ do: 'fire', node: leader, timer: waiting.timer });
+  const leaderTimer = cluster.timers.find(({ node }) => node === leader);
+  if (leaderTimer !== undefined && request === undefined) {
+    await cluster.apply({ do: 'fire', node: leader, timer: leaderTimer.timer });
     if (
       cluster.journal.events
         .filter(({ at, kind }) => at === leader && (kind === 'propose' || kind === 'crash'))
@@ -189,15 +221,28 @@ export async function begin(
     )
       return;
   }
-  if (cluster.proposals < lab.options.proposals)
-    await cluster.apply({ do: 'propose', node: leader, ...(request ?? lab.nextRequest(cluster)) });
+  if (cluster.proposals < harness.options.proposals)
+    await cluster.apply({
+      do: 'propose',
+      node: leader,
+      ...(request ?? harness.nextRequest(cluster)),
+    });
 }
 
-/** Of the messages that are on their way now, these arrive, if they can. */
+/** Delivers the messages now in flight that match the filter and can be delivered. */
 export async function deliver(
   cluster: Cluster,
-  arrives: (message: InFlight) => boolean,
+  shouldDeliver: (message: InFlight) => boolean,
 ): Promise<void> {
-  for (const { from, to, message } of cluster.inFlight.filter(arrives))
+  for (const { from, to, message } of cluster.inFlight.filter(shouldDeliver))
     await cluster.apply({ do: 'deliver', from, to, message });
+}
+
+/** Drops the messages now in flight that match the filter. */
+export async function dropMatching(
+  cluster: Cluster,
+  shouldDrop: (message: InFlight) => boolean,
+): Promise<void> {
+  for (const { from, to, message } of cluster.inFlight.filter(shouldDrop))
+    await cluster.apply({ do: 'drop', from, to, message });
 }

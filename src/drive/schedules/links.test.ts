@@ -5,16 +5,19 @@ import type { ClusterReport } from './report.js';
 
 type Message = { readonly ask: unknown } | { readonly count: number; readonly value: unknown };
 
-/** The first node decides, and tells the others with numbers that rise. Whoever hears a number that is `wrong` after the last one decides nonsense. */
-function counting(
+/**
+ * Returns nodes where n1 decides and sends the value with increasing sequence numbers. A receiver
+ * decides a bogus value if `isUnexpected` holds for a number and its predecessor.
+ */
+function sequenceNumberNodes(
   links: NodeModule['links'],
-  wrong: (count: number, last: number) => boolean,
+  isUnexpected: (count: number, lastCount: number) => boolean,
 ): NodeModule {
   return {
     complete: ['decided'],
     ...(links && { links }),
     createNode({ node, nodes }) {
-      let [count, last]: [number, number] = [0, 0];
+      let [count, lastCount]: [number, number] = [0, 0];
       let decided: unknown;
       const decide = (value: unknown): Effects => {
         const events = decided === undefined ? [{ kind: 'decided', value }] : [];
@@ -29,12 +32,12 @@ function counting(
       return {
         propose: (value) =>
           node === 'n1' ? decide(value) : { out: [{ to: 'n1', message: { ask: value } }] },
-        deliver(told) {
-          const message = told as Message;
+        deliver(rawMessage) {
+          const message = rawMessage as Message;
           if ('ask' in message) return decide(message.ask);
-          if (wrong(message.count, last))
+          if (isUnexpected(message.count, lastCount))
             return { events: [{ kind: 'decided', value: 'nonsense' }] };
-          last = message.count;
+          lastCount = message.count;
           return decide(message.value);
         },
       };
@@ -45,36 +48,36 @@ function counting(
 const drive = (module: NodeModule): Promise<ClusterReport> =>
   driveClusterModule(module, 'subject', { schedules: 200, runs: 100 });
 
-const wrongly = [
+const guaranteeCases = [
   [
     'links that keep their order',
     { fifo: true },
-    (count: number, last: number) => count < last,
+    (count: number, lastCount: number) => count < lastCount,
     'links keep their order',
   ],
   [
     'nothing that arrives twice',
     { once: true },
-    (count: number, last: number) => count === last,
+    (count: number, lastCount: number) => count === lastCount,
     'nothing arrives twice',
   ],
 ] as const;
 test.each(
-  wrongly.filter(([, links]) => process.env.PAXCHECK_SLOW !== undefined || 'once' in links),
+  guaranteeCases.filter(([, links]) => process.env.PAXCHECK_SLOW !== undefined || 'once' in links),
 )(
-  'a node that counts on %s is wrong without, and conforms where the adapter says so',
-  async (_, links, wrong, words) => {
-    expect(await drive(counting(undefined, wrong))).toMatchObject({
+  'a node that relies on %s is unsafe unless the adapter declares that guarantee',
+  async (_, links, isUnexpected, assumptionText) => {
+    expect(await drive(sequenceNumberNodes(undefined, isUnexpected))).toMatchObject({
       verdict: 'unsafe',
       assumptions: [],
     });
-    const report = await drive(counting(links, wrong));
+    const report = await drive(sequenceNumberNodes(links, isUnexpected));
     expect(report).toMatchObject({
       verdict: 'conforms',
       tested: true,
       findings: [],
-      summary: expect.stringContaining(words) as string,
+      summary: expect.stringContaining(assumptionText) as string,
     });
-    expect(report.assumptions.join()).toContain(words);
+    expect(report.assumptions.join()).toContain(assumptionText);
   },
 );

@@ -8,7 +8,7 @@ import { driveClusterModule } from './drive.js';
 const drive = (module: NodeModule) =>
   driveClusterModule(module, 'a node', { schedules: 1, runs: 0 });
 
-test('nodes that take an empty value for none are unsafe, unless their values are words', async () => {
+test('nodes that treat an empty value as none are unsafe, unless they declare word values', async () => {
   expect(await drive(nodeModule('drops-empty'))).toMatchObject({ verdict: 'unsafe' });
   expect(await drive({ ...nodeModule('drops-empty'), values: { kind: 'word' } })).toMatchObject({
     verdict: 'conforms',
@@ -16,7 +16,7 @@ test('nodes that take an empty value for none are unsafe, unless their values ar
   });
 });
 
-test('nodes whose disk ends a value at a blank are unsafe', async () => {
+test('nodes that truncate a stored value at a space are unsafe', async () => {
   const disks = memoryStore();
   const save = (dir: string, state: object): void =>
     disks.save(
@@ -28,19 +28,19 @@ test('nodes whose disk ends a value at a blank are unsafe', async () => {
   expect(await drive(nodeModule('right', { ...disks, save }))).toMatchObject({ verdict: 'unsafe' });
 });
 
-test('correct nodes take over any JSON', async () => {
+test('correct nodes adopt any JSON value', async () => {
   expect(await drive({ ...nodeModule('right'), values: { kind: 'json' } })).toMatchObject({
     verdict: 'conforms',
     notChecked: expect.arrayContaining([expect.stringContaining('false, null')]),
   });
 });
 
-test('nodes that fail at such a value keep their verdict, and the report says what was left out', async () => {
-  const picky = mishearing((message) => {
+test('nodes that throw on an edge-case value keep their verdict, and the report lists the value as not checked', async () => {
+  const throwingNodes = mishearing((message) => {
     if ((message as { value?: unknown }).value === '') throw new Error('an empty value');
     return message;
   });
-  expect(await drive(picky)).toMatchObject({
+  expect(await drive(throwingNodes)).toMatchObject({
     verdict: 'conforms',
     notChecked: expect.arrayContaining([expect.stringMatching(/^the value "": .*an empty value/)]),
   });
@@ -50,30 +50,33 @@ test.each([
   ['right', 'conforms'],
   ['drops-empty', 'unsafe'],
   ['forgets-promise', 'unsafe'],
-] as const)('nodes that report nothing but decisions, %s: %s', async (bug, verdict) => {
-  const module = nodeModule(bug);
-  const only = async (effects: unknown) => {
-    const { events = [], ...rest } = (await effects) as { events?: { kind: string }[] };
-    return { ...rest, events: events.filter(({ kind }) => kind === 'decided') };
-  };
-  const createNode: NodeModule['createNode'] = async (init) => {
-    const node = await module.createNode(init);
-    return {
-      propose: (value) => only(node.propose(value)),
-      fire: (timer) => only(node.fire!(timer)),
-      deliver: (message, from) => only(node.deliver(message, from)),
+] as const)(
+  'with only decisions reported, the %s node gets the verdict %s',
+  async (bug, verdict) => {
+    const module = nodeModule(bug);
+    const keepOnlyDecisions = async (effects: unknown) => {
+      const { events = [], ...rest } = (await effects) as { events?: { kind: string }[] };
+      return { ...rest, events: events.filter(({ kind }) => kind === 'decided') };
     };
-  };
-  expect(
-    await driveClusterModule(
-      { ...module, capabilities: { crash: true }, complete: ['decided'], createNode },
-      bug,
-      { schedules: 12, runs: 0 },
-    ),
-  ).toMatchObject({ verdict });
-});
+    const createNode: NodeModule['createNode'] = async (init) => {
+      const node = await module.createNode(init);
+      return {
+        propose: (value) => keepOnlyDecisions(node.propose(value)),
+        fire: (timer) => keepOnlyDecisions(node.fire!(timer)),
+        deliver: (message, from) => keepOnlyDecisions(node.deliver(message, from)),
+      };
+    };
+    expect(
+      await driveClusterModule(
+        { ...module, capabilities: { crash: true }, complete: ['decided'], createNode },
+        bug,
+        { schedules: 12, runs: 0 },
+      ),
+    ).toMatchObject({ verdict });
+  },
+);
 
-test('nodes that set a timer when they start are asked for the value, too', async () => {
+test('sends the edge-case value even to nodes that set a timer at start-up', async () => {
   const module = nodeModule('drops-empty');
   const createNode: NodeModule['createNode'] = async (init) =>
     Object.assign(await module.createNode(init), {

@@ -1,37 +1,52 @@
-/** A value that programs take for none, or that files cut, is chosen; then another leader has to take it over. All other schedules have letters for values. */
+/**
+ * Scripted schedules in which an edge-case value, one that programs mistake for "none" or truncate
+ * on disk, is chosen and must be adopted by another leader. All other schedules use letters as
+ * values.
+ */
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { Lab, Ran } from '../cluster/lab.js';
 import { valueNumbered } from '../cluster/options.js';
 import { isPairQuorum, play } from './half-way.js';
 
-const STRINGS = ['', '0', 'a b,\nü'];
-const ODD = { word: [], string: STRINGS, json: [...STRINGS, 0, false, null, []] } as const;
+const EDGE_STRINGS = ['', '0', 'a b,\nü'];
+const EDGE_VALUES_BY_KIND = {
+  word: [],
+  string: EDGE_STRINGS,
+  json: [...EDGE_STRINGS, 0, false, null, []],
+} as const;
 
-/** Those that these nodes are asked for: what they take, but for their no-op. */
-export function oddValuesFor(lab: Lab): readonly unknown[] {
-  const { values, noop } = lab.hosts.hello;
-  if (!isPairQuorum(lab) || lab.options.schedules === 0) return [];
-  return ODD[values?.kind ?? 'string'].filter(
+/** Returns the edge-case values that the nodes support, except their no-op. */
+export function oddValuesFor(harness: Lab): readonly unknown[] {
+  const { values, noop } = harness.hosts.hello;
+  if (!isPairQuorum(harness) || harness.options.schedules === 0) return [];
+  return EDGE_VALUES_BY_KIND[values?.kind ?? 'string'].filter(
     (value) => noop === undefined || canonicalJson(value) !== canonicalJson(noop),
   );
 }
 
-/** Two runs; in the second the vote is read from a disk. */
-export async function* takenOver(lab: Lab, value: unknown): AsyncGenerator<Ran> {
+/**
+ * Yields two runs in which a second leader must adopt the value. In the second run, the vote is
+ * recovered from disk.
+ */
+export async function* takenOver(harness: Lab, value: unknown): AsyncGenerator<Ran> {
   const {
-    nodes: [first = '', common = '', last = ''],
+    nodes: [first = '', commonNode = '', last = ''],
     options,
     hosts,
-  } = lab;
-  const [before, after] = [
-    [first, common],
-    [last, common],
+  } = harness;
+  const [firstPair, secondPair] = [
+    [first, commonNode],
+    [last, commonNode],
   ] as const;
-  const rival = { pair: after, voters: after, request: { value: valueNumbered(1) } };
-  yield play(lab, [{ pair: before, voters: before, request: { value } }, rival]);
+  const rivalBallot = {
+    pair: secondPair,
+    voters: secondPair,
+    request: { value: valueNumbered(1) },
+  };
+  yield play(harness, [{ pair: firstPair, voters: firstPair, request: { value } }, rivalBallot]);
   if (hosts.canCrash && options.crashes > 0)
-    yield play(lab, [
-      { pair: before, voters: before, request: { value }, restarts: common },
-      rival,
+    yield play(harness, [
+      { pair: firstPair, voters: firstPair, request: { value }, restarts: commonNode },
+      rivalBallot,
     ]);
 }

@@ -4,26 +4,26 @@ import { nodeModule } from '../../../conformance/subjects/node.js';
 import type { NodeModule } from '../module/node.js';
 import { overtaken } from './overtaken.js';
 
-/** Takes a refusal for a promise without a vote. */
-const countsRefusals = mishearing((message) => {
+/** Nodes that treat a nack as a promise without a vote. */
+const nackCountingNodes = mishearing((message) => {
   const { kind, ballot } = message as { readonly kind: string; readonly ballot: number };
   return kind === 'nack' ? { kind: 'promise', ballot, vote: null } : message;
 });
 
-/** The rules that break consensus, or only agreement if others go on with it, in each run. */
-async function broken(module: NodeModule): Promise<(string | undefined)[][]> {
-  const found = [];
+/** Returns, for each run, the first consensus violation and the first safety violation. */
+async function violatedRules(module: NodeModule): Promise<(string | undefined)[][]> {
+  const rules = [];
   for await (const {
     cluster: { journal },
   } of overtaken(await labOf(module)))
-    found.push([journal.split?.rule, journal.broken?.rule]);
-  return found;
+    rules.push([journal.split?.rule, journal.broken?.rule]);
+  return rules;
 }
 
-test('nodes that take a refusal for a promise choose two values where a rival comes below a ballot that one node has promised', async () => {
-  expect(await broken(countsRefusals)).toEqual([['agreement', 'accept-has-quorum']]);
+test('catches nodes that count a nack as a promise choosing two values', async () => {
+  expect(await violatedRules(nackCountingNodes)).toEqual([['agreement', 'accept-has-quorum']]);
 });
 
-test('correct nodes break no rule there', async () => {
-  expect(await broken(nodeModule('right'))).toEqual([[undefined, undefined]]);
+test('correct nodes violate no rule in the nack schedule', async () => {
+  expect(await violatedRules(nodeModule('right'))).toEqual([[undefined, undefined]]);
 });

@@ -1,59 +1,64 @@
 /**
- * A leader whose next ballot only it has promised refuses that of a rival, while what it proposed before is still on its way: whoever takes a refusal
- * for a promise proposes a value of its own then, and both are chosen. It takes more messages that are late at the right places than random schedules have.
+ * A scripted schedule that exposes leaders that count a nack as a promise. A leader promises only
+ * its own next ballot and so rejects a rival's, while its earlier proposal is still in flight. A
+ * rival that miscounts proposes its own value, and both are chosen. Random schedules rarely delay
+ * the right messages.
  */
 import type { Cluster, InFlight } from '../cluster/cluster.js';
 import type { Lab, Ran } from '../cluster/lab.js';
-import { isPairQuorum } from './half-way.js';
+import { deliver, dropMatching, isPairQuorum } from './half-way.js';
 
-/** One run, of nodes that try again by a timer. */
-export async function* overtaken(lab: Lab): AsyncGenerator<Ran> {
+/** Yields one run for nodes that retry on a timer. */
+export async function* overtaken(harness: Lab): AsyncGenerator<Ran> {
   const {
     nodes: [leader = '', voter = '', rival = ''],
     options,
-  } = lab;
-  if (!isPairQuorum(lab) || options.schedules === 0) return;
-  const cluster = await lab.fresh();
+  } = harness;
+  if (!isPairQuorum(harness) || options.schedules === 0) return;
+  const cluster = await harness.fresh();
   const propose = (node: string): Promise<boolean> =>
-    cluster.apply({ do: 'propose', node, ...lab.nextRequest(cluster) });
+    cluster.apply({ do: 'propose', node, ...harness.nextRequest(cluster) });
   await propose(leader);
-  await untilAccept(cluster, leader, [leader, voter]);
-  await deliver(cluster, [], [leader]);
-  const proposed = new Set(cluster.inFlight);
+  await deliverUntilAccept(cluster, leader, [leader, voter]);
+  await deliverWithinGroup(cluster, [], [leader]);
+  const proposalMessages = new Set(cluster.inFlight);
   const timer = cluster.timers.find(({ node }) => node === leader);
   if (timer !== undefined && cluster.journal.split === undefined) {
     await cluster.apply({ do: 'fire', node: leader, timer: timer.timer });
-    await deliver(cluster, proposed, [leader]);
-    for (const { from, to, message } of cluster.inFlight.filter((one) => !proposed.has(one)))
-      await cluster.apply({ do: 'drop', from, to, message });
+    await deliverWithinGroup(cluster, proposalMessages, [leader]);
+    await dropMatching(cluster, (message) => !proposalMessages.has(message));
     await propose(rival);
-    await untilAccept(cluster, rival, [leader, rival], proposed);
+    await deliverUntilAccept(cluster, rival, [leader, rival], proposalMessages);
     await cluster.deliver(options.actions);
   }
-  yield lab.finish(cluster, null);
+  yield harness.finish(cluster, null);
 }
 
-/** These hear each other until the node proposes, and at most as long as phase 1 takes. */
-async function untilAccept(
+/**
+ * Delivers messages within the group until the node proposes, for at most the two waves of phase 1.
+ */
+async function deliverUntilAccept(
   cluster: Cluster,
   node: string,
   group: readonly string[],
-  late: Iterable<InFlight> = [],
+  delayedMessages: Iterable<InFlight> = [],
 ): Promise<void> {
-  const isProposed = (): boolean =>
+  const hasProposed = (): boolean =>
     cluster.journal.events.some(({ kind, at }) => kind === 'accept' && at === node);
-  for (let wave = 0; wave < 2 && !isProposed(); wave++) await deliver(cluster, late, group);
+  for (let wave = 0; wave < 2 && !hasProposed(); wave++)
+    await deliverWithinGroup(cluster, delayedMessages, group);
 }
 
-/** What is on its way among these now arrives, but for what is late. */
-async function deliver(
+/** Delivers the messages now in flight within the group, except the delayed ones. */
+async function deliverWithinGroup(
   cluster: Cluster,
-  late: Iterable<InFlight>,
+  delayedMessages: Iterable<InFlight>,
   group: readonly string[],
 ): Promise<void> {
-  const waiting = new Set(late);
-  for (const { from, to, message } of cluster.inFlight.filter(
-    (one) => !waiting.has(one) && group.includes(one.from) && group.includes(one.to),
-  ))
-    await cluster.apply({ do: 'deliver', from, to, message });
+  const delayedSet = new Set(delayedMessages);
+  await deliver(
+    cluster,
+    (message) =>
+      !delayedSet.has(message) && group.includes(message.from) && group.includes(message.to),
+  );
 }

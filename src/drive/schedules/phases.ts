@@ -1,60 +1,79 @@
 /**
- * What is likely in a phase of a random run. A run has few phases, and in each little changes: who is slow, whose turn it is. Most
- * bugs need few changes at the right places, and not a lot of them (Burckhardt et al., A Randomized Scheduler with Probabilistic
- * Guarantees of Finding Bugs, 2010); and some kinds of trouble keep others from happening (Groce et al., Swarm Testing, 2012).
- * Nothing here knows what nodes do: messages are texts.
+ * Generates the phases of a random run. A run has few phases, each with fixed action weights and a
+ * fixed set of slow messages. Most bugs need only a few scheduling changes at the right points
+ * (Burckhardt et al., A Randomized Scheduler with Probabilistic Guarantees of Finding Bugs, 2010),
+ * and some kinds of fault suppress others (Groce et al., Swarm Testing, 2012). Messages are treated
+ * as opaque text.
  */
 import type { Arbitrary } from 'fast-check';
 import type { Cluster, InFlight } from '../cluster/cluster.js';
 import type { Lab } from '../cluster/lab.js';
-import type { NodeAction } from '../cluster/schedule.js';
+import type { Envelope, NodeAction } from '../cluster/schedule.js';
 
 export type Step = Exclude<NodeAction, { do: 'quiet' }>;
 
-/** How likely each kind of action is, a message that arrives being OFTEN; and which messages are slow. */
+/**
+ * A phase's weight for each kind of action (a delivery has `HIGH_WEIGHT`), and its choice of slow
+ * messages.
+ */
 export interface Likelihoods extends Readonly<Record<Exclude<Step['do'], 'deliver'>, number>> {
-  /** Which message comes next: the oldest, the youngest, any, or the one with the lowest rank, drawn by lot for each text, or for all that differ in numbers only. */
+  /**
+   * The delivery order: oldest first, newest first, uniformly random, or by a hash. The hash covers
+   * the whole message (`ranked`), ignores the recipient (`sent`) or ignores numbers (`alike`).
+   */
   readonly order: 'oldest' | 'newest' | 'any' | 'ranked' | 'sent' | 'alike';
-  /** These messages wait while there is anything else to do: those to one node, from it, both, or of all other nodes to one another. */
-  readonly held: 'none' | 'to' | 'from' | 'both' | 'others';
-  /** Which node that is, counted from the one that was asked last when the phase began. */
-  readonly whom: number;
-  /** So many of SIXTEENTH waits, drawn by lot: what is sent at once to several nodes, for all of them; and each message. */
-  readonly stalled: number;
-  readonly straggling: number;
-  /** Whether what a node sends to itself may have to wait, too. */
-  readonly selfToo: boolean;
-  /** How likely one that waits arrives while clients may ask or timers fire instead. */
-  readonly release: number;
+  /**
+   * Which messages are slow: those to the slow node, from it, in both directions, or between all
+   * other nodes.
+   */
+  readonly slowLinks: 'none' | 'to' | 'from' | 'both' | 'others';
+  /** The slow node, as an offset from the node that received the last request before the phase. */
+  readonly slowNodeOffset: number;
+  /**
+   * The probability, in sixteenths, that a broadcast is slow for all recipients. `slowMessageRate`
+   * is the same for single messages.
+   */
+  readonly slowBroadcastRate: number;
+  readonly slowMessageRate: number;
+  /** True if a node's messages to itself can be randomly slow too. */
+  readonly maySlowSelfMessages: boolean;
+  /** The weight of delivering a slow message when only slow ones are deliverable. */
+  readonly slowDeliveryWeight: number;
   readonly salt: number;
 }
 
-/** For each step: which kind, out of SCALE; and which one of that kind. */
+/**
+ * The random numbers for one step: the first, below `KIND_RANGE`, selects the kind of action, and
+ * the second selects among actions of that kind.
+ */
 export type Draw = readonly [kind: number, pick: number];
 
 export interface Phase {
-  readonly likely: Likelihoods;
+  readonly weights: Likelihoods;
   readonly steps: readonly Draw[];
 }
 
-const SCALE = 1000;
-const PICKS = 10_000;
-const OFTEN = 30;
-const SOMETIMES = 8;
-const SELDOM = 1;
+const KIND_RANGE = 1000;
+const PICK_RANGE = 10_000;
+const HIGH_WEIGHT = 30;
+const MEDIUM_WEIGHT = 8;
+const LOW_WEIGHT = 1;
 
-/** Phases of a run. Small numbers do no harm, so that what is left when they are made smaller is what matters. */
+/**
+ * Returns a generator of a run's phases. Small numbers select harmless choices, so shrinking leaves
+ * only the faults that matter.
+ */
 export async function phases(nodes: number, actions: number): Promise<Arbitrary<Phase[]>> {
   const { default: fc } = await import('fast-check');
-  const likely = fc.record({
-    propose: fc.constantFrom(2, SOMETIMES, OFTEN),
-    fire: fc.constantFrom(0, 0, 2, SOMETIMES),
+  const weights = fc.record({
+    propose: fc.constantFrom(2, MEDIUM_WEIGHT, HIGH_WEIGHT),
+    fire: fc.constantFrom(0, 0, 2, MEDIUM_WEIGHT),
     duplicate: fc.constantFrom(0, 2, 8),
     drop: fc.constantFrom(0, 0, 0, 3),
     crash: fc.constantFrom(0, 0, 0, 4),
-    restart: fc.constantFrom(SOMETIMES, 2, OFTEN),
+    restart: fc.constantFrom(MEDIUM_WEIGHT, 2, HIGH_WEIGHT),
     partition: fc.constantFrom(0, 0, 0, 0, 2),
-    heal: fc.constantFrom(SOMETIMES, 1),
+    heal: fc.constantFrom(MEDIUM_WEIGHT, 1),
     order: fc.constantFrom(
       'oldest' as const,
       'any' as const,
@@ -63,7 +82,7 @@ export async function phases(nodes: number, actions: number): Promise<Arbitrary<
       'alike' as const,
       'newest' as const,
     ),
-    held: fc.constantFrom(
+    slowLinks: fc.constantFrom(
       'none' as const,
       'none' as const,
       'none' as const,
@@ -73,156 +92,203 @@ export async function phases(nodes: number, actions: number): Promise<Arbitrary<
       'both' as const,
       'others' as const,
     ),
-    whom: fc.nat(nodes - 1),
-    stalled: fc.constantFrom(0, 4, 8),
-    straggling: fc.constantFrom(0, 4, 8),
-    selfToo: fc.boolean(),
-    release: fc.constantFrom(SOMETIMES, SELDOM, OFTEN),
-    salt: fc.nat(PICKS - 1),
+    slowNodeOffset: fc.nat(nodes - 1),
+    slowBroadcastRate: fc.constantFrom(0, 4, 8),
+    slowMessageRate: fc.constantFrom(0, 4, 8),
+    maySlowSelfMessages: fc.boolean(),
+    slowDeliveryWeight: fc.constantFrom(MEDIUM_WEIGHT, LOW_WEIGHT, HIGH_WEIGHT),
+    salt: fc.nat(PICK_RANGE - 1),
   });
-  const draw = fc.tuple(fc.nat(SCALE - 1), fc.nat(PICKS - 1));
+  const draw = fc.tuple(fc.nat(KIND_RANGE - 1), fc.nat(PICK_RANGE - 1));
   const steps = fc.oneof(
-    ...[4, 2, 1].map((part) =>
-      fc.array(draw, { maxLength: Math.ceil(actions / part), size: 'max' }),
+    ...[4, 2, 1].map((divisor) =>
+      fc.array(draw, { maxLength: Math.ceil(actions / divisor), size: 'max' }),
     ),
   );
-  // Most runs use all actions that they may; short ones are easier to read where they are wrong.
-  const all = fc.array(draw, { minLength: actions, maxLength: actions });
-  const rest = fc.record({ likely, steps: fc.oneof(all, all, all, steps) });
+  // Most runs use their full action budget. Some are shorter, since those are easier to read when
+  // they fail.
+  const fullLengthSteps = fc.array(draw, { minLength: actions, maxLength: actions });
+  const finalPhase = fc.record({
+    weights,
+    steps: fc.oneof(fullLengthSteps, fullLengthSteps, fullLengthSteps, steps),
+  });
   return fc
     .tuple(
-      fc.array(fc.record({ likely, steps }), { maxLength: MOST_PHASES - 1, size: 'max' }),
-      rest,
+      fc.array(fc.record({ weights, steps }), { maxLength: MAX_PHASES - 1, size: 'max' }),
+      finalPhase,
     )
-    .map(([some, last]) => [...some, last]);
+    .map(([earlierPhases, lastPhase]) => [...earlierPhases, lastPhase]);
 }
 
-const MOST_PHASES = 4;
+const MAX_PHASES = 4;
 
-const split = (nodes: readonly string[], mask: number): string[][] => [
+const partitionByMask = (nodes: readonly string[], mask: number): string[][] => [
   nodes.filter((_, index) => (mask >> index) % 2 === 1),
   nodes.filter((_, index) => (mask >> index) % 2 === 0),
 ];
 
-const oneOf = <T>(list: readonly T[], pick: number): T => list[pick % list.length]!;
+const pickFrom = <T>(list: readonly T[], pick: number): T => list[pick % list.length]!;
 
-/** Where a run is: what is likely, which node clients ask first, and which one may be slow. */
+/**
+ * The context of a running phase: its weights, the index of the node that gets the first request,
+ * and the slow node.
+ */
 export interface Course {
-  readonly likely: Likelihoods;
-  readonly turn: number;
+  readonly weights: Likelihoods;
+  readonly firstRequestNode: number;
   readonly node: string;
 }
 
-/** The phase begins. */
-export const courseOf = (cluster: Cluster, likely: Likelihoods, turn: number): Course => ({
-  likely,
-  turn,
-  node: oneOf(cluster.nodes, turn + cluster.proposals + cluster.nodes.length - 1 + likely.whom),
+/** Creates the context at the start of a phase. */
+export const courseOf = (
+  cluster: Cluster,
+  weights: Likelihoods,
+  firstRequestNode: number,
+): Course => ({
+  weights,
+  firstRequestNode,
+  node: pickFrom(
+    cluster.nodes,
+    firstRequestNode + cluster.proposals + cluster.nodes.length - 1 + weights.slowNodeOffset,
+  ),
 });
 
-/** What can be done now, each kind with its weight; kinds that do no harm come first. */
-function choices(
-  cluster: Cluster,
-  lab: Lab,
-  course: Course,
-): { readonly weight: number; readonly at: (pick: number) => Step }[] {
-  const { inFlight, timers, nodes, down } = cluster;
-  const { likely, turn } = course;
-  const { proposals, crashes } = lab.options;
-  const up = nodes.filter((node) => !down.has(node));
-  const [prompt, slow] = arrivalsOf(cluster, course);
-  const canPropose = up.length > 0 && cluster.proposals < proposals;
-  const next = prompt.length > 0 ? OFTEN : slow.length === 0 ? 0 : likely.release;
-  // Clients ask one node after the other, most often.
-  const asked = (pick: number): string =>
-    pick % 10 < 9 ? oneOf(up, turn + cluster.proposals) : oneOf(up, Math.floor(pick / 10));
-  const envelope = ({ from, to, message }: InFlight) => ({ from, to, message });
-  const all = [
+/** One kind of action with its weight, which is 0 if no such action is possible now. */
+interface WeightedChoice {
+  readonly weight: number;
+  /** Returns the action of this kind that the random number selects. */
+  readonly actionFor: (pick: number) => Step;
+}
+
+const envelopeOf = ({ from, to, message }: InFlight): Envelope => ({ from, to, message });
+
+/** Returns the choices that are not faults: deliveries, client requests and timers. */
+function normalChoices(cluster: Cluster, harness: Lab, context: Course): WeightedChoice[] {
+  const { timers, nodes, down } = cluster;
+  const { weights, firstRequestNode } = context;
+  const { proposals } = harness.options;
+  const runningNodes = nodes.filter((node) => !down.has(node));
+  const [promptMessages, slowMessages] = splitDeliverable(cluster, context);
+  const canPropose = runningNodes.length > 0 && cluster.proposals < proposals;
+  const deliveryWeight =
+    promptMessages.length > 0
+      ? HIGH_WEIGHT
+      : slowMessages.length === 0
+        ? 0
+        : weights.slowDeliveryWeight;
+  // Nine times out of ten, client requests go to the nodes in turn.
+  const requestTarget = (pick: number): string =>
+    pick % 10 < 9
+      ? pickFrom(runningNodes, firstRequestNode + cluster.proposals)
+      : pickFrom(runningNodes, Math.floor(pick / 10));
+  return [
     {
-      weight: next,
-      at: (pick: number): Step => ({
+      weight: deliveryWeight,
+      actionFor: (pick: number): Step => ({
         do: 'deliver',
-        ...envelope(nextOf(prompt, slow, likely, pick)),
+        ...envelopeOf(pickMessage(promptMessages, slowMessages, weights, pick)),
       }),
     },
     {
       weight: canPropose
-        ? cluster.proposals === 0 || prompt.length === 0
-          ? OFTEN
-          : likely.propose
+        ? cluster.proposals === 0 || promptMessages.length === 0
+          ? HIGH_WEIGHT
+          : weights.propose
         : 0,
-      at: (pick: number): Step => ({
+      actionFor: (pick: number): Step => ({
         do: 'propose',
-        node: asked(pick),
-        ...lab.nextRequest(cluster, Math.floor(pick / 100)),
+        node: requestTarget(pick),
+        ...harness.nextRequest(cluster, Math.floor(pick / 100)),
       }),
-    },
-    {
-      weight: timers.length > 0 ? (prompt.length + slow.length === 0 ? OFTEN : likely.fire) : 0,
-      at: (pick: number): Step => ({
-        do: 'fire',
-        node: oneOf(timers, pick).node,
-        timer: oneOf(timers, pick).timer,
-      }),
-    },
-    {
-      weight: down.size > 0 ? likely.restart : 0,
-      at: (pick: number): Step => ({ do: 'restart', node: oneOf([...down], pick) }),
-    },
-    { weight: cluster.isDivided ? likely.heal : 0, at: (): Step => ({ do: 'heal' }) },
-    {
-      weight: inFlight.length > 0 && cluster.links.once !== true ? likely.duplicate : 0,
-      at: (pick: number): Step => ({ do: 'duplicate', ...envelope(oneOf(inFlight, pick)) }),
-    },
-    {
-      weight: inFlight.length > 0 ? likely.drop : 0,
-      at: (pick: number): Step => ({ do: 'drop', ...envelope(oneOf(inFlight, pick)) }),
     },
     {
       weight:
-        cluster.canCrash && up.length > 0 && cluster.crashes < crashes && lab.mayKill()
-          ? likely.crash
+        timers.length > 0
+          ? promptMessages.length + slowMessages.length === 0
+            ? HIGH_WEIGHT
+            : weights.fire
           : 0,
-      at: (pick: number): Step => ({ do: 'crash', node: oneOf(up, pick) }),
-    },
-    {
-      weight: nodes.length > 1 && !cluster.isDivided ? likely.partition : 0,
-      at: (pick: number): Step => ({
-        do: 'partition',
-        groups: split(nodes, 1 + (pick % (2 ** nodes.length - 2))),
+      actionFor: (pick: number): Step => ({
+        do: 'fire',
+        node: pickFrom(timers, pick).node,
+        timer: pickFrom(timers, pick).timer,
       }),
     },
   ];
-  return all.filter(({ weight }) => weight > 0);
 }
 
-/** The first one most often, but where any message is as good as another. */
-function nextOf(
-  prompt: readonly InFlight[],
-  slow: readonly InFlight[],
+/** Returns the choices that end a fault, followed by those that inject one. */
+function faultChoices(cluster: Cluster, harness: Lab, { weights }: Course): WeightedChoice[] {
+  const { inFlight, nodes, down } = cluster;
+  const { crashes } = harness.options;
+  const runningNodes = nodes.filter((node) => !down.has(node));
+  return [
+    {
+      weight: down.size > 0 ? weights.restart : 0,
+      actionFor: (pick: number): Step => ({ do: 'restart', node: pickFrom([...down], pick) }),
+    },
+    { weight: cluster.isDivided ? weights.heal : 0, actionFor: (): Step => ({ do: 'heal' }) },
+    {
+      weight: inFlight.length > 0 && cluster.links.once !== true ? weights.duplicate : 0,
+      actionFor: (pick: number): Step => ({
+        do: 'duplicate',
+        ...envelopeOf(pickFrom(inFlight, pick)),
+      }),
+    },
+    {
+      weight: inFlight.length > 0 ? weights.drop : 0,
+      actionFor: (pick: number): Step => ({ do: 'drop', ...envelopeOf(pickFrom(inFlight, pick)) }),
+    },
+    {
+      weight:
+        cluster.canCrash &&
+        runningNodes.length > 0 &&
+        cluster.crashes < crashes &&
+        harness.mayKill()
+          ? weights.crash
+          : 0,
+      actionFor: (pick: number): Step => ({ do: 'crash', node: pickFrom(runningNodes, pick) }),
+    },
+    {
+      weight: nodes.length > 1 && !cluster.isDivided ? weights.partition : 0,
+      actionFor: (pick: number): Step => ({
+        do: 'partition',
+        groups: partitionByMask(nodes, 1 + (pick % (2 ** nodes.length - 2))),
+      }),
+    },
+  ];
+}
+
+/** Picks the message to deliver: usually the first in order, unless the order is `any`. */
+function pickMessage(
+  promptMessages: readonly InFlight[],
+  slowMessages: readonly InFlight[],
   { order }: Likelihoods,
   pick: number,
 ): InFlight {
-  const [isUsual, which] = [pick % 10 < 9, Math.floor(pick / 10)];
-  if (prompt.length === 0) return oneOf(slow, which);
-  return isUsual && order !== 'any' ? prompt[0]! : oneOf(prompt, which);
+  const [takesFirst, messagePick] = [pick % 10 < 9, Math.floor(pick / 10)];
+  if (promptMessages.length === 0) return pickFrom(slowMessages, messagePick);
+  return takesFirst && order !== 'any' ? promptMessages[0]! : pickFrom(promptMessages, messagePick);
 }
 
-/** The messages that can arrive, the next one first: those that need not wait, and those that must. */
-function arrivalsOf(cluster: Cluster, { likely, node }: Course): readonly [InFlight[], InFlight[]] {
-  const arriving = inOrder(
+/** Returns the deliverable messages in delivery order, split into prompt and slow ones. */
+function splitDeliverable(
+  cluster: Cluster,
+  { weights, node }: Course,
+): readonly [InFlight[], InFlight[]] {
+  const deliverable = sortForDelivery(
     cluster.inFlight.filter((message) => cluster.canArrive(message)),
-    likely,
+    weights,
   );
-  const isHeld = ({ from, to, text }: InFlight): boolean => {
-    const mayStall = from !== to || likely.selfToo;
+  const isSlow = ({ from, to, text }: InFlight): boolean => {
+    const mayStall = from !== to || weights.maySlowSelfMessages;
     if (
       mayStall &&
-      (rankOf(sentAs(text), likely.salt) % 16 < likely.stalled ||
-        rankOf(text, likely.salt + 1) % 16 < likely.straggling)
+      (saltedHash(withoutRecipient(text), weights.salt) % 16 < weights.slowBroadcastRate ||
+        saltedHash(text, weights.salt + 1) % 16 < weights.slowMessageRate)
     )
       return true;
-    switch (likely.held) {
+    switch (weights.slowLinks) {
       case 'none':
         return false;
       case 'to':
@@ -235,10 +301,13 @@ function arrivalsOf(cluster: Cluster, { likely, node }: Course): readonly [InFli
         return from !== node && to !== node && from !== to;
     }
   };
-  return [arriving.filter((message) => !isHeld(message)), arriving.filter(isHeld)];
+  return [deliverable.filter((message) => !isSlow(message)), deliverable.filter(isSlow)];
 }
 
-function inOrder(messages: readonly InFlight[], { order, salt }: Likelihoods): readonly InFlight[] {
+function sortForDelivery(
+  messages: readonly InFlight[],
+  { order, salt }: Likelihoods,
+): readonly InFlight[] {
   switch (order) {
     case 'oldest':
     case 'any':
@@ -249,45 +318,52 @@ function inOrder(messages: readonly InFlight[], { order, salt }: Likelihoods): r
     case 'sent':
     case 'alike': {
       const rank = ({ text, to }: InFlight): number =>
-        rankOf(
+        saltedHash(
           order === 'ranked'
             ? text
             : order === 'sent'
-              ? sentAs(text)
+              ? withoutRecipient(text)
               : `${to} ${text.replace(/\d+/g, '#')}`,
           salt,
         );
       return messages
         .map((message) => ({ message, rank: rank(message) }))
-        .sort((one, other) => one.rank - other.rank)
+        .sort((a, b) => a.rank - b.rank)
         .map(({ message }) => message);
     }
   }
 }
 
-/** The same for all whom it is sent to. */
-const sentAs = (text: string): string => text.replace(/>\S*/, '');
+/**
+ * Removes the recipient from a message key, so that all copies of a broadcast have the same key.
+ */
+const withoutRecipient = (text: string): string => text.replace(/>\S*/, '');
 
-/** FNV-1a, from the salt on. */
-function rankOf(text: string, salt: number): number {
+/** Returns a salted FNV-1a hash of the text. */
+function saltedHash(text: string, salt: number): number {
   let hash = 2_166_136_261 ^ salt;
-  for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 16_777_619);
+  for (let index = 0; index < text.length; index++)
+    hash = Math.imul(hash ^ text.charCodeAt(index), 16_777_619);
   return (hash ^ (hash >>> 15)) >>> 0;
 }
 
-/** The action that these numbers choose; null if there is nothing that can be done. */
+/** Returns the action that these random numbers select, or null if no action is possible. */
 export function chosen(
   cluster: Cluster,
-  lab: Lab,
-  course: Course,
+  harness: Lab,
+  context: Course,
   [kind, pick]: Draw,
 ): Step | null {
-  const possible = choices(cluster, lab, course);
-  const total = possible.reduce((sum, { weight }) => sum + weight, 0);
-  let left = (kind / SCALE) * total;
-  for (const { weight, at } of possible) {
-    if (left < weight) return at(pick);
-    left -= weight;
+  // Harmless kinds come first, so that shrinking towards small numbers removes faults.
+  const choices = [
+    ...normalChoices(cluster, harness, context),
+    ...faultChoices(cluster, harness, context),
+  ].filter(({ weight }) => weight > 0);
+  const total = choices.reduce((sum, { weight }) => sum + weight, 0);
+  let remainingWeight = (kind / KIND_RANGE) * total;
+  for (const { weight, actionFor } of choices) {
+    if (remainingWeight < weight) return actionFor(pick);
+    remainingWeight -= weight;
   }
   return null;
 }

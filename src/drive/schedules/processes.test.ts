@@ -1,4 +1,7 @@
-/** Clusters of processes: an adapter for each node, or one for all; nothing of them is left, however they end. */
+/**
+ * Tests clusters of real processes, one per node or one for all, and that nothing is left behind
+ * however they end.
+ */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,16 +12,21 @@ import { bundled } from '../../../.ci/bundled.mjs';
 import { driveClusterCommand } from './drive.js';
 import { describeClusterReport } from './report-text.js';
 
-const path = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
-const temp = mkdtempSync(join(tmpdir(), 'cluster-test-'));
-afterAll(() => rmSync(temp, { recursive: true }));
+const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+const tempDir = mkdtempSync(join(tmpdir(), 'cluster-test-'));
+afterAll(() => rmSync(tempDir, { recursive: true }));
 
-const JAVASCRIPT = [process.execPath, path('../../../conformance/adapters/javascript/node.mjs')];
-const patient = { timeout: 20_000, startTimeout: 40_000 };
+const JAVASCRIPT_ADAPTER = [
+  process.execPath,
+  resolvePath('../../../conformance/adapters/javascript/node.mjs'),
+];
+const longTimeouts = { timeout: 20_000, startTimeout: 40_000 };
 
-/** A node that does this when a client asks it; before that it behaves. */
-function misbehaving(name: string, asked: string): string {
-  const file = join(temp, `${name}.mjs`);
+/**
+ * Writes a node adapter that runs `faultCode` on its first client request, and returns its path.
+ */
+function writeFaultyAdapter(name: string, faultCode: string): string {
+  const file = join(tempDir, `${name}.mjs`);
   writeFileSync(
     file,
     `
@@ -29,7 +37,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   const { id, command } = JSON.parse(line);
   if (command === 'hello') say({ id, version: 1, implementation: { name: 'n' }, roles: ['node'], caps: { restart: true } });
   else if (command === 'init') say({ id, ok: true });
-  else if (command === 'propose') { ${asked} }
+  else if (command === 'propose') { ${faultCode} }
   else say({ id, out: [] });
 }
 `,
@@ -37,7 +45,7 @@ for await (const line of createInterface({ input: process.stdin })) {
   return file;
 }
 
-/** The processes that have this text in their command line. */
+/** Lists the processes whose command line contains the text. */
 const processesWith = (text: string): string[] =>
   readdirSync('/proc').filter((pid) => {
     if (!/^\d+$/.test(pid) || pid === String(process.pid)) return false;
@@ -48,29 +56,30 @@ const processesWith = (text: string): string[] =>
     }
   });
 
-async function until(condition: () => boolean): Promise<void> {
-  const end = Date.now() + 120_000;
-  while (!condition() && Date.now() < end) await new Promise((resolve) => setTimeout(resolve, 20));
+async function waitUntil(condition: () => boolean): Promise<void> {
+  const deadline = Date.now() + 120_000;
+  while (!condition() && Date.now() < deadline)
+    await new Promise((resolve) => setTimeout(resolve, 20));
   expect(condition()).toBe(true);
 }
 
-/** The command, as somebody runs it, with its own folder for what is temporary. */
-async function paxcheck(...args: string[]): Promise<{
+/** Runs `paxcheck drive --role cluster` as a user would, with its own temporary folder. */
+async function runDriveCommand(...args: string[]): Promise<{
   readonly status: number | null;
   readonly stdout: string;
   readonly stderr: string;
   readonly left: readonly string[];
 }> {
-  const folder = mkdtempSync(join(temp, 'run-'));
-  const kit = spawn(
+  const folder = mkdtempSync(join(tempDir, 'run-'));
+  const driveProcess = spawn(
     process.execPath,
     [bundled('src/cli/main.js'), 'drive', '--role', 'cluster', ...args],
     { env: { ...process.env, TMPDIR: folder }, stdio: ['ignore', 'pipe', 'pipe'] },
   );
   let [stdout, stderr] = ['', ''];
-  kit.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
-  kit.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
-  const status = await new Promise<number | null>((resolve) => kit.once('close', resolve));
+  driveProcess.stdout.on('data', (chunk: Buffer) => (stdout += chunk.toString()));
+  driveProcess.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
+  const status = await new Promise<number | null>((resolve) => driveProcess.once('close', resolve));
   return {
     status,
     stdout,
@@ -79,12 +88,12 @@ async function paxcheck(...args: string[]): Promise<{
   };
 }
 
-describe('cluster of processes', () => {
-  test('JavaScript, a process for each node, crashes by SIGKILL: conforms; with the slow tests twice, and the same gives the same conversation', async () => {
+describe('clusters of processes', () => {
+  test('the JavaScript adapter conforms with SIGKILL crashes, and slow runs check that its transcript repeats', async () => {
     const run = async (): Promise<string[]> => {
       const lines: string[] = [];
-      const report = await driveClusterCommand(JAVASCRIPT, {
-        ...patient,
+      const report = await driveClusterCommand(JAVASCRIPT_ADAPTER, {
+        ...longTimeouts,
         schedules: 8,
         runs: 3,
         crashes: 1,
@@ -99,17 +108,19 @@ describe('cluster of processes', () => {
       });
       return lines;
     };
-    const once = await run();
-    expect(once.filter((line) => line.includes('"killed":true')).length).toBeGreaterThan(0);
-    expect(once.join('\n')).toContain('"dir":"DISK/disk-1/n1"');
-    if (process.env.PAXCHECK_SLOW) expect(await run()).toEqual(once);
+    const firstTranscript = await run();
+    expect(firstTranscript.filter((line) => line.includes('"killed":true')).length).toBeGreaterThan(
+      0,
+    );
+    expect(firstTranscript.join('\n')).toContain('"dir":"DISK/disk-1/n1"');
+    if (process.env.PAXCHECK_SLOW) expect(await run()).toEqual(firstTranscript);
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'few processes may be ended: the rest of the schedules has no crashes, and the report says so',
+    'skips schedules with crashes once the kill limit is reached, and reports that',
     async () => {
-      const report = await driveClusterCommand(JAVASCRIPT, {
-        ...patient,
+      const report = await driveClusterCommand(JAVASCRIPT_ADAPTER, {
+        ...longTimeouts,
         schedules: 200,
         runs: 10,
         kills: 4,
@@ -121,29 +132,29 @@ describe('cluster of processes', () => {
       expect(describeClusterReport(report).join('\n')).toContain(
         `crashes: ${report.bounds.kills} in all.`,
       );
-      const all = await driveClusterCommand(JAVASCRIPT, {
-        ...patient,
+      const unlimitedReport = await driveClusterCommand(JAVASCRIPT_ADAPTER, {
+        ...longTimeouts,
         schedules: 4,
         runs: 0,
         kills: 1000,
       });
-      expect(all.bounds).not.toHaveProperty('kills');
+      expect(unlimitedReport.bounds).not.toHaveProperty('kills');
     },
   );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'one process for all nodes, with a bug: unsafe; what is saved is run again',
+    'finds a bug with one process for all nodes, and replays the saved schedule',
     async () => {
-      const subject = [
+      const adapterArguments = [
         '--',
         process.execPath,
         bundled('conformance/subjects/node.js'),
         '--as',
         'own-value',
       ];
-      const [schedule, trace] = [join(temp, 'schedule.json'), join(temp, 'trace.ndjson')];
+      const [schedule, trace] = [join(tempDir, 'schedule.json'), join(tempDir, 'trace.ndjson')];
       const limits = ['--timeout', '20', '--start-timeout', '40'];
-      const found = await paxcheck(
+      const searchResult = await runDriveCommand(
         '--json',
         ...limits,
         '--schedules',
@@ -154,10 +165,10 @@ describe('cluster of processes', () => {
         schedule,
         '--save-trace',
         trace,
-        ...subject,
+        ...adapterArguments,
       );
-      expect(found).toMatchObject({ status: 1, left: [] });
-      const report = JSON.parse(found.stdout);
+      expect(searchResult).toMatchObject({ status: 1, left: [] });
+      const report = JSON.parse(searchResult.stdout);
       expect(report).toMatchObject({
         format: 'paxcheck-drive',
         version: 1,
@@ -165,9 +176,15 @@ describe('cluster of processes', () => {
         verdict: 'unsafe',
         findings: [{ rule: 'accept-takes-highest-vote' }],
       });
-      const again = await paxcheck('--json', ...limits, '--replay', schedule, ...subject);
-      expect(again.status).toBe(1);
-      expect(JSON.parse(again.stdout).findings[0]).toMatchObject({
+      const replayResult = await runDriveCommand(
+        '--json',
+        ...limits,
+        '--replay',
+        schedule,
+        ...adapterArguments,
+      );
+      expect(replayResult.status).toBe(1);
+      expect(JSON.parse(replayResult.stdout).findings[0]).toMatchObject({
         rule: 'accept-takes-highest-vote',
         line: report.findings[0].line,
         events: report.findings[0].events,
@@ -179,7 +196,7 @@ describe('cluster of processes', () => {
     },
   );
 
-  const WAYS: [name: string, asked: string, options: string[], code: string][] = [
+  const ADAPTER_FAULTS: [name: string, faultCode: string, options: string[], code: string][] = [
     [
       'hang',
       'process.on("SIGTERM", () => {}); await new Promise(() => setInterval(() => {}, 1000));',
@@ -200,11 +217,11 @@ describe('cluster of processes', () => {
       'ADAPTER_FLOOD',
     ],
   ];
-  test.concurrent.each(process.env.PAXCHECK_SLOW ? WAYS : WAYS.slice(2, 3))(
-    '%s: exit code 4, and of five nodes no process and no folder is left',
-    async (name, asked, options, code) => {
-      const file = misbehaving(name, asked);
-      const { status, stderr, left } = await paxcheck(
+  test.concurrent.each(process.env.PAXCHECK_SLOW ? ADAPTER_FAULTS : ADAPTER_FAULTS.slice(2, 3))(
+    '%s: exits with code 4 and leaves no process or folder of five nodes behind',
+    async (name, faultCode, options, code) => {
+      const file = writeFaultyAdapter(name, faultCode);
+      const { status, stderr, left } = await runDriveCommand(
         '--nodes',
         '5',
         '--start-timeout',
@@ -216,7 +233,7 @@ describe('cluster of processes', () => {
       );
       expect({ status, left }).toEqual({ status: 4, left: [] });
       expect(stderr).toContain(code);
-      await until(() => processesWith(file).length === 0);
+      await waitUntil(() => processesWith(file).length === 0);
     },
   );
 });

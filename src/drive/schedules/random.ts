@@ -1,118 +1,132 @@
-/** Random schedules, seeded, and shrunk by fast-check. */
+/** Runs seeded random schedules and shrinks failing ones with fast-check. */
 import type { Arbitrary } from 'fast-check';
 import type { Lab, Ran } from '../cluster/lab.js';
 import type { Step, Phase } from './phases.js';
 import { chosen, courseOf, phases } from './phases.js';
 import { Situations, Trail } from './situations.js';
 
-interface Plan {
-  /** Below 0: the run begins at the beginning; otherwise in a situation in which few were. */
-  readonly from: number;
+interface RunPlan {
+  /**
+   * Selects the start state: a negative number starts a new cluster, and others select a rarely
+   * visited state.
+   */
+  readonly startSelector: number;
   readonly phases: readonly Phase[];
-  /** The node that clients ask first. */
-  readonly turn: number;
-  /** The node that is left alone in the end. */
-  readonly last: number;
+  /** The index of the node that receives the first client request. */
+  readonly firstRequestNode: number;
+  /** The index of the node that is tested in the liveness phase. */
+  readonly livenessNode: number;
 }
 
-/** Without bias: fast-check would draw the ends of each range most often, and runs would be much alike. */
-async function plans(nodes: number, actions: number): Promise<Arbitrary<Plan>> {
+/**
+ * Returns a generator of run plans. It is unbiased, because fast-check would otherwise favour the
+ * ends of each range and produce similar runs.
+ */
+async function plansArbitrary(nodes: number, actions: number): Promise<Arbitrary<RunPlan>> {
   const { default: fc } = await import('fast-check');
   return fc.noBias(
     fc.record({
-      from: fc.integer({ min: -LOTS / 4, max: LOTS - 1 }),
+      startSelector: fc.integer({ min: -START_SELECTOR_RANGE / 4, max: START_SELECTOR_RANGE - 1 }),
       phases: await phases(nodes, actions),
-      turn: fc.nat(nodes - 1),
-      last: fc.nat(nodes - 1),
+      firstRequestNode: fc.nat(nodes - 1),
+      livenessNode: fc.nat(nodes - 1),
     }),
   );
 }
 
-const LOTS = 2 ** 20;
+const START_SELECTOR_RANGE = 2 ** 20;
 
-async function runPlan(lab: Lab, plan: Plan, situations: Situations): Promise<Ran> {
-  const cluster = await lab.fresh();
-  const [trail, visited] = [new Trail(), new Set<string>()];
-  if (plan.from >= 0)
-    for (const action of situations.wayTo(plan.from / LOTS)) await cluster.apply(action as Step);
-  const { turn } = plan;
-  for (const { likely, steps } of plan.phases) {
-    const course = courseOf(cluster, likely, turn);
+async function runPlan(harness: Lab, plan: RunPlan, archive: Situations): Promise<Ran> {
+  const cluster = await harness.fresh();
+  const [tracker, visitedKeys] = [new Trail(), new Set<string>()];
+  if (plan.startSelector >= 0)
+    for (const action of archive.wayTo(plan.startSelector / START_SELECTOR_RANGE))
+      await cluster.apply(action as Step);
+  const { firstRequestNode } = plan;
+  for (const { weights, steps } of plan.phases) {
+    const phaseContext = courseOf(cluster, weights, firstRequestNode);
     for (const step of steps) {
       const action =
-        cluster.performed.length < lab.options.actions && cluster.journal.split === undefined
-          ? chosen(cluster, lab, course, step)
+        cluster.performed.length < harness.options.actions && cluster.journal.split === undefined
+          ? chosen(cluster, harness, phaseContext, step)
           : null;
       if (action === null) break;
       await cluster.apply(action);
-      situations.note(cluster, trail, visited);
+      archive.note(cluster, tracker, visitedKeys);
     }
   }
-  return lab.finish(cluster, lab.nodes[plan.last] ?? null);
+  return harness.finish(cluster, harness.nodes[plan.livenessNode] ?? null);
 }
 
-/** Where random runs begin, and how many there may be. */
+/** The seed and the maximum number of runs of one batch of random runs. */
 export interface Round {
   readonly seed: number;
   readonly runs: number;
 }
 
 export interface RandomResult {
-  /** Runs before the first that is wrong, that one included. */
+  /** The number of runs up to and including the first failing one. */
   readonly runs: number;
-  /** The first wrong run, and what fast-check made of it. */
+  /** The first failing run. `shrunkRun` is the result of shrinking it. */
   readonly first: Ran | null;
   readonly wrong: Ran | null;
 }
 
-/** Tells of a run of a search whether it is wrong, and of a smaller one whether it still is. */
+/**
+ * Callbacks that decide whether a run fails and whether a shrunk run still fails in the same way.
+ */
 export interface Searching {
-  readonly isWrong: (ran: Ran) => Promise<boolean>;
-  /** Asked before each run, as `isLate` is: what was looked for has been found by the way. */
+  readonly isWrong: (run: Ran) => Promise<boolean>;
+  /**
+   * Called before each run. Returns true if the search can stop because an unsafe run has been
+   * found elsewhere.
+   */
   readonly isOver: () => boolean;
-  readonly isStillWrong: (first: Ran, ran: Ran) => boolean;
+  readonly isStillWrong: (firstFailingRun: Ran, run: Ran) => boolean;
   readonly progress: (text: string) => void;
 }
 
-/** Runs until one is wrong, and shrinks that. Throws DriverError. */
+/** Runs random schedules until one fails, then shrinks it. Throws DriverError. */
 export async function runRandom(
-  lab: Lab,
+  harness: Lab,
   { seed, runs }: Round,
   { isWrong, isOver, isStillWrong, progress }: Searching,
 ): Promise<RandomResult> {
   const { default: fc } = await import('fast-check');
-  const { nodes, actions, shrinkRuns, isLate } = lab.options;
-  let [first, smallest]: [Ran | null, Ran | null] = [null, null];
-  let [done, shrinking] = [0, 0];
-  let failure: unknown;
-  const situations = new Situations();
-  const property = fc.asyncProperty(await plans(nodes, actions), async (plan) => {
-    // What was asked for is done: fast-check is let go through what is left quickly.
+  const { nodes, actions, shrinkRuns, isLate } = harness.options;
+  let [firstFailingRun, smallestRun]: [Ran | null, Ran | null] = [null, null];
+  let [runCount, shrinkRunCount] = [0, 0];
+  let thrownError: unknown;
+  const archive = new Situations();
+  const property = fc.asyncProperty(await plansArbitrary(nodes, actions), async (plan) => {
+    // After an error, the deadline or the shrink budget, pass all remaining cases so that
+    // fast-check finishes quickly.
     if (
-      failure !== undefined ||
+      thrownError !== undefined ||
       isLate() ||
       isOver() ||
-      (smallest !== null && shrinking >= shrinkRuns)
+      (smallestRun !== null && shrinkRunCount >= shrinkRuns)
     )
       return true;
     try {
       progress(
-        smallest === null
-          ? `${++done} random schedules`
-          : `making a schedule smaller: ${++shrinking} runs`,
+        smallestRun === null
+          ? `${++runCount} random schedules`
+          : `making a schedule smaller: ${++shrinkRunCount} runs`,
       );
-      const ran = await runPlan(lab, plan, situations);
-      if (!(first === null ? await isWrong(ran) : isStillWrong(first, ran))) return true;
-      first ??= ran;
-      situations.freeze();
-      smallest = ran;
+      const run = await runPlan(harness, plan, archive);
+      if (!(firstFailingRun === null ? await isWrong(run) : isStillWrong(firstFailingRun, run)))
+        return true;
+      firstFailingRun ??= run;
+      archive.freeze();
+      smallestRun = run;
       return false;
     } catch (error) {
-      failure = error;
+      thrownError = error;
       return true;
     }
   });
   await fc.check(property, { numRuns: runs, seed });
-  if (failure !== undefined) throw failure as Error;
-  return { runs: done, first, wrong: smallest };
+  if (thrownError !== undefined) throw thrownError as Error;
+  return { runs: runCount, first: firstFailingRun, wrong: smallestRun };
 }

@@ -9,27 +9,27 @@ import { namedDisks } from '../adapter/temp-folder.js';
 import { LocalNodes } from '../module/node.js';
 import { clusterSuite } from './search.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
-const QUICK: DriveClusterOptions = { schedules: 40, runs: 20, shrinkRuns: 40 };
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 20, shrinkRuns: 40 };
 const drive = (module: ClusterModule, options: DriveClusterOptions = {}): Promise<ClusterReport> =>
-  driveClusterModule(module, 'register', { ...QUICK, ...options });
+  driveClusterModule(module, 'register', { ...SMALL_BOUNDS, ...options });
 
-/** It does not say what it is. */
-function undeclared(bug: RegisterBug): ClusterModule {
+/** Returns a register module that does not declare its profile. */
+function undeclaredRegister(bug: RegisterBug): ClusterModule {
   const { profiles: _, ...module } = registerModule(bug);
   return module;
 }
 
-describe('clusters of registers', () => {
-  test('a correct one conforms; clients write, read and replace, and what they are told is judged [linearizable]', async () => {
-    const does = new Set<string>();
+describe('register clusters', () => {
+  test('a correct register conforms under writes, reads and compare-and-set [linearizable]', async () => {
+    const operationTypes = new Set<string>();
     const report = await drive(registerModule(), {
-      ...(!SLOW && { schedules: 15, runs: 10 }),
-      transcript: (line) => void does.add(/"does":"([\w-]+)"/.exec(line)?.[1] ?? ''),
+      ...(!RUN_SLOW_TESTS && { schedules: 15, runs: 10 }),
+      transcript: (line) => void operationTypes.add(/"does":"([\w-]+)"/.exec(line)?.[1] ?? ''),
     });
     expect(report).toMatchObject({ verdict: 'conforms', tested: true, findings: [] });
     expect(report.rules.find(({ id }) => id === 'linearizable')).toMatchObject({ result: 'kept' });
-    expect([...does].sort()).toEqual(['', 'compare-and-set', 'read', 'write']);
+    expect([...operationTypes].sort()).toEqual(['', 'compare-and-set', 'read', 'write']);
   });
 
   const BUGS: readonly [RegisterBug, string][] = [
@@ -39,8 +39,8 @@ describe('clusters of registers', () => {
     ['any-value', 'linearizable'],
     ['applies-twice', 'linearizable'],
   ];
-  test.each(BUGS.filter(([bug]) => SLOW || bug === 'reads-dirty'))(
-    '%s: unsafe, breaks %s',
+  test.each(BUGS.filter(([bug]) => RUN_SLOW_TESTS || bug === 'reads-dirty'))(
+    '%s is unsafe and violates %s',
     async (bug, rule) => {
       const report = await drive(registerModule(bug));
       expect(report.verdict).toBe('unsafe');
@@ -50,34 +50,34 @@ describe('clusters of registers', () => {
     },
   );
 
-  test.runIf(SLOW).each<[string, readonly (string | undefined)[]]>([
+  test.runIf(RUN_SLOW_TESTS).each<[string, readonly (string | undefined)[]]>([
     ['writes', ['write']],
     ['reads and writes', ['write', 'read']],
     ['a value to propose', [undefined]],
-  ])('nodes that know no more than %s are asked for that', async (_, known) => {
-    class Ignorant extends LocalNodes {
+  ])('uses only the supported operations on nodes that support %s', async (_, supportedTypes) => {
+    class RestrictedNodes extends LocalNodes {
       protected override answer(command: DriveCommand): Promise<unknown> {
-        return command.command === 'propose' && !known.includes(command.does)
+        return command.command === 'propose' && !supportedTypes.includes(command.does)
           ? Promise.resolve({ id: command.id, unsupported: true })
           : super.answer(command);
       }
     }
     const hosts = await openHosts(
       ['n1', 'n2', 'n3'],
-      () => new Ignorant(registerModule(), 'register'),
+      () => new RestrictedNodes(registerModule(), 'register'),
     );
-    expect(await clusterSuite(hosts, namedDisks(), QUICK)).toMatchObject({
+    expect(await clusterSuite(hosts, namedDisks(), SMALL_BOUNDS)).toMatchObject({
       verdict: 'conforms',
       tested: true,
     });
   });
 });
 
-describe('registers that are driven as one decision', () => {
-  test.runIf(SLOW)(
-    'a correct one is told so, with what to write where, and is not unsafe',
+describe('registers that do not declare their profile', () => {
+  test.runIf(RUN_SLOW_TESTS)(
+    'a correct undeclared register is inconclusive, with advice to declare the profile',
     async () => {
-      const report = await drive(undeclared('right'));
+      const report = await drive(undeclaredRegister('right'));
       expect(report).toMatchObject({
         verdict: 'inconclusive',
         tested: true,
@@ -91,17 +91,20 @@ describe('registers that are driven as one decision', () => {
     },
   );
 
-  test.runIf(process.env.PAXCHECK_SLOW)('one that loses updates is unsafe either way', async () => {
-    const report = await drive(undeclared('prunes-promise'));
-    expect(report).toMatchObject({
-      verdict: 'unsafe',
-      changes: true,
-      next: [expect.stringContaining('"profiles": ["register"]'), expect.anything()],
-    });
-    expect(report.rules.find(({ id }) => id === 'promise-kept')?.result).toBe('broken');
-  });
+  test.runIf(process.env.PAXCHECK_SLOW)(
+    'an undeclared register that loses updates is still unsafe',
+    async () => {
+      const report = await drive(undeclaredRegister('prunes-promise'));
+      expect(report).toMatchObject({
+        verdict: 'unsafe',
+        changes: true,
+        next: [expect.stringContaining('"profiles": ["register"]'), expect.anything()],
+      });
+      expect(report.rules.find(({ id }) => id === 'promise-kept')?.result).toBe('broken');
+    },
+  );
 
-  test('whoever decides by itself is none', async () => {
+  test('a node that decides alone is not mistaken for a register', async () => {
     const report = await drive({
       createNode: () => ({
         propose: (value) => ({ events: [{ kind: 'decided', value }] }),

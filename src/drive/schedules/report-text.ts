@@ -1,4 +1,7 @@
-/** The report on a cluster for people: the verdict first, then the schedule, what nodes did in it, and what the checker says. */
+/**
+ * Formats a cluster report as text: the verdict, the failing schedule with its events, and the
+ * checker's explanation.
+ */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
 import { implementationText, indent, list } from '../../report/text/lines.js';
@@ -29,32 +32,32 @@ export function describeClusterReport(
     ),
     '',
     'bounds',
-    ...indent(boundsLines(report)),
+    ...indent(formatBounds(report)),
     ...list('taken for granted', report.assumptions),
     ...list('not checked', report.notChecked),
-  ].map(printable);
+  ].map(escapeControlCharacters);
 }
 
-/** Nodes choose what is in messages, and must not move the cursor. */
-const printable = (line: string): string =>
+/** Escapes control characters, so that message contents from nodes cannot control the terminal. */
+const escapeControlCharacters = (line: string): string =>
   line.replace(/[\p{Cc}\p{Cf}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
 
-/** The schedule step by step, and what nodes did in each. */
+/** Formats a schedule step by step, with the events that each step caused. */
 export const describeSchedule = ({ actions, events, severity }: ClusterFinding): string[] =>
   actions
     .flatMap((action, index) => [
       `${index + 1}. ${showAction(action)}`,
-      ...events.flatMap((one, place) =>
-        one.action === index && severity !== 'liveness' && one.event.kind !== 'propose'
-          ? [`     event ${place + 1}: ${describeEvent(one.event)}`]
+      ...events.flatMap((entry, eventIndex) =>
+        entry.action === index && severity !== 'liveness' && entry.event.kind !== 'propose'
+          ? [`     event ${eventIndex + 1}: ${describeEvent(entry.event)}`]
           : [],
       ),
     ])
-    .map(printable);
+    .map(escapeControlCharacters);
 
 function describeFinding(finding: ClusterFinding): string[] {
   const { actions, rule, at, expected, got, check, differs, severity, sentence } = finding;
-  const blame =
+  const explanation =
     severity === 'liveness'
       ? [`expected  ${expected}`, `got       ${got}`, `${rule}: ${sentence}`]
       : check;
@@ -66,19 +69,19 @@ function describeFinding(finding: ClusterFinding): string[] {
     severity === 'liveness'
       ? 'what is missing'
       : 'what the trace checker says of these events (lines are their numbers)',
-    ...indent(blame),
+    ...indent(explanation),
     ...(differs === undefined ? [] : ['', `not deterministic: ${differs}`]),
   ];
 }
 
-function boundsLines({ bounds }: ClusterReport): string[] {
+function formatBounds({ bounds }: ClusterReport): string[] {
   const { systematic, random, quiet, restarts, replayed } = bounds;
-  const restart = {
+  const crashDescription = {
     crash: 'crashes by the command crash',
     kill: 'crashes by SIGKILL',
     none: 'no crashes',
   }[restarts];
-  const limits = `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; in a run up to ${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'request')} of clients, ${restarts === 'none' ? restart : `${plural(bounds.crashes, 'crash').replace(/crashs$/, 'crashes')} (${restart})`}`;
+  const limits = `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; in a run up to ${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'request')} of clients, ${restarts === 'none' ? crashDescription : `${plural(bounds.crashes, 'crash').replace(/crashs$/, 'crashes')} (${crashDescription})`}`;
   if (replayed !== null)
     return [`one schedule of ${plural(replayed, 'action')}, of ${plural(bounds.nodes, 'node')}`];
   return [
@@ -88,7 +91,9 @@ function boundsLines({ bounds }: ClusterReport): string[] {
       : [
           `crashes: ${count(bounds.kills)} in all. Each takes a new process, so that some schedules with crashes were left out; --kills allows more`,
         ]),
-    ...(systematic === null || systematic.schedules === 0 ? [] : [systematicLine(systematic)]),
+    ...(systematic === null || systematic.schedules === 0
+      ? []
+      : [formatSystematicBounds(systematic)]),
     ...(bounds.halfWay === undefined
       ? []
       : [
@@ -112,27 +117,27 @@ function boundsLines({ bounds }: ClusterReport): string[] {
   ];
 }
 
-function systematicLine({
+function formatSystematicBounds({
   schedules,
   departures,
   complete,
   exhausted,
   pruned,
 }: NonNullable<ClusterReport['bounds']['systematic']>): string {
-  const all =
+  const completedPart =
     complete === null
       ? 'not all of those in order'
       : complete === 0
         ? 'all of those in order'
         : `all with up to ${plural(complete, 'departure')} from order`;
-  const rest = exhausted
+  const partialPart = exhausted
     ? ''
     : complete === departures
       ? ''
       : `, and some with ${complete === null ? 'none' : complete + 1}`;
-  const how =
+  const pruningNote =
     pruned === null
       ? 'nodes do not tell their state, so that runs are not cut short'
       : `${count(pruned)} of them ended where another one had been`;
-  return `systematically: ${plural(schedules, 'schedule')}: ${all}${rest}; ${how}. Other schedules, and longer ones, were not run`;
+  return `systematically: ${plural(schedules, 'schedule')}: ${completedPart}${partialPart}; ${pruningNote}. Other schedules, and longer ones, were not run`;
 }

@@ -1,4 +1,7 @@
-/** What the cluster suite found, as stable JSON: format `paxcheck-drive`, version 1, role `cluster` (spec/driver-protocol.md). */
+/**
+ * The result of the cluster suite as stable JSON: format `paxcheck-drive`, version 1, role
+ * `cluster` (spec/driver-protocol.md).
+ */
 import type { Severity, Verdict } from '../../../model/rules/rules.js';
 import { isForStates } from '../../check/diagnosis/cost.js';
 import type { Finding } from '../../check/rules/finding.js';
@@ -13,7 +16,7 @@ import {
 } from '../../../model/rules/rules.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import { describeCheck } from '../../report/check/check.js';
-import { profileOf } from '../adapter/profile.js';
+import { driveProfileOf } from '../adapter/profiles.js';
 import type { Lab, Ran } from '../cluster/lab.js';
 import type { NodeAction, Schedule } from '../cluster/schedule.js';
 import type { Explored, Shown } from './failures.js';
@@ -21,27 +24,27 @@ import { wrongLineOf } from './failures.js';
 import { isReticent } from './half-way.js';
 import { SHARE } from './systematic.js';
 
-/** A schedule that shows something, and what the checker says of it. */
+/** A failing schedule with the checker's explanation. */
 export interface ClusterFinding {
-  /** `agreement`, another id of a rule, or `stuck`. */
+  /** The id of the violated rule, such as `agreement`, or `stuck` for a liveness failure. */
   readonly rule: string;
   readonly severity: Severity | 'liveness';
   readonly verdict: Verdict;
   readonly sentence: string;
-  /** The number of the event that breaks the rule, and the node. */
+  /** The 1-based number of the violating event. `at` is its node. */
   readonly line?: number;
   readonly at?: string;
   readonly expected: string;
   readonly got: string;
   readonly because: readonly number[];
   readonly actions: readonly NodeAction[];
-  /** What nodes did, in order; `action`: the place of the action that led to it, from 0 on. */
+  /** The events in order, each with the 0-based index of the action that caused it. */
   readonly events: readonly { readonly action: number; readonly event: TraceEvent }[];
-  /** The report of the checker on these events, as text: blame, and consequence. */
+  /** The trace checker's text report on these events: the cause and its safety impact. */
   readonly check: readonly string[];
-  /** What the same schedule led to when it was run once more, if not to the same. */
+  /** How a second run of the same schedule differed, if it did. */
   readonly differs?: string;
-  /** The events as a file of paxos-trace. */
+  /** The events as a paxos-trace file. */
   readonly trace: string;
 }
 
@@ -51,10 +54,13 @@ export interface ClusterReport {
   readonly role: 'cluster';
   readonly implementation: HelloAnswer['implementation'];
   readonly verdict: Verdict;
-  /** False: nobody reported that anything was decided. */
+  /** False if no node reported a decision. */
   readonly tested: boolean;
   readonly summary: string;
-  /** Driven as one decision, its value changed after it was decided; as a register it is not unsafe. */
+  /**
+   * Set if the nodes changed a decided value without declaring a register, and were therefore
+   * retested as one.
+   */
   readonly changes?: true;
   readonly findings: readonly ClusterFinding[];
   readonly rules: readonly {
@@ -70,7 +76,10 @@ export interface ClusterReport {
     readonly proposals: number;
     readonly crashes: number;
     readonly restarts: 'crash' | 'kill' | 'none';
-    /** Each crash ends a process, and there were so many that some schedules with crashes were left out. */
+    /**
+     * The number of processes killed, if the kill limit caused schedules with crashes to be
+     * skipped.
+     */
     readonly kills?: number;
     readonly seed: number;
     readonly systematic: {
@@ -81,12 +90,12 @@ export interface ClusterReport {
       readonly pruned: number | null;
     } | null;
     readonly random: { readonly runs: number } | null;
-    /** So many runs of two or three ballots, each of which a majority promises; in most of them one node votes. */
+    /** The number of scripted runs with two or three partial ballots. */
     readonly halfWay?: number;
     readonly replayed: number | null;
-    /** So many nodes were divided in halves as well, each asked for a value of its own. */
+    /** The size of the additional cluster that was split into equal halves. */
     readonly halves?: number;
-    /** Where clients may propose in some ballots: so many runs were of as many nodes. */
+    /** For Fast Paxos: the number of runs of the full suite with one more node. */
     readonly oneMore?: number;
     readonly quiet: { readonly steps: number; readonly phases: number };
     readonly runs: number;
@@ -97,27 +106,29 @@ export interface ClusterReport {
   readonly next: readonly string[];
 }
 
-interface Material {
+interface ClusterSuiteResults {
   readonly lab: Lab;
   readonly explored: Explored;
   readonly shown: readonly Shown[];
   readonly replayed?: { readonly schedule: Schedule; readonly ran: Ran };
 }
 
-export function composeReport(material: Material): ClusterReport {
-  const { lab, shown, replayed } = material;
+export function composeReport(results: ClusterSuiteResults): ClusterReport {
+  const { lab, shown, replayed } = results;
   const findings = shown
-    .map((one) => findingOf(one))
-    .sort((one, other) => VERDICTS.indexOf(one.verdict) - VERDICTS.indexOf(other.verdict));
-  // One schedule shows what it shows, be it that nothing comes of it.
+    .map((a) => buildFinding(a))
+    .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
+  // A finding counts as a test result even if no node decided.
   const tested =
     lab.tested ||
     (replayed !== undefined && findings.length > 0) ||
     findings.some(({ severity }) => severity === 'consensus' || severity === 'safety');
-  const failed = replayed?.ran.failed ?? null;
+  const impossibleActionIndex = replayed?.ran.failed ?? null;
   const verdict = gravestOf([
     ...findings.map((finding) => finding.verdict),
-    ...(tested && lab.lost === 0 && failed === null ? [] : (['inconclusive'] as const)),
+    ...(tested && lab.lost === 0 && impossibleActionIndex === null
+      ? []
+      : (['inconclusive'] as const)),
   ]);
   return {
     format: 'paxcheck-drive',
@@ -126,34 +137,34 @@ export function composeReport(material: Material): ClusterReport {
     implementation: lab.hosts.hello.implementation,
     verdict,
     tested,
-    summary: summaryOf(material, verdict, tested, findings),
+    summary: summarize(results, verdict, tested, findings),
     findings,
-    rules: rulesOf(lab, shown),
-    bounds: boundsOf(material),
+    rules: summarizeRules(lab, shown),
+    bounds: describeBounds(results),
     assumptions: [
-      ...guaranteed(lab).map(
-        (words) =>
-          `${words}: the adapter says that its transport guarantees this, and no other runs were made`,
+      ...describeLinkGuarantees(lab).map(
+        (guarantee) =>
+          `${guarantee}: the adapter says that its transport guarantees this, and no other runs were made`,
       ),
       ...[...lab.skipped]
         .sort()
         .map((reason) => `what a node did not expect was not given to it: ${reason}`),
     ],
-    notChecked: notCheckedOf(material),
+    notChecked: listUnchecked(results),
     next: [
       ...(verdict === 'conforms' && isReticent(lab)
         ? [
             'let nodes report every promise, accept and accepted, and say so (complete): without them a bug shows only in the few runs that end in two decisions',
           ]
         : []),
-      ...nextOf(verdict, tested, findings, failed),
-      ...(verdict === 'inconclusive' ? whereLimited(material) : []),
+      ...suggestNextSteps(verdict, tested, findings, impossibleActionIndex),
+      ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
     ],
   };
 }
 
-/** What the verdict rests on, but for bounds. */
-const guaranteed = ({
+/** Describes the transport guarantees that the adapter declares and the verdict assumes. */
+const describeLinkGuarantees = ({
   hosts: {
     hello: { links },
   },
@@ -162,13 +173,13 @@ const guaranteed = ({
   ...(links?.once === true ? ['nothing arrives twice'] : []),
 ];
 
-function findingOf({ failure, ran, result, differs }: Shown): ClusterFinding {
+function buildFinding({ failure, ran, result, differs }: Shown): ClusterFinding {
   const { journal, performed } = ran.cluster;
   const events = journal.events.map((event, index) => ({
     action: journal.stepOf({ line: index + 1 } as Finding),
     event,
   }));
-  const shared = {
+  const commonFields = {
     actions: failure === 'stuck' ? ran.actions : performed,
     events,
     trace: journal.text(),
@@ -177,7 +188,7 @@ function findingOf({ failure, ran, result, differs }: Shown): ClusterFinding {
   if (failure === 'stuck') {
     const { node, steps, why } = ran.stuck!;
     return {
-      ...shared,
+      ...commonFields,
       rule: 'stuck',
       severity: 'liveness',
       verdict: 'deviates',
@@ -190,16 +201,17 @@ function findingOf({ failure, ran, result, differs }: Shown): ClusterFinding {
       got: `nothing in ${steps} steps: ${why}`,
     };
   }
-  const wrong = wrongLineOf(ran, failure);
-  const first =
+  const triggeringFinding = wrongLineOf(ran, failure);
+  const primaryFinding =
     result.findings.find(
-      (finding) => finding.rule === wrong?.rule && finding.line === wrong.line,
+      (finding) =>
+        finding.rule === triggeringFinding?.rule && finding.line === triggeringFinding.line,
     ) ??
     result.first ??
     result.findings[0]!;
-  const { rule, severity, line, at, expected, got, because } = first;
+  const { rule, severity, line, at, expected, got, because } = primaryFinding;
   return {
-    ...shared,
+    ...commonFields,
     rule,
     severity,
     verdict: result.verdict,
@@ -213,86 +225,84 @@ function findingOf({ failure, ran, result, differs }: Shown): ClusterFinding {
   };
 }
 
-/** The rule that was broken before consensus was. */
-function causeOf({ rule }: ClusterFinding, shown: readonly Shown[]): string {
-  const broken = shown.find(({ failure }) => failure === 'consensus')?.ran.cluster.journal.broken;
-  return broken === undefined || broken.rule === rule
+/** Names the rule violation that preceded the consensus violation, as a suffix for the summary. */
+function describeCause({ rule }: ClusterFinding, failures: readonly Shown[]): string {
+  const firstViolation = failures.find(({ failure }) => failure === 'consensus')?.ran.cluster
+    .journal.broken;
+  return firstViolation === undefined || firstViolation.rule === rule
     ? ''
-    : `, after ${broken.at ?? 'a node'} broke ${broken.rule}`;
+    : `, after ${firstViolation.at ?? 'a node'} broke ${firstViolation.rule}`;
 }
 
-function summaryOf(
-  { lab, replayed, shown }: Material,
+function summarize(
+  { lab, replayed, shown }: ClusterSuiteResults,
   verdict: Verdict,
   tested: boolean,
   findings: readonly ClusterFinding[],
 ): string {
   const { nodes } = lab.options;
-  const [can, does] =
-    profileOf(lab.hosts.hello) === 'register'
-      ? ['lose an update', 'loses an update']
-      : ['cost agreement', 'breaks agreement'];
-  const failed = replayed?.ran.failed ?? null;
-  if (failed !== null)
-    return `action ${failed + 1} of the schedule cannot be done: these nodes do not do what those did that it was saved from`;
-  const [first] = findings;
+  const { failureWording } = driveProfileOf(lab.hosts.hello);
+  const impossibleActionIndex = replayed?.ran.failed ?? null;
+  if (impossibleActionIndex !== null)
+    return `action ${impossibleActionIndex + 1} of the schedule cannot be done: these nodes do not do what those did that it was saved from`;
+  const [primaryFinding] = findings;
   switch (verdict) {
     case 'unsafe':
-      return first!.severity === 'consensus'
-        ? `a run of a cluster of ${nodes} nodes breaks ${first!.rule}${causeOf(first!, shown)}`
-        : `a node of a cluster of ${nodes} breaks ${first!.rule}, and this can ${can}`;
+      return primaryFinding!.severity === 'consensus'
+        ? `a run of a cluster of ${nodes} nodes breaks ${primaryFinding!.rule}${describeCause(primaryFinding!, shown)}`
+        : `a node of a cluster of ${nodes} breaks ${primaryFinding!.rule}, and this can ${failureWording.possible}`;
     case 'deviates':
-      return first!.severity === 'liveness'
+      return primaryFinding!.severity === 'liveness'
         ? `a node left alone in a quiet network gets nothing decided`
-        : `a node breaks ${first!.rule}; no run that was tried ${does} because of it, others may`;
+        : `a node breaks ${primaryFinding!.rule}; no run that was tried ${failureWording.actual} because of it, others may`;
     case 'inconclusive':
       if (!tested) return 'nothing was tested: no node reported that it decided anything';
-      return first === undefined
+      return primaryFinding === undefined
         ? `nodes say that ${lab.lost} lines of their logs are missing`
-        : `a node breaks ${first.rule}; whether that can ${can} is not known: ${limitsOf(shown)[0] ?? 'too many different runs break a rule'}`;
+        : `a node breaks ${primaryFinding.rule}; whether that can ${failureWording.possible} is not known: ${inconclusiveReasons(shown)[0] ?? 'too many different runs break a rule'}`;
     case 'conforms':
       return replayed === undefined
-        ? `no schedule within the bounds below${guaranteed(lab).length > 0 ? `, in which ${guaranteed(lab).join(' and ')},` : ''} broke a rule; nothing is claimed of others`
+        ? `no schedule within the bounds below${describeLinkGuarantees(lab).length > 0 ? `, in which ${describeLinkGuarantees(lab).join(' and ')},` : ''} broke a rule; nothing is claimed of others`
         : 'the schedule breaks no rule; nothing is claimed of others';
   }
 }
 
-/** Why it is not known what a broken rule can cost. */
-const limitsOf = (shown: readonly Shown[]): string[] =>
-  shown.flatMap(({ result: { consequence } }) =>
+/** Returns the reasons why impact searches were inconclusive. */
+const inconclusiveReasons = (failures: readonly Shown[]): string[] =>
+  failures.flatMap(({ result: { consequence } }) =>
     consequence?.consequence.kind === 'unknown' ? [consequence.consequence.reason] : [],
   );
 
-/** The options that help where a limit was reached. */
-function whereLimited({ lab: { options, lost }, shown }: Material): string[] {
+/** Suggests the options that help when a limit was reached. */
+function suggestRaisingLimits({ lab: { options, lost }, shown }: ClusterSuiteResults): string[] {
   if (options.isLate()) return ['give it more time: --max-seconds'];
   if (lost > 0) return ['let nodes report every event: what they leave out may be what is wrong'];
-  if (limitsOf(shown).length === 0) return [];
+  if (inconclusiveReasons(shown).length === 0) return [];
   return [
-    ...(limitsOf(shown).some(isForStates) ? ['look at more states: --max-states'] : []),
-    `make the search for what the broken rule can cost smaller: ${options.nodes > FEW_NODES ? `--nodes ${FEW_NODES}, or ` : ''}shorter runs with fewer ballots and values (--actions below ${options.actions}, --proposals below ${options.proposals}); or mend it, and drive the nodes again`,
+    ...(inconclusiveReasons(shown).some(isForStates) ? ['look at more states: --max-states'] : []),
+    `make the search for what the broken rule can cost smaller: ${options.nodes > MIN_FAULT_TOLERANT_NODES ? `--nodes ${MIN_FAULT_TOLERANT_NODES}, or ` : ''}shorter runs with fewer ballots and values (--actions below ${options.actions}, --proposals below ${options.proposals}); or mend it, and drive the nodes again`,
   ];
 }
 
-/** The fewest that have a majority other than all of them. */
-const FEW_NODES = 3;
+/** The smallest cluster in which a majority is less than all nodes. */
+const MIN_FAULT_TOLERANT_NODES = 3;
 
-function rulesOf(lab: Lab, shown: readonly Shown[]): ClusterReport['rules'] {
-  const broken = new Set(
-    shown.flatMap(({ failure, ran, result }) => [
+function summarizeRules(harness: Lab, failures: readonly Shown[]): ClusterReport['rules'] {
+  const violatedRules = new Set(
+    failures.flatMap(({ failure, ran, result }) => [
       wrongLineOf(ran, failure)?.rule,
       ...result.findings.filter(isSerious).map(({ rule }) => rule),
     ]),
   );
   return [...RULES, CLIENTS_AGREE].flatMap(({ id, severity }) => {
-    const exercised = lab.exercised.get(id);
+    const exercised = harness.exercised.get(id);
     if (exercised === undefined) return [];
     return [
       {
         id,
         severity,
-        exercised: Math.max(exercised, Number(broken.has(id))),
-        result: broken.has(id)
+        exercised: Math.max(exercised, Number(violatedRules.has(id))),
+        result: violatedRules.has(id)
           ? ('broken' as const)
           : exercised > 0
             ? ('kept' as const)
@@ -302,11 +312,11 @@ function rulesOf(lab: Lab, shown: readonly Shown[]): ClusterReport['rules'] {
   });
 }
 
-function boundsOf({
+function describeBounds({
   lab,
   explored: { systematic, halfWay, random },
   replayed,
-}: Material): ClusterReport['bounds'] {
+}: ClusterSuiteResults): ClusterReport['bounds'] {
   const { options, hosts, quietPhases, runs, steps } = lab;
   const { nodes, values, actions, proposals, crashes, seed, quietSteps } = options;
   return {
@@ -334,24 +344,26 @@ function boundsOf({
   };
 }
 
-/** Kinds without which less is judged. */
-const TELLING = ['promise', 'accept', 'accepted', 'decided'];
+/** Event kinds that must be reported completely for all rules to be checked. */
+const ESSENTIAL_EVENT_KINDS = ['promise', 'accept', 'accepted', 'decided'];
 
-function notCheckedOf({
+function listUnchecked({
   lab,
   replayed,
   explored: { values: { asked, failed } = { asked: [] } },
-}: Material): string[] {
+}: ClusterSuiteResults): string[] {
   const { hello, canCrash } = lab.hosts;
-  const missing = TELLING.filter((kind) => hello.complete?.includes(kind) !== true);
+  const incompleteKinds = ESSENTIAL_EVENT_KINDS.filter(
+    (kind) => hello.complete?.includes(kind) !== true,
+  );
   return [
     'schedules beyond these bounds, and other numbers of nodes',
     ...(canCrash
       ? ['crashes in the middle of a write: a node crashes between two commands']
       : ['restarts: the adapter offers none']),
-    ...(missing.length > 0
+    ...(incompleteKinds.length > 0
       ? [
-          `what follows from events that may be missing: the adapter does not say that it reports every ${missing.join(', ')} (complete, in the answer to hello)`,
+          `what follows from events that may be missing: the adapter does not say that it reports every ${incompleteKinds.join(', ')} (complete, in the answer to hello)`,
         ]
       : []),
     ...(replayed === undefined
@@ -365,34 +377,38 @@ function notCheckedOf({
   ];
 }
 
-/** What a node may have counted and not reported: its own promise or vote, which it gives itself by a local call. */
-const COUNTED: Readonly<Record<string, 'promise' | 'accepted'>> = {
+/**
+ * For each quorum rule, the event that a node may count but not report: its own promise or vote,
+ * obtained by a local call.
+ */
+const SELF_COUNTED_KINDS: Readonly<Record<string, 'promise' | 'accepted'>> = {
   'accept-has-quorum': 'promise',
   'decision-has-quorum': 'accepted',
 };
 
-function silentOf({ rule, at, line, events }: ClusterFinding): string | null {
-  const [kind, event] = [COUNTED[rule], events[(line ?? 0) - 1]?.event];
+function hintAtUnreportedOwnEvent({ rule, at, line, events }: ClusterFinding): string | null {
+  const [kind, event] = [SELF_COUNTED_KINDS[rule], events[(line ?? 0) - 1]?.event];
   if (kind === undefined || event === undefined) return null;
   const ballot = 'ballot' in event ? canonicalJson(event.ballot) : null;
-  const isTold = events.some(
-    ({ event: one }) =>
-      one.kind === kind &&
-      one.at === at &&
-      (ballot === null || canonicalJson(one.ballot) === ballot),
+  const isReported = events.some(
+    ({ event: candidate }) =>
+      candidate.kind === kind &&
+      candidate.at === at &&
+      (ballot === null || canonicalJson(candidate.ballot) === ballot),
   );
-  return isTold
+  return isReported
     ? null
     : `${at} reports no ${kind} of its own here: if it counts one that it gives itself without a message, report that as well`;
 }
 
-function nextOf(
+function suggestNextSteps(
   verdict: Verdict,
   tested: boolean,
   findings: readonly ClusterFinding[],
-  failed: number | null,
+  impossibleActionIndex: number | null,
 ): string[] {
-  if (failed !== null) return ['save the schedule anew with --save, from the same adapter'];
+  if (impossibleActionIndex !== null)
+    return ['save the schedule anew with --save, from the same adapter'];
   if (!tested)
     return [
       'let the adapter report events: at the least {"kind":"decided","value":...} when a node learns what was decided',
@@ -401,16 +417,18 @@ function nextOf(
     return [
       'make the adapter deterministic (clocks, random numbers, threads): then the schedule can be run again',
     ];
-  const silent = findings.flatMap((finding) => silentOf(finding) ?? []);
-  const remains = findings.some(({ rule, actions }) => rule === 'stuck' && actions.length === 1)
+  const ownEventHints = findings.flatMap((finding) => hintAtUnreportedOwnEvent(finding) ?? []);
+  const staleStateHints = findings.some(
+    ({ rule, actions }) => rule === 'stuck' && actions.length === 1,
+  )
     ? [
         'let init forget all that is in memory: nodes of many runs follow each other in one process, and nothing of an earlier one may remain',
       ]
     : [];
   if (findings.length > 0)
     return [
-      ...silent,
-      ...remains,
+      ...ownEventHints,
+      ...staleStateHints,
       'save the schedule and the trace (--save, --save-trace), run it again while you look for the cause (--replay), and check the trace with "paxcheck check"',
     ];
   return verdict === 'conforms'

@@ -14,10 +14,10 @@ import type { NodeFailure } from './search.js';
 const drive = (module: NodeModule, options: DriveClusterOptions = {}): Promise<ClusterReport> =>
   driveClusterModule(module, 'subject', { schedules: 60, runs: 60, ...options });
 
-/** The same node, of whose events only decisions are told. */
-function tellingDecisions(bug: NodeBug): NodeModule {
+/** Returns the node module with all events except decisions removed. */
+function reportingOnlyDecisions(bug: NodeBug): NodeModule {
   const module = nodeModule(bug);
-  const only = (effects: Effects): Effects =>
+  const keepOnlyDecisions = (effects: Effects): Effects =>
     effects === undefined || 'skip' in effects
       ? effects
       : { ...effects, events: (effects.events ?? []).filter(({ kind }) => kind === 'decided') };
@@ -27,9 +27,9 @@ function tellingDecisions(bug: NodeBug): NodeModule {
     createNode: async (init) => {
       const node = await module.createNode(init);
       return {
-        propose: async (value) => only(await node.propose(value)),
-        deliver: async (message, from) => only(await node.deliver(message, from)),
-        fire: async (timer) => only(await node.fire!(timer)),
+        propose: async (value) => keepOnlyDecisions(await node.propose(value)),
+        deliver: async (message, from) => keepOnlyDecisions(await node.deliver(message, from)),
+        fire: async (timer) => keepOnlyDecisions(await node.fire!(timer)),
         state: () => node.state!(),
       };
     },
@@ -44,11 +44,11 @@ const scheduleOf = ({ findings, bounds }: ClusterReport): Schedule => ({
   actions: findings[0]!.actions,
 });
 
-/** Runs that the explorer judges for seconds. */
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
+/** Enables the cases whose impact searches take seconds. */
+const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 describe('cluster suite: a correct node', () => {
-  test('conforms, with crashes, and every rule of one decision put to the test is kept (3 nodes, 60 + 60 schedules)', async () => {
+  test('conforms with crashes and satisfies every exercised single-decree rule (3 nodes, 60 + 60 schedules)', async () => {
     const report = await drive(nodeModule('right'));
     expect(report).toMatchObject({
       role: 'cluster',
@@ -64,8 +64,10 @@ describe('cluster suite: a correct node', () => {
       random: { runs: 60 },
     });
     expect(report.bounds.quiet.phases).toBeGreaterThan(80);
-    const kept = report.rules.filter(({ result }) => result === 'kept').map(({ id }) => id);
-    expect(kept).toEqual(
+    const satisfiedRules = report.rules
+      .filter(({ result }) => result === 'kept')
+      .map(({ id }) => id);
+    expect(satisfiedRules).toEqual(
       expect.arrayContaining([
         'promise-kept',
         'promise-reports-highest-vote',
@@ -78,7 +80,7 @@ describe('cluster suite: a correct node', () => {
     );
   });
 
-  test('systematically: all schedules with one departure, and no more, within 20 actions (2 nodes)', async () => {
+  test('the systematic search covers all schedules with one deviation within 20 actions (2 nodes)', async () => {
     const bounds = {
       nodes: 2,
       departures: 1,
@@ -93,21 +95,24 @@ describe('cluster suite: a correct node', () => {
       verdict: 'conforms',
       bounds: { systematic: { complete: 1, exhausted: true }, random: { runs: 0 } },
     });
-    // The slow twin: nodes that do not tell their state, so that no run is cut short.
+    // Reference run: nodes do not report their state, so no run is pruned.
     const { capabilities, ...rest } = nodeModule('right');
-    const slow = await drive({ ...rest, capabilities: { ...capabilities, state: false } }, bounds);
-    expect(slow).toMatchObject({
+    const unprunedReport = await drive(
+      { ...rest, capabilities: { ...capabilities, state: false } },
+      bounds,
+    );
+    expect(unprunedReport).toMatchObject({
       verdict: 'conforms',
       bounds: { systematic: { complete: 1, exhausted: true, pruned: null } },
     });
-    expect(slow.bounds.systematic!.schedules).toBe(report.bounds.systematic!.schedules);
+    expect(unprunedReport.bounds.systematic!.schedules).toBe(report.bounds.systematic!.schedules);
     expect(report.bounds.systematic!.pruned).toBeGreaterThan(20);
-    expect(slow.rules.map(({ id, result }) => [id, result])).toEqual(
+    expect(unprunedReport.rules.map(({ id, result }) => [id, result])).toEqual(
       report.rules.map(({ id, result }) => [id, result]),
     );
   });
 
-  test.runIf(SLOW)('one node, and five', async () => {
+  test.runIf(RUN_SLOW_TESTS)('conforms with one node and with five', async () => {
     expect(await drive(nodeModule('right'), { nodes: 1, schedules: 20, runs: 20 })).toMatchObject({
       verdict: 'conforms',
       tested: true,
@@ -131,8 +136,8 @@ describe('cluster suite: nodes with a bug', () => {
     ['minority', 'decision-has-quorum', { schedules: 0, runs: 40, seed: 2 }],
     ['invents', 'decision-has-quorum', {}],
   ];
-  test.each(BUGS.filter(([bug]) => SLOW || bug === 'own-value' || bug === 'invents'))(
-    '%s: unsafe, breaks %s',
+  test.each(BUGS.filter(([bug]) => RUN_SLOW_TESTS || bug === 'own-value' || bug === 'invents'))(
+    '%s is unsafe and violates %s',
     async (bug, rule, options) => {
       const report = await drive(nodeModule(bug), options);
       expect(report).toMatchObject({
@@ -145,13 +150,13 @@ describe('cluster suite: nodes with a bug', () => {
       expect(finding).not.toHaveProperty('differs');
       expect(finding!.check.join('\n')).toContain(`wrong: ${rule} at ${finding!.at}`);
       expect(report.rules.find(({ id }) => id === rule)?.result).toBe('broken');
-      // The last action is the one that leads to the wrong line.
+      // The last action must be the one that causes the violating event.
       expect(finding!.events[finding!.line! - 1]!.action).toBe(finding!.actions.length - 1);
     },
   );
 
-  test.runIf(SLOW)(
-    'shares-ballots: no rule that is broken costs anything by itself; the run goes on until two values are decided [agreement]',
+  test.runIf(RUN_SLOW_TESTS)(
+    'shares-ballots: continues past violations without an impact until two values are decided [agreement]',
     async () => {
       const report = await drive(nodeModule('shares-ballots'), { schedules: 300 });
       expect(report).toMatchObject({
@@ -165,7 +170,7 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  test('reuses-ballot: a node that comes back is asked at once, before it hears of the ballot that it forgot [ballot-owned]', async () => {
+  test('reuses-ballot: sends a request to a restarted node before it relearns its lost ballot [ballot-owned]', async () => {
     const report = await drive(nodeModule('reuses-ballot'), { runs: 0, schedules: 300 });
     expect(report).toMatchObject({
       verdict: 'unsafe',
@@ -174,12 +179,12 @@ describe('cluster suite: nodes with a bug', () => {
     expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(8);
   });
 
-  const KEEPING: readonly [NodeBug, string][] = [
+  const STALE_STATE_BUGS: readonly [NodeBug, string][] = [
     ['keeps-votes', 'decision-has-quorum'],
     ['keeps-promises', 'accept-has-quorum'],
   ];
-  test.runIf(SLOW).each(KEEPING)(
-    '%s: what it takes along to the next ballot costs agreement, breaks %s',
+  test.runIf(RUN_SLOW_TESTS).each(STALE_STATE_BUGS)(
+    '%s: state carried into the next ballot is unsafe and violates %s',
     async (bug, rule) => {
       const report = await drive(nodeModule(bug), {
         schedules: 300,
@@ -192,8 +197,8 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  test.skipIf(!SLOW)(
-    'adds up votes for a value across ballots: found where ballots get half-way (L2)',
+  test.skipIf(!RUN_SLOW_TESTS)(
+    'partial ballots catch a node that adds up votes for a value across ballots (L2)',
     async () => {
       expect(
         await drive(modelNode('L2'), { schedules: 300, runs: 0, departures: 0, shrinkRuns: 30 }),
@@ -201,8 +206,8 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  test.skipIf(!SLOW)(
-    'overwrites: found where a vote comes late, made short, and judged unsafe by what its acceptor reports then [promise-reports-highest-vote]',
+  test.skipIf(!RUN_SLOW_TESTS)(
+    'overwrites: finds the bug with a late vote, shrinks it and reports it as unsafe [promise-reports-highest-vote]',
     async () => {
       const report = await drive(nodeModule('overwrites'), {
         schedules: 600,
@@ -218,10 +223,10 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  test.runIf(SLOW).each(['decision-on-disk', 'decision-told-on'])(
-    'a node that has its decision on disk need not tell it again after a restart: conforms (%s)',
-    async (habit) => {
-      const { module } = NODE_HABITS.find(({ id }) => id === habit)!;
+  test.runIf(RUN_SLOW_TESTS).each(['decision-on-disk', 'decision-told-on'])(
+    'a node that persists its decision conforms without reporting it again after a restart (%s)',
+    async (variantId) => {
+      const { module } = NODE_HABITS.find(({ id }) => id === variantId)!;
       expect(await drive(module(), { schedules: 100, runs: 30 })).toMatchObject({
         verdict: 'conforms',
         findings: [],
@@ -229,7 +234,7 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  test('half of the nodes as a quorum: three nodes have no half, and four decide two values when they are divided', async () => {
+  test('finds a quorum of half the nodes by splitting a cluster of four when three were requested', async () => {
     const report = await drive(nodeModule('half'), { schedules: 20, runs: 0, shrinkRuns: 50 });
     expect(report).toMatchObject({
       verdict: 'unsafe',
@@ -246,7 +251,7 @@ describe('cluster suite: nodes with a bug', () => {
     });
   });
 
-  test('never-retries: deviates, for a node left alone gets nothing decided; the rules are kept', async () => {
+  test('never-retries: deviates because it gets stuck in the liveness phase, although it violates no rule', async () => {
     const report = await drive(nodeModule('never-retries'));
     expect(report).toMatchObject({
       verdict: 'deviates',
@@ -270,14 +275,14 @@ describe('cluster suite: nodes with a bug', () => {
     });
   });
 
-  test.skipIf(!SLOW).each<[NodeBug, string, number]>([
+  test.skipIf(!RUN_SLOW_TESTS).each<[NodeBug, string, number]>([
     ['own-value', 'agreement', 2],
     ['minority', 'agreement', 0],
     ['invents', 'validity', 2],
   ])(
-    '%s, of whose events only decisions are told: unsafe by %s (%i crashes)',
+    'with only decisions reported, %s is unsafe by %s (%i crashes)',
     async (bug, rule, crashes) => {
-      const report = await drive(tellingDecisions(bug), {
+      const report = await drive(reportingOnlyDecisions(bug), {
         schedules: 20,
         runs: 300,
         seed: 2,
@@ -294,25 +299,25 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  test('nodes that write once for many answers, by a timer, are not stuck when one of them is left alone', async () => {
+  test('nodes that batch their writes on a timer pass the liveness phase', async () => {
     const module = nodeModule('right');
-    const inOneWrite: NodeModule = {
+    const batchingModule: NodeModule = {
       ...module,
       capabilities: { crash: true },
       createNode: async (init) => {
         const node = await module.createNode(init);
-        const held: Exclude<Effects, undefined | { skip: unknown }>[] = [];
+        const heldEffects: Exclude<Effects, undefined | { skip: unknown }>[] = [];
         const hold = async (effects: Effects | Promise<Effects>): Promise<Effects> => {
           const step = await effects;
           if (step === undefined || 'skip' in step) return step;
-          held.push(step);
+          heldEffects.push(step);
           return { timers: [...(step.timers ?? []), { id: 'write', after: 1 }] };
         };
         const release = (): Effects => {
-          const all = held.splice(0);
+          const releasedEffects = heldEffects.splice(0);
           return {
-            out: all.flatMap(({ out = [] }) => out),
-            events: all.flatMap(({ events = [] }) => events),
+            out: releasedEffects.flatMap(({ out = [] }) => out),
+            events: releasedEffects.flatMap(({ events = [] }) => events),
           };
         };
         return {
@@ -323,22 +328,22 @@ describe('cluster suite: nodes with a bug', () => {
         };
       },
     };
-    expect(await drive(inOneWrite, { schedules: 20, runs: 10 })).toMatchObject({
+    expect(await drive(batchingModule, { schedules: 20, runs: 10 })).toMatchObject({
       verdict: 'conforms',
       tested: true,
     });
   });
 
-  test('a correct node, of whose events only decisions are told, conforms', async () => {
-    expect(await drive(tellingDecisions('right'))).toMatchObject({
+  test('a correct node that reports only decisions conforms', async () => {
+    expect(await drive(reportingOnlyDecisions('right'))).toMatchObject({
       verdict: 'conforms',
       tested: true,
     });
   });
 });
 
-describe('cluster suite: nodes of the model, by the catalogue', () => {
-  test('the reference conforms at random (3 nodes, 20 schedules)', async () => {
+describe('cluster suite: model nodes from the mutant catalogue', () => {
+  test('the reference node conforms in random schedules (3 nodes, 20 schedules)', async () => {
     expect(await drive(modelNode('reference'), { schedules: 0, runs: 20 })).toMatchObject({
       verdict: 'conforms',
       tested: true,
@@ -347,9 +352,9 @@ describe('cluster suite: nodes of the model, by the catalogue', () => {
   });
 
   test.each([
-    ...(SLOW ? [['P1', 'accept-takes-highest-vote'] as const] : []),
+    ...(RUN_SLOW_TESTS ? [['P1', 'accept-takes-highest-vote'] as const] : []),
     ['L7', 'decision-has-quorum'] as const,
-  ])('%s: unsafe at random, breaks %s', async (id, rule) => {
+  ])('random schedules find that %s is unsafe and violates %s', async (id, rule) => {
     expect(await drive(modelNode(id), { schedules: 0, runs: 60, shrinkRuns: 40 })).toMatchObject({
       verdict: 'unsafe',
       findings: [{ rule }],
@@ -357,8 +362,8 @@ describe('cluster suite: nodes of the model, by the catalogue', () => {
   });
 });
 
-describe('cluster suite: schedules can be run again', () => {
-  test('the same seed gives the same conversation and the same report; another seed another one', async () => {
+describe('cluster suite: reproducibility', () => {
+  test('the same seed gives the same transcript and report, and another seed a different transcript', async () => {
     const run = async (seed: number): Promise<[string, string]> => {
       const lines: string[] = [];
       const report = await drive(nodeModule('right'), {
@@ -369,12 +374,12 @@ describe('cluster suite: schedules can be run again', () => {
       });
       return [lines.join('\n'), JSON.stringify(report)];
     };
-    const [once, again, other] = [await run(1), await run(1), await run(2)];
-    expect(again).toEqual(once);
-    expect(other[0]).not.toBe(once[0]);
+    const [firstRun, repeatedRun, otherSeedRun] = [await run(1), await run(1), await run(2)];
+    expect(repeatedRun).toEqual(firstRun);
+    expect(otherSeedRun[0]).not.toBe(firstRun[0]);
   });
 
-  test('replay: the same finding from the schedule alone; of the node without the bug it cannot be done, or breaks nothing', async () => {
+  test('replay reproduces a finding, does not blame a correct node and flags an impossible action', async () => {
     const report = await drive(nodeModule('own-value'));
     const schedule = scheduleOf(report);
     const { rule, line, check, events } = report.findings[0]!;
@@ -385,7 +390,7 @@ describe('cluster suite: schedules can be run again', () => {
     expect(await drive(nodeModule('right'), { replay: schedule })).not.toMatchObject({
       verdict: 'unsafe',
     });
-    const impossible = await drive(nodeModule('right'), {
+    const impossibleReplay = await drive(nodeModule('right'), {
       replay: {
         ...schedule,
         actions: [
@@ -394,13 +399,13 @@ describe('cluster suite: schedules can be run again', () => {
         ],
       },
     });
-    expect(impossible).toMatchObject({
+    expect(impossibleReplay).toMatchObject({
       verdict: 'inconclusive',
       summary: expect.stringContaining('cannot be done'),
     });
   });
 
-  test('nodes that are not deterministic: what was seen is told, and that it did not come again', async () => {
+  test('reports a violation of nondeterministic nodes and notes that it did not recur', async () => {
     let calls = 0;
     const module: NodeModule = {
       ...nodeModule('right'),
@@ -420,31 +425,31 @@ describe('cluster suite: schedules can be run again', () => {
   });
 });
 
-describe('cluster suite: other nodes', () => {
-  test('quorums are those that the adapter declares: told to nodes, and in the header of the events', async () => {
-    const asked: unknown[] = [];
+describe('cluster suite: configuration, adapter errors and reports', () => {
+  test("passes the adapter's declared quorums to the nodes and the checker", async () => {
+    const requested: unknown[] = [];
     const module = nodeModule('right');
     const quorums = { kind: 'flexible', phase1: 2, phase2: 2 } as const;
     const report = await drive(
       {
         ...module,
         quorums,
-        createNode: (init) => (asked.push(init.quorums), module.createNode(init)),
+        createNode: (init) => (requested.push(init.quorums), module.createNode(init)),
       },
       { schedules: 5, runs: 5 },
     );
     expect(report).toMatchObject({ verdict: 'conforms', tested: true });
-    expect(asked[0]).toEqual(quorums);
+    expect(requested[0]).toEqual(quorums);
   });
 
-  test('quorums that so many nodes cannot have are refused, with the option that helps', async () => {
+  test('rejects quorums that are impossible for the cluster size and suggests --nodes', async () => {
     const quorums = { kind: 'flexible', phase1: 4, phase2: 2 } as const;
     await expect(drive({ ...nodeModule('right'), quorums })).rejects.toMatchObject({
       code: 'ADAPTER_INVALID_ANSWER',
       message: expect.stringMatching(/a cluster of 3 nodes cannot have: .*phase1.*got 4/),
       hint: expect.stringContaining('--nodes'),
     });
-    // These nodes go by majorities, whatever is declared.
+    // These nodes use majorities regardless of the declared quorums.
     expect(
       await drive(
         { ...nodeModule('right'), quorums: { ...quorums, phase1: 3 } },
@@ -453,11 +458,11 @@ describe('cluster suite: other nodes', () => {
     ).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'accept-has-quorum' }] });
   });
 
-  test.runIf(SLOW)(
-    'a node that counts a vote of its own which it never reports is told to report it',
+  test.runIf(RUN_SLOW_TESTS)(
+    'advises a node that counts its own unreported vote to report it',
     async () => {
       const module = nodeModule('right');
-      const silent = (effects: Effects): Effects =>
+      const dropAcceptedEvents = (effects: Effects): Effects =>
         effects === undefined || 'skip' in effects
           ? effects
           : {
@@ -470,7 +475,7 @@ describe('cluster suite: other nodes', () => {
           propose: (value) => node.propose(value),
           deliver: async (message, from) =>
             from === init.node
-              ? silent(await node.deliver(message, from))
+              ? dropAcceptedEvents(await node.deliver(message, from))
               : node.deliver(message, from),
           fire: (timer) => node.fire!(timer),
           state: () => node.state!(),
@@ -487,8 +492,8 @@ describe('cluster suite: other nodes', () => {
     },
   );
 
-  test('a node that dies leaves the schedule behind that it died of', async () => {
-    const dying = (): NodeModule => {
+  test("attaches the schedule that caused a node's failure to the error", async () => {
+    const throwingModule = (): NodeModule => {
       const module = nodeModule('right');
       const createNode: NodeModule['createNode'] = async (init) => {
         const node = await module.createNode(init);
@@ -503,7 +508,7 @@ describe('cluster suite: other nodes', () => {
       };
       return { ...module, capabilities: { crash: true }, createNode };
     };
-    const failure = (await drive(dying()).catch((error: unknown) => error)) as NodeFailure;
+    const failure = (await drive(throwingModule()).catch((error: unknown) => error)) as NodeFailure;
     expect(failure).toMatchObject({
       name: 'DriverError',
       code: 'ADAPTER_ERROR',
@@ -513,30 +518,33 @@ describe('cluster suite: other nodes', () => {
       do: 'deliver',
       message: { kind: 'accepted' },
     });
-    await expect(drive(dying(), { replay: failure.schedule })).rejects.toMatchObject({
+    await expect(drive(throwingModule(), { replay: failure.schedule })).rejects.toMatchObject({
       code: 'ADAPTER_ERROR',
       message: expect.stringContaining('index out of range'),
     });
   });
 
-  test.runIf(SLOW)('messages are the same in whatever order their fields come', async () => {
+  test.runIf(RUN_SLOW_TESTS)('treats messages as equal regardless of field order', async () => {
     const module = nodeModule('never-retries');
     let calls = 0;
-    const turned = (message: unknown): unknown =>
+    const reorderFields = (message: unknown): unknown =>
       ++calls % 2 === 0 ? message : Object.fromEntries(Object.entries(message as object).reverse());
-    const turning = (effects: Effects): Effects =>
+    const reorderMessages = (effects: Effects): Effects =>
       effects === undefined || 'skip' in effects
         ? effects
         : {
             ...effects,
-            out: (effects.out ?? []).map(({ to, message }) => ({ to, message: turned(message) })),
+            out: (effects.out ?? []).map(({ to, message }) => ({
+              to,
+              message: reorderFields(message),
+            })),
           };
     const createNode: NodeModule['createNode'] = async (init) => {
       const node = await module.createNode(init);
       return {
-        propose: async (value) => turning(await node.propose(value)),
-        deliver: async (message, from) => turning(await node.deliver(message, from)),
-        fire: async (timer) => turning(await node.fire!(timer)),
+        propose: async (value) => reorderMessages(await node.propose(value)),
+        deliver: async (message, from) => reorderMessages(await node.deliver(message, from)),
+        fire: async (timer) => reorderMessages(await node.fire!(timer)),
         state: () => node.state!(),
       };
     };
@@ -545,13 +553,19 @@ describe('cluster suite: other nodes', () => {
     expect(report.findings[0]).not.toHaveProperty('differs');
   });
 
-  const node = (parts: Partial<LocalNode>): NodeModule => ({
-    createNode: () => ({ propose: () => undefined, deliver: () => undefined, ...parts }),
+  const node = (overrides: Partial<LocalNode>): NodeModule => ({
+    createNode: () => ({ propose: () => undefined, deliver: () => undefined, ...overrides }),
   });
 
-  test('where nobody knows what a broken rule can cost, the limit is named, and the options that help', async () => {
-    const hasty = ({ node: me, nodes }: { node: string; nodes: readonly string[] }) => {
-      const ballot = 1 + nodes.indexOf(me);
+  test('names the limit and the options that help if the safety impact is unknown', async () => {
+    const createNodeWithoutPhase1 = ({
+      node: nodeId,
+      nodes,
+    }: {
+      node: string;
+      nodes: readonly string[];
+    }) => {
+      const ballot = 1 + nodes.indexOf(nodeId);
       return {
         deliver: () => undefined,
         propose: (value: unknown) => ({
@@ -563,7 +577,7 @@ describe('cluster suite: other nodes', () => {
       };
     };
     const report = await drive(
-      { complete: ['prepare', 'promise', 'accept'], createNode: hasty },
+      { complete: ['prepare', 'promise', 'accept'], createNode: createNodeWithoutPhase1 },
       { nodes: 7, schedules: 1, runs: 0 },
     );
     expect(report).toMatchObject({
@@ -574,7 +588,7 @@ describe('cluster suite: other nodes', () => {
     expect(report.next.join()).toContain('--nodes 3');
   });
 
-  test('nodes that report nothing: nothing was tested', async () => {
+  test('reports nodes without any events as not tested', async () => {
     expect(await drive(node({}))).toMatchObject({
       verdict: 'inconclusive',
       tested: false,
@@ -582,7 +596,7 @@ describe('cluster suite: other nodes', () => {
     });
   });
 
-  test('what a node does not expect is an assumption', async () => {
+  test('lists inputs that a node skips as assumptions', async () => {
     const report = await drive(node({ propose: () => ({ skip: { reason: 'no leader yet' } }) }), {
       schedules: 2,
       runs: 2,
@@ -592,22 +606,26 @@ describe('cluster suite: other nodes', () => {
     ]);
   });
 
-  test('a log of decisions: two values in a slot break agreement there', async () => {
-    const log = (value: (asked: unknown, at: string) => unknown): NodeModule => ({
+  test('finds two decided values in one slot of a replicated log', async () => {
+    const replicatedLogModule = (
+      value: (requested: unknown, nodeId: string) => unknown,
+    ): NodeModule => ({
       profiles: ['multi'],
       complete: ['decided'],
-      createNode: ({ node: at }) => ({
-        propose: (asked) => ({ events: [{ kind: 'decided', slot: 4, value: value(asked, at) }] }),
+      createNode: ({ node: nodeId }) => ({
+        propose: (requested) => ({
+          events: [{ kind: 'decided', slot: 4, value: value(requested, nodeId) }],
+        }),
         deliver: () => undefined,
       }),
     });
     expect(
       await drive(
-        log(() => 'x'),
+        replicatedLogModule(() => 'x'),
         { values: 1, proposals: 2, schedules: 0, runs: 20, quietSteps: 0 },
       ),
     ).toMatchObject({ verdict: 'conforms', tested: true });
-    const report = await drive(log((asked) => asked));
+    const report = await drive(replicatedLogModule((requested) => requested));
     expect(report).toMatchObject({
       verdict: 'unsafe',
       findings: [
@@ -682,15 +700,15 @@ describe('cluster suite: other nodes', () => {
       'ADAPTER_FLOOD',
       /events in one run/,
     ],
-  ])('%s is a fault of the adapter', async (_, parts, code, message) => {
-    await expect(drive(node(parts))).rejects.toMatchObject({
+  ])('reports %s as an adapter error', async (_, overrides, code, message) => {
+    await expect(drive(node(overrides))).rejects.toMatchObject({
       name: 'DriverError',
       code,
       message: expect.stringMatching(message),
     });
   });
 
-  test('the report for people: verdict, numbered schedule with events, the blame of the checker, bounds', async () => {
+  test("the text report has the verdict, the numbered schedule with events, the checker's explanation and the bounds", async () => {
     const text = describeClusterReport(await drive(nodeModule('own-value'))).join('\n');
     expect(text).toMatch(
       /^unsafe: a node that is wrong: own-value \(TypeScript\): a node of a cluster of 3 breaks accept-takes-highest-vote, and this can cost agreement\n/,
@@ -703,7 +721,7 @@ describe('cluster suite: other nodes', () => {
     expect(text).toMatch(/Other schedules, and longer ones, were not run/);
   });
 
-  test('every bug has a test above', () => {
+  test('the list of node bugs matches those that the tests cover', () => {
     expect([...NODE_BUGS].sort()).toEqual(
       [
         'right',

@@ -1,10 +1,12 @@
 /**
- * The cluster suite looks for a schedule by which a cluster goes wrong: those that depart little from order, all of them; then ballots
- * that get half-way, one after the other; then random ones, shrunk; after each a quiet phase. What the nodes say that they did is judged
- * by the trace checker. Effects are those of the nodes; the result is a report.
+ * The cluster suite: searches for a schedule that makes a cluster fail. It runs delay-bounded
+ * schedules exhaustively, then scripted schedules, then random ones. The trace checker checks the
+ * events that nodes report, and systematic and random runs end with a liveness phase.
  *
- * In this folder systematic.ts has the first kind, half-way.ts the second (overtaken.ts, around-ten.ts, contested.ts and odd-values.ts a few more each), and random.ts the third, with phases.ts (what is likely when)
- * and situations.ts (where to begin). failures.ts says in which way a run is wrong, shorten.ts makes it short, report.ts tells of it. drive.ts starts the nodes.
+ * In this folder, systematic.ts has the delay-bounded search, and partial-ballots.ts and its
+ * neighbours have the scripts. random.ts runs random schedules, using phases.ts for action weights
+ * and state-archive.ts for start states. failures.ts classifies failing runs, shorten.ts shrinks
+ * them and report.ts builds the report. drive.ts starts the nodes.
  */
 import { VERDICTS } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/types/result.js';
@@ -41,7 +43,7 @@ import {
   failureOf,
 } from './failures.js';
 
-/** A node, or its adapter, failed, and this is what had been done to the cluster. */
+/** A failure of a node or its adapter, with the schedule that led to it. */
 export class NodeFailure extends DriverError {
   constructor(
     { code, message, command, stderr, hint }: DriverError,
@@ -51,59 +53,64 @@ export class NodeFailure extends DriverError {
   }
 }
 
-/** Runs the suite. Throws NodeFailure if a node, or its adapter, fails; closes nothing. */
+/** Runs the suite. Throws NodeFailure if a node or its adapter fails. Does not close the hosts. */
 export async function clusterSuite(
   hosts: Hosts,
   disks: Disks,
   options: Partial<ClusterOptions> = {},
   progress: (text: string) => void = () => undefined,
 ): Promise<ClusterReport> {
-  const lab = new Lab(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
+  const harness = new Lab(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
   try {
-    return await new Suite(lab, progress).run();
+    return await new ClusterSuite(harness, progress).run();
   } catch (error) {
-    throw error instanceof DriverError ? new NodeFailure(error, lab.latestSchedule) : error;
+    throw error instanceof DriverError ? new NodeFailure(error, harness.latestSchedule) : error;
   }
 }
 
-/** Runs one schedule, as it is. Throws DriverError. */
+/** Replays one schedule without shrinking it. Throws DriverError. */
 export async function replaySchedule(
   hosts: Hosts,
   disks: Disks,
   schedule: Schedule,
   options: Partial<ClusterOptions> = {},
 ): Promise<ClusterReport> {
-  const lab = new Lab(hosts, disks, {
+  const harness = new Lab(hosts, disks, {
     ...CLUSTER_DEFAULTS,
     ...options,
     nodes: schedule.nodes,
     seed: schedule.seed,
   });
-  const ran = await lab.run(schedule.actions, 'none');
-  const failure = failureOf(ran);
-  const shown =
-    failure === null ? [] : [{ failure, ran, result: judgedAs(lab, failure, ran), differs: null }];
+  const run = await harness.run(schedule.actions, 'none');
+  const failure = failureOf(run);
+  const failures =
+    failure === null
+      ? []
+      : [{ failure, ran: run, result: analyzeRun(harness, failure, run), differs: null }];
   return composeReport({
-    lab,
+    lab: harness,
     explored: { systematic: null, halfWay: null, random: null },
-    shown,
-    replayed: { schedule, ran },
+    shown: failures,
+    replayed: { schedule, ran: run },
   });
 }
 
-/** So many runs that cost nothing as they are are made short. */
-const MAX_SHORTENED = 8;
+/**
+ * The maximum number of runs without a safety impact that are shrunk in case a shorter one has an
+ * impact.
+ */
+const MAX_SPECULATIVE_SHRINKS = 8;
 
-class Suite {
+class ClusterSuite {
   private readonly shown: Shown[] = [];
-  /** The shortest runs that are wrong and do not end the search. */
+  /** The shortest run of each kind of failure that does not end the search. */
   private stuck: Ran | null = null;
   private deviating: Ran | null = null;
   private harmless: Ran | null = null;
   private unclear: Ran | null = null;
 
   private readonly judge: Judge;
-  /** Rules, and places, of which a run was made short. */
+  /** The rules and violation signatures for which a run has been shrunk. */
   private readonly shortened = new Set<string>();
 
   constructor(
@@ -118,12 +125,12 @@ class Suite {
     const systematic = this.isSettled ? null : await this.runSystematic();
     const halfWay = this.isSettled ? null : await this.runHalfWay();
     const random = this.isSettled ? null : await this.runRandom();
-    // Last, for what the others find is shorter.
+    // These scripts come last because the other searches find shorter schedules.
     for (const runs of [overtaken, aroundTen, contested, answeredLate])
       await this.lookAtAll(runs(this.lab));
     if (!this.isSettled) {
-      const broken = this.unclear ?? this.harmless;
-      if (broken !== null) await this.show(broken);
+      const violatingRun = this.unclear ?? this.harmless;
+      if (violatingRun !== null) await this.show(violatingRun);
       if (this.stuck !== null) await this.show(this.stuck);
       if (this.shown.length === 0 && this.deviating !== null) await this.show(this.deviating);
     }
@@ -131,7 +138,7 @@ class Suite {
     return composeReport({
       lab: this.lab,
       explored: { systematic, halfWay, random, values },
-      shown: worstFirst(this.shown),
+      shown: sortBySeverity(this.shown),
     });
   }
 
@@ -147,15 +154,18 @@ class Suite {
     }
   }
 
-  /** After all else: nodes may fail at a value that they were not made for, and nothing can be run then. */
+  /**
+   * Tests the edge-case values. This runs last, because a node may fail on such a value and nothing
+   * can run after that.
+   */
   private async runOddValues(): Promise<OddValues> {
     const asked: unknown[] = [];
     for (const value of oddValuesFor(this.lab)) {
       if (this.isSettled || this.lab.options.isLate()) break;
       try {
         await this.lookAtAll(takenOver(this.lab, value));
-        const broken = this.unclear ?? this.harmless;
-        if (this.shown.length === 0 && broken !== null) await this.show(broken);
+        const violatingRun = this.unclear ?? this.harmless;
+        if (this.shown.length === 0 && violatingRun !== null) await this.show(violatingRun);
       } catch (error) {
         if (!(error instanceof DriverError)) throw error;
         return { asked, failed: { value, why: error.message.split('\n')[0]! } };
@@ -167,162 +177,190 @@ class Suite {
 
   private async runSystematic(): Promise<SystematicResult> {
     const systematic = new Systematic(this.lab);
-    for await (const ran of systematic.runs(this.progress)) {
-      await this.look(ran);
+    for await (const run of systematic.runs(this.progress)) {
+      await this.look(run);
       if (this.isSettled) break;
     }
     return systematic.result;
   }
 
   private async runHalfWay(): Promise<number> {
-    let done = 0;
-    for await (const ran of ballotsHalfWay(this.lab)) {
-      this.progress(`${++done} schedules of ballots that get half-way`);
-      await this.look(ran);
+    let runCount = 0;
+    for await (const run of ballotsHalfWay(this.lab)) {
+      this.progress(`${++runCount} schedules of ballots that get half-way`);
+      await this.look(run);
       if (this.isSettled) break;
     }
-    return done;
+    return runCount;
   }
 
   private async runRandom(): Promise<number> {
     const { runs, seed, isLate } = this.lab.options;
-    let done = 0;
-    for (let round = 0; done < runs && !this.isSettled && !isLate(); round++) {
-      const isWrong = async (ran: Ran): Promise<boolean> => {
-        if (this.isWrong(ran)) return true;
-        await this.lookAtShorter(ran);
+    let runCount = 0;
+    for (let round = 0; runCount < runs && !this.isSettled && !isLate(); round++) {
+      const isWrong = async (run: Ran): Promise<boolean> => {
+        if (this.isWrong(run)) return true;
+        await this.lookAtShorter(run);
         return false;
       };
-      const searching = {
+      const callbacks = {
         isWrong,
         isOver: () => this.isSettled,
-        isStillWrong: (first: Ran, ran: Ran) => isWrongAs(first, failureOf(first)!, ran),
+        isStillWrong: (first: Ran, run: Ran) => isWrongAs(first, failureOf(first)!, run),
         progress: this.progress,
       };
       const {
-        runs: more,
+        runs: batchRuns,
         first,
         wrong,
-      } = await runRandom(this.lab, { seed: seed + round, runs: runs - done }, searching);
-      done += more;
+      } = await runRandom(this.lab, { seed: seed + round, runs: runs - runCount }, callbacks);
+      runCount += batchRuns;
       if (first !== null) await this.show(first, wrong ?? first);
     }
-    return done;
+    return runCount;
   }
 
-  /** Shows the run if it ends the search, or one like it. */
-  private async look(ran: Ran): Promise<void> {
-    await (this.isWrong(ran) ? this.show(ran) : this.lookAtShorter(ran));
+  /** Reports the run if it is unsafe; otherwise checks whether a shrunk version is. */
+  private async look(run: Ran): Promise<void> {
+    await (this.isWrong(run) ? this.show(run) : this.lookAtShorter(run));
   }
 
-  /** Where a rule was broken at little cost, the shortest run that breaks it may cost more: less has been decided by then. */
-  private async lookAtShorter(ran: Ran): Promise<void> {
-    const { broken } = ran.cluster.journal;
-    if (failureOf(ran) !== 'safety' || broken === undefined) return;
-    const place = placeOf(ran.cluster.journal);
-    const aims = new Map([
-      [broken.rule, (other: Ran) => isWrongAs(ran, 'safety', other)],
+  /**
+   * Shrinks a run whose violation has no known impact. The shorter run may be unsafe, because less
+   * has been decided by then.
+   */
+  private async lookAtShorter(run: Ran): Promise<void> {
+    const { broken } = run.cluster.journal;
+    if (failureOf(run) !== 'safety' || broken === undefined) return;
+    const signature = placeOf(run.cluster.journal);
+    const shrinkTargets = new Map([
+      [broken.rule, (candidate: Ran) => isWrongAs(run, 'safety', candidate)],
       [
-        place,
+        signature,
         ({ cluster: { journal } }: Ran) =>
-          journal.broken !== undefined && placeOf(journal) === place,
+          journal.broken !== undefined && placeOf(journal) === signature,
       ],
     ]);
-    for (const [name, isSame] of aims) {
-      if (this.isSettled || this.shortened.has(name) || this.shortened.size >= MAX_SHORTENED)
+    for (const [name, isSame] of shrinkTargets) {
+      if (
+        this.isSettled ||
+        this.shortened.has(name) ||
+        this.shortened.size >= MAX_SPECULATIVE_SHRINKS
+      )
         continue;
       this.shortened.add(name);
-      const short = await this.shorter(ran, 'safety', isSame);
-      if (this.isUnsafe(short)) await this.show(short);
+      const shrunkRun = await this.shorter(run, 'safety', isSame);
+      if (this.isUnsafe(shrunkRun)) await this.show(shrunkRun);
     }
   }
 
-  /** Notes what is not grave enough to end the search. */
-  private isWrong(ran: Ran): boolean {
-    const failure = failureOf(ran);
+  /** Returns true if the run is unsafe. Otherwise remembers it if it has a lesser failure. */
+  private isWrong(run: Ran): boolean {
+    const failure = failureOf(run);
     if (failure === 'consensus') return true;
     if (failure === 'safety') {
-      const cost = this.judge.costOf(ran);
-      if (cost === 'unsafe') return true;
-      if (cost === 'inconclusive') this.unclear = shorterOf(this.unclear, ran);
-      else this.harmless = shorterOf(this.harmless, ran);
+      const impact = this.judge.costOf(run);
+      if (impact === 'unsafe') return true;
+      if (impact === 'inconclusive') this.unclear = shorterOf(this.unclear, run);
+      else this.harmless = shorterOf(this.harmless, run);
     }
-    if (failure === 'stuck') this.stuck = shorterOf(this.stuck, ran);
-    if (failure === 'deviation') this.deviating = shorterOf(this.deviating, ran);
+    if (failure === 'stuck') this.stuck = shorterOf(this.stuck, run);
+    if (failure === 'deviation') this.deviating = shorterOf(this.deviating, run);
     return false;
   }
 
-  /** `smaller`: the same run, perhaps made smaller already. */
-  private async show(ran: Ran, smaller = ran): Promise<void> {
+  /**
+   * Shrinks a failing run, reruns it twice and adds it to the report. `preShrunkRun` is a version
+   * that fast-check has already shrunk.
+   */
+  private async show(run: Ran, preShrunkRun = run): Promise<void> {
     const { lab } = this;
-    const { failure, actions } = await this.short(ran, smaller);
-    const goal = goalOf(failure);
-    const [first, second] = [await lab.run(actions, goal), await lab.run(actions, goal)];
-    const isShown = isWrongAs(ran, failure, first) && first.failed === null;
-    const differs = isShown
-      ? differenceOf(first, second)
+    const { failure, actions } = await this.short(run, preShrunkRun);
+    const stopCondition = stopConditionFor(failure);
+    const [firstRerun, secondRerun] = [
+      await lab.run(actions, stopCondition),
+      await lab.run(actions, stopCondition),
+    ];
+    const isReproduced = isWrongAs(run, failure, firstRerun) && firstRerun.failed === null;
+    const differs = isReproduced
+      ? differenceOf(firstRerun, secondRerun)
       : 'the schedule was run again, and did not go wrong';
-    // What was seen once was seen, be it never again.
-    const seen = isShown ? first : ran;
-    this.shown.push({ failure, ran: seen, result: judgedAs(lab, failure, seen), differs });
+    // If the failure does not recur, report the original run.
+    const reportedRun = isReproduced ? firstRerun : run;
+    this.shown.push({
+      failure,
+      ran: reportedRun,
+      result: analyzeRun(lab, failure, reportedRun),
+      differs,
+    });
   }
 
-  /** The first broken rule, if it is enough to cost agreement, is told in less than a run to two values. */
+  /**
+   * Shrinks a failing run. If its first rule violation alone is unsafe, prefers that, since it is
+   * shorter than a run to two decided values.
+   */
   private async short(
-    ran: Ran,
-    smaller: Ran,
+    run: Ran,
+    preShrunkRun: Ran,
   ): Promise<{ readonly failure: Failure; readonly actions: readonly NodeAction[] }> {
-    const failure = failureOf(ran)!;
-    const { broken, split } = smaller.cluster.journal;
+    const failure = failureOf(run)!;
+    const { broken, split } = preShrunkRun.cluster.journal;
     if (broken !== undefined && broken !== split) {
-      const short = await this.shorter(smaller, 'safety');
-      if (this.isUnsafe(await this.lab.run(short.actions, 'rule')))
-        return { failure: 'safety', actions: short.actions };
-      // To ask at every step takes long, and is seldom needed.
-      if (failure === 'safety' && this.isUnsafe(smaller))
+      const shrunkRun = await this.shorter(preShrunkRun, 'safety');
+      if (this.isUnsafe(await this.lab.run(shrunkRun.actions, 'rule')))
+        return { failure: 'safety', actions: shrunkRun.actions };
+      // Searching for the impact at every shrink step is slow, so do it only if plain shrinking
+      // lost the impact.
+      if (failure === 'safety' && this.isUnsafe(preShrunkRun))
         return {
           failure,
           actions: (
             await this.shorter(
-              smaller,
+              preShrunkRun,
               failure,
-              (other) => isWrongAs(ran, failure, other) && this.isUnsafe(other),
+              (candidate) => isWrongAs(run, failure, candidate) && this.isUnsafe(candidate),
             )
           ).actions,
         };
     }
-    return { failure, actions: (await this.shorter(smaller, failure)).actions };
+    return { failure, actions: (await this.shorter(preShrunkRun, failure)).actions };
   }
 
   private shorter(
-    ran: Ran,
-    as: Failure,
-    isSame = (other: Ran): boolean => isWrongAs(ran, as, other),
+    run: Ran,
+    failureKind: Failure,
+    isSame = (candidate: Ran): boolean => isWrongAs(run, failureKind, candidate),
   ): Promise<Ran> {
     return shorten(
       this.lab,
-      upToFinding(ran, as),
-      { goal: goalOf(as), isSame, progress: this.progress },
+      upToFinding(run, failureKind),
+      { goal: stopConditionFor(failureKind), isSame, progress: this.progress },
       this.lab.options.shrinkRuns,
     );
   }
 
-  /** With everybody correct after the first broken rule. */
+  /**
+   * Returns true if the run's violation can break agreement even if all nodes behave correctly
+   * afterwards.
+   */
   private isUnsafe({ cluster: { journal } }: Ran): boolean {
     return journal.broken !== undefined && costNow(journal, this.lab.options) === 'unsafe';
   }
 }
 
-/** Where consensus is broken, nothing more can be lost. */
-const judgedAs = ({ options }: Lab, failure: Failure, { cluster: { journal } }: Ran): CheckResult =>
-  journal.judged(options, failure === 'consensus' ? 0 : undefined);
+/** Checks the run for the report. A consensus violation needs no impact search. */
+const analyzeRun = (
+  { options }: Lab,
+  failure: Failure,
+  { cluster: { journal } }: Ran,
+): CheckResult => journal.judged(options, failure === 'consensus' ? 0 : undefined);
 
-const goalOf = (failure: Failure): Goal => (failure === 'safety' ? 'rule' : 'consensus');
+const stopConditionFor = (failure: Failure): Goal => (failure === 'safety' ? 'rule' : 'consensus');
 
-const worstFirst = (shown: readonly Shown[]): Shown[] =>
-  [...shown].sort(
-    (one, other) => VERDICTS.indexOf(one.result.verdict) - VERDICTS.indexOf(other.result.verdict),
+const sortBySeverity = (failures: readonly Shown[]): Shown[] =>
+  [...failures].sort(
+    (a, b) => VERDICTS.indexOf(a.result.verdict) - VERDICTS.indexOf(b.result.verdict),
   );
 
-const shorterOf = (one: Ran | null, other: Ran): Ran =>
-  one === null || other.actions.length < one.actions.length ? other : one;
+const shorterOf = (current: Ran | null, candidate: Ran): Ran =>
+  current === null || candidate.actions.length < current.actions.length ? candidate : current;

@@ -1,46 +1,58 @@
-/** Makes a wrong schedule short: leaves out every action without which it is wrong in the same way. */
+/**
+ * Shrinks a failing schedule by delta debugging. It does not use the minimizer in src/base, because
+ * each attempt is asynchronous and the budget counts runs, not items.
+ */
 import type { Goal } from '../cluster/journal.js';
 import type { Lab, Ran } from '../cluster/lab.js';
 import type { NodeAction } from '../cluster/schedule.js';
 
-/** What a shorter schedule must still show. */
+/** The failure that a shrunk schedule must preserve, and when its runs stop. */
 export interface Aim {
   readonly goal: Goal;
-  readonly isSame: (ran: Ran) => boolean;
+  readonly isSame: (run: Ran) => boolean;
   readonly progress: (text: string) => void;
 }
 
 /**
- * Leaves out ever smaller pieces, from the end on, and at last single actions; what can then not be done is left out as well.
- * Runs end at the goal; `isSame` says whether one is wrong in the same way. At most `budget` runs. Returns the shortest run found.
+ * Removes chunks of halving size, from the end backwards and down to single actions, while
+ * `hasSameFailure` holds. Actions that become impossible are removed too. Uses at most `maxRuns`
+ * runs and returns the shortest failing one.
  */
 export async function shorten(
-  lab: Lab,
-  ran: Ran,
+  harness: Lab,
+  run: Ran,
   { goal, isSame, progress }: Aim,
-  budget: number,
+  maxRuns: number,
 ): Promise<Ran> {
-  let best = ran;
-  let left = budget;
-  const tryOut = async (actions: readonly NodeAction[]): Promise<boolean> => {
-    left = lab.options.isLate() ? 0 : left - 1;
-    progress(`making the schedule short: ${budget - left} runs`);
-    const next = await lab.run(actions, goal, true);
-    if (!isSame(next) || next.actions.length >= best.actions.length) return false;
-    best = next;
+  let shortestRun = run;
+  let remainingRuns = maxRuns;
+  const tryActions = async (actions: readonly NodeAction[]): Promise<boolean> => {
+    remainingRuns = harness.options.isLate() ? 0 : remainingRuns - 1;
+    progress(`making the schedule short: ${maxRuns - remainingRuns} runs`);
+    const candidateRun = await harness.run(actions, goal, true);
+    if (!isSame(candidateRun) || candidateRun.actions.length >= shortestRun.actions.length)
+      return false;
+    shortestRun = candidateRun;
     return true;
   };
-  for (let size = Math.max(1, best.actions.length >> 1); left > 0; size = Math.max(1, size >> 1)) {
-    let dropped = false;
+  for (
+    let chunkSize = Math.max(1, shortestRun.actions.length >> 1);
+    remainingRuns > 0;
+    chunkSize = Math.max(1, chunkSize >> 1)
+  ) {
+    let hasRemovedChunk = false;
     for (
-      let at = best.actions.length - size;
-      at > -size && left > 0;
-      at = Math.min(at, best.actions.length) - size
+      let chunkStart = shortestRun.actions.length - chunkSize;
+      chunkStart > -chunkSize && remainingRuns > 0;
+      chunkStart = Math.min(chunkStart, shortestRun.actions.length) - chunkSize
     ) {
-      const without = [...best.actions.slice(0, Math.max(0, at)), ...best.actions.slice(at + size)];
-      if (await tryOut(without)) dropped = true;
+      const remainingActions = [
+        ...shortestRun.actions.slice(0, Math.max(0, chunkStart)),
+        ...shortestRun.actions.slice(chunkStart + chunkSize),
+      ];
+      if (await tryActions(remainingActions)) hasRemovedChunk = true;
     }
-    if (size === 1 && !dropped) break;
+    if (chunkSize === 1 && !hasRemovedChunk) break;
   }
-  return best;
+  return shortestRun;
 }

@@ -1,47 +1,54 @@
 /**
- * Situations that random runs were in, so that others begin where few have been (first return, then explore: Ecoffet et al., Nature
- * 2021). A situation is what nodes told last, of each kind of event, with ballots numbered as they turn up.
+ * An archive of the abstract states that random runs have reached, so that later runs can start
+ * from rarely visited ones (Ecoffet et al., First return, then explore, Nature 2021). An abstract
+ * state is each node's latest event of each kind, with ballots numbered in order of appearance.
  */
 import type { Cluster } from '../cluster/cluster.js';
 import type { NodeAction } from '../cluster/schedule.js';
 
-interface Situation {
-  /** The shortest way there that is known. */
+interface ArchivedState {
+  /** The shortest known schedule that reaches the state. */
   way: readonly NodeAction[];
-  /** Different ballots that nodes spoke of. */
+  /** The number of distinct ballots that nodes have mentioned. */
   readonly ballots: number;
-  /** Different values that leaders proposed, and that nodes voted for or decided, in the slot with most: where there is one only, nobody can disagree. */
+  /**
+   * The number of distinct proposed values plus that of voted or decided values, each in the slot
+   * with the most. Disagreement needs more than one value.
+   */
   readonly values: number;
-  /** A rule of safety was broken on the way: from here on two values may be near. */
+  /** True if a safety rule was violated on the way here, so a disagreement may be near. */
   readonly isWrong: boolean;
-  /** Runs that were there, and runs that began there. */
+  /** The number of runs that passed through the state. `starts` counts those that began there. */
   visits: number;
   starts: number;
 }
 
-/** What does not tell how far nodes have come. */
-const BESIDE = new Set(['propose', 'crash', 'restart', 'nack', 'prepare']);
+/** Event kinds that say nothing about progress and are left out of the abstract state. */
+const IGNORED_EVENT_KINDS = new Set(['propose', 'crash', 'restart', 'nack', 'prepare']);
 
 export class Situations {
-  private readonly known = new Map<string, Situation>();
-  /** The ways that were taken, by the number that led to them. */
+  private readonly known = new Map<string, ArchivedState>();
+  /** The schedule that each selector has chosen, so that shrinking can repeat the choice. */
   private readonly taken = new Map<number, readonly NodeAction[]>();
   private frozen = false;
 
-  /** From now on the same number leads to the same situation: for runs that are to be like another one. */
+  /** Stops all updates, so that a selector keeps choosing the same state while a run is shrunk. */
   freeze(): void {
     this.frozen = true;
   }
 
-  /** The cluster is here now; `visited`: where this run has been. */
-  note(cluster: Cluster, trail: Trail, visited: Set<string>): void {
+  /**
+   * Records the cluster's current state. `visitedKeys` holds the states that this run has already
+   * visited.
+   */
+  note(cluster: Cluster, tracker: Trail, visitedKeys: Set<string>): void {
     if (this.frozen || cluster.journal.split !== undefined) return;
-    const now = trail.follow(cluster);
-    if (now === null || visited.has(now.text)) return;
-    const { text, ballots, values } = now;
-    visited.add(text);
-    const before = this.known.get(text);
-    if (before === undefined)
+    const current = tracker.follow(cluster);
+    if (current === null || visitedKeys.has(current.text)) return;
+    const { text, ballots, values } = current;
+    visitedKeys.add(text);
+    const archived = this.known.get(text);
+    if (archived === undefined)
       this.known.set(text, {
         way: [...cluster.performed],
         ballots,
@@ -51,37 +58,43 @@ export class Situations {
         starts: 0,
       });
     else {
-      before.visits++;
-      if (cluster.performed.length < before.way.length) before.way = [...cluster.performed];
+      archived.visits++;
+      if (cluster.performed.length < archived.way.length) archived.way = [...cluster.performed];
     }
   }
 
-  /** The way to a situation; those that few runs were in, or began in, most likely. `lot`: from 0 to 1. */
-  wayTo(lot: number): readonly NodeAction[] {
-    const way = this.taken.get(lot) ?? this.rare(lot)?.way ?? [];
-    if (!this.frozen) this.taken.set(lot, way);
-    return way;
+  /**
+   * Returns the schedule to a state, favouring states that few runs have visited or started from.
+   * `selector` is between 0 and 1.
+   */
+  wayTo(selector: number): readonly NodeAction[] {
+    const schedule = this.taken.get(selector) ?? this.rare(selector)?.way ?? [];
+    if (!this.frozen) this.taken.set(selector, schedule);
+    return schedule;
   }
 
-  private rare(lot: number): Situation | undefined {
-    const all = [...this.known.values()];
-    const weights = all.map(weightOf);
-    let left = lot * weights.reduce((sum, weight) => sum + weight, 0);
-    const found = all[weights.findIndex((weight) => (left -= weight) < 0)];
-    if (found !== undefined && !this.frozen) found.starts++;
-    return found;
+  private rare(selector: number): ArchivedState | undefined {
+    const states = [...this.known.values()];
+    const weights = states.map(weightOf);
+    let remainingWeight = selector * weights.reduce((sum, weight) => sum + weight, 0);
+    const selectedState = states[weights.findIndex((weight) => (remainingWeight -= weight) < 0)];
+    if (selectedState !== undefined && !this.frozen) selectedState.starts++;
+    return selectedState;
   }
 }
 
-/** So much likelier are situations in which a rule has been broken. */
-const WRONG = 8;
+/** The weight factor for states in which a rule has been violated. */
+const VIOLATION_WEIGHT = 8;
 
-/** Ballots beyond the third bring more of the same; values, what a cluster can disagree about. */
-const weightOf = ({ visits, starts, ballots, values, isWrong, way }: Situation): number =>
-  ((isWrong ? WRONG : 1) * 8 ** Math.min(values, 4)) /
+/**
+ * Returns a state's selection weight. It grows with the number of values, and falls with visits,
+ * path length and ballots beyond the third.
+ */
+const weightOf = ({ visits, starts, ballots, values, isWrong, way }: ArchivedState): number =>
+  ((isWrong ? VIOLATION_WEIGHT : 1) * 8 ** Math.min(values, 4)) /
   (Math.sqrt(visits) * (1 + starts) * 3 ** Math.max(0, ballots - 3) * (5 + way.length));
 
-/** What nodes have told so far in one run. */
+/** Computes the abstract state of one run incrementally from its events. */
 export class Trail {
   private read = 0;
   private readonly last = new Map<string, string>();
@@ -90,32 +103,33 @@ export class Trail {
   private readonly voted = new Map<unknown, Set<string>>();
   private text = '';
 
-  /** The situation that the cluster is in now; null if it is in the one it was in before. */
+  /** Returns the cluster's current abstract state, or null if it has not changed. */
   follow({
     journal: { events },
-  }: Cluster): (Pick<Situation, 'ballots' | 'values'> & { readonly text: string }) | null {
-    const before = this.text;
+  }: Cluster): (Pick<ArchivedState, 'ballots' | 'values'> & { readonly text: string }) | null {
+    const previousKey = this.text;
     if (this.read < events.length) {
-      for (const event of events.slice(this.read)) if (!BESIDE.has(event.kind)) this.add(event);
+      for (const event of events.slice(this.read))
+        if (!IGNORED_EVENT_KINDS.has(event.kind)) this.add(event);
       this.read = events.length;
       this.text = [...this.last]
-        .map(([who, what]) => `${who} ${what}`)
+        .map(([eventKey, eventContent]) => `${eventKey} ${eventContent}`)
         .sort()
         .join('\n');
     }
-    return this.text === before
+    return this.text === previousKey
       ? null
       : {
           text: this.text,
           ballots: this.numbers.size,
-          values: most(this.asked) + most(this.voted),
+          values: largestSetSize(this.asked) + largestSetSize(this.voted),
         };
   }
 
-  private add({ at, kind, slot = null, ballot, value }: Told): void {
+  private add({ at, kind, slot = null, ballot, value }: EventFields): void {
     if (value !== undefined) {
-      const counted = kind === 'accept' ? this.asked : this.voted;
-      counted.set(slot, (counted.get(slot) ?? new Set()).add(JSON.stringify(value)));
+      const valuesBySlot = kind === 'accept' ? this.asked : this.voted;
+      valuesBySlot.set(slot, (valuesBySlot.get(slot) ?? new Set()).add(JSON.stringify(value)));
     }
     this.last.set(
       JSON.stringify([at, kind, slot]),
@@ -124,14 +138,14 @@ export class Trail {
   }
 
   private numberOf(ballot: unknown): number {
-    const text = JSON.stringify(ballot);
-    const known = this.numbers.get(text) ?? this.numbers.size + 1;
-    this.numbers.set(text, known);
-    return known;
+    const ballotKey = JSON.stringify(ballot);
+    const ballotNumber = this.numbers.get(ballotKey) ?? this.numbers.size + 1;
+    this.numbers.set(ballotKey, ballotNumber);
+    return ballotNumber;
   }
 }
 
-interface Told {
+interface EventFields {
   readonly at: string;
   readonly kind: string;
   readonly slot?: unknown;
@@ -139,5 +153,5 @@ interface Told {
   readonly value?: unknown;
 }
 
-const most = (sets: ReadonlyMap<unknown, ReadonlySet<string>>): number =>
+const largestSetSize = (sets: ReadonlyMap<unknown, ReadonlySet<string>>): number =>
   Math.max(0, ...[...sets.values()].map(({ size }) => size));

@@ -1,8 +1,12 @@
 /**
- * Schedules that depart little from delivery in order, all of them: first those without a departure, then with one, with two, ...
- * (delay-bounded scheduling, Emmi, Qadeer and Rakamarić 2011). In order: the oldest message arrives; with none on its way, who is
- * down restarts, the next client asks. Each run is from the start, so that no adapter needs snapshots; where nodes tell their state,
- * a run ends as soon as it is where another one was.
+ * Delay-bounded scheduling (Emmi, Qadeer and Rakamarić, 2011): runs all schedules with no deviation
+ * from the default order, then those with one, two and so on. In the default order the oldest
+ * message is delivered; if there is none, a crashed node restarts or the next client sends a
+ * request.
+ *
+ * Each run starts from scratch, so adapters need no snapshots. If nodes report their state, a run
+ * is pruned when it reaches a state that another run has reached. search.test.ts compares the
+ * pruned search with the unpruned one.
  */
 import { createHash } from 'node:crypto';
 import type { RandomNumbers } from '../../base/random.js';
@@ -12,45 +16,66 @@ import type { Lab, Ran } from '../cluster/lab.js';
 import type { NodeAction } from '../cluster/schedule.js';
 import { actingNode } from '../cluster/schedule.js';
 
-/** What is done at a point of a run. `delay`: the oldest message becomes the youngest. `bounce`: a crash, and a restart at once. */
-type Move =
+/**
+ * A scheduling decision. `delay` moves the oldest message to the back of the queue; `bounce` is a
+ * crash followed by an immediate restart.
+ */
+type SchedulingMove =
   | { readonly move: 'next' | 'delay' | 'drop' | 'duplicate' }
   | { readonly move: 'propose' | 'crash' | 'bounce' | 'restart'; readonly node: string }
   | { readonly move: 'fire'; readonly node: string; readonly timer: string };
 
-const NEXT: Move = { move: 'next' };
+const DEFAULT_MOVE: SchedulingMove = { move: 'next' };
 
-/** Of the processes that may be killed. Random schedules have the others. */
+/**
+ * The fraction of the kill limit that the systematic search may use. Random schedules get the rest.
+ */
 export const SHARE = 0.7;
 
-/** A run that is still to be made: up to its last move as another one, and from there on in order. */
+/**
+ * A pending run: a prefix of moves that ends in a deviation, after which the default order applies.
+ */
 interface Branch {
-  readonly moves: readonly Move[];
+  readonly moves: readonly SchedulingMove[];
   readonly departures: number;
-  /** What nodes send to themselves arrives last: where there is a quorum without its own answer, a node may not have written down what it asked. */
+  /**
+   * Delivers a node's messages to itself last. A node that reaches a quorum without its own reply
+   * may not have persisted its ballot.
+   */
   readonly selfLast: boolean;
-  /** More likely to go wrong than others: a rule of safety was broken on the way, or a node that came back is asked at once. */
+  /**
+   * True if the run is more likely to fail: a safety rule is already violated, or a node gets a
+   * request right after its restart.
+   */
   readonly isPromising: boolean;
 }
 
 export interface SystematicResult {
   readonly schedules: number;
-  /** All schedules with so many departures were run, or led where another one was; null if not even the first. */
+  /**
+   * The highest number of deviations for which all schedules were run or pruned; null if not even
+   * the default schedules were.
+   */
   readonly complete: number | null;
-  /** Whether nothing was left to do within the bounds. */
+  /** True if every schedule within the bounds was run or pruned. */
   readonly exhausted: boolean;
-  /** Runs that ended where another one was; null if nodes do not tell their state. */
+  /**
+   * The number of runs pruned at an already visited state; null if nodes do not report their state.
+   */
   readonly pruned: number | null;
 }
 
-/** Runs schedules, and gives every run to whoever asks for the next; `progress` is told before each. Throws DriverError. */
+/**
+ * The delay-bounded search. `runs` yields each finished run, calls `progress` before each one and
+ * throws DriverError.
+ */
 export class Systematic {
   private readonly queues: Branch[][];
   private readonly random: RandomNumbers;
-  private readonly visited: Visited | null;
-  /** Every other run is one of these, while there are any. */
+  private readonly visited: VisitedStates | null;
+  /** Branches that are likely to fail. Every second run takes one of them. */
   private readonly promising: Branch[] = [];
-  /** With so many departures something was left out, as it had crashes. */
+  /** The lowest number of deviations at which a schedule was skipped because of the kill limit. */
   private leftOut = Infinity;
   private done = 0;
   private level = 0;
@@ -60,7 +85,7 @@ export class Systematic {
     this.queues = Array.from({ length: options.departures + 1 }, () => []);
     this.queues[0]!.push({ moves: [], departures: 0, selfLast: false, isPromising: false });
     this.random = randomSequence(options.seed);
-    this.visited = hosts.caps.state === true ? new Visited() : null;
+    this.visited = hosts.caps.state === true ? new VisitedStates() : null;
   }
 
   get result(): SystematicResult {
@@ -84,13 +109,14 @@ export class Systematic {
       )
         this.level++;
       if (this.level > departures) return;
-      // Neighbours are much alike: if not all can be run, those that are run should differ.
-      const inOrder = this.queues[this.level]!;
+      // Pick a random branch, because neighbouring branches are similar and the budget may not
+      // cover all of them.
+      const levelQueue = this.queues[this.level]!;
       const queue =
-        this.promising.length > 0 && (this.done % 2 === 1 || inOrder.length === 0)
+        this.promising.length > 0 && (this.done % 2 === 1 || levelQueue.length === 0)
           ? this.promising
-          : inOrder;
-      const branch = takeAt(queue, below(this.random, queue.length));
+          : levelQueue;
+      const branch = swapRemove(queue, below(this.random, queue.length));
       if (
         branch.departures > 1 &&
         branch.moves.some(({ move }) => move === 'crash' || move === 'bounce') &&
@@ -102,77 +128,82 @@ export class Systematic {
       progress(
         `${++this.done} schedules with up to ${this.level} ${this.level === 1 ? 'departure' : 'departures'} from order`,
       );
-      const ran = await runBranch(this.lab, branch, this.visited, (next) =>
+      const run = await runBranch(this.lab, branch, this.visited, (next) =>
         (next.isPromising ? this.promising : this.queues[next.departures]!).push(next),
       );
-      if (ran !== null) yield ran;
+      if (run !== null) yield run;
     }
   }
 }
 
-function takeAt<T>(list: T[], place: number): T {
-  const [taken, last] = [list[place]!, list.pop()!];
-  if (place < list.length) list[place] = last;
-  return taken;
+function swapRemove<T>(list: T[], index: number): T {
+  const [removedItem, lastItem] = [list[index]!, list.pop()!];
+  if (index < list.length) list[index] = lastItem;
+  return removedItem;
 }
 
-/** Null if it was seen to go where another run went. */
+/**
+ * Runs a branch and queues the branches that deviate from it. Returns null if the run was pruned.
+ */
 async function runBranch(
-  lab: Lab,
+  harness: Lab,
   branch: Branch,
-  visited: Visited | null,
-  add: (branch: Branch) => void,
+  visited: VisitedStates | null,
+  enqueue: (branch: Branch) => void,
 ): Promise<Ran | null> {
   const { moves, departures, selfLast } = branch;
-  const cluster = await lab.fresh();
-  const made: Move[] = [];
+  const cluster = await harness.fresh();
+  const performedMoves: SchedulingMove[] = [];
   for (;;) {
-    const isNew = made.length >= moves.length;
+    const isPastPrefix = performedMoves.length >= moves.length;
     const { broken, split } = cluster.journal;
-    if (isNew && split === undefined && (await visited?.wasHere(cluster, branch)) === true)
+    if (isPastPrefix && split === undefined && (await visited?.wasHere(cluster, branch)) === true)
       return null;
-    const move = moves[made.length] ?? NEXT;
-    if (split !== undefined || cluster.performed.length >= lab.options.actions) break;
-    if (isNew && departures < lab.options.departures)
-      for (const other of departuresAt(cluster, lab, selfLast)) {
-        add({
-          moves: [...made, other],
+    const move = moves[performedMoves.length] ?? DEFAULT_MOVE;
+    if (split !== undefined || cluster.performed.length >= harness.options.actions) break;
+    if (isPastPrefix && departures < harness.options.departures)
+      for (const deviation of possibleDeviations(cluster, harness, selfLast)) {
+        enqueue({
+          moves: [...performedMoves, deviation],
           departures: departures + 1,
           selfLast,
-          isPromising: broken !== undefined || isAskedAtOnce(cluster, other),
+          isPromising: broken !== undefined || isRequestAfterRestart(cluster, deviation),
         });
       }
-    if (!(await make(cluster, lab, move, selfLast))) break;
-    made.push(move);
+    if (!(await performMove(cluster, harness, move, selfLast))) break;
+    performedMoves.push(move);
   }
   if (
     moves.length === 0 &&
     !selfLast &&
     cluster.performed.some((action) => action.do === 'deliver' && action.from === action.to)
   )
-    add({ ...branch, selfLast: true });
-  return lab.finish(cluster, lab.nodes.at(-1) ?? null);
+    enqueue({ ...branch, selfLast: true });
+  return harness.finish(cluster, harness.nodes.at(-1) ?? null);
 }
 
-/** What a node did before it crashed is what it may have forgotten, and nobody has told it yet. */
-const isAskedAtOnce = ({ performed }: Cluster, next: Move): boolean =>
+/**
+ * Returns true for a request to a node that has just restarted, before any message can remind it of
+ * lost state.
+ */
+const isRequestAfterRestart = ({ performed }: Cluster, next: SchedulingMove): boolean =>
   next.move === 'propose' &&
   performed.filter((action) => actingNode(action) === next.node).at(-1)?.do === 'restart';
 
-/** The place of the message that is next in order; below 0 if none can arrive. */
-function nextInOrder(cluster: Cluster, selfLast: boolean): number {
-  const toOthers = selfLast
+/** Returns the index of the next message in the default order, or -1 if none is deliverable. */
+function nextMessageIndex(cluster: Cluster, deliversSelfLast: boolean): number {
+  const firstToOtherNode = deliversSelfLast
     ? cluster.inFlight.findIndex(
         (message) => message.from !== message.to && cluster.canArrive(message),
       )
     : -1;
-  return toOthers < 0
+  return firstToOtherNode < 0
     ? cluster.inFlight.findIndex((message) => cluster.canArrive(message))
-    : toOthers;
+    : firstToOtherNode;
 }
 
-/** Whoever was asked last sent something, or told of something that it did. */
-function hasSpoken({ answers }: Cluster): boolean {
+/** Returns true if the latest answer contained a message or an event. */
+function lastAnswerHadOutput({ answers }: Cluster): boolean {
   const { out = [], events = [] } = answers.at(-1) as {
     readonly out?: readonly unknown[];
     readonly events?: readonly unknown[];
@@ -180,64 +211,92 @@ function hasSpoken({ answers }: Cluster): boolean {
   return out.length + events.length > 0;
 }
 
-/** What could be done here instead of the next in order. */
-function departuresAt(cluster: Cluster, lab: Lab, selfLast: boolean): Move[] {
+/** Returns the moves that deviate from the default order at this point. */
+function possibleDeviations(
+  cluster: Cluster,
+  harness: Lab,
+  deliversSelfLast: boolean,
+): SchedulingMove[] {
   const { nodes, down, timers, inFlight, links } = cluster;
-  const { proposals, crashes } = lab.options;
-  const oldest = nextInOrder(cluster, selfLast);
-  const up = nodes.filter((node) => !down.has(node));
-  // A crash that comes later, after what others did, leads to the same: these two could change places. So could it and a message upon which nothing was said.
-  const active = cluster.performed
+  const { proposals, crashes } = harness.options;
+  const nextIndex = nextMessageIndex(cluster, deliversSelfLast);
+  const runningNodes = nodes.filter((node) => !down.has(node));
+  // Crash only the node that just acted, and only if it produced output. Any other crash commutes
+  // with the previous action, so another branch covers it.
+  const lastActingNode = cluster.performed
     .map(actingNode)
     .filter((node) => node !== null)
     .at(-1);
-  const mayCrash =
-    active === undefined ? up : hasSpoken(cluster) ? up.filter((node) => node === active) : [];
-  const isLast =
-    oldest < 0 ||
+  const crashCandidates =
+    lastActingNode === undefined
+      ? runningNodes
+      : lastAnswerHadOutput(cluster)
+        ? runningNodes.filter((node) => node === lastActingNode)
+        : [];
+  const hasNothingToOvertake =
+    nextIndex < 0 ||
     new Set(
       inFlight
-        .slice(oldest)
+        .slice(nextIndex)
         .map(({ from, to, text }) => (links.fifo === true ? `${from}>${to}` : text)),
     ).size < 2;
   return [
-    ...(oldest < 0 ? [] : ([{ move: 'drop' }] satisfies Move[])),
-    ...(oldest < 0 || links.once === true ? [] : ([{ move: 'duplicate' }] satisfies Move[])),
-    ...(isLast ? [] : ([{ move: 'delay' }] satisfies Move[])),
-    ...(cluster.proposals < proposals ? up.map((node): Move => ({ move: 'propose', node })) : []),
-    ...timers.map(({ node, timer }): Move => ({ move: 'fire', node, timer })),
+    ...(nextIndex < 0 ? [] : ([{ move: 'drop' }] satisfies SchedulingMove[])),
+    ...(nextIndex < 0 || links.once === true
+      ? []
+      : ([{ move: 'duplicate' }] satisfies SchedulingMove[])),
+    ...(hasNothingToOvertake ? [] : ([{ move: 'delay' }] satisfies SchedulingMove[])),
+    ...(cluster.proposals < proposals
+      ? runningNodes.map((node): SchedulingMove => ({ move: 'propose', node }))
+      : []),
+    ...timers.map(({ node, timer }): SchedulingMove => ({ move: 'fire', node, timer })),
     ...(cluster.canCrash && cluster.crashes < crashes
-      ? mayCrash.flatMap((node): Move[] => [
+      ? crashCandidates.flatMap((node): SchedulingMove[] => [
           { move: 'crash', node },
           { move: 'bounce', node },
         ])
       : []),
-    ...(oldest < 0 ? [] : [...down].map((node): Move => ({ move: 'restart', node }))),
+    ...(nextIndex < 0 ? [] : [...down].map((node): SchedulingMove => ({ move: 'restart', node }))),
   ];
 }
 
-/** Makes the move; false if nothing is left to do. */
-async function make(cluster: Cluster, lab: Lab, move: Move, selfLast: boolean): Promise<boolean> {
-  const at = nextInOrder(cluster, selfLast);
-  const oldest = cluster.inFlight[at];
+/** Performs the move. Returns false if nothing is left to do. */
+async function performMove(
+  cluster: Cluster,
+  harness: Lab,
+  move: SchedulingMove,
+  deliversSelfLast: boolean,
+): Promise<boolean> {
+  const nextIndex = nextMessageIndex(cluster, deliversSelfLast);
+  const nextMessage = cluster.inFlight[nextIndex];
   const apply = (action: Exclude<NodeAction, { do: 'quiet' }>): Promise<boolean> =>
     cluster.apply(action);
   switch (move.move) {
     case 'next':
-      if (oldest !== undefined)
-        return apply({ do: 'deliver', from: oldest.from, to: oldest.to, message: oldest.message });
-      return inIdleness(cluster, lab);
+      if (nextMessage !== undefined)
+        return apply({
+          do: 'deliver',
+          from: nextMessage.from,
+          to: nextMessage.to,
+          message: nextMessage.message,
+        });
+      return performIdleMove(cluster, harness);
     case 'delay':
-      cluster.postpone(at);
+      cluster.postpone(nextIndex);
       return true;
     case 'drop':
     case 'duplicate':
       return (
-        oldest !== undefined &&
-        apply({ do: move.move, from: oldest.from, to: oldest.to, message: oldest.message })
+        nextMessage !== undefined &&
+        apply({
+          do: move.move,
+          from: nextMessage.from,
+          to: nextMessage.to,
+          message: nextMessage.message,
+        })
       );
     case 'propose':
-      return apply({ do: 'propose', node: move.node, ...lab.nextRequest(cluster) });
+      return apply({ do: 'propose', node: move.node, ...harness.nextRequest(cluster) });
     case 'fire':
       return apply({ do: 'fire', node: move.node, timer: move.timer });
     case 'crash':
@@ -250,53 +309,68 @@ async function make(cluster: Cluster, lab: Lab, move: Move, selfLast: boolean): 
   }
 }
 
-/** Nothing is on its way to anybody. */
-async function inIdleness(cluster: Cluster, lab: Lab): Promise<boolean> {
-  const [down] = cluster.down;
-  if (down !== undefined) return cluster.apply({ do: 'restart', node: down });
-  // One request less than there may be: departures make the others. The last node is asked when it is left alone.
-  const asked = cluster.proposals;
-  if (asked >= Math.max(1, lab.options.proposals - 1)) return false;
+/** Performs the default move when no message is deliverable. */
+async function performIdleMove(cluster: Cluster, harness: Lab): Promise<boolean> {
+  const [crashedNode] = cluster.down;
+  if (crashedNode !== undefined) return cluster.apply({ do: 'restart', node: crashedNode });
+  // Leave one request of the budget for deviations. The last node gets its request in the liveness
+  // phase.
+  const requestCount = cluster.proposals;
+  if (requestCount >= Math.max(1, harness.options.proposals - 1)) return false;
   return cluster.apply({
     do: 'propose',
-    node: cluster.nodes[asked % cluster.nodes.length]!,
-    ...lab.nextRequest(cluster),
+    node: cluster.nodes[requestCount % cluster.nodes.length]!,
+    ...harness.nextRequest(cluster),
   });
 }
 
-/** The states of the cluster that runs were in: all that decides how they go on, and all that they are judged by. */
-class Visited {
+/**
+ * The cluster states that runs have visited, identified by everything that affects their future and
+ * their verdict.
+ */
+class VisitedStates {
   pruned = 0;
-  /** With how many departures and actions. */
+  /** For each state digest, the deviation and action counts with which it was reached. */
   private readonly seen = new Map<string, (readonly [number, number])[]>();
 
-  /** True if another run was here with no more departures and actions behind it; otherwise it is noted. */
+  /**
+   * Returns true if another run reached this state with no more deviations and actions. Otherwise
+   * records the visit.
+   */
   async wasHere(cluster: Cluster, { departures, selfLast }: Branch): Promise<boolean> {
     const actions = cluster.performed.length;
     const digest = await digestOf(cluster, selfLast);
-    const before = this.seen.get(digest) ?? [];
-    if (before.some(([fewer, shorter]) => fewer <= departures && shorter <= actions)) {
+    const earlierVisits = this.seen.get(digest) ?? [];
+    if (
+      earlierVisits.some(
+        ([earlierDeviations, earlierActions]) =>
+          earlierDeviations <= departures && earlierActions <= actions,
+      )
+    ) {
       this.pruned++;
       return true;
     }
-    this.seen.set(digest, [...before, [departures, actions]]);
+    this.seen.set(digest, [...earlierVisits, [departures, actions]]);
     return false;
   }
 }
 
-/** What nodes know, what they told, what is on its way in which order, which timers run, and what the kit may still do. */
-async function digestOf(cluster: Cluster, selfLast: boolean): Promise<string> {
+/**
+ * Hashes the nodes' states and histories, the messages in flight in order, the timers and the
+ * budgets used.
+ */
+async function digestOf(cluster: Cluster, deliversSelfLast: boolean): Promise<string> {
   const { nodes, down, journal, inFlight, timers, proposals, crashes, now } = cluster;
   const states: unknown[] = [];
   for (const node of nodes)
     states.push(down.has(node), await cluster.stateOf(node), journal.told.get(node) ?? '');
-  const rest = [
+  const networkState = [
     inFlight.map(({ text }) => text),
     timers.map(({ node, timer, due }) => [node, timer, Math.max(0, due - now)]),
     proposals,
     crashes,
   ];
   return createHash('sha256')
-    .update(JSON.stringify([states, rest, selfLast]))
+    .update(JSON.stringify([states, networkState, deliversSelfLast]))
     .digest('base64');
 }

@@ -1,0 +1,497 @@
+/** The situations in which every leader is tested: a script, then a bounded exhaustive search. */
+import type { ValueKind } from '../acceptor/acceptor.js';
+import type { Ballots } from '../scenario/ballots.js';
+import { LEADERS } from '../scenario/ballots.js';
+import type { Values } from '../scenario/values.js';
+import type { LeaderCue, Situation } from './leader-game.js';
+import type { Budget } from './leader-moves.js';
+import { NO_BUDGET } from './leader-moves.js';
+import {
+  exchange,
+  firstAcceptorVotesForRival,
+  lastAcceptorVotesForRival,
+  minorityHasHighestVote,
+  optional,
+  promise,
+  promiseWithRivalVote,
+  propose,
+  rejectPrepare,
+  restart,
+  retry,
+  retryUntilAboveRivals,
+  retryUntilBallotTen,
+  rivalValueChosen,
+  runWithHalfOfAcceptors,
+  sameValueInTwoBallots,
+  switchLeader,
+  vote,
+  votesInAdjacentBallots,
+} from './leader-script.js';
+import type { Setting } from './leader-state.js';
+
+/**
+ * Returns the situation with a budget of one more fault, for leaders that violated a rule in it.
+ * With `allowRepeatedPromises`, acceptors promise the same ballot again, which is safe if each
+ * ballot has one leader.
+ */
+export const harder = (
+  { name, setting, budget, ...situation }: Situation,
+  allowRepeatedPromises: boolean,
+): Situation => ({
+  ...situation,
+  name: `${name}, ${allowRepeatedPromises ? 'acceptors promise a ballot again, ' : ''}and more happens`,
+  setting: { ...setting, again: allowRepeatedPromises && setting.slots === undefined },
+  budget: { ...budget, unusual: budget.unusual + 1, lateVotes: true },
+});
+
+/**
+ * Returns the situation with every promise delivered twice, for leaders that wait for a duplicate.
+ */
+export const twice = ({ name, setting, ...situation }: Situation): Situation => ({
+  ...situation,
+  name: `${name}; promises come twice`,
+  setting: { ...setting, twice: true },
+});
+
+/**
+ * Builds a situation in which all acceptors vote for the first client's value, and then a second
+ * client sends a request.
+ */
+export const twoClients = (
+  ballots: Ballots,
+  values: Values,
+  requests: NonNullable<Setting['requests']>,
+  canFire: boolean,
+): Omit<Situation, 'name' | 'length'> => ({
+  setting: { node: LEADERS[1], acceptors: 3, ballots, values, requests },
+  script: [
+    propose,
+    promise,
+    promise,
+    promise,
+    vote,
+    vote,
+    vote,
+    propose,
+    ...(canFire ? [retry] : []),
+    promise,
+    promise,
+  ],
+  budget: { ...NO_BUDGET, proposals: 2, fires: 1 },
+});
+
+/** Ballot numbers at which integers overflow or text order differs from numeric order. */
+const BOUNDARY_BALLOTS = [
+  100,
+  2 ** 7,
+  2 ** 8,
+  2 ** 15,
+  2 ** 16,
+  2 ** 24,
+  2 ** 30,
+  2 ** 31,
+  2 ** 32,
+];
+
+/**
+ * From this ballot on, an adapter failure is tolerated because the leader's ballot type may
+ * overflow.
+ */
+export const WIDE = 2 ** 31;
+
+/**
+ * From this ballot on, a leader that counts up one ballot at a time is slow, so each situation
+ * makes it do so only once.
+ */
+export const HIGH = 2 ** 15;
+
+/**
+ * The number of retries that take a leader from its first ballot past the rival ballots around 10.
+ */
+const RETRIES_TO_PASS_BALLOT_10 = 5;
+
+/** For each value kind, a value that programs often mistake for "no value". */
+const EMPTY_VALUES: Readonly<Record<Exclude<ValueKind, 'word'>, unknown>> = {
+  string: '',
+  json: null,
+};
+
+/** The features of a leader under test that determine which situations apply. */
+interface LeaderCapabilities {
+  /** True if the leader has a retry timer. */
+  readonly canFire: boolean;
+  readonly restartMode: 'crash' | 'kill' | 'none';
+  readonly valueKind: ValueKind;
+  /** The client requests to use if the leader implements a register. */
+  readonly requests?: Setting['requests'];
+}
+
+/** The inputs that all groups of situations share. */
+interface SituationContext extends LeaderCapabilities {
+  readonly ballots: Ballots;
+  readonly values: Values;
+  /** The script steps that make the leader retry; empty if it has no timer. */
+  readonly retryIfPossible: readonly LeaderCue[];
+  /** A budget that allows every kind of fault that the leader supports. */
+  readonly allFaults: Omit<Budget, 'unusual'>;
+  /** Builds a situation with three acceptors and no faults, unless the overrides say otherwise. */
+  readonly situation: (
+    name: string,
+    script: readonly LeaderCue[],
+    length: number,
+    budget?: Partial<Budget>,
+    setting?: Partial<Setting>,
+  ) => Situation;
+}
+
+/**
+ * Returns the situations for every leader. Small clusters mostly come first, so that
+ * counterexamples are small.
+ */
+export function situationsFor(
+  ballots: Ballots,
+  values: Values,
+  capabilities: LeaderCapabilities,
+  noop?: unknown,
+): Situation[] {
+  const { canFire, restartMode, requests } = capabilities;
+  const defaultSetting: Setting = {
+    node: LEADERS[1],
+    acceptors: 3,
+    ballots,
+    values,
+    noop,
+    ...(requests && { requests }),
+  };
+  const context: SituationContext = {
+    ...capabilities,
+    ballots,
+    values,
+    retryIfPossible: canFire ? [retry] : [],
+    allFaults: {
+      rivals: 2,
+      proposals: 2,
+      fires: Number(canFire),
+      // A restart that needs a new process is too slow to try at every step.
+      restarts: Number(restartMode === 'crash'),
+      repeats: 1,
+      late: 1,
+    },
+    situation: (name, script, length, budget, setting) => ({
+      name,
+      setting: { ...defaultSetting, ...setting },
+      script,
+      budget: { ...NO_BUDGET, ...budget },
+      length,
+    }),
+  };
+  return [
+    firstBallotSituations,
+    ballotBoundarySituations,
+    reportedVoteSituations,
+    laterBallotSituations,
+    restartSituations,
+    rivalSituations,
+    largerClusterSituations,
+  ].flatMap((buildGroup) => buildGroup(context));
+}
+
+/** Tests the leader's first ballot, with and without earlier votes. */
+function firstBallotSituations({
+  situation,
+  retryIfPossible,
+  allFaults,
+}: SituationContext): Situation[] {
+  return [
+    situation('a client asks', [propose], 3, allFaults),
+    // This situation is cheap, and a violation here lets later searches stop earlier.
+    situation(
+      'two acceptors report votes for the same value in different ballots',
+      [sameValueInTwoBallots, propose, promise, ...retryIfPossible, promise, promise],
+      2,
+      { repeats: 1 },
+    ),
+    // One leader has rivals in ballots 2 and 3, the other in 1 and 2. A leader that drops a
+    // ballot's lowest bit treats one of these pairs as equal.
+    ...([LEADERS[0], LEADERS[2]] as const).map((node) =>
+      situation(
+        `two acceptors report votes in neighbouring ballots, to ${node}`,
+        [votesInAdjacentBallots, propose, promise, ...retryIfPossible],
+        2,
+        {},
+        { node },
+      ),
+    ),
+    situation(
+      'half of 4 acceptors answer it, and the other half answers another leader that runs the same',
+      [...runWithHalfOfAcceptors(0), switchLeader, ...runWithHalfOfAcceptors(-1)],
+      1,
+      { proposals: 2 },
+      { acceptors: 4 },
+    ),
+  ];
+}
+
+/** Tests ballot comparison where integers overflow or text order differs from numeric order. */
+function ballotBoundarySituations({
+  situation,
+  ballots,
+  canFire,
+  retryIfPossible,
+}: SituationContext): Situation[] {
+  const atBoundary = (near: number): Situation => {
+    const name = `rivals come close to ballot ${near}`;
+    const script = [votesInAdjacentBallots, propose, promise, promise, ...retryIfPossible];
+    if (near < HIGH) return situation(name, script, 2, {}, { near });
+    // A leader that treats both votes as equal takes either the first or the last, so deliver them
+    // in both orders.
+    const reversedOrder = canFire ? [retry, exchange('prepare', 1), promise] : [];
+    return situation(
+      name,
+      [...script, ...[promise, promise, ...reversedOrder].map(optional)],
+      0,
+      {},
+      { near },
+    );
+  };
+  return [
+    ...BOUNDARY_BALLOTS.filter((boundary) => boundary < ballots.max / 2).map(atBoundary),
+    situation(
+      'it goes up step by step, and two acceptors report votes around ballot 10',
+      [
+        votesInAdjacentBallots,
+        propose,
+        ...retryUntilAboveRivals(RETRIES_TO_PASS_BALLOT_10, canFire),
+      ],
+      2,
+      {},
+      { near: 10 },
+    ),
+  ];
+}
+
+/** Tests which value the leader adopts if reported votes are empty, late or newer than its own. */
+function reportedVoteSituations({
+  situation,
+  values,
+  valueKind,
+  requests,
+  canFire,
+  retryIfPossible,
+}: SituationContext): Situation[] {
+  return [
+    ...(valueKind === 'word' || requests !== undefined
+      ? []
+      : [
+          situation(
+            `a promise reports a vote for ${JSON.stringify(EMPTY_VALUES[valueKind])}`,
+            [firstAcceptorVotesForRival, propose, promise, ...retryIfPossible],
+            2,
+            {},
+            { values: values.called('x', EMPTY_VALUES[valueKind], 'z') },
+          ),
+        ]),
+    // The leader has already proposed, so the late promise must not change this ballot's value.
+    situation(
+      'a promise that comes after its proposal reports a vote',
+      [lastAcceptorVotesForRival, propose, promise, promise, promise],
+      2,
+      { fires: Number(canFire) },
+    ),
+    ...(canFire
+      ? [
+          situation(
+            'it tries again after its proposal, and there is a vote that it has not heard of',
+            [lastAcceptorVotesForRival, propose, promise, promise, retry],
+            2,
+            { repeats: 1 },
+          ),
+        ]
+      : []),
+    // The value that the leader cached is no longer the register's value.
+    ...(requests === undefined
+      ? []
+      : [
+          situation(
+            'a rival writes over its value, and another client asks',
+            [propose, promise, promise, vote, vote, rivalValueChosen, propose, promise, promise],
+            2,
+            { proposals: 2, repeats: 1 },
+          ),
+        ]),
+  ];
+}
+
+/** Tests a leader that goes on after promises, votes or a chosen value. */
+function laterBallotSituations({
+  situation,
+  canFire,
+  retryIfPossible,
+  allFaults,
+}: SituationContext): Situation[] {
+  return [
+    situation(
+      'its value is chosen, and another client asks',
+      [propose, promise, promise, vote, vote, propose, ...retryIfPossible],
+      2,
+      { proposals: 2 },
+    ),
+    situation('it tries again', [propose, ...(canFire ? [retry] : [rejectPrepare])], 3, {
+      ...allFaults,
+      restarts: 0,
+      proposals: 1,
+      late: 0,
+      fires: allFaults.fires * 2,
+    }),
+    {
+      ...situation('one ballot after another', [], 3),
+      byTheBook: canFire ? 'fire' : 'refusals',
+    },
+    situation('two acceptors have promised', [propose, promise, promise], 3, {
+      ...allFaults,
+      rivals: 1,
+      late: 0,
+    }),
+    situation(
+      'an acceptor has voted for its value, and it tries again',
+      [propose, promise, promise, vote, ...retryIfPossible],
+      3,
+      { rivals: 1 },
+    ),
+  ];
+}
+
+/** Tests that the leader does not reuse a ballot after a restart. */
+function restartSituations({
+  situation,
+  ballots,
+  canFire,
+  restartMode,
+}: SituationContext): Situation[] {
+  if (restartMode === 'none') return [];
+  const fires = Number(canFire);
+  // Explore less if each restart needs a new process.
+  const isRestartSlow = restartMode === 'kill';
+  return [
+    situation(
+      'it restarts, and another client asks',
+      [propose, promise, promise, restart, propose],
+      isRestartSlow ? 2 : 3,
+      { proposals: 2, fires, repeats: isRestartSlow ? 1 : 2 },
+    ),
+    situation(
+      'it restarts while its prepare is under way',
+      [propose, promise, restart, propose],
+      isRestartSlow ? 1 : 2,
+      { rivals: 1, proposals: 2, fires, repeats: 1 },
+    ),
+    ...(canFire
+      ? [
+          situation(
+            'it tries again, then restarts',
+            [propose, retry, promise, promise, restart, propose],
+            isRestartSlow ? 1 : 2,
+            { proposals: 2, repeats: 1 },
+          ),
+        ]
+      : []),
+    // If ballots on disk are sorted as text, the last one is not the highest.
+    ...(canFire
+      ? [
+          situation(
+            'it goes up to a ballot of two digits, then restarts',
+            [propose, ...retryUntilBallotTen(ballots), promise, promise, restart, propose],
+            2,
+            { proposals: 2, repeats: 2 },
+          ),
+        ]
+      : []),
+    ...(isRestartSlow
+      ? []
+      : [
+          {
+            ...situation('one ballot after another, with a restart between them', [], 2),
+            byTheBook: 'restart',
+          } as const,
+        ]),
+  ];
+}
+
+/** Tests rivals that interleave with the leader's ballots, and a leader that owns the lowest ballot. */
+function rivalSituations({
+  situation,
+  canFire,
+  retryIfPossible,
+  allFaults,
+}: SituationContext): Situation[] {
+  return [
+    ...(canFire
+      ? [
+          situation(
+            'it takes over the value of a rival, after a vote for its own',
+            [propose, promise, promise, vote, retry, promiseWithRivalVote, exchange('prepare', -1)],
+            2,
+            { repeats: 1 },
+          ),
+          situation(
+            'two rivals come between its ballots',
+            [
+              propose,
+              promise,
+              promise,
+              votesInAdjacentBallots,
+              retry,
+              promise,
+              promise,
+              retry,
+              promise,
+            ],
+            2,
+          ),
+        ]
+      : []),
+    situation(
+      'rivals come close to ballot 10',
+      [propose, rejectPrepare, ...retryIfPossible],
+      3,
+      { rivals: 2, fires: allFaults.fires * 2 },
+      { near: 10 },
+    ),
+    situation(
+      'it leads the lowest ballot',
+      [propose],
+      3,
+      { ...allFaults, rivals: 1 },
+      { node: LEADERS[0] },
+    ),
+  ];
+}
+
+/** Tests quorum counting and value adoption with four and five acceptors. */
+function largerClusterSituations({ situation }: SituationContext): Situation[] {
+  return [
+    situation('4 acceptors', [propose], 4, { rivals: 1, repeats: 1 }, { acceptors: 4 }),
+    situation('5 acceptors', [propose], 5, { rivals: 0, repeats: 1 }, { acceptors: 5 }),
+    situation(
+      'two of 5 acceptors report votes for the same value, and one a higher vote',
+      [minorityHasHighestVote, propose, promise],
+      2,
+      {},
+      { acceptors: 5, node: LEADERS[2] },
+    ),
+    situation(
+      '4 acceptors have promised',
+      [propose, promise, promise, promise],
+      3,
+      { repeats: 1 },
+      { acceptors: 4 },
+    ),
+    situation(
+      '5 acceptors have promised',
+      [propose, promise, promise, promise],
+      3,
+      { repeats: 1 },
+      { acceptors: 5 },
+    ),
+  ];
+}
