@@ -87,7 +87,7 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
   const cluster = clusterAt(execution, cursor);
   const table = tableOf(
     execution.protocol,
-    Array.from({ length: cursor + 1 }, (_, at) => clusterAt(execution, at)),
+    Array.from({ length: cursor + 1 }, (_, position) => clusterAt(execution, position)),
   );
   const playback = storyOf(run);
   const valueLetters = (values: readonly number[]): string =>
@@ -122,7 +122,7 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
       ({ label }) => label,
     ),
     steps: ['start', ...playback.rows.map(({ head }) => head)].map(
-      (head, at) => `${at + 1} ${head}`,
+      (head, position) => `${position + 1} ${head}`,
     ),
   };
 }
@@ -159,7 +159,7 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
 
   it.each(OUTCOMES)(
     'lesson %i, run %i: one key plays its %i steps, and the violation (%s at step %i) appears after the answer',
-    async (lesson, runNumber, steps, firstViolation, at) => {
+    async (lesson, runNumber, steps, firstViolation, position) => {
       const lessonRun = LESSONS[lesson - 1]!.runs[runNumber - 1]!;
       await loadFresh(
         runNumber === 1 ? `lesson=${lesson}` : writeLink(runOfLesson(lessonRun), 0, lesson),
@@ -204,7 +204,7 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
       if (firstViolation === null) return;
       await page.keyboard.press('Home');
       await page.keyboard.press('n');
-      await waitForStep(page, at === 0 ? await currentStep(page) : at, steps);
+      await waitForStep(page, position === 0 ? await currentStep(page) : position, steps);
       await page.getByRole('button', { name: 'Put the rule back' }).click();
       await page.getByRole('button', { name: 'Back to the lesson' }).waitFor();
       await page.keyboard.press('End');
@@ -269,11 +269,11 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
         // The digest in the URL covers the whole state, of which the page shows only a part.
         const state = `state=${digestOf(clusterAt(play(run), run.acts.length))}`;
         await page.evaluate(
-          async ([at, expected]) => {
+          async ([position, expected]) => {
             const buttons = document.querySelectorAll<HTMLElement>(
               '.now-list .choice.new > button:first-child',
             );
-            buttons[at]!.click();
+            buttons[position]!.click();
             for (let attempt = 0; attempt < 500 && !location.hash.endsWith(expected); attempt++)
               await new Promise((resolve) => setTimeout(resolve, 10));
           },

@@ -53,7 +53,7 @@ export function Explorer({ given }: { readonly given: Given | null }) {
     setLabOpen(false);
   });
   const onKey = (command: KeyCommand, isKeyRepeat: boolean): void => {
-    if (typeof command === 'object') digitKeyHandler.current(command.take);
+    if (typeof command === 'object') digitKeyHandler.current(command.digit);
     else if (command === 'forward') advance(flow, isKeyRepeat, dispatch);
     else if (command === 'play') setPlaying(!isPlaying);
     else if (command === 'present') setPresenting(!isPresenting);

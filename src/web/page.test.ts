@@ -639,7 +639,7 @@ describe('keyboard and scrolling', () => {
       metaKey: false,
     });
     expect(commandOf(keyEvent('ArrowRight'), 'BODY')).toBe('forward');
-    expect(commandOf(keyEvent('3'), 'button')).toEqual({ take: 3 });
+    expect(commandOf(keyEvent('3'), 'button')).toEqual({ digit: 3 });
     expect(commandOf(keyEvent('ArrowRight', true), 'BODY')).toBeNull();
     for (const field of ['input', 'SELECT', 'textarea'])
       expect(commandOf(keyEvent('n'), field)).toBeNull();

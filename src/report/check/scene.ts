@@ -10,6 +10,7 @@ import type { BallotToken, Index, TraceEvent, TraceHeader } from '../../trace/wi
 import { indexOfLine, lastOf, tracedEventAt } from './neighbours.js';
 
 export interface SceneRow extends TracedEvent {
+  /** `wrong` is the violating event, `core` an event that it contradicts, and `context` any other. */
   readonly part: 'wrong' | 'core' | 'context';
   /** The number of events omitted between the previous row and this one. */
   readonly hidden: number;

@@ -193,14 +193,14 @@ describe('a finding in the HTML report', () => {
 
   it('shows the rule, the false conjunct with its numbers, and the expected and actual behaviour', () => {
     const { blocked, expected, got } = forgottenVoteFinding!;
-    for (const part of [
+    for (const item of [
       'A promise reports the highest vote that its acceptor cast.',
       blocked[0]!.formula,
       blocked[0]!.numbers,
       expected,
       got,
     ])
-      expect(text).toContain(part);
+      expect(text).toContain(item);
   });
 
   // The promise in line 9 omits the vote in line 7. That vote answers the accept in line 5, and the
@@ -330,11 +330,11 @@ describe('hostile input', () => {
     const { trace } = forgottenVoteResult;
     const hostileTrace = JSON.parse(
       JSON.stringify({ header: trace.header, events: trace.events }),
-      (_, part: unknown) =>
-        part === 'a2' || part === 'p2' || part === 'x' ? `${part}${hostileText}` : part,
+      (_, item: unknown) =>
+        item === 'a2' || item === 'p2' || item === 'x' ? `${item}${hostileText}` : item,
     ) as Pick<Trace, 'header' | 'events'>;
-    const hostileEvents = JSON.parse(JSON.stringify(hostileTrace.events), (key, part: unknown) =>
-      key === 'ballot' ? `${String(part)}${hostileText}` : part,
+    const hostileEvents = JSON.parse(JSON.stringify(hostileTrace.events), (key, item: unknown) =>
+      key === 'ballot' ? `${String(item)}${hostileText}` : item,
     ) as Trace['events'];
     const header: Trace['header'] = {
       ...hostileTrace.header,

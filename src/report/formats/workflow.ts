@@ -47,8 +47,8 @@ export function shownAnnotations(
   closing: readonly string[] = [],
 ): string[] {
   const sorted = annotations
-    .map((item, at) => ({ ...item, at }))
-    .sort((a, b) => a.gravity - b.gravity || a.at - b.at);
+    .map((item, index) => ({ ...item, index }))
+    .sort((a, b) => a.gravity - b.gravity || a.index - b.index);
   const omittedCount = sorted.length - MAX_ANNOTATIONS;
   const notice = [
     ...(omittedCount > 0 ? [`${omittedCount} more in the summary of this run`] : []),

@@ -36,13 +36,17 @@ export interface Arrow {
  */
 export function arrowsIn(
   rows: readonly Row[],
-  first: number,
-  last: number,
+  firstRow: number,
+  lastRow: number,
   { x, y }: Diagram,
 ): Arrow[] {
   const endpoints = new Map<string, readonly [number, number]>();
   const followersByRow = cachedFollowers(rows);
-  for (let rowIndex = Math.max(0, first - 1); rowIndex < Math.min(rows.length, last); rowIndex++) {
+  for (
+    let rowIndex = Math.max(0, firstRow - 1);
+    rowIndex < Math.min(rows.length, lastRow);
+    rowIndex++
+  ) {
     for (const from of rows[rowIndex]!.from) endpoints.set(`${from} ${rowIndex}`, [from, rowIndex]);
     for (const to of followersByRow[rowIndex]!) endpoints.set(`${rowIndex} ${to}`, [rowIndex, to]);
   }
@@ -78,8 +82,8 @@ const PROMISE_KEPT_NAMES = ['PromiseKept', 'promise-kept'];
  */
 export function fencesIn(
   rows: readonly Row[],
-  first: number,
-  last: number,
+  firstRow: number,
+  lastRow: number,
   { x, y }: Diagram,
 ): Fence[] {
   const createBar = (rowIndex: number, violatingRow: number | null): Fence => {
@@ -91,8 +95,8 @@ export function fencesIn(
     };
   };
   const visibleRows = rows
-    .slice(Math.max(0, first - 1), last)
-    .map((row, index) => ({ row, at: Math.max(0, first - 1) + index }));
+    .slice(Math.max(0, firstRow - 1), lastRow)
+    .map((row, index) => ({ row, at: Math.max(0, firstRow - 1) + index }));
   const violatedPromises = visibleRows
     .flatMap(({ row, at: rowIndex }) =>
       row.breaks.some((name) => PROMISE_KEPT_NAMES.includes(name))

@@ -60,7 +60,7 @@ tbody .at { white-space: normal; }
 .many tbody .at, .many .mark, .many .because { display: none; }
 .many .outlook { display: inline-flex; margin-right: .15rem; max-width: none; }
 .many .outlook .value { max-width: 2.95rem; padding: 0 .2em; }
-/* Text, and the ballot, tell them apart. */
+/* Register values need no symbol. */
 .register .value > span { display: none; }
 .cell.never { background: repeating-linear-gradient(135deg, var(--soft) 0 6px, var(--paper) 6px 12px); }
 .cell.open { color: var(--dim); border-style: dashed; }

@@ -35,15 +35,15 @@ header { display: flex; align-items: center; gap: .8rem; }
 .scene { flex: 1 1 0; min-height: 0; display: grid; grid-template-columns: minmax(0, 1fr) minmax(0, 1.06fr); gap: .9rem; }
 .figure { min-height: 0; display: flex; }
 .timeline { flex: 1 1 0; min-width: 0; }
-/* So that the topmost row is whole, and the next one has its place. */
+/* The margin lets the list scroll to a whole top row. */
 .rows { margin-bottom: 5.5rem; }
 .beside { min-height: 0; display: flex; flex-flow: column; gap: .5rem; padding: 3px; margin: -3px; }
-/* What has no room at the bottom goes to a column that nobody sees. */
+/* Content that does not fit wraps into a hidden column. */
 .beside.closed { flex-wrap: wrap; align-content: start; overflow: hidden; }
 .beside > * { width: 100%; }
 .table-panel, .verdict-box { flex: none; }
 .closed .verdict-box { display: contents; }
-/* A table of many ballots leaves room for what is below it. */
+/* A long table scrolls to leave room below it. */
 .beside:not(.closed) .table-panel { flex: 0 1 auto; min-height: 8rem; overflow: auto; }
 .verdict { font-size: 1.3rem; font-weight: 700; margin: 0; }
 .verdict.none { color: var(--dim); font-weight: 400; }
@@ -71,7 +71,7 @@ header { display: flex; align-items: center; gap: .8rem; }
 .asking .outlooks { position: relative; background: var(--soft); }
 .asking .outlooks::after { content: '?'; position: absolute; inset: 0; display: grid; place-items: center; font-size: 1.5rem; font-weight: 700; color: var(--dim); }
 
-/* Where the page is too small for all, and scrolls, they stay. */
+/* The controls stay visible if the page scrolls. */
 .controls { display: flex; align-items: center; gap: .7rem; height: 2.85rem; position: sticky; bottom: 0; z-index: 2; background: var(--paper); }
 .controls button { flex: none; min-height: 2.5rem; font-weight: 600; }
 .controls .main { min-width: 13rem; font-size: 1.125rem; }
@@ -90,7 +90,7 @@ header { display: flex; align-items: center; gap: .8rem; }
   .present .outlook { line-height: 1.36; }
   .ballots.register .cell { height: calc(3.1rem + 11px); }
 }
-/* Held upright there is room below, and none beside: the scene is stacked, and reasons are signs. */
+/* Portrait phones stack the views and hide the reasons. */
 @media (max-width: 47.99rem) {
   html, html.present { font-size: clamp(14px, min(4.1vw, 2.4vh), 24px); }
   #page, .present #page { height: max(100dvh, 41rem); padding: .35rem .5rem .45rem; }
@@ -133,7 +133,7 @@ header { display: flex; align-items: center; gap: .8rem; }
   .controls { height: 3.1rem; }
   .controls .main { height: 100%; min-width: 6.5rem; max-width: 8rem; font-size: 1rem; white-space: normal; line-height: 1.15; }
 }
-/* Held sideways, or a laptop at twice its size. */
+/* Landscape phones and zoomed laptops. */
 @media (max-width: 47.99rem) and (min-aspect-ratio: 5/4) {
   #page, .present #page { height: max(100dvh, 25rem); }
   #page:has(.register) { height: max(100dvh, 31rem); }

@@ -62,15 +62,15 @@ function rowOf(
   config: Config,
   names: Names,
 ): Omit<Row, 'from' | 'breaks'> {
-  const { act, transition, before } = step;
-  const target = act.kind === 'lose' ? act.delivery : act;
+  const { act: runAction, transition, before } = step;
+  const target = runAction.kind === 'lose' ? runAction.delivery : runAction;
   const laneIndex =
     'acceptor' in target ? config.leaders + target.acceptor : leaderOf(config, target.ballot);
   const commonFields = {
     lane: laneIndex,
     ballot: 'ballot' in target ? target.ballot : null,
     value: 'value' in target ? target.value : null,
-    shape: shapeOf(act, transition),
+    shape: shapeOf(runAction, transition),
   };
   if (transition === null) {
     const detail = 'is lost; it can be sent again';
@@ -90,14 +90,14 @@ function rowOf(
   if (transition.replies.length > 1)
     return {
       ...commonFields,
-      head: showAct(act, names),
+      head: showAct(runAction, names),
       detail,
-      sentence: `${showAct(act, names)}: ${detail}`,
+      sentence: `${showAct(runAction, names)}: ${detail}`,
       news: description!.news,
     };
   return {
     ...commonFields,
-    head: showAct(act, names),
+    head: showAct(runAction, names),
     detail,
     sentence: `${description!.text.replaceAll(' -> ', ' → ')}${stateLossText === '' ? '' : `, ${stateLossText}`}`,
     news: description!.news,
@@ -108,16 +108,19 @@ function rowOf(
  * Describes the state that an acceptor lost in a crash or another local step. Returns an empty
  * string for other steps, or if there is nothing to report.
  */
-function describeStateLoss({ act, before, after, transition }: Taken, names: Names): string {
+function describeStateLoss(
+  { act: runAction, before, after, transition }: Taken,
+  names: Names,
+): string {
   if (
-    (act.kind !== 'crash' && act.kind !== 'act' && act.kind !== 'learn') ||
+    (runAction.kind !== 'crash' && runAction.kind !== 'act' && runAction.kind !== 'learn') ||
     transition!.replies.length > 0
   )
     return '';
   const [stateBefore, stateAfter] = [before, after].map(
-    ({ acceptors }) => acceptors[act.acceptor]!.state,
+    ({ acceptors }) => acceptors[runAction.acceptor]!.state,
   );
-  if (act.kind === 'crash') return restartText(stateBefore, stateAfter, names);
+  if (runAction.kind === 'crash') return restartText(stateBefore, stateAfter, names);
   const lossText = lostBy(stateBefore, stateAfter, names);
   return lossText ? `goes on ${lossText}` : '';
 }
@@ -167,12 +170,12 @@ const SHAPE_BY_ACTION: Readonly<Record<Exclude<Act['kind'], 'lose'>, Shape>> = {
   learn: 'other',
 };
 
-function shapeOf(act: Act, transition: Transition | null): Shape {
-  if (act.kind === 'lose') return 'loss';
+function shapeOf(runAction: Act, transition: Transition | null): Shape {
+  if (runAction.kind === 'lose') return 'loss';
   if (transition!.replies.some((reply) => reply.kind === 'nack')) return 'refusal';
-  if (act.kind === 'act' && transition!.replies.some((reply) => reply.kind === 'accepted'))
+  if (runAction.kind === 'act' && transition!.replies.some((reply) => reply.kind === 'accepted'))
     return 'vote';
-  return SHAPE_BY_ACTION[act.kind];
+  return SHAPE_BY_ACTION[runAction.kind];
 }
 
 /** An acceptor's promise or nack, which a leader may count towards a quorum. */
@@ -187,21 +190,25 @@ class CauseTracker {
   private readonly sent = new Map<string, number>();
   private readonly answers: Phase1Reply[] = [];
 
-  next(protocol: Synod, { act, before, transition }: Taken, stepIndex: number): number[] {
-    const causeSteps = this.causes(protocol, act, before);
-    if (act.kind === 'prepare' || act.kind === 'accept') {
-      const key = showAct(act);
+  next(
+    protocol: Synod,
+    { act: runAction, before, transition }: Taken,
+    stepIndex: number,
+  ): number[] {
+    const causeSteps = this.causes(protocol, runAction, before);
+    if (runAction.kind === 'prepare' || runAction.kind === 'accept') {
+      const key = showAct(runAction);
       if (!this.sent.has(key)) this.sent.set(key, stepIndex);
     }
-    if ('acceptor' in act)
+    if ('acceptor' in runAction)
       for (const reply of transition!.replies)
         if (reply.kind !== 'accepted')
-          this.answers.push({ at: stepIndex, acceptor: act.acceptor, ballot: reply.ballot });
+          this.answers.push({ at: stepIndex, acceptor: runAction.acceptor, ballot: reply.ballot });
     return causeSteps;
   }
 
-  private causes(protocol: Synod, act: Act, before: Taken['before']): number[] {
-    const target = act.kind === 'lose' ? act.delivery : act;
+  private causes(protocol: Synod, runAction: Act, before: Taken['before']): number[] {
+    const target = runAction.kind === 'lose' ? runAction.delivery : runAction;
     if (target.kind === 'promise')
       return this.where(showAct({ kind: 'prepare', ballot: target.ballot }));
     if (target.kind === 'vote')
@@ -240,10 +247,10 @@ function earliestQuorum(
   quorums: readonly AcceptorSet[],
 ): number[] {
   const sortedReplies = [...replies].sort((a, b) => a.at - b.at);
-  const lastNeededIndex = sortedReplies.findIndex((_, last) =>
+  const lastNeededIndex = sortedReplies.findIndex((_, lastIndex) =>
     includesQuorum(
       quorums,
-      setOf(sortedReplies.slice(0, last + 1).map(({ acceptor }) => acceptor)),
+      setOf(sortedReplies.slice(0, lastIndex + 1).map(({ acceptor }) => acceptor)),
     ),
   );
   return (lastNeededIndex < 0 ? sortedReplies : sortedReplies.slice(0, lastNeededIndex + 1)).map(

@@ -69,11 +69,11 @@ export function followersOf(rows: readonly Row[]): number[][] {
 export const brokenUpTo = (
   { brokenAtStart, rows }: Pick<Story, 'brokenAtStart' | 'rows'>,
   cursor: number,
-): { readonly name: string; readonly at: number }[] => [
-  ...brokenAtStart.map((name) => ({ name, at: 0 })),
+): { readonly name: string; readonly step: number }[] => [
+  ...brokenAtStart.map((name) => ({ name, step: 0 })),
   ...rows
     .slice(0, cursor)
-    .flatMap(({ breaks }, rowIndex) => breaks.map((name) => ({ name, at: rowIndex + 1 }))),
+    .flatMap(({ breaks }, rowIndex) => breaks.map((name) => ({ name, step: rowIndex + 1 }))),
 ];
 
 /**

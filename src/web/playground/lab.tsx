@@ -42,10 +42,10 @@ export function Lab({ state, dispatch, isHiding, close, children }: LabDrawerPro
   ).flatMap(({ choices }) =>
     choices.filter(({ kind }) => kind === 'blocked').map(({ action }) => action),
   );
-  const showRun = (acts: readonly string[], startStep: number): void => {
+  const showRun = (actionTexts: readonly string[], startStep: number): void => {
     dispatch({
       kind: 'open',
-      run: { config: run.config, acts: acts.map((text) => readAct(text)!) },
+      run: { config: run.config, acts: actionTexts.map((text) => readAct(text)!) },
       cursor: startStep,
       lesson: null,
       notice: null,
@@ -69,7 +69,7 @@ export function Lab({ state, dispatch, isHiding, close, children }: LabDrawerPro
         <InvariantsView
           verdicts={verdictsOf(execution)}
           cursor={cursor}
-          go={(to) => dispatch({ kind: 'go', to })}
+          go={(targetStep) => dispatch({ kind: 'go', to: targetStep })}
         />
       )}
       <HelpView />

@@ -19,7 +19,7 @@ interface SearchProps {
   readonly cursor: number;
   /** The actions that are not enabled at the cursor, which are offered as search goals. */
   readonly blocked: readonly Action[];
-  readonly open: (acts: readonly string[], from: number) => void;
+  readonly open: (actionTexts: readonly string[], from: number) => void;
 }
 
 type SearchStatus =

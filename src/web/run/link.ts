@@ -77,9 +77,9 @@ function parseConfig(fields: URLSearchParams): Config {
 function parseSteps(text: string): { readonly acts: Act[]; readonly unread: string | null } {
   const acts: Act[] = [];
   for (const token of text === '' ? [] : text.split(',')) {
-    const act = readAct(token);
-    if (act === null || acts.length === MAX_LINK_STEPS) return { acts, unread: token };
-    acts.push(act);
+    const runAction = readAct(token);
+    if (runAction === null || acts.length === MAX_LINK_STEPS) return { acts, unread: token };
+    acts.push(runAction);
   }
   return { acts, unread: null };
 }

@@ -44,13 +44,13 @@ export function play(run: Run): Played {
   const steps: Taken[] = [];
   let cluster = start;
   let stopped: Played['stopped'] = null;
-  for (const [stepIndex, act] of run.acts.entries()) {
-    const reason = findInvalidReason(protocol, cluster, act);
+  for (const [stepIndex, runAction] of run.acts.entries()) {
+    const reason = findInvalidReason(protocol, cluster, runAction);
     if (reason !== null) {
-      stopped = { at: stepIndex, act, why: reason };
+      stopped = { at: stepIndex, act: runAction, why: reason };
       break;
     }
-    const step = executeStep(protocol, cluster, act);
+    const step = executeStep(protocol, cluster, runAction);
     steps.push(step);
     cluster = step.after;
   }
@@ -65,18 +65,18 @@ export const clusterAt = (
   cursor: number,
 ): Cluster => (cursor === 0 ? start : steps[cursor - 1]!.after);
 
-function executeStep(protocol: Synod, before: Cluster, act: Act): Taken {
-  if (act.kind === 'lose') return { act, before, after: before, transition: null };
-  const transition = take(protocol, before, act);
-  return { act, before, after: transition.next, transition };
+function executeStep(protocol: Synod, before: Cluster, runAction: Act): Taken {
+  if (runAction.kind === 'lose') return { act: runAction, before, after: before, transition: null };
+  const transition = take(protocol, before, runAction);
+  return { act: runAction, before, after: transition.next, transition };
 }
 
 const formatFalseConjuncts = (blocked: readonly Blocked[]): string =>
   blocked.map(({ formula, numbers }) => `${formula}: ${numbers}`).join('; ');
 
 /** Returns the reason why a step cannot be taken in a state, or null if it can. */
-function findInvalidReason(protocol: Synod, cluster: Cluster, act: Act): string | null {
-  const action = act.kind === 'lose' ? act.delivery : act;
+function findInvalidReason(protocol: Synod, cluster: Cluster, runAction: Act): string | null {
+  const action = runAction.kind === 'lose' ? runAction.delivery : runAction;
   if (!isWithinBounds(protocol, action))
     return 'there is no such ballot, value or acceptor in this cluster';
   const blocked = blockers(protocol, cluster, action);

@@ -24,12 +24,12 @@ function runSearch(request: Question): Outcome {
 const searchFor = (
   config: Partial<Config>,
   goal: Goal,
-  acts = '',
+  actionsText = '',
   overrides: Partial<Question> = {},
 ): Outcome => {
   const run: Run = {
     config: { ...DEFAULT_CONFIG, ...config },
-    acts: acts === '' ? [] : acts.split(' ').map((text) => readAct(text)!),
+    acts: actionsText === '' ? [] : actionsText.split(' ').map((text) => readAct(text)!),
   };
   return runSearch({ run, from: run.acts.length, goal, ...overrides });
 };

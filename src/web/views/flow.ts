@@ -78,13 +78,13 @@ const NO_LESSON: LessonPosition = { lessonRun: null, attempt: null };
  * Finds the lesson run and answer that match the given steps. Restoring a rule can truncate a run
  * and remove local steps, so runs match by prefix, ignoring local steps.
  */
-function findLessonPosition(lesson: number, acts: string): LessonPosition {
+function findLessonPosition(lesson: number, actionsText: string): LessonPosition {
   const { runs } = LESSONS[lesson - 1]!;
   for (const lessonRun of runs) {
     const triedAnswer = lessonRun.tries.find(
       (option) =>
         option.acts !== undefined &&
-        runOfTry(lessonRun, option).acts.map(writeAct).join(' ') === acts,
+        runOfTry(lessonRun, option).acts.map(writeAct).join(' ') === actionsText,
     );
     if (triedAnswer !== undefined) return { lessonRun, attempt: triedAnswer };
   }
@@ -93,7 +93,7 @@ function findLessonPosition(lesson: number, acts: string): LessonPosition {
   return {
     lessonRun:
       runs.find((lessonRun) =>
-        withoutLocalSteps(lessonRun.acts).startsWith(withoutLocalSteps(acts)),
+        withoutLocalSteps(lessonRun.acts).startsWith(withoutLocalSteps(actionsText)),
       ) ?? null,
     attempt: null,
   };

@@ -22,7 +22,7 @@ export type KeyCommand =
   | 'nextBreak'
   | 'filter'
   | 'help'
-  | { readonly take: number };
+  | { readonly digit: number };
 
 export const KEYS: readonly {
   readonly key: string;
@@ -69,6 +69,6 @@ export function commandOf(
   // Space clicks a focused button or scrolls a focused region, so it is a shortcut only on the
   // body.
   if (key === ' ' && focusedTag.toUpperCase() !== 'BODY') return null;
-  if (/^[1-9]$/.test(key)) return { take: Number(key) };
+  if (/^[1-9]$/.test(key)) return { digit: Number(key) };
   return KEYS.find((binding) => binding.key === key)?.command ?? null;
 }

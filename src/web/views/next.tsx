@@ -10,7 +10,7 @@ import { isUnsent, possibleIn, whyText } from '../run/next.js';
 
 interface NextStepPanelProps {
   readonly groups: readonly Choices[];
-  readonly take: (act: Act) => void;
+  readonly take: (runAction: Act) => void;
   readonly filterBox: RefObject<HTMLInputElement | null>;
 }
 
@@ -63,7 +63,7 @@ function EnabledChoice({
   take,
 }: {
   readonly choice: Choice;
-  readonly take: (act: Act) => void;
+  readonly take: (runAction: Act) => void;
 }) {
   const delivery = action.kind === 'promise' || action.kind === 'vote' ? action : null;
   return (
@@ -89,7 +89,7 @@ function UnavailableChoices({
   actor,
   choices,
   take,
-}: Choices & { readonly take: (act: Act) => void }) {
+}: Choices & { readonly take: (runAction: Act) => void }) {
   const choicesOfKind = (kind: Choice['kind']): readonly Choice[] =>
     choices.filter((choice) => choice.kind === kind);
   const blockedChoices = choicesOfKind('blocked').filter(({ why }) => !isUnsent(why));

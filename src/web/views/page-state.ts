@@ -201,7 +201,7 @@ function openRun(
 
 const commonPrefixLength = (a: Run, b: Run): number => {
   const firstDifference = a.acts.findIndex(
-    (act, index) => b.acts[index] === undefined || !sameAct(act, b.acts[index]),
+    (runAction, index) => b.acts[index] === undefined || !sameAct(runAction, b.acts[index]),
   );
   return firstDifference < 0 ? a.acts.length : firstDifference;
 };
@@ -210,11 +210,11 @@ const commonPrefixLength = (a: Run, b: Run): number => {
  * Takes a step at the cursor. It follows a branch that has the same step, extends the current run,
  * or starts a new branch.
  */
-function takeStep(state: PageState, act: Act): PageState {
+function takeStep(state: PageState, runAction: Act): PageState {
   if (state.trace !== null) return state;
   const { branches, branch, cursor } = state;
   const run = runOf(state);
-  const acts = [...run.acts.slice(0, cursor), act];
+  const acts = [...run.acts.slice(0, cursor), runAction];
   if (acts.length > MAX_STEPS)
     return { ...state, notice: `A run on this page has at most ${MAX_STEPS} steps.` };
   const extendedRun = { ...run, acts };

@@ -133,8 +133,8 @@ function VerdictBox({
       {rule !== undefined && (
         <p class="rule">
           ✗{' '}
-          {violation!.at > 0
-            ? `A rule was broken at step ${violation!.at}`
+          {violation!.step > 0
+            ? `A rule was broken at step ${violation!.step}`
             : story.start === NOTHING_SAID
               ? 'A rule is broken from the start'
               : 'A rule was broken before this run began'}
