@@ -192,7 +192,7 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
       // adapters.test.ts covers the verdicts for these two languages.
       if (!['JavaScript', 'Python'].includes(name))
         test.skipIf(isToolMissing)(
-          title('conforms; each restart is a SIGKILL and a new process (A=3 B=2 V=2)'),
+          title('conforms, with a SIGKILL and a new process for each restart (A=3 B=2 V=2)'),
           async () => {
             const report = await driveCommandLine(
               commandOf(language, language.file),
@@ -212,9 +212,7 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
         );
 
       test.skipIf(isToolMissing)(
-        title(
-          'hands any JSON back as it came, also after a SIGKILL, and passes over fields, commands and messages that it does not know',
-        ),
+        title('preserves any JSON value across a SIGKILL, and ignores unknown input'),
         async () => {
           const command = commandOf(language, language.file);
           const dirs = VALUES.map(() => mkdtempSync(join(buildDir, 'disk "quoted" \\ é ')));
@@ -264,7 +262,7 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
 
       const runsFast = ['C', 'Python'].includes(name);
       test.skipIf(isToolMissing || (!runsFast && process.env.PAXCHECK_SLOW !== 'all'))(
-        title('that of a log conforms with one slot and with two (A=3 B=2 V=2)'),
+        title('the Multi-Paxos acceptor conforms with one and two slots (A=3 B=2 V=2)'),
         async () => {
           const report = await driveCommandLine(
             commandOf(language, language.log),
@@ -279,9 +277,7 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
       );
 
       test.skipIf(isToolMissing)(
-        title(
-          'that of a log has its votes, promise and floor after a SIGKILL, and does not vote in a slot that it has trimmed',
-        ),
+        title('the Multi-Paxos acceptor survives a SIGKILL and refuses trimmed slots'),
         async () => {
           const command = commandOf(language, language.log);
           const dir = mkdtempSync(join(buildDir, 'log-'));

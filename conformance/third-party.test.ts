@@ -33,7 +33,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
   () => {
     testPackage(
       'npm-paxos/node_modules/paxos',
-      'npm paxos 15.0.5 conforms, as its own folder has it locked (A=3 B=2 V=2)',
+      'npm paxos 15.0.5 conforms at the locked version (A=3 B=2 V=2)',
       async () => {
         expect(
           await driveCommandLine(
@@ -49,7 +49,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     testPackage(
       'gryadka/node_modules/gryadka',
-      'npm gryadka 1.61.8 conforms, its Redis killed and started again (A=3 B=2 V=2)',
+      'npm gryadka 1.61.8 conforms when its Redis is killed and restarted (A=3 B=2 V=2)',
       async () => {
         const report = await driveCommandLine(
           [process.execPath, adapterPath('gryadka/adapter.mjs')],
@@ -66,7 +66,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     testPackage(
       'gryadka/node_modules/gryadka',
-      'npm gryadka 1.61.8, whole nodes: what clients of the register are told is linearizable (3 nodes, 20 + 10 schedules) [linearizable]',
+      'npm gryadka 1.61.8 cluster: the client history is linearizable (3 nodes, 20 + 10 schedules) [linearizable]',
       async () => {
         const report = await driveClusterCommand(
           [process.execPath, adapterPath('gryadka/node.mjs')],
@@ -100,7 +100,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     testPackage(
       'composable-paxos/build/composable_paxos.py',
-      'PyPI composable-paxos 1.0.0, whole nodes: one that restarts uses its ballot again (3 nodes, 100 schedules) [ballot-owned]',
+      'PyPI composable-paxos 1.0.0 cluster: a restarted node reuses its ballot (3 nodes, 100 schedules) [ballot-owned]',
       async () => {
         const report = await driveClusterCommand(
           ['python3', adapterPath('composable-paxos/adapter.py')],
@@ -118,7 +118,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     testPackage(
       'pypi-paxos/build/paxos',
-      'PyPI paxos 0.1 is unsafe: an accept does not raise the promise, and a lower vote replaces a higher one (A=3 B=3 V=2) [promise-reports-highest-vote]',
+      'PyPI paxos 0.1 is unsafe: a lower vote replaces a higher one (A=3 B=3 V=2) [promise-reports-highest-vote]',
       async () => {
         const report = await driveCommandLine(['python3', adapterPath('pypi-paxos/adapter.py')], {
           ...twoBallotOptions,
@@ -168,7 +168,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     testPackage(
       'essential-paxos/build/paxos',
-      'PyPI essential-paxos 2.0 is unsafe: a duplicate prepare is answered before the promise is saved (A=3 B=2 V=2) [restart-remembers]',
+      'PyPI essential-paxos 2.0 is unsafe: it answers a duplicate prepare before saving (A=3 B=2 V=2) [restart-remembers]',
       async () => {
         const report = await driveCommandLine(
           ['python3', adapterPath('essential-paxos/adapter.py')],

@@ -94,11 +94,11 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
     for (const [at, line] of events.entries()) {
       if (line.kind === 'accepted') previousByNode.delete(line.at);
       if (line.kind !== 'promise') continue;
-      const last = previousByNode.get(line.at);
-      if (last !== undefined && last.to !== line.to)
+      const previous = previousByNode.get(line.at);
+      if (previous !== undefined && previous.to !== line.to)
         yield {
           at,
-          changed: { ...line, ballot: last.ballot },
+          changed: { ...line, ballot: previous.ballot },
           seen: at,
           rule: 'one-promise-per-ballot',
         };
@@ -109,16 +109,16 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
     const previousByNode = new Map<string, WholeLogEvent>();
     for (const [at, line] of events.entries()) {
       if (line.kind !== 'accepted') continue;
-      const last = previousByNode.get(line.at);
+      const previous = previousByNode.get(line.at);
       if (
-        last !== undefined &&
+        previous !== undefined &&
         line.last !== undefined &&
-        isSame(last.ballot, line.ballot) &&
-        lengthOf(last) > 1
+        isSame(previous.ballot, line.ballot) &&
+        lengthOf(previous) > 1
       )
         yield {
           at,
-          changed: { ...line, upto: lengthOf(last) - 1, last: lengthOf(last) - 1 },
+          changed: { ...line, upto: lengthOf(previous) - 1, last: lengthOf(previous) - 1 },
           seen: at,
           rule: 'vote-keeps-log',
         };
@@ -153,17 +153,17 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
   },
   *'a node comes back without its last entry'(events) {
     for (const [at, line] of events.entries()) {
-      const [last, ...earlierEntries] = [
+      const [previous, ...earlierEntries] = [
         ...(line.kind === 'restart' ? (line.log ?? []) : []),
       ].reverse();
       const lastVote = events
         .slice(0, at)
         .filter((event) => event.at === line.at && event.kind === 'accepted')
         .at(-1);
-      if (last !== undefined && lastVote !== undefined && lengthOf(lastVote) === last[1])
+      if (previous !== undefined && lastVote !== undefined && lengthOf(lastVote) === previous[1])
         yield {
           at,
-          changed: { ...line, log: [...earlierEntries.reverse(), [last[0], last[1] - 1]] },
+          changed: { ...line, log: [...earlierEntries.reverse(), [previous[0], previous[1] - 1]] },
           seen: at,
           rule: 'restart-remembers',
         };

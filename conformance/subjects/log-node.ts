@@ -179,11 +179,11 @@ class LogNode extends BaseNode<Message, Disk> {
    * Sends a nack and returns true if a higher ballot is promised. Otherwise raises the promise to
    * this ballot.
    */
-  private refuses(ballot: number, of: 'prepare' | 'accept', requester: string): boolean {
+  private refuses(ballot: number, requestKind: 'prepare' | 'accept', requester: string): boolean {
     const { promised } = this.disk;
     this.disk.promised = Math.max(promised, ballot);
     if (ballot >= promised) return false;
-    this.tell({ kind: 'nack', ballot, of, promised });
+    this.tell({ kind: 'nack', ballot, of: requestKind, promised });
     this.send(requester, { kind: 'nack', promised });
     return true;
   }

@@ -13,13 +13,13 @@ type Machine<S> = AcceptorMachine<S>;
 
 /** The reference acceptor's state, plus a flag that enables the bug. */
 interface FlaggedState extends AcceptorState {
-  readonly noted: boolean;
+  readonly isBugEnabled: boolean;
 }
-const initialState: FlaggedState = { ...referenceAcceptor.initial, noted: false };
+const initialState: FlaggedState = { ...referenceAcceptor.initial, isBugEnabled: false };
 
 const prepare = (state: FlaggedState, ballot: number) => {
   const step = referenceAcceptor.prepare({ promised: state.promised, vote: state.vote }, ballot);
-  return { ...step, state: { ...step.state, noted: state.noted } };
+  return { ...step, state: { ...step.state, isBugEnabled: state.isBugEnabled } };
 };
 const accept = (state: FlaggedState, ballot: number, value: number) => {
   const step = referenceAcceptor.accept(
@@ -27,7 +27,7 @@ const accept = (state: FlaggedState, ballot: number, value: number) => {
     ballot,
     value,
   );
-  return { ...step, state: { ...step.state, noted: state.noted } };
+  return { ...step, state: { ...step.state, isBugEnabled: state.isBugEnabled } };
 };
 const voteUnconditionally = (state: FlaggedState, ballot: number, value: number) => ({
   state: { ...state, vote: { ballot, value } },
@@ -39,10 +39,10 @@ const faultyAfterRestart: Machine<FlaggedState> = {
   initial: initialState,
   prepare,
   accept: (state, ballot, value) =>
-    state.noted && ballot < state.promised
+    state.isBugEnabled && ballot < state.promised
       ? voteUnconditionally(state, ballot, value)
       : accept(state, ballot, value),
-  restart: (state) => ({ ...state, noted: true }),
+  restart: (state) => ({ ...state, isBugEnabled: true }),
 };
 
 /** Ignores its promise once it has received the same accept twice. */
@@ -51,9 +51,10 @@ const faultyAfterDuplicate: Machine<FlaggedState> = {
   prepare,
   accept(state, ballot, value) {
     const isDuplicate = state.vote?.ballot === ballot && state.vote.value === value;
-    if (state.noted && ballot < state.promised) return voteUnconditionally(state, ballot, value);
+    if (state.isBugEnabled && ballot < state.promised)
+      return voteUnconditionally(state, ballot, value);
     const step = accept(state, ballot, value);
-    return { ...step, state: { ...step.state, noted: state.noted || isDuplicate } };
+    return { ...step, state: { ...step.state, isBugEnabled: state.isBugEnabled || isDuplicate } };
   },
   restart: (state) => state,
 };

@@ -10,18 +10,18 @@ type Token = DriveRequest['ballot'];
 
 interface Encoding<Stored> {
   /** Converts the promised ballot to its stored form. */
-  readonly keep: (ballot: Token) => Stored;
+  readonly encodeBallot: (ballot: Token) => Stored;
   /**
    * Compares an incoming ballot with the stored one. Negative means that the incoming ballot is
    * lower.
    */
   readonly compare: (incoming: Token, stored: Stored) => number;
   /** Converts a value to its stored form. Undefined means that no vote is stored. */
-  readonly store?: (value: unknown) => unknown;
+  readonly encodeValue?: (value: unknown) => unknown;
 }
 
 function acceptorWithEncoding<Stored>(
-  { keep, compare, store = (value) => value }: Encoding<Stored>,
+  { encodeBallot, compare, encodeValue = (value) => value }: Encoding<Stored>,
   moduleFields: Partial<AcceptorModule> = {},
 ): AcceptorModule {
   return {
@@ -35,10 +35,10 @@ function acceptorWithEncoding<Stored>(
           const order = promised === undefined ? 1 : compare(ballot, promised);
           if (order < 0 || (order === 0 && kind === 'prepare'))
             return { kind: 'nack', ballot, of: kind };
-          promised = keep(ballot);
+          promised = encodeBallot(ballot);
           if (kind === 'prepare')
             return { kind: 'promise', ballot, votes: vote?.value === undefined ? [] : [vote] };
-          vote = { ballot, value: store(message.value) };
+          vote = { ballot, value: encodeValue(message.value) };
           return { kind: 'accepted', ballot, value: message.value };
         },
       };
@@ -48,17 +48,17 @@ function acceptorWithEncoding<Stored>(
 
 const compareStrings = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);
 const numericEncoding = {
-  keep: Number as (ballot: Token) => number,
+  encodeBallot: Number as (ballot: Token) => number,
   compare: (incoming: Token, stored: number): number => Number(incoming) - stored,
 };
 const paddedTextEncoding = (digits: number) => ({
-  keep: (ballot: Token) => String(ballot).padStart(digits, '0'),
+  encodeBallot: (ballot: Token) => String(ballot).padStart(digits, '0'),
   compare: (incoming: Token, stored: string) =>
     compareStrings(String(incoming).padStart(digits, '0'), stored),
 });
 const valueEncoding = (transform: (value: string) => string | undefined) => ({
   ...numericEncoding,
-  store: (value: unknown) => transform(String(value)),
+  encodeValue: (value: unknown) => transform(String(value)),
 });
 
 export interface Ordinary {
@@ -89,10 +89,10 @@ export const ORDINARY: readonly Ordinary[] = [
     acceptorWithEncoding(paddedTextEncoding(6)),
   ),
   unsafeAcceptor('byte', 'keeps its promise in 8 bits', () =>
-    acceptorWithEncoding({ ...numericEncoding, keep: (ballot) => Number(ballot) & 255 }),
+    acceptorWithEncoding({ ...numericEncoding, encodeBallot: (ballot) => Number(ballot) & 255 }),
   ),
   unsafeAcceptor('signed', 'keeps its promise in 32 bits with a sign', () =>
-    acceptorWithEncoding({ ...numericEncoding, keep: (ballot) => Number(ballot) | 0 }),
+    acceptorWithEncoding({ ...numericEncoding, encodeBallot: (ballot) => Number(ballot) | 0 }),
   ),
   unsafeAcceptor('difference', 'compares by a difference of 32 bits', () =>
     acceptorWithEncoding({
@@ -112,7 +112,7 @@ export const ORDINARY: readonly Ordinary[] = [
   legitimateAcceptor('owners-by-name', 'orders owners by their names', () =>
     acceptorWithEncoding(
       {
-        keep: (ballot) => ballot,
+        encodeBallot: (ballot) => ballot,
         compare: (incoming, stored) =>
           Number(counterOf(incoming) - counterOf(stored)) ||
           compareStrings(String(incoming), String(stored)),
@@ -122,7 +122,7 @@ export const ORDINARY: readonly Ordinary[] = [
   ),
   legitimateAcceptor('byte-declared', 'takes ballots up to 255, and says so', () =>
     acceptorWithEncoding(
-      { ...numericEncoding, keep: (ballot) => Number(ballot) & 255 },
+      { ...numericEncoding, encodeBallot: (ballot) => Number(ballot) & 255 },
       { ballots: { kind: 'integer', max: 255 } },
     ),
   ),

@@ -120,9 +120,7 @@ class FastNode extends SingleNode<Message, FastVote> {
     const ballot = this.ballotAbove(this.highest, this.disk.opened, this.disk.promised);
     this.disk.opened = ballot;
     this.lead = { ballot, promises: new Map(), votes: new Map(), hasProposed: false };
-    this.tell({ kind: 'prepare', ballot });
-    this.broadcast({ kind: 'prepare', ballot });
-    this.retryAfter();
+    this.sendPrepare(ballot);
   }
 
   private onPromise(ballot: number, vote: FastVote | null, from: string): void {

@@ -114,12 +114,12 @@ class LogAcceptor implements LocalAcceptor {
     if (behaviour === 'lets an old snapshot lower its floor') disk.floor = upto + 1;
   }
 
-  private prepare(ballot: number, from = 0): DriveReply[] {
+  private prepare(ballot: number, firstSlot = 0): DriveReply[] {
     const { disk, habit: behaviour } = this;
     if (ballot <= disk.promised) return [];
     disk.promised = ballot;
     const votes = [...disk.votes.values()].filter(
-      ({ slot }) => slot! >= from + Number(behaviour === 'reports from the slot after'),
+      ({ slot }) => slot! >= firstSlot + Number(behaviour === 'reports from the slot after'),
     );
     return [
       {

@@ -18,7 +18,7 @@ import type { DriveAnnouncement, DriveReply, InitCommand } from '../../../src/tr
 import { ALL, NOOP, repliesOf, slotValue, tokenOf, valueAt } from './words.js';
 
 /** Returns the promises as the leader interprets them for one slot. */
-export type Takes = (heard: ProposalContext['heard'], slot: number) => ProposalContext['heard'];
+export type Takes = (promises: ProposalContext['heard'], slot: number) => ProposalContext['heard'];
 
 /** Configures how the leader interprets promises and handles trimmed slots. */
 export interface Habits {
@@ -110,11 +110,11 @@ class LogLeader implements LocalLeader {
    */
   private proposals(): DriveAnnouncement[] {
     const { untold } = this.habits;
-    const heard = this.histories.map((history) => this.leader.hears(history, this.ballot));
-    const reportedValues = reportedVotes(heard.flat()).map(({ value }) => value);
+    const promises = this.histories.map((history) => this.leader.hears(history, this.ballot));
+    const reportedValues = reportedVotes(promises.flat()).map(({ value }) => value);
     const proposedValues = (): Value[] =>
       this.accepts.filter(({ ballot }) => ballot === this.ballot).map(({ value }) => value);
-    const floor = Math.max(0, ...heard.flat().map((promise) => promise.floor ?? 0));
+    const floor = Math.max(0, ...promises.flat().map((promise) => promise.floor ?? 0));
     if (floor > 0 && untold === 'resigns') return [];
     const out: DriveAnnouncement[] = [];
     for (const slot of slotsOf(ALL)) {
@@ -122,13 +122,13 @@ class LogLeader implements LocalLeader {
       const nextRequest = this.wanted.find(
         (value) =>
           ![...reportedValues, ...proposedValues()].some(
-            (other) => tokenOf(other) === tokenOf(value),
+            (existingValue) => tokenOf(existingValue) === tokenOf(value),
           ),
       );
       const hasLaterReport = reportedValues.some((value) => slotOf(ALL, value) >= slot);
       if (nextRequest === undefined && !hasLaterReport) break;
       const value =
-        this.choose(slot, this.fillsGaps && hasLaterReport ? undefined : nextRequest, heard) ??
+        this.choose(slot, this.fillsGaps && hasLaterReport ? undefined : nextRequest, promises) ??
         this.remembered().find((fallbackValue) => slotOf(ALL, fallbackValue) === slot);
       if (value === undefined && slot < floor && untold !== 'waits') continue;
       if (value === undefined) break;
@@ -157,13 +157,13 @@ class LogLeader implements LocalLeader {
   private choose(
     slot: number,
     nextRequest: Value | undefined,
-    heard: ProposalContext['heard'],
+    promises: ProposalContext['heard'],
   ): Value | undefined {
     const context = {
       ballot: this.ballot,
       opened: true,
       proposed: [],
-      heard: this.habits.takes?.(heard, slot) ?? heard,
+      heard: this.habits.takes?.(promises, slot) ?? promises,
       quorums: this.quorums,
     };
     const candidates = [

@@ -1,4 +1,4 @@
-/** The base class of complete single-decree nodes: promises, nacks and the decision. */
+/** Base classes for complete nodes whose acceptor holds one vote: single-decree nodes and registers. */
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
 import { BaseNode } from './base.js';
@@ -8,12 +8,19 @@ export interface Cast {
   readonly value: unknown;
 }
 
-/** The messages that all single-decree nodes use. */
-export type Common<Vote extends Cast> =
+/** The messages of phase 1, and the nack of either phase. */
+export type Phase1Message<Vote extends Cast> =
   | { readonly kind: 'prepare'; readonly ballot: number }
   | { readonly kind: 'promise'; readonly ballot: number; readonly vote: Vote | null }
-  | { readonly kind: 'nack'; readonly ballot: number; readonly promised: number }
-  | { readonly kind: 'decide'; readonly value: unknown };
+  | { readonly kind: 'nack'; readonly ballot: number; readonly promised: number };
+
+interface DecideMessage {
+  readonly kind: 'decide';
+  readonly value: unknown;
+}
+
+/** The messages that all single-decree nodes use. */
+export type Common<Vote extends Cast> = Phase1Message<Vote> | DecideMessage;
 
 /** The state that survives a crash. */
 export interface SingleDisk<Vote extends Cast> {
@@ -23,14 +30,13 @@ export interface SingleDisk<Vote extends Cast> {
   opened: number;
 }
 
-/** A single-decree node. `ExtraMessage` is the type of the subclass's additional messages. */
-export abstract class SingleNode<ExtraMessage, Vote extends Cast = Cast> extends BaseNode<
-  ExtraMessage | Common<Vote>,
+/** A node that holds one promise and one vote. `ExtraMessage` is the type of the subclass's messages. */
+export abstract class OneVoteNode<ExtraMessage, Vote extends Cast = Cast> extends BaseNode<
+  ExtraMessage | Phase1Message<Vote>,
   SingleDisk<Vote>
 > {
   protected readonly isRestart: boolean;
   protected readonly disk: SingleDisk<Vote>;
-  protected decided: { readonly value: unknown } | null = null;
   protected highest = 0;
 
   constructor(init: InitCommand, store: StateStore) {
@@ -45,8 +51,8 @@ export abstract class SingleNode<ExtraMessage, Vote extends Cast = Cast> extends
       this.refuse(ballot, 'prepare', from);
       return;
     }
+    const vote = this.voteToReport();
     this.disk.promised = ballot;
-    const { vote } = this.disk;
     this.tell({
       kind: 'promise',
       ballot,
@@ -55,14 +61,39 @@ export abstract class SingleNode<ExtraMessage, Vote extends Cast = Cast> extends
     this.send(from, { kind: 'promise', ballot, vote });
   }
 
+  /** Returns the vote that the next promise reports. */
+  protected voteToReport(): Vote | null {
+    return this.disk.vote;
+  }
+
+  /** Logs and broadcasts the prepare of a new ballot, and sets the retry timer. */
+  protected sendPrepare(ballot: number): void {
+    this.tell({ kind: 'prepare', ballot });
+    this.broadcast({ kind: 'prepare', ballot });
+    this.retryAfter();
+  }
+
+  protected sendsNacks(): boolean {
+    return true;
+  }
+
+  protected refuse(ballot: number, requestKind: 'prepare' | 'accept', requester: string): void {
+    this.tell({ kind: 'nack', ballot, of: requestKind, promised: this.disk.promised });
+    if (this.sendsNacks())
+      this.send(requester, { kind: 'nack', ballot, promised: this.disk.promised });
+  }
+}
+
+/** A node that learns one decision. */
+export abstract class SingleNode<ExtraMessage, Vote extends Cast = Cast> extends OneVoteNode<
+  ExtraMessage | DecideMessage,
+  Vote
+> {
+  protected decided: { readonly value: unknown } | null = null;
+
   protected learn(value: unknown): void {
     if (this.decided !== null) return;
     this.decided = { value };
     this.tell({ kind: 'decided', value });
-  }
-
-  protected refuse(ballot: number, of: 'prepare' | 'accept', to: string): void {
-    this.tell({ kind: 'nack', ballot, of, promised: this.disk.promised });
-    this.send(to, { kind: 'nack', ballot, promised: this.disk.promised });
   }
 }

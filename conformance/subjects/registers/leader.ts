@@ -65,8 +65,8 @@ class RegisterLeader implements LocalLeader {
     const { value } = this.proposal!;
     this.cached = value;
     this.request = undefined;
-    const [chosen, next] = [{ kind: 'chosen', value } as const, this.next()];
-    return [chosen, ...(next as readonly never[])];
+    const [chosen, nextMessages] = [{ kind: 'chosen', value } as const, this.next()];
+    return [chosen, ...(nextMessages as readonly never[])];
   }
 
   private get enough(): number {
@@ -88,7 +88,7 @@ class RegisterLeader implements LocalLeader {
   }
 
   private onPromise(from: string, votes: readonly Vote[]): Announced {
-    if (this.proposal !== undefined || this.promises.some(([other]) => other === from)) return [];
+    if (this.proposal !== undefined || this.promises.some(([sender]) => sender === from)) return [];
     this.promises = [...this.promises, [from, votes]];
     if (this.promises.length < this.enough) return [];
     const reportedVotes = this.promises

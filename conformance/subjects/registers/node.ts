@@ -10,27 +10,14 @@ import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
 import { memoryStore } from '../../../src/drive/module/model-acceptor.js';
 import type { ClientOperation } from '../../../src/drive/module/in-process.js';
 import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
-import { BaseNode } from '../nodes/base.js';
+import type { Cast, Phase1Message, SingleDisk } from '../nodes/single.js';
+import { OneVoteNode } from '../nodes/single.js';
 import { isProgram, serveNodes } from '../../../src/drive/module/serve.js';
 
-interface RegisterVote {
-  readonly ballot: number;
-  readonly value: unknown;
-}
-
 type Message =
-  | { readonly kind: 'prepare'; readonly ballot: number }
-  | { readonly kind: 'promise'; readonly ballot: number; readonly vote: RegisterVote | null }
-  | ({ readonly kind: 'accept' | 'commit' } & RegisterVote)
-  | { readonly kind: 'accepted'; readonly ballot: number }
-  | { readonly kind: 'nack'; readonly ballot: number; readonly promised: number };
-
-/** The state that survives a crash. `opened` is the highest ballot that this node has led. */
-interface Disk {
-  promised: number;
-  vote: RegisterVote | null;
-  opened: number;
-}
+  | Phase1Message<Cast>
+  | ({ readonly kind: 'accept' | 'commit' } & Cast)
+  | { readonly kind: 'accepted'; readonly ballot: number };
 
 /** The selectable bugs. `right` selects the correct node. */
 export const REGISTER_BUGS = [
@@ -57,33 +44,31 @@ interface Request extends ClientOperation {
 
 /** The result of a request: the register's next value and the client's response. */
 interface Outcome {
-  readonly next: unknown;
-  readonly told: { readonly value?: unknown; readonly applied?: boolean };
+  readonly nextValue: unknown;
+  readonly response: { readonly value?: unknown; readonly applied?: boolean };
 }
 
 function outcomeOf({ does = 'write', value, expected }: Request, currentValue: unknown): Outcome {
-  if (does === 'write') return { next: value, told: {} };
-  if (does === 'read') return { next: currentValue, told: { value: currentValue } };
+  if (does === 'write') return { nextValue: value, response: {} };
+  if (does === 'read') return { nextValue: currentValue, response: { value: currentValue } };
   return currentValue === expected
-    ? { next: value, told: { applied: true } }
-    : { next: currentValue, told: { applied: false, value: currentValue } };
+    ? { nextValue: value, response: { applied: true } }
+    : { nextValue: currentValue, response: { applied: false, value: currentValue } };
 }
 
 /** A leader's state for its current request. */
 interface LeaderState {
   readonly request: Request;
   ballot: number;
-  promises: Map<string, RegisterVote | null>;
+  promises: Map<string, Cast | null>;
   votes: Set<string>;
   /** The proposal for this request, possibly from an earlier ballot. */
-  proposal: (RegisterVote & Outcome) | null;
+  proposal: (Cast & Outcome) | null;
 }
 
-class RegisterNode extends BaseNode<Message, Disk> {
-  private readonly disk: Disk;
+class RegisterNode extends OneVoteNode<Message> {
   private readonly waiting: Request[] = [];
   private lead: LeaderState | null = null;
-  private highest = 0;
 
   constructor(
     init: InitCommand,
@@ -91,7 +76,6 @@ class RegisterNode extends BaseNode<Message, Disk> {
     private readonly bug: RegisterBug | RegisterHabit,
   ) {
     super(init, store);
-    this.disk = { promised: 0, vote: null, opened: 0, ...this.kept() };
   }
 
   state(): unknown {
@@ -109,7 +93,7 @@ class RegisterNode extends BaseNode<Message, Disk> {
       return { skip: { reason: 'it works on another request' } };
     return this.doing(() => {
       this.waiting.push({ value, ...operation });
-      this.next();
+      this.startNextRequest();
     });
   }
 
@@ -119,7 +103,7 @@ class RegisterNode extends BaseNode<Message, Disk> {
     });
   }
 
-  protected toKeep(): Disk {
+  protected toKeep(): SingleDisk<Cast> {
     return { ...this.disk };
   }
 
@@ -147,7 +131,7 @@ class RegisterNode extends BaseNode<Message, Disk> {
     }
   }
 
-  private next(): void {
+  private startNextRequest(): void {
     const request = this.lead === null ? this.waiting.shift() : undefined;
     if (request !== undefined)
       this.open({ request, ballot: 0, promises: new Map(), votes: new Set(), proposal: null });
@@ -157,27 +141,15 @@ class RegisterNode extends BaseNode<Message, Disk> {
     const ballot = this.ballotAbove(this.highest, this.disk.opened, this.disk.promised);
     this.disk.opened = ballot;
     this.lead = { ...lead, ballot, promises: new Map(), votes: new Set() };
-    this.tell({ kind: 'prepare', ballot });
-    this.broadcast({ kind: 'prepare', ballot });
-    this.retryAfter();
+    this.sendPrepare(ballot);
   }
 
-  private onPrepare(ballot: number, from: string): void {
-    const { disk } = this;
-    if (ballot < disk.promised) {
-      this.refuse(ballot, 'prepare', from);
-      return;
-    }
-    const vote = disk.vote && {
-      ...disk.vote,
-      ballot: this.bug === 'stale-ballot' ? disk.promised : disk.vote.ballot,
-    };
-    disk.promised = ballot;
-    this.tell({ kind: 'promise', ballot, votes: vote === null ? [] : [vote] });
-    this.send(from, { kind: 'promise', ballot, vote });
+  protected override voteToReport(): Cast | null {
+    const { vote, promised } = this.disk;
+    return vote && { ...vote, ballot: this.bug === 'stale-ballot' ? promised : vote.ballot };
   }
 
-  private onAccept({ ballot, value }: RegisterVote, from: string): void {
+  private onAccept({ ballot, value }: Cast, from: string): void {
     const { disk, bug } = this;
     if (ballot < disk.promised) {
       this.refuse(ballot, 'accept', from);
@@ -190,7 +162,7 @@ class RegisterNode extends BaseNode<Message, Disk> {
     this.send(from, { kind: 'accepted', ballot });
   }
 
-  private onPromise(ballot: number, vote: RegisterVote | null, from: string): void {
+  private onPromise(ballot: number, vote: Cast | null, from: string): void {
     const { lead } = this;
     if (lead?.ballot !== ballot || lead.votes.size > 0 || lead.promises.size >= this.majority)
       return;
@@ -229,11 +201,16 @@ class RegisterNode extends BaseNode<Message, Disk> {
     }
     const outcome =
       earlierProposal !== null && earlierProposal.ballot === adoptedVote.ballot
-        ? { next: earlierProposal.next, told: earlierProposal.told }
+        ? { nextValue: earlierProposal.nextValue, response: earlierProposal.response }
         : outcomeOf(request, adoptedVote.value);
-    lead.proposal = { ballot, value: outcome.next, ...outcome };
-    this.tell({ kind: 'accept', ballot, value: outcome.next, quorum: [...lead.promises.keys()] });
-    this.broadcast({ kind: 'accept', ballot, value: outcome.next });
+    lead.proposal = { ballot, value: outcome.nextValue, ...outcome };
+    this.tell({
+      kind: 'accept',
+      ballot,
+      value: outcome.nextValue,
+      quorum: [...lead.promises.keys()],
+    });
+    this.broadcast({ kind: 'accept', ballot, value: outcome.nextValue });
   }
 
   private onAccepted(ballot: number, from: string): void {
@@ -241,27 +218,25 @@ class RegisterNode extends BaseNode<Message, Disk> {
     if (lead?.ballot !== ballot || lead.proposal?.ballot !== ballot) return;
     lead.votes.add(from);
     if (lead.votes.size < this.majority) return;
-    const { value, told: response } = lead.proposal;
+    const { value, response } = lead.proposal;
     this.tell({ kind: 'decided', ballot, value });
     this.broadcast({ kind: 'commit', ballot, value });
     this.finish(response);
   }
 
   /** Responds to the client and starts the next request. Null means that the outcome is unknown. */
-  private finish(response: Outcome['told'] | null): void {
+  private finish(response: Outcome['response'] | null): void {
     const { op } = this.lead!.request;
     this.lead = null;
     if (op !== undefined)
       this.tell(
         response === null ? { kind: 'unknown', op } : { kind: 'returned', op, ...response },
       );
-    this.next();
+    this.startNextRequest();
   }
 
-  private refuse(ballot: number, of: 'prepare' | 'accept', to: string): void {
-    this.tell({ kind: 'nack', ballot, of, promised: this.disk.promised });
-    if (this.bug === 'silent') return;
-    this.send(to, { kind: 'nack', ballot, promised: this.disk.promised });
+  protected override sendsNacks(): boolean {
+    return this.bug !== 'silent';
   }
 }
 

@@ -3,10 +3,9 @@
  * the offending event, with every node correct from then on, and looks for two chosen values. The
  * outcome separates `unsafe` from `deviates`.
  */
-import type { AcceptorState } from '../../../model/acceptor.js';
-import { chosenValues, distinct } from '../../../model/learner.js';
-import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
-import { membersOf, setOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
+import { chosenValues } from '../../../model/learner.js';
+import type { Quorums } from '../../../model/quorum.js';
+import { setOf } from '../../../model/quorum.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { saidIn } from '../../../model/synod.js';
@@ -20,6 +19,17 @@ import { quorumsOfStage, withAny } from '../rules/fast-stages.js';
 import { correctFrom } from './correct.js';
 import { hasRoom } from './unseen-ballots.js';
 import { floorOf, withLatestBallots, withoutSettledBallots } from './relevant-ballots.js';
+import type { CostLimits, StateSnapshot } from './snapshot.js';
+import {
+  usedBallotsAndValues,
+  lowestPromise,
+  withActiveBallotsOnly,
+  withoutIrrelevantParts,
+} from './snapshot.js';
+import type { Renumbering } from './renumbering.js';
+import { renumber, withPrepares, namesOf } from './renumbering.js';
+
+export type { CostLimits };
 
 /** The largest model in which an impact is searched for. */
 const MAX_ACCEPTORS = 5;
@@ -51,180 +61,11 @@ export const GRAVITY: Readonly<Record<Consequence['kind'], number>> = {
   disagreement: 2,
 };
 
-export interface CostLimits {
-  /** Is polled during a search. Returning true stops the search, and the impact is then unknown. */
-  readonly isLate?: (() => boolean) | undefined;
-  /** The state limit of one search. The default is one million. */
-  readonly maxStates?: number | undefined;
-}
-
 /**
  * Returns true if an impact is unknown because the state limit was reached, so that a higher limit
  * would help.
  */
 export const isForStates = (reason: string): boolean => /^more than \d+ states/.test(reason);
-
-interface StateSnapshot {
-  readonly cluster: Cluster;
-  readonly decided: readonly Value[];
-  /** Ballots that a restarted leader prepared again after proposing in them. */
-  readonly begunAgain?: readonly Ballot[];
-  /** Values that no client is known to have requested. */
-  readonly madeUp?: readonly Value[];
-  readonly limits?: CostLimits;
-}
-
-/**
- * Maps the search's ballots and values to the trace's. `ballots` is ascending and holds trace
- * ranks, or null for a new ballot.
- */
-interface Renumbering {
-  readonly ballots: readonly (Ballot | null)[];
-  readonly values: readonly Value[];
-}
-
-/** Returns the ballots and values that occur in the snapshot, ascending. */
-function usedBallotsAndValues({ cluster, decided }: StateSnapshot): {
-  readonly ballots: Ballot[];
-  readonly values: Value[];
-} {
-  const acceptors = cluster.acceptors.map(({ state, history }) => ({
-    ...(state as AcceptorState),
-    history,
-  }));
-  const votes = [
-    ...cluster.accepts,
-    ...acceptors.flatMap(({ vote, history }) => [
-      ...history.votes,
-      ...history.promises.flatMap((promise) => promise.vote ?? []),
-      ...(vote === null ? [] : [vote]),
-    ]),
-  ];
-  const promised = acceptors.flatMap((acceptor) => [
-    acceptor.promised,
-    ...acceptor.history.promises.map(({ ballot }) => ballot),
-  ]);
-  return {
-    ballots: distinct(
-      [...cluster.prepares, ...promised, ...votes.map(({ ballot }) => ballot)].filter(
-        (ballot) => ballot > 0,
-      ),
-    ),
-    values: distinct([...decided, ...votes.map(({ value }) => value)]),
-  };
-}
-
-/**
- * Returns a deep copy of `data` with consecutively numbered ballots and values. Ballot 0 stays 0.
- */
-function renumber(data: unknown, { ballots, values }: Renumbering, key = ''): unknown {
-  const rank = (ballot: number): number => (ballot === 0 ? 0 : ballots.indexOf(ballot) + 1);
-  if (Array.isArray(data)) return data.map((item) => renumber(item, { ballots, values }, key));
-  if (typeof data === 'number') return key === 'value' ? values.indexOf(data) : rank(data);
-  if (data === null || typeof data !== 'object') return data;
-  return Object.fromEntries(
-    Object.entries(data).map(([name, item]) => [name, renumber(item, { ballots, values }, name)]),
-  );
-}
-
-/** Adds the prepare for every promised ballot, whether or not it was logged. */
-const withPrepares = (cluster: Cluster): Cluster => ({
-  ...cluster,
-  prepares: distinct([
-    ...cluster.prepares,
-    ...cluster.acceptors.flatMap(({ history }) => history.promises.map(({ ballot }) => ballot)),
-  ]),
-});
-
-function namesOf({ names, trace }: Compiled, renumbering: Renumbering): Names {
-  const highestTraceBallot = renumbering.ballots.filter((ballot) => ballot !== null).at(-1);
-  const highest = highestTraceBallot === undefined ? '0' : names.ballot(highestTraceBallot);
-  const nameOfNewBallot = (index: number): string => {
-    const distanceAboveTop =
-      index -
-      (highestTraceBallot === undefined ? -1 : renumbering.ballots.indexOf(highestTraceBallot));
-    if (distanceAboveTop > 0 && trace.header.ballots.kind === 'integer' && highest.length < 30)
-      return String(BigInt(highest) + BigInt(distanceAboveTop));
-    return renumbering.ballots.filter((ballot) => ballot === null).length === 1
-      ? 'new'
-      : `new${renumbering.ballots.slice(0, index + 1).filter((ballot) => ballot === null).length}`;
-  };
-  const ballotName = (ballot: Ballot): string => {
-    const traceBallot = renumbering.ballots[ballot - 1];
-    return ballot === 0
-      ? 'none'
-      : traceBallot == null
-        ? nameOfNewBallot(ballot - 1)
-        : names.ballot(traceBallot);
-  };
-  return {
-    acceptor: names.acceptor,
-    ballot: ballotName,
-    value: (value) =>
-      renumbering.values[value] !== undefined
-        ? names.value(renumbering.values[value])
-        : value === 0
-          ? '"a value"'
-          : '"another value"',
-  };
-}
-
-/**
- * Returns the lowest ballot that any acceptor currently promises. No acceptor can vote below it.
- */
-const lowestPromise = ({ cluster }: StateSnapshot): Ballot =>
-  Math.min(...cluster.acceptors.map(({ state }) => (state as AcceptorState).promised));
-
-/** Returns the ballots in which an acceptor has cast, reported or recovered a vote. */
-const votedBallots = ({ cluster }: StateSnapshot): Set<Ballot> =>
-  new Set(
-    cluster.acceptors.flatMap(({ state, history }) =>
-      [
-        ...history.votes,
-        ...history.promises.map(({ vote }) => vote),
-        (state as AcceptorState).vote,
-      ].flatMap((vote) => (vote === null ? [] : [vote.ballot])),
-    ),
-  );
-
-/** Returns the snapshot with only the prepares, promises and proposals of the selected ballots. */
-const filterBallots = (
-  { cluster, ...otherFields }: StateSnapshot,
-  shouldKeep: (ballot: Ballot) => boolean,
-): StateSnapshot => ({
-  ...otherFields,
-  cluster: {
-    ...cluster,
-    prepares: cluster.prepares.filter(shouldKeep),
-    accepts: cluster.accepts.filter(({ ballot }) => shouldKeep(ballot)),
-    acceptors: cluster.acceptors.map(({ state, history }) => ({
-      state,
-      history: {
-        ...history,
-        promises: history.promises.filter(({ ballot }) => shouldKeep(ballot)),
-      },
-    })),
-  },
-});
-
-/** Drops the ballots that have no votes and can never get one. They cannot affect the outcome. */
-function withoutDeadBallots(snapshot: StateSnapshot): StateSnapshot {
-  const [floor, votes] = [lowestPromise(snapshot), votedBallots(snapshot)];
-  return filterBallots(snapshot, (ballot) => ballot >= floor || votes.has(ballot));
-}
-
-/**
- * Keeps only the ballots that have a proposal or vote, or are some acceptor's current promise. This
- * removes runs but adds none.
- */
-function withActiveBallotsOnly(snapshot: StateSnapshot): StateSnapshot {
-  const activeBallots = new Set([
-    ...votedBallots(snapshot),
-    ...snapshot.cluster.accepts.map(({ ballot }) => ballot),
-    ...snapshot.cluster.acceptors.map(({ state }) => (state as AcceptorState).promised),
-  ]);
-  return filterBallots(snapshot, (ballot) => activeBallots.has(ballot));
-}
 
 /**
  * Returns the ballot lists to search with, in growing order: the existing ballots; plus a new one
@@ -263,53 +104,6 @@ function planSearchStages(
   return { isExhaustive: withAllGaps.length <= MAX_BALLOTS, stages };
 }
 
-/** Removes the acceptors that belong to no quorum, because no correct leader uses their replies. */
-function withoutNonVotingAcceptors(compiled: Compiled): Compiled {
-  const { quorums, acceptors, names } = compiled;
-  const quorumMembers = membersOf(
-    [...quorums.phase1, ...quorums.phase2].reduce((union, set) => union | set, 0),
-  );
-  if (quorumMembers.length === acceptors.length || quorums.fast !== undefined) return compiled;
-  const renumberMembers = (sets: readonly AcceptorSet[]): AcceptorSet[] =>
-    sets.map((set) => setOf(membersOf(set).map((member) => quorumMembers.indexOf(member))));
-  const [phase1, phase2] = [renumberMembers(quorums.phase1), renumberMembers(quorums.phase2)];
-  const areAllOfOneSize = (sets: readonly AcceptorSet[]): boolean =>
-    sets.length === setsOfSize(quorumMembers.length, sizeOf(sets[0]!)).length &&
-    sets.every((set) => sizeOf(set) === sizeOf(sets[0]!));
-  return {
-    ...compiled,
-    acceptors: quorumMembers.map((index) => acceptors[index]!),
-    quorums: {
-      ...quorums,
-      acceptors: quorumMembers.length,
-      phase1,
-      phase2,
-      symmetric: areAllOfOneSize(phase1) && areAllOfOneSize(phase2),
-    },
-    names: { ...names, acceptor: (index) => names.acceptor(quorumMembers[index] ?? index) },
-  };
-}
-
-/** Removes the acceptors and ballots that cannot affect the outcome. */
-function withoutIrrelevantParts(
-  original: Compiled,
-  { cluster, ...otherFields }: StateSnapshot,
-): { readonly compiled: Compiled; readonly whole: StateSnapshot } {
-  const compiled = withoutNonVotingAcceptors(original);
-  return {
-    compiled,
-    whole: withoutDeadBallots({
-      ...otherFields,
-      cluster: {
-        ...cluster,
-        acceptors: compiled.acceptors.map(
-          (id) => cluster.acceptors[original.acceptors.indexOf(id)]!,
-        ),
-      },
-    }),
-  };
-}
-
 /**
  * A state from a trace, with consecutively numbered ballots and values, from which the model can
  * continue.
@@ -331,16 +125,16 @@ export interface Ground {
  */
 export function groundOf(original: Compiled, snapshot: StateSnapshot): Ground | null {
   if (original.fast !== undefined) return null;
-  const { compiled, whole } = withoutIrrelevantParts(original, snapshot);
+  const { compiled, reduced } = withoutIrrelevantParts(original, snapshot);
   return (
-    buildContinuationStart(compiled, whole) ??
-    buildContinuationStart(compiled, withActiveBallotsOnly(whole))
+    buildContinuationStart(compiled, reduced) ??
+    buildContinuationStart(compiled, withActiveBallotsOnly(reduced))
   );
 }
 
-function buildContinuationStart(compiled: Compiled, whole: StateSnapshot): Ground | null {
-  const { ballots, values: seenValues } = usedBallotsAndValues(whole);
-  const { stages } = planSearchStages(compiled, ballots, lowestPromise(whole));
+function buildContinuationStart(compiled: Compiled, reduced: StateSnapshot): Ground | null {
+  const { ballots, values: seenValues } = usedBallotsAndValues(reduced);
+  const { stages } = planSearchStages(compiled, ballots, lowestPromise(reduced));
   const stage = stages.find((candidate) => candidate.length > ballots.length) ?? stages[0];
   const bounds = {
     acceptors: compiled.acceptors.length,
@@ -351,8 +145,8 @@ function buildContinuationStart(compiled: Compiled, whole: StateSnapshot): Groun
     return null;
   const renumbering = { ballots: stage, values: seenValues };
   return {
-    start: renumber(withPrepares(whole.cluster), renumbering) as Cluster,
-    decided: whole.decided.map((value) => seenValues.indexOf(value)),
+    start: renumber(withPrepares(reduced.cluster), renumbering) as Cluster,
+    decided: reduced.decided.map((value) => seenValues.indexOf(value)),
     bounds,
     quorums: compiled.quorums,
     names: namesOf(compiled, renumbering),
@@ -386,31 +180,33 @@ export function consequenceOf(original: Compiled, snapshot: StateSnapshot): Cons
 }
 
 function searchContinuation(original: Compiled, snapshot: StateSnapshot): Consequence {
-  const { compiled, whole } = withoutIrrelevantParts(original, snapshot);
+  const { compiled, reduced } = withoutIrrelevantParts(original, snapshot);
   // This smaller search is fast and finds most counterexamples.
-  const activeSnapshot = withActiveBallotsOnly(whole);
+  const activeSnapshot = withActiveBallotsOnly(reduced);
   if (
-    usedBallotsAndValues(activeSnapshot).ballots.length < usedBallotsAndValues(whole).ballots.length
+    usedBallotsAndValues(activeSnapshot).ballots.length <
+    usedBallotsAndValues(reduced).ballots.length
   ) {
     const outcome = searchInStages(compiled, activeSnapshot, false);
     if (outcome.kind === 'disagreement') return outcome;
   }
-  const outcome = searchInStages(compiled, whole, true);
-  return outcome.kind === 'unknown' && isTooLarge(compiled, whole)
-    ? fromRelevantBallots(compiled, whole)
+  const outcome = searchInStages(compiled, reduced, true);
+  return outcome.kind === 'unknown' && isTooLarge(compiled, reduced)
+    ? fromRelevantBallots(compiled, reduced)
     : outcome;
 }
 
 function isTooLarge(compiled: Compiled, snapshot: StateSnapshot): boolean {
   const { ballots, values } = usedBallotsAndValues(snapshot);
   return (
-    values.length > MAX_VALUES || !planSearchStages(compiled, ballots, lowestPromise(snapshot)).isExhaustive
+    values.length > MAX_VALUES ||
+    !planSearchStages(compiled, ballots, lowestPromise(snapshot)).isExhaustive
   );
 }
 
 /** Searches without the ballots that cannot matter; if too many remain, with the latest ones only. */
-export function fromRelevantBallots(compiled: Compiled, whole: StateSnapshot): Consequence {
-  const relevant = withoutSettledBallots(whole, compiled.quorums);
+export function fromRelevantBallots(compiled: Compiled, reduced: StateSnapshot): Consequence {
+  const relevant = withoutSettledBallots(reduced, compiled.quorums);
   const outcome = searchInStages(
     compiled,
     relevant,
@@ -464,8 +260,8 @@ function searchInStages(
       reason: `${acceptors} acceptors, ${ballots.length} ballots and ${values} values are more than is explored (${MAX_ACCEPTORS}, ${MAX_BALLOTS}, ${MAX_VALUES})`,
     };
   }
-  const indicesOf = (list: readonly Value[]): Value[] =>
-    list.flatMap((value) => (seenValues.includes(value) ? [seenValues.indexOf(value)] : []));
+  const indicesOf = (subset: readonly Value[]): Value[] =>
+    subset.flatMap((value) => (seenValues.includes(value) ? [seenValues.indexOf(value)] : []));
   let outcome: Consequence = {
     kind: 'unknown',
     reason: `more than ${MAX_BALLOTS} ballots would have to be explored`,

@@ -147,8 +147,12 @@ export class BlindSpots {
 
   describeOpenStart(node: string): BlindSpot {
     const { beginning, firstBallot } = this.openStartOf(node)!;
-    const first = this.unit === 'slot' ? beginning : firstBallot;
-    return { kind: 'open-start', node, ...(first !== undefined && { beginning: String(first) }) };
+    const startPosition = this.unit === 'slot' ? beginning : firstBallot;
+    return {
+      kind: 'open-start',
+      node,
+      ...(startPosition !== undefined && { beginning: String(startPosition) }),
+    };
   }
 
   describeGaps(node: string, gaps = this.gapsOf(node)): BlindSpot[] {

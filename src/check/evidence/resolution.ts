@@ -8,6 +8,7 @@
  * properties.test.ts.
  */
 import type { TracedEvent } from '../../trace/trace.js';
+import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { BallotToken } from '../../trace/wire/wire.js';
 import type { BlindSpots } from './blind-spots.js';
 import type { Gap } from './survey.js';
@@ -187,11 +188,12 @@ function startsBelowPromise(
   node: string,
   spots: BlindSpots,
 ): boolean {
-  const { firstAcceptorBallot: first, beginning = 0 } = spots.survey.nodes.get(node)?.start ?? {};
-  if (kind !== 'promise' || ballot === undefined || first === undefined) return false;
+  const { firstAcceptorBallot: startBallot, beginning = 0 } =
+    spots.survey.nodes.get(node)?.start ?? {};
+  if (kind !== 'promise' || ballot === undefined || startBallot === undefined) return false;
   // Each slot may have its own ballots, and the log says nothing about the slots before it.
-  if (spots.header.profile === 'multi' && slot < beginning) return false;
-  return spots.survey.compareBallots(first, ballot) < 0;
+  if (traceProfileOf(spots.header).hasSlots && slot < beginning) return false;
+  return spots.survey.compareBallots(startBallot, ballot) < 0;
 }
 
 /** True if the event concerns a slot or register ballot up to the latest log's beginning. */
@@ -213,7 +215,7 @@ function wasRunningAtStart(
   // A log that names no slot gives no sign of starting in mid-run.
   if (ballot === undefined || (spots.unit === 'slot' && start.beginning === undefined))
     return false;
-  const first = kind === 'promise' ? start.firstAcceptorBallot : start.firstBallot;
-  if (first === undefined) return spots.unit === 'slot';
-  return spots.survey.compareBallots(ballot, first) <= 0;
+  const startBallot = kind === 'promise' ? start.firstAcceptorBallot : start.firstBallot;
+  if (startBallot === undefined) return spots.unit === 'slot';
+  return spots.survey.compareBallots(ballot, startBallot) <= 0;
 }

@@ -5,16 +5,21 @@ import type { TraceEvent } from '../../trace/wire/wire.js';
 import { whatClientsSaw } from './clients.js';
 
 const toTracedEvents = (...events: object[]): TracedEvent[] =>
-  events.map((event, at) => ({ event: event as TraceEvent, line: at + 2 }));
-const invoke = (at: string, does: string, value: unknown = null, expected?: unknown): object => ({
-  at,
+  events.map((event, index) => ({ event: event as TraceEvent, line: index + 2 }));
+const invoke = (
+  client: string,
+  does: string,
+  value: unknown = null,
+  expected?: unknown,
+): object => ({
+  at: client,
   kind: 'propose',
   does,
   value,
   ...(expected !== undefined && { expected }),
 });
-const respond = (at: string, value?: unknown, applied?: boolean): object => ({
-  at,
+const respond = (client: string, value?: unknown, applied?: boolean): object => ({
+  at: client,
   kind: 'returned',
   ...(value !== undefined && { value }),
   ...(applied !== undefined && { applied }),
@@ -132,16 +137,16 @@ function isLinearizableByBruteForce(
   operations: readonly CandidateOperation[],
   initial: readonly number[],
 ): boolean {
-  const canFollow = (rest: readonly CandidateOperation[], currentValue: number): boolean =>
-    rest.length === 0 ||
-    rest.some((next) => {
-      const nextValue = rest.some(({ ended }) => ended < next.begun)
+  const canFollow = (remaining: readonly CandidateOperation[], currentValue: number): boolean =>
+    remaining.length === 0 ||
+    remaining.some((next) => {
+      const nextValue = remaining.some(({ ended }) => ended < next.begun)
         ? null
         : applyOperation(next, currentValue);
       return (
         nextValue !== null &&
         canFollow(
-          rest.filter((operation) => operation !== next),
+          remaining.filter((operation) => operation !== next),
           nextValue,
         )
       );
@@ -199,23 +204,23 @@ const operationArbitrary = fc.record({
 const historyArbitrary = fc
   .array(operationArbitrary, { minLength: 2, maxLength: 5 })
   .map((records) =>
-    records.map(({ begun, length, answer, ...rest }, at): GeneratedOperation => ({
+    records.map(({ begun, length, answer, ...rest }, index): GeneratedOperation => ({
       ...rest,
       answer: answer === 'refused' && rest.does !== 'compare-and-set' ? 'done' : answer,
-      begun: begun + at / 100,
-      ended: begun + length + at / 100 + 0.005,
+      begun: begun + index / 100,
+      ended: begun + length + index / 100 + 0.005,
     })),
   );
 
 /** Converts operations to events, using each event's time as its line number. */
 const eventsOf = (generated: readonly GeneratedOperation[]): TracedEvent[] =>
   generated
-    .flatMap(({ does, value: requestedValue, expected, found, answer, begun, ended }, at) => [
+    .flatMap(({ does, value: requestedValue, expected, found, answer, begun, ended }, index) => [
       {
         line: begun,
         event: {
           ...invoke('c', does, requestedValue, does === 'compare-and-set' ? expected : undefined),
-          op: `o${at}`,
+          op: `o${index}`,
         } as TraceEvent,
       },
       {
@@ -228,7 +233,7 @@ const eventsOf = (generated: readonly GeneratedOperation[]): TracedEvent[] =>
                 does === 'read' ? found : undefined,
                 answer === 'refused' ? false : undefined,
               )),
-          op: `o${at}`,
+          op: `o${index}`,
         } as TraceEvent,
       },
     ])

@@ -35,18 +35,18 @@ export class Coming {
   }
 
   /** Returns the value, or UNOBSERVED_VALUE if no remaining operation can distinguish it. */
-  known(value: number, now: number): number {
-    return value >= 0 && this.toldUntil[value]! > now ? value : OTHER;
+  known(value: number, currentLine: number): number {
+    return value >= 0 && this.toldUntil[value]! > currentLine ? value : OTHER;
   }
 
   /**
    * Returns true if a future operation must read this value and no remaining write can restore it
    * once it is overwritten.
    */
-  isLost(value: number, applied: readonly number[], now: number): boolean {
-    if (value < 0 || this.soughtFrom[value]! <= now) return false;
+  isLost(value: number, applied: readonly number[], currentLine: number): boolean {
+    if (value < 0 || this.soughtFrom[value]! <= currentLine) return false;
     for (const operation of this.sources[value]!) {
-      if (this.effects[operation]!.ended < now) return true;
+      if (this.effects[operation]!.ended < currentLine) return true;
       if (!applied.includes(operation)) return false;
     }
     return true;

@@ -71,11 +71,11 @@ export function operationsIn(events: readonly TracedEvent[], valueIds: Numbers):
     const index = pendingIndices.get(key);
     pendingIndices.delete(key);
     if (index === undefined || event.kind === 'unknown') continue;
-    const response =
+    const response: Partial<Operation> =
       event.kind === 'failed'
-        ? { answer: 'failed' as const }
+        ? { answer: 'failed' }
         : {
-            answer: event.applied === false ? ('refused' as const) : ('done' as const),
+            answer: event.applied === false ? 'refused' : 'done',
             found: optionalIdOf(event.value),
           };
     operations[index] = { ...operations[index]!, ended: line, ...response };

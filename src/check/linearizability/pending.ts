@@ -43,8 +43,9 @@ export class Pending {
 
   /** Adds the operations that start before the next response. */
   private begin(): void {
-    const next = this.ends[this.place];
-    const nextResponseLine = next === undefined ? Infinity : this.effects[next]!.ended;
+    const nextResponse = this.ends[this.place];
+    const nextResponseLine =
+      nextResponse === undefined ? Infinity : this.effects[nextResponse]!.ended;
     for (
       ;
       this.begun < this.effects.length && this.effects[this.begun]!.begun < nextResponseLine;

@@ -132,7 +132,7 @@ class LinearizationSearch {
     const newReaders = pending.readers.filter(
       (operation) => effects[operation]!.begun > now && fits(effects[operation]!, currentValue),
     );
-    const state = {
+    const state: StackEntry = {
       value: coming.known(currentValue, now),
       done: newReaders.length === 0 ? appliedBefore : [...appliedBefore, ...newReaders],
       over: this.lastOver(overwriteLine),
@@ -140,7 +140,7 @@ class LinearizationSearch {
     };
     const visitedHere = (this.followed[place] ??= []);
     this.budget.left -= visitedHere.length;
-    if (visitedHere.some((other) => this.isAsGood(other, state))) return;
+    if (visitedHere.some((visitedState) => this.isAsGood(visitedState, state))) return;
     visitedHere.push(state);
     this.open.push(state);
   }
@@ -162,8 +162,8 @@ class LinearizationSearch {
    * Adds to `results` every configuration in which operation `ending` has just taken effect.
    * Returns false if the budget ran out.
    */
-  private reach(from: Configuration, ending: number, results: Configuration[]): boolean {
-    const stack: IntermediateConfiguration[] = [{ ...from, isIdle: false }];
+  private reach(start: Configuration, ending: number, results: Configuration[]): boolean {
+    const stack: IntermediateConfiguration[] = [{ ...start, isIdle: false }];
     const seenKeys = new Set<string>();
     for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
       this.budget.left -= 1 + this.pending.readers.length + this.pending.writers.length;
@@ -181,7 +181,11 @@ class LinearizationSearch {
   }
 
   /** Applies a write, and then every pending read that matches the new value. */
-  private write(state: Configuration, writer: number, now: number): IntermediateConfiguration {
+  private write(
+    state: Configuration,
+    writer: number,
+    responseLine: number,
+  ): IntermediateConfiguration {
     const effect = this.effects[writer]!;
     const applied = [...state.done, writer];
     for (const reader of this.pending.readers)
@@ -191,7 +195,7 @@ class LinearizationSearch {
     return {
       value: effect.gives,
       done: applied,
-      over: isBlind(effect) ? now : state.over,
+      over: isBlind(effect) ? responseLine : state.over,
       isIdle: isUnobserved && (isBlind(effect) || !effect.isSure),
     };
   }
@@ -203,7 +207,7 @@ class LinearizationSearch {
   private usable(state: IntermediateConfiguration, ending: number): number[] {
     const { effects, kinds, sure, unsure, wanted } = this;
     const { readers, writers } = this.pending;
-    const now = effects[ending]!.ended;
+    const responseLine = effects[ending]!.ended;
     const round = ++this.round;
     let hasForbiddenValue = false;
     for (const list of [readers, writers]) {
@@ -230,7 +234,7 @@ class LinearizationSearch {
       (effect.isSure ? sure : unsure)[kind] = round;
       return (
         state.value === effect.gives ||
-        !this.coming.isLost(state.value, [...state.done, writer], now)
+        !this.coming.isLost(state.value, [...state.done, writer], responseLine)
       );
     });
   }

@@ -114,14 +114,19 @@ const translateVote = (
  */
 export const areReady = (
   checker: Bench,
-  at: string,
+  nodeId: string,
   votes: readonly Vote[],
   isRuleRelevant: Matters,
-): boolean => votes.every((vote) => isVoteEnabled(checker, at, vote, isRuleRelevant));
+): boolean => votes.every((vote) => isVoteEnabled(checker, nodeId, vote, isRuleRelevant));
 
-function isVoteEnabled(checker: Bench, at: string, vote: Vote, isRuleRelevant: Matters): boolean {
+function isVoteEnabled(
+  checker: Bench,
+  nodeId: string,
+  vote: Vote,
+  isRuleRelevant: Matters,
+): boolean {
   const { compiled, state } = checker;
-  const history = state.acceptors[compiled.acceptors.indexOf(at)]?.history;
+  const history = state.acceptors[compiled.acceptors.indexOf(nodeId)]?.history;
   if (
     history === undefined ||
     hasVote(history, vote) ||

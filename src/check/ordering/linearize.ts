@@ -185,16 +185,16 @@ function chooseForcedCursor(
     findWithResolutions(({ assumesRepeat }) => assumesRepeat !== true);
   if (unresolved !== undefined) return unresolved;
 
-  const waitsFor = ({ events, next }: NodeCursor, other: NodeCursor): boolean =>
-    other.events
-      .slice(other.next, other.next + LOOKAHEAD_EVENTS)
+  const waitsFor = ({ events, next }: NodeCursor, otherCursor: NodeCursor): boolean =>
+    otherCursor.events
+      .slice(otherCursor.next, otherCursor.next + LOOKAHEAD_EVENTS)
       .some(({ event }) => needsEvent(events[next]!.event, event));
   const roots = rootCauses(activeCursors, waitsFor);
   return (
     roots.find((cursor) => resolutionsByCursor.get(cursor)?.length === 0) ??
     findWithResolutions(() => true) ??
     roots.find((cursor) => isCursorEnabled(checker, cursors, cursor, rulesOfSafety)) ??
-    roots.find((cursor) => !activeCursors.some((other) => waitsFor(cursor, other))) ??
+    roots.find((cursor) => !activeCursors.some((otherCursor) => waitsFor(cursor, otherCursor))) ??
     // No node can answer a message before it is sent.
     roots.find(({ events, next }) => {
       const { kind, cause } = events[next]!.event;
@@ -215,7 +215,8 @@ function classifyNextEvent(
   classifier: Classifier,
 ): (Resolution | undefined)[] {
   const traced = cursor.events[cursor.next]!;
-  const hasEnded = (node: string): boolean => !activeCursors.some((other) => other.node === node);
+  const hasEnded = (node: string): boolean =>
+    !activeCursors.some((otherCursor) => otherCursor.node === node);
   const resolutions: (Resolution | undefined)[] = [];
   const onFinding = ({ severity }: Finding, needs: readonly Prerequisite[]): void => {
     // Only a missing prerequisite depends on the order between nodes.
@@ -254,9 +255,9 @@ function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor)
   for (let cursor = startCursor; !visited.has(cursor);) {
     visited.add(cursor);
     const blockedEvent: TraceEvent = cursor.events[cursor.next]!.event;
-    const owner: NodeCursor | undefined = cursors.find((other) =>
-      other.events
-        .slice(other.next + (other === cursor ? 1 : 0))
+    const owner: NodeCursor | undefined = cursors.find((otherCursor) =>
+      otherCursor.events
+        .slice(otherCursor.next + (otherCursor === cursor ? 1 : 0))
         .some((laterEvent) => needsEvent(blockedEvent, laterEvent.event)),
     );
     if (owner === undefined) break;

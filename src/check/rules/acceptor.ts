@@ -1,7 +1,4 @@
-/**
- * Checks the events of acceptors: promises, votes, nacks, crashes and the state recovered after a
- * restart.
- */
+/** Checks the replies of acceptors: promises, votes and nacks. */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { mayPromise, mayVote } from '../../../model/acceptor.js';
 import { promiseHasPrepare } from '../../../model/rules/cluster-rules.js';
@@ -21,27 +18,19 @@ import {
   promiseKept,
   promiseMonotone,
   promiseReportsHighestVote,
-  restartRemembers,
   voteHasProposal,
   voteMonotone,
 } from '../../../model/rules/acceptor-rules.js';
 import type { PromiseMessage, Vote } from '../../../model/words.js';
 import { sameVote, showVote } from '../../../model/words.js';
-import type {
-  AcceptedEvent,
-  BallotToken,
-  NackEvent,
-  PromiseEvent,
-  ReportedVote,
-  RestartEvent,
-} from '../../trace/wire/wire.js';
+import type { AcceptedEvent, NackEvent, PromiseEvent } from '../../trace/wire/wire.js';
 import type { Bench, Where } from './context.js';
 import { acceptLines, isComplete, proposedIn, checkRule, voteLine } from './context.js';
 import { afterVote } from './learner.js';
-import { promiseSeen, voteSeen } from './hidden-promises.js';
+import { voteSeen } from './hidden-promises.js';
 import { hiddenContext, mayBeOlder } from './hidden-votes.js';
 import { proposal } from './leader.js';
-import { highestOf, isNone, votesIn } from './terms.js';
+import { highestOf, votesIn } from './terms.js';
 import type { Prerequisite } from './prerequisites.js';
 import { leaderMessage, ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
 
@@ -169,7 +158,7 @@ const omitsNoVoteGuard = {
 
 function firstPromiseAbove({ state }: Bench, acceptor: number, ballot: number): number | undefined {
   const promise = state.acceptors[acceptor]!.history.promises.find(
-    (earlier) => earlier.ballot > ballot,
+    (candidate) => candidate.ballot > ballot,
   );
   return promise && state.lineOf('promise', acceptor, promise.ballot);
 }
@@ -186,16 +175,16 @@ function earlierVotePrerequisite(checker: Bench, acceptor: number, vote: Vote): 
     firstPromiseAbove(checker, acceptor, vote.ballot),
     voteLine(checker, acceptor, higherVote),
   ];
-  const [before] = boundingLines.filter((line) => line !== undefined).sort((a, b) => a - b);
+  const [beforeLine] = boundingLines.filter((line) => line !== undefined).sort((a, b) => a - b);
   return [
     {
-      ...ownEvent('accepted', checker.compiled.acceptors[acceptor]!, vote.ballot, before),
+      ...ownEvent('accepted', checker.compiled.acceptors[acceptor]!, vote.ballot, beforeLine),
       changesReport: true,
     },
   ];
 }
 
-const highestPromiseLine = ({ state }: Bench, acceptor: number): number | undefined =>
+export const highestPromiseLine = ({ state }: Bench, acceptor: number): number | undefined =>
   state.lineOf('promise', acceptor, highestPromise(state.acceptors[acceptor]!.history));
 
 /**
@@ -241,7 +230,7 @@ function checkReportedVotes(
  * Records a vote that was not logged when it was cast, and checks the rules that do not depend on
  * exactly when that was.
  */
-function revealVote(checker: Bench, acceptor: number, vote: Vote, site: Where): void {
+export function revealVote(checker: Bench, acceptor: number, vote: Vote, site: Where): void {
   const { state, compiled } = checker;
   const { history } = state.acceptors[acceptor]!;
   if (hasVote(history, vote)) return;
@@ -405,103 +394,4 @@ export function onNack(checker: Bench, event: NackEvent, line: number): void {
     got: `a refusal of ${event.of}(${compiled.names.ballot(ballot)})`,
     expected: `a ${event.of === 'prepare' ? 'promise' : 'vote'}, or silence`,
   }));
-}
-
-/** Records that the acceptor may have stored a vote and crashed before logging it. */
-export function onCrash(checker: Bench, at: string): void {
-  const acceptor = checker.compiled.acceptors.indexOf(at);
-  if (acceptor >= 0 && isComplete(checker, 'accepted'))
-    checker.state.crash(acceptor, isComplete(checker, 'accept') && checker.compiled.isInOrder);
-}
-
-export function onRestart(checker: Bench, event: RestartEvent, line: number): void {
-  const hasNoDurableState = checker.compiled.header.durable === 'none';
-  const recovered = hasNoDurableState
-    ? { promised: event.promised ?? ([] as []), votes: event.votes ?? [] }
-    : event;
-  const { state, compiled } = checker;
-  const acceptor = compiled.acceptors.indexOf(event.at);
-  // A restart implies a crash. That crash may be unlogged, and so may the restart after an earlier,
-  // logged crash.
-  if (state.acceptors[acceptor]?.isDown !== true || !isComplete(checker, 'restart'))
-    onCrash(checker, event.at);
-  const restored = remembers(checker, event.at, recovered, line, 'back with', (vote) =>
-    mayBeOlder(checker, acceptor, vote),
-  );
-  if (acceptor >= 0)
-    state.comeBack(acceptor, recovered.votes && highestOf(votesIn(compiled, recovered.votes)));
-  if (restored !== undefined) checker.state.acceptors[restored.acceptor]!.state = restored.state;
-}
-
-/**
- * Checks that the state in a `restart` or `state` event covers all earlier promises and votes of
- * the acceptor. Returns that state, or undefined if the event logs no acceptor state.
- */
-export function remembers(
-  checker: Bench,
-  at: string,
-  loggedState: { readonly promised?: BallotToken | []; readonly votes?: readonly ReportedVote[] },
-  line: number,
-  verb: string,
-  isPossible: (vote: Vote) => boolean = () => true,
-): { acceptor: number; state: AcceptorState } | undefined {
-  const { compiled, state } = checker;
-  const { names } = compiled;
-  const acceptor = compiled.acceptors.indexOf(at);
-  if (acceptor < 0 || (loggedState.promised === undefined && loggedState.votes === undefined))
-    return undefined;
-  const record = state.acceptors[acceptor]!;
-  const promised =
-    loggedState.promised === undefined
-      ? undefined
-      : isNone(loggedState.promised)
-        ? 0
-        : compiled.rankOf(loggedState.promised);
-  const votes = loggedState.votes && votesIn(compiled, loggedState.votes);
-  const vote = votes && highestOf(votes);
-  const got = (): string =>
-    `${verb} promise ${promised === undefined ? 'not logged' : names.ballot(promised)} and ${vote === undefined ? 'votes not logged' : showVote(vote, names)}`;
-  const wasPossible = vote == null || hasVote(record.history, vote) || isPossible(vote);
-  // A recovered vote was cast, even if the crash prevented it from being logged.
-  for (const recoveredVote of votes ?? [])
-    if (
-      !isComplete(checker, 'accepted') ||
-      recoveredVote.ballot > (highestVote(record.history)?.ballot ?? 0)
-    )
-      revealVote(checker, acceptor, recoveredVote, { line, at, got });
-  const { history } = record;
-  checkRule(
-    checker,
-    'restart-remembers',
-    restartRemembers,
-    {
-      history,
-      promised,
-      vote,
-      isPossible: wasPossible,
-    },
-    history.promises.length + history.votes.length > 0,
-    line,
-    () => ({
-      at,
-      got: got(),
-      expected: `promise ${names.ballot(highestPromise(history))} and ${showVote(highestVote(history), names)}`,
-      needs: () =>
-        vote != null && allows(restartRemembers, { history, promised, vote })
-          ? [...proposalFor(checker, vote), ownEvent('accepted', at, vote.ballot)]
-          : [],
-      because: [
-        highestPromiseLine(checker, acceptor),
-        voteLine(checker, acceptor, highestVote(history)),
-      ],
-    }),
-  );
-  if (promised !== undefined) promiseSeen(checker, acceptor, promised, { line, at, got });
-  return {
-    acceptor,
-    state: {
-      promised: promised ?? record.state.promised,
-      vote: vote === undefined ? record.state.vote : vote,
-    },
-  };
 }

@@ -12,6 +12,7 @@ import { traceError } from '../../trace/parse/errors.js';
 import { shorten } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
 import { placeIn } from '../../trace/trace.js';
+import { traceProfileOf } from '../../trace/wire/profiles.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type {
   BallotToken,
@@ -170,10 +171,9 @@ function enforceBallotLimits(trace: Trace, ballots: number, votedBallots: number
   throw traceError('LIMIT', placeIn(trace, trace.headerLine), {
     expected: `at most ${MAX_BALLOTS.all} ballots about one decision, and ${MAX_BALLOTS.voted} with votes`,
     got: votedBallots > MAX_BALLOTS.voted ? `${votedBallots} with votes` : String(ballots),
-    hint:
-      trace.header.profile === 'multi'
-        ? MULTI_PAXOS_LIMIT_HINT
-        : 'if these are many decisions, log them as such: "profile": "multi", and a "slot" in each event; otherwise leave out elections in which nothing was proposed, all but the first and the last of those that follow each other: nothing depends on them',
+    hint: traceProfileOf(trace.header).hasSlots
+      ? MULTI_PAXOS_LIMIT_HINT
+      : 'if these are many decisions, log them as such: "profile": "multi", and a "slot" in each event; otherwise leave out elections in which nothing was proposed, all but the first and the last of those that follow each other: nothing depends on them',
   });
 }
 

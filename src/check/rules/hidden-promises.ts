@@ -52,7 +52,8 @@ export function found(
   if (!infersHiddenPromises(checker) || !compiled.needsPhase1(vote.ballot)) return;
   // A repeated proposal adds a constraint only if it names other acceptors than before.
   const addsConstraint = !state.foundations.some(
-    (other) => sameVote(other.vote, vote) && (other.used & usableAcceptors) === other.used,
+    (existing) =>
+      sameVote(existing.vote, vote) && (existing.used & usableAcceptors) === existing.used,
   );
   const foundation = {
     vote,
@@ -141,13 +142,13 @@ function narrowFoundations(
 ): void {
   const { state } = checker;
   if (state.foundations.length === 0 || !infersHiddenPromises(checker)) return;
-  state.foundations = state.foundations.flatMap((before) => {
-    const after = { ...before, ...change(before) };
+  state.foundations = state.foundations.flatMap((original) => {
+    const narrowed = { ...original, ...change(original) };
     const isUnchanged =
-      after.able === before.able &&
-      after.ways.every(({ quiet }, at) => quiet === before.ways[at]!.quiet);
-    return isUnchanged || checkFoundation(checker, after, true, site)
-      ? [isUnchanged ? before : after]
+      narrowed.able === original.able &&
+      narrowed.ways.every(({ quiet }, index) => quiet === original.ways[index]!.quiet);
+    return isUnchanged || checkFoundation(checker, narrowed, true, site)
+      ? [isUnchanged ? original : narrowed]
       : [];
   });
 }

@@ -7,6 +7,7 @@ import type { ProposalContext } from '../../../model/leader.js';
 import { lenientLeader } from '../../../model/leader.js';
 import { setOf } from '../../../model/quorum.js';
 import type { PromiseMessage, Vote } from '../../../model/words.js';
+import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { AcceptEvent, PrepareEvent } from '../../trace/wire/wire.js';
 import type { Bench, Where } from './context.js';
 import { acceptLines, isComplete, proposedIn, checkRule } from './context.js';
@@ -121,10 +122,10 @@ export function onAccept(checker: Bench, event: AcceptEvent, line: number): void
  * that have trimmed the slot would not report it.
  */
 const hasDecidedChosenValue = (checker: Bench, { ballot, value }: Vote, node: string): boolean =>
-  checker.compiled.header.profile === 'multi' &&
+  traceProfileOf(checker.compiled.header).hasSlots &&
   checker.state.decisionOf(node) === value &&
   checker.state.chosen.includes(value) &&
-  proposedIn(checker, ballot).every((other) => other === value);
+  proposedIn(checker, ballot).every((proposedValue) => proposedValue === value);
 
 /**
  * The conjuncts of the leader's guard as separate guards, because each one is reported as its own
@@ -200,7 +201,7 @@ function prerequisitesOfProposal(
   if (rule === 'accept-takes-highest-vote' && compiled.hasInferredReports === true)
     alternatives.push(...anyPhase2Event(checker));
   // See `hasDecidedChosenValue`: a leader that has decided the value needs no promises.
-  if (compiled.header.profile !== 'multi') return alternatives;
+  if (!traceProfileOf(compiled.header).hasSlots) return alternatives;
   if (state.decisionOf(at) === context.value)
     alternatives.push(...quorumOfVotes(checker, context.value));
   else if (
@@ -300,7 +301,7 @@ function applicableRules(
   { ballot, proposed, heard }: ProposalContext,
   namesQuorum: boolean,
 ): ApplicableRule[] {
-  const rules = [{ id: 'one-value-per-ballot', tempted: proposed.length > 0 }];
+  const rules: ApplicableRule[] = [{ id: 'one-value-per-ballot', tempted: proposed.length > 0 }];
   if (!checker.compiled.needsPhase1(ballot)) return rules;
   const [arePromisesComplete, areVotesComplete] = [
     isComplete(checker, 'promise'),

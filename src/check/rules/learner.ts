@@ -307,13 +307,13 @@ function recordDecision(checker: Bench, value: number, site: Where, ballot?: Bal
   const { state } = checker;
   const { at, line } = site;
   checkValidity(checker, value, site, ballot);
-  const before = state.decisionOf(at);
+  const previousDecision = state.decisionOf(at);
   checkRule(
     checker,
     'decision-stable',
     decisionStable,
-    { value, before },
-    before !== undefined,
+    { value, before: previousDecision },
+    previousDecision !== undefined,
     line,
     () => ({
       at,

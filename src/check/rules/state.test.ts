@@ -70,9 +70,9 @@ describe('CheckState', () => {
         };
         const state = applyOperations(new CheckState(majorities(3)), stepsBeforeCopy);
         const copy = state.copy();
-        const then = jsonClone(state);
+        const originalJson = jsonClone(state);
         applyOperations(copy, stepsAfterCopy);
-        expect(jsonClone(state)).toEqual(then);
+        expect(jsonClone(state)).toEqual(originalJson);
         applyOperations(state, stepsAfterCopy);
         for (const snapshot of snapshots) expect(jsonClone(snapshot.held)).toEqual(snapshot.then);
         // The in-place lists must equal those that the model's immutable update produces.

@@ -426,10 +426,13 @@ export class CheckState {
  * latest proposal.
  */
 function findTallyIndex(tallies: readonly Tally[], { ballot, value }: Vote): number {
-  let at = tallies.length - 1;
-  while (at >= 0 && (tallies[at]!.vote.ballot !== ballot || tallies[at]!.vote.value !== value))
-    at--;
-  return at;
+  let index = tallies.length - 1;
+  while (
+    index >= 0 &&
+    (tallies[index]!.vote.ballot !== ballot || tallies[index]!.vote.value !== value)
+  )
+    index--;
+  return index;
 }
 
 const messageKey = (kind: string, owner: string | number, detail?: number): string =>

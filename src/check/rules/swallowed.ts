@@ -26,7 +26,7 @@ export function withSwallowed(
   const { votes, upTo } = swallowed;
   const newVotes = areProposalsKnown
     ? proposals.filter(
-        (vote) => !hasVote(history, vote) && !votes.some((other) => sameVote(other, vote)),
+        (vote) => !hasVote(history, vote) && !votes.some((existing) => sameVote(existing, vote)),
       )
     : [];
   return {

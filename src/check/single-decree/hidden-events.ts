@@ -118,18 +118,22 @@ function bisectPrefix(
   isTooLong: (outcome: Outcome) => boolean,
 ): { readonly before: number; readonly witness: Witness | undefined } {
   const { events } = compiled.trace;
-  let [before, tooLongLength, witness]: [number, number, Witness | undefined] = [
+  let [prefixLength, tooLongLength, witness]: [number, number, Witness | undefined] = [
     0,
     events.length,
     undefined,
   ];
-  while (tooLongLength - before > 1) {
-    const middle = (before + tooLongLength) >> 1;
+  while (tooLongLength - prefixLength > 1) {
+    const middle = (prefixLength + tooLongLength) >> 1;
     const outcome = explain(compiled, events.slice(0, middle), { left: maxSteps });
     if (isTooLong(outcome)) tooLongLength = middle;
-    else [before, witness] = [middle, outcome.kind === 'explained' ? outcome.witness : undefined];
+    else
+      [prefixLength, witness] = [
+        middle,
+        outcome.kind === 'explained' ? outcome.witness : undefined,
+      ];
   }
-  return { before, witness };
+  return { before: prefixLength, witness };
 }
 
 /**
@@ -266,13 +270,13 @@ export const isContradiction = (
  */
 function minimizeContradiction(
   compiled: Compiled,
-  before: readonly TracedEvent[],
+  precedingEvents: readonly TracedEvent[],
   offendingEvent: TracedEvent,
   maxSteps: number,
 ): readonly TracedEvent[] {
   const budget: Budget = { left: maxSteps };
   return minimal(
-    before,
+    precedingEvents,
     (subset) => (isContradiction(compiled, [...subset, offendingEvent], budget) ? subset : null),
     MAX_CORE_LINES,
   );

@@ -81,9 +81,7 @@ function analysisOf(
     trace: compiled.trace,
     events: compiled.trace.events.length,
     impact:
-      consensusFinding === undefined
-        ? impactOfSearch(worst?.consequence.kind)
-        : 'counterexample',
+      consensusFinding === undefined ? impactOfSearch(worst?.consequence.kind) : 'counterexample',
     unresolved: [...resolutions].map(([finding, resolution]) => ({
       finding,
       resolution,
@@ -127,7 +125,8 @@ function selectIndependentFindings(
   for (const finding of findings.filter(isSerious).slice(0, MAX_EXAMINED_FINDINGS)) {
     if (selected.size >= maxCount || violatingLines.has(finding.line)) continue;
     const minimized = withCore(compiled, finding);
-    if (!minimized.because.some((line) => violatingLines.has(line))) selected.set(finding, minimized);
+    if (!minimized.because.some((line) => violatingLines.has(line)))
+      selected.set(finding, minimized);
     violatingLines.add(finding.line);
   }
   return selected;

@@ -162,10 +162,10 @@ function requireVoteBefore(
   steps: Steps,
   acceptor: number,
   vote: { readonly ballot: Ballot; readonly value: Value },
-  at: number,
+  eventIndex: number,
   decision: number,
 ): Blame | null {
-  const line = steps.lines[at]!;
+  const line = steps.lines[eventIndex]!;
   if (!steps.facts.hides.votes) {
     const loggedVote = steps.facts.acceptors[acceptor]!.votes.get(vote.ballot);
     return loggedVote?.value === vote.value
@@ -311,7 +311,7 @@ function promisesUpTo(
   conflicts: Set<number>,
 ): ReceivedPromise[][] {
   return steps.facts.acceptors.map(({ promises }, acceptor) => {
-    if (((obligation.used >> acceptor) & 1) === 0) return [];
+    if (((obligation.usedQuorum >> acceptor) & 1) === 0) return [];
     const logged = promises.find(
       (promise) => promise.ballot === obligation.ballot && reportedBallotOf(promise) <= highest,
     );
@@ -336,7 +336,7 @@ function reportersFor(
   conflicts: Set<number>,
 ): ReceivedPromise[] {
   return steps.facts.acceptors.flatMap(({ promises }, acceptor) => {
-    if (((obligation.used >> acceptor) & 1) === 0) return [];
+    if (((obligation.usedQuorum >> acceptor) & 1) === 0) return [];
     const isVoteKnown = steps.votes[acceptor]!.has(highest);
     const logged = isNewVote
       ? undefined

@@ -32,11 +32,11 @@ describe('StepOrder', () => {
         let edges: (readonly [number, number])[] = [];
         pairs.forEach(({ one, other, undo }, index) => {
           const mark = order.mark();
-          const isReachable = (from: number, to: number, seen = new Set<number>()): boolean =>
+          const isReachable = (from: number, to: number, visited = new Set<number>()): boolean =>
             from === to ||
-            (!seen.has(from) &&
+            (!visited.has(from) &&
               edges.some(
-                ([before, after]) => before === from && isReachable(after, to, seen.add(from)),
+                ([before, after]) => before === from && isReachable(after, to, visited.add(from)),
               ));
           const conflict = order.require(one, other, index + 1);
           expect(conflict !== null).toBe(isReachable(other, one));
@@ -162,7 +162,7 @@ describe('traces that no run explains', () => {
       file: 'log.ndjson',
       header,
       headerLine: 1,
-      events: events.map((event, at) => ({ event, line: at + 2 })),
+      events: events.map((event, index) => ({ event, line: index + 2 })),
       warnings: [],
     };
   };

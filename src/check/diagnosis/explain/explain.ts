@@ -44,7 +44,8 @@ export function isVague(facts: Facts): boolean {
   const { hides, acceptors, compiled, proposals } = facts;
   if (hides.votes || acceptors.some(({ stops }) => stops.length > 0)) return true;
   return (
-    hides.promises && (!compiled.isInOrder || proposals.some(({ used }) => used !== undefined))
+    hides.promises &&
+    (!compiled.isInOrder || proposals.some(({ usedQuorum }) => usedQuorum !== undefined))
   );
 }
 

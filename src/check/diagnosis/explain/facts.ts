@@ -51,7 +51,7 @@ export interface AcceptorFacts {
 export interface LoggedProposal extends Vote {
   readonly at: number;
   readonly node: string;
-  readonly used: AcceptorSet | undefined;
+  readonly usedQuorum: AcceptorSet | undefined;
 }
 
 export interface LoggedDecision extends ReturnType<typeof decisionIn> {
@@ -89,12 +89,14 @@ export function factsOf(compiled: Compiled, lines: readonly TracedEvent[]): Fact
   }));
   const [proposals, decisions]: [LoggedProposal[], LoggedDecision[]] = [[], []];
   const crashedNodes = new Set<string>();
-  lines.forEach(({ event }, at) => {
+  lines.forEach(({ event }, eventIndex) => {
     const acceptorFacts = acceptors[compiled.acceptors.indexOf(event.at)];
     if (acceptorFacts !== undefined)
-      readAcceptorEvent(compiled, acceptorFacts, event, at, crashedNodes, hides('restart'));
-    if (event.kind === 'accept') proposals.push(toLoggedProposal(compiled, event, at));
-    decisions.push(...decisionsIn(compiled, event).map((decision) => ({ ...decision, at })));
+      readAcceptorEvent(compiled, acceptorFacts, event, eventIndex, crashedNodes, hides('restart'));
+    if (event.kind === 'accept') proposals.push(toLoggedProposal(compiled, event, eventIndex));
+    decisions.push(
+      ...decisionsIn(compiled, event).map((decision) => ({ ...decision, at: eventIndex })),
+    );
   });
   return {
     compiled,
@@ -110,13 +112,13 @@ export function factsOf(compiled: Compiled, lines: readonly TracedEvent[]): Fact
 const toLoggedProposal = (
   { rankOf, valueOf, acceptors }: Compiled,
   { at: node, ballot, value, quorum }: AcceptEvent,
-  at: number,
+  eventIndex: number,
 ): LoggedProposal => ({
   ballot: rankOf(ballot),
   value: valueOf(value),
-  at,
+  at: eventIndex,
   node,
-  used: quorum === undefined ? undefined : setOf(quorum.map((id) => acceptors.indexOf(id))),
+  usedQuorum: quorum === undefined ? undefined : setOf(quorum.map((id) => acceptors.indexOf(id))),
 });
 
 /** Returns the decisions that an event reports. */
@@ -146,8 +148,8 @@ function withoutRepeats(
   decisions: readonly LoggedDecision[],
 ): LoggedDecision[] {
   const seenKeys = new Set<string>();
-  return decisions.filter(({ at, ballot, counted }) => {
-    const scope = isInOrder ? '' : lines[at]!.event.at;
+  return decisions.filter(({ at: eventIndex, ballot, counted }) => {
+    const scope = isInOrder ? '' : lines[eventIndex]!.event.at;
     const keys = [scope, `${scope} ${ballot} ${counted}`];
     if (seenKeys.has(ballot === undefined && counted === undefined ? keys[0]! : keys[1]!))
       return false;
@@ -160,14 +162,14 @@ function readAcceptorEvent(
   compiled: Compiled,
   acceptorFacts: AcceptorFacts,
   event: TraceEvent,
-  at: number,
+  eventIndex: number,
   crashedNodes: Set<string>,
   hidesRestarts: boolean,
 ): void {
   const recordVotes = (votes: readonly Vote[], isCast: boolean): void => {
     for (const vote of votes)
       if (!acceptorFacts.votes.has(vote.ballot))
-        acceptorFacts.votes.set(vote.ballot, { ...vote, spoken: at, isCast });
+        acceptorFacts.votes.set(vote.ballot, { ...vote, spoken: eventIndex, isCast });
   };
   switch (event.kind) {
     case 'promise': {
@@ -176,7 +178,7 @@ function readAcceptorEvent(
         kind: 'promise',
         ballot: compiled.rankOf(event.ballot),
         vote: highestOf(votes),
-        at,
+        at: eventIndex,
       });
       recordVotes(votes, false);
       break;
@@ -188,13 +190,13 @@ function readAcceptorEvent(
       );
       break;
     case 'crash':
-      acceptorFacts.stops.push(at);
+      acceptorFacts.stops.push(eventIndex);
       crashedNodes.add(event.at);
       break;
     case 'restart':
       // After a logged crash the restart is no further crash, unless an unlogged restart may lie
       // between them.
-      if (!crashedNodes.has(event.at) || hidesRestarts) acceptorFacts.stops.push(at);
+      if (!crashedNodes.has(event.at) || hidesRestarts) acceptorFacts.stops.push(eventIndex);
       crashedNodes.delete(event.at);
       recordLoggedState(
         compiled,
@@ -202,12 +204,12 @@ function readAcceptorEvent(
         compiled.header.durable === 'none'
           ? { ...event, promised: event.promised ?? [], votes: event.votes ?? [] }
           : event,
-        at,
+        eventIndex,
         recordVotes,
       );
       break;
     case 'state':
-      recordLoggedState(compiled, acceptorFacts, event, at, recordVotes);
+      recordLoggedState(compiled, acceptorFacts, event, eventIndex, recordVotes);
       break;
     default:
       break;
@@ -218,28 +220,28 @@ function recordLoggedState(
   compiled: Compiled,
   acceptorFacts: AcceptorFacts,
   { promised, votes }: RestartEvent | StateEvent,
-  at: number,
+  eventIndex: number,
   recordVotes: (votes: readonly Vote[], isCast: boolean) => void,
 ): void {
   const loggedVotes = votes && votesIn(compiled, votes);
   recordVotes(loggedVotes ?? [], false);
   acceptorFacts.claims.push({
-    at,
+    at: eventIndex,
     promised: promised === undefined ? undefined : isNone(promised) ? 0 : compiled.rankOf(promised),
     highest: loggedVotes && (highestOf(loggedVotes)?.ballot ?? 0),
   });
 }
 
 function computePredecessors({ isInOrder }: Compiled, lines: readonly TracedEvent[]): number[][] {
-  if (isInOrder) return lines.map((_, at) => (at === 0 ? [] : [at - 1]));
+  if (isInOrder) return lines.map((_, eventIndex) => (eventIndex === 0 ? [] : [eventIndex - 1]));
   const eventsByNode = new Map<string, { readonly i: bigint; readonly at: number }[]>();
   // A reconstructed order may have been written without indices. Causes are then ignored.
   lines.forEach(
-    ({ event: { at: node, i } }, at) =>
-      i !== undefined && appendToGroup(eventsByNode, node, { i: BigInt(i), at }),
+    ({ event: { at: node, i } }, eventIndex) =>
+      i !== undefined && appendToGroup(eventsByNode, node, { i: BigInt(i), at: eventIndex }),
   );
   const lastIndexByNode = new Map<string, number>();
-  return lines.map(({ event: { at: node, cause } }, at) => {
+  return lines.map(({ event: { at: node, cause } }, eventIndex) => {
     // The cause may be an event of an ignored kind, so use the last event up to it. A cause that
     // comes later is dropped: no order satisfies all causes if this one does not.
     const causeIndex =
@@ -249,9 +251,9 @@ function computePredecessors({ isInOrder }: Compiled, lines: readonly TracedEven
         ?.filter(({ i }) => i <= BigInt(cause.i))
         .at(-1)?.at;
     const predecessors = [lastIndexByNode.get(node), causeIndex].filter(
-      (index) => index !== undefined && index < at,
+      (index) => index !== undefined && index < eventIndex,
     ) as number[];
-    lastIndexByNode.set(node, at);
+    lastIndexByNode.set(node, eventIndex);
     return predecessors;
   });
 }

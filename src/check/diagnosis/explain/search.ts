@@ -69,13 +69,13 @@ export function searchFor(
 
 function pushFrame(frames: SearchFrame[], steps: Steps, obligation: Need, options: Options): void {
   const conflicts = new Set<number>();
-  const before = steps.mark();
+  const markBeforeFrame = steps.mark();
   steps.meet(obligation);
   frames.push({
     need: obligation,
     choices: choicesFor(steps, obligation, options, conflicts),
     excluded: conflicts,
-    before,
+    before: markBeforeFrame,
     mark: steps.mark(),
   });
 }

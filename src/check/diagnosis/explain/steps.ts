@@ -47,7 +47,7 @@ export type Need =
       readonly ballot: Ballot;
       readonly value: Value;
       readonly step: number;
-      readonly used: AcceptorSet;
+      readonly usedQuorum: AcceptorSet;
     };
 
 export type Founding = Extract<Need, { kind: 'found' }>;
@@ -103,7 +103,7 @@ export class Steps {
   /** Set if the logged events conflict without any assumption. */
   contradiction: Blame | null = null;
   private readonly undoing: (() => void)[] = [];
-  private readonly used = new Map<number, number>();
+  private readonly insertedStepCounts = new Map<number, number>();
   private readonly everybody: AcceptorSet;
 
   /** `lowestBallot` is the ballot that may skip phase 1. */
@@ -111,27 +111,29 @@ export class Steps {
     readonly facts: Facts,
     private readonly lowest: Ballot,
   ) {
-    this.lines = facts.lines.map((_, at) => this.order.add((at + 1) * POSITIONS_PER_EVENT));
+    this.lines = facts.lines.map((_, eventIndex) =>
+      this.order.add((eventIndex + 1) * POSITIONS_PER_EVENT),
+    );
     this.everybody = (1 << facts.acceptors.length) - 1;
     this.votes = facts.acceptors.map(() => new Map());
     this.promises = facts.acceptors.map(() => []);
     facts
       .before()
-      .forEach((predecessors, at) =>
+      .forEach((predecessors, eventIndex) =>
         predecessors.forEach((position) =>
-          this.insist(this.order.require(this.lines[position]!, this.lines[at]!, 0)),
+          this.insist(this.order.require(this.lines[position]!, this.lines[eventIndex]!, 0)),
         ),
       );
     this.readProposals();
     facts.acceptors.forEach(({ votes }, acceptor) =>
       votes.forEach((vote) => this.readVote(acceptor, vote)),
     );
-    for (const { at, value, ballot, counted } of facts.decisions)
+    for (const { at: eventIndex, value, ballot, counted } of facts.decisions)
       this.ofLines.push({
         kind: 'decide',
         decision: 0,
         ballot: 0,
-        at,
+        at: eventIndex,
         value,
         named: ballot,
         counted,
@@ -144,20 +146,23 @@ export class Steps {
   }
 
   /** Adds a step just before the event with this index. */
-  private stepBefore(at: number): number {
-    const position = (this.used.get(at) ?? 0) + 1;
-    this.used.set(at, position);
-    return this.order.add(at * POSITIONS_PER_EVENT + position);
+  private stepBefore(eventIndex: number): number {
+    const position = (this.insertedStepCounts.get(eventIndex) ?? 0) + 1;
+    this.insertedStepCounts.set(eventIndex, position);
+    return this.order.add(eventIndex * POSITIONS_PER_EVENT + position);
   }
 
   private readProposals(): void {
     const { proposals, acceptors, hides, decisions } = this.facts;
-    const firstMentions = new Map<Ballot, Vote & { at: number; used?: AcceptorSet | undefined }>();
+    const firstMentions = new Map<
+      Ballot,
+      Vote & { at: number; usedQuorum?: AcceptorSet | undefined }
+    >();
     const votes = acceptors.flatMap((acceptorFacts) =>
-      [...acceptorFacts.votes.values()].map(({ spoken: at, ballot, value }) => ({
+      [...acceptorFacts.votes.values()].map(({ spoken: eventIndex, ballot, value }) => ({
         ballot,
         value,
-        at,
+        at: eventIndex,
       })),
     );
     const mentions = hides.proposals
@@ -173,21 +178,24 @@ export class Steps {
       ),
     ])
       this.insist(this.setValue(vote, 0));
-    for (const { ballot, value, at, used } of firstMentions.values()) {
-      const step = hides.proposals ? this.stepBefore(at) : this.lines[at]!;
+    for (const { ballot, value, at: eventIndex, usedQuorum } of firstMentions.values()) {
+      const step = hides.proposals ? this.stepBefore(eventIndex) : this.lines[eventIndex]!;
       this.proposals.set(ballot, step);
-      if (hides.proposals || used === undefined)
+      if (hides.proposals || usedQuorum === undefined)
         this.found({ ballot, value }, step, this.everybody, 0);
     }
-    for (const { ballot, value, at, used } of proposals) {
+    for (const { ballot, value, at: eventIndex, usedQuorum } of proposals) {
       if (hides.proposals)
-        this.insist(this.order.require(this.proposals.get(ballot)!, this.lines[at]!, 0));
-      if (used !== undefined) this.found({ ballot, value }, this.lines[at]!, used, 0);
+        this.insist(this.order.require(this.proposals.get(ballot)!, this.lines[eventIndex]!, 0));
+      if (usedQuorum !== undefined)
+        this.found({ ballot, value }, this.lines[eventIndex]!, usedQuorum, 0);
     }
   }
 
   private readVote(acceptor: number, vote: KnownVote): void {
-    const stop = this.facts.acceptors[acceptor]!.stops.filter((at) => at <= vote.spoken).at(-1);
+    const stop = this.facts.acceptors[acceptor]!.stops.filter(
+      (eventIndex) => eventIndex <= vote.spoken,
+    ).at(-1);
     if (this.facts.hides.votes) this.insist(this.castBefore(acceptor, vote, vote.spoken, 0));
     else if (stop === undefined)
       this.insist(
@@ -214,12 +222,12 @@ export class Steps {
    * the latest assumed comes first, then the lowest ballot.
    */
   nextNeed(): Need | undefined {
-    const next = this.ofLines[this.met];
-    if (next !== undefined && next.kind !== 'found') return next;
+    const nextLogged = this.ofLines[this.met];
+    if (nextLogged !== undefined && nextLogged.kind !== 'found') return nextLogged;
     let best: Need | undefined;
     for (const obligation of this.ofOthers)
       if (best === undefined || compareObligations(obligation, best) < 0) best = obligation;
-    return best ?? next;
+    return best ?? nextLogged;
   }
 
   /** Marks the obligation returned by `nextObligation` as met. */
@@ -231,9 +239,14 @@ export class Steps {
     }
   }
 
-  private found({ ballot, value }: Vote, step: number, used: AcceptorSet, decision: number): void {
+  private found(
+    { ballot, value }: Vote,
+    step: number,
+    usedQuorum: AcceptorSet,
+    decision: number,
+  ): void {
     if (ballot === this.lowest) return;
-    const obligation: Need = { kind: 'found', decision, ballot, value, step, used };
+    const obligation: Need = { kind: 'found', decision, ballot, value, step, usedQuorum };
     if (decision === 0) this.ofLines.push(obligation);
     else {
       this.ofOthers.add(obligation);
@@ -248,7 +261,9 @@ export class Steps {
   private setValue({ ballot, value }: Vote, decision: number): Blame | null {
     const existing = this.values.get(ballot);
     if (existing !== undefined) return existing.value === value ? null : blame(existing.decision);
-    const chosen = this.chosen.find((other) => other.ballot < ballot && other.value !== value);
+    const chosen = this.chosen.find(
+      (chosenVote) => chosenVote.ballot < ballot && chosenVote.value !== value,
+    );
     if (chosen !== undefined) return blame(chosen.decision);
     this.values.set(ballot, { value, decision });
     this.undoing.push(() => this.values.delete(ballot));
@@ -268,11 +283,11 @@ export class Steps {
   }
 
   /** Adds a vote that was cast at some point before the event with this index. */
-  castBefore(acceptor: number, vote: Vote, at: number, decision: number): Blame | null {
-    const step = decision === 0 ? this.stepBefore(at) : this.order.add();
+  castBefore(acceptor: number, vote: Vote, eventIndex: number, decision: number): Blame | null {
+    const step = decision === 0 ? this.stepBefore(eventIndex) : this.order.add();
     return (
       this.cast(acceptor, vote, step, decision) ??
-      this.order.require(step, this.lines[at]!, decision)
+      this.order.require(step, this.lines[eventIndex]!, decision)
     );
   }
 
@@ -310,7 +325,7 @@ export class Steps {
         : [[step, this.lines[forbiddingPromise.at]!] as const]),
       ...claims
         .filter(({ highest }) => highest !== undefined && highest < ballot)
-        .map(({ at }) => [this.lines[at]!, step] as const),
+        .map(({ at: eventIndex }) => [this.lines[eventIndex]!, step] as const),
       ...this.promises[acceptor]!.filter((promise) => forbids(promise, vote)).map(
         (promise) => [step, promise.step] as const,
       ),
@@ -328,14 +343,14 @@ export class Steps {
     const unreportedVotes = votes.filter((vote) => vote.ballot > highest);
     if (unreportedVotes.length > 0)
       return blame(Math.min(...unreportedVotes.map((vote) => vote.decision)));
-    const list = this.promises[acceptor]!;
-    list.push({ ballot, highest, step, decision });
-    this.undoing.push(() => list.pop());
+    const hiddenPromises = this.promises[acceptor]!;
+    hiddenPromises.push({ ballot, highest, step, decision });
+    this.undoing.push(() => hiddenPromises.pop());
     const claims = this.facts.acceptors[acceptor]!.claims.filter(
       ({ promised }) => promised !== undefined && promised < ballot,
     );
     return this.inOrder(decision, [
-      ...claims.map(({ at }) => [this.lines[at]!, step] as const),
+      ...claims.map(({ at: eventIndex }) => [this.lines[eventIndex]!, step] as const),
       ...votes.map((vote) => [vote.step, step] as const),
     ]);
   }

@@ -86,7 +86,7 @@ function* witnessEvents(
 ): Generator<TraceEvent> {
   const { facts } = steps;
   const { acceptors: acceptorIds, header } = facts.compiled;
-  const lines = new Map(steps.lines.map((step, at) => [step, facts.lines[at]!.event]));
+  const lines = new Map(steps.lines.map((step, index) => [step, facts.lines[index]!.event]));
   const leaders = new Map(
     facts.lines.flatMap(({ event }) =>
       event.kind === 'prepare' || event.kind === 'accept'
@@ -98,11 +98,13 @@ function* witnessEvents(
     header.nodes.find(({ roles }) => roles.includes('leader'))?.id ?? acceptorIds[0]!;
   const castVotes = acceptorIds.map((): ReportedVote[] => []);
   const promises = groupByStep(
-    steps.promises.flatMap((list, acceptor) => list.map((promise) => ({ ...promise, acceptor }))),
+    steps.promises.flatMap((acceptorSteps, acceptor) =>
+      acceptorSteps.map((promise) => ({ ...promise, acceptor })),
+    ),
   );
   const votes = groupByStep(
-    steps.votes.flatMap((list, acceptor) =>
-      [...list.values()].map((vote) => ({ ...vote, acceptor })),
+    steps.votes.flatMap((acceptorSteps, acceptor) =>
+      [...acceptorSteps.values()].map((vote) => ({ ...vote, acceptor })),
     ),
   );
   const proposals = groupByStep([...steps.proposals].map(([ballot, step]) => ({ ballot, step })));
@@ -140,7 +142,7 @@ function groupByStep<T extends { readonly step: number }>(items: readonly T[]): 
 
 /** Builds a hidden promise that reports the acceptor's highest vote up to ballot `highest`. */
 function buildHiddenPromise(
-  at: string,
+  acceptorId: string,
   ballot: number,
   highest: number,
   castVotes: readonly ReportedVote[],
@@ -148,7 +150,7 @@ function buildHiddenPromise(
   const votes = castVotes
     .filter((vote) => Number(vote.ballot) <= highest)
     .sort((a, b) => Number(b.ballot) - Number(a.ballot));
-  return { at, kind: 'promise', ballot, votes: votes.slice(0, 1) };
+  return { at: acceptorId, kind: 'promise', ballot, votes: votes.slice(0, 1) };
 }
 
 /** Returns the event with numbered ballots and values, and without its `i` and `cause` fields. */

@@ -1,0 +1,160 @@
+/** The cluster state from which an impact search starts, and reductions that make it smaller. */
+import type { AcceptorState } from '../../../model/acceptor.js';
+import { distinct } from '../../../model/learner.js';
+import type { AcceptorSet } from '../../../model/quorum.js';
+import { membersOf, setOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
+import type { Cluster } from '../../../model/synod.js';
+import type { Ballot, Value } from '../../../model/words.js';
+import type { Compiled } from '../rules/compile.js';
+
+export interface CostLimits {
+  /** Is polled during a search. Returning true stops the search, and the impact is then unknown. */
+  readonly isLate?: (() => boolean) | undefined;
+  /** The state limit of one search. The default is one million. */
+  readonly maxStates?: number | undefined;
+}
+
+export interface StateSnapshot {
+  readonly cluster: Cluster;
+  readonly decided: readonly Value[];
+  /** Ballots that a restarted leader prepared again after proposing in them. */
+  readonly begunAgain?: readonly Ballot[];
+  /** Values that no client is known to have requested. */
+  readonly madeUp?: readonly Value[];
+  readonly limits?: CostLimits;
+}
+
+/** Returns the ballots and values that occur in the snapshot, ascending. */
+export function usedBallotsAndValues({ cluster, decided }: StateSnapshot): {
+  readonly ballots: Ballot[];
+  readonly values: Value[];
+} {
+  const acceptors = cluster.acceptors.map(({ state, history }) => ({
+    ...(state as AcceptorState),
+    history,
+  }));
+  const votes = [
+    ...cluster.accepts,
+    ...acceptors.flatMap(({ vote, history }) => [
+      ...history.votes,
+      ...history.promises.flatMap((promise) => promise.vote ?? []),
+      ...(vote === null ? [] : [vote]),
+    ]),
+  ];
+  const promised = acceptors.flatMap((acceptor) => [
+    acceptor.promised,
+    ...acceptor.history.promises.map(({ ballot }) => ballot),
+  ]);
+  return {
+    ballots: distinct(
+      [...cluster.prepares, ...promised, ...votes.map(({ ballot }) => ballot)].filter(
+        (ballot) => ballot > 0,
+      ),
+    ),
+    values: distinct([...decided, ...votes.map(({ value }) => value)]),
+  };
+}
+
+/**
+ * Returns the lowest ballot that any acceptor currently promises. No acceptor can vote below it.
+ */
+export const lowestPromise = ({ cluster }: StateSnapshot): Ballot =>
+  Math.min(...cluster.acceptors.map(({ state }) => (state as AcceptorState).promised));
+
+/** Returns the ballots in which an acceptor has cast, reported or recovered a vote. */
+const votedBallots = ({ cluster }: StateSnapshot): Set<Ballot> =>
+  new Set(
+    cluster.acceptors.flatMap(({ state, history }) =>
+      [
+        ...history.votes,
+        ...history.promises.map(({ vote }) => vote),
+        (state as AcceptorState).vote,
+      ].flatMap((vote) => (vote === null ? [] : [vote.ballot])),
+    ),
+  );
+
+/** Returns the snapshot with only the prepares, promises and proposals of the selected ballots. */
+const filterBallots = (
+  { cluster, ...otherFields }: StateSnapshot,
+  shouldKeep: (ballot: Ballot) => boolean,
+): StateSnapshot => ({
+  ...otherFields,
+  cluster: {
+    ...cluster,
+    prepares: cluster.prepares.filter(shouldKeep),
+    accepts: cluster.accepts.filter(({ ballot }) => shouldKeep(ballot)),
+    acceptors: cluster.acceptors.map(({ state, history }) => ({
+      state,
+      history: {
+        ...history,
+        promises: history.promises.filter(({ ballot }) => shouldKeep(ballot)),
+      },
+    })),
+  },
+});
+
+/** Drops the ballots that have no votes and can never get one. They cannot affect the outcome. */
+function withoutDeadBallots(snapshot: StateSnapshot): StateSnapshot {
+  const [floor, votes] = [lowestPromise(snapshot), votedBallots(snapshot)];
+  return filterBallots(snapshot, (ballot) => ballot >= floor || votes.has(ballot));
+}
+
+/**
+ * Keeps only the ballots that have a proposal or vote, or are some acceptor's current promise. This
+ * removes runs but adds none.
+ */
+export function withActiveBallotsOnly(snapshot: StateSnapshot): StateSnapshot {
+  const activeBallots = new Set([
+    ...votedBallots(snapshot),
+    ...snapshot.cluster.accepts.map(({ ballot }) => ballot),
+    ...snapshot.cluster.acceptors.map(({ state }) => (state as AcceptorState).promised),
+  ]);
+  return filterBallots(snapshot, (ballot) => activeBallots.has(ballot));
+}
+
+/** Removes the acceptors that belong to no quorum, because no correct leader uses their replies. */
+function withoutNonVotingAcceptors(compiled: Compiled): Compiled {
+  const { quorums, acceptors, names } = compiled;
+  const quorumMembers = membersOf(
+    [...quorums.phase1, ...quorums.phase2].reduce((union, set) => union | set, 0),
+  );
+  if (quorumMembers.length === acceptors.length || quorums.fast !== undefined) return compiled;
+  const renumberMembers = (sets: readonly AcceptorSet[]): AcceptorSet[] =>
+    sets.map((set) => setOf(membersOf(set).map((member) => quorumMembers.indexOf(member))));
+  const [phase1, phase2] = [renumberMembers(quorums.phase1), renumberMembers(quorums.phase2)];
+  const areAllOfOneSize = (sets: readonly AcceptorSet[]): boolean =>
+    sets.length === setsOfSize(quorumMembers.length, sizeOf(sets[0]!)).length &&
+    sets.every((set) => sizeOf(set) === sizeOf(sets[0]!));
+  return {
+    ...compiled,
+    acceptors: quorumMembers.map((index) => acceptors[index]!),
+    quorums: {
+      ...quorums,
+      acceptors: quorumMembers.length,
+      phase1,
+      phase2,
+      symmetric: areAllOfOneSize(phase1) && areAllOfOneSize(phase2),
+    },
+    names: { ...names, acceptor: (index) => names.acceptor(quorumMembers[index] ?? index) },
+  };
+}
+
+/** Removes the acceptors and ballots that cannot affect the outcome. */
+export function withoutIrrelevantParts(
+  original: Compiled,
+  { cluster, ...otherFields }: StateSnapshot,
+): { readonly compiled: Compiled; readonly reduced: StateSnapshot } {
+  const compiled = withoutNonVotingAcceptors(original);
+  return {
+    compiled,
+    reduced: withoutDeadBallots({
+      ...otherFields,
+      cluster: {
+        ...cluster,
+        acceptors: compiled.acceptors.map(
+          (id) => cluster.acceptors[original.acceptors.indexOf(id)]!,
+        ),
+      },
+    }),
+  };
+}

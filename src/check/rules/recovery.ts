@@ -1,0 +1,114 @@
+/** Checks acceptor crashes, and the state logged in `restart` and `state` events. */
+import type { AcceptorState } from '../../../model/acceptor.js';
+import { allows } from '../../../model/guard.js';
+import { hasVote, highestPromise, highestVote } from '../../../model/history.js';
+import { restartRemembers } from '../../../model/rules/acceptor-rules.js';
+import type { Vote } from '../../../model/words.js';
+import { showVote } from '../../../model/words.js';
+import type { BallotToken, ReportedVote, RestartEvent } from '../../trace/wire/wire.js';
+import type { Bench } from './context.js';
+import { isComplete, checkRule, voteLine } from './context.js';
+import { promiseSeen } from './hidden-promises.js';
+import { mayBeOlder } from './hidden-votes.js';
+import { highestOf, isNone, votesIn } from './terms.js';
+import { ownEvent, proposalFor } from './prerequisites.js';
+import { highestPromiseLine, revealVote } from './acceptor.js';
+
+/** Records that the acceptor may have stored a vote and crashed before logging it. */
+export function onCrash(checker: Bench, nodeId: string): void {
+  const acceptor = checker.compiled.acceptors.indexOf(nodeId);
+  if (acceptor >= 0 && isComplete(checker, 'accepted'))
+    checker.state.crash(acceptor, isComplete(checker, 'accept') && checker.compiled.isInOrder);
+}
+
+export function onRestart(checker: Bench, event: RestartEvent, line: number): void {
+  const hasNoDurableState = checker.compiled.header.durable === 'none';
+  const recovered = hasNoDurableState
+    ? { promised: event.promised ?? ([] as []), votes: event.votes ?? [] }
+    : event;
+  const { state, compiled } = checker;
+  const acceptor = compiled.acceptors.indexOf(event.at);
+  // A restart implies a crash. That crash may be unlogged, and so may the restart after an earlier,
+  // logged crash.
+  if (state.acceptors[acceptor]?.isDown !== true || !isComplete(checker, 'restart'))
+    onCrash(checker, event.at);
+  const restored = remembers(checker, event.at, recovered, line, 'back with', (vote) =>
+    mayBeOlder(checker, acceptor, vote),
+  );
+  if (acceptor >= 0)
+    state.comeBack(acceptor, recovered.votes && highestOf(votesIn(compiled, recovered.votes)));
+  if (restored !== undefined) checker.state.acceptors[restored.acceptor]!.state = restored.state;
+}
+
+/**
+ * Checks that the state in a `restart` or `state` event covers all earlier promises and votes of
+ * the acceptor. Returns that state, or undefined if the event logs no acceptor state.
+ */
+export function remembers(
+  checker: Bench,
+  at: string,
+  loggedState: { readonly promised?: BallotToken | []; readonly votes?: readonly ReportedVote[] },
+  line: number,
+  verb: string,
+  isPossible: (vote: Vote) => boolean = () => true,
+): { acceptor: number; state: AcceptorState } | undefined {
+  const { compiled, state } = checker;
+  const { names } = compiled;
+  const acceptor = compiled.acceptors.indexOf(at);
+  if (acceptor < 0 || (loggedState.promised === undefined && loggedState.votes === undefined))
+    return undefined;
+  const record = state.acceptors[acceptor]!;
+  const promised =
+    loggedState.promised === undefined
+      ? undefined
+      : isNone(loggedState.promised)
+        ? 0
+        : compiled.rankOf(loggedState.promised);
+  const votes = loggedState.votes && votesIn(compiled, loggedState.votes);
+  const vote = votes && highestOf(votes);
+  const got = (): string =>
+    `${verb} promise ${promised === undefined ? 'not logged' : names.ballot(promised)} and ${vote === undefined ? 'votes not logged' : showVote(vote, names)}`;
+  const wasPossible = vote == null || hasVote(record.history, vote) || isPossible(vote);
+  // A recovered vote was cast, even if the crash prevented it from being logged.
+  for (const recoveredVote of votes ?? [])
+    if (
+      !isComplete(checker, 'accepted') ||
+      recoveredVote.ballot > (highestVote(record.history)?.ballot ?? 0)
+    )
+      revealVote(checker, acceptor, recoveredVote, { line, at, got });
+  const { history } = record;
+  checkRule(
+    checker,
+    'restart-remembers',
+    restartRemembers,
+    {
+      history,
+      promised,
+      vote,
+      isPossible: wasPossible,
+    },
+    history.promises.length + history.votes.length > 0,
+    line,
+    () => ({
+      at,
+      got: got(),
+      expected: `promise ${names.ballot(highestPromise(history))} and ${showVote(highestVote(history), names)}`,
+      needs: () =>
+        vote != null && allows(restartRemembers, { history, promised, vote })
+          ? [...proposalFor(checker, vote), ownEvent('accepted', at, vote.ballot)]
+          : [],
+      because: [
+        highestPromiseLine(checker, acceptor),
+        voteLine(checker, acceptor, highestVote(history)),
+      ],
+    }),
+  );
+  if (promised !== undefined) promiseSeen(checker, acceptor, promised, { line, at, got });
+  return {
+    acceptor,
+    state: {
+      promised: promised ?? record.state.promised,
+      vote: vote === undefined ? record.state.vote : vote,
+    },
+  };
+}

@@ -1,0 +1,112 @@
+/** Guesses the values of ballots for which no event logs a value. */
+import { ballotOrder } from '../../trace/wire/ballots.js';
+import { canonicalJson } from '../../trace/wire/values.js';
+import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { lacksValue, NOT_LOGGED, votesOf } from './untold.js';
+
+/** The proposed value of each ballot, by ballot key. */
+export type ValuesByBallot = ReadonlyMap<string, unknown>;
+
+export class BallotValueGuesser {
+  readonly keyOf: (token: BallotToken) => string;
+  private readonly compare: (a: BallotToken, b: BallotToken) => number;
+  private readonly known = new Map<string, unknown>();
+  /** The ballots whose value no event gives, ascending. */
+  readonly unknown: BallotToken[] = [];
+  private readonly values: unknown[];
+
+  constructor(
+    header: TraceHeader,
+    private readonly events: readonly TraceEvent[],
+  ) {
+    const order = ballotOrder(header);
+    [this.keyOf, this.compare] = [(token) => order.key(token), (a, b) => order.compare(a, b)];
+    const votes = events.flatMap(votesOf);
+    // A proposal is the most reliable source of its ballot's value.
+    const [proposals, allVotes] = [
+      events.filter(({ kind }) => kind === 'accept').flatMap(votesOf),
+      votes,
+    ];
+    for (const vote of [...proposals, ...allVotes])
+      if (!lacksValue(vote) && !this.known.has(this.keyOf(vote.ballot)))
+        this.known.set(this.keyOf(vote.ballot), vote.value);
+    const unknownBallots = new Map(
+      votes
+        .filter((vote) => !this.known.has(this.keyOf(vote.ballot)))
+        .map(({ ballot }) => [this.keyOf(ballot), ballot]),
+    );
+    this.unknown.push(...[...unknownBallots.values()].sort(this.compare));
+    const loggedValues = [
+      ...this.known.values(),
+      ...events.flatMap((event) =>
+        'value' in event && event.value !== undefined ? [event.value] : [],
+      ),
+    ];
+    const isAnyPossible =
+      !header.complete.includes('propose') || events.some(({ kind }) => kind === 'lost');
+    this.values = [
+      ...new Map(
+        [
+          ...loggedValues,
+          ...(header.noop === undefined ? [] : [header.noop]),
+          ...(isAnyPossible ? [NOT_LOGGED] : []),
+        ].map((value) => [canonicalJson(value), value]),
+      ).values(),
+    ];
+  }
+
+  /**
+   * Yields assignments of values to ballots: first the one that correct leaders would produce, then
+   * all of them.
+   */
+  *ways(): Generator<ValuesByBallot> {
+    yield this.likely();
+    const { length } = this.unknown;
+    if (length === 0 || this.values.length === 0) return;
+    const valueIndices = this.unknown.map(() => 0);
+    for (;;) {
+      yield new Map([
+        ...this.known,
+        ...this.unknown.map((ballot, index): [string, unknown] => [
+          this.keyOf(ballot),
+          this.values[valueIndices[index]!],
+        ]),
+      ]);
+      let index = length - 1;
+      while (index >= 0 && valueIndices[index] === this.values.length - 1)
+        valueIndices[index--] = 0;
+      if (index < 0) return;
+      valueIndices[index]! += 1;
+    }
+  }
+
+  /**
+   * Gives each unknown ballot the value of the highest vote reported to it, or else the value of
+   * the previous unknown ballot.
+   */
+  private likely(): ValuesByBallot {
+    const proposed = new Map(this.known);
+    const highestReports = new Map<string, BallotToken>();
+    for (const event of this.events) {
+      if (event.kind !== 'promise') continue;
+      const key = this.keyOf(event.ballot);
+      for (const { ballot } of event.votes ?? [])
+        if (!highestReports.has(key) || this.compare(ballot, highestReports.get(key)!) > 0)
+          highestReports.set(key, ballot);
+    }
+    let previousValue: unknown = this.values[0] ?? NOT_LOGGED;
+    for (const ballot of this.unknown) {
+      const highest = highestReports.get(this.keyOf(ballot));
+      const value = highest === undefined ? undefined : proposed.get(this.keyOf(highest));
+      proposed.set(
+        this.keyOf(ballot),
+        (previousValue = value === undefined ? previousValue : value),
+      );
+    }
+    return proposed;
+  }
+
+  isBelow(a: BallotToken, b: BallotToken): boolean {
+    return this.compare(a, b) < 0;
+  }
+}
