@@ -7,41 +7,43 @@ import { exploreProtocol } from './protocol.js';
 
 /** The state of a toy protocol in which each node answers yes or no exactly once. */
 interface PollState {
-  readonly said: readonly (null | 'yes' | 'no')[];
+  readonly answers: readonly (null | 'yes' | 'no')[];
 }
 type AnswerAction = { readonly kind: 'yes' | 'no'; readonly node: number };
 
 const swap =
   (nodeA: number, nodeB: number) =>
-  ({ said }: PollState): PollState => ({
-    said: said.map((_, index) => said[index === nodeA ? nodeB : index === nodeB ? nodeA : index]!),
+  ({ answers }: PollState): PollState => ({
+    answers: answers.map(
+      (_, index) => answers[index === nodeA ? nodeB : index === nodeB ? nodeA : index]!,
+    ),
   });
 
 const createPoll = (
   nodes: number,
   overrides: Partial<Protocol<PollState, AnswerAction>> = {},
 ): Protocol<PollState, AnswerAction> => ({
-  initial: { said: Array.from({ length: nodes }, () => null) },
-  next: ({ said }) =>
-    said.flatMap((answer, node) =>
+  initial: { answers: Array.from({ length: nodes }, () => null) },
+  next: ({ answers }) =>
+    answers.flatMap((answer, node) =>
       answer === null
         ? (['yes', 'no'] as const).map((kind) => ({
             action: { kind, node },
-            next: { said: said.map((previous, index) => (index === node ? kind : previous)) },
+            next: { answers: answers.map((previous, index) => (index === node ? kind : previous)) },
           }))
         : [],
     ),
   properties: [
-    { name: 'SomebodyIsSilent', kind: 'state', holds: ({ said }) => said.includes(null) },
+    { name: 'SomebodyIsSilent', kind: 'state', holds: ({ answers }) => answers.includes(null) },
     {
       name: 'AllAgree',
       kind: 'possibility',
-      holds: ({ said }) => said.every((answer) => answer === 'yes'),
+      holds: ({ answers }) => answers.every((answer) => answer === 'yes'),
     },
     {
       name: 'NoAfterNo',
       kind: 'step',
-      holds: ({ said }, { action }) => action.kind === 'yes' || !said.includes('no'),
+      holds: ({ answers }, { action }) => action.kind === 'yes' || !answers.includes('no'),
     },
   ],
   ...overrides,
@@ -68,7 +70,7 @@ describe('a custom protocol', () => {
     ]);
     expect(properties[1]?.run?.transitions.at(-1)).toEqual({
       action: { kind: 'yes', node: 2 },
-      next: { said: ['yes', 'yes', 'yes'] },
+      next: { answers: ['yes', 'yes', 'yes'] },
     });
   });
 
@@ -105,7 +107,7 @@ describe('a custom protocol', () => {
         createPoll(2, {
           exchanges,
           properties: [
-            { name: 'FirstSaysNo', kind: 'state', holds: ({ said }) => said[0] !== 'yes' },
+            { name: 'FirstSaysNo', kind: 'state', holds: ({ answers }) => answers[0] !== 'yes' },
           ],
         }),
       ),

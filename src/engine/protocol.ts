@@ -106,7 +106,7 @@ export function exploreClasses<S, A>(
       if (visitedKeys.size > maxStates) break;
       const stateJson = JSON.stringify(state);
       for (const [stepIndex, step] of next(state).entries()) {
-        const parentLink = { before: levelStart + index, choice: stepIndex };
+        const parentLink: ParentLink = { before: levelStart + index, choice: stepIndex };
         if (JSON.stringify(step.next) !== stateJson) transitions++;
         for (const property of properties)
           if (property.kind === 'step' && !findings.has(property) && !property.holds(state, step))

@@ -280,8 +280,8 @@ export function toItsEnd<T>(generator: Generator<unknown, T>): T {
 }
 
 /** Returns the element-wise sum of arrays of equal length. */
-export const added = ([first, ...others]: readonly Float64Array[]): Float64Array =>
-  others.reduce(
+export const added = ([first, ...otherArrays]: readonly Float64Array[]): Float64Array =>
+  otherArrays.reduce(
     (sum, array) => sum.map((value, index) => value + array[index]!),
     Float64Array.from(first!),
   );

@@ -14,12 +14,12 @@ export interface Cut {
   /** A representative row for each class. */
   readonly rows: readonly number[];
   /** For each class, the class after the stage if the acceptor receives nothing. */
-  readonly stays: readonly number[];
+  readonly classIfSkipped: readonly number[];
   /**
    * For each class and input of the stage (one prepare, or one accept per value), the class after
    * receiving it, or -1 if it changes nothing.
    */
-  readonly takes: readonly (readonly number[])[];
+  readonly classIfTaken: readonly (readonly number[])[];
 }
 
 export interface BallotOrder {
@@ -59,10 +59,12 @@ export function ballotOrderOf(
   const stages: Cut[] = [];
   let classOf = new Map<number, number>();
   for (let stage = rowsByStage.length - 1; stage >= 0; stage--) {
-    const [partition, nextClassOf] = [
-      { rows: [] as number[], stays: [] as number[], takes: [] as number[][] },
-      classOf,
-    ];
+    const partition = {
+      rows: [] as number[],
+      classIfSkipped: [] as number[],
+      classIfTaken: [] as number[][],
+    };
+    const nextClassOf = classOf;
     const ids = new Map<string, number>();
     classOf = new Map();
     for (const row of rowsByStage[stage]!) {
@@ -86,8 +88,8 @@ export function ballotOrderOf(
       if (!ids.has(key)) {
         ids.set(key, partition.rows.length);
         partition.rows.push(row);
-        partition.stays.push(classIfSkipped);
-        partition.takes.push(classIfTaken);
+        partition.classIfSkipped.push(classIfSkipped);
+        partition.classIfTaken.push(classIfTaken);
       }
       classOf.set(row, ids.get(key)!);
     }

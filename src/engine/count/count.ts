@@ -24,6 +24,7 @@ import type { Space } from '../space/space.js';
 import { keyOf } from '../space/space.js';
 import type { BallotOrder } from './ballot-order.js';
 import { ballotOrderOf } from './ballot-order.js';
+import type { CycleType } from './cycles.js';
 import { cycleTypes } from './cycles.js';
 import { Offers, Uncountable } from './offers.js';
 import type { Takes, Totals } from './sheets.js';
@@ -111,7 +112,7 @@ function findBallotOrder({
   if (
     !isSupported ||
     start.sent !== 0 ||
-    tables.some((other) => other !== table) ||
+    tables.some((otherTable) => otherTable !== table) ||
     start.rows.some((row) => row !== start.rows[0])
   )
     return null;
@@ -187,7 +188,7 @@ interface CountPlan {
 
 const cycleTypesOf = ({ tables, canonical }: Space) =>
   cycleTypes(tables.length).slice(0, canonical.applied.acceptors ? undefined : 1);
-const totalPermutations = (types: readonly { readonly ways: bigint }[]): bigint =>
+const totalPermutations = (types: readonly CycleType[]): bigint =>
   types.reduce((sum, { ways }) => sum + ways, 0n);
 
 function* countByCycleType(
@@ -251,9 +252,10 @@ export function addedUp(space: Space, partialCounts: readonly CountedPart[]): Ex
   )
     return null;
   const burnsideMean = (select: (totals: Totals) => Float64Array): Float64Array =>
-    select(totalsByType[0]!).map((_, at) => {
+    select(totalsByType[0]!).map((_, bucket) => {
       const sum = totalsByType.reduce(
-        (total, typeTotals, index) => total + types[index]!.ways * BigInt(select(typeTotals)[at]!),
+        (total, typeTotals, index) =>
+          total + types[index]!.ways * BigInt(select(typeTotals)[bucket]!),
         0n,
       );
       if (sum % permutationTotal !== 0n)

@@ -12,18 +12,18 @@ export interface CycleType {
   readonly ways: bigint;
 }
 
-const factorial = (n: number): bigint => (n < 2 ? 1n : BigInt(n) * factorial(n - 1));
+const factorial = (size: number): bigint => (size < 2 ? 1n : BigInt(size) * factorial(size - 1));
 
-const integerPartitions = (n: number, maxPart = n): number[][] =>
-  n === 0
+const integerPartitions = (size: number, maxPart = size): number[][] =>
+  size === 0
     ? [[]]
-    : Array.from({ length: Math.min(n, maxPart) }, (_, index) => index + 1).flatMap((first) =>
-        integerPartitions(n - first, first).map((otherParts) => [first, ...otherParts]),
+    : Array.from({ length: Math.min(size, maxPart) }, (_, index) => index + 1).flatMap((first) =>
+        integerPartitions(size - first, first).map((otherParts) => [first, ...otherParts]),
       );
 
 /** Returns all cycle types of permutations of the acceptors. The first is the identity. */
 export function cycleTypes(acceptorCount: number): CycleType[] {
-  return integerPartitions(acceptorCount).map((lengths) => {
+  return integerPartitions(acceptorCount).map((lengths): CycleType => {
     const centralizerSize = [...new Set(lengths)].reduce((product, length) => {
       const count = lengths.filter((other) => other === length).length;
       return product * BigInt(length) ** BigInt(count) * factorial(count);

@@ -177,15 +177,15 @@ export class SheetCounter {
     input: number | null,
     isFollowed?: (index: number) => boolean,
   ): Bags {
-    const { stays, takes } = this.order.cuts[stage]!;
-    const classIfReceived = takes.map((targets) => (input === null ? -1 : targets[input]!));
+    const { classIfSkipped, classIfTaken } = this.order.cuts[stage]!;
+    const classIfReceived = classIfTaken.map((targets) => (input === null ? -1 : targets[input]!));
     const nextCounts = this.bags(
       stage + 1,
       stateCounts.lengths + (input === null ? 0 : this.space.tables.length),
     );
     const branch = branching(
       this.weights,
-      stays,
+      classIfSkipped,
       classIfReceived,
       (slot, classes, addedMessages, multiplicity) =>
         nextCounts.addFrom(stateCounts, slot, classes, addedMessages, multiplicity),

@@ -39,7 +39,7 @@ export class Alone {
     for (const [key, node] of nodes) {
       for (const { next } of duelSteps(this.duel, node.at.state, node.at.around)) {
         node.steps++;
-        const target = { state: next, around: node.at.around };
+        const target: Situation = { state: next, around: node.at.around };
         const targetKey = keyOfSituation(target);
         const cachedOutcome = next.decided ? 'always' : this.known.get(targetKey);
         if (cachedOutcome !== undefined) node.ends.push(cachedOutcome);

@@ -89,15 +89,15 @@ function toModelAction({ action }: DuelEdge, toConcrete: (ballot: Ballot) => Bal
  * are ordered as in the graph state.
  */
 function concretizeState(
-  after: DuelState,
+  graphState: DuelState,
   { action }: DuelEdge,
   cluster: Cluster,
-  before: DuelState,
+  previousState: DuelState,
   newBallot: Ballot,
 ): DuelState {
   const acceptors = cluster.acceptors.map(({ state }) => state as DuelState['acceptors'][number]);
-  const campaigns = after.campaigns.map((attempt, leader) => {
-    const previousAttempt = before.campaigns[leader]!;
+  const campaigns = graphState.campaigns.map((attempt, leader) => {
+    const previousAttempt = previousState.campaigns[leader]!;
     const ballot =
       action.kind === 'prepare' && action.leader === leader ? newBallot : previousAttempt.ballot;
     const answers = attempt.answers.map((reply, index) => {
@@ -108,10 +108,10 @@ function concretizeState(
     });
     return { ...attempt, ballot, answers };
   });
-  const concreteState = { acceptors, campaigns, decided: after.decided };
-  const ballotMap = mapToConcreteBallots(after, concreteState);
+  const concreteState = { acceptors, campaigns, decided: graphState.decided };
+  const ballotMap = mapToConcreteBallots(graphState, concreteState);
   if (
-    JSON.stringify(renamed(after, (ballot) => ballotMap.get(ballot)!)) !==
+    JSON.stringify(renamed(graphState, (ballot) => ballotMap.get(ballot)!)) !==
     JSON.stringify(concreteState)
   )
     throw new Error('the run does not come to the state that the lasso names');

@@ -91,7 +91,7 @@ export function blocksOf(sources: BlockSources): Blocks {
 const distinctMachines = (tables: readonly MachineTable[]): MachineTable[] => [...new Set(tables)];
 
 const allRowsInOneBlock = (tables: readonly MachineTable[]): MachineBlock[] =>
-  distinctMachines(tables).map((table, machineId) => ({
+  distinctMachines(tables).map((table, machineId): MachineBlock => ({
     kind: machineId,
     block: 0,
     proposals: null,

@@ -237,7 +237,7 @@ class Dominance {
           .map((value) => 1 << (ballotIndex * values + value)),
       );
     }
-    const environment = {
+    const environment: ProposalEnvironment = {
       available: prepares | (proposals << ballots) | spontaneous,
       moves: futureProposals,
       listening: promiseDependentBallots,

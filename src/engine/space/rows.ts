@@ -250,7 +250,10 @@ export class Rows {
       this.states.list[state],
       this.inputs.actions[input]!,
     );
-    const outcome = { answer: this.answers.idOf(replies), state: this.states.idOf(nextState) };
+    const outcome: StepIds = {
+      answer: this.answers.idOf(replies),
+      state: this.states.idOf(nextState),
+    };
     this.local.set(key, outcome);
     return outcome;
   }

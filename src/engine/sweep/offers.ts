@@ -14,7 +14,7 @@ export interface Offer {
   /** The bitset of the first-position rows in which any proposal is enabled. */
   readonly rows: Uint32Array;
   /** For each proposal, the bitset of the first-position rows in which it is enabled. */
-  readonly leaps: readonly { readonly way: Leap; readonly rows: Uint32Array }[];
+  readonly leaps: readonly { readonly move: Leap; readonly rows: Uint32Array }[];
   /** The number of enabled proposals, by the first position's promise class. */
   readonly proposals: Uint8Array;
 }
@@ -119,7 +119,7 @@ export class Offers {
       ? null
       : {
           rows: anyEnabledRows,
-          leaps: [...rowsByMove].map(([move, rows]) => ({ way: move, rows })),
+          leaps: [...rowsByMove].map(([move, rows]) => ({ move, rows })),
           proposals,
         };
   }

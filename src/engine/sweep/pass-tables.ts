@@ -96,7 +96,11 @@ function buildRowTable(
   const inputCount = inputs.actions.length;
   const baseEntry = firstEntry(blocks, blocks.kindOf.indexOf(machineId), block);
   const entry = rowOffsets[machineId]!.map((rowOffset) => baseEntry + rowOffset);
-  const [from, to, input] = [new Int32Array(entry.length + 1), [] as number[], [] as number[]];
+  const [from, stepTargets, input] = [
+    new Int32Array(entry.length + 1),
+    [] as number[],
+    [] as number[],
+  ];
   for (const [row, blockEntry] of entry.entries()) {
     from[row] = input.length;
     for (
@@ -105,7 +109,7 @@ function buildRowTable(
       pendingInputs &= pendingInputs - 1
     ) {
       input.push(lowestBit(pendingInputs));
-      to.push(
+      stepTargets.push(
         numbers[machineId]![blocks.next[blockEntry * inputCount + lowestBit(pendingInputs)]!]!,
       );
     }
@@ -118,7 +122,7 @@ function buildRowTable(
     settled: entry.map((blockEntry) => blocks.settled[blockEntry]!),
     broken: entry.map((blockEntry) => blocks.broken[blockEntry]! & availableInputs),
     from,
-    to: Int32Array.from(to),
+    to: Int32Array.from(stepTargets),
     input: Int32Array.from(input),
     met: met[machineId]!.subarray(0, lengthCount * entry.length),
   };
@@ -150,7 +154,7 @@ export function waysFrom(
   });
   const moveFor = (proposal: number): Leap | null =>
     moves[messages.findIndex(({ bit }) => bit === ballots + proposal)] ?? null;
-  const proposals = Array.from({ length: ballots }, (_, index) => ({
+  const proposals = Array.from({ length: ballots }, (_, index): Proposals => ({
     ballot: index + 1,
     ways: Array.from({ length: values }, (_, value) => moveFor(index * values + value)),
   }));

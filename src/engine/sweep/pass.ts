@@ -176,7 +176,7 @@ export class Pass {
       this.leap(prepares[moveIndex]!, pattern, null);
     if (enabledProposals !== null)
       for (let i = 0; i < enabledProposals.leaps.length; i++)
-        this.leap(enabledProposals.leaps[i]!.way, pattern, enabledProposals.leaps[i]!.rows);
+        this.leap(enabledProposals.leaps[i]!.move, pattern, enabledProposals.leaps[i]!.rows);
     return pattern.size;
   }
 

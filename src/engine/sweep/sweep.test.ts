@@ -80,13 +80,13 @@ describe('the sweep agrees with the search', () => {
         ballots,
       );
       for (const optionSet of OPTION_SETS) {
-        const swept = exploreBySweeping(protocol, optionSet)!;
+        const sweepResult = exploreBySweeping(protocol, optionSet)!;
         expect(
-          swept.properties.some(
+          sweepResult.properties.some(
             ({ kind: machineId, holds }) => machineId === 'state' && holds === false,
           ),
         ).toBe(true);
-        expect(comparableFields(swept)).toEqual(
+        expect(comparableFields(sweepResult)).toEqual(
           comparableFields(explore(protocol, { ...optionSet, sweep: false })),
         );
       }
@@ -112,9 +112,9 @@ describe('the sweep agrees with the search', () => {
       synodWith(mutantNamed(id)!, 3, 2, 2),
       synodWith(mutantNamed(id)!, 2, 2, 1),
     ]) {
-      const swept = exploreBySweeping(protocol, {});
-      if (swept !== null)
-        expect(comparableFields(swept)).toEqual(
+      const sweepResult = exploreBySweeping(protocol, {});
+      if (sweepResult !== null)
+        expect(comparableFields(sweepResult)).toEqual(
           comparableFields(explore(protocol, { sweep: false })),
         );
     }
@@ -157,12 +157,12 @@ describe('the sweep agrees with the search', () => {
     'on the counterexample by which %s violates agreement (A=%i B=%i V=%i)',
     (id, acceptors, ballots, values) => {
       const protocol = synodWith(mutantNamed(id)!, acceptors, ballots, values);
-      const [swept, searchResult] = [
+      const [sweepResult, searchResult] = [
         exploreBySweeping(protocol, {})!,
         explore(protocol, { sweep: false }),
       ];
-      expect(swept.verdict).toBe('unsafe');
-      expect(comparableFields(swept)).toEqual(comparableFields(searchResult));
+      expect(sweepResult.verdict).toBe('unsafe');
+      expect(comparableFields(sweepResult)).toEqual(comparableFields(searchResult));
     },
   );
 });
@@ -189,19 +189,19 @@ describe('the sweep agrees with the search on random clusters', () => {
   });
 
   it('with mixed acceptors, any catalogue leader and any quorums (A=3 B=2 V=2)', () => {
-    let swept = 0;
+    let sweptCount = 0;
     fc.assert(
       fc.property(
         clusters,
         fc.constantFrom(...OPTION_SETS),
         fc.boolean(),
-        ({ each, ...overrides }, optionSet, together) => {
+        ({ each, ...overrides }, optionSet, usesStripes) => {
           const protocol = synod(3, 2, 2, { machines: each, ...overrides });
-          const sweepResult = together
+          const sweepResult = usesStripes
             ? sweepInStripes(protocol, optionSet)?.exploration
             : exploreBySweeping(protocol, optionSet);
           if (sweepResult === null || sweepResult === undefined) return;
-          swept++;
+          sweptCount++;
           expect(comparableFields(sweepResult)).toEqual(
             comparableFields(explore(protocol, { ...optionSet, sweep: false })),
           );
@@ -209,7 +209,7 @@ describe('the sweep agrees with the search on random clusters', () => {
       ),
       { numRuns: RUN_SLOW_TESTS ? 300 : 10 },
     );
-    expect(swept).toBeGreaterThan(RUN_SLOW_TESTS ? 100 : 3);
+    expect(sweptCount).toBeGreaterThan(RUN_SLOW_TESTS ? 100 : 3);
   });
 });
 
@@ -218,14 +218,14 @@ describe('strategy selection and interruption', () => {
   const exploreAndObserve = (
     limits: SearchLimits & { sweep?: boolean },
   ): { swept: boolean; exploration: Exploration } => {
-    let swept = false;
+    let hasSwept = false;
     const exploration = explore(protocol, {
       symmetry: 'none',
       properties: [],
       ...limits,
-      progress: ({ done }) => (swept ||= done !== undefined),
+      progress: ({ done }) => (hasSwept ||= done !== undefined),
     });
-    return { swept, exploration };
+    return { swept: hasSwept, exploration };
   };
 
   it('a large space is swept unless there is a state limit, too little memory, or sweep is false', () => {
@@ -248,11 +248,11 @@ describe('strategy selection and interruption', () => {
   });
 
   it('an interrupted sweep reports what the initial search covered', () => {
-    let swept = false;
+    let hasSwept = false;
     const exploration = explore(protocol, {
       symmetry: 'none',
-      progress: ({ done }) => (swept ||= done !== undefined),
-      interrupted: () => (swept ? 'interrupt' : null),
+      progress: ({ done }) => (hasSwept ||= done !== undefined),
+      interrupted: () => (hasSwept ? 'interrupt' : null),
     });
     expect(exploration).toMatchObject({
       verdict: 'inconclusive',
@@ -359,14 +359,14 @@ describe('a multi-threaded sweep', () => {
   it.each(RUN_SLOW_TESTS ? [1, 2, 3] : [2])(
     'gives the same result as the search (A=3 B=3 V=2, %i threads)',
     async (threads) => {
-      let swept = false;
-      const together = await exploreRecipe(config, {
+      let hasSwept = false;
+      const threadedResult = await exploreRecipe(config, {
         threads,
         alone: 0,
-        progress: ({ done }) => (swept ||= done !== undefined),
+        progress: ({ done }) => (hasSwept ||= done !== undefined),
       });
-      expect(swept).toBe(true);
-      expect(comparableFields(together)).toEqual(
+      expect(hasSwept).toBe(true);
+      expect(comparableFields(threadedResult)).toEqual(
         comparableFields(
           explore(synodWith(mutantNamed('H6')!, 3, 3, 2), {
             symmetry: 'none',
@@ -381,11 +381,11 @@ describe('a multi-threaded sweep', () => {
   it.runIf(RUN_SLOW_TESTS)(
     'finds the same violations and counterexamples (P11, A=3 B=3 V=2, 2 threads)',
     async () => {
-      const together = await exploreRecipe(
+      const threadedResult = await exploreRecipe(
         { ...config, symmetry: 'full', exhaust: false, mutant: 'P11' },
         { threads: 2, alone: 0 },
       );
-      expect(comparableFields(together)).toEqual(
+      expect(comparableFields(threadedResult)).toEqual(
         comparableFields(
           explore(synodWith(mutantNamed('P11')!, 3, 3, 2), { symmetry: 'full', sweep: false }),
         ),
@@ -394,12 +394,12 @@ describe('a multi-threaded sweep', () => {
   );
 
   it('stops when interrupted', async () => {
-    let swept = false;
+    let hasSwept = false;
     const { limit } = await exploreRecipe(config, {
       threads: 2,
       alone: 0,
-      progress: ({ done }) => (swept ||= done !== undefined),
-      interrupted: () => (swept ? 'interrupt' : null),
+      progress: ({ done }) => (hasSwept ||= done !== undefined),
+      interrupted: () => (hasSwept ? 'interrupt' : null),
     });
     expect(limit).toBe('interrupt');
   });

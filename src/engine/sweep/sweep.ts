@@ -137,7 +137,7 @@ export class Sweep {
   *run(scheduler: Team = singleThreadScheduler(this.sheets)): Generator<Progress, SweepPart> {
     const { space, sheets: sweepLayout, said, watch: monitor, tally } = this;
     const visitCounts = said.map(() => new Float64Array(tally.states.length * sweepLayout.widest));
-    const context = {
+    const context: PassMeans = {
       space,
       sheets: sweepLayout,
       said,

@@ -34,8 +34,8 @@ export interface SearchTask {
   readonly dir?: string;
   /** The serial number of the next checkpoint. */
   readonly serial: number;
-  readonly resumed?: Checkpoint;
-  readonly handedOver?: HandOver;
+  readonly checkpoint?: Checkpoint;
+  readonly snapshot?: HandOver;
 }
 
 /** A partition's counts and stored states at the end of a search. */

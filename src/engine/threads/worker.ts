@@ -14,7 +14,8 @@ import type {
   WorkerTask,
 } from './tasks-node.js';
 import { countPart } from './count-node.js';
-import { searchPart, sweepPart } from './threads-node.js';
+import { searchPart } from './search-node.js';
+import { sweepPart } from './sweep-node.js';
 import { optionsOf, protocolOf } from '../recipe.js';
 import type { Recipe } from '../recipe.js';
 import { toItsEnd } from '../bfs/search.js';

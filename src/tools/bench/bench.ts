@@ -12,6 +12,7 @@
  */
 import { join } from 'node:path';
 import { driving, starting } from './commands.js';
+import type { PaxcheckBuild } from './peers/ours.js';
 import { EARLIER, OURS } from './peers/ours.js';
 import type { Peer, Text } from './peers/peers.js';
 import { MAIN, ROOT, builtCopy } from './peers/dist.js';
@@ -68,8 +69,12 @@ function tasksFor(
   peers: readonly Peer[],
   harness: Means,
 ): Task[] {
-  const currentBuild = { who: OURS, main: builtCopy(harness.newFolder(), harness.say), root: ROOT };
-  const builds =
+  const currentBuild: PaxcheckBuild = {
+    who: OURS,
+    main: builtCopy(harness.newFolder(), harness.say),
+    root: ROOT,
+  };
+  const builds: PaxcheckBuild[] =
     beside === undefined
       ? [currentBuild]
       : [currentBuild, { who: EARLIER, main: join(beside, MAIN), root: beside }];

@@ -5,6 +5,7 @@
 import { join } from 'node:path';
 import type { PaxcheckBuild } from './peers/ours.js';
 import { UNSAFE } from './peers/ours.js';
+import type { Contender } from './peers/peers.js';
 import type { Task } from './task.js';
 
 /**
@@ -23,7 +24,7 @@ const commandTask = (
   title,
   unit: 'answers',
   right: { count: 1 },
-  contenders: builds.map(({ who, main, root }) => ({
+  contenders: builds.map(({ who, main, root }): Contender => ({
     who,
     mode: 'as it comes',
     prepare: async () => ({

@@ -119,8 +119,8 @@ function formatPlainTextLines(
 export interface LogFiles {
   readonly map: string;
   readonly mapped: readonly string[];
-  readonly whole: string;
-  readonly wrong: string;
+  readonly totalOrderTrace: string;
+  readonly invalidTrace: string;
   /** The line number of the invalid event in `invalidTrace`. */
   readonly wrongLine: number;
   readonly byNode: readonly string[];
@@ -130,14 +130,14 @@ export interface LogFiles {
 /** Writes at least `events` events, in every format, into the folder. */
 export function writeLogs(folder: string, events: number, termSlots = TERM_SLOTS): LogFiles {
   const paths = {
-    whole: join(folder, 'log.ndjson'),
-    wrong: join(folder, 'wrong.ndjson'),
+    totalOrderTrace: join(folder, 'log.ndjson'),
+    invalidTrace: join(folder, 'wrong.ndjson'),
     map: join(folder, 'map.yaml'),
   };
   writeFileSync(paths.map, MAP_YAML);
   const [validWriter, invalidWriter] = [
-    new BufferedLineWriter(paths.whole, 'total'),
-    new BufferedLineWriter(paths.wrong, 'total'),
+    new BufferedLineWriter(paths.totalOrderTrace, 'total'),
+    new BufferedLineWriter(paths.invalidTrace, 'total'),
   ];
   const nodes = new Map(
     [...ACCEPTORS, ...LEADERS, ...LEARNERS].map((id) => [

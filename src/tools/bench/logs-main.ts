@@ -50,7 +50,7 @@ const parsePositiveInteger = (text: string): number => {
 /** Lists the commands to measure. `electionHeavy` holds the traces with many elections. */
 function benchCases(
   main: string,
-  { whole: log, wrong, wrongLine, byNode, map, mapped }: LogFiles,
+  { totalOrderTrace: log, invalidTrace, wrongLine, byNode, map, mapped }: LogFiles,
   electionHeavy: LogFiles,
 ): LogBenchCase[] {
   return [
@@ -63,7 +63,7 @@ function benchCases(
     { name: 'check, real order', args: [main, 'check', log], exitCode: 0, says: 'conforms' },
     {
       name: 'check, one line wrong',
-      args: [main, 'check', wrong],
+      args: [main, 'check', invalidTrace],
       exitCode: 1,
       says: `line ${wrongLine} breaks vote-has-proposal`,
     },
@@ -81,13 +81,13 @@ function benchCases(
     },
     {
       name: 'check, many elections',
-      args: [main, 'check', electionHeavy.whole],
+      args: [main, 'check', electionHeavy.totalOrderTrace],
       exitCode: 0,
       says: 'conforms',
     },
     {
       name: '  one line wrong',
-      args: [main, 'check', electionHeavy.wrong],
+      args: [main, 'check', electionHeavy.invalidTrace],
       exitCode: 1,
       says: `line ${electionHeavy.wrongLine} breaks vote-has-proposal`,
     },

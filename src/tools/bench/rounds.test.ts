@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { describeTask } from './results-text.js';
-import type { Contender } from './peers/peers.js';
+import type { Contender, Peer } from './peers/peers.js';
 import { exitCodeOf } from './exit.js';
 import { takeTurns } from './rounds.js';
 import { describeSkipped, rollCall } from './bench.js';
@@ -149,7 +149,7 @@ describe('benchmark rounds', () => {
 
 describe('peer detection', () => {
   it('reports a missing peer as skipped, with the command that installs it', () => {
-    const fakePeer = (name: string, missing?: string) => ({
+    const fakePeer = (name: string, missing?: string): Peer => ({
       name,
       missing: () => missing,
       version: () => '1',

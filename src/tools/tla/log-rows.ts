@@ -34,15 +34,15 @@ export function logRows(): Row[] {
   const overridesByMutant = replacedInLogs();
   const mutantBounds: LogBounds = [3, BALLOTS_OF_LOG_MUTANTS, 2, 2];
   return [
-    ...REFERENCE_BOUNDS.map((bounds) => ({
+    ...REFERENCE_BOUNDS.map((bounds): Row => ({
       name: `Log (${bounds.join()})`,
       question: logQuery(bounds),
     })),
-    ...SYMMETRIC_BOUNDS.map((bounds) => ({
+    ...SYMMETRIC_BOUNDS.map((bounds): Row => ({
       name: `Log (${bounds.join()}) up to renaming`,
       question: logQuery(bounds, { symmetric: true }),
     })),
-    ...LOG_MUTANTS.flatMap(({ id }) => {
+    ...LOG_MUTANTS.flatMap(({ id }): Row[] => {
       const operators = overridesByMutant.get(id);
       return operators === undefined
         ? []
@@ -52,7 +52,7 @@ export function logRows(): Row[] {
               question: logQuery(mutantBounds, {
                 module: operators.module,
                 symmetric: true,
-                mutant: { id, replaced: operators },
+                mutant: { id, overrides: operators },
               }),
             },
           ];

@@ -29,7 +29,7 @@ export interface Question extends Bounds {
   /** The name of a temporal property that states a refinement. */
   readonly refines?: string;
   /** The mutant, which determines the quorums, and its operator overrides. */
-  readonly mutant?: { readonly id: string; readonly replaced?: Replaced };
+  readonly mutant?: { readonly id: string; readonly overrides?: Replaced };
 }
 
 /** A named query, which is one row of spec/tla/results.json. */
@@ -88,7 +88,7 @@ export function configText(query: Question): string {
           `Size2 = ${size2}`,
         ]),
     ...(module === 'Consensus' || module === 'Voting' ? [] : ['None = None']),
-    ...Object.entries(mutant?.replaced?.operators ?? {}).map(
+    ...Object.entries(mutant?.overrides?.operators ?? {}).map(
       ([operator, replacement]) => `${operator} <- ${replacement}`,
     ),
   ];

@@ -54,7 +54,7 @@ function mutantRow(
     symmetric: id !== 'A19' && id !== 'A20',
     invariants:
       id === 'C1' ? ['AppliedOnce'] : breaks === 'agreement' ? ['NoLostUpdate'] : INVARIANTS,
-    mutant: { id, ...(operators && { replaced: operators }) },
+    mutant: { id, ...(operators && { overrides: operators }) },
   };
   return {
     name: `Register ${id} (3,${ballots})`,

@@ -145,7 +145,7 @@ function mutantRows(): Row[] {
       values: 2,
       symmetric,
       invariants: role === 'legitimate' ? SYNOD_INVARIANTS : [property],
-      mutant: { id, ...(operators && { replaced: operators }) },
+      mutant: { id, ...(operators && { overrides: operators }) },
     };
     return {
       name: `${id} ${formatBounds([acceptors, ballots, 2])}`,

@@ -77,7 +77,7 @@ export function oursExploring(
     ...protocolArgs,
     '--json',
   ];
-  return THREADS.map((mode, extraThreads) => ({
+  return THREADS.map((mode, extraThreads): Contender => ({
     who,
     mode,
     prepare: async () => ({
