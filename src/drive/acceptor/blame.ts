@@ -29,6 +29,6 @@ export function blamesOf(run: Run, acceptors: readonly number[], alphabet: Alpha
   });
   violations.sort((a, b) => a.action - b.action);
   return violations.filter(
-    ({ rule }, index) => violations.findIndex((first) => first.rule === rule) === index,
+    ({ rule }, index) => violations.findIndex((candidate) => candidate.rule === rule) === index,
   );
 }

@@ -22,7 +22,7 @@ const ATTEMPT_COUNT = 21;
 export async function takesLaterBallots(
   subject: Subject,
   alphabet: Alphabet,
-  words: readonly Word[],
+  inputWords: readonly Word[],
 ): Promise<boolean> {
   const { naming, kind } = subject.tokens;
   const highestCounter = counterOf(naming.ballots.at(-1)!);
@@ -34,7 +34,7 @@ export async function takesLaterBallots(
   });
   subject.call({ ...naming, ballots: [...naming.ballots, ...laterBallots] });
   try {
-    for (const word of words)
+    for (const word of inputWords)
       if (
         !(await acceptsLastBallot(
           subject,

@@ -85,17 +85,17 @@ export class Observations {
   }
 
   /** Runs all uncached words in order. Batching makes this faster than calling `query` for each. */
-  async askAll(words: Iterable<Word>): Promise<void> {
+  async askAll(inputWords: Iterable<Word>): Promise<void> {
     const batch: Word[] = [];
-    for (const word of words)
+    for (const word of inputWords)
       if (batch.push(word) === BATCH_SIZE) await this.askSome(batch.splice(0));
     await this.askSome(batch);
   }
 
-  private async askSome(words: readonly Word[]): Promise<void> {
+  private async askSome(inputWords: readonly Word[]): Promise<void> {
     const coveredPrefixes = new Set<string>();
     const uncachedWords: Word[] = [];
-    for (const word of words) {
+    for (const word of inputWords) {
       const canonicalWord = canonical(this.alphabet, word, this.exchange);
       if (coveredPrefixes.has(canonicalWord.join()) || this.known(canonicalWord) !== null) continue;
       for (let end = 1; end <= canonicalWord.length; end++)

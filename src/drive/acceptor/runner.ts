@@ -47,9 +47,9 @@ export class Runner {
   ) {}
 
   /** Announces the next sequences in order, so that they can be pipelined. */
-  expect(words: readonly Word[]): void {
+  expect(inputWords: readonly Word[]): void {
     if (this.subject.caps.snapshot !== true)
-      this.subject.expect?.(words.map((word) => this.inputsOf(word)));
+      this.subject.expect?.(inputWords.map((word) => this.inputsOf(word)));
   }
 
   async run(word: Word, fromScratch = false): Promise<RunResult> {
@@ -95,12 +95,12 @@ export class Runner {
    * process.
    */
   async prepare(
-    words: readonly Word[],
+    inputWords: readonly Word[],
   ): Promise<readonly { readonly word: Word; readonly answers: readonly Answer[] }[]> {
     const { subject, alphabet } = this;
     const restart = alphabet.own('restart');
     const prefixes = new Map(
-      words
+      inputWords
         .filter(
           (word) =>
             word.indexOf(restart) > 0 && word.indexOf(restart) === word.lastIndexOf(restart),

@@ -17,7 +17,7 @@ export const restart: LeaderCue = () => ({ kind: 'restart' });
 export const switchLeader: LeaderCue = () => ({ kind: 'another', node: LEADERS[2] });
 
 const latestSent = (state: LeaderState, kind: 'prepare' | 'accept') =>
-  state.sent.filter((sent) => sent.kind === kind).at(-1);
+  state.sent.filter((sentMessage) => sentMessage.kind === kind).at(-1);
 
 /**
  * Delivers the leader's latest message of this kind to an acceptor that has not received it yet.
@@ -30,20 +30,20 @@ export const exchange =
     before: Before = { kind: 'nothing' },
   ): LeaderCue =>
   (state) => {
-    const sent = latestSent(state, kind);
-    const acceptor = sent?.to
-      .filter((candidate) => !state.handled.includes(`${candidate} ${keyOf(sent)}`))
+    const sentMessage = latestSent(state, kind);
+    const acceptor = sentMessage?.to
+      .filter((candidate) => !state.handled.includes(`${candidate} ${keyOf(sentMessage)}`))
       .at(position);
-    return sent === undefined || acceptor === undefined
+    return sentMessage === undefined || acceptor === undefined
       ? null
-      : { kind: 'exchange', acceptor, message: keyOf(sent), before };
+      : { kind: 'exchange', acceptor, message: keyOf(sentMessage), before };
   };
 export const promise = exchange('prepare');
 export const vote = exchange('accept');
 
 /** An acceptor rejects the leader's latest prepare because it has promised a rival's ballot. */
 export const rejectPrepare: LeaderCue = (state) => {
-  const sent = latestSent(state, 'prepare');
+  const sentMessage = latestSent(state, 'prepare');
   const acceptor =
     [...state.world.cluster.acceptors.keys()].find((candidate) =>
       isUntouched(state.world, candidate),
@@ -51,11 +51,11 @@ export const rejectPrepare: LeaderCue = (state) => {
   const quorum = quorumsToTry(state.world, [acceptor]).find((members) =>
     members.includes(acceptor),
   );
-  if (sent?.to.includes(acceptor) !== true || quorum === undefined) return null;
+  if (sentMessage?.to.includes(acceptor) !== true || quorum === undefined) return null;
   return {
     kind: 'exchange',
     acceptor,
-    message: keyOf(sent),
+    message: keyOf(sentMessage),
     before: { kind: 'rival', quorum, votes: false },
   };
 };
@@ -135,11 +135,11 @@ export const rivalValueChosen: LeaderCue = () => ({
  * received.
  */
 export const retry: LeaderCue = (state) => {
-  const sent = latestSent(state, 'prepare');
+  const sentMessage = latestSent(state, 'prepare');
   const hasAlreadyRetried =
-    sent !== undefined &&
+    sentMessage !== undefined &&
     state.fires + state.told.length > 0 &&
-    !state.handled.some((candidate) => candidate.endsWith(` ${keyOf(sent)}`)) &&
+    !state.handled.some((candidate) => candidate.endsWith(` ${keyOf(sentMessage)}`)) &&
     state.sent.length > 1;
   return hasAlreadyRetried ? 'not needed' : { kind: 'fire' };
 };

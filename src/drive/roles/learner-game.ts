@@ -52,6 +52,8 @@ export type LearnerMove =
   | { readonly kind: 'again' | 'arrive'; readonly letter: number }
   | { readonly kind: 'restart' };
 
+type VoteMove = Extract<LearnerMove, { kind: 'vote' }>;
+
 export interface LearnerSetting {
   readonly name: string;
   readonly script?: readonly Cue<LearnerState, LearnerMove>[];
@@ -156,16 +158,18 @@ export const fastSettings = (settings: readonly LearnerSetting[]): LearnerSettin
 ];
 
 /** Multi-Paxos settings, with votes in two slots. */
-export const slotSettings: readonly LearnerSetting[] = [1, 2].map((ballotCount) => ({
-  name: `2 slots, ${plural(ballotCount, 'ballot')}`,
-  slots: 2,
-  acceptors: 3,
-  opened: ballotCount,
-  late: 0,
-  repeats: 1,
-  restarts: 0,
-  length: 5 - ballotCount,
-}));
+export const slotSettings: readonly LearnerSetting[] = [1, 2].map(
+  (ballotCount): LearnerSetting => ({
+    name: `2 slots, ${plural(ballotCount, 'ballot')}`,
+    slots: 2,
+    acceptors: 3,
+    opened: ballotCount,
+    late: 0,
+    repeats: 1,
+    restarts: 0,
+    length: 5 - ballotCount,
+  }),
+);
 
 export const newLearner = ({
   acceptors,
@@ -224,18 +228,20 @@ function learnerMoves(
           .filter(
             (acceptor) => promisedBy(world, acceptor) > 0 || acceptor === firstUntouchedAcceptor,
           )
-          .map((acceptor) => ({ kind: 'vote', acceptor, rival, tells: true }) as const),
+          .map((acceptor): VoteMove => ({ kind: 'vote', acceptor, rival, tells: true })),
   );
   return [
     ...votes,
-    ...(late.length < setting.late ? votes.map((vote) => ({ ...vote, tells: false })) : []),
+    ...(late.length < setting.late
+      ? votes.map((vote): VoteMove => ({ ...vote, tells: false }))
+      : []),
     ...(rivalBallots(world).length < setting.opened
       ? quorumsToTry(world).map((quorum) => ({ kind: 'open', quorum }) as const)
       : []),
-    ...late.map((__, letter) => ({ kind: 'arrive', letter }) as const),
+    ...late.map((__, letter): LearnerMove => ({ kind: 'arrive', letter })),
     ...[...replyKeys.keys()]
       .filter((index) => replyKeys.indexOf(replyKeys[index]!) === index)
-      .map((letter) => ({ kind: 'again', letter }) as const),
+      .map((letter): LearnerMove => ({ kind: 'again', letter })),
     ...(restarts < setting.restarts ? [{ kind: 'restart' } as const] : []),
   ];
 }
@@ -280,34 +286,34 @@ class EnvironmentCache {
   ) {}
 
   /** Applies a cluster move. Returns null if it is not enabled. */
-  after(world: World, move: ClusterMove): ClusterMoveResult | null {
-    const moveResults = this.movesIn(world);
+  after(environment: World, move: ClusterMove): ClusterMoveResult | null {
+    const moveResults = this.movesIn(environment);
     const key =
       move.kind === 'open' ? `open ${move.quorum.join()}` : `${move.acceptor} ${move.rival}`;
     if (!moveResults.has(key))
       moveResults.set(
         key,
         move.kind === 'open'
-          ? this.open(world, move.quorum)
-          : this.vote(world, move.acceptor, world.rivals[move.rival]),
+          ? this.open(environment, move.quorum)
+          : this.vote(environment, move.acceptor, environment.rivals[move.rival]),
       );
     return moveResults.get(key) ?? null;
   }
 
-  inputOf(letter: Letter): RoleInput {
-    return this.inputs.get(letter)!;
+  inputOf(reply: Letter): RoleInput {
+    return this.inputs.get(reply)!;
   }
 
-  private open(world: World, quorum: readonly number[]): ClusterMoveResult | null {
+  private open(environment: World, quorum: readonly number[]): ClusterMoveResult | null {
     const {
       ballots,
       setting: { apart, letsClients = false },
     } = this;
-    const openedCount = rivalBallots(world).length;
+    const openedCount = rivalBallots(environment).length;
     const leader =
       apart !== undefined ? LEADER_IDS[0] : LEADER_IDS[openedCount % LEADER_IDS.length]!;
     const update = openRival(
-      stay(world),
+      stay(environment),
       ballots,
       {
         leader,
@@ -321,11 +327,11 @@ class EnvironmentCache {
   }
 
   private vote(
-    world: World,
+    environment: World,
     acceptor: number,
     proposal: Vote | undefined,
   ): ClusterMoveResult | null {
-    const update = proposal === undefined ? null : voteFor(stay(world), acceptor, proposal);
+    const update = proposal === undefined ? null : voteFor(stay(environment), acceptor, proposal);
     const replies = update?.steps.at(-1)?.replies ?? [];
     if (update === null || replies[0]?.kind !== 'accepted') return null;
     const letter: Letter = { from: acceptor, replies, promised: 0 };
@@ -337,9 +343,9 @@ class EnvironmentCache {
     return { ...this.happened(update), letter };
   }
 
-  private happened({ world, steps }: Moved): ClusterMoveResult {
-    const key = textOf(world.cluster) + textOf(world.rivals);
-    if (!this.byText.has(key)) this.byText.set(key, world);
+  private happened({ world: environment, steps }: Moved): ClusterMoveResult {
+    const key = textOf(environment.cluster) + textOf(environment.rivals);
+    if (!this.byText.has(key)) this.byText.set(key, environment);
     return {
       world: this.byText.get(key)!,
       parts: steps.map((transition) => ({ kind: 'step', transition })),
@@ -352,33 +358,33 @@ function prepareLearnerMove(
   move: LearnerMove,
   environments: EnvironmentCache,
 ): Prepared<LearnerState> | null {
-  const deliverVote = (baseState: LearnerState, letter: Letter): Prepared<LearnerState> => ({
-    state: { ...baseState, told: [...baseState.told, letter] },
-    input: environments.inputOf(letter),
+  const deliverVote = (baseState: LearnerState, reply: Letter): Prepared<LearnerState> => ({
+    state: { ...baseState, told: [...baseState.told, reply] },
+    input: environments.inputOf(reply),
   });
   switch (move.kind) {
     case 'open':
     case 'vote': {
       const moveResult = environments.after(state.world, move);
       if (moveResult === null) return null;
-      const { world, parts, letter } = moveResult;
+      const { world, parts, letter: reply } = moveResult;
       const nextState = { ...state, world, story: state.story.concat(parts) };
       if (move.kind === 'open') return { state: nextState, input: null };
       return move.tells
-        ? deliverVote(nextState, letter!)
-        : { state: { ...nextState, late: [...nextState.late, letter!] }, input: null };
+        ? deliverVote(nextState, reply!)
+        : { state: { ...nextState, late: [...nextState.late, reply!] }, input: null };
     }
     case 'again': {
-      const letter = state.told[move.letter];
-      return letter === undefined
+      const reply = state.told[move.letter];
+      return reply === undefined
         ? null
-        : deliverVote({ ...state, repeats: state.repeats + 1 }, letter);
+        : deliverVote({ ...state, repeats: state.repeats + 1 }, reply);
     }
     case 'arrive': {
-      const letter = state.late[move.letter];
-      return letter === undefined
+      const reply = state.late[move.letter];
+      return reply === undefined
         ? null
-        : deliverVote({ ...state, late: state.late.filter((other) => other !== letter) }, letter);
+        : deliverVote({ ...state, late: state.late.filter((other) => other !== reply) }, reply);
     }
     case 'restart':
       return { state: { ...state, restarts: state.restarts + 1 }, input: { kind: 'restart' } };

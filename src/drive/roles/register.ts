@@ -72,7 +72,10 @@ async function probeValueChange(
     state = moveResult?.state ?? state;
   }
   if (
-    !state.sent.some((sent) => sent.kind === 'accept' && sent.value === values.indexOf(LATER_VALUE))
+    !state.sent.some(
+      (sentMessage) =>
+        sentMessage.kind === 'accept' && sentMessage.value === values.indexOf(LATER_VALUE),
+    )
   )
     return 'none';
   const hasAnnouncedChosen = state.story.some(

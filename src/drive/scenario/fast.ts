@@ -31,8 +31,8 @@ export function fastRule(acceptors: number): QuorumRule {
 
 /** Returns how many more votes than a majority a fast ballot needs. */
 export function moreWhereFast(acceptors: number): number {
-  const [majority, fast] = quorumSizes(acceptors);
-  return fast - majority;
+  const [majority, fastQuorumSize] = quorumSizes(acceptors);
+  return fastQuorumSize - majority;
 }
 
 /** Returns the model's fast quorums, with no ballot marked as fast yet. */

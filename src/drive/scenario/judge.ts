@@ -47,11 +47,11 @@ export function judgeEnd(config: Cast, originalScenario: Story): Judgement {
   if (lastStep?.kind !== 'input' || lastStep.outcome.out.length === 0) return EMPTY_RESULT;
   const scenario = judgedAs(config, originalScenario);
   const { trace } = chronicle(config, scenario, config.node);
-  const start = trace.events.length - lastStep.outcome.out.length;
+  const firstNewEvent = trace.events.length - lastStep.outcome.out.length;
   const slotResults = affectedSlots(config, lastStep.outcome.out).map((slot) =>
     checkLastStepInSlot(config, scenario, {
       trace: projectTraceOntoSlot(trace, slot),
-      start,
+      firstNewEvent,
       slot,
     }),
   );
@@ -91,17 +91,17 @@ function checkLastStepInSlot(
   scenario: Story,
   {
     trace,
-    start,
+    firstNewEvent,
     slot,
-  }: { readonly trace: Trace; readonly start: number; readonly slot: number | undefined },
+  }: { readonly trace: Trace; readonly firstNewEvent: number; readonly slot: number | undefined },
 ): Judgement {
-  const { tested, broken } = quickCheck(trace, start);
+  const { tested, broken } = quickCheck(trace, firstNewEvent);
   const unexcusedRules = broken.filter((rule) => !isExcused(config, scenario, rule, slot));
   if (unexcusedRules.length === 0) return { findings: [], tested, mayCost: false };
   const findings = checkTrace(trace, 'harness', optionsWithoutImpactSearch()).findings.filter(
     ({ line, at, rule }) =>
       at === nodeIn(config, scenario) &&
-      line > start + 1 &&
+      line > firstNewEvent + 1 &&
       !isExcused(config, scenario, rule, slot),
   );
   return {

@@ -92,8 +92,10 @@ class LineageTracker {
   private foundBy(ballot: Ballot): Vote | undefined {
     const votes = this.reported.flatMap(({ to, vote }) => (to === ballot ? [vote] : []));
     return votes.reduce<Vote | undefined>(
-      (highest, candidate) =>
-        highest === undefined || candidate.ballot > highest.ballot ? candidate : highest,
+      (highestSoFar, candidate) =>
+        highestSoFar === undefined || candidate.ballot > highestSoFar.ballot
+          ? candidate
+          : highestSoFar,
       undefined,
     );
   }

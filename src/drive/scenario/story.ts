@@ -37,7 +37,6 @@ export type Part =
   | {
       readonly kind: 'step';
       readonly transition: Transition;
-      readonly asked?: { readonly value: Value };
     }
   | {
       readonly kind: 'input';

@@ -180,7 +180,7 @@ export function openRival(
   let ballot = Math.max(from, ...quorum.map((acceptor) => promisedBy(world, acceptor) + 1));
   while (ballots.ownerOf(ballot) !== leader || world.cluster.prepares.includes(ballot)) ballot++;
   const afterPhase1 = quorum.reduce(
-    (current, acceptor) => act(current, { kind: 'promise', acceptor, ballot }),
+    (updateSoFar, acceptor) => act(updateSoFar, { kind: 'promise', acceptor, ballot }),
     act(update, { kind: 'prepare', ballot }),
   );
   if (
@@ -209,7 +209,7 @@ export function openRival(
   );
   if (proposals.length === 0) return null;
   const nextUpdate = proposals.reduce(
-    (current, proposal) => act(current, { kind: 'accept', ...proposal }),
+    (updateSoFar, proposal) => act(updateSoFar, { kind: 'accept', ...proposal }),
     afterPhase1,
   );
   return { ...nextUpdate, world: { ...nextUpdate.world, rivals: [...world.rivals, ...proposals] } };
@@ -264,7 +264,7 @@ export function trim(update: Moved, acceptor: number): Moved | null {
     Infinity;
   const nextUpdate = chosen
     .filter((value) => slotOf(protocol, value) < firstUndecidedSlot)
-    .reduce((current, value) => act(current, { kind: 'learn', acceptor, value }), update);
+    .reduce((updateSoFar, value) => act(updateSoFar, { kind: 'learn', acceptor, value }), update);
   return textOf(nextUpdate.world.cluster.acceptors[acceptor]!) ===
     textOf(cluster.acceptors[acceptor]!)
     ? null

@@ -18,27 +18,31 @@ const BALLOTS_TO_REACH_TEN = 9;
  */
 export async function* aroundTen(harness: Lab): AsyncGenerator<Ran> {
   const {
-    nodes: [first = '', second = '', third = ''],
+    nodes: [firstNode = '', secondNode = '', thirdNode = ''],
     options,
     hosts,
   } = harness;
   if (!isPairQuorum(harness) || options.schedules === 0) return;
   let cluster = await harness.fresh();
   // 1 sorts before 10 as text too, so skip a ballot before the first vote.
-  await openIsolatedBallots(harness, cluster, first, 1);
-  await make(harness, cluster, { pair: [first, second], voters: [first] });
-  await openIsolatedBallots(harness, cluster, second, BALLOTS_TO_REACH_TEN);
-  await make(harness, cluster, { pair: [second, third], voters: [second] });
-  await make(harness, cluster, { pair: [second, first], voters: [second, first] });
+  await openIsolatedBallots(harness, cluster, firstNode, 1);
+  await make(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
+  await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
+  await make(harness, cluster, { pair: [secondNode, thirdNode], voters: [secondNode] });
+  await make(harness, cluster, { pair: [secondNode, firstNode], voters: [secondNode, firstNode] });
   yield harness.finish(cluster, null);
   if (!hosts.canCrash || options.crashes === 0 || options.isLate()) return;
   cluster = await harness.fresh();
-  await openIsolatedBallots(harness, cluster, first, 1);
-  await make(harness, cluster, { pair: [first, second], voters: [first] });
-  await openIsolatedBallots(harness, cluster, second, BALLOTS_TO_REACH_TEN);
+  await openIsolatedBallots(harness, cluster, firstNode, 1);
+  await make(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
+  await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
   // The first node votes without having promised, so its new vote is for a different value.
-  await make(harness, cluster, { pair: [second, third], voters: [second, first], restarts: first });
-  await make(harness, cluster, { pair: [third, first], voters: [third, first] });
+  await make(harness, cluster, {
+    pair: [secondNode, thirdNode],
+    voters: [secondNode, firstNode],
+    restarts: firstNode,
+  });
+  await make(harness, cluster, { pair: [thirdNode, firstNode], voters: [thirdNode, firstNode] });
   yield harness.finish(cluster, null);
 }
 

@@ -10,15 +10,15 @@ import { begin, deliver, dropMatching, isPairQuorum, make, play } from './half-w
 
 export async function* contested(harness: Lab): AsyncGenerator<Ran> {
   const {
-    nodes: [first = '', second = '', third = ''],
+    nodes: [firstNode = '', secondNode = '', thirdNode = ''],
     options,
     hosts,
   } = harness;
   if (!isPairQuorum(harness)) return;
   const mayRestart = hosts.canCrash && options.crashes > 0;
   const allPlans = [
-    ...contestedPlans(first, second, third),
-    ...contestedPlans(first, third, second),
+    ...contestedPlans(firstNode, secondNode, thirdNode),
+    ...contestedPlans(firstNode, thirdNode, secondNode),
   ].filter((attempts) => mayRestart || attempts.every(({ restarts }) => restarts === undefined));
   for (const attempts of allPlans.slice(0, options.schedules))
     if (!options.isLate()) yield play(harness, attempts);

@@ -14,7 +14,7 @@ import type { ClientRequest } from '../adapter/request.js';
  * A voter may be outside the pair and so vote without a promise.
  */
 export interface Attempt {
-  readonly pair: readonly [leader: string, other: string];
+  readonly pair: readonly [leader: string, partner: string];
   readonly voters: readonly string[];
   /** A node that crashes and restarts after the votes and before delayed messages arrive. */
   readonly restarts?: string;
@@ -84,7 +84,7 @@ export async function play(harness: Lab, scripts: readonly Attempt[]): Promise<R
 
 const pairsOf = (nodes: readonly string[]): Attempt['pair'][] =>
   nodes.flatMap((leader) =>
-    nodes.filter((node) => node !== leader).map((other) => [leader, other] as const),
+    nodes.filter((node) => node !== leader).map((partner) => [leader, partner] as const),
   );
 
 /** The number of restarts in each restart plan. */
@@ -126,32 +126,36 @@ function restartPlans([
 function threeBallotPlans(nodes: readonly string[]): Attempt[][] {
   const pairs = pairsOf(nodes);
   const pair = pairs[0]!;
-  const allBallots = pairs.flatMap(([leader, other]) =>
-    [[leader], [other], [leader, other]].map((voters): Attempt => ({
-      pair: [leader, other],
+  const allBallots = pairs.flatMap(([leader, partner]) =>
+    [[leader], [partner], [leader, partner]].map((voters): Attempt => ({
+      pair: [leader, partner],
       voters,
     })),
   );
   // Nodes are symmetric, so fix the first pair. It gets only one vote, because a chosen value would
   // rule out conflicts.
   const firstBallots = pair.map((voter): Attempt => ({ pair, voters: [voter] }));
-  const finalBallots = allBallots.filter(({ pair: [, other], voters }) => voters.includes(other));
+  const finalBallots = allBallots.filter(({ pair: [, partner], voters }) =>
+    voters.includes(partner),
+  );
   // Alternatively, an acceptor votes in a ballot that it has not promised, and only then receives
   // an earlier proposal.
   const ballotWithoutVotes: Attempt = { pair, voters: [] };
-  const ballotsWithOutsideVoter = pairs.map((two): Attempt => ({
-    pair: two,
-    voters: [two[0], ...nodes.filter((node) => !two.includes(node))],
+  const ballotsWithOutsideVoter = pairs.map((promisers): Attempt => ({
+    pair: promisers,
+    voters: [promisers[0], ...nodes.filter((node) => !promisers.includes(node))],
   }));
   const countVoters = (scripts: readonly Attempt[]): number =>
     new Set(scripts.flatMap(({ voters }) => voters)).size;
   const prefixes = [
-    ...firstBallots.flatMap((one) => allBallots.map((two) => [one, two])),
-    ...ballotsWithOutsideVoter.map((two) => [ballotWithoutVotes, two]),
+    ...firstBallots.flatMap((firstBallot) =>
+      allBallots.map((secondBallot) => [firstBallot, secondBallot]),
+    ),
+    ...ballotsWithOutsideVoter.map((secondBallot) => [ballotWithoutVotes, secondBallot]),
   ];
   return prefixes
     .flatMap((prefix) => finalBallots.map((thirdBallot) => [...prefix, thirdBallot]))
-    .sort((one, other) => countVoters(other) - countVoters(one));
+    .sort((a, b) => countVoters(b) - countVoters(a));
 }
 
 /**

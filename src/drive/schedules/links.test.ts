@@ -45,7 +45,7 @@ function sequenceNumberNodes(
   };
 }
 
-const drive = (module: NodeModule): Promise<ClusterReport> =>
+const driveNodes = (module: NodeModule): Promise<ClusterReport> =>
   driveClusterModule(module, 'subject', { schedules: 200, runs: 100 });
 
 const guaranteeCases = [
@@ -67,11 +67,11 @@ test.each(
 )(
   'a node that relies on %s is unsafe unless the adapter declares that guarantee',
   async (_, links, isUnexpected, assumptionText) => {
-    expect(await drive(sequenceNumberNodes(undefined, isUnexpected))).toMatchObject({
+    expect(await driveNodes(sequenceNumberNodes(undefined, isUnexpected))).toMatchObject({
       verdict: 'unsafe',
       assumptions: [],
     });
-    const report = await drive(sequenceNumberNodes(links, isUnexpected));
+    const report = await driveNodes(sequenceNumberNodes(links, isUnexpected));
     expect(report).toMatchObject({
       verdict: 'conforms',
       tested: true,

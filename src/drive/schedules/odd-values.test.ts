@@ -5,12 +5,14 @@ import { memoryStore } from '../module/model-acceptor.js';
 import type { NodeModule } from '../module/node.js';
 import { driveClusterModule } from './drive.js';
 
-const drive = (module: NodeModule) =>
+const driveNodes = (module: NodeModule) =>
   driveClusterModule(module, 'a node', { schedules: 1, runs: 0 });
 
 test('nodes that treat an empty value as none are unsafe, unless they declare word values', async () => {
-  expect(await drive(nodeModule('drops-empty'))).toMatchObject({ verdict: 'unsafe' });
-  expect(await drive({ ...nodeModule('drops-empty'), values: { kind: 'word' } })).toMatchObject({
+  expect(await driveNodes(nodeModule('drops-empty'))).toMatchObject({ verdict: 'unsafe' });
+  expect(
+    await driveNodes({ ...nodeModule('drops-empty'), values: { kind: 'word' } }),
+  ).toMatchObject({
     verdict: 'conforms',
     notChecked: expect.arrayContaining(['values other than letters']),
   });
@@ -25,11 +27,13 @@ test('nodes that truncate a stored value at a space are unsafe', async () => {
         key === 'value' ? value.split(' ')[0] : value,
       ) as object,
     );
-  expect(await drive(nodeModule('right', { ...disks, save }))).toMatchObject({ verdict: 'unsafe' });
+  expect(await driveNodes(nodeModule('right', { ...disks, save }))).toMatchObject({
+    verdict: 'unsafe',
+  });
 });
 
 test('correct nodes adopt any JSON value', async () => {
-  expect(await drive({ ...nodeModule('right'), values: { kind: 'json' } })).toMatchObject({
+  expect(await driveNodes({ ...nodeModule('right'), values: { kind: 'json' } })).toMatchObject({
     verdict: 'conforms',
     notChecked: expect.arrayContaining([expect.stringContaining('false, null')]),
   });
@@ -40,7 +44,7 @@ test('nodes that throw on an edge-case value keep their verdict, and the report 
     if ((message as { value?: unknown }).value === '') throw new Error('an empty value');
     return message;
   });
-  expect(await drive(throwingNodes)).toMatchObject({
+  expect(await driveNodes(throwingNodes)).toMatchObject({
     verdict: 'conforms',
     notChecked: expect.arrayContaining([expect.stringMatching(/^the value "": .*an empty value/)]),
   });

@@ -30,13 +30,13 @@ export function oddValuesFor(harness: Lab): readonly unknown[] {
  */
 export async function* takenOver(harness: Lab, value: unknown): AsyncGenerator<Ran> {
   const {
-    nodes: [first = '', commonNode = '', last = ''],
+    nodes: [firstNode = '', commonNode = '', lastNode = ''],
     options,
     hosts,
   } = harness;
   const [firstPair, secondPair] = [
-    [first, commonNode],
-    [last, commonNode],
+    [firstNode, commonNode],
+    [lastNode, commonNode],
   ] as const;
   const rivalBallot = {
     pair: secondPair,

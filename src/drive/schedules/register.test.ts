@@ -11,7 +11,10 @@ import { clusterSuite } from './search.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 20, shrinkRuns: 40 };
-const drive = (module: ClusterModule, options: DriveClusterOptions = {}): Promise<ClusterReport> =>
+const driveNodes = (
+  module: ClusterModule,
+  options: DriveClusterOptions = {},
+): Promise<ClusterReport> =>
   driveClusterModule(module, 'register', { ...SMALL_BOUNDS, ...options });
 
 /** Returns a register module that does not declare its profile. */
@@ -23,7 +26,7 @@ function undeclaredRegister(bug: RegisterBug): ClusterModule {
 describe('register clusters', () => {
   test('a correct register conforms under writes, reads and compare-and-set [linearizable]', async () => {
     const operationTypes = new Set<string>();
-    const report = await drive(registerModule(), {
+    const report = await driveNodes(registerModule(), {
       ...(!RUN_SLOW_TESTS && { schedules: 15, runs: 10 }),
       transcript: (line) => void operationTypes.add(/"does":"([\w-]+)"/.exec(line)?.[1] ?? ''),
     });
@@ -42,7 +45,7 @@ describe('register clusters', () => {
   test.each(BUGS.filter(([bug]) => RUN_SLOW_TESTS || bug === 'reads-dirty'))(
     '%s is unsafe and violates %s',
     async (bug, rule) => {
-      const report = await drive(registerModule(bug));
+      const report = await driveNodes(registerModule(bug));
       expect(report.verdict).toBe('unsafe');
       expect(
         report.rules.filter(({ result }) => result === 'broken').map(({ id }) => id),
@@ -77,7 +80,7 @@ describe('registers that do not declare their profile', () => {
   test.runIf(RUN_SLOW_TESTS)(
     'a correct undeclared register is inconclusive, with advice to declare the profile',
     async () => {
-      const report = await drive(undeclaredRegister('right'));
+      const report = await driveNodes(undeclaredRegister('right'));
       expect(report).toMatchObject({
         verdict: 'inconclusive',
         tested: true,
@@ -94,7 +97,7 @@ describe('registers that do not declare their profile', () => {
   test.runIf(process.env.PAXCHECK_SLOW)(
     'an undeclared register that loses updates is still unsafe',
     async () => {
-      const report = await drive(undeclaredRegister('prunes-promise'));
+      const report = await driveNodes(undeclaredRegister('prunes-promise'));
       expect(report).toMatchObject({
         verdict: 'unsafe',
         changes: true,
@@ -105,7 +108,7 @@ describe('registers that do not declare their profile', () => {
   );
 
   test('a node that decides alone is not mistaken for a register', async () => {
-    const report = await drive({
+    const report = await driveNodes({
       createNode: () => ({
         propose: (value) => ({ events: [{ kind: 'decided', value }] }),
         deliver: () => undefined,

@@ -119,14 +119,14 @@ export function composeReport(results: ClusterSuiteResults): ClusterReport {
     .map((a) => buildFinding(a))
     .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
   // A finding counts as a test result even if no node decided.
-  const tested =
+  const wasTested =
     lab.tested ||
     (replayed !== undefined && findings.length > 0) ||
     findings.some(({ severity }) => severity === 'consensus' || severity === 'safety');
   const impossibleActionIndex = replayed?.ran.failed ?? null;
   const verdict = gravestOf([
     ...findings.map((finding) => finding.verdict),
-    ...(tested && lab.lost === 0 && impossibleActionIndex === null
+    ...(wasTested && lab.lost === 0 && impossibleActionIndex === null
       ? []
       : (['inconclusive'] as const)),
   ]);
@@ -136,8 +136,8 @@ export function composeReport(results: ClusterSuiteResults): ClusterReport {
     role: 'cluster',
     implementation: lab.hosts.hello.implementation,
     verdict,
-    tested,
-    summary: summarize(results, verdict, tested, findings),
+    tested: wasTested,
+    summary: summarize(results, verdict, wasTested, findings),
     findings,
     rules: summarizeRules(lab, shown),
     bounds: describeBounds(results),
@@ -157,7 +157,7 @@ export function composeReport(results: ClusterSuiteResults): ClusterReport {
             'let nodes report every promise, accept and accepted, and say so (complete): without them a bug shows only in the few runs that end in two decisions',
           ]
         : []),
-      ...suggestNextSteps(verdict, tested, findings, impossibleActionIndex),
+      ...suggestNextSteps(verdict, wasTested, findings, impossibleActionIndex),
       ...(verdict === 'inconclusive' ? suggestRaisingLimits(results) : []),
     ],
   };
@@ -237,7 +237,7 @@ function describeCause({ rule }: ClusterFinding, failures: readonly Shown[]): st
 function summarize(
   { lab, replayed, shown }: ClusterSuiteResults,
   verdict: Verdict,
-  tested: boolean,
+  wasTested: boolean,
   findings: readonly ClusterFinding[],
 ): string {
   const { nodes } = lab.options;
@@ -256,7 +256,7 @@ function summarize(
         ? `a node left alone in a quiet network gets nothing decided`
         : `a node breaks ${primaryFinding!.rule}; no run that was tried ${failureWording.actual} because of it, others may`;
     case 'inconclusive':
-      if (!tested) return 'nothing was tested: no node reported that it decided anything';
+      if (!wasTested) return 'nothing was tested: no node reported that it decided anything';
       return primaryFinding === undefined
         ? `nodes say that ${lab.lost} lines of their logs are missing`
         : `a node breaks ${primaryFinding.rule}; whether that can ${failureWording.possible} is not known: ${inconclusiveReasons(shown)[0] ?? 'too many different runs break a rule'}`;
@@ -403,13 +403,13 @@ function hintAtUnreportedOwnEvent({ rule, at, line, events }: ClusterFinding): s
 
 function suggestNextSteps(
   verdict: Verdict,
-  tested: boolean,
+  wasTested: boolean,
   findings: readonly ClusterFinding[],
   impossibleActionIndex: number | null,
 ): string[] {
   if (impossibleActionIndex !== null)
     return ['save the schedule anew with --save, from the same adapter'];
-  if (!tested)
+  if (!wasTested)
     return [
       'let the adapter report events: at the least {"kind":"decided","value":...} when a node learns what was decided',
     ];

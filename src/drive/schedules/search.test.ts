@@ -11,7 +11,10 @@ import type { ClusterReport } from './report.js';
 import type { Schedule } from '../cluster/schedule.js';
 import type { NodeFailure } from './search.js';
 
-const drive = (module: NodeModule, options: DriveClusterOptions = {}): Promise<ClusterReport> =>
+const driveNodes = (
+  module: NodeModule,
+  options: DriveClusterOptions = {},
+): Promise<ClusterReport> =>
   driveClusterModule(module, 'subject', { schedules: 60, runs: 60, ...options });
 
 /** Returns the node module with all events except decisions removed. */
@@ -49,7 +52,7 @@ const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 describe('cluster suite: a correct node', () => {
   test('conforms with crashes and satisfies every exercised single-decree rule (3 nodes, 60 + 60 schedules)', async () => {
-    const report = await drive(nodeModule('right'));
+    const report = await driveNodes(nodeModule('right'));
     expect(report).toMatchObject({
       role: 'cluster',
       verdict: 'conforms',
@@ -90,14 +93,14 @@ describe('cluster suite: a correct node', () => {
       schedules: 10_000,
       runs: 0,
     };
-    const report = await drive(nodeModule('right'), bounds);
+    const report = await driveNodes(nodeModule('right'), bounds);
     expect(report).toMatchObject({
       verdict: 'conforms',
       bounds: { systematic: { complete: 1, exhausted: true }, random: { runs: 0 } },
     });
     // Reference run: nodes do not report their state, so no run is pruned.
     const { capabilities, ...rest } = nodeModule('right');
-    const unprunedReport = await drive(
+    const unprunedReport = await driveNodes(
       { ...rest, capabilities: { ...capabilities, state: false } },
       bounds,
     );
@@ -113,11 +116,15 @@ describe('cluster suite: a correct node', () => {
   });
 
   test.runIf(RUN_SLOW_TESTS)('conforms with one node and with five', async () => {
-    expect(await drive(nodeModule('right'), { nodes: 1, schedules: 20, runs: 20 })).toMatchObject({
+    expect(
+      await driveNodes(nodeModule('right'), { nodes: 1, schedules: 20, runs: 20 }),
+    ).toMatchObject({
       verdict: 'conforms',
       tested: true,
     });
-    expect(await drive(nodeModule('right'), { nodes: 5, schedules: 20, runs: 20 })).toMatchObject({
+    expect(
+      await driveNodes(nodeModule('right'), { nodes: 5, schedules: 20, runs: 20 }),
+    ).toMatchObject({
       verdict: 'conforms',
       tested: true,
     });
@@ -139,7 +146,7 @@ describe('cluster suite: nodes with a bug', () => {
   test.each(BUGS.filter(([bug]) => RUN_SLOW_TESTS || bug === 'own-value' || bug === 'invents'))(
     '%s is unsafe and violates %s',
     async (bug, rule, options) => {
-      const report = await drive(nodeModule(bug), options);
+      const report = await driveNodes(nodeModule(bug), options);
       expect(report).toMatchObject({
         verdict: 'unsafe',
         tested: true,
@@ -158,20 +165,20 @@ describe('cluster suite: nodes with a bug', () => {
   test.runIf(RUN_SLOW_TESTS)(
     'shares-ballots: continues past violations without an impact until two values are decided [agreement]',
     async () => {
-      const report = await drive(nodeModule('shares-ballots'), { schedules: 300 });
+      const report = await driveNodes(nodeModule('shares-ballots'), { schedules: 300 });
       expect(report).toMatchObject({
         verdict: 'unsafe',
         findings: [{ rule: 'agreement', severity: 'consensus' }],
         summary: expect.stringMatching(/breaks agreement, after n\d broke /),
       });
       expect(
-        await drive(nodeModule('shares-ballots'), { replay: scheduleOf(report) }),
+        await driveNodes(nodeModule('shares-ballots'), { replay: scheduleOf(report) }),
       ).toMatchObject({ verdict: 'unsafe', findings: [{ rule: 'agreement' }] });
     },
   );
 
   test('reuses-ballot: sends a request to a restarted node before it relearns its lost ballot [ballot-owned]', async () => {
-    const report = await drive(nodeModule('reuses-ballot'), { runs: 0, schedules: 300 });
+    const report = await driveNodes(nodeModule('reuses-ballot'), { runs: 0, schedules: 300 });
     expect(report).toMatchObject({
       verdict: 'unsafe',
       findings: [{ rule: 'ballot-owned', verdict: 'unsafe' }],
@@ -186,7 +193,7 @@ describe('cluster suite: nodes with a bug', () => {
   test.runIf(RUN_SLOW_TESTS).each(STALE_STATE_BUGS)(
     '%s: state carried into the next ballot is unsafe and violates %s',
     async (bug, rule) => {
-      const report = await drive(nodeModule(bug), {
+      const report = await driveNodes(nodeModule(bug), {
         schedules: 300,
         runs: 0,
         departures: 0,
@@ -201,7 +208,12 @@ describe('cluster suite: nodes with a bug', () => {
     'partial ballots catch a node that adds up votes for a value across ballots (L2)',
     async () => {
       expect(
-        await drive(modelNode('L2'), { schedules: 300, runs: 0, departures: 0, shrinkRuns: 30 }),
+        await driveNodes(modelNode('L2'), {
+          schedules: 300,
+          runs: 0,
+          departures: 0,
+          shrinkRuns: 30,
+        }),
       ).toMatchObject({ verdict: 'unsafe' });
     },
   );
@@ -209,7 +221,7 @@ describe('cluster suite: nodes with a bug', () => {
   test.skipIf(!RUN_SLOW_TESTS)(
     'overwrites: finds the bug with a late vote, shrinks it and reports it as unsafe [promise-reports-highest-vote]',
     async () => {
-      const report = await drive(nodeModule('overwrites'), {
+      const report = await driveNodes(nodeModule('overwrites'), {
         schedules: 600,
         runs: 0,
         departures: 0,
@@ -227,7 +239,7 @@ describe('cluster suite: nodes with a bug', () => {
     'a node that persists its decision conforms without reporting it again after a restart (%s)',
     async (variantId) => {
       const { module } = NODE_HABITS.find(({ id }) => id === variantId)!;
-      expect(await drive(module(), { schedules: 100, runs: 30 })).toMatchObject({
+      expect(await driveNodes(module(), { schedules: 100, runs: 30 })).toMatchObject({
         verdict: 'conforms',
         findings: [],
       });
@@ -235,24 +247,24 @@ describe('cluster suite: nodes with a bug', () => {
   );
 
   test('finds a quorum of half the nodes by splitting a cluster of four when three were requested', async () => {
-    const report = await drive(nodeModule('half'), { schedules: 20, runs: 0, shrinkRuns: 50 });
+    const report = await driveNodes(nodeModule('half'), { schedules: 20, runs: 0, shrinkRuns: 50 });
     expect(report).toMatchObject({
       verdict: 'unsafe',
       bounds: { nodes: 4 },
       findings: [{ rule: 'agreement' }],
     });
-    expect(await drive(nodeModule('half'), { replay: scheduleOf(report) })).toMatchObject({
+    expect(await driveNodes(nodeModule('half'), { replay: scheduleOf(report) })).toMatchObject({
       verdict: 'unsafe',
       findings: [{ rule: 'agreement' }],
     });
-    expect(await drive(nodeModule('right'), { schedules: 20, runs: 0 })).toMatchObject({
+    expect(await driveNodes(nodeModule('right'), { schedules: 20, runs: 0 })).toMatchObject({
       verdict: 'conforms',
       bounds: { nodes: 3, halves: 4 },
     });
   });
 
   test('never-retries: deviates because it gets stuck in the liveness phase, although it violates no rule', async () => {
-    const report = await drive(nodeModule('never-retries'));
+    const report = await driveNodes(nodeModule('never-retries'));
     expect(report).toMatchObject({
       verdict: 'deviates',
       tested: true,
@@ -263,13 +275,15 @@ describe('cluster suite: nodes with a bug', () => {
     expect(report.findings[0]!.actions.at(-1)).toMatchObject({ do: 'quiet' });
     expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(6);
     expect(
-      await drive(nodeModule('never-retries'), { quietSteps: 0, schedules: 10, runs: 10 }),
+      await driveNodes(nodeModule('never-retries'), { quietSteps: 0, schedules: 10, runs: 10 }),
     ).toMatchObject({ verdict: 'conforms' });
-    expect(await drive(nodeModule('never-retries'), { replay: scheduleOf(report) })).toMatchObject({
+    expect(
+      await driveNodes(nodeModule('never-retries'), { replay: scheduleOf(report) }),
+    ).toMatchObject({
       verdict: 'deviates',
       findings: [{ rule: 'stuck' }],
     });
-    expect(await drive(nodeModule('right'), { replay: scheduleOf(report) })).toMatchObject({
+    expect(await driveNodes(nodeModule('right'), { replay: scheduleOf(report) })).toMatchObject({
       verdict: 'conforms',
       bounds: { replayed: report.findings[0]!.actions.length },
     });
@@ -282,7 +296,7 @@ describe('cluster suite: nodes with a bug', () => {
   ])(
     'with only decisions reported, %s is unsafe by %s (%i crashes)',
     async (bug, rule, crashes) => {
-      const report = await drive(reportingOnlyDecisions(bug), {
+      const report = await driveNodes(reportingOnlyDecisions(bug), {
         schedules: 20,
         runs: 300,
         seed: 2,
@@ -328,14 +342,14 @@ describe('cluster suite: nodes with a bug', () => {
         };
       },
     };
-    expect(await drive(batchingModule, { schedules: 20, runs: 10 })).toMatchObject({
+    expect(await driveNodes(batchingModule, { schedules: 20, runs: 10 })).toMatchObject({
       verdict: 'conforms',
       tested: true,
     });
   });
 
   test('a correct node that reports only decisions conforms', async () => {
-    expect(await drive(reportingOnlyDecisions('right'))).toMatchObject({
+    expect(await driveNodes(reportingOnlyDecisions('right'))).toMatchObject({
       verdict: 'conforms',
       tested: true,
     });
@@ -344,7 +358,7 @@ describe('cluster suite: nodes with a bug', () => {
 
 describe('cluster suite: model nodes from the mutant catalogue', () => {
   test('the reference node conforms in random schedules (3 nodes, 20 schedules)', async () => {
-    expect(await drive(modelNode('reference'), { schedules: 0, runs: 20 })).toMatchObject({
+    expect(await driveNodes(modelNode('reference'), { schedules: 0, runs: 20 })).toMatchObject({
       verdict: 'conforms',
       tested: true,
       findings: [],
@@ -355,7 +369,9 @@ describe('cluster suite: model nodes from the mutant catalogue', () => {
     ...(RUN_SLOW_TESTS ? [['P1', 'accept-takes-highest-vote'] as const] : []),
     ['L7', 'decision-has-quorum'] as const,
   ])('random schedules find that %s is unsafe and violates %s', async (id, rule) => {
-    expect(await drive(modelNode(id), { schedules: 0, runs: 60, shrinkRuns: 40 })).toMatchObject({
+    expect(
+      await driveNodes(modelNode(id), { schedules: 0, runs: 60, shrinkRuns: 40 }),
+    ).toMatchObject({
       verdict: 'unsafe',
       findings: [{ rule }],
     });
@@ -366,7 +382,7 @@ describe('cluster suite: reproducibility', () => {
   test('the same seed gives the same transcript and report, and another seed a different transcript', async () => {
     const run = async (seed: number): Promise<[string, string]> => {
       const lines: string[] = [];
-      const report = await drive(nodeModule('right'), {
+      const report = await driveNodes(nodeModule('right'), {
         seed,
         runs: 3,
         schedules: 3,
@@ -380,17 +396,17 @@ describe('cluster suite: reproducibility', () => {
   });
 
   test('replay reproduces a finding, does not blame a correct node and flags an impossible action', async () => {
-    const report = await drive(nodeModule('own-value'));
+    const report = await driveNodes(nodeModule('own-value'));
     const schedule = scheduleOf(report);
     const { rule, line, check, events } = report.findings[0]!;
-    expect(await drive(nodeModule('own-value'), { replay: schedule })).toMatchObject({
+    expect(await driveNodes(nodeModule('own-value'), { replay: schedule })).toMatchObject({
       verdict: 'unsafe',
       findings: [{ rule, line, check, events }],
     });
-    expect(await drive(nodeModule('right'), { replay: schedule })).not.toMatchObject({
+    expect(await driveNodes(nodeModule('right'), { replay: schedule })).not.toMatchObject({
       verdict: 'unsafe',
     });
-    const impossibleReplay = await drive(nodeModule('right'), {
+    const impossibleReplay = await driveNodes(nodeModule('right'), {
       replay: {
         ...schedule,
         actions: [
@@ -416,7 +432,7 @@ describe('cluster suite: reproducibility', () => {
         deliver: () => undefined,
       }),
     };
-    const report = await drive(module, { quietSteps: 0 });
+    const report = await driveNodes(module, { quietSteps: 0 });
     expect(report).toMatchObject({
       verdict: 'unsafe',
       findings: [{ severity: 'consensus', differs: expect.any(String) }],
@@ -430,7 +446,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     const requested: unknown[] = [];
     const module = nodeModule('right');
     const quorums = { kind: 'flexible', phase1: 2, phase2: 2 } as const;
-    const report = await drive(
+    const report = await driveNodes(
       {
         ...module,
         quorums,
@@ -444,14 +460,14 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
 
   test('rejects quorums that are impossible for the cluster size and suggests --nodes', async () => {
     const quorums = { kind: 'flexible', phase1: 4, phase2: 2 } as const;
-    await expect(drive({ ...nodeModule('right'), quorums })).rejects.toMatchObject({
+    await expect(driveNodes({ ...nodeModule('right'), quorums })).rejects.toMatchObject({
       code: 'ADAPTER_INVALID_ANSWER',
       message: expect.stringMatching(/a cluster of 3 nodes cannot have: .*phase1.*got 4/),
       hint: expect.stringContaining('--nodes'),
     });
     // These nodes use majorities regardless of the declared quorums.
     expect(
-      await drive(
+      await driveNodes(
         { ...nodeModule('right'), quorums: { ...quorums, phase1: 3 } },
         { schedules: 1, runs: 0 },
       ),
@@ -481,12 +497,12 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
           state: () => node.state!(),
         };
       };
-      const report = await drive({ ...module, createNode }, { schedules: 100, runs: 0 });
+      const report = await driveNodes({ ...module, createNode }, { schedules: 100, runs: 0 });
       expect(report.findings[0]).toMatchObject({ rule: 'decision-has-quorum' });
       expect(report.next).toContain(
         `${report.findings[0]!.at} reports no accepted of its own here: if it counts one that it gives itself without a message, report that as well`,
       );
-      expect((await drive(nodeModule('minority'))).next.join('\n')).not.toContain(
+      expect((await driveNodes(nodeModule('minority'))).next.join('\n')).not.toContain(
         'promise of its own',
       );
     },
@@ -508,7 +524,9 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       };
       return { ...module, capabilities: { crash: true }, createNode };
     };
-    const failure = (await drive(throwingModule()).catch((error: unknown) => error)) as NodeFailure;
+    const failure = (await driveNodes(throwingModule()).catch(
+      (error: unknown) => error,
+    )) as NodeFailure;
     expect(failure).toMatchObject({
       name: 'DriverError',
       code: 'ADAPTER_ERROR',
@@ -518,7 +536,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       do: 'deliver',
       message: { kind: 'accepted' },
     });
-    await expect(drive(throwingModule(), { replay: failure.schedule })).rejects.toMatchObject({
+    await expect(driveNodes(throwingModule(), { replay: failure.schedule })).rejects.toMatchObject({
       code: 'ADAPTER_ERROR',
       message: expect.stringContaining('index out of range'),
     });
@@ -548,7 +566,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
         state: () => node.state!(),
       };
     };
-    const report = await drive({ ...module, createNode });
+    const report = await driveNodes({ ...module, createNode });
     expect(report).toMatchObject({ verdict: 'deviates', findings: [{ rule: 'stuck' }] });
     expect(report.findings[0]).not.toHaveProperty('differs');
   });
@@ -576,7 +594,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
         }),
       };
     };
-    const report = await drive(
+    const report = await driveNodes(
       { complete: ['prepare', 'promise', 'accept'], createNode: createNodeWithoutPhase1 },
       { nodes: 7, schedules: 1, runs: 0 },
     );
@@ -589,7 +607,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
   });
 
   test('reports nodes without any events as not tested', async () => {
-    expect(await drive(node({}))).toMatchObject({
+    expect(await driveNodes(node({}))).toMatchObject({
       verdict: 'inconclusive',
       tested: false,
       summary: expect.stringContaining('nothing was tested'),
@@ -597,10 +615,13 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
   });
 
   test('lists inputs that a node skips as assumptions', async () => {
-    const report = await drive(node({ propose: () => ({ skip: { reason: 'no leader yet' } }) }), {
-      schedules: 2,
-      runs: 2,
-    });
+    const report = await driveNodes(
+      node({ propose: () => ({ skip: { reason: 'no leader yet' } }) }),
+      {
+        schedules: 2,
+        runs: 2,
+      },
+    );
     expect(report.assumptions).toEqual([
       'what a node did not expect was not given to it: no leader yet',
     ]);
@@ -620,12 +641,12 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       }),
     });
     expect(
-      await drive(
+      await driveNodes(
         replicatedLogModule(() => 'x'),
         { values: 1, proposals: 2, schedules: 0, runs: 20, quietSteps: 0 },
       ),
     ).toMatchObject({ verdict: 'conforms', tested: true });
-    const report = await drive(replicatedLogModule((requested) => requested));
+    const report = await driveNodes(replicatedLogModule((requested) => requested));
     expect(report).toMatchObject({
       verdict: 'unsafe',
       findings: [
@@ -701,7 +722,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       /events in one run/,
     ],
   ])('reports %s as an adapter error', async (_, overrides, code, message) => {
-    await expect(drive(node(overrides))).rejects.toMatchObject({
+    await expect(driveNodes(node(overrides))).rejects.toMatchObject({
       name: 'DriverError',
       code,
       message: expect.stringMatching(message),
@@ -709,7 +730,7 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
   });
 
   test("the text report has the verdict, the numbered schedule with events, the checker's explanation and the bounds", async () => {
-    const text = describeClusterReport(await drive(nodeModule('own-value'))).join('\n');
+    const text = describeClusterReport(await driveNodes(nodeModule('own-value'))).join('\n');
     expect(text).toMatch(
       /^unsafe: a node that is wrong: own-value \(TypeScript\): a node of a cluster of 3 breaks accept-takes-highest-vote, and this can cost agreement\n/,
     );

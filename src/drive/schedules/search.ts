@@ -25,6 +25,7 @@ import { halves } from './halves.js';
 import { majoritiesInTurn } from './majorities.js';
 import { oddValuesFor, takenOver } from './odd-values.js';
 import { overtaken } from './overtaken.js';
+import type { Searching } from './random.js';
 import { runRandom } from './random.js';
 import type { ClusterReport } from './report.js';
 import { composeReport } from './report.js';
@@ -83,7 +84,7 @@ export async function replaySchedule(
   });
   const run = await harness.run(schedule.actions, 'none');
   const failure = failureOf(run);
-  const failures =
+  const failures: Shown[] =
     failure === null
       ? []
       : [{ failure, ran: run, result: analyzeRun(harness, failure, run), differs: null }];
@@ -203,7 +204,7 @@ class ClusterSuite {
         await this.lookAtShorter(run);
         return false;
       };
-      const callbacks = {
+      const callbacks: Searching = {
         isWrong,
         isOver: () => this.isSettled,
         isStillWrong: (first: Ran, run: Ran) => isWrongAs(first, failureOf(first)!, run),

@@ -128,8 +128,10 @@ export class Systematic {
       progress(
         `${++this.done} schedules with up to ${this.level} ${this.level === 1 ? 'departure' : 'departures'} from order`,
       );
-      const run = await runBranch(this.lab, branch, this.visited, (next) =>
-        (next.isPromising ? this.promising : this.queues[next.departures]!).push(next),
+      const run = await runBranch(this.lab, branch, this.visited, (newBranch) =>
+        (newBranch.isPromising ? this.promising : this.queues[newBranch.departures]!).push(
+          newBranch,
+        ),
       );
       if (run !== null) yield run;
     }
@@ -186,9 +188,9 @@ async function runBranch(
  * Returns true for a request to a node that has just restarted, before any message can remind it of
  * lost state.
  */
-const isRequestAfterRestart = ({ performed }: Cluster, next: SchedulingMove): boolean =>
-  next.move === 'propose' &&
-  performed.filter((action) => actingNode(action) === next.node).at(-1)?.do === 'restart';
+const isRequestAfterRestart = ({ performed }: Cluster, move: SchedulingMove): boolean =>
+  move.move === 'propose' &&
+  performed.filter((action) => actingNode(action) === move.node).at(-1)?.do === 'restart';
 
 /** Returns the index of the next message in the default order, or -1 if none is deliverable. */
 function nextMessageIndex(cluster: Cluster, deliversSelfLast: boolean): number {
