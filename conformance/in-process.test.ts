@@ -11,20 +11,20 @@ class MyAcceptor {
   constructor(
     private readonly id: string,
     private readonly checker: Checker,
-    private readonly forgets = false,
+    private readonly ignoresPromise = false,
   ) {}
 
   prepare(ballot: number): boolean {
     if (ballot <= this.promised) return false;
     this.promised = ballot;
-    this.tell({ kind: 'promise', ballot, votes: this.vote === null ? [] : [this.vote] });
+    this.report({ kind: 'promise', ballot, votes: this.vote === null ? [] : [this.vote] });
     return true;
   }
 
   accept(ballot: number, value: string): boolean {
-    if (ballot < this.promised && !this.forgets) return false;
+    if (ballot < this.promised && !this.ignoresPromise) return false;
     this.vote = { ballot, value };
-    this.tell({ kind: 'accepted', ballot, value });
+    this.report({ kind: 'accepted', ballot, value });
     return true;
   }
 
@@ -32,7 +32,7 @@ class MyAcceptor {
    * Passes the event to the checker. A violation throws here, so the stack trace shows the
    * offending call.
    */
-  private tell(
+  private report(
     event:
       | { kind: 'promise'; ballot: number; votes: { ballot: number; value: string }[] }
       | { kind: 'accepted'; ballot: number; value: string },

@@ -14,12 +14,12 @@ const buildDir = join(tmpdir(), `paxcheck-languages-${process.pid}`);
 interface Language {
   readonly name: string;
   /** The command and option that test for the toolchain, and the command that installs it. */
-  readonly needs: readonly [command: string, option: string, install: string];
+  readonly toolchain: readonly [command: string, option: string, install: string];
   /** Returns the command that compiles the file into the build folder. */
   readonly build?: (file: string) => readonly string[];
   readonly file: string;
   /** The source file of the Multi-Paxos acceptor. */
-  readonly log: string;
+  readonly multiPaxosFile: string;
   readonly run: (file: string) => readonly string[];
 }
 
@@ -31,54 +31,54 @@ const LANGUAGES: readonly Language[] = [
   {
     name: 'C',
     file: 'c/acceptor.c',
-    log: 'c/log-acceptor.c',
-    needs: ['cc', '--version', 'apt-get install gcc'],
+    multiPaxosFile: 'c/log-acceptor.c',
+    toolchain: ['cc', '--version', 'apt-get install gcc'],
     build: (file) => ['cc', '-O2', '-Wall', '-Wextra', '-Werror', '-o', executableOf(file), file],
     run: (file) => [executableOf(file)],
   },
   {
     name: 'Go',
     file: 'go/acceptor.go',
-    log: 'go/log-acceptor.go',
-    needs: ['go', 'version', 'apt-get install golang-go'],
+    multiPaxosFile: 'go/log-acceptor.go',
+    toolchain: ['go', 'version', 'apt-get install golang-go'],
     build: (file) => ['go', 'build', '-o', executableOf(file), file],
     run: (file) => [executableOf(file)],
   },
   {
     name: 'Java',
     file: 'java/Acceptor.java',
-    log: 'java/LogAcceptor.java',
-    needs: ['javac', '-version', 'apt-get install default-jdk-headless'],
+    multiPaxosFile: 'java/LogAcceptor.java',
+    toolchain: ['javac', '-version', 'apt-get install default-jdk-headless'],
     build: (file) => ['javac', '-Xlint:all', '-Werror', '-d', buildDir, file],
     run: (file) => ['java', '-cp', buildDir, basename(file, '.java')],
   },
   {
     name: 'JavaScript',
     file: 'javascript/acceptor.mjs',
-    log: 'javascript/log-acceptor.mjs',
-    needs: ['node', '--version', 'apt-get install nodejs'],
+    multiPaxosFile: 'javascript/log-acceptor.mjs',
+    toolchain: ['node', '--version', 'apt-get install nodejs'],
     run: (file) => [process.execPath, file],
   },
   {
     name: 'Python',
     file: 'python/acceptor.py',
-    log: 'python/log-acceptor.py',
-    needs: ['python3', '--version', 'apt-get install python3'],
+    multiPaxosFile: 'python/log-acceptor.py',
+    toolchain: ['python3', '--version', 'apt-get install python3'],
     run: (file) => ['python3', file],
   },
   {
     name: 'Rust',
     file: 'rust/acceptor.rs',
-    log: 'rust/log-acceptor.rs',
-    needs: ['rustc', '--version', 'apt-get install rustc'],
+    multiPaxosFile: 'rust/log-acceptor.rs',
+    toolchain: ['rustc', '--version', 'apt-get install rustc'],
     build: (file) => ['rustc', '-O', '-D', 'warnings', '-o', executableOf(file), file],
     run: (file) => [executableOf(file)],
   },
   {
     name: 'TypeScript',
     file: 'typescript/acceptor.ts',
-    log: 'typescript/log-acceptor.ts',
-    needs: ['node', '--version', 'apt-get install nodejs'],
+    multiPaxosFile: 'typescript/log-acceptor.ts',
+    toolchain: ['node', '--version', 'apt-get install nodejs'],
     build: (file) => [
       process.execPath,
       tsc,
@@ -97,7 +97,7 @@ const LANGUAGES: readonly Language[] = [
   },
 ];
 
-const isMissing = ({ needs: [command, option] }: Language): boolean =>
+const isMissing = ({ toolchain: [command, option] }: Language): boolean =>
   spawnSync(command, [option]).status !== 0;
 
 /** The source files that have been compiled already. */
@@ -184,7 +184,7 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
     for (const language of LANGUAGES) {
       const {
         name,
-        needs: [, , install],
+        toolchain: [, , install],
       } = language;
       const title = (behaviour: string): string => `${name}: ${behaviour} (needs: ${install})`;
       const isToolMissing = isMissing(language);
@@ -265,7 +265,7 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
         title('the Multi-Paxos acceptor conforms with one and two slots (A=3 B=2 V=2)'),
         async () => {
           const report = await driveCommandLine(
-            commandOf(language, language.log),
+            commandOf(language, language.multiPaxosFile),
             twoBallotOptions,
           );
           expect(report).toMatchObject({
@@ -279,7 +279,7 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
       test.skipIf(isToolMissing)(
         title('the Multi-Paxos acceptor survives a SIGKILL and refuses trimmed slots'),
         async () => {
-          const command = commandOf(language, language.log);
+          const command = commandOf(language, language.multiPaxosFile);
           const dir = mkdtempSync(join(buildDir, 'log-'));
           const votes = VALUES.map((value, index) => ({ slot: index + 1, ballot: 12, value }));
           const deliver = (message: object) => ({ id: 2, command: 'deliver', message });

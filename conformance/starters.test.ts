@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { bundled } from '../.ci/bundled.mjs';
-import { startIn } from '../src/cli/init/init.js';
+import { initProject as startIn } from '../src/cli/init/init.js';
 import { paxosTrace } from './starters/typescript/paxos-trace.js';
 
 /** Without PAXCHECK_SLOW only the JavaScript starter runs, because it is the fastest. */
@@ -27,7 +27,7 @@ interface Project {
   readonly language: string;
   readonly files: Readonly<Record<string, string>>;
   /** A command that fails if the toolchain is missing, and the command that installs it. */
-  readonly needs: readonly [command: string, install: string];
+  readonly toolchain: readonly [command: string, install: string];
   /** Replaces the last of the commands that `paxcheck init` suggests. */
   readonly run?: string;
 }
@@ -45,12 +45,12 @@ const PROJECTS: readonly Project[] = [
   {
     language: 'javascript',
     files: { 'package.json': '{}' },
-    needs: ['node --version', 'apt-get install nodejs'],
+    toolchain: ['node --version', 'apt-get install nodejs'],
   },
   {
     language: 'typescript',
     files: { 'package.json': '{"devDependencies":{"vitest":"4"}}' },
-    needs: ['node --version', 'apt-get install nodejs'],
+    toolchain: ['node --version', 'apt-get install nodejs'],
   },
   {
     language: 'python',
@@ -58,12 +58,12 @@ const PROJECTS: readonly Project[] = [
       'pyproject.toml': '[tool.pytest.ini_options]\naddopts = ["--import-mode=importlib"]',
       'tests/__init__.py': '',
     },
-    needs: ['pytest --version', 'pip install pytest'],
+    toolchain: ['pytest --version', 'pip install pytest'],
   },
   {
     language: 'go',
     files: { 'go.mod': 'module example.com/mine\n\ngo 1.18\n' },
-    needs: ['go version', 'apt-get install golang-go'],
+    toolchain: ['go version', 'apt-get install golang-go'],
   },
   {
     language: 'rust',
@@ -71,25 +71,25 @@ const PROJECTS: readonly Project[] = [
       'Cargo.toml': '[package]\nname = "mine"\nversion = "0.1.0"\nedition = "2021"\n',
       'src/lib.rs': 'pub mod paxos_trace;\n',
     },
-    needs: ['cargo --version', 'apt-get install cargo'],
+    toolchain: ['cargo --version', 'apt-get install cargo'],
   },
   {
     language: 'java',
     files: { 'pom.xml': '<project/>', ...JUNIT_STUBS },
-    needs: ['javac -version', 'apt-get install default-jdk-headless'],
+    toolchain: ['javac -version', 'apt-get install default-jdk-headless'],
     run: 'javac -Xlint:all -Werror -d out lib/*.java src/*/java/paxostrace/*.java && java -cp out paxostrace.Run',
   },
 ];
 
 /** Runs a shell command as a user would, without the environment variables of this test run. */
-function runShell(command: string): { status: number | null; said: string } {
+function runShell(command: string): { status: number | null; output: string } {
   const env = Object.fromEntries(
     Object.entries(process.env).filter(
       ([name]) => !/^(VITEST|NODE_|npm_|TEST$|PAXCHECK)/.test(name),
     ),
   );
   const { status, stdout, stderr } = spawnSync(command, { shell: true, encoding: 'utf8', env });
-  return { status, said: stdout + stderr };
+  return { status, output: stdout + stderr };
 }
 
 async function initProject({
@@ -116,7 +116,7 @@ describe('the starter that paxcheck init writes, run with the suggested commands
   for (const project of PROJECTS.filter(({ language }) => SLOW || language === 'javascript')) {
     const {
       language,
-      needs: [tool, install],
+      toolchain: [tool, install],
     } = project;
     test.skipIf(runShell(tool).status !== 0)(
       `${language}: passes, and fails with a report if an acceptor forgets its votes (needs: ${install})`,
@@ -129,9 +129,9 @@ describe('the starter that paxcheck init writes, run with the suggested commands
         const text = readFileSync(file, 'utf8');
         expect(text).toMatch(VOTE_FILTER_PATTERN);
         writeFileSync(file, text.replace(VOTE_FILTER_PATTERN, '$1 + 9'));
-        const { status, said } = runShell(command);
+        const { status, output } = runShell(command);
         expect(status).not.toBe(0);
-        expect(said).toContain('wrong: promise-covers-slots at n2 in slot 1');
+        expect(output).toContain('wrong: promise-covers-slots at n2 in slot 1');
       },
     );
   }
@@ -147,6 +147,6 @@ test('traces of several tests in one folder are checked as separate runs', () =>
       from: 1,
     });
   }
-  const { said } = runShell(`node "${bundled('src/cli/main.js')}" check "${folder}"`);
-  expect(said).toContain('\n2 traces: ');
+  const { output } = runShell(`node "${bundled('src/cli/main.js')}" check "${folder}"`);
+  expect(output).toContain('\n2 traces: ');
 });

@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { checkAll, readTraces } from '../src/index.js';
-import { knownMap } from '../src/map/known-maps.js';
+import { builtInMap } from '../src/map/known-maps.js';
 import { asTraceFile, mapLogs } from '../src/map/map.js';
 
 interface WholeLogEvent {
@@ -50,7 +50,7 @@ async function* singleItem<T>(item: T): AsyncGenerator<T> {
 async function traceOf(name: ProgramName, seed: number): Promise<string[]> {
   const text = runProgram(name, seed);
   if (name !== 'etcd-raft') return text.trimEnd().split('\n');
-  const map = knownMap(name)!;
+  const map = builtInMap(name)!;
   const bytes: Uint8Array[] = [];
   for await (const sampledInjections of asTraceFile(
     await mapLogs(map, singleItem({ file: name, input: singleItem(Buffer.from(text)) })),
@@ -78,7 +78,7 @@ async function checkLines(
 interface Injection {
   readonly at: number;
   readonly changed?: WholeLogEvent;
-  readonly seen: number;
+  readonly violationIndex: number;
   readonly rule: string;
 }
 
@@ -99,7 +99,7 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
         yield {
           at,
           changed: { ...line, ballot: previous.ballot },
-          seen: at,
+          violationIndex: at,
           rule: 'one-promise-per-ballot',
         };
       previousByNode.set(line.at, line);
@@ -119,7 +119,7 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
         yield {
           at,
           changed: { ...line, upto: lengthOf(previous) - 1, last: lengthOf(previous) - 1 },
-          seen: at,
+          violationIndex: at,
           rule: 'vote-keeps-log',
         };
       previousByNode.set(line.at, line);
@@ -130,7 +130,7 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
     for (const [at, line] of events.entries()) {
       if (line.kind !== 'accept' || ledBallots.has(JSON.stringify(line.ballot))) continue;
       if (ledBallots.size > 0)
-        yield { at, changed: { ...line, last: [0, 0] }, seen: at, rule: 'adopts-most-up-to-date' };
+        yield { at, changed: { ...line, last: [0, 0] }, violationIndex: at, rule: 'adopts-most-up-to-date' };
       ledBallots.add(JSON.stringify(line.ballot));
     }
   },
@@ -148,7 +148,7 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
         votes.length === 2 &&
         events.slice(at, violationIndex).every(({ kind }) => kind.startsWith('accept'))
       )
-        yield { at, seen: violationIndex - 1, rule: 'chosen-has-votes' };
+        yield { at, violationIndex: violationIndex - 1, rule: 'chosen-has-votes' };
     }
   },
   *'a node comes back without its last entry'(events) {
@@ -164,7 +164,7 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
         yield {
           at,
           changed: { ...line, log: [...earlierEntries.reverse(), [previous[0], previous[1] - 1]] },
-          seen: at,
+          violationIndex: at,
           rule: 'restart-remembers',
         };
     }
@@ -233,7 +233,7 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
         const sampledInjections = injections.filter(
           (_, index) => index % Math.ceil(injections.length / MAX_INJECTIONS_PER_FAULT) === 0,
         );
-        for (const { at, changed, seen: violationIndex, rule } of sampledInjections) {
+        for (const { at, changed, violationIndex, rule } of sampledInjections) {
           const line = changed === undefined ? [] : [JSON.stringify(changed)];
           expect(
             await checkLines([header!, ...lines.slice(0, at), ...line, ...lines.slice(at + 1)]),

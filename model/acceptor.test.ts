@@ -4,7 +4,7 @@ import type { AcceptorState } from './acceptor.js';
 import { mayPromise, mayVote, referenceAcceptor } from './acceptor.js';
 import { allows, blockedBy } from './guard.js';
 import type { History } from './history.js';
-import { EMPTY_HISTORY, highestVote, maxBal, say } from './history.js';
+import { EMPTY_HISTORY, highestVote, maxBal, addReply } from './history.js';
 import {
   oneVotePerBallot,
   promiseKept,
@@ -131,7 +131,7 @@ function feedRequests(
         ? prepare(state, request.ballot)
         : accept(state, request.ballot, request.value);
     for (const reply of step.replies) check(history, reply, step.state);
-    history = step.replies.reduce(say, history);
+    history = step.replies.reduce(addReply, history);
     state = step.state;
   }
 }
@@ -166,7 +166,7 @@ describe('the reference acceptor satisfies every acceptor rule for any request s
     fc.assert(
       fc.property(requestSequences, (requests) => {
         feedRequests(requests, (before, reply, state) => {
-          const history = say(before, reply);
+          const history = addReply(before, reply);
           expect(state).toEqual({ promised: maxBal(history), vote: highestVote(history) });
           expect(allows(restartRemembers, { history, ...referenceAcceptor.restart(state) })).toBe(
             true,

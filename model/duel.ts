@@ -16,7 +16,7 @@ import type { AcceptorIndex, Ballot, PromiseMessage, Value } from './words.js';
 import { NO_BALLOT } from './words.js';
 
 /** A leader's retry policy after its ballot is refused. */
-export interface Retry {
+export interface RetryPolicy {
   /** Whether the leader opens another ballot. */
   readonly again: boolean;
   /** Whether the next ballot exceeds every ballot in use, or only the leader's previous ballot. */
@@ -24,11 +24,11 @@ export interface Retry {
 }
 
 /** The retry policies, keyed by the values of `paxcheck live --retry`. */
-export const RETRIES = {
+export const RETRY_POLICIES = {
   higher: { again: true, above: 'all' },
   own: { again: true, above: 'own' },
   never: { again: false, above: 'all' },
-} as const satisfies Readonly<Record<string, Retry>>;
+} as const satisfies Readonly<Record<string, RetryPolicy>>;
 
 /**
  * The configuration of a liveness check: competing leaders, each with a preferred value, and the
@@ -41,23 +41,23 @@ export interface Duel {
   /** The acceptor. It may compare ballots but must not depend on their numeric values. */
   readonly machine: AcceptorMachine<AcceptorState>;
   readonly leader: Leader;
-  readonly retry: Retry;
+  readonly retry: RetryPolicy;
 }
 
 /** An acceptor's reply to a leader's latest request; null if it has not replied yet. */
-export type Answer = null | 'refused' | 'voted' | PromiseMessage;
+export type DuelReply = null | 'refused' | 'voted' | PromiseMessage;
 
-export interface Campaign {
+export interface LeaderAttempt {
   /** The leader's current ballot, or 0 before it opens the first. */
   readonly ballot: Ballot;
   /** The value proposed in the ballot; null during phase 1. */
   readonly value: Value | null;
-  readonly answers: readonly Answer[];
+  readonly answers: readonly DuelReply[];
 }
 
 export interface DuelState {
   readonly acceptors: readonly AcceptorState[];
-  readonly campaigns: readonly Campaign[];
+  readonly attempts: readonly LeaderAttempt[];
   /** Whether a quorum has voted in some leader's current ballot. */
   readonly decided: boolean;
 }
@@ -97,7 +97,7 @@ export interface DuelStep {
 }
 
 /** The environment assumptions: which nodes are live and which faults can occur. */
-export interface Surroundings {
+export interface DuelEnvironment {
   /** The indices of the leaders that take steps. */
   readonly leaders: readonly number[];
   /** The acceptors that receive messages. */
@@ -111,12 +111,12 @@ export interface Surroundings {
   readonly crashes: boolean;
 }
 
-const noReplies = ({ quorums }: Duel): readonly Answer[] =>
+const noReplies = ({ quorums }: Duel): readonly DuelReply[] =>
   Array.from({ length: quorums.acceptors }, () => null);
 
 export const initialDuel = (duel: Duel): DuelState => ({
   acceptors: Array.from({ length: duel.quorums.acceptors }, () => duel.machine.initial),
-  campaigns: Array.from({ length: duel.leaders }, () => ({
+  attempts: Array.from({ length: duel.leaders }, () => ({
     ballot: NO_BALLOT,
     value: null,
     answers: noReplies(duel),
@@ -125,7 +125,7 @@ export const initialDuel = (duel: Duel): DuelState => ({
 });
 
 /** Returns all enabled transitions, or none once a value is chosen. */
-export function duelSteps(duel: Duel, state: DuelState, environment: Surroundings): DuelStep[] {
+export function duelSteps(duel: Duel, state: DuelState, environment: DuelEnvironment): DuelStep[] {
   if (state.decided) return [];
   const steps = environment.leaders.flatMap((leader) => [
     ...prepareSteps(duel, state, leader, environment),
@@ -138,7 +138,7 @@ export function duelSteps(duel: Duel, state: DuelState, environment: Surrounding
 const crashSteps = ({ machine }: Duel, state: DuelState): DuelStep[] =>
   state.acceptors.map((before, acceptor) => ({
     action: { kind: 'crash', acceptor },
-    next: renumbered({
+    next: renumberBallots({
       ...state,
       acceptors: state.acceptors.map((other, index) =>
         index === acceptor ? machine.restart(before) : other,
@@ -146,18 +146,18 @@ const crashSteps = ({ machine }: Duel, state: DuelState): DuelStep[] =>
     }),
   }));
 
-const withAttempt = (state: DuelState, leader: number, attempt: Campaign): DuelState => ({
+const withAttempt = (state: DuelState, leader: number, attempt: LeaderAttempt): DuelState => ({
   ...state,
-  campaigns: state.campaigns.map((other, index) => (index === leader ? attempt : other)),
+  attempts: state.attempts.map((other, index) => (index === leader ? attempt : other)),
 });
 
 function prepareSteps(
   duel: Duel,
   state: DuelState,
   leader: number,
-  environment: Surroundings,
+  environment: DuelEnvironment,
 ): DuelStep[] {
-  const { ballot: previousBallot } = state.campaigns[leader]!;
+  const { ballot: previousBallot } = state.attempts[leader]!;
   if (
     previousBallot !== NO_BALLOT &&
     (!duel.retry.again || (environment.patient && !isRefused(duel, state, leader, environment)))
@@ -170,21 +170,21 @@ function prepareSteps(
       ? Math.max(...ballotsIn(state), NO_BALLOT) + 1
       : previousBallot + 0.5;
   const next = withAttempt(state, leader, { ballot, value: null, answers: noReplies(duel) });
-  return [{ action: { kind: 'prepare', leader, ballot }, next: renumbered(next) }];
+  return [{ action: { kind: 'prepare', leader, ballot }, next: renumberBallots(next) }];
 }
 
 /**
  * Resets every leader attempt that all acceptors would refuse, because it can no longer affect the
  * run. Only valid when leaders may retry at any time.
  */
-export function withoutDead(duel: Duel, state: DuelState): DuelState {
-  const isDeadByLeader = state.campaigns.map(
+export function dropDeadAttempts(duel: Duel, state: DuelState): DuelState {
+  const isDeadByLeader = state.attempts.map(
     (attempt) => attempt.ballot !== NO_BALLOT && isDead(duel, state, attempt),
   );
   if (state.decided || !isDeadByLeader.includes(true)) return state;
-  return renumbered({
+  return renumberBallots({
     ...state,
-    campaigns: state.campaigns.map((attempt, leader) =>
+    attempts: state.attempts.map((attempt, leader) =>
       isDeadByLeader[leader]
         ? { ballot: NO_BALLOT, value: null, answers: noReplies(duel) }
         : attempt,
@@ -195,7 +195,7 @@ export function withoutDead(duel: Duel, state: DuelState): DuelState {
 function isDead(
   { machine, values }: Duel,
   { acceptors }: DuelState,
-  { ballot, value, answers }: Campaign,
+  { ballot, value, answers }: LeaderAttempt,
 ): boolean {
   const candidateValues =
     value === null ? Array.from({ length: values }, (_, index) => index) : [value];
@@ -214,15 +214,15 @@ function isDead(
 }
 
 /** Returns true if every live acceptor has replied and the leader cannot proceed. */
-function isRefused(duel: Duel, state: DuelState, leader: number, { alive }: Surroundings): boolean {
-  const { value, answers } = state.campaigns[leader]!;
+function isRefused(duel: Duel, state: DuelState, leader: number, { alive }: DuelEnvironment): boolean {
+  const { value, answers } = state.attempts[leader]!;
   return (
     answers.every((answer, acceptor) => answer !== null || ((alive >> acceptor) & 1) === 0) &&
     (value !== null || proposableValues(duel, state, leader).length === 0)
   );
 }
 
-const promisesIn = (answers: readonly Answer[]): PromiseMessage[][] =>
+const promisesIn = (answers: readonly DuelReply[]): PromiseMessage[][] =>
   answers.map((answer) => (answer !== null && typeof answer === 'object' ? [answer] : []));
 
 /**
@@ -231,10 +231,10 @@ const promisesIn = (answers: readonly Answer[]): PromiseMessage[][] =>
  */
 function proposableValues(
   { leader: rules, quorums, values }: Duel,
-  { campaigns }: DuelState,
+  { attempts }: DuelState,
   leader: number,
 ): Value[] {
-  const { ballot, answers } = campaigns[leader]!;
+  const { ballot, answers } = attempts[leader]!;
   const promisesByAcceptor = promisesIn(answers).map((promises) =>
     rules.hears({ ...EMPTY_HISTORY, promises }, ballot),
   );
@@ -248,11 +248,11 @@ function proposableValues(
 }
 
 function proposalSteps(duel: Duel, state: DuelState, leader: number): DuelStep[] {
-  const { ballot, value: proposed } = state.campaigns[leader]!;
+  const { ballot, value: proposed } = state.attempts[leader]!;
   if (ballot === NO_BALLOT || proposed !== null) return [];
   return proposableValues(duel, state, leader).map((value) => ({
     action: { kind: 'accept', leader, ballot, value },
-    next: renumbered(withAttempt(state, leader, { ballot, value, answers: noReplies(duel) })),
+    next: renumberBallots(withAttempt(state, leader, { ballot, value, answers: noReplies(duel) })),
   }));
 }
 
@@ -260,9 +260,9 @@ function deliverySteps(
   duel: Duel,
   state: DuelState,
   leader: number,
-  { alive }: Surroundings,
+  { alive }: DuelEnvironment,
 ): DuelStep[] {
-  const { ballot, value, answers } = state.campaigns[leader]!;
+  const { ballot, value, answers } = state.attempts[leader]!;
   if (ballot === NO_BALLOT) return [];
   return answers.flatMap((answer, acceptor): DuelStep[] => {
     if (answer !== null || ((alive >> acceptor) & 1) === 0) return [];
@@ -272,7 +272,7 @@ function deliverySteps(
         ? duel.machine.prepare(before, ballot)
         : duel.machine.accept(before, ballot, value);
     const firstReply =
-      replies.map((reply): Answer =>
+      replies.map((reply): DuelReply =>
         reply.kind === 'promise' ? reply : reply.kind === 'accepted' ? 'voted' : 'refused',
       )[0] ?? 'refused';
     const refused = firstReply === 'refused';
@@ -293,11 +293,11 @@ function deliverySteps(
       leader,
       attempt,
     );
-    return [{ action, next: renumbered({ ...next, decided: isDecided(duel, attempt) }) }];
+    return [{ action, next: renumberBallots({ ...next, decided: isDecided(duel, attempt) }) }];
   });
 }
 
-const isDecided = ({ quorums }: Duel, { answers }: Campaign): boolean =>
+const isDecided = ({ quorums }: Duel, { answers }: LeaderAttempt): boolean =>
   includesQuorum(
     quorums.phase2,
     setOf(answers.flatMap((answer, acceptor) => (answer === 'voted' ? [acceptor] : []))),
@@ -307,7 +307,7 @@ const isDecided = ({ quorums }: Duel, { answers }: Campaign): boolean =>
  * Returns the distinct ballots in the state, ascending. Uses plain loops because it runs on every
  * transition.
  */
-function ballotsIn({ acceptors, campaigns }: DuelState): Ballot[] {
+function ballotsIn({ acceptors, attempts }: DuelState): Ballot[] {
   const ballots: Ballot[] = [];
   const add = (ballot: Ballot): void => {
     if (ballot !== NO_BALLOT && !ballots.includes(ballot)) ballots.push(ballot);
@@ -316,7 +316,7 @@ function ballotsIn({ acceptors, campaigns }: DuelState): Ballot[] {
     add(promised);
     if (vote !== null) add(vote.ballot);
   }
-  for (const { ballot, answers } of campaigns) {
+  for (const { ballot, answers } of attempts) {
     add(ballot);
     for (const answer of answers)
       if (answer !== null && typeof answer === 'object' && answer.vote !== null)
@@ -329,17 +329,17 @@ function ballotsIn({ acceptors, campaigns }: DuelState): Ballot[] {
  * Renumbers the state's ballots 1, 2, ... in order. Rules that only compare ballots behave
  * identically in the result.
  */
-export function renumbered(state: DuelState): DuelState {
+export function renumberBallots(state: DuelState): DuelState {
   const sorted = ballotsIn(state);
   if (sorted.every((ballot, index) => ballot === index + 1)) return state;
-  return renamed(state, (ballot) =>
+  return mapBallots(state, (ballot) =>
     ballot === NO_BALLOT ? NO_BALLOT : sorted.indexOf(ballot) + 1,
   );
 }
 
 /** Returns the state with `rename` applied to every ballot. */
-export function renamed(
-  { acceptors, campaigns, decided }: DuelState,
+export function mapBallots(
+  { acceptors, attempts, decided }: DuelState,
   rename: (ballot: Ballot) => Ballot,
 ): DuelState {
   const renameVote = <V extends { readonly ballot: Ballot }>(original: V | null): V | null =>
@@ -350,7 +350,7 @@ export function renamed(
       promised: rename(acceptor.promised),
       vote: renameVote(acceptor.vote),
     })),
-    campaigns: campaigns.map(({ ballot, value, answers }) => ({
+    attempts: attempts.map(({ ballot, value, answers }) => ({
       ballot: rename(ballot),
       value,
       answers: answers.map((answer) =>

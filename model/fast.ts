@@ -11,7 +11,7 @@ import type { AcceptorMachine, AcceptorState } from './acceptor.js';
 import { referenceAcceptor } from './acceptor.js';
 import type { Guard } from './guard.js';
 import type { Leader, ProposalContext } from './leader.js';
-import { acceptorsHeard, referenceLeader, someQuorum } from './leader.js';
+import { acceptorsThatPromised, referenceLeader, someQuorum } from './leader.js';
 import { distinct } from './learner.js';
 import type { AcceptorSet, FastBallots, Quorums } from './quorum.js';
 import {
@@ -25,7 +25,7 @@ import {
   sizeOf,
 } from './quorum.js';
 import type { Synod } from './synod.js';
-import { anyOf, synod } from './synod.js';
+import { fastAnyValue, synod } from './synod.js';
 import type { Ballot, Names, Value, Vote } from './words.js';
 import { NO_BALLOT, PLAIN_NAMES } from './words.js';
 
@@ -48,7 +48,7 @@ export const fastAcceptor = (
  * Returns the reported values that may have been chosen in `ballot`. Acceptors missing from `votes`
  * may have voted for anything.
  */
-export function choosableIn(
+export function possiblyChosenValues(
   quorums: Quorums,
   ballot: Ballot,
   votes: ReadonlyMap<number, Vote | null>,
@@ -86,7 +86,7 @@ const reportedIn = (ballot: Ballot, votes: ReadonlyMap<number, Vote | null>): Va
  */
 const onlyOrChoosable: SelectionRule = (quorums, highest, votes) => {
   const reportedValues = reportedIn(highest, votes);
-  return reportedValues.length === 1 ? reportedValues : choosableIn(quorums, highest, votes);
+  return reportedValues.length === 1 ? reportedValues : possiblyChosenValues(quorums, highest, votes);
 };
 
 /**
@@ -95,7 +95,7 @@ const onlyOrChoosable: SelectionRule = (quorums, highest, votes) => {
  * reported.
  */
 const onlyChoosable: SelectionRule = (quorums, highest, votes) =>
-  isFastIn(quorums, highest) ? choosableIn(quorums, highest, votes) : reportedIn(highest, votes);
+  isFastIn(quorums, highest) ? possiblyChosenValues(quorums, highest, votes) : reportedIn(highest, votes);
 
 /**
  * Returns whether the selection rule allows the proposed value, or null if the rule leaves the
@@ -155,7 +155,7 @@ function createFastLeader(allows: (context: ProposalContext) => boolean): Leader
     ...otherConjuncts
   } = referenceLeader.mayAccept;
   const hasPromiseQuorum = (context: ProposalContext): boolean =>
-    isPhase1Quorum(acceptorsHeard(context), context);
+    isPhase1Quorum(acceptorsThatPromised(context), context);
   const formula =
     'for some quorum of promises of b: v is what can have been chosen in the highest ballot that they report; or nothing can, and the leader is free';
   const mayAccept = {
@@ -215,14 +215,14 @@ export function fastPaxos(
 
 export const fastNames = (protocol: Pick<Synod, 'values'>): Names => ({
   ...PLAIN_NAMES,
-  value: (value) => (value === anyOf(protocol) ? 'any' : PLAIN_NAMES.value(value)),
+  value: (value) => (value === fastAnyValue(protocol) ? 'any' : PLAIN_NAMES.value(value)),
 });
 
 /**
  * Returns a phase 1 quorum and two fast quorums with no acceptor common to all three, or null. A
  * leader with that phase 1 quorum cannot tell which fast quorum chose a value.
  */
-export function doubtfulQuorums({
+export function findAmbiguousQuorums({
   phase1,
   fast,
 }: Pick<Quorums, 'phase1' | 'fast'>): readonly [AcceptorSet, AcceptorSet, AcceptorSet] | null {
@@ -242,9 +242,9 @@ export const fastQuorumsIntersect: Guard<Quorums> = {
   'fast-quorums-intersect': {
     formula:
       'every quorum of phase 1 and any two quorums of a fast ballot have an acceptor in common',
-    holds: (quorums) => doubtfulQuorums(quorums) === null,
+    holds: (quorums) => findAmbiguousQuorums(quorums) === null,
     numbers: (quorums, names) => {
-      const [phase1Quorum, first, second] = (doubtfulQuorums(quorums) ?? [0, 0, 0]).map(
+      const [phase1Quorum, first, second] = (findAmbiguousQuorums(quorums) ?? [0, 0, 0]).map(
         (set) => `{${membersOf(set).map(names.acceptor).join(', ')}}`,
       );
       return `${phase1Quorum ?? ''} (phase 1) leaves open which of ${first ?? ''} and ${second ?? ''} has chosen in a fast ballot`;

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { ruleEntries } from '../src/corpus/rule-entries.js';
 import { storedTraces } from '../src/corpus/stored-node.js';
 import { hasFormulas } from '../src/prove/system/variants.js';
-import { replacedOperators } from '../src/tools/tla/mutants.js';
+import { synodOverrides } from '../src/tools/tla/mutants.js';
 import { draft } from './draft.js';
 import { smallestBounds } from './mutants/known-lengths.js';
 import type { Mutant } from './mutants/mutant.js';
@@ -33,7 +33,7 @@ const { rows: tlcResults } = JSON.parse(readSpec('tla/results.json')) as {
   rows: { name: string }[];
 };
 const [operators, examples, traces] = [
-  replacedOperators(),
+  synodOverrides(),
   new Set(ruleEntries().map(({ id }) => id)),
   new Set(storedTraces().map(({ id }) => id)),
 ];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Foundation } from './foundation.js';
-import { hasFoundation, withoutPromise, withVote } from './foundation.js';
+import type { Justification } from './foundation.js';
+import { hasJustification, withoutPromise, withVote } from './foundation.js';
 import { blockedBy } from './guard.js';
 import { majorities } from './quorum.js';
 
@@ -12,16 +12,16 @@ const [y, a1, a2] = [1, 0, 1];
  * A proposal of y in ballot 3. Any acceptor may have promised, reporting either no vote or a vote
  * for y in ballot 1.
  */
-const justification: Foundation = {
+const justification: Justification = {
   vote: { ballot: 3, value: y },
-  able: ALL_ACCEPTORS,
-  ways: [
+  possiblePromisers: ALL_ACCEPTORS,
+  adoptionCases: [
     { highest: 0, quiet: ALL_ACCEPTORS, reporters: ALL_ACCEPTORS },
     { highest: 1, quiet: ALL_ACCEPTORS, reporters: 0b100 },
   ],
 };
-const falseConjuncts = (narrowed: Foundation): string[] =>
-  blockedBy(hasFoundation, { foundation: narrowed, quorums }).map(({ conjunct }) => conjunct);
+const falseConjuncts = (narrowed: Justification): string[] =>
+  blockedBy(hasJustification, { foundation: narrowed, quorums }).map(({ conjunct }) => conjunct);
 
 describe('a proposal whose promises were not logged (A=3)', () => {
   it('is justified as long as a quorum may have promised its ballot', () => {
@@ -52,7 +52,7 @@ describe('a proposal whose promises were not logged (A=3)', () => {
   });
 
   it('names the acceptors that may still have promised', () => {
-    const [blocked] = blockedBy(hasFoundation, {
+    const [blocked] = blockedBy(hasJustification, {
       foundation: withoutPromise(withoutPromise(justification, a1), a2),
       quorums,
     });

@@ -19,7 +19,7 @@ export interface Conjunct<C> {
 export type Guard<C> = Readonly<Record<string, Conjunct<C>>>;
 
 /** A false conjunct, with the actual values substituted into its formula. */
-export interface Blocked {
+export interface FailedConjunct {
   readonly conjunct: string;
   readonly formula: string;
   readonly numbers: string;
@@ -34,7 +34,7 @@ export function allows<C>(guard: Guard<C>, context: C): boolean {
 /**
  * Returns the false conjuncts in declaration order, or an empty list if the guard allows the step.
  */
-export function blockedBy<C>(guard: Guard<C>, context: C, names: Names = PLAIN_NAMES): Blocked[] {
+export function blockedBy<C>(guard: Guard<C>, context: C, names: Names = PLAIN_NAMES): FailedConjunct[] {
   return Object.entries(guard)
     .filter(([, conjunct]) => !conjunct.holds(context))
     .map(([name, conjunct]) => ({

@@ -8,7 +8,7 @@ import {
   highestVote,
   highestVoteBelow,
   maxBal,
-  say,
+  addReply,
   votedFor,
 } from './history.js';
 import type { Reply } from './words.js';
@@ -25,14 +25,14 @@ const replies: fc.Arbitrary<Reply> = fc.oneof(
   }),
 );
 const replySequences = fc.array(replies, { maxLength: 12 });
-const historyOf = (sentReplies: readonly Reply[]) => sentReplies.reduce(say, EMPTY_HISTORY);
+const historyOf = (sentReplies: readonly Reply[]) => sentReplies.reduce(addReply, EMPTY_HISTORY);
 
 describe('history (B=4 V=3)', () => {
   it('returns the same object when a duplicate reply is added', () => {
     fc.assert(
       fc.property(replySequences, (sentReplies) => {
         const history = historyOf(sentReplies);
-        for (const reply of sentReplies) expect(say(history, reply)).toBe(history);
+        for (const reply of sentReplies) expect(addReply(history, reply)).toBe(history);
       }),
     );
   });

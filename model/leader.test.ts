@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { blockedBy } from './guard.js';
-import { EMPTY_HISTORY, say } from './history.js';
+import { EMPTY_HISTORY, addReply } from './history.js';
 import type { ProposalContext } from './leader.js';
 import {
   adoptsHighest,
-  hearsOwnBallot,
+  promisesForBallot,
   proposable,
   quorumOfPhase1,
   referenceLeader,
@@ -106,8 +106,8 @@ describe('the leader of ballot 3 (A=3 B=3 V=2)', () => {
   });
 
   it('counts only promises for its own ballot [accept-has-quorum]', () => {
-    const history = [promise(2), promise(3), promise(4)].reduce(say, EMPTY_HISTORY);
-    expect(hearsOwnBallot(history, 3)).toEqual([promise(3)]);
+    const history = [promise(2), promise(3), promise(4)].reduce(addReply, EMPTY_HISTORY);
+    expect(promisesForBallot(history, 3)).toEqual([promise(3)]);
   });
 });
 

@@ -2,7 +2,7 @@
  * The leader of a ballot (the "proposer" of the paper). It has no state beyond the messages sent,
  * so it is defined by a guard that says when it may send accept(b, v).
  */
-import type { Way } from './foundation.js';
+import type { AdoptionCase } from './foundation.js';
 import type { Guard } from './guard.js';
 import { allows } from './guard.js';
 import type { History } from './history.js';
@@ -51,7 +51,7 @@ export interface Leader {
 }
 
 /** Returns the acceptor's promises for exactly this ballot. */
-export const hearsOwnBallot = (history: History, ballot: Ballot): readonly PromiseMessage[] =>
+export const promisesForBallot = (history: History, ballot: Ballot): readonly PromiseMessage[] =>
   history.promises.filter((promise) => promise.ballot === ballot);
 
 /**
@@ -82,7 +82,7 @@ export const quorumOfPhase1: IsQuorum = (acceptors, quorums) =>
   includesQuorum(quorums.phase1, setOf(acceptors));
 
 /** Returns the acceptors from which the leader has a promise. */
-export const acceptorsHeard = ({ heard }: ProposalContext): number[] =>
+export const acceptorsThatPromised = ({ heard }: ProposalContext): number[] =>
   heard.map((_, acceptor) => acceptor).filter((acceptor) => heard[acceptor]!.length > 0);
 
 /** Returns every combination of one promise per acceptor. */
@@ -105,7 +105,7 @@ export function someQuorum(
   isQuorum: IsQuorum,
   isAcceptable: (acceptors: readonly number[], promises: readonly PromiseMessage[]) => boolean,
 ): boolean {
-  const acceptors = acceptorsHeard(context);
+  const acceptors = acceptorsThatPromised(context);
   for (let subset = 1; subset < 1 << acceptors.length; subset++) {
     const quorum = membersOf(subset).map((index) => acceptors[index]!);
     if (!isQuorum(quorum, context.quorums)) continue;
@@ -127,7 +127,7 @@ export const someQuorumAdopts = (
  * Yields each ballot in which the value could be the highest reported vote (0 for no report), with
  * the acceptors that reported nothing higher.
  */
-export function* waysToAdopt({ heard, value }: ProposalContext): Generator<Way> {
+export function* adoptionCases({ heard, value }: ProposalContext): Generator<AdoptionCase> {
   const ballotOf = ({ vote }: PromiseMessage): Ballot => vote?.ballot ?? NO_BALLOT;
   const acceptorsWith = (matches: (promise: PromiseMessage) => boolean): AcceptorSet =>
     setOf(
@@ -152,7 +152,7 @@ export function* waysToAdopt({ heard, value }: ProposalContext): Generator<Way> 
  * Equivalent to trying `adoptsHighest` on every quorum, but faster (see leader.test.ts).
  */
 export const oneQuorumAdopts = (context: ProposalContext): boolean =>
-  [...waysToAdopt(context)].some(({ quiet, reporters }) =>
+  [...adoptionCases(context)].some(({ quiet, reporters }) =>
     context.quorums.phase1.some(
       (quorum) => (quorum & quiet) === quorum && (quorum & reporters) !== 0,
     ),
@@ -163,7 +163,7 @@ export const oneQuorumAdopts = (context: ProposalContext): boolean =>
  * majorities it is equivalent to `oneQuorumAdopts`.
  */
 export const anyPromisesAdopt = (context: ProposalContext): boolean =>
-  [...waysToAdopt(context)].some(
+  [...adoptionCases(context)].some(
     ({ quiet, reporters }) =>
       includesQuorum(context.quorums.phase1, quiet) && (quiet & reporters) !== 0,
   );
@@ -187,14 +187,14 @@ export function acceptGuard(
     },
     'accept-has-quorum': {
       formula: 'a quorum of phase 1 promised b',
-      holds: (context) => isQuorum(acceptorsHeard(context), context.quorums),
+      holds: (context) => isQuorum(acceptorsThatPromised(context), context.quorums),
       numbers: (context, names) =>
-        `${acceptorsHeard(context).length} of ${context.heard.length} acceptors promised ballot ${names.ballot(context.ballot)}; needed: ${describePhase1Quorum(context)}`,
+        `${acceptorsThatPromised(context).length} of ${context.heard.length} acceptors promised ballot ${names.ballot(context.ballot)}; needed: ${describePhase1Quorum(context)}`,
     },
     'accept-takes-highest-vote': {
       formula:
         'for some quorum of promises of b: v is the value of the highest vote that they report, or they report none',
-      holds: (context) => !isQuorum(acceptorsHeard(context), context.quorums) || adopts(context),
+      holds: (context) => !isQuorum(acceptorsThatPromised(context), context.quorums) || adopts(context),
       numbers: (context, names) =>
         `${names.value(context.value)} is proposed, reported are: ${formatReports(context, names)}`,
     },
@@ -216,13 +216,13 @@ const formatReports = ({ heard }: ProposalContext, names: Names): string =>
     .join('; ');
 
 export const referenceLeader: Leader = {
-  hears: hearsOwnBallot,
+  hears: promisesForBallot,
   mayAccept: acceptGuard(quorumOfPhase1, oneQuorumAdopts),
 };
 
 /** The leader used for trace checking, which may use more promises than a minimal quorum. */
 export const lenientLeader: Leader = {
-  hears: hearsOwnBallot,
+  hears: promisesForBallot,
   mayAccept: acceptGuard(quorumOfPhase1, anyPromisesAdopt),
 };
 

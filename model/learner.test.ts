@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { History } from './history.js';
-import { EMPTY_HISTORY, say } from './history.js';
-import type { Said } from './learner.js';
+import { EMPTY_HISTORY, addReply } from './history.js';
+import type { MessageHistory } from './learner.js';
 import { chosenValues, chosenVotes, referenceLearner, votersOf, votesCast } from './learner.js';
 import type { Quorums } from './quorum.js';
 import { flexible, majorities } from './quorum.js';
@@ -12,13 +12,13 @@ const [x, y] = [0, 1];
 const voteIn = (ballot: number, value: number): Vote => ({ ballot, value });
 const historyWith = (...votes: readonly Vote[]): History =>
   votes.reduce(
-    (history: History, vote) => say(history, { kind: 'accepted', ...vote }),
+    (history: History, vote) => addReply(history, { kind: 'accepted', ...vote }),
     EMPTY_HISTORY,
   );
 const messagesOf = (
   histories: readonly History[],
   quorums: Quorums = majorities(histories.length),
-): Said => ({ accepts: [], histories, quorums });
+): MessageHistory => ({ accepts: [], histories, quorums });
 
 describe('chosen values (A=3 B=2 V=2)', () => {
   it('a value for which a quorum voted in one ballot is chosen [decision-has-quorum]', () => {

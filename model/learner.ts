@@ -4,12 +4,12 @@
  */
 import type { History } from './history.js';
 import { votedFor } from './history.js';
-import type { AcceptorSet, Known, Quorums } from './quorum.js';
+import type { AcceptorSet, ObservedVotes, Quorums } from './quorum.js';
 import { includesQuorum, quorumsIn } from './quorum.js';
 import type { Value, Vote } from './words.js';
 
 /** All proposals and acceptor replies sent so far, with the quorums needed to interpret them. */
-export interface Said {
+export interface MessageHistory {
   readonly accepts: readonly Vote[];
   readonly histories: readonly History[];
   readonly quorums: Quorums;
@@ -27,7 +27,7 @@ export interface Tally {
 }
 
 /** Returns each distinct vote with the set of acceptors that cast it. */
-export function tally({ histories }: Pick<Known, 'histories'>): Tally[] {
+export function tally({ histories }: Pick<ObservedVotes, 'histories'>): Tally[] {
   const tallies = new Map<number, { readonly vote: Vote; voters: AcceptorSet }>();
   histories.forEach(({ votes }, acceptor) => {
     for (const vote of votes) {
@@ -41,18 +41,18 @@ export function tally({ histories }: Pick<Known, 'histories'>): Tally[] {
 }
 
 /** Returns the distinct votes cast by any acceptor. */
-export const votesCast = (messages: Pick<Said, 'histories'>): Vote[] =>
+export const votesCast = (messages: Pick<MessageHistory, 'histories'>): Vote[] =>
   tally(messages).map(({ vote }) => vote);
 
 /** The acceptors that cast this vote. */
 export const votersOf = (
-  { histories }: Pick<Said, 'histories'>,
+  { histories }: Pick<MessageHistory, 'histories'>,
   { ballot, value }: Vote,
 ): number[] =>
   histories.flatMap((history, acceptor) => (votedFor(history, ballot, value) ? [acceptor] : []));
 
 /** ChosenAt(b, v) of Voting.tla: returns the votes cast by a phase 2 quorum. */
-export const chosenVotes = (messages: Said): Vote[] =>
+export const chosenVotes = (messages: MessageHistory): Vote[] =>
   tally(messages)
     .filter(({ vote, voters }) =>
       includesQuorum(
@@ -66,14 +66,14 @@ export const chosenVotes = (messages: Said): Vote[] =>
     .map(({ vote }) => vote);
 
 /** chosen of Voting.tla: the values chosen in some ballot, each once, ascending. */
-export const chosenValues = (messages: Said): Value[] =>
+export const chosenValues = (messages: MessageHistory): Value[] =>
   distinct(chosenVotes(messages).map((vote) => vote.value));
 
 /**
  * Returns the values that some learner may consider decided. A correct learner returns the chosen
  * values.
  */
-export type Learner = (messages: Said) => readonly Value[];
+export type Learner = (messages: MessageHistory) => readonly Value[];
 
 export const referenceLearner: Learner = (messages) => chosenValues(messages);
 

@@ -11,7 +11,7 @@ export interface Protocol<S, A> {
   readonly initial: S;
   /** Returns all transitions enabled in `state`. It must not modify `state`. */
   readonly next: (state: S) => readonly ProtocolStep<S, A>[];
-  readonly properties: readonly Claim<S, A>[];
+  readonly properties: readonly ProtocolProperty<S, A>[];
   /**
    * Symmetry generators. Each swaps two interchangeable names, such as two acceptors. States that
    * differ only by such swaps are explored once. Default: none.
@@ -28,7 +28,7 @@ export interface ProtocolStep<S, A> {
  * A property of every state, of every step, or of at least one reachable state. The last kind
  * catches protocols that are safe only because they do nothing.
  */
-export type Claim<S, A> =
+export type ProtocolProperty<S, A> =
   | {
       readonly name: string;
       readonly kind: 'state' | 'possibility';

@@ -26,11 +26,11 @@ export interface Quorums {
    * With reconfiguration, returns the quorums for the slot of `value` (see reconfiguration.ts).
    * Absent if all slots use the same quorums.
    */
-  readonly inForce?: (observed: Known, value: Value) => Quorums;
+  readonly inForce?: (observed: ObservedVotes, value: Value) => Quorums;
 }
 
 /** The proposals and votes that a node has observed in a replicated log. */
-export interface Known {
+export interface ObservedVotes {
   readonly accepts: readonly Vote[];
   readonly histories: readonly { readonly votes: readonly Vote[] }[];
 }

@@ -11,10 +11,10 @@ import type { Configuration } from './configuration.js';
 import { configurationOf } from './configuration.js';
 import type { Conjunct } from './guard.js';
 import type { Leader, ProposalContext } from './leader.js';
-import { hearsOwnBallot, referenceLeader } from './leader.js';
+import { promisesForBallot, referenceLeader } from './leader.js';
 import { tally } from './learner.js';
 import { log } from './log.js';
-import type { AcceptorSet, Known, Quorums } from './quorum.js';
+import type { AcceptorSet, ObservedVotes, Quorums } from './quorum.js';
 import { includesQuorum, membersOf, setsOfSize, sizeOf } from './quorum.js';
 import { promisesIn, slotOf, slotsOf, valuesInSlot } from './slots.js';
 import type { Synod } from './synod.js';
@@ -31,7 +31,7 @@ export interface Members {
  * Returns the initial configuration plus those chosen early enough to govern `slot`, or null while
  * one of those earlier slots is undecided.
  */
-export type DecidedBy = (slot: number) => readonly Configuration[] | null;
+export type DecidedConfigurations = (slot: number) => readonly Configuration[] | null;
 
 export interface ReconfigurationParts {
   /** Lamport's alpha: the number of slots that may be undecided at once. */
@@ -42,7 +42,7 @@ export interface ReconfigurationParts {
    */
   readonly inForce: (
     slot: number,
-    decidedBy: DecidedBy,
+    decidedBy: DecidedConfigurations,
     layout: readonly Configuration[],
   ) => readonly Configuration[];
   /**
@@ -105,7 +105,7 @@ function quorumsBySlot(
    * Collects the configurations decided up to `lastSlot`, evaluating each slot with the quorums set
    * by earlier slots.
    */
-  const decidedBy = (observed: Known, lastSlot: number): readonly Configuration[] | null => {
+  const decidedBy = (observed: ObservedVotes, lastSlot: number): readonly Configuration[] | null => {
     const decided = [initialConfiguration];
     const votes = lastSlot < 0 ? [] : tally(observed);
     for (let slot = 0; slot <= lastSlot; slot++) {
@@ -148,12 +148,12 @@ const formatAcceptors = (set: AcceptorSet): string =>
  * promises of ballot 0, which count towards no quorum.
  */
 const receivedMessages: Leader['hears'] = (history, ballot) => [
-  ...hearsOwnBallot(history, ballot),
+  ...promisesForBallot(history, ballot),
   ...history.votes.map((vote): PromiseMessage => ({ kind: 'promise', ballot: NO_BALLOT, vote })),
 ];
 
 /** Returns the quorums of a slot according to the votes that the leader has received. */
-export function quorumsKnown(
+export function quorumsKnownToLeader(
   { ballot, quorums, log: layout }: ProposalContext,
   slot: number,
 ): Quorums {
@@ -180,7 +180,7 @@ function slotContext(context: ProposalContext): ProposalContext {
       slot,
     ),
   );
-  return { ballot, value, opened, proposed, heard: promises, quorums: quorumsKnown(context, slot) };
+  return { ballot, value, opened, proposed, heard: promises, quorums: quorumsKnownToLeader(context, slot) };
 }
 
 const evaluatedInSlot = (conjunct: Conjunct<ProposalContext>): Conjunct<ProposalContext> => ({
@@ -210,14 +210,14 @@ export const reconfiguringLeader: Leader = {
  * Returns the one configuration that governs `slot`, or none while an earlier slot that could
  * change it is undecided.
  */
-export function inForceIn(slot: number, decidedBy: DecidedBy): readonly Configuration[] {
+export function configurationsInForce(slot: number, decidedBy: DecidedConfigurations): readonly Configuration[] {
   const activeConfigurations = configurationOf(slot, decidedBy(slot) ?? []);
   return activeConfigurations === undefined ? [] : [activeConfigurations];
 }
 
 export const referenceReconfiguration: ReconfigurationParts = {
   window: 1,
-  inForce: inForceIn,
+  inForce: configurationsInForce,
   decision: (chosen) => chosen,
   choosing: majoritiesOf,
   leader: reconfiguringLeader,
@@ -227,7 +227,7 @@ export const referenceReconfiguration: ReconfigurationParts = {
  * Uses the first half of the acceptors as the old members and the last half as the new: {a1} and
  * {a2}, or {a1, a2, a3} and {a3, a4, a5}.
  */
-export function halves(acceptors: number): Members {
+export function splitMembership(acceptors: number): Members {
   const size = Math.ceil(acceptors / 2);
   const initialConfiguration = 2 ** size - 1;
   return { old: initialConfiguration, new: initialConfiguration << (acceptors - size) };
@@ -242,7 +242,7 @@ export function reconfiguration(
   slots: number,
   values: number,
   parts: Partial<ReconfigurationParts> = {},
-  members = halves(acceptors),
+  members = splitMembership(acceptors),
 ): Synod {
   const layout = { ...referenceReconfiguration, ...parts };
   return log(acceptors, ballots, slots, values, {

@@ -26,7 +26,7 @@ import { NO_BALLOT, PLAIN_NAMES } from './words.js';
  * P2c for registers: the new value derives from the highest reported vote, or from the initial
  * value if no vote is reported.
  */
-export const madeFromHighest: Adopts = (promises, origin) =>
+export const derivesFromHighest: Adopts = (promises, origin) =>
   origin === Math.max(NO_BALLOT, ...reportedVotes(promises).map(({ ballot }) => ballot));
 
 /** Creates a register leader that derives its value from an origin allowed by `adopts`. */
@@ -45,7 +45,7 @@ export function registerLeaderWith(adopts: Adopts): Leader {
   };
 }
 
-export const registerLeader: Leader = registerLeaderWith(madeFromHighest);
+export const registerLeader: Leader = registerLeaderWith(derivesFromHighest);
 
 /**
  * The correct register learner. It returns ballots instead of values: those whose value is chosen
@@ -67,7 +67,7 @@ export const register = (acceptors: number, ballots: number, parts: Partial<Syno
   });
 
 /** Returns the ballots whose changes are contained in the value of `ballot`, newest first. */
-export function lineOf(accepts: readonly Vote[], ballot: Ballot): Ballot[] {
+export function lineageOf(accepts: readonly Vote[], ballot: Ballot): Ballot[] {
   const lineage: Ballot[] = [];
   for (
     let ancestor = ballot;

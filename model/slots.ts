@@ -6,7 +6,7 @@
 import type { History } from './history.js';
 import type { ProposalContext } from './leader.js';
 import type { Names, PromiseMessage, Reply, Slots, Value, Vote } from './words.js';
-import { byRelease } from './words.js';
+import { compareReplies } from './words.js';
 
 export const valuesInSlot = ({ values, slots = 1 }: Slots): number => values / slots;
 /** Returns the 0-based slot of a value. */
@@ -74,7 +74,7 @@ export function repliesIn(layout: Slots, replies: readonly Reply[], slot: number
     if (reply.kind === 'accepted' && slotOf(layout, reply.value) === slot)
       slotReplies.push({ ...reply, value: reply.value % valuesInSlot(layout) });
   }
-  return slotReplies.sort(byRelease);
+  return slotReplies.sort(compareReplies);
 }
 
 /** Returns display names for slot-relative values. */

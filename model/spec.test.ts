@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { CONSENSUS_INVARIANTS } from './refinement/consensus.js';
 import { allows } from './guard.js';
-import { EMPTY_HISTORY, say } from './history.js';
+import { EMPTY_HISTORY, addReply } from './history.js';
 import { PROPERTIES } from './properties/invariants.js';
 import { referenceLeader } from './leader.js';
 import type { Mutant } from './mutants/mutant.js';
@@ -270,7 +270,7 @@ function firstViolatingInput(mutant: Mutant, inputs: readonly Action[]): number 
         !allows(promiseKept, { history, vote: { ballot: reply.ballot, value: reply.value } })
       )
         return index + 1;
-      history = say(history, reply);
+      history = addReply(history, reply);
     }
     ({ state, history } = afterStep(referenceLeader, history, step));
   }

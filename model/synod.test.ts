@@ -7,7 +7,7 @@ import {
   blockers,
   initialCluster,
   isEnabled,
-  saidIn,
+  messageHistoryOf,
   successors,
   synod,
   take,
@@ -56,7 +56,7 @@ describe('the Synod protocol (A=3 B=2 V=2)', () => {
       vote(0, 1, 0),
       vote(1, 1, 0),
     ]);
-    expect(chosenValues(saidIn(protocol, end))).toEqual([0]);
+    expect(chosenValues(messageHistoryOf(protocol, end))).toEqual([0]);
   });
 
   it('never removes a sent message', () => {

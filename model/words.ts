@@ -105,5 +105,5 @@ const rankWithinBallot = (reply: Reply): number =>
  * Orders replies that were sent in the same step: by ballot, with a promise before the vote of its
  * ballot unless it reports that vote. If any order satisfies the rules, this one does.
  */
-export const byRelease = (a: Reply, b: Reply): number =>
+export const compareReplies = (a: Reply, b: Reply): number =>
   a.ballot - b.ballot || rankWithinBallot(a) - rankWithinBallot(b);

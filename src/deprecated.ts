@@ -88,16 +88,16 @@ import type * as wire from './trace/wire/wire.js';
   model.downIsSilent;
 /** @deprecated Import it from 'paxcheck/model'. */ export const flexible: typeof model.flexible =
   model.flexible;
-/** @deprecated Import it from 'paxcheck/model'. */ export const gravityOf: typeof model.gravityOf =
-  model.gravityOf;
+/** @deprecated Import it from 'paxcheck/model'. */ export const gravityOf: typeof model.severityRankOf =
+  model.severityRankOf;
 /** @deprecated Import it from 'paxcheck/model'. */ export const grid: typeof model.grid =
   model.grid;
 /** @deprecated Import it from 'paxcheck/model'. */ export const guardedVoting: typeof model.guardedVoting =
   model.guardedVoting;
 /** @deprecated Import it from 'paxcheck/model'. */ export const hasVote: typeof model.hasVote =
   model.hasVote;
-/** @deprecated Import it from 'paxcheck/model'. */ export const hearsOwnBallot: typeof model.hearsOwnBallot =
-  model.hearsOwnBallot;
+/** @deprecated Import it from 'paxcheck/model'. */ export const hearsOwnBallot: typeof model.promisesForBallot =
+  model.promisesForBallot;
 /** @deprecated Import it from 'paxcheck/model'. */ export const hiddenVoteWasPossible: typeof model.hiddenVoteWasPossible =
   model.hiddenVoteWasPossible;
 /** @deprecated Import it from 'paxcheck/model'. */ export const highestPromise: typeof model.highestPromise =
@@ -106,8 +106,8 @@ import type * as wire from './trace/wire/wire.js';
   model.highestVote;
 /** @deprecated Import it from 'paxcheck/model'. */ export const highestVoteBelow: typeof model.highestVoteBelow =
   model.highestVoteBelow;
-/** @deprecated Import it from 'paxcheck/model'. */ export const inOrder: typeof model.inOrder =
-  model.inOrder;
+/** @deprecated Import it from 'paxcheck/model'. */ export const inOrder: typeof model.sortHistory =
+  model.sortHistory;
 /** @deprecated Import it from 'paxcheck/model'. */ export const includesQuorum: typeof model.includesQuorum =
   model.includesQuorum;
 /** @deprecated Import it from 'paxcheck/model'. */ export const initialCluster: typeof model.initialCluster =
@@ -118,8 +118,8 @@ import type * as wire from './trace/wire/wire.js';
   model.initialVoting;
 /** @deprecated Import it from 'paxcheck/model'. */ export const isEnabled: typeof model.isEnabled =
   model.isEnabled;
-/** @deprecated Import it from 'paxcheck/model'. */ export const isOfSafety: typeof model.isOfSafety =
-  model.isOfSafety;
+/** @deprecated Import it from 'paxcheck/model'. */ export const isOfSafety: typeof model.isSafetySeverity =
+  model.isSafetySeverity;
 /** @deprecated Import it from 'paxcheck/model'. */ export const isOwnBallot: typeof model.isOwnBallot =
   model.isOwnBallot;
 /** @deprecated Import it from 'paxcheck/model'. */ export const isSafeAt: typeof model.isSafeAt =
@@ -188,13 +188,13 @@ import type * as wire from './trace/wire/wire.js';
   model.ruleNamed;
 /** @deprecated Import it from 'paxcheck/model'. */ export const safeAt: typeof model.safeAt =
   model.safeAt;
-/** @deprecated Import it from 'paxcheck/model'. */ export const saidIn: typeof model.saidIn =
-  model.saidIn;
+/** @deprecated Import it from 'paxcheck/model'. */ export const saidIn: typeof model.messageHistoryOf =
+  model.messageHistoryOf;
 /** @deprecated Import it from 'paxcheck/model'. */ export const sameVote: typeof model.sameVote =
   model.sameVote;
-/** @deprecated Import it from 'paxcheck/model'. */ export const say: typeof model.say = model.say;
-/** @deprecated Import it from 'paxcheck/model'. */ export const sayGrowing: typeof model.sayGrowing =
-  model.sayGrowing;
+/** @deprecated Import it from 'paxcheck/model'. */ export const say: typeof model.addReply = model.addReply;
+/** @deprecated Import it from 'paxcheck/model'. */ export const sayGrowing: typeof model.addReplyWith =
+  model.addReplyWith;
 /** @deprecated Import it from 'paxcheck/model'. */ export const setOf: typeof model.setOf =
   model.setOf;
 /** @deprecated Import it from 'paxcheck/model'. */ export const setsOfSize: typeof model.setsOfSize =
@@ -239,8 +239,8 @@ import type * as wire from './trace/wire/wire.js';
   model.votingStep;
 /** @deprecated Import it from 'paxcheck/model'. */ export const votingSuccessors: typeof model.votingSuccessors =
   model.votingSuccessors;
-/** @deprecated Import it from 'paxcheck/model'. */ export const waysToAdopt: typeof model.waysToAdopt =
-  model.waysToAdopt;
+/** @deprecated Import it from 'paxcheck/model'. */ export const waysToAdopt: typeof model.adoptionCases =
+  model.adoptionCases;
 /** @deprecated Import it from 'paxcheck/model'. */ export const without: typeof model.without =
   model.without;
 /** @deprecated Import it from 'paxcheck/model'. */ export type AcceptContext<S> =
@@ -258,15 +258,15 @@ import type * as wire from './trace/wire/wire.js';
 /** @deprecated Import it from 'paxcheck/model'. */ export type Action = model.Action;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Adopts = model.Adopts;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Ballot = model.Ballot;
-/** @deprecated Import it from 'paxcheck/model'. */ export type Blocked = model.Blocked;
+/** @deprecated Import it from 'paxcheck/model'. */ export type Blocked = model.FailedConjunct;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Cluster = model.Cluster;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Conjunct<C> = model.Conjunct<C>;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Consensus = model.Consensus;
 /** @deprecated Import it from 'paxcheck/model'. */ export type ConsensusAction =
   model.ConsensusAction;
-/** @deprecated Import it from 'paxcheck/model'. */ export type Described = model.Described;
-/** @deprecated Import it from 'paxcheck/model'. */ export type Gravity = model.Gravity;
-/** @deprecated Import it from 'paxcheck/model'. */ export type Grow = model.Grow;
+/** @deprecated Import it from 'paxcheck/model'. */ export type Described = model.PropertyDescription;
+/** @deprecated Import it from 'paxcheck/model'. */ export type Gravity = model.SeverityRank;
+/** @deprecated Import it from 'paxcheck/model'. */ export type Grow = model.Appender;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Guard<C> = model.Guard<C>;
 /** @deprecated Import it from 'paxcheck/model'. */ export type HiddenVoteContext =
   model.HiddenVoteContext;
@@ -274,7 +274,7 @@ import type * as wire from './trace/wire/wire.js';
 /** @deprecated Import it from 'paxcheck/model'. */ export type IsQuorum = model.IsQuorum;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Leader = model.Leader;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Learner = model.Learner;
-/** @deprecated Import it from 'paxcheck/model'. */ export type Mapped<A> = model.Mapped<A>;
+/** @deprecated Import it from 'paxcheck/model'. */ export type Mapped<A> = model.MappedStep<A>;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Mutant = model.Mutant;
 /** @deprecated Import it from 'paxcheck/model'. */ export type NackMessage = model.NackMessage;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Names = model.Names;
@@ -294,7 +294,7 @@ import type * as wire from './trace/wire/wire.js';
 /** @deprecated Import it from 'paxcheck/model'. */ export type RestartContext =
   model.RestartContext;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Rule = model.Rule;
-/** @deprecated Import it from 'paxcheck/model'. */ export type Said = model.Said;
+/** @deprecated Import it from 'paxcheck/model'. */ export type Said = model.MessageHistory;
 /** @deprecated Import it from 'paxcheck/model'. */ export type Severity = model.Severity;
 /** @deprecated Import it from 'paxcheck/model'. */ export type StateInvariant =
   model.StateInvariant;

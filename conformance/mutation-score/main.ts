@@ -2,7 +2,7 @@
  * `npm run mutation-score [-- suites or ids]`: prints the mutation score of the test suites. Exits
  * with 1 if any implementation gets an unexpected verdict.
  */
-import { SUITES, describeScores, describeSummary, entries, scoreOf } from './mutation-score.js';
+import { SUITES, describeScores, describeSummary, acceptorEntries as entries, scoreOf } from './mutation-score.js';
 import type { Score } from './mutation-score.js';
 import { clusterEntries, roleEntries } from './roles.js';
 import type { SuiteEntry } from './roles.js';

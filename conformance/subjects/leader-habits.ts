@@ -4,7 +4,7 @@
  */
 import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
 import type { Announced, LocalLeader, NodeModule } from '../../src/drive/module/module.js';
-import type { Remembering } from './remembering.js';
+import type { NamedNodeModule } from './remembering.js';
 
 interface Vote {
   readonly ballot: number;
@@ -15,7 +15,7 @@ type Message = Exclude<Announced, undefined | { readonly skip: unknown } | reado
 
 /** The state that survives a restart. */
 interface Disk {
-  readonly highest: number;
+  readonly highestBallot: number;
   /** The last proposal sent to the acceptors. */
   readonly proposal?: Vote;
   readonly votes?: readonly Vote[];
@@ -25,9 +25,9 @@ class BaseLeader implements LocalLeader {
   protected readonly majority: number;
   protected readonly promises = new Map<string, readonly Vote[]>();
   private readonly voters = new Set<string>();
-  protected wanted: unknown;
+  protected clientValue: unknown;
   protected ballot = 0;
-  protected highest: number;
+  protected highestBallot: number;
   protected proposal: Vote | undefined;
 
   constructor(
@@ -35,67 +35,67 @@ class BaseLeader implements LocalLeader {
     protected readonly disks: Map<string, Disk>,
   ) {
     this.majority = Math.floor(init.nodes.length / 2) + 1;
-    this.highest = this.disk.highest;
+    this.highestBallot = this.disk.highestBallot;
   }
 
   protected get disk(): Disk {
-    return this.disks.get(this.init.dir) ?? { highest: 0 };
+    return this.disks.get(this.init.dir) ?? { highestBallot: 0 };
   }
 
   protected write(disk: Partial<Disk>): void {
     this.disks.set(this.init.dir, { ...this.disk, ...disk });
   }
 
-  protected isMine(ballot: number): boolean {
+  protected ownsBallot(ballot: number): boolean {
     const leaders = this.init.leaders!;
     return leaders[(ballot - 1) % leaders.length] === this.init.node;
   }
 
-  protected open(): Message[] {
-    if (this.wanted === undefined) return [];
-    do this.highest++;
-    while (!this.isMine(this.highest));
-    this.ballot = this.highest;
+  protected startBallot(): Message[] {
+    if (this.clientValue === undefined) return [];
+    do this.highestBallot++;
+    while (!this.ownsBallot(this.highestBallot));
+    this.ballot = this.highestBallot;
     this.proposal = undefined;
     for (const answers of [this.promises, this.voters]) answers.clear();
-    this.write({ highest: this.ballot });
+    this.write({ highestBallot: this.ballot });
     return [{ kind: 'prepare', ballot: this.ballot }];
   }
 
   propose(value: unknown): Message[] {
-    if (this.wanted !== undefined) return [];
-    this.wanted = value;
-    return this.open();
+    if (this.clientValue !== undefined) return [];
+    this.clientValue = value;
+    return this.startBallot();
   }
 
   fire(): Message[] {
-    return this.open();
+    return this.startBallot();
   }
 
-  protected choose(votes: readonly Vote[]): unknown {
+  protected chooseValue(votes: readonly Vote[]): unknown {
     return votes.reduce<Vote>((best, vote) => (vote.ballot > best.ballot ? vote : best), {
       ballot: 0,
-      value: this.wanted,
+      value: this.clientValue,
     }).value;
   }
 
-  protected send(): Message[] {
+  protected sendProposal(): Message[] {
     const { ballot } = this;
     const votes = [...this.promises.values()].flat();
-    this.proposal = { ballot, value: this.choose(votes) };
+    this.proposal = { ballot, value: this.chooseValue(votes) };
     this.write({ proposal: this.proposal, votes });
     return [{ kind: 'accept', ...this.proposal }];
   }
 
   /** Returns true if this many promises let the leader proceed without waiting for its timer. */
-  protected isEnough(promises: number): boolean {
+  protected hasEnoughPromises(promises: number): boolean {
     return promises >= this.majority;
   }
 
   deliver(message: DriveReply, from: string): Message[] {
     if (message.kind === 'nack')
-      this.highest = Math.max(this.highest, Number(message.promised ?? 0));
-    if (message.kind === 'nack' || message.ballot !== this.ballot || this.wanted === undefined)
+      this.highestBallot = Math.max(this.highestBallot, Number(message.promised ?? 0));
+    if (message.kind === 'nack' || message.ballot !== this.ballot || this.clientValue === undefined)
       return [];
     if (message.kind === 'accepted')
       return !this.voters.has(from) && this.voters.add(from).size === this.majority
@@ -103,7 +103,7 @@ class BaseLeader implements LocalLeader {
         : [];
     if (this.proposal !== undefined) return [];
     this.promises.set(from, message.votes as unknown as readonly Vote[]);
-    return this.isEnough(this.promises.size) ? this.send() : [];
+    return this.hasEnoughPromises(this.promises.size) ? this.sendProposal() : [];
   }
 }
 
@@ -112,13 +112,13 @@ class BaseLeader implements LocalLeader {
  * because a tie goes to the higher ballot.
  */
 class PluralityLeader extends BaseLeader {
-  protected override choose(votes: readonly Vote[]): unknown {
+  protected override chooseValue(votes: readonly Vote[]): unknown {
     const countReports = (value: unknown): number =>
       votes.filter((vote) => vote.value === value).length;
     return (
       [...votes].sort(
         (a, b) => countReports(b.value) - countReports(a.value) || b.ballot - a.ballot,
-      )[0]?.value ?? this.wanted
+      )[0]?.value ?? this.clientValue
     );
   }
 }
@@ -135,56 +135,56 @@ class WriteOnceLeader extends BaseLeader {
 class BallotResumingLeader extends BaseLeader {
   override propose(value: unknown): Message[] {
     const { proposal, votes = [] } = this.disk;
-    if (proposal === undefined || this.wanted !== undefined) return super.propose(value);
-    this.wanted = value;
+    if (proposal === undefined || this.clientValue !== undefined) return super.propose(value);
+    this.clientValue = value;
     this.ballot = proposal.ballot;
     this.promises.set('disk', votes);
-    return this.send();
+    return this.sendProposal();
   }
 }
 
 class LatestRequestLeader extends BaseLeader {
   override propose(value: unknown): Message[] {
-    const isFirst = this.wanted === undefined;
-    this.wanted = value;
-    return isFirst ? this.open() : [];
+    const isFirst = this.clientValue === undefined;
+    this.clientValue = value;
+    return isFirst ? this.startBallot() : [];
   }
 }
 
 class OwnVotesIgnoringLeader extends LatestRequestLeader {
-  protected override choose(votes: readonly Vote[]): unknown {
-    return super.choose(votes.filter(({ ballot }) => !this.isMine(ballot)));
+  protected override chooseValue(votes: readonly Vote[]): unknown {
+    return super.chooseValue(votes.filter(({ ballot }) => !this.ownsBallot(ballot)));
   }
 }
 
 class ResendAfterRestartLeader extends BaseLeader {
-  private unsent = this.disk.proposal;
+  private storedProposal = this.disk.proposal;
 
-  protected override open(): Message[] {
-    const { unsent } = this;
-    this.unsent = undefined;
-    if (unsent === undefined) return super.open();
-    this.proposal = unsent;
-    this.ballot = unsent.ballot;
-    return [{ kind: 'accept', ...unsent }];
+  protected override startBallot(): Message[] {
+    const { storedProposal } = this;
+    this.storedProposal = undefined;
+    if (storedProposal === undefined) return super.startBallot();
+    this.proposal = storedProposal;
+    this.ballot = storedProposal.ballot;
+    return [{ kind: 'accept', ...storedProposal }];
   }
 }
 
 class WaitForAllLeader extends BaseLeader {
-  protected override isEnough(promises: number): boolean {
+  protected override hasEnoughPromises(promises: number): boolean {
     return promises === this.init.nodes.length;
   }
 
   override fire(): Message[] {
     return this.proposal === undefined && this.promises.size >= this.majority
-      ? this.send()
-      : this.open();
+      ? this.sendProposal()
+      : this.startBallot();
   }
 }
 
 class RetrySameBallotLeader extends BaseLeader {
   override fire(): Message[] {
-    if (this.highest !== this.ballot || this.ballot === 0) return this.open();
+    if (this.highestBallot !== this.ballot || this.ballot === 0) return this.startBallot();
     return [
       this.proposal === undefined
         ? { kind: 'prepare', ballot: this.ballot }
@@ -198,19 +198,19 @@ class RetrySameBallotLeader extends BaseLeader {
  * proposal.
  */
 class LateReportLeader extends BaseLeader {
-  private heard: Vote = { ballot: 0, value: undefined };
+  private highestReport: Vote = { ballot: 0, value: undefined };
 
   override deliver(message: DriveReply, from: string): Message[] {
     if (message.kind === 'promise')
-      this.heard = (message.votes as unknown as readonly Vote[]).reduce(
+      this.highestReport = (message.votes as unknown as readonly Vote[]).reduce(
         (best, vote) => (vote.ballot > best.ballot ? vote : best),
-        this.heard,
+        this.highestReport,
       );
     return super
       .deliver(message, from)
       .map((announcement) =>
-        announcement.kind === 'chosen' && this.heard.ballot > 0
-          ? { ...announcement, value: this.heard.value }
+        announcement.kind === 'chosen' && this.highestReport.ballot > 0
+          ? { ...announcement, value: this.highestReport.value }
           : announcement,
       );
   }
@@ -222,8 +222,8 @@ class HalfQuorumLeader extends BaseLeader {
 
 const truncatingLeader = (truncate: (ballot: number) => number): typeof BaseLeader =>
   class extends BaseLeader {
-    protected override choose = (votes: readonly Vote[]): unknown =>
-      super.choose(votes.map((vote) => ({ ...vote, ballot: truncate(vote.ballot) })));
+    protected override chooseValue = (votes: readonly Vote[]): unknown =>
+      super.chooseValue(votes.map((vote) => ({ ...vote, ballot: truncate(vote.ballot) })));
   };
 
 /** Compares ballots as strings. It ignores nacks, so its own ballots rise slowly. */
@@ -232,18 +232,18 @@ class StringCompareLeader extends BaseLeader {
     return message.kind === 'nack' ? [] : super.deliver(message, from);
   }
 
-  protected override choose(votes: readonly Vote[]): unknown {
+  protected override chooseValue(votes: readonly Vote[]): unknown {
     return votes.length === 0
-      ? this.wanted
+      ? this.clientValue
       : votes.reduce((best, vote) => (String(vote.ballot) > String(best.ballot) ? vote : best))
           .value;
   }
 }
 
 class EmptyValueLeader extends BaseLeader {
-  protected override choose(votes: readonly Vote[]): unknown {
-    const value = super.choose(votes);
-    return value === '' ? this.wanted : value;
+  protected override chooseValue(votes: readonly Vote[]): unknown {
+    const value = super.chooseValue(votes);
+    return value === '' ? this.clientValue : value;
   }
 }
 
@@ -252,27 +252,27 @@ class EmptyValueLeader extends BaseLeader {
  * own slot.
  */
 class VoteDiscardingLeader extends BaseLeader {
-  private past = 0;
+  private lastChosenBallot = 0;
 
   override propose(value: unknown): Message[] {
-    if (this.past > 0) this.wanted = undefined;
+    if (this.lastChosenBallot > 0) this.clientValue = undefined;
     return super.propose(value);
   }
 
-  protected override choose(votes: readonly Vote[]): unknown {
-    return super.choose(votes.filter(({ ballot }) => ballot > this.past));
+  protected override chooseValue(votes: readonly Vote[]): unknown {
+    return super.chooseValue(votes.filter(({ ballot }) => ballot > this.lastChosenBallot));
   }
 
   override deliver(message: DriveReply, from: string): Message[] {
     const out = super.deliver(message, from);
-    if (out.some(({ kind }) => kind === 'chosen')) this.past = this.ballot;
+    if (out.some(({ kind }) => kind === 'chosen')) this.lastChosenBallot = this.ballot;
     return out;
   }
 }
 
 class BallotReusingLeader extends BaseLeader {
   override fire(): Message[] {
-    if (this.highest !== this.ballot || this.ballot === 0) return this.open();
+    if (this.highestBallot !== this.ballot || this.ballot === 0) return this.startBallot();
     this.promises.clear();
     this.proposal = undefined;
     return [{ kind: 'prepare', ballot: this.ballot }];
@@ -281,11 +281,11 @@ class BallotReusingLeader extends BaseLeader {
 
 /** Sorts its stored ballots as strings and continues above the last one. */
 class StringSortedDiskLeader extends BaseLeader {
-  protected override write({ highest, ...disk }: Partial<Disk>): void {
+  protected override write({ highestBallot, ...disk }: Partial<Disk>): void {
     super.write({
       ...disk,
-      ...(highest !== undefined && {
-        highest: [this.disk.highest, highest]
+      ...(highestBallot !== undefined && {
+        highestBallot: [this.disk.highestBallot, highestBallot]
           .sort((a, b) => (String(a) < String(b) ? -1 : 1))
           .at(-1)!,
       }),
@@ -295,28 +295,28 @@ class StringSortedDiskLeader extends BaseLeader {
 
 /** Counts a promise only when it arrives a second time, and therefore sends each prepare twice. */
 class DoublePromiseLeader extends BaseLeader {
-  private readonly once = new Set<string>();
+  private readonly seenPromises = new Set<string>();
 
-  protected override open(): Message[] {
-    return super.open().flatMap((message) => [message, message]);
+  protected override startBallot(): Message[] {
+    return super.startBallot().flatMap((message) => [message, message]);
   }
 
   override deliver(message: DriveReply, from: string): Message[] {
     const text = JSON.stringify([message.ballot, from]);
-    if (message.kind !== 'promise' || this.once.has(text)) return super.deliver(message, from);
-    this.once.add(text);
+    if (message.kind !== 'promise' || this.seenPromises.has(text)) return super.deliver(message, from);
+    this.seenPromises.add(text);
     return [];
   }
 }
 
 class ClockBallotLeader extends BaseLeader {
-  protected override open(): Message[] {
-    this.highest = Math.max(this.highest, Date.UTC(2026, 0));
-    return super.open();
+  protected override startBallot(): Message[] {
+    this.highestBallot = Math.max(this.highestBallot, Date.UTC(2026, 0));
+    return super.startBallot();
   }
 }
 
-const leaderVariant = (id: string, title: string, Leader: typeof BaseLeader): Remembering => ({
+const leaderVariant = (id: string, title: string, Leader: typeof BaseLeader): NamedNodeModule => ({
   id,
   title,
   module: () => {
@@ -331,7 +331,7 @@ const leaderVariant = (id: string, title: string, Leader: typeof BaseLeader): Re
 });
 
 /** Leader variants that are all unsafe. */
-export const CARELESS_LEADERS: readonly Remembering[] = [
+export const UNSAFE_LEADER_VARIANTS: readonly NamedNodeModule[] = [
   leaderVariant('outvoted', 'takes the value that most acceptors report', PluralityLeader),
   leaderVariant(
     'writes-once',
@@ -374,8 +374,8 @@ export const CARELESS_LEADERS: readonly Remembering[] = [
     'doubting-first',
     'believes a promise when it comes the second time, and takes the first value that is reported',
     class extends DoublePromiseLeader {
-      protected override choose = ([
-        first = { ballot: 0, value: this.wanted },
+      protected override chooseValue = ([
+        first = { ballot: 0, value: this.clientValue },
       ]: readonly Vote[]): unknown => first.value;
     },
   ),
@@ -393,7 +393,7 @@ export const CARELESS_LEADERS: readonly Remembering[] = [
 ];
 
 /** Leader variants that are unusual but correct. */
-export const ODD_LEADERS: readonly Remembering[] = [
+export const CORRECT_LEADER_VARIANTS: readonly NamedNodeModule[] = [
   leaderVariant(
     'repeats',
     'after a restart it sends its last proposal again',

@@ -1,7 +1,7 @@
 /** Hand-written learner variants. They differ in which votes they keep and how they count them. */
 import type { DriveReply } from '../../src/trace/wire/wire.js';
 import type { NodeModule } from '../../src/drive/module/module.js';
-import type { Remembering } from './remembering.js';
+import type { NamedNodeModule } from './remembering.js';
 
 interface Vote {
   readonly from: string;
@@ -22,7 +22,7 @@ const votesInSameBallot = (votes: readonly Vote[], { ballot }: Vote): readonly V
 
 interface RetentionPolicy {
   /** Returns true if an old vote is retained when a new one arrives. */
-  readonly keep?: (oldVote: Vote, newest: Vote) => boolean;
+  readonly shouldKeep?: (oldVote: Vote, newest: Vote) => boolean;
   /**
    * Returns a stored vote as it is recovered after a restart. If this is absent, the learner has no
    * disk.
@@ -34,8 +34,8 @@ const learnerVariant = (
   id: string,
   title: string,
   isDecided: DecisionRule,
-  { keep = () => true, restore }: RetentionPolicy = {},
-): Remembering => ({
+  { shouldKeep = () => true, restore }: RetentionPolicy = {},
+): NamedNodeModule => ({
   id,
   title,
   module: (disks = new Map<string, readonly Vote[]>()): NodeModule => ({
@@ -49,7 +49,7 @@ const learnerVariant = (
         deliver(message: DriveReply, from) {
           if (message.kind !== 'accepted' || hasDecided) return [];
           const newest = { from, ballot: Number(message.ballot), value: message.value };
-          votes = [...votes.filter((oldVote) => keep(oldVote, newest)), newest];
+          votes = [...votes.filter((oldVote) => shouldKeep(oldVote, newest)), newest];
           if (restore !== undefined) disks.set(dir, votes);
           hasDecided = isDecided(votes, newest, nodes.length);
           return hasDecided ? [{ kind: 'decided', value: newest.value }] : [];
@@ -69,13 +69,13 @@ const duplicatedVotes = (votes: readonly Vote[]): readonly Vote[] =>
   );
 
 /** Learner variants that are all unsafe. */
-export const CARELESS_LEARNERS: readonly Remembering[] = [
+export const UNSAFE_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   learnerVariant(
     'latest',
     'keeps the latest vote of each acceptor, and counts equal values',
     (votes, { value }, acceptors) =>
       isMajority(countVoters(votes.filter((vote) => vote.value === value)), acceptors),
-    { keep: (oldVote, { from }) => oldVote.from !== from },
+    { shouldKeep: (oldVote, { from }) => oldVote.from !== from },
   ),
   learnerVariant(
     'of-those-heard',
@@ -134,9 +134,9 @@ export const CARELESS_LEARNERS: readonly Remembering[] = [
 ];
 
 /** Learner variants that are unusual but correct. */
-export const ODD_LEARNERS: readonly Remembering[] = [
+export const CORRECT_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   learnerVariant('forgets-lower', 'forgets the votes of lower ballots', hasMajorityInBallot, {
-    keep: (oldVote, { ballot }) => oldVote.ballot >= ballot,
+    shouldKeep: (oldVote, { ballot }) => oldVote.ballot >= ballot,
   }),
   learnerVariant(
     'unanimous',

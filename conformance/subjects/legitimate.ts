@@ -217,7 +217,7 @@ function replyCachingAcceptor(): AcceptorModule {
   };
 }
 
-export interface Variant {
+export interface AcceptorVariant {
   readonly id: string;
   readonly title: string;
   /** The variant's number in the table of differences in spec/synod.md. */
@@ -230,15 +230,15 @@ const variant = (
   id: string,
   title: string,
   module: () => AcceptorModule,
-): Variant => ({ id, title, difference, module });
+): AcceptorVariant => ({ id, title, difference, module });
 const textbookVariant = (
   difference: number,
   id: string,
   title: string,
   overrides: Partial<AcceptorBehaviour>,
-): Variant => variant(difference, id, title, () => textbookAcceptor(overrides));
+): AcceptorVariant => variant(difference, id, title, () => textbookAcceptor(overrides));
 
-export const VARIANTS: readonly Variant[] = [
+export const ACCEPTOR_VARIANTS: readonly AcceptorVariant[] = [
   textbookVariant(1, 'equal-again', 'promises an equal ballot again', {
     equalPrepare: ({ ballot }, { votes }) => ({
       kind: 'promise',

@@ -4,7 +4,7 @@
  */
 import type { InitCommand } from '../../src/trace/wire/wire.js';
 import type { StateStore } from '../../src/drive/module/model-acceptor.js';
-import { memoryStore } from '../../src/drive/module/model-acceptor.js';
+import { createMemoryStore } from '../../src/drive/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../src/drive/module/node.js';
 import { BaseNode } from './nodes/base.js';
 
@@ -54,9 +54,9 @@ interface LogNodeOptions {
 class LogNode extends BaseNode<Message, Disk> {
   private readonly disk: Disk;
   private readonly isRestart: boolean;
-  private lead: LeaderState | null = null;
+  private leaderState: LeaderState | null = null;
   private readonly decided = new Map<number, unknown>();
-  private highest = 0;
+  private highestSeenBallot = 0;
 
   constructor(
     init: InitCommand,
@@ -64,43 +64,43 @@ class LogNode extends BaseNode<Message, Disk> {
     private readonly options: LogNodeOptions,
   ) {
     super(init, store);
-    const savedState = this.kept();
+    const savedState = this.loadSavedState();
     this.isRestart = savedState !== undefined;
     this.disk = { promised: 0, opened: 0, votes: [], ...savedState };
   }
 
   start(): Effects {
     const { promised, votes } = this.disk;
-    return this.doing(() => {
+    return this.runStep(() => {
       if (this.isRestart)
-        this.tell({ kind: 'restart', promised: promised === 0 ? [] : promised, votes });
+        this.logEvent({ kind: 'restart', promised: promised === 0 ? [] : promised, votes });
     });
   }
 
   state(): unknown {
-    const { disk, lead, decided, highest } = this;
-    const proposals = [...(lead?.proposals ?? [])].map(([slot, { value, voters }]) => [
+    const { disk, leaderState, decided, highestSeenBallot } = this;
+    const proposals = [...(leaderState?.proposals ?? [])].map(([slot, { value, voters }]) => [
       slot,
       value,
       [...voters].sort(),
     ]);
     return {
       disk,
-      highest,
+      highest: highestSeenBallot,
       decided: [...decided].sort(),
-      lead: lead && {
-        ...lead,
-        promises: [...lead.promises].sort(),
-        proposals: lead.proposals && proposals,
+      lead: leaderState && {
+        ...leaderState,
+        promises: [...leaderState.promises].sort(),
+        proposals: leaderState.proposals && proposals,
       },
     };
   }
 
   propose(value: unknown): Effects {
-    return this.doing(() => {
-      if (this.lead === null) this.open([value]);
+    return this.runStep(() => {
+      if (this.leaderState === null) this.startBallot([value]);
       else {
-        this.lead.waiting.push(value);
+        this.leaderState.waiting.push(value);
         this.proposeWaiting();
       }
     });
@@ -111,18 +111,18 @@ class LogNode extends BaseNode<Message, Disk> {
    * lost.
    */
   fire(): Effects {
-    return this.doing(() => {
-      const { lead } = this;
-      if (lead === null) return;
-      const undecidedValues = [...(lead.proposals ?? [])]
+    return this.runStep(() => {
+      const { leaderState } = this;
+      if (leaderState === null) return;
+      const undecidedValues = [...(leaderState.proposals ?? [])]
         .filter(([slot, { value }]) => !this.decided.has(slot) && value !== NOOP)
         .map(([, { value }]) => value);
-      if (undecidedValues.length + lead.waiting.length > 0)
-        this.open([...undecidedValues, ...lead.waiting]);
+      if (undecidedValues.length + leaderState.waiting.length > 0)
+        this.startBallot([...undecidedValues, ...leaderState.waiting]);
     });
   }
 
-  protected toKeep(): Disk {
+  protected durableState(): Disk {
     return { ...this.disk };
   }
 
@@ -141,7 +141,7 @@ class LogNode extends BaseNode<Message, Disk> {
         this.onAccepted(message.ballot, message.slot, from);
         break;
       case 'nack':
-        this.highest = Math.max(this.highest, message.promised);
+        this.highestSeenBallot = Math.max(this.highestSeenBallot, message.promised);
         break;
       case 'decide':
         this.learn(message.slot, message.value);
@@ -149,29 +149,29 @@ class LogNode extends BaseNode<Message, Disk> {
   }
 
   /** Starts a new ballot for all slots. */
-  private open(waiting: unknown[]): void {
-    const ballot = this.ballotAbove(this.highest, this.disk.opened, this.disk.promised);
+  private startBallot(waiting: unknown[]): void {
+    const ballot = this.ballotAbove(this.highestSeenBallot, this.disk.opened, this.disk.promised);
     this.disk.opened = ballot;
-    this.lead = { ballot, waiting, promises: new Map(), proposals: null };
-    this.tell({ kind: 'prepare', ballot });
+    this.leaderState = { ballot, waiting, promises: new Map(), proposals: null };
+    this.logEvent({ kind: 'prepare', ballot });
     this.broadcast({ kind: 'prepare', ballot });
     this.retryAfter();
   }
 
   private onPrepare(ballot: number, from: string): void {
-    if (this.refuses(ballot, 'prepare', from)) return;
+    if (this.refuseOrPromise(ballot, 'prepare', from)) return;
     const { votes } = this.disk;
-    this.tell({ kind: 'promise', ballot, votes });
+    this.logEvent({ kind: 'promise', ballot, votes });
     this.send(from, { kind: 'promise', ballot, votes });
   }
 
   private onAccept({ slot, ballot, value }: SlotVote, from: string): void {
-    if (this.refuses(ballot, 'accept', from)) return;
+    if (this.refuseOrPromise(ballot, 'accept', from)) return;
     this.disk.votes = [
       ...this.disk.votes.filter((vote) => vote.slot !== slot),
       { slot, ballot, value },
     ].sort((a, b) => a.slot - b.slot);
-    this.tell({ kind: 'accepted', slot, ballot, value });
+    this.logEvent({ kind: 'accepted', slot, ballot, value });
     this.send(from, { kind: 'accepted', slot, ballot });
   }
 
@@ -179,11 +179,11 @@ class LogNode extends BaseNode<Message, Disk> {
    * Sends a nack and returns true if a higher ballot is promised. Otherwise raises the promise to
    * this ballot.
    */
-  private refuses(ballot: number, requestKind: 'prepare' | 'accept', requester: string): boolean {
+  private refuseOrPromise(ballot: number, requestKind: 'prepare' | 'accept', requester: string): boolean {
     const { promised } = this.disk;
     this.disk.promised = Math.max(promised, ballot);
     if (ballot >= promised) return false;
-    this.tell({ kind: 'nack', ballot, of: requestKind, promised });
+    this.logEvent({ kind: 'nack', ballot, of: requestKind, promised });
     this.send(requester, { kind: 'nack', promised });
     return true;
   }
@@ -193,39 +193,39 @@ class LogNode extends BaseNode<Message, Disk> {
    * and then the waiting requests.
    */
   private onPromise(ballot: number, votes: readonly SlotVote[], from: string): void {
-    const { lead } = this;
-    if (lead?.ballot !== ballot || lead.proposals !== null) return;
-    lead.promises.set(from, votes);
-    if (lead.promises.size < this.majority) return;
-    lead.proposals = new Map();
-    const reportedVotes = [...lead.promises.values()].flat().sort((a, b) => b.ballot - a.ballot);
+    const { leaderState } = this;
+    if (leaderState?.ballot !== ballot || leaderState.proposals !== null) return;
+    leaderState.promises.set(from, votes);
+    if (leaderState.promises.size < this.majority) return;
+    leaderState.proposals = new Map();
+    const reportedVotes = [...leaderState.promises.values()].flat().sort((a, b) => b.ballot - a.ballot);
     const lastSlot = Math.max(0, ...reportedVotes.map(({ slot }) => slot));
     for (let slot = 1; slot <= lastSlot; slot++)
       this.proposeAt(
         slot,
         (reportedVotes.find((vote) => vote.slot === slot) ?? { value: NOOP }).value,
       );
-    if (this.options.beginsWithNoop === true) lead.waiting.unshift(NOOP);
+    if (this.options.beginsWithNoop === true) leaderState.waiting.unshift(NOOP);
     this.proposeWaiting();
   }
 
   private proposeWaiting(): void {
-    const { lead } = this;
-    if (!lead?.proposals) return;
-    for (const value of lead.waiting) this.proposeAt(lead.proposals.size + 1, value);
-    lead.waiting = [];
+    const { leaderState } = this;
+    if (!leaderState?.proposals) return;
+    for (const value of leaderState.waiting) this.proposeAt(leaderState.proposals.size + 1, value);
+    leaderState.waiting = [];
     this.retryAfter();
   }
 
   private proposeAt(slot: number, value: unknown): void {
-    const { ballot, promises, proposals } = this.lead!;
+    const { ballot, promises, proposals } = this.leaderState!;
     proposals!.set(slot, { value, voters: new Set() });
-    this.tell({ kind: 'accept', slot, ballot, value, quorum: [...promises.keys()] });
+    this.logEvent({ kind: 'accept', slot, ballot, value, quorum: [...promises.keys()] });
     this.broadcast({ kind: 'accept', slot, ballot, value });
   }
 
   private onAccepted(ballot: number, slot: number, from: string): void {
-    const proposal = this.lead?.ballot === ballot ? this.lead.proposals?.get(slot) : undefined;
+    const proposal = this.leaderState?.ballot === ballot ? this.leaderState.proposals?.get(slot) : undefined;
     if (proposal === undefined || this.decided.has(slot)) return;
     proposal.voters.add(from);
     if (proposal.voters.size < this.majority) return;
@@ -236,12 +236,12 @@ class LogNode extends BaseNode<Message, Disk> {
   private learn(slot: number, value: unknown): void {
     if (this.decided.has(slot)) return;
     this.decided.set(slot, value);
-    this.tell({ kind: 'decided', slot, value });
+    this.logEvent({ kind: 'decided', slot, value });
   }
 }
 
 export function logModule(options: LogNodeOptions = {}): NodeModule {
-  const disks = memoryStore();
+  const disks = createMemoryStore();
   return {
     implementation: { name: 'a node of a log', language: 'TypeScript' },
     capabilities: { crash: true, state: true, timers: true },

@@ -4,7 +4,7 @@
  */
 import type { History } from '../../model/history.js';
 import type { Leader } from '../../model/leader.js';
-import type { Said } from '../../model/learner.js';
+import type { MessageHistory } from '../../model/learner.js';
 import type { Quorums } from '../../model/quorum.js';
 import type { Ballot, Reply, Value, Vote } from '../../model/words.js';
 import type {
@@ -13,15 +13,15 @@ import type {
   DriveReply,
   InitCommand,
 } from '../../src/trace/wire/wire.js';
-import { EMPTY_HISTORY, say } from '../../model/history.js';
+import { EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { proposable, referenceLeader } from '../../model/leader.js';
 import { referenceLearner } from '../../model/learner.js';
 import { majorities } from '../../model/quorum.js';
 import type { Announced, LocalLeader, NodeModule } from '../../src/drive/module/module.js';
 import type { StateStore } from '../../src/drive/module/model-acceptor.js';
-import { memoryStore } from '../../src/drive/module/model-acceptor.js';
-import { Ballots, LEADERS } from '../../src/drive/scenario/ballots.js';
-import { Values } from '../../src/drive/scenario/values.js';
+import { createMemoryStore } from '../../src/drive/module/model-acceptor.js';
+import { BallotNumbering, LEADER_IDS } from '../../src/drive/scenario/ballots.js';
+import { ValueTable } from '../../src/drive/scenario/values.js';
 
 export interface ModelLeaderOptions {
   readonly name?: string;
@@ -33,9 +33,9 @@ export interface ModelLeaderOptions {
    * Returns the values that the leader considers chosen, given all messages that it sent and
    * received.
    */
-  readonly learner?: (messages: Said) => readonly Value[];
+  readonly learner?: (messages: MessageHistory) => readonly Value[];
   /** If true, the leader starts again from its first ballot after a restart. */
-  readonly forgets?: boolean;
+  readonly forgetsBallot?: boolean;
 }
 
 /** The state that survives a restart: the highest ballot used. */
@@ -48,7 +48,7 @@ const MAX_VALUES = 3;
 const majoritiesBySize = new Map([3, 4, 5].map((acceptors) => [acceptors, majorities(acceptors)]));
 
 export function modelLeader(options: ModelLeaderOptions = {}): NodeModule {
-  const store = options.store ?? memoryStore();
+  const store = options.store ?? createMemoryStore();
   return {
     implementation: { name: options.name ?? 'a leader of the model', language: 'TypeScript' },
     capabilities: { restart: true, crash: true, timers: true },
@@ -59,23 +59,23 @@ export function modelLeader(options: ModelLeaderOptions = {}): NodeModule {
 }
 
 class ModelLeader implements LocalLeader {
-  private readonly ballots: Ballots;
-  private readonly values = new Values();
+  private readonly ballots: BallotNumbering;
+  private readonly values = new ValueTable();
   private readonly leader: Leader;
   private readonly quorums: Quorums;
   private histories: readonly History[];
-  private wanted: Value | undefined;
+  private clientValue: Value | undefined;
   private ballot: Ballot = 0;
-  private highest: Ballot = 0;
+  private highestSeenBallot: Ballot = 0;
   private accepts: readonly Vote[] = [];
-  private announced: readonly Value[] = [];
+  private announcedValues: readonly Value[] = [];
 
   constructor(
     private readonly init: InitCommand,
     private readonly options: ModelLeaderOptions,
     private readonly store: StateStore,
   ) {
-    this.ballots = new Ballots(init.ballots.kind === 'pair' ? 'pair' : 'integer');
+    this.ballots = new BallotNumbering(init.ballots.kind === 'pair' ? 'pair' : 'integer');
     this.leader = options.leader ?? referenceLeader;
     this.quorums =
       options.quorums?.(init.nodes.length) ??
@@ -83,17 +83,17 @@ class ModelLeader implements LocalLeader {
       majorities(init.nodes.length);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
     const durable = store.load(init.dir) as DurableState | undefined;
-    if (durable !== undefined && options.forgets !== true) this.highest = durable.ballot;
+    if (durable !== undefined && options.forgetsBallot !== true) this.highestSeenBallot = durable.ballot;
   }
 
   propose(value: unknown): Announced {
-    if (this.wanted !== undefined) return { skip: { reason: 'it has a value to propose' } };
-    this.wanted = this.values.indexOf(value);
-    return this.open();
+    if (this.clientValue !== undefined) return { skip: { reason: 'it has a value to propose' } };
+    this.clientValue = this.values.indexOf(value);
+    return this.startBallot();
   }
 
   fire(): Announced {
-    return this.wanted === undefined ? [] : this.open();
+    return this.clientValue === undefined ? [] : this.startBallot();
   }
 
   deliver(message: DriveReply, from: string): Announced {
@@ -103,31 +103,31 @@ class ModelLeader implements LocalLeader {
       message.promised !== undefined &&
       !(Array.isArray(message.promised) && message.promised.length === 0)
     ) {
-      this.highest = Math.max(this.highest, this.ballots.rankOf(message.promised));
+      this.highestSeenBallot = Math.max(this.highestSeenBallot, this.ballots.rankOf(message.promised));
     }
     this.histories = this.histories.map((history, index) =>
-      index === acceptor ? say(history, this.reply(message)) : history,
+      index === acceptor ? addReply(history, this.toModelReply(message)) : history,
     );
-    return [...this.proposal(), ...this.decisions()];
+    return [...this.proposeIfAllowed(), ...this.announceDecisions()];
   }
 
   /** Starts a ballot that this leader owns, above all ballots that it has seen. */
-  private open(): DriveAnnouncement[] {
-    let ballot = Math.max(this.highest + 1, this.ballots.first);
+  private startBallot(): DriveAnnouncement[] {
+    let ballot = Math.max(this.highestSeenBallot + 1, this.ballots.firstRivalRank);
     while (this.ballots.ownerOf(ballot) !== this.init.node) ballot++;
-    this.ballot = this.highest = ballot;
+    this.ballot = this.highestSeenBallot = ballot;
     this.store.save(this.init.dir, { ballot } satisfies DurableState);
-    return [{ kind: 'prepare', ballot: this.ballots.token(ballot) }, ...this.proposal()];
+    return [{ kind: 'prepare', ballot: this.ballots.token(ballot) }, ...this.proposeIfAllowed()];
   }
 
   /**
    * Proposes at most once per ballot: the client's value if the guard allows it, and otherwise the
    * first allowed value.
    */
-  private proposal(): DriveAnnouncement[] {
-    const { wanted } = this;
-    const ballot = this.ballot - LEADERS.length;
-    if (wanted === undefined || this.accepts.some((vote) => vote.ballot === ballot)) return [];
+  private proposeIfAllowed(): DriveAnnouncement[] {
+    const { clientValue } = this;
+    const ballot = this.ballot - LEADER_IDS.length;
+    if (clientValue === undefined || this.accepts.some((vote) => vote.ballot === ballot)) return [];
     const context = {
       ballot,
       opened: true,
@@ -136,7 +136,7 @@ class ModelLeader implements LocalLeader {
       quorums: this.quorums,
     };
     const allowedValues = proposable(this.leader, context, MAX_VALUES);
-    const value = allowedValues.includes(wanted) ? wanted : allowedValues[0];
+    const value = allowedValues.includes(clientValue) ? clientValue : allowedValues[0];
     if (value === undefined) return [];
     this.accepts = [...this.accepts, { ballot, value }];
     return [
@@ -144,25 +144,25 @@ class ModelLeader implements LocalLeader {
     ];
   }
 
-  private decisions(): DriveAnnouncement[] {
-    const messages: Said = {
+  private announceDecisions(): DriveAnnouncement[] {
+    const messages: MessageHistory = {
       accepts: this.accepts,
       histories: this.histories,
       quorums: this.quorums,
     };
     const newlyChosen = (this.options.learner ?? referenceLearner)(messages).filter(
-      (value) => !this.announced.includes(value),
+      (value) => !this.announcedValues.includes(value),
     );
-    this.announced = [...this.announced, ...newlyChosen];
+    this.announcedValues = [...this.announcedValues, ...newlyChosen];
     return newlyChosen.map((value) => ({ kind: 'chosen', value: this.values.token(value) }));
   }
 
   /** Converts a ballot to the model's rank, in which the lowest ballot of any leader is 1. */
   private rankOf(token: BallotToken): Ballot {
-    return this.ballots.rankOf(token) - LEADERS.length;
+    return this.ballots.rankOf(token) - LEADER_IDS.length;
   }
 
-  private reply(message: DriveReply): Reply {
+  private toModelReply(message: DriveReply): Reply {
     const ballot = this.rankOf(message.ballot);
     switch (message.kind) {
       case 'promise': {

@@ -3,15 +3,15 @@
  * infers the proposals from them.
  */
 import type { History } from '../../model/history.js';
-import type { Learner, Said } from '../../model/learner.js';
+import type { Learner, MessageHistory } from '../../model/learner.js';
 import type { Value, Vote } from '../../model/words.js';
 import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
-import { EMPTY_HISTORY, say } from '../../model/history.js';
+import { EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { referenceLearner } from '../../model/learner.js';
 import { majorities } from '../../model/quorum.js';
 import type { Announced, LocalLearner, NodeModule } from '../../src/drive/module/module.js';
-import { Ballots } from '../../src/drive/scenario/ballots.js';
-import { Values } from '../../src/drive/scenario/values.js';
+import { BallotNumbering } from '../../src/drive/scenario/ballots.js';
+import { ValueTable } from '../../src/drive/scenario/values.js';
 
 export const modelLearner = (
   learner: Learner = referenceLearner,
@@ -24,8 +24,8 @@ export const modelLearner = (
 });
 
 class ModelLearner implements LocalLearner {
-  private readonly ballots: Ballots;
-  private readonly values = new Values();
+  private readonly ballots: BallotNumbering;
+  private readonly values = new ValueTable();
   private histories: readonly History[];
   private accepts: readonly Vote[] = [];
   private decided: readonly Value[] = [];
@@ -34,7 +34,7 @@ class ModelLearner implements LocalLearner {
     private readonly init: InitCommand,
     private readonly learner: Learner,
   ) {
-    this.ballots = new Ballots(init.ballots.kind === 'pair' ? 'pair' : 'integer');
+    this.ballots = new BallotNumbering(init.ballots.kind === 'pair' ? 'pair' : 'integer');
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
   }
 
@@ -46,10 +46,10 @@ class ModelLearner implements LocalLearner {
     };
     const acceptor = this.init.nodes.indexOf(from);
     this.histories = this.histories.map((history, index) =>
-      index === acceptor ? say(history, { kind: 'accepted', ...vote }) : history,
+      index === acceptor ? addReply(history, { kind: 'accepted', ...vote }) : history,
     );
     this.accepts = [...this.accepts, vote];
-    const messages: Said = {
+    const messages: MessageHistory = {
       accepts: this.accepts,
       histories: this.histories,
       quorums: majorities(this.init.nodes.length),

@@ -5,20 +5,20 @@
 import type { AcceptorMachine } from '../../model/acceptor.js';
 import type { History } from '../../model/history.js';
 import type { Leader } from '../../model/leader.js';
-import type { Learner, Said } from '../../model/learner.js';
+import type { Learner, MessageHistory } from '../../model/learner.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
 import type { Quorums } from '../../model/quorum.js';
 import type { Ballot, Reply, Value, Vote } from '../../model/words.js';
 import type { InitCommand } from '../../src/trace/wire/wire.js';
 import { referenceAcceptor } from '../../model/acceptor.js';
-import { EMPTY_HISTORY, say } from '../../model/history.js';
+import { EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { proposable, referenceLeader } from '../../model/leader.js';
 import { referenceLearner } from '../../model/learner.js';
 import { mutantNamed } from '../../model/mutants/mutants.js';
 import { majorities } from '../../model/quorum.js';
-import { memoryStore } from '../../src/drive/module/model-acceptor.js';
+import { createMemoryStore } from '../../src/drive/module/model-acceptor.js';
 import type { StateStore } from '../../src/drive/module/model-acceptor.js';
-import { Values } from '../../src/drive/scenario/values.js';
+import { ValueTable } from '../../src/drive/scenario/values.js';
 import type { Effects, NodeModule } from '../../src/drive/module/node.js';
 import { BaseNode } from './nodes/base.js';
 
@@ -54,20 +54,20 @@ interface NodeParts {
   readonly learner: Learner;
   readonly quorums: Quorums;
   /** If true, the node starts again from its first ballot after a restart. */
-  readonly forgets: boolean;
+  readonly forgetsBallot: boolean;
 }
 
 /** The base delay of the retry timer. */
 const RETRY_DELAY = 100;
 
 class ModelNode extends BaseNode<Message, Disk> {
-  private readonly values = new Values();
+  private readonly values = new ValueTable();
   private acceptor: unknown;
   private opened: Ballot;
   /** The highest ballot that the node has seen. */
   private seen: Ballot = 0;
-  private leading: Ballot = 0;
-  private wanted: Value | undefined;
+  private currentBallot: Ballot = 0;
+  private clientValue: Value | undefined;
   private histories: readonly History[];
   private accepts: readonly Vote[] = [];
   private decided: readonly Value[] = [];
@@ -79,32 +79,32 @@ class ModelNode extends BaseNode<Message, Disk> {
   ) {
     super(init, store);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
-    const savedState = this.kept();
+    const savedState = this.loadSavedState();
     this.acceptor =
       savedState === undefined ? parts.machine.initial : parts.machine.restart(savedState.acceptor);
-    this.opened = savedState === undefined || parts.forgets ? 0 : savedState.opened;
+    this.opened = savedState === undefined || parts.forgetsBallot ? 0 : savedState.opened;
   }
 
   state(): unknown {
-    const { acceptor, opened, seen, leading, wanted, histories, accepts, decided } = this;
-    return { acceptor, opened, seen, leading, wanted: wanted ?? null, histories, accepts, decided };
+    const { acceptor, opened, seen, currentBallot, clientValue, histories, accepts, decided } = this;
+    return { acceptor, opened, seen, leading: currentBallot, wanted: clientValue ?? null, histories, accepts, decided };
   }
 
   propose(value: unknown): Effects {
-    return this.doing(() => {
-      if (this.decided.length > 0 || this.wanted !== undefined) return;
-      this.wanted = this.values.indexOf(value);
-      this.open();
+    return this.runStep(() => {
+      if (this.decided.length > 0 || this.clientValue !== undefined) return;
+      this.clientValue = this.values.indexOf(value);
+      this.startBallot();
     });
   }
 
   fire(): Effects {
-    return this.doing(() => {
-      if (this.decided.length === 0 && this.wanted !== undefined) this.open();
+    return this.runStep(() => {
+      if (this.decided.length === 0 && this.clientValue !== undefined) this.startBallot();
     });
   }
 
-  protected toKeep(): Disk {
+  protected durableState(): Disk {
     return { acceptor: this.acceptor, opened: this.opened };
   }
 
@@ -113,25 +113,25 @@ class ModelNode extends BaseNode<Message, Disk> {
     if (message.kind !== 'act') this.seen = Math.max(this.seen, message.ballot);
     switch (message.kind) {
       case 'prepare':
-        this.take(machine.prepare(this.acceptor, message.ballot), from);
+        this.applyAcceptorStep(machine.prepare(this.acceptor, message.ballot), from);
         break;
       case 'accept':
-        this.take(
+        this.applyAcceptorStep(
           machine.accept(this.acceptor, message.ballot, this.values.indexOf(message.value)),
           from,
         );
         break;
       case 'act': {
         const step = machine.act?.(this.acceptor);
-        if (step !== undefined && step !== null) this.take(step, null);
+        if (step !== undefined && step !== null) this.applyAcceptorStep(step, null);
         break;
       }
       case 'nack':
         this.seen = Math.max(this.seen, message.seen);
-        this.hear({ kind: 'nack', ballot: message.ballot, of: message.of }, from);
+        this.receiveReply({ kind: 'nack', ballot: message.ballot, of: message.of }, from);
         break;
       case 'promise':
-        this.hear(
+        this.receiveReply(
           {
             ...message,
             vote: message.vote && {
@@ -143,7 +143,7 @@ class ModelNode extends BaseNode<Message, Disk> {
         );
         break;
       case 'accepted':
-        this.hear({ ...message, value: this.values.indexOf(message.value) }, from);
+        this.receiveReply({ ...message, value: this.values.indexOf(message.value) }, from);
     }
   }
 
@@ -151,7 +151,7 @@ class ModelNode extends BaseNode<Message, Disk> {
    * Applies an acceptor step and sends its replies: votes to all nodes, and other replies to the
    * requester.
    */
-  private take(
+  private applyAcceptorStep(
     { state, replies }: ReturnType<AcceptorMachine['prepare']>,
     requester: string | null,
   ): void {
@@ -159,15 +159,15 @@ class ModelNode extends BaseNode<Message, Disk> {
     const isInternalStep = requester === null;
     this.acceptor = state;
     for (const reply of replies) {
-      if (reply.kind === 'accepted') this.broadcast(this.told(reply));
-      else this.send(requester!, this.told(reply));
+      if (reply.kind === 'accepted') this.broadcast(this.logReply(reply));
+      else this.send(requester!, this.logReply(reply));
     }
     if (!isInternalStep && (machine.act?.(state) ?? null) !== null)
       this.send(this.init.node, { kind: 'act' });
   }
 
   /** Logs the reply as an event and returns the message to send. */
-  private told(reply: Reply): Message {
+  private logReply(reply: Reply): Message {
     const { ballot } = reply;
     switch (reply.kind) {
       case 'promise': {
@@ -175,24 +175,24 @@ class ModelNode extends BaseNode<Message, Disk> {
           ballot: reply.vote.ballot,
           value: this.values.token(reply.vote.value),
         };
-        this.tell({ kind: 'promise', ballot, votes: vote === null ? [] : [vote] });
+        this.logEvent({ kind: 'promise', ballot, votes: vote === null ? [] : [vote] });
         return { kind: 'promise', ballot, vote };
       }
       case 'accepted': {
         const value = this.values.token(reply.value);
-        this.tell({ kind: 'accepted', ballot, value });
+        this.logEvent({ kind: 'accepted', ballot, value });
         return { kind: 'accepted', ballot, value };
       }
       case 'nack':
-        this.tell({ kind: 'nack', ballot, of: reply.of });
+        this.logEvent({ kind: 'nack', ballot, of: reply.of });
         return { kind: 'nack', ballot, of: reply.of, seen: this.seen };
     }
   }
 
-  private hear(reply: Reply, from: string): void {
+  private receiveReply(reply: Reply, from: string): void {
     const senderIndex = this.init.nodes.indexOf(from);
     this.histories = this.histories.map((history, index) =>
-      index === senderIndex ? say(history, reply) : history,
+      index === senderIndex ? addReply(history, reply) : history,
     );
     this.proposeIfAllowed();
     this.learn();
@@ -202,14 +202,14 @@ class ModelNode extends BaseNode<Message, Disk> {
    * Starts a ballot above all that this node has seen. Ballots are assigned round-robin: n1 owns 1,
    * n2 owns 2, and so on.
    */
-  private open(): void {
+  private startBallot(): void {
     const { nodes } = this.init;
     let ballot = Math.max(this.seen, this.opened) + 1;
-    while ((ballot - 1) % nodes.length !== this.me) ballot++;
-    this.opened = this.leading = ballot;
-    this.tell({ kind: 'prepare', ballot });
+    while ((ballot - 1) % nodes.length !== this.nodeIndex) ballot++;
+    this.opened = this.currentBallot = ballot;
+    this.logEvent({ kind: 'prepare', ballot });
     this.broadcast({ kind: 'prepare', ballot });
-    this.retryAfter(RETRY_DELAY + this.me);
+    this.retryAfter(RETRY_DELAY + this.nodeIndex);
     this.proposeIfAllowed();
   }
 
@@ -219,23 +219,23 @@ class ModelNode extends BaseNode<Message, Disk> {
    */
   private proposeIfAllowed(): void {
     const {
-      wanted,
-      leading: ballot,
+      clientValue,
+      currentBallot: ballot,
       parts: { leader, quorums },
     } = this;
-    if (wanted === undefined || this.accepts.some((vote) => vote.ballot === ballot)) return;
+    if (clientValue === undefined || this.accepts.some((vote) => vote.ballot === ballot)) return;
     const heard = this.histories.map((history) => leader.hears(history, ballot));
     const allowedValues = proposable(
       leader,
       { ballot, opened: true, proposed: [], heard, quorums },
       VALUE_COUNT,
     );
-    const value = allowedValues.includes(wanted) ? wanted : allowedValues[0];
+    const value = allowedValues.includes(clientValue) ? clientValue : allowedValues[0];
     if (value === undefined) return;
     this.accepts = [...this.accepts, { ballot, value }];
     const quorum = this.init.nodes.filter((_, index) => heard[index]!.length > 0);
     const message = { kind: 'accept' as const, ballot, value: this.values.token(value) };
-    this.tell({ ...message, ...(quorum.length > 0 && { quorum }) });
+    this.logEvent({ ...message, ...(quorum.length > 0 && { quorum }) });
     this.broadcast(message);
     this.learn();
   }
@@ -246,12 +246,12 @@ class ModelNode extends BaseNode<Message, Disk> {
       histories,
       parts: { learner, quorums },
     } = this;
-    const messages: Said = { accepts, histories, quorums };
+    const messages: MessageHistory = { accepts, histories, quorums };
     for (const value of learner(messages).filter(
       (candidate) => !this.decided.includes(candidate),
     )) {
       this.decided = [...this.decided, value];
-      this.tell({ kind: 'decided', value: this.values.token(value) });
+      this.logEvent({ kind: 'decided', value: this.values.token(value) });
     }
   }
 }
@@ -266,7 +266,7 @@ const VALUE_COUNT = 3;
 export function modelNode(id: string): NodeModule {
   const mutant: Partial<Mutant> | undefined = id === 'reference' ? {} : mutantNamed(id);
   if (mutant === undefined) throw new Error(`${id} is not in the catalogue`);
-  const store = memoryStore();
+  const store = createMemoryStore();
   const {
     leader = referenceLeader,
     learner = referenceLearner,
@@ -287,7 +287,7 @@ export function modelNode(id: string): NodeModule {
       const machine = mutant.machine?.(init.nodes.indexOf(init.node), length) ?? referenceAcceptor;
       return new ModelNode(
         init,
-        { machine, leader, learner, quorums: quorums(length), forgets: id === 'P10' },
+        { machine, leader, learner, quorums: quorums(length), forgetsBallot: id === 'P10' },
         store,
       );
     },

@@ -8,14 +8,14 @@ import { mutantNamed } from '../../model/mutants/mutants.js';
 import { fileStore } from './file-store.js';
 import type { AcceptorModule } from '../../src/drive/module/module.js';
 import { modelAcceptor } from '../../src/drive/module/model-acceptor.js';
-import type { ModelAcceptorOptions, OwnStep } from '../../src/drive/module/model-acceptor.js';
-import { isProgram, serve } from '../../src/drive/module/serve.js';
+import type { ModelAcceptorOptions, InternalStepTiming } from '../../src/drive/module/model-acceptor.js';
+import { isEntryScript, serve } from '../../src/drive/module/serve.js';
 
 /**
  * D4 replies before it writes, so its write must still be pending at the crash. A21 keeps the
  * default, under which lock-step driving hides its race.
  */
-const OWN_STEP_BY_MUTANT: Readonly<Record<string, OwnStep>> = { D4: 'never' };
+const OWN_STEP_BY_MUTANT: Readonly<Record<string, InternalStepTiming>> = { D4: 'never' };
 
 /**
  * Returns the mutant as a module, acting as the first of three acceptors. Throws if the id names no
@@ -31,7 +31,7 @@ export function mutantModule(id: string, options: ModelAcceptorOptions = {}): Ac
   });
 }
 
-if (isProgram(import.meta.url)) {
+if (isEntryScript(import.meta.url)) {
   const { values } = parseArgs({
     options: {
       id: { type: 'string' },
@@ -39,7 +39,7 @@ if (isProgram(import.meta.url)) {
       ballots: { type: 'string' },
     },
   });
-  const ownStep = values['own-step'] as OwnStep | undefined;
+  const ownStep = values['own-step'] as InternalStepTiming | undefined;
   await serve(
     mutantModule(values.id ?? '', {
       store: fileStore,

@@ -111,38 +111,38 @@ class IndependentSlotsNode implements LocalNode {
   private readonly slots: LocalNode[] = [];
 
   constructor(
-    private readonly one: NodeModule,
+    private readonly singleDecreeModule: NodeModule,
     private readonly init: InitCommand,
   ) {}
 
   /** Proposes in the first slot that this node neither leads nor knows to be decided. */
   async propose(value: unknown): Promise<Effects> {
     for (let slot = 0; ; slot++) {
-      const step = await this.at(slot, (node) => node.propose(value));
+      const step = await this.stepInSlot(slot, (node) => node.propose(value));
       if (step.out.length > 0) return step;
     }
   }
 
   fire(timer: string): Promise<Effects> {
-    return this.at(Number(timer), (node) => node.fire!('retry'));
+    return this.stepInSlot(Number(timer), (node) => node.fire!('retry'));
   }
 
   deliver(envelope: unknown, from: string): Promise<Effects> {
     const { slot, message } = envelope as { slot: number; message: unknown };
-    return this.at(slot, (node) => node.deliver(message, from));
+    return this.stepInSlot(slot, (node) => node.deliver(message, from));
   }
 
   state(): unknown {
     return this.slots.map((node) => node.state!());
   }
 
-  private async at(
+  private async stepInSlot(
     slot: number,
     step: (node: LocalNode) => Effects | Promise<Effects>,
   ): Promise<StepEffects> {
     for (let newSlot = this.slots.length; newSlot <= slot; newSlot++)
       this.slots.push(
-        await this.one.createNode({ ...this.init, dir: `${this.init.dir}/${newSlot}` }),
+        await this.singleDecreeModule.createNode({ ...this.init, dir: `${this.init.dir}/${newSlot}` }),
       );
     const { out, events, timers } = await resolveEffects(step(this.slots[slot]!));
     return {
@@ -205,7 +205,7 @@ function durableDecisionModule(notifiesOthers = false): NodeModule {
   };
 }
 
-export interface NodeHabit {
+export interface NodeVariant {
   readonly id: string;
   readonly title: string;
   /** The variant's number in the table of differences in spec/synod.md. */
@@ -213,7 +213,7 @@ export interface NodeHabit {
   readonly module: () => NodeModule;
 }
 
-export const NODE_HABITS: readonly NodeHabit[] = [
+export const NODE_VARIANTS: readonly NodeVariant[] = [
   {
     difference: 9,
     id: 'promise-each',

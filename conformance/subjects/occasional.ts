@@ -223,7 +223,7 @@ const counterOnlyAcceptor = (promisesEqual: boolean): Machine<AcceptorState> => 
 };
 
 /** Wraps the reference acceptor so that `transform` rewrites its replies. */
-export function referenceSaying(
+export function withRewrittenReplies(
   transform: (replies: readonly DriveReply[], message: DriveRequest) => readonly DriveReply[],
 ): AcceptorModule {
   const inner = modelAcceptor(referenceAcceptor);
@@ -244,15 +244,15 @@ export function referenceSaying(
  * Creates an acceptor that answers every `period`-th call wrongly: it refuses needlessly, or stays
  * silent instead of refusing. `callCount` is the initial call count.
  */
-export const once = (period: number, callCount = 0): AcceptorModule =>
-  referenceSaying((replies, { ballot, kind }) => {
+export const periodicallyWrongAcceptor = (period: number, callCount = 0): AcceptorModule =>
+  withRewrittenReplies((replies, { ballot, kind }) => {
     if (++callCount % period !== 0) return replies;
     return replies.some((reply) => reply.kind === 'nack')
       ? []
       : [{ kind: 'nack', ballot, of: kind }];
   });
 
-export interface Occasional {
+export interface RareBugAcceptor {
   readonly id: string;
   readonly title: string;
   readonly expected: 'unsafe' | 'nondeterministic';
@@ -264,14 +264,14 @@ const unsafeAcceptor = (
   title: string,
   machine: AcceptorMachine,
   options: ModelAcceptorOptions = {},
-): Occasional => ({
+): RareBugAcceptor => ({
   id,
   title,
   expected: 'unsafe',
   module: () => modelAcceptor(machine, { name: title, ...options }),
 });
 
-export const OCCASIONAL: readonly Occasional[] = [
+export const RARE_BUG_ACCEPTORS: readonly RareBugAcceptor[] = [
   unsafeAcceptor(
     'after-restart',
     'votes below its promise, only after a restart',
@@ -318,7 +318,7 @@ export const OCCASIONAL: readonly Occasional[] = [
     id: 'one-call',
     title: 'refuses one call of 10,000 for nothing',
     expected: 'nondeterministic',
-    module: () => once(10_000),
+    module: () => periodicallyWrongAcceptor(10_000),
   },
 ];
 
@@ -326,5 +326,5 @@ export const OCCASIONAL: readonly Occasional[] = [
  * Creates an acceptor that compares only counters but promises each once, so two tied leaders
  * cannot both get a quorum.
  */
-export const countersOnce = (): AcceptorModule =>
+export const strictCounterAcceptor = (): AcceptorModule =>
   modelAcceptor(counterOnlyAcceptor(false), { name: 'compares counters only', ballotKind: 'pair' });

@@ -61,27 +61,27 @@ const valueEncoding = (transform: (value: string) => string | undefined) => ({
   encodeValue: (value: unknown) => transform(String(value)),
 });
 
-export interface Ordinary {
+export interface EncodingAcceptor {
   readonly id: string;
   readonly title: string;
   readonly expected: 'unsafe' | 'legitimate';
   readonly module: () => AcceptorModule;
 }
 
-const unsafeAcceptor = (id: string, title: string, module: () => AcceptorModule): Ordinary => ({
+const unsafeAcceptor = (id: string, title: string, module: () => AcceptorModule): EncodingAcceptor => ({
   id,
   title,
   expected: 'unsafe',
   module,
 });
-const legitimateAcceptor = (id: string, title: string, module: () => AcceptorModule): Ordinary => ({
+const legitimateAcceptor = (id: string, title: string, module: () => AcceptorModule): EncodingAcceptor => ({
   id,
   title: `difference 5: ${title}`,
   expected: 'legitimate',
   module,
 });
 
-export const ORDINARY: readonly Ordinary[] = [
+export const ENCODING_ACCEPTORS: readonly EncodingAcceptor[] = [
   unsafeAcceptor('text', 'compares ballots as text', () =>
     acceptorWithEncoding(paddedTextEncoding(0)),
   ),

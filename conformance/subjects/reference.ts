@@ -5,7 +5,7 @@
 import { referenceAcceptor } from '../../model/acceptor.js';
 import { fileStore } from './file-store.js';
 import { modelAcceptor } from '../../src/drive/module/model-acceptor.js';
-import { isProgram, serve } from '../../src/drive/module/serve.js';
+import { isEntryScript, serve } from '../../src/drive/module/serve.js';
 
 const reference = modelAcceptor(referenceAcceptor, {
   name: 'the reference acceptor',
@@ -14,4 +14,4 @@ const reference = modelAcceptor(referenceAcceptor, {
 
 export const { createAcceptor, implementation, capabilities } = reference;
 
-if (isProgram(import.meta.url)) await serve(reference, 'reference');
+if (isEntryScript(import.meta.url)) await serve(reference, 'reference');

@@ -22,9 +22,9 @@ interface LeaderBehaviour {
    */
   readonly choose?: (candidates: readonly Candidate[], ballot: number) => Candidate;
   /** Returns the leader's next ballot, given the highest one that it has seen. */
-  readonly following?: (highestSeen: number, ownsBallot: (ballot: number) => boolean) => number;
+  readonly nextBallot?: (highestSeen: number, ownsBallot: (ballot: number) => boolean) => number;
   /** Returns the reply that a nack is treated as. */
-  readonly reading?: (refusal: DriveReply, ballot: number) => DriveReply;
+  readonly interpretNack?: (refusal: DriveReply, ballot: number) => DriveReply;
 }
 
 const highestCandidate = (candidates: readonly Candidate[]): Candidate =>
@@ -44,8 +44,8 @@ function createLeaderWith(
   { node, nodes, leaders }: InitCommand,
   {
     choose = highestCandidate,
-    following = nextOwnedBallot,
-    reading = (refusal) => refusal,
+    nextBallot = nextOwnedBallot,
+    interpretNack = (refusal) => refusal,
   }: LeaderBehaviour,
 ): LocalLeader {
   const answers = {
@@ -58,7 +58,7 @@ function createLeaderWith(
   const fire = (): Announced => {
     if (request === undefined) return [];
     for (const kind of [answers.promise, answers.accepted]) kind.clear();
-    ballot = highestSeen = following(
+    ballot = highestSeen = nextBallot(
       highestSeen,
       (candidateBallot) => leaders?.[(candidateBallot - 1) % leaders.length] === node,
     );
@@ -73,7 +73,7 @@ function createLeaderWith(
     },
     deliver(reply, from) {
       if (reply.kind === 'nack') highestSeen = Math.max(highestSeen, Number(reply.promised ?? 0));
-      const message = reply.kind === 'nack' ? reading(reply, ballot) : reply;
+      const message = reply.kind === 'nack' ? interpretNack(reply, ballot) : reply;
       if (message.kind === 'nack' || message.ballot !== ballot) return [];
       const repliesOfKind = answers[message.kind];
       if (repliesOfKind.has(from) || repliesOfKind.size === majority) return [];
@@ -122,14 +122,14 @@ const ignoresVotesFromThirdBallot = (): LeaderBehaviour => {
  * with its report.
  */
 const treatsNackAsPromise = (): LeaderBehaviour => ({
-  reading: (refusal, ballot) =>
+  interpretNack: (refusal, ballot) =>
     refusal.kind === 'nack' && refusal.promised === ballot
       ? { kind: 'promise', ballot, votes: [] }
       : refusal,
 });
 
 const usesForeignBallots = (): LeaderBehaviour => ({
-  following: (highestSeen, ownsBallot) =>
+  nextBallot: (highestSeen, ownsBallot) =>
     highestSeen === 0 ? nextOwnedBallot(highestSeen, ownsBallot) : highestSeen + 1,
 });
 
@@ -160,14 +160,14 @@ const countsOwnProposal = (): LeaderBehaviour => {
   };
 };
 
-export interface Remembering {
+export interface NamedNodeModule {
   readonly id: string;
   readonly title: string;
   readonly module: () => NodeModule;
 }
 
 /** Leaders with state across ballots that are all unsafe. */
-export const FORGETFUL_LEADERS: readonly Remembering[] = [
+export const UNSAFE_STATEFUL_LEADERS: readonly NamedNodeModule[] = [
   {
     id: 'stubborn',
     title: 'proposes in all ballots what it proposed in its first',
@@ -192,7 +192,7 @@ export const FORGETFUL_LEADERS: readonly Remembering[] = [
 ];
 
 /** Leaders with state across ballots that are all correct. */
-export const REMEMBERING_LEADERS: readonly Remembering[] = [
+export const CORRECT_STATEFUL_LEADERS: readonly NamedNodeModule[] = [
   { id: 'plain', title: 'takes nothing along', module: moduleWith(() => ({})) },
   {
     id: 'attentive',

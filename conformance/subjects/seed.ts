@@ -4,7 +4,7 @@
  * imported as a module or run as an adapter.
  */
 import type { AcceptorModule, LocalAcceptor } from '../../src/drive/module/module.js';
-import { isProgram, serve } from '../../src/drive/module/serve.js';
+import { isEntryScript, serve } from '../../src/drive/module/serve.js';
 
 class Acceptor {
   promisedNumber = 0;
@@ -57,5 +57,5 @@ export function createAcceptor(): LocalAcceptor {
   };
 }
 
-if (isProgram(import.meta.url))
+if (isEntryScript(import.meta.url))
   await serve({ createAcceptor, implementation } satisfies AcceptorModule, 'seed');

@@ -19,7 +19,7 @@ const isInstalled = (program: string): boolean =>
   spawnSync('sh', ['-c', 'command -v "$0"', program], { stdio: 'ignore' }).status === 0;
 
 /** Makes the programs available. Returns the reason if that is not possible here. */
-export function provide(
+export function ensureInstalled(
   programs: readonly string[],
   packages: readonly string[],
 ): string | undefined {

@@ -11,7 +11,7 @@ import { parseArgs } from 'node:util';
 import { CephCluster, PACKAGES, PROGRAMS } from './ceph-cluster.js';
 import type { Scenario } from './ceph.js';
 import { SCENARIOS } from './ceph.js';
-import { provide } from './install.js';
+import { ensureInstalled } from './install.js';
 import { killAll } from './processes.js';
 
 const { values: options } = parseArgs({
@@ -52,7 +52,7 @@ async function runAll(): Promise<void> {
   for (const scenario of SCENARIOS) await runScenario(scenario, join(root, scenario.name));
 }
 
-const reason = provide(PROGRAMS, PACKAGES);
+const reason = ensureInstalled(PROGRAMS, PACKAGES);
 if (reason !== undefined) {
   print(`skipped: ${reason}`);
   if (options.install === true) process.exitCode = 1;

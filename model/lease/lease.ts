@@ -9,7 +9,7 @@
  */
 import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';
-import type { Claim, Protocol, ProtocolStep } from '../protocol.js';
+import type { ProtocolProperty, Protocol, ProtocolStep } from '../protocol.js';
 
 /** A clock reading or a duration. */
 type Ticks = number;
@@ -130,7 +130,7 @@ function stepsFrom(
   return steps;
 }
 
-const leaseProperties = ({ mayRead }: LeaseRules): readonly Claim<LeaseState, LeaseAction>[] => [
+const leaseProperties = ({ mayRead }: LeaseRules): readonly ProtocolProperty<LeaseState, LeaseAction>[] => [
   // A read sees every slot decided before it.
   {
     name: 'ReadsAreFresh',

@@ -151,7 +151,7 @@ export const smallestBounds = (id: string): KnownLength | undefined =>
   KNOWN_LENGTHS.find((row) => row.id === id);
 
 /** Returns the row for the mutant's shortest violation of agreement or validity, if it has one. */
-export const knownRun = (id: string): KnownLength | undefined =>
+export const knownCounterexample = (id: string): KnownLength | undefined =>
   KNOWN_LENGTHS.find(
     (row) =>
       row.id === id &&

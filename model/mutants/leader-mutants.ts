@@ -5,13 +5,13 @@ import type { Adopts, IsQuorum, Leader } from '../leader.js';
 import {
   acceptGuard,
   adoptsHighest,
-  hearsOwnBallot,
+  promisesForBallot,
   quorumOfPhase1,
   referenceLeader,
   reportedVotes,
   someQuorumAdopts,
 } from '../leader.js';
-import type { Learner, Said } from '../learner.js';
+import type { Learner, MessageHistory } from '../learner.js';
 import { chosenValues, chosenVotes, distinct, votesCast } from '../learner.js';
 import type { Mutant } from './mutant.js';
 import { flexible, includesQuorum, setOf } from '../quorum.js';
@@ -143,7 +143,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   leaderMutant('P11', 'counts a nack as an empty promise', 'accept-takes-highest-vote', {
     hearsNacks: true,
     hears: (messages, ballot) => [
-      ...hearsOwnBallot(messages, ballot),
+      ...promisesForBallot(messages, ballot),
       ...(messages.nacks.includes(ballot) ? [emptyPromise(ballot)] : []),
     ],
   }),
@@ -194,8 +194,8 @@ const oneVoteIsEnough: Learner = (messages) =>
   distinct(votesCast(messages).map((vote) => vote.value));
 
 const holdsForQuorum = (
-  messages: Said,
-  predicate: (history: Said['histories'][number]) => boolean,
+  messages: MessageHistory,
+  predicate: (history: MessageHistory['histories'][number]) => boolean,
 ): boolean =>
   includesQuorum(
     messages.quorums.phase2,

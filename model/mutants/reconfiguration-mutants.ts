@@ -4,8 +4,8 @@ import { setsOfSize, sizeOf } from '../quorum.js';
 import type { ProposalContext } from '../leader.js';
 import type { ReconfigurationParts } from '../reconfiguration.js';
 import {
-  inForceIn,
-  quorumsKnown,
+  configurationsInForce,
+  quorumsKnownToLeader,
   reconfiguration,
   reconfiguringLeader,
 } from '../reconfiguration.js';
@@ -24,8 +24,8 @@ export interface ReconfigurationMutant extends Mutant {
 function countLowestBallotOwners(context: ProposalContext): number {
   const { slot } = context.log!;
   if (slot === 0) return 0;
-  const oldQuorums = quorumsKnown(context, 0).phase1;
-  return quorumsKnown(context, slot).phase1.some((quorum) => !oldQuorums.includes(quorum)) ? 2 : 1;
+  const oldQuorums = quorumsKnownToLeader(context, 0).phase1;
+  return quorumsKnownToLeader(context, slot).phase1.some((quorum) => !oldQuorums.includes(quorum)) ? 2 : 1;
 }
 
 /**
@@ -86,7 +86,7 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
     'configuration-of-slot',
     {
       inForce: (slot, decidedBy) =>
-        [slot, slot + 1].flatMap((targetSlot) => inForceIn(targetSlot, decidedBy)),
+        [slot, slot + 1].flatMap((targetSlot) => configurationsInForce(targetSlot, decidedBy)),
     },
   ),
   reconfigurationMutant(
@@ -105,7 +105,7 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
     'configuration-of-slot',
     {
       inForce: (slot, decidedBy) =>
-        inForceIn(slot, (targetSlot) => decidedBy(targetSlot) ?? decidedBy(targetSlot - 1)),
+        configurationsInForce(slot, (targetSlot) => decidedBy(targetSlot) ?? decidedBy(targetSlot - 1)),
     },
   ),
 ];

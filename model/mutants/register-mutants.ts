@@ -11,7 +11,7 @@ import type { Learner } from '../learner.js';
 import { distinct } from '../learner.js';
 import { membersOf } from '../quorum.js';
 import {
-  madeFromHighest,
+  derivesFromHighest,
   register,
   registerLeader,
   registerLeaderWith,
@@ -105,7 +105,7 @@ const expiringAcceptor: AcceptorMachine<ExpiringState> = {
 
 const derivesFromAnyReported: Adopts = (promises, origin, ballot) =>
   reportedVotes(promises).some((vote) => vote.ballot === origin) ||
-  madeFromHighest(promises, origin, ballot);
+  derivesFromHighest(promises, origin, ballot);
 
 const REGISTER_ONLY_MUTANTS: readonly Mutant[] = [
   {
@@ -181,7 +181,7 @@ const THREE_BALLOT_IDS: ReadonlySet<string> = new Set(['A1', 'A9', 'A12', 'A14',
  * Returns enough ballots to expose the mutant. Two are used where possible, because three make some
  * state spaces too large.
  */
-export const ballotsFor = ({ id, breaks }: Mutant): number =>
+export const ballotsForRegisterMutant = ({ id, breaks }: Mutant): number =>
   THREE_BALLOT_IDS.has(id) || (breaks === 'nothing' && id !== 'H3' && id !== 'H4') ? 3 : 2;
 
 /**

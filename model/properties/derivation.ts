@@ -3,9 +3,9 @@
  * from agreement down to the behaviour of acceptors and leaders. Also lists the rules on which each
  * property in `invariants.ts` depends.
  */
-import type { Described } from './properties.js';
+import type { PropertyDescription } from './properties.js';
 
-export interface Step extends Described {
+export interface DerivationStep extends PropertyDescription {
   /** The name of the weaker requirement that this one implies. */
   readonly implies?: string;
   /** The ids of the rules (see rules.ts) that this requirement depends on. */
@@ -24,7 +24,7 @@ const SAFE_PROPOSAL_RULES = [
 ] as const;
 const ONE_VALUE_RULES = ['one-value-per-ballot', 'vote-has-proposal'] as const;
 
-export const DERIVATION: readonly Step[] = [
+export const DERIVATION: readonly DerivationStep[] = [
   {
     name: 'P1',
     formula: 'a promised and voted nothing and gets accept(b, v) => a may vote for v in b',
@@ -104,7 +104,7 @@ export const RULES_BEHIND: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The refinement levels, most abstract first. Each entry describes the steps of its level. */
-export const LEVELS: readonly Described[] = [
+export const LEVELS: readonly PropertyDescription[] = [
   {
     name: 'Consensus',
     formula: "chosen = {} and chosen' = {v}",

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { EMPTY_HISTORY, say } from '../history.js';
+import { EMPTY_HISTORY, addReply } from '../history.js';
 import { CONSENSUS, PROPERTIES, propertyNamed, safeAt } from './invariants.js';
 import { liveSets } from './possibility.js';
 import type { Possibility, StateInvariant, StepInvariant } from './properties.js';
 import { flexible, grid, majorities, setOf } from '../quorum.js';
 import type { Cluster, Synod, Transition } from '../synod.js';
-import { initialCluster, saidIn, successors, synod, take } from '../synod.js';
+import { initialCluster, messageHistoryOf, successors, synod, take } from '../synod.js';
 import type { Reply, Vote } from '../words.js';
 
 const [x, y] = [0, 1];
@@ -31,7 +31,7 @@ const cluster = (
   accepts,
   acceptors: repliesByAcceptor.map((replies) => ({
     state: null,
-    history: replies.reduce(say, EMPTY_HISTORY),
+    history: replies.reduce(addReply, EMPTY_HISTORY),
   })),
 });
 
@@ -274,7 +274,7 @@ describe('the lemma behind the induction (A=2 B=3 V=2, all 1501 reachable states
   const proposals = [1, 2, 3].flatMap((ballot) => [vote(ballot, x), vote(ballot, y)]);
   const safeProposals = (state: Cluster): string[] =>
     proposals
-      .filter((proposal) => safeAt(saidIn(smallProtocol, state), proposal))
+      .filter((proposal) => safeAt(messageHistoryOf(smallProtocol, state), proposal))
       .map((proposal) => JSON.stringify(proposal));
 
   it('a safe proposal stays safe, so a leader may rely on old promises', () => {

@@ -2,7 +2,7 @@
 import { referenceLearner } from '../learner.js';
 import { historyIn, namesIn, repliesIn, slotOf, slotsOf, valuesInSlot, votesIn } from '../slots.js';
 import type { Cluster, Synod, Transition } from '../synod.js';
-import { saidIn } from '../synod.js';
+import { messageHistoryOf } from '../synod.js';
 import type { Slots } from '../words.js';
 import { PLAIN_NAMES } from '../words.js';
 import type { Property, StateInvariant, StepInvariant } from './properties.js';
@@ -15,7 +15,7 @@ const acceptorsInSlot = (
   acceptors.map(({ history }) => ({ state: null, history: historyIn(layout, history, slot) }));
 
 /** Projects the cluster onto one slot, giving a single-decree cluster. */
-export const clusterIn = (layout: Slots, cluster: Cluster, slot: number): Cluster => ({
+export const clusterInSlot = (layout: Slots, cluster: Cluster, slot: number): Cluster => ({
   prepares: cluster.prepares,
   accepts: votesIn(layout, cluster.accepts, slot),
   acceptors: acceptorsInSlot(layout, cluster, slot),
@@ -28,15 +28,15 @@ const historiesInSlot = (layout: Slots, cluster: Cluster, slot: number): Cluster
   acceptors: acceptorsInSlot(layout, cluster, slot),
 });
 
-export function protocolIn(protocol: Synod, cluster: Cluster, slot: number): Synod {
+export function protocolInSlot(protocol: Synod, cluster: Cluster, slot: number): Synod {
   const { slots: _slots, profile: _profile, ...singleDecree } = protocol;
   const slotLearner = (): number[] =>
     protocol
-      .learner(saidIn(protocol, cluster))
+      .learner(messageHistoryOf(protocol, cluster))
       .filter((value) => slotOf(protocol, value) === slot)
       .map((value) => value % valuesInSlot(protocol));
   const quorums =
-    protocol.quorums.inForce?.(saidIn(protocol, cluster), slot * valuesInSlot(protocol)) ??
+    protocol.quorums.inForce?.(messageHistoryOf(protocol, cluster), slot * valuesInSlot(protocol)) ??
     protocol.quorums;
   return {
     ...singleDecree,
@@ -55,7 +55,7 @@ function liftStateInvariant(property: StateInvariant): StateInvariant {
   const findViolatingSlot = (protocol: Synod, cluster: Cluster): number | undefined =>
     slotsOf(protocol).find(
       (slot) =>
-        !property.holds(protocolIn(protocol, cluster, slot), clusterIn(protocol, cluster, slot)),
+        !property.holds(protocolInSlot(protocol, cluster, slot), clusterInSlot(protocol, cluster, slot)),
     );
   return {
     ...property,
@@ -64,8 +64,8 @@ function liftStateInvariant(property: StateInvariant): StateInvariant {
     because: (protocol, cluster, names = PLAIN_NAMES) => {
       const slot = findViolatingSlot(protocol, cluster)!;
       return property.because(
-        protocolIn(protocol, cluster, slot),
-        clusterIn(protocol, cluster, slot),
+        protocolInSlot(protocol, cluster, slot),
+        clusterInSlot(protocol, cluster, slot),
         namesIn(protocol, names, slot),
       );
     },

@@ -6,24 +6,24 @@
  */
 import { cannotVoteAt } from '../history.js';
 import { SET } from '../bit.js';
-import type { Said } from '../learner.js';
+import type { MessageHistory } from '../learner.js';
 import { chosenVotes, distinct } from '../learner.js';
 import { includesQuorum, setOf } from '../quorum.js';
-import { lineOf } from '../register.js';
+import { lineageOf } from '../register.js';
 import type { Cluster, Synod } from '../synod.js';
-import { saidIn } from '../synod.js';
+import { messageHistoryOf } from '../synod.js';
 import type { Ballot, Names, Vote } from '../words.js';
 import { NO_BALLOT, PLAIN_NAMES } from '../words.js';
 import type { StateInvariant } from './properties.js';
 
-const chosenBallots = (messages: Said): Ballot[] =>
+const chosenBallots = (messages: MessageHistory): Ballot[] =>
   distinct(chosenVotes(messages).map(({ ballot }) => ballot));
 
 /**
  * Returns true if nothing can be chosen in the ballot, because a phase 1 quorum has moved past it
  * without voting in it.
  */
-export const isPassedOver = ({ histories, quorums }: Said, ballot: Ballot): boolean =>
+export const isPassedOver = ({ histories, quorums }: MessageHistory, ballot: Ballot): boolean =>
   includesQuorum(
     quorums.phase1,
     setOf(
@@ -46,7 +46,7 @@ export function lostUpdate(
 ): readonly [Ballot, Ballot] | null {
   for (const earlierBallot of committed)
     for (const laterBallot of laterVote)
-      if (earlierBallot < laterBallot && !lineOf(accepts, laterBallot).includes(earlierBallot))
+      if (earlierBallot < laterBallot && !lineageOf(accepts, laterBallot).includes(earlierBallot))
         return [earlierBallot, laterBallot];
   return null;
 }
@@ -66,10 +66,10 @@ const proposedBallots = ({ accepts }: Cluster): Ballot[] =>
  * Returns the ballots whose results clients may have observed: those chosen or returned by the
  * learner.
  */
-export const toldBallots = (protocol: Synod, cluster: Cluster): Ballot[] =>
+export const observedBallots = (protocol: Synod, cluster: Cluster): Ballot[] =>
   distinct([
-    ...chosenBallots(saidIn(protocol, cluster)),
-    ...protocol.learner(saidIn(protocol, cluster)),
+    ...chosenBallots(messageHistoryOf(protocol, cluster)),
+    ...protocol.learner(messageHistoryOf(protocol, cluster)),
   ]);
 
 const findOrphanProposal = ({ accepts }: Cluster): Vote | undefined =>
@@ -95,7 +95,7 @@ const choosableBetween = (
   protocol: Synod,
   cluster: Cluster,
 ): readonly [Vote, Ballot] | undefined => {
-  const messages = saidIn(protocol, cluster);
+  const messages = messageHistoryOf(protocol, cluster);
   return cluster.accepts.flatMap((proposal) =>
     ballotsBetween(proposal).flatMap((skippedBallot) =>
       isPassedOver(messages, skippedBallot) ? [] : [[proposal, skippedBallot] as const],
@@ -129,14 +129,14 @@ const ChosenIsKept: StateInvariant = {
   holds: (protocol, cluster) =>
     lostUpdate(
       cluster.accepts,
-      chosenBallots(saidIn(protocol, cluster)),
+      chosenBallots(messageHistoryOf(protocol, cluster)),
       proposedBallots(cluster),
     ) === null,
   because: (protocol, cluster, names) =>
     describeLostUpdate(
       lostUpdate(
         cluster.accepts,
-        chosenBallots(saidIn(protocol, cluster)),
+        chosenBallots(messageHistoryOf(protocol, cluster)),
         proposedBallots(cluster),
       ),
       names,
@@ -144,7 +144,7 @@ const ChosenIsKept: StateInvariant = {
 };
 
 const findUnchosenRead = (protocol: Synod, cluster: Cluster): Ballot | undefined => {
-  const messages = saidIn(protocol, cluster);
+  const messages = messageHistoryOf(protocol, cluster);
   return protocol.learner(messages).find((ballot) => !chosenBallots(messages).includes(ballot));
 };
 
@@ -168,11 +168,11 @@ const NoLostUpdate: StateInvariant = {
   sentence: 'No update is lost: what is chosen was made from all that was chosen before it.',
   source: 'PMS 2.2, P2, for one decision',
   holds: (protocol, cluster) =>
-    lostUpdate(cluster.accepts, toldBallots(protocol, cluster), toldBallots(protocol, cluster)) ===
+    lostUpdate(cluster.accepts, observedBallots(protocol, cluster), observedBallots(protocol, cluster)) ===
     null,
   because: (protocol, cluster, names) =>
     describeLostUpdate(
-      lostUpdate(cluster.accepts, toldBallots(protocol, cluster), toldBallots(protocol, cluster)),
+      lostUpdate(cluster.accepts, observedBallots(protocol, cluster), observedBallots(protocol, cluster)),
       names,
     ),
 };
@@ -181,18 +181,18 @@ const NoLostUpdate: StateInvariant = {
  * Returns the ballots that applied a client's change on the way to this ballot's value, assuming
  * that all of them retried the same change. A client that gets no reply always retries.
  */
-export function appliedIn(
+export function ballotsApplyingChange(
   { leader }: Pick<Synod, 'leader'>,
   accepts: readonly Vote[],
   ballot: Ballot,
 ): Ballot[] {
-  const lineage = lineOf(accepts, ballot).reverse();
+  const lineage = lineageOf(accepts, ballot).reverse();
   return leader.appliesAgain === true ? lineage : lineage.slice(0, 1);
 }
 
 const findDoubleApplication = (protocol: Synod, cluster: Cluster): Ballot | undefined =>
-  toldBallots(protocol, cluster).find(
-    (ballot) => appliedIn(protocol, cluster.accepts, ballot).length > 1,
+  observedBallots(protocol, cluster).find(
+    (ballot) => ballotsApplyingChange(protocol, cluster.accepts, ballot).length > 1,
   );
 
 const AppliedOnce: StateInvariant = {
@@ -206,13 +206,13 @@ const AppliedOnce: StateInvariant = {
   holds: (protocol, cluster) => findDoubleApplication(protocol, cluster) === undefined,
   because: (protocol, cluster, names = PLAIN_NAMES) => {
     const observedBallot = findDoubleApplication(protocol, cluster)!;
-    const [first, second] = appliedIn(protocol, cluster.accepts, observedBallot);
+    const [first, second] = ballotsApplyingChange(protocol, cluster.accepts, observedBallot);
     return `the value of ballot ${names.ballot(observedBallot)} has a change twice, if ballot ${names.ballot(second!)} tried that of ballot ${names.ballot(first!)} again`;
   },
 };
 
 /** Returns a chosen vote that sets the bit and a later chosen vote that does not, or null. */
-export function clearedAgain(chosen: readonly Vote[]): readonly [Vote, Vote] | null {
+export function findClearedBit(chosen: readonly Vote[]): readonly [Vote, Vote] | null {
   for (const setVote of chosen)
     for (const laterVote of chosen)
       if (setVote.value === SET && setVote.ballot < laterVote.ballot && laterVote.value !== SET)
@@ -228,15 +228,15 @@ export const SetIsKept: StateInvariant = {
   formula: 'ChosenAt(b, set) and ChosenAt(c, v) and b < c => v = set',
   sentence: 'Once a write is chosen, nothing is chosen that was made without it.',
   source: 'NoLostUpdate, for a register of one bit',
-  holds: (protocol, cluster) => clearedAgain(chosenVotes(saidIn(protocol, cluster))) === null,
+  holds: (protocol, cluster) => findClearedBit(chosenVotes(messageHistoryOf(protocol, cluster))) === null,
   because: (protocol, cluster, names = PLAIN_NAMES) => {
-    const [setVote, laterVote] = clearedAgain(chosenVotes(saidIn(protocol, cluster)))!;
+    const [setVote, laterVote] = findClearedBit(chosenVotes(messageHistoryOf(protocol, cluster)))!;
     return `the update of ballot ${names.ballot(setVote.ballot)} is lost: it wrote ${names.value(setVote.value)}, and the value of ballot ${names.ballot(laterVote.ballot)}, ${names.value(laterVote.value)}, was made without it`;
   },
 };
 
 /** The properties specific to registers, weakest first. */
-export const OF_REGISTERS: readonly StateInvariant[] = [
+export const REGISTER_INVARIANTS: readonly StateInvariant[] = [
   MadeFromProposal,
   SafeOrigin,
   ChosenIsKept,

@@ -5,7 +5,7 @@
  */
 import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';
-import type { Described } from '../properties/properties.js';
+import type { PropertyDescription } from '../properties/properties.js';
 import type { Protocol } from '../protocol.js';
 import type { Names, Value } from '../words.js';
 
@@ -49,7 +49,7 @@ export const consensusSuccessors = (
     .filter((value) => allows(mayChoose, { state, value }))
     .map((value) => ({ action: { kind: 'choose', value }, next: choose(state, value) }));
 
-export const CONSENSUS_INVARIANTS: readonly (Described & {
+export const CONSENSUS_INVARIANTS: readonly (PropertyDescription & {
   readonly holds: (state: Consensus) => boolean;
 })[] = [
   {

@@ -3,7 +3,7 @@ import { explore } from '../../src/index.js';
 import { synodWith } from '../mutants/mutant.js';
 import { mutantNamed } from '../mutants/mutants.js';
 import { majorities } from '../quorum.js';
-import type { Mapped } from './refinement.js';
+import type { MappedStep } from './refinement.js';
 import {
   asConsensus,
   asVoting,
@@ -15,7 +15,7 @@ import {
 import { safeAt } from '../properties/invariants.js';
 import { chosenValues } from '../learner.js';
 import type { Cluster, Synod } from '../synod.js';
-import { initialCluster, saidIn, successors, synod } from '../synod.js';
+import { initialCluster, messageHistoryOf, successors, synod } from '../synod.js';
 import type { Voting, VotingState } from './voting.js';
 import { initialVoting, isSafeAt, takeVoting, votingSuccessors } from './voting.js';
 
@@ -31,7 +31,7 @@ const withinStateLimit = (maxStates: number, bounds: readonly Bounds[]): readonl
 function mapAll<S>(
   start: S,
   next: (state: S) => readonly S[],
-  step: (before: S, after: S) => Mapped<unknown>,
+  step: (before: S, after: S) => MappedStep<unknown>,
 ): { states: number; step: number; stutters: number; impossible: string[] } {
   const pending = [start];
   const seen = new Set([JSON.stringify(start)]);
@@ -108,7 +108,7 @@ describe('definitions shared by Synod and Voting (A=2 B=3 V=2, all states)', () 
     const voting = votingOf(protocol);
     const proposals = [1, 2, 3].flatMap((ballot) => [0, 1].map((value) => ({ ballot, value })));
     const definitionsAt = (state: Cluster) => {
-      const [messages, above] = [saidIn(protocol, state), asVoting(state)];
+      const [messages, above] = [messageHistoryOf(protocol, state), asVoting(state)];
       return {
         here: {
           chosen: chosenValues(messages),
@@ -140,7 +140,7 @@ function firstImpossible(id: string, ballots: number): { voting: string[]; conse
   const protocol = synodWith(mutantNamed(id)!, 3, ballots, 2);
   const run = explore(protocol).properties.find(({ name }) => name === 'Agreement')!.run!;
   const states = [run.start, ...run.transitions.map(({ next }) => next)];
-  const firstFailure = (step: (before: Cluster, after: Cluster) => Mapped<unknown>): string[] => {
+  const firstFailure = (step: (before: Cluster, after: Cluster) => MappedStep<unknown>): string[] => {
     const mapped = states
       .slice(1)
       .map((after, index) => step(states[index]!, after))

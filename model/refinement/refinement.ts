@@ -6,7 +6,7 @@
  */
 import type { Consensus, ConsensusAction } from './consensus.js';
 import { mayChoose } from './consensus.js';
-import type { Blocked } from '../guard.js';
+import type { FailedConjunct } from '../guard.js';
 import { blockedBy } from '../guard.js';
 import { maxBal } from '../history.js';
 import type { Cluster, Synod } from '../synod.js';
@@ -19,12 +19,12 @@ import { sameVote } from '../words.js';
  * The image of a step under a refinement mapping. For an impossible step, `why` lists the false
  * conjuncts of the only action that could match.
  */
-export type Mapped<A> =
+export type MappedStep<A> =
   | { readonly kind: 'stutters' }
   | { readonly kind: 'step'; readonly action: A }
-  | { readonly kind: 'impossible'; readonly action: A | null; readonly why: readonly Blocked[] };
+  | { readonly kind: 'impossible'; readonly action: A | null; readonly why: readonly FailedConjunct[] };
 
-const impossible = <A>(action: A, ...failures: readonly Blocked[]) =>
+const impossible = <A>(action: A, ...failures: readonly FailedConjunct[]) =>
   ({ kind: 'impossible', action, why: failures }) as const;
 
 /** Returns the Voting model with the same bounds and quorums. */
@@ -49,7 +49,7 @@ export const asConsensus = (voting: Voting, state: VotingState): Consensus => ({
 });
 
 /** Maps a step of Synod to Voting. */
-export const synodStep = (protocol: Synod, before: Cluster, after: Cluster): Mapped<VotingAction> =>
+export const synodStep = (protocol: Synod, before: Cluster, after: Cluster): MappedStep<VotingAction> =>
   votingStep(votingOf(protocol), asVoting(before), asVoting(after));
 
 /** Identifies the Voting action that leads from `before` to `after`, if there is one. */
@@ -57,7 +57,7 @@ export function votingStep(
   voting: Voting,
   before: VotingState,
   after: VotingState,
-): Mapped<VotingAction> {
+): MappedStep<VotingAction> {
   const changedAcceptors = [...before.maxBal.keys()].filter(
     (a) => acceptorKey(before, a) !== acceptorKey(after, a),
   );
@@ -85,7 +85,7 @@ function inferAction(
   before: VotingState,
   after: VotingState,
   acceptor: AcceptorIndex,
-): VotingAction | Blocked {
+): VotingAction | FailedConjunct {
   const [lostVotes, newVotes] = [
     subtractVotes(before.votes[acceptor]!, after.votes[acceptor]!),
     subtractVotes(after.votes[acceptor]!, before.votes[acceptor]!),
@@ -101,7 +101,7 @@ function inferAction(
 const subtractVotes = (votes: readonly Vote[], excluded: readonly Vote[]): Vote[] =>
   votes.filter((vote) => !excluded.some((other) => sameVote(other, vote)));
 
-const effectMismatch = (formula: string, actual: number, expected: number): Blocked => ({
+const effectMismatch = (formula: string, actual: number, expected: number): FailedConjunct => ({
   conjunct: 'effect',
   formula,
   numbers: `${actual} = ${expected}`,
@@ -112,7 +112,7 @@ export function consensusStep(
   voting: Voting,
   before: VotingState,
   after: VotingState,
-): Mapped<ConsensusAction> {
+): MappedStep<ConsensusAction> {
   const [oldState, newState] = [asConsensus(voting, before), asConsensus(voting, after)];
   const newlyChosen = newState.chosen.filter((value) => !oldState.chosen.includes(value));
   if (newState.chosen.length < oldState.chosen.length + newlyChosen.length)

@@ -6,7 +6,7 @@
  */
 import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';
-import type { Described } from '../properties/properties.js';
+import type { PropertyDescription } from '../properties/properties.js';
 import type { Protocol } from '../protocol.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
 import { includesQuorum, membersOf, setOf } from '../quorum.js';
@@ -237,7 +237,7 @@ export const votingSuccessors = (
     .map((action) => ({ action, next: takeVoting(state, action) }));
 
 /** The conjuncts of Inv in Voting.tla, except TypeOK, and their consequence AtMostOneChosen. */
-export const VOTING_INVARIANTS: readonly (Described & {
+export const VOTING_INVARIANTS: readonly (PropertyDescription & {
   readonly holds: (voting: Voting, state: VotingState) => boolean;
 })[] = [
   {

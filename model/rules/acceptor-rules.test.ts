@@ -5,7 +5,7 @@ import { mayVote, referenceAcceptor } from '../acceptor.js';
 import { allows, blockedBy, without } from '../guard.js';
 import type { Guard } from '../guard.js';
 import type { History } from '../history.js';
-import { EMPTY_HISTORY, say } from '../history.js';
+import { EMPTY_HISTORY, addReply } from '../history.js';
 import { propertyNamed } from '../properties/invariants.js';
 import { referenceLeader } from '../leader.js';
 import { acceptorWith } from '../mutants/mutant.js';
@@ -31,7 +31,7 @@ const promise = (ballot: number, reported: Vote | null = null) => ({
   vote: reported,
 });
 const accepted = (ballot: number, value: number) => ({ kind: 'accepted' as const, ballot, value });
-const historyOf = (...replies: readonly Reply[]): History => replies.reduce(say, EMPTY_HISTORY);
+const historyOf = (...replies: readonly Reply[]): History => replies.reduce(addReply, EMPTY_HISTORY);
 const falseConjuncts = <C>(guard: Guard<C>, context: C): string[] =>
   blockedBy(guard, context).map(({ conjunct }) => conjunct);
 
@@ -240,7 +240,7 @@ function laxAcceptor(
     const after =
       cache.get(key) ??
       allowedReplies(protocol, cluster, history, enforced)
-        .map((reply) => say(history, reply))
+        .map((reply) => addReply(history, reply))
         .filter((nextHistory) => nextHistory !== history);
     cache.set(key, after);
     return after;

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { choosableAt, obstaclesIn } from './choosable.js';
+import { choosableAt, createObstacleFinder } from './choosable.js';
 import { noneOtherChoosableAt } from '../properties/invariants.js';
 import { chosenVotes } from '../learner.js';
 import type { Cluster, Synod } from '../synod.js';
-import { initialCluster, saidIn, successors, synod } from '../synod.js';
+import { initialCluster, messageHistoryOf, successors, synod } from '../synod.js';
 import { flexible } from '../quorum.js';
 import { register } from '../register.js';
 
@@ -29,7 +29,7 @@ describe('choosableAt', () => {
     const states = reachable(protocol);
     let [choosableCount, unchoosableCount] = [0, 0];
     for (const cluster of states) {
-      const messages = saidIn(protocol, cluster);
+      const messages = messageHistoryOf(protocol, cluster);
       for (const vote of votesOf(protocol)) {
         const isChoosable = choosableAt(messages, vote);
         if (isChoosable) choosableCount++;
@@ -47,7 +47,7 @@ describe('choosableAt', () => {
     }
     expect(
       votesOf(protocol).every((vote) =>
-        choosableAt(saidIn(protocol, initialCluster(protocol)), vote),
+        choosableAt(messageHistoryOf(protocol, initialCluster(protocol)), vote),
       ),
     ).toBe(true);
     expect([choosableCount > 0, unchoosableCount > 0]).toEqual([true, true]);
@@ -57,9 +57,9 @@ describe('choosableAt', () => {
     const protocol = synod(3, 2, 1);
     let becameFalseCount = 0;
     for (const cluster of reachable(protocol)) {
-      const before = saidIn(protocol, cluster);
+      const before = messageHistoryOf(protocol, cluster);
       for (const { next } of successors(protocol, cluster)) {
-        const after = saidIn(protocol, next);
+        const after = messageHistoryOf(protocol, next);
         for (const vote of votesOf(protocol)) {
           if (!choosableAt(before, vote)) expect(choosableAt(after, vote)).toBe(false);
           else if (!choosableAt(after, vote)) becameFalseCount++;
@@ -90,12 +90,12 @@ function statesWithFutureChoices(protocol: Synod) {
     }
   };
   states.forEach((cluster, index) =>
-    chosenVotes(saidIn(protocol, cluster)).forEach(({ ballot, value }) =>
+    chosenVotes(messageHistoryOf(protocol, cluster)).forEach(({ ballot, value }) =>
       propagateBackwards(index, `${ballot} ${value}`),
     ),
   );
   return states.map((cluster, index) => ({
-    said: saidIn(protocol, cluster),
+    said: messageHistoryOf(protocol, cluster),
     reached: reached[index]!,
   }));
 }
@@ -119,7 +119,7 @@ describe('createObstacleFinder', () => {
       const mismatches: string[] = [];
       let overApproximations = 0;
       for (const { said: messages, reached } of statesWithFutureChoices(protocol)) {
-        const obstacleOf = obstaclesIn(messages, protocol);
+        const obstacleOf = createObstacleFinder(messages, protocol);
         for (const vote of votes)
           if ((obstacleOf(vote) === null) !== reached.has(nameOf(vote)))
             mismatches.push(`${nameOf(vote)} after ${JSON.stringify(messages.histories)}`);

@@ -12,7 +12,7 @@ import type { PromiseMessage, Vote } from '../words.js';
  * Rules S1 and S2: returns true if the promise omits the vote and also forbids casting it later, so
  * the acceptor never casts it.
  */
-export const rulesOut = (promise: PromiseMessage, vote: Vote): boolean =>
+export const promiseRulesOutVote = (promise: PromiseMessage, vote: Vote): boolean =>
   !allows(hiddenVoteWasPossible, {
     history: { ...EMPTY_HISTORY, promises: [promise] },
     vote,
@@ -23,7 +23,7 @@ export const rulesOut = (promise: PromiseMessage, vote: Vote): boolean =>
  * Rule S1: returns true if the vote cannot be cast after the promise. If it was cast before, S2
  * requires the promise to report it or a higher vote.
  */
-export const forbids = (
+export const promiseForbidsVote = (
   promise: Pick<PromiseMessage, 'ballot'>,
   vote: Pick<Vote, 'ballot'>,
 ): boolean => vote.ballot < promise.ballot;

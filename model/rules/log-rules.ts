@@ -38,7 +38,7 @@ export const trimmedIsChosen: Guard<{
  * A node's progress in applying the log: it has applied the slots from its starting point up to,
  * but excluding, `next`.
  */
-export interface Applied {
+export interface ApplyProgress {
   /** The next slot to apply; undefined until the node applies its first. */
   readonly next: number | undefined;
   /** Whether slots may be applied again, because a restart may have restored an older state. */
@@ -46,7 +46,7 @@ export interface Applied {
 }
 
 export interface ApplyContext {
-  readonly applied: Applied;
+  readonly applied: ApplyProgress;
   readonly slot: number;
   /**
    * Whether the slots from `next` up to `slot` may be skipped, because they have nothing to apply
@@ -75,24 +75,24 @@ export const appliedInOrder: Guard<ApplyContext> = {
  * A local read, such as one under a lease, must see every slot acknowledged to a client before the
  * read began. `upto` is the last slot read, and `acknowledgedSlot` the last slot acknowledged.
  */
-export const readIsFresh: Guard<{ readonly upto: number; readonly told: number }> = {
+export const readIsFresh: Guard<{ readonly upto: number; readonly acknowledgedSlot: number }> = {
   'read-is-fresh': {
     formula:
       'the state that is read has every slot of which a client was told before the read began',
-    holds: ({ upto, told }) => upto >= told,
-    numbers: ({ upto, told }) => `the state after slot ${upto}; a client was told of slot ${told}`,
+    holds: ({ upto, acknowledgedSlot }) => upto >= acknowledgedSlot,
+    numbers: ({ upto, acknowledgedSlot }) => `the state after slot ${upto}; a client was told of slot ${acknowledgedSlot}`,
   },
 };
 
 export interface ConfigureContext {
   /** The configuration that the node announces it has adopted. */
-  readonly said: Configuration;
+  readonly announced: Configuration;
   /** The first configuration announced for the same epoch. */
   readonly first: Configuration | undefined;
   /** The known configurations of other epochs. */
   readonly others: readonly Configuration[];
   /** A slot governed by this configuration that was already used without it, if any. */
-  readonly used: number | undefined;
+  readonly prematureSlot: number | undefined;
 }
 
 const sameSets = (a: readonly AcceptorSet[], b: readonly AcceptorSet[]): boolean =>
@@ -117,18 +117,18 @@ const formatConfiguration = (
 export const configurationOfSlot: Guard<ConfigureContext> = {
   'same-everywhere': {
     formula: 'whatever was said of the epoch before: the same members, quorums and first slot',
-    holds: ({ said, first }) => first === undefined || sameConfiguration(said, first),
-    numbers: ({ said, first }, names) =>
-      `${formatConfiguration(said, names)}; said before: ${first === undefined ? 'nothing' : formatConfiguration(first, names)}`,
+    holds: ({ announced, first }) => first === undefined || sameConfiguration(announced, first),
+    numbers: ({ announced, first }, names) =>
+      `${formatConfiguration(announced, names)}; said before: ${first === undefined ? 'nothing' : formatConfiguration(first, names)}`,
   },
   'epochs-in-order': {
     formula: 'a lower epoch begins in no later slot, a higher one in no earlier slot',
-    holds: ({ said, others }) =>
+    holds: ({ announced, others }) =>
       others.every(({ epoch, from }) =>
-        epoch < said.epoch ? from <= said.from : epoch === said.epoch || from >= said.from,
+        epoch < announced.epoch ? from <= announced.from : epoch === announced.epoch || from >= announced.from,
       ),
-    numbers: ({ said, others }) =>
-      [said, ...others]
+    numbers: ({ announced, others }) =>
+      [announced, ...others]
         .sort((a, b) => a.epoch - b.epoch)
         .map(({ epoch, from }) => `epoch ${epoch} from slot ${from}`)
         .join(', '),
@@ -136,8 +136,8 @@ export const configurationOfSlot: Guard<ConfigureContext> = {
   'known-before-use': {
     formula:
       'no slot from the first on was used without it: nothing proposed, voted for, or decided there before anybody had adopted it, nothing proposed there by this node before it did',
-    holds: ({ used }) => used === undefined,
-    numbers: ({ said, used }) =>
-      `in force from slot ${said.from}; slot ${used ?? '?'} was used before`,
+    holds: ({ prematureSlot }) => prematureSlot === undefined,
+    numbers: ({ announced, prematureSlot }) =>
+      `in force from slot ${announced.from}; slot ${prematureSlot ?? '?'} was used before`,
   },
 };

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { chosenVotes } from '../learner.js';
 import { REGISTER_MUTANTS, registerWith } from '../mutants/register-mutants.js';
-import { toldBallots } from '../properties/register.js';
+import { observedBallots } from '../properties/register.js';
 import { flexible, majorities } from '../quorum.js';
-import { lineOf } from '../register.js';
+import { lineageOf } from '../register.js';
 import type { Cluster, Synod } from '../synod.js';
-import { initialCluster, saidIn, successors } from '../synod.js';
+import { initialCluster, messageHistoryOf, successors } from '../synod.js';
 import type { Ballot } from '../words.js';
-import { obstaclesIn } from './choosable.js';
-import { losableBy } from './losable.js';
+import { createObstacleFinder } from './choosable.js';
+import { findLosableUpdate } from './losable.js';
 
 /**
  * Mutant C2, whose reads return reported votes that are not chosen. All other roles are correct.
@@ -25,7 +25,7 @@ interface Lineage {
 /** Returns every reachable state with the lineages that are chosen in it or in some later state. */
 function statesWithFutureLineages(
   protocol: Synod,
-): { readonly cluster: Cluster; readonly lines: readonly Lineage[] }[] {
+): { readonly cluster: Cluster; readonly lineages: readonly Lineage[] }[] {
   const indexByState = new Map([[JSON.stringify(initialCluster(protocol)), 0]]);
   const states = [
     {
@@ -52,11 +52,11 @@ function statesWithFutureLineages(
     }
   };
   states.forEach(({ cluster }, index) =>
-    chosenVotes(saidIn(protocol, cluster)).forEach(({ ballot, value }) =>
+    chosenVotes(messageHistoryOf(protocol, cluster)).forEach(({ ballot, value }) =>
       propagateBackwards(index, {
         ballot,
         origin: value,
-        updates: lineOf(cluster.accepts, ballot),
+        updates: lineageOf(cluster.accepts, ballot),
       }),
     ),
   );
@@ -76,21 +76,21 @@ describe('findLosableUpdate', () => {
     (_, protocol) => {
       const mismatches: string[] = [];
       let losableCount = 0;
-      for (const { cluster, lines } of statesWithFutureLineages(protocol)) {
-        const observed = toldBallots(protocol, cluster);
-        const obstacleOf = obstaclesIn(saidIn(protocol, cluster), protocol);
+      for (const { cluster, lineages } of statesWithFutureLineages(protocol)) {
+        const observed = observedBallots(protocol, cluster);
+        const obstacleOf = createObstacleFinder(messageHistoryOf(protocol, cluster), protocol);
         for (let ballot = 1; ballot <= protocol.ballots; ballot++) {
           for (let origin = 0; origin < ballot; origin++) {
             if (obstacleOf({ ballot, value: origin }) !== null) continue;
-            const matchingLineages = lines.filter(
+            const matchingLineages = lineages.filter(
               (lineage) => lineage.ballot === ballot && lineage.origin === origin,
             );
             const lostUpdates = observed.filter((update) =>
               update < ballot
                 ? matchingLineages.some(({ updates }) => !updates.includes(update))
-                : update > ballot && !lineOf(cluster.accepts, update).includes(ballot),
+                : update > ballot && !lineageOf(cluster.accepts, update).includes(ballot),
             );
-            const reportedUpdate = losableBy(obstacleOf, observed, { ballot, value: origin });
+            const reportedUpdate = findLosableUpdate(obstacleOf, observed, { ballot, value: origin });
             losableCount += lostUpdates.length;
             const isCorrect =
               lostUpdates.length === 0

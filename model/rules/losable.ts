@@ -17,7 +17,7 @@ const canBeProposed = (obstacle: Obstacle | null): boolean =>
  * value may lack, or the value's own ballot if a later observed value may lack it. `obstacleOf`
  * comes from `createObstacleFinder`.
  */
-export function losableBy(
+export function findLosableUpdate(
   obstacleOf: (vote: Vote) => Obstacle | null,
   observed: readonly Ballot[],
   { ballot, value: origin }: Vote,

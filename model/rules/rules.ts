@@ -4,7 +4,7 @@
  * cluster-rules.ts, log-rules.ts and unlogged-step-rules.ts.
  */
 import { isFinished } from '../draft.js';
-import { OF_WHOLE_LOGS } from './whole-rules.js';
+import { WHOLE_LOG_RULES } from './whole-rules.js';
 
 /**
  * The consequence of violating a rule.
@@ -19,19 +19,19 @@ export type Severity = 'consensus' | 'safety' | 'deviation' | 'warning';
  * The rank of a severity: 0 for a violation, 1 for a deviation, and 2 for a warning. Each report
  * format has its own labels for the three ranks.
  */
-export type Gravity = 0 | 1 | 2;
+export type SeverityRank = 0 | 1 | 2;
 
-const SEVERITY_RANKS: Readonly<Record<Severity, Gravity>> = {
+const SEVERITY_RANKS: Readonly<Record<Severity, SeverityRank>> = {
   consensus: 0,
   safety: 0,
   deviation: 1,
   warning: 2,
 };
 
-export const gravityOf = (severity: Severity): Gravity => SEVERITY_RANKS[severity];
+export const severityRankOf = (severity: Severity): SeverityRank => SEVERITY_RANKS[severity];
 
 /** Returns true if violating a rule of this severity is, or may lead to, a disagreement. */
-export const isOfSafety = (severity: Severity): boolean => gravityOf(severity) === 0;
+export const isSafetySeverity = (severity: Severity): boolean => severityRankOf(severity) === 0;
 
 export interface Rule {
   readonly id: string;
@@ -117,7 +117,7 @@ const ALL_WITH_DRAFTS: readonly Rule[] = [
  * The linearizability rule. It applies only to register traces that record client calls and
  * results.
  */
-export const CLIENTS_AGREE: Rule = rule(
+export const LINEARIZABILITY_RULE: Rule = rule(
   'consensus',
   'linearizable',
   'Operations of clients take effect one after the other, each between its beginning and its end, and find what the one before left.',
@@ -126,11 +126,11 @@ export const CLIENTS_AGREE: Rule = rule(
 export const RULES: readonly Rule[] = ALL_WITH_DRAFTS.filter(isFinished);
 
 /** The ids of the rules that traces are checked against, including drafts. */
-export const JUDGED_RULES: readonly string[] = ALL_WITH_DRAFTS.map(({ id }) => id);
+export const CHECKED_RULE_IDS: readonly string[] = ALL_WITH_DRAFTS.map(({ id }) => id);
 
 /** Finds a rule by id, including drafts. Throws if there is none. */
 export function ruleNamed(id: string): Rule {
-  const match = [...ALL_WITH_DRAFTS, CLIENTS_AGREE, ...OF_WHOLE_LOGS].find(
+  const match = [...ALL_WITH_DRAFTS, LINEARIZABILITY_RULE, ...WHOLE_LOG_RULES].find(
     (candidate) => candidate.id === id,
   );
   if (match === undefined) throw new Error(`no rule ${id}`);
@@ -148,5 +148,5 @@ export type Verdict = 'conforms' | 'deviates' | 'unsafe' | 'inconclusive';
 export const VERDICTS: readonly Verdict[] = ['unsafe', 'inconclusive', 'deviates', 'conforms'];
 
 /** Returns the worst of the verdicts, or `conforms` if there are none. */
-export const gravestOf = (verdicts: readonly Verdict[]): Verdict =>
+export const worstVerdict = (verdicts: readonly Verdict[]): Verdict =>
   VERDICTS.find((verdict) => verdicts.includes(verdict)) ?? 'conforms';

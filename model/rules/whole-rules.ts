@@ -5,7 +5,7 @@
 
 const rule = (id: string, sentence: string) => ({ id, severity: 'safety' as const, sentence });
 
-export const OF_WHOLE_LOGS = [
+export const WHOLE_LOG_RULES = [
   rule('promise-is-highest', 'An acceptor promises no ballot below one that it promised.'),
   rule('one-promise-per-ballot', 'An acceptor promises a ballot to one leader.'),
   rule('promise-reports-log', 'A promise reports where the log of its acceptor ends.'),

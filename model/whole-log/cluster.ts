@@ -8,9 +8,9 @@ import { includesQuorum, majorities, membersOf, setOf, setsOfSize } from '../quo
 import type { Ballot } from '../words.js';
 import { NO_BALLOT } from '../words.js';
 import type { LogEnd, Stamp, WholeLog } from './whole.js';
-import { agree, beginningOf, begins, compareEnds, EMPTY_LOG, endOf, inCommon } from './whole.js';
+import { arePrefixRelated, logPrefix, isLogPrefixOf, compareEnds, EMPTY_LOG, endOf, commonPrefixLength } from './whole.js';
 
-export interface WholeAcceptor {
+export interface WholeLogAcceptor {
   readonly promised: Ballot;
   readonly log: WholeLog;
   /**
@@ -22,18 +22,18 @@ export interface WholeAcceptor {
    * `reports` holds the log reported by each promise, until that ballot's leader starts. `votes`
    * holds the longest prefix voted for in each ballot.
    */
-  readonly reports: readonly Reign[];
+  readonly reports: readonly BallotLog[];
   readonly votes: readonly { readonly ballot: Ballot; readonly upto: number }[];
 }
 
-export interface Reign {
+export interface BallotLog {
   readonly ballot: Ballot;
   readonly log: WholeLog;
 }
 
 export interface WholeState {
-  readonly acceptors: readonly WholeAcceptor[];
-  readonly leaders: readonly Reign[];
+  readonly acceptors: readonly WholeLogAcceptor[];
+  readonly leaders: readonly BallotLog[];
   /**
    * The logs that some node considered chosen, correctly or not. Absent if no decisions are
    * tracked.
@@ -72,10 +72,10 @@ export interface WholeBounds {
     | 'chosen-has-votes';
 }
 
-export type WholeStep = ProtocolStep<WholeState, WholeAction>;
+export type WholeLogStep = ProtocolStep<WholeState, WholeAction>;
 
 /** The parameters of the transition rules. */
-export type WholeRules = Pick<WholeBounds, 'stamp' | 'without'> & {
+export type WholeLogRules = Pick<WholeBounds, 'stamp' | 'without'> & {
   readonly quorums: Pick<Quorums, 'phase1' | 'phase2' | 'symmetric'>;
 };
 
@@ -83,11 +83,11 @@ export type WholeRules = Pick<WholeBounds, 'stamp' | 'without'> & {
  * Returns the ballot of a leader id. If a rule violation gives a ballot two leaders, their ids
  * differ by a fraction.
  */
-export const ballotOf = (leader: Ballot): Ballot => Math.floor(leader);
+export const ballotOfLeader = (leader: Ballot): Ballot => Math.floor(leader);
 
-export function endFor(log: WholeLog, stamp: Stamp): LogEnd {
+export function logEndOf(log: WholeLog, stamp: Stamp): LogEnd {
   const { ballot, length } = endOf(log, stamp);
-  return { ballot: ballotOf(ballot), length };
+  return { ballot: ballotOfLeader(ballot), length };
 }
 
 const replaceAt = <T>(list: readonly T[], acceptorIndex: number, item: T): T[] =>
@@ -100,12 +100,12 @@ export function promise(
   state: WholeState,
   acceptorIndex: number,
   ballot: Ballot,
-): WholeStep | null {
+): WholeLogStep | null {
   const acceptor = state.acceptors[acceptorIndex]!;
-  if (acceptor.promised >= ballotOf(ballot)) return null;
+  if (acceptor.promised >= ballotOfLeader(ballot)) return null;
   const next = {
     ...acceptor,
-    promised: ballotOf(ballot),
+    promised: ballotOfLeader(ballot),
     reports: sortByBallot([...acceptor.reports, { ballot, log: acceptor.log }]),
   };
   return {
@@ -119,12 +119,12 @@ export function promise(
  * rule forbids it.
  */
 export function lead(
-  { stamp, without }: WholeRules,
+  { stamp, without }: WholeLogRules,
   state: WholeState,
   ballot: Ballot,
   quorum: readonly number[],
   from: number,
-): WholeStep | null {
+): WholeLogStep | null {
   const reports = quorum.map(
     (acceptorIndex) =>
       state.acceptors[acceptorIndex]!.reports.find((report) => report.ballot === ballot)?.log,
@@ -133,7 +133,7 @@ export function lead(
   if (log === undefined || reports.includes(undefined)) return null;
   if (
     without !== 'adopts-most-up-to-date' &&
-    reports.some((other) => compareEnds(endFor(other!, stamp), endFor(log, stamp)) > 0)
+    reports.some((other) => compareEnds(logEndOf(other!, stamp), logEndOf(log, stamp)) > 0)
   )
     return null;
   const acceptors = state.acceptors.map((acceptor) => ({
@@ -153,7 +153,7 @@ export function lead(
   };
 }
 
-export function append(state: WholeState, leader: Reign): WholeStep {
+export function append(state: WholeState, leader: BallotLog): WholeLogStep {
   const extendedLeader = { ...leader, log: { ...leader.log, length: leader.log.length + 1 } };
   return {
     action: { kind: 'append', ballot: leader.ballot },
@@ -167,33 +167,33 @@ export function append(state: WholeState, leader: Reign): WholeStep {
 }
 
 export function vote(
-  { stamp, without }: WholeRules,
+  { stamp, without }: WholeLogRules,
   state: WholeState,
   acceptorIndex: number,
-  { ballot, log: leaderLog }: Reign,
+  { ballot, log: leaderLog }: BallotLog,
   upto: number,
-): WholeStep | null {
+): WholeLogStep | null {
   const acceptor = state.acceptors[acceptorIndex]!;
-  if (acceptor.promised > ballotOf(ballot) && without !== 'vote-keeps-promise') return null;
-  const votedPrefix = beginningOf(leaderLog, upto);
+  if (acceptor.promised > ballotOfLeader(ballot) && without !== 'vote-keeps-promise') return null;
+  const votedPrefix = logPrefix(leaderLog, upto);
   const alreadyHasPrefix =
-    begins(votedPrefix, acceptor.log) && (stamp === 'entry' || acceptor.follows === ballot);
+    isLogPrefixOf(votedPrefix, acceptor.log) && (stamp === 'entry' || acceptor.follows === ballot);
   if (
     without !== 'vote-keeps-log' &&
     stamp === 'history' &&
     !alreadyHasPrefix &&
-    upto < inCommon(acceptor.log, leaderLog)
+    upto < commonPrefixLength(acceptor.log, leaderLog)
   )
     return null;
   const countsAsVote =
     without === 'chosen-has-votes' || endOf(votedPrefix, stamp).ballot === ballot;
   const next = {
     ...acceptor,
-    promised: Math.max(acceptor.promised, ballotOf(ballot)),
+    promised: Math.max(acceptor.promised, ballotOfLeader(ballot)),
     log: alreadyHasPrefix && without !== 'vote-keeps-log' ? acceptor.log : votedPrefix,
     follows: stamp === 'entry' ? NO_BALLOT : ballot,
     votes:
-      countsAsVote && upto > votedIn(acceptor, ballot)
+      countsAsVote && upto > votedLengthIn(acceptor, ballot)
         ? sortByBallot([
             ...acceptor.votes.filter((earlierVote) => earlierVote.ballot !== ballot),
             { ballot, upto },
@@ -209,7 +209,7 @@ export function vote(
 /**
  * Returns the greatest length that all members of some quorum reach, given each acceptor's length.
  */
-export const mostOf = (quorums: readonly AcceptorSet[], lengths: readonly number[]): number =>
+export const longestQuorumPrefix = (quorums: readonly AcceptorSet[], lengths: readonly number[]): number =>
   Math.max(
     0,
     ...quorums.map((quorum) =>
@@ -217,7 +217,7 @@ export const mostOf = (quorums: readonly AcceptorSet[], lengths: readonly number
     ),
   );
 
-export const votedIn = ({ votes }: WholeAcceptor, ballot: Ballot): number =>
+export const votedLengthIn = ({ votes }: WholeLogAcceptor, ballot: Ballot): number =>
   votes.find((vote) => vote.ballot === ballot)?.upto ?? 0;
 
 /** Returns, for each leader, the prefix of its log that a quorum has voted for. */
@@ -226,32 +226,32 @@ export function chosenLogs(
   quorums = majorities(acceptors.length).phase2,
 ): WholeLog[] {
   return leaders.map(({ ballot, log }) =>
-    beginningOf(
+    logPrefix(
       log,
-      mostOf(
+      longestQuorumPrefix(
         quorums,
-        acceptors.map((acceptor) => votedIn(acceptor, ballot)),
+        acceptors.map((acceptor) => votedLengthIn(acceptor, ballot)),
       ),
     ),
   );
 }
 
 /** Returns the prefix that a quorum has voted for in `ballot`, which must have a leader. */
-export const chosenIn = (
+export const chosenLogIn = (
   state: WholeState,
   ballot: Ballot,
   quorums: readonly AcceptorSet[],
 ): WholeLog =>
   chosenLogs(state, quorums)[state.leaders.findIndex((leader) => leader.ballot === ballot)]!;
 
-export const logsOfOneLine = (logs: readonly WholeLog[]): boolean =>
+export const areLogsConsistent = (logs: readonly WholeLog[]): boolean =>
   logs.every((log, acceptorIndex) =>
-    logs.slice(acceptorIndex + 1).every((other) => agree(log, other)),
+    logs.slice(acceptorIndex + 1).every((other) => arePrefixRelated(log, other)),
   );
 
 /** Returns the minimal sets of acceptors that can elect a leader. */
 const electionQuorums = (
-  { quorums, without }: WholeRules,
+  { quorums, without }: WholeLogRules,
   acceptors: number,
 ): readonly AcceptorSet[] =>
   without === 'leader-has-quorum'
@@ -259,11 +259,11 @@ const electionQuorums = (
     : quorums.phase1;
 
 function stepsInBallot(
-  rules: WholeRules,
+  rules: WholeLogRules,
   { length }: WholeBounds,
   state: WholeState,
   ballot: Ballot,
-): (WholeStep | null)[] {
+): (WholeLogStep | null)[] {
   const { acceptors, leaders } = state;
   const leaderLog = leaders.find((leader) => leader.ballot === ballot);
   if (leaderLog === undefined) {
@@ -325,7 +325,7 @@ export function wholeCluster(bounds: WholeBounds): Protocol<WholeState, WholeAct
         stepsInBallot(rules, bounds, state, ballot).flatMap((step) => step ?? []),
       ),
     properties: [
-      { name: 'Agreement', kind: 'state', holds: (state) => logsOfOneLine(chosenLogs(state)) },
+      { name: 'Agreement', kind: 'state', holds: (state) => areLogsConsistent(chosenLogs(state)) },
       {
         name: 'CanChoose',
         kind: 'possibility',

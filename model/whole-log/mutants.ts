@@ -1,17 +1,17 @@
 /** Whole-log mutants. Each disables one rule and uses that rule's id as its own. */
 import type { WholeBounds } from './cluster.js';
 
-export type WholeMutantId = NonNullable<WholeBounds['without']>;
+export type WholeLogMutantId = NonNullable<WholeBounds['without']>;
 
-export interface WholeMutant {
-  readonly id: WholeMutantId;
+export interface WholeLogMutant {
+  readonly id: WholeLogMutantId;
   readonly title: string;
   /** The bounds (`ballots` and `length`) that expose the mutant with three acceptors. */
   readonly ballots: number;
   readonly length: number;
 }
 
-export const WHOLE_MUTANTS: readonly WholeMutant[] = [
+export const WHOLE_LOG_MUTANTS: readonly WholeLogMutant[] = [
   {
     id: 'leader-has-quorum',
     title: 'leads without the promises of a quorum',

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { below, randomSequence } from '../../src/base/random.js';
+import { randomBelow, randomSequence } from '../../src/base/random.js';
 import { majorities } from '../quorum.js';
 import type { WholeBounds, WholeState } from './cluster.js';
-import { chosenLogs, logsOfOneLine, wholeCluster } from './cluster.js';
-import { isSecure } from './secure.js';
+import { chosenLogs, areLogsConsistent, wholeCluster } from './cluster.js';
+import { holdsInductiveInvariant } from './secure.js';
 
 const keyOf = ({ acceptors, leaders }: WholeState): string =>
   JSON.stringify([acceptors.map((acceptor) => JSON.stringify(acceptor)).sort(), leaders]);
@@ -31,7 +31,7 @@ function walkedStates(bounds: WholeBounds, runs: number): WholeState[] {
     const states = [initial];
     for (let step = 0; step < 30; step++) {
       const steps = next(states.at(-1)!);
-      if (steps.length > 0) states.push(steps[below(random, steps.length)]!.next);
+      if (steps.length > 0) states.push(steps[randomBelow(random, steps.length)]!.next);
     }
     return states;
   });
@@ -47,7 +47,7 @@ it.each(['entry', 'history'] as const)(
   (stamp) => {
     const rules = { stamp, quorums: majorities(3) };
     expect(
-      statesOf({ ...SMALL_BOUNDS, stamp }, maxStates).filter((state) => !isSecure(rules, state)),
+      statesOf({ ...SMALL_BOUNDS, stamp }, maxStates).filter((state) => !holdsInductiveInvariant(rules, state)),
     ).toEqual([]);
   },
 );
@@ -69,13 +69,13 @@ it.each(MUTANT_CASES)(
     const invariantStates = [
       ...statesOf({ ...SMALL_BOUNDS, stamp, without }, maxStates),
       ...walkedStates({ ...SMALL_BOUNDS, stamp, without }, walks),
-    ].filter((state) => isSecure(rules, state));
+    ].filter((state) => holdsInductiveInvariant(rules, state));
     expect(invariantStates.length).toBeGreaterThan(100);
     expect(
       invariantStates.filter(
         (state) =>
-          !logsOfOneLine(chosenLogs(state)) ||
-          correctCluster.next(state).some((step) => !isSecure(rules, step.next)),
+          !areLogsConsistent(chosenLogs(state)) ||
+          correctCluster.next(state).some((step) => !holdsInductiveInvariant(rules, step.next)),
       ),
     ).toEqual([]);
   },

@@ -6,10 +6,10 @@
 import type { AcceptorSet } from '../quorum.js';
 import { includesQuorum, membersOf, setOf } from '../quorum.js';
 import type { Ballot } from '../words.js';
-import type { Reign, WholeAcceptor, WholeRules, WholeState } from './cluster.js';
-import { ballotOf, chosenLogs, endFor, logsOfOneLine, mostOf, votedIn } from './cluster.js';
+import type { BallotLog, WholeLogAcceptor, WholeLogRules, WholeState } from './cluster.js';
+import { ballotOfLeader, chosenLogs, logEndOf, areLogsConsistent, longestQuorumPrefix, votedLengthIn } from './cluster.js';
 import type { WholeLog } from './whole.js';
-import { beginningOf, begins, compareEnds, endOf } from './whole.js';
+import { logPrefix, isLogPrefixOf, compareEnds, endOf } from './whole.js';
 
 /**
  * Returns the length that each acceptor voted for in `ballot`, or Infinity if it can still vote
@@ -17,7 +17,7 @@ import { beginningOf, begins, compareEnds, endOf } from './whole.js';
  */
 const maxVotableLengths = ({ acceptors }: WholeState, ballot: Ballot): number[] =>
   acceptors.map((acceptor) =>
-    acceptor.promised <= ballotOf(ballot) ? Infinity : votedIn(acceptor, ballot),
+    acceptor.promised <= ballotOfLeader(ballot) ? Infinity : votedLengthIn(acceptor, ballot),
   );
 
 /**
@@ -33,9 +33,9 @@ function isWellFormedLog({ leaders }: WholeState, log: WholeLog): boolean {
   return (
     log.runs.every(
       ({ ballot }, position) =>
-        position === 0 || ballotOf(ballot) > ballotOf(log.runs[position - 1]!.ballot),
+        position === 0 || ballotOfLeader(ballot) > ballotOfLeader(log.runs[position - 1]!.ballot),
     ) &&
-    (lastLeader === undefined || begins(log, lastLeader.log))
+    (lastLeader === undefined || isLogPrefixOf(log, lastLeader.log))
   );
 }
 
@@ -44,24 +44,24 @@ function isWellFormedLog({ leaders }: WholeState, log: WholeLog): boolean {
  * prefix that may be chosen in this ballot.
  */
 function isContainedInHigherLogs(
-  { quorums, stamp }: WholeRules,
+  { quorums, stamp }: WholeLogRules,
   state: WholeState,
-  { ballot, log }: Reign,
+  { ballot, log }: BallotLog,
 ): boolean {
-  const choosableLength = mostOf(quorums.phase2, maxVotableLengths(state, ballot));
+  const choosableLength = longestQuorumPrefix(quorums.phase2, maxVotableLengths(state, ballot));
   if (choosableLength === 0) return true;
   const higherLogs = [
     ...state.leaders
-      .filter((other) => other.ballot !== ballot && ballotOf(other.ballot) >= ballotOf(ballot))
+      .filter((other) => other.ballot !== ballot && ballotOfLeader(other.ballot) >= ballotOfLeader(ballot))
       .map((other) => other.log),
     ...adoptableLogs(state).filter(
       (other) =>
-        endOf(other, stamp).ballot !== ballot && endFor(other, stamp).ballot >= ballotOf(ballot),
+        endOf(other, stamp).ballot !== ballot && logEndOf(other, stamp).ballot >= ballotOfLeader(ballot),
     ),
   ];
   return choosableLength === Infinity
     ? higherLogs.length === 0
-    : higherLogs.every((other) => begins(beginningOf(log, choosableLength), other));
+    : higherLogs.every((other) => isLogPrefixOf(logPrefix(log, choosableLength), other));
 }
 
 /**
@@ -69,12 +69,12 @@ function isContainedInHigherLogs(
  * longer promise that ballot.
  */
 function reportedLog(
-  { promised, reports, log }: WholeAcceptor,
+  { promised, reports, log }: WholeLogAcceptor,
   leader: Ballot,
 ): WholeLog | undefined {
   return (
     reports.find(({ ballot }) => ballot === leader)?.log ??
-    (promised < ballotOf(leader) ? log : undefined)
+    (promised < ballotOfLeader(leader) ? log : undefined)
   );
 }
 
@@ -83,9 +83,9 @@ function reportedLog(
  * containing the prefix that may be chosen in this ballot.
  */
 function isReportedToLaterLeaders(
-  { quorums, stamp }: WholeRules,
+  { quorums, stamp }: WholeLogRules,
   state: WholeState,
-  { ballot, log }: Reign,
+  { ballot, log }: BallotLog,
 ): boolean {
   const { acceptors, leaders } = state;
   const maxLengths = maxVotableLengths(state, ballot);
@@ -93,7 +93,7 @@ function isReportedToLaterLeaders(
     .flatMap(({ reports }) => reports.map((report) => report.ballot))
     .filter(
       (laterBallot) =>
-        ballotOf(laterBallot) > ballotOf(ballot) &&
+        ballotOfLeader(laterBallot) > ballotOfLeader(ballot) &&
         !leaders.some((leader) => leader.ballot === laterBallot),
     );
   return [...new Set([...pendingBallots, Infinity])].every((laterBallot) =>
@@ -103,21 +103,21 @@ function isReportedToLaterLeaders(
         reportedLog(acceptors[position]!, laterBallot),
       );
       // After promising the later ballot, the quorum's members cast no more votes in this one.
-      const length = mostOf(
+      const length = longestQuorumPrefix(
         quorums.phase2,
         acceptors.map((acceptor, position) =>
-          members.includes(position) ? votedIn(acceptor, ballot) : maxLengths[position]!,
+          members.includes(position) ? votedLengthIn(acceptor, ballot) : maxLengths[position]!,
         ),
       );
       const containsPrefix = (candidateLog: WholeLog): boolean =>
-        begins(beginningOf(log, length), candidateLog) &&
-        compareEnds(endFor(candidateLog, stamp), { ballot: ballotOf(ballot), length }) >= 0;
+        isLogPrefixOf(logPrefix(log, length), candidateLog) &&
+        compareEnds(logEndOf(candidateLog, stamp), { ballot: ballotOfLeader(ballot), length }) >= 0;
       return (
         length === 0 ||
         reportedLogs.includes(undefined) ||
         members.some(
           (position, index) =>
-            acceptors[position]!.promised >= ballotOf(ballot) &&
+            acceptors[position]!.promised >= ballotOfLeader(ballot) &&
             containsPrefix(reportedLogs[index]!),
         )
       );
@@ -127,15 +127,15 @@ function isReportedToLaterLeaders(
 
 /** Returns true if no phase 2 quorum can still vote in a ballot below this leader's. */
 const blocksLowerBallots = (
-  { quorums }: WholeRules,
+  { quorums }: WholeLogRules,
   { acceptors }: WholeState,
-  { ballot }: Reign,
+  { ballot }: BallotLog,
 ): boolean =>
   !includesQuorum(
     quorums.phase2,
     setOf(
       acceptors.flatMap(({ promised }, position) =>
-        promised < ballotOf(ballot) ? [position] : [],
+        promised < ballotOfLeader(ballot) ? [position] : [],
       ),
     ),
   );
@@ -146,7 +146,7 @@ const blocksLowerBallots = (
  */
 interface Candidacy {
   readonly leader: Ballot;
-  readonly isLed: boolean;
+  readonly isLeading: boolean;
   readonly promised: AcceptorSet;
 }
 
@@ -155,7 +155,7 @@ interface Candidacy {
  * only once.
  */
 function hasOneLeaderPerBallot(
-  { quorums }: WholeRules,
+  { quorums }: WholeLogRules,
   { acceptors, leaders }: WholeState,
 ): boolean {
   const candidates = [
@@ -165,7 +165,7 @@ function hasOneLeaderPerBallot(
   ];
   const candidacies = candidates.map((leader): Candidacy => ({
     leader,
-    isLed: leaders.some(({ ballot }) => ballot === leader),
+    isLeading: leaders.some(({ ballot }) => ballot === leader),
     promised: setOf(
       acceptors.flatMap(({ reports }, position) =>
         reports.some(({ ballot }) => ballot === leader) ? [position] : [],
@@ -174,15 +174,15 @@ function hasOneLeaderPerBallot(
   }));
   return candidacies.every((candidacy, position) =>
     candidacies.slice(position + 1).every((rival) => {
-      if (ballotOf(candidacy.leader) !== ballotOf(rival.leader) || (candidacy.isLed && rival.isLed))
+      if (ballotOfLeader(candidacy.leader) !== ballotOfLeader(rival.leader) || (candidacy.isLeading && rival.isLeading))
         return true;
       const unpromised = setOf(
         acceptors.flatMap(({ promised }, index) =>
-          promised < ballotOf(candidacy.leader) ? [index] : [],
+          promised < ballotOfLeader(candidacy.leader) ? [index] : [],
         ),
       );
-      const winningQuorums = ({ isLed, promised }: Candidacy): readonly AcceptorSet[] =>
-        isLed
+      const winningQuorums = ({ isLeading, promised }: Candidacy): readonly AcceptorSet[] =>
+        isLeading
           ? [0]
           : quorums.phase1.filter((quorum) => includesQuorum([quorum], promised | unpromised));
       return !winningQuorums(candidacy).some((quorum) =>
@@ -192,12 +192,12 @@ function hasOneLeaderPerBallot(
   );
 }
 
-export function isSecure(rules: WholeRules, state: WholeState): boolean {
+export function holdsInductiveInvariant(rules: WholeLogRules, state: WholeState): boolean {
   const { acceptors, leaders, believed = [] } = state;
   const chosen = chosenLogs(state, rules.quorums.phase2);
   return (
-    logsOfOneLine(chosen) &&
-    believed.every((log) => chosen.some((candidateLog) => begins(log, candidateLog))) &&
+    areLogsConsistent(chosen) &&
+    believed.every((log) => chosen.some((candidateLog) => isLogPrefixOf(log, candidateLog))) &&
     [...adoptableLogs(state), ...leaders.map(({ log }) => log)].every((log) =>
       isWellFormedLog(state, log),
     ) &&
@@ -205,9 +205,9 @@ export function isSecure(rules: WholeRules, state: WholeState): boolean {
       ({ promised, reports, follows, log }) =>
         reports.every(
           (report) =>
-            promised >= ballotOf(report.ballot) &&
-            endFor(report.log, rules.stamp).ballot < ballotOf(report.ballot),
-        ) && leaders.every((leader) => leader.ballot !== follows || begins(log, leader.log)),
+            promised >= ballotOfLeader(report.ballot) &&
+            logEndOf(report.log, rules.stamp).ballot < ballotOfLeader(report.ballot),
+        ) && leaders.every((leader) => leader.ballot !== follows || isLogPrefixOf(log, leader.log)),
     ) &&
     leaders.every(
       (leader) =>

@@ -51,7 +51,7 @@ export const compareEnds = (first: LogEnd, second: LogEnd): number =>
   first.ballot - second.ballot || first.length - second.length;
 
 /** Returns the first `upto` entries of a log. */
-export const beginningOf = ({ runs, length }: WholeLog, upto: number): WholeLog => ({
+export const logPrefix = ({ runs, length }: WholeLog, upto: number): WholeLog => ({
   runs: runs.filter(({ start }) => start <= upto),
   length: Math.min(length, upto),
 });
@@ -61,7 +61,7 @@ export const ballotOfEntry = ({ runs }: WholeLog, entry: number): Ballot =>
   runs.filter(({ start }) => start < entry).at(-1)?.ballot ?? NO_BALLOT;
 
 /** Returns the length of the common prefix of two logs. */
-export function inCommon(first: WholeLog, second: WholeLog): number {
+export function commonPrefixLength(first: WholeLog, second: WholeLog): number {
   const minLength = Math.min(first.length, second.length);
   const boundaries = [...first.runs, ...second.runs]
     .map(({ start }) => start)
@@ -74,17 +74,17 @@ export function inCommon(first: WholeLog, second: WholeLog): number {
   );
 }
 
-export const begins = (first: WholeLog, second: WholeLog): boolean =>
-  inCommon(first, second) === first.length;
+export const isLogPrefixOf = (first: WholeLog, second: WholeLog): boolean =>
+  commonPrefixLength(first, second) === first.length;
 
 /**
  * Returns true if one log is a prefix of the other, which is the whole-log counterpart of equal
  * values.
  */
-export const agree = (first: WholeLog, second: WholeLog): boolean =>
-  begins(first, second) || begins(second, first);
+export const arePrefixRelated = (first: WholeLog, second: WholeLog): boolean =>
+  isLogPrefixOf(first, second) || isLogPrefixOf(second, first);
 
-export const showEnd = ({ ballot, length }: LogEnd, names: Names): string =>
+export const formatLogEnd = ({ ballot, length }: LogEnd, names: Names): string =>
   length === 0
     ? `an empty log${ballot === NO_BALLOT ? '' : ` of ballot ${names.ballot(ballot)}`}`
     : `${length} ${length === 1 ? 'entry' : 'entries'}, the last ballot ${names.ballot(ballot)}`;
@@ -122,7 +122,7 @@ export const promiseReportsLog: Guard<{ readonly reported: LogEnd; readonly end:
     formula: 'the report is the end of its log',
     holds: ({ reported, end }) => compareEnds(reported, end) === 0,
     numbers: ({ reported, end }, names) =>
-      `reported: ${showEnd(reported, names)}; it has ${showEnd(end, names)}`,
+      `reported: ${formatLogEnd(reported, names)}; it has ${formatLogEnd(end, names)}`,
   },
 };
 
@@ -155,7 +155,7 @@ export const adoptsMostUpToDate: Guard<Election> = {
       'for some quorum of promises of b: the log is at least as up to date as each that they report',
     holds: ({ quorums, notAhead }) => includesQuorum(quorums, notAhead),
     numbers: ({ promised, notAhead, adopted }, names) =>
-      `it goes on from ${showEnd(adopted, names)}; ${formatAcceptors(promised & ~notAhead, names)} reported more`,
+      `it goes on from ${formatLogEnd(adopted, names)}; ${formatAcceptors(promised & ~notAhead, names)} reported more`,
   },
 };
 
@@ -227,8 +227,8 @@ export const chosenHasVotes: Guard<{
 export const decidedIsChosen: Guard<{ readonly log: WholeLog; readonly chosen: WholeLog }> = {
   'decided-is-chosen': {
     formula: 'it is a beginning of a chosen log',
-    holds: ({ log, chosen }) => begins(log, chosen),
-    numbers: ({ log, chosen }) => `${inCommon(log, chosen)} of ${log.length} entries are chosen`,
+    holds: ({ log, chosen }) => isLogPrefixOf(log, chosen),
+    numbers: ({ log, chosen }) => `${commonPrefixLength(log, chosen)} of ${log.length} entries are chosen`,
   },
 };
 
@@ -246,10 +246,10 @@ export const restartRemembersLog: Guard<{
     // up to date.
     holds: ({ log, voted, end, votedEnd, promised, before }) =>
       promised >= before &&
-      begins(voted, log) &&
+      isLogPrefixOf(voted, log) &&
       (votedEnd.length === 0 || compareEnds(end, votedEnd) >= 0),
     numbers: ({ log, voted, end, votedEnd, promised, before }, names) =>
-      `promised ${names.ballot(before)}, back with ${names.ballot(promised)}; voted for ${showEnd(votedEnd, names)}, back with ${inCommon(voted, log)} of them${end.ballot < votedEnd.ballot ? `, the last ballot ${names.ballot(end.ballot)}` : ''}`,
+      `promised ${names.ballot(before)}, back with ${names.ballot(promised)}; voted for ${formatLogEnd(votedEnd, names)}, back with ${commonPrefixLength(voted, log)} of them${end.ballot < votedEnd.ballot ? `, the last ballot ${names.ballot(end.ballot)}` : ''}`,
   },
 };
 
@@ -259,9 +259,9 @@ export const restartRemembersLog: Guard<{
 export const logsAgree: Guard<{ readonly one: WholeLog; readonly other: WholeLog }> = {
   agreement: {
     formula: 'of two chosen logs one is a beginning of the other',
-    holds: ({ one: first, other: second }) => agree(first, second),
+    holds: ({ one: first, other: second }) => arePrefixRelated(first, second),
     numbers: ({ one: first, other: second }, names) => {
-      const entry = inCommon(first, second) + 1;
+      const entry = commonPrefixLength(first, second) + 1;
       return `entry ${entry} is of ballot ${names.ballot(ballotOfEntry(first, entry))} in one, and of ballot ${names.ballot(ballotOfEntry(second, entry))} in the other`;
     },
   },
@@ -270,8 +270,8 @@ export const logsAgree: Guard<{ readonly one: WholeLog; readonly other: WholeLog
 export const leaderHasChosen: Guard<{ readonly log: WholeLog; readonly chosen: WholeLog }> = {
   'leader-has-chosen': {
     formula: 'the log of b begins with all that is chosen below b',
-    holds: ({ log, chosen }) => begins(chosen, log),
+    holds: ({ log, chosen }) => isLogPrefixOf(chosen, log),
     numbers: ({ log, chosen }) =>
-      `it has ${inCommon(chosen, log)} of ${chosen.length} entries that are chosen`,
+      `it has ${commonPrefixLength(chosen, log)} of ${chosen.length} entries that are chosen`,
   },
 };

@@ -8,7 +8,7 @@
  * `budget` limits the total number of items passed to it; once that is exhausted, the result still
  * reproduces but may not be minimal.
  */
-export function minimal<T>(
+export function minimizeList<T>(
   items: readonly T[],
   reproduces: (reduced: readonly T[]) => readonly T[] | null,
   budget = Infinity,

@@ -1,5 +1,5 @@
 /** Memoizes a function of one argument. Undefined results are not cached. */
-export function once<T, R>(compute: (key: T) => R): (key: T) => R {
+export function memoizeByKey<T, R>(compute: (key: T) => R): (key: T) => R {
   const cache = new Map<T, R>();
   return (key) => {
     let result = cache.get(key);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { below, randomNumbers, randomSequence } from './random.js';
+import { randomBelow, randomNumbers, randomSequence } from './random.js';
 
 describe('random numbers', () => {
   it('recorded seeds keep producing the same numbers (expected values computed independently)', () => {
@@ -15,7 +15,7 @@ describe('random numbers', () => {
     ['the sequence', randomSequence(1)],
   ])('%s is uniformly distributed (10,000 numbers below 10)', (_, next) => {
     const histogram = Array.from({ length: 10 }, () => 0);
-    for (let i = 0; i < 10_000; i++) histogram[below(next, 10)]!++;
+    for (let i = 0; i < 10_000; i++) histogram[randomBelow(next, 10)]!++;
     for (const frequency of histogram) expect(Math.abs(frequency - 1000)).toBeLessThan(150);
   });
 

@@ -32,5 +32,5 @@ export function randomSequence(seed: number): RandomNumbers {
 }
 
 /** Returns a random integer from 0 to `count - 1`. */
-export const below = (next: RandomNumbers, count: number): number =>
+export const randomBelow = (next: RandomNumbers, count: number): number =>
   Math.floor((next() / 2 ** 32) * count);

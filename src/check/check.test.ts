@@ -5,16 +5,16 @@ import { chosenValues } from '../../model/learner.js';
 import { FAST_MUTANTS } from '../../model/mutants/fast-mutants.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
 import { MUTANTS } from '../../model/mutants/mutants.js';
-import { initialCluster, saidIn, synod } from '../../model/synod.js';
+import { initialCluster, messageHistoryOf, synod } from '../../model/synod.js';
 import { coveringRuns } from '../corpus/coverage-entries.js';
 import { bytesOf, storedTraces, traceIn } from '../corpus/stored-node.js';
 import { eventOf, ruleEntries } from '../corpus/rule-entries.js';
 import { describeCheck } from '../report/check/check.js';
 import type { Trace } from '../trace/trace.js';
-import { placeIn } from '../trace/trace.js';
+import { positionInTrace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { check } from './testing/harness.js';
-import { MAX_BALLOTS } from './rules/compile.js';
+import { MAX_BALLOTS_PER_DECISION } from './rules/compile.js';
 
 const toTrace = ([header, ...events]: readonly [TraceHeader, ...TraceEvent[]]): Trace => ({
   file: 'test.ndjson',
@@ -31,7 +31,7 @@ describe('the trace corpus', () => {
       const { verdict, first, trace } = check(traceIn(bytesOf(stored), stored.file));
       expect({
         verdict,
-        line: first && placeIn(trace, first.line).line,
+        line: first && positionInTrace(trace, first.line).line,
         rule: first?.rule,
       }).toEqual({
         verdict: stored.verdict,
@@ -81,7 +81,7 @@ describe('the trace corpus', () => {
           );
         before = next;
       }
-      expect(chosenValues(saidIn(protocol, before)).length).toBe(1);
+      expect(chosenValues(messageHistoryOf(protocol, before)).length).toBe(1);
     }
     expect(coveredPairs.size).toBe(48);
   });
@@ -176,22 +176,22 @@ describe('incomplete traces', () => {
         message: expect.stringContaining(expectedText) as string,
         hint: expect.stringContaining('"profile": "multi"') as string,
       }) as Error;
-    const prepares = Array.from({ length: MAX_BALLOTS.all + 1 }, (_, ballot): TraceEvent => ({
+    const prepares = Array.from({ length: MAX_BALLOTS_PER_DECISION.all + 1 }, (_, ballot): TraceEvent => ({
       at: 'p1',
       kind: 'prepare',
       ballot,
     }));
     expect(() => check(toTrace([header(ALL_KINDS), ...prepares]))).toThrow(
-      limitError(String(MAX_BALLOTS.all + 1)),
+      limitError(String(MAX_BALLOTS_PER_DECISION.all + 1)),
     );
-    const votes = Array.from({ length: MAX_BALLOTS.voted + 1 }, (_, ballot): TraceEvent => ({
+    const votes = Array.from({ length: MAX_BALLOTS_PER_DECISION.voted + 1 }, (_, ballot): TraceEvent => ({
       at: 'a1',
       kind: 'accepted',
       ballot,
       value: 'x',
     }));
     expect(() => check(toTrace([header(ALL_KINDS), ...votes]))).toThrow(
-      limitError(`${MAX_BALLOTS.voted + 1} with votes`),
+      limitError(`${MAX_BALLOTS_PER_DECISION.voted + 1} with votes`),
     );
   });
 

@@ -5,7 +5,7 @@ import { TraceError } from '../trace/parse/errors.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { check } from './testing/harness.js';
 import type { CheckerHeader } from './checker.js';
-import { checkersFor, createChecker } from './checker.js';
+import { createCheckerFactory, createChecker } from './checker.js';
 import type { Finding } from './rules/finding.js';
 
 const corpus = storedCorpus()
@@ -136,7 +136,7 @@ describe('the in-process checker', () => {
       nodes,
       complete: ['propose', 'prepare', 'promise', 'accept', 'accepted', 'crash', 'restart'],
     } as unknown as CheckerHeader;
-    const createNextChecker = checkersFor(completeHeader);
+    const createNextChecker = createCheckerFactory(completeHeader);
     fc.assert(
       fc.property(run, (events) => {
         const options = () => ({ explorations: { left: 0 } });
@@ -152,7 +152,7 @@ describe('the in-process checker', () => {
   });
 
   it('refuses events for a checker once its factory has created the next one', () => {
-    const createNextChecker = checkersFor(header);
+    const createNextChecker = createCheckerFactory(header);
     const first = createNextChecker({});
     createNextChecker({});
     expect(() => first.add({ at: 'p1', kind: 'prepare', ballot: 1 })).toThrow(

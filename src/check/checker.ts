@@ -1,10 +1,10 @@
 /** The in-process checker, which lets a test check an implementation's events as they happen. */
-import type { Place } from '../trace/parse/errors.js';
+import type { SourcePosition } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import { parseLine } from '../trace/parse/parse.js';
 import type { TracedEvent } from '../trace/trace.js';
 import type { TraceContext } from '../trace/wire/validate.js';
-import { FORMAT, validateEvent, validateHeader, VERSION } from '../trace/wire/validate.js';
+import { TRACE_FORMAT, validateEvent, validateHeader, TRACE_VERSION } from '../trace/wire/validate.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckOptions, CheckResult } from './pipeline.js';
 import { TraceCheck } from './pipeline.js';
@@ -42,15 +42,15 @@ export const createChecker = (header: CheckerHeader, options: CheckOptions = {})
  * cache of state transitions, so a checker must not receive events once the next one exists. Throws
  * TraceError if the header is invalid.
  */
-export function checkersFor(header: CheckerHeader): (options: CheckOptions) => Checker {
+export function createCheckerFactory(header: CheckerHeader): (options: CheckOptions) => Checker {
   const context = createTraceContext(header);
   return (options) => buildChecker(context, options, context);
 }
 
 function createTraceContext(header: CheckerHeader): TraceContext {
   const fullHeader = {
-    format: FORMAT,
-    version: VERSION,
+    format: TRACE_FORMAT,
+    version: TRACE_VERSION,
     profile: 'synod',
     quorums: { kind: 'majority' },
     ballots: { kind: 'integer' },
@@ -75,7 +75,7 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
   return {
     result,
     add(rawEvent) {
-      const place: Required<Place> = { file: TRACE_NAME, line: events.length + 1 };
+      const place: Required<SourcePosition> = { file: TRACE_NAME, line: events.length + 1 };
       const event = validateEvent(toJsonObject(rawEvent, place.line), context, place);
       events.push({ event, line: place.line });
       if (!check.push(event, place.line)) return [];
@@ -100,7 +100,7 @@ const toJsonObject = (value: unknown, lineNumber: number): JsonObject =>
     {
       number: lineNumber,
       text: typeof value === 'object' ? JSON.stringify(value) : 'nothing',
-      terminated: true,
+      isTerminated: true,
     },
     TRACE_NAME,
   );

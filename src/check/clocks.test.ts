@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './types/result.js';
-import { checkAsLog } from './testing/harness.js';
+import { checkWithBlindSpots } from './testing/harness.js';
 
 const header: TraceHeader = {
   format: 'paxos-trace',
@@ -17,7 +17,7 @@ const header: TraceHeader = {
 };
 
 const checkAsMultiPaxos = (events: readonly TraceEvent[]): CheckResult =>
-  checkAsLog({
+  checkWithBlindSpots({
     file: 'log',
     header,
     headerLine: 1,
@@ -25,7 +25,7 @@ const checkAsMultiPaxos = (events: readonly TraceEvent[]): CheckResult =>
     events: events.map((event, at) => ({ event, line: at + 2 })),
   });
 const checkAsSingleDecree = (events: readonly TraceEvent[]): CheckResult =>
-  checkAsLog({
+  checkWithBlindSpots({
     file: 'log',
     header: { ...header, profile: 'synod' },
     headerLine: 1,

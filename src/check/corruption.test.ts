@@ -5,16 +5,16 @@ import { bytesOf, storedTraces } from '../corpus/stored-node.js';
 import { describeError, TRACE_ERROR_CODES, TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
-import { unpack } from '../trace/files/unpack.js';
+import { decompressInput } from '../trace/files/unpack.js';
 import { canonicalJson } from '../trace/wire/values.js';
-import { hasZstdCommand, zstd } from '../trace/files/zstd-command.js';
+import { hasZstdCommand, compressWithZstd } from '../trace/files/zstd-command.js';
 import { hasExplanation } from './testing/brute-force.js';
 import { check } from './testing/harness.js';
 
 const ENCODINGS: Readonly<Record<string, (data: Uint8Array) => Uint8Array>> = {
   plain: (data) => data,
   gzip: (data) => gzipSync(data),
-  zstd: (data) => zstd(data),
+  zstd: (data) => compressWithZstd(data),
 };
 /** The number of runs per format. zstd gets fewer because it starts a process for each file. */
 const RUNS: Readonly<Record<string, readonly [quick: number, slow: number]>> = {
@@ -132,7 +132,7 @@ async function readFile(bytes: Uint8Array): Promise<ReadOutcome> {
   }
   const traces: Trace[] = [];
   try {
-    for await (const trace of readTraces(unpack(chunks(), 'log.ndjson'), 'log.ndjson'))
+    for await (const trace of readTraces(decompressInput(chunks(), 'log.ndjson'), 'log.ndjson'))
       traces.push(trace);
     return { traces, error: undefined };
   } catch (error) {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { PROPERTIES } from '../../model/properties/invariants.js';
 import { referenceParts } from '../../model/acceptor.js';
-import { EMPTY_HISTORY, say } from '../../model/history.js';
+import { EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { distinct } from '../../model/learner.js';
 import type { Cluster, Transition } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
@@ -12,9 +12,9 @@ import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
-import { highestOf, votesIn } from './rules/terms.js';
+import { highestVoteAmong, translateVotes } from './rules/terms.js';
 import { check } from './testing/harness.js';
-import { compile } from './rules/compile.js';
+import { compileTrace } from './rules/compile.js';
 
 /**
  * Returns the verdict of each trace in a file, or null if the file is rejected with a TraceError.
@@ -34,7 +34,7 @@ function checkBytes(bytes: Uint8Array): { trace: Trace; verdict: string }[] | nu
  * bookkeeping.
  */
 function violatedInvariants(trace: Trace): string[] {
-  const compiled = compile(trace);
+  const compiled = compileTrace(trace);
   const protocol = synod(
     compiled.acceptors.length,
     Math.max(1, compiled.ballots),
@@ -62,7 +62,7 @@ function violatedInvariants(trace: Trace): string[] {
       const acceptor = compiled.acceptors.indexOf((event as { at: string }).at);
       const acceptors = cluster.acceptors.map((acceptorState, index) =>
         index === acceptor
-          ? { ...acceptorState, history: say(acceptorState.history, reply) }
+          ? { ...acceptorState, history: addReply(acceptorState.history, reply) }
           : acceptorState,
       );
       cluster = { ...cluster, acceptors };
@@ -91,7 +91,7 @@ function violatedInvariants(trace: Trace): string[] {
         sendReply({
           kind: 'promise',
           ballot: compiled.rankOf(event.ballot),
-          vote: highestOf(votesIn(compiled, event.votes ?? [])),
+          vote: highestVoteAmong(translateVotes(compiled, event.votes ?? [])),
         });
         break;
       case 'accepted':

@@ -6,18 +6,18 @@ import { flexible } from '../../model/quorum.js';
 import type { Synod } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
 import { eventOf } from '../corpus/rule-entries.js';
-import { chosenRun } from '../corpus/chosen-run.js';
+import { traceFromChoices } from '../corpus/chosen-run.js';
 import { joinParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { hasExplanation } from './testing/brute-force.js';
-import { compile } from './rules/compile.js';
-import { findingsIn } from './diagnosis/contradiction.js';
-import { explain, isVague } from './diagnosis/explain/explain.js';
-import { factsOf } from './diagnosis/explain/facts.js';
-import { findingOf, firstContradiction } from './single-decree/hidden-events.js';
+import { compileTrace } from './rules/compile.js';
+import { findViolations as findingsIn } from './diagnosis/contradiction.js';
+import { findExplanation, needsExplanationSearch } from './diagnosis/explain/explain.js';
+import { extractFacts } from './diagnosis/explain/facts.js';
+import { contradictionFinding, firstContradiction } from './single-decree/hidden-events.js';
 import { linearize } from './ordering/linearize.js';
-import { MAX_STEPS } from './types/result.js';
+import { MAX_EXPLANATION_STEPS } from './types/result.js';
 
 const CORRECT_PROTOCOLS: Readonly<Record<string, Synod>> = {
   A3B3: synod(3, 3, 2),
@@ -158,7 +158,7 @@ function buildTrace(
   { protocol, choices, hidden, partlyLogged, dropMask, order }: HiddenRun,
   mutations: readonly Parameters<typeof mutate>[1][] = [],
 ): Trace {
-  const [{ events: _, ...header }, ...allEvents] = chosenRun(PROTOCOLS[protocol]!, choices);
+  const [{ events: _, ...header }, ...allEvents] = traceFromChoices(PROTOCOLS[protocol]!, choices);
   const isLogged = ({ kind }: TraceEvent, index: number): boolean =>
     !hidden.includes(kind) ||
     (partlyLogged.includes(kind) && ((dropMask >> (index % MAX_EVENTS)) & 1) === 0);
@@ -181,18 +181,18 @@ function buildTrace(
  */
 function findViolations(trace: Trace): string[] | undefined {
   const ordered = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
-  const compiled = compile(ordered);
+  const compiled = compileTrace(ordered);
   const violations = findingsIn(compiled, ordered.events)
     .filter(({ severity }) => severity === 'safety' || severity === 'consensus')
     .map(({ rule, line }) => `${rule} ${line}`);
-  if (violations.length > 0 || !isVague(factsOf(compiled, ordered.events))) return violations;
-  const { kind } = explain(compiled, ordered.events, { left: MAX_STEPS });
+  if (violations.length > 0 || !needsExplanationSearch(extractFacts(compiled, ordered.events))) return violations;
+  const { kind } = findExplanation(compiled, ordered.events, { left: MAX_EXPLANATION_STEPS });
   return kind === 'spent'
     ? undefined
     : kind === 'explained'
       ? []
       : [
-          `${findingOf(compiled, firstContradiction(compiled, MAX_STEPS), [], MAX_STEPS).rule} ${firstContradiction(compiled, MAX_STEPS).line.line}`,
+          `${contradictionFinding(compiled, firstContradiction(compiled, MAX_EXPLANATION_STEPS), [], MAX_EXPLANATION_STEPS).rule} ${firstContradiction(compiled, MAX_EXPLANATION_STEPS).line.line}`,
         ];
 }
 
@@ -269,7 +269,7 @@ const arbitraryTrace: fc.Arbitrary<Trace> = fc
     protocol: fc.constantFrom('A3B3', 'all, one', 'one, all'),
   })
   .map(({ lines, values, complete, order, crashes, protocol }) => {
-    const [{ events: _, ...header }] = chosenRun(CORRECT_PROTOCOLS[protocol]!, []);
+    const [{ events: _, ...header }] = traceFromChoices(CORRECT_PROTOCOLS[protocol]!, []);
     const events = lines
       .filter(({ kind }) => crashes || (kind !== 'crash' && kind !== 'restart'))
       .map(({ kind, at, ballot, report, quorum, named, value }): TraceEvent => {
@@ -381,7 +381,7 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
 });
 
 describe('the brute-force reference', () => {
-  const header: TraceHeader = { ...chosenRun(CORRECT_PROTOCOLS.A3B3!, [])[0], order: 'total' };
+  const header: TraceHeader = { ...traceFromChoices(CORRECT_PROTOCOLS.A3B3!, [])[0], order: 'total' };
   const traceFromTexts = (complete: readonly string[], ...texts: readonly string[]): Trace =>
     toTrace({ ...header, complete: [...complete] }, texts.map(eventFrom));
   /** Parses an event, also accepting a restart without recovered state. */

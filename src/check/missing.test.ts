@@ -5,7 +5,7 @@ import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';
-import { check, checkAsLog, checkLogParts } from './testing/harness.js';
+import { check, checkWithBlindSpots, checkMultiPaxosNodeLogs } from './testing/harness.js';
 import { shrink } from './shrink.js';
 
 const ACCEPTORS = ['a1', 'a2', 'a3'];
@@ -103,7 +103,7 @@ describe('an event kind that is declared complete but never occurs', () => {
       [{ at: 'a1', kind: 'promise', ballot: 1, votes: [], slot: 1 }],
     ],
   ] as const)('is reported for %s, without a violation', (kind, complete, events) => {
-    for (const result of checkInBothProfiles([...complete], events, {}, checkAsLog)) {
+    for (const result of checkInBothProfiles([...complete], events, {}, checkWithBlindSpots)) {
       expect(result).toMatchObject({ verdict: 'inconclusive', findings: [], missed: [kind] });
       expect(describeCheck(result)[0]).toContain(`the input has no ${kind} events`);
     }
@@ -114,7 +114,7 @@ describe('an event kind that is declared complete but never occurs', () => {
       ['propose', 'accepted'],
       [...votes(1, 'x'), ...votes(1, 'y')],
       {},
-      checkAsLog,
+      checkWithBlindSpots,
     ))
       expect(result.verdict).toBe('unsafe');
   });
@@ -124,7 +124,7 @@ describe('an event kind that is declared complete but never occurs', () => {
       ['propose', 'accepted'],
       [clientProposal('y'), ...votes(1, 'x')],
       { events: 3 },
-      checkAsLog,
+      checkWithBlindSpots,
     ))
       expect(result.verdict).toBe('unsafe');
   });
@@ -174,7 +174,7 @@ describe('trimmed slots', () => {
         .filter((earlier) => (earlier as { at: string }).at === (event as { at: string }).at)
         .length,
     }));
-    const perNodeResult = await checkLogParts([
+    const perNodeResult = await checkMultiPaxosNodeLogs([
       { trace: toTrace({ complete, order: 'per-node' }, indexedEvents), open: null },
     ]);
     const totalOrderResult = check(toTrace({ complete }, eventsAfterTrim));
@@ -280,7 +280,7 @@ describe('the trace corpus', () => {
       const mismatches: string[] = [];
       for (const { file, verdict } of traces.filter(({ file }) => file.startsWith('rejected/'))) {
         for await (const trace of readTraces(createReadStream(new URL(file, folder)), file)) {
-          const actualVerdict = checkAsLog(trace).verdict;
+          const actualVerdict = checkWithBlindSpots(trace).verdict;
           if (actualVerdict !== verdict)
             mismatches.push(`${file}: ${actualVerdict}, not ${verdict}`);
         }

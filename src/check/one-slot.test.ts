@@ -4,8 +4,8 @@ import type { BallotRule, TraceEvent, TraceHeader } from '../trace/wire/wire.js'
 import { check, finishAll } from './testing/harness.js';
 
 import type { ReadTrace } from './read.js';
-import { keepChecked } from './read.js';
-import { readEach } from '../trace/trace.js';
+import { createCheckingConsumer } from './read.js';
+import { consumeTraces } from '../trace/trace.js';
 
 const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
 const ACCEPTORS = ['a1', 'a2', 'a3'];
@@ -190,7 +190,7 @@ describe('a file that changes between the two passes', () => {
       ...phase2(0, 1, 'y'),
     ];
     const firstPasses: ReadTrace[] = [];
-    for await (const firstPass of readEach(bytes(...violatingLines), 'log', keepChecked('log')))
+    for await (const firstPass of consumeTraces(bytes(...violatingLines), 'log', createCheckingConsumer('log')))
       firstPasses.push(firstPass);
     const shiftedFile = async function* (): AsyncGenerator<Uint8Array> {
       yield Buffer.from('\n');

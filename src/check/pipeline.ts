@@ -8,8 +8,8 @@
  *   verdict   verdict.ts applies the verdict table
  */
 import type { Trace } from '../trace/trace.js';
-import { placeIn } from '../trace/trace.js';
-import { asComplete } from '../trace/wire/fields.js';
+import { positionInTrace } from '../trace/trace.js';
+import { withCompleteLogging } from '../trace/wire/fields.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type {
   CheckContext,
@@ -17,14 +17,14 @@ import type {
   Monitor,
   MonitorOptions,
   NodeLog,
-  OrderTaker,
+  OrderedEventConsumer,
   TraceInfo,
 } from './types/profile.js';
 import type { CheckOptions, CheckResult } from './types/result.js';
 import { BlindSpots } from './evidence/blind-spots.js';
 import type { Trust } from './evidence/types.js';
-import { profileOf } from './profiles/profiles.js';
-import { decide } from './verdict.js';
+import { checkProfileOf } from './profiles/profiles.js';
+import { decideVerdict } from './verdict.js';
 
 export type { CheckOptions, CheckResult } from './types/result.js';
 
@@ -34,11 +34,11 @@ function createContext(
   options: CheckOptions,
 ): CheckContext {
   const header = applyTrust(declaredHeader, trust);
-  return { header, spots: new BlindSpots(header, trust, profileOf(header).unit), options };
+  return { header, blindSpots: new BlindSpots(header, trust, checkProfileOf(header).unit), options };
 }
 
 const applyTrust = (header: TraceHeader, trust: Trust): TraceHeader =>
-  trust === 'strict' ? asComplete(header) : header;
+  trust === 'strict' ? withCompleteLogging(header) : header;
 
 /** A result that may need a second pass over the events before it can be finished. */
 export interface PendingResult {
@@ -58,7 +58,7 @@ export class TraceCheck {
     monitorOptions: MonitorOptions = {},
   ) {
     this.context = createContext(header, trust, options);
-    this.monitor = profileOf(header).createMonitor(this.context, monitorOptions);
+    this.monitor = checkProfileOf(header).createMonitor(this.context, monitorOptions);
   }
 
   get skip(): Monitor['skip'] {
@@ -67,14 +67,14 @@ export class TraceCheck {
 
   /** Returns true if the event may have introduced a violation. */
   push(event: TraceEvent, line: number): boolean {
-    this.context.spots.survey.see(event, line);
+    this.context.blindSpots.survey.see(event, line);
     return this.monitor.push(event, line);
   }
 
   diagnose(trace: TraceInfo): PendingResult {
-    const { header, spots: blindSpots } = this.context;
+    const { header, blindSpots } = this.context;
     const diagnosis = this.monitor.diagnose({ ...trace, header });
-    return { replay: diagnosis.replay, finish: () => decide(diagnosis.finish(), blindSpots) };
+    return { replay: diagnosis.replay, finish: () => decideVerdict(diagnosis.finish(), blindSpots) };
   }
 
   /** Returns the result for `trace`, which must contain all events that were pushed. */
@@ -87,34 +87,34 @@ export class TraceCheck {
 
 /** Checks a trace that is in memory. A violation is a finding, never an exception. */
 export function checkTrace(trace: Trace, trust: Trust, options: CheckOptions = {}): CheckResult {
-  if (trace.header.order !== 'total') return checkParts([trace], trust, options);
+  if (trace.header.order !== 'total') return checkNodeTraces([trace], trust, options);
   const check = new TraceCheck(trace.header, trust, options);
   for (const { event, line } of trace.events) check.push(event, line);
   return check.result(trace);
 }
 
 /** Checks the per-node traces of one run, in memory. Replicated logs need `checkNodeLogs`. */
-export function checkParts(
+export function checkNodeTraces(
   inputTraces: readonly Trace[],
   trust: Trust,
   options: CheckOptions = {},
-  orderConsumer?: OrderTaker,
+  orderConsumer?: OrderedEventConsumer,
 ): CheckResult {
   const context = createContext(inputTraces[0]!.header, trust, options);
   const traces = inputTraces.map((trace) => ({
     ...trace,
     header: applyTrust(trace.header, trust),
   }));
-  surveyNodeTraces(traces, context.spots);
-  const profile = profileOf(context.header);
-  const analysis = profile.analyzeParts(traces, context);
+  surveyNodeTraces(traces, context.blindSpots);
+  const profile = checkProfileOf(context.header);
+  const analysis = profile.analyzeNodeTraces(traces, context);
   if (orderConsumer !== undefined) {
-    const ordered = profile.orderOf(analysis);
+    const ordered = profile.orderedTraceOf(analysis);
     orderConsumer.begin(ordered.header);
     for (const { event, line } of ordered.events)
-      orderConsumer.event(event, placeIn(ordered, line));
+      orderConsumer.event(event, positionInTrace(ordered, line));
   }
-  return decide(analysis, context.spots);
+  return decideVerdict(analysis, context.blindSpots);
 }
 
 function surveyNodeTraces(traces: readonly Trace[], blindSpots: BlindSpots): void {
@@ -131,18 +131,18 @@ export async function checkNodeLogs(
   inputLogs: readonly NodeLog[],
   trust: Trust,
   options: CheckOptions = {},
-  orderConsumer?: OrderTaker,
+  orderConsumer?: OrderedEventConsumer,
 ): Promise<CheckResult> {
   const traces = inputLogs.map(({ trace }) => trace);
   const markingConsumer = orderConsumer && withOpenEndMarker(orderConsumer, traces, trust);
-  const { analyzeNodeLogs } = profileOf(traces[0]!.header);
-  if (analyzeNodeLogs === undefined) return checkParts(traces, trust, options, markingConsumer);
+  const { analyzeNodeLogs } = checkProfileOf(traces[0]!.header);
+  if (analyzeNodeLogs === undefined) return checkNodeTraces(traces, trust, options, markingConsumer);
   const context = createContext(traces[0]!.header, trust, options);
   const logs = inputLogs.map((log) => ({
     ...log,
     trace: { ...log.trace, header: applyTrust(log.trace.header, trust) },
   }));
-  return decide(await analyzeNodeLogs(logs, context, markingConsumer), context.spots);
+  return decideVerdict(await analyzeNodeLogs(logs, context, markingConsumer), context.blindSpots);
 }
 
 /**
@@ -150,10 +150,10 @@ export async function checkNodeLogs(
  * `events` count, which would otherwise claim that no events are missing at its ends.
  */
 function withOpenEndMarker(
-  orderConsumer: OrderTaker,
+  orderConsumer: OrderedEventConsumer,
   traces: readonly Trace[],
   trust: Trust,
-): OrderTaker {
+): OrderedEventConsumer {
   if (trust !== 'log' || traces.every(({ header }) => header.events !== undefined))
     return orderConsumer;
   return {
@@ -163,5 +163,5 @@ function withOpenEndMarker(
 }
 
 /** Wraps traces that are in memory for `checkNodeLogs`. */
-export const heldLogs = (traces: readonly Trace[]): NodeLog[] =>
+export const toNodeLogs = (traces: readonly Trace[]): NodeLog[] =>
   traces.map((trace) => ({ trace, open: null }));

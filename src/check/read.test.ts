@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { logHeader } from '../corpus/log-run.js';
-import { readEach } from '../trace/trace.js';
-import { asComplete } from '../trace/wire/fields.js';
+import { consumeTraces } from '../trace/trace.js';
+import { withCompleteLogging } from '../trace/wire/fields.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
-import { checkLog, finishAll } from './testing/harness.js';
+import { checkMultiPaxos, finishAll } from './testing/harness.js';
 import type { ReadTrace } from './read.js';
-import { keepChecked } from './read.js';
+import { createCheckingConsumer } from './read.js';
 import type { CheckResult } from './types/result.js';
 
 const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
@@ -29,12 +29,12 @@ const decided = (slot: number, value: string): TraceEvent => ({
   value,
 });
 
-const strictConsumer = keepChecked('strict');
+const strictConsumer = createCheckingConsumer('strict');
 
 /** Returns the results of the traces that precede the file's first error, if it has one. */
 async function checkFile(
   text: string,
-  consumer = keepChecked('log'),
+  consumer = createCheckingConsumer('log'),
   chunkBytes = 2 ** 16,
 ): Promise<CheckResult[]> {
   const bytes = Buffer.from(text);
@@ -44,7 +44,7 @@ async function checkFile(
   };
   const firstPasses: ReadTrace[] = [];
   try {
-    for await (const firstPass of readEach(openFile(), 'log', consumer))
+    for await (const firstPass of consumeTraces(openFile(), 'log', consumer))
       firstPasses.push(firstPass);
   } catch {
     // Other tests cover how the error is reported.
@@ -77,7 +77,7 @@ describe('the second pass over a file', () => {
     for (const chunkBytes of [2 ** 16, 100]) {
       const results = await checkFile(
         `${violatingTrace}${validTrace}${violatingTrace}${malformedTail}`,
-        keepChecked('log'),
+        createCheckingConsumer('log'),
         chunkBytes,
       );
       expect(results.map(({ first }) => first?.rule).slice(0, 2)).toEqual([
@@ -91,12 +91,12 @@ describe('the second pass over a file', () => {
   it('stops after the last trace that needs it', async () => {
     const firstPasses: ReadTrace[] = [];
     const text = Buffer.from(violatingTrace);
-    for await (const firstPass of readEach(
+    for await (const firstPass of consumeTraces(
       (async function* () {
         yield text;
       })(),
       'log',
-      keepChecked('log'),
+      createCheckingConsumer('log'),
     ))
       firstPasses.push(firstPass);
     const [result] = await finishAll(firstPasses, async function* () {
@@ -117,9 +117,9 @@ describe('the second pass over a file', () => {
     ];
     const partialHeader = logHeader('', ['prepare', 'promise']);
     const [result] = await checkFile(serialize(partialHeader, events), strictConsumer);
-    const reference = checkLog({
+    const reference = checkMultiPaxos({
       file: 'log',
-      header: asComplete(partialHeader),
+      header: withCompleteLogging(partialHeader),
       headerLine: 1,
       warnings: [],
       events: events.map((event, at) => ({ event, line: at + 2 })),

@@ -3,33 +3,33 @@
  * monitor asks for it.
  */
 import { LimitError } from '../base/base.js';
-import type { Place } from '../trace/parse/errors.js';
+import type { SourcePosition } from '../trace/parse/errors.js';
 import { TraceError, traceError } from '../trace/parse/errors.js';
-import type { Skip } from '../trace/parse/lines.js';
-import type { Keep, Open, TraceTaker } from '../trace/trace.js';
-import { collect, MAX_EVENTS, TraceReader } from '../trace/trace.js';
+import type { LineSkipper } from '../trace/parse/lines.js';
+import type { TraceConsumerFactory, TraceOpener, TraceConsumer } from '../trace/trace.js';
+import { collectTrace, MAX_EVENTS, TraceReader } from '../trace/trace.js';
 import type { TraceInfo } from './types/profile.js';
 import type { Trust } from './evidence/types.js';
 import type { CheckOptions, PendingResult } from './pipeline.js';
 import { checkTrace, TraceCheck } from './pipeline.js';
-import { profileOf } from './profiles/profiles.js';
+import { checkProfileOf } from './profiles/profiles.js';
 
 /** A totally ordered trace after its first pass. */
 export interface ReadTrace extends PendingResult {
-  readonly about: TraceInfo;
+  readonly traceInfo: TraceInfo;
   /** The last line that was read. The file may have grown since. */
   readonly lastLine: number;
 }
 
 /** Returns a trace consumer that checks a totally ordered trace while it is read. */
-export const keepChecked =
-  (trust: Trust, options: CheckOptions = {}): Keep<ReadTrace> =>
+export const createCheckingConsumer =
+  (trust: Trust, options: CheckOptions = {}): TraceConsumerFactory<ReadTrace> =>
   (context, place, done) => {
     const { header } = context;
-    if (!profileOf(header).isStreaming)
-      return collect(context, place, MAX_EVENTS, (trace) =>
+    if (!checkProfileOf(header).isStreaming)
+      return collectTrace(context, place, MAX_EVENTS, (trace) =>
         done({
-          about: trace,
+          traceInfo: trace,
           lastLine: Infinity,
           replay: undefined,
           finish: () => checkTrace(trace, trust, options),
@@ -37,7 +37,7 @@ export const keepChecked =
       );
     const check = new TraceCheck(header, trust, options);
     let lastLine = place.line;
-    const skip: Skip = (bytes, start, line) => {
+    const skip: LineSkipper = (bytes, start, line) => {
       try {
         const skipped = check.skip!(bytes, start, line);
         if (skipped !== null) lastLine = line + skipped.lines - 1;
@@ -61,7 +61,7 @@ export const keepChecked =
       end: ({ warnings }) => {
         const traceInfo = { file: place.file, header, headerLine: place.line, warnings };
         try {
-          done({ about: traceInfo, lastLine, ...check.diagnose(traceInfo) });
+          done({ traceInfo, lastLine, ...check.diagnose(traceInfo) });
         } catch (error) {
           throw asTraceError(error, place, lastLine);
         }
@@ -72,7 +72,7 @@ export const keepChecked =
 /**
  * Converts a LimitError into an error of this one trace, so that other traces are still checked.
  */
-const asTraceError = (error: unknown, place: Place, line: number): unknown =>
+const asTraceError = (error: unknown, place: SourcePosition, line: number): unknown =>
   error instanceof LimitError
     ? traceError(
         'LIMIT',
@@ -92,9 +92,9 @@ export async function replayAll(
   const pendingTraces = new Set(traces.filter(({ replay }) => replay !== undefined));
   const [first] = pendingTraces;
   if (first === undefined) return;
-  const open: Open = (_context, { line: headerLine }): TraceTaker => {
+  const open: TraceOpener = (_context, { line: headerLine }): TraceConsumer => {
     const pendingTrace = [...pendingTraces].find(
-      ({ about: traceInfo }) => traceInfo.headerLine === headerLine,
+      ({ traceInfo }) => traceInfo.headerLine === headerLine,
     );
     return {
       event: (event, line) => {
@@ -105,7 +105,7 @@ export async function replayAll(
       end: () => undefined,
     };
   };
-  const reader = new TraceReader(first.about.file, open, { live: true });
+  const reader = new TraceReader(first.traceInfo.file, open, { live: true });
   try {
     for await (const chunk of reopen()) {
       reader.push(chunk);

@@ -11,9 +11,9 @@ import { traceOfRun } from '../trace/from-run.js';
 import type { Trace } from '../trace/trace.js';
 import { writeTrace } from '../trace/write.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { check, checkAsLog, checkParts } from './testing/harness.js';
+import { check, checkWithBlindSpots, checkNodeTraces } from './testing/harness.js';
 import { shrink } from './shrink.js';
-import { statementOf } from '../report/check/check.js';
+import { describeVerdict } from '../report/check/check.js';
 
 const noLostUpdate = propertyNamed('NoLostUpdate') as StateInvariant;
 const read = (text: string): Trace[] => tracesIn(new TextEncoder().encode(text));
@@ -74,7 +74,7 @@ describe('register traces: correct runs', () => {
           const [totalOrderTrace] = read(writeTrace(trace[0], trace.slice(1) as TraceEvent[]));
           const results = [
             check(totalOrderTrace!),
-            ...(trace.length > 1 ? [checkParts(toPerNodeTraces(trace))] : []),
+            ...(trace.length > 1 ? [checkNodeTraces(toPerNodeTraces(trace))] : []),
           ];
           valueChanges += results[0]!.exercised.agreement!;
           expect(
@@ -251,7 +251,7 @@ describe('a register declared as single-decree', () => {
   ];
 
   it('is unsafe with a hint about the profile if a leader changes a value that it knew to be decided', () => {
-    const result = checkAsLog(
+    const result = checkWithBlindSpots(
       asSingleDecree(toTrace(...round(1, 'x'), ...round(2, 'y', { ballot: 1, value: 'x' }))),
     );
     expect(result).toMatchObject({
@@ -259,7 +259,7 @@ describe('a register declared as single-decree', () => {
       changes: true,
       first: { rule: 'accept-takes-highest-vote' },
     });
-    expect(statementOf(result)).toContain('declare "profile": "register"');
+    expect(describeVerdict(result)).toContain('declare "profile": "register"');
   });
 
   it('gets no hint if no node knew the decision, or if the trace is invalid as a register too', () => {
@@ -271,7 +271,7 @@ describe('a register declared as single-decree', () => {
     ];
     const withLostUpdate = [...round(1, 'x'), ...round(2, 'y')];
     for (const events of [withoutDecisions, withLostUpdate]) {
-      const { verdict, changes } = checkAsLog(asSingleDecree(toTrace(...events)));
+      const { verdict, changes } = checkWithBlindSpots(asSingleDecree(toTrace(...events)));
       expect([verdict, changes]).toEqual(['unsafe', undefined]);
     }
   });

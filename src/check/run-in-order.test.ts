@@ -3,11 +3,11 @@ import { LOG_BUGS, logHeader, logRun } from '../corpus/log-run.js';
 import { storedCorpus, traceIn } from '../corpus/stored-node.js';
 import { randomNumbers } from '../base/random.js';
 import type { Trace } from '../trace/trace.js';
-import { placeIn } from '../trace/trace.js';
+import { positionInTrace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { writeTrace } from '../trace/write.js';
 import { check } from './testing/harness.js';
-import { inOneOrder } from './run-in-order.js';
+import { mergeIntoTotalOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 
 /** Splits events into one trace per node, each with an event count so that it has no open ends. */
@@ -42,12 +42,12 @@ describe('merging per-node Multi-Paxos traces into a total order', () => {
         header,
         events.map(({ event }) => event),
       );
-      const { trace, isExplained } = await inOneOrder(parts);
+      const { trace, isExplained } = await mergeIntoTotalOrder(parts);
       for (const { event, line } of trace.events)
         expect(
           parts
-            .find(({ file }) => file === placeIn(trace, line).file)!
-            .events.find((traced) => traced.line === placeIn(trace, line).line)!.event,
+            .find(({ file }) => file === positionInTrace(trace, line).file)!
+            .events.find((traced) => traced.line === positionInTrace(trace, line).line)!.event,
         ).toEqual(event);
       const minimized = shrink(trace);
       // The manifest names no rule for a trace that only deviates.
@@ -73,7 +73,7 @@ describe('merging per-node Multi-Paxos traces into a total order', () => {
     ).entries()) {
       const nextRandom = randomNumbers(index + 77, 1);
       const run = logRun({ steps: 200, slots: 4, bug, random: () => nextRandom() / 2 ** 32 });
-      const { trace } = await inOneOrder(splitByNode(logHeader('a run'), run));
+      const { trace } = await mergeIntoTotalOrder(splitByNode(logHeader('a run'), run));
       const minimized = shrink(trace);
       if (minimized === null) continue;
       violatingRuns++;
@@ -99,6 +99,6 @@ describe('merging per-node Multi-Paxos traces into a total order', () => {
 
   it('returns a totally ordered trace unchanged', async () => {
     const [, trace] = multiPaxosTraces[0]!;
-    expect(await inOneOrder([trace])).toEqual({ trace, isExplained: true });
+    expect(await mergeIntoTotalOrder([trace])).toEqual({ trace, isExplained: true });
   });
 });

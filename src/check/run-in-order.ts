@@ -1,23 +1,23 @@
 /** Merges the traces of a run into one total order, for commands that need a single trace. */
-import type { Place } from '../trace/parse/errors.js';
+import type { SourcePosition } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
-import type { OrderTaker } from './types/profile.js';
-import { checkNodeLogs, heldLogs } from './pipeline.js';
+import type { OrderedEventConsumer } from './types/profile.js';
+import { checkNodeLogs, toNodeLogs } from './pipeline.js';
 
-export interface Ordered {
+export interface OrderedRun {
   readonly trace: Trace;
   /** False if no interleaving of the per-node traces makes every event valid. */
   readonly isExplained: boolean;
 }
 
 /** Merges all traces of a run in memory. Throws TraceError if they do not belong to one run. */
-export async function inOneOrder(run: readonly [Trace, ...Trace[]]): Promise<Ordered> {
+export async function mergeIntoTotalOrder(run: readonly [Trace, ...Trace[]]): Promise<OrderedRun> {
   const [first] = run;
   if (first.header.order === 'total') return { trace: first, isExplained: true };
   let { header } = first;
   let events: TracedEvent[] = [];
-  let places: Required<Place>[] = [];
-  const orderConsumer: OrderTaker = {
+  let places: Required<SourcePosition>[] = [];
+  const orderConsumer: OrderedEventConsumer = {
     begin: (orderedHeader) => {
       header = orderedHeader;
       events = [];
@@ -26,7 +26,7 @@ export async function inOneOrder(run: readonly [Trace, ...Trace[]]): Promise<Ord
     event: (event, place) => events.push({ event, line: places.push(place) - 1 }),
   };
   const { trace, unexplained } = await checkNodeLogs(
-    heldLogs(run),
+    toNodeLogs(run),
     'log',
     { explorations: { left: 0 } },
     orderConsumer,

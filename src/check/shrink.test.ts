@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { storedCorpus, traceIn } from '../corpus/stored-node.js';
 import { writeTrace } from '../trace/write.js';
-import { check, checkAsLog } from './testing/harness.js';
-import { compile } from './rules/compile.js';
-import { evidenceOf, findingsIn } from './diagnosis/contradiction.js';
-import { inOneOrder } from './run-in-order.js';
+import { check, checkWithBlindSpots } from './testing/harness.js';
+import { compileTrace } from './rules/compile.js';
+import { insufficientQuorumLines, findViolations } from './diagnosis/contradiction.js';
+import { mergeIntoTotalOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 
 /** The fast mode tests every fifth trace of the corpus. */
@@ -17,7 +17,7 @@ const corpus = await Promise.all(
           (SAMPLE_INTERVAL === 1 || !file.endsWith('mutant-F1.ndjson'))) ||
         file.endsWith('mutant-A1.ndjson'),
     )
-    .map(async ([, trace]) => [trace.file, (await inOneOrder([trace])).trace] as const),
+    .map(async ([, trace]) => [trace.file, (await mergeIntoTotalOrder([trace])).trace] as const),
 );
 const violatingTraces = corpus.filter(([, trace]) => shrink(trace) !== null);
 const isSerious = ({ severity }: { severity: string }): boolean =>
@@ -43,7 +43,7 @@ describe('trace minimization', () => {
         minimizedAgain.events.length,
       ]).toEqual([finding.rule, finding.at, events.length]);
       expect(minimizedAgain.finding.line).toBe(minimized.events.at(-1)!.line);
-      const evidenceLines = evidenceOf(minimizedAgain.finding);
+      const evidenceLines = insufficientQuorumLines(minimizedAgain.finding);
       for (let removed = 0; removed < events.length - 1; removed++) {
         if (evidenceLines.includes(minimized.events[removed]!.line)) continue;
         const remainingEvents = events.filter((_, index) => index !== removed);
@@ -55,7 +55,7 @@ describe('trace minimization', () => {
         const reducedResult = shrink(reducedTrace);
         // Removing the last event of a complete kind makes the finding unresolved, and in Fast
         // Paxos only decisions are then checked. Neither counts as the same violation.
-        const checked = checkAsLog(reducedTrace);
+        const checked = checkWithBlindSpots(reducedTrace);
         const isSame =
           reducedResult?.finding.rule === finding.rule &&
           reducedResult.finding.line === remainingEvents.length + 1 &&
@@ -72,7 +72,7 @@ it('keeps one event of each kind that the finding needs, so that the minimized t
   const { header, events } = shrink(trace)!;
   expect([
     check(trace).verdict,
-    checkAsLog(traceIn(writeTrace(header, events), 'small')).verdict,
+    checkWithBlindSpots(traceIn(writeTrace(header, events), 'small')).verdict,
   ]).toEqual(['unsafe', 'unsafe']);
 });
 
@@ -97,10 +97,10 @@ describe('the causes of a finding (`because`)', () => {
         // Line numbers refer to the merged order in per-node traces, and to the slot's trace in
         // Multi-Paxos.
         const checked = slot === undefined ? result.trace : result.slots!.get(slot)!;
-        const compiled = compile(checked);
+        const compiled = compileTrace(checked);
         const { events } = checked;
         const reproduces = (lines: readonly number[]): boolean =>
-          findingsIn(
+          findViolations(
             compiled,
             events.filter((event) => lines.includes(event.line)),
           ).some(
@@ -111,7 +111,7 @@ describe('the causes of a finding (`because`)', () => {
           );
         if (line === trace.headerLine || !events.some((event) => event.line === line)) continue;
         expect(reproduces([...because, line])).toBe(true);
-        for (const removed of because.filter((cause) => !evidenceOf(finding).includes(cause)))
+        for (const removed of because.filter((cause) => !insufficientQuorumLines(finding).includes(cause)))
           expect(
             reproduces([...because.filter((otherLine) => otherLine !== removed), line]),
             `line ${removed} can go`,

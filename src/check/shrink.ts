@@ -2,41 +2,41 @@
  * Minimizes a trace by delta debugging, to a sub-trace whose first violation is the same rule at
  * the same line.
  */
-import { gravityOf } from '../../model/rules/rules.js';
-import { minimal } from '../base/minimal.js';
-import type { Place } from '../trace/parse/errors.js';
+import { severityRankOf } from '../../model/rules/rules.js';
+import { minimizeList } from '../base/minimal.js';
+import type { SourcePosition } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
-import { placeIn } from '../trace/trace.js';
+import { positionInTrace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
-import { compile } from './rules/compile.js';
-import { evidenceOf } from './diagnosis/contradiction.js';
-import { wholeTrace } from './single-decree/whole.js';
+import { compileTrace } from './rules/compile.js';
+import { insufficientQuorumLines } from './diagnosis/contradiction.js';
+import { inferOmittedFields } from './single-decree/whole.js';
 import { isContradiction } from './single-decree/hidden-events.js';
 import type { Finding } from './rules/finding.js';
-import { eventIn } from './profiles/multi/slots/slots.js';
+import { projectOntoSlot } from './profiles/multi/slots/slots.js';
 import type { CheckResult } from './types/result.js';
-import { MAX_STEPS } from './types/result.js';
+import { MAX_EXPLANATION_STEPS } from './types/result.js';
 import { checkTrace } from './pipeline.js';
-import { profileOf } from './profiles/profiles.js';
+import { checkProfileOf } from './profiles/profiles.js';
 
-export interface Shrunk {
+export interface MinimizedTrace {
   readonly header: TraceHeader;
   readonly events: readonly TraceEvent[];
   /** The finding as reported for the original trace. `place` locates its line. */
   readonly finding: Finding;
-  readonly place: Required<Place>;
+  readonly place: Required<SourcePosition>;
   /** The number of events in the original trace. */
   readonly whole: number;
 }
 
 /** Returns the first finding of the highest severity. */
 const firstMostSevere = (findings: readonly Finding[]): Finding | undefined => {
-  const highestSeverity = Math.min(...findings.map(({ severity }) => gravityOf(severity)));
-  return findings.find(({ severity }) => gravityOf(severity) === highestSeverity);
+  const highestSeverity = Math.min(...findings.map(({ severity }) => severityRankOf(severity)));
+  return findings.find(({ severity }) => severityRankOf(severity) === highestSeverity);
 };
 
 const allFindings = (trace: Trace, events: readonly TracedEvent[]): readonly Finding[] =>
-  profileOf(trace.header).findViolations({ ...trace, events });
+  checkProfileOf(trace.header).findViolations({ ...trace, events });
 
 const findingKey = ({ line, rule }: Finding): string => `${line} ${rule}`;
 
@@ -73,15 +73,15 @@ const affectsSlotOf = ({ slot }: Finding, { event }: TracedEvent): boolean =>
   slot === undefined ||
   event.kind === 'configure' ||
   (event.kind === 'accepted' && event.upto !== undefined) ||
-  eventIn(event, slot) !== null;
+  projectOntoSlot(event, slot) !== null;
 
 /**
  * Removes every event that the first finding does not need, without renaming ballots or editing
  * events. Returns null if the trace has no violation. Per-node traces must first be merged into a
  * total order (`mergeIntoTotalOrder`).
  */
-export function shrink(original: Trace): Shrunk | null {
-  const { relabelsValues } = profileOf(original.header);
+export function shrink(original: Trace): MinimizedTrace | null {
+  const { relabelsValues } = checkProfileOf(original.header);
   // A register is minimized as one decision: whether later values contain the lost update.
   const result = checkTrace(original, 'log', relabelsValues ? {} : { explorations: { left: 0 } });
   if (relabelsValues && result.first === undefined) return null;
@@ -106,7 +106,7 @@ export function shrink(original: Trace): Shrunk | null {
  * Minimizes the trace for its first finding, disregarding the findings whose keys are in
  * `ignoredKeys`.
  */
-function minimizeTrace(trace: Trace, ignoredKeys: ReadonlySet<string>): Shrunk | null {
+function minimizeTrace(trace: Trace, ignoredKeys: ReadonlySet<string>): MinimizedTrace | null {
   const findingsAmong = (events: readonly TracedEvent[]): readonly Finding[] =>
     allFindings(trace, events).filter((candidate) => !ignoredKeys.has(findingKey(candidate)));
   const finding = firstMostSevere(findingsAmong(trace.events));
@@ -120,12 +120,12 @@ function minimizeTrace(trace: Trace, ignoredKeys: ReadonlySet<string>): Shrunk |
     (!mustStayDefinite || staysDefinite(trace, subset))
       ? subset
       : null;
-  const evidence = new Set(evidenceOf(finding));
+  const evidence = new Set(insufficientQuorumLines(finding));
   const reproducesWithEvidence = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
     prefix.every((event) => !evidence.has(event.line) || subset.includes(event))
       ? reproduces(subset)
       : null;
-  const remainingEvents = minimal(
+  const remainingEvents = minimizeList(
     reproduces(prefix.filter((event) => affectsSlotOf(finding, event))) ?? prefix,
     reproducesWithEvidence,
   );
@@ -185,18 +185,18 @@ function contradictingEvents(
  * have a different lowest ballot.
  */
 function minimizeContradiction(trace: Trace, { line, because }: Finding): readonly TracedEvent[] {
-  const budget = { left: MAX_STEPS };
+  const budget = { left: MAX_EXPLANATION_STEPS };
   const prefix = trace.events.filter((event) => event.line <= line);
-  const mustStayDefinite = staysDefinite(trace, prefix, MAX_STEPS);
+  const mustStayDefinite = staysDefinite(trace, prefix, MAX_EXPLANATION_STEPS);
   const isContradicted = (subTrace: Trace): boolean =>
-    isContradiction(compile(subTrace), subTrace.events, budget);
+    isContradiction(compileTrace(subTrace), subTrace.events, budget);
   const reproduces = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
     subset.at(-1)?.line === line &&
-    isContradicted(wholeTrace({ ...trace, events: subset })) &&
-    (!mustStayDefinite || staysDefinite(trace, subset, MAX_STEPS))
+    isContradicted(inferOmittedFields({ ...trace, events: subset })) &&
+    (!mustStayDefinite || staysDefinite(trace, subset, MAX_EXPLANATION_STEPS))
       ? subset
       : null;
-  return minimal(
+  return minimizeList(
     reproduces(prefix.filter((event) => event.line === line || because.includes(event.line))) ??
       prefix,
     reproduces,
@@ -207,12 +207,12 @@ function buildResult(
   trace: Trace,
   finding: Finding,
   remainingEvents: readonly TracedEvent[],
-): Shrunk {
+): MinimizedTrace {
   return {
     header: closedHeader(trace.header, remainingEvents.length),
     events: remainingEvents.map(({ event }) => event),
     finding,
-    place: placeIn(trace, finding.line),
+    place: positionInTrace(trace, finding.line),
     whole: trace.events.length,
   };
 }

@@ -4,9 +4,9 @@ import { LOG_BUGS, logHeader, logRun } from '../corpus/log-run.js';
 import { describeCheck } from '../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckResult } from './pipeline.js';
-import { check, checkLogParts } from './testing/harness.js';
-import { inOneOrder } from './run-in-order.js';
-import { eventIn } from './profiles/multi/slots/slots.js';
+import { check, checkMultiPaxosNodeLogs } from './testing/harness.js';
+import { mergeIntoTotalOrder } from './run-in-order.js';
+import { projectOntoSlot } from './profiles/multi/slots/slots.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === undefined ? 60 : 3_000;
 const SEED = Number(process.env.PAXCHECK_SEED ?? 1) || 1;
@@ -33,7 +33,7 @@ async function checkEvents(
     events: indexed.map((event, at) => ({ event, line: at + 2 })),
   };
   return header.order === 'per-node' && header.profile === 'multi'
-    ? await checkLogParts([{ trace, open: null }])
+    ? await checkMultiPaxosNodeLogs([{ trace, open: null }])
     : check(trace);
 }
 
@@ -42,7 +42,7 @@ const MULTI_ONLY_KINDS = ['applied', 'trim', 'snapshot'];
 /** Projects the events onto slot 0, as a single-decree trace. */
 const projectOntoFirstSlot = (events: readonly TraceEvent[]): TraceEvent[] =>
   events
-    .flatMap((event) => (MULTI_ONLY_KINDS.includes(event.kind) ? [] : (eventIn(event, 0) ?? [])))
+    .flatMap((event) => (MULTI_ONLY_KINDS.includes(event.kind) ? [] : (projectOntoSlot(event, 0) ?? [])))
     .filter((event) => !('floor' in event));
 
 /** Randomly omits an event's values and a promise's reported votes. */
@@ -184,7 +184,7 @@ describe.each<readonly [Profile, Order]>([
       counts.set(event.at, i + 1);
       return { event: { ...event, i }, line: at + 2 };
     });
-    const { trace, isExplained } = await inOneOrder([
+    const { trace, isExplained } = await mergeIntoTotalOrder([
       { file: 'log', header, headerLine: 1, warnings: [], events },
     ]);
     expect(isExplained).toBe(true);

@@ -4,7 +4,7 @@
  */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Trace } from '../trace/trace.js';
-import type { Analysis, Unresolved } from './types/analysis.js';
+import type { Analysis, UnresolvedFinding } from './types/analysis.js';
 import { isExcused } from './types/analysis.js';
 import type { CheckResult } from './types/result.js';
 import type { BlindSpots } from './evidence/blind-spots.js';
@@ -26,7 +26,7 @@ function verdictOf({ first, impact, tested }: Analysis, gaps: readonly EvidenceG
 export const isUntested = ({ verdict, tested, first, evidence }: CheckResult): boolean =>
   verdict === 'inconclusive' && !tested && first === undefined && evidence?.gaps.length === 0;
 
-export function decide(rawAnalysis: Analysis, blindSpots: BlindSpots): CheckResult {
+export function decideVerdict(rawAnalysis: Analysis, blindSpots: BlindSpots): CheckResult {
   const analysis = withViolationsExercised(rawAnalysis);
   const {
     impact: _impact,
@@ -71,7 +71,7 @@ function withViolationsExercised(analysis: Analysis): Analysis {
   };
 }
 
-const findNeverLoggedKinds = (unresolved: readonly Unresolved[]): string[] => [
+const findNeverLoggedKinds = (unresolved: readonly UnresolvedFinding[]): string[] => [
   ...new Set(
     unresolved
       .flatMap(({ resolution }) => resolution.blindSpots)
@@ -79,7 +79,7 @@ const findNeverLoggedKinds = (unresolved: readonly Unresolved[]): string[] => [
   ),
 ];
 
-const lastExcusedSlot = (unresolved: readonly Unresolved[]): number =>
+const lastExcusedSlot = (unresolved: readonly UnresolvedFinding[]): number =>
   unresolved
     .filter(({ resolution }) => resolution.excuse === 'early-slot')
     .reduce((last, { finding }) => Math.max(last, finding.slot ?? -1), -1);
@@ -166,8 +166,8 @@ function gapsOf(analysis: Analysis, { provenance, survey }: BlindSpots): Evidenc
 }
 
 /** Returns one gap for each kind of missing event and set of blind spots, with its first finding. */
-function groupUnresolved(unresolved: readonly Unresolved[]): UnresolvedPrerequisite[] {
-  const groups = new Map<string, { gap: UnresolvedPrerequisite; counted: Set<number> }>();
+function groupUnresolved(unresolved: readonly UnresolvedFinding[]): UnresolvedPrerequisite[] {
+  const groups = new Map<string, { gap: UnresolvedPrerequisite; countedPositions: Set<number> }>();
   for (const { finding, resolution, count } of unresolved) {
     const { rule, line, at, slot, expected, got } = finding;
     const { needs, blindSpots } = resolution;
@@ -185,11 +185,11 @@ function groupUnresolved(unresolved: readonly Unresolved[]): UnresolvedPrerequis
         blindSpots,
         count: 0,
       },
-      counted: new Set<number>(),
+      countedPositions: new Set<number>(),
     };
     groups.set(key, group);
-    if (group.counted.has(slot ?? line)) continue;
-    group.counted.add(slot ?? line);
+    if (group.countedPositions.has(slot ?? line)) continue;
+    group.countedPositions.add(slot ?? line);
     group.gap = { ...group.gap, count: group.gap.count + count };
   }
   return [...groups.values()].map(({ gap }) => gap);

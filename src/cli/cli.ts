@@ -16,74 +16,74 @@ Exit codes: 0 conforms (or deviates, without --strict), 1 unsafe, 2 inconclusive
  * loading modules dominates start-up time.
  */
 export const COMMANDS: Readonly<
-  Record<string, { readonly about: string; readonly load: () => Promise<unknown> }>
+  Record<string, { readonly summary: string; readonly load: () => Promise<unknown> }>
 > = {
   tour: {
-    about: 'the first minute: a model, a famous bug, two implementations',
+    summary: 'the first minute: a model, a famous bug, two implementations',
     load: async () => (await import('./tour.js')).tourCommand(),
   },
   init: {
-    about: 'a test to start from, written into your project',
+    summary: 'a test to start from, written into your project',
     load: async () => (await import('./init/init.js')).initCommand(),
   },
   explore: {
-    about: 'every run of a small cluster',
+    summary: 'every run of a small cluster',
     load: async () => (await import('./explore/explore.js')).exploreCommand(),
   },
   live: {
-    about: 'whether a cluster gets anywhere, in ballots without end',
+    summary: 'whether a cluster gets anywhere, in ballots without end',
     load: async () => (await import('./explore/live.js')).liveCommand(),
   },
   mutants: {
-    about: 'the catalogue of known bugs, and what the explorer makes of each',
+    summary: 'the catalogue of known bugs, and what the explorer makes of each',
     load: async () => (await import('./explore/mutants.js')).mutantsCommand(),
   },
   prove: {
-    about: 'agreement for any number of acceptors, ballots and values, with Z3',
+    summary: 'agreement for any number of acceptors, ballots and values, with Z3',
     load: async () => (await import('./explore/prove.js')).proveCommand(),
   },
   explain: {
-    about: 'why an invariant holds, and what each rule is for',
+    summary: 'why an invariant holds, and what each rule is for',
     load: async () => (await import('./explore/explain.js')).explainCommand(),
   },
   check: {
-    about: 'logs of an implementation against the rules',
+    summary: 'logs of an implementation against the rules',
     load: async () => (await import('./check/check.js')).checkCommand(),
   },
   map: {
-    about: 'logs in other words than ours: which lines are which events',
+    summary: 'logs in other words than ours: which lines are which events',
     load: async () => (await import('./map.js')).mapCommand(),
   },
   merge: {
-    about: 'the verdicts of several checks, as those of one',
+    summary: 'the verdicts of several checks, as those of one',
     load: async () => (await import('./check/merge/merge.js')).mergeCommand(),
   },
   shrink: {
-    about: 'the few lines of a log that are needed to break a rule',
+    summary: 'the few lines of a log that are needed to break a rule',
     load: async () => (await import('./check/shrink.js')).shrinkCommand(),
   },
   convert: {
-    about: 'traces for other tools, and runs of TLC, Apalache and Quint as traces',
+    summary: 'traces for other tools, and runs of TLC, Apalache and Quint as traces',
     load: async () => (await import('./convert.js')).convertCommand(),
   },
   drive: {
-    about: 'an acceptor in any language, message by message',
+    summary: 'an acceptor in any language, message by message',
     load: async () => (await import('./drive/drive.js')).driveCommand(),
   },
   learn: {
-    about: "an acceptor's machine: as a file, as a picture, and what it can cost a cluster",
+    summary: "an acceptor's machine: as a file, as a picture, and what it can cost a cluster",
     load: async () => (await import('./drive/learn.js')).learnCommand(),
   },
   suite: {
-    about: 'what drive would ask an acceptor, counted without one',
+    summary: 'what drive would ask an acceptor, counted without one',
     load: async () => (await import('./drive/suite.js')).suiteCommand(),
   },
   web: {
-    about: 'the teaching page: every run of a small cluster, step by step',
+    summary: 'the teaching page: every run of a small cluster, step by step',
     load: async () => (await import('./web.js')).webCommand(),
   },
   traces: {
-    about: 'write the corpus of accepted and rejected traces',
+    summary: 'write the corpus of accepted and rejected traces',
     load: async () => (await import('./traces.js')).tracesCommand(),
   },
 };
@@ -92,7 +92,7 @@ export const COMMANDS: Readonly<
  * Builds the command-line parser. Only `commandName`, the first argument, is fully loaded; the
  * other commands are stubs for the help text.
  */
-export async function program(commandName: string | undefined): Promise<Command> {
+export async function createProgram(commandName: string | undefined): Promise<Command> {
   const rootCommand = new Command('paxcheck')
     .description(
       'A formal model and conformance test suite for Paxos. Without a command: the tour.',
@@ -101,14 +101,14 @@ export async function program(commandName: string | undefined): Promise<Command>
     .addHelpText('after', EXIT_CODES_HELP)
     .showSuggestionAfterError()
     .exitOverride();
-  for (const [name, { about, load }] of Object.entries(COMMANDS)) {
+  for (const [name, { summary, load }] of Object.entries(COMMANDS)) {
     const isRequested =
       name === commandName ||
       (name === 'map' && commandName === 'maps') ||
       (commandName === undefined && name === 'tour');
     const command = isRequested
       ? ((await load()) as Command).exitOverride().addHelpText('after', EXIT_CODES_HELP)
-      : new Command(name).description(about);
+      : new Command(name).description(summary);
     rootCommand.addCommand(command, { isDefault: name === 'tour' && commandName === undefined });
   }
   return rootCommand;

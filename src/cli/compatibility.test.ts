@@ -12,7 +12,7 @@ import { bundled } from '../../.ci/bundled.mjs';
 import * as drive from '../drive.js';
 import * as index from '../index.js';
 import * as model from '../model.js';
-import { program } from './cli.js';
+import { createProgram } from './cli.js';
 
 /** Each list of names is one string, separated by spaces. */
 interface Surface {
@@ -61,7 +61,7 @@ describe('the entry points', () => {
 describe('the command line', () => {
   it.each(Object.entries(surface.options))('%s keeps its options', async (name, recorded) => {
     const words = name.split(' ');
-    let command: CommandUnknownOpts = await program(words[0]);
+    let command: CommandUnknownOpts = await createProgram(words[0]);
     for (const word of words)
       command = command.commands.find((subcommand) => subcommand.name() === word)!;
     const flags = command.options.flatMap(({ short, long }) => [short ?? '', long ?? '']);

@@ -2,7 +2,7 @@
  * Parses `--acceptors` and `--quorums`, which describe the cluster of an imported TLC or ITF run
  * that does not record it.
  */
-import type { Given } from '../convert/from-states.js';
+import type { ImportOptions } from '../convert/from-states.js';
 import type { QuorumRule } from '../trace/wire/wire.js';
 import { UsageError } from './terminal/usage-error.js';
 
@@ -12,7 +12,7 @@ const splitNames = (text: string): string[] => text.split(',').map((name) => nam
  * Parses both options. Throws UsageError. The names and sizes are validated later, as part of the
  * trace header.
  */
-export const givenBy = (acceptors: string | undefined, quorums: string | undefined): Given => ({
+export const parseClusterOptions = (acceptors: string | undefined, quorums: string | undefined): ImportOptions => ({
   ...(acceptors !== undefined && { acceptors: parseAcceptors(acceptors) }),
   ...(quorums !== undefined && { quorums: parseQuorums(quorums) }),
 });

@@ -3,7 +3,7 @@
  * converted trace.
  */
 import { basename } from 'node:path';
-import { TRACE_CONFIG, traceSpec } from '../convert/trace-spec.js';
+import { TRACE_CONFIG, formatTraceSpec } from '../convert/trace-spec.js';
 import type { Trace } from '../trace/trace.js';
 import { saveText } from './terminal/save-text.js';
 import { UsageError } from './terminal/usage-error.js';
@@ -12,7 +12,7 @@ import { UsageError } from './terminal/usage-error.js';
  * Writes the .tla and .cfg files. `recordsFile` is the converted trace, unless that goes to
  * standard output. Throws UsageError.
  */
-export function saveSpec(file: string, trace: Trace, recordsFile: string | undefined): void {
+export function saveTraceSpec(file: string, trace: Trace, recordsFile: string | undefined): void {
   const moduleName = basename(file).replace(/\.tla$/, '');
   // A TLA+ module must have the same name as its file.
   if (!file.endsWith('.tla') || !/^[A-Za-z]\w*$/.test(moduleName))
@@ -23,7 +23,7 @@ export function saveSpec(file: string, trace: Trace, recordsFile: string | undef
   const recordsName = basename(recordsFile ?? '');
   saveText(
     file,
-    traceSpec(trace, moduleName, /^[\w .@+-]+$/.test(recordsName) ? recordsName : 'trace.ndjson'),
+    formatTraceSpec(trace, moduleName, /^[\w .@+-]+$/.test(recordsName) ? recordsName : 'trace.ndjson'),
   );
   saveText(file.replace(/\.tla$/, '.cfg'), TRACE_CONFIG);
 }

@@ -3,33 +3,33 @@
  * display.
  */
 import { Command, Option } from '@commander-js/extra-typings';
-import { wholeTrace } from '../check/single-decree/whole.js';
-import { isLog } from '../trace/wire/profiles.js';
-import { inOneOrder } from '../check/run-in-order.js';
-import { documentIn, documentText } from '../convert/document.js';
-import { fromConsole, isConsole } from '../convert/from-console.js';
+import { inferOmittedFields } from '../check/single-decree/whole.js';
+import { isMultiPaxos } from '../trace/wire/profiles.js';
+import { mergeIntoTotalOrder } from '../check/run-in-order.js';
+import { parseJsonDocument, readDocumentText } from '../convert/document.js';
+import { fromTlcConsole, isTlcConsoleOutput } from '../convert/from-console.js';
 import { fromItf, isItf } from '../convert/from-itf.js';
-import type { Given } from '../convert/from-states.js';
+import type { ImportOptions } from '../convert/from-states.js';
 import { fromTlc } from '../convert/from-tlc.js';
-import { singleOf, slotOf } from '../convert/one-slot.js';
-import { itfText } from '../convert/to-itf.js';
-import { mermaidText } from '../convert/to-mermaid.js';
-import { shivizText } from '../convert/to-shiviz.js';
-import { tlaText } from '../convert/to-tla.js';
-import { headerOf } from '../convert/convert.js';
-import { FOREIGN_RUNS, textAt, TRACES } from '../trace/files/folder.js';
+import { projectSlotForExport, projectSlot } from '../convert/one-slot.js';
+import { formatItf } from '../convert/to-itf.js';
+import { formatMermaid } from '../convert/to-mermaid.js';
+import { formatShiviz } from '../convert/to-shiviz.js';
+import { formatTlaRecords } from '../convert/to-tla.js';
+import { exportHeaderOf } from '../convert/convert.js';
+import { MODEL_CHECKER_RUN_FILES, peekText, TRACE_FILES } from '../trace/files/folder.js';
 import { groupParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
-import { isFast } from '../trace/wire/fast.js';
+import { isFastPaxos } from '../trace/wire/profiles.js';
 import { traceLines } from '../trace/write.js';
-import { givenBy } from './convert-given.js';
-import { saveSpec } from './convert-spec.js';
-import { openGiven } from './terminal/given.js';
-import { wholeNumber } from './terminal/options.js';
+import { parseClusterOptions } from './convert-given.js';
+import { saveTraceSpec } from './convert-spec.js';
+import { openInputFiles } from './terminal/given.js';
+import { integerParser } from './terminal/options.js';
 import { printChunks } from './terminal/print.js';
 import { inChunks, savePieces } from './terminal/save-text.js';
-import { refuseInput } from './terminal/target-file.js';
+import { assertNotAnInput } from './terminal/target-file.js';
 import { UsageError } from './terminal/usage-error.js';
 
 const EXAMPLES = `
@@ -56,13 +56,13 @@ type OutputFormat = (typeof OUTPUT_FORMATS)[number];
 const WRITERS: Readonly<Record<OutputFormat, (trace: Trace) => Iterable<string>>> = {
   'paxos-trace': (trace) =>
     traceLines(
-      headerOf(trace),
+      exportHeaderOf(trace),
       trace.events.map(({ event }) => event),
     ),
-  itf: (trace) => itfText(trace),
-  tla: tlaText,
-  shiviz: shivizText,
-  mermaid: mermaidText,
+  itf: (trace) => formatItf(trace),
+  tla: formatTlaRecords,
+  shiviz: formatShiviz,
+  mermaid: formatMermaid,
 };
 
 export const convertCommand = () =>
@@ -91,12 +91,12 @@ export const convertCommand = () =>
     .option(
       '-l, --line <n>',
       'the line of the header, if the file has several traces',
-      wholeNumber(1, 2 ** 31),
+      integerParser(1, 2 ** 31),
     )
     .option(
       '--slot <n>',
       'of a log of many decisions: the one to convert; itf and tla need it',
-      wholeNumber(0, Number.MAX_SAFE_INTEGER),
+      integerParser(0, Number.MAX_SAFE_INTEGER),
     )
     .option('--acceptors <names>', 'of a run in itf or tlc, if it does not tell: a1,a2,a3')
     .option(
@@ -110,15 +110,15 @@ export const convertCommand = () =>
           '--spec is the specification for the records of --to tla',
           'leave it out, or add --to tla',
         );
-      if (output !== undefined) refuseInput('--output', output, files);
+      if (output !== undefined) assertNotAnInput('--output', output, files);
       const trace = selectSlot(
-        await readInputTrace(files, from, line, givenBy(acceptors, quorums)),
+        await readInputTrace(files, from, line, parseClusterOptions(acceptors, quorums)),
         to,
         slot,
       );
       for (const { file = trace.file, line: warningLine, code, message } of trace.warnings)
         console.error(`${file}:${warningLine}: ${code}: ${message}`);
-      if (spec !== undefined) saveSpec(spec, trace, output);
+      if (spec !== undefined) saveTraceSpec(spec, trace, output);
       const pieces = WRITERS[to](trace);
       if (output !== undefined) savePieces(output, pieces);
       else await printChunks(inChunks(pieces));
@@ -132,8 +132,8 @@ const MULTI_SLOT_FORMATS: ReadonlySet<OutputFormat> = new Set(['paxos-trace', 's
  * cannot represent it.
  */
 function selectSlot(trace: Trace, to: OutputFormat, slot: number | undefined): Trace {
-  const isSingleDecree = !isLog(trace.header);
-  if (isFast(trace.header) && !MULTI_SLOT_FORMATS.has(to))
+  const isSingleDecree = !isMultiPaxos(trace.header);
+  if (isFastPaxos(trace.header) && !MULTI_SLOT_FORMATS.has(to))
     throw new UsageError(
       `in this log clients propose in some ballots, and --to ${to} has ballots of one value only`,
       'paxcheck check judges it; --to mermaid and --to shiviz show it',
@@ -149,7 +149,7 @@ function selectSlot(trace: Trace, to: OutputFormat, slot: number | undefined): T
       'name it: --slot 7',
     );
   if (slot === undefined) return trace;
-  return to === 'shiviz' || to === 'mermaid' ? slotOf(trace, slot) : singleOf(trace, slot);
+  return to === 'shiviz' || to === 'mermaid' ? projectSlot(trace, slot) : projectSlotForExport(trace, slot);
 }
 
 /**
@@ -157,8 +157,8 @@ function selectSlot(trace: Trace, to: OutputFormat, slot: number | undefined): T
  * name, because a trace may also end in .json.
  */
 function looksLikeModelCheckerRun(path: string): boolean {
-  const text = textAt(path);
-  return isConsole(text) || (/\.json(\.gz|\.zst)?$/i.test(path) && !TRACES.begins(text));
+  const text = peekText(path);
+  return isTlcConsoleOutput(text) || (/\.json(\.gz|\.zst)?$/i.test(path) && !TRACE_FILES.matchesStart(text));
 }
 
 /** Reads the single trace that the files contain, importing it from TLC or ITF if necessary. */
@@ -166,7 +166,7 @@ async function readInputTrace(
   paths: readonly string[],
   from: InputFormat | undefined,
   line: number | undefined,
-  clusterOptions: Given,
+  clusterOptions: ImportOptions,
 ): Promise<Trace> {
   const isModelCheckerRun =
     from === undefined ? paths.every(looksLikeModelCheckerRun) : from !== 'paxos-trace';
@@ -190,12 +190,12 @@ async function readInputTrace(
 async function importRun(
   path: string,
   from: InputFormat | undefined,
-  clusterOptions: Given,
+  clusterOptions: ImportOptions,
 ): Promise<Trace> {
-  for await (const { file, input } of openGiven(path, FOREIGN_RUNS)) {
-    const text = await documentText(input, file);
-    if (from !== 'itf' && isConsole(text)) return fromConsole(text, file, clusterOptions);
-    const document = documentIn(text, file);
+  for await (const { file, input } of openInputFiles(path, MODEL_CHECKER_RUN_FILES)) {
+    const text = await readDocumentText(input, file);
+    if (from !== 'itf' && isTlcConsoleOutput(text)) return fromTlcConsole(text, file, clusterOptions);
+    const document = parseJsonDocument(text, file);
     return (from ?? (isItf(document) ? 'itf' : 'tlc')) === 'itf'
       ? fromItf(document, file, clusterOptions)
       : fromTlc(document, file, clusterOptions);
@@ -209,7 +209,7 @@ async function readTraceFiles(
 ): Promise<Trace[]> {
   const traces: Trace[] = [];
   for (const path of paths) {
-    for await (const { file, input } of openGiven(path)) {
+    for await (const { file, input } of openInputFiles(path)) {
       for await (const trace of readTraces(input, file))
         if (line === undefined || trace.headerLine === line) traces.push(trace);
     }
@@ -249,10 +249,10 @@ function selectOnlyRun(traces: readonly Trace[], paths: readonly string[]): Prom
  * makes the events valid.
  */
 async function toOrderedTrace(run: readonly [Trace, ...Trace[]]): Promise<Trace> {
-  const { trace, isExplained } = await inOneOrder(run);
+  const { trace, isExplained } = await mergeIntoTotalOrder(run);
   if (!isExplained)
     console.error(
       'paxcheck: no order explains all of these logs; paxcheck check says which lines are in the way',
     );
-  return isLog(trace.header) ? trace : wholeTrace(trace);
+  return isMultiPaxos(trace.header) ? trace : inferOmittedFields(trace);
 }

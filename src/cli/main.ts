@@ -3,7 +3,7 @@
  * The entry point of the executable. It loads start.ts in the fastest way available for the
  * requested command.
  */
-import { Scripts } from './loader/scripts.js';
+import { CachedScriptLoader } from './loader/scripts.js';
 import type * as Start from './start.js';
 
 const commandName = process.argv[2] === 'help' ? process.argv[3] : process.argv[2];
@@ -14,9 +14,9 @@ const cacheFolder = new URL('../../.cache/', import.meta.url);
 // `explore` and `check` often finish faster than they compile, so they run from cached bundles.
 // That is safe because they load no user modules, which would import a second copy of paxcheck.
 if (isBuilt && (commandName === 'explore' || commandName === 'check')) {
-  const scripts = new Scripts(new URL('../../scripts/', import.meta.url), cacheFolder);
+  const scripts = new CachedScriptLoader(new URL('../../scripts/', import.meta.url), cacheFolder);
   await (scripts.load(`${commandName}.cjs`) as typeof Start).start(commandName);
-  scripts.keep();
+  scripts.saveCache();
 } else {
   const { enableCompileCache } = process.getBuiltinModule('node:module') as {
     enableCompileCache?: (folder: string) => unknown;

@@ -6,23 +6,23 @@ import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../base/base.js';
-import { knownMap, knownMapText, mapNames } from '../map/known-maps.js';
+import { builtInMap, builtInMapText as knownMapText, builtInMapNames } from '../map/known-maps.js';
 import { mapLogs } from '../map/map.js';
 import type { LogMap } from '../map/map-file.js';
-import { namesOf } from '../map/file-names.js';
-import { inOneLine } from '../map/interpreter.js';
-import { Shapes, proposedMap, speakersIn } from '../map/propose/propose.js';
-import { beginOf, formOf, inputOf } from '../map/propose/fields.js';
+import { distinguishingNames } from '../map/file-names.js';
+import { joinRecordLines } from '../map/interpreter.js';
+import { MessagePatternCounter, draftMap, guessNodeNames } from '../map/propose/propose.js';
+import { guessRecordStart, guessFieldRoles, guessInputFormat } from '../map/propose/fields.js';
 import type { LogRecord } from '../map/records.js';
-import { recordsOf } from '../map/records.js';
+import { readRecords } from '../map/records.js';
 import { TraceError } from '../trace/parse/errors.js';
 import { didYouMean } from '../trace/parse/nearest.js';
-import { printable } from '../trace/parse/show.js';
-import { mapNamed, opened } from './check/mapped.js';
+import { toPrintable } from '../trace/parse/show.js';
+import { loadMap, openLogFiles } from './check/mapped.js';
 import { EXIT } from './terminal/exit-code.js';
 import { reportFailure } from './terminal/failure.js';
 import { print } from './terminal/print.js';
-import { shipped } from './terminal/shipped.js';
+import { shippedPath } from './terminal/shipped.js';
 import { UsageError } from './terminal/usage-error.js';
 
 const EXAMPLES = `
@@ -33,7 +33,7 @@ Examples:
   paxcheck map try mine.yaml n1.log        which lines are which events; with --watch again whenever the map is saved
   paxcheck check --map mine.yaml *.log     then the logs are checked
 
-The format is in ${shipped('spec/maps.md')}.`;
+The format is in ${shippedPath('spec/maps.md')}.`;
 
 export const mapCommand = () =>
   new Command('map')
@@ -44,8 +44,8 @@ export const mapCommand = () =>
     .action((name) => {
       if (name !== undefined) print(builtInMapText(name).trimEnd());
       else
-        for (const mapName of mapNames())
-          print(`${mapName.padEnd(16)}${knownMap(mapName)!.source.about?.trim() ?? ''}`);
+        for (const mapName of builtInMapNames())
+          print(`${mapName.padEnd(16)}${builtInMap(mapName)!.source.about?.trim() ?? ''}`);
     })
     .addCommand(tryCommand())
     .addCommand(newCommand());
@@ -54,8 +54,8 @@ function builtInMapText(name: string): string {
   const text = knownMapText(name);
   if (text === undefined)
     throw new UsageError(
-      `there is no map ${printable(name)}`,
-      didYouMean(name, mapNames(), `there are ${mapNames().join(', ')}`),
+      `there is no map ${toPrintable(name)}`,
+      didYouMean(name, builtInMapNames(), `there are ${builtInMapNames().join(', ')}`),
     );
   return text;
 }
@@ -72,7 +72,7 @@ const tryCommand = () =>
       for (;;) {
         const lastModifiedMs = modifiedTimeMs(name);
         try {
-          await previewMap(mapNamed(name), logs);
+          await previewMap(loadMap(name), logs);
         } catch (error) {
           if (!watch || !(error instanceof TraceError)) throw error;
           reportFailure(error);
@@ -89,30 +89,30 @@ const modifiedTimeMs = (file: string): number =>
 const MAX_SHOWN_LINES = 200;
 
 async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
-  const unmatchedShapes = new Shapes();
+  const unmatchedShapes = new MessagePatternCounter();
   const sampleByMissingField = new Map<string, LogRecord>();
   const preparedBallots = new Set<string>();
   let firstUnpreparedAccept: string | undefined;
   let matchedLineCount = 0;
-  const { events, records, matched, missing, unreadable } = await mapLogs(
+  const { events, records, matchCounts, missingCaptureCounts, unreadable } = await mapLogs(
     map,
-    opened(logs),
+    openLogFiles(logs),
     (file, record, mappedRecord) => {
-      if (mappedRecord.missing !== undefined && !sampleByMissingField.has(mappedRecord.missing))
-        sampleByMissingField.set(mappedRecord.missing, record);
+      if (mappedRecord.missingCapture !== undefined && !sampleByMissingField.has(mappedRecord.missingCapture))
+        sampleByMissingField.set(mappedRecord.missingCapture, record);
       for (const { kind, at, ballot } of mappedRecord.events) {
         if (kind === 'prepare') preparedBallots.add(`${at} ${ballot}`);
         else if (kind === 'accept' && !preparedBallots.has(`${at} ${ballot}`))
-          firstUnpreparedAccept ??= `${printable(file)}:${record.line}: ${at} proposes in ballot ${ballot}`;
+          firstUnpreparedAccept ??= `${toPrintable(file)}:${record.line}: ${at} proposes in ballot ${ballot}`;
       }
       if (mappedRecord.rules.length === 0 && record.text === '' && !sampleByMissingField.has(''))
         sampleByMissingField.set('', record);
       if (mappedRecord.rules.length === 0) unmatchedShapes.add(record);
       else if (mappedRecord.events.length > 0 && ++matchedLineCount <= MAX_SHOWN_LINES) {
-        print(`${printable(file)}:${record.line}: ${printable(inOneLine(record.text))}`);
+        print(`${toPrintable(file)}:${record.line}: ${toPrintable(joinRecordLines(record.text))}`);
         for (const { loc: _, 'x-line': __, order: ___, ...event } of mappedRecord.events)
           print(
-            `    ${mappedRecord.missing === undefined ? '' : `{${mappedRecord.missing}} is not known here: `}${JSON.stringify(event)}`,
+            `    ${mappedRecord.missingCapture === undefined ? '' : `{${mappedRecord.missingCapture}} is not known here: `}${JSON.stringify(event)}`,
           );
       }
     },
@@ -120,9 +120,9 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
   if (matchedLineCount > MAX_SHOWN_LINES)
     print(`... and ${plural(matchedLineCount - MAX_SHOWN_LINES, 'more line')}`);
   print(`\n${plural(events, 'event')} from ${plural(records, 'line')}. By the lines of the map:`);
-  for (const [rule, count] of matched)
+  for (const [rule, count] of matchCounts)
     print(`  ${String(count).padStart(8)}  line ${rule.line}: ${rule.match}`);
-  for (const [name, count] of missing)
+  for (const [name, count] of missingCaptureCounts)
     print(
       `  {${name}} was missing ${plural(count, 'time')}: no line before said it${describeAvailableFields(sampleByMissingField.get(name)!)}`,
     );
@@ -136,10 +136,10 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
     print(
       `${firstUnpreparedAccept}, and no line before says that it prepared it.\n  If this log begins in the middle, add its older rotated files or set "since" in the header.`,
     );
-  const candidates = unmatchedShapes.list.filter(({ kind }) => kind !== undefined).slice(0, 10);
+  const candidates = unmatchedShapes.sortedPatterns.filter(({ kind }) => kind !== undefined).slice(0, 10);
   if (candidates.length > 0) print('Lines that fit nothing, and sound like steps of the protocol:');
   for (const { count, kind, sample } of candidates)
-    print(`  ${String(count).padStart(8)}  ${kind}?  ${printable(sample.slice(0, 200))}`);
+    print(`  ${String(count).padStart(8)}  ${kind}?  ${toPrintable(sample.slice(0, 200))}`);
   if (events === 0) process.exitCode = EXIT.nothingTested;
 }
 
@@ -149,7 +149,7 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
  */
 function describeAvailableFields({ fields, text }: LogRecord): string {
   if (Object.keys(fields).length > 0)
-    return `; what it has are ${printable(Object.keys(fields).join(', '))}`;
+    return `; what it has are ${toPrintable(Object.keys(fields).join(', '))}`;
   return text.trimStart().startsWith('{')
     ? '; write "input: json" in the map for lines of JSON: their fields are known by their names'
     : '';
@@ -161,40 +161,40 @@ const newCommand = () =>
     .argument('<logs...>', 'files')
     .action(async (logs) => {
       const lines = (await sampleRecords(logs, { source: {} })).map(({ text }) => text);
-      const input = inputOf(lines.slice(0, 100));
-      const recordStartPattern = input === 'lines' ? beginOf(lines) : undefined;
+      const input = guessInputFormat(lines.slice(0, 100));
+      const recordStartPattern = input === 'lines' ? guessRecordStart(lines) : undefined;
       const fields =
-        input === 'lines' ? null : formOf(await sampleRecords(logs, { source: { input } }));
+        input === 'lines' ? null : guessFieldRoles(await sampleRecords(logs, { source: { input } }));
       const nodes = logs.map(nodeIdFromFile);
-      const shapes = new Shapes(logs.length > 1 ? nodes : speakersIn(lines));
+      const shapes = new MessagePatternCounter(logs.length > 1 ? nodes : guessNodeNames(lines));
       const recordFormat = {
         ...(recordStartPattern !== undefined && { begin: new RegExp(recordStartPattern) }),
         source: { input, ...(fields !== null && { text: fields.text }) },
       };
-      for await (const { file, input: log } of opened(logs))
-        for await (const records of recordsOf(log, recordFormat, file))
+      for await (const { file, input: log } of openLogFiles(logs))
+        for await (const records of readRecords(log, recordFormat, file))
           for (const record of records) shapes.add(record, nodeIdFromFile(file));
-      if (shapes.list.length === 0)
+      if (shapes.sortedPatterns.length === 0)
         throw new UsageError(
           'these logs have no messages',
           'name files with lines of text, or of JSON',
         );
-      print(proposedMap(shapes.list, { fields, input, begin: recordStartPattern }));
+      print(draftMap(shapes.sortedPatterns, { fields, input, begin: recordStartPattern }));
     });
 
 /** Guesses the node ID from a log file's name. */
-const nodeIdFromFile = (file: string): string => namesOf([file])[0]!.replace(/\..*/, '');
+const nodeIdFromFile = (file: string): string => distinguishingNames([file])[0]!.replace(/\..*/, '');
 
 /** The number of records sampled to detect the log format. */
 const SAMPLE_RECORDS = 20_000;
 
 async function sampleRecords(
   logs: readonly string[],
-  recordFormat: Parameters<typeof recordsOf>[1],
+  recordFormat: Parameters<typeof readRecords>[1],
 ): Promise<readonly LogRecord[]> {
   const sampledRecords: LogRecord[] = [];
-  for await (const { file, input } of opened(logs)) {
-    for await (const records of recordsOf(input, recordFormat, file)) {
+  for await (const { file, input } of openLogFiles(logs)) {
+    for await (const records of readRecords(input, recordFormat, file)) {
       sampledRecords.push(...records);
       if (sampledRecords.length > SAMPLE_RECORDS) return sampledRecords;
     }

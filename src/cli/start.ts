@@ -3,16 +3,16 @@
  * codes.
  */
 import { CommanderError } from '@commander-js/extra-typings';
-import { program } from './cli.js';
+import { createProgram } from './cli.js';
 import { EXIT } from './terminal/exit-code.js';
 import { reportFailure } from './terminal/failure.js';
 import { goToUserFolder } from './terminal/paths.js';
-import { outliveReaders } from './terminal/print.js';
+import { ignoreBrokenPipes } from './terminal/print.js';
 
 /**
  * V8 interrupt budgets: how much of a function Node 20 executes before it considers optimizing it.
  */
-const INTERRUPT_BUDGET = { usual: 67_584, ours: 400_000 };
+const INTERRUPT_BUDGET = { nodeDefault: 67_584, raised: 400_000 };
 
 /**
  * Runs `action` with a higher optimization threshold on Node 20. Much of the code of `explore` and
@@ -24,16 +24,16 @@ const INTERRUPT_BUDGET = { usual: 67_584, ours: 400_000 };
 async function withDelayedOptimization(action: () => Promise<unknown>): Promise<unknown> {
   if (!process.versions.node.startsWith('20.')) return action();
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
-  setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET.ours}`);
-  return action().finally(() => setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET.usual}`));
+  setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET.raised}`);
+  return action().finally(() => setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET.nodeDefault}`));
 }
 
 /** Parses the arguments, runs the named command and sets the exit code. */
 export async function start(commandName: string | undefined): Promise<void> {
-  outliveReaders();
+  ignoreBrokenPipes();
   try {
     goToUserFolder();
-    const rootCommand = await program(commandName);
+    const rootCommand = await createProgram(commandName);
     await (commandName === 'explore' || commandName === 'drive'
       ? withDelayedOptimization(() => rootCommand.parseAsync())
       : rootCommand.parseAsync());

@@ -15,13 +15,13 @@ import type { Exploration } from '../engine/engine.js';
 import { explore } from '../engine/engine.js';
 import { PLAIN_NAMES } from '../../model/words.js';
 import type { Run } from '../engine/counterexample/run.js';
-import { boundsText } from '../report/explore/explore.js';
+import { formatBounds } from '../report/explore/explore.js';
 import { describeViolation } from '../report/explore/explore-text.js';
 import { count } from '../base/base.js';
 import { EXIT } from './terminal/exit-code.js';
-import { mutantFor } from './explore/exploration.js';
-import { progress } from './terminal/progress.js';
-import { examples, shipped } from './terminal/shipped.js';
+import { requireMutant } from './explore/exploration.js';
+import { createProgressLine } from './terminal/progress.js';
+import { formatExamples, shippedPath } from './terminal/shipped.js';
 import { paint, paintVerdict } from './terminal/terminal.js';
 
 const formatTitle = (text: string): string => `\n${paint('bold', text)}\n`;
@@ -32,7 +32,7 @@ function exploreReference(): Exploration {
   const protocol = synod(3, 3, 2);
   console.log(formatTitle('1. Paxos itself'));
   console.log(
-    `Every run of ${boundsText(protocol)}: any order of messages, loss and duplication included.`,
+    `Every run of ${formatBounds(protocol)}: any order of messages, loss and duplication included.`,
   );
   const startMs = performance.now();
   const exploration = explore(protocol, { symmetry: 'none' });
@@ -45,7 +45,7 @@ function exploreReference(): Exploration {
 }
 
 function exploreSeed(): Exploration {
-  const seed = mutantFor('A1');
+  const seed = requireMutant('A1');
   const protocolWithBallots = (ballots: number): Synod => synodWith(seed, 3, ballots, 2);
   console.log(formatTitle('2. Twenty lines from a blog post'));
   console.log(
@@ -53,7 +53,7 @@ function exploreSeed(): Exploration {
   );
   const twoBallotResult = explore(protocolWithBallots(2));
   console.log(
-    `  with 2 ballots  ${paintVerdict(twoBallotResult.verdict)}: safe within those bounds: ${boundsText(protocolWithBallots(2))}`,
+    `  with 2 ballots  ${paintVerdict(twoBallotResult.verdict)}: safe within those bounds: ${formatBounds(protocolWithBallots(2))}`,
   );
   const threeBallotResult = explore(protocolWithBallots(3));
   const agreement = threeBallotResult.properties.find(({ name }) => name === 'Agreement')!;
@@ -104,7 +104,7 @@ interface TourAcceptor {
   readonly command: readonly string[];
   readonly expected: AcceptorReport['verdict'];
   /** The command that installs a missing dependency. If set, this acceptor is skipped. */
-  readonly missing?: string;
+  readonly installCommand?: string;
 }
 
 /**
@@ -144,7 +144,7 @@ function tourAcceptors(): TourAcceptor[] {
       name: 'the acceptor of npm paxos 15',
       command: [process.execPath, adapter],
       expected: 'conforms',
-      ...(!hasPackage('paxos') && { missing: 'npm install paxos@15.0.5' }),
+      ...(!hasPackage('paxos') && { installCommand: 'npm install paxos@15.0.5' }),
     },
     {
       name: "the blog post's acceptor",
@@ -161,13 +161,13 @@ async function driveAll(): Promise<boolean> {
   );
   console.log('answers, and a cluster of three of it explored.');
   let areVerdictsExpected = true;
-  for (const { name, command, expected, missing } of tourAcceptors()) {
-    if (missing !== undefined) {
-      console.log(`  ${name.padEnd(28)}  skipped: not installed here; ${missing}`);
+  for (const { name, command, expected, installCommand } of tourAcceptors()) {
+    if (installCommand !== undefined) {
+      console.log(`  ${name.padEnd(28)}  skipped: not installed here; ${installCommand}`);
       continue;
     }
     const startMs = performance.now();
-    const progressLine = progress();
+    const progressLine = createProgressLine();
     progressLine.update(() => `driving ${name}`);
     const report = await driveCommandLine(command);
     progressLine.clear();
@@ -186,19 +186,19 @@ async function driveAll(): Promise<boolean> {
 const COMMAND_PREFIX = import.meta.url.endsWith('.ts') ? 'npm start --' : 'npx paxcheck';
 
 const NEXT_STEPS_TEXT = `
-${examples(
+${formatExamples(
   [`${COMMAND_PREFIX} explore --help`, 'small clusters, known bugs, flexible quorums'],
   [`${COMMAND_PREFIX} mutants --run`, 'forty ways to get Paxos wrong, each with its shortest run'],
   [
-    `${COMMAND_PREFIX} check ${shipped('traces/rejected/mutant-A1.ndjson')}`,
+    `${COMMAND_PREFIX} check ${shippedPath('traces/rejected/mutant-A1.ndjson')}`,
     'the run above as a log: the first wrong line, and why',
   ],
   [
-    `${COMMAND_PREFIX} drive -- node ${shipped('conformance/adapters/javascript/acceptor.mjs')}`,
+    `${COMMAND_PREFIX} drive -- node ${shippedPath('conformance/adapters/javascript/acceptor.mjs')}`,
     'an adapter to start yours from',
   ],
 )}
-${shipped('README.md')} has the rest; ${shipped('spec/synod.md')} every rule.`;
+${shippedPath('README.md')} has the rest; ${shippedPath('spec/synod.md')} every rule.`;
 
 /** Runs the tour, and returns true if every verdict is the expected one. */
 async function runTour(): Promise<boolean> {

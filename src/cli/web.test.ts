@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { UsageError } from './terminal/usage-error.js';
-import type { Served } from './terminal/web-server.js';
-import { loadPlain, loadTrace, servePage } from './terminal/web-server.js';
+import type { PageServer } from './terminal/web-server.js';
+import { loadExtractedTrace, loadTrace, servePage } from './terminal/web-server.js';
 
 const PAGE = '<!DOCTYPE html><body><script id="code">1</script></body>';
-let server: Served | undefined;
+let server: PageServer | undefined;
 
 afterEach(async () => {
   server?.close();
@@ -112,7 +112,7 @@ describe('paxcheck web', () => {
         [Buffer.from([0xff, 0xfe, 0]), Buffer.from([0xff, 0xfe, 0])],
       ] as const) {
         writeFileSync(file, text);
-        expect(await loadPlain(file)).toEqual({ name: 'n1.log', bytes: Buffer.from(embeddedText) });
+        expect(await loadExtractedTrace(file)).toEqual({ name: 'n1.log', bytes: Buffer.from(embeddedText) });
       }
     } finally {
       rmSync(folder, { recursive: true });

@@ -1,8 +1,8 @@
 /** `paxcheck web`: serves the teaching page on the loopback interface. */
 import { Command } from '@commander-js/extra-typings';
-import { wholeNumber } from './terminal/options.js';
-import { builtPage, pageText, serveStage } from './terminal/stage.js';
-import { MAX_TRACE_BYTES, loadPlain } from './terminal/web-server.js';
+import { integerParser } from './terminal/options.js';
+import { findBuiltPage, loadPageHtml, serveUntilInterrupted } from './terminal/stage.js';
+import { MAX_TRACE_BYTES, loadExtractedTrace } from './terminal/web-server.js';
 
 const EXAMPLES = `
 Examples:
@@ -21,15 +21,15 @@ export const webCommand = () =>
       '[traces...]',
       `traces to open in it, all files of a run at once, each of at most ${MAX_TRACE_BYTES / 2 ** 20} MiB`,
     )
-    .option('-p, --port <n>', 'port (default: one that is free)', wholeNumber(1, 65_535))
+    .option('-p, --port <n>', 'port (default: one that is free)', integerParser(1, 65_535))
     .option('--open', 'open it in the browser')
     .addHelpText(
       'after',
       () =>
-        `${EXAMPLES}\n  ${builtPage()?.pathname ?? 'dist/src/web/page.html, after npm run build'}`,
+        `${EXAMPLES}\n  ${findBuiltPage()?.pathname ?? 'dist/src/web/page.html, after npm run build'}`,
     )
     .action(async (traces, { port = 0, open }) => {
-      const page = pageText();
-      const traceFiles = await Promise.all(traces.map(loadPlain));
-      await serveStage(page, traceFiles, { port, open: open === true });
+      const page = loadPageHtml();
+      const traceFiles = await Promise.all(traces.map(loadExtractedTrace));
+      await serveUntilInterrupted(page, traceFiles, { port, open: open === true });
     });

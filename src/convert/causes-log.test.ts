@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { inOneOrder } from '../check/run-in-order.js';
+import { mergeIntoTotalOrder } from '../check/run-in-order.js';
 import { logHeader } from '../corpus/log-run.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
-import { causesIn } from './causes-log.js';
-import { slotOf } from './one-slot.js';
-import { mermaidText } from './to-mermaid.js';
-import { shivizText } from './to-shiviz.js';
+import { findCauses } from './causes-log.js';
+import { projectSlot } from './one-slot.js';
+import { formatMermaid } from './to-mermaid.js';
+import { formatShiviz } from './to-shiviz.js';
 
 const EVENTS_BY_NODE: Readonly<Record<string, readonly object[]>> = {
   a1: [
@@ -54,12 +54,12 @@ const parts = Object.entries(EVENTS_BY_NODE).map(([at, events]): Trace => ({
   })),
 })) as [Trace, ...Trace[]];
 
-const mergedTrace = async (): Promise<Trace> => (await inOneOrder(parts)).trace;
+const mergedTrace = async (): Promise<Trace> => (await mergeIntoTotalOrder(parts)).trace;
 const nameOf = ({ at, i }: TraceEvent): string => `${at}:${i}`;
 
 it('finds the causes of events slot by slot after per-node traces are merged', async () => {
   const trace = await mergedTrace();
-  const causes = causesIn(trace);
+  const causes = findCauses(trace);
   const causesByEvent = Object.fromEntries(
     trace.events.map(({ event }, eventIndex) => [
       nameOf(event),
@@ -85,7 +85,7 @@ it('finds the causes of events slot by slot after per-node traces are merged', a
 
 it('names the slot of each event in Mermaid and ShiViz output', async () => {
   const trace = await mergedTrace();
-  const diagram = [...mermaidText(trace)].join('');
+  const diagram = [...formatMermaid(trace)].join('');
   expect(diagram).toContain(
     '  p1->>a2: accept 1 "y" in slot 4\n  a2-->>p1: accepted 1 "y" in slot 4\n',
   );
@@ -94,11 +94,11 @@ it('names the slot of each event in Mermaid and ShiViz output', async () => {
   );
   expect(diagram).toContain('promise 3, "x" in ballot 1 in slot 3, "y" in ballot 1 in slot 4\n');
   expect(diagram).toContain('accepted 1 up to slot 4\n');
-  expect([...shivizText(trace)].join('')).toContain('decided "y" in slot 4\nl1 {');
+  expect([...formatShiviz(trace)].join('')).toContain('decided "y" in slot 4\nl1 {');
 });
 
 it('projects one slot to a single-decree trace', async () => {
-  const { header, events } = slotOf(await mergedTrace(), 3);
+  const { header, events } = projectSlot(await mergedTrace(), 3);
   expect([
     header.profile,
     header.order,
@@ -110,7 +110,7 @@ it('projects one slot to a single-decree trace', async () => {
 
 it('rejects a trace that is too large to draw and suggests --slot', async () => {
   const trace = await mergedTrace();
-  expect(() => causesIn(trace, 10)).toThrow(
+  expect(() => findCauses(trace, 10)).toThrow(
     expect.objectContaining({ code: 'LIMIT', hint: 'choose one of its slots: --slot' }) as Error,
   );
 });

@@ -2,14 +2,14 @@
  * Computes the causes of events in any trace. A Multi-Paxos trace is projected onto each slot, and
  * the single-decree causes are combined.
  */
-import { compile } from '../check/rules/compile.js';
+import { compileTrace } from '../check/rules/compile.js';
 import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
-import { isLog } from '../trace/wire/profiles.js';
-import { slotsNamed } from '../check/profiles/multi/slots/slots.js';
-import { LogProjector } from '../check/profiles/multi/slots/slot-traces.js';
+import { isMultiPaxos } from '../trace/wire/profiles.js';
+import { namedSlotsOf } from '../check/profiles/multi/slots/slots.js';
+import { SlotProjector } from '../check/profiles/multi/slots/slot-traces.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
-import { causesOf } from './causes.js';
+import { findSingleDecreeCauses } from './causes.js';
 
 /** The limit on events times slots. A larger diagram would be unreadable anyway. */
 const MAX_EVENT_SLOT_PRODUCT = 2 ** 24;
@@ -18,10 +18,10 @@ const MAX_EVENT_SLOT_PRODUCT = 2 ** 24;
  * Returns, for each event, the ascending indices of the events that caused it. Throws
  * TraceSchemaError LIMIT if events times slots exceeds `maxWork`.
  */
-export function causesIn(trace: Trace, maxWork = MAX_EVENT_SLOT_PRODUCT): number[][] {
-  if (!isLog(trace.header)) return causesOf(compile(trace));
+export function findCauses(trace: Trace, maxWork = MAX_EVENT_SLOT_PRODUCT): number[][] {
+  if (!isMultiPaxos(trace.header)) return findSingleDecreeCauses(compileTrace(trace));
   const { events, file, headerLine, header } = trace;
-  const slots = [...new Set([0, ...events.flatMap(({ event }) => slotsNamed(event))])];
+  const slots = [...new Set([0, ...events.flatMap(({ event }) => namedSlotsOf(event))])];
   if (slots.length * events.length > maxWork) {
     throw traceError(
       'LIMIT',
@@ -34,21 +34,21 @@ export function causesIn(trace: Trace, maxWork = MAX_EVENT_SLOT_PRODUCT): number
     );
   }
   const configurations = new Configurations(header);
-  const projector = new LogProjector(
+  const projector = new SlotProjector(
     header,
     slots,
-    (slot) => configurations.headerIn(slot),
+    (slot) => configurations.headerForSlot(slot),
     Infinity,
   );
   for (const [eventIndex, { event }] of events.entries()) {
     projector.feed(event, eventIndex);
-    if (event.kind === 'configure') configurations.learn(event);
+    if (event.kind === 'configure') configurations.record(event);
   }
   const causes = events.map(() => new Set<number>());
   for (const {
     trace: { events: slotEvents, ...slotTrace },
   } of projector.traces(trace)) {
-    const slotCauses = causesOf(compile({ ...slotTrace, events: slotEvents }));
+    const slotCauses = findSingleDecreeCauses(compileTrace({ ...slotTrace, events: slotEvents }));
     for (const [index, { line }] of slotEvents.entries())
       for (const cause of slotCauses[index]!) causes[line]!.add(slotEvents[cause]!.line);
   }

@@ -4,14 +4,14 @@
  */
 import type { AcceptorSet } from '../../model/quorum.js';
 import { includesQuorum } from '../../model/quorum.js';
-import type { Compiled } from '../check/rules/compile.js';
+import type { CompiledTrace } from '../check/rules/compile.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
-import type { Fields } from './convert.js';
+import type { ConvertedEventFields } from './convert.js';
 
 /** A promise or vote of one acceptor, with the index of its event. */
 interface AcceptorReply {
   readonly acceptor: string;
-  readonly place: number;
+  readonly eventIndex: number;
 }
 
 /** The event index at which each message was first sent, keyed by ballot or by ballot and value. */
@@ -19,13 +19,13 @@ class SentMessages {
   readonly prepares = new Map<string, number>();
   readonly accepts = new Map<string, number>();
   /** Accepts keyed by ballot alone, because a nack does not name the value. */
-  readonly proposals = new Map<string, number>();
+  readonly acceptsByBallot = new Map<string, number>();
   readonly promises = new Map<string, AcceptorReply[]>();
   readonly votes = new Map<string, AcceptorReply[]>();
   /** For each value, the keys of the votes cast for it, one per ballot. */
-  readonly votedIn = new Map<number, Set<string>>();
+  readonly voteKeysByValue = new Map<number, Set<string>>();
   /** The events that a `cause` field can name, by node and per-node index. */
-  readonly numbered = new Map<string, number>();
+  readonly indexedEvents = new Map<string, number>();
 }
 
 const recordFirst = <K>(indexByKey: Map<K, number>, key: K, eventIndex: number): void => {
@@ -48,7 +48,7 @@ const eventKey = (at: string, i: number | string): string => `${i} ${at}`;
  * Returns, for each event of a single-decree trace, the ascending indices of the events that caused
  * it.
  */
-export function causesOf(compiled: Compiled): number[][] {
+export function findSingleDecreeCauses(compiled: CompiledTrace): number[][] {
   const sentMessages = new SentMessages();
   return compiled.trace.events.map(({ event }, eventIndex) => {
     const causes = new Set([
@@ -60,8 +60,8 @@ export function causesOf(compiled: Compiled): number[][] {
   });
 }
 
-function explicitCauses({ cause }: TraceEvent, { numbered }: SentMessages): number[] {
-  const eventIndex = cause && numbered.get(eventKey(cause.at, cause.i));
+function explicitCauses({ cause }: TraceEvent, { indexedEvents }: SentMessages): number[] {
+  const eventIndex = cause && indexedEvents.get(eventKey(cause.at, cause.i));
   return eventIndex === undefined ? [] : [eventIndex];
 }
 
@@ -70,7 +70,7 @@ const toIndexList = (eventIndex: number | undefined): number[] =>
 
 function messageCauses(
   event: TraceEvent,
-  compiled: Compiled,
+  compiled: CompiledTrace,
   sentMessages: SentMessages,
 ): number[] {
   const { phase1, phase2 } = compiled.quorums;
@@ -81,7 +81,7 @@ function messageCauses(
       return toIndexList(sentMessages.accepts.get(voteKey(event, compiled)));
     case 'nack':
       return toIndexList(
-        (event.of === 'prepare' ? sentMessages.prepares : sentMessages.proposals).get(
+        (event.of === 'prepare' ? sentMessages.prepares : sentMessages.acceptsByBallot).get(
           ballotKey(event, compiled),
         ),
       );
@@ -91,28 +91,28 @@ function messageCauses(
         event.quorum,
         phase1,
         compiled,
-      ).places;
+      ).eventIndices;
     case 'chosen':
     case 'decided':
     case 'returned': {
       if (event.value === undefined) return [];
-      const { ballot, quorum } = event as Fields;
+      const { ballot, quorum } = event as ConvertedEventFields;
       const keys =
         ballot === undefined
-          ? [...(sentMessages.votedIn.get(compiled.valueOf(event.value)) ?? [])]
+          ? [...(sentMessages.voteKeysByValue.get(compiled.valueOf(event.value)) ?? [])]
           : [voteKey(event, compiled)];
       const candidates = keys.map((key) =>
         repliesUsed(sentMessages.votes.get(key) ?? [], quorum, phase2, compiled),
       );
-      return (candidates.find(({ isQuorum }) => isQuorum) ?? candidates[0])?.places ?? [];
+      return (candidates.find(({ isQuorum }) => isQuorum) ?? candidates[0])?.eventIndices ?? [];
     }
     default:
       return [];
   }
 }
 
-const ballotKey = (event: Fields, { rankOf }: Compiled): string => String(rankOf(event.ballot!));
-const voteKey = (event: Fields, compiled: Compiled): string =>
+const ballotKey = (event: ConvertedEventFields, { rankOf }: CompiledTrace): string => String(rankOf(event.ballot!));
+const voteKey = (event: ConvertedEventFields, compiled: CompiledTrace): string =>
   `${ballotKey(event, compiled)} ${compiled.valueOf(event.value)}`;
 
 /**
@@ -123,13 +123,13 @@ function repliesUsed(
   replies: readonly AcceptorReply[],
   namedAcceptors: readonly string[] | undefined,
   quorums: readonly AcceptorSet[],
-  { acceptors }: Compiled,
-): { readonly places: number[]; readonly isQuorum: boolean } {
+  { acceptors }: CompiledTrace,
+): { readonly eventIndices: number[]; readonly isQuorum: boolean } {
   if (namedAcceptors !== undefined)
     return {
-      places: replies
+      eventIndices: replies
         .filter(({ acceptor }) => namedAcceptors.includes(acceptor))
-        .map(({ place: eventIndex }) => eventIndex),
+        .map(({ eventIndex }) => eventIndex),
       isQuorum: true,
     };
   let members: AcceptorSet = 0;
@@ -137,21 +137,21 @@ function repliesUsed(
     members |= 1 << acceptors.indexOf(acceptor);
     if (includesQuorum(quorums, members))
       return {
-        places: replies.slice(0, index + 1).map(({ place: eventIndex }) => eventIndex),
+        eventIndices: replies.slice(0, index + 1).map(({ eventIndex }) => eventIndex),
         isQuorum: true,
       };
   }
-  return { places: replies.map(({ place: eventIndex }) => eventIndex), isQuorum: false };
+  return { eventIndices: replies.map(({ eventIndex }) => eventIndex), isQuorum: false };
 }
 
 function recordMessage(
   event: TraceEvent,
   eventIndex: number,
-  compiled: Compiled,
+  compiled: CompiledTrace,
   sentMessages: SentMessages,
 ): void {
   if (event.i !== undefined)
-    recordFirst(sentMessages.numbered, eventKey(event.at, event.i), eventIndex);
+    recordFirst(sentMessages.indexedEvents, eventKey(event.at, event.i), eventIndex);
   switch (event.kind) {
     case 'prepare':
       recordFirst(sentMessages.prepares, ballotKey(event, compiled), eventIndex);
@@ -159,22 +159,22 @@ function recordMessage(
     case 'promise':
       recordReply(sentMessages.promises, ballotKey(event, compiled), {
         acceptor: event.at,
-        place: eventIndex,
+        eventIndex,
       });
       break;
     case 'accept':
       recordFirst(sentMessages.accepts, voteKey(event, compiled), eventIndex);
-      recordFirst(sentMessages.proposals, ballotKey(event, compiled), eventIndex);
+      recordFirst(sentMessages.acceptsByBallot, ballotKey(event, compiled), eventIndex);
       break;
     case 'accepted': {
       const value = compiled.valueOf(event.value);
-      sentMessages.votedIn.set(
+      sentMessages.voteKeysByValue.set(
         value,
-        (sentMessages.votedIn.get(value) ?? new Set()).add(voteKey(event, compiled)),
+        (sentMessages.voteKeysByValue.get(value) ?? new Set()).add(voteKey(event, compiled)),
       );
       recordReply(sentMessages.votes, voteKey(event, compiled), {
         acceptor: event.at,
-        place: eventIndex,
+        eventIndex,
       });
       break;
     }

@@ -7,8 +7,8 @@
  * event descriptions.
  */
 import { showVote } from '../../model/words.js';
-import type { Compiled } from '../check/rules/compile.js';
-import { highestOf, isNone, votesIn } from '../check/rules/terms.js';
+import type { CompiledTrace } from '../check/rules/compile.js';
+import { highestVoteAmong, isNoBallot, translateVotes } from '../check/rules/terms.js';
 import { showText } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
 import { canonicalJson } from '../trace/wire/values.js';
@@ -22,7 +22,7 @@ import type {
 } from '../trace/wire/wire.js';
 
 /** The event fields that the converters use, for events of any kind. */
-export interface Fields {
+export interface ConvertedEventFields {
   readonly ballot?: BallotToken;
   readonly value?: unknown;
   readonly votes?: readonly ReportedVote[];
@@ -37,10 +37,10 @@ export interface Fields {
 }
 
 /** Returns the trace's values, indexed by the numbers that the checker gives them. */
-export function valuesOf({ trace, valueOf }: Compiled): unknown[] {
+export function traceValuesOf({ trace, valueOf }: CompiledTrace): unknown[] {
   const values: unknown[] = [];
   for (const { event } of trace.events) {
-    const { votes = [], decided = [] } = event as Fields;
+    const { votes = [], decided = [] } = event as ConvertedEventFields;
     for (const { value } of [...('value' in event ? [event] : []), ...votes, ...decided])
       values[valueOf(value)] = value;
   }
@@ -51,18 +51,18 @@ export function valuesOf({ trace, valueOf }: Compiled): unknown[] {
  * Returns a distinct string for each value: the values themselves if all are strings, and otherwise
  * their canonical JSON.
  */
-export const valueTexts = (values: readonly unknown[]): string[] =>
+export const formatValues = (values: readonly unknown[]): string[] =>
   values.every((value) => typeof value === 'string') ? [...values] : values.map(canonicalJson);
 
 /**
  * Returns the header to export, with its `events` count, if any, set to the actual number of
  * events.
  */
-export const headerOf = ({ header, events }: Trace): TraceHeader =>
+export const exportHeaderOf = ({ header, events }: Trace): TraceHeader =>
   header.events === undefined ? header : { ...header, events: events.length };
 
 /** Maps each ID to itself if `isSafe` accepts it, and otherwise to a unique numbered name. */
-export function plainNames(
+export function assignSafeNames(
   ids: readonly string[],
   isSafe: (id: string) => boolean,
   prefix: string,
@@ -81,20 +81,20 @@ export function plainNames(
 const MAX_LISTED_VOTES = 5;
 
 /** Describes an event in one short line that is safe to print on a terminal. */
-export function eventText(event: TraceEvent, compiled: Compiled): string {
-  const { ballot, value, of, votes, promised, slot, from, upto } = event as Fields;
+export function formatEventLabel(event: TraceEvent, compiled: CompiledTrace): string {
+  const { ballot, value, of, votes, promised, slot, from, upto } = event as ConvertedEventFields;
   const { names } = compiled;
   const formatBallot = (token: BallotToken): string => names.ballot(compiled.rankOf(token));
   const formatReportedVotes = (reportedVotes: readonly ReportedVote[]): string => {
     const formatVote = (vote: ReportedVote): string =>
       vote.value === undefined
         ? `a vote in ballot ${formatBallot(vote.ballot)}`
-        : showVote(votesIn(compiled, [vote])[0]!, names);
+        : showVote(translateVotes(compiled, [vote])[0]!, names);
     const slotVoteTexts = reportedVotes.flatMap((vote) =>
       vote.slot === undefined ? [] : [`${formatVote(vote)} in slot ${vote.slot}`],
     );
     if (slotVoteTexts.length === 0)
-      return showVote(highestOf(votesIn(compiled, reportedVotes)), names);
+      return showVote(highestVoteAmong(translateVotes(compiled, reportedVotes)), names);
     return [
       ...slotVoteTexts.slice(0, MAX_LISTED_VOTES),
       ...(slotVoteTexts.length > MAX_LISTED_VOTES
@@ -119,7 +119,7 @@ export function eventText(event: TraceEvent, compiled: Compiled): string {
       .join(' '),
     ...(promised === undefined
       ? []
-      : [`promised ${isNone(promised) ? 'none' : formatBallot(promised)}`]),
+      : [`promised ${isNoBallot(promised) ? 'none' : formatBallot(promised)}`]),
     ...(votes === undefined ? [] : [formatReportedVotes(votes)]),
   ];
   return showText(parts.join(', '));

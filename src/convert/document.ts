@@ -2,7 +2,7 @@
 import type { TraceLocation, TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { ScanCode } from '../trace/parse/scan.js';
-import { scan } from '../trace/parse/scan.js';
+import { scanJson } from '../trace/parse/scan.js';
 import { showText } from '../trace/parse/show.js';
 import { decodeLine } from '../trace/parse/utf8.js';
 
@@ -79,7 +79,7 @@ function syntaxError(
 /**
  * Reads the whole input as UTF-8. Throws TraceSyntaxError INVALID_UTF8 or TraceSchemaError LIMIT.
  */
-export const documentText = async (
+export const readDocumentText = async (
   input: AsyncIterable<Uint8Array>,
   file: string,
   maxBytes = MAX_DOCUMENT_BYTES,
@@ -89,8 +89,8 @@ export const documentText = async (
 /**
  * Parses a JSON document with the restrictions of scan.ts, and throws that module's error codes.
  */
-export function documentIn(text: string, file: string): unknown {
-  scan(text, (code, offset, expected, end) => syntaxError(text, file, code, offset, expected, end));
+export function parseJsonDocument(text: string, file: string): unknown {
+  scanJson(text, (code, offset, expected, end) => syntaxError(text, file, code, offset, expected, end));
   return JSON.parse(text);
 }
 
@@ -99,4 +99,4 @@ export const readDocument = async (
   input: AsyncIterable<Uint8Array>,
   file: string,
   maxBytes = MAX_DOCUMENT_BYTES,
-): Promise<unknown> => documentIn(await documentText(input, file, maxBytes), file);
+): Promise<unknown> => parseJsonDocument(await readDocumentText(input, file, maxBytes), file);

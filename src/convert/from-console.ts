@@ -5,13 +5,13 @@
 import { traceError } from '../trace/parse/errors.js';
 import { showText } from '../trace/parse/show.js';
 import type { Trace } from '../trace/trace.js';
-import type { Given } from './from-states.js';
+import type { ImportOptions } from './from-states.js';
 import { traceOfStates } from './from-states.js';
 
 const STATE_HEADING = /^State (\d+): .*$/gm;
 
 /** Returns true if the text contains states as TLC prints them. */
-export const isConsole = (text: string): boolean => /^State 1: /m.test(text);
+export const isTlcConsoleOutput = (text: string): boolean => /^State 1: /m.test(text);
 
 const TOKEN = /\s*(<<|>>|\|->|:>|@@|\/\\|[[\](){},=]|"(?:[^"\\]|\\.)*"|-?\d+|[\w!]+)/y;
 
@@ -20,81 +20,81 @@ const TOKEN = /\s*(<<|>>|\|->|:>|@@|\/\\|[[\](){},=]|"(?:[^"\\]|\\.)*"|-?\d+|[\w
  * form.
  */
 class TlaValueParser {
-  private at = 0;
+  private offset = 0;
 
   constructor(
     private readonly text: string,
-    private readonly refuse: (got: string) => Error,
+    private readonly createError: (got: string) => Error,
   ) {}
 
   /**
    * Parses a state: a list of `/\ name = value`. The `/\` is absent if there is only one variable.
    */
-  variables(): Record<string, unknown> {
+  parseVariables(): Record<string, unknown> {
     const variables: Record<string, unknown> = {};
     while (this.peek() !== '') {
-      if (this.peek() === '/\\') this.next();
-      const name = this.next();
+      if (this.peek() === '/\\') this.nextToken();
+      const name = this.nextToken();
       this.expect('=');
-      variables[name] = this.value();
+      variables[name] = this.parseValue();
     }
     return variables;
   }
 
-  private value(): unknown {
-    const token = this.next();
+  private parseValue(): unknown {
+    const token = this.nextToken();
     switch (token) {
       case '{':
-        return { '#set': this.list('}', () => this.value()) };
+        return { '#set': this.parseList('}', () => this.parseValue()) };
       case '<<':
-        return { '#tup': this.list('>>', () => this.value()) };
+        return { '#tup': this.parseList('>>', () => this.parseValue()) };
       case '[':
-        return Object.fromEntries(this.list(']', () => this.pair('|->', () => this.next())));
+        return Object.fromEntries(this.parseList(']', () => this.parsePair('|->', () => this.nextToken())));
       case '(':
-        return { '#map': this.list(')', () => this.pair(':>', () => this.value()), '@@') };
+        return { '#map': this.parseList(')', () => this.parsePair(':>', () => this.parseValue()), '@@') };
       default:
     }
     if (token.startsWith('"')) return JSON.parse(token) as unknown;
     if (/^-?\d+$/.test(token)) return { '#bigint': token };
     if (/^[\w!]+$/.test(token)) return token;
-    throw this.refuse(token);
+    throw this.createError(token);
   }
 
-  private pair<Key>(separator: string, parseKey: () => Key): [Key, unknown] {
+  private parsePair<Key>(separator: string, parseKey: () => Key): [Key, unknown] {
     const key = parseKey();
     this.expect(separator);
-    return [key, this.value()];
+    return [key, this.parseValue()];
   }
 
-  private list<Item>(end: string, parseItem: () => Item, separator = ','): Item[] {
+  private parseList<Item>(end: string, parseItem: () => Item, separator = ','): Item[] {
     const items: Item[] = [];
     while (this.peek() !== end) {
       if (items.length > 0) this.expect(separator);
       items.push(parseItem());
     }
-    this.next();
+    this.nextToken();
     return items;
   }
 
   private expect(token: string): void {
-    const actualToken = this.next();
-    if (actualToken !== token) throw this.refuse(actualToken);
+    const actualToken = this.nextToken();
+    if (actualToken !== token) throw this.createError(actualToken);
   }
 
   private peek(): string {
-    const { at } = this;
-    const token = this.next();
-    this.at = at;
+    const { offset } = this;
+    const token = this.nextToken();
+    this.offset = offset;
     return token;
   }
 
   /** Consumes and returns the next token, or an empty string at the end. */
-  private next(): string {
-    TOKEN.lastIndex = this.at;
+  private nextToken(): string {
+    TOKEN.lastIndex = this.offset;
     const token = TOKEN.exec(this.text)?.[1];
-    if (token === undefined && this.text.slice(this.at).trim() !== '')
-      throw this.refuse(this.text.slice(this.at));
-    this.at = TOKEN.lastIndex;
+    if (token === undefined && this.text.slice(this.offset).trim() !== '')
+      throw this.createError(this.text.slice(this.offset));
+    this.offset = TOKEN.lastIndex;
     return token ?? '';
   }
 }
@@ -103,7 +103,7 @@ class TlaValueParser {
  * Converts TLC's console output to a trace. Throws TraceSchemaError BAD_VALUE for a truncated or
  * malformed state, and the errors of from-states.ts.
  */
-export function fromConsole(text: string, file: string, options: Given = {}): Trace {
+export function fromTlcConsole(text: string, file: string, options: ImportOptions = {}): Trace {
   const states = [...text.replaceAll('\r\n', '\n').matchAll(STATE_HEADING)].map(
     ({ 0: heading, 1: stateNumber, index, input }) => {
       const start = index + heading.length;
@@ -121,7 +121,7 @@ export function fromConsole(text: string, file: string, options: Given = {}): Tr
       return new TlaValueParser(
         input.slice(start, end < 0 ? undefined : end),
         createError,
-      ).variables();
+      ).parseVariables();
     },
   );
   return traceOfStates(

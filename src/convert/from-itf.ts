@@ -2,9 +2,9 @@
 import { traceError } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import type { Trace } from '../trace/trace.js';
-import { show } from '../trace/parse/show.js';
+import { showJson } from '../trace/parse/show.js';
 import { validateEvent, validateHeader } from '../trace/wire/validate.js';
-import type { Given } from './from-states.js';
+import type { ImportOptions } from './from-states.js';
 import { traceOfStates } from './from-states.js';
 import { isObject } from './tla-value.js';
 
@@ -24,7 +24,7 @@ function statesIn(document: unknown, file: string): readonly JsonObject[] {
       { file, field: 'states' },
       {
         expected: 'an ITF trace: an object with an array "states"',
-        got: show(isItf(document) ? states : document),
+        got: showJson(isItf(document) ? states : document),
         hint: 'Apalache writes one with --output-traces, Quint with --out-itf; --from tlc reads the JSON of TLC',
       },
     );
@@ -36,7 +36,7 @@ function statesIn(document: unknown, file: string): readonly JsonObject[] {
       { file, field: pathOf(index) },
       {
         expected: 'a state: an object with the variables',
-        got: show(state),
+        got: showJson(state),
         hint: 'write the file again with the tool that it is from',
       },
     );
@@ -61,7 +61,7 @@ function recoverExportedTrace(
     throw traceError(
       'BAD_VALUE',
       { file, field: '#meta.paxos-trace' },
-      { expected: 'the header of a trace', got: show(header), hint: 'export the trace again' },
+      { expected: 'the header of a trace', got: showJson(header), hint: 'export the trace again' },
     );
   const context = validateHeader(header, { file });
   // The first state has no event, unless a tool has removed the states before it.
@@ -75,7 +75,7 @@ function recoverExportedTrace(
         { file, field: `${pathOf(index + firstEventState)}.#meta.event` },
         {
           expected: 'the event that led to the state',
-          got: show(event),
+          got: showJson(event),
           hint: 'export the trace again',
         },
       );
@@ -97,7 +97,7 @@ function recoverExportedTrace(
  * Converts an ITF document to a trace. Throws TraceSchemaError UNKNOWN_FORMAT if it is not ITF, and
  * MISSING_FIELD, BAD_VALUE or LIMIT if it is not a Paxos run.
  */
-export function fromItf(document: unknown, file: string, options: Given = {}): Trace {
+export function fromItf(document: unknown, file: string, options: ImportOptions = {}): Trace {
   const states = statesIn(document, file);
   const exportedTrace = recoverExportedTrace(document as JsonObject, states, file);
   if (exportedTrace !== undefined) return exportedTrace;

@@ -4,14 +4,14 @@ import { check } from '../check/testing/harness.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import { readDocument } from './document.js';
-import { fromConsole, isConsole } from './from-console.js';
+import { fromTlcConsole, isTlcConsoleOutput } from './from-console.js';
 import { fromItf } from './from-itf.js';
-import type { Given } from './from-states.js';
+import type { ImportOptions } from './from-states.js';
 import { fromTlc } from './from-tlc.js';
-import { itfText } from './to-itf.js';
-import { mermaidText } from './to-mermaid.js';
-import { shivizText } from './to-shiviz.js';
-import { tlaText } from './to-tla.js';
+import { formatItf } from './to-itf.js';
+import { formatMermaid } from './to-mermaid.js';
+import { formatShiviz } from './to-shiviz.js';
+import { formatTlaRecords } from './to-tla.js';
 
 /** Any parsed JSON value. */
 type Json = ReturnType<typeof JSON.parse>;
@@ -23,7 +23,7 @@ async function* stream(...parts: (string | Uint8Array)[]): AsyncGenerator<Uint8A
 const convert = async (
   importer: typeof fromItf,
   document: unknown,
-  options: Given = {},
+  options: ImportOptions = {},
 ): Promise<Trace> =>
   importer(await readDocument(stream(JSON.stringify(document)), 'run.json'), 'run.json', options);
 const eventsOf = ({ events }: Trace): object[] => events.map(({ event }) => event);
@@ -31,7 +31,7 @@ const eventsOf = ({ events }: Trace): object[] => events.map(({ event }) => even
 async function importErrorOf(
   importer: typeof fromItf,
   document: unknown,
-  options: Given = {},
+  options: ImportOptions = {},
 ): Promise<TraceError> {
   try {
     await convert(importer, document, options);
@@ -144,13 +144,13 @@ describe('importing runs of Paxos.tla', () => {
         `State ${index + 1}: <Next line 1>\n/\\ maxBal = (a1 :> -1 @@ a2 :> -1 @@ a3 :> -1)\n/\\ msgs = { ${MESSAGES.slice(0, index).map(formatTla).join(',\n  ')} }\n/\\ other = <<{}, TRUE, "a \\"b\\"">>\n`,
     );
     const consoleOutput = `TLC2 Version 2.18\nError: Invariant Inv is violated.\nError: The behavior up to this point is:\n${states.join('\n')}\n10 states generated\n`;
-    expect(isConsole(consoleOutput)).toBe(true);
-    expect(eventsOf(fromConsole(consoleOutput, 'out.txt'))).toEqual(EVENTS);
-    expect(eventsOf(fromConsole(consoleOutput.replaceAll('\n', '\r\n'), 'out.txt'))).toEqual(
+    expect(isTlcConsoleOutput(consoleOutput)).toBe(true);
+    expect(eventsOf(fromTlcConsole(consoleOutput, 'out.txt'))).toEqual(EVENTS);
+    expect(eventsOf(fromTlcConsole(consoleOutput.replaceAll('\n', '\r\n'), 'out.txt'))).toEqual(
       EVENTS,
     );
     expect(() =>
-      fromConsole(consoleOutput.slice(0, consoleOutput.indexOf('mval')), 'out.txt'),
+      fromTlcConsole(consoleOutput.slice(0, consoleOutput.indexOf('mval')), 'out.txt'),
     ).toThrow(
       expect.objectContaining({
         code: 'BAD_VALUE',
@@ -461,7 +461,7 @@ describe('invalid runs', () => {
         for (const importer of [fromItf, fromTlc]) {
           try {
             const trace = await convert(importer, data);
-            for (const exporter of [itfText, mermaidText, shivizText, tlaText])
+            for (const exporter of [formatItf, formatMermaid, formatShiviz, formatTlaRecords])
               expect([...exporter(trace)].length).toBeGreaterThanOrEqual(trace.events.length);
             convertedCount++;
           } catch (error) {

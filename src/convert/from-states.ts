@@ -6,21 +6,21 @@ import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import { MAX_ACCEPTORS } from '../trace/wire/nodes.js';
 import type { Trace } from '../trace/trace.js';
-import { show } from '../trace/parse/show.js';
+import { showJson } from '../trace/parse/show.js';
 import { validateEvent, validateHeader } from '../trace/wire/validate.js';
 import type { Index, QuorumRule, ReportedVote, TraceEvent } from '../trace/wire/wire.js';
 import {
-  digitsOf,
-  entriesOf,
-  fieldsOf,
-  keyOf,
-  membersOf,
-  nameOf,
-  plainValue,
+  tlaIntegerOf,
+  tlaEntriesOf,
+  tlaFieldsOf,
+  tlaKeyOf,
+  tlaMembersOf,
+  tlaNameOf,
+  toTraceValue,
 } from './tla-value.js';
 
 /** User-supplied settings that the states may not determine. */
-export interface Given {
+export interface ImportOptions {
   readonly acceptors?: readonly string[] | undefined;
   readonly quorums?: QuorumRule | undefined;
 }
@@ -50,7 +50,7 @@ function invalidStateError(
 ): TraceError {
   return got === undefined
     ? traceError('MISSING_FIELD', { file, field }, { expected, got: 'nothing', hint })
-    : traceError('BAD_VALUE', { file, field }, { expected, got: show(got), hint });
+    : traceError('BAD_VALUE', { file, field }, { expected, got: showJson(got), hint });
 }
 
 /** Returns a name for the leader that differs from every acceptor's. */
@@ -61,7 +61,7 @@ function unusedLeaderName(acceptors: readonly string[]): string {
 }
 
 interface MessageLocation {
-  readonly of: StatesFile;
+  readonly statesFile: StatesFile;
   readonly path: string;
 }
 
@@ -107,9 +107,9 @@ const normalizeMessage = (message: Message): Message =>
 function readBallot(
   message: Message,
   name: string,
-  { of: statesFile, path }: MessageLocation,
+  { statesFile, path }: MessageLocation,
 ): Index {
-  const digits = digitsOf(message[name]);
+  const digits = tlaIntegerOf(message[name]);
   if (digits === undefined || digits.startsWith('-'))
     throw invalidStateError(
       statesFile,
@@ -120,8 +120,8 @@ function readBallot(
   return Number(digits) <= 0x7fffffff ? Number(digits) : digits;
 }
 
-function readAcceptor(message: Message, { of: statesFile, path }: MessageLocation): string {
-  const name = nameOf(message.acc);
+function readAcceptor(message: Message, { statesFile, path }: MessageLocation): string {
+  const name = tlaNameOf(message.acc);
   if (name === undefined)
     throw invalidStateError(
       statesFile,
@@ -135,19 +135,19 @@ function readAcceptor(message: Message, { of: statesFile, path }: MessageLocatio
 function readValue(
   message: Message,
   name: string,
-  { of: statesFile, path }: MessageLocation,
+  { statesFile, path }: MessageLocation,
 ): unknown {
   if (message[name] === undefined)
     throw invalidStateError(statesFile, `${path}.${name}`, 'a value', undefined);
-  return plainValue(message[name]);
+  return toTraceValue(message[name]);
 }
 
 /**
  * Returns the vote that a 1b message reports. A negative `mbal` means no vote, whatever `mval` is.
  */
 function readReportedVotes(message: Message, location: MessageLocation): ReportedVote[] {
-  const { of: statesFile, path } = location;
-  const digits = digitsOf(message.mbal);
+  const { statesFile, path } = location;
+  const digits = tlaIntegerOf(message.mbal);
   if (digits === undefined)
     throw invalidStateError(
       statesFile,
@@ -192,9 +192,9 @@ function eventOf(message: Message, leader: string, location: MessageLocation): T
       };
     default:
       throw invalidStateError(
-        location.of,
+        location.statesFile,
         `${location.path}.type`,
-        `one of ${MESSAGE_TYPES.map(show).join(', ')}`,
+        `one of ${MESSAGE_TYPES.map(showJson).join(', ')}`,
         message.type,
       );
   }
@@ -204,11 +204,11 @@ function eventOf(message: Message, leader: string, location: MessageLocation): T
 function messagesIn(statesFile: StatesFile, index: number): Map<string, Message> {
   const field = `${statesFile.pathOf(index)}.msgs`;
   const { msgs } = statesFile.states[index]!;
-  const members = membersOf(msgs);
+  const members = tlaMembersOf(msgs);
   if (members === undefined) throw invalidStateError(statesFile, field, 'a set of messages', msgs);
   return new Map(
     members.map((member, memberIndex) => {
-      const message = fieldsOf(member);
+      const message = tlaFieldsOf(member);
       if (message === undefined)
         throw invalidStateError(
           statesFile,
@@ -216,7 +216,7 @@ function messagesIn(statesFile: StatesFile, index: number): Map<string, Message>
           'a message: a record with a field type',
           member,
         );
-      return [keyOf(member), normalizeMessage(message)];
+      return [tlaKeyOf(member), normalizeMessage(message)];
     }),
   );
 }
@@ -224,7 +224,7 @@ function messagesIn(statesFile: StatesFile, index: number): Map<string, Message>
 /** Yields the messages that each state adds to the previous one. */
 function* newMessagesOf(
   statesFile: StatesFile,
-): Generator<{ readonly message: Message; readonly place: MessageLocation }> {
+): Generator<{ readonly message: Message; readonly location: MessageLocation }> {
   let previousMessages: ReadonlyMap<string, Message> = new Map();
   for (const index of statesFile.states.keys()) {
     const currentMessages = messagesIn(statesFile, index);
@@ -234,7 +234,7 @@ function* newMessagesOf(
       throw invalidStateError(
         statesFile,
         path,
-        `a set that only grows: ${show(removedMessage[1])} was in it before`,
+        `a set that only grows: ${showJson(removedMessage[1])} was in it before`,
         [...currentMessages.values()],
         'messages that were sent stay sent in Paxos.tla; a message that is lost is one that nobody acts on',
       );
@@ -246,7 +246,7 @@ function* newMessagesOf(
         MESSAGE_TYPES.indexOf(a.type as (typeof MESSAGE_TYPES)[number]) -
         MESSAGE_TYPES.indexOf(b.type as (typeof MESSAGE_TYPES)[number]),
     );
-    for (const message of newMessages) yield { message, place: { of: statesFile, path } };
+    for (const message of newMessages) yield { message, location: { statesFile, path } };
     previousMessages = currentMessages;
   }
 }
@@ -264,8 +264,8 @@ function acceptorsOf(
   if (givenAcceptors !== undefined) return givenAcceptors;
   const { maxBal, Acceptor } = statesFile.states[0]!;
   const names = (
-    maxBal === undefined ? membersOf(Acceptor) : entriesOf(maxBal)?.map(([acceptor]) => acceptor)
-  )?.map(nameOf);
+    maxBal === undefined ? tlaMembersOf(Acceptor) : tlaEntriesOf(maxBal)?.map(([acceptor]) => acceptor)
+  )?.map(tlaNameOf);
   const field = `${statesFile.pathOf(0)}.maxBal`;
   if (names === undefined || names.length === 0)
     throw invalidStateError(
@@ -296,7 +296,7 @@ function quorumsOf(statesFile: StatesFile, givenQuorums: QuorumRule | undefined)
   const { Quorum } = statesFile.states[0]!;
   if (givenQuorums !== undefined || Quorum === undefined)
     return givenQuorums ?? { kind: 'majority' };
-  const sets = membersOf(Quorum)?.map((quorum) => membersOf(quorum)?.map(nameOf));
+  const sets = tlaMembersOf(Quorum)?.map((quorum) => tlaMembersOf(quorum)?.map(tlaNameOf));
   const hasOnlyNames = (quorum: readonly (string | undefined)[] | undefined): quorum is string[] =>
     quorum?.every((name) => name !== undefined) === true;
   if (!sets?.every(hasOnlyNames))
@@ -314,7 +314,7 @@ function quorumsOf(statesFile: StatesFile, givenQuorums: QuorumRule | undefined)
  * Converts the states to a trace. Throws a TraceSchemaError with the path to an invalid state, or
  * an error of validate.ts.
  */
-export function traceOfStates(statesFile: StatesFile, options: Given): Trace {
+export function traceOfStates(statesFile: StatesFile, options: ImportOptions): Trace {
   const { file, states } = statesFile;
   if (states.length === 0)
     throw invalidStateError(statesFile, statesFile.pathOf(0), 'at least one state', undefined);
@@ -322,7 +322,7 @@ export function traceOfStates(statesFile: StatesFile, options: Given): Trace {
   const acceptors = acceptorsOf(statesFile, options.acceptors);
   checkLimit(acceptors.length, MAX_ACCEPTORS, 'acceptors', file, 'use a smaller cluster');
   const leader = unusedLeaderName(acceptors);
-  const events = [...newMessagesOf(statesFile)].map(({ message, place: location }) => ({
+  const events = [...newMessagesOf(statesFile)].map(({ message, location }) => ({
     event: eventOf(message, leader, location),
     location,
   }));
@@ -348,7 +348,7 @@ export function traceOfStates(statesFile: StatesFile, options: Given): Trace {
       throw invalidStateError(
         statesFile,
         `${location.path}.acc`,
-        `an acceptor: ${acceptors.map(show).join(', ')}`,
+        `an acceptor: ${acceptors.map(showJson).join(', ')}`,
         event.at,
         ACCEPTORS_HINT,
       );

@@ -3,8 +3,8 @@ import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { JsonObject } from '../trace/parse/parse.js';
 import type { Trace } from '../trace/trace.js';
-import { show } from '../trace/parse/show.js';
-import type { Given } from './from-states.js';
+import { showJson } from '../trace/parse/show.js';
+import type { ImportOptions } from './from-states.js';
 import { traceOfStates } from './from-states.js';
 import { isObject } from './tla-value.js';
 
@@ -19,7 +19,7 @@ const unknownFormatError = (
     { file, field },
     {
       expected,
-      got: show(got),
+      got: showJson(got),
       hint: 'TLC 1.8 or later writes the file with -dumpTrace json FILE, and what any version prints is read as well; --from itf reads the traces of Apalache and Quint',
     },
   );
@@ -28,7 +28,7 @@ const unknownFormatError = (
  * Converts TLC's JSON to a trace. Each state is a pair of its number, from 1, and its variables. A
  * plain array of states, as JsonSerialize writes it, is accepted too.
  */
-export function fromTlc(document: unknown, file: string, options: Given = {}): Trace {
+export function fromTlc(document: unknown, file: string, options: ImportOptions = {}): Trace {
   const counterexample =
     isObject(document) && isObject(document.counterexample) ? document.counterexample : document;
   const states = isObject(counterexample) ? counterexample.state : counterexample;

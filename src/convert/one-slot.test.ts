@@ -3,10 +3,10 @@ import { check } from '../check/testing/harness.js';
 import { storedCorpus, traceIn } from '../corpus/stored-node.js';
 import { TraceError } from '../trace/parse/errors.js';
 import { writeTrace } from '../trace/write.js';
-import { traceSpec } from './trace-spec.js';
+import { formatTraceSpec } from './trace-spec.js';
 import { fromItf } from './from-itf.js';
-import { singleOf, slotOf } from './one-slot.js';
-import { itfText } from './to-itf.js';
+import { projectSlotForExport, projectSlot } from './one-slot.js';
+import { formatItf } from './to-itf.js';
 
 it('a projected slot has the quorums of the configuration in force there', () => {
   const ids = ['a1', 'a2', 'a3', 'a4', 'a5'];
@@ -36,8 +36,8 @@ it('a projected slot has the quorums of the configuration in force there', () =>
   const multiTrace = traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'));
   const trace = traceIn(
     writeTrace(
-      slotOf(multiTrace, 5).header,
-      slotOf(multiTrace, 5).events.map(({ event }) => event),
+      projectSlot(multiTrace, 5).header,
+      projectSlot(multiTrace, 5).events.map(({ event }) => event),
     ),
   );
   expect(trace.header.quorums).toEqual({
@@ -46,8 +46,8 @@ it('a projected slot has the quorums of the configuration in force there', () =>
     phase1: 2,
     phase2: 2,
   });
-  expect(slotOf(multiTrace, 4).header.quorums).toEqual({ kind: 'majority' });
-  const spec = traceSpec(trace, 'Slot', 'slot.ndjson');
+  expect(projectSlot(multiTrace, 4).header.quorums).toEqual({ kind: 'majority' });
+  const spec = formatTraceSpec(trace, 'Slot', 'slot.ndjson');
   expect(spec).toContain('{"a3", "a4"}');
   expect(spec).not.toMatch(/\{"a1", "a2"\}/);
 });
@@ -78,7 +78,7 @@ it('a projected slot is a single-decree trace that can be read and checked', () 
     { at: 'a1', kind: 'accepted', slot: 5, ballot: 1, value: 'y' },
   ];
   const multiTrace = traceIn([header, ...events].map((line) => JSON.stringify(line)).join('\n'));
-  const { header: slotHeader, events: slotEvents } = slotOf(multiTrace, 5);
+  const { header: slotHeader, events: slotEvents } = projectSlot(multiTrace, 5);
   const trace = traceIn(
     writeTrace(
       slotHeader,
@@ -94,7 +94,7 @@ it('a projected slot is a single-decree trace that can be read and checked', () 
     { at: 'a1', kind: 'accepted', ballot: 1, value: 'y' },
   ]);
   expect(check(trace).verdict).toBe('conforms');
-  expect(slotOf(multiTrace, 9).events).toHaveLength(3);
+  expect(projectSlot(multiTrace, 9).events).toHaveLength(3);
 });
 
 describe('every slot of every Multi-Paxos trace in the corpus', () => {
@@ -113,18 +113,18 @@ describe('every slot of every Multi-Paxos trace in the corpus', () => {
     const outcomes = { read: 0, trimmed: 0, applied: 0 };
     for (const multiTrace of multiTraces) {
       for (const slot of slotsIn(multiTrace)) {
-        outcomes.applied += slotOf(multiTrace, slot).events.filter(
+        outcomes.applied += projectSlot(multiTrace, slot).events.filter(
           ({ event }) => event.kind === 'applied',
         ).length;
         try {
-          const { header, events } = singleOf(multiTrace, slot);
+          const { header, events } = projectSlotForExport(multiTrace, slot);
           const plainEvents = events.map(({ event }) => event);
           expect(traceIn(writeTrace(header, plainEvents)).events.map(({ event }) => event)).toEqual(
             plainEvents,
           );
           expect(
             fromItf(
-              JSON.parse([...itfText({ ...multiTrace, header, events })].join('')),
+              JSON.parse([...formatItf({ ...multiTrace, header, events })].join('')),
               'x.itf.json',
             ).events.map(({ event }) => event),
           ).toEqual(plainEvents);

@@ -1,22 +1,22 @@
 /** Projects a Multi-Paxos trace onto one slot, which yields a single-decree trace. */
 import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
-import { LogProjector } from '../check/profiles/multi/slots/slot-traces.js';
+import { SlotProjector } from '../check/profiles/multi/slots/slot-traces.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 
 /** Returns the single-decree trace of one slot, with the quorums in force in that slot. */
-export function slotOf({ header, events, warnings, ...traceSource }: Trace, slot: number): Trace {
-  const projector = new LogProjector(header, [slot], undefined, Infinity);
+export function projectSlot({ header, events, warnings, ...traceSource }: Trace, slot: number): Trace {
+  const projector = new SlotProjector(header, [slot], undefined, Infinity);
   const configurations = new Configurations(header);
   for (const { event, line } of events) {
     projector.feed(event, line);
-    if (event.kind === 'configure') configurations.learn(event);
+    if (event.kind === 'configure') configurations.record(event);
   }
   const [projection] = projector.traces(traceSource);
   const slotEvents = projection?.trace.events ?? [];
   return {
     ...traceSource,
-    header: { ...configurations.headerIn(slot), profile: 'synod', events: slotEvents.length },
+    header: { ...configurations.headerForSlot(slot), profile: 'synod', events: slotEvents.length },
     events: slotEvents,
     warnings,
   };
@@ -27,8 +27,8 @@ export function slotOf({ header, events, warnings, ...traceSource }: Trace, slot
  * result can be read back. Throws TraceSchemaError NOT_IN_PROFILE if an acceptor has trimmed the
  * slot, because that format cannot express a promise that omits it.
  */
-export function singleOf(trace: Trace, slot: number): Trace {
-  const { header, events, ...rest } = slotOf(trace, slot);
+export function projectSlotForExport(trace: Trace, slot: number): Trace {
+  const { header, events, ...rest } = projectSlot(trace, slot);
   const slotEvents = events.filter(({ event }) => event.kind !== 'applied');
   const trimmedPromise = slotEvents.find(
     ({ event }) => event.kind === 'promise' && event.floor !== undefined,

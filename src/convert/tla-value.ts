@@ -12,7 +12,7 @@ const ownProperty = (value: unknown, key: string): unknown =>
   isObject(value) && Object.hasOwn(value, key) ? value[key] : undefined;
 
 /** Returns the members of a set, sequence or tuple, or undefined for any other value. */
-export function membersOf(value: unknown): readonly unknown[] | undefined {
+export function tlaMembersOf(value: unknown): readonly unknown[] | undefined {
   const members = Array.isArray(value)
     ? (value as unknown[])
     : (ownProperty(value, '#set') ?? ownProperty(value, '#tup'));
@@ -23,7 +23,7 @@ export function membersOf(value: unknown): readonly unknown[] | undefined {
  * Returns the argument-result pairs of a function. A function that TLC wrote as an array has the
  * domain 1, 2, ...
  */
-export function entriesOf(value: unknown): readonly (readonly [unknown, unknown])[] | undefined {
+export function tlaEntriesOf(value: unknown): readonly (readonly [unknown, unknown])[] | undefined {
   if (Array.isArray(value)) return value.map((member: unknown, index) => [index + 1, member]);
   if (!isObject(value)) return undefined;
   const pairs = value['#map'];
@@ -32,7 +32,7 @@ export function entriesOf(value: unknown): readonly (readonly [unknown, unknown]
       ? undefined
       : Object.entries(value);
   if (!Array.isArray(pairs)) return undefined;
-  const entries = pairs.map((pair) => membersOf(pair));
+  const entries = pairs.map((pair) => tlaMembersOf(pair));
   return entries.every((pair): pair is [unknown, unknown] => pair?.length === 2)
     ? entries
     : undefined;
@@ -42,7 +42,7 @@ export function entriesOf(value: unknown): readonly (readonly [unknown, unknown]
  * Returns an integer as a decimal string with an optional minus sign, or undefined for any other
  * value.
  */
-export function digitsOf(value: unknown): string | undefined {
+export function tlaIntegerOf(value: unknown): string | undefined {
   if (typeof value === 'number' && Number.isInteger(value)) return String(value === 0 ? 0 : value);
   const bigintText = ownProperty(value, '#bigint');
   const match = typeof bigintText === 'string' ? /^(-?)0*([0-9]{1,128})$/.exec(bigintText) : null;
@@ -50,14 +50,14 @@ export function digitsOf(value: unknown): string | undefined {
 }
 
 /** Returns a string or model value unchanged, and an integer as a decimal string. */
-export const nameOf = (value: unknown): string | undefined =>
-  typeof value === 'string' ? value : digitsOf(value);
+export const tlaNameOf = (value: unknown): string | undefined =>
+  typeof value === 'string' ? value : tlaIntegerOf(value);
 
 /**
  * Returns the fields of a record. For a variant {tag, value}, it returns the fields of the value,
  * with the tag as `type`.
  */
-export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> | undefined {
+export function tlaFieldsOf(value: unknown): Readonly<Record<string, unknown>> | undefined {
   if (!isObject(value) || Object.keys(value).some((key) => key.startsWith('#'))) return undefined;
   const { tag, value: variantValue } = value;
   return typeof tag === 'string' && isObject(variantValue) && !('type' in value)
@@ -67,7 +67,7 @@ export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> | un
 
 const sortByKey = (members: readonly unknown[]): unknown[] =>
   members
-    .map((member) => ({ member, key: keyOf(member) }))
+    .map((member) => ({ member, key: tlaKeyOf(member) }))
     .sort((a, b) => (a.key < b.key ? -1 : 1))
     .map(({ member }) => member);
 
@@ -91,22 +91,22 @@ function canonicalize(value: unknown): unknown {
  * Converts a TLA+ value to a trace value: a string, a number, or otherwise its JSON with sorted
  * sets.
  */
-export function plainValue(value: unknown): unknown {
-  const digits = digitsOf(value);
+export function toTraceValue(value: unknown): unknown {
+  const digits = tlaIntegerOf(value);
   if (digits === undefined) return canonicalize(value);
   return Number.isSafeInteger(Number(digits)) ? Number(digits) : digits;
 }
 
 /** Returns a canonical string that is equal exactly for equal TLA+ values. */
-export function keyOf(value: unknown): string {
-  const digits = digitsOf(value);
+export function tlaKeyOf(value: unknown): string {
+  const digits = tlaIntegerOf(value);
   if (digits !== undefined) return digits;
   const set = ownProperty(value, '#set') ?? ownProperty(value, '#map');
-  if (Array.isArray(set)) return `{${set.map(keyOf).sort().join()}}`;
-  if (Array.isArray(value)) return `[${value.map(keyOf).join()}]`;
+  if (Array.isArray(set)) return `{${set.map(tlaKeyOf).sort().join()}}`;
+  if (Array.isArray(value)) return `[${value.map(tlaKeyOf).join()}]`;
   if (!isObject(value)) return canonicalJson(value);
   return `{${Object.entries(value)
-    .map(([key, member]) => `${JSON.stringify(key)}:${keyOf(member)}`)
+    .map(([key, member]) => `${JSON.stringify(key)}:${tlaKeyOf(member)}`)
     .sort()
     .join()}}`;
 }

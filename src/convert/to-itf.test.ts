@@ -5,7 +5,7 @@ import { traceIn } from '../corpus/stored-node.js';
 import type { Trace } from '../trace/trace.js';
 import { readDocument } from './document.js';
 import { fromItf } from './from-itf.js';
-import { itfText } from './to-itf.js';
+import { formatItf } from './to-itf.js';
 
 const SPEC = readFileSync(new URL('../../spec/trace-format.md', import.meta.url), 'utf8');
 const EXAMPLE = /```ndjson\n([^`]*)```/.exec(SPEC)![1]!;
@@ -88,9 +88,9 @@ function itfProblem(document: Json): string | null {
   return null;
 }
 
-const exportToItf = (trace: Trace): Json => JSON.parse([...itfText(trace)].join(''));
+const exportToItf = (trace: Trace): Json => JSON.parse([...formatItf(trace)].join(''));
 const roundTrip = async (trace: Trace): Promise<Trace> =>
-  fromItf(await readDocument(stream([...itfText(trace)].join('')), 'run.itf.json'), 'run.itf.json');
+  fromItf(await readDocument(stream([...formatItf(trace)].join('')), 'run.itf.json'), 'run.itf.json');
 
 let acceptedTraces: Trace[] = [];
 let rejectedTraces: Trace[] = [];
@@ -227,7 +227,7 @@ describe('ITF export', () => {
 });
 
 it('rejects a trace whose ITF output exceeds the size limit', () => {
-  expect(() => [...itfText(acceptedTraces[0]!, 1000)]).toThrow(
+  expect(() => [...formatItf(acceptedTraces[0]!, 1000)]).toThrow(
     expect.objectContaining({ code: 'LIMIT' }),
   );
 });

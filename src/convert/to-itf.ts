@@ -7,15 +7,15 @@ import type { AcceptorState } from '../../model/acceptor.js';
 import type { Acceptor } from '../../model/synod.js';
 import type { PromiseMessage, Vote } from '../../model/words.js';
 import { NO_BALLOT } from '../../model/words.js';
-import type { Compiled } from '../check/rules/compile.js';
-import { compile } from '../check/rules/compile.js';
+import type { CompiledTrace } from '../check/rules/compile.js';
+import { compileTrace } from '../check/rules/compile.js';
 import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
 import type { ReplayedState } from './replay.js';
-import { replay } from './replay.js';
-import type { Fields } from './convert.js';
-import { headerOf, valuesOf, valueTexts } from './convert.js';
+import { replayTrace } from './replay.js';
+import type { ConvertedEventFields } from './convert.js';
+import { exportHeaderOf, traceValuesOf, formatValues } from './convert.js';
 
 /** The placeholder for a missing value. The accompanying ballot is then 0. */
 const NO_VALUE = 'none';
@@ -43,12 +43,12 @@ const promiseRecord = ({ ballot, vote }: PromiseMessage, formatValue: ValueForma
 
 function actionRecord(
   lastEvent: TracedEvent | undefined,
-  compiled: Compiled,
+  compiled: CompiledTrace,
   formatValue: ValueFormatter,
 ): object {
   if (lastEvent === undefined)
     return { kind: 'init', at: NO_VALUE, ballot: itfInteger(NO_BALLOT), value: NO_VALUE };
-  const { ballot, value } = lastEvent.event as Fields;
+  const { ballot, value } = lastEvent.event as ConvertedEventFields;
   return {
     kind: lastEvent.event.kind,
     at: lastEvent.event.at,
@@ -59,8 +59,8 @@ function actionRecord(
 
 /** Returns the variables of one state. Every state has the same ones, in the same order. */
 function stateVariables(
-  { by: lastEvent, cluster, chosen, decided }: ReplayedState,
-  compiled: Compiled,
+  { lastEvent, cluster, chosen, decided }: ReplayedState,
+  compiled: CompiledTrace,
   formatValue: ValueFormatter,
 ): Record<string, unknown> {
   const perAcceptor = (
@@ -100,10 +100,10 @@ const MAX_CHARACTERS = 2 ** 28;
  * Yields the ITF file in pieces, one state per line. Throws TraceSchemaError LIMIT if the states
  * exceed `maxCharacters`.
  */
-export function* itfText(trace: Trace, maxCharacters = MAX_CHARACTERS): Generator<string> {
-  const compiled = compile(trace);
-  const values = valuesOf(compiled);
-  const valueStrings = valueTexts(values);
+export function* formatItf(trace: Trace, maxCharacters = MAX_CHARACTERS): Generator<string> {
+  const compiled = compileTrace(trace);
+  const values = traceValuesOf(compiled);
+  const valueStrings = formatValues(values);
   const meta = {
     format: 'ITF',
     'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html',
@@ -113,11 +113,11 @@ export function* itfText(trace: Trace, maxCharacters = MAX_CHARACTERS): Generato
       compiled.tokenOf(index + 1),
     ]),
     values: valueStrings.map((text, index) => [text, values[index]]),
-    'paxos-trace': headerOf(trace),
+    'paxos-trace': exportHeaderOf(trace),
   };
   let index = 0;
   let length = 0;
-  for (const state of replay(compiled)) {
+  for (const state of replayTrace(compiled)) {
     const variables = stateVariables(state, compiled, (value) => valueStrings[value]!);
     yield index === 0
       ? `{"#meta":${JSON.stringify(meta)},\n"vars":${JSON.stringify(Object.keys(variables))},\n"states":[\n`
@@ -125,7 +125,7 @@ export function* itfText(trace: Trace, maxCharacters = MAX_CHARACTERS): Generato
     const text = JSON.stringify({
       '#meta': {
         index,
-        ...(state.by !== undefined && { line: state.by.line, event: state.by.event }),
+        ...(state.lastEvent !== undefined && { line: state.lastEvent.line, event: state.lastEvent.event }),
       },
       ...variables,
     });

@@ -3,12 +3,12 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { traceIn } from '../corpus/stored-node.js';
 import type { Trace } from '../trace/trace.js';
-import { mermaidText } from './to-mermaid.js';
+import { formatMermaid } from './to-mermaid.js';
 
 const SPEC = readFileSync(new URL('../../spec/trace-format.md', import.meta.url), 'utf8');
 const EXAMPLE = /```ndjson\n([^`]*)```/.exec(SPEC)![1]!;
 const header = { ...JSON.parse(EXAMPLE.split('\n')[0]!), events: undefined };
-const diagram = (trace: Trace): string => [...mermaidText(trace)].join('');
+const diagram = (trace: Trace): string => [...formatMermaid(trace)].join('');
 
 // Mermaid keywords, from any version, that must not be used as participant names.
 const MERMAID_KEYWORDS =

@@ -2,20 +2,20 @@
  * Exports a trace as a Mermaid sequence diagram. Mermaid's arrows take no time, so each request is
  * drawn at the point where it was answered.
  */
-import { compile } from '../check/rules/compile.js';
+import { compileTrace } from '../check/rules/compile.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
-import { causesIn } from './causes-log.js';
-import { eventText, plainNames } from './convert.js';
+import { findCauses } from './causes-log.js';
+import { formatEventLabel, assignSafeNames } from './convert.js';
 
 // No Mermaid keyword consists of letters followed by digits.
 const isSafeId = (id: string): boolean => /^[a-z]{1,16}[0-9]{1,16}$/i.test(id);
 
 /** Escapes every character that could be Mermaid syntax or HTML as a numeric entity. */
-export const plainText = (text: string): string =>
+export const escapeMermaid = (text: string): string =>
   text.replace(/[^\p{L}\p{N} "'()[\].,=/_+-]/gu, (character) => `#${character.codePointAt(0)!};`);
 
-const labelOf = (id: string): string => plainText(/^[\w.-]+$/.test(id) ? id : JSON.stringify(id));
+const labelOf = (id: string): string => escapeMermaid(/^[\w.-]+$/.test(id) ? id : JSON.stringify(id));
 
 /** Returns the kind of request that the event answers, if any. */
 function requestKindOf(event: TraceEvent): 'prepare' | 'accept' | undefined {
@@ -25,15 +25,15 @@ function requestKindOf(event: TraceEvent): 'prepare' | 'accept' | undefined {
 }
 
 /** Yields the diagram in pieces: the participants in header order, then the events. */
-export function* mermaidText(trace: Trace): Generator<string> {
-  const compiled = compile(trace);
-  const names = plainNames(
+export function* formatMermaid(trace: Trace): Generator<string> {
+  const compiled = compileTrace(trace);
+  const names = assignSafeNames(
     trace.header.nodes.map(({ id }) => id),
     isSafeId,
     'node',
   );
-  const causes = causesIn(trace);
-  const eventLabel = (event: TraceEvent): string => plainText(eventText(event, compiled));
+  const causes = findCauses(trace);
+  const eventLabel = (event: TraceEvent): string => escapeMermaid(formatEventLabel(event, compiled));
   yield 'sequenceDiagram\n';
   for (const [id, name] of names) yield `  participant ${name} as ${labelOf(id)}\n`;
   for (const [eventIndex, { event }] of trace.events.entries()) {

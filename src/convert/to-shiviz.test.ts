@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { traceIn } from '../corpus/stored-node.js';
 import type { Trace } from '../trace/trace.js';
-import { shivizText } from './to-shiviz.js';
+import { formatShiviz } from './to-shiviz.js';
 
 /** Any parsed JSON value. */
 type Json = ReturnType<typeof JSON.parse>;
@@ -37,7 +37,7 @@ interface ShivizEntry {
  * rest is matched repeatedly.
  */
 function exportAndParse(trace: Trace): ShivizEntry[] {
-  const [parser, delimiter, ...lines] = [...shivizText(trace)].join('').split('\n') as [
+  const [parser, delimiter, ...lines] = [...formatShiviz(trace)].join('').split('\n') as [
     string,
     ...string[],
   ];
@@ -67,7 +67,7 @@ function messagesTo(events: readonly Json[], at: number): number[] {
    */
   const firstQuorum = (
     matches: (event: Json) => boolean,
-  ): { places: number[]; isQuorum: boolean } => {
+  ): { eventIndices: number[]; isQuorum: boolean } => {
     const replies = earlierEvents.filter(
       ([eventIndex, event]) =>
         matches(event) &&
@@ -77,7 +77,7 @@ function messagesTo(events: readonly Json[], at: number): number[] {
         ),
     );
     return {
-      places: replies.slice(0, 2).map(([eventIndex]) => eventIndex),
+      eventIndices: replies.slice(0, 2).map(([eventIndex]) => eventIndex),
       isQuorum: replies.length >= 2,
     };
   };
@@ -89,13 +89,13 @@ function messagesTo(events: readonly Json[], at: number): number[] {
     );
   if (kind === 'nack') return firstMatch((event) => event.kind === of && event.ballot === ballot);
   if (kind === 'accept')
-    return firstQuorum((event) => event.kind === 'promise' && event.ballot === ballot).places;
+    return firstQuorum((event) => event.kind === 'promise' && event.ballot === ballot).eventIndices;
   if (kind !== 'decided') return [];
   const inBallot = (b: number) =>
     firstQuorum(
       (event) => event.kind === 'accepted' && event.ballot === b && event.value === value,
     );
-  if (ballot !== undefined) return inBallot(ballot).places;
+  if (ballot !== undefined) return inBallot(ballot).eventIndices;
   const ballots = [
     ...new Set(
       earlierEvents
@@ -103,7 +103,7 @@ function messagesTo(events: readonly Json[], at: number): number[] {
         .map(([, event]) => event.ballot as number),
     ),
   ].map(inBallot);
-  return (ballots.find(({ isQuorum }) => isQuorum) ?? ballots[0])?.places ?? [];
+  return (ballots.find(({ isQuorum }) => isQuorum) ?? ballots[0])?.eventIndices ?? [];
 }
 
 /** Returns each event's causal past by definition: the closure of program order and messages. */

@@ -1,8 +1,8 @@
 /** Exports a trace as a ShiViz log, in which each event has a vector clock. */
-import { compile } from '../check/rules/compile.js';
+import { compileTrace } from '../check/rules/compile.js';
 import type { Trace } from '../trace/trace.js';
-import { causesIn } from './causes-log.js';
-import { eventText, plainNames } from './convert.js';
+import { findCauses } from './causes-log.js';
+import { formatEventLabel, assignSafeNames } from './convert.js';
 
 /**
  * The regular expression with which ShiViz parses the log. It is the file's first line; the second
@@ -17,7 +17,7 @@ const isSafeId = (id: string): boolean => /^[\w.:@-]+$/.test(id) && !RESERVED_KE
  * Returns each event's vector clock. Its entry for a node counts that node's events that happen
  * before or at the event, through program order and messages.
  */
-export function clocksOf(
+export function vectorClocksOf(
   { events }: Pick<Trace, 'events'>,
   causes: readonly (readonly number[])[],
   nodes: readonly string[],
@@ -42,11 +42,11 @@ export function clocksOf(
 const escapeClockLookalike = (text: string): string => text.replace(/^(\S*) \{/, '$1  {');
 
 /** Yields the ShiViz log in pieces, with two lines for each event. */
-export function* shivizText(trace: Trace): Generator<string> {
-  const compiled = compile(trace);
+export function* formatShiviz(trace: Trace): Generator<string> {
+  const compiled = compileTrace(trace);
   const nodes = trace.header.nodes.map(({ id }) => id);
-  const hosts = [...plainNames(nodes, isSafeId, 'node').values()];
-  const clocks = clocksOf(trace, causesIn(trace), nodes);
+  const hosts = [...assignSafeNames(nodes, isSafeId, 'node').values()];
+  const clocks = vectorClocksOf(trace, findCauses(trace), nodes);
   yield `${SHIVIZ_PARSER}\n\n`;
   for (const [index, { event }] of trace.events.entries()) {
     const clock = Object.fromEntries(
@@ -54,6 +54,6 @@ export function* shivizText(trace: Trace): Generator<string> {
         .filter(([, count]) => count > 0)
         .map(([nodeIndex, count]) => [hosts[nodeIndex]!, count]),
     );
-    yield `${escapeClockLookalike(eventText(event, compiled))}\n${hosts[nodes.indexOf(event.at)]!} ${JSON.stringify(clock)}\n`;
+    yield `${escapeClockLookalike(formatEventLabel(event, compiled))}\n${hosts[nodes.indexOf(event.at)]!} ${JSON.stringify(clock)}\n`;
   }
 }

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { traceIn } from '../corpus/stored-node.js';
 import type { Trace } from '../trace/trace.js';
-import { tlaText } from './to-tla.js';
-import { TRACE_CONFIG, traceSpec } from './trace-spec.js';
+import { formatTlaRecords } from './to-tla.js';
+import { TRACE_CONFIG, formatTraceSpec } from './trace-spec.js';
 
 /** Any parsed JSON value. */
 type Json = ReturnType<typeof JSON.parse>;
@@ -18,7 +18,7 @@ const traceOf = (events: readonly object[], headerOverrides: object = {}): Trace
   traceIn(
     [{ ...header, ...headerOverrides }, ...events].map((line) => JSON.stringify(line)).join('\n'),
   );
-const recordsOf = (trace: Trace): Json[] => [...tlaText(trace)].map((line) => JSON.parse(line));
+const recordsOf = (trace: Trace): Json[] => [...formatTlaRecords(trace)].map((line) => JSON.parse(line));
 const corpusTrace = (id: string): Trace =>
   traceIn(readFileSync(new URL(`../../traces/${id}.ndjson`, import.meta.url), 'utf8'));
 
@@ -132,7 +132,7 @@ describe('the generated trace specification', () => {
       complete: [],
       quorums: { kind: 'sets', phase1: [ids.slice(0, 5)], phase2: [[ids[0], ids[5]], [ids[1]]] },
     });
-    const module = traceSpec(trace, 'MyTrace', 'my trace.ndjson');
+    const module = formatTraceSpec(trace, 'MyTrace', 'my trace.ndjson');
     const text = stripCommentsAndStrings(module);
     expect(isBalanced(text)).toBe(true);
     expect(module).toMatch(/^---- MODULE MyTrace ----\n[^]*\n====\n$/);
@@ -146,13 +146,13 @@ describe('the generated trace specification', () => {
 
   it('lists the complete kinds, excluding those of a node that lost lines', async () => {
     const loggedKinds = async (events: readonly object[]): Promise<string> =>
-      /Logged == (.*)/.exec(traceSpec(traceOf(events), 'T', 'f'))![1]!;
+      /Logged == (.*)/.exec(formatTraceSpec(traceOf(events), 'T', 'f'))![1]!;
     expect(await loggedKinds([])).toBe('{"prepare", "promise", "accept", "accepted"}');
     expect(await loggedKinds([{ at: 'a1', kind: 'lost' }])).toBe('{"prepare", "accept"}');
   });
 
   it('describes majorities by their size', () => {
-    expect(traceSpec(traceIn(EXAMPLE), 'T', 'f')).toContain(
+    expect(formatTraceSpec(traceIn(EXAMPLE), 'T', 'f')).toContain(
       'Quorum1 == {Q \\in SUBSET Acceptor : Cardinality(Q) = 2}',
     );
   });
@@ -165,8 +165,8 @@ describe.skipIf(TLC_CLASSPATH === undefined)('validating traces with TLC', () =>
   function runTlc(trace: Trace): string {
     const folder = mkdtempSync(join(tmpdir(), 'paxcheck-tlc-'));
     try {
-      writeFileSync(join(folder, 'trace.ndjson'), [...tlaText(trace)].join(''));
-      writeFileSync(join(folder, 'TraceSpec.tla'), traceSpec(trace, 'TraceSpec', 'trace.ndjson'));
+      writeFileSync(join(folder, 'trace.ndjson'), [...formatTlaRecords(trace)].join(''));
+      writeFileSync(join(folder, 'TraceSpec.tla'), formatTraceSpec(trace, 'TraceSpec', 'trace.ndjson'));
       writeFileSync(join(folder, 'TraceSpec.cfg'), TRACE_CONFIG);
       return spawnSync(
         JAVA,

@@ -5,19 +5,19 @@
  */
 import type { Vote } from '../../model/words.js';
 import { NO_BALLOT } from '../../model/words.js';
-import type { Compiled } from '../check/rules/compile.js';
-import { compile } from '../check/rules/compile.js';
-import { highestOf, isNone, votesIn } from '../check/rules/terms.js';
+import type { CompiledTrace } from '../check/rules/compile.js';
+import { compileTrace } from '../check/rules/compile.js';
+import { highestVoteAmong, isNoBallot, translateVotes } from '../check/rules/terms.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
-import type { Fields } from './convert.js';
-import { plainNames } from './convert.js';
+import type { ConvertedEventFields } from './convert.js';
+import { assignSafeNames } from './convert.js';
 
 /** Returns true if the ID is written identically in JSON and TLA+. */
 const isSafeId = (id: string): boolean => /^[\w .:@/+-]+$/.test(id);
 
-export const tlaNames = ({ header }: Trace): Map<string, string> =>
-  plainNames(
+export const tlaNodeNames = ({ header }: Trace): Map<string, string> =>
+  assignSafeNames(
     header.nodes.map(({ id }) => id),
     isSafeId,
     'node',
@@ -43,23 +43,23 @@ interface TlaRecord {
 }
 
 /** Converts a value's index to its number in the records, where 0 means no value. */
-export const numberOf = (value: number): number => value + 1;
+export const tlaValueNumber = (value: number): number => value + 1;
 
-function highestReportedVote({ votes }: Fields, compiled: Compiled): Vote | null | undefined {
-  return votes && highestOf(votesIn(compiled, votes));
+function highestReportedVote({ votes }: ConvertedEventFields, compiled: CompiledTrace): Vote | null | undefined {
+  return votes && highestVoteAmong(translateVotes(compiled, votes));
 }
 
-function ballotFieldOf(event: TraceEvent, { rankOf }: Compiled): number {
-  const { ballot, promised } = event as Fields;
+function ballotFieldOf(event: TraceEvent, { rankOf }: CompiledTrace): number {
+  const { ballot, promised } = event as ConvertedEventFields;
   if (event.kind !== 'restart' && event.kind !== 'state')
     return ballot === undefined ? NOT_LOGGED : rankOf(ballot);
   if (promised === undefined) return NOT_LOGGED;
-  return isNone(promised) ? NO_BALLOT : rankOf(promised);
+  return isNoBallot(promised) ? NO_BALLOT : rankOf(promised);
 }
 
 function recordOf(
   loggedEvent: TraceEvent,
-  compiled: Compiled,
+  compiled: CompiledTrace,
   names: ReadonlyMap<string, string>,
 ): TlaRecord {
   // Without durable state, a restart loses the promise and the votes even if the trace does not say
@@ -68,24 +68,24 @@ function recordOf(
     loggedEvent.kind === 'restart' && compiled.trace.header.durable === 'none'
       ? { promised: [], votes: [], ...loggedEvent }
       : loggedEvent;
-  const fields = event as Fields;
+  const fields = event as ConvertedEventFields;
   const report = highestReportedVote(fields, compiled);
   return {
     kind: event.kind,
     at: names.get(event.at)!,
     bal: ballotFieldOf(event, compiled),
-    val: 'value' in event ? numberOf(compiled.valueOf(fields.value)) : NOT_LOGGED,
+    val: 'value' in event ? tlaValueNumber(compiled.valueOf(fields.value)) : NOT_LOGGED,
     mbal: report === undefined ? NOT_LOGGED : (report?.ballot ?? NO_BALLOT),
-    mval: report === undefined ? NOT_LOGGED : report === null ? 0 : numberOf(report.value),
+    mval: report === undefined ? NOT_LOGGED : report === null ? 0 : tlaValueNumber(report.value),
     quorum: (fields.quorum ?? []).map((id) => names.get(id)!),
     named: fields.quorum !== undefined,
   };
 }
 
 /** Yields the records as NDJSON, one line at a time. */
-export function* tlaText(trace: Trace): Generator<string> {
-  const compiled = compile(trace);
-  const names = tlaNames(trace);
+export function* formatTlaRecords(trace: Trace): Generator<string> {
+  const compiled = compileTrace(trace);
+  const names = tlaNodeNames(trace);
   for (const { event } of trace.events)
     yield `${JSON.stringify(recordOf(event, compiled, names))}\n`;
 }

@@ -4,11 +4,11 @@
  */
 import type { AcceptorSet } from '../../model/quorum.js';
 import { membersOf, sizeOf } from '../../model/quorum.js';
-import { compile } from '../check/rules/compile.js';
-import type { Compiled } from '../check/rules/compile.js';
+import { compileTrace } from '../check/rules/compile.js';
+import type { CompiledTrace } from '../check/rules/compile.js';
 
 import type { Trace } from '../trace/trace.js';
-import { numberOf, tlaNames } from './to-tla.js';
+import { tlaValueNumber, tlaNodeNames } from './to-tla.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 
 /** The kinds of event that each role logs. After a `lost` event, TLC may insert any of them. */
@@ -35,7 +35,7 @@ const formatStringSet = (texts: readonly string[]): string =>
  */
 function formatQuorums(
   quorums: readonly AcceptorSet[],
-  { quorums: { symmetric } }: Compiled,
+  { quorums: { symmetric } }: CompiledTrace,
   acceptors: readonly string[],
 ): string {
   const [firstQuorum] = quorums;
@@ -61,18 +61,18 @@ function completeKinds({ header, events }: Trace): string[] {
 }
 
 /** Returns the record numbers of the no-op values, which need no client proposal. */
-const noopValueNumbers = ({ values, proposed }: Compiled): number[] =>
+const noopValueNumbers = ({ values, proposed }: CompiledTrace): number[] =>
   Array.from({ length: values }, (_, value) => value)
     .filter((value) => proposed?.(value).length === 1)
-    .map(numberOf);
+    .map(tlaValueNumber);
 
 /**
  * Returns the TLA+ module called `name`. It reads its records from `file` unless the environment
  * sets TRACE. Both strings must be safe to embed in TLA+.
  */
-export function traceSpec(trace: Trace, name: string, file: string): string {
-  const compiled = compile(trace);
-  const names = tlaNames(trace);
+export function formatTraceSpec(trace: Trace, name: string, file: string): string {
+  const compiled = compileTrace(trace);
+  const names = tlaNodeNames(trace);
   const acceptors = compiled.acceptors.map((id) => names.get(id)!);
   const declarations = [
     `TraceFile == IF "TRACE" \\in DOMAIN IOEnv THEN IOEnv.TRACE ELSE "${file}"`,

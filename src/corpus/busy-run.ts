@@ -6,7 +6,7 @@ import type { AcceptorState } from '../../model/acceptor.js';
 import { mayPromise, mayVote, referenceParts } from '../../model/acceptor.js';
 import { allows } from '../../model/guard.js';
 import type { History } from '../../model/history.js';
-import { EMPTY_HISTORY, say } from '../../model/history.js';
+import { EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { chosenVotes, votersOf } from '../../model/learner.js';
 import { lenientLeader, proposable } from '../../model/leader.js';
 import type { Quorums } from '../../model/quorum.js';
@@ -75,7 +75,7 @@ class SynodSimulator {
     if (acceptor.isDown || !allows(mayPromise, { state: acceptor.state, ballot })) return;
     const { vote } = acceptor.state;
     acceptor.state = { promised: ballot, vote };
-    acceptor.history = say(acceptor.history, { kind: 'promise', ballot, vote });
+    acceptor.history = addReply(acceptor.history, { kind: 'promise', ballot, vote });
     const votes = vote === null ? [] : [toTraceVote(vote)];
     this.events.push({ at: acceptorId(index), kind: 'promise', ballot, votes });
   }
@@ -111,7 +111,7 @@ class SynodSimulator {
     const vote = this.pickRecent(this.accepts);
     if (acceptor.isDown || !allows(mayVote, { state: acceptor.state, ...vote })) return;
     acceptor.state = { promised: vote.ballot, vote };
-    acceptor.history = say(acceptor.history, { kind: 'accepted', ...vote });
+    acceptor.history = addReply(acceptor.history, { kind: 'accepted', ...vote });
     // The acceptor may crash after storing the vote and before logging it.
     if (this.randomBelow(8) === 0) {
       this.stop(index);
@@ -177,7 +177,7 @@ class SynodSimulator {
  * Generates up to `length` events in execution order, using at most `ballots` ballots.
  * `randomBelow(n)` must return an integer from 0 to n - 1.
  */
-export function busyRun(
+export function randomSynodRun(
   quorums: Quorums,
   ballots: number,
   values: number,

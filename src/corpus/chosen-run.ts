@@ -10,7 +10,7 @@ import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
  * Returns the trace of the run in which each number in `choices` selects one of the enabled steps
  * that change the state.
  */
-export function chosenRun(
+export function traceFromChoices(
   protocol: Synod,
   choices: readonly number[],
 ): [TraceHeader, ...TraceEvent[]] {

@@ -3,7 +3,7 @@
  * run continues until a value is chosen.
  */
 import type { Action, Cluster, Synod, Transition } from '../../model/synod.js';
-import { initialCluster, saidIn, successors, synod } from '../../model/synod.js';
+import { initialCluster, messageHistoryOf, successors, synod } from '../../model/synod.js';
 import { chosenValues } from '../../model/learner.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { CorpusEntry } from './corpus.js';
@@ -13,7 +13,7 @@ const BOUNDS = { acceptors: 3, ballots: 2, values: 2 } as const;
 interface SearchNode {
   readonly cluster: Cluster;
   readonly parent: SearchNode | undefined;
-  readonly by: Transition | undefined;
+  readonly transition: Transition | undefined;
 }
 
 const stateKey = (cluster: Cluster): string => JSON.stringify(cluster);
@@ -21,22 +21,22 @@ const stateKey = (cluster: Cluster): string => JSON.stringify(cluster);
 /** Yields the reachable states in breadth-first order, each linked to its predecessor. */
 function* reachable(protocol: Synod, start: Cluster): Generator<SearchNode> {
   const seen = new Set([stateKey(start)]);
-  const queue: SearchNode[] = [{ cluster: start, parent: undefined, by: undefined }];
+  const queue: SearchNode[] = [{ cluster: start, parent: undefined, transition: undefined }];
   for (let index = 0; index < queue.length; index++) {
     const node = queue[index]!;
     yield node;
     for (const transition of successors(protocol, node.cluster)) {
       if (seen.has(stateKey(transition.next))) continue;
       seen.add(stateKey(transition.next));
-      queue.push({ cluster: transition.next, parent: node, by: transition });
+      queue.push({ cluster: transition.next, parent: node, transition });
     }
   }
 }
 
 function pathTo(node: SearchNode): Transition[] {
   const path: Transition[] = [];
-  for (let step: SearchNode | undefined = node; step?.by !== undefined; step = step.parent)
-    path.unshift(step.by);
+  for (let step: SearchNode | undefined = node; step?.transition !== undefined; step = step.parent)
+    path.unshift(step.transition);
   return path;
 }
 
@@ -60,7 +60,7 @@ function coverageKeysOf(start: Cluster, run: readonly Transition[]): string[] {
 /** Returns a shortest run from `start` to a state with a chosen value. */
 function shortestPathToDecision(protocol: Synod, start: Cluster): Transition[] {
   for (const node of reachable(protocol, start))
-    if (chosenValues(saidIn(protocol, node.cluster)).length > 0) return pathTo(node);
+    if (chosenValues(messageHistoryOf(protocol, node.cluster)).length > 0) return pathTo(node);
   throw new Error('no run from here chooses a value');
 }
 

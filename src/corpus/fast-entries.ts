@@ -2,7 +2,7 @@
  * Fast Paxos traces. The handwritten ones cover collisions, and satisfy or violate each rule whose
  * meaning differs in fast ballots. The generated ones are each mutant's shortest counterexample.
  */
-import { doubtfulQuorums, fastPaxos } from '../../model/fast.js';
+import { findAmbiguousQuorums, fastPaxos } from '../../model/fast.js';
 import type { FastMutant } from '../../model/mutants/fast-mutants.js';
 import {
   BALLOTS_OF_FAST_MUTANTS,
@@ -331,7 +331,7 @@ function mutantEntry(mutant: FastMutant): CorpusEntry {
     isViolatingStep(mutant, transitions[index - 1]?.next ?? start, transition),
   );
   const line =
-    doubtfulQuorums(protocol.quorums) !== null
+    findAmbiguousQuorums(protocol.quorums) !== null
       ? 1
       : traceOfRun(protocol, { start, transitions: transitions.slice(0, violatingIndex) }).length +
         1;

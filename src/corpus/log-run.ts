@@ -80,7 +80,7 @@ const MIN_QUORUM_SIZE = 2;
 
 class MultiPaxosSimulator {
   readonly events: TraceEvent[] = [];
-  private readonly names: readonly string[];
+  private readonly acceptorIds: readonly string[];
   private readonly acceptors: Map<string, Acceptor>;
   private readonly leaders = new Map(
     LEADERS.map((id): [string, Leader] => [
@@ -93,30 +93,30 @@ class MultiPaxosSimulator {
   );
   /** The voters of every logged vote, keyed by slot, ballot and value. */
   private readonly tallies = new Map<string, Set<string>>();
-  private highest = 0;
-  private fresh = 0;
+  private highestBallot = 0;
+  private valueCount = 0;
   /** The configurations created so far, indexed by epoch. */
   private readonly configurations: RunConfiguration[] = [{ from: 0, members: ACCEPTORS }];
   /** The highest epoch that each node has adopted. */
-  private readonly adopted = new Map<string, number>();
-  private used = -1;
+  private readonly adoptedEpochs = new Map<string, number>();
+  private highestUsedSlot = -1;
 
   constructor(private readonly options: LogRunOptions) {
-    this.names = options.isConfigured === true ? RECONFIGURABLE_ACCEPTORS : ACCEPTORS;
+    this.acceptorIds = options.isConfigured === true ? RECONFIGURABLE_ACCEPTORS : ACCEPTORS;
     this.acceptors = new Map(
-      this.names.map((id) => [id, { promised: 0, votes: new Map(), floor: 0 }]),
+      this.acceptorIds.map((id) => [id, { promised: 0, votes: new Map(), floor: 0 }]),
     );
   }
 
-  private below(n: number): number {
+  private randomBelow(n: number): number {
     return Math.floor(this.options.random() * n);
   }
 
   private pick<T>(items: readonly T[]): T {
-    return items[this.below(items.length)]!;
+    return items[this.randomBelow(items.length)]!;
   }
 
-  private has(bug: LogBug | ConfigurationBug, node?: string): boolean {
+  private hasBug(bug: LogBug | ConfigurationBug, node?: string): boolean {
     return this.options.bug === bug && (node === undefined || node === 'a1');
   }
 
@@ -134,9 +134,9 @@ class MultiPaxosSimulator {
       () => this.decide(),
       () => this.apply(),
     ];
-    if (this.options.isConfigured === true && this.below(12) === 0) this.configure();
-    const roll = this.below(choices.length * 4);
-    if (roll === 0 || this.highest === 0) this.prepare();
+    if (this.options.isConfigured === true && this.randomBelow(12) === 0) this.configure();
+    const roll = this.randomBelow(choices.length * 4);
+    if (roll === 0 || this.highestBallot === 0) this.prepare();
     else if (roll === 1) this.restart();
     else if (roll === 2) this.trim();
     else choices[roll % choices.length]!();
@@ -147,40 +147,40 @@ class MultiPaxosSimulator {
    * catch up on configurations.
    */
   private configure(): void {
-    const from = Math.max(this.used + 1, this.configurations.at(-1)!.from) + this.below(2);
+    const from = Math.max(this.highestUsedSlot + 1, this.configurations.at(-1)!.from) + this.randomBelow(2);
     if (this.configurations.length < 4 && from < this.options.slots)
-      this.configurations.push({ from, members: this.some() });
-    this.adopt(this.pick([...this.names, ...LEADERS, ...LEARNERS]), this.options.slots);
+      this.configurations.push({ from, members: this.randomMembers() });
+    this.adopt(this.pick([...this.acceptorIds, ...LEADERS, ...LEARNERS]), this.options.slots);
   }
 
   /** Picks two to four acceptors at random. */
-  private some(): string[] {
-    const first = this.below(this.names.length);
+  private randomMembers(): string[] {
+    const first = this.randomBelow(this.acceptorIds.length);
     return Array.from(
-      { length: 2 + this.below(3) },
-      (_, index) => this.names[(first + index) % this.names.length]!,
+      { length: 2 + this.randomBelow(3) },
+      (_, index) => this.acceptorIds[(first + index) % this.acceptorIds.length]!,
     ).sort();
   }
 
   /** Logs the node's adoption of every new configuration that starts at or before `slot`. */
   private adopt(node: string, slot: number): void {
     for (
-      let epoch = (this.adopted.get(node) ?? 0) + 1;
+      let epoch = (this.adoptedEpochs.get(node) ?? 0) + 1;
       epoch < this.configurations.length;
       epoch++
     ) {
       const { from, members } = this.configurations[epoch]!;
       if (from > slot) break;
-      this.adopted.set(node, epoch);
+      this.adoptedEpochs.set(node, epoch);
       const nonMembers = RECONFIGURABLE_ACCEPTORS.filter((id) => !members.includes(id));
       this.events.push({
         at: node,
         kind: 'configure',
         epoch,
         quorums: { kind: 'majority' },
-        from: this.has('one leader takes it to begin later') && node === 'p1' ? from + 1 : from,
+        from: this.hasBug('one leader takes it to begin later') && node === 'p1' ? from + 1 : from,
         members:
-          this.has('one leader holds another configuration') && node === 'p1'
+          this.hasBug('one leader holds another configuration') && node === 'p1'
             ? nonMembers
             : [...members],
       });
@@ -191,7 +191,7 @@ class MultiPaxosSimulator {
     const currentEpoch = this.configurations.filter(({ from }) => from <= slot).length - 1;
     const { members } =
       this.configurations[
-        this.has('goes by the configuration before') ? Math.max(0, currentEpoch - 1) : currentEpoch
+        this.hasBug('goes by the configuration before') ? Math.max(0, currentEpoch - 1) : currentEpoch
       ]!;
     return [...acceptors].filter((id) => members.includes(id)).length > members.length / 2;
   }
@@ -200,8 +200,8 @@ class MultiPaxosSimulator {
     const node = this.pick(LEADERS);
     const decided = this.learners.get(this.pick(LEARNERS))!.next;
     this.leaders.set(node, {
-      ballot: (this.highest += 1),
-      from: this.below(decided + 1),
+      ballot: (this.highestBallot += 1),
+      from: this.randomBelow(decided + 1),
       promises: new Map(),
       proposed: new Map(),
     });
@@ -210,18 +210,18 @@ class MultiPaxosSimulator {
   }
 
   private promise(): void {
-    const [node, to] = [this.pick(this.names), this.pick(LEADERS)];
+    const [node, to] = [this.pick(this.acceptorIds), this.pick(LEADERS)];
     const acceptor = this.acceptors.get(node)!;
     const { ballot, from, promises } = this.leaders.get(to)!;
     if (ballot === 0 || ballot <= acceptor.promised) return;
-    if (!this.has('votes below its promise', node) || this.below(2) === 0)
+    if (!this.hasBug('votes below its promise', node) || this.randomBelow(2) === 0)
       acceptor.promised = ballot;
     const reported = [...acceptor.votes]
       .filter(([slot]) => slot >= from && slot >= acceptor.floor)
       .sort(([a], [b]) => a - b);
-    const votes = this.has('forgets its votes in promises', node)
+    const votes = this.hasBug('forgets its votes in promises', node)
       ? []
-      : this.has('reports only its first vote', node)
+      : this.hasBug('reports only its first vote', node)
         ? reported.slice(0, 1)
         : reported;
     promises.set(node, { votes: new Map(votes), floor: acceptor.floor });
@@ -245,22 +245,22 @@ class MultiPaxosSimulator {
     const { ballot, from, promises, proposed } = this.leaders.get(node)!;
     if (
       ballot === 0 ||
-      (promises.size < MIN_QUORUM_SIZE && !this.has('leader does not wait for promises'))
+      (promises.size < MIN_QUORUM_SIZE && !this.hasBug('leader does not wait for promises'))
     )
       return;
     const floor = Math.max(0, ...[...promises.values()].map((promise) => promise.floor));
-    const lowestSlot = this.has('leader uses promises of later slots') ? 0 : Math.max(from, floor);
-    const slot = lowestSlot + this.below(Math.max(1, this.options.slots - lowestSlot));
+    const lowestSlot = this.hasBug('leader uses promises of later slots') ? 0 : Math.max(from, floor);
+    const slot = lowestSlot + this.randomBelow(Math.max(1, this.options.slots - lowestSlot));
     if (slot >= this.options.slots || proposed.has(slot)) return;
-    if (!this.isQuorum(slot, promises.keys()) && !this.has('leader does not wait for promises'))
+    if (!this.isQuorum(slot, promises.keys()) && !this.hasBug('leader does not wait for promises'))
       return;
-    if (!this.has('adopts after it proposed')) this.adopt(node, slot);
+    if (!this.hasBug('adopts after it proposed')) this.adopt(node, slot);
     const reported = [...promises.values()]
       .flatMap(({ votes }) => votes.get(slot) ?? [])
       .sort((a, b) => b.ballot - a.ballot);
-    const ownValue = this.below(5) === 0 ? 'noop' : `v${(this.fresh += 1)}`;
+    const ownValue = this.randomBelow(5) === 0 ? 'noop' : `v${(this.valueCount += 1)}`;
     const value =
-      reported.length === 0 || this.has('leader takes its own value')
+      reported.length === 0 || this.hasBug('leader takes its own value')
         ? ownValue
         : reported[0]!.value;
     if (value === ownValue && ownValue !== 'noop')
@@ -268,10 +268,10 @@ class MultiPaxosSimulator {
     proposed.set(slot, value);
     this.events.push({ at: node, kind: 'accept', ballot, slot, value });
     this.adopt(node, slot);
-    this.used = Math.max(this.used, slot);
+    this.highestUsedSlot = Math.max(this.highestUsedSlot, slot);
   }
 
-  private vote(node = this.pick(this.names), isUnlogged = false): void {
+  private vote(node = this.pick(this.acceptorIds), isUnlogged = false): void {
     const to = this.pick(LEADERS);
     const acceptor = this.acceptors.get(node)!;
     const { ballot, proposed } = this.leaders.get(to)!;
@@ -283,7 +283,7 @@ class MultiPaxosSimulator {
     acceptor.promised = ballot;
     acceptor.votes.set(slot, { ballot, value });
     if (isUnlogged) return;
-    const key = this.has('learner counts votes of different ballots')
+    const key = this.hasBug('learner counts votes of different ballots')
       ? `${slot} ${value}`
       : `${slot} ${ballot} ${value}`;
     this.tallies.set(key, (this.tallies.get(key) ?? new Set()).add(node));
@@ -308,7 +308,7 @@ class MultiPaxosSimulator {
   private apply(): void {
     const node = this.pick(LEARNERS);
     const learner = this.learners.get(node)!;
-    if (this.has('learner skips a slot') && this.below(3) === 0) learner.next += 1;
+    if (this.hasBug('learner skips a slot') && this.randomBelow(3) === 0) learner.next += 1;
     const value = learner.decided.get(learner.next);
     if (value === undefined) return;
     // Applying a no-op is not logged.
@@ -318,11 +318,11 @@ class MultiPaxosSimulator {
   }
 
   private restart(): void {
-    const node = this.pick(this.names);
+    const node = this.pick(this.acceptorIds);
     const acceptor = this.acceptors.get(node)!;
-    if (this.has('loses its votes in a restart', node)) acceptor.votes = new Map();
-    const logsRecoveredState = this.below(2) === 0;
-    if (this.below(2) === 0) this.vote(node, true);
+    if (this.hasBug('loses its votes in a restart', node)) acceptor.votes = new Map();
+    const logsRecoveredState = this.randomBelow(2) === 0;
+    if (this.randomBelow(2) === 0) this.vote(node, true);
     this.events.push(
       { at: node, kind: 'crash' },
       {
@@ -334,12 +334,12 @@ class MultiPaxosSimulator {
   }
 
   private trim(): void {
-    const node = this.pick(this.names);
+    const node = this.pick(this.acceptorIds);
     const acceptor = this.acceptors.get(node)!;
     const applied = Math.min(...[...this.learners.values()].map(({ next }) => next));
-    const upto = this.has('trims what is not decided', node)
-      ? this.below(this.options.slots)
-      : this.below(applied + 1) - 1;
+    const upto = this.hasBug('trims what is not decided', node)
+      ? this.randomBelow(this.options.slots)
+      : this.randomBelow(applied + 1) - 1;
     if (upto < acceptor.floor) return;
     acceptor.floor = upto + 1;
     for (const slot of [...acceptor.votes.keys()]) if (slot <= upto) acceptor.votes.delete(slot);

@@ -12,10 +12,10 @@ import { PROPERTIES, propertyNamed } from '../../model/properties/invariants.js'
 import { disjointQuorums } from '../../model/quorum.js';
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Cluster, Synod, Transition } from '../../model/synod.js';
-import { blockers, saidIn, synod } from '../../model/synod.js';
+import { blockers, messageHistoryOf, synod } from '../../model/synod.js';
 import { explore } from '../engine/engine.js';
 import type { Run } from '../engine/counterexample/run.js';
-import { violationOf } from '../report/explore/explore.js';
+import { mainViolationOf } from '../report/explore/explore.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { CorpusEntry } from './corpus.js';
 
@@ -73,7 +73,7 @@ function violatedRuleOf(
         !candidate.holds(protocol, next),
   );
   if (property !== undefined) return RULE_BY_INVARIANT[property.name];
-  const messages = saidIn(protocol, next);
+  const messages = messageHistoryOf(protocol, next);
   return protocol.learner(messages).some((value) => !chosenValues(messages).includes(value))
     ? 'decision-has-quorum'
     : undefined;
@@ -105,7 +105,7 @@ function entryFor(mutant: Mutant): CorpusEntry | null {
     return null;
   const { acceptors, ballots, values } = knownLength;
   const protocol = synodWith(mutant, acceptors, ballots, values);
-  const violation = violationOf(
+  const violation = mainViolationOf(
     explore(
       protocol,
       knownLength.length === null

@@ -89,7 +89,7 @@ export function regularRun(
 }
 
 /** Replaces each integer ballot with a [number, leader] pair, alternating between p1 and p2. */
-export const withPairs = (events: readonly TraceEvent[]): TraceEvent[] =>
+export const withPairBallots = (events: readonly TraceEvent[]): TraceEvent[] =>
   events.map((event) =>
     'ballot' in event
       ? ({

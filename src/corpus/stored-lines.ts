@@ -26,9 +26,9 @@ export const storedLines = (): {
 /**
  * Parses and validates an event line with the general parser. Returns null if the line is rejected.
  */
-export function readSlowly(text: string, context: TraceContext): TraceEvent | null {
+export function parseWithReferenceParser(text: string, context: TraceContext): TraceEvent | null {
   try {
-    return validateEvent(parseLine({ number: 2, text, terminated: true }, 'log'), context, {
+    return validateEvent(parseLine({ number: 2, text, isTerminated: true }, 'log'), context, {
       file: 'log',
       line: 2,
     });

@@ -2,7 +2,7 @@
 import type { Verdict } from '../../model/rules/rules.js';
 import { readFileSync } from 'node:fs';
 import type { Trace } from '../trace/trace.js';
-import { collect, TraceReader } from '../trace/trace.js';
+import { collectTrace, TraceReader } from '../trace/trace.js';
 
 export interface StoredTrace {
   readonly id: string;
@@ -37,7 +37,7 @@ export const bytesOf = ({ file }: StoredTrace): Uint8Array =>
 export function tracesIn(content: Uint8Array | string, file = 'log.ndjson'): Trace[] {
   const traces: Trace[] = [];
   const reader = new TraceReader(file, (context, place) =>
-    collect(context, place, Infinity, (trace) => traces.push(trace)),
+    collectTrace(context, place, Infinity, (trace) => traces.push(trace)),
   );
   reader.push(typeof content === 'string' ? new TextEncoder().encode(content) : content);
   reader.end();

@@ -14,28 +14,28 @@ interface DurableState {
  * answers a duplicate prepare before the promise is on disk, like the PyPI package essential-paxos.
  */
 class DeferredWriteAcceptor implements LocalAcceptor {
-  private now: DurableState;
-  private held: DriveReply[] = [];
+  private state: DurableState;
+  private pendingReplies: DriveReply[] = [];
 
   constructor(
     private readonly disk: Map<string, DurableState>,
     private readonly dir: string,
-    private readonly hasty: boolean,
+    private readonly answersBeforeWrite: boolean,
   ) {
-    this.now = disk.get(dir) ?? { promised: 0, votes: [] };
+    this.state = disk.get(dir) ?? { promised: 0, votes: [] };
   }
 
   deliver(message: DriveRequest): DriveReply[] {
     const ballot = Number(message.ballot);
-    const { promised, votes } = this.now;
-    if (message.kind === 'prepare' && ballot === promised && this.hasty)
+    const { promised, votes } = this.state;
+    if (message.kind === 'prepare' && ballot === promised && this.answersBeforeWrite)
       return [{ kind: 'promise', ballot, votes: [...votes] }];
     if (message.kind === 'prepare' ? ballot <= promised : ballot < promised)
       return [{ kind: 'nack', ballot, of: message.kind, promised }];
     // Only one write of each kind is pending. Messages that arrive meanwhile are dropped.
     const kind = message.kind === 'accept' ? 'accepted' : 'promise';
-    if (this.held.some((pendingReply) => pendingReply.kind === kind)) return [];
-    this.now = {
+    if (this.pendingReplies.some((pendingReply) => pendingReply.kind === kind)) return [];
+    this.state = {
       promised: ballot,
       votes: message.kind === 'accept' ? [{ ballot, value: message.value }] : votes,
     };
@@ -45,14 +45,14 @@ class DeferredWriteAcceptor implements LocalAcceptor {
         : { kind: 'promise', ballot, votes: [...votes] };
     // Release the newest reply first, so a promise precedes the vote that it reports. An older
     // reply of the same kind is dropped.
-    this.held = [answer, ...this.held.filter(({ kind }) => kind !== answer.kind)];
+    this.pendingReplies = [answer, ...this.pendingReplies.filter(({ kind }) => kind !== answer.kind)];
     return [];
   }
 
   persist(): DriveReply[] {
-    this.disk.set(this.dir, this.now);
-    const releasedReplies = this.held;
-    this.held = [];
+    this.disk.set(this.dir, this.state);
+    const releasedReplies = this.pendingReplies;
+    this.pendingReplies = [];
     return releasedReplies;
   }
 }

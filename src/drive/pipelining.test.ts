@@ -3,12 +3,12 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { DriveAnswer, DriveCaps } from '../trace/wire/wire.js';
 import type { Input } from './acceptor/alphabet.js';
-import { Driver } from './adapter/driver.js';
+import { AdapterProcess } from './adapter/driver.js';
 import { DriverError } from './adapter/error.js';
 import type { AcceptorReport, DriveOptions } from './drive.js';
 import { driveCommandLine, driveRoleCommandLine } from './drive.js';
-import { openSubject } from './acceptor/acceptor.js';
-import { namedDisks } from './adapter/temp-folder.js';
+import { openAcceptorSubject } from './acceptor/acceptor.js';
+import { createNameOnlyDisks } from './adapter/temp-folder.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 
@@ -62,7 +62,7 @@ interface SessionResult {
 
 async function runSession(command: readonly string[], lockStep: boolean): Promise<SessionResult> {
   const lines: string[] = [];
-  const driver = new Driver(command, {
+  const driver = new AdapterProcess(command, {
     startTimeout: 40_000,
     timeout: 3000,
     maxBytes: 4096,
@@ -70,10 +70,10 @@ async function runSession(command: readonly string[], lockStep: boolean): Promis
     record: (line) => lines.push(JSON.stringify(line)),
   });
   try {
-    const subject = await openSubject(driver, namedDisks(), { ballots: 3, values: 2, seed: 1 });
+    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), { ballots: 3, values: 2, seed: 1 });
     for (let round = 0; round < 2; round++) {
-      await subject.fresh(INPUTS);
-      for (const input of INPUTS) await subject.give(input);
+      await subject.startFresh(INPUTS);
+      for (const input of INPUTS) await subject.sendInput(input);
     }
     return { lines, error: null };
   } catch (thrown) {
@@ -111,9 +111,9 @@ describe('pipelining: sending commands before the previous answer arrives', () =
     ];
     expect((await runSession(bufferingAdapter({ pipelining: true }), false)).error).toBeNull();
     const timeoutError = { code: 'ADAPTER_TIMEOUT', command: expect.stringContaining('"init"') };
-    const driver = new Driver(bufferingAdapter({}), { startTimeout: 1500 });
-    const subject = await openSubject(driver, namedDisks(), { ballots: 3, values: 2, seed: 1 });
-    await expect(subject.fresh(INPUTS)).rejects.toMatchObject(timeoutError);
+    const driver = new AdapterProcess(bufferingAdapter({}), { startTimeout: 1500 });
+    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), { ballots: 3, values: 2, seed: 1 });
+    await expect(subject.startFresh(INPUTS)).rejects.toMatchObject(timeoutError);
     await driver.close();
   });
 
@@ -188,14 +188,14 @@ describe('pipelining: sending commands before the previous answer arrives', () =
         'say(JSON.stringify(held)); say(JSON.stringify({ id: held.id + 1, out: [] }))',
         1,
       );
-      const driver = new Driver(prematureAdapter);
+      const driver = new AdapterProcess(prematureAdapter);
       try {
-        const subject = await openSubject(driver, namedDisks(), { ballots: 3, values: 2, seed: 1 });
-        await subject.fresh();
-        await subject.give(prepare(1));
+        const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), { ballots: 3, values: 2, seed: 1 });
+        await subject.startFresh();
+        await subject.sendInput(prepare(1));
         // Wait until both lines have arrived.
         await new Promise((resolve) => setTimeout(resolve, 200));
-        await expect(subject.give(prepare(2))).rejects.toMatchObject({
+        await expect(subject.sendInput(prepare(2))).rejects.toMatchObject({
           code: 'ADAPTER_WRONG_ID',
           message: 'the adapter answered command 4 (deliver) before it was sent',
         });
@@ -206,10 +206,10 @@ describe('pipelining: sending commands before the previous answer arrives', () =
   );
 
   test.concurrent('throws if a call differs from the command that was sent ahead', async () => {
-    const driver = new Driver(adapterCommand({}));
+    const driver = new AdapterProcess(adapterCommand({}));
     try {
       await driver.start();
-      driver.ahead([{ command: 'persist' }, { command: 'crash' }]);
+      driver.sendAhead([{ command: 'persist' }, { command: 'crash' }]);
       expect(await driver.call({ command: 'persist' })).toEqual({
         id: 2,
         unsupported: true,

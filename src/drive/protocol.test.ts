@@ -3,9 +3,9 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import { describe, expect, test } from 'vitest';
 import type { DriveCommand } from '../trace/wire/wire.js';
 import type { DriverErrorCode } from './adapter/error.js';
-import { LocalConnection, Responder } from './module/module.js';
+import { LocalConnection, ModuleResponder } from './module/module.js';
 import { mutantModule } from '../../conformance/subjects/mutant.js';
-import { isAnswer, isCommand, problemWith } from './adapter/validate.js';
+import { isAnswer, isCommand, findAnswerProblem } from './adapter/validate.js';
 
 const specification = readFileSync(
   new URL('../../spec/driver-protocol.md', import.meta.url),
@@ -39,7 +39,7 @@ describe('driver protocol', () => {
     const answers = exampleLines('<') as { id: number }[];
     expect(commands.map(isCommand)).toEqual(commands.map(() => true));
     expect(answers.map(isAnswer)).toEqual(answers.map(() => true));
-    const responder = new Responder(mutantModule('H9'), 'reference');
+    const responder = new ModuleResponder(mutantModule('H9'), 'reference');
     for (const command of commands) {
       const answer = await responder.answer(command);
       const documentedAnswer = answers.find(({ id }) => id === command.id);
@@ -96,7 +96,7 @@ describe('driver protocol', () => {
       },
     ],
   ])('rejects an answer with %s', (_, command, answer) => {
-    expect(problemWith(command, answer)).not.toBeNull();
+    expect(findAnswerProblem(command, answer)).not.toBeNull();
   });
 
   test.each<[DriveCommand['command'], object]>([
@@ -114,7 +114,7 @@ describe('driver protocol', () => {
     ['init', { id: 1, ok: true, state: { promised: 2, votes: [] } }],
     ['hello', { id: 1, version: 1, implementation: { name: 'n' }, roles: ['acceptor', 'leader'] }],
   ])('accepts an answer to %s: %o', (command, answer) => {
-    expect(problemWith(command, answer)).toBeNull();
+    expect(findAnswerProblem(command, answer)).toBeNull();
   });
 
   test('an in-process module does not offer restart, and killing it throws', async () => {

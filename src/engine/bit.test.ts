@@ -4,7 +4,7 @@ import { synodWith } from '../../model/mutants/mutant.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
 import {
   REGISTER_MUTANTS,
-  ballotsFor,
+  ballotsForRegisterMutant,
   registerWith,
 } from '../../model/mutants/register-mutants.js';
 import { propertiesOf } from '../../model/properties/invariants.js';
@@ -16,7 +16,7 @@ const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const acceptorMutants = REGISTER_MUTANTS.filter(
   ({ machine, id }) =>
     machine !== undefined &&
-    (RUN_SLOW_TESTS || ballotsFor({ id, breaks: 'agreement' } as Mutant) === 2 || id === 'A9'),
+    (RUN_SLOW_TESTS || ballotsForRegisterMutant({ id, breaks: 'agreement' } as Mutant) === 2 || id === 'A9'),
 );
 
 /** Returns the verdict and the length of the counterexample that loses an update. */
@@ -31,7 +31,7 @@ describe('a one-bit register', () => {
       (mutant) =>
         [
           mutant.id,
-          RUN_SLOW_TESTS || mutant.breaks !== 'nothing' ? ballotsFor(mutant) : 2,
+          RUN_SLOW_TESTS || mutant.breaks !== 'nothing' ? ballotsForRegisterMutant(mutant) : 2,
           mutant,
         ] as const,
     ),
@@ -73,7 +73,7 @@ describe('a one-bit register', () => {
             run === undefined ? [] : [[name, run.transitions.length]],
           ),
         ),
-      ).toEqual(referenceResult.shortest);
+      ).toEqual(referenceResult.shortestLengths);
     },
   );
 });

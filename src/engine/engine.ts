@@ -16,37 +16,37 @@
  * threads, and liveness/ is a separate checker for runs that never decide.
  */
 import type { Property, StateInvariant, StepInvariant } from '../../model/properties/properties.js';
-import { promisesOf, propertiesOf } from '../../model/properties/invariants.js';
+import { safetyPropertyNames, propertiesOf } from '../../model/properties/invariants.js';
 import { namesOf } from '../../model/names.js';
 import type { Cluster, Synod } from '../../model/synod.js';
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Names } from '../../model/words.js';
 import type {
   ActionCounts,
-  Explored,
-  Glimpse,
-  Limit,
+  StrategyOutcome,
+  PartialSweep,
+  StopReason,
   Progress,
   SearchGoal,
   SearchLimits,
   SearchOptions,
   SearchResult,
 } from './bfs/search.js';
-import { Search, added, isOutOfMemory, toItsEnd } from './bfs/search.js';
-import { sheetsOf } from './sweep/sheets.js';
-import type { Sheets } from './sweep/sheets.js';
+import { Search, sumArrays, isOutOfMemory, runToCompletion } from './bfs/search.js';
+import { planSweepLayout } from './sweep/sheets.js';
+import type { SweepLayout } from './sweep/sheets.js';
 import { Sweep } from './sweep/sweep.js';
 import type { Run } from './counterexample/run.js';
-import { replay, runTo } from './counterexample/run.js';
-import type { Reduced } from './space/reduce.js';
-import { NOT_REDUCIBLE } from './space/reduce.js';
-import { asAsked, lookedAt, symmetryFor, withOwn } from './invariants/asked.js';
-import { spaceOf } from './space/space.js';
-import type { Space } from './space/space.js';
+import { replayActions, buildCounterexample } from './counterexample/run.js';
+import type { AppliedReductions } from './space/reduce.js';
+import { IRREDUCIBLE_PROPERTIES } from './space/reduce.js';
+import { adaptToProtocol, propertiesToCheck, soundSymmetryFor, withBuiltInProperties } from './invariants/asked.js';
+import { buildStateSpace } from './space/space.js';
+import type { StateSpace } from './space/space.js';
 import type { Symmetry } from './space/symmetry.js';
-import { tidy } from './counterexample/tidy.js';
-import { shortened } from './counterexample/shorten.js';
-import type { Among } from './bfs/levels.js';
+import { reorderForReading } from './counterexample/tidy.js';
+import { shortenCounterexample } from './counterexample/shorten.js';
+import type { LevelFilter } from './bfs/levels.js';
 
 export interface ExploreOptions extends SearchLimits {
   /**
@@ -108,7 +108,7 @@ export interface Exploration {
   /** True if every state within the bounds was explored. */
   readonly complete: boolean;
   /** The resource limit that ended the search early, or null if no limit was reached. */
-  readonly limit: Limit | null;
+  readonly limit: StopReason | null;
   /** The number of states that were found but not expanded. */
   readonly frontier: number;
   /**
@@ -121,13 +121,13 @@ export interface Exploration {
   /** Whether symmetry reduction was applied to acceptors and to values. */
   readonly merged: { readonly acceptors: boolean; readonly values: boolean };
   /** The reductions that were proved sound and applied, or null if none was requested. */
-  readonly reduced: Reduced | null;
+  readonly reduced: AppliedReductions | null;
   readonly properties: readonly PropertyResult[];
   /** The memory used to store states, in bytes. */
   readonly bytes: number;
 }
 
-const isReduced = ({ reduced }: Space): boolean =>
+const isReduced = ({ reduced }: StateSpace): boolean =>
   reduced !== null && (reduced.prepares || reduced.steps);
 const isStepInvariant = (property: Property): property is StepInvariant => property.kind === 'step';
 
@@ -137,10 +137,10 @@ const isStepInvariant = (property: Property): property is StepInvariant => prope
 export function explore(
   protocol: Synod,
   options: ExploreOptions = {},
-  countStrategy?: Counting,
+  countStrategy?: CountStrategy,
 ): Exploration {
-  const plan = planOf(protocol, options);
-  return explorationOf(plan, toItsEnd(exploring(plan, options, { count: countStrategy })));
+  const plan = planExploration(protocol, options);
+  return buildExploration(plan, runToCompletion(runStrategies(plan, options, { count: countStrategy })));
 }
 
 /**
@@ -148,11 +148,11 @@ export function explore(
  * counted. Callers inject it because count/count.ts takes longer to load than a small exploration
  * takes to run.
  */
-export type Counting = (
-  space: Space,
+export type CountStrategy = (
+  space: StateSpace,
   goal: SearchGoal,
   maxBytes: number,
-) => Generator<Progress, Explored | null>;
+) => Generator<Progress, StrategyOutcome | null>;
 
 /**
  * How many states the search explores before counting or sweeping is tried. If that strategy is
@@ -166,102 +166,102 @@ const DEFAULT_MAX_BYTES = 2 ** 31;
  * A strategy that sweeps the space, yielding periodically. It returns null if the space cannot be
  * swept, and a partial result if it is interrupted.
  */
-export type Sweeping = () => Generator<undefined, Explored | Glimpse | null>;
+export type SweepStrategy = () => Generator<undefined, StrategyOutcome | PartialSweep | null>;
 
 interface Strategies extends Pick<SearchOptions, 'save' | 'wantsToSave'> {
-  readonly count?: Counting | undefined;
-  readonly sweeping?: Sweeping;
+  readonly count?: CountStrategy | undefined;
+  readonly sweep?: SweepStrategy;
 }
 
 /**
  * Runs a short breadth-first search. If that does not finish, tries counting, then sweeping, and
  * otherwise continues the search. Yields periodically so that the caller can stay responsive.
  */
-export function* exploring(
-  plan: Plan,
+export function* runStrategies(
+  plan: ExplorationPlan,
   limits: StrategyLimits,
   {
     count,
-    sweeping = () => sweepingAlone(plan, sheetsFor(plan, limits), limits),
+    sweep = () => sweepOnOneThread(plan, planSweep(plan, limits), limits),
     ...checkpointHooks
   }: Strategies = {},
-): Generator<undefined, Explored> {
+): Generator<undefined, StrategyOutcome> {
   const search = new Search({ space: plan.space, goal: plan.goal, limits, ...checkpointHooks });
   const rounds = search.run();
-  let partialSweep: Glimpse | null = null;
-  let pendingCount = maySweep(limits) ? count : undefined;
-  for (let isSweepPending = maySweep(limits); ;) {
+  let partialSweep: PartialSweep | null = null;
+  let pendingCount = canSweep(limits) ? count : undefined;
+  for (let isSweepPending = canSweep(limits); ;) {
     const { done, value } = rounds.next();
     if (done)
       return addPartialSweep(
         {
           result: value,
-          tallies: [search.part],
-          among: (keys, level) => search.part.among(keys, level),
+          tallies: [search.partition],
+          filterInLevel: (keys, level) => search.partition.filterInLevel(keys, level),
         },
         partialSweep,
       );
     yield;
-    if (pendingCount !== undefined && search.part.stored >= PROBE_STATES.count) {
-      const countResult = yield* untilInterrupted(
+    if (pendingCount !== undefined && search.partition.storedCount >= PROBE_STATES.count) {
+      const countResult = yield* runUntilInterrupted(
         pendingCount(plan.space, plan.goal, limits.maxBytes ?? DEFAULT_MAX_BYTES),
         limits,
       );
       if (countResult !== null) return countResult;
       pendingCount = undefined;
     }
-    if (!isSweepPending || search.part.stored < PROBE_STATES.sweep) continue;
+    if (!isSweepPending || search.partition.storedCount < PROBE_STATES.sweep) continue;
     isSweepPending = false;
-    const sweepResult = yield* sweeping();
+    const sweepResult = yield* sweep();
     if (sweepResult !== null && 'result' in sweepResult) return sweepResult;
     partialSweep = sweepResult;
   }
 }
 
 /** Adds the findings of an interrupted sweep to a search result that is also incomplete. */
-function addPartialSweep(searchOutcome: Explored, partialSweep: Glimpse | null): Explored {
-  const { result, among } = searchOutcome;
+function addPartialSweep(searchOutcome: StrategyOutcome, partialSweep: PartialSweep | null): StrategyOutcome {
+  const { result, filterInLevel } = searchOutcome;
   if (partialSweep === null || result.limit === null) return searchOutcome;
   const extraFindings = partialSweep.findings.filter(
     ({ property }) => !result.findings.some((existing) => existing.property === property),
   );
   return {
     ...searchOutcome,
-    glimpsed: partialSweep.met,
+    partialSweepStates: partialSweep.visitedCount,
     result: { ...result, findings: [...result.findings, ...extraFindings] },
-    among: (keys, level) => [...among(keys, level), ...partialSweep.among(keys, level)],
+    filterInLevel: (keys, level) => [...filterInLevel(keys, level), ...partialSweep.filterInLevel(keys, level)],
   };
 }
 
 type StrategyLimits = SearchLimits & Pick<ExploreOptions, 'sweep'>;
 
 /** Returns whether counting and sweeping are allowed. Only the search can honour `maxStates`. */
-export const maySweep = ({ sweep, maxStates }: StrategyLimits): boolean =>
+export const canSweep = ({ sweep, maxStates }: StrategyLimits): boolean =>
   sweep !== false && maxStates === undefined;
 
-export const sheetsFor = (
-  { space }: Plan,
+export const planSweep = (
+  { space }: ExplorationPlan,
   { maxBytes = DEFAULT_MAX_BYTES }: SearchLimits,
-): Sheets | null => sheetsOf(space, maxBytes);
+): SweepLayout | null => planSweepLayout(space, maxBytes);
 
-export function* sweepingAlone(
-  plan: Plan,
-  sweepLayout: Sheets | null,
+export function* sweepOnOneThread(
+  plan: ExplorationPlan,
+  sweepLayout: SweepLayout | null,
   limits: SearchLimits,
-): ReturnType<Sweeping> {
+): ReturnType<SweepStrategy> {
   if (sweepLayout === null) return null;
   const sweep = new Sweep(plan.space, plan.goal, sweepLayout);
-  const sweepTally = yield* untilInterrupted(sweep.run(), limits);
-  return sweepTally === null ? sweep.glimpse([sweep.part]) : sweep.sum([sweepTally]);
+  const sweepTally = yield* runUntilInterrupted(sweep.run(), limits);
+  return sweepTally === null ? sweep.partialResult([sweep.threadResult]) : sweep.combine([sweepTally]);
 }
 
 /** Runs a generator to completion. Returns null if it is interrupted or runs out of memory. */
-export function* untilInterrupted<T>(
+export function* runUntilInterrupted<T>(
   generator: Generator<Progress, T>,
   { interrupted, progress }: SearchLimits,
 ): Generator<undefined, T | null> {
   for (;;) {
-    const next = orOutOfMemory(() => generator.next());
+    const next = nullIfOutOfMemory(() => generator.next());
     if (next === null) return null;
     const { done, value } = next;
     if (done) return value;
@@ -272,7 +272,7 @@ export function* untilInterrupted<T>(
 }
 
 /** Returns the result of `action`, or null if it runs out of memory. */
-export function orOutOfMemory<T>(action: () => T): T | null {
+export function nullIfOutOfMemory<T>(action: () => T): T | null {
   try {
     return action();
   } catch (error) {
@@ -282,50 +282,50 @@ export function orOutOfMemory<T>(action: () => T): T | null {
 }
 
 /** The state space to explore and the properties to check in it. */
-export interface Plan {
-  readonly space: Space;
+export interface ExplorationPlan {
+  readonly space: StateSpace;
   readonly goal: SearchGoal;
   /** The properties that the caller asked for. The safety properties are checked in addition. */
-  readonly wanted: readonly Property[];
+  readonly requestedProperties: readonly Property[];
 }
 
-export function planOf(protocol: Synod, options: ExploreOptions): Plan {
+export function planExploration(protocol: Synod, options: ExploreOptions): ExplorationPlan {
   const builtInProperties = propertiesOf(protocol);
-  const wanted = asAsked(protocol, options.properties ?? builtInProperties);
-  const checkedProperties = lookedAt(protocol, wanted);
-  const space = spaceOf(
+  const requestedProperties = adaptToProtocol(protocol, options.properties ?? builtInProperties);
+  const checkedProperties = propertiesToCheck(protocol, requestedProperties);
+  const space = buildStateSpace(
     protocol,
-    symmetryFor(options.symmetry ?? 'full', checkedProperties),
+    soundSymmetryFor(options.symmetry ?? 'full', checkedProperties),
     checkedProperties.filter(isStepInvariant),
     options.start,
     options.reduce,
   );
   const isSkippedByReduction = (property: Property): boolean =>
-    isReduced(space) && (NOT_REDUCIBLE.has(property.name) || !builtInProperties.includes(property));
+    isReduced(space) && (IRREDUCIBLE_PROPERTIES.has(property.name) || !builtInProperties.includes(property));
   const properties = checkedProperties.filter((property) => !isSkippedByReduction(property));
-  const stoppingProperties = options.until ?? promisesOf(protocol);
+  const stoppingProperties = options.until ?? safetyPropertyNames(protocol);
   const shouldStopAt = (name: string): boolean =>
     options.exhaust !== true && stoppingProperties.includes(name);
-  return { space, goal: { properties, stopAt: shouldStopAt }, wanted };
+  return { space, goal: { properties, shouldStopAt }, requestedProperties };
 }
 
 /** Builds the public result, with verdict and counterexamples, from a strategy's raw outcome. */
-export function explorationOf(
-  { space, goal, wanted }: Plan,
-  { result, tallies, among, glimpsed = 0 }: Explored,
+export function buildExploration(
+  { space, goal, requestedProperties }: ExplorationPlan,
+  { result, tallies, filterInLevel, partialSweepStates = 0 }: StrategyOutcome,
 ): Exploration {
-  const properties = withOwn(space.protocol, wanted)
+  const properties = withBuiltInProperties(space.protocol, requestedProperties)
     .filter(
       (property) =>
-        wanted.includes(property) ||
+        requestedProperties.includes(property) ||
         result.findings.some((finding) => finding.property === property.name),
     )
     .map((property) =>
       goal.properties.includes(property)
-        ? buildPropertyResult(space, result, property, among)
+        ? buildPropertyResult(space, result, property, filterInLevel)
         : { name: property.name, kind: property.kind, holds: null },
     );
-  const counts = added(tallies.map(({ counts: partitionCounts }) => partitionCounts));
+  const counts = sumArrays(tallies.map(({ counts: partitionCounts }) => partitionCounts));
   const actions = countActionsByKind(space, counts);
   return {
     verdict: verdictOf(space.protocol, result, properties),
@@ -333,20 +333,20 @@ export function explorationOf(
     depth: result.levels.length,
     transitions: counts.reduce((sum, steps) => sum + steps, 0),
     actions,
-    degrees: added(tallies.map(({ degrees }) => degrees)),
+    degrees: sumArrays(tallies.map(({ degrees }) => degrees)),
     complete: result.complete,
     limit: result.limit,
     exploredLength: result.exploredLength,
     frontier: result.frontier,
-    glimpsed,
-    merged: space.canonical.applied,
+    glimpsed: partialSweepStates,
+    merged: space.canonical.appliedSymmetries,
     reduced: space.reduced,
     properties,
     bytes: result.bytes,
   };
 }
 
-function countActionsByKind({ inputs }: Space, counts: Float64Array): ActionCounts {
+function countActionsByKind({ inputs }: StateSpace, counts: Float64Array): ActionCounts {
   const actions: ActionCounts = {
     prepare: counts.at(-2)!,
     promise: 0,
@@ -362,22 +362,22 @@ function countActionsByKind({ inputs }: Space, counts: Float64Array): ActionCoun
 }
 
 function buildPropertyResult(
-  space: Space,
+  space: StateSpace,
   result: SearchResult,
   property: Property,
-  among: Among,
+  among: LevelFilter,
 ): PropertyResult {
   const { name, kind } = property;
   const finding = result.findings.find((candidate) => candidate.property === name);
   if (kind === 'possibility')
     return { name, kind, holds: finding !== undefined ? true : result.complete ? false : null };
   if (finding === undefined) return { name, kind, holds: result.complete ? true : null };
-  const rawRun = runTo(space, among, finding);
-  const run = tidy(
+  const rawRun = buildCounterexample(space, among, finding);
+  const run = reorderForReading(
     space.protocol,
     isReduced(space) ? dropUnneededActions(space, rawRun, property) : rawRun,
   );
-  return { name, kind, holds: false, run, because: becauseOf(space.protocol, property, run) };
+  return { name, kind, holds: false, run, because: describeViolation(space.protocol, property, run) };
 }
 
 /**
@@ -385,16 +385,16 @@ function buildPropertyResult(
  * of a reduced exploration.
  */
 function dropUnneededActions(
-  space: Space,
+  space: StateSpace,
   { start, transitions }: Run,
   property: StateInvariant | StepInvariant,
 ): Run {
   const actions = transitions.map(({ action }) => action);
-  return replay(space, start, shortened(space.protocol, start, actions, property));
+  return replayActions(space, start, shortenCounterexample(space.protocol, start, actions, property));
 }
 
 /** Describes the violation at the end of a counterexample. */
-export function becauseOf(
+export function describeViolation(
   protocol: Synod,
   property: Property,
   run: Run,
@@ -413,7 +413,7 @@ function verdictOf(
   result: SearchResult,
   properties: readonly PropertyResult[],
 ): Verdict {
-  const safetyProperties = promisesOf(protocol);
+  const safetyProperties = safetyPropertyNames(protocol);
   if (properties.some(({ name, holds }) => holds === false && safetyProperties.includes(name)))
     return 'unsafe';
   if (!result.complete) return 'inconclusive';

@@ -13,7 +13,7 @@ import { propertiesOf } from '../../model/properties/invariants.js';
 import type { StateInvariant } from '../../model/properties/properties.js';
 import { majorities, membersOf, setsOfSize } from '../../model/quorum.js';
 import type { Synod } from '../../model/synod.js';
-import { saidIn } from '../../model/synod.js';
+import { messageHistoryOf } from '../../model/synod.js';
 import { explore } from './engine.js';
 import { walk } from './random-walk.js';
 import { explore as exploreReference } from './toy.js';
@@ -84,7 +84,7 @@ const referenceLengths = (protocol: Synod): ReadonlyMap<string, number> =>
   exploreReference(
     protocol,
     propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility'),
-  ).shortest;
+  ).shortestLengths;
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const PUBLISHED_STATE_COUNTS: readonly (readonly [
@@ -111,7 +111,7 @@ describe('Fast Paxos', () => {
         source: '',
         because: () => '',
         holds: (protocol, cluster) =>
-          (stateCount += 1 + chosenValues(saidIn(protocol, cluster)).length) > 0,
+          (stateCount += 1 + chosenValues(messageHistoryOf(protocol, cluster)).length) > 0,
       };
       exploreReference(
         simplifiedFastPaxos(ballots, fastBallots),

@@ -5,7 +5,7 @@ import { LOG_MUTANTS, logWith } from '../../model/mutants/log-mutants.js';
 import { PROPERTIES, propertiesOf } from '../../model/properties/invariants.js';
 import type { Synod } from '../../model/synod.js';
 import { initialCluster, successors } from '../../model/synod.js';
-import { below, randomSequence } from '../base/random.js';
+import { randomBelow, randomSequence } from '../base/random.js';
 import { check, readTraces, traceOfRun, writeTrace } from '../index.js';
 import type { RunLike } from '../trace/from-run.js';
 import { explore } from './engine.js';
@@ -80,12 +80,12 @@ describe('replicated log: the engine and the reference implementation agree', ()
     'finds the same states and counterexample lengths: %s (A=1 B=2, 2 slots, V=2)',
     (id) => {
       const protocol = id === undefined ? log(1, 2, 2, 2) : logWith(findMutant(id), 1, 2, 2, 2);
-      const { distinct, shortest } = exploreReference(
+      const { distinct, shortestLengths } = exploreReference(
         protocol,
         propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility'),
       );
       expect(explore(protocol, { symmetry: 'none', exhaust: true }).distinct).toBe(distinct);
-      expect(counterexampleLengths(protocol)).toEqual(shortest);
+      expect(counterexampleLengths(protocol)).toEqual(shortestLengths);
     },
     60_000,
   );
@@ -136,7 +136,7 @@ it('random runs of the reference replicated log give conforming traces (A=3 B=3,
           JSON.stringify(transition.next) !== JSON.stringify(cluster),
       );
       if (steps.length === 0) break;
-      const transition = steps[below(random, steps.length)]!;
+      const transition = steps[randomBelow(random, steps.length)]!;
       transitions.push(transition);
       cluster = transition.next;
     }

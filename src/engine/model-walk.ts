@@ -2,13 +2,13 @@
  * Random walks that call the model directly, for replicated logs whose acceptors have too many
  * states to tabulate. Each step is slower than in random-walk.ts, but there is no start-up cost.
  */
-import { promisesOf } from '../../model/properties/invariants.js';
+import { safetyPropertyNames } from '../../model/properties/invariants.js';
 import type { Property } from '../../model/properties/properties.js';
 import type { Action, Cluster, Synod, Transition } from '../../model/synod.js';
 import { actionsOf, initialCluster, isEnabled, take } from '../../model/synod.js';
 import type { RandomNumbers } from '../base/random.js';
-import { below, randomNumbers } from '../base/random.js';
-import type { WalkOptions, Walked } from './walked.js';
+import { randomBelow, randomNumbers } from '../base/random.js';
+import type { WalkOptions, RawWalkResult } from './walked.js';
 
 /** The default cap on counted states. It is low because states are stored as JSON strings here. */
 const MAX_DISTINCT_STATES = 50_000;
@@ -17,7 +17,7 @@ export function walkInModel(
   protocol: Synod,
   properties: readonly Property[],
   options: WalkOptions,
-): Walked {
+): RawWalkResult {
   const {
     runs,
     depth,
@@ -34,11 +34,11 @@ export function walkInModel(
   );
   const firstFindings = new Map<Property, { walk: number; actions: readonly Action[] }>();
   const visitedStates = new Set<string>();
-  const counts = { walks: 0, steps: 0, longest: 0, limit: null as Walked['limit'] };
+  const counts = { walks: 0, steps: 0, longest: 0, limit: null as RawWalkResult['limit'] };
   const shouldStop = (): boolean =>
     (counts.limit ??= interrupted?.() ?? null) !== null ||
     (exhaust !== true &&
-      [...firstFindings.keys()].some(({ name }) => promisesOf(protocol).includes(name)));
+      [...firstFindings.keys()].some(({ name }) => safetyPropertyNames(protocol).includes(name)));
   const checkState = (
     cluster: Cluster,
     path: readonly Action[],
@@ -72,8 +72,8 @@ export function walkInModel(
   }
   return {
     ...counts,
-    found: firstFindings,
-    taken: timesTaken,
+    firstFindings,
+    timesTaken,
     distinct: { count: visitedStates.size, exact: visitedStates.size < maxDistinct },
   };
 }
@@ -86,7 +86,7 @@ function pickRandomStep(
   random: RandomNumbers,
 ): Transition | null {
   for (const candidates = [...actions]; candidates.length > 0;) {
-    const action = candidates.splice(below(random, candidates.length), 1)[0]!;
+    const action = candidates.splice(randomBelow(random, candidates.length), 1)[0]!;
     if (!isEnabled(protocol, cluster, action)) continue;
     const step = take(protocol, cluster, action);
     const serializeAffectedPart = ({ prepares, accepts, acceptors }: Cluster): string =>

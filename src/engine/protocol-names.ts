@@ -1,11 +1,11 @@
 /** Symmetry reduction and state validation for generic protocols (see protocol.ts). */
-import type { Claim, Protocol } from '../../model/protocol.js';
+import type { ProtocolProperty, Protocol } from '../../model/protocol.js';
 
 /**
  * Returns a function that maps a state to the key of its symmetry class: the smallest JSON text in
  * its orbit under the given generators.
  */
-export function classBy<S>(exchanges: readonly ((state: S) => S)[]): (state: S) => string {
+export function createSymmetryKey<S>(exchanges: readonly ((state: S) => S)[]): (state: S) => string {
   if (exchanges.length === 0) return (state) => JSON.stringify(state);
   return (state) => {
     const images = new Map([[JSON.stringify(state), state]]);
@@ -21,13 +21,13 @@ export function classBy<S>(exchanges: readonly ((state: S) => S)[]): (state: S) 
 }
 
 /** Throws unless each symmetry generator preserves the properties and successors of `state`. */
-export function checkExchanges<S, A>(
+export function assertSymmetries<S, A>(
   { next, properties, exchanges = [] }: Protocol<S, A>,
   state: S,
   symmetryKeyOf: (state: S) => string,
 ): void {
   /** Evaluates the property on a state or, for a step invariant, on all of its outgoing steps. */
-  const holds = (property: Claim<S, A>, subjectState: S): boolean =>
+  const holds = (property: ProtocolProperty<S, A>, subjectState: S): boolean =>
     property.kind === 'step'
       ? next(subjectState).every((step) => property.holds(subjectState, step))
       : property.holds(subjectState);
@@ -49,7 +49,7 @@ export function checkExchanges<S, A>(
 }
 
 /** Throws unless the state is plain JSON data. Otherwise distinct states could get the same key. */
-export function checkPlain(state: unknown): void {
+export function assertPlainData(state: unknown): void {
   if (!isPlainData(state))
     throw new Error(
       `a state is plain data (numbers, text, lists, objects), so that states can be compared: not ${describeNonPlainPart(state)}`,

@@ -3,9 +3,9 @@
  * The packed engine (engine.ts) handles only the Paxos models and is about a thousand times faster;
  * it is tested against this one through reference-explorer.ts.
  */
-import type { Claim, Protocol, ProtocolStep } from '../../model/protocol.js';
+import type { ProtocolProperty, Protocol, ProtocolStep } from '../../model/protocol.js';
 import type { Verdict } from '../../model/rules/rules.js';
-import { checkExchanges, checkPlain, classBy } from './protocol-names.js';
+import { assertSymmetries, assertPlainData, createSymmetryKey } from './protocol-names.js';
 
 export interface ProtocolRun<S, A> {
   readonly start: S;
@@ -31,7 +31,7 @@ export interface ProtocolExploration<S, A> {
    */
   readonly properties: readonly {
     readonly name: string;
-    readonly kind: Claim<S, A>['kind'];
+    readonly kind: ProtocolProperty<S, A>['kind'];
     readonly holds: boolean | null;
     readonly run?: ProtocolRun<S, A>;
   }[];
@@ -56,25 +56,25 @@ export function exploreProtocol<S, A>(
   protocol: Protocol<S, A>,
   { maxStates = 1_000_000 }: { readonly maxStates?: number } = {},
 ): ProtocolExploration<S, A> {
-  const stateKeyOf = classBy(protocol.exchanges ?? []);
-  return exploreClasses(protocol, stateKeyOf, maxStates, (state, stateCount) => {
+  const stateKeyOf = createSymmetryKey(protocol.exchanges ?? []);
+  return exploreByKey(protocol, stateKeyOf, maxStates, (state, stateCount) => {
     if (stateCount > VALIDATED_STATES) return;
-    checkPlain(state);
-    checkExchanges(protocol, state, stateKeyOf);
+    assertPlainData(state);
+    assertSymmetries(protocol, state, stateKeyOf);
   });
 }
 
 /** How a state was first reached: the index of its parent, and of the parent's step. */
 interface ParentLink {
-  readonly before: number;
-  readonly choice: number;
+  readonly parent: number;
+  readonly stepIndex: number;
 }
 
 /**
  * Explores the protocol, treating states with equal keys as one. Calls `visit` with each new state
  * and the number of states so far.
  */
-export function exploreClasses<S, A>(
+export function exploreByKey<S, A>(
   protocol: Protocol<S, A>,
   stateKeyOf: (state: S) => string,
   maxStates: number,
@@ -83,7 +83,7 @@ export function exploreClasses<S, A>(
   const { initial, next, properties } = protocol;
   const visitedKeys = new Set<string>();
   const parentLinks: ParentLink[] = [];
-  const findings = new Map<Claim<S, A>, ParentLink>();
+  const findings = new Map<ProtocolProperty<S, A>, ParentLink>();
   const addIfNew = (state: S, parentLink: ParentLink): boolean => {
     const stateCount = visitedKeys.size;
     if (stateCount === visitedKeys.add(stateKeyOf(state)).size) return false;
@@ -98,7 +98,7 @@ export function exploreClasses<S, A>(
         findings.set(property, parentLink);
     return true;
   };
-  addIfNew(initial, { before: -1, choice: 0 });
+  addIfNew(initial, { parent: -1, stepIndex: 0 });
   let [depth, transitions, levelStart] = [0, 0, 0];
   for (let level = [initial]; level.length > 0 && visitedKeys.size <= maxStates; depth++) {
     const nextLevel: S[] = [];
@@ -106,7 +106,7 @@ export function exploreClasses<S, A>(
       if (visitedKeys.size > maxStates) break;
       const stateJson = JSON.stringify(state);
       for (const [stepIndex, step] of next(state).entries()) {
-        const parentLink: ParentLink = { before: levelStart + index, choice: stepIndex };
+        const parentLink: ParentLink = { parent: levelStart + index, stepIndex };
         if (JSON.stringify(step.next) !== stateJson) transitions++;
         for (const property of properties)
           if (property.kind === 'step' && !findings.has(property) && !property.holds(state, step))
@@ -158,10 +158,10 @@ function reconstructRun<S, A>(
   const stepIndices: number[] = [];
   for (
     let parentLink = lastLink;
-    parentLink.before >= 0;
-    parentLink = parentLinks[parentLink.before]!
+    parentLink.parent >= 0;
+    parentLink = parentLinks[parentLink.parent]!
   )
-    stepIndices.unshift(parentLink.choice);
+    stepIndices.unshift(parentLink.stepIndex);
   const transitions: ProtocolStep<S, A>[] = [];
   for (const stepIndex of stepIndices)
     transitions.push(next(transitions.at(-1)?.next ?? initial)[stepIndex]!);

@@ -6,14 +6,14 @@ import type { Action, Synod } from '../../model/synod.js';
 import { blockers, initialCluster, synod, take } from '../../model/synod.js';
 import { explore } from './engine.js';
 import type { Run } from './counterexample/run.js';
-import type { WalkProperty, WalkResult } from './random-walk.js';
-import { shortened } from './counterexample/shorten.js';
-import { protocolOf } from './recipe.js';
+import type { WalkPropertyResult, WalkResult } from './random-walk.js';
+import { shortenCounterexample } from './counterexample/shorten.js';
+import { buildProtocol } from './recipe.js';
 import { walk } from './random-walk.js';
 
 const buildMutant = (id: string, acceptors: number, ballots: number, values: number): Synod =>
   synodWith(mutantNamed(id)!, acceptors, ballots, values);
-const propertyResult = ({ properties }: WalkResult, name: string): WalkProperty =>
+const propertyResult = ({ properties }: WalkResult, name: string): WalkPropertyResult =>
   properties.find((property) => property.name === name)!;
 
 /** Returns whether the property is violated after each action. Asserts that each one is enabled. */
@@ -198,7 +198,7 @@ describe('counterexample shortening', () => {
       action,
       { kind: 'crash', acceptor: 0 },
     ]);
-    expect(shortened(protocol, initialCluster(protocol), paddedActions, agreement)).toEqual(
+    expect(shortenCounterexample(protocol, initialCluster(protocol), paddedActions, agreement)).toEqual(
       actions,
     );
   });
@@ -208,14 +208,14 @@ describe('random walks of replicated logs too large to tabulate (A=3 B=3, 4 slot
   const config = { protocol: 'multi', acceptors: 3, ballots: 3, slots: 4, values: 2 } as const;
 
   it('find no violation in the reference protocol, and choose a value in every slot', () => {
-    const { properties } = walk(protocolOf(config), { runs: 10, depth: 100, seed: 1 });
+    const { properties } = walk(buildProtocol(config), { runs: 10, depth: 100, seed: 1 });
     expect(
       properties.filter(({ holds }) => holds !== null).map(({ name, holds }) => [name, holds]),
     ).toEqual([['CanChoose', true]]);
   });
 
   it('find the violation of M3 and shorten it to 12 actions', () => {
-    const { verdict, properties } = walk(protocolOf({ ...config, mutant: 'M3' }), {
+    const { verdict, properties } = walk(buildProtocol({ ...config, mutant: 'M3' }), {
       runs: 2000,
       depth: 100,
       seed: 1,

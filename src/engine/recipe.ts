@@ -27,11 +27,11 @@ import type { Symmetry } from './space/symmetry.js';
  * The protocols other than single-decree Paxos: three trace profiles, and a replicated log that
  * decides its own membership.
  */
-export type Relative = 'register' | 'multi' | 'fast' | 'reconfiguration';
+export type ProtocolFamily = 'register' | 'multi' | 'fast' | 'reconfiguration';
 
-export interface Recipe {
+export interface ModelConfig {
   /** Default: single-decree Paxos. */
-  readonly protocol?: Relative;
+  readonly protocol?: ProtocolFamily;
   /** The number of slots in a replicated log. Default: 1. */
   readonly slots?: number;
   /** The number of slots after which a membership change takes effect. Default: 1. */
@@ -51,7 +51,7 @@ export interface Recipe {
 }
 
 /** Returns the mutants of a protocol family. */
-export const mutantsOf = (protocol?: Relative): readonly Mutant[] =>
+export const mutantsOf = (protocol?: ProtocolFamily): readonly Mutant[] =>
   protocol === undefined
     ? MUTANTS
     : {
@@ -67,7 +67,7 @@ function requireMutant<M extends Mutant>(id: string, mutant: M | undefined): M {
   return mutant;
 }
 
-export function protocolOf({
+export function buildProtocol({
   protocol,
   mutant,
   acceptors,
@@ -76,7 +76,7 @@ export function protocolOf({
   window = 1,
   values,
   quorums,
-}: Recipe): Synod {
+}: ModelConfig): Synod {
   const overrides = quorums === undefined ? {} : { quorums };
   switch (protocol) {
     case 'register':
@@ -142,7 +142,7 @@ export function protocolOf({
   }
 }
 
-export function optionsOf({ properties, symmetry, exhaust, reduce }: Recipe): ExploreOptions {
+export function exploreOptionsOf({ properties, symmetry, exhaust, reduce }: ModelConfig): ExploreOptions {
   return {
     ...(properties !== undefined && {
       properties: properties.flatMap((name) => propertyNamed(name) ?? []),

@@ -8,9 +8,9 @@ import { propertiesOf } from '../../model/properties/invariants.js';
 import { reconfiguration } from '../../model/reconfiguration.js';
 import type { Synod, Transition } from '../../model/synod.js';
 import { initialCluster, successors } from '../../model/synod.js';
-import { below, randomSequence } from '../base/random.js';
+import { randomBelow, randomSequence } from '../base/random.js';
 import { check, readTraces, writeTrace } from '../index.js';
-import { traceOfExplored } from '../trace/from-explored.js';
+import { traceOfExploredRun } from '../trace/from-explored.js';
 import type { RunLike } from '../trace/from-run.js';
 import { explore } from './engine.js';
 import { explore as exploreReference } from './toy.js';
@@ -28,7 +28,7 @@ const findAgreementViolation = (protocol: Synod): RunLike =>
 
 /** Returns the verdict of `paxcheck check` on the trace of the run. */
 async function verdictOf(protocol: Synod, run: RunLike): Promise<string> {
-  const [header, ...events] = traceOfExplored(protocol, run);
+  const [header, ...events] = traceOfExploredRun(protocol, run);
   for await (const trace of readTraces(writeTrace(header, events), 'run.ndjson'))
     return check(trace).verdict;
   return 'nothing was read';
@@ -60,12 +60,12 @@ describe('a replicated log with reconfiguration', () => {
           (transition) => JSON.stringify(transition.next) !== JSON.stringify(cluster),
         );
         if (steps.length === 0) break;
-        transitions.push(steps[below(random, steps.length)]!);
+        transitions.push(steps[randomBelow(random, steps.length)]!);
         cluster = transitions.at(-1)!.next;
       }
       expect(await verdictOf(protocol, { start, transitions })).toBe('conforms');
       if (
-        traceOfExplored(protocol, { start, transitions }).some(
+        traceOfExploredRun(protocol, { start, transitions }).some(
           (line) => 'members' in line && line.members.includes('a3'),
         )
       )
@@ -98,7 +98,7 @@ describe('a replicated log with reconfiguration', () => {
           protocol,
           propertiesOf(protocol).filter(({ kind }) => kind !== 'possibility'),
         ),
-      ).toMatchObject({ distinct: 6_457, shortest: new Map() });
+      ).toMatchObject({ distinct: 6_457, shortestLengths: new Map() });
     },
     300_000,
   );

@@ -61,7 +61,7 @@ describe('register: the engine and the reference implementation', () => {
       referenceResult.distinct,
       referenceResult.depth,
     ]);
-    expect(counterexampleLengths(protocol, invariants)).toEqual(referenceResult.shortest);
+    expect(counterexampleLengths(protocol, invariants)).toEqual(referenceResult.shortestLengths);
   });
 });
 

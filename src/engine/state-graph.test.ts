@@ -5,15 +5,15 @@ import { flexible } from '../../model/quorum.js';
 import type { Synod } from '../../model/synod.js';
 import { blockers, initialCluster, synod, take } from '../../model/synod.js';
 import { explore } from './engine.js';
-import type { Graph } from './state-graph.js';
-import { graphOf } from './state-graph.js';
+import type { StateGraph } from './state-graph.js';
+import { buildStateGraph } from './state-graph.js';
 import { LimitError } from '../base/base.js';
-import { spaceOf } from './space/space.js';
+import { buildStateSpace } from './space/space.js';
 import type { Symmetry } from './space/symmetry.js';
 
-const graphFor = (protocol: Synod, symmetry: Symmetry): Graph =>
-  graphOf(spaceOf(protocol, symmetry, []));
-const sizeOf = ({ states, edges }: Graph): object => ({
+const graphFor = (protocol: Synod, symmetry: Symmetry): StateGraph =>
+  buildStateGraph(buildStateSpace(protocol, symmetry, []));
+const sizeOf = ({ states, edges }: StateGraph): object => ({
   distinct: states.length,
   transitions: edges.length,
 });
@@ -89,8 +89,8 @@ describe('the state graph matches the exploration', () => {
   });
 
   it('throws LimitError above the state limit but not at it (A=3 B=2 V=2: 443 states up to symmetry)', () => {
-    const space = spaceOf(synod(3, 2, 2), 'full', []);
-    expect(() => graphOf(space, { maxStates: 442 })).toThrow(LimitError);
-    expect(graphOf(space, { maxStates: 443 }).states).toHaveLength(443);
+    const space = buildStateSpace(synod(3, 2, 2), 'full', []);
+    expect(() => buildStateGraph(space, { maxStates: 442 })).toThrow(LimitError);
+    expect(buildStateGraph(space, { maxStates: 443 }).states).toHaveLength(443);
   });
 });

@@ -4,11 +4,11 @@
  */
 import { propertiesOf } from '../../model/properties/invariants.js';
 import type { Action, Cluster, Synod } from '../../model/synod.js';
-import { checkOf } from './invariants/invariants.js';
+import { createStateCheck } from './invariants/invariants.js';
 import { successorsOf } from './space/successors.js';
 import { LimitError } from '../base/base.js';
-import type { Place, Space } from './space/space.js';
-import { decode, keyOf, placeAt } from './space/space.js';
+import type { TabulatedState, StateSpace } from './space/space.js';
+import { decodeCluster, canonicalKeyOf, stateFromKey } from './space/space.js';
 
 export interface GraphState {
   /** States are numbered from 0 in order of discovery. */
@@ -30,7 +30,7 @@ export interface GraphEdge {
   readonly action: Action;
 }
 
-export interface Graph {
+export interface StateGraph {
   readonly protocol: Synod;
   /** Whether symmetry reduction was applied to acceptors and to values. */
   readonly merged: { readonly acceptors: boolean; readonly values: boolean };
@@ -53,19 +53,19 @@ export const MAX_GRAPH_STATES = 200_000;
  * states and transitions of `explore` (see state-graph.test.ts). Throws LimitError if there are
  * more than `maxStates` states.
  */
-export function graphOf(space: Space, { maxStates = MAX_GRAPH_STATES }: GraphLimits = {}): Graph {
+export function buildStateGraph(space: StateSpace, { maxStates = MAX_GRAPH_STATES }: GraphLimits = {}): StateGraph {
   const registry = new StateRegistry(space, maxStates);
   const edges: GraphEdge[] = [];
   registry.idOf(space.start, 0);
   for (let from = 0; from < registry.states.length; from++) {
-    const { sent: sentMessages, rows } = registry.places[from]!;
+    const { sentMessages, rows } = registry.tabulatedStates[from]!;
     const level = registry.states[from]!.level + 1;
     for (const next of successorsOf(space, sentMessages, rows))
       edges.push({ from, to: registry.idOf(next, level), action: next.action });
   }
   return {
     protocol: space.protocol,
-    merged: space.canonical.applied,
+    merged: space.canonical.appliedSymmetries,
     states: registry.states,
     edges,
   };
@@ -73,25 +73,25 @@ export function graphOf(space: Space, { maxStates = MAX_GRAPH_STATES }: GraphLim
 
 class StateRegistry {
   readonly states: GraphState[] = [];
-  readonly places: Place[] = [];
+  readonly tabulatedStates: TabulatedState[] = [];
   private readonly ids = new Map<string, number>();
   private readonly checks: readonly {
     readonly name: string;
-    readonly holds: ReturnType<typeof checkOf>;
+    readonly holds: ReturnType<typeof createStateCheck>;
   }[];
 
   constructor(
-    private readonly space: Space,
+    private readonly space: StateSpace,
     private readonly maxStates: number,
   ) {
     this.checks = propertiesOf(space.protocol).flatMap((property) =>
-      property.kind === 'state' ? [{ name: property.name, holds: checkOf(space, property) }] : [],
+      property.kind === 'state' ? [{ name: property.name, holds: createStateCheck(space, property) }] : [],
     );
   }
 
   /** Returns the id of the state's symmetry class, and assigns a new id on the first visit. */
-  idOf(state: Place, level: number): number {
-    const key = keyOf(this.space, state);
+  idOf(state: TabulatedState, level: number): number {
+    const key = canonicalKeyOf(this.space, state);
     if (key === null) throw new Error('a successor is not among the reachable states');
     const keyText = key.join();
     const existingId = this.ids.get(keyText);
@@ -104,20 +104,20 @@ class StateRegistry {
         'use fewer acceptors, ballots or values, or merge states up to renaming (full symmetry)',
       );
     this.ids.set(keyText, id);
-    this.add(id, level, placeAt(this.space, key));
+    this.add(id, level, stateFromKey(this.space, key));
     return id;
   }
 
-  private add(id: number, level: number, state: Place): void {
-    const { sent: sentMessages, rows } = state;
+  private add(id: number, level: number, state: TabulatedState): void {
+    const { sentMessages, rows } = state;
     const violatedNames = this.checks.flatMap(({ name, holds }) =>
       holds(sentMessages, rows) ? [] : [name],
     );
-    this.places.push(state);
+    this.tabulatedStates.push(state);
     this.states.push({
       id,
       level,
-      cluster: decode(this.space, sentMessages, rows),
+      cluster: decodeCluster(this.space, sentMessages, rows),
       broken: violatedNames,
     });
   }

@@ -93,7 +93,7 @@ describe('shortest agreement violations in the reference implementation [agreeme
     acceptorCount: number,
     ballots: number,
   ): number | undefined =>
-    explore(synodWith(mutantNamed(id)!, acceptorCount, ballots, 2), [agreement]).shortest.get(
+    explore(synodWith(mutantNamed(id)!, acceptorCount, ballots, 2), [agreement]).shortestLengths.get(
       'Agreement',
     );
 
@@ -119,7 +119,7 @@ describe('shortest agreement violations in the reference implementation [agreeme
 
 describe('the reference protocol', () => {
   it('satisfies every invariant and can choose a value in four actions (A=1 B=2 V=2)', () => {
-    expect([...explore(synod(1, 2, 2)).shortest]).toEqual([['CanChoose', 4]]);
+    expect([...explore(synod(1, 2, 2)).shortestLengths]).toEqual([['CanChoose', 4]]);
   });
 
   it('has fewer states when the caller supplies a symmetry key (A=2 B=2 V=2)', () => {

@@ -4,21 +4,21 @@
  */
 import type { Property } from '../../model/properties/properties.js';
 import { propertiesOf } from '../../model/properties/invariants.js';
-import type { Claim, Protocol } from '../../model/protocol.js';
+import type { ProtocolProperty, Protocol } from '../../model/protocol.js';
 import type { Action, Cluster, Synod, Transition } from '../../model/synod.js';
 import { initialCluster, successors } from '../../model/synod.js';
 import type { ProtocolExploration } from './protocol.js';
-import { exploreClasses } from './protocol.js';
+import { exploreByKey } from './protocol.js';
 
-export interface ToyResult extends Pick<
+export interface ReferenceResult extends Pick<
   ProtocolExploration<Cluster, Action>,
   'distinct' | 'depth' | 'transitions'
 > {
   /** By property name, the length of a shortest counterexample or, for a possibility, witness. */
-  readonly shortest: ReadonlyMap<string, number>;
+  readonly shortestLengths: ReadonlyMap<string, number>;
 }
 
-const toGenericProperty = (protocol: Synod, property: Property): Claim<Cluster, Action> =>
+const toGenericProperty = (protocol: Synod, property: Property): ProtocolProperty<Cluster, Action> =>
   property.kind === 'step'
     ? {
         name: property.name,
@@ -31,7 +31,7 @@ const toGenericProperty = (protocol: Synod, property: Property): Claim<Cluster, 
         holds: (cluster) => property.holds(protocol, cluster),
       };
 
-export const synodProtocol = (
+export const toGenericProtocol = (
   protocol: Synod,
   properties: readonly Property[],
 ): Protocol<Cluster, Action> => ({
@@ -48,18 +48,18 @@ export function explore(
   protocol: Synod,
   properties: readonly Property[] = propertiesOf(protocol),
   stateKeyOf: (cluster: Cluster) => string = JSON.stringify,
-): ToyResult {
+): ReferenceResult {
   const {
     distinct,
     depth,
     transitions,
     properties: results,
-  } = exploreClasses(synodProtocol(protocol, properties), stateKeyOf, Infinity);
+  } = exploreByKey(toGenericProtocol(protocol, properties), stateKeyOf, Infinity);
   return {
     distinct,
     depth,
     transitions,
-    shortest: new Map(
+    shortestLengths: new Map(
       results.flatMap(({ name, run }) =>
         run === undefined ? [] : [[name, run.transitions.length]],
       ),

@@ -1,7 +1,7 @@
 /** The options and raw result shared by both random walkers: random-walk.ts and model-walk.ts. */
 import type { Property } from '../../model/properties/properties.js';
 import type { Action } from '../../model/synod.js';
-import type { Limit } from './bfs/search.js';
+import type { StopReason } from './bfs/search.js';
 
 export interface WalkOptions {
   readonly runs: number;
@@ -18,7 +18,7 @@ export interface WalkOptions {
    */
   readonly maxDistinct?: number;
   /** Polled periodically. Returns the reason to stop, or null to continue. */
-  readonly interrupted?: () => Limit | null;
+  readonly interrupted?: () => StopReason | null;
   /** Called periodically with the totals so far. */
   readonly progress?: (progress: {
     readonly walks: number;
@@ -27,7 +27,7 @@ export interface WalkOptions {
   }) => void;
 }
 
-export interface Walked {
+export interface RawWalkResult {
   /** The number of walks started. The last one may have been cut short. */
   readonly walks: number;
   readonly steps: number;
@@ -35,11 +35,11 @@ export interface Walked {
   readonly longest: number;
   /** The number of distinct states visited. It is a lower bound unless `exact` is true. */
   readonly distinct: { readonly count: number; readonly exact: boolean };
-  readonly limit: Limit | null;
+  readonly limit: StopReason | null;
   /** How often each state-changing action was taken. */
-  readonly taken: ReadonlyMap<Action, number>;
+  readonly timesTaken: ReadonlyMap<Action, number>;
   /** For each property, the first walk that violates it or, for a possibility, reaches it. */
-  readonly found: ReadonlyMap<
+  readonly firstFindings: ReadonlyMap<
     Property,
     { readonly walk: number; readonly actions: readonly Action[] }
   >;

@@ -2,8 +2,8 @@
  * Argument validation for the public functions of `paxcheck` and `paxcheck/drive`. Arguments are
  * validated once, at this boundary, and trusted afterwards.
  */
-import { didYouMean, nearest } from '../trace/parse/nearest.js';
-import { show, showChoice } from '../trace/parse/show.js';
+import { didYouMean, findClosestWord } from '../trace/parse/nearest.js';
+import { showJson, showChoice } from '../trace/parse/show.js';
 
 /**
  * Thrown when a library function receives an invalid argument, which is a bug in the calling
@@ -35,7 +35,7 @@ interface ArgumentProblem {
 }
 
 /** A validator: returns the problem with a value, or null if the value is valid. */
-export type Want = (actual: unknown) => ArgumentProblem | null;
+export type Validator = (actual: unknown) => ArgumentProblem | null;
 
 /** Describes a value briefly for an error message. */
 function describeValue(actual: unknown): string {
@@ -43,7 +43,7 @@ function describeValue(actual: unknown): string {
   if (typeof actual === 'number' || typeof actual === 'bigint' || typeof actual === 'symbol')
     return String(actual);
   if (actual instanceof Promise) return 'a promise';
-  if (typeof actual !== 'object' || actual === null) return show(actual);
+  if (typeof actual !== 'object' || actual === null) return showJson(actual);
   return Array.isArray(actual)
     ? `a list of ${actual.length}`
     : `an object${Object.keys(actual).length === 0 ? '' : ` with ${showChoice(Object.keys(actual)).replace(/ or (?=[^ ]+$)/, ' and ')}`}`;
@@ -52,8 +52,8 @@ function describeValue(actual: unknown): string {
 const hintFor = (actual: unknown): string | undefined =>
   actual instanceof Promise ? 'await it first' : undefined;
 
-export const want =
-  (expected: string, holds: (actual: unknown) => boolean): Want =>
+export const createValidator =
+  (expected: string, holds: (actual: unknown) => boolean): Validator =>
   (actual) =>
     holds(actual)
       ? null
@@ -62,26 +62,26 @@ export const want =
 export const isObject = (actual: unknown): actual is Readonly<Record<string, unknown>> =>
   typeof actual === 'object' && actual !== null && !Array.isArray(actual);
 
-export const aText = want('a string', (actual) => typeof actual === 'string');
-export const aFlag = want('true or false', (actual) => typeof actual === 'boolean');
-export const aFunction = want('a function', (actual) => typeof actual === 'function');
-export const anything: Want = () => null;
+export const stringValidator = createValidator('a string', (actual) => typeof actual === 'string');
+export const booleanValidator = createValidator('true or false', (actual) => typeof actual === 'boolean');
+export const functionValidator = createValidator('a function', (actual) => typeof actual === 'function');
+export const acceptAnyValue: Validator = () => null;
 
-export const wholeNumber = (min: number, max = Infinity): Want =>
-  want(
+export const integerInRange = (min: number, max = Infinity): Validator =>
+  createValidator(
     max === Infinity ? `a whole number, ${min} or more` : `a whole number from ${min} to ${max}`,
     (actual) =>
       Number.isSafeInteger(actual) && (actual as number) >= min && (actual as number) <= max,
   );
 
 /** Validates an upper limit, which may be fractional or Infinity. */
-export const aLimit = want(
+export const limitValidator = createValidator(
   'a number, 0 or more',
   (actual) => typeof actual === 'number' && actual >= 0,
 );
 
 export const oneOf =
-  (names: readonly string[]): Want =>
+  (names: readonly string[]): Validator =>
   (actual) =>
     names.includes(actual as string)
       ? null
@@ -102,7 +102,7 @@ function firstProblem(problems: Iterable<ArgumentProblem | null>): ArgumentProbl
 }
 
 export const listOf =
-  (item: Want, min = 0): Want =>
+  (item: Validator, min = 0): Validator =>
   (actual) => {
     if (!Array.isArray(actual) || actual.length < min)
       return {
@@ -116,14 +116,14 @@ export const listOf =
     );
   };
 
-type FieldValidators = Readonly<Record<string, Want>>;
+type FieldValidators = Readonly<Record<string, Validator>>;
 
 /**
  * Validates an object that has at least these fields, and reports a failure for the object as a
  * whole. `description` names the expected object, and `hint` says how to obtain one.
  */
-export const having =
-  (description: string, fields: FieldValidators, hint?: string): Want =>
+export const describedObject =
+  (description: string, fields: FieldValidators, hint?: string): Validator =>
   (actual) => {
     if (!isObject(actual))
       return {
@@ -145,8 +145,8 @@ export const having =
   };
 
 /** Validates an object that has at least these fields, and reports the first invalid field. */
-export const withFields =
-  (fields: FieldValidators): Want =>
+export const objectWithFields =
+  (fields: FieldValidators): Validator =>
   (actual) =>
     isObject(actual)
       ? firstProblem(
@@ -156,14 +156,14 @@ export const withFields =
         )
       : { path: '', expected: 'an object', got: describeValue(actual), hint: hintFor(actual) };
 
-export const orNothing =
-  (validator: Want): Want =>
+export const optional =
+  (validator: Validator): Validator =>
   (actual) =>
     actual === undefined ? null : validator(actual);
 
 /** Validates an options object: every field is optional, and unknown fields are rejected. */
-export const optionsOf =
-  (fields: FieldValidators): Want =>
+export const strictOptions =
+  (fields: FieldValidators): Validator =>
   (actual) => {
     if (!isObject(actual))
       return { path: '', expected: 'an object with options', got: describeValue(actual) };
@@ -181,7 +181,7 @@ export const optionsOf =
         ),
       };
     return firstProblem(
-      names.map((name) => prefixPath(`.${name}`, orNothing(fields[name]!)(actual[name]))),
+      names.map((name) => prefixPath(`.${name}`, optional(fields[name]!)(actual[name]))),
     );
   };
 
@@ -190,13 +190,13 @@ export const optionsOf =
  * close by chance.
  */
 const isMisspelled = (name: string, names: readonly string[]): boolean =>
-  name.length > 5 && !names.includes(name) && nearest(name, names, 1) !== undefined;
+  name.length > 5 && !names.includes(name) && findClosestWord(name, names, 1) !== undefined;
 
 /**
  * Drops unrelated fields, but keeps likely misspellings of known fields so that validation reports
  * them.
  */
-export const ownFields = (actual: object, names: readonly string[]): Record<string, unknown> =>
+export const pickKnownFields = (actual: object, names: readonly string[]): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(actual).filter(([name]) => names.includes(name) || isMisspelled(name, names)),
   );
@@ -206,17 +206,17 @@ export const ownFields = (actual: object, names: readonly string[]): Record<stri
  * callers pass objects with extra fields, or pass the function to `map`, which supplies an index as
  * the options.
  */
-export const releasedOptionsOf =
-  (fields: FieldValidators): Want =>
+export const lenientOptions =
+  (fields: FieldValidators): Validator =>
   (actual) => {
     if (typeof actual === 'number') return null;
-    return optionsOf(fields)(isObject(actual) ? ownFields(actual, Object.keys(fields)) : actual);
+    return strictOptions(fields)(isObject(actual) ? pickKnownFields(actual, Object.keys(fields)) : actual);
   };
 
 /** Throws ArgumentError for the first invalid argument. */
-export function expectArguments(
+export function validateArguments(
   functionName: string,
-  args: Readonly<Record<string, readonly [value: unknown, validator: Want]>>,
+  args: Readonly<Record<string, readonly [value: unknown, validator: Validator]>>,
 ): void {
   for (const [name, [value, validator]] of Object.entries(args)) {
     const problem = validator(value);
@@ -231,5 +231,5 @@ export function expectArguments(
 }
 
 /** Removes undefined options so that their defaults apply. */
-export const given = <T extends object>(options: T): T =>
+export const omitUndefined = <T extends object>(options: T): T =>
   Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as T;

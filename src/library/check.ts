@@ -2,49 +2,49 @@
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Checker, CheckerHeader } from '../check/checker.js';
 import { createChecker as checkerFor } from '../check/checker.js';
-import { inOneOrder } from '../check/run-in-order.js';
-import type { Shrunk } from '../check/shrink.js';
+import { mergeIntoTotalOrder } from '../check/run-in-order.js';
+import type { MinimizedTrace } from '../check/shrink.js';
 import { shrink as shrinkTrace } from '../check/shrink.js';
 import type { CheckTextOptions } from '../report/check/check.js';
 import { checkJson as reportJson, describeCheck as reportLines } from '../report/check/check.js';
 import { groupParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
 import {
-  aFlag,
-  aFunction,
-  aLimit,
-  aText,
+  booleanValidator,
+  functionValidator,
+  limitValidator,
+  stringValidator,
   ArgumentError,
-  expectArguments,
-  given,
-  having,
+  validateArguments,
+  omitUndefined,
+  describedObject,
   isObject,
   listOf,
-  releasedOptionsOf,
-  want,
-  withFields,
+  lenientOptions,
+  createValidator,
+  objectWithFields,
 } from './arguments.js';
-import { asSound, aTrace, mustBeSound } from './wanted.js';
+import { markValidated, traceValidator, assertValidTrace } from './wanted.js';
 import type { CheckOptions, CheckResult } from '../check/pipeline.js';
-import { checkNodeLogs, checkTrace, heldLogs } from '../check/pipeline.js';
+import { checkNodeLogs, checkTrace, toNodeLogs } from '../check/pipeline.js';
 
-const checkOptionsValidator = releasedOptionsOf({
-  maxErrors: aLimit,
-  maxSteps: aLimit,
-  explorations: withFields({ left: aLimit }),
+const checkOptionsValidator = lenientOptions({
+  maxErrors: limitValidator,
+  maxSteps: limitValidator,
+  explorations: objectWithFields({ left: limitValidator }),
 });
-const resultValidator = having(
+const resultValidator = describedObject(
   'the result of a check',
   {
-    trace: want('a trace', isObject),
-    findings: listOf(want('a finding', isObject)),
-    verdict: aText,
+    trace: createValidator('a trace', isObject),
+    findings: listOf(createValidator('a finding', isObject)),
+    verdict: stringValidator,
   },
   'check, checkAll and a checker give one',
 );
 
 function markResultValidated(result: CheckResult): CheckResult {
-  asSound(result.trace);
+  markValidated(result.trace);
   return result;
 }
 
@@ -64,9 +64,9 @@ function markResultValidated(result: CheckResult): CheckResult {
  * ```
  */
 export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
-  expectArguments('check', { trace: [trace, aTrace], options: [options, checkOptionsValidator] });
-  mustBeSound(trace);
-  return markResultValidated(checkTrace(trace, 'log', given(options)));
+  validateArguments('check', { trace: [trace, traceValidator], options: [options, checkOptionsValidator] });
+  assertValidTrace(trace);
+  return markResultValidated(checkTrace(trace, 'log', omitUndefined(options)));
 }
 
 /**
@@ -97,17 +97,17 @@ export async function checkAll(
   traces: readonly Trace[],
   options: CheckOptions = {},
 ): Promise<CheckResult[]> {
-  expectArguments('checkAll', {
-    traces: [traces, listOf(aTrace)],
+  validateArguments('checkAll', {
+    traces: [traces, listOf(traceValidator)],
     options: [options, checkOptionsValidator],
   });
-  traces.forEach(mustBeSound);
+  traces.forEach(assertValidTrace);
   const isPerNode = ({ header }: Trace): boolean => header.order === 'per-node';
   const results = traces
     .filter((trace) => !isPerNode(trace))
-    .map((trace) => checkTrace(trace, 'log', given(options)));
+    .map((trace) => checkTrace(trace, 'log', omitUndefined(options)));
   for (const run of groupParts(traces.filter(isPerNode))) {
-    results.push(await checkNodeLogs(heldLogs(run), 'log', given(options)));
+    results.push(await checkNodeLogs(toNodeLogs(run), 'log', omitUndefined(options)));
   }
   return results.map(markResultValidated);
 }
@@ -127,14 +127,14 @@ export async function checkAll(
  * ```
  */
 export function createChecker(header: CheckerHeader, options: CheckOptions = {}): Checker {
-  expectArguments('createChecker', {
+  validateArguments('createChecker', {
     header: [
       header,
-      want('a header, such as { nodes: [{ id: "a1", roles: ["acceptor"] }] }', isObject),
+      createValidator('a header, such as { nodes: [{ id: "a1", roles: ["acceptor"] }] }', isObject),
     ],
     options: [options, checkOptionsValidator],
   });
-  const { add, result } = checkerFor(given(header), given(options));
+  const { add, result } = checkerFor(omitUndefined(header), omitUndefined(options));
   return { add, result: () => markResultValidated(result()) };
 }
 
@@ -152,11 +152,11 @@ export function createChecker(header: CheckerHeader, options: CheckOptions = {})
  * ```
  */
 export function describeCheck(result: CheckResult, options: CheckTextOptions = {}): string[] {
-  expectArguments('describeCheck', {
+  validateArguments('describeCheck', {
     result: [result, resultValidator],
-    options: [options, releasedOptionsOf({ verbose: aFlag, paint: aFunction, width: aLimit })],
+    options: [options, lenientOptions({ verbose: booleanValidator, paint: functionValidator, width: limitValidator })],
   });
-  return reportLines(result, given(options));
+  return reportLines(result, omitUndefined(options));
 }
 
 /** The object that `paxcheck check --json` prints for each trace. spec/json.md lists all fields. */
@@ -192,9 +192,9 @@ export interface CheckJsonAbout {
  * ```
  */
 export function checkJson(result: CheckResult, about?: CheckJsonAbout): CheckJson {
-  expectArguments('checkJson', {
+  validateArguments('checkJson', {
     result: [result, resultValidator],
-    about: [about ?? { checker: '', sha256: '' }, withFields({ checker: aText, sha256: aText })],
+    about: [about ?? { checker: '', sha256: '' }, objectWithFields({ checker: stringValidator, sha256: stringValidator })],
   });
   return reportJson(result, about) as CheckJson;
 }
@@ -213,9 +213,9 @@ export function checkJson(result: CheckResult, about?: CheckJsonAbout): CheckJso
  * small!.events.map(({ kind }) => kind); // => ['promise', 'accepted']
  * ```
  */
-export async function shrink(run: Trace | readonly Trace[]): Promise<Shrunk | null> {
+export async function shrink(run: Trace | readonly Trace[]): Promise<MinimizedTrace | null> {
   const traces = Array.isArray(run) ? (run as readonly Trace[]) : [run as Trace];
-  expectArguments('shrink', { run: [traces, listOf(aTrace, 1)] });
+  validateArguments('shrink', { run: [traces, listOf(traceValidator, 1)] });
   if (traces.length > 1 && traces.some(({ header }) => header.order === 'total'))
     throw new ArgumentError(
       'shrink: run',
@@ -223,6 +223,6 @@ export async function shrink(run: Trace | readonly Trace[]): Promise<Shrunk | nu
       `${traces.length} traces, one of which has all nodes in it`,
       'call it for each trace',
     );
-  traces.forEach(mustBeSound);
-  return shrinkTrace((await inOneOrder(traces as readonly [Trace, ...Trace[]])).trace);
+  traces.forEach(assertValidTrace);
+  return shrinkTrace((await mergeIntoTotalOrder(traces as readonly [Trace, ...Trace[]])).trace);
 }

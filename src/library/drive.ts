@@ -21,26 +21,26 @@ import {
   describeClusterReport,
   describeLearned,
   describeReport,
-  describeRole,
+  describeRoleReport,
   driveClusterModule,
   driveModule,
   driveRoleModule,
   learnModule,
   SUITE_DEFAULTS,
 } from '../drive/drive.js';
-import type { Want } from './arguments.js';
+import type { Validator } from './arguments.js';
 import {
-  aFunction,
-  aText,
-  expectArguments,
-  given,
-  having,
+  functionValidator,
+  stringValidator,
+  validateArguments,
+  omitUndefined,
+  describedObject,
   isObject,
   oneOf,
-  optionsOf,
-  want,
-  wholeNumber,
-  withFields,
+  strictOptions,
+  createValidator,
+  integerInRange,
+  objectWithFields,
 } from './arguments.js';
 
 /** The exports of a module whose leader is tested. */
@@ -64,39 +64,39 @@ export type RoleOptions = InProcess<RoleDriveOptions>;
 export type NodeOptions = InProcess<DriveClusterOptions>;
 
 /** Derives a validator for each option from the type of its default value. */
-const validatorsFromDefaults = (defaults: object): Record<string, Want> =>
+const validatorsFromDefaults = (defaults: object): Record<string, Validator> =>
   Object.fromEntries(
     Object.entries(defaults).map(([name, value]) => [
       name,
       typeof value === 'number'
-        ? wholeNumber(0)
+        ? integerInRange(0)
         : typeof value === 'object'
-          ? want('an object', isObject)
-          : want(`a ${typeof value}`, (actual) => typeof actual === typeof value),
+          ? createValidator('an object', isObject)
+          : createValidator(`a ${typeof value}`, (actual) => typeof actual === typeof value),
     ]),
   );
-const commonOptions = { name: aText, progress: aFunction, transcript: aFunction };
-const acceptorOptions = optionsOf({ ...validatorsFromDefaults(SUITE_DEFAULTS), ...commonOptions });
-const roleOptions = optionsOf({
-  length: wholeNumber(1),
-  maxStates: wholeNumber(1),
-  seed: wholeNumber(0),
+const commonOptions = { name: stringValidator, progress: functionValidator, transcript: functionValidator };
+const acceptorOptions = strictOptions({ ...validatorsFromDefaults(SUITE_DEFAULTS), ...commonOptions });
+const roleOptions = strictOptions({
+  length: integerInRange(1),
+  maxStates: integerInRange(1),
+  seed: integerInRange(0),
   ...commonOptions,
 });
-const nodeOptions = optionsOf({
+const nodeOptions = strictOptions({
   ...validatorsFromDefaults(CLUSTER_DEFAULTS),
-  replay: having(
+  replay: describedObject(
     'a schedule',
-    { actions: want('actions', Array.isArray) },
+    { actions: createValidator('actions', Array.isArray) },
     'paxcheck drive --save writes one',
   ),
   ...commonOptions,
 });
 
-const moduleValidator = (factoryName: string): Want =>
-  withFields({
-    [factoryName]: aFunction,
-    capabilities: (actual) => (actual === undefined ? null : want('an object', isObject)(actual)),
+const moduleValidator = (factoryName: string): Validator =>
+  objectWithFields({
+    [factoryName]: functionValidator,
+    capabilities: (actual) => (actual === undefined ? null : createValidator('an object', isObject)(actual)),
   });
 
 /** Validates the arguments and separates the name from the other options. */
@@ -105,13 +105,13 @@ function validateAndSplitName<T extends NameOption>(
   factoryName: string,
   module: object,
   options: T,
-  validator: Want,
+  validator: Validator,
 ): [name: string, options: Omit<T, 'name'>] {
-  expectArguments(functionName, {
+  validateArguments(functionName, {
     module: [module, moduleValidator(factoryName)],
     options: [options, validator],
   });
-  const { name = 'module', ...driveOptions } = given(options);
+  const { name = 'module', ...driveOptions } = omitUndefined(options);
   return [name, driveOptions];
 }
 
@@ -310,18 +310,18 @@ export function describeDrive(
   report: AnyReport,
   options: { readonly paint?: (verdict: Verdict) => string } = {},
 ): string[] {
-  const reportValidator = having(
+  const reportValidator = describedObject(
     'a report',
-    { format: oneOf(['paxcheck-drive', 'paxcheck-learn']), role: aText },
+    { format: oneOf(['paxcheck-drive', 'paxcheck-learn']), role: stringValidator },
     'the functions that drive something give one',
   );
-  expectArguments('describeDrive', {
+  validateArguments('describeDrive', {
     report: [report, reportValidator],
-    options: [options, optionsOf({ paint: aFunction })],
+    options: [options, strictOptions({ paint: functionValidator })],
   });
-  if (report.format === 'paxcheck-learn') return describeLearned(report, given(options));
-  if (report.role === 'acceptor') return describeReport(report, given(options));
+  if (report.format === 'paxcheck-learn') return describeLearned(report, omitUndefined(options));
+  if (report.role === 'acceptor') return describeReport(report, omitUndefined(options));
   return report.role === 'cluster'
-    ? describeClusterReport(report, given(options))
-    : describeRole(report, given(options));
+    ? describeClusterReport(report, omitUndefined(options))
+    : describeRoleReport(report, omitUndefined(options));
 }

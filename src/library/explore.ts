@@ -11,35 +11,35 @@ import type { Verdict } from '../../model/rules/rules.js';
 import type { Synod } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
 import type { Names } from '../../model/words.js';
-import { counting } from '../engine/count/count.js';
+import { countStates } from '../engine/count/count.js';
 import type { ExploreOptions as EngineOptions, Exploration } from '../engine/engine.js';
 import { explore as exploreAll } from '../engine/engine.js';
 import type { ProtocolExploration } from '../engine/protocol.js';
 import { exploreProtocol as exploreAny } from '../engine/protocol.js';
 import type { Run } from '../engine/counterexample/run.js';
-import { mindingFavourites } from '../engine/space/leader-favourites.js';
+import { exploreWithSymmetryCheck } from '../engine/space/leader-favourites.js';
 import { exploreJson as reportJson } from '../report/explore/explore.js';
 import { describeRun as runLines } from '../report/text/run.js';
 import {
-  aFlag,
-  aFunction,
-  aLimit,
+  booleanValidator,
+  functionValidator,
+  limitValidator,
   ArgumentError,
-  aText,
-  expectArguments,
-  given,
-  having,
+  stringValidator,
+  validateArguments,
+  omitUndefined,
+  describedObject,
   isObject,
   listOf,
   oneOf,
-  optionsOf,
-  orNothing,
-  releasedOptionsOf,
-  want,
-  wholeNumber,
-  withFields,
+  strictOptions,
+  optional,
+  lenientOptions,
+  createValidator,
+  integerInRange,
+  objectWithFields,
 } from './arguments.js';
-import { aLeader, aMachine, aRun, isProtocol, someQuorums } from './wanted.js';
+import { leaderValidator, acceptorValidator, runValidator, protocolValidator, quorumsValidator } from './wanted.js';
 
 /** The configuration of a cluster to model-check. */
 export interface ClusterParts {
@@ -60,18 +60,18 @@ export interface ClusterParts {
   readonly leader?: Leader;
 }
 
-const mutantValidator = (id: unknown): ReturnType<typeof aText> =>
+const mutantValidator = (id: unknown): ReturnType<typeof stringValidator> =>
   typeof id === 'string' && mutantNamed(id) !== undefined
     ? null
     : oneOf(MUTANTS.map((mutant) => mutant.id))(id);
-const clusterPartsValidator = optionsOf({
-  acceptors: wholeNumber(1),
-  ballots: wholeNumber(1),
-  values: wholeNumber(1),
-  quorums: someQuorums,
+const clusterPartsValidator = strictOptions({
+  acceptors: integerInRange(1),
+  ballots: integerInRange(1),
+  values: integerInRange(1),
+  quorums: quorumsValidator,
   mutant: mutantValidator,
-  acceptor: aMachine,
-  leader: aLeader,
+  acceptor: acceptorValidator,
+  leader: leaderValidator,
 });
 
 /**
@@ -89,7 +89,7 @@ const clusterPartsValidator = optionsOf({
  * ```
  */
 export function clusterOf(parts: ClusterParts = {}): Synod {
-  expectArguments('clusterOf', { parts: [parts, clusterPartsValidator] });
+  validateArguments('clusterOf', { parts: [parts, clusterPartsValidator] });
   const { acceptors = 3, ballots = 3, values = 2, mutant, acceptor, leader, quorums } = parts;
   if (mutant !== undefined && (acceptor ?? leader) !== undefined)
     throw new ArgumentError(
@@ -104,7 +104,7 @@ export function clusterOf(parts: ClusterParts = {}): Synod {
       `quorums of ${acceptors} acceptors`,
       `some of ${quorums.acceptors}`,
     );
-  const overrides = given({
+  const overrides = omitUndefined({
     quorums,
     leader,
     machines: acceptor && Array.from({ length: acceptors }, () => acceptor),
@@ -115,27 +115,27 @@ export function clusterOf(parts: ClusterParts = {}): Synod {
 }
 
 const PROPERTY_KINDS = ['state', 'step', 'possibility'];
-const propertyValidator = withFields({
-  name: aText,
+const propertyValidator = objectWithFields({
+  name: stringValidator,
   kind: oneOf(PROPERTY_KINDS),
-  holds: aFunction,
-  because: orNothing(aFunction),
+  holds: functionValidator,
+  because: optional(functionValidator),
 });
-const exploreOptionsValidator = releasedOptionsOf({
+const exploreOptionsValidator = lenientOptions({
   properties: listOf(propertyValidator),
   symmetry: oneOf(['none', 'acceptors', 'values', 'full']),
-  exhaust: aFlag,
-  reduce: aFlag,
-  sweep: aFlag,
-  start: want('a state', isObject),
-  maxStates: aLimit,
-  maxBytes: aLimit,
-  interrupted: aFunction,
-  progress: aFunction,
+  exhaust: booleanValidator,
+  reduce: booleanValidator,
+  sweep: booleanValidator,
+  start: createValidator('a state', isObject),
+  maxStates: limitValidator,
+  maxBytes: limitValidator,
+  interrupted: functionValidator,
+  progress: functionValidator,
 });
 
 /** A custom property. Only `name`, `kind` and `holds` are required. */
-export type OwnProperty = Property extends infer P
+export type CustomProperty = Property extends infer P
   ? P extends Property
     ? Pick<P, 'name' | 'kind' | 'holds'> & Partial<P>
     : never
@@ -147,14 +147,14 @@ export interface ExploreOptions extends Omit<EngineOptions, 'properties'> {
    * built in (`PROPERTIES` of `paxcheck/model`) or custom. A step invariant sees only the message
    * history of the acceptor that takes the step. Defaults to all built-in properties.
    */
-  readonly properties?: readonly OwnProperty[];
+  readonly properties?: readonly CustomProperty[];
 }
 
-const BUILT_IN_PROPERTIES: readonly OwnProperty[] = [...PROPERTIES, ...REGISTER_PROPERTIES];
-const isCustomProperty = (property: OwnProperty): boolean =>
+const BUILT_IN_PROPERTIES: readonly CustomProperty[] = [...PROPERTIES, ...REGISTER_PROPERTIES];
+const isCustomProperty = (property: CustomProperty): boolean =>
   !BUILT_IN_PROPERTIES.includes(property);
 const EMPTY_DESCRIPTION = { formula: '', sentence: '', source: '', because: () => '' };
-const withDefaultDescription = (property: OwnProperty): Property =>
+const withDefaultDescription = (property: CustomProperty): Property =>
   (isCustomProperty(property) ? { ...EMPTY_DESCRIPTION, ...property } : property) as Property;
 
 /**
@@ -172,11 +172,11 @@ const withDefaultDescription = (property: OwnProperty): Property =>
  * ```
  */
 export function explore(protocol: Synod, options: ExploreOptions = {}): Exploration {
-  expectArguments('explore', {
-    protocol: [protocol, isProtocol],
+  validateArguments('explore', {
+    protocol: [protocol, protocolValidator],
     options: [options, exploreOptionsValidator],
   });
-  const { properties, ...rest } = given(options);
+  const { properties, ...rest } = omitUndefined(options);
   const customProperty = properties?.find(isCustomProperty);
   if (rest.reduce === true && customProperty !== undefined)
     throw new ArgumentError(
@@ -185,11 +185,11 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
       `true, and ${customProperty.name}`,
       'what it leaves out may be what that property asks for',
     );
-  return mindingFavourites(protocol, (preparedProtocol) =>
+  return exploreWithSymmetryCheck(protocol, (preparedProtocol) =>
     exploreAll(
       preparedProtocol,
       { ...rest, ...(properties && { properties: properties.map(withDefaultDescription) }) },
-      counting,
+      countStates,
     ),
   );
 }
@@ -206,12 +206,12 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
  * ```
  */
 export function describeRun(protocol: Synod, run: Run, names?: Names): string[] {
-  const namesValidator = orNothing(
-    withFields({ acceptor: aFunction, ballot: aFunction, value: aFunction }),
+  const namesValidator = optional(
+    objectWithFields({ acceptor: functionValidator, ballot: functionValidator, value: functionValidator }),
   );
-  expectArguments('describeRun', {
-    protocol: [protocol, isProtocol],
-    run: [run, aRun],
+  validateArguments('describeRun', {
+    protocol: [protocol, protocolValidator],
+    run: [run, runValidator],
     names: [names, namesValidator],
   });
   return runLines(protocol, run, names);
@@ -251,19 +251,19 @@ export function exploreJson(
   exploration: Exploration,
   about: ExploreJsonAbout = {},
 ): ExploreJson {
-  const explorationValidator = having(
+  const explorationValidator = describedObject(
     'an exploration',
-    { properties: listOf(want('a property', isObject)), verdict: aText },
+    { properties: listOf(createValidator('a property', isObject)), verdict: stringValidator },
     'explore gives one',
   );
-  const secondsValidator = want(
+  const secondsValidator = createValidator(
     'a number of seconds',
     (time) => typeof time === 'number' && time >= 0,
   );
-  expectArguments('exploreJson', {
-    protocol: [protocol, isProtocol],
+  validateArguments('exploreJson', {
+    protocol: [protocol, protocolValidator],
     exploration: [exploration, explorationValidator],
-    about: [about, optionsOf({ mutant: mutantValidator, seconds: secondsValidator })],
+    about: [about, strictOptions({ mutant: mutantValidator, seconds: secondsValidator })],
   });
   const { mutant, seconds } = about;
   const report = reportJson({
@@ -293,9 +293,9 @@ export function exploreProtocol<S, A>(
   protocol: Protocol<S, A>,
   options: { readonly maxStates?: number } = {},
 ): ProtocolExploration<S, A> {
-  expectArguments('exploreProtocol', {
-    protocol: [protocol, withFields({ next: aFunction, properties: listOf(propertyValidator) })],
-    options: [options, optionsOf({ maxStates: aLimit })],
+  validateArguments('exploreProtocol', {
+    protocol: [protocol, objectWithFields({ next: functionValidator, properties: listOf(propertyValidator) })],
+    options: [options, strictOptions({ maxStates: limitValidator })],
   });
-  return exploreAny(protocol, given(options));
+  return exploreAny(protocol, omitUndefined(options));
 }

@@ -9,19 +9,19 @@ import { EVENT_KINDS } from '../trace/wire/fields.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { writeTrace as write } from '../trace/write.js';
 import {
-  aFlag,
-  aLimit,
-  aText,
-  anything,
-  expectArguments,
-  given,
+  booleanValidator,
+  limitValidator,
+  stringValidator,
+  acceptAnyValue,
+  validateArguments,
+  omitUndefined,
   isObject,
   oneOf,
-  releasedOptionsOf,
-  want,
-  withFields,
+  lenientOptions,
+  createValidator,
+  objectWithFields,
 } from './arguments.js';
-import { aRun, asSound, isProtocol } from './wanted.js';
+import { runValidator, markValidated, protocolValidator } from './wanted.js';
 
 /** Text or bytes, either complete or in chunks, such as a Node stream or a response body. */
 export type TraceInput =
@@ -32,17 +32,17 @@ const isIterable = (input: unknown): boolean =>
   (typeof input === 'object' &&
     input !== null &&
     (Symbol.iterator in input || Symbol.asyncIterator in input));
-const inputValidator = want('text, bytes, or a stream of them', isIterable);
+const inputValidator = createValidator('text, bytes, or a stream of them', isIterable);
 
 async function* toByteChunks(input: TraceInput): AsyncGenerator<Uint8Array> {
   const encoder = new TextEncoder();
   for await (const chunk of typeof input === 'string' || input instanceof Uint8Array
     ? [input]
     : input) {
-    expectArguments('readTraces', {
+    validateArguments('readTraces', {
       'a piece of input': [
         chunk,
-        want(
+        createValidator(
           'text or bytes',
           (actual) => typeof actual === 'string' || actual instanceof Uint8Array,
         ),
@@ -53,7 +53,7 @@ async function* toByteChunks(input: TraceInput): AsyncGenerator<Uint8Array> {
 }
 
 async function* markAllValidated(traces: AsyncIterable<Trace>): AsyncGenerator<Trace> {
-  for await (const trace of traces) yield asSound(trace);
+  for await (const trace of traces) yield markValidated(trace);
 }
 
 /**
@@ -79,15 +79,15 @@ export function readTraces(
   file: string,
   limits: ReadLimits = {},
 ): AsyncGenerator<Trace> {
-  expectArguments('readTraces', {
+  validateArguments('readTraces', {
     input: [input, inputValidator],
-    file: [file, aText],
-    limits: [limits, releasedOptionsOf({ lineBytes: aLimit, events: aLimit, live: aFlag })],
+    file: [file, stringValidator],
+    limits: [limits, lenientOptions({ lineBytes: limitValidator, events: limitValidator, live: booleanValidator })],
   });
-  return markAllValidated(read(toByteChunks(input), file, given(limits)));
+  return markAllValidated(read(toByteChunks(input), file, omitUndefined(limits)));
 }
 
-const eventValidator = withFields({ at: aText, kind: oneOf(EVENT_KINDS) });
+const eventValidator = objectWithFields({ at: stringValidator, kind: oneOf(EVENT_KINDS) });
 
 /**
  * Serializes a trace, with one line for the header and one per event. Equal traces produce
@@ -103,16 +103,16 @@ const eventValidator = withFields({ at: aText, kind: oneOf(EVENT_KINDS) });
  * ```
  */
 export function writeTrace(header: TraceHeader, events: Iterable<TraceEvent>): string {
-  expectArguments('writeTrace', {
-    header: [header, want('a header', isObject)],
+  validateArguments('writeTrace', {
+    header: [header, createValidator('a header', isObject)],
     events: [
       events,
-      want('a list of events', (list) => isIterable(list) && typeof list !== 'string'),
+      createValidator('a list of events', (list) => isIterable(list) && typeof list !== 'string'),
     ],
   });
   const eventList = [...events];
   for (const [index, event] of eventList.entries())
-    expectArguments('writeTrace', { [`events[${index}]`]: [event, eventValidator] });
+    validateArguments('writeTrace', { [`events[${index}]`]: [event, eventValidator] });
   return write(header, eventList);
 }
 
@@ -135,12 +135,12 @@ export function traceOfRun(
   run: RunLike,
   options: RunTraceOptions = {},
 ): [TraceHeader, ...TraceEvent[]] {
-  expectArguments('traceOfRun', {
-    protocol: [protocol, isProtocol],
-    run: [run, aRun],
-    options: [options, releasedOptionsOf({ id: aText, title: aText, quorums: anything })],
+  validateArguments('traceOfRun', {
+    protocol: [protocol, protocolValidator],
+    run: [run, runValidator],
+    options: [options, lenientOptions({ id: stringValidator, title: stringValidator, quorums: acceptAnyValue })],
   });
-  return traceOf(protocol, run, given(options));
+  return traceOf(protocol, run, omitUndefined(options));
 }
 
 /**
@@ -153,6 +153,6 @@ export function traceOfRun(
  * ```
  */
 export function describeEvent(event: TraceEvent): string {
-  expectArguments('describeEvent', { event: [event, eventValidator] });
+  validateArguments('describeEvent', { event: [event, eventValidator] });
   return eventText(event);
 }

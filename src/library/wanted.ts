@@ -3,64 +3,64 @@ import type { JsonObject } from '../trace/parse/parse.js';
 import type { Trace } from '../trace/trace.js';
 import { EVENT_FIELDS, HEADER_FIELDS } from '../trace/wire/fields.js';
 import { validateEvent, validateHeader } from '../trace/wire/validate.js';
-import type { Want } from './arguments.js';
+import type { Validator } from './arguments.js';
 import {
-  aFunction,
-  aText,
-  having,
+  functionValidator,
+  stringValidator,
+  describedObject,
   isObject,
   listOf,
-  ownFields,
-  want,
-  wholeNumber,
-  withFields,
+  pickKnownFields,
+  createValidator,
+  integerInRange,
+  objectWithFields,
 } from './arguments.js';
 
-export const aMachine = having(
+export const acceptorValidator = describedObject(
   'an acceptor',
-  { prepare: aFunction, accept: aFunction, restart: aFunction },
+  { prepare: functionValidator, accept: functionValidator, restart: functionValidator },
   'it has initial, prepare, accept and restart',
 );
-export const aLeader = having(
+export const leaderValidator = describedObject(
   'a leader',
-  { mayAccept: want('guards', isObject), hears: aFunction },
+  { mayAccept: createValidator('guards', isObject), hears: functionValidator },
   'referenceLeader of paxcheck/model is one',
 );
-export const someQuorums = having(
+export const quorumsValidator = describedObject(
   'quorums',
-  { acceptors: wholeNumber(1), phase1: listOf(wholeNumber(0)), phase2: listOf(wholeNumber(0)) },
+  { acceptors: integerInRange(1), phase1: listOf(integerInRange(0)), phase2: listOf(integerInRange(0)) },
   'majorities, flexible and grid of paxcheck/model make them',
 );
 
-const protocolFieldsValidator = withFields({
-  ballots: wholeNumber(1),
-  values: wholeNumber(1),
-  quorums: someQuorums,
-  machines: listOf(aMachine, 1),
-  leader: aLeader,
-  learner: aFunction,
+const protocolFieldsValidator = objectWithFields({
+  ballots: integerInRange(1),
+  values: integerInRange(1),
+  quorums: quorumsValidator,
+  machines: listOf(acceptorValidator, 1),
+  leader: leaderValidator,
+  learner: functionValidator,
 });
 
 /** Validates a protocol, and names the invalid field if there is one. */
-export const isProtocol: Want = (actual) =>
-  having(
+export const protocolValidator: Validator = (actual) =>
+  describedObject(
     'a protocol',
-    { machines: want('acceptors', Array.isArray) },
+    { machines: createValidator('acceptors', Array.isArray) },
     'clusterOf makes one',
   )(actual) ?? protocolFieldsValidator(actual);
 
-export const aRun = having(
+export const runValidator = describedObject(
   'a run',
-  { start: want('a state', isObject), transitions: listOf(want('a step', isObject)) },
+  { start: createValidator('a state', isObject), transitions: listOf(createValidator('a step', isObject)) },
   'explore has one for each property that is broken',
 );
 
-export const aTrace = having(
+export const traceValidator = describedObject(
   'a trace',
   {
-    file: aText,
-    header: want('a header', isObject),
-    events: listOf(withFields({ line: wholeNumber(0), event: want('an event', isObject) })),
+    file: stringValidator,
+    header: createValidator('a header', isObject),
+    events: listOf(objectWithFields({ line: integerInRange(0), event: createValidator('an event', isObject) })),
   },
   'readTraces reads them',
 );
@@ -68,13 +68,13 @@ export const aTrace = having(
 /** The traces known to be valid, because the library parsed, built or already validated them. */
 const validatedTraces = new WeakSet<Trace>();
 
-export function asSound(trace: Trace): Trace {
+export function markValidated(trace: Trace): Trace {
   validatedTraces.add(trace);
   return trace;
 }
 
 /** Validates a trace that the caller built by hand, and throws TraceError if it is invalid. */
-export function mustBeSound(trace: Trace): void {
+export function assertValidTrace(trace: Trace): void {
   if (validatedTraces.has(trace)) return;
   const context = validateHeader(toJsonObject(trace.header, HEADER_FIELDS), {
     file: trace.file,
@@ -90,4 +90,4 @@ export function mustBeSound(trace: Trace): void {
 
 /** Returns a JSON copy of `value` without the unrelated fields that callers may attach. */
 const toJsonObject = (value: object, fields?: readonly string[]): JsonObject =>
-  JSON.parse(JSON.stringify(fields === undefined ? value : ownFields(value, fields))) as JsonObject;
+  JSON.parse(JSON.stringify(fields === undefined ? value : pickKnownFields(value, fields))) as JsonObject;

@@ -35,7 +35,7 @@ function timeUuidSortKey(uuid: string): readonly bigint[] {
  * Returns the distinct ballots in ascending order. Ballots with equal numbers, such as 1.a and 1.b,
  * are ordered as text.
  */
-export function inOrder(ballots: Iterable<string>, order: NameOrder): string[] {
+export function sortBallotNames(ballots: Iterable<string>, order: NameOrder): string[] {
   const sortKeys = new Map(
     [...ballots].map((ballot) => [ballot, SORT_KEY_BY_ORDER[order](ballot)]),
   );

@@ -10,7 +10,7 @@ const script = new Script('globalThis[Symbol.for("paxcheck.bounded")]()');
  * Runs `work` and returns true, or returns false if it timed out and was interrupted at an
  * arbitrary point.
  */
-export function boundedWork(work: () => void, timeoutMs: number): boolean {
+export function runWithTimeout(work: () => void, timeoutMs: number): boolean {
   const globalKey = Symbol.for('paxcheck.bounded');
   Object.defineProperty(globalThis, globalKey, { value: work, configurable: true });
   try {

@@ -3,10 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { checkAll } from '../library/check.js';
 import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
-import { knownMap, mapFor } from './known-maps.js';
+import { builtInMap, detectMap } from './known-maps.js';
 import { asTraceFile, mapLogs } from './map.js';
 
-const CEPH = knownMap('ceph')!;
+const CEPH = builtInMap('ceph')!;
 
 /** Writes the log of one monitor. */
 class Monitor {
@@ -138,7 +138,7 @@ it('ignores the lines that a crash dump repeats', async () => {
 });
 
 it('recognises a log at the default level', async () => {
-  const map = await mapFor('mon.a.log', Buffer.from(mon('a').starts(1).text));
+  const map = await detectMap('mon.a.log', Buffer.from(mon('a').starts(1).text));
   expect(map?.source.requires).toContain('debug_paxos');
 });
 

@@ -1,7 +1,7 @@
 /** Validates mapped events early, while an error can still cite the line of the log file. */
-import type { Place } from '../trace/parse/errors.js';
+import type { SourcePosition } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
-import { show } from '../trace/parse/show.js';
+import { showJson } from '../trace/parse/show.js';
 import type { MapFile } from '../trace/wire/wire.js';
 
 /** The ballot and length with which a replicated log ends, in a whole-log trace. */
@@ -27,10 +27,10 @@ const isAbsentOrInteger = (text: string | undefined): boolean =>
  * Throws a TraceError if a slot or length is not an integer, or if a ballot is not one although the
  * map requires it.
  */
-export function checkEvent(
+export function validateMappedEvent(
   { kind, ballot, slot, from, upto, votes = [], last, log = [] }: NumericFields,
   { ballots = 'integer' }: MapFile,
-  position: Place,
+  position: SourcePosition,
 ): void {
   const logEnds = typeof last === 'object' ? [...log, last] : log;
   const invalidBallot =
@@ -47,7 +47,7 @@ export function checkEvent(
       { ...position, field: 'ballot' },
       {
         expected: `a whole number in ${kind}`,
-        got: show(invalidBallot),
+        got: showJson(invalidBallot),
         hint: 'write "ballots: numbers" in the map to order such ballots by the numbers in them, the first one first; or capture the number alone',
       },
     );
@@ -65,7 +65,7 @@ export function checkEvent(
       { ...position, field: 'slot' },
       {
         expected: `a whole number in ${kind}`,
-        got: show(invalidSlot),
+        got: showJson(invalidSlot),
         hint: 'capture the number alone, such as %{int:slot}; a log of one decision is of the profile synod, and one of many keys has a trace for each ("trace")',
       },
     );

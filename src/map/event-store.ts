@@ -18,13 +18,13 @@ interface StoredList {
   text: string;
   count: number;
   /** The blocks on disk, as alternating offsets and lengths. */
-  readonly pieces: number[];
+  readonly diskBlocks: number[];
 }
 
 export class EventStore<Item> {
   private readonly lists = new Map<string, StoredList>();
   private readonly spool = new Spool();
-  private held = 0;
+  private bufferedLength = 0;
 
   sizeOf(key: string): number {
     return this.lists.get(key)?.count ?? 0;
@@ -37,25 +37,25 @@ export class EventStore<Item> {
   /** Appends an item that is already serialized as JSON. */
   addLine(key: string, text: string): void {
     let list = this.lists.get(key);
-    if (list === undefined) this.lists.set(key, (list = { text: '', count: 0, pieces: [] }));
+    if (list === undefined) this.lists.set(key, (list = { text: '', count: 0, diskBlocks: [] }));
     list.text += `${text}\n`;
     list.count++;
-    this.held += text.length + 1;
-    if (list.text.length >= MAX_LIST_BUFFER_LENGTH) this.putAside(list);
-    else if (this.held >= MAX_TOTAL_BUFFER_LENGTH)
-      for (const otherList of this.lists.values()) this.putAside(otherList);
+    this.bufferedLength += text.length + 1;
+    if (list.text.length >= MAX_LIST_BUFFER_LENGTH) this.spillToDisk(list);
+    else if (this.bufferedLength >= MAX_TOTAL_BUFFER_LENGTH)
+      for (const otherList of this.lists.values()) this.spillToDisk(otherList);
   }
 
   /** Returns a list's items in insertion order. The result can be iterated repeatedly. */
-  of(key: string): Iterable<Item> {
+  itemsOf(key: string): Iterable<Item> {
     return { [Symbol.iterator]: () => this.read(key) };
   }
 
   /** Yields a list's items as stored: blocks of bytes with one JSON text per line. */
   *linesOf(key: string): Generator<Uint8Array> {
-    const { pieces = [], text = '' } = this.lists.get(key) ?? {};
-    for (let index = 0; index < pieces.length; index += 2)
-      yield this.spool.piece(pieces[index]!, pieces[index + 1]!);
+    const { diskBlocks = [], text = '' } = this.lists.get(key) ?? {};
+    for (let index = 0; index < diskBlocks.length; index += 2)
+      yield this.spool.readRange(diskBlocks[index]!, diskBlocks[index + 1]!);
     yield Buffer.from(text);
   }
 
@@ -68,18 +68,18 @@ export class EventStore<Item> {
   private *read(key: string): Generator<Item> {
     const list = this.lists.get(key);
     if (list === undefined) return;
-    for (let index = 0; index < list.pieces.length; index += 2)
+    for (let index = 0; index < list.diskBlocks.length; index += 2)
       yield* parseItems<Item>(
-        this.spool.piece(list.pieces[index]!, list.pieces[index + 1]!).toString(),
+        this.spool.readRange(list.diskBlocks[index]!, list.diskBlocks[index + 1]!).toString(),
       );
     yield* parseItems<Item>(list.text);
   }
 
-  private putAside(list: StoredList): void {
+  private spillToDisk(list: StoredList): void {
     if (list.text === '') return;
     const bytes = Buffer.from(list.text);
-    list.pieces.push(this.spool.add(bytes), bytes.length);
-    this.held -= list.text.length;
+    list.diskBlocks.push(this.spool.append(bytes), bytes.length);
+    this.bufferedLength -= list.text.length;
     list.text = '';
   }
 }

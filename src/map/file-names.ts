@@ -7,7 +7,7 @@
  * Returns each file's base name, prefixed with as many folders as are needed to distinguish it from
  * the others.
  */
-export function namesOf(files: readonly string[]): string[] {
+export function distinguishingNames(files: readonly string[]): string[] {
   const pathSegments = files.map((file) => file.split(/[\\/]+/));
   // Rotated files must get as many folders as the current file, or they would name another node.
   const unrotatedPaths = pathSegments.map((path) => [

@@ -3,7 +3,7 @@
  * that most lines are never decoded. Requires Node.
  */
 import { Buffer } from 'node:buffer';
-import { Marks, newlinesIn } from '../trace/files/marks.js';
+import { MarkerFinder, countNewlines } from '../trace/files/marks.js';
 
 const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
@@ -14,27 +14,27 @@ export interface LogLine {
   readonly text: string;
 }
 
-export class FittingLines {
+export class CandidateLineFilter {
   private line = 1;
-  private found: LogLine[] = [];
+  private candidates: LogLine[] = [];
   /** The start of a line that continues in the next chunk. */
-  private carry: Buffer[] = [];
-  private carried = 0;
-  private readonly marks: Marks;
+  private partialLine: Buffer[] = [];
+  private partialLineBytes = 0;
+  private readonly finder: MarkerFinder;
 
   /**
    * A line without any of the `literals` cannot match. Only the first `maxLineBytes` bytes of a
    * line are kept.
    */
   constructor(
-    private readonly texts: readonly string[],
-    private readonly most: number,
+    private readonly literals: readonly string[],
+    private readonly maxLineBytes: number,
   ) {
-    this.marks = new Marks(texts);
+    this.finder = new MarkerFinder(literals);
   }
 
   /** The number of complete lines so far, including those that were filtered out. */
-  get lines(): number {
+  get lineCount(): number {
     return this.line - 1;
   }
 
@@ -42,62 +42,62 @@ export class FittingLines {
   push(bytes: Uint8Array): readonly LogLine[] {
     const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let start = 0;
-    if (this.carried > 0) {
+    if (this.partialLineBytes > 0) {
       const firstNewline = chunk.indexOf(NEWLINE);
-      this.keep(firstNewline < 0 ? chunk : chunk.subarray(0, firstNewline));
+      this.appendToPartialLine(firstNewline < 0 ? chunk : chunk.subarray(0, firstNewline));
       if (firstNewline < 0) return [];
-      this.endCarried();
+      this.finishPartialLine();
       start = firstNewline + 1;
     }
     const end = chunk.lastIndexOf(NEWLINE) + 1;
     for (
-      let matchOffset = this.marks.next(chunk, start);
+      let matchOffset = this.finder.findNext(chunk, start);
       matchOffset < end;
-      matchOffset = this.marks.next(chunk, start)
+      matchOffset = this.finder.findNext(chunk, start)
     ) {
       const lineStart = Math.max(start, chunk.lastIndexOf(NEWLINE, matchOffset) + 1);
       const lineEnd = chunk.indexOf(NEWLINE, matchOffset);
-      this.line += newlinesIn(chunk, start, lineStart);
-      this.take(chunk.subarray(lineStart, lineEnd));
+      this.line += countNewlines(chunk, start, lineStart);
+      this.addCandidate(chunk.subarray(lineStart, lineEnd));
       start = lineEnd + 1;
     }
-    if (start < end) this.line += newlinesIn(chunk, start, end);
-    this.keep(chunk.subarray(Math.max(start, end)));
-    return this.taken();
+    if (start < end) this.line += countNewlines(chunk, start, end);
+    this.appendToPartialLine(chunk.subarray(Math.max(start, end)));
+    return this.drainCandidates();
   }
 
   /** Returns the last line, if it is unterminated and a candidate. */
   end(): readonly LogLine[] {
-    if (this.carried > 0) this.endCarried();
-    return this.taken();
+    if (this.partialLineBytes > 0) this.finishPartialLine();
+    return this.drainCandidates();
   }
 
-  private taken(): readonly LogLine[] {
-    const { found } = this;
-    this.found = [];
-    return found;
+  private drainCandidates(): readonly LogLine[] {
+    const { candidates } = this;
+    this.candidates = [];
+    return candidates;
   }
 
   /** Copies the start of an unfinished line, so that the whole chunk need not stay in memory. */
-  private keep(lineBytes: Buffer): void {
-    const remainingCapacity = this.most - this.carried;
+  private appendToPartialLine(lineBytes: Buffer): void {
+    const remainingCapacity = this.maxLineBytes - this.partialLineBytes;
     if (lineBytes.length > 0 && remainingCapacity > 0)
-      this.carry.push(Buffer.from(lineBytes.subarray(0, remainingCapacity)));
-    this.carried += lineBytes.length;
+      this.partialLine.push(Buffer.from(lineBytes.subarray(0, remainingCapacity)));
+    this.partialLineBytes += lineBytes.length;
   }
 
-  private endCarried(): void {
-    const bytes = Buffer.concat(this.carry);
-    this.carry = [];
-    this.carried = 0;
-    if (this.texts.some((text) => bytes.includes(text))) this.take(bytes);
+  private finishPartialLine(): void {
+    const bytes = Buffer.concat(this.partialLine);
+    this.partialLine = [];
+    this.partialLineBytes = 0;
+    if (this.literals.some((text) => bytes.includes(text))) this.addCandidate(bytes);
     else this.line++;
   }
 
-  private take(bytes: Buffer): void {
+  private addCandidate(bytes: Buffer): void {
     const end = bytes.at(-1) === CARRIAGE_RETURN ? bytes.length - 1 : bytes.length;
-    const text = bytes.toString('utf8', 0, Math.min(end, this.most));
-    this.found.push({
+    const text = bytes.toString('utf8', 0, Math.min(end, this.maxLineBytes));
+    this.candidates.push({
       line: this.line,
       text: this.line === 1 ? text.replace(/^\ufeff/, '') : text,
     });

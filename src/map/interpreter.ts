@@ -3,14 +3,14 @@
  * value until it is captured again.
  */
 import { traceError } from '../trace/parse/errors.js';
-import { show } from '../trace/parse/show.js';
-import { checkEvent } from './event-check.js';
-import { namesOf } from './file-names.js';
+import { showJson } from '../trace/parse/show.js';
+import { validateMappedEvent } from './event-check.js';
+import { distinguishingNames } from './file-names.js';
 import type { LineRule, LogMap } from './map-file.js';
 import type { MemberList } from './members.js';
 import type { LogRecord } from './records.js';
-import type { Captures, Known, Lists } from './templates.js';
-import { fill, fillAll, fillIfKnown, knownToEach, NotCaptured, valueOf } from './templates.js';
+import type { Captures, CaptureLayers, ListCaptures } from './templates.js';
+import { fillTemplate, fillNestedTemplates, tryFillTemplate, capturesPerInstance, MissingCaptureError, findCapture } from './templates.js';
 
 /** An event as a map produces it. Its numbers are still strings, and its value may be missing. */
 export interface MappedEvent {
@@ -37,7 +37,7 @@ export interface MappedEvent {
 }
 
 /** The result of interpreting one record. */
-export interface Taken {
+export interface RecordResult {
   /** The rules that applied. There are several only after `continue`. */
   readonly rules: readonly LineRule[];
   readonly events: readonly MappedEvent[];
@@ -47,38 +47,38 @@ export interface Taken {
   /** The reason why a record that may be an event cannot be read. */
   readonly unreadable?: string;
   /** The name of the missing capture, if that is the reason. */
-  readonly missing?: string;
+  readonly missingCapture?: string;
 }
 
 /**
  * The result of matching a record: the rules whose patterns match, up to the first unconditional
  * one without `continue`.
  */
-export interface Matches {
+export interface RecordMatches {
   readonly rules: readonly {
     readonly rule: LineRule;
-    readonly found: Readonly<Record<string, string>>;
-    readonly lists: Lists;
+    readonly captured: Readonly<Record<string, string>>;
+    readonly lists: ListCaptures;
   }[];
   readonly prefix: Captures;
   /** True if the record is damaged and might have matched a rule. */
   readonly isDamaged?: boolean;
 }
 
-const NO_MATCHES: Matches = { rules: [], prefix: {} };
-const NO_LISTS: Lists = {};
-const EMPTY_RESULT: Taken = { rules: [], events: [], trace: undefined };
+const NO_MATCHES: RecordMatches = { rules: [], prefix: {} };
+const NO_LISTS: ListCaptures = {};
+const EMPTY_RESULT: RecordResult = { rules: [], events: [], trace: undefined };
 /** The number of characters of a source line to keep, enough to recognize it. */
 const MAX_SOURCE_TEXT_LENGTH = 300;
 
 type RetainedCaptures = Record<string, string | undefined>;
 
-export class Interpreter {
+export class MapInterpreter {
   /** The captures of earlier records, by scope. */
-  private kept = new Map<string, RetainedCaptures>();
+  private retainedByScope = new Map<string, RetainedCaptures>();
   /** The node of the last record that named one. */
   private lastNode: string | undefined;
-  private readonly named: Captures;
+  private readonly fileNameCaptures: Captures;
 
   /**
    * `name` distinguishes the file from others and is matched against the map's `file` pattern. With
@@ -87,16 +87,16 @@ export class Interpreter {
   constructor(
     private readonly map: LogMap,
     private readonly file: string,
-    private readonly seen: Set<string>,
-    name = namesOf([file])[0]!,
+    private readonly emittedKeys: Set<string>,
+    name = distinguishingNames([file])[0]!,
     private readonly keepsLines = true,
   ) {
-    this.named = groupsOf(map.file?.exec(name));
+    this.fileNameCaptures = groupsOf(map.file?.exec(name));
   }
 
   /** Takes over the captures of the previous rotated file. */
-  resume(previous: Interpreter): void {
-    this.kept = previous.kept;
+  resume(previous: MapInterpreter): void {
+    this.retainedByScope = previous.retainedByScope;
     this.lastNode = previous.lastNode;
   }
 
@@ -104,15 +104,15 @@ export class Interpreter {
    * Matches the record against the map's patterns. It has no side effects, so it can be interrupted
    * and repeated.
    */
-  matches({ text, fields, damage }: LogRecord): Matches {
-    const rules: Matches['rules'][number][] = [];
+  matchRecord({ text, fields, damage }: LogRecord): RecordMatches {
+    const rules: RecordMatches['rules'][number][] = [];
     for (const rule of this.map.lines) {
       const match = rule.pattern.exec(text);
       if (match === null) continue;
       const captured = groupsOf(match);
       rules.push({
         rule,
-        found: captured,
+        captured,
         lists:
           rule.lists === undefined ? NO_LISTS : matchLists(rule.lists, { ...fields, ...captured }),
       });
@@ -131,23 +131,23 @@ export class Interpreter {
     );
   }
 
-  take(record: LogRecord, matches: Matches = this.matches(record)): Taken {
+  interpret(record: LogRecord, matches: RecordMatches = this.matchRecord(record)): RecordResult {
     if (matches === NO_MATCHES) return EMPTY_RESULT;
-    const sharedCaptures = [matches.prefix, record.fields, this.named];
+    const sharedCaptures = [matches.prefix, record.fields, this.fileNameCaptures];
     const result = this.applyRules(record, matches, sharedCaptures);
-    if (matches.isDamaged !== true || (result.rules.length > 0 && result.missing === undefined))
+    if (matches.isDamaged !== true || (result.rules.length > 0 && result.missingCapture === undefined))
       return result;
-    return this.unreadable(
+    return this.unreadableResult(
       record,
-      [this.keptFor(sharedCaptures, {}), ...sharedCaptures],
+      [this.retainedCapturesFor(sharedCaptures, {}), ...sharedCaptures],
       record.damage!.reason,
     );
   }
 
-  private applyRules(record: LogRecord, { rules }: Matches, sharedCaptures: Known): Taken {
+  private applyRules(record: LogRecord, { rules }: RecordMatches, sharedCaptures: CaptureLayers): RecordResult {
     let result = EMPTY_RESULT;
-    for (const { rule, found: captured, lists } of rules) {
-      const retained = this.keptFor(sharedCaptures, captured);
+    for (const { rule, captured, lists } of rules) {
+      const retained = this.retainedCapturesFor(sharedCaptures, captured);
       if (!isApplicable(rule, [captured, retained, ...sharedCaptures])) continue;
       Object.assign(retained, captured);
       if (rule.refuse !== undefined)
@@ -156,12 +156,12 @@ export class Interpreter {
           { file: this.file, line: record.line },
           {
             expected: `no line that ${this.map.name} refuses`,
-            got: show(record.text),
+            got: showJson(record.text),
             hint: rule.refuse,
           },
         );
       const captures = [retained, ...sharedCaptures];
-      const ruleResult = this.apply(rule, record, captures, lists);
+      const ruleResult = this.applyRule(rule, record, captures, lists);
       result = result === EMPTY_RESULT ? ruleResult : mergeResults(result, ruleResult);
       updateCaptures(retained, rule, captures);
       if (rule.continue !== true) break;
@@ -169,60 +169,60 @@ export class Interpreter {
     return result;
   }
 
-  private keptFor(sharedCaptures: Known, captured: Captures): RetainedCaptures {
+  private retainedCapturesFor(sharedCaptures: CaptureLayers, captured: Captures): RetainedCaptures {
     const { scope = [] } = this.map.source;
     let key = '';
     for (const name of scope) {
-      let value = captured[name] ?? valueOf(name, sharedCaptures);
+      let value = captured[name] ?? findCapture(name, sharedCaptures);
       if (name === 'at') this.lastNode = value ??= this.lastNode;
       key += value === undefined ? '-' : `${value.length}:${value}`;
     }
-    let retained = this.kept.get(key);
-    if (retained === undefined) this.kept.set(key, (retained = {}));
+    let retained = this.retainedByScope.get(key);
+    if (retained === undefined) this.retainedByScope.set(key, (retained = {}));
     return retained;
   }
 
-  private apply(rule: LineRule, record: LogRecord, captures: Known, lists: Lists): Taken {
+  private applyRule(rule: LineRule, record: LogRecord, captures: CaptureLayers, lists: ListCaptures): RecordResult {
     const rules = [rule];
     if (rule.events === undefined && rule.members === undefined) return { ...EMPTY_RESULT, rules };
     try {
-      const trace = rule.events && fill(this.map.source.trace ?? '', captures);
+      const trace = rule.events && fillTemplate(this.map.source.trace ?? '', captures);
       const events = trace === undefined ? [] : this.eventsOf(rule, record, trace, captures, lists);
       if (rule.members === undefined) return { rules, events, trace };
       const members = fillMemberList(rule.members, captures, lists, `${this.file}:${record.line}`);
       return { rules, events, trace, ...(members && { members }) };
     } catch (error) {
-      if (!(error instanceof NotCaptured)) throw error;
+      if (!(error instanceof MissingCaptureError)) throw error;
       const reason = `The line matches the map, but {${error.capture}} was not captured in it or before it.`;
       const at = rule.events?.[0]?.at;
-      const result = this.unreadable(
+      const result = this.unreadableResult(
         record,
         captures,
         reason,
         typeof at === 'string' ? at : '{at}',
       );
-      return { ...result, rules, missing: error.capture };
+      return { ...result, rules, missingCapture: error.capture };
     }
   }
 
   /** Turns the record into a gap in its node's trace, if the node is known. */
-  private unreadable(record: LogRecord, captures: Known, reason: string, node = '{at}'): Taken {
-    const trace = fillIfKnown(this.map.source.trace ?? '', captures);
-    const at = fillIfKnown(node, captures) ?? '';
-    const gap = { kind: 'lost', at, 'x-gap': 'unreadable', ...this.placeOf(record, captures) };
+  private unreadableResult(record: LogRecord, captures: CaptureLayers, reason: string, node = '{at}'): RecordResult {
+    const trace = tryFillTemplate(this.map.source.trace ?? '', captures);
+    const at = tryFillTemplate(node, captures) ?? '';
+    const gap = { kind: 'lost', at, 'x-gap': 'unreadable', ...this.sourceFieldsOf(record, captures) };
     const events = at === '' ? [] : [gap];
     return { rules: [], events, trace, unreadable: reason };
   }
 
-  private placeOf(
+  private sourceFieldsOf(
     { line, text, raw = text }: LogRecord,
-    captures: Known,
+    captures: CaptureLayers,
   ): Pick<MappedEvent, 'loc' | 'x-line' | 'order'> {
     const { sort } = this.map.source;
-    const order = sort === undefined ? undefined : valueOf(sort, captures);
+    const order = sort === undefined ? undefined : findCapture(sort, captures);
     return {
       loc: `${this.file}:${line}`,
-      ...(this.keepsLines && { 'x-line': inOneLine(raw).slice(0, MAX_SOURCE_TEXT_LENGTH) }),
+      ...(this.keepsLines && { 'x-line': joinRecordLines(raw).slice(0, MAX_SOURCE_TEXT_LENGTH) }),
       ...(order !== undefined && { order }),
     };
   }
@@ -231,22 +231,22 @@ export class Interpreter {
     rule: LineRule,
     record: LogRecord,
     trace: string,
-    captures: Known,
-    lists: Lists,
+    captures: CaptureLayers,
+    lists: ListCaptures,
   ): MappedEvent[] {
     const { first: firstTemplates = [] } = this.map.source;
-    const sourceFields = this.placeOf(record, captures);
+    const sourceFields = this.sourceFieldsOf(record, captures);
     const createEvent = (
       template: Readonly<Record<string, unknown>>,
-      itemCaptures: Known,
+      itemCaptures: CaptureLayers,
     ): MappedEvent => {
       const event = fillEventTemplate(template, itemCaptures, lists);
-      checkEvent(event, this.map.source, { file: this.file, line: record.line });
+      validateMappedEvent(event, this.map.source, { file: this.file, line: record.line });
       return event;
     };
     const events: MappedEvent[] = [];
     for (const template of rule.events ?? []) {
-      for (const itemCaptures of knownToEach(template, captures, lists)) {
+      for (const itemCaptures of capturesPerInstance(template, captures, lists)) {
         const event = createEvent(template, itemCaptures);
         if (firstTemplates.length > 0 && this.isNew(trace, event.at))
           for (const firstTemplate of firstTemplates)
@@ -261,14 +261,14 @@ export class Interpreter {
   /** Returns true the first time that this event or node is seen in the trace. */
   private isNew(trace: string, event: MappedEvent | string): boolean {
     const key = JSON.stringify([trace, event]);
-    if (this.seen.has(key)) return false;
-    this.seen.add(key);
+    if (this.emittedKeys.has(key)) return false;
+    this.emittedKeys.add(key);
     return true;
   }
 }
 
 /** Joins a multi-line record into one line for display. */
-export const inOneLine = (text: string): string => text.trim().replace(/\s*\n\s*/g, ' | ');
+export const joinRecordLines = (text: string): string => text.trim().replace(/\s*\n\s*/g, ' | ');
 
 /**
  * Fills in an event template. Its field names were validated with the map, so none can reach a
@@ -276,18 +276,18 @@ export const inOneLine = (text: string): string => text.trim().replace(/\s*\n\s*
  */
 function fillEventTemplate(
   template: Readonly<Record<string, unknown>>,
-  captures: Known,
-  lists: Lists,
+  captures: CaptureLayers,
+  lists: ListCaptures,
 ): MappedEvent {
   const event: Record<string, unknown> =
-    template.at === undefined ? { at: fill('{at}', captures) } : {};
+    template.at === undefined ? { at: fillTemplate('{at}', captures) } : {};
   for (const field of Object.keys(template))
-    if (field !== 'each') event[field] = fillAll(template[field], captures, lists);
+    if (field !== 'each') event[field] = fillNestedTemplates(template[field], captures, lists);
   return event as unknown as MappedEvent;
 }
 
 /** Returns, for each list, the captures of each of its items. */
-const matchLists = (patterns: NonNullable<LineRule['lists']>, captures: Captures): Lists =>
+const matchLists = (patterns: NonNullable<LineRule['lists']>, captures: Captures): ListCaptures =>
   Object.fromEntries(
     Object.entries(patterns).map(([name, pattern]) => [
       name,
@@ -305,7 +305,7 @@ function groupsOf(match: RegExpExecArray | null | undefined): Record<string, str
   return groups;
 }
 
-const mergeResults = (first: Taken, second: Taken): Taken => ({
+const mergeResults = (first: RecordResult, second: RecordResult): RecordResult => ({
   ...first,
   ...second,
   rules: [...first.rules, ...second.rules],
@@ -317,24 +317,24 @@ const mergeResults = (first: Taken, second: Taken): Taken => ({
 function updateCaptures(
   retained: RetainedCaptures,
   { set, forget }: LineRule,
-  captures: Known,
+  captures: CaptureLayers,
 ): void {
-  if (set !== undefined) for (const name in set) retained[name] = fillIfKnown(set[name]!, captures);
+  if (set !== undefined) for (const name in set) retained[name] = tryFillTemplate(set[name]!, captures);
   if (forget !== undefined) for (const name of forget) retained[name] = undefined;
 }
 
 function fillMemberList(
   template: NonNullable<LineRule['members']>,
-  captures: Known,
-  lists: Lists,
+  captures: CaptureLayers,
+  lists: ListCaptures,
   loc: string,
 ): MemberList | undefined {
-  const names = knownToEach(template, captures, lists).map((itemCaptures) =>
-    fill(template.name, itemCaptures),
+  const names = capturesPerInstance(template, captures, lists).map((itemCaptures) =>
+    fillTemplate(template.name, itemCaptures),
   );
   if (names.length === 0) return undefined;
-  const epoch = template.epoch === undefined ? undefined : fill(template.epoch, captures);
-  const from = template.from === undefined ? undefined : fillIfKnown(template.from, captures);
+  const epoch = template.epoch === undefined ? undefined : fillTemplate(template.epoch, captures);
+  const from = template.from === undefined ? undefined : tryFillTemplate(template.from, captures);
   return {
     names: [...new Set(names)].sort(),
     ...(epoch !== undefined && { epoch: Number(parseInteger(epoch)) }),
@@ -348,12 +348,12 @@ function parseInteger(text: string): bigint {
   return BigInt(text);
 }
 
-const isApplicable = ({ when, known: requiredCaptures = [] }: LineRule, captures: Known): boolean =>
-  requiredCaptures.every((name) => valueOf(name, captures) !== undefined) &&
+const isApplicable = ({ when, known: requiredCaptures = [] }: LineRule, captures: CaptureLayers): boolean =>
+  requiredCaptures.every((name) => findCapture(name, captures) !== undefined) &&
   (when === undefined || isConditionTrue(when, captures));
 
-function isConditionTrue([left, relation, right]: readonly string[], captures: Known): boolean {
-  const [leftValue, rightValue] = [fillIfKnown(left!, captures), fillIfKnown(right!, captures)];
+function isConditionTrue([left, relation, right]: readonly string[], captures: CaptureLayers): boolean {
+  const [leftValue, rightValue] = [tryFillTemplate(left!, captures), tryFillTemplate(right!, captures)];
   if (leftValue === undefined || rightValue === undefined) return false;
   if (relation === '<') return parseInteger(leftValue) < parseInteger(rightValue);
   if (relation === '>') return parseInteger(leftValue) > parseInteger(rightValue);

@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
 import { checkAll } from '../library/check.js';
 import { readTraces } from '../trace/trace.js';
-import { namesOf } from './file-names.js';
-import { knownMap, mapFor, mapNames } from './known-maps.js';
+import { distinguishingNames } from './file-names.js';
+import { builtInMap, detectMap, builtInMapNames } from './known-maps.js';
 import { asTraceFile, mapLogs } from './map.js';
 import type { LogFile } from './map.js';
 
@@ -23,7 +23,7 @@ function logsOf(system: string, run: string): Map<string, string> {
 }
 
 async function* openLogs(files: ReadonlyMap<string, string>): AsyncGenerator<LogFile> {
-  const names = namesOf([...files.keys()]);
+  const names = distinguishingNames([...files.keys()]);
   for (const [index, [file, text]] of [...files].entries())
     yield { file, name: names[index]!, input: yieldOne(Buffer.from(text)) };
 }
@@ -39,16 +39,16 @@ async function collectAll<T>(items: AsyncIterable<T>): Promise<T[]> {
 }
 
 async function verdictOf(system: string, run: string): Promise<string> {
-  const map = knownMap(system)!;
+  const map = builtInMap(system)!;
   const mapped = await mapLogs(map, openLogs(logsOf(system, run)));
-  expect([...mapped.missing]).toEqual([]);
+  expect([...mapped.missingCaptureCounts]).toEqual([]);
   const traces = await collectAll(readTraces(asTraceFile(mapped, map), system));
   return (await checkAll(traces)).map(({ verdict }) => verdict).join();
 }
 
 describe('built-in maps', () => {
-  test.each(mapNames())('%s describes its purpose and its blind spots', (name) => {
-    const { source } = knownMap(name)!;
+  test.each(builtInMapNames())('%s describes its purpose and its blind spots', (name) => {
+    const { source } = builtInMap(name)!;
     expect(source).toMatchObject({
       name,
       about: expect.stringMatching(/\w/),
@@ -67,7 +67,7 @@ describe('built-in maps', () => {
   ])('%s', (system) => {
     it('is detected automatically', async () => {
       for (const [file, text] of logsOf(system, 'healthy'))
-        expect((await mapFor(file, Buffer.from(text)))?.name).toBe(system);
+        expect((await detectMap(file, Buffer.from(text)))?.name).toBe(system);
     });
 
     test.each([
@@ -80,8 +80,8 @@ describe('built-in maps', () => {
 });
 
 test('distinguishes log files with the same name by their folders', () => {
-  expect(namesOf(['a/n1.log', 'b/n2.log'])).toEqual(['n1.log', 'n2.log']);
-  expect(namesOf(['x/host1/var/s.log', 'x/host2/var/s.log', 'n.log'])).toEqual([
+  expect(distinguishingNames(['a/n1.log', 'b/n2.log'])).toEqual(['n1.log', 'n2.log']);
+  expect(distinguishingNames(['x/host1/var/s.log', 'x/host2/var/s.log', 'n.log'])).toEqual([
     'host1/var/s.log',
     'host2/var/s.log',
     'n.log',

@@ -7,15 +7,15 @@ import { readMap } from './map-file.js';
 
 const MAPS_FOLDER = new URL('maps/', import.meta.url);
 
-export const mapNames = (): string[] =>
+export const builtInMapNames = (): string[] =>
   readdirSync(MAPS_FOLDER)
     .filter((file) => file.endsWith('.yaml'))
     .map((file) => file.slice(0, -'.yaml'.length))
     .sort();
 
 /** Returns the YAML text of a built-in map, or undefined if there is none with that name. */
-export const knownMapText = (name: string): string | undefined =>
-  mapNames().includes(name)
+export const builtInMapText = (name: string): string | undefined =>
+  builtInMapNames().includes(name)
     ? readFileSync(new URL(`${name}.yaml`, MAPS_FOLDER), 'utf8')
     : undefined;
 
@@ -26,8 +26,8 @@ export const knownMapText = (name: string): string | undefined =>
 let allMaps: readonly LogMap[] | undefined;
 
 /** Returns the built-in map with this name, if there is one. */
-export const knownMap = (name: string): LogMap | undefined => {
-  const text = knownMapText(name);
+export const builtInMap = (name: string): LogMap | undefined => {
+  const text = builtInMapText(name);
   return text === undefined ? undefined : readMap(text, name);
 };
 
@@ -35,11 +35,11 @@ export const knownMap = (name: string): LogMap | undefined => {
  * Returns the map that finds the most events in the start of a log file, or else the one whose
  * signature matches. Returns undefined if there is none, or a tie.
  */
-export async function mapFor(file: string, firstBytes: Uint8Array): Promise<LogMap | undefined> {
-  const maps = (allMaps ??= mapNames().map((name) => knownMap(name)!));
+export async function detectMap(file: string, firstBytes: Uint8Array): Promise<LogMap | undefined> {
+  const maps = (allMaps ??= builtInMapNames().map((name) => builtInMap(name)!));
   const candidates: { map: LogMap; events: number }[] = [];
   for (const map of maps) {
-    const events = await eventsIn(map, file, firstBytes);
+    const events = await countMappedEvents(map, file, firstBytes);
     if (events > 0) candidates.push({ map, events });
   }
   if (candidates.length === 0) {
@@ -57,7 +57,7 @@ export async function mapFor(file: string, firstBytes: Uint8Array): Promise<LogM
  * Counts the events that a map finds in the start of a log file. An error counts as 0, except that
  * a line the map explicitly refuses counts as 1, because it identifies the system.
  */
-export async function eventsIn(map: LogMap, file: string, firstBytes: Uint8Array): Promise<number> {
+export async function countMappedEvents(map: LogMap, file: string, firstBytes: Uint8Array): Promise<number> {
   try {
     let count = 0;
     await mapLogs(

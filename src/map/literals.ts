@@ -11,7 +11,7 @@
 
 /** A position in a pattern's source. */
 interface Cursor {
-  at: number;
+  offset: number;
 }
 
 const QUANTIFIER = /[*+?]\??|\{([0-9]+)(?:,[0-9]*)?\}\??/y;
@@ -31,9 +31,9 @@ type Literals = readonly string[] | null;
  * Returns ASCII strings of which at least one occurs in every text that the pattern matches, or
  * null if there is no useful set.
  */
-export function literalsOf({ source, flags }: RegExp): Literals {
+export function requiredLiterals({ source, flags }: RegExp): Literals {
   if (/[iuv]/.test(flags)) return null;
-  const literals = parseAlternatives(source, { at: 0 });
+  const literals = parseAlternatives(source, { offset: 0 });
   return literals === null ||
     literals.length > MAX_LITERALS ||
     literals.some((text) => text.length < 2)
@@ -47,8 +47,8 @@ function parseAlternatives(source: string, cursor: Cursor): Literals {
   for (;;) {
     const literals = parseSequence(source, cursor);
     union = union === null || literals === null ? null : [...new Set([...union, ...literals])];
-    if (source[cursor.at] !== '|') return union;
-    cursor.at++;
+    if (source[cursor.offset] !== '|') return union;
+    cursor.offset++;
   }
 }
 
@@ -62,7 +62,7 @@ function parseSequence(source: string, cursor: Cursor): Literals {
     if (literalRun !== '') keepIfBetter([literalRun]);
     literalRun = '';
   };
-  while (cursor.at < source.length && source[cursor.at] !== '|' && source[cursor.at] !== ')') {
+  while (cursor.offset < source.length && source[cursor.offset] !== '|' && source[cursor.offset] !== ')') {
     const atom = parseAtom(source, cursor);
     const quantifier = matchAt(QUANTIFIER, source, cursor);
     const isRequired =
@@ -87,24 +87,24 @@ function parseAtom(source: string, cursor: Cursor): string | Literals {
   const group = matchAt(GROUP_OPENING, source, cursor);
   if (group !== null) {
     const groupLiterals = parseAlternatives(source, cursor);
-    cursor.at++;
+    cursor.offset++;
     // Only capturing and plain non-capturing groups contribute. Lookarounds are not part of the
     // match.
     return ['(', '(?:'].includes(group[0]) || group[0].endsWith('>') ? groupLiterals : null;
   }
   if (matchAt(CHARACTER_CLASS, source, cursor) !== null || matchAt(ESCAPE, source, cursor) !== null)
     return null;
-  const isEscaped = source[cursor.at] === '\\';
-  if (isEscaped) cursor.at++;
-  const character = source[cursor.at++]!;
+  const isEscaped = source[cursor.offset] === '\\';
+  if (isEscaped) cursor.offset++;
+  const character = source[cursor.offset++]!;
   return (isEscaped || !'.^$'.includes(character)) && character >= ' ' && character <= '~'
     ? character
     : null;
 }
 
 function matchAt(pattern: RegExp, source: string, cursor: Cursor): RegExpExecArray | null {
-  pattern.lastIndex = cursor.at;
+  pattern.lastIndex = cursor.offset;
   const match = pattern.exec(source);
-  if (match !== null) cursor.at = pattern.lastIndex;
+  if (match !== null) cursor.offset = pattern.lastIndex;
   return match;
 }

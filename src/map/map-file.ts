@@ -6,11 +6,11 @@ import schema from '../../spec/schema/map.schema.json' with { type: 'json' };
 import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
 import { didYouMean } from '../trace/parse/nearest.js';
-import { show, showPath, showText } from '../trace/parse/show.js';
+import { showJson, showPath, showText } from '../trace/parse/show.js';
 import { EVENT_FIELDS, EVENT_KINDS, REQUIRED_FIELDS } from '../trace/wire/fields.js';
 import { SLOT_KINDS } from '../trace/wire/slots.js';
-import { isLog, isWhole } from '../trace/wire/profiles.js';
-import { NEEDS_LENGTH } from '../trace/wire/whole-fields.js';
+import { isMultiPaxos, isWholeLog } from '../trace/wire/profiles.js';
+import { KINDS_WITH_LOG_LENGTH } from '../trace/wire/whole-fields.js';
 import type { MapFile, MapLine } from '../trace/wire/wire.js';
 import { compilePattern } from './patterns.js';
 
@@ -32,7 +32,7 @@ export interface LogMap {
   /** The name to use in messages. */
   readonly name: string;
   /** The name or path by which the map was requested, so that it can be loaded again. */
-  readonly given: string;
+  readonly requestedName: string;
   readonly source: MapFile;
   readonly file: RegExp | undefined;
   readonly begin: RegExp | undefined;
@@ -40,7 +40,7 @@ export interface LogMap {
   readonly signature: RegExp | undefined;
   readonly lines: readonly LineRule[];
   /** The captures, fields and columns that the map's templates and lists refer to. */
-  readonly named: ReadonlySet<string>;
+  readonly referencedNames: ReadonlySet<string>;
 }
 
 /**
@@ -54,7 +54,7 @@ const isRequiredInMap = (kind: string, field: string): boolean =>
   !(field === 'value' && SLOT_KINDS.has(kind));
 
 /** Returns the pattern for the names of acceptors. Without one, every node is an acceptor. */
-export const votersOf = ({ header }: MapFile): string | undefined =>
+export const acceptorPatternOf = ({ header }: MapFile): string | undefined =>
   typeof header.quorums?.of === 'string' ? header.quorums.of : undefined;
 
 type Path = readonly (string | number)[];
@@ -73,24 +73,24 @@ export function readMap(text: string, file: string): LogMap {
       { file, line: counter.linePos(error.pos[0]).line },
       { expected: 'YAML or JSON', got: showText(error.message), hint: MAP_FORMAT_HINT },
     );
-  return new MapCompiler(document, counter, file).map();
+  return new MapCompiler(document, counter, file).compile();
 }
 
 class MapCompiler {
   constructor(
     private readonly document: Document,
-    private readonly counter: LineCounter,
+    private readonly lineCounter: LineCounter,
     private readonly file: string,
   ) {}
 
-  map(): LogMap {
-    const source = this.shaped(this.document.toJS({ maxAliasCount: 100 }));
+  compile(): LogMap {
+    const source = this.validateSchema(this.document.toJS({ maxAliasCount: 100 }));
     const {
       patterns = {},
       header: { profile, stamp },
     } = source;
-    if (isWhole({ profile }) && stamp === undefined)
-      throw this.error(
+    if (isWholeLog({ profile }) && stamp === undefined)
+      throw this.createError(
         ['header'],
         'a stamp: entry for Raft, history for others',
         'none',
@@ -98,19 +98,19 @@ class MapCompiler {
       );
     const compile = (path: Path, text: string | undefined): RegExp | undefined =>
       text === undefined ? undefined : this.pattern(path, text, patterns);
-    compile(['header', 'quorums', 'of'], votersOf(source));
+    compile(['header', 'quorums', 'of'], acceptorPatternOf(source));
     for (const [eventIndex, event] of (source.first ?? []).entries())
-      this.event(['first', eventIndex], event, profile, []);
+      this.validateEventTemplate(['first', eventIndex], event, profile, []);
     return {
       name: source.name ?? this.file,
-      given: this.file,
+      requestedName: this.file,
       source,
       file: compile(['file'], source.file),
       begin: compile(['begin'], source.begin),
       prefix: compile(['prefix'], source.prefix),
       signature: compile(['signature'], source.signature),
-      lines: source.lines.map((line, index) => this.rule(line, index, source)),
-      named: new Set(
+      lines: source.lines.map((line, index) => this.compileRule(line, index, source)),
+      referencedNames: new Set(
         [...JSON.stringify(source).matchAll(/\{([A-Za-z_][\w.]*)/g)]
           .map(([, name]) => name!)
           .concat(source.lines.flatMap(({ lists = {} }) => Object.keys(lists))),
@@ -118,7 +118,7 @@ class MapCompiler {
     };
   }
 
-  private shaped(data: unknown): MapFile {
+  private validateSchema(data: unknown): MapFile {
     const validate = new Ajv2020({ validateSchema: false, strict: false }).compile<MapFile>(schema);
     if (validate(data)) return data;
     const { instancePath, params, message = 'something else' } = validate.errors!.at(-1)!;
@@ -140,24 +140,24 @@ class MapCompiler {
             ? schema.$defs.mapHeader.properties
             : schema.properties,
       );
-      throw this.error(
+      throw this.createError(
         [...path, additionalProperty],
         `one of the fields ${fields.join(', ')}`,
-        show(additionalProperty),
+        showJson(additionalProperty),
         didYouMean(additionalProperty, fields, MAP_FORMAT_HINT),
       );
     }
-    throw this.error(
+    throw this.createError(
       path,
       allowedValues === undefined
         ? `what ${message}`
-        : allowedValues.map((value) => show(value)).join(' or '),
-      show(this.document.getIn(path) ?? data),
+        : allowedValues.map((value) => showJson(value)).join(' or '),
+      showJson(this.document.getIn(path) ?? data),
       MAP_FORMAT_HINT,
     );
   }
 
-  private rule(
+  private compileRule(
     { match, lists, sample, ...actions }: MapLine,
     index: number,
     source: MapFile,
@@ -167,14 +167,14 @@ class MapCompiler {
     const path = ['lines', index];
     const pattern = this.pattern([...path, 'match'], match, patterns);
     if (sample !== undefined && !pattern.test(sample))
-      throw this.error(
+      throw this.createError(
         [...path, 'sample'],
         'a line that the pattern finds',
-        show(sample),
-        `the pattern is ${show(match)}`,
+        showJson(sample),
+        `the pattern is ${showJson(match)}`,
       );
     for (const [eventIndex, event] of (events ?? []).entries())
-      this.event([...path, 'events', eventIndex], event, header.profile, Object.keys(lists ?? {}));
+      this.validateEventTemplate([...path, 'events', eventIndex], event, header.profile, Object.keys(lists ?? {}));
     if (members !== undefined) this.members([...path, 'members'], members, lists ?? {}, source);
     const itemPatterns = Object.entries(lists ?? {}).map(
       ([name, item]) =>
@@ -196,22 +196,22 @@ class MapCompiler {
     { header: { profile, quorums }, trace }: MapFile,
   ): void {
     if (!Object.hasOwn(lists, listName))
-      throw this.error(
+      throw this.createError(
         [...path, 'each'],
         'the name of one of the "lists" of this rule',
-        show(listName),
+        showJson(listName),
         `add a pattern for one member, such as lists: { ${listName}: '%{name:node}' }`,
       );
     if (epoch === undefined && from !== undefined)
-      throw this.error(
+      throw this.createError(
         path,
         '"epoch" together with "from"',
         'no epoch',
         'add it, or remove "from"',
       );
     const hasMajorities = (quorums?.kind ?? 'majority') === 'majority';
-    if (epoch !== undefined && (!isLog({ profile }) || trace !== undefined || !hasMajorities))
-      throw this.error(
+    if (epoch !== undefined && (!isMultiPaxos({ profile }) || trace !== undefined || !hasMajorities))
+      throw this.createError(
         [...path, 'epoch'],
         'a map with the profile multi, majority quorums and no "trace"',
         'another map',
@@ -219,7 +219,7 @@ class MapCompiler {
       );
   }
 
-  private event(
+  private validateEventTemplate(
     path: Path,
     event: Readonly<Record<string, unknown>>,
     profile: MapFile['header']['profile'],
@@ -228,10 +228,10 @@ class MapCompiler {
     const kind = String(event.kind);
     const fields = EVENT_FIELDS.get(kind);
     if (fields === undefined)
-      throw this.error(
+      throw this.createError(
         [...path, 'kind'],
         `one of ${EVENT_KINDS.join(', ')}`,
-        show(event.kind),
+        showJson(event.kind),
         didYouMean(kind, EVENT_KINDS, 'spec/trace-format.md says what each kind stands for'),
       );
     for (const { each: listName } of [
@@ -239,10 +239,10 @@ class MapCompiler {
       ...(Array.isArray(event.votes) ? (event.votes as readonly { readonly each?: string }[]) : []),
     ]) {
       if (listName !== undefined && !lists.includes(listName))
-        throw this.error(
+        throw this.createError(
           path,
           'in "each" the name of one of the "lists" of this line',
-          show(listName),
+          showJson(listName),
           `add a pattern for its items, such as lists: { ${listName}: '%{int:slot}' }`,
         );
     }
@@ -254,22 +254,22 @@ class MapCompiler {
         !(field === 'sameAs' && fields.includes('value')),
     );
     if (unknownField !== undefined)
-      throw this.error(
+      throw this.createError(
         [...path, unknownField],
         `fields of ${kind}: ${fields.join(', ')}`,
-        show(unknownField),
+        showJson(unknownField),
         didYouMean(unknownField, fields, 'remove it'),
       );
-    const positionField = isWhole({ profile })
-      ? NEEDS_LENGTH.has(kind) && 'upto'
-      : isLog({ profile }) && SLOT_KINDS.has(kind) && !('upto' in event) && 'slot';
+    const positionField = isWholeLog({ profile })
+      ? KINDS_WITH_LOG_LENGTH.has(kind) && 'upto'
+      : isMultiPaxos({ profile }) && SLOT_KINDS.has(kind) && !('upto' in event) && 'slot';
     const requiredFields = [
       ...REQUIRED_FIELDS.get(kind)!.filter((field) => isRequiredInMap(kind, field)),
       ...(positionField === false ? [] : [positionField]),
     ];
     const missingField = requiredFields.find((field) => !(field in event));
     if (missingField !== undefined)
-      throw this.error(
+      throw this.createError(
         path,
         `${requiredFields.join(', ')}: ${kind} needs ${requiredFields.length === 1 ? 'it' : 'them'}`,
         `no ${missingField}`,
@@ -285,7 +285,7 @@ class MapCompiler {
     try {
       return compilePattern(text, customPatterns);
     } catch (error) {
-      throw this.error(
+      throw this.createError(
         path,
         'a regular expression of JavaScript, with %{...} for named patterns',
         showText((error as Error).message),
@@ -294,7 +294,7 @@ class MapCompiler {
     }
   }
 
-  private error(path: Path, expected: string, got: string, hint: string): TraceError {
+  private createError(path: Path, expected: string, got: string, hint: string): TraceError {
     return traceError(
       'BAD_VALUE',
       { file: this.file, line: this.lineOf(path), field: showPath(path) },
@@ -307,7 +307,7 @@ class MapCompiler {
     for (let length = path.length; length > 0; length--) {
       const node = this.document.getIn(path.slice(0, length), true) as
         { readonly range?: readonly number[] } | undefined;
-      if (node?.range?.[0] !== undefined) return this.counter.linePos(node.range[0]).line;
+      if (node?.range?.[0] !== undefined) return this.lineCounter.linePos(node.range[0]).line;
     }
     return 1;
   }

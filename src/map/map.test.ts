@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it, test } from 'vitest';
-import { inOrder } from './ballots.js';
+import { sortBallotNames } from './ballots.js';
 import type { MappedEvent } from './interpreter.js';
-import { mapFor } from './known-maps.js';
+import { detectMap } from './known-maps.js';
 import { readMap } from './map-file.js';
 import { asTraceFile, mapLogs } from './map.js';
 import type { LogFile } from './map.js';
@@ -234,11 +234,11 @@ describe('mapping log lines to events', () => {
   });
 
   it('orders ballots by their numbers, and UUIDs by their time', () => {
-    expect(inOrder(['10.n1', '9.n2', '9.n1'], 'numbers')).toEqual(['9.n1', '9.n2', '10.n1']);
-    expect(inOrder(['2.a', '1.b', '1.a'], 'numbers')).toEqual(['1.a', '1.b', '2.a']);
+    expect(sortBallotNames(['10.n1', '9.n2', '9.n1'], 'numbers')).toEqual(['9.n1', '9.n2', '10.n1']);
+    expect(sortBallotNames(['2.a', '1.b', '1.a'], 'numbers')).toEqual(['1.a', '1.b', '2.a']);
     // The timestamp 0x1ea5d3c... is later than 0x1ea5d3b..., although its UUID sorts first as text.
     expect(
-      inOrder(
+      sortBallotNames(
         ['00000000-5d3c-11ea-8abd-29471f5a41a1', 'ffffffff-5d3b-11ea-8abd-29471f5a41a1'],
         'timeuuid',
       ),
@@ -316,7 +316,7 @@ describe('errors in maps', () => {
 
   it('stops at a line that the map refuses, but still detects the map', async () => {
     const log = '{"event":{"name":"ChangeConf","nid":"1"}}\n';
-    const map = (await mapFor('trace.ndjson', Buffer.from(log)))!;
+    const map = (await detectMap('trace.ndjson', Buffer.from(log)))!;
     expect(map.name).toBe('etcd-raft');
     await expect(mapLogs(map, openLogs({ log }))).rejects.toMatchObject({
       code: 'UNSUPPORTED',
@@ -363,19 +363,19 @@ describe('built-in maps', () => {
     'ceph: proposing %i bytes in a slot where 20 bytes were chosen gives %s',
     async (size, verdict) => {
       const files = cluster(size);
-      const map = (await mapFor('mon.a.log', Buffer.from(files.a)))!;
+      const map = (await detectMap('mon.a.log', Buffer.from(files.a)))!;
       expect(map.name).toBe('ceph');
-      const { checkLogParts } = await import('../check/testing/harness.js');
+      const { checkMultiPaxosNodeLogs } = await import('../check/testing/harness.js');
       const [trace] = await collectAll(
         readTraces(asTraceFile(await mapLogs(map, openLogs(files)), map), 'log'),
       );
-      expect((await checkLogParts([{ trace: trace!, open: null }], {})).verdict).toBe(verdict);
+      expect((await checkMultiPaxosNodeLogs([{ trace: trace!, open: null }], {})).verdict).toBe(verdict);
     },
   );
 
   it('detects no map for an unrelated log file', async () =>
     expect(
-      await mapFor('x.log', Buffer.from('GET /index.html 200\n'.repeat(100))),
+      await detectMap('x.log', Buffer.from('GET /index.html 200\n'.repeat(100))),
     ).toBeUndefined());
 });
 

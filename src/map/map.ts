@@ -6,31 +6,31 @@
  * new map.
  */
 import { traceError } from '../trace/parse/errors.js';
-import { show, showText } from '../trace/parse/show.js';
-import { boundedWork } from './bounded-node.js';
-import type { Interpreter, MappedEvent, Matches, Taken } from './interpreter.js';
+import { showJson, showText } from '../trace/parse/show.js';
+import { runWithTimeout } from './bounded-node.js';
+import type { MapInterpreter, MappedEvent, RecordMatches, RecordResult } from './interpreter.js';
 import type { LineRule, LogMap } from './map-file.js';
 import type { LogFile, TraceFacts } from './reading.js';
-import { Reading } from './reading.js';
+import { MappingPass } from './reading.js';
 import type { LogRecord } from './records.js';
-import { recordsOf } from './records.js';
-import { traceLines } from './trace-lines.js';
-import { inOrder } from './ballots.js';
+import { readRecords } from './records.js';
+import { mappedTraceLines } from './trace-lines.js';
+import { sortBallotNames } from './ballots.js';
 
 export type { LogFile } from './reading.js';
 
 /** The traces produced from the log files, with statistics about the mapping. */
-export interface Mapped {
+export interface MappingResult {
   /** The events of each trace, by trace key. */
   readonly traces: ReadonlyMap<string, readonly MappedEvent[]>;
   readonly records: number;
   readonly events: number;
   /** The number of records that each rule matched. */
-  readonly matched: ReadonlyMap<LineRule, number>;
+  readonly matchCounts: ReadonlyMap<LineRule, number>;
   /**
    * For each capture name, the number of records that needed it before any line had supplied it.
    */
-  readonly missing: ReadonlyMap<string, number>;
+  readonly missingCaptureCounts: ReadonlyMap<string, number>;
   /** By reason, the number of records that may be events and cannot be read. */
   readonly unreadable: ReadonlyMap<string, number>;
   readonly factsOf: (key: string) => TraceFacts;
@@ -50,27 +50,27 @@ const MAX_EVENTS = 2_000_000;
 export async function mapLogs(
   map: LogMap,
   logs: AsyncIterable<LogFile>,
-  onRecord?: (file: string, record: LogRecord, result: Taken) => void,
-): Promise<Mapped> {
+  onRecord?: (file: string, record: LogRecord, result: RecordResult) => void,
+): Promise<MappingResult> {
   const traces = new Map<string, MappedEvent[]>();
   const matchCounts = new Map<LineRule, number>(map.lines.map((rule) => [rule, 0]));
   let records = 0;
-  const pass = new Reading(map, (key, events) => {
+  const pass = new MappingPass(map, (key, events) => {
     const trace = traces.get(key);
     if (trace === undefined) traces.set(key, [...events]);
     else trace.push(...events);
   });
   for await (const log of logs) {
     const { file, input } = log;
-    const interpreter = pass.open(log);
-    const onResult = (record: LogRecord, result: Taken): void => {
+    const interpreter = pass.openFile(log);
+    const onResult = (record: LogRecord, result: RecordResult): void => {
       records++;
       onRecord?.(file, record, result);
       for (const rule of result.rules) matchCounts.set(rule, matchCounts.get(rule)! + 1);
-      pass.take(result);
+      pass.addResult(result);
     };
-    for await (const batch of recordsOf(input, map, file))
-      takeAll(sorted(batch, map, file), interpreter, onResult, map, file);
+    for await (const batch of readRecords(input, map, file))
+      interpretRecords(sortRecords(batch, map, file), interpreter, onResult, map, file);
     if (pass.events > MAX_EVENTS)
       throw traceError(
         'TOO_MANY_EVENTS',
@@ -83,26 +83,26 @@ export async function mapLogs(
       );
   }
   pass.finish();
-  const { events, missing, unreadable } = pass;
+  const { events, missingCaptureCounts, unreadable } = pass;
   const factsOf = (key: string): TraceFacts => pass.factsOf(key);
-  return { traces, records, events, matched: matchCounts, missing, unreadable, factsOf };
+  return { traces, records, events, matchCounts, missingCaptureCounts, unreadable, factsOf };
 }
 
 /**
  * Interprets the records and passes each result to `onResult`. Throws a TraceError if matching one
  * record takes more than a second.
  */
-export function takeAll(
+export function interpretRecords(
   records: readonly LogRecord[],
-  interpreter: Interpreter,
-  onResult: (record: LogRecord, result: Taken) => void,
+  interpreter: MapInterpreter,
+  onResult: (record: LogRecord, result: RecordResult) => void,
   map: LogMap,
   file: string,
 ): void {
   const matches = matchWithTimeout(records, interpreter, map, file);
   for (const [index, record] of records.entries()) {
     try {
-      onResult(record, interpreter.take(record, matches[index]));
+      onResult(record, interpreter.interpret(record, matches[index]));
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       throw traceError(
@@ -124,21 +124,21 @@ export function takeAll(
  */
 function matchWithTimeout(
   records: readonly LogRecord[],
-  interpreter: Interpreter,
+  interpreter: MapInterpreter,
   map: LogMap,
   file: string,
-): readonly Matches[] {
-  const matches: Matches[] = [];
+): readonly RecordMatches[] {
+  const matches: RecordMatches[] = [];
   const matchUpTo = (endIndex: number) => (): void => {
     for (let recordIndex = matches.length; recordIndex < endIndex; recordIndex++)
-      matches[recordIndex] = interpreter.matches(records[recordIndex]!);
+      matches[recordIndex] = interpreter.matchRecord(records[recordIndex]!);
   };
   while (matches.length < records.length) {
-    if (boundedWork(matchUpTo(records.length), MATCH_TIMEOUT_MS)) break;
+    if (runWithTimeout(matchUpTo(records.length), MATCH_TIMEOUT_MS)) break;
     // The machine may just have been busy, so retry the interrupted record with the full time
     // limit.
     const recordIndex = matches.length;
-    if (recordIndex === records.length || boundedWork(matchUpTo(recordIndex + 1), MATCH_TIMEOUT_MS))
+    if (recordIndex === records.length || runWithTimeout(matchUpTo(recordIndex + 1), MATCH_TIMEOUT_MS))
       continue;
     const { line, text } = records[recordIndex]!;
     throw traceError(
@@ -146,7 +146,7 @@ function matchWithTimeout(
       { file, line },
       {
         expected: `a line that the patterns of ${map.name} are done with in a second`,
-        got: show(text.slice(0, 80)),
+        got: showJson(text.slice(0, 80)),
         hint: 'a pattern in which something repeated is repeated, such as (a+)+, goes over the line again and again: write it without',
       },
     );
@@ -155,7 +155,7 @@ function matchWithTimeout(
 }
 
 /** Returns the records sorted by the field that the map names in `sort`. */
-export function sorted(
+export function sortRecords(
   records: readonly LogRecord[],
   { source: { sort } }: LogMap,
   file: string,
@@ -175,7 +175,7 @@ export function sorted(
       },
     );
   const ranks = new Map(
-    inOrder(new Set(records.map(({ fields }) => fields[sort]!)), 'moments').map((name, rank) => [
+    sortBallotNames(new Set(records.map(({ fields }) => fields[sort]!)), 'moments').map((name, rank) => [
       name,
       rank,
     ]),
@@ -187,15 +187,15 @@ const ENCODER = new TextEncoder();
 
 /** Yields the mapped traces as the bytes of one trace file. */
 export async function* asTraceFile(
-  { traces, factsOf }: Mapped,
+  { traces, factsOf }: MappingResult,
   map: LogMap,
 ): AsyncGenerator<Uint8Array> {
   for (const [key, events] of [...traces].sort(([a], [b]) => (a < b ? -1 : 1)))
-    yield* asBytes(traceLines(events, map.source, factsOf(key)));
+    yield* encodeLines(mappedTraceLines(events, map.source, factsOf(key)));
 }
 
 /** Encodes lines as newline-terminated UTF-8, in chunks of about 64 KiB. */
-export async function* asBytes(lines: Iterable<string>): AsyncGenerator<Uint8Array> {
+export async function* encodeLines(lines: Iterable<string>): AsyncGenerator<Uint8Array> {
   let text = '';
   for (const line of lines) {
     text += `${line}\n`;

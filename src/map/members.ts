@@ -33,10 +33,10 @@ interface PlacedList extends MemberList {
   slot: number;
 }
 
-export class Members {
+export class MembershipTracker {
   /** One entry for each distinct list, at the lowest slot where it was seen. */
   private readonly lists = new Map<string, PlacedList>();
-  private unplaced: PlacedList[] = [];
+  private listsAwaitingSlot: PlacedList[] = [];
   /** By node, the lowest slot in which it voted. */
   private readonly firstVotes = new Map<string, number>();
   private firstSlot = Infinity;
@@ -45,39 +45,39 @@ export class Members {
     const key = JSON.stringify([list.epoch, list.from, list.names]);
     const placedList = this.lists.get(key) ?? { ...list, slot: list.from ?? Infinity };
     this.lists.set(key, placedList);
-    if (list.from === undefined) this.unplaced.push(placedList);
+    if (list.from === undefined) this.listsAwaitingSlot.push(placedList);
   }
 
-  seeEvent(kind: string, at: string, slot: number): void {
+  observeEvent(kind: string, at: string, slot: number): void {
     this.firstSlot = Math.min(this.firstSlot, slot);
     if (kind === 'accepted')
       this.firstVotes.set(at, Math.min(slot, this.firstVotes.get(at) ?? Infinity));
-    if (this.unplaced.length === 0) return;
-    for (const list of this.unplaced) list.slot = Math.min(list.slot, slot);
-    this.unplaced = [];
+    if (this.listsAwaitingSlot.length === 0) return;
+    for (const list of this.listsAwaitingSlot) list.slot = Math.min(list.slot, slot);
+    this.listsAwaitingSlot = [];
   }
 
   endLog(): void {
-    this.unplaced = [];
+    this.listsAwaitingSlot = [];
   }
 
   /** Returns the initial members and their changes, or undefined if no line listed the members. */
   membership(): Membership | undefined {
     const lists = [...this.lists.values()];
-    const epochs = this.epochs();
+    const epochs = this.effectiveLists();
     const listsWithoutEpoch = lists.filter(({ epoch }) => epoch === undefined);
     const [firstEpoch] = epochs;
     if (firstEpoch === undefined)
-      return lists.length === 0 ? undefined : this.with(namesIn(lists), [], false);
+      return lists.length === 0 ? undefined : this.buildMembership(namesIn(lists), [], false);
     const initialList = epochs.filter(({ slot }) => slot <= this.firstSlot).at(-1);
     const laterLists = epochs.filter(({ slot }) => slot > this.firstSlot);
-    if (initialList !== undefined) return this.with(initialList.names, laterLists, false);
+    if (initialList !== undefined) return this.buildMembership(initialList.names, laterLists, false);
     const earlierLists = listsWithoutEpoch.filter(({ slot }) => slot < firstEpoch.slot);
-    if (earlierLists.length > 0) return this.with(namesIn(earlierLists), laterLists, false);
+    if (earlierLists.length > 0) return this.buildMembership(namesIn(earlierLists), laterLists, false);
     // Nothing suggests that the earliest list was a change.
-    if (firstEpoch.from === undefined) return this.with(firstEpoch.names, laterLists, false);
+    if (firstEpoch.from === undefined) return this.buildMembership(firstEpoch.names, laterLists, false);
     const voters = [...this.firstVotes].filter(([, slot]) => slot < firstEpoch.slot);
-    return this.with(
+    return this.buildMembership(
       voters.length > 0 ? voters.map(([at]) => at) : firstEpoch.names,
       laterLists,
       true,
@@ -85,7 +85,7 @@ export class Members {
   }
 
   /** Returns the lists that were in force in some slot, oldest first. */
-  private epochs(): PlacedList[] {
+  private effectiveLists(): PlacedList[] {
     const newestFirst = [...this.lists.values()]
       .filter(({ epoch }) => epoch !== undefined)
       .sort(
@@ -100,7 +100,7 @@ export class Members {
     return effectiveLists.reverse();
   }
 
-  private with(
+  private buildMembership(
     initial: readonly string[],
     laterLists: readonly PlacedList[],
     isGuessed: boolean,

@@ -4,7 +4,7 @@
  */
 
 /** The built-in named patterns. `%{name}` matches one, and `%{name:capture}` also captures it. */
-export const PATTERNS: Readonly<Record<string, string>> = {
+export const BUILT_IN_PATTERNS: Readonly<Record<string, string>> = {
   int: '[0-9]+',
   hex: '[0-9a-fA-F]+',
   word: '[A-Za-z0-9_]+',
@@ -29,7 +29,7 @@ export function compilePattern(
   text: string,
   customPatterns: Readonly<Record<string, string>> = {},
 ): RegExp {
-  return new RegExp(expand(text, { ...PATTERNS, ...customPatterns }, 0), 's');
+  return new RegExp(expand(text, { ...BUILT_IN_PATTERNS, ...customPatterns }, 0), 's');
 }
 
 function expand(

@@ -3,11 +3,11 @@
  * facts that trace headers report.
  */
 import type { MapProvenance } from '../trace/provenance.js';
-import type { MappedEvent, Taken } from './interpreter.js';
-import { Interpreter } from './interpreter.js';
+import type { MappedEvent, RecordResult } from './interpreter.js';
+import { MapInterpreter } from './interpreter.js';
 import type { LogMap } from './map-file.js';
 import type { Membership } from './members.js';
-import { Members } from './members.js';
+import { MembershipTracker } from './members.js';
 
 export interface LogFile {
   readonly file: string;
@@ -33,7 +33,7 @@ export interface TraceFacts {
 }
 
 /** Receives the events of one trace, in the order of the log. */
-export type Sink = (key: string, events: readonly MappedEvent[]) => void;
+export type EventSink = (key: string, events: readonly MappedEvent[]) => void;
 
 /** A trace cannot pass if the map declares one of these kinds complete and it never occurs. */
 const ESSENTIAL_KINDS = ['accept', 'accepted', 'chosen', 'decided'];
@@ -45,37 +45,37 @@ interface TraceState {
   readonly unreadable: Map<string, number>;
 }
 
-export class Reading {
+export class MappingPass {
   events = 0;
   /** By capture name, the number of records that lacked it. */
-  readonly missing = new Map<string, number>();
+  readonly missingCaptureCounts = new Map<string, number>();
   /** The number of unreadable records for each reason, across all traces. */
   readonly unreadable = new Map<string, number>();
 
   private readonly traces = new Map<string, TraceState>();
   /** Unreadable records that could belong to any trace. */
-  private readonly unattributed = new Map<string, number>();
+  private readonly unattributedCounts = new Map<string, number>();
   /** For each node, the first gap caused by a record that belongs to no known trace. */
   private readonly unattributedGaps = new Map<string, MappedEvent>();
-  private readonly kinds = new Set<string>();
+  private readonly loggedKinds = new Set<string>();
   private readonly files: string[] = [];
-  private readonly seen = new Set<string>();
-  private readonly members: Members | undefined;
-  private interpreter: Interpreter | undefined;
+  private readonly emittedKeys = new Set<string>();
+  private readonly members: MembershipTracker | undefined;
+  private interpreter: MapInterpreter | undefined;
   /** By trace, the nodes in the rotated files read so far, and whether they have events since the last join. */
   private nodesInLog = new Map<string, Map<string, boolean>>();
 
   constructor(
     private readonly map: LogMap,
-    private readonly sink: Sink,
+    private readonly sink: EventSink,
   ) {
-    if (map.lines.some(({ members }) => members !== undefined)) this.members = new Members();
+    if (map.lines.some(({ members }) => members !== undefined)) this.members = new MembershipTracker();
   }
 
   /** Starts the next file, and returns the interpreter for its records. */
-  open({ file, name, follows }: LogFile, keepsLines = true): Interpreter {
+  openFile({ file, name, follows }: LogFile, keepsLines = true): MapInterpreter {
     const previous = this.interpreter;
-    this.interpreter = new Interpreter(this.map, file, this.seen, name, keepsLines);
+    this.interpreter = new MapInterpreter(this.map, file, this.emittedKeys, name, keepsLines);
     this.files.push(file);
     if (follows === 'previous-file' && previous !== undefined) this.interpreter.resume(previous);
     else this.members?.endLog();
@@ -84,14 +84,14 @@ export class Reading {
     return this.interpreter;
   }
 
-  take({ trace: key, events, missing, unreadable, members }: Taken): void {
+  addResult({ trace: key, events, missingCapture, unreadable, members }: RecordResult): void {
     if (members !== undefined) this.members?.add(members);
-    if (missing !== undefined) increment(this.missing, missing);
+    if (missingCapture !== undefined) increment(this.missingCaptureCounts, missingCapture);
     if (unreadable !== undefined) {
       increment(this.unreadable, unreadable);
-      increment(key === undefined ? this.unattributed : this.traceOf(key).unreadable, unreadable);
+      increment(key === undefined ? this.unattributedCounts : this.traceOf(key).unreadable, unreadable);
     }
-    if (key !== undefined && events.length > 0) this.add(key, events);
+    if (key !== undefined && events.length > 0) this.addEvents(key, events);
     else
       for (const gap of events)
         if (!this.unattributedGaps.has(gap.at)) this.unattributedGaps.set(gap.at, gap);
@@ -100,10 +100,10 @@ export class Reading {
   /** If no record could be assigned to a trace, the gaps form one, so that there is a verdict. */
   finish(): void {
     if (this.events === 0 && this.unattributedGaps.size > 0)
-      this.add('', [...this.unattributedGaps.values()]);
+      this.addEvents('', [...this.unattributedGaps.values()]);
   }
 
-  private add(key: string, events: readonly MappedEvent[]): void {
+  private addEvents(key: string, events: readonly MappedEvent[]): void {
     this.events += events.length;
     const { nodes, files } = this.traceOf(key);
     files.add(this.files.at(-1)!);
@@ -113,8 +113,8 @@ export class Reading {
     for (const { kind, at, slot } of events) {
       nodes.add(at);
       nodesInFile.set(at, true);
-      this.kinds.add(kind);
-      if (slot !== undefined) this.members?.seeEvent(kind, at, Number(slot));
+      this.loggedKinds.add(kind);
+      if (slot !== undefined) this.members?.observeEvent(kind, at, Number(slot));
     }
     this.sink(key, events);
   }
@@ -123,7 +123,7 @@ export class Reading {
     const { name, source } = this.map;
     const { nodes, files, unreadable } = this.traceOf(key);
     const membership = this.members?.membership();
-    const counts = new Map(this.unattributed);
+    const counts = new Map(this.unattributedCounts);
     for (const [reason, count] of unreadable) increment(counts, reason, count);
     return {
       key,
@@ -136,7 +136,7 @@ export class Reading {
         isLossy: source.lossy === true,
         limits: source.blind ?? [],
         neverLogged: ESSENTIAL_KINDS.filter(
-          (kind) => source.header.complete?.includes(kind) === true && !this.kinds.has(kind),
+          (kind) => source.header.complete?.includes(kind) === true && !this.loggedKinds.has(kind),
         ),
         unreadable: [...counts.keys()]
           .sort()

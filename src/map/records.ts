@@ -28,7 +28,7 @@ export interface Damage {
 }
 
 /** The parts of a map that describe the format of a log file. */
-type RecordFormat = Partial<Pick<LogMap, 'begin' | 'named'>> & {
+type RecordFormat = Partial<Pick<LogMap, 'begin' | 'referencedNames'>> & {
   readonly source: Pick<MapFile, 'input' | 'text'>;
 };
 
@@ -36,7 +36,7 @@ type RecordFormat = Partial<Pick<LogMap, 'begin' | 'named'>> & {
  * Longer records are truncated to this many characters. Patterns rarely need more, and matching a
  * large dump is slow.
  */
-export const MAX_TEXT = 65_536;
+export const MAX_RECORD_LENGTH = 65_536;
 const NO_FIELDS = {};
 const NO_NAMES: ReadonlySet<string> = new Set();
 
@@ -57,7 +57,7 @@ async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<read
  * Yields the records of a log file in batches. Throws a TraceError for invalid CSV, and rethrows
  * errors of the input.
  */
-export async function* recordsOf(
+export async function* readRecords(
   input: AsyncIterable<Uint8Array>,
   map: RecordFormat,
   file: string,
@@ -73,25 +73,25 @@ export async function* recordsOf(
     for (const raw of lines) {
       line++;
       const text = raw.endsWith('\r') ? raw.slice(0, -1) : raw;
-      if (map.begin === undefined) records.push(recordOf(line, text, map));
+      if (map.begin === undefined) records.push(parseRecord(line, text, map));
       else if (pendingRecord === undefined || map.begin.test(text)) {
         if (pendingRecord !== undefined)
-          records.push(recordOf(pendingRecord.line, pendingRecord.text, map));
+          records.push(parseRecord(pendingRecord.line, pendingRecord.text, map));
         pendingRecord = { line, text };
-      } else if (pendingRecord.text.length < MAX_TEXT) pendingRecord.text += `\n${text}`;
+      } else if (pendingRecord.text.length < MAX_RECORD_LENGTH) pendingRecord.text += `\n${text}`;
     }
     yield records;
   }
-  if (pendingRecord !== undefined) yield [recordOf(pendingRecord.line, pendingRecord.text, map)];
+  if (pendingRecord !== undefined) yield [parseRecord(pendingRecord.line, pendingRecord.text, map)];
 }
 
 /** Converts a line to a record. For JSON input, it extracts the fields and the message. */
-export function recordOf(
+export function parseRecord(
   line: number,
   text: string,
-  { source, named = NO_NAMES }: RecordFormat,
+  { source, referencedNames = NO_NAMES }: RecordFormat,
 ): LogRecord {
-  const truncated = text.slice(0, MAX_TEXT);
+  const truncated = text.slice(0, MAX_RECORD_LENGTH);
   if (source.input !== 'json') return { line, text: truncated, fields: NO_FIELDS };
   const start = text.indexOf('{');
   const fieldNames = [source.text ?? 'msg', 'message'];
@@ -105,10 +105,10 @@ export function recordOf(
       start < 0 ? undefined : describeDamage(textBeforeJson, truncated.slice(start), fieldNames);
     return { line, text: truncated, fields: NO_FIELDS, ...(damage && { damage }) };
   }
-  const fields = flattenFields(parsed, named);
+  const fields = flattenFields(parsed, referencedNames);
   const name = fieldNames.find((candidate) => fields[candidate] !== undefined);
   const message = name === undefined ? textBeforeJson : fields[name]!;
-  const record = { line, text: message.slice(0, MAX_TEXT), raw: truncated, fields };
+  const record = { line, text: message.slice(0, MAX_RECORD_LENGTH), raw: truncated, fields };
   if (message !== 'null' || fieldAt(parsed, name ?? '') !== null) return record;
   const reason = `The field "${name!}" is null. For long messages, run journalctl with --all.`;
   return { ...record, text: '', damage: { reason, messages: [] } };

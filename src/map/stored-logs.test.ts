@@ -3,10 +3,10 @@ import { describe, expect, it, test } from 'vitest';
 import { readTraces } from '../trace/trace.js';
 import type { Trace } from '../trace/trace.js';
 import { EventStore } from './event-store.js';
-import { namesOf } from './file-names.js';
-import { FittingLines } from './fitting-lines.js';
-import { knownMap } from './known-maps.js';
-import { literalsOf } from './literals.js';
+import { distinguishingNames } from './file-names.js';
+import { CandidateLineFilter } from './fitting-lines.js';
+import { builtInMap } from './known-maps.js';
+import { requiredLiterals } from './literals.js';
 import { readMap } from './map-file.js';
 import type { LogMap } from './map-file.js';
 import type { LogFile } from './map.js';
@@ -22,7 +22,7 @@ async function* inChunks(text: string, chunkSize: number): AsyncGenerator<Uint8A
 }
 
 async function* openLogs(logs: Logs, chunkSize: number): AsyncGenerator<LogFile> {
-  const names = namesOf(Object.keys(logs));
+  const names = distinguishingNames(Object.keys(logs));
   for (const [index, [file, text]] of Object.entries(logs).entries())
     yield await Promise.resolve({ file, name: names[index]!, input: inChunks(text, chunkSize) });
 }
@@ -88,7 +88,7 @@ const monitorLog = (name: string, ...messages: string[]): string =>
 describe('streaming and in-memory mapping yield the same events', () => {
   test.each(samples)('for the %s sample, run %s', async (system, _, logs) => {
     for (const chunkSize of [13, 1000, 2 ** 20]) {
-      const [inMemory, stored] = await mapBothWays(knownMap(system)!, logs, chunkSize);
+      const [inMemory, stored] = await mapBothWays(builtInMap(system)!, logs, chunkSize);
       expect(stored).toEqual(inMemory);
       expect(Object.keys(inMemory)).not.toEqual([]);
     }
@@ -101,7 +101,7 @@ describe('streaming and in-memory mapping yield the same events', () => {
       'a.2': `${monitorLog('a', 'collect with pn 300', 'begin for 2 30 bytes', 'commit 2')}last, without an end`,
     };
     for (const chunkSize of [1, 50, 2 ** 20]) {
-      const [inMemory, stored] = await mapBothWays(knownMap('ceph')!, logs, chunkSize);
+      const [inMemory, stored] = await mapBothWays(builtInMap('ceph')!, logs, chunkSize);
       expect(stored).toEqual(inMemory);
     }
   });
@@ -152,11 +152,11 @@ test.each([
   ['é..', null],
   ['(?<=before )after', ['after']],
 ])('the required literals of /%s/ are %j', (pattern, literals) =>
-  expect(literalsOf(new RegExp(pattern, 's'))).toEqual(literals),
+  expect(requiredLiterals(new RegExp(pattern, 's'))).toEqual(literals),
 );
 
 test('keeps only the start of a very long line and searches that part', () => {
-  const lines = new FittingLines(['mark'], 100);
+  const lines = new CandidateLineFilter(['mark'], 100);
   for (let chunkIndex = 0; chunkIndex < 1000; chunkIndex++)
     expect(lines.push(Buffer.from(chunkIndex === 3 ? 'mark'.padEnd(20) : ' '.repeat(20)))).toEqual(
       [],
@@ -173,7 +173,7 @@ test('the event store returns each list in order after interleaved additions', (
   for (let at = 0; at < 30; at++) store.add(String(at % 3), { at, text });
   for (const list of [0, 1, 2])
     for (const _ of [1, 2])
-      expect([...store.of(String(list))].map(({ at }) => at)).toEqual(
+      expect([...store.itemsOf(String(list))].map(({ at }) => at)).toEqual(
         Array.from({ length: 10 }, (__, index) => 3 * index + list),
       );
   store.remove();

@@ -7,16 +7,16 @@
 import { Spool } from '../trace/files/spool.js';
 import { traceError } from '../trace/parse/errors.js';
 import { EventStore } from './event-store.js';
-import { FittingLines } from './fitting-lines.js';
-import type { MappedEvent, Taken } from './interpreter.js';
-import { literalsOf } from './literals.js';
+import { CandidateLineFilter } from './fitting-lines.js';
+import type { MappedEvent, RecordResult } from './interpreter.js';
+import { requiredLiterals } from './literals.js';
 import type { LogFile } from './map.js';
-import { asBytes, sorted, takeAll } from './map.js';
+import { encodeLines, sortRecords, interpretRecords } from './map.js';
 import type { LineRule, LogMap } from './map-file.js';
-import { Reading } from './reading.js';
+import { MappingPass } from './reading.js';
 import type { LogRecord } from './records.js';
-import { MAX_TEXT, recordOf, recordsOf } from './records.js';
-import { areToldAlone, EventLines, isSorted, lineAlone } from './trace-lines.js';
+import { MAX_RECORD_LENGTH, parseRecord, readRecords } from './records.js';
+import { hasSelfContainedEvents, MappedTraceWriter, needsSorting, serializeSelfContainedEvent } from './trace-lines.js';
 import { traceProfileOf } from '../trace/wire/profiles.js';
 
 /** The events of one trace that come from the log files of a group of nodes. */
@@ -50,7 +50,7 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
   const store = new EventStore<MappedEvent>();
   const contributions = new Map<string, FileContribution>();
   /** If true, final trace lines are stored directly, which saves parsing the events again. */
-  const storesFinalLines = areToldAlone(map.source);
+  const storesFinalLines = hasSelfContainedEvents(map.source);
   /** The number of events so far, by trace and node. */
   const eventCounts = new Map<string, Map<string, number>>();
   let records = 0;
@@ -65,7 +65,7 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
     contributions.set(contribution.list, contribution);
     return contribution;
   };
-  const pass = new Reading(map, (key, events) => {
+  const pass = new MappingPass(map, (key, events) => {
     const { list, nodes } = contributionFor(key);
     let countsByNode = eventCounts.get(key);
     if (countsByNode === undefined)
@@ -74,25 +74,25 @@ export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Prom
       if (storesFinalLines) {
         const i = countsByNode.get(event.at) ?? 0;
         countsByNode.set(event.at, i + 1);
-        store.addLine(list, lineAlone(event, i));
+        store.addLine(list, serializeSelfContainedEvent(event, i));
       } else store.add(list, event);
       nodes.add(event.at);
     }
   });
-  const onResult = (_: LogRecord, result: Taken): void => pass.take(result);
+  const onResult = (_: LogRecord, result: RecordResult): void => pass.addResult(result);
   for await (const log of logs) {
     const { input, isPipe } = log;
     file = log.file;
     currentContributions.clear();
-    const interpreter = pass.open(log, isPipe === true || !hasPlainLines(map));
+    const interpreter = pass.openFile(log, isPipe === true || !hasPlainLines(map));
     for await (const batch of readCandidateRecords(
       input,
       map,
       file,
       (lines) => (records += lines),
     )) {
-      takeAll(sorted(batch, map, file), interpreter, onResult, map, file);
-      if (isSorted(map.source) && pass.events > MAX_SORTED_EVENTS)
+      interpretRecords(sortRecords(batch, map, file), interpreter, onResult, map, file);
+      if (needsSorting(map.source) && pass.events > MAX_SORTED_EVENTS)
         throw traceError(
           'TOO_MANY_EVENTS',
           { file },
@@ -116,7 +116,7 @@ function buildParts(
   contributions: ReadonlyMap<string, FileContribution>,
   store: EventStore<MappedEvent>,
   map: LogMap,
-  pass: Reading,
+  pass: MappingPass,
 ): StoredPart[] {
   const byTrace = new Map<string, string[]>();
   for (const [list, { key }] of contributions) {
@@ -125,21 +125,21 @@ function buildParts(
     else lists.push(list);
   }
   const eventsOfLists = (lists: readonly string[]): Iterable<MappedEvent> => ({
-    [Symbol.iterator]: () => concatIterables(lists.map((list) => store.of(list))),
+    [Symbol.iterator]: () => concatIterables(lists.map((list) => store.itemsOf(list))),
   });
-  const storesFinalLines = areToldAlone(map.source);
+  const storesFinalLines = hasSelfContainedEvents(map.source);
   return [...byTrace]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([key, lists]) => {
-      let cachedWriter: EventLines | undefined;
-      const getWriter = (): EventLines =>
-        (cachedWriter ??= new EventLines(eventsOfLists(lists), map.source, pass.factsOf(key)));
+      let cachedWriter: MappedTraceWriter | undefined;
+      const getWriter = (): MappedTraceWriter =>
+        (cachedWriter ??= new MappedTraceWriter(eventsOfLists(lists), map.source, pass.factsOf(key)));
       return groupByNodes(lists, contributions, map).map((group): StoredPart => ({
         files: group.map((list) => contributions.get(list)!.file),
         open: storesFinalLines
           ? () => streamStoredLines(getWriter().header, group, store)
           : cacheOnDisk(
-              () => asBytes(getWriter().of(eventsOfLists(group))),
+              () => encodeLines(getWriter().linesOf(eventsOfLists(group))),
               group.some((list) => store.sizeOf(list) > MIN_EVENTS_TO_CACHE),
             ),
       }));
@@ -151,7 +151,7 @@ async function* streamStoredLines(
   lists: readonly string[],
   store: EventStore<MappedEvent>,
 ): AsyncGenerator<Uint8Array> {
-  yield* asBytes([header]);
+  yield* encodeLines([header]);
   for (const list of lists)
     for (const lines of store.linesOf(list)) yield await Promise.resolve(lines);
 }
@@ -174,7 +174,7 @@ function cacheOnDisk(
   const spool = new Spool();
   let state: 'none' | 'begun' | 'whole' = 'none';
   async function* generateAndSpool(): AsyncGenerator<Uint8Array> {
-    yield* spool.through(generate());
+    yield* spool.tee(generate());
     state = 'whole';
   }
   return () => {
@@ -201,7 +201,7 @@ function groupByNodes(
   if (
     source.header.order === 'total' ||
     !traceProfileOf(source.header).canSplitMappedTrace ||
-    isSorted(source)
+    needsSorting(source)
   )
     return [lists];
   const groups: { readonly lists: string[]; readonly nodes: Set<string> }[] = [];
@@ -231,18 +231,18 @@ async function* readCandidateRecords(
 ): AsyncGenerator<readonly LogRecord[]> {
   const literals = filterLiteralsOf(map);
   if (literals === null) {
-    for await (const records of recordsOf(input, map, file)) {
+    for await (const records of readRecords(input, map, file)) {
       countLines(records.length);
       yield records;
     }
     return;
   }
-  const filter = new FittingLines(
+  const filter = new CandidateLineFilter(
     literals,
-    map.source.input === 'json' ? MAX_JSON_LINE_BYTES : 3 * MAX_TEXT,
+    map.source.input === 'json' ? MAX_JSON_LINE_BYTES : 3 * MAX_RECORD_LENGTH,
   );
-  const toRecords = (candidates: ReturnType<FittingLines['end']>): LogRecord[] =>
-    candidates.map(({ line, text }) => recordOf(line, text, map));
+  const toRecords = (candidates: ReturnType<CandidateLineFilter['end']>): LogRecord[] =>
+    candidates.map(({ line, text }) => parseRecord(line, text, map));
   // Use large batches: starting one timed matching run costs as much as matching a thousand
   // records.
   let candidates: LogRecord[] = [];
@@ -253,7 +253,7 @@ async function* readCandidateRecords(
     candidates = [];
   }
   yield [...candidates, ...toRecords(filter.end())];
-  countLines(filter.lines);
+  countLines(filter.lineCount);
 }
 
 const BATCH_RECORDS = 10_000;
@@ -276,7 +276,7 @@ function filterLiteralsOf({
   lines,
 }: LogMap): readonly string[] | null {
   if (begin !== undefined || sort !== undefined || input === 'csv') return null;
-  const literalsByRule = lines.filter(hasEffect).map(({ pattern }) => literalsOf(pattern));
+  const literalsByRule = lines.filter(hasEffect).map(({ pattern }) => requiredLiterals(pattern));
   if (literalsByRule.some((literals) => literals === null)) return null;
   const literals = [...new Set(literalsByRule.flatMap((ruleLiterals) => ruleLiterals!))];
   if (input === 'lines') return literals;

@@ -9,14 +9,14 @@ export type Captures = Readonly<Record<string, string | undefined>>;
  * The captures visible in a line, as layers in order of precedence. Merging them for every line
  * would cost more than the pattern matching.
  */
-export type Known = readonly Captures[];
+export type CaptureLayers = readonly Captures[];
 
 /** For each list in a line, by name, the captures of its items. */
-export type Lists = Readonly<Record<string, readonly Captures[]>>;
-const NO_LISTS: Lists = {};
+export type ListCaptures = Readonly<Record<string, readonly Captures[]>>;
+const NO_LISTS: ListCaptures = {};
 
 /** Thrown when a template refers to a name that has not been captured yet. */
-export class NotCaptured extends Error {
+export class MissingCaptureError extends Error {
   override readonly name = 'NotCaptured';
 
   constructor(readonly capture: string) {
@@ -43,7 +43,7 @@ function solePlaceholderName(template: string): string | null {
  * Fills in a template. Throws MissingCaptureError, or RangeError if an operand of a sum is not an
  * integer.
  */
-export function fill(template: string, layers: Known): string {
+export function fillTemplate(template: string, layers: CaptureLayers): string {
   const name = solePlaceholderName(template);
   return name === null ? substitute(template, layers) : requireCapture(name, layers);
 }
@@ -51,36 +51,36 @@ export function fill(template: string, layers: Known): string {
 /**
  * Like `fillTemplate`, but returns undefined if the template names something that was not captured.
  */
-export function fillIfKnown(template: string, layers: Known): string | undefined {
+export function tryFillTemplate(template: string, layers: CaptureLayers): string | undefined {
   const name = solePlaceholderName(template);
-  if (name !== null) return valueOf(name, layers);
+  if (name !== null) return findCapture(name, layers);
   try {
     return substitute(template, layers);
   } catch (error) {
-    if (error instanceof NotCaptured) return undefined;
+    if (error instanceof MissingCaptureError) return undefined;
     throw error;
   }
 }
 
-const substitute = (template: string, layers: Known): string =>
+const substitute = (template: string, layers: CaptureLayers): string =>
   template.includes('{')
     ? template.replace(PLACEHOLDER, (_, name: string, addend: string | undefined) =>
         addend === undefined ? requireCapture(name, layers) : evaluateSum(name, addend, layers),
       )
     : template;
 
-function requireCapture(name: string, layers: Known): string {
-  const text = valueOf(name, layers);
-  if (text === undefined) throw new NotCaptured(name);
+function requireCapture(name: string, layers: CaptureLayers): string {
+  const text = findCapture(name, layers);
+  if (text === undefined) throw new MissingCaptureError(name);
   return text;
 }
 
-export function valueOf(name: string, layers: Known): string | undefined {
+export function findCapture(name: string, layers: CaptureLayers): string | undefined {
   for (const captures of layers) if (captures[name] !== undefined) return captures[name];
   return undefined;
 }
 
-function evaluateSum(name: string, addend: string, layers: Known): string {
+function evaluateSum(name: string, addend: string, layers: CaptureLayers): string {
   const [left, right] = [name, addend.slice(1)].map((part) => {
     const text = /^[0-9]/.test(part) ? part : requireCapture(part, layers);
     if (!/^-?[0-9]+$/.test(text))
@@ -94,16 +94,16 @@ function evaluateSum(name: string, addend: string, layers: Known): string {
  * Fills in every string within a value. An array item with `each` is repeated once for every item
  * of that list.
  */
-export function fillAll(template: unknown, layers: Known, lists: Lists = NO_LISTS): unknown {
-  if (typeof template === 'string') return fill(template, layers);
+export function fillNestedTemplates(template: unknown, layers: CaptureLayers, lists: ListCaptures = NO_LISTS): unknown {
+  if (typeof template === 'string') return fillTemplate(template, layers);
   if (Array.isArray(template))
     return template.flatMap((item: unknown) =>
-      knownToEach(item, layers, lists).map((itemLayers) => fillAll(item, itemLayers, lists)),
+      capturesPerInstance(item, layers, lists).map((itemLayers) => fillNestedTemplates(item, itemLayers, lists)),
     );
   if (typeof template !== 'object' || template === null) return template;
   return Object.fromEntries(
     Object.entries(template).flatMap(([key, item]) =>
-      key === 'each' ? [] : [[key, fillAll(item, layers, lists)]],
+      key === 'each' ? [] : [[key, fillNestedTemplates(item, layers, lists)]],
     ),
   );
 }
@@ -112,7 +112,7 @@ export function fillAll(template: unknown, layers: Known, lists: Lists = NO_LIST
  * Returns the captures for each instance of a template: one per list item if it has `each`, and
  * otherwise just one.
  */
-export function knownToEach(template: unknown, layers: Known, lists: Lists): readonly Known[] {
+export function capturesPerInstance(template: unknown, layers: CaptureLayers, lists: ListCaptures): readonly CaptureLayers[] {
   const { each } = (template ?? {}) as { readonly each?: string };
   return each === undefined ? [layers] : (lists[each] ?? []).map((item) => [item, ...layers]);
 }

@@ -3,14 +3,14 @@
  * where the logs determine them.
  */
 import { SLOT_KINDS } from '../trace/wire/slots.js';
-import { isLog, traceProfileOf } from '../trace/wire/profiles.js';
+import { isMultiPaxos, traceProfileOf } from '../trace/wire/profiles.js';
 import type { MapFile } from '../trace/wire/wire.js';
-import { inOrder } from './ballots.js';
+import { sortBallotNames } from './ballots.js';
 import type { MappedEvent } from './interpreter.js';
-import { votersOf } from './map-file.js';
+import { acceptorPatternOf } from './map-file.js';
 import { compilePattern } from './patterns.js';
 import type { TraceFacts } from './reading.js';
-import { Values } from './values.js';
+import { ValueResolver } from './values.js';
 
 const ALL_ROLES = ['acceptor', 'leader', 'learner'];
 
@@ -18,19 +18,19 @@ const ALL_ROLES = ['acceptor', 'leader', 'learner'];
  * Returns the lines of one trace. Throws SyntaxError if a ballot does not have the form that the
  * map declares.
  */
-export const traceLines = (
+export const mappedTraceLines = (
   events: Iterable<MappedEvent>,
   source: MapFile,
   facts: TraceFacts,
-): Generator<string> => new EventLines(events, source, facts).of(events);
+): Generator<string> => new MappedTraceWriter(events, source, facts).linesOf(events);
 
 /**
  * Writes the lines of a trace that may have several parts. One part may hold the values of another
  * part's events.
  */
-export class EventLines {
+export class MappedTraceWriter {
   readonly header: string;
-  private readonly values: Values;
+  private readonly values: ValueResolver;
   /** The `configure` events that each node starts with. */
   private readonly configurations: readonly object[];
 
@@ -40,11 +40,11 @@ export class EventLines {
     private readonly source: MapFile,
     facts: TraceFacts,
   ) {
-    this.values = new Values(source);
+    this.values = new ValueResolver(source);
     const ballots = new Set<string>();
     const needsBallotList = !hasIntegerBallots(source);
     const needsValues = hasSameAs(source) || !(ignoresValues(source) || capturesAllValues(source));
-    for (const event of needsBallotList || needsValues ? this.sorted(events) : []) {
+    for (const event of needsBallotList || needsValues ? this.sortIfNeeded(events) : []) {
       if (needsValues) this.values.add(event);
       if (needsBallotList) for (const ballot of ballotsOf(event)) ballots.add(ballot);
     }
@@ -59,13 +59,13 @@ export class EventLines {
   }
 
   /** Yields the header and the lines of one part, which must contain all events of its nodes. */
-  *of(part: Iterable<MappedEvent>): Generator<string> {
+  *linesOf(part: Iterable<MappedEvent>): Generator<string> {
     yield this.header;
     const countsByNode = new Map<string, number>();
     const isPerNode = this.source.header.order !== 'total';
     const hasNumericBallots = hasIntegerBallots(this.source);
     const toLine = ignoresValues(this.source) ? asLogged : withValues;
-    for (const event of this.sorted(part)) {
+    for (const event of this.sortIfNeeded(part)) {
       const { at, kind, loc } = event;
       let i = countsByNode.get(at) ?? 0;
       // Only some nodes log a member list, and late. A configuration applies by slot, not by time.
@@ -74,7 +74,7 @@ export class EventLines {
       countsByNode.set(at, i + 1);
       if (isPerNode && isPlainSlotEvent(event)) {
         const { ballot, slot } = event;
-        const value = this.values.of(slot, ballot, event.value);
+        const value = this.values.valueFor(slot, ballot, event.value);
         const ballotToken = hasNumericBallots ? toNumberIfShort(ballot) : ballot;
         yield JSON.stringify({
           at,
@@ -92,8 +92,8 @@ export class EventLines {
     }
   }
 
-  private sorted(events: Iterable<MappedEvent>): Iterable<MappedEvent> {
-    return isSorted(this.source) ? sortByOrderKey([...events]) : events;
+  private sortIfNeeded(events: Iterable<MappedEvent>): Iterable<MappedEvent> {
+    return needsSorting(this.source) ? sortByOrderKey([...events]) : events;
   }
 }
 
@@ -111,17 +111,17 @@ const omitsReports = ({ lines }: MapFile): boolean =>
   );
 
 /** True if the map's events can be written as trace lines without knowing any other event. */
-export const areToldAlone = (source: MapFile): boolean =>
-  isLog(source.header) &&
+export const hasSelfContainedEvents = (source: MapFile): boolean =>
+  isMultiPaxos(source.header) &&
   source.header.order !== 'total' &&
   hasIntegerBallots(source) &&
-  !isSorted(source) &&
+  !needsSorting(source) &&
   capturesAllValues(source) &&
   !hasSameAs(source) &&
   source.lines.every(({ members }) => members?.epoch === undefined);
 
 /** Serializes an event that needs no other event. `i` is its index within its node. */
-export function lineAlone(event: MappedEvent, i: number): string {
+export function serializeSelfContainedEvent(event: MappedEvent, i: number): string {
   const { at, kind, ballot, slot, value, loc } = event;
   if (isPlainSlotEvent(event))
     return JSON.stringify({
@@ -154,13 +154,13 @@ const isPlainSlotEvent = (
   Object.keys(event).length === (event.value === undefined ? 5 : 6);
 
 /** Returns true if the map sorts its events, which requires holding all of them in memory. */
-export const isSorted = ({ sort }: MapFile): boolean => sort !== undefined;
+export const needsSorting = ({ sort }: MapFile): boolean => sort !== undefined;
 
 /** Sorts events by their sort key. An event without one stays behind its predecessor. */
 function sortByOrderKey(events: readonly MappedEvent[]): readonly MappedEvent[] {
   if (!events.some(({ order }) => order !== undefined)) return events;
   const ranks = new Map(
-    inOrder(new Set(events.map(({ order = '' }) => order)), 'moments').map((name, rank) => [
+    sortBallotNames(new Set(events.map(({ order = '' }) => order)), 'moments').map((name, rank) => [
       name,
       rank,
     ]),
@@ -176,12 +176,12 @@ function sortByOrderKey(events: readonly MappedEvent[]): readonly MappedEvent[] 
 /** Returns the event as logged, inferring a value only if it has `sameAs`. */
 const asLogged = (
   { sameAs, order: _, ballot, ...event }: MappedEvent,
-  values: Values,
+  values: ValueResolver,
   hasNumericBallots: boolean,
 ): object => ({
   ...event,
   ...(ballot !== undefined && { ballot: hasNumericBallots ? toNumberIfShort(ballot) : ballot }),
-  ...(sameAs !== undefined && { value: values.of(event.slot, ballot, event.value) }),
+  ...(sameAs !== undefined && { value: values.valueFor(event.slot, ballot, event.value) }),
 });
 
 /** Returns true if the map captures a value for every event that needs one. */
@@ -197,18 +197,18 @@ const capturesAllValues = ({ lines }: MapFile): boolean =>
 /** Returns the event with every value that the logs determine. Unknown values are omitted. */
 function withValues(
   { sameAs: _, order: __, ...event }: MappedEvent,
-  values: Values,
+  values: ValueResolver,
   hasNumericBallots: boolean,
 ): object {
   const { kind, at, ballot, slot, loc } = event;
   const hasValue = SLOT_KINDS.has(kind) && !('upto' in event);
-  const value = hasValue ? values.of(slot, ballot, event.value) : event.value;
+  const value = hasValue ? values.valueFor(slot, ballot, event.value) : event.value;
   // An event with neither a value nor a ballot cannot be written in a trace.
   if (hasValue && value === undefined && ballot === undefined)
     return { kind: 'lost', at, 'x-gap': 'unreadable', loc, 'x-line': event['x-line'] };
   const votes = event.votes?.map((vote) => ({
     ...vote,
-    value: values.of(vote.slot ?? slot, vote.ballot, vote.value),
+    value: values.valueFor(vote.slot ?? slot, vote.ballot, vote.value),
   }));
   return {
     ...event,
@@ -227,7 +227,7 @@ const toNumberIfShort = (text: string): string | number =>
   /^(?:0|[1-9][0-9]{0,8})$/.test(text) ? Number(text) : text;
 
 function acceptorTest(source: MapFile): (id: string) => boolean {
-  const acceptorPattern = votersOf(source);
+  const acceptorPattern = acceptorPatternOf(source);
   const pattern =
     acceptorPattern === undefined ? undefined : compilePattern(acceptorPattern, source.patterns);
   return (id) => pattern?.test(id) !== false;
@@ -287,7 +287,7 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
     ballots:
       ballots === 'integer'
         ? { kind: 'integer' }
-        : { kind: 'list', order: inOrder(ballotNames, ballots) },
+        : { kind: 'list', order: sortBallotNames(ballotNames, ballots) },
     order,
     complete,
     durable,

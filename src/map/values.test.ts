@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { MapFile } from '../trace/wire/wire.js';
-import { Values } from './values.js';
+import { ValueResolver } from './values.js';
 
 interface Line {
   readonly ballot?: string;
@@ -13,7 +13,7 @@ function valuesOf(
   lines: readonly Line[],
   profile: MapFile['header']['profile'] = 'multi',
 ): unknown[] {
-  const values = new Values({
+  const values = new ValueResolver({
     format: 'paxcheck-map',
     version: 1,
     header: { profile },
@@ -21,7 +21,7 @@ function valuesOf(
   });
   for (const line of lines)
     values.add({ kind: 'accept', at: 'a', slot: '1', loc: 'log:1', ...line });
-  return lines.map(({ ballot, value }) => values.of('1', ballot, value));
+  return lines.map(({ ballot, value }) => values.valueFor('1', ballot, value));
 }
 
 /**

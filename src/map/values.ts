@@ -3,7 +3,7 @@
  * `sameAs`. A value that the logs do not determine stays unknown, and the checker reports that.
  */
 import type { MapFile } from '../trace/wire/wire.js';
-import { inOrder } from './ballots.js';
+import { sortBallotNames } from './ballots.js';
 import type { MappedEvent } from './interpreter.js';
 import { isRegister } from '../trace/wire/profiles.js';
 
@@ -14,7 +14,7 @@ interface Proposal {
   /** The ballot, or `NO_BALLOT` for a line that has a value but no ballot. */
   readonly ballot: string;
   /** The first value logged. */
-  logged: unknown;
+  loggedValue: unknown;
   /** The ballot whose value this one proposes again, or this ballot if the value is new. */
   sameAs: string | undefined;
 }
@@ -33,10 +33,10 @@ const sizeOf = (value: unknown): string | undefined =>
 const isBareSize = (value: unknown): boolean => value !== undefined && sizeOf(value) === value;
 const isNewValue = ({ ballot, sameAs }: Proposal): boolean => ballot === sameAs;
 
-export class Values {
+export class ValueResolver {
   /** The proposals of each slot. Most slots have one ballot and store it without a Map. */
   private readonly slots = new Map<Slot, Proposal | Map<string, Proposal>>();
-  private readonly resolved = new Map<Slot, SlotValues>();
+  private readonly resolvedSlots = new Map<Slot, SlotValues>();
 
   constructor(private readonly source: MapFile) {}
 
@@ -56,19 +56,19 @@ export class Values {
    * Returns the value of an event in this slot and ballot, or undefined if it is unknown.
    * `loggedValue` is the value on the event's own line.
    */
-  of(slot: Slot, ballot: string | undefined, loggedValue?: unknown): unknown {
+  valueFor(slot: Slot, ballot: string | undefined, loggedValue?: unknown): unknown {
     if (loggedValue !== undefined && !isBareSize(loggedValue)) return loggedValue;
     const slotProposals = this.slots.get(slot);
     if (slotProposals instanceof Map)
-      return this.resolve(slot, slotProposals).of(ballot, loggedValue);
+      return this.resolve(slot, slotProposals).valueFor(ballot, loggedValue);
     if (loggedValue !== undefined) return loggedValue;
-    if (ballot === undefined) return slotProposals?.logged ?? this.nameOfOnly(slotProposals);
+    if (ballot === undefined) return slotProposals?.loggedValue ?? this.nameOfSoleProposal(slotProposals);
     return slotProposals?.ballot === ballot
-      ? (slotProposals.logged ?? this.nameIfNew(slotProposals))
+      ? (slotProposals.loggedValue ?? this.nameIfNew(slotProposals))
       : undefined;
   }
 
-  private nameOfOnly(onlyProposal: Proposal | undefined): string {
+  private nameOfSoleProposal(onlyProposal: Proposal | undefined): string {
     return (onlyProposal && this.nameIfNew(onlyProposal)) ?? NOT_LOGGED;
   }
 
@@ -77,10 +77,10 @@ export class Values {
   }
 
   private resolve(slot: Slot, proposals: ReadonlyMap<string, Proposal>): SlotValues {
-    let values = this.resolved.get(slot);
+    let values = this.resolvedSlots.get(slot);
     if (values === undefined) {
-      if (this.resolved.size >= MAX_CACHED_SLOTS) this.resolved.clear();
-      this.resolved.set(slot, (values = new SlotValues(proposals, this.source)));
+      if (this.resolvedSlots.size >= MAX_CACHED_SLOTS) this.resolvedSlots.clear();
+      this.resolvedSlots.set(slot, (values = new SlotValues(proposals, this.source)));
     }
     return values;
   }
@@ -94,7 +94,7 @@ export class Values {
           ? slotProposals
           : undefined;
     if (existing !== undefined) {
-      existing.logged ??= loggedValue;
+      existing.loggedValue ??= loggedValue;
       existing.sameAs ??= sameAs;
       return;
     }
@@ -130,18 +130,18 @@ class SlotValues {
     { ballots = 'integer', header }: MapFile,
   ) {
     const ballotNames = [...proposals.keys()].filter((ballot) => ballot !== NO_BALLOT);
-    this.group(inOrder(ballotNames, ballots).map((ballot) => proposals.get(ballot)!));
-    for (const [origin, group] of this.groups) this.name(group, this.nameOf(origin, group));
+    this.groupBySameAs(sortBallotNames(ballotNames, ballots).map((ballot) => proposals.get(ballot)!));
+    for (const [origin, group] of this.groups) this.assignName(group, this.nameOf(origin, group));
     // A register's value may change in any ballot, so other ballots say nothing about this one.
-    if (!isRegister(header)) this.nameUnknown();
+    if (!isRegister(header)) this.nameUnknownValues();
   }
 
-  of(ballot: string | undefined, loggedValue: unknown): unknown {
+  valueFor(ballot: string | undefined, loggedValue: unknown): unknown {
     if (ballot === undefined) {
       if (loggedValue !== undefined) return this.bySize.get(loggedValue as string) ?? loggedValue;
       const slotValues = distinctValues([
         ...this.names.values(),
-        this.proposals.get(NO_BALLOT)?.logged,
+        this.proposals.get(NO_BALLOT)?.loggedValue,
       ]);
       return slotValues.length > 1 ? undefined : (slotValues[0] ?? NOT_LOGGED);
     }
@@ -149,11 +149,11 @@ class SlotValues {
     return loggedValue === undefined || sizeOf(name) === loggedValue ? name : loggedValue;
   }
 
-  private group(ascending: readonly Proposal[]): void {
+  private groupBySameAs(ascending: readonly Proposal[]): void {
     const groupOf = new Map<string | undefined, Proposal[]>();
     for (const proposal of ascending) {
       let group = groupOf.get(proposal.sameAs);
-      if (group === undefined || contradicts(proposal.logged, firstLoggedValue(group)))
+      if (group === undefined || contradicts(proposal.loggedValue, firstLoggedValue(group)))
         this.groups.set(proposal, (group = []));
       group.push(proposal);
       groupOf.set(proposal.ballot, group);
@@ -171,7 +171,7 @@ class SlotValues {
       : earlierValue;
   }
 
-  private name(group: readonly Proposal[], name: unknown): void {
+  private assignName(group: readonly Proposal[], name: unknown): void {
     if (name === undefined) return;
     for (const { ballot } of group) this.names.set(ballot, name);
     const size = sizeOf(name);
@@ -183,11 +183,11 @@ class SlotValues {
    * is named if a later ballot repeats it or declares a new one. It gets the name of the one value
    * that it may equal, which claims no further difference, and none if there are several.
    */
-  private nameUnknown(): void {
+  private nameUnknownValues(): void {
     const origins = [...this.groups.keys()];
     const lastNewIndex = origins.map(isNewValue).lastIndexOf(true);
     const knownValues = origins.map(({ ballot }) => this.names.get(ballot));
-    const decidedValue = this.proposals.get(NO_BALLOT)?.logged;
+    const decidedValue = this.proposals.get(NO_BALLOT)?.loggedValue;
     for (const [index, origin] of origins.entries()) {
       const group = this.groups.get(origin)!;
       if (knownValues[index] !== undefined || (index > lastNewIndex && group.length === 1))
@@ -199,13 +199,13 @@ class SlotValues {
         ...possibleValues,
         ...(knownValues.includes(decidedValue) ? [] : [decidedValue]),
       ]);
-      if (candidates.length <= 1) this.name(group, candidates[0] ?? NOT_LOGGED);
+      if (candidates.length <= 1) this.assignName(group, candidates[0] ?? NOT_LOGGED);
     }
   }
 }
 
 const firstLoggedValue = (group: readonly Proposal[]): unknown =>
-  group.find(({ logged: loggedValue }) => loggedValue !== undefined)?.logged;
+  group.find(({ loggedValue }) => loggedValue !== undefined)?.loggedValue;
 
 /** Returns true if two logged values differ. Logged values take precedence over `sameAs`. */
 function contradicts(a: unknown, b: unknown): boolean {

@@ -11,7 +11,7 @@ import { flexible, majorities } from '../../model/quorum.js';
 import type { Cluster } from '../../model/synod.js';
 import type { Formula } from './formula/formula.js';
 import { and } from './formula/formula.js';
-import type { Ground, Scope } from './formula/ground.js';
+import type { GroundFormula, Scope } from './formula/ground.js';
 import {
   assignments,
   ground,
@@ -24,21 +24,21 @@ import {
 import type { Obligation } from './obligations.js';
 import type { QuorumRule } from './system/invariant.js';
 import type { Solver } from './formula/solver.js';
-import type { Truth } from './system/structure.js';
-import { brokenInstance, truthAfter } from './system/structure.js';
+import type { Interpretation } from './system/structure.js';
+import { findFalsifyingAssignment, interpretationAfter } from './system/structure.js';
 import type { System } from './system/system.js';
-import { TIDY, wellFormed } from './system/well-formed.js';
+import { READABLE_STATE, wellFormed } from './system/well-formed.js';
 
 export interface Counterexample {
   readonly scope: Scope;
   readonly quorums: Quorums;
-  readonly before: Truth;
+  readonly before: Interpretation;
   /** The state after the move. Equals `before` if the obligation involves no move. */
-  readonly after: Truth;
+  readonly after: Interpretation;
   /** The values of the move's parameters. */
-  readonly given: Readonly<Record<string, number>>;
+  readonly moveArguments: Readonly<Record<string, number>>;
   /** The variable assignment for which the clause is false. */
-  readonly broken: Readonly<Record<string, number>> | null;
+  readonly falsifyingAssignment: Readonly<Record<string, number>> | null;
 }
 
 /** The bounds to try, as [acceptors, ballots, values], smallest first. */
@@ -63,7 +63,7 @@ function quorumsOf(system: System, rule: QuorumRule, acceptors: number): Quorums
 /**
  * Searches for a counterexample to the obligation. Returns null if there is none within `BOUNDS`.
  */
-export async function counterexampleTo(
+export async function findCounterexample(
   system: System,
   obligation: Obligation,
   rule: QuorumRule,
@@ -75,7 +75,7 @@ export async function counterexampleTo(
     const values = modelProfileOf(system).hasDerivedValues ? ballots + 1 : valueCount;
     const quorums = quorumsOf(system, rule, acceptors);
     const scope = { acceptors, ballots, values, phase1: quorums.phase1, phase2: quorums.phase2 };
-    for (const stateConstraint of [and(wellFormed(system), TIDY), wellFormed(system)]) {
+    for (const stateConstraint of [and(wellFormed(system), READABLE_STATE), wellFormed(system)]) {
       const counterexample = await solveInScope(
         system,
         obligation,
@@ -99,21 +99,21 @@ async function solveInScope(
   timeoutMs: number,
 ): Promise<Omit<Counterexample, 'quorums'> | null> {
   const { choices, text } = groundProblem(system, obligation, stateConstraint, scope);
-  const { answer, truths } = await solver.solve(text, timeoutMs);
+  const { answer, truePropositions } = await solver.solve(text, timeoutMs);
   if (answer !== 'sat') return null;
-  const bindings = choices.find((_, index) => truths.has(`chosen!${index}`))!;
-  const before: Truth = (relation, args) =>
-    fixedAtom(system, scope, relation, args) ?? truths.has(propositionName(relation, args));
+  const bindings = choices.find((_, index) => truePropositions.has(`chosen!${index}`))!;
+  const before: Interpretation = (relation, args) =>
+    fixedAtom(system, scope, relation, args) ?? truePropositions.has(propositionName(relation, args));
   const after =
     obligation.move === null
       ? before
-      : truthAfter(system, obligation.move, scope, before, bindings);
+      : interpretationAfter(system, obligation.move, scope, before, bindings);
   return {
     scope,
     before,
     after,
-    given: bindings,
-    broken: obligation.clause && brokenInstance(obligation.clause.formula, scope, after),
+    moveArguments: bindings,
+    falsifyingAssignment: obligation.clause && findFalsifyingAssignment(obligation.clause.formula, scope, after),
   };
 }
 
@@ -136,7 +136,7 @@ function fixedAtom(
       history: { promises: [], votes: [], nacks: [] },
     })),
   };
-  return relation.of(cluster, args, undefined as never);
+  return relation.holdsIn(cluster, args, undefined as never);
 }
 
 /**
@@ -149,7 +149,7 @@ function groundProblem(
   stateConstraint: Formula,
   scope: Scope,
 ): { choices: Record<string, number>[]; text: string } {
-  const atoms = (relation: string, args: readonly number[]): Ground =>
+  const atoms = (relation: string, args: readonly number[]): GroundFormula =>
     fixedAtom(system, scope, relation, args) ?? propositionName(relation, args);
   const isInvariantClause = (comment: string): boolean =>
     system.clauses.some(({ name }) => name === comment);

@@ -5,11 +5,11 @@
 import { modelProfileOf } from '../../model/profiles.js';
 import type { Formula, Term } from './formula/formula.js';
 import { and, not } from './formula/formula.js';
-import { alternations, cycleIn } from './formula/fragment.js';
+import { alternations, findCyclicSort } from './formula/fragment.js';
 import type { QuorumRule } from './system/invariant.js';
 import type { SortNames } from './formula/smt.js';
-import { ONE_KIND, TWO_KINDS, smtFile, valuesAreBallots } from './formula/smt.js';
-import { claimsOf } from './system/refinement.js';
+import { SHARED_QUORUM_SORT, SEPARATE_QUORUM_SORTS, smtFile, valuesAreBallots } from './formula/smt.js';
+import { refinementClaims } from './system/refinement.js';
 import type { Clause, Conditions, Move, Refinement, System } from './system/system.js';
 import { afterMove, initially, signatureOf } from './system/system.js';
 
@@ -111,7 +111,7 @@ export function obligationsOf(system: System): Obligation[] {
  * because the other obligations establish it.
  */
 const refinementObligations = (system: System, refinement: Refinement): Obligation[] =>
-  claimsOf(system, refinement).map(({ name, move, constants, assumed, formula }) => {
+  refinementClaims(system, refinement).map(({ name, move, constants, assumed, formula }) => {
     const invariant = toAssumptions(refinement.assumes ?? system.clauses);
     const premises =
       move === null
@@ -149,7 +149,7 @@ const refinementObligations = (system: System, refinement: Refinement): Obligati
  * values share the ballot sort.
  */
 export function sortNamesFor(rule: QuorumRule, system: Pick<System, 'profile'> = {}): SortNames {
-  const names = rule === 'majority' ? ONE_KIND : TWO_KINDS;
+  const names = rule === 'majority' ? SHARED_QUORUM_SORT : SEPARATE_QUORUM_SORTS;
   return modelProfileOf(system).hasDerivedValues ? valuesAreBallots(names) : names;
 }
 
@@ -174,4 +174,4 @@ export function smtOf(obligation: Obligation, names: SortNames): string {
  * decidable.
  */
 export const undecidableSort = ({ assertions }: Obligation, names: SortNames): string | null =>
-  cycleIn(alternations([and(...assertions.map(({ formula }) => formula))], names));
+  findCyclicSort(alternations([and(...assertions.map(({ formula }) => formula))], names));

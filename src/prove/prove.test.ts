@@ -13,24 +13,24 @@ import { elementsOf, groundToSmt, holds } from './formula/ground.js';
 import { INVARIANT } from './system/invariant.js';
 import { votingWith } from './system/levels.js';
 import { obligationsOf, smtOf, sortNamesFor } from './obligations.js';
-import type { Judged, Proof } from './prove.js';
-import { prove, remembering } from './prove.js';
-import { ONE_KIND, smtFile } from './formula/smt.js';
+import type { ObligationResult, Proof } from './prove.js';
+import { prove, cachingSolver } from './prove.js';
+import { SHARED_QUORUM_SORT, smtFile } from './formula/smt.js';
 import type { Solver } from './formula/solver.js';
 import { atomsOf, clusterOf } from './system/structure.js';
 import { guardOf, signatureOf } from './system/system.js';
-import { registerNamed, ruleFor, systemNamed } from './system/variants.js';
+import { registerSystemNamed, quorumRuleFor, systemNamed } from './system/variants.js';
 import { z3Solver } from './formula/z3-node.js';
 
 const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 let solver: Solver;
 beforeAll(async () => {
-  solver = remembering(await z3Solver());
+  solver = cachingSolver(await z3Solver());
 });
 afterAll(() => solver.close());
 
-const failedIds = ({ judged }: Proof): string[] =>
-  judged.filter(({ outcome }) => outcome === 'fails').map(({ obligation }) => obligation.id);
+const failedIds = ({ results }: Proof): string[] =>
+  results.filter(({ outcome }) => outcome === 'fails').map(({ obligation }) => obligation.id);
 
 /**
  * Checks a counterexample against the formulas and, if the mutant has the reference's variables,
@@ -38,9 +38,9 @@ const failedIds = ({ judged }: Proof): string[] =>
  */
 function checkCounterexample(
   { system }: Proof,
-  { obligation: { move, clause }, counterexample }: Judged,
+  { obligation: { move, clause }, counterexample }: ObligationResult,
 ): void {
-  const { scope, quorums, before, after, given: bindings } = counterexample!;
+  const { scope, quorums, before, after, moveArguments: bindings } = counterexample!;
   for (const { name, formula } of system.clauses)
     expect(holds(formula, scope, before), `${name} before`).toBe(true);
   expect(holds(clause!.formula, scope, after), `${clause!.name} after`).toBe(false);
@@ -72,7 +72,7 @@ describe('the proof', () => {
     async (rule) => {
       const proof = await prove(systemNamed(undefined, rule), rule, solver);
       expect(
-        proof.judged
+        proof.results
           .filter(({ outcome }) => outcome !== 'holds')
           .map(({ obligation }) => obligation.id),
       ).toEqual([]);
@@ -80,11 +80,11 @@ describe('the proof', () => {
       // This counts clauses, moves and implications. The refinement obligations and the upper
       // levels are excluded.
       expect(
-        proof.judged.filter(
+        proof.results.filter(
           ({ obligation: { system, kind } }) => system.id === 'reference' && kind !== 'refinement',
         ),
       ).toHaveLength((INVARIANT.length + 1) * 8 + 8 + 7);
-      expect(new Set(proof.judged.map(({ obligation: { system } }) => system.id))).toEqual(
+      expect(new Set(proof.results.map(({ obligation: { system } }) => system.id))).toEqual(
         new Set(['reference', 'Voting', 'Consensus']),
       );
     },
@@ -99,7 +99,7 @@ describe('the proof', () => {
         'consecution: accept, the highest vote reported: SafeAt',
         'Voting: consecution: voteFor: VotesSafe',
       ]);
-      for (const judged of proof.judged.filter(
+      for (const judged of proof.results.filter(
         ({ outcome, counterexample }) => outcome === 'fails' && counterexample,
       ))
         checkCounterexample(proof, judged);
@@ -109,9 +109,9 @@ describe('the proof', () => {
   test.runIf(RUNS_SLOW_TESTS).each(['majority', 'flexible'] as const)(
     'register: every obligation holds for any number of acceptors and ballots (%s)',
     async (rule) => {
-      const system = registerNamed(undefined, rule);
+      const system = registerSystemNamed(undefined, rule);
       const proof = await prove(system, rule, solver);
-      expect([proof.verdict, proof.judged.length]).toEqual([
+      expect([proof.verdict, proof.results.length]).toEqual([
         'proved',
         (system.clauses.length + 1) * 8 - 1 + system.goals.length,
       ]);
@@ -131,17 +131,17 @@ describe('the proof', () => {
 
   test.each([
     ...selectCases('synod', systemNamed, MUTANTS, ['A7', 'H8']),
-    ...selectCases('register', registerNamed, REGISTER_MUTANTS, []),
+    ...selectCases('register', registerSystemNamed, REGISTER_MUTANTS, []),
   ])(
     '$protocol $id: an obligation fails exactly if the catalogue lists a safety or invariant violation',
     { timeout: 300_000 },
     async ({ id, breaks, of: createSystem }) => {
-      const rule = ruleFor(id);
+      const rule = quorumRuleFor(id);
       const proof = await prove(createSystem(id, rule), rule, solver, { milliseconds: 5000 });
       expect(proof.verdict).toBe(
         breaks === 'nothing' || breaks === 'progress' ? 'proved' : 'fails',
       );
-      const failing = proof.judged.filter(({ outcome }) => outcome === 'fails');
+      const failing = proof.results.filter(({ outcome }) => outcome === 'fails');
       // Some failed obligations have no counterexample within the search bounds.
       const withCounterexample = failing.filter(({ counterexample }) => counterexample);
       for (const judged of withCounterexample) checkCounterexample(proof, judged);
@@ -152,7 +152,7 @@ describe('the proof', () => {
   const invariants = [
     systemNamed(undefined, 'majority'),
     votingWith('majority'),
-    registerNamed(undefined, 'majority'),
+    registerSystemNamed(undefined, 'majority'),
   ].flatMap((system) =>
     system.clauses.map(({ name }) => ({ name, system, level: system.profile ?? system.id })),
   );
@@ -195,7 +195,7 @@ describe('the proof', () => {
       counterexamples: 0,
     });
     expect(proof.verdict).toBe('inconclusive');
-    expect(proof.judged.every(({ outcome }) => outcome === 'unknown')).toBe(true);
+    expect(proof.results.every(({ outcome }) => outcome === 'unknown')).toBe(true);
   });
 
   test('a proof of a partially modelled mutant is inconclusive', async () => {
@@ -231,7 +231,7 @@ const SCOPE: Scope = { acceptors: 2, ballots: 2, values: 2, phase1: [3], phase2:
  */
 function structureAsSmt(formula: Formula, truth: (name: string) => boolean): string {
   const system = systemNamed(undefined, 'majority');
-  const names = ONE_KIND;
+  const names = SHARED_QUORUM_SORT;
   const sorts: Sort[] = ['acceptor', 'ballot', 'value', 'quorum1'];
   const nameOf = (sort: Sort, element: number): string =>
     sort === 'ballot' && element === 0 ? 'none' : `${sort}!${element}`;

@@ -3,22 +3,22 @@
  * that fails.
  */
 import type { Counterexample } from './counterexample.js';
-import { counterexampleTo } from './counterexample.js';
+import { findCounterexample } from './counterexample.js';
 import type { Obligation } from './obligations.js';
 import { obligationsOf, smtOf, sortNamesFor, undecidableSort } from './obligations.js';
 import type { QuorumRule } from './system/invariant.js';
-import type { Answer, Solved, Solver } from './formula/solver.js';
+import type { SolverAnswer, SolverResult, Solver } from './formula/solver.js';
 import type { System } from './system/system.js';
 
 /**
  * Whether an obligation was proved, refuted, or left undecided. `unknown` never counts as proved.
  */
-export type Outcome = 'holds' | 'fails' | 'unknown';
+export type ObligationOutcome = 'holds' | 'fails' | 'unknown';
 
-export interface Judged {
+export interface ObligationResult {
   readonly obligation: Obligation;
-  readonly answer: Answer;
-  readonly outcome: Outcome;
+  readonly answer: SolverAnswer;
+  readonly outcome: ObligationOutcome;
   readonly milliseconds: number;
   readonly reason?: string;
   /**
@@ -32,7 +32,7 @@ export interface Proof {
   readonly system: System;
   readonly rule: QuorumRule;
   readonly solver: string;
-  readonly judged: readonly Judged[];
+  readonly results: readonly ObligationResult[];
   /**
    * Also `inconclusive` if every obligation holds but the system models only some of its mutant's
    * steps.
@@ -44,7 +44,7 @@ export interface ProveOptions {
   /** The solver timeout for each obligation. */
   readonly milliseconds?: number;
   readonly now?: () => number;
-  readonly onJudged?: (judged: Judged, done: number, total: number) => void;
+  readonly onResult?: (judged: ObligationResult, done: number, total: number) => void;
   /**
    * The maximum number of failed obligations to find counterexamples for; unlimited by default.
    * Undecided obligations are always searched unless this is 0.
@@ -65,7 +65,7 @@ export async function prove(
   options: ProveOptions = {},
 ): Promise<Proof> {
   const obligations = obligationsOf(system);
-  const judged: Judged[] = [];
+  const results: ObligationResult[] = [];
   let counterexamplesLeft = options.counterexamples ?? Infinity;
   for (const obligation of obligations) {
     const result = await checkObligation(
@@ -77,16 +77,16 @@ export async function prove(
       counterexamplesLeft > 0,
     );
     if (result.counterexample) counterexamplesLeft--;
-    judged.push(result);
-    options.onJudged?.(result, judged.length, obligations.length);
+    results.push(result);
+    options.onResult?.(result, results.length, obligations.length);
   }
-  const outcomes = new Set(judged.map(({ outcome }) => outcome));
+  const outcomes = new Set(results.map(({ outcome }) => outcome));
   const verdict = outcomes.has('fails')
     ? 'fails'
     : outcomes.has('unknown') || system.partial !== undefined
       ? 'inconclusive'
       : 'proved';
-  return { system, rule, solver: solver.name, judged, verdict };
+  return { system, rule, solver: solver.name, results, verdict };
 }
 
 async function checkObligation(
@@ -96,7 +96,7 @@ async function checkObligation(
   solver: Solver,
   options: ProveOptions,
   wantsCounterexample: boolean,
-): Promise<Judged> {
+): Promise<ObligationResult> {
   const { milliseconds = DEFAULT_TIMEOUT_MS, now = () => performance.now() } = options;
   const names = sortNamesFor(rule, system);
   const cycle = undecidableSort(obligation, names);
@@ -123,7 +123,7 @@ async function checkObligation(
   if (!hasStates || (!wantsCounterexample && (answer === 'sat' || options.counterexamples === 0)))
     return { ...result, outcome: answer === 'sat' ? 'fails' : 'unknown' };
   // A counterexample also refutes an obligation that the solver left undecided.
-  const counterexample = await counterexampleTo(system, obligation, rule, solver, milliseconds);
+  const counterexample = await findCounterexample(system, obligation, rule, solver, milliseconds);
   return {
     ...result,
     outcome: answer === 'sat' || counterexample !== null ? 'fails' : 'unknown',
@@ -134,8 +134,8 @@ async function checkObligation(
 /**
  * Wraps a solver with a cache, because mutants share most of their obligations with the reference.
  */
-export function remembering(solver: Solver): Solver {
-  const cache = new Map<string, Promise<Solved>>();
+export function cachingSolver(solver: Solver): Solver {
+  const cache = new Map<string, Promise<SolverResult>>();
   return {
     ...solver,
     solve: (text, milliseconds) => {

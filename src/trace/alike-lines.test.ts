@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { readSlowly, storedLines } from '../corpus/stored-lines.js';
-import { AlikeLines } from './alike-lines.js';
-import { CountedLines } from './counted-lines.js';
+import { parseWithReferenceParser, storedLines } from '../corpus/stored-lines.js';
+import { LineCache } from './alike-lines.js';
+import { IndexedLineCache } from './counted-lines.js';
 import { validateHeader } from './wire/validate.js';
 import type { TraceEvent } from './wire/wire.js';
 
@@ -110,13 +110,13 @@ it.each([
   {
     of: 'in real order',
     all: totalOrderTraces,
-    make: () => new AlikeLines<TraceEvent>(),
+    make: () => new LineCache<TraceEvent>(),
     indexed: fc.constant((line: string) => line),
   },
   {
     of: 'of single nodes',
     all: perNodeTraces,
-    make: () => new CountedLines<TraceEvent>(),
+    make: () => new IndexedLineCache<TraceEvent>(),
     indexed: indexEdit,
   },
 ])(
@@ -136,21 +136,21 @@ it.each([
           const bytes = utf8(texts.map((text) => `${text}\n`).join(''));
           let start = 0;
           for (const text of texts) {
-            const expected = readSlowly(text, context);
+            const expected = parseWithReferenceParser(text, context);
             const nextLineStart = start + utf8(text).length + 1;
             const prefixEvent = cache.read(bytes, start);
             if (prefixEvent !== undefined) {
               acceptedLines++;
-              cacheHits += Number(cache.isKnown);
+              cacheHits += Number(cache.isCacheHit);
               expect({
                 ...prefixEvent,
                 slot: cache.slot,
-                value: cache.said,
-                ...(cache instanceof CountedLines && { i: cache.index }),
+                value: cache.value,
+                ...(cache instanceof IndexedLineCache && { i: cache.index }),
               }).toEqual(expected);
-              expect(cache.next).toBe(nextLineStart);
-              cache.keep();
-            } else if (expected !== null) cache.learn(bytes, start, expected, () => expected);
+              expect(cache.nextLineStart).toBe(nextLineStart);
+              cache.cacheSuffix();
+            } else if (expected !== null) cache.learnPrefix(bytes, start, expected, () => expected);
             start = nextLineStart;
           }
         },

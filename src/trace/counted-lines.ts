@@ -3,8 +3,8 @@
  * index `i`. The index is parsed separately, and the cache sees a copy of the line with index 0.
  * line-cache.test.ts compares the results with those of the full parser.
  */
-import { AlikeLines, copyBytes, lengthAt } from './alike-lines.js';
-import { COMMA, END, NEWLINE } from './quick-cursor.js';
+import { LineCache, copyBytes, remainingLineLength } from './alike-lines.js';
+import { COMMA, CLOSE_BRACE, NEWLINE } from './quick-cursor.js';
 import type { TraceEvent } from './wire/wire.js';
 
 /** The bytes of `"i":` as one big-endian word. */
@@ -18,60 +18,60 @@ const MAX_INDEX_DIGITS = 9;
 
 const isDigit = (byte: number): boolean => byte >= ZERO && byte <= ZERO + 9;
 
-export class CountedLines<PrefixData> {
+export class IndexedLineCache<PrefixData> {
   /** The event index of the last line read. */
   index = 0;
   /** The offset at which the next line starts. */
-  next = 0;
-  private readonly lines = new AlikeLines<PrefixData>(true);
-  private readonly copy = new Uint8Array(MAX_LINE_BYTES + 4);
-  private readonly copied = new DataView(this.copy.buffer);
+  nextLineStart = 0;
+  private readonly cache = new LineCache<PrefixData>(true);
+  private readonly lineCopy = new Uint8Array(MAX_LINE_BYTES + 4);
+  private readonly lineCopyView = new DataView(this.lineCopy.buffer);
   private bytes: Uint8Array = new Uint8Array(0);
   private view = new DataView(this.bytes.buffer);
   /** The offset of the index digits within the line, or 0 if the index is the last member. */
-  private early = 0;
+  private leadingIndexOffset = 0;
 
   get slot(): number {
-    return this.lines.slot;
+    return this.cache.slot;
   }
 
-  get said(): unknown {
-    return this.lines.said;
+  get value(): unknown {
+    return this.cache.value;
   }
 
-  get isKnown(): boolean {
-    return this.lines.isKnown;
+  get isCacheHit(): boolean {
+    return this.cache.isCacheHit;
   }
 
   /** Works like `LineCache.read`, and also sets `index`. */
   read(bytes: Uint8Array, start: number): PrefixData | undefined {
-    if (!this.take(bytes, start)) return undefined;
-    const prefixData = this.lines.read(this.copy, 0);
+    if (!this.copyWithZeroIndex(bytes, start)) return undefined;
+    const prefixData = this.cache.read(this.lineCopy, 0);
     // An `"i":` found inside the suffix may belong to the value and not to the event.
-    return this.early >= this.lines.second ? undefined : prefixData;
+    return this.leadingIndexOffset >= this.cache.suffixStart ? undefined : prefixData;
   }
 
-  keep(): void {
-    this.lines.keep();
+  cacheSuffix(): void {
+    this.cache.cacheSuffix();
   }
 
-  learn(bytes: Uint8Array, start: number, event: TraceEvent, createData: () => PrefixData): void {
-    if (this.take(bytes, start)) this.lines.learn(this.copy, 0, event, createData);
+  learnPrefix(bytes: Uint8Array, start: number, event: TraceEvent, createData: () => PrefixData): void {
+    if (this.copyWithZeroIndex(bytes, start)) this.cache.learnPrefix(this.lineCopy, 0, event, createData);
   }
 
   /**
    * Copies the line with its index replaced by 0. Returns false if it has no valid index or is too
    * long.
    */
-  private take(bytes: Uint8Array, start: number): boolean {
+  private copyWithZeroIndex(bytes: Uint8Array, start: number): boolean {
     if (start >= bytes.length) return false;
     if (bytes !== this.bytes) {
       this.bytes = bytes;
       this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     }
-    const length = lengthAt(this.view, start);
+    const length = remainingLineLength(this.view, start);
     if (length > MAX_LINE_BYTES) return false;
-    const digitsOffset = this.digitsIn(start, length);
+    const digitsOffset = this.findIndexDigits(start, length);
     if (digitsOffset === 0) return false;
     let offset = start + digitsOffset;
     let index = 0;
@@ -81,29 +81,29 @@ export class CountedLines<PrefixData> {
       digitCount === 0 ||
       digitCount > MAX_INDEX_DIGITS ||
       (digitCount > 1 && bytes[start + digitsOffset] === ZERO) ||
-      (bytes[offset] !== COMMA && bytes[offset] !== END)
+      (bytes[offset] !== COMMA && bytes[offset] !== CLOSE_BRACE)
     )
       return false;
     this.index = index;
-    this.next = start + length;
-    copyBytes(this.view, start, this.copied, 0, digitsOffset);
-    this.copy[digitsOffset] = ZERO;
-    copyBytes(this.view, offset, this.copied, digitsOffset + 1, start + length - offset);
+    this.nextLineStart = start + length;
+    copyBytes(this.view, start, this.lineCopyView, 0, digitsOffset);
+    this.lineCopy[digitsOffset] = ZERO;
+    copyBytes(this.view, offset, this.lineCopyView, digitsOffset + 1, start + length - offset);
     return true;
   }
 
   /** Returns the offset of the index digits from the start of the line, or 0 if none are found. */
-  private digitsIn(start: number, length: number): number {
+  private findIndexDigits(start: number, length: number): number {
     const { bytes, view } = this;
     let offset = start + length - 2;
-    if (bytes[offset] === END && bytes[offset + 1] === NEWLINE) {
+    if (bytes[offset] === CLOSE_BRACE && bytes[offset + 1] === NEWLINE) {
       while (isDigit(bytes[offset - 1]!)) offset--;
-      this.early = 0;
+      this.leadingIndexOffset = 0;
       if (offset - 4 > start && view.getInt32(offset - 4) === INDEX_KEY) return offset - start;
     }
     const end = start + Math.min(INDEX_SEARCH_BYTES, length - 4);
     for (offset = start + 1; offset < end; offset++)
-      if (view.getInt32(offset) === INDEX_KEY) return (this.early = offset + 4 - start);
+      if (view.getInt32(offset) === INDEX_KEY) return (this.leadingIndexOffset = offset + 4 - start);
     return 0;
   }
 }

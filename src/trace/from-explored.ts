@@ -6,13 +6,13 @@ import type { Quorums } from '../../model/quorum.js';
 import { membersOf } from '../../model/quorum.js';
 import { slotsOf, valuesInSlot } from '../../model/slots.js';
 import type { Cluster, Synod } from '../../model/synod.js';
-import { saidIn } from '../../model/synod.js';
+import { messageHistoryOf } from '../../model/synod.js';
 import { PLAIN_NAMES } from '../../model/words.js';
 import type { RunLike, RunTraceOptions } from './from-run.js';
 import { traceOfRun } from './from-run.js';
 import type { ConfigureEvent, TraceEvent, TraceHeader } from './wire/wire.js';
 
-export const traceOfExplored = (
+export const traceOfExploredRun = (
   protocol: Synod,
   run: RunLike,
   options: RunTraceOptions = {},
@@ -27,7 +27,7 @@ function traceWithConfigurations(
   options: RunTraceOptions,
 ): [TraceHeader, ...TraceEvent[]] {
   const quorumsInForce = (cluster: Cluster, slot: number): Quorums =>
-    protocol.quorums.inForce!(saidIn(protocol, cluster), slot * valuesInSlot(protocol));
+    protocol.quorums.inForce!(messageHistoryOf(protocol, cluster), slot * valuesInSlot(protocol));
   const headerWith = (quorums: Quorums): TraceHeader =>
     traceOfRun(protocol, { start, transitions: [] }, { ...options, quorums })[0];
   const header = headerWith(quorumsInForce(start, 0));

@@ -5,7 +5,7 @@ import type { Quorums } from '../../model/quorum.js';
 import { membersOf, quorumsIn, setsOfSize } from '../../model/quorum.js';
 import { slotOf, valuesInSlot } from '../../model/slots.js';
 import type { Cluster, Synod, Transition } from '../../model/synod.js';
-import { anyOf, letsClients, saidIn } from '../../model/synod.js';
+import { fastAnyValue, isAnyProposal, messageHistoryOf } from '../../model/synod.js';
 import type { Ballot, Reply, Slots, Value, Vote } from '../../model/words.js';
 import { PLAIN_NAMES } from '../../model/words.js';
 import type { QuorumRule, ReportedVote, TraceEvent, TraceHeader } from './wire/wire.js';
@@ -42,7 +42,7 @@ const encodeRegisterVote: VoteEncoder = ({ ballot }) => ({ ballot, value: valueO
 const fastVoteEncoder =
   (protocol: Synod): VoteEncoder =>
   (vote) =>
-    letsClients(protocol, vote) ? { ballot: vote.ballot, any: true } : encodeVoteWithValue(vote);
+    isAnyProposal(protocol, vote) ? { ballot: vote.ballot, any: true } : encodeVoteWithValue(vote);
 /** Writes a Multi-Paxos vote. Trace slots count from 1, model slots from 0. */
 const slotVoteEncoder =
   (slotConfig: Slots): VoteEncoder =>
@@ -172,8 +172,8 @@ function mergePromises(events: TraceEvent[]): TraceEvent[] {
 function newDecidedEvents(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[] {
   const decidedValues = (cluster: Cluster): Value[] => [
     ...new Set([
-      ...chosenValues(saidIn(protocol, cluster)),
-      ...protocol.learner(saidIn(protocol, cluster)),
+      ...chosenValues(messageHistoryOf(protocol, cluster)),
+      ...protocol.learner(messageHistoryOf(protocol, cluster)),
     ]),
   ];
   if (modelProfileOf(protocol).hasDerivedValues)
@@ -195,9 +195,9 @@ const decidedEventInSlot = (slotConfig: Slots, value: Value): TraceEvent => {
 
 /** Returns the `decided` events of a register, whose learner reports ballots instead of values. */
 function newRegisterDecidedEvents(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[] {
-  const alreadyDecided = protocol.learner(saidIn(protocol, before));
+  const alreadyDecided = protocol.learner(messageHistoryOf(protocol, before));
   const newlyDecided = protocol
-    .learner(saidIn(protocol, after))
+    .learner(messageHistoryOf(protocol, after))
     .filter((ballot) => !alreadyDecided.includes(ballot));
   return newlyDecided.map((ballot) => ({
     at: learnerId(0),
@@ -233,7 +233,7 @@ const learnerCount = (protocol: Synod): number =>
   modelProfileOf(protocol).hasDerivedValues
     ? 1
     : modelProfileOf(protocol).hasFastBallots
-      ? anyOf(protocol)
+      ? fastAnyValue(protocol)
       : valuesInSlot(protocol);
 
 function headerFor(protocol: Synod, events: number, options: RunTraceOptions): TraceHeader {

@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import { WHOLE_MUTANTS } from '../../model/whole-log/mutants.js';
+import { WHOLE_LOG_MUTANTS } from '../../model/whole-log/mutants.js';
 import { majorities } from '../../model/quorum.js';
 import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
 import { wholeCluster } from '../../model/whole-log/cluster.js';
 import type { Stamp } from '../../model/whole-log/whole.js';
-import { below, randomSequence } from '../base/random.js';
+import { randomBelow, randomSequence } from '../base/random.js';
 import { exploreProtocol } from '../engine/protocol.js';
 import type { ProtocolRun } from '../engine/protocol.js';
 import { check, readTraces } from '../index.js';
-import { traceOfWholeRun } from './from-whole-run.js';
+import { traceOfWholeLogRun } from './from-whole-run.js';
 
 async function checkRun(
   run: ProtocolRun<WholeState, WholeAction>,
   stamp: Stamp,
   acceptors = 3,
 ): Promise<ReturnType<typeof check>> {
-  const lines = traceOfWholeRun(run, { stamp, quorums: majorities(acceptors), id: 'run' });
+  const lines = traceOfWholeLogRun(run, { stamp, quorums: majorities(acceptors), id: 'run' });
   for await (const trace of readTraces(lines.map((line) => JSON.stringify(line)).join('\n'), 'run'))
     return check(trace);
   throw new Error('no trace');
@@ -38,7 +38,7 @@ describe('traces of whole-log model runs', () => {
             (transition) => JSON.stringify(transition.next) !== JSON.stringify(state),
           );
           if (steps.length === 0) break;
-          transitions.push(steps[below(random, steps.length)]!);
+          transitions.push(steps[randomBelow(random, steps.length)]!);
           state = transitions.at(-1)!.next;
         }
         const { verdict, findings, trace } = await checkRun({ start: initial, transitions }, stamp);
@@ -53,7 +53,7 @@ describe('traces of whole-log model runs', () => {
   // The last mutant takes a minute. model/whole-log/cluster.test.ts shows that each of them
   // violates agreement.
   it.each(
-    WHOLE_MUTANTS.filter(
+    WHOLE_LOG_MUTANTS.filter(
       ({ id }) =>
         process.env.PAXCHECK_SLOW === 'all' ||
         (IS_SLOW ? id !== 'chosen-has-votes' : id === 'adopts-most-up-to-date'),

@@ -1,7 +1,7 @@
 /** Converts a run of the whole-log model to a trace. */
 import type { Quorums } from '../../model/quorum.js';
 import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
-import { chosenIn, endFor } from '../../model/whole-log/cluster.js';
+import { chosenLogIn, logEndOf as endFor } from '../../model/whole-log/cluster.js';
 import type { Stamp, WholeLog } from '../../model/whole-log/whole.js';
 import { PLAIN_NAMES } from '../../model/words.js';
 import type { Ballot } from '../../model/words.js';
@@ -20,7 +20,7 @@ const leaderOf = (ballot: Ballot): string => `p${ballot}`;
  * Returns the lines of a whole-log trace (spec/whole-logs.md). The format cannot express acceptors
  * that start with a non-initial state.
  */
-export function traceOfWholeRun(
+export function traceOfWholeLogRun(
   { start, transitions }: Run,
   {
     stamp,
@@ -75,7 +75,7 @@ export function traceOfWholeRun(
           (state) => state.acceptors[action.acceptor]!.log,
         ) as [WholeLog, WholeLog];
         const [chosenBefore, chosenAfter] = [before, next].map(
-          (state) => chosenIn(state, ballot, quorums.phase2).length,
+          (state) => chosenLogIn(state, ballot, quorums.phase2).length,
         ) as [number, number];
         const vote = {
           at: PLAIN_NAMES.acceptor(action.acceptor),

@@ -2,8 +2,8 @@
  * Buffers the events of one part of a per-node trace in a queue for each node. The part is either
  * in memory or read on demand.
  */
-import type { Skip } from './parse/lines.js';
-import type { Trace, TracedEvent, TraceTaker } from './trace.js';
+import type { LineSkipper } from './parse/lines.js';
+import type { Trace, TracedEvent, TraceConsumer } from './trace.js';
 import { TraceReader } from './trace.js';
 import type { TraceEvent } from './wire/wire.js';
 
@@ -20,7 +20,7 @@ export interface PartLine extends TracedEvent {
 interface NodeQueue {
   readonly events: PartLine[];
   /** The number of leading events that have been consumed. */
-  taken: number;
+  consumedCount: number;
 }
 
 const MIN_EVENTS_TO_COMPACT = 256;
@@ -33,11 +33,11 @@ const MAX_BATCH_EVENTS = 8;
 const PULL_BYTES = 32 * 1024;
 
 /** A part whose events are all in memory. */
-export class HeldPart {
+export class BufferedPart {
   /** The queue of each node, by node ID. */
   readonly queues = new Map<string, NodeQueue>();
   isEnded = true;
-  private held = 0;
+  private bufferedCount = 0;
 
   constructor(
     readonly file: string,
@@ -48,12 +48,12 @@ export class HeldPart {
       ...ignored.map(({ at, i, line }) => ignoredLine(at, i, line)),
     ];
     if (ignored.length > 0) partLines.sort((a, b) => a.line - b.line);
-    for (const partLine of partLines) this.hold(partLine);
+    for (const partLine of partLines) this.enqueue(partLine);
   }
 
   /** The number of buffered events. */
   get size(): number {
-    return this.held;
+    return this.bufferedCount;
   }
 
   /** Parses more of the bytes already loaded. Returns false if they contain no further event. */
@@ -71,35 +71,35 @@ export class HeldPart {
     return Promise.resolve();
   }
 
-  protected hold(partLine: PartLine): void {
+  protected enqueue(partLine: PartLine): void {
     const { at } = partLine.event;
     const queue = this.queues.get(at);
-    if (queue === undefined) this.queues.set(at, { events: [partLine], taken: 0 });
+    if (queue === undefined) this.queues.set(at, { events: [partLine], consumedCount: 0 });
     else queue.events.push(partLine);
-    this.held += 1;
+    this.bufferedCount += 1;
   }
 
   /** Returns the node's next event, if one is buffered. */
   head(node: string): PartLine | undefined {
     const queue = this.queues.get(node);
-    return queue?.events[queue.taken];
+    return queue?.events[queue.consumedCount];
   }
 
   /** Returns true if one of the node's next `count` buffered events passes `test`. */
   someAhead(node: string, count: number, test: (event: TraceEvent) => boolean): boolean {
-    const { events, taken } = this.queues.get(node) ?? { events: [], taken: 0 };
-    const end = Math.min(events.length, taken + count);
-    for (let index = taken; index < end; index++) if (test(events[index]!.event)) return true;
+    const { events, consumedCount } = this.queues.get(node) ?? { events: [], consumedCount: 0 };
+    const end = Math.min(events.length, consumedCount + count);
+    for (let index = consumedCount; index < end; index++) if (test(events[index]!.event)) return true;
     return false;
   }
 
   take(node: string): void {
     const queue = this.queues.get(node)!;
-    queue.taken += 1;
-    this.held -= 1;
-    if (queue.taken < MIN_EVENTS_TO_COMPACT || queue.taken * 2 < queue.events.length) return;
-    queue.events.splice(0, queue.taken);
-    queue.taken = 0;
+    queue.consumedCount += 1;
+    this.bufferedCount -= 1;
+    if (queue.consumedCount < MIN_EVENTS_TO_COMPACT || queue.consumedCount * 2 < queue.events.length) return;
+    queue.events.splice(0, queue.consumedCount);
+    queue.consumedCount = 0;
   }
 }
 
@@ -110,32 +110,32 @@ const ignoredLine = (at: string, i: number | string, line: number): PartLine => 
 });
 
 /** Streams a part from its file, so that the part may be larger than memory. */
-export class PartReader extends HeldPart {
+export class PartReader extends BufferedPart {
   private readonly chunks: AsyncIterator<Uint8Array>;
   private readonly reader: TraceReader;
-  private rest: Uint8Array = new Uint8Array(0);
+  private unparsedBytes: Uint8Array = new Uint8Array(0);
   /** Parsing pauses once this many events are buffered. */
-  private enough = Infinity;
-  private atOnce = 1;
+  private targetSize = Infinity;
+  private batchSize = 1;
 
   /**
    * `headerLine` selects one of the file's traces. `skip` may consume lines so that they need not
    * be buffered.
    */
-  constructor(file: string, headerLine: number, input: AsyncIterable<Uint8Array>, skip?: Skip) {
+  constructor(file: string, headerLine: number, input: AsyncIterable<Uint8Array>, skip?: LineSkipper) {
     super(file, { events: [] });
     this.isEnded = false;
     this.chunks = input[Symbol.asyncIterator]();
     const discardingConsumer = { event: () => undefined, end: () => undefined };
-    const partConsumer: TraceTaker = {
-      event: (event, line) => this.hold({ event, line }),
+    const partConsumer: TraceConsumer = {
+      event: (event, line) => this.enqueue({ event, line }),
       end: () => undefined,
-      ignored: (at, i, line) => this.hold(ignoredLine(at, i, line)),
-      hasEnough: () => this.size >= this.enough,
+      ignored: (at, i, line) => this.enqueue(ignoredLine(at, i, line)),
+      shouldPause: () => this.size >= this.targetSize,
       ...(skip !== undefined && {
         skip: (...skipArguments) => {
           const skipped = skip(...skipArguments);
-          if (skipped !== null) this.atOnce = 1;
+          if (skipped !== null) this.batchSize = 1;
           return skipped;
         },
       }),
@@ -147,17 +147,17 @@ export class PartReader extends HeldPart {
 
   override read(): boolean {
     const { size } = this;
-    this.enough = size + this.atOnce;
-    this.atOnce = Math.min(2 * this.atOnce, MAX_BATCH_EVENTS);
-    if (this.rest.length > 0) this.rest = this.rest.subarray(this.reader.push(this.rest));
+    this.targetSize = size + this.batchSize;
+    this.batchSize = Math.min(2 * this.batchSize, MAX_BATCH_EVENTS);
+    if (this.unparsedBytes.length > 0) this.unparsedBytes = this.unparsedBytes.subarray(this.reader.push(this.unparsedBytes));
     return this.size > size;
   }
 
   override async load(): Promise<void> {
-    if (this.rest.length > 0) return;
+    if (this.unparsedBytes.length > 0) return;
     const next = await this.chunks.next();
     if (next.done !== true) {
-      this.rest = next.value;
+      this.unparsedBytes = next.value;
       return;
     }
     this.isEnded = true;
@@ -166,9 +166,9 @@ export class PartReader extends HeldPart {
 
   override async pull(): Promise<void> {
     await this.load();
-    this.enough = Infinity;
-    const bytes = this.rest.subarray(0, PULL_BYTES);
-    this.rest = this.rest.subarray(bytes.length);
+    this.targetSize = Infinity;
+    const bytes = this.unparsedBytes.subarray(0, PULL_BYTES);
+    this.unparsedBytes = this.unparsedBytes.subarray(bytes.length);
     this.reader.push(bytes);
   }
 }

@@ -1,11 +1,11 @@
 /**
  * Groups per-node traces (parts) by the run they belong to, and sorts each node's events by index.
  */
-import type { Place } from './parse/errors.js';
+import type { SourcePosition } from './parse/errors.js';
 import { traceError } from './parse/errors.js';
 import type { Trace, TracedEvent } from './trace.js';
 import { traceProfileOf } from './wire/profiles.js';
-import { show } from './parse/show.js';
+import { showJson } from './parse/show.js';
 import { canonicalJson } from './wire/values.js';
 import type { TraceHeader } from './wire/wire.js';
 
@@ -15,13 +15,13 @@ export interface PartEvent extends TracedEvent {
 }
 
 /** All events of one run, ordered within each node but not between nodes. */
-export interface Parts {
+export interface JoinedParts {
   readonly header: TraceHeader;
-  readonly first: Required<Place>;
+  readonly first: Required<SourcePosition>;
   /** The events of each node that logged any, in index order. */
   readonly byNode: ReadonlyMap<string, readonly PartEvent[]>;
   /** The index of each node's last line, including lines of ignored kinds. */
-  readonly lastOf: ReadonlyMap<string, string>;
+  readonly lastIndexByNode: ReadonlyMap<string, string>;
   readonly warnings: Trace['warnings'];
 }
 
@@ -40,13 +40,13 @@ export const groupParts = (traces: readonly Trace[]): [Trace, ...Trace[]][] => {
 };
 
 /** The header fields that may differ between the parts of one run. */
-export const OWN_FIELDS: ReadonlySet<string> = new Set(['events', 'title', 'note', 'source']);
+export const PER_PART_HEADER_FIELDS: ReadonlySet<string> = new Set(['events', 'title', 'note', 'source']);
 
 /**
  * Joins the parts of one run. Throws TraceSchemaError HEADERS_DIFFER, INDEX_TWICE or INDEX_GAP, and
  * TraceVersionError UNSUPPORTED if the profile cannot be joined in memory.
  */
-export function joinParts(traces: readonly Trace[]): Parts {
+export function joinParts(traces: readonly Trace[]): JoinedParts {
   const [first] = traces as [Trace, ...Trace[]];
   if (!traceProfileOf(first.header).canJoinInMemory) {
     const hint =
@@ -54,10 +54,10 @@ export function joinParts(traces: readonly Trace[]): Parts {
     throw traceError(
       'UNSUPPORTED',
       { file: first.file, line: first.headerLine, field: 'profile' },
-      { expected: '"synod", or "order": "total"', got: show(first.header.profile), hint },
+      { expected: '"synod", or "order": "total"', got: showJson(first.header.profile), hint },
     );
   }
-  for (const other of traces) sameRun(first, other);
+  for (const other of traces) assertSameRun(first, other);
   const byNode = new Map<string, IndexedLine[]>();
   const add = (at: string, indexed: IndexedLine): void => {
     const nodeLines = byNode.get(at);
@@ -75,7 +75,7 @@ export function joinParts(traces: readonly Trace[]): Parts {
     header: first.header,
     first: { file: first.file, line: first.headerLine },
     byNode: new Map([...byNode].map(([node, indexed]) => [node, indexed.flatMap(toPartEvents)])),
-    lastOf: new Map([...byNode].map(([node, indexed]) => [node, String(indexed.length - 1)])),
+    lastIndexByNode: new Map([...byNode].map(([node, indexed]) => [node, String(indexed.length - 1)])),
     warnings: traces.flatMap(({ file, warnings }) =>
       warnings.map((warning) => ({ ...warning, file })),
     ),
@@ -83,16 +83,16 @@ export function joinParts(traces: readonly Trace[]): Parts {
 }
 
 /** A line with its per-node index. `event` is absent if the line's kind is ignored. */
-interface IndexedLine extends Required<Place> {
+interface IndexedLine extends Required<SourcePosition> {
   readonly index: number | string;
   readonly event?: TracedEvent['event'];
 }
 
 /** Throws TraceSchemaError HEADERS_DIFFER unless the two headers describe the same run. */
-export function sameRun(first: Trace, other: Trace): void {
+export function assertSameRun(first: Trace, other: Trace): void {
   const fields = new Set(
     [...Object.keys(first.header), ...Object.keys(other.header)].filter(
-      (name) => !OWN_FIELDS.has(name) && !name.startsWith('x-'),
+      (name) => !PER_PART_HEADER_FIELDS.has(name) && !name.startsWith('x-'),
     ),
   );
   for (const field of fields) {
@@ -104,8 +104,8 @@ export function sameRun(first: Trace, other: Trace): void {
       'HEADERS_DIFFER',
       { file: other.file, line: other.headerLine, field },
       {
-        expected: `the same as in ${first.file}:${first.headerLine}, ${show(firstValue)}`,
-        got: show(otherValue),
+        expected: `the same as in ${first.file}:${first.headerLine}, ${showJson(firstValue)}`,
+        got: showJson(otherValue),
         hint: 'parts of one run have the same header; give runs that have nothing to do with each other different "id"s',
       },
     );
@@ -122,14 +122,14 @@ function sortAndCheckIndices(node: string, lines: IndexedLine[]): void {
     if (previous !== undefined && BigInt(index) === BigInt(previous.index)) {
       throw traceError('INDEX_TWICE', location, {
         expected: `another index than in ${previous.file}:${previous.line}`,
-        got: show(index),
+        got: showJson(index),
         hint: 'give each event of a node its own index; name each file once; if these are logs of two runs, check them separately or give them different "id"s',
       });
     }
     if (BigInt(index) !== BigInt(expectedIndex)) {
       throw traceError('INDEX_GAP', location, {
-        expected: `the event ${expectedIndex} of ${show(node)}`,
-        got: `event ${show(index)}`,
+        expected: `the event ${expectedIndex} of ${showJson(node)}`,
+        got: `event ${showJson(index)}`,
         hint: 'count the events of each node from 0 without gaps; if a file of this node was not given, give it; if lines are lost, write an event of the kind "lost"',
       });
     }

@@ -2,14 +2,14 @@
  * A byte-level JSON tokenizer for the fast path. It accepts only simple lines: ASCII without
  * escapes, non-negative 31-bit integers, and spaces as the only white space.
  */
-import { QuickStrings } from './quick-strings.js';
+import { StringCache } from './quick-strings.js';
 
 export const QUOTE = 0x22;
 export const COMMA = 0x2c;
 export const COLON = 0x3a;
 export const NEWLINE = 0x0a;
-export const RETURN = 0x0d;
-export const [OPEN, CLOSE, BEGIN, END] = [0x5b, 0x5d, 0x7b, 0x7d] as const;
+export const CARRIAGE_RETURN = 0x0d;
+export const [OPEN_BRACKET, CLOSE_BRACKET, OPEN_BRACE, CLOSE_BRACE] = [0x5b, 0x5d, 0x7b, 0x7d] as const;
 const SPACE = 0x20;
 const [ZERO, NINE] = [0x30, 0x39];
 
@@ -21,54 +21,54 @@ const MAX_DEPTH = 8;
  * Thrown to abandon the fast path for one line. It is allocated once, because creating an Error
  * costs more than reading a line.
  */
-export const NOT_MINE = new Error('not a plain line');
+export const FAST_PATH_BAILOUT = new Error('not a plain line');
 
-export class QuickCursor {
+export class FastPathCursor {
   protected bytes: Uint8Array = new Uint8Array(0);
-  protected at = 0;
-  private readonly strings = new QuickStrings((text) => text);
+  protected offset = 0;
+  private readonly strings = new StringCache((text) => text);
   /**
    * Interns strings as property keys, as the engine does for literals, so that comparing two of
    * them compares pointers.
    */
-  private readonly names = new QuickStrings((text) => Object.keys({ [text]: 0 })[0]!);
+  private readonly internedNames = new StringCache((text) => Object.keys({ [text]: 0 })[0]!);
 
   /** Skips spaces, then consumes and returns one byte. */
-  protected step(): number {
+  protected readByte(): number {
     const byte = this.peek();
-    this.at += 1;
+    this.offset += 1;
     return byte;
   }
 
   protected peek(): number {
-    let byte = this.bytes[this.at];
-    while (byte === SPACE) byte = this.bytes[++this.at];
+    let byte = this.bytes[this.offset];
+    while (byte === SPACE) byte = this.bytes[++this.offset];
     return byte ?? 0;
   }
 
-  protected string(): string {
-    return this.stringFrom(this.strings);
+  protected readString(): string {
+    return this.readCachedString(this.strings);
   }
 
   /** Reads and interns a string from a small set, such as a key, a node ID or an event kind. */
-  protected name(): string {
-    return this.stringFrom(this.names);
+  protected readName(): string {
+    return this.readCachedString(this.internedNames);
   }
 
-  private stringFrom(strings: QuickStrings): string {
-    if (this.step() !== QUOTE) throw NOT_MINE;
-    const text = strings.read(this.bytes, this.at);
-    if (text === null) throw NOT_MINE;
-    this.at = strings.next;
+  private readCachedString(strings: StringCache): string {
+    if (this.readByte() !== QUOTE) throw FAST_PATH_BAILOUT;
+    const text = strings.read(this.bytes, this.offset);
+    if (text === null) throw FAST_PATH_BAILOUT;
+    this.offset = strings.endOffset;
     return text;
   }
 
   /** Reads an integer from 0 to 2147483647. */
-  protected count(): number {
+  protected readInteger(): number {
     const firstDigit = this.peek();
-    if (firstDigit < ZERO || firstDigit > NINE) throw NOT_MINE;
+    if (firstDigit < ZERO || firstDigit > NINE) throw FAST_PATH_BAILOUT;
     const { bytes } = this;
-    const start = this.at;
+    const start = this.offset;
     let at = start;
     let number = 0;
     let digit = firstDigit;
@@ -76,51 +76,51 @@ export class QuickCursor {
       number = 10 * number + digit - ZERO;
       digit = bytes[++at] ?? 0;
     } while (digit >= ZERO && digit <= NINE && number <= MAX_INTEGER);
-    if (number > MAX_INTEGER || (firstDigit === ZERO && at - start > 1)) throw NOT_MINE;
-    if (digit !== COMMA && digit !== END && digit !== CLOSE && digit !== SPACE) throw NOT_MINE;
-    this.at = at;
+    if (number > MAX_INTEGER || (firstDigit === ZERO && at - start > 1)) throw FAST_PATH_BAILOUT;
+    if (digit !== COMMA && digit !== CLOSE_BRACE && digit !== CLOSE_BRACKET && digit !== SPACE) throw FAST_PATH_BAILOUT;
+    this.offset = at;
     return number;
   }
 
   /** Reads a string, an integer, or an object or array of these up to MAX_DEPTH levels deep. */
-  protected value(depth: number): unknown {
+  protected readValue(depth: number): unknown {
     const nextByte = this.peek();
-    if (nextByte === QUOTE) return this.string();
-    if (depth > MAX_DEPTH) throw NOT_MINE;
-    if (nextByte === BEGIN) return this.object(depth);
-    return nextByte === OPEN ? this.array(depth) : this.count();
+    if (nextByte === QUOTE) return this.readString();
+    if (depth > MAX_DEPTH) throw FAST_PATH_BAILOUT;
+    if (nextByte === OPEN_BRACE) return this.readObject(depth);
+    return nextByte === OPEN_BRACKET ? this.readArray(depth) : this.readInteger();
   }
 
-  private array(depth: number): unknown[] {
-    this.at += 1;
+  private readArray(depth: number): unknown[] {
+    this.offset += 1;
     const items: unknown[] = [];
-    if (this.peek() === CLOSE) {
-      this.at += 1;
+    if (this.peek() === CLOSE_BRACKET) {
+      this.offset += 1;
       return items;
     }
     for (;;) {
-      items.push(this.value(depth + 1));
-      const nextByte = this.step();
-      if (nextByte === CLOSE) return items;
-      if (nextByte !== COMMA) throw NOT_MINE;
+      items.push(this.readValue(depth + 1));
+      const nextByte = this.readByte();
+      if (nextByte === CLOSE_BRACKET) return items;
+      if (nextByte !== COMMA) throw FAST_PATH_BAILOUT;
     }
   }
 
-  protected object(depth: number): object {
-    this.at += 1;
+  protected readObject(depth: number): object {
+    this.offset += 1;
     const result: Record<string, unknown> = {};
-    if (this.peek() === END) {
-      this.at += 1;
+    if (this.peek() === CLOSE_BRACE) {
+      this.offset += 1;
       return result;
     }
     for (;;) {
-      const key = this.name();
+      const key = this.readName();
       // `in` rejects duplicate keys and also inherited ones such as `__proto__`.
-      if (key in result || this.step() !== COLON) throw NOT_MINE;
-      result[key] = this.value(depth + 1);
-      const nextByte = this.step();
-      if (nextByte === END) return result;
-      if (nextByte !== COMMA) throw NOT_MINE;
+      if (key in result || this.readByte() !== COLON) throw FAST_PATH_BAILOUT;
+      result[key] = this.readValue(depth + 1);
+      const nextByte = this.readByte();
+      if (nextByte === CLOSE_BRACE) return result;
+      if (nextByte !== COMMA) throw FAST_PATH_BAILOUT;
     }
   }
 }

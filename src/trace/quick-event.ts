@@ -2,7 +2,7 @@
 import type { BallotToken, ReportedVote } from './wire/wire.js';
 
 /** The bit that stands for each field that the fast path supports. */
-export const FIELDS = {
+export const FIELD_BITS = {
   at: 1,
   kind: 2,
   ballot: 4,
@@ -17,12 +17,12 @@ export const FIELDS = {
   loc: 4096,
   op: 8192,
 } as const;
-export const COMMON = FIELDS.at | FIELDS.kind;
+export const AT_AND_KIND_BITS = FIELD_BITS.at | FIELD_BITS.kind;
 
 export const NO_VOTES: readonly ReportedVote[] = [];
 export const NO_IDS: readonly string[] = [];
 
-export interface Fields {
+export interface LineFields {
   at: string;
   kind: string;
   ballot: BallotToken | undefined;
@@ -38,45 +38,45 @@ export interface Fields {
   op: string;
 }
 
-type EventFields = { -readonly [Name in keyof Fields]?: Fields[Name] };
+type EventFields = { -readonly [Name in keyof LineFields]?: LineFields[Name] };
 
-const SLOT_VALUE_BITS = COMMON | FIELDS.value | FIELDS.slot;
-const SLOT_VOTE_BITS = SLOT_VALUE_BITS | FIELDS.ballot;
+const SLOT_VALUE_BITS = AT_AND_KIND_BITS | FIELD_BITS.value | FIELD_BITS.slot;
+const SLOT_VOTE_BITS = SLOT_VALUE_BITS | FIELD_BITS.ballot;
 
 /**
  * Builds an event from the fields in `seenBits`. Common combinations use a single object literal
  * for speed.
  */
-export function madeOf(fields: Fields, seenBits: number): EventFields {
+export function buildEvent(fields: LineFields, seenBits: number): EventFields {
   const { at, kind, ballot, slot, value, i } = fields;
   switch (seenBits) {
     case SLOT_VOTE_BITS:
       return { at, kind, ballot, slot, value };
-    case SLOT_VOTE_BITS | FIELDS.i:
+    case SLOT_VOTE_BITS | FIELD_BITS.i:
       return { at, kind, ballot, slot, value, i };
     case SLOT_VALUE_BITS:
       return { at, kind, slot, value };
-    case SLOT_VALUE_BITS | FIELDS.i:
+    case SLOT_VALUE_BITS | FIELD_BITS.i:
       return { at, kind, slot, value, i };
     default:
       break;
   }
   const event: EventFields = { at, kind };
-  if ((seenBits & FIELDS.ballot) !== 0) event.ballot = ballot;
-  if ((seenBits & FIELDS.value) !== 0) event.value = value;
-  if ((seenBits & FIELDS.slot) !== 0) event.slot = slot;
-  if ((seenBits & FIELDS.votes) !== 0) event.votes = fields.votes;
-  if ((seenBits & ~(COMMON | FIELDS.ballot | FIELDS.value | FIELDS.slot | FIELDS.votes)) !== 0)
+  if ((seenBits & FIELD_BITS.ballot) !== 0) event.ballot = ballot;
+  if ((seenBits & FIELD_BITS.value) !== 0) event.value = value;
+  if ((seenBits & FIELD_BITS.slot) !== 0) event.slot = slot;
+  if ((seenBits & FIELD_BITS.votes) !== 0) event.votes = fields.votes;
+  if ((seenBits & ~(AT_AND_KIND_BITS | FIELD_BITS.ballot | FIELD_BITS.value | FIELD_BITS.slot | FIELD_BITS.votes)) !== 0)
     addRareFields(event, fields, seenBits);
   return event;
 }
 
-function addRareFields(event: EventFields, fields: Fields, seenBits: number): void {
-  if ((seenBits & FIELDS.of) !== 0) event.of = fields.of;
-  if ((seenBits & FIELDS.from) !== 0) event.from = fields.from;
-  if ((seenBits & FIELDS.floor) !== 0) event.floor = fields.floor;
-  if ((seenBits & FIELDS.quorum) !== 0) event.quorum = fields.quorum;
-  if ((seenBits & FIELDS.i) !== 0) event.i = fields.i;
-  if ((seenBits & FIELDS.loc) !== 0) event.loc = fields.loc;
-  if ((seenBits & FIELDS.op) !== 0) event.op = fields.op;
+function addRareFields(event: EventFields, fields: LineFields, seenBits: number): void {
+  if ((seenBits & FIELD_BITS.of) !== 0) event.of = fields.of;
+  if ((seenBits & FIELD_BITS.from) !== 0) event.from = fields.from;
+  if ((seenBits & FIELD_BITS.floor) !== 0) event.floor = fields.floor;
+  if ((seenBits & FIELD_BITS.quorum) !== 0) event.quorum = fields.quorum;
+  if ((seenBits & FIELD_BITS.i) !== 0) event.i = fields.i;
+  if ((seenBits & FIELD_BITS.loc) !== 0) event.loc = fields.loc;
+  if ((seenBits & FIELD_BITS.op) !== 0) event.op = fields.op;
 }

@@ -3,7 +3,7 @@
  * slot after slot.
  */
 
-export interface Head {
+export interface CachedPrefix {
   /** The prefix's bytes as 32-bit words. The last word may overlap the one before it. */
   readonly words: readonly number[];
   readonly length: number;
@@ -18,27 +18,27 @@ const BUCKET_COUNT = 1024;
 const [HASH_START, HASH_END] = [6, 34];
 const HASH_MULTIPLIER = 0x9e3779b1;
 
-export class QuickHeads<Entry extends Head> {
-  private readonly kept = new Array<Entry | undefined>(BUCKET_COUNT).fill(undefined);
+export class PrefixCache<Entry extends CachedPrefix> {
+  private readonly entries = new Array<Entry | undefined>(BUCKET_COUNT).fill(undefined);
   /** For each bucket, the hash of the last prefix that was offered but not cached. */
-  private readonly met = new Int32Array(BUCKET_COUNT);
+  private readonly candidateHashes = new Int32Array(BUCKET_COUNT);
   private hash = 0;
   private bytes: Uint8Array = new Uint8Array(0);
   private view = new DataView(this.bytes.buffer);
 
   /** Returns the cached prefix with which the line at `start` begins, if any. */
   find(bytes: Uint8Array, start: number): Entry | undefined {
-    const bucket = this.placeOf(bytes, start);
+    const bucket = this.bucketOf(bytes, start);
     if (bucket < 0) return undefined;
-    const entry = this.kept[bucket];
-    if (entry !== undefined && this.isAt(entry, start)) return entry;
+    const entry = this.entries[bucket];
+    if (entry !== undefined && this.matchesAt(entry, start)) return entry;
     // Also try the neighbouring bucket, so that two colliding prefixes do not keep evicting each
     // other.
-    const neighbour = this.kept[bucket ^ 1];
-    return neighbour !== undefined && this.isAt(neighbour, start) ? neighbour : undefined;
+    const neighbour = this.entries[bucket ^ 1];
+    return neighbour !== undefined && this.matchesAt(neighbour, start) ? neighbour : undefined;
   }
 
-  private isAt({ words, length }: Head, start: number): boolean {
+  private matchesAt({ words, length }: CachedPrefix, start: number): boolean {
     const { view } = this;
     if (start + length > view.byteLength) return false;
     const lastWord = words.length - 1;
@@ -51,28 +51,28 @@ export class QuickHeads<Entry extends Head> {
    * Caches `data` for the prefix from `start` to `end`, but only on its second occurrence, because
    * many prefixes occur only once.
    */
-  keep(
+  add(
     bytes: Uint8Array,
     start: number,
     end: number,
-    data: Omit<Entry, keyof Head>,
+    data: Omit<Entry, keyof CachedPrefix>,
   ): Entry | undefined {
-    const bucket = this.placeOf(bytes, start);
+    const bucket = this.bucketOf(bytes, start);
     if (bucket < 0) return undefined;
-    if (this.met[bucket] !== this.hash) {
-      this.met[bucket] = this.hash;
+    if (this.candidateHashes[bucket] !== this.hash) {
+      this.candidateHashes[bucket] = this.hash;
       return undefined;
     }
     const length = end - start;
     const words: number[] = [];
     for (let offset = 0; offset < length; offset += 4)
       words.push(this.view.getInt32(start + Math.min(offset, length - 4)));
-    this.kept[bucket ^ 1] = this.kept[bucket];
-    return (this.kept[bucket] = { ...data, words, length } as unknown as Entry);
+    this.entries[bucket ^ 1] = this.entries[bucket];
+    return (this.entries[bucket] = { ...data, words, length } as unknown as Entry);
   }
 
   /** Returns the bucket of the line at `start`, or -1 if too few bytes remain to hash. */
-  private placeOf(bytes: Uint8Array, start: number): number {
+  private bucketOf(bytes: Uint8Array, start: number): number {
     if (start + HASH_END > bytes.length) return -1;
     if (bytes !== this.bytes) {
       this.bytes = bytes;

@@ -9,12 +9,12 @@ const MAX_ASCII = 0x7f;
 const BUCKET_COUNT = 4096;
 const MAX_CACHED_LENGTH = 64;
 
-export class QuickStrings {
+export class StringCache {
   /** The offset after the closing quote of the last string read. */
-  next = 0;
-  private readonly kept = new Array<string>(BUCKET_COUNT).fill(''); // Array.from is too slow here: every trace in a file has its own cache.
+  endOffset = 0;
+  private readonly entries = new Array<string>(BUCKET_COUNT).fill(''); // Array.from is too slow here: every trace in a file has its own cache.
 
-  constructor(private readonly make: (text: string) => string) {}
+  constructor(private readonly intern: (text: string) => string) {}
 
   /**
    * Reads the string whose first character is at `start`. Returns null if it has escapes, is not
@@ -29,12 +29,12 @@ export class QuickStrings {
       hash = (Math.imul(hash, 31) + byte) | 0;
       byte = bytes[++offset] ?? 0;
     }
-    this.next = offset + 1;
+    this.endOffset = offset + 1;
     if (offset - start > MAX_CACHED_LENGTH) return decodeAscii(bytes, start, offset);
     const bucket = (hash ^ (hash >>> 12)) & (BUCKET_COUNT - 1);
-    const cached = this.kept[bucket]!;
+    const cached = this.entries[bucket]!;
     if (equalsBytes(cached, bytes, start, offset)) return cached;
-    return (this.kept[bucket] = this.make(decodeAscii(bytes, start, offset)));
+    return (this.entries[bucket] = this.intern(decodeAscii(bytes, start, offset)));
   }
 }
 

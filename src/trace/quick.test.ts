@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readSlowly, storedLines } from '../corpus/stored-lines.js';
-import { QuickLines } from './quick.js';
+import { parseWithReferenceParser, storedLines } from '../corpus/stored-lines.js';
+import { FastPathReader } from './quick.js';
 import type { TraceEvent } from './wire/wire.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
@@ -75,15 +75,15 @@ describe('fast-path reader', () => {
     let acceptedLines = 0;
     let supportedLines = 0;
     for (const { context, lines } of corpus) {
-      const reader = new QuickLines(context);
+      const reader = new FastPathReader(context);
       for (const line of lines) {
         const event = reader.read(utf8(`${line}\n`), 0);
         // The fast path does not support the other profiles.
         if (['synod', 'multi', 'register'].includes(context.header.profile)) supportedLines++;
         if (event === null) continue;
         acceptedLines++;
-        expect(event).toEqual(readSlowly(line, context));
-        expect(reader.next).toBe(utf8(line).length + 1);
+        expect(event).toEqual(parseWithReferenceParser(line, context));
+        expect(reader.nextLineStart).toBe(utf8(line).length + 1);
       }
     }
     expect(acceptedLines).toBeGreaterThan(supportedLines * 0.9);
@@ -121,8 +121,8 @@ describe('fast-path reader', () => {
             ...members.slice(0, rotation % (members.length + 1)),
           ];
           const line = `{${rotatedMembers.map((text) => `${leadingSpace}${text}${trailingSpace}`).join(',')}}${end}`;
-          const reader = new QuickLines(context);
-          const expected = readSlowly(line, context);
+          const reader = new FastPathReader(context);
+          const expected = parseWithReferenceParser(line, context);
           const otherLine = utf8(`${lines[(lineIndex + 1) % Math.max(1, lines.length)]}\n`);
           // Read the line again once its prefix is cached, with another line in between.
           const read = (): TraceEvent | null => (
@@ -147,6 +147,6 @@ describe('fast-path reader', () => {
     const { context, lines } = corpus.find((trace) => trace.lines.length > 0)!;
     const bytes = utf8(lines[0]!);
     for (let end = 0; end <= bytes.length; end++)
-      expect(new QuickLines(context).read(bytes.subarray(0, end), 0)).toBeNull();
+      expect(new FastPathReader(context).read(bytes.subarray(0, end), 0)).toBeNull();
   });
 });

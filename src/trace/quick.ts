@@ -12,33 +12,33 @@
  * paths on the corpus and on randomly mutated lines.
  */
 import {
-  BEGIN,
-  CLOSE,
+  OPEN_BRACE,
+  CLOSE_BRACKET,
   COLON,
   COMMA,
-  END,
+  CLOSE_BRACE,
   NEWLINE,
-  NOT_MINE,
-  OPEN,
+  FAST_PATH_BAILOUT,
+  OPEN_BRACKET,
   QUOTE,
-  QuickCursor,
-  RETURN,
+  FastPathCursor,
+  CARRIAGE_RETURN,
 } from './quick-cursor.js';
-import type { Fields } from './quick-event.js';
-import { COMMON, FIELDS, madeOf, NO_IDS, NO_VOTES } from './quick-event.js';
-import { QuickHeads } from './quick-heads.js';
-import type { Head } from './quick-heads.js';
+import type { LineFields } from './quick-event.js';
+import { AT_AND_KIND_BITS, FIELD_BITS, buildEvent, NO_IDS, NO_VOTES } from './quick-event.js';
+import { PrefixCache } from './quick-heads.js';
+import type { CachedPrefix } from './quick-heads.js';
 import type { TraceContext } from './wire/validate.js';
 import type { EventKind } from './wire/fields.js';
 import { EVENT_FIELDS, REQUIRED_FIELDS } from './wire/fields.js';
 import { SLOT_KINDS } from './wire/slots.js';
-import { mayLog } from './wire/validate.js';
-import { isLog, traceProfileOf } from './wire/profiles.js';
+import { canLogKind } from './wire/validate.js';
+import { isMultiPaxos, traceProfileOf } from './wire/profiles.js';
 import type { BallotToken, Index, ReportedVote, TraceEvent } from './wire/wire.js';
 
-const PREFIX_FIELD_BITS = COMMON | FIELDS.ballot;
+const PREFIX_FIELD_BITS = AT_AND_KIND_BITS | FIELD_BITS.ballot;
 /** The fields whose contents must be validated on every line, even if the prefix is cached. */
-const ALWAYS_VALIDATED_BITS = FIELDS.votes | FIELDS.of | FIELDS.op;
+const ALWAYS_VALIDATED_BITS = FIELD_BITS.votes | FIELD_BITS.of | FIELD_BITS.op;
 
 /**
  * The event kinds that the fast path supports. They need no validation beyond the checks in this
@@ -65,18 +65,18 @@ const KINDS_WITH_VALUE: ReadonlySet<string> = new Set(['accept', 'accepted', 'ch
  * A cached line prefix: the leading `at`, `kind` and `ballot` members, plus the next key and its
  * colon.
  */
-interface EventPrefix extends Head, Pick<Fields, 'at' | 'kind' | 'ballot'> {
+interface EventPrefix extends CachedPrefix, Pick<LineFields, 'at' | 'kind' | 'ballot'> {
   /**
    * The bits of the fields in the prefix. `nextFieldBit` is the field whose value follows the
    * prefix.
    */
-  readonly seen: number;
+  readonly seenBits: number;
   readonly next: number;
   /**
    * The field bits of the last valid line with this prefix. Lines with the same bits need no
    * validation.
    */
-  passed: number;
+  validatedBits: number;
 }
 
 /** A reported vote whose members are still being read. */
@@ -87,15 +87,15 @@ interface PartialVote {
 }
 
 const bitsOf = (names: readonly string[]): number =>
-  names.reduce((bits, name) => bits | ((FIELDS as Readonly<Record<string, number>>)[name] ?? 0), 0);
+  names.reduce((bits, name) => bits | ((FIELD_BITS as Readonly<Record<string, number>>)[name] ?? 0), 0);
 
-export class QuickLines extends QuickCursor {
+export class FastPathReader extends FastPathCursor {
   /** The offset at which the line after the last one read starts. */
-  next = 0;
-  private readonly heads = new QuickHeads<EventPrefix>();
+  nextLineStart = 0;
+  private readonly prefixes = new PrefixCache<EventPrefix>();
   /** The last valid [counter, owner] ballot. */
-  private pair: [Index, string] = [-1, ''];
-  private readonly kinds = new Map<
+  private lastPairBallot: [Index, string] = [-1, ''];
+  private readonly rulesByKind = new Map<
     string,
     { readonly required: number; readonly excluded: number; readonly nodes: ReadonlySet<string> }
   >();
@@ -103,7 +103,7 @@ export class QuickLines extends QuickCursor {
    * The fields of the current line. A field that the line lacks keeps its value from an earlier
    * line.
    */
-  private readonly fields: Fields = {
+  private readonly fields: LineFields = {
     at: '',
     kind: '',
     ballot: undefined,
@@ -118,27 +118,27 @@ export class QuickLines extends QuickCursor {
     loc: '',
     op: '',
   };
-  private readonly isMulti: boolean;
+  private readonly hasSlots: boolean;
   private readonly isProfileSupported: boolean;
   private readonly isPerNode: boolean;
 
   constructor(private readonly context: TraceContext) {
     super();
     const { header, roles } = context;
-    this.isMulti = isLog(header);
+    this.hasSlots = isMultiPaxos(header);
     this.isProfileSupported = traceProfileOf(header).hasFastPathReader;
     this.isPerNode = header.order === 'per-node';
     for (const kind of SUPPORTED_KINDS) {
       // Events that omit their value are left to the full parser.
       const required =
         bitsOf(REQUIRED_FIELDS.get(kind)!) |
-        (KINDS_WITH_VALUE.has(kind) ? FIELDS.value : 0) |
-        (this.isPerNode ? FIELDS.i : 0);
-      this.kinds.set(kind, {
+        (KINDS_WITH_VALUE.has(kind) ? FIELD_BITS.value : 0) |
+        (this.isPerNode ? FIELD_BITS.i : 0);
+      this.rulesByKind.set(kind, {
         required,
         excluded: ~bitsOf(EVENT_FIELDS.get(kind)!),
         nodes: new Set(
-          [...roles].filter(([, nodeRoles]) => mayLog(kind, nodeRoles)).map(([id]) => id),
+          [...roles].filter(([, nodeRoles]) => canLogKind(kind, nodeRoles)).map(([id]) => id),
         ),
       });
     }
@@ -150,238 +150,238 @@ export class QuickLines extends QuickCursor {
    */
   read(bytes: Uint8Array, start: number): TraceEvent | null {
     this.bytes = bytes;
-    this.at = start;
-    if (bytes[start] !== BEGIN || !this.isProfileSupported) return null;
+    this.offset = start;
+    if (bytes[start] !== OPEN_BRACE || !this.isProfileSupported) return null;
     try {
-      return this.event();
+      return this.readEvent();
     } catch (error) {
-      if (error === NOT_MINE) return null;
+      if (error === FAST_PATH_BAILOUT) return null;
       throw error;
     }
   }
 
-  private event(): TraceEvent {
-    const { fields, bytes, at: start } = this;
+  private readEvent(): TraceEvent {
+    const { fields, bytes, offset: start } = this;
     fields.votes = NO_VOTES;
-    let prefix = this.heads.find(bytes, start);
+    let prefix = this.prefixes.find(bytes, start);
     let seenBits = 0;
     let bit: number;
     if (prefix === undefined) {
-      this.at += 1;
-      bit = this.key();
+      this.offset += 1;
+      bit = this.readKey();
     } else {
       fields.at = prefix.at;
       fields.kind = prefix.kind;
       fields.ballot = prefix.ballot;
-      seenBits = prefix.seen;
+      seenBits = prefix.seenBits;
       bit = prefix.next;
-      this.at += prefix.length;
+      this.offset += prefix.length;
     }
     for (;;) {
-      if ((seenBits & bit) !== 0) throw NOT_MINE;
+      if ((seenBits & bit) !== 0) throw FAST_PATH_BAILOUT;
       if (
         prefix === undefined &&
         (bit & PREFIX_FIELD_BITS) === 0 &&
-        (seenBits === COMMON || seenBits === PREFIX_FIELD_BITS)
+        (seenBits === AT_AND_KIND_BITS || seenBits === PREFIX_FIELD_BITS)
       )
-        prefix = this.heads.keep(bytes, start, this.at, {
+        prefix = this.prefixes.add(bytes, start, this.offset, {
           at: fields.at,
           kind: fields.kind,
-          ballot: seenBits === COMMON ? undefined : fields.ballot,
-          seen: seenBits,
+          ballot: seenBits === AT_AND_KIND_BITS ? undefined : fields.ballot,
+          seenBits,
           next: bit,
-          passed: 0,
+          validatedBits: 0,
         });
       seenBits |= bit;
-      this.field(bit, fields);
-      const nextByte = this.step();
-      if (nextByte === END) break;
-      if (nextByte !== COMMA) throw NOT_MINE;
-      bit = this.key();
+      this.readField(bit, fields);
+      const nextByte = this.readByte();
+      if (nextByte === CLOSE_BRACE) break;
+      if (nextByte !== COMMA) throw FAST_PATH_BAILOUT;
+      bit = this.readKey();
     }
-    this.lineEnd();
-    if (prefix?.passed !== seenBits) {
-      this.check(fields, seenBits);
+    this.readLineEnd();
+    if (prefix?.validatedBits !== seenBits) {
+      this.validateFields(fields, seenBits);
       if (prefix !== undefined && (seenBits & ALWAYS_VALIDATED_BITS) === 0)
-        prefix.passed = seenBits;
+        prefix.validatedBits = seenBits;
     }
-    return madeOf(fields, seenBits) as unknown as TraceEvent;
+    return buildEvent(fields, seenBits) as unknown as TraceEvent;
   }
 
-  private lineEnd(): void {
-    if (this.bytes[this.at] === RETURN) this.at += 1;
-    if (this.bytes[this.at] !== NEWLINE) throw NOT_MINE;
-    this.next = this.at + 1;
+  private readLineEnd(): void {
+    if (this.bytes[this.offset] === CARRIAGE_RETURN) this.offset += 1;
+    if (this.bytes[this.offset] !== NEWLINE) throw FAST_PATH_BAILOUT;
+    this.nextLineStart = this.offset + 1;
   }
 
-  private field(bit: number, fields: Fields): void {
+  private readField(bit: number, fields: LineFields): void {
     switch (bit) {
-      case FIELDS.at:
-        fields.at = this.name();
+      case FIELD_BITS.at:
+        fields.at = this.readName();
         break;
-      case FIELDS.kind:
-        fields.kind = this.name();
+      case FIELD_BITS.kind:
+        fields.kind = this.readName();
         break;
-      case FIELDS.ballot:
-        fields.ballot = this.ballot();
+      case FIELD_BITS.ballot:
+        fields.ballot = this.readBallot();
         break;
-      case FIELDS.value:
-        fields.value = this.value(0);
+      case FIELD_BITS.value:
+        fields.value = this.readValue(0);
         break;
-      case FIELDS.slot:
-        fields.slot = this.count();
+      case FIELD_BITS.slot:
+        fields.slot = this.readInteger();
         break;
-      case FIELDS.votes:
-        fields.votes = this.votes();
+      case FIELD_BITS.votes:
+        fields.votes = this.readVotes();
         break;
-      case FIELDS.of:
-        fields.of = this.name();
+      case FIELD_BITS.of:
+        fields.of = this.readName();
         break;
-      case FIELDS.from:
-        fields.from = this.count();
+      case FIELD_BITS.from:
+        fields.from = this.readInteger();
         break;
-      case FIELDS.floor:
-        fields.floor = this.count();
+      case FIELD_BITS.floor:
+        fields.floor = this.readInteger();
         break;
-      case FIELDS.quorum:
-        fields.quorum = this.quorum();
+      case FIELD_BITS.quorum:
+        fields.quorum = this.readQuorum();
         break;
-      case FIELDS.i:
-        fields.i = this.count();
+      case FIELD_BITS.i:
+        fields.i = this.readInteger();
         break;
-      case FIELDS.loc:
-        fields.loc = this.string();
+      case FIELD_BITS.loc:
+        fields.loc = this.readString();
         break;
-      case FIELDS.op:
-        fields.op = this.string();
+      case FIELD_BITS.op:
+        fields.op = this.readString();
         break;
       default:
-        throw NOT_MINE;
+        throw FAST_PATH_BAILOUT;
     }
   }
 
   /** Abandons the fast path unless the fields satisfy the rules of validate.ts. */
-  private check(fields: Fields, seenBits: number): void {
+  private validateFields(fields: LineFields, seenBits: number): void {
     const { kind } = fields;
-    const kindRules = this.kinds.get(kind);
-    if (kindRules === undefined) throw NOT_MINE;
+    const kindRules = this.rulesByKind.get(kind);
+    if (kindRules === undefined) throw FAST_PATH_BAILOUT;
     if (
       (seenBits & kindRules.required) !== kindRules.required ||
       (seenBits & kindRules.excluded) !== 0 ||
       !kindRules.nodes.has(fields.at)
     )
-      throw NOT_MINE;
+      throw FAST_PATH_BAILOUT;
     this.checkSlots(fields, seenBits);
-    if (kind === 'nack' && fields.of !== 'prepare' && fields.of !== 'accept') throw NOT_MINE;
-    if ((seenBits & FIELDS.op) !== 0 && (fields.op === '' || fields.op.length > MAX_ID_LENGTH))
-      throw NOT_MINE;
+    if (kind === 'nack' && fields.of !== 'prepare' && fields.of !== 'accept') throw FAST_PATH_BAILOUT;
+    if ((seenBits & FIELD_BITS.op) !== 0 && (fields.op === '' || fields.op.length > MAX_ID_LENGTH))
+      throw FAST_PATH_BAILOUT;
   }
 
   /** Checks the slot fields, which Multi-Paxos traces require and other traces forbid. */
-  private checkSlots({ kind, votes }: Fields, seenBits: number): void {
-    if (!this.isMulti) {
-      if ((seenBits & (FIELDS.slot | FIELDS.from | FIELDS.floor)) !== 0 || kind === 'applied')
-        throw NOT_MINE;
+  private checkSlots({ kind, votes }: LineFields, seenBits: number): void {
+    if (!this.hasSlots) {
+      if ((seenBits & (FIELD_BITS.slot | FIELD_BITS.from | FIELD_BITS.floor)) !== 0 || kind === 'applied')
+        throw FAST_PATH_BAILOUT;
     } else {
-      const hasSlot = (seenBits & FIELDS.slot) !== 0;
-      if (!hasSlot && SLOT_KINDS.has(kind)) throw NOT_MINE;
-      if (hasSlot && (seenBits & (FIELDS.from | FIELDS.floor)) !== 0) throw NOT_MINE;
-      if (!hasSlot && votes.some(({ slot }) => slot === undefined)) throw NOT_MINE;
+      const hasSlot = (seenBits & FIELD_BITS.slot) !== 0;
+      if (!hasSlot && SLOT_KINDS.has(kind)) throw FAST_PATH_BAILOUT;
+      if (hasSlot && (seenBits & (FIELD_BITS.from | FIELD_BITS.floor)) !== 0) throw FAST_PATH_BAILOUT;
+      if (!hasSlot && votes.some(({ slot }) => slot === undefined)) throw FAST_PATH_BAILOUT;
     }
-    if (!this.isMulti || (seenBits & FIELDS.slot) !== 0)
-      for (const { slot } of votes) if (slot !== undefined) throw NOT_MINE;
+    if (!this.hasSlots || (seenBits & FIELD_BITS.slot) !== 0)
+      for (const { slot } of votes) if (slot !== undefined) throw FAST_PATH_BAILOUT;
   }
 
   /** Consumes a key and its colon, and returns the field's bit. */
-  private key(): number {
-    if (this.step() !== QUOTE) throw NOT_MINE;
-    const fieldKey = keyAt(this.bytes, this.at);
-    if (fieldKey === undefined) throw NOT_MINE;
-    this.at += fieldKey.codes.length + 1;
-    if (this.step() !== COLON) throw NOT_MINE;
+  private readKey(): number {
+    if (this.readByte() !== QUOTE) throw FAST_PATH_BAILOUT;
+    const fieldKey = keyAt(this.bytes, this.offset);
+    if (fieldKey === undefined) throw FAST_PATH_BAILOUT;
+    this.offset += fieldKey.charCodes.length + 1;
+    if (this.readByte() !== COLON) throw FAST_PATH_BAILOUT;
     return fieldKey.bit;
   }
 
   /** Reads a ballot. Consecutive equal pairs share one array, so that they compare by identity. */
-  private ballot(): BallotToken {
+  private readBallot(): BallotToken {
     const nextByte = this.peek();
     let token: BallotToken;
-    if (nextByte === QUOTE) token = this.string();
-    else if (nextByte === OPEN) {
-      this.at += 1;
-      const counter = this.count();
-      if (this.step() !== COMMA) throw NOT_MINE;
-      const owner = this.string();
-      if (this.step() !== CLOSE) throw NOT_MINE;
-      if (this.pair[0] === counter && this.pair[1] === owner) return this.pair;
+    if (nextByte === QUOTE) token = this.readString();
+    else if (nextByte === OPEN_BRACKET) {
+      this.offset += 1;
+      const counter = this.readInteger();
+      if (this.readByte() !== COMMA) throw FAST_PATH_BAILOUT;
+      const owner = this.readString();
+      if (this.readByte() !== CLOSE_BRACKET) throw FAST_PATH_BAILOUT;
+      if (this.lastPairBallot[0] === counter && this.lastPairBallot[1] === owner) return this.lastPairBallot;
       token = [counter, owner];
-    } else token = this.count();
+    } else token = this.readInteger();
     if (
-      this.context.ballots.refusal(token) !== null ||
+      this.context.ballots.rejection(token) !== null ||
       token === '' ||
       (typeof token === 'string' && token.length > MAX_ID_LENGTH)
     )
-      throw NOT_MINE;
-    if (Array.isArray(token)) this.pair = token;
+      throw FAST_PATH_BAILOUT;
+    if (Array.isArray(token)) this.lastPairBallot = token;
     return token;
   }
 
-  private votes(): readonly ReportedVote[] {
-    if (this.step() !== OPEN) throw NOT_MINE;
-    if (this.peek() === CLOSE) {
-      this.at += 1;
+  private readVotes(): readonly ReportedVote[] {
+    if (this.readByte() !== OPEN_BRACKET) throw FAST_PATH_BAILOUT;
+    if (this.peek() === CLOSE_BRACKET) {
+      this.offset += 1;
       return [];
     }
     const votes: ReportedVote[] = [];
     for (;;) {
-      votes.push(this.vote());
-      const nextByte = this.step();
-      if (nextByte === CLOSE) return votes;
-      if (nextByte !== COMMA) throw NOT_MINE;
+      votes.push(this.readVote());
+      const nextByte = this.readByte();
+      if (nextByte === CLOSE_BRACKET) return votes;
+      if (nextByte !== COMMA) throw FAST_PATH_BAILOUT;
     }
   }
 
-  private vote(): ReportedVote {
-    if (this.step() !== BEGIN) throw NOT_MINE;
+  private readVote(): ReportedVote {
+    if (this.readByte() !== OPEN_BRACE) throw FAST_PATH_BAILOUT;
     const vote: PartialVote = {};
     let seenBits = 0;
     for (;;) {
-      const bit = this.key();
-      if ((seenBits & bit) !== 0) throw NOT_MINE;
+      const bit = this.readKey();
+      if ((seenBits & bit) !== 0) throw FAST_PATH_BAILOUT;
       seenBits |= bit;
-      if (bit === FIELDS.ballot) vote.ballot = this.ballot();
-      else if (bit === FIELDS.value) vote.value = this.value(0);
-      else if (bit === FIELDS.slot) vote.slot = this.count();
-      else throw NOT_MINE;
-      const nextByte = this.step();
-      if (nextByte === END) break;
-      if (nextByte !== COMMA) throw NOT_MINE;
+      if (bit === FIELD_BITS.ballot) vote.ballot = this.readBallot();
+      else if (bit === FIELD_BITS.value) vote.value = this.readValue(0);
+      else if (bit === FIELD_BITS.slot) vote.slot = this.readInteger();
+      else throw FAST_PATH_BAILOUT;
+      const nextByte = this.readByte();
+      if (nextByte === CLOSE_BRACE) break;
+      if (nextByte !== COMMA) throw FAST_PATH_BAILOUT;
     }
-    if ((seenBits & FIELDS.ballot) === 0 || (seenBits & FIELDS.value) === 0) throw NOT_MINE;
+    if ((seenBits & FIELD_BITS.ballot) === 0 || (seenBits & FIELD_BITS.value) === 0) throw FAST_PATH_BAILOUT;
     return vote as ReportedVote;
   }
 
-  private quorum(): readonly string[] {
-    if (this.step() !== OPEN) throw NOT_MINE;
+  private readQuorum(): readonly string[] {
+    if (this.readByte() !== OPEN_BRACKET) throw FAST_PATH_BAILOUT;
     const ids: string[] = [];
-    if (this.peek() === CLOSE) {
-      this.at += 1;
+    if (this.peek() === CLOSE_BRACKET) {
+      this.offset += 1;
       return ids;
     }
     for (;;) {
-      const id = this.string();
-      if (!this.context.acceptors.includes(id) || ids.includes(id)) throw NOT_MINE;
+      const id = this.readString();
+      if (!this.context.acceptors.includes(id) || ids.includes(id)) throw FAST_PATH_BAILOUT;
       ids.push(id);
-      const nextByte = this.step();
-      if (nextByte === CLOSE) return ids;
-      if (nextByte !== COMMA) throw NOT_MINE;
+      const nextByte = this.readByte();
+      if (nextByte === CLOSE_BRACKET) return ids;
+      if (nextByte !== COMMA) throw FAST_PATH_BAILOUT;
     }
   }
 }
 
 const MAX_ID_LENGTH = 128;
 interface FieldKey {
-  readonly codes: readonly number[];
+  readonly charCodes: readonly number[];
   readonly bit: number;
 }
 
@@ -389,7 +389,7 @@ interface FieldKey {
 const KEYS_BY_FIRST_CHARACTER: readonly (readonly FieldKey[])[] = Array.from(
   { length: 128 },
   (_, firstCode) =>
-    Object.entries(FIELDS)
+    Object.entries(FIELD_BITS)
       .filter(([name]) => name.charCodeAt(0) === firstCode)
       .map(([name, bit]) => ({
         codes: Array.from(name, (character) => character.charCodeAt(0)),
@@ -402,10 +402,10 @@ function keyAt(bytes: Uint8Array, start: number): FieldKey | undefined {
   const firstCode = bytes[start] ?? 0;
   if (firstCode > 127) return undefined;
   for (const key of KEYS_BY_FIRST_CHARACTER[firstCode]!) {
-    const { codes } = key;
+    const { charCodes } = key;
     let length = 1;
-    while (length < codes.length && bytes[start + length] === codes[length]) length += 1;
-    if (length === codes.length && bytes[start + length] === QUOTE) return key;
+    while (length < charCodes.length && bytes[start + length] === charCodes[length]) length += 1;
+    if (length === charCodes.length && bytes[start + length] === QUOTE) return key;
   }
   return undefined;
 }

@@ -1,17 +1,17 @@
 /** Reads the traces in a file one after another, as a stream of bytes. */
-import type { Place } from './parse/errors.js';
+import type { SourcePosition } from './parse/errors.js';
 import { traceError } from './parse/errors.js';
-import type { Line, Skip } from './parse/lines.js';
+import type { Line, LineSkipper } from './parse/lines.js';
 import { LineSplitter, MAX_LINE_BYTES } from './parse/lines.js';
 import type { JsonObject } from './parse/parse.js';
 import { CONVERT_HINT, MAP_HINT, parseLine } from './parse/parse.js';
-import { QuickLines } from './quick.js';
-import { show } from './parse/show.js';
-import { isExtension, isUnknown, refuseMisspelled, unknownKind } from './wire/kinds.js';
+import { FastPathReader } from './quick.js';
+import { showJson } from './parse/show.js';
+import { isExtensionKind, isUnknownKind, rejectMisspelledKind, describeUnknownKind } from './wire/kinds.js';
 import type { TraceContext } from './wire/validate.js';
-import { FORMAT, isKnownVersion, validateEvent, validateHeader, VERSION } from './wire/validate.js';
+import { TRACE_FORMAT, isKnownVersion, validateEvent, validateHeader, TRACE_VERSION } from './wire/validate.js';
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
-import { isLog } from './wire/profiles.js';
+import { isMultiPaxos } from './wire/profiles.js';
 
 export interface TracedEvent {
   readonly line: number;
@@ -47,17 +47,17 @@ export interface Trace {
    * In a joined trace, the source locations of the header and events. Line numbers are then indices
    * into this list.
    */
-  readonly places?: readonly Required<Place>[];
+  readonly places?: readonly Required<SourcePosition>[];
   /** Set for a trace in rotated files, whose lines are numbered throughout. Then `places` only names the files. */
   readonly segments?: readonly Segment[];
   /**
    * Set if the trace logged some events only partially and the checker inferred the omitted fields.
    */
-  readonly supposed?: Supposed;
+  readonly supposed?: TraceAssumptions;
 }
 
 /** The assumptions that were made to complete partially logged events. */
-export interface Supposed {
+export interface TraceAssumptions {
   /** True if no line gives the value proposed in some ballot. */
   readonly values: boolean;
   /**
@@ -69,24 +69,24 @@ export interface Supposed {
 }
 
 /** The lines of a rotated trace from `start` on are those of `file` from `line` on. */
-export interface Segment extends Required<Place> {
+export interface Segment extends Required<SourcePosition> {
   readonly start: number;
   /** The reader inserted these lines to mark a gap. All of them are cited as `line`. */
   readonly isInserted?: true;
 }
 
-export function placeInSegments(segments: readonly Segment[], lineNumber: number): Required<Place> {
+export function positionInSegments(segments: readonly Segment[], lineNumber: number): Required<SourcePosition> {
   const { start, file, line, isInserted } =
     segments.filter((segment) => segment.start <= lineNumber).at(-1) ?? segments[0]!;
   return { file, line: isInserted ? line : line + lineNumber - start };
 }
 
 /** Returns the file and line that a line number of the trace refers to. */
-export const placeIn = (
+export const positionInTrace = (
   { file, places, segments }: Pick<Trace, 'file' | 'places' | 'segments'>,
   line: number,
-): Required<Place> =>
-  segments === undefined ? (places?.[line] ?? { file, line }) : placeInSegments(segments, line);
+): Required<SourcePosition> =>
+  segments === undefined ? (places?.[line] ?? { file, line }) : positionInSegments(segments, line);
 
 export interface ReadLimits {
   /** The maximum length of a line in bytes, excluding its newline. Defaults to 1 MiB. */
@@ -107,13 +107,13 @@ export const MAX_EVENTS = 2_000_000;
 export type TraceEnd = Pick<Trace, 'warnings' | 'ignored'>;
 
 /** Receives the events of one trace as they are read. */
-export interface TraceTaker {
+export interface TraceConsumer {
   readonly event: (event: TraceEvent, line: number) => void;
   readonly end: (end: TraceEnd) => void;
   /** Skips lines without validating them. It must never skip a header. */
-  readonly skip?: Skip;
+  readonly skip?: LineSkipper;
   /** Returns true to pause reading after the current event. */
-  readonly hasEnough?: () => boolean;
+  readonly shouldPause?: () => boolean;
   /**
    * Receives each line of an ignored kind in a per-node trace, because it occupies an index of its
    * node.
@@ -122,7 +122,7 @@ export interface TraceTaker {
 }
 
 /** Creates the consumer for a trace when its header has been read. */
-export type Open = (context: TraceContext, position: Required<Place>) => TraceTaker;
+export type TraceOpener = (context: TraceContext, position: Required<SourcePosition>) => TraceConsumer;
 
 /**
  * Parses traces incrementally and passes their events on without storing them. Every method throws
@@ -135,26 +135,26 @@ export class TraceReader {
 
   constructor(
     private readonly file: string,
-    private readonly open: Open,
+    private readonly openConsumer: TraceOpener,
     { lineBytes = MAX_LINE_BYTES, live = false }: ReadLimits = {},
   ) {
     this.live = live;
     const tryFastPath = (bytes: Uint8Array, start: number, lineNumber: number): number => {
       const { trace } = this;
-      if (trace === undefined || trace.count === trace.context.header.events) return 0;
-      const event = trace.quick.read(bytes, start);
-      if (event === null || trace.quick.next - 1 - start > lineBytes) return 0;
-      trace.count += 1;
+      if (trace === undefined || trace.lineCount === trace.context.header.events) return 0;
+      const event = trace.fastPath.read(bytes, start);
+      if (event === null || trace.fastPath.nextLineStart - 1 - start > lineBytes) return 0;
+      trace.lineCount += 1;
       trace.lastLine = lineNumber;
-      trace.taker.event(event, lineNumber);
-      return trace.quick.next;
+      trace.consumer.event(event, lineNumber);
+      return trace.fastPath.nextLineStart;
     };
     this.splitter = new LineSplitter(
       {
-        quick: tryFastPath,
-        skip: (...skipArguments) => this.trace?.taker.skip?.(...skipArguments),
-        hasEnough: () => this.trace?.taker.hasEnough?.() === true,
-        line: (line) => this.line(line),
+        tryFastPath,
+        skip: (...skipArguments) => this.trace?.consumer.skip?.(...skipArguments),
+        shouldPause: () => this.trace?.consumer.shouldPause?.() === true,
+        line: (line) => this.readLine(line),
       },
       file,
       lineBytes,
@@ -181,17 +181,17 @@ export class TraceReader {
     closeTrace(this.trace, this.live);
   }
 
-  private line(line: Line): void {
+  private readLine(line: Line): void {
     const data = parseLine(line, this.file);
     const position = { file: this.file, line: line.number };
     if ('format' in data) {
       if (this.trace !== undefined) closeTrace(this.trace);
       this.trace = undefined;
-      this.trace = openTrace(data, position, this.open);
+      this.trace = openTrace(data, position, this.openConsumer);
     } else if (this.trace === undefined) {
       throw traceError('NO_HEADER', position, {
         expected: 'a header as the first line',
-        got: show(data),
+        got: showJson(data),
         hint: 'states' in data || 'state' in data ? CONVERT_HINT : HEADER_HINT,
       });
     } else {
@@ -204,21 +204,21 @@ export class TraceReader {
  * Creates the consumer for a trace when its header has been read. The consumer passes its result to
  * `done`.
  */
-export type Keep<T> = (
+export type TraceConsumerFactory<T> = (
   context: TraceContext,
-  position: Required<Place>,
+  position: Required<SourcePosition>,
   done: (item: T) => void,
-) => TraceTaker;
+) => TraceConsumer;
 
 /**
  * Yields the consumer's result for each trace of the input as soon as that trace ends. The input
  * must hold at least one trace. `file` names the input in error messages. Throws a TraceError at
  * the first invalid line, and rethrows errors of the input.
  */
-export async function* readEach<T>(
+export async function* consumeTraces<T>(
   input: AsyncIterable<Uint8Array>,
   file: string,
-  createConsumer: Keep<T>,
+  createConsumer: TraceConsumerFactory<T>,
   limits: ReadLimits = {},
 ): AsyncGenerator<T> {
   const completedItems: T[] = [];
@@ -246,10 +246,10 @@ export const readTraces = (
   file: string,
   limits: ReadLimits = {},
 ): AsyncGenerator<Trace> =>
-  readEach<Trace>(
+  consumeTraces<Trace>(
     input,
     file,
-    (context, position, done) => collect(context, position, limits.events ?? MAX_EVENTS, done),
+    (context, position, done) => collectTrace(context, position, limits.events ?? MAX_EVENTS, done),
     limits,
   );
 
@@ -259,12 +259,12 @@ const USE_FILES_HINT =
   'name the files for "paxcheck check", not a pipe: of these it reads logs of any length';
 
 /** Returns a consumer that collects a trace's events in memory and passes the trace to `done`. */
-export function collect(
+export function collectTrace(
   { header }: TraceContext,
-  position: Required<Place>,
+  position: Required<SourcePosition>,
   maxEvents: number,
   done: (trace: Trace) => void,
-): TraceTaker {
+): TraceConsumer {
   const events: TracedEvent[] = [];
   return {
     event: (event, line) => {
@@ -273,7 +273,7 @@ export function collect(
         throw traceError(
           'TOO_MANY_EVENTS',
           { ...position, line },
-          { ...details, hint: isLog(header) ? USE_FILES_HINT : USE_SLOTS_HINT },
+          { ...details, hint: isMultiPaxos(header) ? USE_FILES_HINT : USE_SLOTS_HINT },
         );
       }
       events.push({ line, event });
@@ -290,7 +290,7 @@ export function collect(
   };
 }
 
-const HEADER_HINT = `begin with a line {"format":"${FORMAT}","version":"${VERSION}",...}: spec/trace-format.md has an example; ${MAP_HINT}`;
+const HEADER_HINT = `begin with a line {"format":"${TRACE_FORMAT}","version":"${TRACE_VERSION}",...}: spec/trace-format.md has an example; ${MAP_HINT}`;
 
 interface KindOccurrences {
   readonly line: number;
@@ -299,105 +299,105 @@ interface KindOccurrences {
 
 interface OpenTrace {
   readonly context: TraceContext;
-  readonly place: Required<Place>;
-  readonly taker: TraceTaker;
-  readonly quick: QuickLines;
+  readonly headerPosition: Required<SourcePosition>;
+  readonly consumer: TraceConsumer;
+  readonly fastPath: FastPathReader;
   readonly warnings: TraceWarning[];
   readonly ignored: { readonly at: string; readonly i: number | string; readonly line: number }[];
   /** For each unknown kind, the line of its first occurrence and the number of occurrences. */
-  readonly unknown: Map<string, KindOccurrences>;
+  readonly unknownKinds: Map<string, KindOccurrences>;
   /** The number of lines after the header, including those of unknown kinds. */
-  count: number;
+  lineCount: number;
   lastLine: number;
 }
 
-function openTrace(data: JsonObject, position: Required<Place>, open: Open): OpenTrace {
+function openTrace(data: JsonObject, position: Required<SourcePosition>, open: TraceOpener): OpenTrace {
   const context = validateHeader(data, position);
   const { version, complete } = context.header;
   const warnings: TraceWarning[] = [];
   if (!isKnownVersion(version)) {
-    const message = `the trace is of version ${show(version)}, this is a reader of "1.1": it may miss something`;
+    const message = `the trace is of version ${showJson(version)}, this is a reader of "1.1": it may miss something`;
     warnings.push({ line: position.line, code: 'NEWER_VERSION', message });
   }
   for (const kind of complete) {
-    if (!isUnknown(kind)) continue;
-    refuseMisspelled(kind, isKnownVersion(version), { ...position, field: 'complete' });
+    if (!isUnknownKind(kind)) continue;
+    rejectMisspelledKind(kind, isKnownVersion(version), { ...position, field: 'complete' });
     warnings.push({
       line: position.line,
       code: 'UNKNOWN_KIND',
-      message: `"complete" names ${unknownKind(kind)}`,
+      message: `"complete" names ${describeUnknownKind(kind)}`,
     });
   }
   return {
     context,
-    place: position,
-    taker: open(context, position),
-    quick: new QuickLines(context),
+    headerPosition: position,
+    consumer: open(context, position),
+    fastPath: new FastPathReader(context),
     warnings,
     ignored: [],
-    unknown: new Map(),
-    count: 0,
+    unknownKinds: new Map(),
+    lineCount: 0,
     lastLine: position.line,
   };
 }
 
-function addEventLine(trace: OpenTrace, data: JsonObject, position: Required<Place>): void {
+function addEventLine(trace: OpenTrace, data: JsonObject, position: Required<SourcePosition>): void {
   const { events: announcedEvents } = trace.context.header;
-  if (trace.count === announcedEvents) {
+  if (trace.lineCount === announcedEvents) {
     const details = {
       expected: `a header, or the end of the file, after ${announcedEvents} events`,
-      got: show(data),
+      got: showJson(data),
     };
     throw traceError('EVENTS_AFTER_END', position, {
       ...details,
       hint: 'correct "events" in the header, or leave it out',
     });
   }
-  trace.count += 1;
+  trace.lineCount += 1;
   trace.lastLine = position.line;
   const { kind } = data;
-  if (typeof kind !== 'string' || !isUnknown(kind)) {
-    if (isExtension(kind)) recordIgnoredLine(trace, data, position);
-    else trace.taker.event(validateEvent(data, trace.context, position), position.line);
+  if (typeof kind !== 'string' || !isUnknownKind(kind)) {
+    if (isExtensionKind(kind)) recordIgnoredLine(trace, data, position);
+    else trace.consumer.event(validateEvent(data, trace.context, position), position.line);
     return;
   }
   recordIgnoredLine(trace, data, position);
-  const occurrences = trace.unknown.get(kind);
+  const occurrences = trace.unknownKinds.get(kind);
   if (occurrences !== undefined) {
     occurrences.count += 1;
     return;
   }
-  refuseMisspelled(kind, isKnownVersion(trace.context.header.version), {
+  rejectMisspelledKind(kind, isKnownVersion(trace.context.header.version), {
     ...position,
     field: 'kind',
   });
-  trace.unknown.set(kind, { line: position.line, count: 1 });
+  trace.unknownKinds.set(kind, { line: position.line, count: 1 });
 }
 
 /** Records only the node and index of a line whose kind is ignored. */
 function recordIgnoredLine(
-  { ignored, context, taker }: OpenTrace,
+  { ignored, context, consumer }: OpenTrace,
   { at, i }: JsonObject,
-  { line }: Required<Place>,
+  { line }: Required<SourcePosition>,
 ): void {
   const isIndex =
     (typeof i === 'number' && Number.isInteger(i) && i >= 0) ||
     (typeof i === 'string' && /^(0|[1-9][0-9]{0,127})$/.test(i));
   if (context.header.order !== 'per-node' || typeof at !== 'string' || !isIndex) return;
-  if (taker.ignored === undefined) ignored.push({ at, i, line });
-  else taker.ignored(at, i, line);
+  if (consumer.ignored === undefined) ignored.push({ at, i, line });
+  else consumer.ignored(at, i, line);
 }
 
 /** Ends the trace. Throws EVENTS_MISSING if it has fewer events than its header announces. */
 function closeTrace(
-  { context, place: position, taker, warnings, ignored, unknown, count, lastLine }: OpenTrace,
+  { context, headerPosition: position, consumer, warnings, ignored, unknownKinds, lineCount, lastLine }: OpenTrace,
   live = false,
 ): void {
   const { header } = context;
-  if (!live && taker.skip === undefined && header.events !== undefined && count < header.events) {
+  if (!live && consumer.skip === undefined && header.events !== undefined && lineCount < header.events) {
     const details = {
       expected: `${header.events} events after the header on line ${position.line}`,
-      got: String(count),
+      got: String(lineCount),
     };
     throw traceError(
       'EVENTS_MISSING',
@@ -405,13 +405,13 @@ function closeTrace(
       { ...details, hint: 'the file seems to be cut after this line: copy it again' },
     );
   }
-  const unknownKindWarnings = [...unknown].map(
+  const unknownKindWarnings = [...unknownKinds].map(
     ([kind, { line, count: occurrenceCount }]): TraceWarning => {
-      const message = `${occurrenceCount === 1 ? 'ignored' : `ignored here and ${occurrenceCount - 1} more times`}: ${unknownKind(kind)}`;
+      const message = `${occurrenceCount === 1 ? 'ignored' : `ignored here and ${occurrenceCount - 1} more times`}: ${describeUnknownKind(kind)}`;
       return { line, code: 'UNKNOWN_KIND', message };
     },
   );
-  taker.end({
+  consumer.end({
     warnings: [...warnings, ...unknownKindWarnings],
     ...(ignored.length > 0 && { ignored }),
   });

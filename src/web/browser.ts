@@ -3,31 +3,31 @@
  * presentation mode and autoplay.
  */
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { Flow } from './views/flow.js';
-import { linkOf } from './views/flow.js';
-import { commandOf } from './views/keys.js';
+import type { LessonFlow } from './views/flow.js';
+import { hashOfState } from './views/flow.js';
+import { commandForKey } from './views/keys.js';
 import type { KeyCommand } from './views/keys.js';
-import type { Command, PageState } from './views/page-state.js';
-import { lengthOf } from './views/page-state.js';
+import type { PageCommand, PageState } from './views/page-state.js';
+import { stepCountOf } from './views/page-state.js';
 
 /**
  * Tests for a flag in the URL hash. `present` selects presentation mode, for projectors and
  * iframes, and `play` starts autoplay.
  */
-export const isLinked = (flag: 'present' | 'play', hash = location.hash): boolean =>
+export const hasUrlFlag = (flag: 'present' | 'play', hash = location.hash): boolean =>
   new URLSearchParams(hash.slice(1)).has(flag);
 
 /**
  * Keeps the URL hash in sync with the page state, and calls `onNavigate` when the user or an
  * embedding page changes it.
  */
-export function useAddress(
+export function useUrlSync(
   state: PageState,
-  flow: Flow,
+  flow: LessonFlow,
   isPresenting: boolean,
   onNavigate: (hash: string) => void,
 ): void {
-  const stateLink = linkOf(state, flow);
+  const stateLink = hashOfState(state, flow);
   const link = stateLink === null ? null : `${stateLink}${isPresenting ? '&present' : ''}`;
   useEffect(() => {
     if (link !== null && location.hash.slice(1) !== link)
@@ -52,9 +52,9 @@ function useListener<K extends keyof WindowEventMap>(
   }, []);
 }
 
-export function useKeys(handler: (command: KeyCommand, isKeyRepeat: boolean) => void): void {
+export function useKeyCommands(handler: (command: KeyCommand, isKeyRepeat: boolean) => void): void {
   useListener('keydown', (event) => {
-    const command = commandOf(event, (event.target as Element).tagName);
+    const command = commandForKey(event, (event.target as Element).tagName);
     if (command === null) return;
     event.preventDefault();
     handler(command, event.repeat);
@@ -62,7 +62,7 @@ export function useKeys(handler: (command: KeyCommand, isKeyRepeat: boolean) => 
 }
 
 /** Accepts files that are dropped anywhere on the page. */
-export function useDrop(onFiles: (files: readonly File[]) => void): void {
+export function useFileDrop(onFiles: (files: readonly File[]) => void): void {
   useListener('dragover', (event) => event.preventDefault());
   useListener('drop', (event) => {
     event.preventDefault();
@@ -75,7 +75,7 @@ export function useDrop(onFiles: (files: readonly File[]) => void): void {
  * element and requests full screen.
  */
 export function usePresenting(): readonly [boolean, (isPresenting: boolean) => void] {
-  const [isPresenting, setPresenting] = useState(() => isLinked('present'));
+  const [isPresenting, setPresenting] = useState(() => hasUrlFlag('present'));
   useEffect(() => {
     document.documentElement.classList.toggle('present', isPresenting);
     document.documentElement.classList.remove('blank');
@@ -105,7 +105,7 @@ export function usePresenting(): readonly [boolean, (isPresenting: boolean) => v
 }
 
 /** Toggles a blank screen in presentation mode, so that the audience looks at the lecturer. */
-export const blank = (): unknown =>
+export const toggleBlankScreen = (): unknown =>
   document.documentElement.classList.contains('present') &&
   document.documentElement.classList.toggle('blank');
 
@@ -116,21 +116,21 @@ const AUTOPLAY_STEP_MS = 1700;
  * Returns the autoplay flag and its setter. Autoplay stops at a lesson's question and continues
  * when it is restarted.
  */
-export function usePlaying(
+export function useAutoplay(
   state: PageState,
-  { next }: Flow,
-  dispatch: (command: Command) => void,
+  { next }: LessonFlow,
+  dispatch: (command: PageCommand) => void,
 ): readonly [boolean, (isPlaying: boolean) => void] {
-  const [isPlaying, setPlaying] = useState(() => isLinked('play'));
+  const [isPlaying, setPlaying] = useState(() => hasUrlFlag('play'));
   const hasAdvanced = useRef(false);
   const { cursor } = state;
-  const isAtEnd = cursor === lengthOf(state);
+  const isAtEnd = cursor === stepCountOf(state);
   useEffect(() => {
     if (!isPlaying) {
       hasAdvanced.current = false;
       return undefined;
     }
-    if (isAtEnd || (next?.isStop === true && hasAdvanced.current)) {
+    if (isAtEnd || (next?.isPausePoint === true && hasAdvanced.current)) {
       setPlaying(false);
       return undefined;
     }
@@ -139,6 +139,6 @@ export function usePlaying(
       dispatch({ kind: 'move', by: 1 });
     }, AUTOPLAY_STEP_MS);
     return () => clearTimeout(timer);
-  }, [isPlaying, cursor, isAtEnd, next?.isStop]);
+  }, [isPlaying, cursor, isAtEnd, next?.isPausePoint]);
   return [isPlaying, setPlaying];
 }

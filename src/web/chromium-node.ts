@@ -6,22 +6,22 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 
 /** The path of the built page. The browser tests are skipped if it is not set. */
-export const PAGE = process.env.PAXCHECK_PAGE;
+export const PAGE_PATH = process.env.PAXCHECK_PAGE;
 /** The endpoint of the browser server that all tests share. */
 const BROWSER_ENDPOINT = process.env.PAXCHECK_BROWSER;
 
 /** The folder that receives a screenshot of each view. */
-export const SCREENSHOTS = fileURLToPath(new URL('../../screenshots/', import.meta.url));
+export const SCREENSHOT_DIR = fileURLToPath(new URL('../../screenshots/', import.meta.url));
 
-export const address = (hash = ''): string =>
-  `${pathToFileURL(PAGE!).href}${hash === '' ? '' : `#${hash}`}`;
+export const pageUrl = (hash = ''): string =>
+  `${pathToFileURL(PAGE_PATH!).href}${hash === '' ? '' : `#${hash}`}`;
 
-export async function findBrowser(): Promise<Browser> {
+export async function connectBrowser(): Promise<Browser> {
   const { chromium } = await import('playwright-core');
   return chromium.connect(BROWSER_ENDPOINT!);
 }
 
-export interface Opened {
+export interface OpenedPage {
   readonly page: Page;
   /** The URLs that the page requested. */
   readonly requests: readonly string[];
@@ -38,7 +38,7 @@ export async function openPage(
   hash = '',
   options: BrowserContextOptions = {},
   scripts: readonly string[] = [],
-): Promise<Opened> {
+): Promise<OpenedPage> {
   const context = await browser.newContext({
     viewport: { width: 1280, height: 900 },
     reducedMotion: 'reduce',
@@ -52,13 +52,13 @@ export async function openPage(
   page.on('request', (request) => requests.push(request.url()));
   page.on('pageerror', (error) => errors.push(error.message));
   page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
-  await page.goto(address(hash));
+  await page.goto(pageUrl(hash));
   return { page, requests, errors };
 }
 
 /** Returns the requests for anything other than the page itself and its worker. */
-export const foreign = (requests: readonly string[]): string[] =>
-  requests.filter((url) => url.split('#')[0] !== address() && !url.startsWith('blob:'));
+export const externalRequests = (requests: readonly string[]): string[] =>
+  requests.filter((url) => url.split('#')[0] !== pageUrl() && !url.startsWith('blob:'));
 
 /**
  * Uploads a trace file through the file input, first opening the Lab or Report drawer if necessary.

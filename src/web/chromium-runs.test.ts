@@ -8,20 +8,20 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { maxBal } from '../../model/history.js';
 import { PLAIN_NAMES } from '../../model/words.js';
-import type { Opened } from './chromium-node.js';
-import { PAGE, address, foreign, openPage, findBrowser } from './chromium-node.js';
-import { digestOf } from './run/link.js';
+import type { OpenedPage } from './chromium-node.js';
+import { PAGE_PATH, pageUrl, externalRequests, openPage, connectBrowser } from './chromium-node.js';
+import { stateChecksum } from './run/link.js';
 import { runOfLesson } from './lessons/lesson.js';
-import { OUTCOMES } from './lessons/outcomes.js';
+import { LESSON_OUTCOMES } from './lessons/outcomes.js';
 import { LESSONS } from './lessons/lessons.js';
 import { writeLink } from './run/link.js';
-import { choicesIn, possibleIn } from './run/next.js';
+import { listChoices, stateChangingChoices } from './run/next.js';
 import { randomRun } from './run/random.js';
 import type { Run } from './run/run.js';
-import { clusterAt, play } from './run/run.js';
-import { storyOf } from './playback/run.js';
-import { tableOf } from './playback/table.js';
-import { verdictsOf } from './run/verdicts.js';
+import { clusterAt, executeRun } from './run/run.js';
+import { playbackOfRun } from './playback/run.js';
+import { buildBallotTable } from './playback/table.js';
+import { propertyVerdicts } from './run/verdicts.js';
 
 /** The parts of the rendered page that can be compared with the model. */
 interface PageSnapshot {
@@ -30,8 +30,8 @@ interface PageSnapshot {
   readonly chosen: readonly string[];
   readonly verdict: string;
   /** The name of the first violated invariant, if the page shows one. */
-  readonly broken: string | null;
-  readonly possible: readonly string[];
+  readonly violatedInvariant: string | null;
+  readonly enabledChoices: readonly string[];
   readonly steps: readonly string[];
 }
 
@@ -52,8 +52,8 @@ const readPage = (page: Page): Promise<PageSnapshot> =>
         valueLetters(row, '.outlook.chosen .value'),
       ),
       verdict: texts('.verdict').join(),
-      broken: document.querySelector('.rule .dim')?.textContent ?? null,
-      possible: texts('.now-list .choice.new > button:first-child').map((label) =>
+      violatedInvariant: document.querySelector('.rule .dim')?.textContent ?? null,
+      enabledChoices: texts('.now-list .choice.new > button:first-child').map((label) =>
         label.replace(/^[1-9] /, ''),
       ),
       steps: [...document.querySelectorAll('.step')].map(
@@ -74,7 +74,7 @@ const expectPageShows = async (page: Page, run: Run, cursor: number): Promise<vo
     ...expected,
     steps: expected.steps.filter((step) => snapshot.steps.includes(step)),
   });
-  expect(snapshot.steps.length).toBeGreaterThan(Math.min(9, run.acts.length));
+  expect(snapshot.steps.length).toBeGreaterThan(Math.min(9, run.actions.length));
 };
 
 /** Waits until the step counter reads `cursor/length`. */
@@ -83,22 +83,22 @@ const waitForStep = (page: Page, cursor: number, length: number): Promise<void> 
 
 /** Computes from the model what the page should show at the cursor. */
 function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
-  const execution = play(run);
+  const execution = executeRun(run);
   const cluster = clusterAt(execution, cursor);
-  const table = tableOf(
+  const table = buildBallotTable(
     execution.protocol,
     Array.from({ length: cursor + 1 }, (_, position) => clusterAt(execution, position)),
   );
-  const playback = storyOf(run);
+  const playback = playbackOfRun(run);
   const valueLetters = (values: readonly number[]): string =>
     values.map(playback.names.value).join('');
-  const { chosen, lost } = table;
-  const violations = verdictsOf(execution)
+  const { chosen, lostUpdateBallot } = table;
+  const violations = propertyVerdicts(execution)
     .filter(
-      ({ property, first: firstViolation }) =>
+      ({ property, firstStep: firstViolation }) =>
         property.kind !== 'possibility' && firstViolation !== null && firstViolation <= cursor,
     )
-    .sort((a, b) => a.first! - b.first!);
+    .sort((a, b) => a.firstStep! - b.firstStep!);
   return {
     cells: table.rows.flatMap(({ cells }) =>
       cells.map(({ kind, values }) => (kind === 'voted' ? valueLetters(values) : kind)),
@@ -111,17 +111,17 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
       chosen.length === 0
         ? 'Nothing is chosen yet.'
         : run.config.isRegister
-          ? lost === undefined
+          ? lostUpdateBallot === undefined
             ? `✓ v${chosen.at(-1)} is chosen.`
-            : `✗ The update of ballot ${lost} is lost.`
+            : `✗ The update of ballot ${lostUpdateBallot} is lost.`
           : chosen.length === 1
             ? `✓ ${valueLetters(chosen)} is chosen.`
             : `✗ Two values are chosen: ${chosen.map(PLAIN_NAMES.value).join(' and ')}.`,
-    broken: violations[0]?.property.name ?? null,
-    possible: possibleIn(choicesIn(execution.protocol, cluster, run.config, playback.names)).map(
+    violatedInvariant: violations[0]?.property.name ?? null,
+    enabledChoices: stateChangingChoices(listChoices(execution.protocol, cluster, run.config, playback.names)).map(
       ({ label }) => label,
     ),
-    steps: ['start', ...playback.rows.map(({ head }) => head)].map(
+    steps: ['start', ...playback.rows.map(({ actionText }) => actionText)].map(
       (head, position) => `${position + 1} ${head}`,
     ),
   };
@@ -139,13 +139,13 @@ const currentStep = async (page: Page): Promise<number> =>
 
 const urlFragment = (page: Page): string => new URL(page.url()).hash.slice(1);
 
-describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () => {
+describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)', () => {
   let browser: Browser;
-  let openedPage: Opened;
+  let openedPage: OpenedPage;
   let page: Page;
 
   beforeAll(async () => {
-    browser = await findBrowser();
+    browser = await connectBrowser();
     openedPage = await openPage(browser, '', { viewport: { width: 1280, height: 2400 } });
     page = openedPage.page;
   });
@@ -154,10 +154,10 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
   /** Loads the page from scratch, discarding the state of the previous run. */
   const loadFresh = async (hash: string): Promise<void> => {
     await page.goto('about:blank');
-    await page.goto(address(hash));
+    await page.goto(pageUrl(hash));
   };
 
-  it.each(OUTCOMES)(
+  it.each(LESSON_OUTCOMES)(
     'lesson %i, run %i: one key plays its %i steps, and the violation (%s at step %i) appears after the answer',
     async (lesson, runNumber, steps, firstViolation, position) => {
       const lessonRun = LESSONS[lesson - 1]!.runs[runNumber - 1]!;
@@ -170,11 +170,11 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
         await waitForStep(page, step, steps);
         expect([step, await page.locator('.asking').count()]).toEqual([
           step,
-          step === lessonRun.ask ? 1 : 0,
+          step === lessonRun.questionStep ? 1 : 0,
         ]);
         // Neither future steps nor the violated invariant may be shown before the answer.
         expect(await page.locator('.step.future, .rule').count()).toBe(0);
-        if (step === lessonRun.ask)
+        if (step === lessonRun.questionStep)
           expect(
             await page
               .locator('.outlook, .verdict:not(.answers), .note')
@@ -189,16 +189,16 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
       expect(await page.locator('.told-answer').count()).toBe(0);
       await pressForward();
       await page.locator('.told-answer').waitFor();
-      expect((await readPage(page)).broken === null).toBe(firstViolation === null);
-      if (lessonRun.reveal.step !== steps)
-        await page.getByRole('button', { name: `See step ${lessonRun.reveal.step}` }).click();
+      expect((await readPage(page)).violatedInvariant === null).toBe(firstViolation === null);
+      if (lessonRun.answerCell.step !== steps)
+        await page.getByRole('button', { name: `See step ${lessonRun.answerCell.step}` }).click();
       expect(await page.locator('.cell.mark-answer .mark').allInnerTexts()).toEqual(['☚ here']);
       expect(
         await page
           .locator('.ballots tbody tr')
-          .nth(lessonRun.reveal.ballot - 1)
+          .nth(lessonRun.answerCell.ballot - 1)
           .locator('.cell')
-          .nth(lessonRun.reveal.acceptor)
+          .nth(lessonRun.answerCell.acceptor)
           .getAttribute('class'),
       ).toContain('mark-answer');
       if (firstViolation === null) return;
@@ -208,8 +208,8 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
       await page.getByRole('button', { name: 'Put the rule back' }).click();
       await page.getByRole('button', { name: 'Back to the lesson' }).waitFor();
       await page.keyboard.press('End');
-      const { broken, verdict } = await readPage(page);
-      expect([broken, verdict.startsWith('✗')]).toEqual([null, false]);
+      const { violatedInvariant, verdict } = await readPage(page);
+      expect([violatedInvariant, verdict.startsWith('✗')]).toEqual([null, false]);
     },
   );
 
@@ -250,24 +250,24 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
   it('matches the model at every step of random walks', async () => {
     let comparedSteps = 0;
     for (let seed = 1; seed <= 8; seed++) {
-      const { config, acts } = randomRun(seededNumbers(seed, 3));
-      await loadFresh(writeLink({ config, acts }, 0));
-      let run: Run = { config, acts };
+      const { config, actions } = randomRun(seededNumbers(seed, 3));
+      await loadFresh(writeLink({ config, actions }, 0));
+      let run: Run = { config, actions };
       for (const pick of seededNumbers(100 + seed, 14)) {
-        const execution = play(run);
-        const enabledChoices = possibleIn(
-          choicesIn(
+        const execution = executeRun(run);
+        const enabledChoices = stateChangingChoices(
+          listChoices(
             execution.protocol,
-            clusterAt(execution, run.acts.length),
+            clusterAt(execution, run.actions.length),
             config,
-            storyOf(run).names,
+            playbackOfRun(run).names,
           ),
         );
         if (enabledChoices.length === 0) break;
         const index = Math.floor(pick * enabledChoices.length);
-        run = { config, acts: [...run.acts, enabledChoices[index]!.action] };
+        run = { config, actions: [...run.actions, enabledChoices[index]!.action] };
         // The digest in the URL covers the whole state, of which the page shows only a part.
-        const state = `state=${digestOf(clusterAt(play(run), run.acts.length))}`;
+        const state = `state=${stateChecksum(clusterAt(executeRun(run), run.actions.length))}`;
         await page.evaluate(
           async ([position, expected]) => {
             const buttons = document.querySelectorAll<HTMLElement>(
@@ -280,7 +280,7 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
           [index, state] as const,
         );
         expect(urlFragment(page)).toContain(state);
-        await expectPageShows(page, run, run.acts.length);
+        await expectPageShows(page, run, run.actions.length);
         comparedSteps++;
       }
     }
@@ -290,12 +290,12 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
   it('restores the same run, step and state from every link (random runs)', async () => {
     for (let seed = 1; seed <= 20; seed++) {
       const run = randomRun(seededNumbers(1000 + seed, 20));
-      const cursor = seed % (run.acts.length + 1);
+      const cursor = seed % (run.actions.length + 1);
       const link = writeLink(run, cursor);
       // Some links are loaded from scratch, and the others are followed from an open page.
       if (seed % 4 === 1) await loadFresh(link);
-      else await page.goto(address(link));
-      await waitForStep(page, cursor, run.acts.length);
+      else await page.goto(pageUrl(link));
+      await waitForStep(page, cursor, run.actions.length);
       await expectPageShows(page, run, cursor);
       await expect.poll(() => urlFragment(page)).toBe(link);
       expect(await page.locator('.notice').count()).toBe(0);
@@ -338,11 +338,11 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
   it('opens the lesson and step of a short link, and keeps the URL in the short form', async () => {
     const run = runOfLesson(LESSONS[8]!.runs[0]);
     await loadFresh('lesson=9&at=14');
-    await waitForStep(page, 14, run.acts.length);
+    await waitForStep(page, 14, run.actions.length);
     await page.keyboard.press('ArrowLeft');
     await expect.poll(() => urlFragment(page)).toBe('lesson=9&at=13');
     await loadFresh(writeLink(run, 3, 9));
-    await waitForStep(page, 3, run.acts.length);
+    await waitForStep(page, 3, run.actions.length);
     await expect.poll(() => urlFragment(page)).toBe('lesson=9&at=3');
   });
 
@@ -360,7 +360,7 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
 
   it('exports the run as a self-contained SVG figure, and prints every step', async () => {
     const run = runOfLesson(LESSONS[8]!.runs[0]);
-    await loadFresh(writeLink(run, run.acts.length));
+    await loadFresh(writeLink(run, run.actions.length));
     await page.getByRole('button', { name: 'Lab' }).click();
     const [file] = await Promise.all([
       page.waitForEvent('download'),
@@ -429,7 +429,7 @@ describe.skipIf(PAGE === undefined)('runs in Chromium (npm run test:page)', () =
   });
 
   it('makes no network requests, and its content security policy blocks them', async () => {
-    expect(foreign(openedPage.requests)).toEqual([]);
+    expect(externalRequests(openedPage.requests)).toEqual([]);
     expect(openedPage.errors).toEqual([]);
     expect(openedPage.requests.length).toBeGreaterThan(1);
     const blockedDirectives = await page.evaluate(async () => {

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { PAGE, SCREENSHOTS, findBrowser, openPage } from './chromium-node.js';
+import { PAGE_PATH, SCREENSHOT_DIR, connectBrowser, openPage } from './chromium-node.js';
 import { runOfLesson } from './lessons/lesson.js';
 import { LESSONS } from './lessons/lessons.js';
 import { writeLink } from './run/link.js';
@@ -26,8 +26,8 @@ const VIEWPORTS: readonly (readonly [width: number, height: number, flag: string
 const LESSON_RUNS = LESSONS.flatMap(({ runs }, lesson) =>
   runs.map((lessonRun, runIndex) => ({
     name: `${lesson + 1}.${runIndex + 1}`,
-    steps: runOfLesson(lessonRun).acts.length,
-    answers: lessonRun.tries.length,
+    steps: runOfLesson(lessonRun).actions.length,
+    answers: lessonRun.answerOptions.length,
     link: writeLink(runOfLesson(lessonRun), 0, lesson + 1),
   })),
 );
@@ -36,8 +36,8 @@ interface LayoutReport {
   /**
    * Describes each element that was clipped, missing, out of view or displaced, and at which step.
    */
-  readonly trouble: readonly string[];
-  readonly states: number;
+  readonly problems: readonly string[];
+  readonly checkedStates: number;
 }
 
 /**
@@ -47,8 +47,8 @@ interface LayoutReport {
 const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> =>
   page.evaluate(
     async ([runs, hashSuffix]) => {
-      const trouble: string[] = [];
-      let states = 0;
+      const problems: string[] = [];
+      let checkedStates = 0;
       const nextTick = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
       const press = async (key: string): Promise<void> => {
         document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
@@ -57,10 +57,10 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
       const boundingBox = (selector: string): DOMRect | undefined =>
         document.querySelector(selector)?.getBoundingClientRect();
       const checkLayout = (runLabel: string): string => {
-        states++;
+        checkedStates++;
         const counterText = document.querySelector('.count')!.textContent;
         const reportProblem = (problem: string): unknown =>
-          trouble.push(`${runLabel} at ${counterText}: ${problem}`);
+          problems.push(`${runLabel} at ${counterText}: ${problem}`);
         const checkInside = (
           name: string,
           inner: DOMRect | undefined,
@@ -110,12 +110,12 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
           await nextTick();
         await nextTick();
         const initialPositions = elementPositions();
-        if (checkLayout(name) !== `0/${steps}`) trouble.push(`${name} does not open at its start`);
+        if (checkLayout(name) !== `0/${steps}`) problems.push(`${name} does not open at its start`);
         for (let step = 1; step <= steps; step++) {
           await press('PageDown');
           checkLayout(name);
           if (elementPositions() !== initialPositions)
-            trouble.push(`${name} at ${step}: ${elementPositions()} was ${initialPositions}`);
+            problems.push(`${name} at ${step}: ${elementPositions()} was ${initialPositions}`);
           for (
             let answer = 0;
             answer < document.querySelectorAll('.answers button').length;
@@ -137,7 +137,7 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
                 await nextTick();
             }
             if (document.querySelector('.answers') === null)
-              trouble.push(`${name}: answer ${answer + 1} does not lead back to the question`);
+              problems.push(`${name}: answer ${answer + 1} does not lead back to the question`);
           }
         }
         await press('PageDown');
@@ -148,25 +148,25 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
         )
           await nextTick();
         if (document.querySelector('.answered') === null)
-          trouble.push(`${name} does not end in an answer`);
+          problems.push(`${name} does not end in an answer`);
         checkLayout(name);
         for (let step = 1; step <= steps; step++) {
           await press('PageUp');
           checkLayout(name);
         }
       }
-      const report: LayoutReport = { trouble, states };
+      const report: LayoutReport = { problems, checkedStates };
       return report;
     },
     [LESSON_RUNS, flag] as const,
   );
 
-describe.skipIf(PAGE === undefined)('page layout in Chromium (npm run test:page)', () => {
+describe.skipIf(PAGE_PATH === undefined)('page layout in Chromium (npm run test:page)', () => {
   let browser: Browser;
 
   beforeAll(async () => {
-    browser = await findBrowser();
-    mkdirSync(SCREENSHOTS, { recursive: true });
+    browser = await connectBrowser();
+    mkdirSync(SCREENSHOT_DIR, { recursive: true });
   });
   afterAll(async () => browser.close());
 
@@ -174,14 +174,14 @@ describe.skipIf(PAGE === undefined)('page layout in Chromium (npm run test:page)
     'every step of every lesson fits in the window, before and after the answer (%i x %i %s)',
     async (width, height, flag) => {
       const { page } = await openPage(browser, `lesson=1${flag}`, { viewport: { width, height } });
-      const { trouble, states } = await checkAllLessonLayouts(page, flag);
-      expect(trouble).toEqual([]);
-      expect(states).toBe(
+      const { problems, checkedStates } = await checkAllLessonLayouts(page, flag);
+      expect(problems).toEqual([]);
+      expect(checkedStates).toBe(
         LESSON_RUNS.reduce((sum, { steps, answers }) => sum + 2 * steps + 2 + answers, 0),
       );
       await page.goto(page.url().replace(/#.*/, `#lesson=9&at=10${flag}`));
       await page.screenshot({
-        path: `${SCREENSHOTS}stage-${width}x${height}${flag.replace('&', '-')}.png`,
+        path: `${SCREENSHOT_DIR}stage-${width}x${height}${flag.replace('&', '-')}.png`,
       });
       await page.context().close();
     },

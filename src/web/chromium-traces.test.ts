@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Opened } from './chromium-node.js';
-import { PAGE, foreign, openPage, openTrace, findBrowser } from './chromium-node.js';
+import type { OpenedPage } from './chromium-node.js';
+import { PAGE_PATH, externalRequests, openPage, openTrace, connectBrowser } from './chromium-node.js';
 
 const readTrace = (file: string): string =>
   readFileSync(new URL(`../../traces/${file}`, import.meta.url), 'utf8');
@@ -42,13 +42,13 @@ function largeTrace(lines: number, violationLine: number): string {
   return [headerLine(), ...events.map((event) => JSON.stringify(event)), ''].join('\n');
 }
 
-describe.skipIf(PAGE === undefined)('traces in Chromium (npm run test:page)', () => {
+describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)', () => {
   let browser: Browser;
-  let openedPage: Opened;
+  let openedPage: OpenedPage;
   let page: Page;
 
   beforeAll(async () => {
-    browser = await findBrowser();
+    browser = await connectBrowser();
     openedPage = await openPage(browser);
     page = openedPage.page;
   });
@@ -262,6 +262,6 @@ describe.skipIf(PAGE === undefined)('traces in Chromium (npm run test:page)', ()
   it('has run no injected script and made no network request', async () => {
     expect(await page.evaluate(() => ['hit' in window, 'hit' in {}])).toEqual([false, false]);
     expect(openedPage.errors).toEqual([]);
-    expect(foreign(openedPage.requests)).toEqual([]);
+    expect(externalRequests(openedPage.requests)).toEqual([]);
   });
 });

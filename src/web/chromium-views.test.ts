@@ -3,15 +3,15 @@ import { createRequire } from 'node:module';
 import type { AxeResults } from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Opened } from './chromium-node.js';
+import type { OpenedPage } from './chromium-node.js';
 import {
-  PAGE,
-  SCREENSHOTS,
-  address,
-  foreign,
+  PAGE_PATH,
+  SCREENSHOT_DIR,
+  pageUrl,
+  externalRequests,
   openPage,
   openTrace,
-  findBrowser,
+  connectBrowser,
 } from './chromium-node.js';
 import { runOfLesson } from './lessons/lesson.js';
 import { LESSONS } from './lessons/lessons.js';
@@ -38,9 +38,9 @@ const VIEWS: readonly ViewCase[] = [
   ...LESSONS.flatMap(({ runs }, lesson) =>
     runs.map((lessonRun, runIndex): ViewCase => ({
       name: `lesson-${String(lesson + 1).padStart(2, '0')}${runs.length > 1 ? `-${runIndex + 1}` : ''}`,
-      hash: writeLink(runOfLesson(lessonRun), lessonRun.ask, lesson + 1),
+      hash: writeLink(runOfLesson(lessonRun), lessonRun.questionStep, lesson + 1),
       show: async (page) => {
-        await page.screenshot({ path: `${SCREENSHOTS}question-${lesson + 1}-${runIndex + 1}.png` });
+        await page.screenshot({ path: `${SCREENSHOT_DIR}question-${lesson + 1}-${runIndex + 1}.png` });
         await page.getByRole('button', { name: 'The answer', exact: true }).click();
       },
     })),
@@ -240,16 +240,16 @@ const viewportFor = (width: number): { readonly width: number; readonly height: 
   height: width < 500 ? 664 : 720,
 });
 
-describe.skipIf(PAGE === undefined)('views in Chromium (npm run test:page)', () => {
+describe.skipIf(PAGE_PATH === undefined)('views in Chromium (npm run test:page)', () => {
   let browser: Browser;
-  let openedPage: Opened;
+  let openedPage: OpenedPage;
   let page: Page;
 
   beforeAll(async () => {
-    browser = await findBrowser();
+    browser = await connectBrowser();
     openedPage = await openPage(browser, '', {}, [AXE_SOURCE]);
     page = openedPage.page;
-    mkdirSync(SCREENSHOTS, { recursive: true });
+    mkdirSync(SCREENSHOT_DIR, { recursive: true });
   });
   afterAll(async () => browser.close());
 
@@ -259,7 +259,7 @@ describe.skipIf(PAGE === undefined)('views in Chromium (npm run test:page)', () 
       await page.emulateMedia({ colorScheme: 'light' });
       await page.setViewportSize(viewportFor(WIDTHS[0]));
       await page.goto('about:blank');
-      await page.goto(address(hash));
+      await page.goto(pageUrl(hash));
       await show(page);
       const issues: string[] = [];
       for (const width of WIDTHS) {
@@ -273,7 +273,7 @@ describe.skipIf(PAGE === undefined)('views in Chromium (npm run test:page)', () 
           ];
           for (const problem of problems) issues.push(`${width} wide, ${colorScheme}: ${problem}`);
           await page.screenshot({
-            path: `${SCREENSHOTS}${name}-${width}-${colorScheme}.png`,
+            path: `${SCREENSHOT_DIR}${name}-${width}-${colorScheme}.png`,
             fullPage: true,
           });
         }
@@ -283,7 +283,7 @@ describe.skipIf(PAGE === undefined)('views in Chromium (npm run test:page)', () 
   );
 
   it('makes no network requests and logs no errors', () => {
-    expect(foreign(openedPage.requests)).toEqual([]);
+    expect(externalRequests(openedPage.requests)).toEqual([]);
     expect(openedPage.errors).toEqual([]);
   });
 });

@@ -9,46 +9,46 @@
  */
 import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
 import {
-  blank,
-  isLinked,
-  useAddress,
-  useDrop,
-  useKeys,
-  usePlaying,
+  toggleBlankScreen,
+  hasUrlFlag,
+  useUrlSync,
+  useFileDrop,
+  useKeyCommands,
+  useAutoplay,
   usePresenting,
 } from './browser.js';
-import type { Playing } from './views/controls.js';
-import type { Flow } from './views/flow.js';
-import { flowOf, openLesson, stateOfAddress } from './views/flow.js';
+import type { StepControls } from './views/controls.js';
+import type { LessonFlow } from './views/flow.js';
+import { lessonFlowOf, openLesson, stateFromHash } from './views/flow.js';
 import { Header } from './views/header.js';
 import type { KeyCommand } from './views/keys.js';
-import { Lab } from './playground/lab.js';
-import { OpenView } from './playground/open.js';
-import type { Command } from './views/page-state.js';
-import { FIRST_STATE, runOf, update } from './views/page-state.js';
-import { Stage } from './views/views.js';
+import { LabDrawer } from './playground/lab.js';
+import { OpenLogsView } from './playground/open.js';
+import type { PageCommand } from './views/page-state.js';
+import { INITIAL_PAGE_STATE, currentRun, reducePageState } from './views/page-state.js';
+import { RunPage } from './views/views.js';
 import type { LogFile } from './playback/trace-file.js';
 import { loadLogs } from './playback/trace-file.js';
 import { TracePage } from './views/trace.js';
 
 /** The log files that `paxcheck web` embedded in the page. */
-export type Given = readonly LogFile[];
+export type EmbeddedLogs = readonly LogFile[];
 
-const initialState = (embeddedLogs: Given | null) =>
+const initialState = (embeddedLogs: EmbeddedLogs | null) =>
   embeddedLogs === null
-    ? (stateOfAddress(location.hash) ?? update(FIRST_STATE, openLesson(1)))
-    : FIRST_STATE;
+    ? (stateFromHash(location.hash) ?? reducePageState(INITIAL_PAGE_STATE, openLesson(1)))
+    : INITIAL_PAGE_STATE;
 
-export function Explorer({ given }: { readonly given: Given | null }) {
-  const [state, dispatch] = useReducer(update, given, initialState);
+export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | null }) {
+  const [state, dispatch] = useReducer(reducePageState, embeddedLogs, initialState);
   const [isPresenting, setPresenting] = usePresenting();
   const [isLabOpen, setLabOpen] = useState(false);
   const [isFreePlay, setFreePlay] = useState(false);
   const filterBox = useRef<HTMLInputElement>(null);
   const digitKeyHandler = useRef<(key: number) => void>(() => undefined);
-  const flow = flowOf(state);
-  const [isPlaying, setPlaying] = usePlaying(state, flow, dispatch);
-  const { loadingLabel, readFiles } = useLogLoader(given, (command) => {
+  const flow = lessonFlowOf(state);
+  const [isPlaying, setPlaying] = useAutoplay(state, flow, dispatch);
+  const { loadingLabel, readFiles } = useLogLoader(embeddedLogs, (command) => {
     dispatch(command);
     setLabOpen(false);
   });
@@ -59,52 +59,52 @@ export function Explorer({ given }: { readonly given: Given | null }) {
     else if (command === 'present') setPresenting(!isPresenting);
     else if (command === 'lab') setLabOpen(!isLabOpen);
     else if (command === 'help') showHelp(setLabOpen);
-    else if (command === 'blank') blank();
+    else if (command === 'blank') toggleBlankScreen();
     else if (command === 'leave') (isLabOpen ? setLabOpen : setPresenting)(false);
     else if (command === 'filter') filterBox.current?.focus();
     else dispatch(COMMAND_BY_KEY[command]);
   };
-  useAddress(state, flow, isPresenting, (hash) => {
-    const linkedState = stateOfAddress(hash);
-    setPresenting(isLinked('present', hash));
+  useUrlSync(state, flow, isPresenting, (hash) => {
+    const linkedState = stateFromHash(hash);
+    setPresenting(hasUrlFlag('present', hash));
     if (linkedState !== null)
       dispatch({
         kind: 'open',
-        run: runOf(linkedState),
+        run: currentRun(linkedState),
         cursor: linkedState.cursor,
         lesson: linkedState.lesson,
         notice: linkedState.notice,
       });
   });
-  useKeys(onKey);
-  useDrop(readFiles);
-  const openFilesView = <OpenView read={readFiles} />;
-  const stepControls: Playing = {
+  useKeyCommands(onKey);
+  useFileDrop(readFiles);
+  const openFilesView = <OpenLogsView readFiles={readFiles} />;
+  const stepControls: StepControls = {
     forward: () => advance(flow, false, dispatch),
     isPlaying,
-    play: () => setPlaying(!isPlaying),
+    toggleAutoplay: () => setPlaying(!isPlaying),
   };
   return (
     <>
       <Header
         state={state}
         dispatch={dispatch}
-        isTrying={isFreePlay}
-        tryOut={setFreePlay}
-        present={() => setPresenting(true)}
-        isLab={isLabOpen}
-        openLab={setLabOpen}
+        isFreePlay={isFreePlay}
+        setFreePlay={setFreePlay}
+        startPresenting={() => setPresenting(true)}
+        isLabOpen={isLabOpen}
+        setLabOpen={setLabOpen}
       />
       <main class="stage">
         {state.trace === null ? (
-          <Stage
+          <RunPage
             state={state}
             dispatch={dispatch}
             flow={flow}
-            isTrying={isFreePlay}
-            step={stepControls}
+            isFreePlay={isFreePlay}
+            stepControls={stepControls}
             filterBox={filterBox}
-            keys={digitKeyHandler}
+            digitKeyHandler={digitKeyHandler}
           />
         ) : (
           <TracePage
@@ -112,7 +112,7 @@ export function Explorer({ given }: { readonly given: Given | null }) {
             trace={state.trace}
             cursor={state.cursor}
             dispatch={dispatch}
-            step={stepControls}
+            stepControls={stepControls}
             next={flow.next}
           >
             {openFilesView}
@@ -120,21 +120,21 @@ export function Explorer({ given }: { readonly given: Given | null }) {
         )}
       </main>
       {isLabOpen && state.trace === null && (
-        <Lab
+        <LabDrawer
           state={state}
           dispatch={dispatch}
-          isHiding={flow.isHiding}
+          hidesSpoilers={flow.hidesSpoilers}
           close={() => setLabOpen(false)}
         >
           {openFilesView}
-        </Lab>
+        </LabDrawer>
       )}
       {loadingLabel !== null && (
         <p class="notice" role="status">
           Reading and checking {loadingLabel} …
         </p>
       )}
-      {state.notice !== null && !flow.isRestored && (
+      {state.notice !== null && !flow.isRuleRestored && (
         <div class="notice" role="alert">
           <p>{state.notice}</p>
           <button type="button" onClick={() => dispatch({ kind: 'warn', notice: null })}>
@@ -156,12 +156,12 @@ function showHelp(setLabOpen: (isLabOpen: boolean) => void): void {
  * Runs the flow's next command, so that one key or a remote control leads through all lessons. A
  * held key stops at questions and answers.
  */
-function advance({ next }: Flow, isKeyRepeat: boolean, dispatch: (command: Command) => void): void {
-  if (next !== null && !(isKeyRepeat && next.isStop)) dispatch(next.command);
+function advance({ next }: LessonFlow, isKeyRepeat: boolean, dispatch: (command: PageCommand) => void): void {
+  if (next !== null && !(isKeyRepeat && next.isPausePoint)) dispatch(next.command);
 }
 
 const COMMAND_BY_KEY: Readonly<
-  Record<'back' | 'first' | 'last' | 'branchBefore' | 'branchAfter' | 'nextBreak', Command>
+  Record<'back' | 'first' | 'last' | 'branchBefore' | 'branchAfter' | 'nextBreak', PageCommand>
 > = {
   back: { kind: 'move', by: -1 },
   first: { kind: 'go', to: 0 },
@@ -169,7 +169,7 @@ const COMMAND_BY_KEY: Readonly<
   branchBefore: { kind: 'branch', by: -1 },
   branchAfter: { kind: 'branch', by: 1 },
   nextBreak: { kind: 'nextBreak' },
-} satisfies Partial<Record<Extract<KeyCommand, string>, Command>>;
+} satisfies Partial<Record<Extract<KeyCommand, string>, PageCommand>>;
 
 /**
  * The limit on the total size of opened files, which keeps a browser tab from running out of
@@ -184,11 +184,11 @@ const describeFiles = (files: readonly { readonly name: string }[]): string =>
  * Loads and checks log files. Checking a long log blocks the page, so the progress notice is
  * painted first.
  */
-function useLogLoader(embeddedLogs: Given | null, onLoaded: (command: Command) => void) {
+function useLogLoader(embeddedLogs: EmbeddedLogs | null, onLoaded: (command: PageCommand) => void) {
   const [loadingLabel, setLoadingLabel] = useState<string | null>(
     embeddedLogs && describeFiles(embeddedLogs),
   );
-  const load = async (files: () => Promise<Given>): Promise<void> => {
+  const load = async (files: () => Promise<EmbeddedLogs>): Promise<void> => {
     await afterNextPaint();
     const loadResult = await loadLogs(await files());
     setLoadingLabel(null);

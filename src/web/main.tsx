@@ -1,13 +1,13 @@
 /** The entry point of both the page and its search worker, which share one script. */
 import { render } from 'preact';
-import type { Given } from './explorer.js';
-import { Explorer } from './explorer.js';
-import type { Scope } from './run/search-worker.js';
+import type { EmbeddedLogs } from './explorer.js';
+import { App } from './explorer.js';
+import type { WorkerScope } from './run/search-worker.js';
 import { serveSearch } from './run/search-worker.js';
-import { STYLE } from './diagram/style.js';
+import { PAGE_STYLE } from './diagram/style.js';
 
 /** Returns the log files that `paxcheck web` embedded in the page, or null if there are none. */
-function readEmbeddedLogs(): Given | null {
+function readEmbeddedLogs(): EmbeddedLogs | null {
   const element = document.getElementById('given');
   if (element === null) return null;
   const files = JSON.parse(element.textContent) as readonly {
@@ -22,10 +22,10 @@ function readEmbeddedLogs(): Given | null {
 
 function startPage(): void {
   const styleSheet = new CSSStyleSheet();
-  styleSheet.replaceSync(STYLE);
+  styleSheet.replaceSync(PAGE_STYLE);
   document.adoptedStyleSheets = [styleSheet];
-  render(<Explorer given={readEmbeddedLogs()} />, document.getElementById('page')!);
+  render(<App embeddedLogs={readEmbeddedLogs()} />, document.getElementById('page')!);
 }
 
-if (typeof document === 'undefined') serveSearch(globalThis as unknown as Scope);
+if (typeof document === 'undefined') serveSearch(globalThis as unknown as WorkerScope);
 else startPage();

@@ -6,25 +6,25 @@ import { MUTANTS, mutantNamed } from '../../model/mutants/mutants.js';
 import { REGISTER_NAMES } from '../../model/register.js';
 import { blockers, isEnabled, take } from '../../model/synod.js';
 import { PLAIN_NAMES } from '../../model/words.js';
-import { readAct } from './run/act.js';
-import { DEFAULT_CONFIG, partOf, protocolOf, withMutant, withinLimits } from './run/config.js';
-import { focusOf } from './playback/focus.js';
-import { arrowsIn, diagramOf, fencesIn } from './diagram/geometry.js';
-import { flowOf, linkOf, openLesson, stateOfAddress, tryOut } from './views/flow.js';
-import { commandOf } from './views/keys.js';
-import { changeOf } from './run/mutant-text.js';
-import { momentAt } from './playback/focus.js';
-import { outcomeOf } from './playback/paper.js';
-import { choicesIn, possibleIn, whyText } from './run/next.js';
-import { FIRST_STATE, runOf, update } from './views/page-state.js';
-import type { Command, PageState } from './views/page-state.js';
+import { parseRunAction } from './run/act.js';
+import { DEFAULT_CONFIG, componentOf, protocolOf, withMutant, normalizeConfig } from './run/config.js';
+import { tableFocusOf } from './playback/focus.js';
+import { visibleArrows, createDiagramLayout, visiblePromiseBars } from './diagram/geometry.js';
+import { lessonFlowOf, hashOfState, openLesson, stateFromHash, openAnswer } from './views/flow.js';
+import { commandForKey } from './views/keys.js';
+import { describeMutantChange } from './run/mutant-text.js';
+import { stepDetailsAt } from './playback/focus.js';
+import { runOutcomeAt } from './playback/paper.js';
+import { listChoices, stateChangingChoices, formatFalseConjunct } from './run/next.js';
+import { INITIAL_PAGE_STATE, currentRun, reducePageState } from './views/page-state.js';
+import type { PageCommand, PageState } from './views/page-state.js';
 import { randomRun } from './run/random.js';
 import type { Run } from './run/run.js';
-import { clusterAt, play } from './run/run.js';
-import { storyOf } from './playback/run.js';
-import { tableOf } from './playback/table.js';
-import { nextBreak, verdictsOf } from './run/verdicts.js';
-import { scrollTo, shownOf } from './diagram/visible-rows.js';
+import { clusterAt, executeRun } from './run/run.js';
+import { playbackOfRun } from './playback/run.js';
+import { buildBallotTable } from './playback/table.js';
+import { nextViolationStep, propertyVerdicts } from './run/verdicts.js';
+import { scrollOffsetForRow, visibleRowRange } from './diagram/visible-rows.js';
 
 const randomPicks = fc.noBias(
   fc.array(
@@ -34,7 +34,7 @@ const randomPicks = fc.noBias(
 );
 const parseRun = (text: string, mutants: readonly string[] = []): Run => ({
   config: { ...DEFAULT_CONFIG, mutants },
-  acts: text.split(' ').map((stepText) => readAct(stepText)!),
+  actions: text.split(' ').map((stepText) => parseRunAction(stepText)!),
 });
 
 /**
@@ -45,10 +45,10 @@ const BLOG_POST_RUN = parseRun(
   'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 prepare2~a3 accept2y accept2y~a2 accept2y~a1 accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
   ['A1'],
 );
-const statesOf = (run: Run, cursor = run.acts.length) =>
-  Array.from({ length: cursor + 1 }, (_, index) => clusterAt(play(run), index));
+const statesOf = (run: Run, cursor = run.actions.length) =>
+  Array.from({ length: cursor + 1 }, (_, index) => clusterAt(executeRun(run), index));
 const tableAt = (run: Run, cursor?: number) =>
-  tableOf(protocolOf(run.config), statesOf(run, cursor));
+  buildBallotTable(protocolOf(run.config), statesOf(run, cursor));
 
 describe('next-step choices', () => {
   it('offers exactly the actions that the model enables, with its reasons for the others (random runs)', () => {
@@ -56,9 +56,9 @@ describe('next-step choices', () => {
     fc.assert(
       fc.property(randomPicks, (numbers) => {
         const run = randomRun(numbers);
-        const { protocol } = play(run);
+        const { protocol } = executeRun(run);
         const cluster = statesOf(run).at(-1)!;
-        for (const { action, kind, why } of choicesIn(
+        for (const { action, kind, falseConjuncts } of listChoices(
           protocol,
           cluster,
           run.config,
@@ -66,7 +66,7 @@ describe('next-step choices', () => {
         ).flatMap(({ choices }) => choices)) {
           kindCounts[kind]++;
           expect(kind !== 'blocked').toBe(isEnabled(protocol, cluster, action));
-          if (kind === 'blocked') expect(why).toEqual(blockers(protocol, cluster, action));
+          if (kind === 'blocked') expect(falseConjuncts).toEqual(blockers(protocol, cluster, action));
           if (kind === 'again') expect(take(protocol, cluster, action).next).toEqual(cluster);
           if (kind === 'refused')
             expect(
@@ -81,7 +81,7 @@ describe('next-step choices', () => {
 
   it("explains refusals with the run's numbers, and assigns keys to the actions that change the state", () => {
     const run = parseRun('prepare1 prepare2 prepare2~a1');
-    const groups = choicesIn(
+    const groups = listChoices(
       protocolOf(run.config),
       statesOf(run).at(-1)!,
       run.config,
@@ -92,13 +92,13 @@ describe('next-step choices', () => {
       kind: 'refused',
       key: null,
     });
-    expect(allChoices.find(({ label }) => label === 'prepare(1) → a1')!.why.map(whyText)).toEqual([
+    expect(allChoices.find(({ label }) => label === 'prepare(1) → a1')!.falseConjuncts.map(formatFalseConjunct)).toEqual([
       'b > promised[a]: 1 > 2 is false',
     ]);
-    expect(allChoices.find(({ label }) => label === 'accept(2, x)')!.why.map(whyText)).toEqual([
+    expect(allChoices.find(({ label }) => label === 'accept(2, x)')!.falseConjuncts.map(formatFalseConjunct)).toEqual([
       'a quorum of phase 1 promised b: 1 of 3 acceptors promised ballot 2; needed: 2',
     ]);
-    expect(possibleIn(groups).map(({ key, label }) => `${key} ${label}`)).toEqual([
+    expect(stateChangingChoices(groups).map(({ key, label }) => `${key} ${label}`)).toEqual([
       '1 prepare(3)',
       '2 prepare(1) → a2',
       '3 prepare(2) → a2',
@@ -140,8 +140,8 @@ describe('ballot table', () => {
       rows.map(({ cells }) =>
         cells
           .map(
-            ({ kind, values, isLate }) =>
-              `${kind === 'voted' ? values.map(PLAIN_NAMES.value).join() : kind}${isLate ? '!' : ''}`,
+            ({ kind, values, violatesPromise }) =>
+              `${kind === 'voted' ? values.map(PLAIN_NAMES.value).join() : kind}${violatesPromise ? '!' : ''}`,
           )
           .join(' '),
       ),
@@ -159,9 +159,9 @@ describe('ballot table', () => {
 
   it('explains which promises justify an accept, and which vote a promise omits [A1]', () => {
     const focusAt = (cursor: number) =>
-      focusOf(
+      tableFocusOf(
         protocolOf(BLOG_POST_RUN.config),
-        momentAt(storyOf(BLOG_POST_RUN), cursor)!,
+        stepDetailsAt(playbackOfRun(BLOG_POST_RUN), cursor)!,
         PLAIN_NAMES,
       );
     expect(focusAt(13).note).toBe(
@@ -174,7 +174,7 @@ describe('ballot table', () => {
     expect(focusAt(15).note).toContain(
       'Counted: the promises of a2, a3. The highest vote that they report is x in ballot 1. x is not safe: in ballot 2',
     );
-    expect([...focusAt(15).unsafe]).toEqual([2]);
+    expect([...focusAt(15).unsafeBallots]).toEqual([2]);
     expect(focusAt(11).note).toContain(
       'Before this vote the cell read never: a2 was at ballot 2 already',
     );
@@ -182,50 +182,50 @@ describe('ballot table', () => {
     expect(focusAt(8).note).toContain(
       'They report no vote: any value may be proposed. y is safe in ballot 2.',
     );
-    expect(momentAt(storyOf(BLOG_POST_RUN), 0)).toBeNull();
+    expect(stepDetailsAt(playbackOfRun(BLOG_POST_RUN), 0)).toBeNull();
   });
 });
 
 describe('status', () => {
   it('reports quorums that do not intersect as a violation in the initial state', () => {
-    const run: Run = { config: { ...DEFAULT_CONFIG, quorums: [1, 1] }, acts: [] };
-    expect(storyOf(run).brokenAtStart).toEqual(['QuorumsIntersect']);
-    expect(storyOf(BLOG_POST_RUN).brokenAtStart).toEqual([]);
+    const run: Run = { config: { ...DEFAULT_CONFIG, quorums: [1, 1] }, actions: [] };
+    expect(playbackOfRun(run).initialViolations).toEqual(['QuorumsIntersect']);
+    expect(playbackOfRun(BLOG_POST_RUN).initialViolations).toEqual([]);
   });
 });
 
 describe('registers', () => {
-  const lostUpdateState = stateOfAddress('#lesson=14&at=13')!;
-  const run = runOf(lostUpdateState);
+  const lostUpdateState = stateFromHash('#lesson=14&at=13')!;
+  const run = currentRun(lostUpdateState);
 
   it('have one value per ballot, and the table names the lost update [C3]', () => {
-    const { rows, chosen, lost: update } = tableAt(run);
+    const { rows, chosen, lostUpdateBallot: update } = tableAt(run);
     expect(
       rows.map(({ cells }) =>
         cells
           .map(
-            ({ kind, values, isLate }) =>
-              `${kind === 'voted' ? values.map(REGISTER_NAMES.value).join() : kind}${isLate ? '!' : ''}`,
+            ({ kind, values, violatesPromise }) =>
+              `${kind === 'voted' ? values.map(REGISTER_NAMES.value).join() : kind}${violatesPromise ? '!' : ''}`,
           )
           .join(' '),
       ),
     ).toEqual(['never f(v0)! f(v0)', 'f(v0) f(v0) open']);
-    expect([chosen, update, tableAt(run, 12).lost]).toEqual([[1, 2], 1, undefined]);
-    expect(outcomeOf(storyOf(run), 13)).toEqual({
-      isBad: true,
+    expect([chosen, update, tableAt(run, 12).lostUpdateBallot]).toEqual([[1, 2], 1, undefined]);
+    expect(runOutcomeAt(playbackOfRun(run), 13)).toEqual({
+      isUnsafe: true,
       text: 'The update of ballot 1 is lost: the value of ballot 2 was made without it.',
     });
-    expect(outcomeOf(storyOf(run), 12)).toEqual({
-      isBad: false,
+    expect(runOutcomeAt(playbackOfRun(run), 12)).toEqual({
+      isUnsafe: false,
       text: 'Chosen: f(v0) in ballot 2.',
     });
   });
 
   it('show that an update can be lost several steps before it is [C2]', () => {
-    const readRun = runOf(stateOfAddress('#lesson=13')!);
+    const readRun = currentRun(stateFromHash('#lesson=13')!);
     const lostUpdatesAt = (cursor: number) =>
       tableAt(readRun, cursor).rows.map(({ outlooks }) =>
-        outlooks.map(({ kind, loses: update }) => (kind === 'second' ? update : kind)),
+        outlooks.map(({ kind, losesUpdateOf: update }) => (kind === 'second' ? update : kind)),
       );
     expect(lostUpdatesAt(7)).toEqual([
       ['possible'],
@@ -238,23 +238,23 @@ describe('registers', () => {
   });
 
   it('describe a promise that an acceptor drops, and the base of a new value', () => {
-    const { rows } = storyOf(run);
+    const { rows } = playbackOfRun(run);
     expect(rows[11]).toMatchObject({
-      head: 'a2 learns',
-      detail: 'goes on without its promise',
+      actionText: 'a2 learns',
+      resultText: 'goes on without its promise',
       sentence: 'a2 learns that its vote was chosen, goes on without its promise',
     });
     const noteAt = (shownRun: Run, cursor: number) =>
-      focusOf(protocolOf(shownRun.config), momentAt(storyOf(shownRun), cursor)!, REGISTER_NAMES)
+      tableFocusOf(protocolOf(shownRun.config), stepDetailsAt(playbackOfRun(shownRun), cursor)!, REGISTER_NAMES)
         .note;
     expect(noteAt(run, 9)).toBe(
       'Counted: the promises of a1, a2. They report no vote: the new value is made from v0. f(v0) is safe in ballot 2.',
     );
     const noQuorumRun: Run = {
-      config: withinLimits({ ...run.config, ballots: 2, mutants: ['P8'] }),
-      acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 prepare2 accept2x'
+      config: normalizeConfig({ ...run.config, ballots: 2, mutants: ['P8'] }),
+      actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 prepare2 accept2x'
         .split(' ')
-        .map((text) => readAct(text)!),
+        .map((text) => parseRunAction(text)!),
     };
     expect(noteAt(noQuorumRun, 7)).toContain(
       'f(v0) is not safe: in ballot 1 another value was chosen, or still can be.',
@@ -262,18 +262,18 @@ describe('registers', () => {
   });
 
   it('stay safe once the mutant is removed, and derive their number of values from the ballots', () => {
-    const restoredState = update(
-      update(lostUpdateState, { kind: 'reveal', reveal: { step: 13, acceptor: 1, ballot: 1 } }),
+    const restoredState = reducePageState(
+      reducePageState(lostUpdateState, { kind: 'reveal', answerCell: { step: 13, acceptor: 1, ballot: 1 } }),
       { kind: 'configure', config: { ...run.config, mutants: [] } },
     );
     expect([
-      runOf(restoredState).acts.length,
+      currentRun(restoredState).actions.length,
       restoredState.notice,
-      flowOf(restoredState).isRestored,
+      lessonFlowOf(restoredState).isRuleRestored,
     ]).toEqual([12, null, true]);
-    expect(tableAt(runOf(restoredState)).lost).toBeUndefined();
+    expect(tableAt(currentRun(restoredState)).lostUpdateBallot).toBeUndefined();
     expect(
-      withinLimits({
+      normalizeConfig({
         ...DEFAULT_CONFIG,
         isRegister: true,
         ballots: 8,
@@ -281,7 +281,7 @@ describe('registers', () => {
         mutants: ['C3', 'A8'],
       }),
     ).toMatchObject({ isRegister: true, ballots: 5, values: 5, mutants: ['C3'] });
-    expect(withinLimits({ ...run.config, isRegister: undefined }).mutants).toEqual([]);
+    expect(normalizeConfig({ ...run.config, isRegister: undefined }).mutants).toEqual([]);
   });
 });
 
@@ -289,9 +289,9 @@ describe('invariants', () => {
   it('finds the same first violation of each property as a direct scan of the run (random runs)', () => {
     fc.assert(
       fc.property(randomPicks, (numbers) => {
-        const execution = play(randomRun(numbers));
+        const execution = executeRun(randomRun(numbers));
         const { protocol, steps } = execution;
-        for (const { property, first } of verdictsOf(execution)) {
+        for (const { property, firstStep } of propertyVerdicts(execution)) {
           const states = [execution.start, ...steps.map(({ after }) => after)];
           const expectedStep =
             property.kind === 'step'
@@ -302,7 +302,7 @@ describe('invariants', () => {
               : states.findIndex(
                   (state) => property.holds(protocol, state) === (property.kind === 'possibility'),
                 );
-          expect(first ?? -1).toBe(expectedStep);
+          expect(firstStep ?? -1).toBe(expectedStep);
         }
       }),
       { numRuns: 20 },
@@ -310,24 +310,24 @@ describe('invariants', () => {
   });
 
   it('jumps from one violation to the next and wraps around [A1]', () => {
-    const execution = play(BLOG_POST_RUN);
+    const execution = executeRun(BLOG_POST_RUN);
     expect(
-      verdictsOf(execution)
-        .filter(({ property, first }) => first !== null && property.kind !== 'possibility')
-        .map(({ property, first }) => `${property.name} ${first}`),
+      propertyVerdicts(execution)
+        .filter(({ property, firstStep }) => firstStep !== null && property.kind !== 'possibility')
+        .map(({ property, firstStep }) => `${property.name} ${firstStep}`),
     ).toEqual(['PromiseReportsHighestVote 13', 'VotesSafe 16', 'SafeAt 15', 'Agreement 17']);
-    expect([0, 13, 15, 16, 17].map((cursor) => nextBreak(execution, cursor))).toEqual([
+    expect([0, 13, 15, 16, 17].map((cursor) => nextViolationStep(execution, cursor))).toEqual([
       13, 15, 16, 17, 13,
     ]);
-    expect(nextBreak(play(parseRun('prepare1')), 0)).toBeNull();
+    expect(nextViolationStep(executeRun(parseRun('prepare1')), 0)).toBeNull();
   });
 });
 
 describe('playback', () => {
   it('has a row for each step, with arrows from the message it answers or the quorum it counts', () => {
-    const { rows, lanes } = storyOf(BLOG_POST_RUN);
+    const { rows, lanes } = playbackOfRun(BLOG_POST_RUN);
     expect(lanes.map(({ id }) => id)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3']);
-    expect(rows.map(({ from }) => from.map((index) => index + 1).join())).toEqual([
+    expect(rows.map(({ causes }) => causes.map((index) => index + 1).join())).toEqual([
       '',
       '1',
       '1',
@@ -347,43 +347,43 @@ describe('playback', () => {
       '15',
     ]);
     expect(rows[12]).toMatchObject({
-      head: 'prepare(3) → a2',
-      detail: 'promises 3, had x in 1',
-      breaks: ['PromiseReportsHighestVote'],
+      actionText: 'prepare(3) → a2',
+      resultText: 'promises 3, had x in 1',
+      violations: ['PromiseReportsHighestVote'],
       shape: 'promise',
       lane: 3,
     });
-    expect(rows[16]!.news).toEqual(['x is chosen in ballot 3']);
-    const arrows = arrowsIn(rows, 0, rows.length, diagramOf(40));
-    expect(arrows).toHaveLength(rows.reduce((sum, { from }) => sum + from.length, 0));
+    expect(rows[16]!.outcomes).toEqual(['x is chosen in ballot 3']);
+    const arrows = visibleArrows(rows, 0, rows.length, createDiagramLayout(40));
+    expect(arrows).toHaveLength(rows.reduce((sum, { causes }) => sum + causes.length, 0));
     expect(
-      arrowsIn(rows, 9, 12, diagramOf(40))
+      visibleArrows(rows, 9, 12, createDiagramLayout(40))
         .map(({ from, to }) => `${from + 1}-${to + 1}`)
         .sort(),
     ).toEqual(['12-13', '12-14', '4-11', '8-10', '8-9']);
   });
 
   it('draws a bar below each promise, with a line down to a vote that violates it', () => {
-    const { rows } = storyOf(
+    const { rows } = playbackOfRun(
       parseRun(
         'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 accept1x~a2 accept1x~a1',
         ['A2'],
       ),
     );
-    expect(rows[7]!.breaks).toContain('PromiseKept');
-    const fences = fencesIn(rows, 0, rows.length, diagramOf(40));
+    expect(rows[7]!.violations).toContain('PromiseKept');
+    const fences = visiblePromiseBars(rows, 0, rows.length, createDiagramLayout(40));
     expect(
-      fences.map(({ at: index, wrong }) => [index + 1, wrong === null ? null : wrong + 1]),
+      fences.map(({ promiseRow: index, violatingRow }) => [index + 1, violatingRow === null ? null : violatingRow + 1]),
     ).toEqual([
       [2, null],
       [3, null],
       [6, 8],
     ]);
-    expect(fencesIn(rows, 8, 8, diagramOf(40))).toEqual(fences.slice(2));
+    expect(visiblePromiseBars(rows, 8, 8, createDiagramLayout(40))).toEqual(fences.slice(2));
   });
 
   it('describes a lost message, a refusal, and the state that a crash loses', () => {
-    const { rows } = storyOf(
+    const { rows } = playbackOfRun(
       parseRun('prepare1 prepare2 lose:prepare1~a1 prepare2~a2 prepare1~a2 crash~a2 crash~a1', [
         'D3',
       ]),
@@ -397,7 +397,7 @@ describe('playback', () => {
       'crash',
       'crash',
     ]);
-    expect(rows.slice(2).map(({ detail }) => detail)).toEqual([
+    expect(rows.slice(2).map(({ resultText }) => resultText)).toEqual([
       'is lost; it can be sent again',
       'promises 2, no vote',
       'refuses',
@@ -410,12 +410,12 @@ describe('playback', () => {
 describe('configuration', () => {
   it('enables each mutant alone, and combines mutants of different components', () => {
     for (const mutant of MUTANTS) {
-      const config = withMutant(DEFAULT_CONFIG, partOf(mutant), mutant.id);
+      const config = withMutant(DEFAULT_CONFIG, componentOf(mutant), mutant.id);
       expect(config.mutants).toEqual([mutant.id]);
       const protocol = protocolOf(config);
       if (mutant.leader) expect(protocol.leader).toBe(mutant.leader);
       if (mutant.learner) expect(protocol.learner).toBe(mutant.learner);
-      expect(changeOf(mutant)).not.toBe('');
+      expect(describeMutantChange(mutant)).not.toBe('');
     }
     const combinedConfig = withMutant(
       withMutant(withMutant(DEFAULT_CONFIG, 'acceptors', 'A1'), 'leaders', 'P1'),
@@ -429,19 +429,19 @@ describe('configuration', () => {
   });
 
   it('names the conjuncts that a mutant drops', () => {
-    expect(changeOf(mutantNamed('A2')!)).toContain(
+    expect(describeMutantChange(mutantNamed('A2')!)).toContain(
       'Drops the conjunct ballot-not-below-promise. Breaks promise-kept: ',
     );
-    expect(changeOf(mutantNamed('P1')!)).toContain(
+    expect(describeMutantChange(mutantNamed('P1')!)).toContain(
       'Drops the conjunct accept-takes-highest-vote. ',
     );
-    expect(changeOf(mutantNamed('A1')!)).toMatch(/^Breaks promise-reports-highest-vote/);
-    expect(changeOf(mutantNamed('A23')!)).toBe('Agreement holds, but the cluster can get stuck.');
+    expect(describeMutantChange(mutantNamed('A1')!)).toMatch(/^Breaks promise-reports-highest-vote/);
+    expect(describeMutantChange(mutantNamed('A23')!)).toBe('Agreement holds, but the cluster can get stuck.');
   });
 
   it('clamps out-of-range settings and drops unknown or conflicting mutants', () => {
     expect(
-      withinLimits({
+      normalizeConfig({
         acceptors: 99,
         leaders: 0,
         ballots: 2.5,
@@ -461,8 +461,8 @@ describe('configuration', () => {
 });
 
 describe('page state', () => {
-  const takeCommand = (text: string): Command => ({ kind: 'take', act: readAct(text)! });
-  const stateAfter = (...commands: Command[]): PageState => commands.reduce(update, FIRST_STATE);
+  const takeCommand = (text: string): PageCommand => ({ kind: 'take', action: parseRunAction(text)! });
+  const stateAfter = (...commands: PageCommand[]): PageState => commands.reduce(reducePageState, INITIAL_PAGE_STATE);
 
   it('keeps a branch for each alternative run and can switch back to it', () => {
     const branchedState = stateAfter(
@@ -472,25 +472,25 @@ describe('page state', () => {
       { kind: 'go', to: 1 },
       takeCommand('prepare2'),
     );
-    expect(branchedState.branches.map(({ acts }) => acts.length)).toEqual([3, 2]);
+    expect(branchedState.branches.map(({ actions }) => actions.length)).toEqual([3, 2]);
     expect([branchedState.branch, branchedState.cursor]).toEqual([1, 2]);
-    const returnedState = update(branchedState, { kind: 'branch', by: 1 });
+    const returnedState = reducePageState(branchedState, { kind: 'branch', by: 1 });
     expect([returnedState.branch, returnedState.cursor]).toEqual([0, 2]);
     expect(
-      update(update(returnedState, { kind: 'go', to: 1 }), { kind: 'branch', by: -1 }),
+      reducePageState(reducePageState(returnedState, { kind: 'go', to: 1 }), { kind: 'branch', by: -1 }),
     ).toMatchObject({
       branch: 1,
       cursor: 1,
     });
     // Repeating an existing step does not create a branch.
     expect(
-      update(update(branchedState, { kind: 'go', to: 1 }), takeCommand('prepare1~a1')),
+      reducePageState(reducePageState(branchedState, { kind: 'go', to: 1 }), takeCommand('prepare1~a1')),
     ).toMatchObject({
       branch: 0,
       cursor: 2,
       branches: { length: 2 },
     });
-    expect(stateAfter({ kind: 'branch', by: 1 })).toBe(FIRST_STATE);
+    expect(stateAfter({ kind: 'branch', by: 1 })).toBe(INITIAL_PAGE_STATE);
   });
 
   it("keeps the cursor within the run, and keeps the run's valid prefix when the cluster changes", () => {
@@ -503,53 +503,53 @@ describe('page state', () => {
       lesson: 9,
       notice: null,
     });
-    const correctState = update(openedState, { kind: 'configure', config: DEFAULT_CONFIG });
-    expect(runOf(correctState).acts).toHaveLength(14);
+    const correctState = reducePageState(openedState, { kind: 'configure', config: DEFAULT_CONFIG });
+    expect(currentRun(correctState).actions).toHaveLength(14);
     expect([
       correctState.cursor,
       correctState.notice?.startsWith('In this cluster step 15 of the run cannot be taken'),
     ]).toEqual([14, true]);
-    expect(update(correctState, { kind: 'warn', notice: null }).notice).toBeNull();
-    expect(update(openedState, { kind: 'nextBreak' }).cursor).toBe(13);
-    expect(runOf(update(openedState, { kind: 'clear' })).acts).toEqual([]);
-    const reopenedState = update(openedState, {
+    expect(reducePageState(correctState, { kind: 'warn', notice: null }).notice).toBeNull();
+    expect(reducePageState(openedState, { kind: 'nextBreak' }).cursor).toBe(13);
+    expect(currentRun(reducePageState(openedState, { kind: 'clear' })).actions).toEqual([]);
+    const reopenedState = reducePageState(openedState, {
       kind: 'open',
       run: { ...BLOG_POST_RUN, config: { ...BLOG_POST_RUN.config } },
       cursor: 11,
       lesson: 9,
       notice: null,
-      reveal: { step: 11, acceptor: 1, ballot: 1 },
+      answerCell: { step: 11, acceptor: 1, ballot: 1 },
     });
     expect(reopenedState).toMatchObject({
       branches: { length: 1 },
       cursor: 11,
-      reveal: { step: 11 },
+      answerCell: { step: 11 },
     });
     expect(
-      update(reopenedState, {
+      reducePageState(reopenedState, {
         kind: 'open',
-        run: { ...BLOG_POST_RUN, acts: BLOG_POST_RUN.acts.slice(0, 3) },
+        run: { ...BLOG_POST_RUN, actions: BLOG_POST_RUN.actions.slice(0, 3) },
         cursor: 0,
         lesson: null,
         notice: null,
       }),
-    ).toMatchObject({ branches: { length: 2 }, branch: 1, lesson: null, reveal: null });
+    ).toMatchObject({ branches: { length: 2 }, branch: 1, lesson: null, answerCell: null });
   });
 });
 
 describe('lesson flow', () => {
   it('leads through the steps, question and answer of every lesson with the next command alone', () => {
-    let state = update(FIRST_STATE, openLesson(1));
+    let state = reducePageState(INITIAL_PAGE_STATE, openLesson(1));
     const labels: string[] = [];
     for (
-      let next = flowOf(state).next;
+      let next = lessonFlowOf(state).next;
       next !== null && labels.length < 400;
-      next = flowOf(state).next
+      next = lessonFlowOf(state).next
     ) {
-      const { isAsking, isHiding } = flowOf(state);
-      expect([isAsking, isAsking && !isHiding]).toEqual([next.label === 'See what happens', false]);
+      const { isAtQuestion, hidesSpoilers } = lessonFlowOf(state);
+      expect([isAtQuestion, isAtQuestion && !hidesSpoilers]).toEqual([next.label === 'See what happens', false]);
       labels.push(next.label);
-      state = update(state, next.command);
+      state = reducePageState(state, next.command);
     }
     expect(
       ['See what happens', 'The answer', 'Next lesson'].map(
@@ -557,7 +557,7 @@ describe('lesson flow', () => {
       ),
     ).toEqual([16, 16, 15]);
     // The last lesson leads to a challenge with one mutant enabled.
-    expect([labels.at(-1), state.lesson, runOf(state).config.mutants.length]).toEqual([
+    expect([labels.at(-1), state.lesson, currentRun(state).config.mutants.length]).toEqual([
       'Now you',
       null,
       1,
@@ -565,66 +565,66 @@ describe('lesson flow', () => {
   });
 
   it('plays the consequences of an answer and returns to the question', () => {
-    const questionState = stateOfAddress('#lesson=9&at=10')!;
-    const { lessonRun } = flowOf(questionState);
-    const refusedState = update(questionState, tryOut(9, lessonRun!, lessonRun!.tries[1]!));
+    const questionState = stateFromHash('#lesson=9&at=10')!;
+    const { lessonRun } = lessonFlowOf(questionState);
+    const refusedState = reducePageState(questionState, openAnswer(9, lessonRun!, lessonRun!.answerOptions[1]!));
     expect([
       refusedState.cursor,
-      flowOf(refusedState).attempt?.says,
-      flowOf(refusedState).isHiding,
+      lessonFlowOf(refusedState).triedAnswer?.label,
+      lessonFlowOf(refusedState).hidesSpoilers,
     ]).toEqual([11, 'refuse', true]);
-    const endState = update(refusedState, { kind: 'go', to: Infinity });
-    expect(flowOf(endState).next).toMatchObject({ label: 'Back to the question', isStop: true });
-    const returnedState = update(endState, flowOf(endState).next!.command);
-    expect([returnedState.cursor, flowOf(returnedState).isAsking, runOf(returnedState)]).toEqual([
+    const endState = reducePageState(refusedState, { kind: 'go', to: Infinity });
+    expect(lessonFlowOf(endState).next).toMatchObject({ label: 'Back to the question', isPausePoint: true });
+    const returnedState = reducePageState(endState, lessonFlowOf(endState).next!.command);
+    expect([returnedState.cursor, lessonFlowOf(returnedState).isAtQuestion, currentRun(returnedState)]).toEqual([
       10,
       true,
-      runOf(questionState),
+      currentRun(questionState),
     ]);
     // The other answer continues the lesson's own run.
     expect(
-      flowOf(update(questionState, tryOut(9, lessonRun!, lessonRun!.tries[0]!))),
+      lessonFlowOf(reducePageState(questionState, openAnswer(9, lessonRun!, lessonRun!.answerOptions[0]!))),
     ).toMatchObject({
-      attempt: null,
+      triedAnswer: null,
       next: { label: 'Step' },
     });
-    expect(linkOf(refusedState, flowOf(refusedState))).toContain('lesson=9&cluster=');
+    expect(hashOfState(refusedState, lessonFlowOf(refusedState))).toContain('lesson=9&cluster=');
     expect(
-      flowOf(stateOfAddress(`#${linkOf(refusedState, flowOf(refusedState))!}`)!).attempt?.says,
+      lessonFlowOf(stateFromHash(`#${hashOfState(refusedState, lessonFlowOf(refusedState))!}`)!).triedAnswer?.label,
     ).toBe('refuse');
   });
 
   it('round-trips a link to any lesson step, and still reads the long link form', () => {
     for (const hash of ['#lesson=1', '#lesson=9&at=17', '#lesson=4&at=3&present']) {
-      const state = stateOfAddress(hash)!;
-      expect(`#${linkOf(state, flowOf(state))}`).toBe(hash.replace('&present', ''));
+      const state = stateFromHash(hash)!;
+      expect(`#${hashOfState(state, lessonFlowOf(state))}`).toBe(hash.replace('&present', ''));
     }
-    const longLinkState = stateOfAddress(
+    const longLinkState = stateFromHash(
       '#lesson=6&cluster=3,2,2,2&mutants=D1&run=prepare1,prepare1~a3&at=1',
     )!;
     expect([
       longLinkState.lesson,
       longLinkState.cursor,
-      flowOf(longLinkState).lessonRun?.label,
+      lessonFlowOf(longLinkState).lessonRun?.label,
     ]).toEqual([6, 1, 'a crash']);
-    expect(stateOfAddress('#lesson=17')).toBeNull();
-    expect(stateOfAddress('#lesson=77&cluster=3,2,2,2')!.lesson).toBeNull();
+    expect(stateFromHash('#lesson=17')).toBeNull();
+    expect(stateFromHash('#lesson=77&cluster=3,2,2,2')!.lesson).toBeNull();
   });
 
   it("detects that the rule was restored, and that the user left the lesson's run", () => {
-    const endState = stateOfAddress('#lesson=9&at=17')!;
-    const restoredState = update(endState, {
+    const endState = stateFromHash('#lesson=9&at=17')!;
+    const restoredState = reducePageState(endState, {
       kind: 'configure',
-      config: { ...runOf(endState).config, mutants: [] },
+      config: { ...currentRun(endState).config, mutants: [] },
     });
-    expect(flowOf(restoredState)).toMatchObject({ isRestored: true, isAsking: false });
-    const divergedState = update(update(endState, { kind: 'go', to: 2 }), {
+    expect(lessonFlowOf(restoredState)).toMatchObject({ isRuleRestored: true, isAtQuestion: false });
+    const divergedState = reducePageState(reducePageState(endState, { kind: 'go', to: 2 }), {
       kind: 'take',
-      act: readAct('prepare3')!,
+      action: parseRunAction('prepare3')!,
     });
-    expect(flowOf(divergedState)).toMatchObject({
+    expect(lessonFlowOf(divergedState)).toMatchObject({
       lessonRun: null,
-      isHiding: false,
+      hidesSpoilers: false,
       next: { label: 'Back to the lesson' },
     });
   });
@@ -638,25 +638,25 @@ describe('keyboard and scrolling', () => {
       altKey: false,
       metaKey: false,
     });
-    expect(commandOf(keyEvent('ArrowRight'), 'BODY')).toBe('forward');
-    expect(commandOf(keyEvent('3'), 'button')).toEqual({ digit: 3 });
-    expect(commandOf(keyEvent('ArrowRight', true), 'BODY')).toBeNull();
+    expect(commandForKey(keyEvent('ArrowRight'), 'BODY')).toBe('forward');
+    expect(commandForKey(keyEvent('3'), 'button')).toEqual({ digit: 3 });
+    expect(commandForKey(keyEvent('ArrowRight', true), 'BODY')).toBeNull();
     for (const field of ['input', 'SELECT', 'textarea'])
-      expect(commandOf(keyEvent('n'), field)).toBeNull();
+      expect(commandForKey(keyEvent('n'), field)).toBeNull();
     expect(
-      ['ArrowRight', 'ArrowDown', 'Home'].map((name) => commandOf(keyEvent(name), 'SELECT')),
+      ['ArrowRight', 'ArrowDown', 'Home'].map((name) => commandForKey(keyEvent(name), 'SELECT')),
     ).toEqual(['forward', null, null]);
-    expect(commandOf(keyEvent('ArrowRight'), 'INPUT')).toBeNull();
-    expect(commandOf(keyEvent('0'), 'BODY')).toBeNull();
+    expect(commandForKey(keyEvent('ArrowRight'), 'INPUT')).toBeNull();
+    expect(commandForKey(keyEvent('0'), 'BODY')).toBeNull();
   });
 
   it('renders only the visible rows, and scrolls no further than necessary', () => {
-    expect(shownOf(100_001, 40, 2_000_000, 400)).toEqual({ first: 49_992, end: 50_018 });
-    expect(shownOf(3, 40, 0, 400)).toEqual({ first: 0, end: 3 });
-    expect(scrollTo(5, 40, 0, 400)).toBe(0);
-    expect(scrollTo(50_000, 40, 0, 400)).toBe(50_002 * 40 - 400);
-    expect(scrollTo(10, 40, 4000, 400)).toBe(360);
+    expect(visibleRowRange(100_001, 40, 2_000_000, 400)).toEqual({ first: 49_992, end: 50_018 });
+    expect(visibleRowRange(3, 40, 0, 400)).toEqual({ first: 0, end: 3 });
+    expect(scrollOffsetForRow(5, 40, 0, 400)).toBe(0);
+    expect(scrollOffsetForRow(50_000, 40, 0, 400)).toBe(50_002 * 40 - 400);
+    expect(scrollOffsetForRow(10, 40, 4000, 400)).toBe(360);
     // If only one row fits, it is the requested row.
-    expect(scrollTo(10, 40, 0, 60)).toBe(400);
+    expect(scrollOffsetForRow(10, 40, 0, 60)).toBe(400);
   });
 });

@@ -5,18 +5,18 @@
  */
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
-import { memoryStore } from '../../../src/drive/module/model-acceptor.js';
+import { createMemoryStore } from '../../../src/drive/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
-import type { Cast, Common, SingleDisk } from '../nodes/single.js';
-import { SingleNode } from '../nodes/single.js';
+import type { NodeVote, CommonMessage, SingleDecreeDisk } from '../nodes/single.js';
+import { SingleDecreeNode } from '../nodes/single.js';
 
-interface FastVote extends Cast {
+interface FastVote extends NodeVote {
   /** True if the vote was cast in a fast ballot. */
   readonly fast: boolean;
 }
 
 type Message =
-  | Common<FastVote>
+  | CommonMessage<FastVote>
   | { readonly kind: 'client'; readonly value: unknown }
   | { readonly kind: 'any'; readonly ballot: number }
   | { readonly kind: 'accept'; readonly ballot: number; readonly value: unknown }
@@ -33,13 +33,13 @@ interface LeaderState {
   hasProposed: boolean;
 }
 
-class FastNode extends SingleNode<Message, FastVote> {
+class FastNode extends SingleDecreeNode<Message, FastVote> {
   /** The client values that this acceptor has received. It votes for the first. */
-  private wanted: unknown[] = [];
+  private clientValues: unknown[] = [];
   /** The fast ballot in which this acceptor may vote for a client value, or 0. */
-  private free = 0;
-  private lead: LeaderState | null = null;
-  private readonly enough: number;
+  private openFastBallot = 0;
+  private leaderState: LeaderState | null = null;
+  private readonly fastQuorumSize: number;
 
   constructor(
     init: InitCommand,
@@ -47,45 +47,45 @@ class FastNode extends SingleNode<Message, FastVote> {
     private readonly bug: FastNodeBug,
   ) {
     super(init, store);
-    this.enough =
+    this.fastQuorumSize =
       init.fastQuorums?.kind === 'flexible' ? init.fastQuorums.phase2 : init.nodes.length;
   }
 
   state(): unknown {
-    const { disk, wanted, free, lead, decided, highest } = this;
+    const { disk, clientValues, openFastBallot, leaderState, decided, highestSeenBallot } = this;
     return {
       disk,
-      wanted,
-      free,
+      wanted: clientValues,
+      free: openFastBallot,
       decided,
-      highest,
-      lead: lead && { ...lead, promises: [...lead.promises].sort(), votes: [...lead.votes].sort() },
+      highest: highestSeenBallot,
+      lead: leaderState && { ...leaderState, promises: [...leaderState.promises].sort(), votes: [...leaderState.votes].sort() },
     };
   }
 
   propose(value: unknown): Effects {
-    return this.doing(() => {
+    return this.runStep(() => {
       if (this.decided !== null) return;
       this.broadcast({ kind: 'client', value });
-      if (this.disk.promised === 0) this.open();
+      if (this.disk.promised === 0) this.startBallot();
       else this.retryAfter();
     });
   }
 
   fire(): Effects {
-    return this.doing(() => {
-      if (this.decided === null) this.open();
+    return this.runStep(() => {
+      if (this.decided === null) this.startBallot();
     });
   }
 
-  protected toKeep(): SingleDisk<FastVote> {
+  protected durableState(): SingleDecreeDisk<FastVote> {
     return { ...this.disk };
   }
 
   protected receive(message: Message, from: string): void {
     switch (message.kind) {
       case 'client':
-        if (!this.wanted.includes(message.value)) this.wanted.push(message.value);
+        if (!this.clientValues.includes(message.value)) this.clientValues.push(message.value);
         this.voteForClient(message.value);
         break;
       case 'prepare':
@@ -97,8 +97,8 @@ class FastNode extends SingleNode<Message, FastVote> {
       case 'any':
         if (message.ballot < this.disk.promised) this.refuse(message.ballot, 'accept', from);
         else {
-          this.disk.promised = this.free = message.ballot;
-          if (this.wanted.length > 0) this.voteForClient(this.wanted[0]);
+          this.disk.promised = this.openFastBallot = message.ballot;
+          if (this.clientValues.length > 0) this.voteForClient(this.clientValues[0]);
         }
         break;
       case 'accept':
@@ -109,41 +109,41 @@ class FastNode extends SingleNode<Message, FastVote> {
         this.onAccepted(message, from);
         break;
       case 'nack':
-        this.highest = Math.max(this.highest, message.promised);
+        this.highestSeenBallot = Math.max(this.highestSeenBallot, message.promised);
         break;
       case 'decide':
         this.learn(message.value);
     }
   }
 
-  private open(): void {
-    const ballot = this.ballotAbove(this.highest, this.disk.opened, this.disk.promised);
+  private startBallot(): void {
+    const ballot = this.ballotAbove(this.highestSeenBallot, this.disk.opened, this.disk.promised);
     this.disk.opened = ballot;
-    this.lead = { ballot, promises: new Map(), votes: new Map(), hasProposed: false };
+    this.leaderState = { ballot, promises: new Map(), votes: new Map(), hasProposed: false };
     this.sendPrepare(ballot);
   }
 
   private onPromise(ballot: number, vote: FastVote | null, from: string): void {
-    const { lead } = this;
-    if (lead?.ballot !== ballot || lead.hasProposed) return;
-    lead.promises.set(from, vote);
-    if (lead.promises.size < this.majority) return;
-    const voteToAdopt = this.boundBy(
-      [...lead.promises.values()].flatMap((reported) => reported ?? []),
-      lead.promises.size,
+    const { leaderState } = this;
+    if (leaderState?.ballot !== ballot || leaderState.hasProposed) return;
+    leaderState.promises.set(from, vote);
+    if (leaderState.promises.size < this.majority) return;
+    const voteToAdopt = this.findVoteToAdopt(
+      [...leaderState.promises.values()].flatMap((reported) => reported ?? []),
+      leaderState.promises.size,
     );
     // If no value must be adopted, either nobody has voted yet or earlier votes collided.
-    const hasNoReports = [...lead.promises.values()].every((reported) => reported === null);
-    const quorum = [...lead.promises.keys()];
-    if (voteToAdopt === undefined && !hasNoReports && this.wanted.length === 0) return;
-    lead.hasProposed = true;
+    const hasNoReports = [...leaderState.promises.values()].every((reported) => reported === null);
+    const quorum = [...leaderState.promises.keys()];
+    if (voteToAdopt === undefined && !hasNoReports && this.clientValues.length === 0) return;
+    leaderState.hasProposed = true;
     if (voteToAdopt === undefined && hasNoReports) {
-      this.tell({ kind: 'accept', ballot, any: true, quorum });
+      this.logEvent({ kind: 'accept', ballot, any: true, quorum });
       this.broadcast({ kind: 'any', ballot });
       return;
     }
-    const { value } = voteToAdopt ?? { value: this.wanted[0] };
-    this.tell({ kind: 'accept', ballot, value, quorum });
+    const { value } = voteToAdopt ?? { value: this.clientValues[0] };
+    this.logEvent({ kind: 'accept', ballot, value, quorum });
     this.broadcast({ kind: 'accept', ballot, value });
   }
 
@@ -151,7 +151,7 @@ class FastNode extends SingleNode<Message, FastVote> {
    * Returns a vote for the value that may have been chosen in the highest reported ballot, if there
    * is one.
    */
-  private boundBy(reported: readonly FastVote[], promiseCount: number): FastVote | undefined {
+  private findVoteToAdopt(reported: readonly FastVote[], promiseCount: number): FastVote | undefined {
     const highestVotes = reported.filter(
       ({ ballot }) => ballot === Math.max(...reported.map((vote) => vote.ballot)),
     );
@@ -159,15 +159,15 @@ class FastNode extends SingleNode<Message, FastVote> {
     const silentCount = this.init.nodes.length - promiseCount;
     return highestVotes.find(
       ({ value }) =>
-        highestVotes.filter((vote) => vote.value === value).length + silentCount >= this.enough,
+        highestVotes.filter((vote) => vote.value === value).length + silentCount >= this.fastQuorumSize,
     );
   }
 
   private voteForClient(value: unknown): void {
     const { promised, vote } = this.disk;
     if (
-      this.free === 0 ||
-      this.free !== promised ||
+      this.openFastBallot === 0 ||
+      this.openFastBallot !== promised ||
       (vote?.ballot === promised && (this.bug !== 'F3' || vote.value === value))
     )
       return;
@@ -177,7 +177,7 @@ class FastNode extends SingleNode<Message, FastVote> {
   private vote(vote: FastVote): void {
     this.disk.promised = vote.ballot;
     this.disk.vote = vote;
-    this.tell({ kind: 'accepted', ballot: vote.ballot, value: vote.value });
+    this.logEvent({ kind: 'accepted', ballot: vote.ballot, value: vote.value });
     this.send(this.leaderOf(vote.ballot), { kind: 'accepted', ...vote });
   }
 
@@ -186,12 +186,12 @@ class FastNode extends SingleNode<Message, FastVote> {
   }
 
   private onAccepted({ ballot, value, fast }: FastVote, from: string): void {
-    const { lead } = this;
-    if (lead?.ballot !== ballot || this.decided !== null) return;
+    const { leaderState } = this;
+    if (leaderState?.ballot !== ballot || this.decided !== null) return;
     const key = JSON.stringify(value);
-    const voters = [...new Set([...(lead.votes.get(key) ?? []), from])];
-    lead.votes.set(key, voters);
-    if (voters.length < (fast && this.bug !== 'F1' ? this.enough : this.majority)) return;
+    const voters = [...new Set([...(leaderState.votes.get(key) ?? []), from])];
+    leaderState.votes.set(key, voters);
+    if (voters.length < (fast && this.bug !== 'F1' ? this.fastQuorumSize : this.majority)) return;
     this.learn(value);
     this.broadcast({ kind: 'decide', value });
   }
@@ -199,7 +199,7 @@ class FastNode extends SingleNode<Message, FastVote> {
 
 /** Returns a module of nodes with the given bug, with their disks in memory. */
 export function fastNode(bug: FastNodeBug): NodeModule {
-  const disks = memoryStore();
+  const disks = createMemoryStore();
   return {
     implementation: {
       name: bug === 'right' ? 'a node of Fast Paxos' : `a node of Fast Paxos that is wrong: ${bug}`,

@@ -8,9 +8,9 @@ export const majority = (acceptors: number): number => Math.floor(acceptors / 2)
  * Returns the number of votes needed in a ballot. `fastQuorumSize` is the size that the `init`
  * command declares.
  */
-export type Needs = (isFast: boolean, acceptors: number, fastQuorumSize: number) => number;
+export type QuorumSizeRule = (isFast: boolean, acceptors: number, fastQuorumSize: number) => number;
 
-export const fastLearner = (quorumSize: Needs): NodeModule => ({
+export const fastLearner = (quorumSize: QuorumSizeRule): NodeModule => ({
   profiles: ['fast'],
   createLearner({ nodes, fastQuorums }) {
     const voters = new Map<string, Set<string>>();
@@ -30,7 +30,7 @@ export const fastLearner = (quorumSize: Needs): NodeModule => ({
 });
 
 /** The behaviours in which Fast Paxos leaders differ. */
-export interface Habits {
+export interface FastLeaderOptions {
   /** Opens a fast ballot if no value must be adopted. */
   readonly opens?: boolean;
   /** If no value must be adopted, prefers a reported value to its own client's. */
@@ -58,7 +58,7 @@ export const fastLeader = ({
   takesLast = false,
   alwaysOpens = false,
   hasty = false,
-}: Habits): NodeModule => ({
+}: FastLeaderOptions): NodeModule => ({
   profiles: ['fast'],
   createLeader({ node, nodes, leaders, fastQuorums }) {
     const leaderIndex = leaders!.indexOf(node);

@@ -10,14 +10,14 @@ import type {
   DriveVote,
 } from '../../../src/trace/wire/wire.js';
 
-export const RIGHT_HABITS = [
+export const CORRECT_LOG_BEHAVIOURS = [
   'trims when it is told to',
   'trims at once',
   'trims in batches',
   'answers an accept with the decision',
   'tells decisions in place of votes',
 ] as const;
-export const WRONG_HABITS = [
+export const FAULTY_LOG_BEHAVIOURS = [
   'forgets a decided slot above a gap',
   'reports 16 votes at most',
   'reports from the slot after',
@@ -31,8 +31,8 @@ export const WRONG_HABITS = [
   'compares slots as text when it trims',
   'acknowledges anything below its floor',
 ] as const;
-export type LogHabit =
-  | (typeof RIGHT_HABITS | typeof WRONG_HABITS)[number]
+export type LogAcceptorBehaviour =
+  | (typeof CORRECT_LOG_BEHAVIOURS | typeof FAULTY_LOG_BEHAVIOURS)[number]
   | 'acknowledges what is decided in any ballot';
 
 interface Disk {
@@ -47,9 +47,9 @@ const TRIM_BATCH_SLOTS = 4;
 class LogAcceptor implements LocalAcceptor {
   constructor(
     private readonly disk: Disk,
-    private readonly habit: LogHabit,
+    private readonly behaviour: LogAcceptorBehaviour,
   ) {
-    if (habit === 'keeps its floor in memory') disk.floor = 1;
+    if (behaviour === 'keeps its floor in memory') disk.floor = 1;
   }
 
   deliver(message: DriveRequest): DriveReply[] {
@@ -62,7 +62,7 @@ class LogAcceptor implements LocalAcceptor {
   tells(message: DriveRequest): DriveDecision[] {
     const {
       disk: { decided, votes },
-      habit: behaviour,
+      behaviour,
     } = this;
     const decisions = [...decided].map(([slot, value]) => ({ slot, value }));
     if (message.kind === 'accept')
@@ -77,7 +77,7 @@ class LogAcceptor implements LocalAcceptor {
   }
 
   decided(slot: number, value: unknown): undefined {
-    const { disk, habit: behaviour } = this;
+    const { disk, behaviour } = this;
     disk.decided.set(slot, value);
     if (
       behaviour === 'tells decisions in place of votes' ||
@@ -96,7 +96,7 @@ class LogAcceptor implements LocalAcceptor {
   }
 
   trim(upto: number): undefined {
-    const { disk, habit: behaviour } = this;
+    const { disk, behaviour } = this;
     disk.floor = Math.max(disk.floor, upto + 1);
     for (const slot of disk.votes.keys())
       if (
@@ -107,7 +107,7 @@ class LogAcceptor implements LocalAcceptor {
   }
 
   install(upto: number): undefined {
-    const { disk, habit: behaviour } = this;
+    const { disk, behaviour } = this;
     this.trim(upto);
     if (behaviour === 'drops all votes for a snapshot') disk.votes.clear();
     if (behaviour === 'drops its promise for a snapshot') disk.promised = 0;
@@ -115,7 +115,7 @@ class LogAcceptor implements LocalAcceptor {
   }
 
   private prepare(ballot: number, firstSlot = 0): DriveReply[] {
-    const { disk, habit: behaviour } = this;
+    const { disk, behaviour } = this;
     if (ballot <= disk.promised) return [];
     disk.promised = ballot;
     const votes = [...disk.votes.values()].filter(
@@ -136,7 +136,7 @@ class LogAcceptor implements LocalAcceptor {
     readonly ballot: number;
     readonly value: unknown;
   }): DriveReply[] {
-    const { disk, habit: behaviour } = this;
+    const { disk, behaviour } = this;
     const { slot, ballot, value } = vote;
     if (
       behaviour === 'acknowledges what is decided in any ballot' &&
@@ -153,7 +153,7 @@ class LogAcceptor implements LocalAcceptor {
   }
 }
 
-export function logAcceptorThat(behaviour: LogHabit): AcceptorModule {
+export function logAcceptorThat(behaviour: LogAcceptorBehaviour): AcceptorModule {
   let currentDisk: { readonly dir: string; readonly disk: Disk } | undefined;
   return {
     profiles: ['multi'],

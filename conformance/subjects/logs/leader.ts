@@ -3,7 +3,7 @@
  * slots and then proposes slot by slot.
  */
 import type { History } from '../../../model/history.js';
-import { EMPTY_HISTORY, say } from '../../../model/history.js';
+import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import type { Leader, ProposalContext } from '../../../model/leader.js';
 import { referenceLeader, reportedVotes } from '../../../model/leader.js';
 import { allows } from '../../../model/guard.js';
@@ -15,20 +15,20 @@ import { inSlot, slotOf, slotsOf } from '../../../model/slots.js';
 import type { Ballot, Value, Vote } from '../../../model/words.js';
 import type { Announced, LocalLeader, NodeModule } from '../../../src/drive/module/module.js';
 import type { DriveAnnouncement, DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
-import { ALL, NOOP, repliesOf, slotValue, tokenOf, valueAt } from './words.js';
+import { SLOT_LAYOUT, NOOP, repliesOf, slotValue, tokenOf, valueAt } from './words.js';
 
 /** Returns the promises as the leader interprets them for one slot. */
-export type Takes = (promises: ProposalContext['heard'], slot: number) => ProposalContext['heard'];
+export type PromiseInterpreter = (promises: ProposalContext['heard'], slot: number) => ProposalContext['heard'];
 
 /** Configures how the leader interprets promises and handles trimmed slots. */
-export interface Habits {
-  readonly takes?: Takes;
+export interface LogLeaderOptions {
+  readonly interpretPromises?: PromiseInterpreter;
   /**
    * The policy for a slot that too few acceptors report because they trimmed it. By default the
    * leader skips it. `waits` waits for more promises, `resigns` proposes nothing at all, `repeats`
    * proposes the value that it knows is chosen, and `insists` repeats its own earlier proposal.
    */
-  readonly untold?: 'waits' | 'resigns' | 'repeats' | 'insists';
+  readonly trimmedSlotPolicy?: 'waits' | 'resigns' | 'repeats' | 'insists';
 }
 
 /**
@@ -38,7 +38,7 @@ export interface Habits {
 export const logLeader = (
   mutant?: LogMutant,
   fillsGaps = false,
-  options: Habits = {},
+  options: LogLeaderOptions = {},
 ): NodeModule => {
   const disks = new Map<string, Ballot>();
   return {
@@ -60,46 +60,46 @@ class LogLeader implements LocalLeader {
   private readonly quorums: Quorums;
   private histories: readonly History[];
   /** The client requests, encoded as values of the first slot. */
-  private readonly wanted: Value[] = [];
+  private readonly clientValues: Value[] = [];
   private ballot: Ballot = 0;
-  private highest: Ballot;
+  private highestSeenBallot: Ballot;
   private accepts: readonly Vote[] = [];
-  private announced: readonly Value[] = [];
+  private announcedValues: readonly Value[] = [];
 
   constructor(
     private readonly init: InitCommand,
     private readonly disks: Map<string, Ballot>,
     private readonly fillsGaps: boolean,
-    private readonly habits: Habits,
+    private readonly options: LogLeaderOptions,
     mutant?: LogMutant,
   ) {
     this.quorums = majorities(init.nodes.length);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
-    this.highest = disks.get(init.dir) ?? 0;
-    this.leader = mutant?.parts(ALL, init.nodes.length).leader ?? referenceLeader;
+    this.highestSeenBallot = disks.get(init.dir) ?? 0;
+    this.leader = mutant?.parts(SLOT_LAYOUT, init.nodes.length).leader ?? referenceLeader;
   }
 
   propose(value: unknown): DriveAnnouncement[] {
-    this.wanted.push(valueAt(0, value));
+    this.clientValues.push(valueAt(0, value));
     return this.ballot === 0 ? this.fire() : this.proposals();
   }
 
   /** Starts a ballot that this leader owns, above all ballots that it has seen. */
   fire(): DriveAnnouncement[] {
     const { leaders = [], node, dir } = this.init;
-    do this.highest++;
-    while (leaders[(this.highest - 1) % leaders.length] !== node);
-    this.ballot = this.highest;
+    do this.highestSeenBallot++;
+    while (leaders[(this.highestSeenBallot - 1) % leaders.length] !== node);
+    this.ballot = this.highestSeenBallot;
     this.disks.set(dir, this.ballot);
     return [{ kind: 'prepare', ballot: this.ballot }];
   }
 
   deliver(message: DriveReply, from: string): Announced {
     if (message.kind === 'nack')
-      this.highest = Math.max(this.highest, Number(message.promised ?? 0));
+      this.highestSeenBallot = Math.max(this.highestSeenBallot, Number(message.promised ?? 0));
     const acceptor = this.init.nodes.indexOf(from);
     this.histories = this.histories.map((history, index) =>
-      index === acceptor ? repliesOf(message).reduce(say, history) : history,
+      index === acceptor ? repliesOf(message).reduce(addReply, history) : history,
     );
     return [...this.proposals(), ...this.decisions()];
   }
@@ -109,28 +109,28 @@ class LogLeader implements LocalLeader {
    * are waiting.
    */
   private proposals(): DriveAnnouncement[] {
-    const { untold } = this.habits;
+    const { trimmedSlotPolicy } = this.options;
     const promises = this.histories.map((history) => this.leader.hears(history, this.ballot));
     const reportedValues = reportedVotes(promises.flat()).map(({ value }) => value);
     const proposedValues = (): Value[] =>
       this.accepts.filter(({ ballot }) => ballot === this.ballot).map(({ value }) => value);
     const floor = Math.max(0, ...promises.flat().map((promise) => promise.floor ?? 0));
-    if (floor > 0 && untold === 'resigns') return [];
+    if (floor > 0 && trimmedSlotPolicy === 'resigns') return [];
     const out: DriveAnnouncement[] = [];
-    for (const slot of slotsOf(ALL)) {
-      if (proposedValues().some((value) => slotOf(ALL, value) === slot)) continue;
-      const nextRequest = this.wanted.find(
+    for (const slot of slotsOf(SLOT_LAYOUT)) {
+      if (proposedValues().some((value) => slotOf(SLOT_LAYOUT, value) === slot)) continue;
+      const nextRequest = this.clientValues.find(
         (value) =>
           ![...reportedValues, ...proposedValues()].some(
             (existingValue) => tokenOf(existingValue) === tokenOf(value),
           ),
       );
-      const hasLaterReport = reportedValues.some((value) => slotOf(ALL, value) >= slot);
+      const hasLaterReport = reportedValues.some((value) => slotOf(SLOT_LAYOUT, value) >= slot);
       if (nextRequest === undefined && !hasLaterReport) break;
       const value =
-        this.choose(slot, this.fillsGaps && hasLaterReport ? undefined : nextRequest, promises) ??
-        this.remembered().find((fallbackValue) => slotOf(ALL, fallbackValue) === slot);
-      if (value === undefined && slot < floor && untold !== 'waits') continue;
+        this.chooseValue(slot, this.fillsGaps && hasLaterReport ? undefined : nextRequest, promises) ??
+        this.fallbackValues().find((fallbackValue) => slotOf(SLOT_LAYOUT, fallbackValue) === slot);
+      if (value === undefined && slot < floor && trimmedSlotPolicy !== 'waits') continue;
       if (value === undefined) break;
       this.accepts = [...this.accepts, { ballot: this.ballot, value }];
       out.push({ kind: 'accept', ballot: this.ballot, ...slotValue(value) });
@@ -141,11 +141,11 @@ class LogLeader implements LocalLeader {
   /**
    * Returns the values that the leader may propose in a slot for which it has no quorum of reports.
    */
-  private remembered(): readonly Value[] {
-    const { untold } = this.habits;
-    return untold === 'repeats'
-      ? this.announced
-      : untold === 'insists'
+  private fallbackValues(): readonly Value[] {
+    const { trimmedSlotPolicy } = this.options;
+    return trimmedSlotPolicy === 'repeats'
+      ? this.announcedValues
+      : trimmedSlotPolicy === 'insists'
         ? this.accepts.map(({ value }) => value)
         : [];
   }
@@ -154,7 +154,7 @@ class LogLeader implements LocalLeader {
    * Returns the first value that the guard allows in the slot: the waiting request, a no-op, or the
    * value that must be adopted.
    */
-  private choose(
+  private chooseValue(
     slot: number,
     nextRequest: Value | undefined,
     promises: ProposalContext['heard'],
@@ -163,7 +163,7 @@ class LogLeader implements LocalLeader {
       ballot: this.ballot,
       opened: true,
       proposed: [],
-      heard: this.habits.takes?.(promises, slot) ?? promises,
+      heard: this.options.interpretPromises?.(promises, slot) ?? promises,
       quorums: this.quorums,
     };
     const candidates = [
@@ -174,7 +174,7 @@ class LogLeader implements LocalLeader {
       'z',
     ].map((token) => valueAt(slot, token));
     return candidates.find((value) =>
-      allows(this.leader.mayAccept, inSlot(ALL, { ...context, value })),
+      allows(this.leader.mayAccept, inSlot(SLOT_LAYOUT, { ...context, value })),
     );
   }
 
@@ -183,8 +183,8 @@ class LogLeader implements LocalLeader {
       accepts: this.accepts,
       histories: this.histories,
       quorums: this.quorums,
-    }).filter((value) => !this.announced.includes(value));
-    this.announced = [...this.announced, ...newlyChosen];
+    }).filter((value) => !this.announcedValues.includes(value));
+    this.announcedValues = [...this.announcedValues, ...newlyChosen];
     return newlyChosen.map((value) => ({ kind: 'chosen', ...slotValue(value) }));
   }
 }

@@ -3,7 +3,7 @@
  * received.
  */
 import type { History } from '../../../model/history.js';
-import { EMPTY_HISTORY, say } from '../../../model/history.js';
+import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import type { Learner } from '../../../model/learner.js';
 import { referenceLearner } from '../../../model/learner.js';
 import { majorities } from '../../../model/quorum.js';
@@ -11,7 +11,7 @@ import { valuesInSlot } from '../../../model/slots.js';
 import type { Value, Vote } from '../../../model/words.js';
 import type { Announced, LocalLearner, NodeModule } from '../../../src/drive/module/module.js';
 import type { DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
-import { ALL, repliesOf, slotValue } from './words.js';
+import { SLOT_LAYOUT, repliesOf, slotValue } from './words.js';
 
 export const logLearner = (
   learner: Learner = referenceLearner,
@@ -24,10 +24,10 @@ export const logLearner = (
   createLearner: (init) => new LogLearner(init, learner),
 });
 
-const inFirstSlot = (vote: Vote): Vote => ({ ...vote, value: vote.value % valuesInSlot(ALL) });
+const inFirstSlot = (vote: Vote): Vote => ({ ...vote, value: vote.value % valuesInSlot(SLOT_LAYOUT) });
 
 /** Counts votes in any slot as votes in the first slot. */
-export const mixesSlots: Learner = (messages) =>
+export const slotMixingLearner: Learner = (messages) =>
   referenceLearner({
     ...messages,
     histories: messages.histories.map((history) => ({
@@ -37,8 +37,8 @@ export const mixesSlots: Learner = (messages) =>
   });
 
 /** Reports each chosen value in the following slot. */
-export const tellsNextSlot: Learner = (messages) =>
-  referenceLearner(messages).map((value) => value + valuesInSlot(ALL));
+export const offByOneSlotLearner: Learner = (messages) =>
+  referenceLearner(messages).map((value) => value + valuesInSlot(SLOT_LAYOUT));
 
 class LogLearner implements LocalLearner {
   private histories: readonly History[];
@@ -56,7 +56,7 @@ class LogLearner implements LocalLearner {
     const acceptor = this.init.nodes.indexOf(from);
     const replies = repliesOf(message);
     this.histories = this.histories.map((history, index) =>
-      index === acceptor ? replies.reduce(say, history) : history,
+      index === acceptor ? replies.reduce(addReply, history) : history,
     );
     this.accepts = [
       ...this.accepts,

@@ -6,10 +6,10 @@ import { slotOf, valuesInSlot } from '../../../model/slots.js';
 import type { PromiseMessage } from '../../../model/words.js';
 import type { NodeModule } from '../../../src/drive/module/module.js';
 import type { RoleName } from '../../../src/drive/scenario/subject.js';
-import type { Takes } from './leader.js';
+import type { PromiseInterpreter } from './leader.js';
 import { logLeader } from './leader.js';
-import { logLearner, mixesSlots, tellsNextSlot } from './learner.js';
-import { ALL } from './words.js';
+import { logLearner, slotMixingLearner, offByOneSlotLearner } from './learner.js';
+import { SLOT_LAYOUT } from './words.js';
 
 type PromisesByAcceptor = ProposalContext['heard'];
 
@@ -33,7 +33,7 @@ const withFloor = (
 const floorsIn = (received: PromisesByAcceptor): number[] =>
   received.flatMap(([promise]) => (promise === undefined ? [] : [promise.floor ?? 0]));
 
-type Misreading = readonly [id: string, title: string, takes: Takes];
+type Misreading = readonly [id: string, title: string, takes: PromiseInterpreter];
 
 /** Leaders that misread promises which omit trimmed slots. */
 const MISREADINGS: readonly Misreading[] = [
@@ -51,7 +51,7 @@ const MISREADINGS: readonly Misreading[] = [
     'log-old-votes',
     'proposes below a floor what another acceptor voted for',
     (received, slot) =>
-      received.flat().some(({ vote }) => vote !== null && slotOf(ALL, vote.value) === slot)
+      received.flat().some(({ vote }) => vote !== null && slotOf(SLOT_LAYOUT, vote.value) === slot)
         ? withFloor(received, () => 0)
         : received,
   ],
@@ -63,7 +63,7 @@ const MISREADINGS: readonly Misreading[] = [
 ];
 
 const reportedSlots = (received: PromisesByAcceptor): number[] =>
-  distinct(received.flat().flatMap(({ vote }) => (vote === null ? [] : [slotOf(ALL, vote.value)])));
+  distinct(received.flat().flatMap(({ vote }) => (vote === null ? [] : [slotOf(SLOT_LAYOUT, vote.value)])));
 
 /**
  * Returns the promises with each reported vote moved to `slotFor(slot)`, or removed if that is
@@ -75,7 +75,7 @@ const moveVotes = (
 ): PromisesByAcceptor =>
   received.map((promises) =>
     promises.map((promise) => {
-      const slot = promise.vote && slotOf(ALL, promise.vote.value);
+      const slot = promise.vote && slotOf(SLOT_LAYOUT, promise.vote.value);
       const targetSlot = slot === null ? null : slotFor(slot);
       return {
         ...promise,
@@ -84,7 +84,7 @@ const moveVotes = (
             ? null
             : {
                 ...promise.vote!,
-                value: promise.vote!.value + (targetSlot - slot) * valuesInSlot(ALL),
+                value: promise.vote!.value + (targetSlot - slot) * valuesInSlot(SLOT_LAYOUT),
               },
       };
     }),
@@ -115,17 +115,17 @@ const M13 = logMutantNamed('M13')!;
 export const LOG_SUBJECTS: Readonly<Record<RoleName, readonly LogSubject[]>> = {
   leader: [
     ...['M4', 'M5', 'M7', 'M9'].map(mutantLeaderSubject),
-    ...[...MISREADINGS, ...LONG_LOG_MISREADINGS].map(([id, title, takes]): LogSubject => ({
+    ...[...MISREADINGS, ...LONG_LOG_MISREADINGS].map(([id, title, interpretPromises]): LogSubject => ({
       id,
       title: `of a log: ${title}`,
       expected: 'unsafe',
-      module: () => logLeader(undefined, true, { takes }),
+      module: () => logLeader(undefined, true, { interpretPromises }),
     })),
     {
       id: 'log-insists',
       title: 'of a log: proposes below a floor what it has proposed there before',
       expected: 'unsafe',
-      module: () => logLeader(undefined, true, { untold: 'insists' }),
+      module: () => logLeader(undefined, true, { trimmedSlotPolicy: 'insists' }),
     },
     {
       id: 'log',
@@ -143,19 +143,19 @@ export const LOG_SUBJECTS: Readonly<Record<RoleName, readonly LogSubject[]>> = {
       id: 'log-waits',
       title: 'of a log: waits until a quorum tells of a slot that others have trimmed',
       expected: 'legitimate',
-      module: () => logLeader(undefined, true, { untold: 'waits' }),
+      module: () => logLeader(undefined, true, { trimmedSlotPolicy: 'waits' }),
     },
     {
       id: 'log-resigns',
       title: 'of a log: does not lead if an acceptor has trimmed anything',
       expected: 'legitimate',
-      module: () => logLeader(undefined, true, { untold: 'resigns' }),
+      module: () => logLeader(undefined, true, { trimmedSlotPolicy: 'resigns' }),
     },
     {
       id: 'log-repeats',
       title: 'of a log: proposes what it knows to be chosen, though acceptors have trimmed it',
       expected: 'legitimate',
-      module: () => logLeader(undefined, true, { untold: 'repeats' }),
+      module: () => logLeader(undefined, true, { trimmedSlotPolicy: 'repeats' }),
     },
   ],
   learner: [
@@ -163,19 +163,19 @@ export const LOG_SUBJECTS: Readonly<Record<RoleName, readonly LogSubject[]>> = {
       id: 'M13',
       title: M13.title,
       expected: 'unsafe',
-      module: () => logLearner(M13.parts(ALL, 3).learner, 'M13'),
+      module: () => logLearner(M13.parts(SLOT_LAYOUT, 3).learner, 'M13'),
     },
     {
       id: 'log-mixes-slots',
       title: 'of a log: takes votes in any slot for votes in the first',
       expected: 'unsafe',
-      module: () => logLearner(mixesSlots),
+      module: () => logLearner(slotMixingLearner),
     },
     {
       id: 'log-next-slot',
       title: 'of a log: says of what is chosen that it is in the slot after',
       expected: 'unsafe',
-      module: () => logLearner(tellsNextSlot),
+      module: () => logLearner(offByOneSlotLearner),
     },
     {
       id: 'log',

@@ -12,14 +12,14 @@ export const NOOP = 'noop';
 const VALUE_TOKENS = ['x', 'y', 'z', NOOP];
 
 /** The model's slot layout, with more slots than any test uses. */
-export const ALL: Slots = { slots: 6, values: 6 * VALUE_TOKENS.length };
+export const SLOT_LAYOUT: Slots = { slots: 6, values: 6 * VALUE_TOKENS.length };
 
 /** Returns the model's value for a token in a zero-based slot. */
 export const valueAt = (slot: number, token: unknown): Value =>
-  slot * valuesInSlot(ALL) + VALUE_TOKENS.indexOf(token as string);
-export const tokenOf = (value: Value): string => VALUE_TOKENS[value % valuesInSlot(ALL)]!;
+  slot * valuesInSlot(SLOT_LAYOUT) + VALUE_TOKENS.indexOf(token as string);
+export const tokenOf = (value: Value): string => VALUE_TOKENS[value % valuesInSlot(SLOT_LAYOUT)]!;
 export const slotValue = (value: Value): { readonly slot: number; readonly value: string } => ({
-  slot: slotOf(ALL, value) + 1,
+  slot: slotOf(SLOT_LAYOUT, value) + 1,
   value: tokenOf(value),
 });
 

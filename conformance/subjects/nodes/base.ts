@@ -28,25 +28,25 @@ export abstract class BaseNode<Message, Disk extends object> implements LocalNod
   protected abstract receive(message: Message, from: string): void;
 
   /** Returns the state that must survive a crash. */
-  protected abstract toKeep(): Disk;
+  protected abstract durableState(): Disk;
 
   deliver(message: unknown, from: string): Effects {
-    return this.doing(() => this.receive(message as Message, from));
+    return this.runStep(() => this.receive(message as Message, from));
   }
 
   /** Returns the state saved before a crash, or undefined on the first start. */
-  protected kept(): Disk | undefined {
+  protected loadSavedState(): Disk | undefined {
     return this.store.load(this.init.dir) as Disk | undefined;
   }
 
-  protected doing(work: () => void): Effects {
+  protected runStep(work: () => void): Effects {
     this.effects = { out: [], events: [], timers: [] };
     work();
-    this.store.save(this.init.dir, this.toKeep());
+    this.store.save(this.init.dir, this.durableState());
     return this.effects;
   }
 
-  protected get me(): number {
+  protected get nodeIndex(): number {
     return this.init.nodes.indexOf(this.init.node);
   }
 
@@ -60,18 +60,18 @@ export abstract class BaseNode<Message, Disk extends object> implements LocalNod
    */
   protected ballotAbove(...ballots: readonly number[]): number {
     const { length } = this.init.nodes;
-    return (Math.floor(Math.max(...ballots) / length) + 1) * length + this.me;
+    return (Math.floor(Math.max(...ballots) / length) + 1) * length + this.nodeIndex;
   }
 
   /**
    * Sets the timer for starting another ballot. The default delay differs between nodes, so that
    * they do not keep preempting each other.
    */
-  protected retryAfter(delay = 100 + 10 * this.me): void {
+  protected retryAfter(delay = 100 + 10 * this.nodeIndex): void {
     this.effects.timers.push({ id: 'retry', after: delay });
   }
 
-  protected tell(event: NodeEvent): void {
+  protected logEvent(event: NodeEvent): void {
     this.effects.events.push(event);
   }
 

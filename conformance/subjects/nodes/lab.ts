@@ -1,25 +1,25 @@
 /** Test helpers: a three-node cluster harness, and nodes that misread their messages. */
 import { openHosts } from '../../../src/drive/cluster/hosts.js';
-import { Lab } from '../../../src/drive/cluster/lab.js';
+import { ClusterHarness } from '../../../src/drive/cluster/lab.js';
 import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
 import { nodeIds } from '../../../src/drive/cluster/schedule.js';
 import type { NodeModule } from '../../../src/drive/module/node.js';
-import { LocalNodes } from '../../../src/drive/module/node.js';
-import { disksFor } from '../../../src/drive/module/setup.js';
+import { LocalClusterConnection } from '../../../src/drive/module/node.js';
+import { createDisksFor } from '../../../src/drive/module/setup.js';
 import { nodeModule } from '../node.js';
 
-export const labOf = async (
+export const createThreeNodeHarness = async (
   module: NodeModule,
   options: Partial<ClusterOptions> = {},
-): Promise<Lab> =>
-  new Lab(await openHosts(nodeIds(3), () => new LocalNodes(module, 'a node')), disksFor(module), {
+): Promise<ClusterHarness> =>
+  new ClusterHarness(await openHosts(nodeIds(3), () => new LocalClusterConnection(module, 'a node')), createDisksFor(module), {
     ...CLUSTER_DEFAULTS,
     ...options,
   });
 
 /** Creates nodes that are correct except that `distort` rewrites every message they receive. */
-export function mishearing(distort: (message: unknown) => unknown): NodeModule {
+export function withDistortedMessages(distort: (message: unknown) => unknown): NodeModule {
   const correctModule = nodeModule('right');
   return {
     ...correctModule,

@@ -3,13 +3,13 @@ import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
 import { BaseNode } from './base.js';
 
-export interface Cast {
+export interface NodeVote {
   readonly ballot: number;
   readonly value: unknown;
 }
 
 /** The messages of phase 1, and the nack of either phase. */
-export type Phase1Message<Vote extends Cast> =
+export type Phase1Message<Vote extends NodeVote> =
   | { readonly kind: 'prepare'; readonly ballot: number }
   | { readonly kind: 'promise'; readonly ballot: number; readonly vote: Vote | null }
   | { readonly kind: 'nack'; readonly ballot: number; readonly promised: number };
@@ -20,10 +20,10 @@ interface DecideMessage {
 }
 
 /** The messages that all single-decree nodes use. */
-export type Common<Vote extends Cast> = Phase1Message<Vote> | DecideMessage;
+export type CommonMessage<Vote extends NodeVote> = Phase1Message<Vote> | DecideMessage;
 
 /** The state that survives a crash. */
-export interface SingleDisk<Vote extends Cast> {
+export interface SingleDecreeDisk<Vote extends NodeVote> {
   promised: number;
   vote: Vote | null;
   /** The highest ballot that this node opened. */
@@ -31,17 +31,17 @@ export interface SingleDisk<Vote extends Cast> {
 }
 
 /** A node that holds one promise and one vote. `ExtraMessage` is the type of the subclass's messages. */
-export abstract class OneVoteNode<ExtraMessage, Vote extends Cast = Cast> extends BaseNode<
+export abstract class OneVoteNode<ExtraMessage, Vote extends NodeVote = NodeVote> extends BaseNode<
   ExtraMessage | Phase1Message<Vote>,
-  SingleDisk<Vote>
+  SingleDecreeDisk<Vote>
 > {
   protected readonly isRestart: boolean;
-  protected readonly disk: SingleDisk<Vote>;
-  protected highest = 0;
+  protected readonly disk: SingleDecreeDisk<Vote>;
+  protected highestSeenBallot = 0;
 
   constructor(init: InitCommand, store: StateStore) {
     super(init, store);
-    const savedState = this.kept();
+    const savedState = this.loadSavedState();
     this.isRestart = savedState !== undefined;
     this.disk = { promised: 0, vote: null, opened: 0, ...savedState };
   }
@@ -53,7 +53,7 @@ export abstract class OneVoteNode<ExtraMessage, Vote extends Cast = Cast> extend
     }
     const vote = this.voteToReport();
     this.disk.promised = ballot;
-    this.tell({
+    this.logEvent({
       kind: 'promise',
       ballot,
       votes: vote === null ? [] : [{ ballot: vote.ballot, value: vote.value }],
@@ -68,7 +68,7 @@ export abstract class OneVoteNode<ExtraMessage, Vote extends Cast = Cast> extend
 
   /** Logs and broadcasts the prepare of a new ballot, and sets the retry timer. */
   protected sendPrepare(ballot: number): void {
-    this.tell({ kind: 'prepare', ballot });
+    this.logEvent({ kind: 'prepare', ballot });
     this.broadcast({ kind: 'prepare', ballot });
     this.retryAfter();
   }
@@ -78,14 +78,14 @@ export abstract class OneVoteNode<ExtraMessage, Vote extends Cast = Cast> extend
   }
 
   protected refuse(ballot: number, requestKind: 'prepare' | 'accept', requester: string): void {
-    this.tell({ kind: 'nack', ballot, of: requestKind, promised: this.disk.promised });
+    this.logEvent({ kind: 'nack', ballot, of: requestKind, promised: this.disk.promised });
     if (this.sendsNacks())
       this.send(requester, { kind: 'nack', ballot, promised: this.disk.promised });
   }
 }
 
 /** A node that learns one decision. */
-export abstract class SingleNode<ExtraMessage, Vote extends Cast = Cast> extends OneVoteNode<
+export abstract class SingleDecreeNode<ExtraMessage, Vote extends NodeVote = NodeVote> extends OneVoteNode<
   ExtraMessage | DecideMessage,
   Vote
 > {
@@ -94,6 +94,6 @@ export abstract class SingleNode<ExtraMessage, Vote extends Cast = Cast> extends
   protected learn(value: unknown): void {
     if (this.decided !== null) return;
     this.decided = { value };
-    this.tell({ kind: 'decided', value });
+    this.logEvent({ kind: 'decided', value });
   }
 }

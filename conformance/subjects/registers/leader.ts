@@ -2,7 +2,7 @@
  * Correct and faulty register leaders. A correct one computes the next value from the value of the
  * highest reported vote.
  */
-import { madeBy } from '../../../src/drive/adapter/request.js';
+import { applyRegisterRequest } from '../../../src/drive/adapter/request.js';
 import type { ClientRequest } from '../../../src/drive/adapter/request.js';
 import type { Announced, LocalLeader, NodeModule } from '../../../src/drive/module/module.js';
 import type { DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
@@ -25,64 +25,64 @@ export const LEADER_BUGS = [
   'counts-twice',
   'minority',
 ] as const;
-export type LeaderBug = (typeof LEADER_BUGS)[number];
+export type RegisterLeaderBug = (typeof LEADER_BUGS)[number];
 
 class RegisterLeader implements LocalLeader {
-  private readonly waiting: ClientRequest[] = [];
+  private readonly waitingRequests: ClientRequest[] = [];
   private request: ClientRequest | undefined;
   private promises: readonly (readonly [from: string, votes: readonly Vote[]])[] = [];
   private voters: readonly string[] = [];
   private proposal: Vote | undefined;
   private ballot = 0;
-  private highest = 0;
+  private highestSeenBallot = 0;
   /** The register's value when this node last led. */
-  private cached: unknown;
+  private cachedValue: unknown;
 
   constructor(
     private readonly init: InitCommand,
-    private readonly bug: LeaderBug,
+    private readonly bug: RegisterLeaderBug,
   ) {}
 
   propose(value: unknown, operation: Omit<ClientRequest, 'value'> = {}): Announced {
-    this.waiting.push({ value, ...operation });
-    return this.request === undefined ? this.next() : [];
+    this.waitingRequests.push({ value, ...operation });
+    return this.request === undefined ? this.startNextRequest() : [];
   }
 
   fire(): Announced {
-    return this.request === undefined ? [] : this.open();
+    return this.request === undefined ? [] : this.startBallot();
   }
 
   deliver(message: DriveReply, from: string): Announced {
     if (message.kind === 'nack')
-      this.highest = Math.max(this.highest, Number(message.promised ?? 0));
+      this.highestSeenBallot = Math.max(this.highestSeenBallot, Number(message.promised ?? 0));
     if (message.kind === 'nack' || message.ballot !== this.ballot || this.request === undefined)
       return [];
     if (message.kind === 'promise')
       return this.onPromise(from, message.votes as unknown as readonly Vote[]);
     if (this.bug === 'counts-twice' || !this.voters.includes(from))
       this.voters = [...this.voters, from];
-    if (this.voters.length < this.enough) return [];
+    if (this.voters.length < this.quorumSize) return [];
     const { value } = this.proposal!;
-    this.cached = value;
+    this.cachedValue = value;
     this.request = undefined;
-    const [chosen, nextMessages] = [{ kind: 'chosen', value } as const, this.next()];
+    const [chosen, nextMessages] = [{ kind: 'chosen', value } as const, this.startNextRequest()];
     return [chosen, ...(nextMessages as readonly never[])];
   }
 
-  private get enough(): number {
+  private get quorumSize(): number {
     return Math.floor(this.init.nodes.length / 2) + (this.bug === 'minority' ? 0 : 1);
   }
 
-  private next(): Announced {
-    this.request = this.waiting.shift();
-    return this.request === undefined ? [] : this.open();
+  private startNextRequest(): Announced {
+    this.request = this.waitingRequests.shift();
+    return this.request === undefined ? [] : this.startBallot();
   }
 
-  private open(): Announced {
+  private startBallot(): Announced {
     const leaders = this.init.leaders!;
-    do this.highest++;
-    while (leaders[(this.highest - 1) % leaders.length] !== this.init.node);
-    this.ballot = this.highest;
+    do this.highestSeenBallot++;
+    while (leaders[(this.highestSeenBallot - 1) % leaders.length] !== this.init.node);
+    this.ballot = this.highestSeenBallot;
     [this.promises, this.voters, this.proposal] = [[], [], undefined];
     return [{ kind: 'prepare', ballot: this.ballot }];
   }
@@ -90,7 +90,7 @@ class RegisterLeader implements LocalLeader {
   private onPromise(from: string, votes: readonly Vote[]): Announced {
     if (this.proposal !== undefined || this.promises.some(([sender]) => sender === from)) return [];
     this.promises = [...this.promises, [from, votes]];
-    if (this.promises.length < this.enough) return [];
+    if (this.promises.length < this.quorumSize) return [];
     const reportedVotes = this.promises
       .flatMap(([, votes]) => votes)
       .sort((a, b) => b.ballot - a.ballot);
@@ -101,15 +101,15 @@ class RegisterLeader implements LocalLeader {
           ? []
           : reportedVotes;
     const currentValue =
-      this.bug === 'cached-value' && this.cached !== undefined
-        ? this.cached
+      this.bug === 'cached-value' && this.cachedValue !== undefined
+        ? this.cachedValue
         : (adoptedVote?.value ?? null);
-    this.proposal = { ballot: this.ballot, value: madeBy(this.request!, currentValue) };
+    this.proposal = { ballot: this.ballot, value: applyRegisterRequest(this.request!, currentValue) };
     return [{ kind: 'accept', ...this.proposal }];
   }
 }
 
-export const registerLeader = (bug: LeaderBug): NodeModule => ({
+export const registerLeader = (bug: RegisterLeaderBug): NodeModule => ({
   implementation: {
     name: bug === 'right' ? 'a leader of a register' : `a leader of a register: ${bug}`,
     language: 'TypeScript',

@@ -7,16 +7,16 @@ import { parseArgs } from 'node:util';
 import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import { fileStore } from '../file-store.js';
 import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
-import { memoryStore } from '../../../src/drive/module/model-acceptor.js';
+import { createMemoryStore } from '../../../src/drive/module/model-acceptor.js';
 import type { ClientOperation } from '../../../src/drive/module/in-process.js';
 import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
-import type { Cast, Phase1Message, SingleDisk } from '../nodes/single.js';
+import type { NodeVote, Phase1Message, SingleDecreeDisk } from '../nodes/single.js';
 import { OneVoteNode } from '../nodes/single.js';
-import { isProgram, serveNodes } from '../../../src/drive/module/serve.js';
+import { isEntryScript, serveNodes } from '../../../src/drive/module/serve.js';
 
 type Message =
-  | Phase1Message<Cast>
-  | ({ readonly kind: 'accept' | 'commit' } & Cast)
+  | Phase1Message<NodeVote>
+  | ({ readonly kind: 'accept' | 'commit' } & NodeVote)
   | { readonly kind: 'accepted'; readonly ballot: number };
 
 /** The selectable bugs. `right` selects the correct node. */
@@ -35,8 +35,8 @@ export type RegisterBug = (typeof REGISTER_BUGS)[number];
  * The correct variants. `reads-agreed` skips phase 2 for a read if the majority agrees, `busy`
  * takes one request at a time, and `silent` sends no nacks.
  */
-export const REGISTER_HABITS = ['reads-agreed', 'busy', 'silent'] as const;
-export type RegisterHabit = (typeof REGISTER_HABITS)[number];
+export const REGISTER_VARIANT_IDS = ['reads-agreed', 'busy', 'silent'] as const;
+export type RegisterVariantId = (typeof REGISTER_VARIANT_IDS)[number];
 
 interface Request extends ClientOperation {
   readonly value: unknown;
@@ -60,50 +60,50 @@ function outcomeOf({ does = 'write', value, expected }: Request, currentValue: u
 interface LeaderState {
   readonly request: Request;
   ballot: number;
-  promises: Map<string, Cast | null>;
+  promises: Map<string, NodeVote | null>;
   votes: Set<string>;
   /** The proposal for this request, possibly from an earlier ballot. */
-  proposal: (Cast & Outcome) | null;
+  proposal: (NodeVote & Outcome) | null;
 }
 
 class RegisterNode extends OneVoteNode<Message> {
-  private readonly waiting: Request[] = [];
-  private lead: LeaderState | null = null;
+  private readonly waitingRequests: Request[] = [];
+  private leaderState: LeaderState | null = null;
 
   constructor(
     init: InitCommand,
     store: StateStore,
-    private readonly bug: RegisterBug | RegisterHabit,
+    private readonly bug: RegisterBug | RegisterVariantId,
   ) {
     super(init, store);
   }
 
   state(): unknown {
-    const { disk, lead, waiting, highest } = this;
+    const { disk, leaderState, waitingRequests, highestSeenBallot } = this;
     return {
       disk,
-      waiting,
-      highest,
-      lead: lead && { ...lead, promises: [...lead.promises].sort(), votes: [...lead.votes].sort() },
+      waiting: waitingRequests,
+      highest: highestSeenBallot,
+      lead: leaderState && { ...leaderState, promises: [...leaderState.promises].sort(), votes: [...leaderState.votes].sort() },
     };
   }
 
   propose(value: unknown, operation: ClientOperation = {}): Effects {
-    if (this.bug === 'busy' && this.lead !== null)
+    if (this.bug === 'busy' && this.leaderState !== null)
       return { skip: { reason: 'it works on another request' } };
-    return this.doing(() => {
-      this.waiting.push({ value, ...operation });
+    return this.runStep(() => {
+      this.waitingRequests.push({ value, ...operation });
       this.startNextRequest();
     });
   }
 
   fire(): Effects {
-    return this.doing(() => {
-      if (this.lead !== null) this.open(this.lead);
+    return this.runStep(() => {
+      if (this.leaderState !== null) this.startBallot(this.leaderState);
     });
   }
 
-  protected toKeep(): SingleDisk<Cast> {
+  protected durableState(): SingleDecreeDisk<NodeVote> {
     return { ...this.disk };
   }
 
@@ -122,7 +122,7 @@ class RegisterNode extends OneVoteNode<Message> {
         this.onAccepted(message.ballot, from);
         break;
       case 'nack':
-        this.highest = Math.max(this.highest, message.promised);
+        this.highestSeenBallot = Math.max(this.highestSeenBallot, message.promised);
         break;
       case 'commit':
         // Forgetting the promise lets an older ballot succeed.
@@ -132,24 +132,24 @@ class RegisterNode extends OneVoteNode<Message> {
   }
 
   private startNextRequest(): void {
-    const request = this.lead === null ? this.waiting.shift() : undefined;
+    const request = this.leaderState === null ? this.waitingRequests.shift() : undefined;
     if (request !== undefined)
-      this.open({ request, ballot: 0, promises: new Map(), votes: new Set(), proposal: null });
+      this.startBallot({ request, ballot: 0, promises: new Map(), votes: new Set(), proposal: null });
   }
 
-  private open(lead: LeaderState): void {
-    const ballot = this.ballotAbove(this.highest, this.disk.opened, this.disk.promised);
+  private startBallot(lead: LeaderState): void {
+    const ballot = this.ballotAbove(this.highestSeenBallot, this.disk.opened, this.disk.promised);
     this.disk.opened = ballot;
-    this.lead = { ...lead, ballot, promises: new Map(), votes: new Set() };
+    this.leaderState = { ...lead, ballot, promises: new Map(), votes: new Set() };
     this.sendPrepare(ballot);
   }
 
-  protected override voteToReport(): Cast | null {
+  protected override voteToReport(): NodeVote | null {
     const { vote, promised } = this.disk;
     return vote && { ...vote, ballot: this.bug === 'stale-ballot' ? promised : vote.ballot };
   }
 
-  private onAccept({ ballot, value }: Cast, from: string): void {
+  private onAccept({ ballot, value }: NodeVote, from: string): void {
     const { disk, bug } = this;
     if (ballot < disk.promised) {
       this.refuse(ballot, 'accept', from);
@@ -158,19 +158,19 @@ class RegisterNode extends OneVoteNode<Message> {
     if (bug !== 'overwrites') disk.promised = ballot;
     if (bug !== 'prunes-promise' || ballot >= (disk.vote?.ballot ?? 0))
       disk.vote = { ballot, value };
-    this.tell({ kind: 'accepted', ballot, value });
+    this.logEvent({ kind: 'accepted', ballot, value });
     this.send(from, { kind: 'accepted', ballot });
   }
 
-  private onPromise(ballot: number, vote: Cast | null, from: string): void {
-    const { lead } = this;
-    if (lead?.ballot !== ballot || lead.votes.size > 0 || lead.promises.size >= this.majority)
+  private onPromise(ballot: number, vote: NodeVote | null, from: string): void {
+    const { leaderState } = this;
+    if (leaderState?.ballot !== ballot || leaderState.votes.size > 0 || leaderState.promises.size >= this.majority)
       return;
-    lead.promises.set(from, vote);
-    if (lead.promises.size === this.majority) this.change(lead);
+    leaderState.promises.set(from, vote);
+    if (leaderState.promises.size === this.majority) this.proposeUpdate(leaderState);
   }
 
-  private change(lead: LeaderState): void {
+  private proposeUpdate(lead: LeaderState): void {
     const votes = [...lead.promises.values()]
       .filter((vote) => vote !== null)
       .sort((a, b) => b.ballot - a.ballot);
@@ -204,7 +204,7 @@ class RegisterNode extends OneVoteNode<Message> {
         ? { nextValue: earlierProposal.nextValue, response: earlierProposal.response }
         : outcomeOf(request, adoptedVote.value);
     lead.proposal = { ballot, value: outcome.nextValue, ...outcome };
-    this.tell({
+    this.logEvent({
       kind: 'accept',
       ballot,
       value: outcome.nextValue,
@@ -214,22 +214,22 @@ class RegisterNode extends OneVoteNode<Message> {
   }
 
   private onAccepted(ballot: number, from: string): void {
-    const { lead } = this;
-    if (lead?.ballot !== ballot || lead.proposal?.ballot !== ballot) return;
-    lead.votes.add(from);
-    if (lead.votes.size < this.majority) return;
-    const { value, response } = lead.proposal;
-    this.tell({ kind: 'decided', ballot, value });
+    const { leaderState } = this;
+    if (leaderState?.ballot !== ballot || leaderState.proposal?.ballot !== ballot) return;
+    leaderState.votes.add(from);
+    if (leaderState.votes.size < this.majority) return;
+    const { value, response } = leaderState.proposal;
+    this.logEvent({ kind: 'decided', ballot, value });
     this.broadcast({ kind: 'commit', ballot, value });
     this.finish(response);
   }
 
   /** Responds to the client and starts the next request. Null means that the outcome is unknown. */
   private finish(response: Outcome['response'] | null): void {
-    const { op } = this.lead!.request;
-    this.lead = null;
+    const { op } = this.leaderState!.request;
+    this.leaderState = null;
     if (op !== undefined)
-      this.tell(
+      this.logEvent(
         response === null ? { kind: 'unknown', op } : { kind: 'returned', op, ...response },
       );
     this.startNextRequest();
@@ -245,10 +245,10 @@ class RegisterNode extends OneVoteNode<Message> {
  * memory.
  */
 export function registerModule(
-  bug: RegisterBug | RegisterHabit = 'right',
+  bug: RegisterBug | RegisterVariantId = 'right',
   store?: StateStore,
 ): NodeModule {
-  const disks = store ?? memoryStore();
+  const disks = store ?? createMemoryStore();
   return {
     implementation: {
       name: bug === 'right' ? 'a register' : `a register that is wrong: ${bug}`,
@@ -266,7 +266,7 @@ const correctModule = registerModule('right', fileStore);
 
 export const { createNode, implementation, capabilities, complete, profiles } = correctModule;
 
-if (isProgram(import.meta.url)) {
+if (isEntryScript(import.meta.url)) {
   const { values } = parseArgs({ options: { as: { type: 'string', default: 'right' } } });
   const bug = REGISTER_BUGS.find((name) => name === values.as);
   if (bug === undefined) throw new Error(`no register is wrong in the way ${values.as}`);

@@ -4,9 +4,9 @@
  */
 import type { AcceptorModule } from '../../../src/drive/module/module.js';
 import { mutantModule } from '../mutant.js';
-import { VARIANTS } from '../legitimate.js';
-import type { LeaderBug } from './leader.js';
-import type { RegisterBug, RegisterHabit } from './node.js';
+import { ACCEPTOR_VARIANTS } from '../legitimate.js';
+import type { RegisterLeaderBug } from './leader.js';
+import type { RegisterBug, RegisterVariantId } from './node.js';
 
 const asRegister = (module: AcceptorModule): AcceptorModule => ({
   ...module,
@@ -21,7 +21,7 @@ export interface RegisterAcceptor {
 }
 
 const variantModule = (id: string): AcceptorModule =>
-  VARIANTS.find((candidate) => candidate.id === id)!.module();
+  ACCEPTOR_VARIANTS.find((candidate) => candidate.id === id)!.module();
 
 export const REGISTER_ACCEPTORS: readonly RegisterAcceptor[] = [
   {
@@ -62,13 +62,13 @@ export const REGISTER_NODES: Readonly<Record<RegisterBug, string>> = {
 };
 
 /** A description of each correct register variant. */
-export const REGISTER_VARIANTS: Readonly<Record<RegisterHabit, string>> = {
+export const REGISTER_VARIANTS: Readonly<Record<RegisterVariantId, string>> = {
   'reads-agreed': 'a register that decides nothing for a read if a majority agrees',
   busy: 'a register that takes one request at a time',
   silent: 'a register that refuses in silence',
 };
 
-export const REGISTER_LEADERS: Readonly<Record<Exclude<LeaderBug, 'plain'>, string>> = {
+export const REGISTER_LEADERS: Readonly<Record<Exclude<RegisterLeaderBug, 'plain'>, string>> = {
   right: 'a correct leader of a register',
   'any-value': 'C4: makes the new value from any value reported',
   heedless: 'takes no heed of what is reported',

@@ -4,11 +4,11 @@ import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';
 import type { CausalHorizon } from '../evidence/horizon.js';
-import type { Candidate, MissingEvents, Resolution } from '../evidence/resolution.js';
-import { resolve } from '../evidence/resolution.js';
-import type { Compiled } from '../rules/compile.js';
-import type { Bench } from '../rules/context.js';
-import { benchFor } from '../rules/context.js';
+import type { CandidateNode, MissingEvents, Resolution } from '../evidence/resolution.js';
+import { resolveFinding } from '../evidence/resolution.js';
+import type { CompiledTrace } from '../rules/compile.js';
+import type { CheckerContext } from '../rules/context.js';
+import { createCheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
 import { hasInferredReport } from '../rules/compile.js';
@@ -34,20 +34,20 @@ const CAUSE_KINDS: Readonly<Record<string, string>> = {
  */
 interface NodeIndex {
   lastLine: number;
-  hasStopped: boolean;
+  hasCrashed: boolean;
   lowestPromise: Ballot;
   /** The highest ballot that the node promised or voted in. */
   highestBallot: Ballot;
   /** For each promise that logs its report: the ballots between the reported vote and the promise. */
-  readonly withoutVotes: { readonly above: Ballot; readonly below: Ballot }[];
+  readonly voteFreeRanges: { readonly above: Ballot; readonly below: Ballot }[];
 }
 
 const newNodeIndex = (): NodeIndex => ({
   lastLine: 0,
-  hasStopped: false,
+  hasCrashed: false,
   lowestPromise: Infinity,
   highestBallot: 0,
-  withoutVotes: [],
+  voteFreeRanges: [],
 });
 
 class DecisionIndex {
@@ -55,7 +55,7 @@ class DecisionIndex {
   private readonly nodes = new Map<string, NodeIndex>();
   private readonly firstEvents = new Map<string, TracedEvent>();
 
-  constructor(private readonly compiled: Compiled) {
+  constructor(private readonly compiled: CompiledTrace) {
     for (const traced of compiled.trace.events) this.add(traced);
   }
 
@@ -64,7 +64,7 @@ class DecisionIndex {
     const node = this.node(event.at);
     this.byLine.set(line, traced);
     if (event.kind !== 'lost') node.lastLine = line;
-    node.hasStopped ||= event.kind === 'crash' || event.kind === 'restart';
+    node.hasCrashed ||= event.kind === 'crash' || event.kind === 'restart';
     if (!('ballot' in event)) return;
     const ballot = this.compiled.rankOf(event.ballot);
     for (const key of [`${event.kind} ${ballot} `, `${event.kind} ${ballot} ${event.at}`])
@@ -75,7 +75,7 @@ class DecisionIndex {
     node.lowestPromise = Math.min(node.lowestPromise, ballot);
     if (event.votes === undefined || event.floor !== undefined || hasInferredReport(event)) return;
     const reportedBallots = event.votes.map((vote) => this.compiled.rankOf(vote.ballot));
-    node.withoutVotes.push({ above: Math.max(0, ...reportedBallots), below: ballot });
+    node.voteFreeRanges.push({ above: Math.max(0, ...reportedBallots), below: ballot });
   }
 
   node(id: string): NodeIndex {
@@ -91,16 +91,16 @@ class DecisionIndex {
 }
 
 const mayBeUnresolved = (
-  { hasInferredReports }: Compiled,
+  { hasInferredReports }: CompiledTrace,
   visibility: Visibility | undefined,
 ): boolean =>
   visibility !== undefined && (visibility.spots.mayExist || hasInferredReports === true);
 
-export class Classifier {
+export class FindingClassifier {
   private lazyIndex: DecisionIndex | undefined;
 
   constructor(
-    private readonly compiled: Compiled,
+    private readonly compiled: CompiledTrace,
     private readonly visibility: Visibility,
   ) {}
 
@@ -137,7 +137,7 @@ export class Classifier {
     const alternatives = needs.map((prerequisite) =>
       this.missingEvents(prerequisite, dependent, mayHaveEnded),
     );
-    const resolution = resolve(alternatives, spots);
+    const resolution = resolveFinding(alternatives, spots);
     if (resolution !== undefined || this.compiled.hasInferredReports !== true) return resolution;
     const isExplained = alternatives.some(
       (missing, position) => needs[position]!.changesReport === true && this.mayBeInferred(missing),
@@ -154,7 +154,7 @@ export class Classifier {
   private mayBeInferred({ candidates, after, before }: MissingEvents): boolean {
     if (this.compiled.isInOrder && after !== undefined && after.line > before.line) return false;
     return candidates.some(
-      ({ node }) => !this.compiled.isComplete('accepted') || this.index.node(node).hasStopped,
+      ({ node }) => !this.compiled.isComplete('accepted') || this.index.node(node).hasCrashed,
     );
   }
 
@@ -194,11 +194,11 @@ export class Classifier {
     { kind, ballot }: Prerequisite,
     node: string,
     mayHaveEnded: boolean,
-  ): Candidate | undefined {
+  ): CandidateNode | undefined {
     if (ballot === undefined) return { node, fitsBeforeStart: true, fitsAfterEnd: mayHaveEnded };
-    const { lowestPromise, highestBallot, withoutVotes } = this.index.node(node);
+    const { lowestPromise, highestBallot, voteFreeRanges } = this.index.node(node);
     const isVote = kind === 'accepted';
-    if (isVote && withoutVotes.some(({ above, below }) => above < ballot && ballot < below))
+    if (isVote && voteFreeRanges.some(({ above, below }) => above < ballot && ballot < below))
       return undefined;
     const isLogged = this.index.first(kind, ballot, node) !== undefined;
     const isForbiddenAtEnd = (isVote || kind === 'promise') && highestBallot > ballot;
@@ -213,7 +213,7 @@ export class Classifier {
 }
 
 /** A checker context that records which of its findings are unresolved. */
-export interface ClassifyingBench extends Bench<Compiled> {
+export interface ClassifyingContext extends CheckerContext<CompiledTrace> {
   readonly resolutions: Map<Finding, Resolution>;
 }
 
@@ -221,15 +221,15 @@ export interface ClassifyingBench extends Bench<Compiled> {
  * Creates a checker context that classifies each finding. Without `visibility`, every finding is
  * definite.
  */
-export function classifyingBench(compiled: Compiled, visibility?: Visibility): ClassifyingBench {
+export function createClassifyingContext(compiled: CompiledTrace, visibility?: Visibility): ClassifyingContext {
   const resolutions = new Map<Finding, Resolution>();
-  const classifier = visibility && new Classifier(compiled, visibility);
+  const classifier = visibility && new FindingClassifier(compiled, visibility);
   const onFinding = (finding: Finding, needs: readonly Prerequisite[]): void => {
     const resolution = classifier?.classify(finding, needs);
     if (resolution !== undefined) resolutions.set(finding, resolution);
   };
   return {
-    ...benchFor(compiled),
+    ...createCheckerContext(compiled),
     resolutions,
     ...(mayBeUnresolved(compiled, visibility) && { onFinding }),
   };
@@ -239,7 +239,7 @@ export function classifyingBench(compiled: Compiled, visibility?: Visibility): C
  * Describes an event of any complete kind at any node, as the prerequisite of a contradiction whose
  * cause is unknown.
  */
-export const anyEvent = ({ header, hasInferredReports }: Compiled): Prerequisite[] =>
+export const anyCompleteEvent = ({ header, hasInferredReports }: CompiledTrace): Prerequisite[] =>
   (['accepted', 'accept', 'promise'] as TraceEvent['kind'][])
     .filter(
       (kind) =>

@@ -2,12 +2,12 @@
  * Looks for a finding's missing prerequisites later in the trace. If they are there, either the
  * lines are out of order or the events happened too late.
  */
-import { minimal } from '../../base/minimal.js';
+import { minimizeList } from '../../base/minimal.js';
 import type { TracedEvent } from '../../trace/trace.js';
-import type { Compiled } from '../rules/compile.js';
+import type { CompiledTrace } from '../rules/compile.js';
 import type { Finding } from '../rules/finding.js';
-import { findingsIn } from './contradiction.js';
-import { MISSED } from '../rules/unlogged.js';
+import { findViolations } from './contradiction.js';
+import { PREREQUISITE_KINDS_BY_RULE } from '../rules/unlogged.js';
 
 /**
  * Longer traces are not searched. MAX_LATER_EVENTS limits the candidate events after the finding.
@@ -21,9 +21,9 @@ const MAX_EXAMINED_EVENTS = 50_000;
  * Returns a minimal set of later lines that would have satisfied the rule had they come before the
  * finding, or an empty list.
  */
-export function comingLater(compiled: Compiled, finding: Finding): readonly number[] {
+export function findLatePrerequisites(compiled: CompiledTrace, finding: Finding): readonly number[] {
   const { events } = compiled.trace;
-  const kinds = MISSED[finding.rule];
+  const kinds = PREREQUISITE_KINDS_BY_RULE[finding.rule];
   const findingIndex = events.findIndex(({ line }) => line === finding.line);
   if (kinds === undefined || findingIndex < 0 || events.length > MAX_EVENTS) return [];
   const isCandidate = ({ event }: TracedEvent): boolean =>
@@ -35,12 +35,12 @@ export function comingLater(compiled: Compiled, finding: Finding): readonly numb
     .slice(0, MAX_LATER_EVENTS);
   const earlierEvents = events.slice(0, findingIndex);
   const ifSatisfiesRule = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
-    findingsIn(compiled, [...earlierEvents, ...subset, events[findingIndex]!]).some(
+    findViolations(compiled, [...earlierEvents, ...subset, events[findingIndex]!]).some(
       ({ line, rule }) => line === finding.line && rule === finding.rule,
     )
       ? null
       : subset;
   return laterEvents.length === 0 || ifSatisfiesRule(laterEvents) === null
     ? []
-    : minimal(laterEvents, ifSatisfiesRule, MAX_EXAMINED_EVENTS).map(({ line }) => line);
+    : minimizeList(laterEvents, ifSatisfiesRule, MAX_EXAMINED_EVENTS).map(({ line }) => line);
 }

@@ -1,20 +1,20 @@
 /** Reduces a finding to a minimal set of lines that contradict each other. */
-import { minimal } from '../../base/minimal.js';
+import { minimizeList } from '../../base/minimal.js';
 import type { TracedEvent } from '../../trace/trace.js';
-import { benchFor } from '../rules/context.js';
-import type { Compiled } from '../rules/compile.js';
+import { createCheckerContext } from '../rules/context.js';
+import type { CompiledTrace } from '../rules/compile.js';
 import type { Finding } from '../rules/finding.js';
-import { judgeMadeUp } from './made-up.js';
-import { judge } from '../rules/judge.js';
+import { checkUnrequestedValues } from './made-up.js';
+import { checkEvent } from '../rules/judge.js';
 
 /**
  * Checks only the given events of the trace and returns their findings, without searching for a
  * safety impact.
  */
-export function findingsIn(compiled: Compiled, events: readonly TracedEvent[]): Finding[] {
-  const checker = benchFor(compiled);
-  for (const { event, line } of events) judge(checker, event, line);
-  judgeMadeUp(checker);
+export function findViolations(compiled: CompiledTrace, events: readonly TracedEvent[]): Finding[] {
+  const checker = createCheckerContext(compiled);
+  for (const { event, line } of events) checkEvent(checker, event, line);
+  checkUnrequestedValues(checker);
   return checker.findings;
 }
 
@@ -26,7 +26,7 @@ const MAX_EXAMINED_EVENTS = 300_000;
  * conjuncts, ascending. The lines that the rule itself names almost always suffice, so they are
  * tried first.
  */
-export function coreOf(compiled: Compiled, finding: Finding): readonly number[] {
+export function minimalCoreOf(compiled: CompiledTrace, finding: Finding): readonly number[] {
   const { events } = compiled.trace;
   const findingIndex = events.findIndex(({ line }) => line === finding.line);
   if (findingIndex < 0) return [];
@@ -36,22 +36,22 @@ export function coreOf(compiled: Compiled, finding: Finding): readonly number[] 
     rule === finding.rule &&
     conjunctsOf(blocked) === conjunctsOf(finding.blocked);
   const ifReproduces = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
-    findingsIn(compiled, [...subset, offendingEvent]).some(isSameFinding) ? subset : null;
+    findViolations(compiled, [...subset, offendingEvent]).some(isSameFinding) ? subset : null;
   const earlierEvents = events.slice(0, findingIndex);
   const citedEvents = earlierEvents.filter(({ line }) => finding.because.includes(line));
   const initialCore =
     ifReproduces(citedEvents) ??
     (earlierEvents.length <= MAX_EXAMINED_EVENTS ? ifReproduces(earlierEvents) : null);
   if (initialCore === null) return finding.because;
-  const core = minimal(initialCore, ifReproduces, MAX_EXAMINED_EVENTS).map(({ line }) => line);
-  return [...new Set([...core, ...evidenceOf(finding)])].sort((a, b) => a - b);
+  const core = minimizeList(initialCore, ifReproduces, MAX_EXAMINED_EVENTS).map(({ line }) => line);
+  return [...new Set([...core, ...insufficientQuorumLines(finding)])].sort((a, b) => a - b);
 }
 
 /**
  * Returns the lines that show an insufficient quorum: promises that are too few or omit the slot.
  * Minimization would drop them, because the rule is also violated without them.
  */
-export const evidenceOf = ({ rule, because }: Finding): readonly number[] =>
+export const insufficientQuorumLines = ({ rule, because }: Finding): readonly number[] =>
   rule === 'accept-has-quorum' ? because : [];
 
 const conjunctsOf = (blocked: Finding['blocked']): string =>

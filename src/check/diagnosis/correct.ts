@@ -6,7 +6,7 @@ import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js'
 import { acceptorMachine, mayVote, referenceParts } from '../../../model/acceptor.js';
 import { fastAcceptor, fastLeader } from '../../../model/fast.js';
 import type { Leader, ProposalContext } from '../../../model/leader.js';
-import { referenceLeader, waysToAdopt } from '../../../model/leader.js';
+import { referenceLeader, adoptionCases } from '../../../model/leader.js';
 import { chosenValues, distinct } from '../../../model/learner.js';
 import type { Quorums } from '../../../model/quorum.js';
 import type { Synod } from '../../../model/synod.js';
@@ -15,15 +15,15 @@ import type { Ballot, Value } from '../../../model/words.js';
 import { NO_BALLOT, sameVote } from '../../../model/words.js';
 
 /** The size of the model in which a counterexample is searched for. */
-export interface Bounds {
+export interface SearchBounds {
   readonly acceptors: number;
   readonly ballots: number;
   readonly values: number;
 }
 
-export interface Circumstances {
+export interface ContinuationOptions {
   readonly quorums: Quorums;
-  readonly bounds: Bounds;
+  readonly bounds: SearchBounds;
   /** Values that learners have already decided. */
   readonly decided: readonly Value[];
   /**
@@ -58,7 +58,7 @@ const correctAcceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
  * choice.
  */
 const mustAdopt = (context: ProposalContext): boolean =>
-  [...waysToAdopt(context)].some(
+  [...adoptionCases(context)].some(
     ({ highest, quiet, reporters }) =>
       highest !== NO_BALLOT &&
       context.quorums.phase1.some(
@@ -71,7 +71,7 @@ function createCorrectLeader({
   madeUp = [],
   quorums,
   bounds,
-}: Circumstances): Leader {
+}: ContinuationOptions): Leader {
   const leader = quorums.fast === undefined ? referenceLeader : fastLeader(bounds.values);
   if (begunAgain.length + madeUp.length === 0) return leader;
   const { 'one-value-per-ballot': oneValueRule, ...otherRules } = leader.mayAccept;
@@ -101,7 +101,7 @@ function createCorrectLeader({
   };
 }
 
-export function correctFrom(options: Circumstances): Synod {
+export function createCorrectProtocol(options: ContinuationOptions): Synod {
   const { quorums, decided, bounds } = options;
   // With fast ballots, one extra value stands for "any".
   return synod(

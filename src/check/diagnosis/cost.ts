@@ -8,18 +8,18 @@ import type { Quorums } from '../../../model/quorum.js';
 import { setOf } from '../../../model/quorum.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
-import { saidIn } from '../../../model/synod.js';
+import { messageHistoryOf } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/words.js';
 import { explore } from '../../engine/engine.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import { propertyNamed } from '../../../model/properties/invariants.js';
-import type { Compiled } from '../rules/compile.js';
-import type { Bounds, Circumstances } from './correct.js';
-import { quorumsOfStage, withAny } from '../rules/fast-stages.js';
-import { correctFrom } from './correct.js';
-import { hasRoom } from './unseen-ballots.js';
-import { floorOf, withLatestBallots, withoutSettledBallots } from './relevant-ballots.js';
-import type { CostLimits, StateSnapshot } from './snapshot.js';
+import type { CompiledTrace } from '../rules/compile.js';
+import type { SearchBounds, ContinuationOptions } from './correct.js';
+import { renumberFastBallots, withAnyValue } from '../rules/fast-stages.js';
+import { createCorrectProtocol } from './correct.js';
+import { hasBallotBetween } from './unseen-ballots.js';
+import { relevantBallotFloor, withLatestBallots, withoutSettledBallots } from './relevant-ballots.js';
+import type { ImpactSearchLimits, StateSnapshot } from './snapshot.js';
 import {
   usedBallotsAndValues,
   lowestPromise,
@@ -29,7 +29,7 @@ import {
 import type { Renumbering } from './renumbering.js';
 import { renumber, withPrepares, namesOf } from './renumbering.js';
 
-export type { CostLimits };
+export type { ImpactSearchLimits };
 
 /** The largest model in which an impact is searched for. */
 const MAX_ACCEPTORS = 5;
@@ -46,16 +46,16 @@ export type Consequence =
        * The property that the run violates: two values are chosen or decided, or one that no client
        * requested.
        */ readonly breaks: 'agreement' | 'validity';
-      readonly bounds: Bounds;
+      readonly bounds: SearchBounds;
       readonly run: Run;
       readonly protocol: Synod;
       readonly names: Names;
     }
-  | { readonly kind: 'none'; readonly bounds: Bounds }
+  | { readonly kind: 'none'; readonly bounds: SearchBounds }
   | { readonly kind: 'unknown'; readonly reason: string };
 
 /** Ranks the impacts by severity. Reports show the most severe one. */
-export const GRAVITY: Readonly<Record<Consequence['kind'], number>> = {
+export const IMPACT_SEVERITY: Readonly<Record<Consequence['kind'], number>> = {
   none: 0,
   unknown: 1,
   disagreement: 2,
@@ -65,7 +65,7 @@ export const GRAVITY: Readonly<Record<Consequence['kind'], number>> = {
  * Returns true if an impact is unknown because the state limit was reached, so that a higher limit
  * would help.
  */
-export const isForStates = (reason: string): boolean => /^more than \d+ states/.test(reason);
+export const isStateLimitReason = (reason: string): boolean => /^more than \d+ states/.test(reason);
 
 /**
  * Returns the ballot lists to search with, in growing order: the existing ballots; plus a new one
@@ -73,13 +73,13 @@ export const isForStates = (reason: string): boolean => /^more than \d+ states/.
  * exceeds MAX_BALLOTS and was dropped.
  */
 function planSearchStages(
-  compiled: Compiled,
+  compiled: CompiledTrace,
   ballots: readonly Ballot[],
   floor: Ballot,
 ): { readonly isExhaustive: boolean; readonly stages: (readonly (Ballot | null)[])[] } {
   const { header } = compiled.trace;
   const newBallotBetween = (low: Ballot | undefined, high: Ballot | undefined): null[] =>
-    hasRoom(
+    hasBallotBetween(
       header,
       low === undefined ? undefined : compiled.tokenOf(low),
       high === undefined ? undefined : compiled.tokenOf(high),
@@ -108,10 +108,10 @@ function planSearchStages(
  * A state from a trace, with consecutively numbered ballots and values, from which the model can
  * continue.
  */
-export interface Ground {
+export interface ContinuationStart {
   readonly start: Cluster;
   readonly decided: readonly Value[];
-  readonly bounds: Bounds;
+  readonly bounds: SearchBounds;
   readonly quorums: Quorums;
   readonly names: Names;
   /** The trace rank of each ballot, or null for a new ballot. */
@@ -123,7 +123,7 @@ export interface Ground {
  * can exist. Returns null if the state is too large to explore, or has fast ballots, which the
  * teaching page does not support.
  */
-export function groundOf(original: Compiled, snapshot: StateSnapshot): Ground | null {
+export function continuationStartOf(original: CompiledTrace, snapshot: StateSnapshot): ContinuationStart | null {
   if (original.fast !== undefined) return null;
   const { compiled, reduced } = withoutIrrelevantParts(original, snapshot);
   return (
@@ -132,7 +132,7 @@ export function groundOf(original: Compiled, snapshot: StateSnapshot): Ground | 
   );
 }
 
-function buildContinuationStart(compiled: Compiled, reduced: StateSnapshot): Ground | null {
+function buildContinuationStart(compiled: CompiledTrace, reduced: StateSnapshot): ContinuationStart | null {
   const { ballots, values: seenValues } = usedBallotsAndValues(reduced);
   const { stages } = planSearchStages(compiled, ballots, lowestPromise(reduced));
   const stage = stages.find((candidate) => candidate.length > ballots.length) ?? stages[0];
@@ -158,7 +158,7 @@ function buildContinuationStart(compiled: Compiled, reduced: StateSnapshot): Gro
  * Searches for a continuation in which two values are chosen or decided. Returns the shortest one
  * among those with the fewest ballots.
  */
-export function consequenceOf(original: Compiled, snapshot: StateSnapshot): Consequence {
+export function searchImpact(original: CompiledTrace, snapshot: StateSnapshot): Consequence {
   // Most acceptors refuse to vote in a slot that they have trimmed, so prefer a counterexample that
   // needs no such vote.
   const trimmedAcceptors = setOf(
@@ -179,7 +179,7 @@ export function consequenceOf(original: Compiled, snapshot: StateSnapshot): Cons
     : searchContinuation(original, snapshot);
 }
 
-function searchContinuation(original: Compiled, snapshot: StateSnapshot): Consequence {
+function searchContinuation(original: CompiledTrace, snapshot: StateSnapshot): Consequence {
   const { compiled, reduced } = withoutIrrelevantParts(original, snapshot);
   // This smaller search is fast and finds most counterexamples.
   const activeSnapshot = withActiveBallotsOnly(reduced);
@@ -192,11 +192,11 @@ function searchContinuation(original: Compiled, snapshot: StateSnapshot): Conseq
   }
   const outcome = searchInStages(compiled, reduced, true);
   return outcome.kind === 'unknown' && isTooLarge(compiled, reduced)
-    ? fromRelevantBallots(compiled, reduced)
+    ? searchRelevantBallots(compiled, reduced)
     : outcome;
 }
 
-function isTooLarge(compiled: Compiled, snapshot: StateSnapshot): boolean {
+function isTooLarge(compiled: CompiledTrace, snapshot: StateSnapshot): boolean {
   const { ballots, values } = usedBallotsAndValues(snapshot);
   return (
     values.length > MAX_VALUES ||
@@ -205,16 +205,16 @@ function isTooLarge(compiled: Compiled, snapshot: StateSnapshot): boolean {
 }
 
 /** Searches without the ballots that cannot matter; if too many remain, with the latest ones only. */
-export function fromRelevantBallots(compiled: Compiled, reduced: StateSnapshot): Consequence {
+export function searchRelevantBallots(compiled: CompiledTrace, reduced: StateSnapshot): Consequence {
   const relevant = withoutSettledBallots(reduced, compiled.quorums);
   const outcome = searchInStages(
     compiled,
     relevant,
     true,
-    floorOf(relevant.cluster, compiled.quorums),
+    relevantBallotFloor(relevant.cluster, compiled.quorums),
   );
   if (outcome.kind !== 'unknown') return outcome;
-  const partial = fromLatestBallots(compiled, relevant, MAX_BALLOTS - 1);
+  const partial = searchLatestBallots(compiled, relevant, MAX_BALLOTS - 1);
   return partial?.kind === 'disagreement' ? partial : outcome;
 }
 
@@ -222,8 +222,8 @@ export function fromRelevantBallots(compiled: Compiled, reduced: StateSnapshot):
  * Searches with at most `maxBallots` of the trace's ballots, adding new ones only above them. Only
  * a counterexample is conclusive.
  */
-export function fromLatestBallots(
-  compiled: Compiled,
+export function searchLatestBallots(
+  compiled: CompiledTrace,
   snapshot: StateSnapshot,
   maxBallots: number,
 ): Consequence | undefined {
@@ -240,7 +240,7 @@ export function fromLatestBallots(
  * inserted between existing ones.
  */
 function searchInStages(
-  compiled: Compiled,
+  compiled: CompiledTrace,
   snapshot: StateSnapshot,
   fillsGaps: boolean,
   floor = lowestPromise(snapshot),
@@ -268,14 +268,14 @@ function searchInStages(
   };
   const { isExhaustive, stages } = planSearchStages(compiled, ballots, floor);
   for (const stage of fillsGaps ? stages : stages.slice(0, 2)) {
-    const renumbering = { ballots: stage, values: withAny(seenValues, values, compiled) };
+    const renumbering = { ballots: stage, values: withAnyValue(seenValues, values, compiled) };
     const start = renumber(withPrepares(snapshot.cluster), renumbering) as Cluster;
     outcome = exploreContinuation(
       compiled,
       renumbering,
       start,
       {
-        quorums: quorumsOfStage(compiled.quorums, stage),
+        quorums: renumberFastBallots(compiled.quorums, stage),
         bounds: { acceptors, ballots: stage.length, values },
         decided: indicesOf(snapshot.decided),
         madeUp: indicesOf(madeUp),
@@ -296,14 +296,14 @@ function searchInStages(
 }
 
 function exploreContinuation(
-  compiled: Compiled,
+  compiled: CompiledTrace,
   renumbering: Renumbering,
   start: Cluster,
-  options: Circumstances,
-  { isLate = (): boolean => false, maxStates = MAX_STATES }: CostLimits = {},
+  options: ContinuationOptions,
+  { isLate = (): boolean => false, maxStates = MAX_STATES }: ImpactSearchLimits = {},
 ): Consequence {
   const { bounds, decided, madeUp = [] } = options;
-  const protocol = correctFrom(options);
+  const protocol = createCorrectProtocol(options);
   const properties = [
     propertyNamed('Agreement')!,
     ...(madeUp.length > 0 ? [noUnrequestedValueChosen(madeUp)] : []),
@@ -350,6 +350,6 @@ const noUnrequestedValueChosen = (madeUp: readonly Value[]): Property => ({
   sentence: 'No value is chosen that nobody put forward.',
   source: 'PMS 2.1',
   holds: (protocol, cluster) =>
-    !chosenValues(saidIn(protocol, cluster)).some((value) => madeUp.includes(value)),
+    !chosenValues(messageHistoryOf(protocol, cluster)).some((value) => madeUp.includes(value)),
   because: () => 'a value that nobody put forward is chosen',
 });

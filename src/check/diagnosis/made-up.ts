@@ -4,11 +4,11 @@
  */
 import { blockedBy } from '../../../model/guard.js';
 import { validity } from '../../../model/rules/cluster-rules.js';
-import type { Bench } from '../rules/context.js';
-import { exercise, isComplete } from '../rules/context.js';
-import type { Compiled } from '../rules/compile.js';
-import { isSerious } from '../rules/finding.js';
-import { madeUpValues, putForward } from '../rules/learner.js';
+import type { CheckerContext } from '../rules/context.js';
+import { markExercised, isComplete } from '../rules/context.js';
+import type { CompiledTrace } from '../rules/compile.js';
+import { isSafetyFinding } from '../rules/finding.js';
+import { unrequestedValues, requestedValues } from '../rules/learner.js';
 import { clientRequest } from '../rules/prerequisites.js';
 import type { Finding } from '../rules/finding.js';
 
@@ -17,10 +17,10 @@ import type { Finding } from '../rules/finding.js';
  * because the request may be logged later. It skips traces with a safety finding, which may be the
  * cause, and values that are already chosen, which were checked at that point.
  */
-export function judgeMadeUp(checker: Bench<Compiled>): void {
+export function checkUnrequestedValues(checker: CheckerContext<CompiledTrace>): void {
   const { state, compiled, findings } = checker;
-  if (!isComplete(checker, 'propose') || findings.some(isSerious)) return;
-  const pendingValues = madeUpValues(checker).filter((value) => !state.settled.includes(value));
+  if (!isComplete(checker, 'propose') || findings.some(isSafetyFinding)) return;
+  const pendingValues = unrequestedValues(checker).filter((value) => !state.chosenOrDecided.includes(value));
   const proposals = state.accepts.flatMap(({ ballot, value }) =>
     pendingValues.includes(value)
       ? [{ value, line: state.lineOf('accept', ballot, value) ?? Infinity }]
@@ -29,7 +29,7 @@ export function judgeMadeUp(checker: Bench<Compiled>): void {
   const [firstProposal] = proposals.sort((a, b) => a.line - b.line);
   const event = compiled.trace.events.find(({ line }) => line === firstProposal?.line)?.event;
   if (firstProposal === undefined || event === undefined) return;
-  exercise(checker, 'validity');
+  markExercised(checker, 'validity');
   const finding: Finding = {
     line: firstProposal.line,
     rule: 'validity',
@@ -38,7 +38,7 @@ export function judgeMadeUp(checker: Bench<Compiled>): void {
     because: [],
     blocked: blockedBy(
       validity,
-      { value: firstProposal.value, proposed: putForward(checker, firstProposal.value) },
+      { value: firstProposal.value, proposed: requestedValues(checker, firstProposal.value) },
       compiled.names,
     ),
     expected: 'a value that somebody put forward',

@@ -2,11 +2,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
-import { compile } from '../rules/compile.js';
-import { benchFor } from '../rules/context.js';
-import { judge } from '../rules/judge.js';
+import { compileTrace } from '../rules/compile.js';
+import { createCheckerContext } from '../rules/context.js';
+import { checkEvent } from '../rules/judge.js';
 import { check } from '../testing/harness.js';
-import { consequenceOf, fromLatestBallots, fromRelevantBallots } from './cost.js';
+import { searchImpact, searchLatestBallots, searchRelevantBallots } from './cost.js';
 
 const traceOf = (texts: readonly string[]): Trace => ({
   file: 'test.ndjson',
@@ -63,14 +63,14 @@ describe('the search without old ballots', () => {
     fc.assert(
       fc.property(lines, (groups) => {
         const trace = traceOf(groups.flat());
-        const checker = benchFor(compile(trace));
-        for (const { event, line } of trace.events) judge(checker, event, line);
+        const checker = createCheckerContext(compileTrace(trace));
+        for (const { event, line } of trace.events) checkEvent(checker, event, line);
         const snapshot = { cluster: checker.state.cluster, decided: [...checker.state.chosen] };
-        const fullSearchOutcome = consequenceOf(checker.compiled, snapshot).kind;
+        const fullSearchOutcome = searchImpact(checker.compiled, snapshot).kind;
         outcomes.add(fullSearchOutcome);
-        expect(fromRelevantBallots(checker.compiled, snapshot).kind).toBe(fullSearchOutcome);
+        expect(searchRelevantBallots(checker.compiled, snapshot).kind).toBe(fullSearchOutcome);
         if (fullSearchOutcome === 'none')
-          expect(fromLatestBallots(checker.compiled, snapshot, 2)?.kind).not.toBe('disagreement');
+          expect(searchLatestBallots(checker.compiled, snapshot, 2)?.kind).not.toBe('disagreement');
       }),
       { numRuns: process.env.PAXCHECK_SLOW ? 400 : 30 },
     );

@@ -10,7 +10,7 @@ import { includesQuorum, membersOf, quorumsIn, setOf } from '../../../model/quor
 import type { Cluster } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/words.js';
 
-export interface ClusterMoment {
+export interface ClusterSnapshot {
   readonly cluster: Cluster;
   readonly decided: readonly Value[];
   /** Ballots whose leader may propose a second time. */
@@ -24,7 +24,7 @@ const acceptorStatesOf = ({ acceptors }: Cluster): AcceptorState[] =>
  * Returns the ballot below which no new vote can influence a leader: every acceptor has promised
  * it, or every quorum of phase 1 has an acceptor that will report at least this ballot.
  */
-export function floorOf(cluster: Cluster, { phase1 }: Quorums): Ballot {
+export function relevantBallotFloor(cluster: Cluster, { phase1 }: Quorums): Ballot {
   const states = acceptorStatesOf(cluster);
   const reportedBallots = states.map(({ promised, vote }) => Math.min(promised, vote?.ballot ?? 0));
   const highestIn = (quorum: AcceptorSet): Ballot =>
@@ -36,9 +36,9 @@ export function floorOf(cluster: Cluster, { phase1 }: Quorums): Ballot {
 }
 
 /** Drops the ballots below the floor that can no longer choose a new value. This loses no counterexample. */
-export function withoutSettledBallots<M extends ClusterMoment>(snapshot: M, quorums: Quorums): M {
+export function withoutSettledBallots<M extends ClusterSnapshot>(snapshot: M, quorums: Quorums): M {
   const { cluster, decided } = snapshot;
-  const floor = floorOf(cluster, quorums);
+  const floor = relevantBallotFloor(cluster, quorums);
   const mayChoose = (ballot: Ballot): boolean => {
     const proposals = cluster.accepts.filter((accept) => accept.ballot === ballot);
     if (proposals.length > 0 && proposals.every(({ value }) => decided.includes(value)))
@@ -58,7 +58,7 @@ export function withoutSettledBallots<M extends ClusterMoment>(snapshot: M, quor
 }
 
 /** Keeps the `count` highest ballots. Every run from the result is a run from the full state, but some are lost. */
-export const withLatestBallots = <M extends ClusterMoment>(snapshot: M, count: number): M =>
+export const withLatestBallots = <M extends ClusterSnapshot>(snapshot: M, count: number): M =>
   restrictToBallots(snapshot, ballotsOf(snapshot.cluster).slice(-count));
 
 function ballotsOf({ prepares, accepts, acceptors }: Cluster): Ballot[] {
@@ -73,7 +73,7 @@ function ballotsOf({ prepares, accepts, acceptors }: Cluster): Ballot[] {
  * Keeps the messages of these ballots, and the proposals that acceptors hold or have reported in
  * them.
  */
-function restrictToBallots<M extends ClusterMoment>(snapshot: M, ballots: readonly Ballot[]): M {
+function restrictToBallots<M extends ClusterSnapshot>(snapshot: M, ballots: readonly Ballot[]): M {
   const { cluster, begunAgain = [] } = snapshot;
   const proposedBallots = new Set(cluster.accepts.map(({ ballot }) => ballot));
   // A leader that has proposed no longer needs its promises.

@@ -2,7 +2,7 @@
 import { distinct } from '../../../model/learner.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/words.js';
-import type { Compiled } from '../rules/compile.js';
+import type { CompiledTrace } from '../rules/compile.js';
 
 /**
  * Maps the search's ballots and values to the trace's. `ballots` is ascending and holds trace
@@ -35,7 +35,7 @@ export const withPrepares = (cluster: Cluster): Cluster => ({
   ]),
 });
 
-export function namesOf({ names, trace }: Compiled, renumbering: Renumbering): Names {
+export function namesOf({ names, trace }: CompiledTrace, renumbering: Renumbering): Names {
   const highestTraceBallot = renumbering.ballots.filter((ballot) => ballot !== null).at(-1);
   const highest = highestTraceBallot === undefined ? '0' : names.ballot(highestTraceBallot);
   const nameOfNewBallot = (index: number): string => {

@@ -5,9 +5,9 @@ import type { AcceptorSet } from '../../../model/quorum.js';
 import { membersOf, setOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/words.js';
-import type { Compiled } from '../rules/compile.js';
+import type { CompiledTrace } from '../rules/compile.js';
 
-export interface CostLimits {
+export interface ImpactSearchLimits {
   /** Is polled during a search. Returning true stops the search, and the impact is then unknown. */
   readonly isLate?: (() => boolean) | undefined;
   /** The state limit of one search. The default is one million. */
@@ -21,7 +21,7 @@ export interface StateSnapshot {
   readonly begunAgain?: readonly Ballot[];
   /** Values that no client is known to have requested. */
   readonly madeUp?: readonly Value[];
-  readonly limits?: CostLimits;
+  readonly limits?: ImpactSearchLimits;
 }
 
 /** Returns the ballots and values that occur in the snapshot, ascending. */
@@ -113,7 +113,7 @@ export function withActiveBallotsOnly(snapshot: StateSnapshot): StateSnapshot {
 }
 
 /** Removes the acceptors that belong to no quorum, because no correct leader uses their replies. */
-function withoutNonVotingAcceptors(compiled: Compiled): Compiled {
+function withoutNonVotingAcceptors(compiled: CompiledTrace): CompiledTrace {
   const { quorums, acceptors, names } = compiled;
   const quorumMembers = membersOf(
     [...quorums.phase1, ...quorums.phase2].reduce((union, set) => union | set, 0),
@@ -141,9 +141,9 @@ function withoutNonVotingAcceptors(compiled: Compiled): Compiled {
 
 /** Removes the acceptors and ballots that cannot affect the outcome. */
 export function withoutIrrelevantParts(
-  original: Compiled,
+  original: CompiledTrace,
   { cluster, ...otherFields }: StateSnapshot,
-): { readonly compiled: Compiled; readonly reduced: StateSnapshot } {
+): { readonly compiled: CompiledTrace; readonly reduced: StateSnapshot } {
   const compiled = withoutNonVotingAcceptors(original);
   return {
     compiled,

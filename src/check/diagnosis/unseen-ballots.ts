@@ -5,17 +5,17 @@ import type { BallotRule, BallotToken, TraceHeader } from '../../trace/wire/wire
  * Returns true if the header allows a ballot strictly between `low` and `high`. Undefined means no
  * bound on that side.
  */
-export const hasRoom = (
+export const hasBallotBetween = (
   header: Pick<TraceHeader, 'ballots' | 'nodes'>,
   low: BallotToken | undefined,
   high: BallotToken | undefined,
-): boolean => roomBetween(header, low, high) > 0;
+): boolean => countBallotsBetween(header, low, high) > 0;
 
 /**
  * Returns how many ballots the header allows strictly between `low` and `high`, up to
  * MAX_COUNTED_BALLOTS. Without `low`, integer ballots start above `lowerBound`.
  */
-export function roomBetween(
+export function countBallotsBetween(
   { ballots, nodes }: Pick<TraceHeader, 'ballots' | 'nodes'>,
   low: BallotToken | undefined,
   high: BallotToken | undefined,

@@ -34,7 +34,7 @@ export class BlindSpots {
    * The nodes whose log files cover the whole run, according to an `events` count or the trust
    * level.
    */
-  private closed: Set<string> | 'all';
+  private closedNodes: Set<string> | 'all';
 
   constructor(
     readonly header: TraceHeader,
@@ -45,19 +45,19 @@ export class BlindSpots {
     this.provenance = provenanceOf(header);
     this.isTotalOrder = header.order === 'total' && header.linearized !== true;
     const isCounted = header.order === 'total' && header.events !== undefined;
-    this.closed = trust !== 'log' || (isCounted && !('x-open-ended' in header)) ? 'all' : new Set();
+    this.closedNodes = trust !== 'log' || (isCounted && !('x-open-ended' in header)) ? 'all' : new Set();
   }
 
   /** Notes one file of a per-node run, and the nodes that have events in it. */
   addPart({ file, header }: Pick<Trace, 'file' | 'header'>, nodes: readonly string[]): void {
     this.files.add(file);
-    if (header.events === undefined || this.closed === 'all') return;
-    if (nodes.length > 1) this.closed = 'all';
-    else for (const node of nodes) this.closed.add(node);
+    if (header.events === undefined || this.closedNodes === 'all') return;
+    if (nodes.length > 1) this.closedNodes = 'all';
+    else for (const node of nodes) this.closedNodes.add(node);
   }
 
   private isClosed(node: string): boolean {
-    return this.closed === 'all' || this.closed.has(node);
+    return this.closedNodes === 'all' || this.closedNodes.has(node);
   }
 
   /** True if some blind spot can hold an event of a complete kind, or may turn out to. */

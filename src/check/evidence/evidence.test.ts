@@ -3,7 +3,7 @@ import type { MapProvenance } from '../../trace/provenance.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckResult } from '../pipeline.js';
-import { checkNodeLogs, checkTrace, heldLogs } from '../pipeline.js';
+import { checkNodeLogs, checkTrace, toNodeLogs } from '../pipeline.js';
 import type { Trust } from './types.js';
 
 const NODES = ['a', 'b', 'c'];
@@ -42,7 +42,7 @@ function checkFiles(
       .map((event, i) => ({ ...event, i }));
     return traceOf(headerOf(fields), nodeEvents, node);
   });
-  return checkNodeLogs(heldLogs(files.filter((file) => file.events.length > 0)), trust);
+  return checkNodeLogs(toNodeLogs(files.filter((file) => file.events.length > 0)), trust);
 }
 
 const promise = (at: string, ballot: number, fields: object = { votes: [] }) => ({

@@ -20,7 +20,7 @@ export class CausalHorizon {
   /**
    * The index of the latest answered message, keyed by the answering node and then by the leader.
    */
-  private readonly reach = new Map<string, Map<string, number>>();
+  private readonly latestAnswered = new Map<string, Map<string, number>>();
   private readonly leaders = new Map<string, string>();
   private readonly keyOfBallot: (ballot: BallotToken) => string;
 
@@ -46,8 +46,8 @@ export class CausalHorizon {
       if (slot !== Number(event.slot ?? -1)) continue;
       // A resent message proves nothing: the answer may be to the first one.
       slots!.delete(node);
-      const latestByLeader = this.reach.get(node) ?? new Map<string, number>();
-      this.reach.set(
+      const latestByLeader = this.latestAnswered.get(node) ?? new Map<string, number>();
+      this.latestAnswered.set(
         node,
         latestByLeader.set(event.at, Math.max(latestByLeader.get(event.at) ?? -1, Number(event.i))),
       );
@@ -61,6 +61,6 @@ export class CausalHorizon {
 
   /** True if the last line of the node is known to follow the event. */
   follows(node: string, { at, i }: TraceEvent): boolean {
-    return (this.reach.get(node)?.get(at) ?? -1) >= Number(i ?? Infinity);
+    return (this.latestAnswered.get(node)?.get(at) ?? -1) >= Number(i ?? Infinity);
   }
 }

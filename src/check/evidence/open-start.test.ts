@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { describeCheck } from '../../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { checkAsLog } from '../testing/harness.js';
+import { checkWithBlindSpots } from '../testing/harness.js';
 import type { CheckResult } from '../types/result.js';
 
 const header: TraceHeader = {
@@ -18,7 +18,7 @@ const header: TraceHeader = {
 };
 
 const checkLines = (lines: readonly TraceEvent[], since?: number): CheckResult =>
-  checkAsLog({
+  checkWithBlindSpots({
     file: 'log',
     header: { ...header, ...(since !== undefined && { since }) },
     headerLine: 1,

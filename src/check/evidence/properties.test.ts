@@ -11,7 +11,7 @@ import { hasDifferentDecisions, isContradictory } from '../testing/contradiction
 import type { Cut } from '../testing/cuts.js';
 import { cutLog, cutsFor } from '../testing/cuts.js';
 import { healthyRun } from '../testing/healthy-logs.js';
-import type { Log, NodeId, Order, Profile, Run } from '../testing/log.js';
+import type { GeneratedLog, NodeId, Order, Profile, SimulatedRun } from '../testing/log.js';
 import { isDecision, NODES, ORDERS, PROFILES, uncutLog } from '../testing/log.js';
 import { separateFiles, singleFile } from '../testing/ndjson.js';
 import type { RunOptions } from '../testing/network.js';
@@ -25,7 +25,7 @@ const NOT_CONFORMING: readonly Verdict[] = ['unsafe', 'deviates', 'inconclusive'
 
 /** Whether a run is written as one trace or as one trace per node. */
 const layouts = fc.boolean();
-const textOf = (log: Log, isSplit: boolean): string =>
+const textOf = (log: GeneratedLog, isSplit: boolean): string =>
   isSplit ? separateFiles(log).join('') : singleFile(log);
 
 async function checkText(text: string): Promise<CheckResult> {
@@ -54,7 +54,7 @@ async function expectVerdict(text: string, allowed: readonly Verdict[]): Promise
 const ORACLE_STEPS = 50;
 const ORACLE_STATES = isSlow ? 2500 : 800;
 
-const faultyRun = (profile: Profile, options: RunOptions): Run =>
+const faultyRun = (profile: Profile, options: RunOptions): SimulatedRun =>
   simulateUntil(
     profile,
     options,

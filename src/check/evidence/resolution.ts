@@ -16,7 +16,7 @@ import { indexOf } from './survey.js';
 import type { BlindSpot } from './types.js';
 
 /** A node that could have logged a missing event. */
-export interface Candidate {
+export interface CandidateNode {
   readonly node: string;
   /** False if the node's logged events rule out that the missing event preceded them. */
   readonly fitsBeforeStart: boolean;
@@ -35,7 +35,7 @@ export interface MissingEvents {
   readonly ballot?: BallotToken | undefined;
   /** The slot, or the log length in the whole-log profile. */
   readonly slot?: number | undefined;
-  readonly candidates: readonly Candidate[];
+  readonly candidates: readonly CandidateNode[];
   /** The logged event that the missing ones must follow. */
   readonly after?: TracedEvent | undefined;
   /** The logged event that the missing ones must precede. */
@@ -62,7 +62,7 @@ export interface Resolution {
 const PHASE_1_KINDS: ReadonlySet<string> = new Set(['prepare', 'promise']);
 
 /** Returns the most benign resolution, or undefined if the finding is definite. */
-export function resolve(
+export function resolveFinding(
   alternatives: readonly MissingEvents[],
   spots: BlindSpots,
 ): Resolution | undefined {
@@ -83,7 +83,7 @@ function excuse(missing: MissingEvents, spots: BlindSpots): Resolution | undefin
       fitsBeforeStart(missing, candidate, spots) &&
       !startsBelowPromise(missing, candidate.node, spots),
   );
-  const excuseBy = (reason: Excuse, candidates: readonly Candidate[]): Resolution | undefined => {
+  const excuseBy = (reason: Excuse, candidates: readonly CandidateNode[]): Resolution | undefined => {
     const nodes = candidates.map(({ node }) => node);
     if (nodes.length === 0 || !missing.suffices(nodes, false)) return undefined;
     const blindSpots = nodes.map((node) => spots.describeOpenStart(node));
@@ -126,7 +126,7 @@ function withRepeats(missing: MissingEvents, spots: BlindSpots): Resolution | un
 function placeInBlindSpots(
   missing: MissingEvents,
   spots: BlindSpots,
-  spotsOf: (candidate: Candidate) => readonly BlindSpot[],
+  spotsOf: (candidate: CandidateNode) => readonly BlindSpot[],
 ): Resolution | undefined {
   const placements = missing.candidates
     .map((candidate) => ({ node: candidate.node, spots: spotsOf(candidate) }))
@@ -144,7 +144,7 @@ const distinct = (spots: readonly BlindSpot[]): BlindSpot[] => [
   ...new Map(spots.map((spot) => [JSON.stringify(spot), spot])).values(),
 ];
 
-function spotsFor(missing: MissingEvents, candidate: Candidate, spots: BlindSpots): BlindSpot[] {
+function spotsFor(missing: MissingEvents, candidate: CandidateNode, spots: BlindSpots): BlindSpot[] {
   const { node } = candidate;
   if (spots.isNeverLogged(missing.kind)) return [{ kind: 'never-logged', eventKind: missing.kind }];
   if (spots.isAbsent(node)) return [{ kind: 'absent-member', node }];
@@ -161,7 +161,7 @@ function spotsFor(missing: MissingEvents, candidate: Candidate, spots: BlindSpot
 
 function fitsBeforeStart(
   { after }: MissingEvents,
-  candidate: Candidate,
+  candidate: CandidateNode,
   spots: BlindSpots,
 ): boolean {
   const { node } = candidate;

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { describeCheck } from '../../report/check/check.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckResult } from '../types/result.js';
-import { checkAsLog } from '../testing/harness.js';
+import { checkWithBlindSpots } from '../testing/harness.js';
 
 const header: TraceHeader = {
   format: 'paxos-trace',
@@ -37,7 +37,7 @@ function checkVotesAndDecision(
     })),
     { at: 'a', kind: 'decided', value: decidedValue, ...slot },
   ];
-  return checkAsLog({
+  return checkWithBlindSpots({
     file: 'log',
     header: { ...header, profile },
     headerLine: 1,

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import { whatClientsSaw } from './clients.js';
+import { checkLinearizability } from './clients.js';
 
 const toTracedEvents = (...events: object[]): TracedEvent[] =>
   events.map((event, index) => ({ event: event as TraceEvent, line: index + 2 }));
@@ -29,7 +29,7 @@ describe('checkLinearizability', () => {
   it('allows a read during a write to return the new value, after which no read may return the old one', () => {
     const writes = [invoke('a', 'write', 1), respond('a'), invoke('b', 'write', 2)];
     expect(
-      whatClientsSaw(
+      checkLinearizability(
         toTracedEvents(
           ...writes,
           invoke('c', 'read'),
@@ -41,7 +41,7 @@ describe('checkLinearizability', () => {
       ).isLinearizable,
     ).toBe(true);
     expect(
-      whatClientsSaw(
+      checkLinearizability(
         toTracedEvents(
           ...writes,
           invoke('c', 'read'),
@@ -63,7 +63,7 @@ describe('checkLinearizability', () => {
       invoke('b', 'compare-and-set', 5, 7),
       respond('b', undefined, true),
     );
-    expect(whatClientsSaw(lostUpdate)).toEqual({
+    expect(checkLinearizability(lostUpdate)).toEqual({
       operations: 3,
       isLinearizable: false,
       line: 7,
@@ -84,7 +84,7 @@ describe('checkLinearizability', () => {
       [2, 2],
     ])
       expect(
-        whatClientsSaw(
+        checkLinearizability(
           toTracedEvents(
             ...timeout,
             ...found.flatMap((value) => [invoke('c', 'read'), respond('c', value)]),
@@ -92,7 +92,7 @@ describe('checkLinearizability', () => {
         ).isLinearizable,
       ).toBe(true);
     expect(
-      whatClientsSaw(
+      checkLinearizability(
         toTracedEvents(
           ...timeout,
           ...[2, 1].flatMap((value) => [invoke('c', 'read'), respond('c', value)]),
@@ -251,7 +251,7 @@ describe('compared with every order (up to 5 operations; 1,000 histories, 20,000
             historyAt(generated, time),
             initial === undefined ? [0, 1, 2, 3] : [initial],
           );
-        const { isLinearizable, line } = whatClientsSaw(eventsOf(generated), initial);
+        const { isLinearizable, line } = checkLinearizability(eventsOf(generated), initial);
         const firstViolationTime = generated
           .filter(({ answer }) => answer !== 'unknown')
           .map(({ ended }) => ended)
@@ -272,7 +272,7 @@ describe('compared with every order (up to 5 operations; 1,000 histories, 20,000
     let nontrivialCores = 0;
     fc.assert(
       fc.property(historyArbitrary, (generated) => {
-        const { isLinearizable, line, because } = whatClientsSaw(eventsOf(generated), 1);
+        const { isLinearizable, line, because } = checkLinearizability(eventsOf(generated), 1);
         if (isLinearizable !== false) return;
         const core = generated.filter(
           ({ ended, answer }) =>
@@ -304,7 +304,7 @@ it('checks 4,000 overlapping operations within the time limit', () => {
       respond('b', round === 0 ? 0 : round - (round % 2)),
       respond('a'),
     );
-  expect(whatClientsSaw(toTracedEvents(...events))).toMatchObject({
+  expect(checkLinearizability(toTracedEvents(...events))).toMatchObject({
     operations: 4000,
     isLinearizable: true,
   });
@@ -318,12 +318,12 @@ it('handles fifty concurrent clients, with repeated or with unique values', () =
       ).concat(Array.from({ length: 50 }, (__, client) => respond(`c${client}`))),
     ).flat();
     expect(
-      whatClientsSaw(
+      checkLinearizability(
         toTracedEvents(...events, invoke('r', 'read'), respond('r', (39 * 50 + 7) % values)),
       ).isLinearizable,
     ).toBe(true);
     expect(
-      whatClientsSaw(toTracedEvents(...events, invoke('r', 'read'), respond('r', -1)))
+      checkLinearizability(toTracedEvents(...events, invoke('r', 'read'), respond('r', -1)))
         .isLinearizable,
     ).toBe(false);
   }
@@ -345,6 +345,6 @@ it.runIf(process.env.PAXCHECK_SLOW !== undefined)(
       ),
       ...clients.map((client) => respond(client)),
     ]);
-    expect(whatClientsSaw(toTracedEvents(...rounds), 0).isLinearizable).toBe(null);
+    expect(checkLinearizability(toTracedEvents(...rounds), 0).isLinearizable).toBe(null);
   },
 );

@@ -7,9 +7,9 @@
  * that already contradict each other.
  */
 import type { TracedEvent } from '../../trace/trace.js';
-import { History } from './history.js';
-import { Numbers, operationsIn } from './operations.js';
-import { shortestPart } from './shortest.js';
+import { ClientHistory } from './history.js';
+import { ValueIds, parseOperations } from './operations.js';
+import { findMinimalViolation } from './shortest.js';
 
 export interface ClientsSaw {
   /** The number of operations that received a response. */
@@ -28,24 +28,24 @@ export interface ClientsSaw {
  * Checks the client events, which must be in real-time order. `initial` is the register's initial
  * value, or undefined if it is unknown.
  */
-export function whatClientsSaw(events: readonly TracedEvent[], initial?: unknown): ClientsSaw {
-  const valueIds = new Numbers();
-  const history = new History(
-    operationsIn(events, valueIds),
-    initial === undefined ? undefined : valueIds.of(initial),
+export function checkLinearizability(events: readonly TracedEvent[], initial?: unknown): ClientsSaw {
+  const valueIds = new ValueIds();
+  const history = new ClientHistory(
+    parseOperations(events, valueIds),
+    initial === undefined ? undefined : valueIds.idOf(initial),
   );
-  const operations = history.told.length;
-  const failureLine = history.passes(history.newBudget());
+  const operations = history.completedOperations.length;
+  const failureLine = history.findFailureLine(history.newBudget());
   if (failureLine === null || failureLine === Infinity)
     return { operations, isLinearizable: failureLine === null ? null : true };
-  const violation = shortestPart(history, failureLine);
-  const line = violation.at(-1)!.ended;
+  const violation = findMinimalViolation(history, failureLine);
+  const line = violation.at(-1)!.endLine;
   return {
     operations,
     isLinearizable: false,
     line,
     because: violation
-      .flatMap(({ begun, ended }) => [begun, ended])
+      .flatMap(({ startLine, endLine }) => [startLine, endLine])
       .filter((otherLine) => otherLine !== line)
       .sort((a, b) => a - b),
   };

@@ -2,51 +2,51 @@
  * Indexes which values the remaining operations read and write, so that the search can merge
  * equivalent states and prune dead ones.
  */
-import type { Effect } from './effect.js';
-import { ANY, OTHER, isReader } from './effect.js';
+import type { RegisterEffect } from './effect.js';
+import { ANY_VALUE, UNOBSERVED_VALUE, isReadOnly } from './effect.js';
 
-export class Coming {
+export class ValueLookahead {
   /** For each value, the end of the last operation that can distinguish it from other values. */
-  private readonly toldUntil: Float64Array;
+  private readonly lastObserverEnd: Float64Array;
   /** For each value, the start of the last operation that must read it. */
-  private readonly soughtFrom: Float64Array;
+  private readonly lastReaderStart: Float64Array;
   /** For each value, the operations that write it, latest end first. */
-  private readonly sources: readonly number[][];
+  private readonly writersByValue: readonly number[][];
   /** The number of distinct values. */
-  readonly values: number;
+  readonly valueCount: number;
 
-  constructor(private readonly effects: readonly Effect[]) {
-    this.values =
+  constructor(private readonly effects: readonly RegisterEffect[]) {
+    this.valueCount =
       1 +
-      effects.reduce((highest, { needs, not, gives }) => Math.max(highest, needs, not, gives), -1);
-    this.toldUntil = new Float64Array(this.values).fill(-Infinity);
-    this.soughtFrom = new Float64Array(this.values).fill(-Infinity);
-    this.sources = Array.from({ length: this.values }, () => []);
+      effects.reduce((highest, { requiredValue, forbiddenValue, writtenValue }) => Math.max(highest, requiredValue, forbiddenValue, writtenValue), -1);
+    this.lastObserverEnd = new Float64Array(this.valueCount).fill(-Infinity);
+    this.lastReaderStart = new Float64Array(this.valueCount).fill(-Infinity);
+    this.writersByValue = Array.from({ length: this.valueCount }, () => []);
     for (const [operation, effect] of effects.entries()) {
-      const { needs, not, gives, begun, ended, isSure } = effect;
-      for (const value of [needs, not])
-        if (value >= 0) this.toldUntil[value] = Math.max(this.toldUntil[value]!, ended);
-      if (needs !== ANY && isSure)
-        this.soughtFrom[needs] = Math.max(this.soughtFrom[needs]!, begun);
-      if (!isReader(effect)) this.sources[gives]!.push(operation);
+      const { requiredValue, forbiddenValue, writtenValue, startLine, endLine, isCertain } = effect;
+      for (const value of [requiredValue, forbiddenValue])
+        if (value >= 0) this.lastObserverEnd[value] = Math.max(this.lastObserverEnd[value]!, endLine);
+      if (requiredValue !== ANY_VALUE && isCertain)
+        this.lastReaderStart[requiredValue] = Math.max(this.lastReaderStart[requiredValue]!, startLine);
+      if (!isReadOnly(effect)) this.writersByValue[writtenValue]!.push(operation);
     }
-    for (const writers of this.sources)
-      writers.sort((a, b) => effects[b]!.ended - effects[a]!.ended);
+    for (const writers of this.writersByValue)
+      writers.sort((a, b) => effects[b]!.endLine - effects[a]!.endLine);
   }
 
   /** Returns the value, or UNOBSERVED_VALUE if no remaining operation can distinguish it. */
-  known(value: number, currentLine: number): number {
-    return value >= 0 && this.toldUntil[value]! > currentLine ? value : OTHER;
+  canonicalValue(value: number, currentLine: number): number {
+    return value >= 0 && this.lastObserverEnd[value]! > currentLine ? value : UNOBSERVED_VALUE;
   }
 
   /**
    * Returns true if a future operation must read this value and no remaining write can restore it
    * once it is overwritten.
    */
-  isLost(value: number, applied: readonly number[], currentLine: number): boolean {
-    if (value < 0 || this.soughtFrom[value]! <= currentLine) return false;
-    for (const operation of this.sources[value]!) {
-      if (this.effects[operation]!.ended < currentLine) return true;
+  isIrreplaceable(value: number, applied: readonly number[], currentLine: number): boolean {
+    if (value < 0 || this.lastReaderStart[value]! <= currentLine) return false;
+    for (const operation of this.writersByValue[value]!) {
+      if (this.effects[operation]!.endLine < currentLine) return true;
       if (!applied.includes(operation)) return false;
     }
     return true;

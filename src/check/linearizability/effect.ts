@@ -3,33 +3,33 @@
  * upwards.
  */
 
-export interface Effect {
+export interface RegisterEffect {
   /** The value that the register must hold, or ANY_VALUE. */
-  readonly needs: number;
+  readonly requiredValue: number;
   /** The value that the register must not hold, or NO_VALUE. */
-  readonly not: number;
+  readonly forbiddenValue: number;
   /** The value that the operation writes, or UNCHANGED. */
-  readonly gives: number;
-  readonly begun: number;
+  readonly writtenValue: number;
+  readonly startLine: number;
   /**
    * The line of the response, or Infinity if there was none. The operation takes effect between its
    * start and this line.
    */
-  readonly ended: number;
+  readonly endLine: number;
   /** True if the operation certainly took effect; false if it may or may not have. */
-  readonly isSure: boolean;
+  readonly isCertain: boolean;
 }
 
-export const ANY = -1;
-export const NONE = -1;
-export const SAME = -1;
+export const ANY_VALUE = -1;
+export const NO_VALUE = -1;
+export const UNCHANGED = -1;
 /** Stands for any value that no operation reads. All such values are equivalent. */
-export const OTHER = -2;
+export const UNOBSERVED_VALUE = -2;
 
-export const fits = ({ needs, not }: Effect, value: number): boolean =>
-  (needs === ANY || needs === value) && (not === NONE || not !== value);
+export const canApply = ({ requiredValue, forbiddenValue }: RegisterEffect, value: number): boolean =>
+  (requiredValue === ANY_VALUE || requiredValue === value) && (forbiddenValue === NO_VALUE || forbiddenValue !== value);
 
-export const isReader = ({ gives }: Effect): boolean => gives === SAME;
+export const isReadOnly = ({ writtenValue }: RegisterEffect): boolean => writtenValue === UNCHANGED;
 
 /** Returns true for a write that does not depend on the previous value. */
-export const isBlind = ({ needs, gives }: Effect): boolean => needs === ANY && gives !== SAME;
+export const isBlindWrite = ({ requiredValue, writtenValue }: RegisterEffect): boolean => requiredValue === ANY_VALUE && writtenValue !== UNCHANGED;

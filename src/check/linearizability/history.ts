@@ -2,12 +2,12 @@
  * The client history of a register, with linearizability queries on prefixes and subsets of its
  * responses.
  */
-import type { Effect } from './effect.js';
-import { ANY, OTHER, isReader } from './effect.js';
-import type { Operation } from './operations.js';
+import type { RegisterEffect } from './effect.js';
+import { ANY_VALUE, UNOBSERVED_VALUE, isReadOnly } from './effect.js';
+import type { RegisterOperation } from './operations.js';
 import { effectOf } from './operations.js';
-import type { Budget } from './search.js';
-import { endPassed } from './search.js';
+import type { LinearizationBudget } from './search.js';
+import { searchLinearization } from './search.js';
 
 /**
  * The fixed part of the search budget, which lasts a few seconds. BUDGET_PER_OPERATION adds the
@@ -16,33 +16,33 @@ import { endPassed } from './search.js';
 const BASE_BUDGET = 20_000_000;
 const BUDGET_PER_OPERATION = 100;
 
-export class History {
+export class ClientHistory {
   /** The operations that received a response, ordered by its line. */
-  readonly told: readonly Operation[];
+  readonly completedOperations: readonly RegisterOperation[];
   /**
    * For each value, the earliest line by which a write of it may have completed. The entries are in
    * line order.
    */
-  private readonly writtenBy = new Map<number, number>();
+  private readonly firstWriteLines = new Map<number, number>();
 
   /**
    * `operations` must be ordered by start. `initial` is the register's initial value, or undefined
    * if it is unknown.
    */
   constructor(
-    private readonly operations: readonly Operation[],
+    private readonly operations: readonly RegisterOperation[],
     private readonly initial: number | undefined,
   ) {
-    this.told = operations
-      .filter(({ ended }) => ended !== Infinity)
-      .sort((a, b) => a.ended - b.ended);
-    for (const { does, value, answer, ended } of this.told)
-      if (does !== 'read' && answer !== 'failed' && !this.writtenBy.has(value))
-        this.writtenBy.set(value, ended);
+    this.completedOperations = operations
+      .filter(({ endLine }) => endLine !== Infinity)
+      .sort((a, b) => a.endLine - b.endLine);
+    for (const { type, value, outcome, endLine } of this.completedOperations)
+      if (type !== 'read' && outcome !== 'failed' && !this.firstWriteLines.has(value))
+        this.firstWriteLines.set(value, endLine);
   }
 
-  newBudget(): Budget {
-    return { left: BASE_BUDGET + BUDGET_PER_OPERATION * this.operations.length };
+  newBudget(): LinearizationBudget {
+    return { remaining: BASE_BUDGET + BUDGET_PER_OPERATION * this.operations.length };
   }
 
   /**
@@ -53,59 +53,59 @@ export class History {
    * operation has no effect, except for `suspect`. With `skipsPrefix`, operations that ended before
    * all trusted ones began may have left any value that they write, which is faster.
    */
-  passes(
-    budget: Budget,
+  findFailureLine(
+    budget: LinearizationBudget,
     untilLine = Infinity,
-    trusted?: ReadonlySet<Operation>,
+    trusted?: ReadonlySet<RegisterOperation>,
     skipsPrefix = false,
-    suspect?: Operation,
+    suspect?: RegisterOperation,
   ): number | null {
     const fromLine =
       trusted === undefined || !skipsPrefix
         ? -Infinity
         : [...trusted].reduce(
-            (earliest, { begun }) => Math.min(earliest, begun),
-            suspect?.begun ?? Infinity,
+            (earliest, { startLine }) => Math.min(earliest, startLine),
+            suspect?.startLine ?? Infinity,
           );
-    const effects: Effect[] = [];
+    const effects: RegisterEffect[] = [];
     for (const operation of this.operations) {
-      if (operation.begun > untilLine) break;
-      if (operation.ended < fromLine) continue;
-      const isPending = operation.ended > untilLine;
+      if (operation.startLine > untilLine) break;
+      if (operation.endLine < fromLine) continue;
+      const isPending = operation.endLine > untilLine;
       const effect = effectOf(
-        isPending ? { ...operation, ended: Infinity, answer: 'none' } : operation,
+        isPending ? { ...operation, endLine: Infinity, outcome: 'none' } : operation,
         operation !== suspect &&
-          (operation.answer === 'failed' || trusted?.has(operation) !== false),
+          (operation.outcome === 'failed' || trusted?.has(operation) !== false),
       );
       if (effect !== null) effects.push(effect);
     }
-    return endPassed(effects, this.possibleAt(fromLine, effects), budget);
+    return searchLinearization(effects, this.possibleValuesAt(fromLine, effects), budget);
   }
 
   /**
    * Returns the values that the register may hold at `line`, without trusting any earlier response.
    */
-  private possibleAt(line: number, effects: readonly Effect[]): Iterable<number> {
-    const { initial, writtenBy } = this;
+  private possibleValuesAt(line: number, effects: readonly RegisterEffect[]): Iterable<number> {
+    const { initial, firstWriteLines } = this;
     const isPossible = (value: number): boolean =>
-      initial === undefined || initial === value || (writtenBy.get(value) ?? Infinity) < line;
+      initial === undefined || initial === value || (firstWriteLines.get(value) ?? Infinity) < line;
     // An operation can read the initial value only if it starts before the first certain read or
     // write ends.
     const firstCertainEnd = effects.reduce(
       (earliest, effect) =>
-        effect.isSure && (effect.needs !== ANY || !isReader(effect))
-          ? Math.min(earliest, effect.ended)
+        effect.isCertain && (effect.requiredValue !== ANY_VALUE || !isReadOnly(effect))
+          ? Math.min(earliest, effect.endLine)
           : earliest,
       Infinity,
     );
-    const possibleValues = new Set([initial ?? OTHER]);
-    const observedValues = new Set(effects.flatMap(({ needs, not }) => [needs, not]));
-    for (const [value, writeLine] of writtenBy) {
-      if (writeLine >= line || possibleValues.has(OTHER)) break;
-      if (!observedValues.has(value)) possibleValues.add(OTHER);
+    const possibleValues = new Set([initial ?? UNOBSERVED_VALUE]);
+    const observedValues = new Set(effects.flatMap(({ requiredValue, forbiddenValue }) => [requiredValue, forbiddenValue]));
+    for (const [value, writeLine] of firstWriteLines) {
+      if (writeLine >= line || possibleValues.has(UNOBSERVED_VALUE)) break;
+      if (!observedValues.has(value)) possibleValues.add(UNOBSERVED_VALUE);
     }
-    for (const { needs, begun } of effects)
-      if (begun < firstCertainEnd && needs !== ANY && isPossible(needs)) possibleValues.add(needs);
+    for (const { requiredValue, startLine } of effects)
+      if (startLine < firstCertainEnd && requiredValue !== ANY_VALUE && isPossible(requiredValue)) possibleValues.add(requiredValue);
     return possibleValues;
   }
 }

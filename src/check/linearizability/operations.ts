@@ -1,37 +1,37 @@
 /** Parses client events into register operations, each with its request and response. */
 import type { TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { Effect } from './effect.js';
-import { ANY, NONE, SAME } from './effect.js';
+import type { RegisterEffect } from './effect.js';
+import { ANY_VALUE, NO_VALUE, UNCHANGED } from './effect.js';
 
 /**
  * One client operation. Values are ids from `ValueIds`, and undefined means that the value is not
  * logged.
  */
-export interface Operation {
-  readonly does: 'read' | 'write' | 'compare-and-set';
+export interface RegisterOperation {
+  readonly type: 'read' | 'write' | 'compare-and-set';
   readonly value: number;
   readonly expected: number | undefined;
   /** The line of the invocation. */
-  readonly begun: number;
+  readonly startLine: number;
   /** The line of the response, or Infinity if the outcome is unknown. */
-  readonly ended: number;
+  readonly endLine: number;
   /**
    * The outcome. `refused` means that a compare-and-set found another value than expected. `failed`
    * means that the operation had no effect for any other reason.
    */
-  readonly answer: 'done' | 'refused' | 'failed' | 'none';
-  readonly found: number | undefined;
+  readonly outcome: 'done' | 'refused' | 'failed' | 'none';
+  readonly observedValue: number | undefined;
 }
 
 /** Assigns consecutive ids to values. Values with equal canonical JSON share an id. */
-export class Numbers {
-  private readonly known = new Map<string, number>();
+export class ValueIds {
+  private readonly idsByJson = new Map<string, number>();
 
-  of(value: unknown): number {
+  idOf(value: unknown): number {
     const text = canonicalJson(value);
-    const id = this.known.get(text) ?? this.known.size;
-    this.known.set(text, id);
+    const id = this.idsByJson.get(text) ?? this.idsByJson.size;
+    this.idsByJson.set(text, id);
     return id;
   }
 }
@@ -40,10 +40,10 @@ export class Numbers {
  * Returns the operations in order of invocation. A response is matched to its request by `op`, or
  * else by the client's node.
  */
-export function operationsIn(events: readonly TracedEvent[], valueIds: Numbers): Operation[] {
+export function parseOperations(events: readonly TracedEvent[], valueIds: ValueIds): RegisterOperation[] {
   const optionalIdOf = (value: unknown): number | undefined =>
-    value === undefined ? undefined : valueIds.of(value);
-  const operations: Operation[] = [];
+    value === undefined ? undefined : valueIds.idOf(value);
+  const operations: RegisterOperation[] = [];
   /** The index of each operation that awaits its response. */
   const pendingIndices = new Map<string, number>();
   for (const { event, line } of events) {
@@ -58,27 +58,27 @@ export function operationsIn(events: readonly TracedEvent[], valueIds: Numbers):
     if (event.kind === 'propose') {
       pendingIndices.set(key, operations.length);
       operations.push({
-        does: event.does ?? 'write',
-        value: valueIds.of(event.value),
+        type: event.does ?? 'write',
+        value: valueIds.idOf(event.value),
         expected: optionalIdOf(event.expected),
-        begun: line,
-        ended: Infinity,
-        answer: 'none',
-        found: undefined,
+        startLine: line,
+        endLine: Infinity,
+        outcome: 'none',
+        observedValue: undefined,
       });
       continue;
     }
     const index = pendingIndices.get(key);
     pendingIndices.delete(key);
     if (index === undefined || event.kind === 'unknown') continue;
-    const response: Partial<Operation> =
+    const response: Partial<RegisterOperation> =
       event.kind === 'failed'
-        ? { answer: 'failed' }
+        ? { outcome: 'failed' }
         : {
-            answer: event.applied === false ? 'refused' : 'done',
-            found: optionalIdOf(event.value),
+            outcome: event.applied === false ? 'refused' : 'done',
+            observedValue: optionalIdOf(event.value),
           };
-    operations[index] = { ...operations[index]!, ended: line, ...response };
+    operations[index] = { ...operations[index]!, endLine: line, ...response };
   }
   return operations;
 }
@@ -88,21 +88,21 @@ export function operationsIn(events: readonly TracedEvent[], valueIds: Numbers):
  * have had. Returns null if the effect is unobservable.
  */
 export function effectOf(
-  { does, value, expected = ANY, begun, ended, answer, found = ANY }: Operation,
+  { type, value, expected = ANY_VALUE, startLine, endLine, outcome, observedValue = ANY_VALUE }: RegisterOperation,
   isTrusted: boolean,
-): Effect | null {
-  if (isTrusted && answer === 'failed') return null;
-  const isCertain = isTrusted && answer === 'done';
-  if (does === 'read' || (isTrusted && answer === 'refused')) {
-    const forbiddenValue = does === 'compare-and-set' ? expected : NONE;
-    return !isTrusted || answer === 'none' || (found === ANY && forbiddenValue === NONE)
+): RegisterEffect | null {
+  if (isTrusted && outcome === 'failed') return null;
+  const isCertain = isTrusted && outcome === 'done';
+  if (type === 'read' || (isTrusted && outcome === 'refused')) {
+    const forbiddenValue = type === 'compare-and-set' ? expected : NO_VALUE;
+    return !isTrusted || outcome === 'none' || (observedValue === ANY_VALUE && forbiddenValue === NO_VALUE)
       ? null
-      : { needs: found, not: forbiddenValue, gives: SAME, begun, ended, isSure: true };
+      : { requiredValue: observedValue, forbiddenValue, writtenValue: UNCHANGED, startLine, endLine, isCertain: true };
   }
-  const requiredValue = does === 'write' ? ANY : expected;
+  const requiredValue = type === 'write' ? ANY_VALUE : expected;
   if (requiredValue !== value)
-    return { needs: requiredValue, not: NONE, gives: value, begun, ended, isSure: isCertain };
+    return { requiredValue, forbiddenValue: NO_VALUE, writtenValue: value, startLine, endLine, isCertain };
   return isCertain
-    ? { needs: requiredValue, not: NONE, gives: SAME, begun, ended, isSure: isCertain }
+    ? { requiredValue, forbiddenValue: NO_VALUE, writtenValue: UNCHANGED, startLine, endLine, isCertain }
     : null;
 }

@@ -10,39 +10,39 @@
  * operations overlap and exponential in the worst case, so a budget bounds it.
  * linearizability.test.ts compares the result with trying every order.
  */
-import { Coming } from './coming.js';
-import type { Effect } from './effect.js';
-import { ANY, NONE, fits, isBlind, isReader } from './effect.js';
-import { Pending } from './pending.js';
+import { ValueLookahead } from './coming.js';
+import type { RegisterEffect } from './effect.js';
+import { ANY_VALUE, NO_VALUE, canApply, isBlindWrite, isReadOnly } from './effect.js';
+import { PendingOperations } from './pending.js';
 
 /** One possible state of the register and its pending operations. */
 interface Configuration {
   readonly value: number;
   /** The pending operations that have already taken effect. */
-  readonly done: readonly number[];
+  readonly applied: readonly number[];
   /**
    * The line of the latest blind write. Any blind write that had started by then may have taken
    * effect just before it, unobserved.
    */
-  readonly over: number;
+  readonly lastOverwriteLine: number;
 }
 
 /** A configuration between two responses, while writes are being applied. */
 interface IntermediateConfiguration extends Configuration {
   /** True if the last write is unobserved and unnecessary if a blind write follows it. */
-  readonly isIdle: boolean;
+  readonly isLastWriteUnobserved: boolean;
 }
 
 /** A configuration on the search stack, with the index of its next response. */
 interface StackEntry extends Configuration {
-  readonly place: number;
+  readonly position: number;
 }
 
 /**
  * The remaining search effort, counted in pending operations examined and configurations compared.
  */
-export interface Budget {
-  left: number;
+export interface LinearizationBudget {
+  remaining: number;
 }
 
 const NO_OPERATIONS: readonly number[] = [];
@@ -52,109 +52,109 @@ const NO_OPERATIONS: readonly number[] = [];
  * returns the line of the furthest response reached; all earlier responses are explained. `effects`
  * must be ordered by start.
  */
-export const endPassed = (
-  effects: readonly Effect[],
+export const searchLinearization = (
+  effects: readonly RegisterEffect[],
   initialValues: Iterable<number>,
-  budget: Budget,
+  budget: LinearizationBudget,
 ): number | null => new LinearizationSearch(effects, budget).run(initialValues);
 
 class LinearizationSearch {
-  private readonly pending: Pending;
-  private readonly coming: Coming;
-  private readonly open: StackEntry[] = [];
+  private readonly pending: PendingOperations;
+  private readonly lookahead: ValueLookahead;
+  private readonly stack: StackEntry[] = [];
   /** The configurations already visited, by response index. */
-  private readonly followed: Configuration[][] = [];
+  private readonly visited: Configuration[][] = [];
   /**
    * A class id for each operation; operations with the same precondition and written value share
    * one. The next two arrays hold the last round in which a certain or an uncertain operation of
    * each class was considered.
    */
-  private readonly kinds: Int32Array;
-  private readonly sure: Int32Array;
-  private readonly unsure: Int32Array;
-  private readonly wanted: Int32Array;
+  private readonly effectClasses: Int32Array;
+  private readonly certainClassRounds: Int32Array;
+  private readonly uncertainClassRounds: Int32Array;
+  private readonly requiredValueRounds: Int32Array;
   private round = 0;
 
   constructor(
-    private readonly effects: readonly Effect[],
-    private readonly budget: Budget,
+    private readonly effects: readonly RegisterEffect[],
+    private readonly budget: LinearizationBudget,
   ) {
-    this.pending = new Pending(effects);
-    this.coming = new Coming(effects);
+    this.pending = new PendingOperations(effects);
+    this.lookahead = new ValueLookahead(effects);
     const kinds = new Map<string, number>();
-    this.kinds = Int32Array.from(effects, ({ needs, gives }) => {
-      const key = `${needs} ${gives}`;
+    this.effectClasses = Int32Array.from(effects, ({ requiredValue, writtenValue }) => {
+      const key = `${requiredValue} ${writtenValue}`;
       const kind = kinds.get(key) ?? kinds.size;
       kinds.set(key, kind);
       return kind;
     });
-    this.sure = new Int32Array(kinds.size);
-    this.unsure = new Int32Array(kinds.size);
-    this.wanted = new Int32Array(this.coming.values);
+    this.certainClassRounds = new Int32Array(kinds.size);
+    this.uncertainClassRounds = new Int32Array(kinds.size);
+    this.requiredValueRounds = new Int32Array(this.lookahead.valueCount);
   }
 
   run(initialValues: Iterable<number>): number | null {
-    const { pending, open, followed } = this;
-    const { ends } = pending;
-    if (ends.length === 0) return Infinity;
-    for (const value of initialValues) this.follow({ value, done: NO_OPERATIONS, over: -Infinity });
+    const { pending, stack, visited } = this;
+    const { responseOrder } = pending;
+    if (responseOrder.length === 0) return Infinity;
+    for (const value of initialValues) this.pushUnlessDominated({ value, applied: NO_OPERATIONS, lastOverwriteLine: -Infinity });
     let freedCount = 0;
     let furthestPosition = 0;
-    for (let state = open.pop(); state !== undefined; state = open.pop()) {
-      const { place } = state;
-      furthestPosition = Math.max(furthestPosition, place);
+    for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
+      const { position } = state;
+      furthestPosition = Math.max(furthestPosition, position);
       // The stack is empty, so the search cannot return to earlier responses. Free their
       // configurations.
-      if (open.length === 0) for (; freedCount < place; freedCount++) followed[freedCount] = [];
-      pending.moveTo(place);
-      const successors = this.after(state, ends[place]!);
+      if (stack.length === 0) for (; freedCount < position; freedCount++) visited[freedCount] = [];
+      pending.moveTo(position);
+      const successors = this.successorsAfter(state, responseOrder[position]!);
       if (successors === null) return null;
-      if (successors.length > 0 && place + 1 === ends.length) return Infinity;
-      if (successors.length > 0) pending.moveTo(place + 1);
+      if (successors.length > 0 && position + 1 === responseOrder.length) return Infinity;
+      if (successors.length > 0) pending.moveTo(position + 1);
       for (const operation of successors) {
-        this.follow(operation);
-        if (this.budget.left <= 0) return null;
+        this.pushUnlessDominated(operation);
+        if (this.budget.remaining <= 0) return null;
       }
     }
-    return this.effects[ends[furthestPosition]!]!.ended;
+    return this.effects[responseOrder[furthestPosition]!]!.endLine;
   }
 
   /**
    * Pushes a configuration at the current response, unless one already visited there dominates it.
    */
-  private follow({
+  private pushUnlessDominated({
     value: currentValue,
-    done: appliedBefore,
-    over: overwriteLine,
+    applied: appliedBefore,
+    lastOverwriteLine: overwriteLine,
   }: Configuration): void {
-    const { pending, coming, effects } = this;
-    const { now, place } = pending;
+    const { pending, lookahead, effects } = this;
+    const { currentLine, position } = pending;
     const newReaders = pending.readers.filter(
-      (operation) => effects[operation]!.begun > now && fits(effects[operation]!, currentValue),
+      (operation) => effects[operation]!.startLine > currentLine && canApply(effects[operation]!, currentValue),
     );
     const state: StackEntry = {
-      value: coming.known(currentValue, now),
-      done: newReaders.length === 0 ? appliedBefore : [...appliedBefore, ...newReaders],
-      over: this.lastOver(overwriteLine),
-      place,
+      value: lookahead.canonicalValue(currentValue, currentLine),
+      applied: newReaders.length === 0 ? appliedBefore : [...appliedBefore, ...newReaders],
+      lastOverwriteLine: this.normalizeOverwriteLine(overwriteLine),
+      position,
     };
-    const visitedHere = (this.followed[place] ??= []);
-    this.budget.left -= visitedHere.length;
-    if (visitedHere.some((visitedState) => this.isAsGood(visitedState, state))) return;
+    const visitedHere = (this.visited[position] ??= []);
+    this.budget.remaining -= visitedHere.length;
+    if (visitedHere.some((visitedState) => this.dominates(visitedState, state))) return;
     visitedHere.push(state);
-    this.open.push(state);
+    this.stack.push(state);
   }
 
   /**
    * Returns the configurations that are possible after the response of operation `ending`, or null
    * if the budget ran out.
    */
-  private after(state: Configuration, ending: number): readonly Configuration[] | null {
+  private successorsAfter(state: Configuration, ending: number): readonly Configuration[] | null {
     const effect = this.effects[ending]!;
-    if (state.done.includes(ending)) return [withoutOperation(state, ending)];
+    if (state.applied.includes(ending)) return [withoutOperation(state, ending)];
     const results: Configuration[] = [];
-    if (!this.reach(state, ending, results)) return null;
-    if (!effect.isSure || (isBlind(effect) && state.over > effect.begun)) results.push(state);
+    if (!this.applyUntil(state, ending, results)) return null;
+    if (!effect.isCertain || (isBlindWrite(effect) && state.lastOverwriteLine > effect.startLine)) results.push(state);
     return results;
   }
 
@@ -162,15 +162,15 @@ class LinearizationSearch {
    * Adds to `results` every configuration in which operation `ending` has just taken effect.
    * Returns false if the budget ran out.
    */
-  private reach(start: Configuration, ending: number, results: Configuration[]): boolean {
-    const stack: IntermediateConfiguration[] = [{ ...start, isIdle: false }];
+  private applyUntil(start: Configuration, ending: number, results: Configuration[]): boolean {
+    const stack: IntermediateConfiguration[] = [{ ...start, isLastWriteUnobserved: false }];
     const seenKeys = new Set<string>();
     for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
-      this.budget.left -= 1 + this.pending.readers.length + this.pending.writers.length;
-      if (this.budget.left <= 0) return false;
-      for (const writer of this.usable(state, ending)) {
-        const step = this.write(state, writer, this.effects[ending]!.ended);
-        if (step.done.includes(ending)) results.push(withoutOperation(step, ending));
+      this.budget.remaining -= 1 + this.pending.readers.length + this.pending.writers.length;
+      if (this.budget.remaining <= 0) return false;
+      for (const writer of this.usefulWrites(state, ending)) {
+        const step = this.applyWrite(state, writer, this.effects[ending]!.endLine);
+        if (step.applied.includes(ending)) results.push(withoutOperation(step, ending));
         else if (!seenKeys.has(configurationKey(step))) {
           seenKeys.add(configurationKey(step));
           stack.push(step);
@@ -181,22 +181,22 @@ class LinearizationSearch {
   }
 
   /** Applies a write, and then every pending read that matches the new value. */
-  private write(
+  private applyWrite(
     state: Configuration,
     writer: number,
     responseLine: number,
   ): IntermediateConfiguration {
     const effect = this.effects[writer]!;
-    const applied = [...state.done, writer];
+    const applied = [...state.applied, writer];
     for (const reader of this.pending.readers)
-      if (fits(this.effects[reader]!, effect.gives) && !applied.includes(reader))
+      if (canApply(this.effects[reader]!, effect.writtenValue) && !applied.includes(reader))
         applied.push(reader);
-    const isUnobserved = applied.length === state.done.length + 1;
+    const isUnobserved = applied.length === state.applied.length + 1;
     return {
-      value: effect.gives,
-      done: applied,
-      over: isBlind(effect) ? responseLine : state.over,
-      isIdle: isUnobserved && (isBlind(effect) || !effect.isSure),
+      value: effect.writtenValue,
+      applied,
+      lastOverwriteLine: isBlindWrite(effect) ? responseLine : state.lastOverwriteLine,
+      isLastWriteUnobserved: isUnobserved && (isBlindWrite(effect) || !effect.isCertain),
     };
   }
 
@@ -204,37 +204,37 @@ class LinearizationSearch {
    * Returns the pending writes that are applicable and useful now. Of several equivalent writes,
    * only the one whose response comes first is returned.
    */
-  private usable(state: IntermediateConfiguration, ending: number): number[] {
-    const { effects, kinds, sure, unsure, wanted } = this;
+  private usefulWrites(state: IntermediateConfiguration, ending: number): number[] {
+    const { effects, effectClasses, certainClassRounds, uncertainClassRounds, requiredValueRounds } = this;
     const { readers, writers } = this.pending;
-    const responseLine = effects[ending]!.ended;
+    const responseLine = effects[ending]!.endLine;
     const round = ++this.round;
     let hasForbiddenValue = false;
     for (const list of [readers, writers]) {
       for (const operation of list) {
-        const { needs, not } = effects[operation]!;
-        if ((needs === ANY && not === NONE) || state.done.includes(operation)) continue;
-        if (needs !== ANY) wanted[needs] = round;
-        hasForbiddenValue ||= not !== NONE;
+        const { requiredValue, forbiddenValue } = effects[operation]!;
+        if ((requiredValue === ANY_VALUE && forbiddenValue === NO_VALUE) || state.applied.includes(operation)) continue;
+        if (requiredValue !== ANY_VALUE) requiredValueRounds[requiredValue] = round;
+        hasForbiddenValue ||= forbiddenValue !== NO_VALUE;
       }
     }
     return writers.filter((writer) => {
       const effect = effects[writer]!;
-      const kind = kinds[writer]!;
-      if (sure[kind] === round || (unsure[kind] === round && !effect.isSure)) return false;
-      if (effect.needs === ANY ? state.isIdle : effect.needs !== state.value) return false;
+      const kind = effectClasses[writer]!;
+      if (certainClassRounds[kind] === round || (uncertainClassRounds[kind] === round && !effect.isCertain)) return false;
+      if (effect.requiredValue === ANY_VALUE ? state.isLastWriteUnobserved : effect.requiredValue !== state.value) return false;
       if (
         writer !== ending &&
         !hasForbiddenValue &&
-        (isBlind(effect) || !effect.isSure) &&
-        wanted[effect.gives] !== round
+        (isBlindWrite(effect) || !effect.isCertain) &&
+        requiredValueRounds[effect.writtenValue] !== round
       )
         return false;
-      if (state.done.includes(writer)) return false;
-      (effect.isSure ? sure : unsure)[kind] = round;
+      if (state.applied.includes(writer)) return false;
+      (effect.isCertain ? certainClassRounds : uncertainClassRounds)[kind] = round;
       return (
-        state.value === effect.gives ||
-        !this.coming.isLost(state.value, [...state.done, writer], responseLine)
+        state.value === effect.writtenValue ||
+        !this.lookahead.isIrreplaceable(state.value, [...state.applied, writer], responseLine)
       );
     });
   }
@@ -243,41 +243,41 @@ class LinearizationSearch {
    * Rounds the line of the last blind write down to the smallest value that is equivalent for the
    * pending writes.
    */
-  private lastOver(overwriteLine: number): number {
+  private normalizeOverwriteLine(overwriteLine: number): number {
     let roundedLine = -Infinity;
     for (const operation of this.pending.writers) {
       const effect = this.effects[operation]!;
-      if (effect.isSure && isBlind(effect) && effect.begun < overwriteLine)
-        roundedLine = Math.max(roundedLine, effect.begun + 0.5);
+      if (effect.isCertain && isBlindWrite(effect) && effect.startLine < overwriteLine)
+        roundedLine = Math.max(roundedLine, effect.startLine + 0.5);
     }
     return roundedLine;
   }
 
   /** Returns true if every continuation of `b` is also a continuation of `a`. */
-  private isAsGood(a: Configuration, b: Configuration): boolean {
-    if (a.value !== b.value || a.over < b.over) return false;
+  private dominates(a: Configuration, b: Configuration): boolean {
+    if (a.value !== b.value || a.lastOverwriteLine < b.lastOverwriteLine) return false;
     const { effects } = this;
-    for (const operation of b.done) {
+    for (const operation of b.applied) {
       const effect = effects[operation]!;
       if (
-        effect.isSure &&
-        !(isBlind(effect) && a.over > effect.begun) &&
-        !a.done.includes(operation)
+        effect.isCertain &&
+        !(isBlindWrite(effect) && a.lastOverwriteLine > effect.startLine) &&
+        !a.applied.includes(operation)
       )
         return false;
     }
-    return a.done.every((operation) => isReader(effects[operation]!) || b.done.includes(operation));
+    return a.applied.every((operation) => isReadOnly(effects[operation]!) || b.applied.includes(operation));
   }
 }
 
 const withoutOperation = (
-  { value, done, over }: Configuration,
+  { value, applied, lastOverwriteLine }: Configuration,
   operation: number,
 ): Configuration => ({
   value,
-  over,
-  done: done.length === 1 ? NO_OPERATIONS : done.filter((other) => other !== operation),
+  lastOverwriteLine,
+  applied: applied.length === 1 ? NO_OPERATIONS : applied.filter((other) => other !== operation),
 });
 
-const configurationKey = ({ value, done, isIdle }: IntermediateConfiguration): string =>
-  `${value} ${isIdle} ${[...done].sort((a, b) => a - b).join()}`;
+const configurationKey = ({ value, applied, isLastWriteUnobserved }: IntermediateConfiguration): string =>
+  `${value} ${isLastWriteUnobserved} ${[...applied].sort((a, b) => a - b).join()}`;

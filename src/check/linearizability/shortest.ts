@@ -1,8 +1,8 @@
 /** Reduces a non-linearizable history to a few responses that already contradict each other. */
-import { minimal } from '../../base/minimal.js';
-import type { History } from './history.js';
-import type { Operation } from './operations.js';
-import type { Budget } from './search.js';
+import { minimizeList } from '../../base/minimal.js';
+import type { ClientHistory } from './history.js';
+import type { RegisterOperation } from './operations.js';
+import type { LinearizationBudget } from './search.js';
 
 /** The total number of operations that minimization may examine. */
 const MAX_EXAMINED_OPERATIONS = 20_000;
@@ -20,52 +20,52 @@ const MAX_SUSPECTS = 200;
  * `fromLine` must be explainable. If the budget runs out, the last response is still wrong, but may
  * not be the first, and the set may be incomplete.
  */
-export function shortestPart(history: History, fromLine: number): readonly Operation[] {
-  const { told } = history;
+export function findMinimalViolation(history: ClientHistory, fromLine: number): readonly RegisterOperation[] {
+  const { completedOperations } = history;
   const budget = history.newBudget();
   const violatingIndex = findFirstViolation(
     history,
-    told.findIndex(({ ended }) => ended === fromLine),
+    completedOperations.findIndex(({ endLine }) => endLine === fromLine),
     budget,
   );
-  const violatingOperation = told[violatingIndex]!;
-  const earlierOperations = told.slice(0, violatingIndex);
-  const candidates = earlierOperations.filter(({ answer }) => answer !== 'failed');
-  const isViolation = (subset: readonly Operation[], skipsPrefix = true): boolean =>
+  const violatingOperation = completedOperations[violatingIndex]!;
+  const earlierOperations = completedOperations.slice(0, violatingIndex);
+  const candidates = earlierOperations.filter(({ outcome }) => outcome !== 'failed');
+  const isViolation = (subset: readonly RegisterOperation[], skipsPrefix = true): boolean =>
     isDefiniteFailure(
-      history.passes(
+      history.findFailureLine(
         budget,
-        violatingOperation.ended,
+        violatingOperation.endLine,
         new Set([...subset, violatingOperation]),
         skipsPrefix,
       ),
     );
   // The cause is usually recent, so try suffixes of doubling length.
   let size = 1;
-  while (size < candidates.length && budget.left > 0 && !isViolation(candidates.slice(-size)))
+  while (size < candidates.length && budget.remaining > 0 && !isViolation(candidates.slice(-size)))
     size *= 2;
   if (!isViolation(candidates.slice(-size))) return [violatingOperation];
-  const reduced = minimal(
+  const reduced = minimizeList(
     candidates.slice(-size),
     (subset) => (isViolation(subset) ? subset : null),
     MAX_EXAMINED_OPERATIONS,
   );
   const core =
-    told.length > MAX_OPERATIONS_FOR_FULL_PASS
+    completedOperations.length > MAX_OPERATIONS_FOR_FULL_PASS
       ? reduced
-      : minimal(reduced, (subset) => (isViolation(subset, false) ? subset : null));
+      : minimizeList(reduced, (subset) => (isViolation(subset, false) ? subset : null));
   const suspects =
-    violatingOperation.answer === 'failed'
+    violatingOperation.outcome === 'failed'
       ? []
       : earlierOperations
-          .filter(({ answer }) => answer === 'failed')
+          .filter(({ outcome }) => outcome === 'failed')
           .slice(-MAX_SUSPECTS)
           .reverse();
   const suspect = suspects.find(
     (failedOperation) =>
-      history.passes(
+      history.findFailureLine(
         budget,
-        violatingOperation.ended,
+        violatingOperation.endLine,
         new Set([...core, violatingOperation]),
         true,
         failedOperation,
@@ -82,15 +82,15 @@ const isDefiniteFailure = (failureLine: number | null): boolean =>
  * and then binary search. The linearization search prunes ahead, so it may have stopped at an
  * earlier response.
  */
-function findFirstViolation(history: History, startIndex: number, budget: Budget): number {
-  const { told } = history;
+function findFirstViolation(history: ClientHistory, startIndex: number, budget: LinearizationBudget): number {
+  const { completedOperations } = history;
   const isViolation = (index: number): boolean =>
-    isDefiniteFailure(history.passes(budget, told[index]!.ended));
+    isDefiniteFailure(history.findFailureLine(budget, completedOperations[index]!.endLine));
   let [validIndex, violatingIndex] = [startIndex - 1, startIndex];
-  for (let step = 1; violatingIndex < told.length - 1 && !isViolation(violatingIndex); step *= 2)
+  for (let step = 1; violatingIndex < completedOperations.length - 1 && !isViolation(violatingIndex); step *= 2)
     [validIndex, violatingIndex] = [
       violatingIndex,
-      Math.min(violatingIndex + step, told.length - 1),
+      Math.min(violatingIndex + step, completedOperations.length - 1),
     ];
   while (violatingIndex - validIndex > 1) {
     const middle = (validIndex + violatingIndex) >> 1;

@@ -9,36 +9,36 @@ import {
 } from '../../../model/rules/cluster-rules.js';
 import { allows } from '../../../model/guard.js';
 import { hasVote } from '../../../model/history.js';
-import { isOfSafety, ruleNamed } from '../../../model/rules/rules.js';
+import { isSafetySeverity, ruleNamed } from '../../../model/rules/rules.js';
 import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
 import type { Vote } from '../../../model/words.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
-import type { Bench } from '../rules/context.js';
-import { isComplete, proposedIn } from '../rules/context.js';
-import { mayLeaveOut } from './trimmed-slots.js';
+import type { CheckerContext } from '../rules/context.js';
+import { isComplete, valuesProposedIn } from '../rules/context.js';
+import { mayOmitSlot } from './trimmed-slots.js';
 import type { DecisionEvent } from '../rules/learner.js';
-import { decisionIn, findsNothing } from '../rules/learner.js';
-import { mayBeOlder } from '../rules/hidden-votes.js';
-import { isExplained } from '../rules/leader.js';
-import { votesIn } from '../rules/terms.js';
+import { translateDecision, isEmptyResult } from '../rules/learner.js';
+import { mayBeUnloggedVote } from '../rules/hidden-votes.js';
+import { isProposalJustified } from '../rules/leader.js';
+import { translateVotes } from '../rules/terms.js';
 
-export type Matters = (rule: string) => boolean;
-export const everyRule: Matters = () => true;
+export type RuleFilter = (rule: string) => boolean;
+export const everyRule: RuleFilter = () => true;
 /** Selects the rules whose violation can affect safety. */
-export const rulesOfSafety: Matters = (rule) => isOfSafety(ruleNamed(rule).severity);
+export const isSafetyRule: RuleFilter = (rule) => isSafetySeverity(ruleNamed(rule).severity);
 
 /**
  * Returns true if the messages that the selected rules require for the event have been sent. Only
  * complete kinds of event are required.
  */
-export function isReady(checker: Bench, event: TraceEvent, isRuleRelevant: Matters): boolean {
+export function isEventEnabled(checker: CheckerContext, event: TraceEvent, isRuleRelevant: RuleFilter): boolean {
   const { compiled, state } = checker;
   switch (event.kind) {
     case 'promise': {
       if (event.floor !== undefined)
         return (
           !isComplete(checker, 'accepted') ||
-          mayLeaveOut(state, compiled.acceptors.indexOf(event.at))
+          mayOmitSlot(state, compiled.acceptors.indexOf(event.at))
         );
       const hasPrepare =
         !isRuleRelevant('promise-has-prepare') ||
@@ -52,18 +52,18 @@ export function isReady(checker: Bench, event: TraceEvent, isRuleRelevant: Matte
       const acceptor = compiled.acceptors.indexOf(event.at);
       return (
         hasPrepare &&
-        areReady(
+        areVotesEnabled(
           checker,
           event.at,
-          votesIn(compiled, event.votes ?? []).filter((vote) =>
-            mayBeOlder(checker, acceptor, vote),
+          translateVotes(compiled, event.votes ?? []).filter((vote) =>
+            mayBeUnloggedVote(checker, acceptor, vote),
           ),
           isRuleRelevant,
         )
       );
     }
     case 'accept':
-      return isExplained(
+      return isProposalJustified(
         checker,
         translateVote(checker, event),
         event.quorum?.map((id) => compiled.acceptors.indexOf(id)),
@@ -74,7 +74,7 @@ export function isReady(checker: Bench, event: TraceEvent, isRuleRelevant: Matte
     case 'restart':
     case 'state':
       return (
-        areReady(checker, event.at, votesIn(compiled, event.votes ?? []), isRuleRelevant) &&
+        areVotesEnabled(checker, event.at, translateVotes(compiled, event.votes ?? []), isRuleRelevant) &&
         (event.kind !== 'state' ||
           (event.decided ?? []).every(({ value }) => isDecisionEnabled(checker, { value })))
       );
@@ -85,7 +85,7 @@ export function isReady(checker: Bench, event: TraceEvent, isRuleRelevant: Matte
         !isComplete(checker, event.of) ||
         (event.of === 'prepare'
           ? state.prepares.includes(ballot)
-          : proposedIn(checker, ballot).length > 0)
+          : valuesProposedIn(checker, ballot).length > 0)
       );
     }
     case 'chosen':
@@ -94,10 +94,10 @@ export function isReady(checker: Bench, event: TraceEvent, isRuleRelevant: Matte
     case 'applied':
       return isComplete(checker, 'accepted') || !isComplete(checker, 'decided')
         ? isDecisionEnabled(checker, { value: event.value })
-        : state.settled.includes(compiled.valueOf(event.value));
+        : state.chosenOrDecided.includes(compiled.valueOf(event.value));
     case 'returned':
       return (
-        findsNothing(checker, event.value) || isDecisionEnabled(checker, { value: event.value })
+        isEmptyResult(checker, event.value) || isDecisionEnabled(checker, { value: event.value })
       );
     default:
       return true;
@@ -105,42 +105,42 @@ export function isReady(checker: Bench, event: TraceEvent, isRuleRelevant: Matte
 }
 
 const translateVote = (
-  { compiled }: Bench,
+  { compiled }: CheckerContext,
   { ballot, value }: { readonly ballot: BallotToken; readonly value?: unknown },
 ): Vote => ({ ballot: compiled.rankOf(ballot), value: compiled.valueOf(value) });
 
 /**
  * Returns true if the proposals that these votes of a node imply have been sent or are justified.
  */
-export const areReady = (
-  checker: Bench,
+export const areVotesEnabled = (
+  checker: CheckerContext,
   nodeId: string,
   votes: readonly Vote[],
-  isRuleRelevant: Matters,
+  isRuleRelevant: RuleFilter,
 ): boolean => votes.every((vote) => isVoteEnabled(checker, nodeId, vote, isRuleRelevant));
 
 function isVoteEnabled(
-  checker: Bench,
+  checker: CheckerContext,
   nodeId: string,
   vote: Vote,
-  isRuleRelevant: Matters,
+  isRuleRelevant: RuleFilter,
 ): boolean {
   const { compiled, state } = checker;
   const history = state.acceptors[compiled.acceptors.indexOf(nodeId)]?.history;
   if (
     history === undefined ||
     hasVote(history, vote) ||
-    proposedIn(checker, vote.ballot).includes(vote.value)
+    valuesProposedIn(checker, vote.ballot).includes(vote.value)
   )
     return true;
   return isComplete(checker, 'accept')
     ? allows(voteHasProposal, { accepts: state.accepts, vote, any: compiled.fast?.any })
-    : isExplained(checker, vote, undefined, isRuleRelevant);
+    : isProposalJustified(checker, vote, undefined, isRuleRelevant);
 }
 
-function isDecisionEnabled(checker: Bench, event: DecisionEvent): boolean {
+function isDecisionEnabled(checker: CheckerContext, event: DecisionEvent): boolean {
   const { compiled, state } = checker;
-  const { value, ballot, counted } = decisionIn(compiled, event);
+  const { value, ballot, counted } = translateDecision(compiled, event);
   // This test is faster than the rule below, which also checks the ballot and the voters.
   if (isComplete(checker, 'accepted') && !state.chosen.includes(value)) return false;
   const isRequested =

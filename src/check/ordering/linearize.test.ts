@@ -5,16 +5,16 @@ import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { initialCluster, synod } from '../../../model/synod.js';
 import { storedCorpus, traceIn } from '../../corpus/stored-node.js';
 import { describeCheck } from '../../report/check/check.js';
-import { chosenRun } from '../../corpus/chosen-run.js';
+import { traceFromChoices } from '../../corpus/chosen-run.js';
 import { traceOfRun } from '../../trace/from-run.js';
 import { joinParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
 import type { CheckResult } from '../pipeline.js';
-import { check, checkParts } from '../testing/harness.js';
-import { compile } from '../rules/compile.js';
-import { findingsIn } from '../diagnosis/contradiction.js';
+import { check, checkNodeTraces } from '../testing/harness.js';
+import { compileTrace } from '../rules/compile.js';
+import { findViolations } from '../diagnosis/contradiction.js';
 import { linearize } from './linearize.js';
 
 const isSerious = ({ severity }: CheckResult['findings'][number]): boolean =>
@@ -56,7 +56,7 @@ function splitByNode(
  * Returns the safety rules that the trace violates in its given order, without an impact search.
  */
 const violatedRules = (trace: Trace): string[] =>
-  findingsIn(compile(trace), trace.events)
+  findViolations(compileTrace(trace), trace.events)
     .filter(isSerious)
     .map(({ rule }) => rule);
 
@@ -88,7 +88,7 @@ describe('per-node logs', () => {
       fc.subarray(KINDS),
       fc.nat(),
       (name, choices, hiddenKinds, shuffle) => {
-        const [header, ...events] = chosenRun(protocols[name], choices);
+        const [header, ...events] = traceFromChoices(protocols[name], choices);
         const parts = splitByNode(header, events, hiddenKinds);
         if (parts.length === 0) return;
         const shuffled = [
@@ -124,7 +124,7 @@ describe('per-node logs', () => {
       fc.array(fc.nat(1000), { minLength: 3, maxLength: 9 }),
       fc.array(mutation, { minLength: 1, maxLength: 2 }),
       (name, choices, mutations) => {
-        const [header, ...original] = chosenRun(protocols[name], choices);
+        const [header, ...original] = traceFromChoices(protocols[name], choices);
         const events = original.slice(0, 7);
         for (const { at, what, ballot, value } of mutations) {
           const index = at % Math.max(1, events.length);
@@ -173,7 +173,7 @@ describe('per-node logs', () => {
         ? [[], ['promise'], ['accept'], ['promise', 'accept']]
         : [['promise'], ['promise', 'accept']]) {
         expect(
-          checkParts(splitByNode(trace.header, events, hiddenKinds), { explorations: { left: 0 } })
+          checkNodeTraces(splitByNode(trace.header, events, hiddenKinds), { explorations: { left: 0 } })
             .verdict,
           `${stored.file} without ${hiddenKinds.join()}`,
         ).toBe('unsafe');
@@ -197,7 +197,7 @@ describe('reports for per-node logs', () => {
         `${node}.ndjson`,
       ),
     );
-  const reportText = (traces: Trace[]): string => describeCheck(checkParts(traces)).join('\n');
+  const reportText = (traces: Trace[]): string => describeCheck(checkNodeTraces(traces)).join('\n');
 
   it('show the wait cycle of a vote that precedes its proposal in every interleaving', () => {
     const text = reportText(
@@ -222,7 +222,7 @@ describe('reports for per-node logs', () => {
   });
 
   it('are inconclusive if the `cause` fields form a cycle', () => {
-    const result = checkParts(
+    const result = checkNodeTraces(
       parts({
         a1: [
           { kind: 'promise', ballot: 1, votes: [], cause: { at: 'a2', i: 0 } },
@@ -253,11 +253,11 @@ describe('reports for per-node logs', () => {
       ],
     });
     for (const orderedLogs of [logs, [...logs].reverse()])
-      expect(checkParts(orderedLogs)).toMatchObject({ verdict: 'conforms', findings: [] });
+      expect(checkNodeTraces(orderedLogs)).toMatchObject({ verdict: 'conforms', findings: [] });
   });
 
   it('do not treat a saved merge as the real order, so a vote lost in a crash may have an earlier proposal', () => {
-    const { trace, verdict, findings } = checkParts(
+    const { trace, verdict, findings } = checkNodeTraces(
       parts({
         a1: [
           { kind: 'crash' },
@@ -328,17 +328,17 @@ describe('reports for per-node logs', () => {
     };
     const [a2, p1] = others as [Trace, Trace];
     // The accept needs a2's promise, which follows the ignored event and precedes the vote.
-    expect(checkParts([withIgnoredEvent, a2, p1])).toMatchObject({
+    expect(checkNodeTraces([withIgnoredEvent, a2, p1])).toMatchObject({
       verdict: 'conforms',
       findings: [],
     });
-    expect(() => checkParts([{ ...withIgnoredEvent, ignored: [] }, a2, p1])).toThrow(
+    expect(() => checkNodeTraces([{ ...withIgnoredEvent, ignored: [] }, a2, p1])).toThrow(
       expect.objectContaining({ code: 'INDEX_GAP' }) as Error,
     );
   });
 
   it('are inconclusive if a nack causes the message that it refuses', () => {
-    const result = checkParts(
+    const result = checkNodeTraces(
       parts({
         a1: [
           { kind: 'promise', ballot: 2, votes: [] },
@@ -404,7 +404,7 @@ describe('reports for per-node logs', () => {
       ],
       p1: [{ kind: 'prepare', ballot: 1 }],
     });
-    expect(() => checkParts(change(traces))).toThrow(
+    expect(() => checkNodeTraces(change(traces))).toThrow(
       expect.objectContaining({ name: 'TraceSchemaError', code }) as Error,
     );
   });
@@ -414,10 +414,10 @@ describe('reports for per-node logs', () => {
     const numRuns = process.env.PAXCHECK_SLOW ? 300 : 100;
     const runs = fc
       .sample(fc.array(fc.nat(1000), { minLength: 25, maxLength: 25 }), { numRuns, seed: 5 })
-      .map((choices) => chosenRun(protocol, choices));
+      .map((choices) => traceFromChoices(protocol, choices));
     const verdicts = runs.map(([first, ...events]) => [
       check(traceOf(first, events)).verdict,
-      checkParts(splitByNode(first, events)).verdict,
+      checkNodeTraces(splitByNode(first, events)).verdict,
     ]);
     expect(
       verdicts.filter(([totalOrderVerdict]) => totalOrderVerdict === 'unsafe').length,

@@ -10,26 +10,26 @@
  * with trying every interleaving.
  */
 import type { Vote } from '../../../model/words.js';
-import type { PartEvent, Parts } from '../../trace/parts.js';
+import type { PartEvent, JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
-import type { Bench } from '../rules/context.js';
-import { benchFor, noneExercised } from '../rules/context.js';
-import { compile } from '../rules/compile.js';
-import { judge, judgeDecision } from '../rules/judge.js';
-import type { Matters } from './enabled.js';
-import { areReady, everyRule, isReady, rulesOfSafety } from './enabled.js';
-import { swallowedVotes } from './swallowed-votes.js';
+import type { CheckerContext } from '../rules/context.js';
+import { createCheckerContext, createExerciseCounts } from '../rules/context.js';
+import { compileTrace } from '../rules/compile.js';
+import { checkEvent, checkDecreeEvent } from '../rules/judge.js';
+import type { RuleFilter } from './enabled.js';
+import { areVotesEnabled, everyRule, isEventEnabled, isSafetyRule } from './enabled.js';
+import { findCrashLostVotes } from './swallowed-votes.js';
 import type { Visibility } from '../diagnosis/classify.js';
-import { Classifier } from '../diagnosis/classify.js';
+import { FindingClassifier } from '../diagnosis/classify.js';
 import type { Resolution } from '../evidence/resolution.js';
 import type { Finding } from '../rules/finding.js';
-import { isUnknownVotes } from '../rules/hidden-votes.js';
+import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
 import { LOOKAHEAD_EVENTS, needsEvent, rootCauses } from './root-causes.js';
 
 /** The result of merging per-node logs into a total order. */
-export interface Linearized {
+export interface MergedTrace {
   /**
    * The merged trace. Its lines are numbered from 1 in merge order, and `places` maps them to their
    * source files.
@@ -39,14 +39,14 @@ export interface Linearized {
    * The lines that were forced although a prerequisite was missing, each with its wait chain. Holds
    * at most MAX_WAIT_CHAINS entries.
    */
-  readonly unexplained: ReadonlyMap<number, Wait>;
+  readonly unexplained: ReadonlyMap<number, WaitChain>;
 }
 
 /**
  * Explains why an event was blocked. Each entry is either needed by the previous one or precedes it
  * at the same node. Empty if no log contains the prerequisite.
  */
-export type Wait = readonly {
+export type WaitChain = readonly {
   readonly how: 'needed' | 'earlier';
   readonly file: string;
   readonly line: number;
@@ -61,37 +61,37 @@ interface NodeCursor {
   readonly node: string;
   readonly events: readonly PartEvent[];
   /** The `i` of the node's last event, including events of ignored kinds. */
-  readonly last: number | string;
+  readonly lastIndex: number | string;
   /**
    * The votes that are revealed only after a crash, keyed by the crash or restart that left them
    * unlogged.
    */
-  readonly swallowed: ReadonlyMap<TraceEvent, readonly Vote[]>;
+  readonly crashLostVotes: ReadonlyMap<TraceEvent, readonly Vote[]>;
   next: number;
 }
 
 /** Merges the logs. Without `visibility`, they are assumed to have no blind spots. */
-export function linearize(parts: Parts, visibility?: Visibility): Linearized {
+export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTrace {
   const allEvents = [...parts.byNode.values()].flat();
-  const compiled = compile(traceOf(parts, allEvents));
+  const compiled = compileTrace(traceOf(parts, allEvents));
   const areVotesComplete = compiled.isComplete('accepted');
   const cursors = [...parts.byNode].map(([node, events]): NodeCursor => ({
     node,
     events,
-    last: parts.lastOf.get(node)!,
-    swallowed: areVotesComplete
-      ? swallowedVotes(
+    lastIndex: parts.lastIndexByNode.get(node)!,
+    crashLostVotes: areVotesComplete
+      ? findCrashLostVotes(
           compiled,
           events.map(({ event }) => event),
         )
       : new Map(),
     next: 0,
   }));
-  const checker = benchFor(compiled);
+  const checker = createCheckerContext(compiled);
   const classifier =
-    visibility?.spots.mayExist === true ? new Classifier(compiled, visibility) : undefined;
+    visibility?.spots.mayExist === true ? new FindingClassifier(compiled, visibility) : undefined;
   const order: PartEvent[] = [];
-  const unexplained = new Map<number, Wait>();
+  const unexplained = new Map<number, WaitChain>();
   const rankOf = (event: TraceEvent & BallotAndValue): number =>
     event.ballot === undefined ? 0 : compiled.rankOf(event.ballot);
   while (order.length < allEvents.length) {
@@ -108,7 +108,7 @@ export function linearize(parts: Parts, visibility?: Visibility): Linearized {
       unexplained.set(order.length + 1, buildWaitChain(cursors, selected));
     const event = selected.events[selected.next++]!;
     order.push(event);
-    judge(checker, event.event, order.length);
+    checkEvent(checker, event.event, order.length);
   }
   return { trace: traceOf(parts, order), unexplained };
 }
@@ -117,8 +117,8 @@ export function linearize(parts: Parts, visibility?: Visibility): Linearized {
  * Builds a trace from events in the given order. If some votes are for unknown values, `accepted`
  * is no longer complete, because they may have been cast at any time.
  */
-function traceOf({ header, first, warnings }: Parts, events: readonly PartEvent[]): Trace {
-  const hasUnknownVotes = events.some(({ event }) => isUnknownVotes(event));
+function traceOf({ header, first, warnings }: JoinedParts, events: readonly PartEvent[]): Trace {
+  const hasUnknownVotes = events.some(({ event }) => isUnknownVotesMarker(event));
   const places = [first, ...events.map(({ file, line }) => ({ file, line }))];
   return {
     file: first.file,
@@ -137,16 +137,16 @@ function traceOf({ header, first, warnings }: Parts, events: readonly PartEvent[
 
 /** Returns true if the node's next event is enabled. */
 function isCursorEnabled(
-  checker: Bench,
+  checker: CheckerContext,
   cursors: readonly NodeCursor[],
-  { events, next, swallowed }: NodeCursor,
-  isRuleRelevant: Matters,
+  { events, next, crashLostVotes }: NodeCursor,
+  isRuleRelevant: RuleFilter,
 ): boolean {
   const { event } = events[next]!;
   return (
     isCauseMerged(event, cursors) &&
-    isReady(checker, event, isRuleRelevant) &&
-    areReady(checker, event.at, swallowed.get(event) ?? [], isRuleRelevant)
+    isEventEnabled(checker, event, isRuleRelevant) &&
+    areVotesEnabled(checker, event.at, crashLostVotes.get(event) ?? [], isRuleRelevant)
   );
 }
 
@@ -156,10 +156,10 @@ function isCursorEnabled(
  * too. So an event is blamed only when every node is blocked by a definite violation.
  */
 function chooseForcedCursor(
-  checker: Bench,
+  checker: CheckerContext,
   cursors: readonly NodeCursor[],
   activeCursors: readonly NodeCursor[],
-  classifier: Classifier | undefined,
+  classifier: FindingClassifier | undefined,
 ): NodeCursor {
   if (activeCursors.length === 1) return activeCursors[0]!;
   const resolutionsByCursor = new Map(
@@ -193,7 +193,7 @@ function chooseForcedCursor(
   return (
     roots.find((cursor) => resolutionsByCursor.get(cursor)?.length === 0) ??
     findWithResolutions(() => true) ??
-    roots.find((cursor) => isCursorEnabled(checker, cursors, cursor, rulesOfSafety)) ??
+    roots.find((cursor) => isCursorEnabled(checker, cursors, cursor, isSafetyRule)) ??
     roots.find((cursor) => !activeCursors.some((otherCursor) => waitsFor(cursor, otherCursor))) ??
     // No node can answer a message before it is sent.
     roots.find(({ events, next }) => {
@@ -209,10 +209,10 @@ function chooseForcedCursor(
  * for a definite violation.
  */
 function classifyNextEvent(
-  checker: Bench,
+  checker: CheckerContext,
   activeCursors: readonly NodeCursor[],
   cursor: NodeCursor,
-  classifier: Classifier,
+  classifier: FindingClassifier,
 ): (Resolution | undefined)[] {
   const traced = cursor.events[cursor.next]!;
   const hasEnded = (node: string): boolean =>
@@ -223,12 +223,12 @@ function classifyNextEvent(
     if (severity === 'warning' || needs.every(({ nodes }) => nodes.length === 0)) return;
     resolutions.push(classifier.classifyAt(traced, needs, hasEnded));
   };
-  judgeDecision(
+  checkDecreeEvent(
     {
       ...checker,
       state: checker.state.copy(),
       findings: [],
-      exercised: noneExercised(),
+      exercised: createExerciseCounts(),
       onFinding,
     },
     traced.event,
@@ -247,8 +247,8 @@ interface BallotAndValue {
  * Follows the wait-for chain from a blocked node until it closes a cycle or reaches a prerequisite
  * that no log contains.
  */
-function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor): Wait {
-  const chain: Wait[number][] = [];
+function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor): WaitChain {
+  const chain: WaitChain[number][] = [];
   const add = (how: 'needed' | 'earlier', { file, line, event: { kind } }: PartEvent): number =>
     chain.push({ how, file, line, kind });
   const visited = new Set<NodeCursor>();
@@ -281,6 +281,6 @@ function isCauseMerged({ cause }: TraceEvent, cursors: readonly NodeCursor[]): b
   if (cursor === undefined) return false;
   const next = cursor.events[cursor.next];
   return next === undefined
-    ? BigInt(cause.i) <= BigInt(cursor.last)
+    ? BigInt(cause.i) <= BigInt(cursor.lastIndex)
     : BigInt(cause.i) < BigInt(next.event.i!);
 }

@@ -5,15 +5,15 @@
 import type { Vote } from '../../../model/words.js';
 import { sameVote } from '../../../model/words.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import type { Terms } from '../rules/terms.js';
-import { votesIn } from '../rules/terms.js';
+import type { SymbolTable } from '../rules/terms.js';
+import { translateVotes } from '../rules/terms.js';
 
 /**
  * Returns the unlogged votes, keyed by the last crash or restart before each is revealed. Their
  * proposals must precede that event. `events` must be in the node's order.
  */
-export function swallowedVotes(
-  symbols: Terms,
+export function findCrashLostVotes(
+  symbols: SymbolTable,
   events: readonly TraceEvent[],
 ): Map<TraceEvent, Vote[]> {
   const votesByCrash = new Map<TraceEvent, Vote[]>();
@@ -41,14 +41,14 @@ export function swallowedVotes(
 }
 
 /** Returns the votes that the event casts or reports. */
-function votesShownBy(symbols: Terms, event: TraceEvent): Vote[] {
+function votesShownBy(symbols: SymbolTable, event: TraceEvent): Vote[] {
   switch (event.kind) {
     case 'accepted':
       return [{ ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) }];
     case 'promise':
     case 'restart':
     case 'state':
-      return votesIn(symbols, event.votes ?? []);
+      return translateVotes(symbols, event.votes ?? []);
     default:
       return [];
   }

@@ -9,7 +9,7 @@ import type { PromiseEvent } from '../../trace/wire/wire.js';
 import type { CheckState } from '../rules/state.js';
 
 /** Returns true if, given the events so far, the acceptor may omit this slot from a promise. */
-export const mayLeaveOut = ({ acceptors, chosen }: CheckState, acceptor: number): boolean =>
+export const mayOmitSlot = ({ acceptors, chosen }: CheckState, acceptor: number): boolean =>
   allows(trimmedIsChosen, { voted: highestVote(acceptors[acceptor]!.history) !== null, chosen });
 
 interface WaitingPromise {
@@ -19,12 +19,12 @@ interface WaitingPromise {
   slot: number | undefined;
 }
 
-export class Floors {
+export class TrimmedPromiseGate {
   /**
    * The waiting promise of each node. No slot is checked twice: a slot that may be omitted stays
    * so, and the node cannot vote while its promise waits.
    */
-  private readonly byNode = new Map<string, WaitingPromise>();
+  private readonly waitingByNode = new Map<string, WaitingPromise>();
 
   /** `slotsUpTo` iterates over the known slots up to the given one. */
   constructor(
@@ -37,9 +37,9 @@ export class Floors {
   isReady(event: PromiseEvent): boolean {
     const { at, floor = 0, from = 0 } = event;
     if (Number(floor) === 0) return true;
-    const existing = this.byNode.get(at);
+    const existing = this.waitingByNode.get(at);
     const waitingPromise =
-      existing?.event === event ? existing : this.begin(event, this.slotsUpTo(Number(floor) - 1));
+      existing?.event === event ? existing : this.startWaiting(event, this.slotsUpTo(Number(floor) - 1));
     const acceptor = this.acceptors.indexOf(at);
     for (
       ;
@@ -48,14 +48,14 @@ export class Floors {
     ) {
       const state =
         waitingPromise.slot < Number(from) ? undefined : this.stateOf(waitingPromise.slot);
-      if (state !== undefined && !mayLeaveOut(state, acceptor)) return false;
+      if (state !== undefined && !mayOmitSlot(state, acceptor)) return false;
     }
     return true;
   }
 
-  private begin(event: PromiseEvent, slots: Iterator<number>): WaitingPromise {
+  private startWaiting(event: PromiseEvent, slots: Iterator<number>): WaitingPromise {
     const waitingPromise = { event, slots, slot: nextSlot(slots) };
-    this.byNode.set(event.at, waitingPromise);
+    this.waitingByNode.set(event.at, waitingPromise);
     return waitingPromise;
   }
 }

@@ -18,4 +18,4 @@ const PROFILES: Readonly<Record<TraceHeader['profile'], CheckProfile>> = {
   'whole-log': wholeLogProfile,
 };
 
-export const profileOf = ({ profile }: TraceHeader): CheckProfile => PROFILES[profile];
+export const checkProfileOf = ({ profile }: TraceHeader): CheckProfile => PROFILES[profile];

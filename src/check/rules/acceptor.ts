@@ -24,13 +24,13 @@ import {
 import type { PromiseMessage, Vote } from '../../../model/words.js';
 import { sameVote, showVote } from '../../../model/words.js';
 import type { AcceptedEvent, NackEvent, PromiseEvent } from '../../trace/wire/wire.js';
-import type { Bench, Where } from './context.js';
-import { acceptLines, isComplete, proposedIn, checkRule, voteLine } from './context.js';
-import { afterVote } from './learner.js';
-import { voteSeen } from './hidden-promises.js';
-import { hiddenContext, mayBeOlder } from './hidden-votes.js';
-import { proposal } from './leader.js';
-import { highestOf, votesIn } from './terms.js';
+import type { CheckerContext, EventSite } from './context.js';
+import { acceptLines, isComplete, valuesProposedIn, checkRule, voteLine } from './context.js';
+import { checkChosenAfterVote } from './learner.js';
+import { narrowFoundationsByVote } from './hidden-promises.js';
+import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
+import { checkProposal } from './leader.js';
+import { highestVoteAmong, translateVotes } from './terms.js';
 import type { Prerequisite } from './prerequisites.js';
 import { leaderMessage, ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
 
@@ -38,11 +38,11 @@ import { leaderMessage, ownEvent, proposalFor, quorumOfVotes } from './prerequis
  * Checks a promise that omits this slot because the acceptor has trimmed it from its replicated
  * log.
  */
-function onTrimmedPromise(checker: Bench, event: PromiseEvent, line: number): void {
+function onTrimmedPromise(checker: CheckerContext, event: PromiseEvent, line: number): void {
   const { compiled, state } = checker;
   const acceptor = compiled.acceptors.indexOf(event.at);
   const ballot = compiled.rankOf(event.ballot);
-  state.passOver(acceptor, ballot, line);
+  state.recordTrimmedPromise(acceptor, ballot, line);
   if (!isComplete(checker, 'accepted')) return;
   const highestCastVote = highestVote(state.acceptors[acceptor]!.history);
   const context = { voted: highestCastVote !== null, chosen: state.chosen };
@@ -63,10 +63,10 @@ function onTrimmedPromise(checker: Bench, event: PromiseEvent, line: number): vo
   );
   // A leader that uses this promise will assume that the acceptor never voted in the slot.
   if (highestCastVote !== null && state.chosen.length === 0)
-    state.hear(acceptor, { kind: 'promise', ballot, vote: null }, line);
+    state.recordReply(acceptor, { kind: 'promise', ballot, vote: null }, line);
 }
 
-export function onPromise(checker: Bench, event: PromiseEvent, line: number): void {
+export function onPromise(checker: CheckerContext, event: PromiseEvent, line: number): void {
   if (event.floor !== undefined) {
     onTrimmedPromise(checker, event, line);
     return;
@@ -80,9 +80,9 @@ export function onPromise(checker: Bench, event: PromiseEvent, line: number): vo
   const votes =
     event.votes === undefined
       ? [highestVoteBelow(state.acceptors[acceptor]!.history, ballot) ?? []].flat()
-      : votesIn(compiled, event.votes);
-  const promise: PromiseMessage = { kind: 'promise', ballot, vote: highestOf(votes) };
-  const site: Where = {
+      : translateVotes(compiled, event.votes);
+  const promise: PromiseMessage = { kind: 'promise', ballot, vote: highestVoteAmong(votes) };
+  const site: EventSite = {
     line,
     at,
     got: () =>
@@ -149,14 +149,14 @@ export function onPromise(checker: Bench, event: PromiseEvent, line: number): vo
       because: [highestPromiseLine(checker, acceptor)],
     }),
   );
-  state.hear(acceptor, promise, line);
+  state.recordReply(acceptor, promise, line);
 }
 
 const omitsNoVoteGuard = {
   'no-higher-vote-was-cast': promiseReportsHighestVote['no-higher-vote-was-cast']!,
 };
 
-function firstPromiseAbove({ state }: Bench, acceptor: number, ballot: number): number | undefined {
+function firstPromiseAbove({ state }: CheckerContext, acceptor: number, ballot: number): number | undefined {
   const promise = state.acceptors[acceptor]!.history.promises.find(
     (candidate) => candidate.ballot > ballot,
   );
@@ -167,7 +167,7 @@ function firstPromiseAbove({ state }: Bench, acceptor: number, ballot: number): 
  * Returns the unlogged earlier vote that would explain a finding. It must precede the acceptor's
  * first promise or vote in a higher ballot.
  */
-function earlierVotePrerequisite(checker: Bench, acceptor: number, vote: Vote): Prerequisite[] {
+function earlierVotePrerequisite(checker: CheckerContext, acceptor: number, vote: Vote): Prerequisite[] {
   const { history } = checker.state.acceptors[acceptor]!;
   if (!didNotVoteAt(history, vote.ballot)) return [];
   const higherVote = history.votes.find(({ ballot }) => ballot > vote.ballot) ?? null;
@@ -184,7 +184,7 @@ function earlierVotePrerequisite(checker: Bench, acceptor: number, vote: Vote): 
   ];
 }
 
-export const highestPromiseLine = ({ state }: Bench, acceptor: number): number | undefined =>
+export const highestPromiseLine = ({ state }: CheckerContext, acceptor: number): number | undefined =>
   state.lineOf('promise', acceptor, highestPromise(state.acceptors[acceptor]!.history));
 
 /**
@@ -192,14 +192,14 @@ export const highestPromiseLine = ({ state }: Bench, acceptor: number): number |
  * never logged.
  */
 function checkReportedVotes(
-  checker: Bench,
+  checker: CheckerContext,
   acceptor: number,
   votes: readonly Vote[],
   promise: PromiseMessage,
-  site: Where,
+  site: EventSite,
 ): void {
   for (const vote of votes) {
-    if (mayBeOlder(checker, acceptor, vote)) revealVote(checker, acceptor, vote, site);
+    if (mayBeUnloggedVote(checker, acceptor, vote)) revealVote(checker, acceptor, vote, site);
     else if (!sameVote(vote, promise.vote)) {
       const wasCastGuard = {
         'reported-vote-was-cast': promiseReportsHighestVote['reported-vote-was-cast']!,
@@ -230,11 +230,11 @@ function checkReportedVotes(
  * Records a vote that was not logged when it was cast, and checks the rules that do not depend on
  * exactly when that was.
  */
-export function revealVote(checker: Bench, acceptor: number, vote: Vote, site: Where): void {
+export function revealVote(checker: CheckerContext, acceptor: number, vote: Vote, site: EventSite): void {
   const { state, compiled } = checker;
   const { history } = state.acceptors[acceptor]!;
   if (hasVote(history, vote)) return;
-  const revealedSite: Where = {
+  const revealedSite: EventSite = {
     ...site,
     got: () => `${site.got()}, so that ${showVote(vote, compiled.names)} was cast`,
   };
@@ -242,7 +242,7 @@ export function revealVote(checker: Bench, acceptor: number, vote: Vote, site: W
     checker,
     'promise-kept',
     hiddenVoteWasPossible,
-    hiddenContext(checker, acceptor, vote),
+    hiddenVoteContext(checker, acceptor, vote),
     history.promises.length > 0,
     site.line,
     () => ({
@@ -257,20 +257,20 @@ export function revealVote(checker: Bench, acceptor: number, vote: Vote, site: W
   recordVote(checker, acceptor, vote, false, revealedSite);
 }
 
-export function onAccepted(checker: Bench, event: AcceptedEvent, line: number): void {
+export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: number): void {
   const { compiled, state } = checker;
   const { names } = compiled;
   const { at } = event;
   const acceptor = compiled.acceptors.indexOf(at);
   const { history } = state.acceptors[acceptor]!;
   const vote = { ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) };
-  const site: Where = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
-  const isCastNow = !mayBeOlder(checker, acceptor, vote);
+  const site: EventSite = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
+  const isCastNow = !mayBeUnloggedVote(checker, acceptor, vote);
   checkRule(
     checker,
     'promise-kept',
     isCastNow ? promiseKept : hiddenVoteWasPossible,
-    hiddenContext(checker, acceptor, vote),
+    hiddenVoteContext(checker, acceptor, vote),
     history.promises.length > 0,
     line,
     () => ({
@@ -305,24 +305,24 @@ export function onAccepted(checker: Bench, event: AcceptedEvent, line: number): 
 }
 
 function recordVote(
-  checker: Bench,
+  checker: CheckerContext,
   acceptor: number,
   vote: Vote,
   isCastNow: boolean,
-  site: Where,
+  site: EventSite,
 ): void {
   const { chosen, acceptors } = checker.state;
   const isRepeat = hasVote(acceptors[acceptor]!.history, vote);
-  checker.state.hear(acceptor, { kind: 'accepted', ...vote }, site.line);
-  if (!isRepeat) voteSeen(checker, acceptor, vote, isCastNow, site);
-  afterVote(checker, chosen, site);
+  checker.state.recordReply(acceptor, { kind: 'accepted', ...vote }, site.line);
+  if (!isRepeat) narrowFoundationsByVote(checker, acceptor, vote, isCastNow, site);
+  checkChosenAfterVote(checker, chosen, site);
 }
 
 /**
  * Checks the rules that apply to a vote whenever it was cast: one value per ballot, and a matching
  * proposal.
  */
-function checkVoteValue(checker: Bench, acceptor: number, vote: Vote, site: Where): void {
+function checkVoteValue(checker: CheckerContext, acceptor: number, vote: Vote, site: EventSite): void {
   const { compiled, state } = checker;
   const { names } = compiled;
   const { at, line, got } = site;
@@ -361,8 +361,8 @@ function checkVoteValue(checker: Bench, acceptor: number, vote: Vote, site: Wher
         needs: () => proposalFor(checker, vote),
       }),
     );
-  } else if (!proposedIn(checker, vote.ballot).includes(vote.value)) {
-    proposal(checker, vote, {
+  } else if (!valuesProposedIn(checker, vote.ballot).includes(vote.value)) {
+    checkProposal(checker, vote, {
       ...site,
       got: () =>
         `${got()}, so that accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent`,
@@ -370,7 +370,7 @@ function checkVoteValue(checker: Bench, acceptor: number, vote: Vote, site: Wher
   }
 }
 
-export function onNack(checker: Bench, event: NackEvent, line: number): void {
+export function onNack(checker: CheckerContext, event: NackEvent, line: number): void {
   const { compiled, state } = checker;
   const acceptor = compiled.acceptors.indexOf(event.at);
   const ballot = compiled.rankOf(event.ballot);

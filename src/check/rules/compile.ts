@@ -9,9 +9,9 @@ import { distinct } from '../../../model/learner.js';
 import type { Ballot, Value } from '../../../model/words.js';
 import { ballotOrder, rankBallots } from '../../trace/wire/ballots.js';
 import { traceError } from '../../trace/parse/errors.js';
-import { shorten } from '../../trace/parse/show.js';
+import { shortenWithDigest } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
-import { placeIn } from '../../trace/trace.js';
+import { positionInTrace } from '../../trace/trace.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type {
@@ -21,11 +21,11 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../trace/wire/wire.js';
-import type { Terms } from './terms.js';
-import { isNone } from './terms.js';
+import type { SymbolTable } from './terms.js';
+import { isNoBallot } from './terms.js';
 
 /** A trace with its symbol table: everything that the rules need to know before the first event. */
-export interface Compiled extends Terms {
+export interface CompiledTrace extends SymbolTable {
   readonly trace: Trace;
   /** The number of distinct ballots in the trace. */
   readonly ballots: number;
@@ -45,7 +45,7 @@ interface BallotAndValueFields {
 export function ballotsIn(event: TraceEvent): BallotToken[] {
   const { ballot, promised, votes = [] } = event as BallotAndValueFields;
   const ballots = ballot === undefined ? [] : [ballot];
-  if (promised !== undefined && !isNone(promised)) ballots.push(promised);
+  if (promised !== undefined && !isNoBallot(promised)) ballots.push(promised);
   for (const vote of votes) ballots.push(vote.ballot);
   return ballots;
 }
@@ -161,16 +161,16 @@ export const acceptorsOf = (header: TraceHeader): string[] =>
  * Limits the ballots in one decision. Each ballot is compared with all others, so time is
  * quadratic, and ballots with votes reach the same cost at a tenth of the count.
  */
-export const MAX_BALLOTS = { all: 100_000, voted: 10_000 } as const;
+export const MAX_BALLOTS_PER_DECISION = { all: 100_000, voted: 10_000 } as const;
 
 const MULTI_PAXOS_LIMIT_HINT =
   'log all proposals and votes, and say so ("accept" and "accepted" in "complete"): then elections in which nothing was proposed there do not count; or cut the log: spec/evidence.md, "Cutting a long log"';
 
 function enforceBallotLimits(trace: Trace, ballots: number, votedBallots: number): void {
-  if (ballots <= MAX_BALLOTS.all && votedBallots <= MAX_BALLOTS.voted) return;
-  throw traceError('LIMIT', placeIn(trace, trace.headerLine), {
-    expected: `at most ${MAX_BALLOTS.all} ballots about one decision, and ${MAX_BALLOTS.voted} with votes`,
-    got: votedBallots > MAX_BALLOTS.voted ? `${votedBallots} with votes` : String(ballots),
+  if (ballots <= MAX_BALLOTS_PER_DECISION.all && votedBallots <= MAX_BALLOTS_PER_DECISION.voted) return;
+  throw traceError('LIMIT', positionInTrace(trace, trace.headerLine), {
+    expected: `at most ${MAX_BALLOTS_PER_DECISION.all} ballots about one decision, and ${MAX_BALLOTS_PER_DECISION.voted} with votes`,
+    got: votedBallots > MAX_BALLOTS_PER_DECISION.voted ? `${votedBallots} with votes` : String(ballots),
     hint: traceProfileOf(trace.header).hasSlots
       ? MULTI_PAXOS_LIMIT_HINT
       : 'if these are many decisions, log them as such: "profile": "multi", and a "slot" in each event; otherwise leave out elections in which nothing was proposed, all but the first and the last of those that follow each other: nothing depends on them',
@@ -184,7 +184,7 @@ export const hasInferredReport = (event: TraceEvent): boolean => 'x-inferred-rep
  * Builds the symbol table of a trace. Throws TraceError if the trace has more ballots than
  * MAX_BALLOTS allows.
  */
-export function compile(trace: Trace): Compiled {
+export function compileTrace(trace: Trace): CompiledTrace {
   const { header, events } = trace;
   const acceptors = acceptorsOf(header);
   const order = ballotOrder(header);
@@ -228,7 +228,7 @@ export function compile(trace: Trace): Compiled {
     names: {
       ballot: (rank) =>
         rank === 0 ? 'none' : (ballotKeysByRank.get(rank) ?? 'a new, higher ballot'),
-      value: (value) => (value === any ? 'any' : shorten(valueTexts[value] ?? 'another value')),
+      value: (value) => (value === any ? 'any' : shortenWithDigest(valueTexts[value] ?? 'another value')),
       acceptor: (index) => acceptors[index] ?? `acceptor ${index}`,
     },
     rankOf,
@@ -236,7 +236,7 @@ export function compile(trace: Trace): Compiled {
     valueOf,
     isComplete: (kind) => completeKinds.has(kind),
     isInOrder,
-    stopsAfter: (acceptor, line) =>
+    crashesAfter: (acceptor, line) =>
       (lastCrashLines.get(acceptors[acceptor]!) ?? 0) > (isInOrder ? line : 0),
     ...(!isInOrder && { isProposedLater: (value: Value) => requestedValues.has(value) }),
     // A no-op needs no client request.

@@ -4,29 +4,29 @@
  */
 import type { Guard } from '../../../model/guard.js';
 import { allows, blockedBy } from '../../../model/guard.js';
-import { JUDGED_RULES, ruleNamed } from '../../../model/rules/rules.js';
+import { CHECKED_RULE_IDS, ruleNamed } from '../../../model/rules/rules.js';
 import type { Vote } from '../../../model/words.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { Finding } from './finding.js';
 import { CheckState } from './state.js';
-import type { Terms } from './terms.js';
+import type { SymbolTable } from './terms.js';
 import type { Prerequisite } from './prerequisites.js';
 
 /** How often each rule was exercised, by rule id. Every rule has an entry. */
-export type Exercised = Record<string, number>;
+export type ExerciseCounts = Record<string, number>;
 
-export const noneExercised = (): Exercised => ({ ...ZERO_EXERCISE_COUNTS });
+export const createExerciseCounts = (): ExerciseCounts => ({ ...ZERO_EXERCISE_COUNTS });
 
-const ZERO_EXERCISE_COUNTS: Exercised = Object.fromEntries(
-  JUDGED_RULES.map((ruleId) => [ruleId, 0]),
+const ZERO_EXERCISE_COUNTS: ExerciseCounts = Object.fromEntries(
+  CHECKED_RULE_IDS.map((ruleId) => [ruleId, 0]),
 );
 
 /** The state of the rule checker for one decision, with its findings and rule coverage so far. */
-export interface Bench<T extends Terms = Terms> {
+export interface CheckerContext<T extends SymbolTable = SymbolTable> {
   readonly compiled: T;
   readonly state: CheckState;
   readonly findings: Finding[];
-  readonly exercised: Exercised;
+  readonly exercised: ExerciseCounts;
   /**
    * If set, is called for every violation instead of building a finding. For callers that only need
    * to know whether a rule is violated.
@@ -40,7 +40,7 @@ export interface Bench<T extends Terms = Terms> {
 }
 
 /** The details of a violation for the report. They are built only when a rule is violated. */
-export interface Circumstances {
+export interface ViolationDetails {
   readonly at: string;
   readonly got: string;
   readonly expected: string;
@@ -51,15 +51,15 @@ export interface Circumstances {
 }
 
 /** Creates the checker context as it is before the first event. */
-export const benchFor = <T extends Terms>(compiled: T): Bench<T> => ({
+export const createCheckerContext = <T extends SymbolTable>(compiled: T): CheckerContext<T> => ({
   compiled,
   state: new CheckState(compiled.quorums),
   findings: [],
-  exercised: noneExercised(),
+  exercised: createExerciseCounts(),
 });
 
 /** Counts the rule as exercised once more. */
-export const exercise = ({ exercised }: Bench, ruleId: string): void =>
+export const markExercised = ({ exercised }: CheckerContext, ruleId: string): void =>
   void (exercised[ruleId]! += 1);
 
 /**
@@ -67,13 +67,13 @@ export const exercise = ({ exercised }: Bench, ruleId: string): void =>
  * earlier event could have made the rule fail; a pass then does not count as coverage.
  */
 export function checkRule<C>(
-  checker: Bench,
+  checker: CheckerContext,
   ruleId: string,
   guard: Guard<C>,
   context: C,
   isExercised: boolean,
   line: number,
-  describeViolation: () => Circumstances,
+  describeViolation: () => ViolationDetails,
 ): void {
   const isSatisfied = allows(guard, context);
   if (isExercised || !isSatisfied) checker.exercised[ruleId]! += 1;
@@ -105,25 +105,25 @@ export function checkRule<C>(
 }
 
 /** Returns true if the trace so far contains every event of this kind. */
-export const isComplete = ({ compiled, state }: Bench, kind: TraceEvent['kind']): boolean =>
+export const isComplete = ({ compiled, state }: CheckerContext, kind: TraceEvent['kind']): boolean =>
   compiled.isComplete(kind) && !state.nodes.lostKinds.has(kind);
 
 /** Returns the line at which the acceptor first voted in the ballot of `vote`. */
 export const voteLine = (
-  { state }: Bench,
+  { state }: CheckerContext,
   acceptor: number,
   vote: Vote | null,
 ): number | undefined =>
   vote === null ? undefined : state.lineOf('accepted', acceptor, vote.ballot);
 
 /** Returns the lines of the proposals in this ballot. */
-export const acceptLines = (checker: Bench, ballot: number): (number | undefined)[] =>
-  proposedIn(checker, ballot).map((value) => checker.state.lineOf('accept', ballot, value));
+export const acceptLines = (checker: CheckerContext, ballot: number): (number | undefined)[] =>
+  valuesProposedIn(checker, ballot).map((value) => checker.state.lineOf('accept', ballot, value));
 
 const NO_VALUES: readonly number[] = [];
 
 /** Returns the values proposed in this ballot. */
-export function proposedIn({ state }: Bench, ballot: number): readonly number[] {
+export function valuesProposedIn({ state }: CheckerContext, ballot: number): readonly number[] {
   let values = NO_VALUES;
   for (const vote of state.accepts)
     if (vote.ballot === ballot)
@@ -132,7 +132,7 @@ export function proposedIn({ state }: Bench, ballot: number): readonly number[] 
 }
 
 /** The node and line of the event being checked. `got` describes the event for a report. */
-export interface Where {
+export interface EventSite {
   readonly at: string;
   readonly line: number;
   readonly got: () => string;

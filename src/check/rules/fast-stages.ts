@@ -1,16 +1,16 @@
 /** Translates fast ballots into the renumbered ballots and values that the impact search uses. */
 import type { Quorums } from '../../../model/quorum.js';
 import type { Ballot, Value } from '../../../model/words.js';
-import type { Compiled } from './compile.js';
+import type { CompiledTrace } from './compile.js';
 
 /**
  * Returns the value table of a search. With fast ballots, the "any" value is placed at index
  * `valueCount`, after the ordinary values.
  */
-export function withAny(
+export function withAnyValue(
   seenValues: readonly Value[],
   valueCount: number,
-  { fast }: Compiled,
+  { fast }: CompiledTrace,
 ): readonly Value[] {
   if (fast === undefined) return seenValues;
   const valueTable = seenValues.slice();
@@ -22,7 +22,7 @@ export function withAny(
  * Renumbers the fast ballots for a search over `searchBallots`, where null is a new ballot. New
  * ballots are classic, except that the lowest is fast if all ballots are new.
  */
-export function quorumsOfStage(
+export function renumberFastBallots(
   { fast, ...quorums }: Quorums,
   searchBallots: readonly (Ballot | null)[],
 ): Quorums {

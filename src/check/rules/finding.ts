@@ -1,7 +1,7 @@
 /** A rule violation at one line of a trace. */
-import type { Blocked } from '../../../model/guard.js';
+import type { FailedConjunct } from '../../../model/guard.js';
 import type { Severity } from '../../../model/rules/rules.js';
-import { isOfSafety } from '../../../model/rules/rules.js';
+import { isSafetySeverity } from '../../../model/rules/rules.js';
 
 export interface Finding {
   readonly line: number;
@@ -14,7 +14,7 @@ export interface Finding {
   /**
    * The conjuncts of the rule that are false, instantiated with this trace's ballots and values.
    */
-  readonly blocked: readonly Blocked[];
+  readonly blocked: readonly FailedConjunct[];
   readonly expected: string;
   readonly got: string;
   /**
@@ -32,4 +32,4 @@ export interface Finding {
 }
 
 /** Returns true if the finding is a disagreement or may lead to one. */
-export const isSerious = ({ severity }: Pick<Finding, 'severity'>): boolean => isOfSafety(severity);
+export const isSafetyFinding = ({ severity }: Pick<Finding, 'severity'>): boolean => isSafetySeverity(severity);

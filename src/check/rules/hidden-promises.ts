@@ -8,17 +8,17 @@
  * pass over the stored foundations. Proposals are treated independently; diagnosis/explain searches
  * for a whole run where that is not enough. Tested in src/check/hidden.test.ts.
  */
-import type { Foundation, Way } from '../../../model/foundation.js';
-import { afterVote, hasFoundation, withoutPromise } from '../../../model/foundation.js';
+import type { Justification, AdoptionCase } from '../../../model/foundation.js';
+import { narrowByVote, hasJustification, withoutPromise } from '../../../model/foundation.js';
 import type { Guard } from '../../../model/guard.js';
 import { allows } from '../../../model/guard.js';
 import type { ProposalContext } from '../../../model/leader.js';
-import { waysToAdopt } from '../../../model/leader.js';
+import { adoptionCases } from '../../../model/leader.js';
 import type { Ballot, Vote } from '../../../model/words.js';
 import { sameVote } from '../../../model/words.js';
-import type { Bench, Where } from './context.js';
+import type { CheckerContext, EventSite } from './context.js';
 import { isComplete, checkRule } from './context.js';
-import type { PlacedFoundation } from './state.js';
+import type { TrackedFoundation } from './state.js';
 import { anyPhase2Event } from './prerequisites.js';
 
 /**
@@ -27,26 +27,26 @@ import { anyPhase2Event } from './prerequisites.js';
  */
 const FOUNDATION_RULES: readonly (readonly [
   ruleId: string,
-  guard: Guard<{ readonly foundation: Foundation; readonly quorums: Bench['state']['quorums'] }>,
-])[] = Object.entries(hasFoundation).map(([ruleId, conjunct]) => [ruleId, { [ruleId]: conjunct }]);
+  guard: Guard<{ readonly foundation: Justification; readonly quorums: CheckerContext['state']['quorums'] }>,
+])[] = Object.entries(hasJustification).map(([ruleId, conjunct]) => [ruleId, { [ruleId]: conjunct }]);
 
 /**
  * Returns true if hidden promises are inferred. That needs the real order: in a reconstructed
  * order, a vote listed after a proposal may have preceded it.
  */
-const infersHiddenPromises = (checker: Bench): boolean =>
+const infersHiddenPromises = (checker: CheckerContext): boolean =>
   checker.compiled.isInOrder && !isComplete(checker, 'promise');
 
 /**
  * Checks and stores the promises that a proposal implies. Call it before recording the proposal.
  * `usableAcceptors` are the acceptors whose promises the leader may have used.
  */
-export function found(
-  checker: Bench,
+export function inferHiddenPromises(
+  checker: CheckerContext,
   vote: Vote,
   context: ProposalContext,
   usableAcceptors: number,
-  site: Where,
+  site: EventSite,
 ): void {
   const { state, compiled } = checker;
   if (!infersHiddenPromises(checker) || !compiled.needsPhase1(vote.ballot)) return;
@@ -60,7 +60,7 @@ export function found(
     used: usableAcceptors,
     able: usableAcceptors,
     ways: isComplete(checker, 'accepted')
-      ? [...waysToAdopt(context)]
+      ? [...adoptionCases(context)]
       : adoptionsWithHiddenVotes(checker, vote, usableAcceptors),
     proposed: state.accepts.length,
   };
@@ -81,10 +81,10 @@ export function found(
  * proposals allow, or any report at all if proposals may be unlogged too.
  */
 function adoptionsWithHiddenVotes(
-  checker: Bench,
+  checker: CheckerContext,
   { ballot, value }: Vote,
   usableAcceptors: number,
-): Way[] {
+): AdoptionCase[] {
   const { state } = checker;
   if (!isComplete(checker, 'accept'))
     return [{ highest: ballot, quiet: usableAcceptors, reporters: usableAcceptors }];
@@ -113,40 +113,40 @@ function adoptionsWithHiddenVotes(
  * Narrows the stored foundations by a newly known vote. `isCastNow` is true if the vote was cast at
  * this line and not earlier.
  */
-export function voteSeen(
-  checker: Bench,
+export function narrowFoundationsByVote(
+  checker: CheckerContext,
   acceptor: number,
   vote: Vote,
   isCastNow: boolean,
-  site: Where,
+  site: EventSite,
 ): void {
   const proposalIndex = isComplete(checker, 'accept')
     ? checker.state.accepts.findIndex((proposal) => sameVote(proposal, vote))
     : -1;
   narrowFoundations(checker, site, (foundation) =>
-    afterVote(foundation, acceptor, vote, isCastNow || proposalIndex >= foundation.proposed),
+    narrowByVote(foundation, acceptor, vote, isCastNow || proposalIndex >= foundation.proposed),
   );
 }
 
 /** Narrows the stored foundations after an acceptor logs `promised` as its highest promise. */
-export function promiseSeen(checker: Bench, acceptor: number, promised: Ballot, site: Where): void {
+export function narrowFoundationsByPromise(checker: CheckerContext, acceptor: number, promised: Ballot, site: EventSite): void {
   narrowFoundations(checker, site, (foundation) =>
     foundation.vote.ballot > promised ? withoutPromise(foundation, acceptor) : foundation,
   );
 }
 
 function narrowFoundations(
-  checker: Bench,
-  site: Where,
-  change: (foundation: PlacedFoundation) => Foundation,
+  checker: CheckerContext,
+  site: EventSite,
+  change: (foundation: TrackedFoundation) => Justification,
 ): void {
   const { state } = checker;
   if (state.foundations.length === 0 || !infersHiddenPromises(checker)) return;
   state.foundations = state.foundations.flatMap((original) => {
     const narrowed = { ...original, ...change(original) };
     const isUnchanged =
-      narrowed.able === original.able &&
-      narrowed.ways.every(({ quiet }, index) => quiet === original.ways[index]!.quiet);
+      narrowed.possiblePromisers === original.possiblePromisers &&
+      narrowed.adoptionCases.every(({ quiet }, index) => quiet === original.adoptionCases[index]!.quiet);
     return isUnchanged || checkFoundation(checker, narrowed, true, site)
       ? [isUnchanged ? original : narrowed]
       : [];
@@ -158,10 +158,10 @@ function narrowFoundations(
  * false if none can.
  */
 function checkFoundation(
-  checker: Bench,
-  foundation: Foundation,
+  checker: CheckerContext,
+  foundation: Justification,
   isExercised: boolean,
-  { at, line, got }: Where,
+  { at, line, got }: EventSite,
 ): boolean {
   const { state, compiled } = checker;
   const { vote } = foundation;
@@ -175,5 +175,5 @@ function checkFoundation(
       needs: () => anyPhase2Event(checker),
     }));
   }
-  return allows(hasFoundation, context);
+  return allows(hasJustification, context);
 }

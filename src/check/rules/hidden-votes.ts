@@ -8,7 +8,7 @@
  * impossible one; diagnosis/explain covers those. A decision costs one test per proposal, quorum
  * and foundation. Tested in src/check/hidden.test.ts.
  */
-import { voteLeavesFoundation } from '../../../model/foundation.js';
+import { isJustifiedAfterVotes } from '../../../model/foundation.js';
 import { allows } from '../../../model/guard.js';
 import { didNotVoteAt, hasVote } from '../../../model/history.js';
 import type { Tally } from '../../../model/learner.js';
@@ -18,19 +18,19 @@ import type { HiddenVoteContext } from '../../../model/rules/acceptor-rules.js';
 import { hiddenVoteWasPossible, isProposalOf } from '../../../model/rules/acceptor-rules.js';
 import type { Vote } from '../../../model/words.js';
 import { sameVote } from '../../../model/words.js';
-import type { Bench } from './context.js';
+import type { CheckerContext } from './context.js';
 import { isComplete } from './context.js';
-import type { Swallowed } from './swallowed.js';
-import { withSwallowed } from './swallowed.js';
+import type { CrashLostVotes } from './swallowed.js';
+import { crashLostVotesAfterCrash } from './swallowed.js';
 import type { AcceptedEvent, TraceEvent } from '../../trace/wire/wire.js';
 
 /**
  * Returns true if the vote may have been cast before this line without being logged, either because
  * of a crash or because votes are not complete.
  */
-export function mayBeOlder(checker: Bench, acceptor: number, vote: Vote): boolean {
+export function mayBeUnloggedVote(checker: CheckerContext, acceptor: number, vote: Vote): boolean {
   if (!isComplete(checker, 'accepted')) return true;
-  const { votes, upTo } = checker.state.acceptors[acceptor]!.swallowed;
+  const { votes, upTo } = checker.state.acceptors[acceptor]!.crashLostVotes;
   return (
     vote.ballot <= upTo ||
     votes.some((proposal) => isProposalOf(proposal, vote, checker.compiled.fast?.any))
@@ -41,33 +41,33 @@ export function mayBeOlder(checker: Bench, acceptor: number, vote: Vote): boolea
  * Returns the votes of this acceptor that a past or future crash may leave unlogged. A future crash
  * counts because promises can report a stored vote long before the crash.
  */
-export function swallowedBy(checker: Bench, acceptor: number, line: number): Swallowed {
+export function crashLostVotesOf(checker: CheckerContext, acceptor: number, line: number): CrashLostVotes {
   const { state, compiled } = checker;
   const record = state.acceptors[acceptor]!;
   const crashesLater =
-    isComplete(checker, 'accepted') && compiled.stopsAfter?.(acceptor, line) === true;
+    isComplete(checker, 'accepted') && compiled.crashesAfter?.(acceptor, line) === true;
   return crashesLater
-    ? withSwallowed(record, state.accepts, isComplete(checker, 'accept') && compiled.isInOrder)
-    : record.swallowed;
+    ? crashLostVotesAfterCrash(record, state.accepts, isComplete(checker, 'accept') && compiled.isInOrder)
+    : record.crashLostVotes;
 }
 
-export const hiddenContext = (checker: Bench, acceptor: number, vote: Vote): HiddenVoteContext => ({
+export const hiddenVoteContext = (checker: CheckerContext, acceptor: number, vote: Vote): HiddenVoteContext => ({
   history: checker.state.acceptors[acceptor]!.history,
   vote,
   cameLate:
     checker.compiled.isInOrder &&
     isComplete(checker, 'accept') &&
-    checker.state.cameLate(acceptor, vote),
+    checker.state.wasProposedAfterHigherPromise(acceptor, vote),
 });
 
 /** Returns the acceptors that have cast this vote or may have cast it without logging it. */
-function possibleVoters(checker: Bench, vote: Vote): Tally {
+function possibleVoters(checker: CheckerContext, vote: Vote): Tally {
   const mayHaveVoted = (acceptor: number): boolean => {
     const { history } = checker.state.acceptors[acceptor]!;
     return (
       hasVote(history, vote) ||
       (didNotVoteAt(history, vote.ballot) &&
-        allows(hiddenVoteWasPossible, hiddenContext(checker, acceptor, vote)))
+        allows(hiddenVoteWasPossible, hiddenVoteContext(checker, acceptor, vote)))
     );
   };
   return {
@@ -85,7 +85,7 @@ function possibleVoters(checker: Bench, vote: Vote): Tally {
  * Requires all proposals to be logged.
  */
 export function possibleQuorums(
-  checker: Bench,
+  checker: CheckerContext,
   proposals: readonly Vote[],
   counted: AcceptorSet | undefined,
 ): { readonly able: readonly Tally[]; readonly possible: readonly Tally[] } {
@@ -95,7 +95,7 @@ export function possibleQuorums(
   const preservesFoundations = (vote: Vote, voters: AcceptorSet): boolean => {
     const proposalIndex = accepts.findIndex((proposal) => sameVote(proposal, vote));
     return foundations.every((foundation) =>
-      voteLeavesFoundation(
+      isJustifiedAfterVotes(
         foundation,
         membersOf(voters),
         vote,
@@ -113,7 +113,7 @@ export function possibleQuorums(
 }
 
 /** Stands for a vote with `upto` when proposals are not logged: it is not known which values it is for. */
-export const unknownVotes = ({ at }: AcceptedEvent): TraceEvent =>
+export const unknownVotesMarker = ({ at }: AcceptedEvent): TraceEvent =>
   Object.assign({ at, kind: 'lost' as const, count: 0 }, { 'x-unknown-votes': true });
 
-export const isUnknownVotes = (event: TraceEvent): boolean => 'x-unknown-votes' in event;
+export const isUnknownVotesMarker = (event: TraceEvent): boolean => 'x-unknown-votes' in event;

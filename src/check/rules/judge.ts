@@ -5,29 +5,29 @@
  */
 import { downIsSilent } from '../../../model/rules/cluster-rules.js';
 import type { LostEvent, StateEvent, TraceEvent } from '../../trace/wire/wire.js';
-import type { Bench } from './context.js';
-import { exercise, isComplete, checkRule } from './context.js';
+import type { CheckerContext } from './context.js';
+import { markExercised, isComplete, checkRule } from './context.js';
 import { onAccepted, onNack, onPromise } from './acceptor.js';
-import { onCrash, onRestart, remembers } from './recovery.js';
-import { findsNothing, onApplied, onDecided } from './learner.js';
+import { onCrash, onRestart, checkRecoveredState } from './recovery.js';
+import { isEmptyResult, onApplied, onDecided } from './learner.js';
 import { onAccept, onPrepare } from './leader.js';
 import { ownEvent } from './prerequisites.js';
-import { isUnknownVotes } from './hidden-votes.js';
+import { isUnknownVotesMarker } from './hidden-votes.js';
 
-function onState(checker: Bench, event: StateEvent, line: number): void {
-  remembers(checker, event.at, event, line, 'says that it has');
+function onState(checker: CheckerContext, event: StateEvent, line: number): void {
+  checkRecoveredState(checker, event.at, event, line, 'says that it has');
   for (const { value } of event.decided ?? [])
     onDecided(checker, { at: event.at, kind: 'says that it decided', value }, line);
 }
 
-function onLost({ state: { nodes } }: Bench, event: LostEvent): void {
+function onLost({ state: { nodes } }: CheckerContext, event: LostEvent): void {
   // The node's restart, or a change of configuration, may be among the missing lines.
   nodes.downSince.delete(event.at);
-  nodes.lostKinds.add(isUnknownVotes(event) ? 'accepted' : 'configure');
+  nodes.lostKinds.add(isUnknownVotesMarker(event) ? 'accepted' : 'configure');
 }
 
 /** Checks that a crashed node logs nothing until it restarts. */
-function checkNodeIsUp(checker: Bench, { at, kind }: TraceEvent, line: number): void {
+function checkNodeIsUp(checker: CheckerContext, { at, kind }: TraceEvent, line: number): void {
   const { downSince } = checker.state.nodes;
   if (downSince.size === 0 || kind === 'restart' || kind === 'lost' || kind === 'crash') return;
   const crashLine = downSince.get(at);
@@ -53,16 +53,16 @@ function checkNodeIsUp(checker: Bench, { at, kind }: TraceEvent, line: number): 
 }
 
 /** Checks the event and applies it to the checker's state. */
-export function judge(checker: Bench, event: TraceEvent, line: number): void {
-  judgeNode(checker, event, line);
-  judgeDecision(checker, event, line);
+export function checkEvent(checker: CheckerContext, event: TraceEvent, line: number): void {
+  checkNodeEvent(checker, event, line);
+  checkDecreeEvent(checker, event, line);
 }
 
 /**
  * Checks and applies the part of an event that concerns its node and is independent of any slot:
  * crashes, restarts and gaps.
  */
-export function judgeNode(checker: Bench, event: TraceEvent, line: number): void {
+export function checkNodeEvent(checker: CheckerContext, event: TraceEvent, line: number): void {
   const { nodes } = checker.state;
   checkNodeIsUp(checker, event, line);
   switch (event.kind) {
@@ -70,7 +70,7 @@ export function judgeNode(checker: Bench, event: TraceEvent, line: number): void
       nodes.downSince.set(event.at, line);
       break;
     case 'restart':
-      if (nodes.downSince.delete(event.at)) exercise(checker, 'down-is-silent');
+      if (nodes.downSince.delete(event.at)) markExercised(checker, 'down-is-silent');
       nodes.restarts.set(event.at, (nodes.restarts.get(event.at) ?? 0) + 1);
       break;
     case 'lost':
@@ -82,7 +82,7 @@ export function judgeNode(checker: Bench, event: TraceEvent, line: number): void
 }
 
 /** Checks and applies the part of an event that concerns the decision tracked by `checker`. */
-export function judgeDecision(checker: Bench, event: TraceEvent, line: number): void {
+export function checkDecreeEvent(checker: CheckerContext, event: TraceEvent, line: number): void {
   switch (event.kind) {
     case 'prepare':
       onPrepare(checker, event, line);
@@ -107,7 +107,7 @@ export function judgeDecision(checker: Bench, event: TraceEvent, line: number): 
       onApplied(checker, event, line);
       break;
     case 'returned':
-      if (!findsNothing(checker, event.value)) onDecided(checker, event, line);
+      if (!isEmptyResult(checker, event.value)) onDecided(checker, event, line);
       break;
     case 'crash':
       onCrash(checker, event.at);

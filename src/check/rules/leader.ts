@@ -9,12 +9,12 @@ import { setOf } from '../../../model/quorum.js';
 import type { PromiseMessage, Vote } from '../../../model/words.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { AcceptEvent, PrepareEvent } from '../../trace/wire/wire.js';
-import type { Bench, Where } from './context.js';
-import { acceptLines, isComplete, proposedIn, checkRule } from './context.js';
-import { found } from './hidden-promises.js';
-import { swallowedBy } from './hidden-votes.js';
+import type { CheckerContext, EventSite } from './context.js';
+import { acceptLines, isComplete, valuesProposedIn, checkRule } from './context.js';
+import { inferHiddenPromises } from './hidden-promises.js';
+import { crashLostVotesOf } from './hidden-votes.js';
 import type { AcceptorRecord } from './state.js';
-import type { Swallowed } from './swallowed.js';
+import type { CrashLostVotes } from './swallowed.js';
 import type { Prerequisite } from './prerequisites.js';
 import {
   anyPhase2Event,
@@ -29,11 +29,11 @@ import {
  * Marks a prepare that is replayed later than it was logged. `leader` names the sender's
  * incarnation at that time, because it may have restarted since.
  */
-export interface ToldLater {
+export interface ReplayedPrepare {
   readonly leader?: string;
 }
 
-export function onPrepare(checker: Bench, event: PrepareEvent & ToldLater, line: number): void {
+export function onPrepare(checker: CheckerContext, event: PrepareEvent & ReplayedPrepare, line: number): void {
   const ballot = checker.compiled.rankOf(event.ballot);
   checkOwnership(
     checker,
@@ -41,7 +41,7 @@ export function onPrepare(checker: Bench, event: PrepareEvent & ToldLater, line:
     { ballot },
     { line, at: event.at, got: () => `prepare(${checker.compiled.names.ballot(ballot)})` },
   );
-  checker.state.open(ballot);
+  checker.state.recordPrepare(ballot);
 }
 
 /**
@@ -49,13 +49,13 @@ export function onPrepare(checker: Bench, event: PrepareEvent & ToldLater, line:
  * for a prepare.
  */
 function checkOwnership(
-  checker: Bench,
-  { at, ballot: token, leader }: (PrepareEvent | AcceptEvent) & ToldLater,
+  checker: CheckerContext,
+  { at, ballot: token, leader }: (PrepareEvent | AcceptEvent) & ReplayedPrepare,
   { ballot, value }: Partial<Vote> & Pick<Vote, 'ballot'>,
-  site: Where,
+  site: EventSite,
 ): void {
   const { compiled, state } = checker;
-  const node = leader ?? state.nodes.nameOf(at);
+  const node = leader ?? state.nodes.incarnationOf(at);
   const declaredOwner =
     compiled.header.ballots.kind === 'pair' && Array.isArray(token) ? token[1] : undefined;
   const knownOwner = state.ownerOf(ballot);
@@ -81,26 +81,26 @@ function checkOwnership(
       because: [state.lineOf('owner', ballot)],
     }),
   );
-  if (hasRestarted && !keepsBallot && value === undefined && proposedIn(checker, ballot).length > 0)
-    state.beginAgain(ballot);
-  state.own(ballot, { node, at }, site.line);
+  if (hasRestarted && !keepsBallot && value === undefined && valuesProposedIn(checker, ballot).length > 0)
+    state.recordReopenedBallot(ballot);
+  state.recordOwner(ballot, { node, at }, site.line);
 }
 
 /**
  * Returns true if a restarted leader may continue its ballot: it had proposed nothing in it, or it
  * proposes the same value again.
  */
-function mayResumeBallot(checker: Bench, ballot: number, value: number | undefined): boolean {
-  const proposed = proposedIn(checker, ballot);
+function mayResumeBallot(checker: CheckerContext, ballot: number, value: number | undefined): boolean {
+  const proposed = valuesProposedIn(checker, ballot);
   return proposed.length === 0
     ? isComplete(checker, 'accept')
     : value !== undefined && proposed.includes(value);
 }
 
-export function onAccept(checker: Bench, event: AcceptEvent, line: number): void {
+export function onAccept(checker: CheckerContext, event: AcceptEvent, line: number): void {
   const { compiled } = checker;
   const vote = { ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) };
-  const site: Where = {
+  const site: EventSite = {
     line,
     at: event.at,
     got: () => `accept(${compiled.names.ballot(vote.ballot)}, ${compiled.names.value(vote.value)})`,
@@ -108,7 +108,7 @@ export function onAccept(checker: Bench, event: AcceptEvent, line: number): void
   checkOwnership(checker, event, vote, site);
   if (hasDecidedChosenValue(checker, vote, event.at)) checker.state.propose(vote, line);
   else
-    proposal(
+    checkProposal(
       checker,
       vote,
       site,
@@ -121,11 +121,11 @@ export function onAccept(checker: Bench, event: AcceptEvent, line: number): void
  * It may then propose the value without promises, in any ballot that has no other value. Acceptors
  * that have trimmed the slot would not report it.
  */
-const hasDecidedChosenValue = (checker: Bench, { ballot, value }: Vote, node: string): boolean =>
+const hasDecidedChosenValue = (checker: CheckerContext, { ballot, value }: Vote, node: string): boolean =>
   traceProfileOf(checker.compiled.header).hasSlots &&
   checker.state.decisionOf(node) === value &&
   checker.state.chosen.includes(value) &&
-  proposedIn(checker, ballot).every((proposedValue) => proposedValue === value);
+  valuesProposedIn(checker, ballot).every((proposedValue) => proposedValue === value);
 
 /**
  * The conjuncts of the leader's guard as separate guards, because each one is reported as its own
@@ -136,23 +136,23 @@ const LEADER_GUARDS: Readonly<Record<string, Guard<ProposalContext>>> = Object.f
 );
 
 /** Returns the guard of a leader rule. Traces with fast ballots use the Fast Paxos leader. */
-const leaderGuard = ({ compiled: { fast } }: Bench, id: string): Guard<ProposalContext> =>
+const leaderGuard = ({ compiled: { fast } }: CheckerContext, id: string): Guard<ProposalContext> =>
   fast === undefined ? LEADER_GUARDS[id]! : { [id]: fast.leader.mayAccept[id]! };
 
 /**
  * Checks and records a proposal that is logged or implied by a vote. `usedAcceptors` is the quorum
  * that the event names, if any.
  */
-export function proposal(
-  checker: Bench,
+export function checkProposal(
+  checker: CheckerContext,
   vote: Vote,
-  site: Where,
+  site: EventSite,
   usedAcceptors?: readonly number[],
 ): void {
   const { state } = checker;
   const context = proposalContextOf(checker, vote, site.line, usedAcceptors);
-  for (const { id, tempted } of applicableRules(checker, context, usedAcceptors !== undefined)) {
-    checkRule(checker, id, leaderGuard(checker, id), context, tempted, site.line, () => {
+  for (const { id, isExercised } of applicableRules(checker, context, usedAcceptors !== undefined)) {
+    checkRule(checker, id, leaderGuard(checker, id), context, isExercised, site.line, () => {
       const promiseLines = state.acceptors.flatMap((_, acceptor) => [
         state.lineOf('promise', acceptor, vote.ballot),
         state.lineOf('floor', acceptor, vote.ballot),
@@ -172,7 +172,7 @@ export function proposal(
       };
     });
   }
-  found(
+  inferHiddenPromises(
     checker,
     vote,
     context,
@@ -183,7 +183,7 @@ export function proposal(
 }
 
 function prerequisitesOfProposal(
-  checker: Bench,
+  checker: CheckerContext,
   rule: string,
   context: ProposalContext,
   at: string,
@@ -217,8 +217,8 @@ function prerequisitesOfProposal(
  * Returns true if the messages so far justify the proposal, so that waiting for more would not
  * help. Only rules selected by `isRuleRelevant` count.
  */
-export function isExplained(
-  checker: Bench,
+export function isProposalJustified(
+  checker: CheckerContext,
   vote: Vote,
   usedAcceptors: readonly number[] | undefined,
   isRuleRelevant: (rule: string) => boolean,
@@ -238,7 +238,7 @@ export function isExplained(
  * ballot or any higher vote.
  */
 function proposalContextOf(
-  checker: Bench,
+  checker: CheckerContext,
   vote: Vote,
   line: number,
   usedAcceptors: readonly number[] | undefined,
@@ -249,13 +249,13 @@ function proposalContextOf(
     const loggedPromises = lenientLeader.hears(record.history, vote.ballot);
     return arePromisesComplete
       ? loggedPromises
-      : [...loggedPromises, ...hiddenPromises(record, swallowedBy(checker, index, line), vote)];
+      : [...loggedPromises, ...hiddenPromises(record, crashLostVotesOf(checker, index, line), vote)];
   };
   return {
     ballot: vote.ballot,
     value: vote.value,
     opened: state.prepares.includes(vote.ballot),
-    proposed: proposedIn(checker, vote.ballot),
+    proposed: valuesProposedIn(checker, vote.ballot),
     heard: checker.compiled.needsPhase1(vote.ballot)
       ? state.acceptors.map((acceptor, index) =>
           usedAcceptors === undefined || usedAcceptors.includes(index)
@@ -273,7 +273,7 @@ function proposalContextOf(
  */
 function hiddenPromises(
   { history }: AcceptorRecord,
-  crashLostVotes: Swallowed,
+  crashLostVotes: CrashLostVotes,
   { ballot, value }: Vote,
 ): PromiseMessage[] {
   const votes = [
@@ -292,31 +292,31 @@ function hiddenPromises(
 /** A rule to check, and whether earlier events could make it fail. */
 interface ApplicableRule {
   readonly id: string;
-  readonly tempted: boolean;
+  readonly isExercised: boolean;
 }
 
 /** Returns the leader rules that can be checked, given the kinds of event that are complete. */
 function applicableRules(
-  checker: Bench,
+  checker: CheckerContext,
   { ballot, proposed, heard }: ProposalContext,
   namesQuorum: boolean,
 ): ApplicableRule[] {
-  const rules: ApplicableRule[] = [{ id: 'one-value-per-ballot', tempted: proposed.length > 0 }];
+  const rules: ApplicableRule[] = [{ id: 'one-value-per-ballot', isExercised: proposed.length > 0 }];
   if (!checker.compiled.needsPhase1(ballot)) return rules;
   const [arePromisesComplete, areVotesComplete] = [
     isComplete(checker, 'promise'),
     isComplete(checker, 'accepted'),
   ];
   const hasReportedVote = heard.some((messages) => messages.some(({ vote }) => vote !== null));
-  if (isComplete(checker, 'prepare')) rules.unshift({ id: 'ballot-opened', tempted: true });
-  if (arePromisesComplete || namesQuorum) rules.push({ id: 'accept-has-quorum', tempted: true });
+  if (isComplete(checker, 'prepare')) rules.unshift({ id: 'ballot-opened', isExercised: true });
+  if (arePromisesComplete || namesQuorum) rules.push({ id: 'accept-has-quorum', isExercised: true });
   if (arePromisesComplete || areVotesComplete)
-    rules.push({ id: 'accept-takes-highest-vote', tempted: hasReportedVote });
+    rules.push({ id: 'accept-takes-highest-vote', isExercised: hasReportedVote });
   return rules;
 }
 
 function describeExpectedProposal(
-  { compiled, state }: Bench,
+  { compiled, state }: CheckerContext,
   id: string,
   context: ProposalContext,
 ): string {

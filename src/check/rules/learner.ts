@@ -17,11 +17,11 @@ import { includesQuorum, membersOf, quorumsIn, setOf } from '../../../model/quor
 import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
 import type { Ballot, Value } from '../../../model/words.js';
 import type { AppliedEvent, BallotToken } from '../../trace/wire/wire.js';
-import type { Bench, Where } from './context.js';
-import { acceptLines, exercise, isComplete, proposedIn, checkRule } from './context.js';
-import { proposal } from './leader.js';
+import type { CheckerContext, EventSite } from './context.js';
+import { acceptLines, markExercised, isComplete, valuesProposedIn, checkRule } from './context.js';
+import { checkProposal } from './leader.js';
 import { possibleQuorums } from './hidden-votes.js';
-import type { Terms } from './terms.js';
+import type { SymbolTable } from './terms.js';
 import {
   anyDecision,
   anyPhase2Event,
@@ -38,10 +38,10 @@ import type { Prerequisite } from './prerequisites.js';
  * Checks agreement among all chosen and decided values. The guard is evaluated only if there are
  * several values.
  */
-export function agree(checker: Bench, site: Where): void {
+export function checkAgreement(checker: CheckerContext, site: EventSite): void {
   const { state } = checker;
-  if (state.settled.length === 1) exercise(checker, 'agreement');
-  if (state.settled.length < 2) return;
+  if (state.chosenOrDecided.length === 1) markExercised(checker, 'agreement');
+  if (state.chosenOrDecided.length < 2) return;
   checkRule(
     checker,
     'agreement',
@@ -74,7 +74,7 @@ export function agree(checker: Bench, site: Where): void {
 }
 
 /** Checks validity and agreement after a vote, which may have chosen a new value. */
-export function afterVote(checker: Bench, previouslyChosen: readonly Value[], site: Where): void {
+export function checkChosenAfterVote(checker: CheckerContext, previouslyChosen: readonly Value[], site: EventSite): void {
   const { state, compiled } = checker;
   for (const value of state.chosen.slice(previouslyChosen.length)) {
     if (compiled.isProposedLater?.(value) !== true)
@@ -83,7 +83,7 @@ export function afterVote(checker: Bench, previouslyChosen: readonly Value[], si
         got: () => `${site.got()}, so that ${compiled.names.value(value)} is chosen`,
       });
   }
-  agree(checker, site);
+  checkAgreement(checker, site);
 }
 
 /**
@@ -97,8 +97,8 @@ export interface DecisionEvent {
 }
 
 /** Translates a decision event into the model's value, ballot rank and acceptor set. */
-export const decisionIn = (
-  { valueOf, rankOf, acceptors }: Terms,
+export const translateDecision = (
+  { valueOf, rankOf, acceptors }: SymbolTable,
   { value, ballot, quorum }: DecisionEvent,
 ): {
   readonly value: Value;
@@ -114,26 +114,26 @@ export const decisionIn = (
  * Returns true if a client received no value, as for a read before any decision. Null counts as a
  * value only if an earlier event mentions it.
  */
-export function findsNothing({ state, compiled }: Bench, value: unknown): boolean {
+export function isEmptyResult({ state, compiled }: CheckerContext, value: unknown): boolean {
   if (value !== null) return value === undefined;
   const nullValue = compiled.valueOf(null);
   return (
     !state.proposed.includes(nullValue) &&
-    !state.settled.includes(nullValue) &&
+    !state.chosenOrDecided.includes(nullValue) &&
     !state.accepts.some((accept) => accept.value === nullValue) &&
     !(compiled.proposed?.(nullValue) ?? []).includes(nullValue)
   );
 }
 
 export function onDecided(
-  checker: Bench,
+  checker: CheckerContext,
   event: DecisionEvent & { readonly at: string; readonly kind: string },
   line: number,
 ): void {
   const { compiled, state } = checker;
   const { at } = event;
-  const { value, ballot, counted } = decisionIn(compiled, event);
-  const site: Where = {
+  const { value, ballot, counted } = translateDecision(compiled, event);
+  const site: EventSite = {
     line,
     at,
     got: () =>
@@ -208,10 +208,10 @@ export function onDecided(
   } else if (
     ballot !== undefined &&
     compiled.isInOrder &&
-    !proposedIn(checker, ballot).includes(value)
+    !valuesProposedIn(checker, ballot).includes(value)
   ) {
     // A decision in this ballot implies votes, and the votes imply a proposal.
-    proposal(
+    checkProposal(
       checker,
       { ballot, value },
       {
@@ -229,9 +229,9 @@ export function onDecided(
  * and votes are not.
  */
 function checkDecisionWasPossible(
-  checker: Bench,
-  { value, ballot, counted }: ReturnType<typeof decisionIn>,
-  { at, line, got }: Where,
+  checker: CheckerContext,
+  { value, ballot, counted }: ReturnType<typeof translateDecision>,
+  { at, line, got }: EventSite,
 ): void {
   const { state, compiled } = checker;
   if (isComplete(checker, 'accepted') || !isComplete(checker, 'accept') || !compiled.isInOrder)
@@ -273,16 +273,16 @@ function checkDecisionWasPossible(
 }
 
 /** Checks that a node's state machine applies only a chosen value. */
-export function onApplied(checker: Bench, event: AppliedEvent, line: number): void {
+export function onApplied(checker: CheckerContext, event: AppliedEvent, line: number): void {
   const { compiled, state } = checker;
   const value = compiled.valueOf(event.value);
-  const site: Where = { line, at: event.at, got: () => `applied: ${compiled.names.value(value)}` };
+  const site: EventSite = { line, at: event.at, got: () => `applied: ${compiled.names.value(value)}` };
   const [areVotesComplete, areDecisionsComplete] = [
     isComplete(checker, 'accepted'),
     isComplete(checker, 'decided'),
   ];
   if (areVotesComplete || areDecisionsComplete) {
-    const decided = areVotesComplete ? state.chosen : state.settled;
+    const decided = areVotesComplete ? state.chosen : state.chosenOrDecided;
     checkRule(
       checker,
       'applied-is-decided',
@@ -303,7 +303,7 @@ export function onApplied(checker: Bench, event: AppliedEvent, line: number): vo
 }
 
 /** Records that a node treats the value as chosen, and checks validity, stability and agreement. */
-function recordDecision(checker: Bench, value: number, site: Where, ballot?: Ballot): void {
+function recordDecision(checker: CheckerContext, value: number, site: EventSite, ballot?: Ballot): void {
   const { state } = checker;
   const { at, line } = site;
   checkValidity(checker, value, site, ballot);
@@ -323,22 +323,22 @@ function recordDecision(checker: Bench, value: number, site: Where, ballot?: Bal
     }),
   );
   state.decide(at, value, line);
-  agree(checker, site);
+  checkAgreement(checker, site);
 }
 
 /** Returns true if every value that acceptors can receive appears in a logged proposal. */
-const areAllValuesLogged = (checker: Bench): boolean =>
+const areAllValuesLogged = (checker: CheckerContext): boolean =>
   isComplete(checker, 'accept') && checker.compiled.fast === undefined;
 
 function checkValidity(
-  checker: Bench,
+  checker: CheckerContext,
   value: number,
-  { at, line, got }: Where,
+  { at, line, got }: EventSite,
   ballot?: Ballot,
 ): void {
   if (!isComplete(checker, 'propose') && !areAllValuesLogged(checker)) return;
   const proposed = isComplete(checker, 'propose')
-    ? putForward(checker, value)
+    ? requestedValues(checker, value)
     : checker.state.accepts.map((accept) => accept.value);
   checkRule(checker, 'validity', validity, { value, proposed }, true, line, () => ({
     at,
@@ -353,7 +353,7 @@ function checkValidity(
 }
 
 /** The missing accept is in the decision's ballot, or else in that of a vote for the value. */
-const proposalOfValue = (checker: Bench, value: Value, ballot: Ballot | undefined): Prerequisite =>
+const proposalOfValue = (checker: CheckerContext, value: Value, ballot: Ballot | undefined): Prerequisite =>
   leaderMessage(
     checker,
     'accept',
@@ -361,7 +361,7 @@ const proposalOfValue = (checker: Bench, value: Value, ballot: Ballot | undefine
   );
 
 /** Returns the values that clients have requested so far, plus `value` if it needs no request. */
-export const putForward = ({ state, compiled }: Bench, value: number): readonly number[] => [
+export const requestedValues = ({ state, compiled }: CheckerContext, value: number): readonly number[] => [
   ...state.proposed,
   ...(compiled.proposed?.(value) ?? []),
 ];
@@ -370,7 +370,7 @@ export const putForward = ({ state, compiled }: Bench, value: number): readonly 
  * Returns the values in proposals, votes and reports that no client requested. A correct leader may
  * adopt such a value, so it can become chosen.
  */
-export function madeUpValues(checker: Bench): number[] {
+export function unrequestedValues(checker: CheckerContext): number[] {
   const [areRequestsComplete, areProposalsComplete] = [
     isComplete(checker, 'propose'),
     areAllValuesLogged(checker),

@@ -9,32 +9,32 @@ interface WithBallot {
  * Returns every ballot that occurs in the state, with duplicates. These are the ballots that
  * `CheckState.withRenumberedBallots` maps.
  */
-export function mentionedIn({
+export function ballotsInState({
   acceptors,
   prepares,
   owners,
-  begunAgain,
+  reopenedBallots,
   accepts,
-  late,
+  lateProposals,
   tallies,
   foundations,
 }: CheckState): readonly Ballot[] {
   const acceptorBallots = acceptors.flatMap(
-    ({ history: { promises, votes, nacks }, state, swallowed }) => [
+    ({ history: { promises, votes, nacks }, state, crashLostVotes }) => [
       ...nacks,
       state.promised,
-      swallowed.upTo,
+      crashLostVotes.upTo,
       ...[state, ...promises].map(({ vote }) => vote?.ballot ?? 0),
-      ...[...promises, ...votes, ...swallowed.votes].map((item: WithBallot) => item.ballot),
+      ...[...promises, ...votes, ...crashLostVotes.votes].map((item: WithBallot) => item.ballot),
     ],
   );
-  const voteBallots = [...late, ...tallies, ...foundations].map(({ vote }) => vote.ballot);
+  const voteBallots = [...lateProposals, ...tallies, ...foundations].map(({ vote }) => vote.ballot);
   return [
     ...acceptorBallots,
     ...prepares,
-    ...begunAgain,
+    ...reopenedBallots,
     ...[...owners, ...accepts].map((item: WithBallot) => item.ballot),
     ...voteBallots,
-    ...foundations.flatMap(({ ways }) => ways.map(({ highest }) => highest)),
+    ...foundations.flatMap(({ adoptionCases }) => adoptionCases.map(({ highest }) => highest)),
   ];
 }

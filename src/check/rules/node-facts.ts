@@ -4,7 +4,7 @@ import type { Ballot } from '../../../model/words.js';
  * The leader of a ballot. `at` is its node id, and `node` names its incarnation (see
  * `NodeFacts.incarnationOf`).
  */
-export interface Owner {
+export interface BallotOwner {
   readonly ballot: Ballot;
   readonly node: string;
   readonly at: string;
@@ -22,7 +22,7 @@ export class NodeFacts {
    * Returns a name for the node's current incarnation. A restarted leader counts as a different
    * leader, because it may have forgotten its proposals.
    */
-  nameOf(nodeId: string): string {
+  incarnationOf(nodeId: string): string {
     const restarts = this.restarts.get(nodeId) ?? 0;
     return restarts === 0 ? nodeId : `${nodeId} after restart ${restarts}`;
   }

@@ -9,7 +9,7 @@ import { includesQuorum, majorities, quorumsIn, setOf } from '../../../model/quo
 import type { Ballot, PromiseMessage, Value, Vote } from '../../../model/words.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckState } from './state.js';
-import type { Terms } from './terms.js';
+import type { SymbolTable } from './terms.js';
 
 /** Events of one kind that some nodes could have logged. A finding may have several alternatives. */
 export interface Prerequisite {
@@ -28,7 +28,7 @@ export interface Prerequisite {
 }
 
 interface PrerequisiteContext {
-  readonly compiled: Terms;
+  readonly compiled: SymbolTable;
   readonly state: CheckState;
 }
 

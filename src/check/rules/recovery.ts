@@ -6,22 +6,22 @@ import { restartRemembers } from '../../../model/rules/acceptor-rules.js';
 import type { Vote } from '../../../model/words.js';
 import { showVote } from '../../../model/words.js';
 import type { BallotToken, ReportedVote, RestartEvent } from '../../trace/wire/wire.js';
-import type { Bench } from './context.js';
+import type { CheckerContext } from './context.js';
 import { isComplete, checkRule, voteLine } from './context.js';
-import { promiseSeen } from './hidden-promises.js';
-import { mayBeOlder } from './hidden-votes.js';
-import { highestOf, isNone, votesIn } from './terms.js';
+import { narrowFoundationsByPromise } from './hidden-promises.js';
+import { mayBeUnloggedVote } from './hidden-votes.js';
+import { highestVoteAmong, isNoBallot, translateVotes } from './terms.js';
 import { ownEvent, proposalFor } from './prerequisites.js';
 import { highestPromiseLine, revealVote } from './acceptor.js';
 
 /** Records that the acceptor may have stored a vote and crashed before logging it. */
-export function onCrash(checker: Bench, nodeId: string): void {
+export function onCrash(checker: CheckerContext, nodeId: string): void {
   const acceptor = checker.compiled.acceptors.indexOf(nodeId);
   if (acceptor >= 0 && isComplete(checker, 'accepted'))
     checker.state.crash(acceptor, isComplete(checker, 'accept') && checker.compiled.isInOrder);
 }
 
-export function onRestart(checker: Bench, event: RestartEvent, line: number): void {
+export function onRestart(checker: CheckerContext, event: RestartEvent, line: number): void {
   const hasNoDurableState = checker.compiled.header.durable === 'none';
   const recovered = hasNoDurableState
     ? { promised: event.promised ?? ([] as []), votes: event.votes ?? [] }
@@ -32,11 +32,11 @@ export function onRestart(checker: Bench, event: RestartEvent, line: number): vo
   // logged crash.
   if (state.acceptors[acceptor]?.isDown !== true || !isComplete(checker, 'restart'))
     onCrash(checker, event.at);
-  const restored = remembers(checker, event.at, recovered, line, 'back with', (vote) =>
-    mayBeOlder(checker, acceptor, vote),
+  const restored = checkRecoveredState(checker, event.at, recovered, line, 'back with', (vote) =>
+    mayBeUnloggedVote(checker, acceptor, vote),
   );
   if (acceptor >= 0)
-    state.comeBack(acceptor, recovered.votes && highestOf(votesIn(compiled, recovered.votes)));
+    state.recordRestart(acceptor, recovered.votes && highestVoteAmong(translateVotes(compiled, recovered.votes)));
   if (restored !== undefined) checker.state.acceptors[restored.acceptor]!.state = restored.state;
 }
 
@@ -44,8 +44,8 @@ export function onRestart(checker: Bench, event: RestartEvent, line: number): vo
  * Checks that the state in a `restart` or `state` event covers all earlier promises and votes of
  * the acceptor. Returns that state, or undefined if the event logs no acceptor state.
  */
-export function remembers(
-  checker: Bench,
+export function checkRecoveredState(
+  checker: CheckerContext,
   at: string,
   loggedState: { readonly promised?: BallotToken | []; readonly votes?: readonly ReportedVote[] },
   line: number,
@@ -61,11 +61,11 @@ export function remembers(
   const promised =
     loggedState.promised === undefined
       ? undefined
-      : isNone(loggedState.promised)
+      : isNoBallot(loggedState.promised)
         ? 0
         : compiled.rankOf(loggedState.promised);
-  const votes = loggedState.votes && votesIn(compiled, loggedState.votes);
-  const vote = votes && highestOf(votes);
+  const votes = loggedState.votes && translateVotes(compiled, loggedState.votes);
+  const vote = votes && highestVoteAmong(votes);
   const got = (): string =>
     `${verb} promise ${promised === undefined ? 'not logged' : names.ballot(promised)} and ${vote === undefined ? 'votes not logged' : showVote(vote, names)}`;
   const wasPossible = vote == null || hasVote(record.history, vote) || isPossible(vote);
@@ -103,7 +103,7 @@ export function remembers(
       ],
     }),
   );
-  if (promised !== undefined) promiseSeen(checker, acceptor, promised, { line, at, got });
+  if (promised !== undefined) narrowFoundationsByPromise(checker, acceptor, promised, { line, at, got });
   return {
     acceptor,
     state: {

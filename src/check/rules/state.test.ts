@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { EMPTY_HISTORY, say } from '../../../model/history.js';
+import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import { majorities } from '../../../model/quorum.js';
 import type { Reply } from '../../../model/words.js';
-import { mentionedIn } from './mentioned-ballots.js';
+import { ballotsInState } from './mentioned-ballots.js';
 import { CheckState } from './state.js';
 
 const ballot = fc.integer({ min: 1, max: 6 });
@@ -42,13 +42,13 @@ describe('CheckState', () => {
           for (const step of steps) {
             switch (step.kind) {
               case 'hear':
-                state.hear(step.acceptor, step.reply, 1);
+                state.recordReply(step.acceptor, step.reply, 1);
                 break;
               case 'open':
-                state.open(step.ballot);
+                state.recordPrepare(step.ballot);
                 break;
               case 'own':
-                state.own(step.ballot, { node: 'p1', at: 'p1' }, 1);
+                state.recordOwner(step.ballot, { node: 'p1', at: 'p1' }, 1);
                 break;
               case 'propose':
                 state.propose(step.vote, 1);
@@ -62,7 +62,7 @@ describe('CheckState', () => {
                 break;
               }
               case 'identity':
-                state.identity((list) => snapshots.push({ held: list, then: jsonClone(list) }));
+                state.canonicalKey((list) => snapshots.push({ held: list, then: jsonClone(list) }));
                 break;
             }
           }
@@ -80,7 +80,7 @@ describe('CheckState', () => {
           const replies = [...stepsBeforeCopy, ...stepsAfterCopy].flatMap((step) =>
             step.kind === 'hear' && step.acceptor === acceptor ? [step.reply] : [],
           );
-          expect(history).toEqual(replies.reduce(say, EMPTY_HISTORY));
+          expect(history).toEqual(replies.reduce(addReply, EMPTY_HISTORY));
         });
       }),
     );
@@ -91,14 +91,14 @@ describe('CheckState', () => {
       fc.property(operationLists, (steps) => {
         const state = new CheckState(majorities(3));
         for (const step of steps) {
-          if (step.kind === 'hear') state.hear(step.acceptor, step.reply, 1);
-          else if (step.kind === 'open') state.open(step.ballot);
-          else if (step.kind === 'own') state.own(step.ballot, { node: 'p1', at: 'p1' }, 1);
+          if (step.kind === 'hear') state.recordReply(step.acceptor, step.reply, 1);
+          else if (step.kind === 'open') state.recordPrepare(step.ballot);
+          else if (step.kind === 'own') state.recordOwner(step.ballot, { node: 'p1', at: 'p1' }, 1);
           else if (step.kind === 'propose') state.propose(step.vote, 1);
         }
         const visitedBallots = new Set<number>();
-        state.renamed((visitedBallot) => (visitedBallots.add(visitedBallot), visitedBallot));
-        expect(new Set([0, ...mentionedIn(state)])).toEqual(visitedBallots.add(0));
+        state.withRenumberedBallots((visitedBallot) => (visitedBallots.add(visitedBallot), visitedBallot));
+        expect(new Set([0, ...ballotsInState(state)])).toEqual(visitedBallots.add(0));
       }),
     );
   });

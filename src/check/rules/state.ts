@@ -6,9 +6,9 @@
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { referenceParts } from '../../../model/acceptor.js';
 import { allows } from '../../../model/guard.js';
-import type { Foundation } from '../../../model/foundation.js';
-import type { Grow, History } from '../../../model/history.js';
-import { EMPTY_HISTORY, hasVote, highestPromise, sayGrowing } from '../../../model/history.js';
+import type { Justification } from '../../../model/foundation.js';
+import type { Appender, History } from '../../../model/history.js';
+import { EMPTY_HISTORY, hasVote, highestPromise, addReplyWith } from '../../../model/history.js';
 import type { Tally } from '../../../model/learner.js';
 import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
 import { includesQuorum, quorumsIn, setOf } from '../../../model/quorum.js';
@@ -16,10 +16,10 @@ import { promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.j
 import type { Cluster } from '../../../model/synod.js';
 import type { Ballot, Reply, Value, Vote } from '../../../model/words.js';
 import { sameVote } from '../../../model/words.js';
-import type { Owner } from './node-facts.js';
+import type { BallotOwner } from './node-facts.js';
 import { NodeFacts } from './node-facts.js';
-import type { Swallowed } from './swallowed.js';
-import { NOTHING_SWALLOWED, withSwallowed } from './swallowed.js';
+import type { CrashLostVotes } from './swallowed.js';
+import { NO_CRASH_LOST_VOTES, crashLostVotesAfterCrash } from './swallowed.js';
 
 export interface AcceptorRecord {
   history: History;
@@ -28,13 +28,13 @@ export interface AcceptorRecord {
    * True between a logged crash and the restart. Used only where a crash may leave votes unlogged.
    */
   isDown: boolean;
-  swallowed: Swallowed;
+  crashLostVotes: CrashLostVotes;
 }
 
 /**
  * The hidden promises that may justify a proposal, and the proposal's position among all proposals.
  */
-export interface PlacedFoundation extends Foundation {
+export interface TrackedFoundation extends Justification {
   /**
    * The acceptors whose promises the leader may have used: the quorum that it names, or else all.
    */
@@ -53,20 +53,20 @@ const higherVote = (a: Vote | null, b: Vote | null): Vote | null =>
 export class CheckState {
   readonly acceptors: AcceptorRecord[];
   prepares: readonly Ballot[] = [];
-  owners: readonly Owner[] = [];
+  owners: readonly BallotOwner[] = [];
   /**
    * Ballots that a restarted leader prepared again after proposing in them. It may have forgotten
    * its proposal.
    */
-  begunAgain: readonly Ballot[] = [];
-  private highestOwned: Ballot = 0;
+  reopenedBallots: readonly Ballot[] = [];
+  private highestOwnedBallot: Ballot = 0;
   accepts: readonly Vote[] = [];
   /**
    * The proposals sent after some acceptor had promised a higher ballot, each with those acceptors.
    */
-  late: readonly Tally[] = [];
+  lateProposals: readonly Tally[] = [];
   /** One entry for each proposal that unlogged promises must justify. */
-  foundations: readonly PlacedFoundation[] = [];
+  foundations: readonly TrackedFoundation[] = [];
   decidedBy: readonly { readonly node: string; readonly value: Value }[] = [];
   /**
    * Each vote with its voters. Maintained incrementally, because the model would recompute it for
@@ -75,11 +75,11 @@ export class CheckState {
   tallies: readonly Tally[] = [];
   /** The values chosen so far. `chosenOrDecided` adds the values that nodes have decided. */
   chosen: readonly Value[] = [];
-  settled: readonly Value[] = [];
+  chosenOrDecided: readonly Value[] = [];
   /** The values that clients requested. Appended in place, because there may be many. */
   readonly proposed: Value[] = [];
   /** The lists that no other state or caller references. */
-  private unshared = new WeakSet<readonly unknown[]>();
+  private unsharedLists = new WeakSet<readonly unknown[]>();
 
   /**
    * `lines` maps each message's key to the line where it first appears. Pass null if line numbers
@@ -100,7 +100,7 @@ export class CheckState {
               history: EMPTY_HISTORY,
               state: referenceParts.initial,
               isDown: false,
-              swallowed: NOTHING_SWALLOWED,
+              crashLostVotes: NO_CRASH_LOST_VOTES,
             }
           : { ...existing },
       );
@@ -108,15 +108,15 @@ export class CheckState {
     if (source === undefined) return;
     this.prepares = source.prepares;
     this.owners = source.owners;
-    this.highestOwned = source.highestOwned;
-    this.begunAgain = source.begunAgain;
+    this.highestOwnedBallot = source.highestOwnedBallot;
+    this.reopenedBallots = source.reopenedBallots;
     this.accepts = source.accepts;
-    this.late = source.late;
+    this.lateProposals = source.lateProposals;
     this.foundations = source.foundations;
     this.decidedBy = source.decidedBy;
     this.tallies = source.tallies;
     this.chosen = source.chosen;
-    this.settled = source.settled;
+    this.chosenOrDecided = source.chosenOrDecided;
     this.proposed.push(...source.proposed);
   }
 
@@ -125,7 +125,7 @@ export class CheckState {
    * `dependsOnQuorums` is false.
    */
   copy(quorums = this.quorums, nodes = this.nodes): CheckState {
-    this.share();
+    this.markListsShared();
     return new CheckState(quorums, nodes, null, this);
   }
 
@@ -133,7 +133,7 @@ export class CheckState {
    * Returns a copy with renumbered ballots. `renumber` must preserve their order and map 0 and
    * Infinity to themselves. `nodes` belongs to the trace that the copy will be used in.
    */
-  renamed(renumber: (ballot: Ballot) => Ballot, nodes = this.nodes): CheckState {
+  withRenumberedBallots(renumber: (ballot: Ballot) => Ballot, nodes = this.nodes): CheckState {
     const state = this.copy(this.quorums, nodes);
     const renumberItem = <T extends { readonly ballot: Ballot }>(item: T): T => ({
       ...item,
@@ -144,7 +144,7 @@ export class CheckState {
       const {
         history: { promises, votes, nacks },
         state: { promised, vote },
-        swallowed,
+        crashLostVotes,
       } = record;
       record.history = {
         promises: promises.map((promise) => ({
@@ -155,38 +155,38 @@ export class CheckState {
         nacks: nacks.map(renumber),
       };
       record.state = { promised: renumber(promised), vote: renumberVote(vote) };
-      record.swallowed = {
-        votes: swallowed.votes.map(renumberItem),
-        upTo: renumber(swallowed.upTo),
+      record.crashLostVotes = {
+        votes: crashLostVotes.votes.map(renumberItem),
+        upTo: renumber(crashLostVotes.upTo),
       };
     }
     const tally = ({ vote, voters }: Tally): Tally => ({ vote: renumberItem(vote), voters });
     state.prepares = this.prepares.map(renumber);
     state.owners = this.owners.map(renumberItem);
-    state.highestOwned = Math.max(0, ...state.owners.map(({ ballot }) => ballot));
-    state.begunAgain = this.begunAgain.map(renumber);
+    state.highestOwnedBallot = Math.max(0, ...state.owners.map(({ ballot }) => ballot));
+    state.reopenedBallots = this.reopenedBallots.map(renumber);
     state.accepts = this.accepts.map(renumberItem);
-    state.late = this.late.map(tally);
+    state.lateProposals = this.lateProposals.map(tally);
     state.foundations = this.foundations.map((foundation) => ({
       ...foundation,
       vote: renumberItem(foundation.vote),
-      ways: foundation.ways.map((way) => ({ ...way, highest: renumber(way.highest) })),
+      adoptionCases: foundation.adoptionCases.map((way) => ({ ...way, highest: renumber(way.highest) })),
     }));
     state.tallies = this.tallies.map(tally);
     return state;
   }
 
-  private share(): void {
-    this.unshared = new WeakSet();
+  private markListsShared(): void {
+    this.unsharedLists = new WeakSet();
   }
 
-  private readonly grow: Grow = (list, item) => {
-    if (this.unshared.has(list)) {
+  private readonly grow: Appender = (list, item) => {
+    if (this.unsharedLists.has(list)) {
       (list as unknown[]).push(item);
       return list;
     }
     const extendedList = list.concat([item]);
-    this.unshared.add(extendedList);
+    this.unsharedLists.add(extendedList);
     return extendedList;
   };
 
@@ -203,7 +203,7 @@ export class CheckState {
    * True once something was proposed, voted for or decided, after which the quorums cannot be
    * replaced.
    */
-  get isUsed(): boolean {
+  get dependsOnQuorums(): boolean {
     return this.accepts.length + this.tallies.length + this.decidedBy.length > 0;
   }
 
@@ -211,8 +211,8 @@ export class CheckState {
    * Returns a key that is equal for states that treat all future events alike. `idOf` must return
    * equal ids for equal lists; it keeps long lists out of the key.
    */
-  identity(idOf: (list: readonly unknown[]) => number): string {
-    this.share();
+  canonicalKey(idOf: (list: readonly unknown[]) => number): string {
+    this.markListsShared();
     const decided = [...this.decidedBy].sort((a, b) => (a.node < b.node ? -1 : 1));
     const tallies = [...this.tallies].sort(
       (a, b) => a.vote.ballot - b.vote.ballot || a.vote.value - b.vote.value,
@@ -232,12 +232,12 @@ export class CheckState {
       idOf(this.prepares),
       idOf(this.owners),
       idOf(this.accepts),
-      this.late,
+      this.lateProposals,
       this.foundations,
       decided,
       tallies,
       this.chosen,
-      this.settled,
+      this.chosenOrDecided,
       idOf(this.proposed),
     ]);
   }
@@ -248,7 +248,7 @@ export class CheckState {
 
   /** The state as a cluster of the model. */
   get cluster(): Cluster {
-    this.share();
+    this.markListsShared();
     return {
       prepares: [...this.prepares].sort((a, b) => a - b),
       accepts: [...this.accepts].sort((a, b) => a.ballot - b.ballot || a.value - b.value),
@@ -260,7 +260,7 @@ export class CheckState {
    * Records an acceptor's reply, valid or not. A promise or vote in a lower ballot never lowers the
    * acceptor's state, except that a false report replaces its vote.
    */
-  hear(acceptor: number, reply: Reply, line: number): void {
+  recordReply(acceptor: number, reply: Reply, line: number): void {
     const record = this.acceptors[acceptor]!;
     const { state, history } = record;
     if (reply.kind === 'promise') {
@@ -275,13 +275,13 @@ export class CheckState {
         promised: Math.max(state.promised, reply.ballot),
         vote: higherVote(state.vote, { ballot: reply.ballot, value: reply.value }),
       };
-      this.count(acceptor, reply);
+      this.countVote(acceptor, reply);
     }
-    record.history = sayGrowing(this.grow, history, reply);
-    this.note(line, reply.kind, acceptor, reply.ballot);
+    record.history = addReplyWith(this.grow, history, reply);
+    this.recordLine(line, reply.kind, acceptor, reply.ballot);
   }
 
-  private count(acceptor: number, { ballot, value }: Vote): void {
+  private countVote(acceptor: number, { ballot, value }: Vote): void {
     const index = findTallyIndex(this.tallies, { ballot, value });
     const existing = this.tallies[index];
     const tally = {
@@ -290,7 +290,7 @@ export class CheckState {
     };
     if (existing === undefined) this.tallies = this.grow(this.tallies, tally);
     else {
-      if (!this.unshared.has(this.tallies)) this.unshared.add((this.tallies = [...this.tallies]));
+      if (!this.unsharedLists.has(this.tallies)) this.unsharedLists.add((this.tallies = [...this.tallies]));
       (this.tallies as Tally[])[index] = tally;
     }
     if (
@@ -299,19 +299,19 @@ export class CheckState {
     )
       return;
     this.chosen = [...this.chosen, value];
-    this.settle(value);
+    this.addChosenOrDecided(value);
   }
 
-  private settle(value: Value): void {
-    if (!this.settled.includes(value)) this.settled = [...this.settled, value];
+  private addChosenOrDecided(value: Value): void {
+    if (!this.chosenOrDecided.includes(value)) this.chosenOrDecided = [...this.chosenOrDecided, value];
   }
 
   decide(node: string, value: Value, line: number): void {
     if (this.decisionOf(node) === undefined) {
       this.decidedBy = [...this.decidedBy, { node, value }];
-      this.settle(value);
+      this.addChosenOrDecided(value);
     }
-    this.note(line, 'decided', node);
+    this.recordLine(line, 'decided', node);
   }
 
   /** Returns the first value that the node decided. */
@@ -324,8 +324,8 @@ export class CheckState {
    * Returns true if the acceptor had already promised a higher ballot when this vote's proposal was
    * sent.
    */
-  cameLate(acceptor: number, vote: Vote): boolean {
-    return this.late.some(
+  wasProposedAfterHigherPromise(acceptor: number, vote: Vote): boolean {
+    return this.lateProposals.some(
       (tally) => sameVote(tally.vote, vote) && (tally.voters & (1 << acceptor)) !== 0,
     );
   }
@@ -336,25 +336,25 @@ export class CheckState {
    */
   crash(acceptor: number, areProposalsKnown: boolean): void {
     const record = this.acceptors[acceptor]!;
-    record.swallowed = withSwallowed(record, this.accepts, areProposalsKnown);
+    record.crashLostVotes = crashLostVotesAfterCrash(record, this.accepts, areProposalsKnown);
     record.isDown = true;
   }
 
   /**
    * Records a restart. If the recovered vote is logged, the crash cannot have hidden a higher one.
    */
-  comeBack(acceptor: number, highest: Vote | null | undefined): void {
+  recordRestart(acceptor: number, highest: Vote | null | undefined): void {
     const record = this.acceptors[acceptor]!;
     record.isDown = false;
     if (highest === undefined) return;
     const highestBallot = highest?.ballot ?? 0;
-    record.swallowed = {
-      votes: record.swallowed.votes.filter(({ ballot }) => ballot <= highestBallot),
-      upTo: Math.min(record.swallowed.upTo, highestBallot),
+    record.crashLostVotes = {
+      votes: record.crashLostVotes.votes.filter(({ ballot }) => ballot <= highestBallot),
+      upTo: Math.min(record.crashLostVotes.upTo, highestBallot),
     };
   }
 
-  open(ballot: Ballot): void {
+  recordPrepare(ballot: Ballot): void {
     if (this.prepares.at(-1) !== ballot && !this.prepares.includes(ballot))
       this.prepares = this.grow(this.prepares, ballot);
   }
@@ -367,41 +367,41 @@ export class CheckState {
           highestPromise(history) > vote.ballot ? [acceptor] : [],
         ),
       );
-      if (voters !== 0) this.late = [...this.late, { vote, voters }];
+      if (voters !== 0) this.lateProposals = [...this.lateProposals, { vote, voters }];
     }
-    this.note(line, 'accept', vote.ballot, vote.value);
+    this.recordLine(line, 'accept', vote.ballot, vote.value);
   }
 
   /**
    * Records the ballot's owner, which is the first node to use it. If that node has restarted, its
    * new incarnation takes over.
    */
-  own(ballot: Ballot, { node, at }: Omit<Owner, 'ballot'>, line: number): void {
+  recordOwner(ballot: Ballot, { node, at }: Omit<BallotOwner, 'ballot'>, line: number): void {
     const existing = this.ownerOf(ballot);
     if (existing === undefined) this.owners = this.grow(this.owners, { ballot, node, at });
     else if (existing.at === at && existing.node !== node)
       this.owners = this.owners.map((owner) => (owner === existing ? { ballot, node, at } : owner));
-    this.highestOwned = Math.max(this.highestOwned, ballot);
-    this.note(line, 'owner', ballot);
+    this.highestOwnedBallot = Math.max(this.highestOwnedBallot, ballot);
+    this.recordLine(line, 'owner', ballot);
   }
 
   /** Records a promise that omits this slot because the slot is below the acceptor's floor. */
-  passOver(acceptor: number, ballot: Ballot, line: number): void {
-    this.note(line, 'floor', acceptor, ballot);
+  recordTrimmedPromise(acceptor: number, ballot: Ballot, line: number): void {
+    this.recordLine(line, 'floor', acceptor, ballot);
   }
 
-  beginAgain(ballot: Ballot): void {
-    this.begunAgain = [...this.begunAgain, ballot];
+  recordReopenedBallot(ballot: Ballot): void {
+    this.reopenedBallots = [...this.reopenedBallots, ballot];
   }
 
-  ownerOf(ballot: Ballot): Owner | undefined {
-    if (ballot > this.highestOwned) return undefined;
+  ownerOf(ballot: Ballot): BallotOwner | undefined {
+    if (ballot > this.highestOwnedBallot) return undefined;
     for (let index = this.owners.length - 1; index >= 0; index--)
       if (this.owners[index]!.ballot === ballot) return this.owners[index];
     return undefined;
   }
 
-  private note(line: number, kind: string, owner: string | number, detail?: number): void {
+  private recordLine(line: number, kind: string, owner: string | number, detail?: number): void {
     if (this.lines === null) return;
     const key = messageKey(kind, owner, detail);
     if (!this.lines.has(key)) this.lines.set(key, line);

@@ -5,25 +5,25 @@ import type { Ballot, Vote } from '../../../model/words.js';
 import { sameVote } from '../../../model/words.js';
 
 /** The votes that may be unlogged because of a crash. */
-export interface Swallowed {
+export interface CrashLostVotes {
   /** The proposals sent before the crash for which the acceptor has no known vote. */
   readonly votes: readonly Vote[];
   /** If proposals are not known, any vote up to this ballot may be unlogged. */
   readonly upTo: Ballot;
 }
 
-export const NOTHING_SWALLOWED: Swallowed = { votes: [], upTo: 0 };
+export const NO_CRASH_LOST_VOTES: CrashLostVotes = { votes: [], upTo: 0 };
 
 /**
  * Returns the votes that may be unlogged if the acceptor crashes now. `areProposalsKnown` is true
  * if `proposals` holds every proposal so far.
  */
-export function withSwallowed(
-  { swallowed, history }: { readonly swallowed: Swallowed; readonly history: History },
+export function crashLostVotesAfterCrash(
+  { crashLostVotes, history }: { readonly crashLostVotes: CrashLostVotes; readonly history: History },
   proposals: readonly Vote[],
   areProposalsKnown: boolean,
-): Swallowed {
-  const { votes, upTo } = swallowed;
+): CrashLostVotes {
+  const { votes, upTo } = crashLostVotes;
   const newVotes = areProposalsKnown
     ? proposals.filter(
         (vote) => !hasVote(history, vote) && !votes.some((existing) => sameVote(existing, vote)),

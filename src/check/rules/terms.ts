@@ -8,7 +8,7 @@ import type { BallotToken, ReportedVote, TraceEvent, TraceHeader } from '../../t
  * Maps a trace's ballots to ranks and its values and acceptors to indices. `names` maps them back
  * for reports.
  */
-export interface Terms {
+export interface SymbolTable {
   readonly header: TraceHeader;
   readonly acceptors: readonly string[];
   readonly quorums: Quorums;
@@ -36,11 +36,11 @@ export interface Terms {
    * Returns true if the acceptor crashes after this line, which may leave earlier votes unlogged.
    * Absent for a streamed trace.
    */
-  readonly stopsAfter?: (acceptor: number, line: number) => boolean;
+  readonly crashesAfter?: (acceptor: number, line: number) => boolean;
   /** True if some promise does not log its report, which was then inferred from the logged votes. */
   readonly hasInferredReports?: boolean;
   /** Set if the trace has fast ballots. */
-  readonly fast?: Fast;
+  readonly fast?: FastPaxosSettings;
   /**
    * Returns false for the lowest ballot, which may skip phase 1 because nothing can be chosen below
    * it.
@@ -49,21 +49,21 @@ export interface Terms {
 }
 
 /** The Fast Paxos settings of a trace. The fast ballots themselves are listed in `quorums.fast`. */
-export interface Fast {
+export interface FastPaxosSettings {
   /** The "any" value, which a leader proposes to open a fast ballot. */
   readonly any: Value;
   readonly leader: Leader;
 }
 
 /** Returns true for `[]`, which traces use to mean "no ballot". */
-export const isNone = (promised: BallotToken | []): promised is [] =>
+export const isNoBallot = (promised: BallotToken | []): promised is [] =>
   Array.isArray(promised) && promised.length === 0;
 
-export const votesIn = ({ rankOf, valueOf }: Terms, votes: readonly ReportedVote[]): Vote[] =>
+export const translateVotes = ({ rankOf, valueOf }: SymbolTable, votes: readonly ReportedVote[]): Vote[] =>
   votes.map((vote) => ({ ballot: rankOf(vote.ballot), value: valueOf(vote.value) }));
 
 /** Returns the vote with the highest ballot, or null if there are no votes. */
-export const highestOf = (votes: readonly Vote[]): Vote | null =>
+export const highestVoteAmong = (votes: readonly Vote[]): Vote | null =>
   votes.reduce<Vote | null>(
     (highest, vote) => (highest === null || vote.ballot > highest.ballot ? vote : highest),
     null,

@@ -4,7 +4,7 @@ import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 type EventKind = TraceEvent['kind'];
 
 /** For each rule that a missing earlier event can violate, the kinds that this event may have. */
-export const MISSED: Readonly<Record<string, readonly EventKind[]>> = {
+export const PREREQUISITE_KINDS_BY_RULE: Readonly<Record<string, readonly EventKind[]>> = {
   'promise-has-prepare': ['prepare'],
   'ballot-opened': ['prepare'],
   'accept-has-quorum': ['promise'],
@@ -43,7 +43,7 @@ const RULE_REQUIREMENTS: readonly (readonly [
  * Returns the rules that the trace would have exercised if more kinds of event were complete, each
  * with those kinds.
  */
-export const lackingIn = (
+export const rulesLackingEvents = (
   { complete }: Pick<TraceHeader, 'complete'>,
   seenKinds: ReadonlySet<string>,
   notTested: readonly string[],

@@ -2,7 +2,7 @@
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { lacksValue, NOT_LOGGED, votesOf } from './untold.js';
+import { lacksValue, UNLOGGED_VALUE, votesOf } from './untold.js';
 
 /** The proposed value of each ballot, by ballot key. */
 export type ValuesByBallot = ReadonlyMap<string, unknown>;
@@ -10,9 +10,9 @@ export type ValuesByBallot = ReadonlyMap<string, unknown>;
 export class BallotValueGuesser {
   readonly keyOf: (token: BallotToken) => string;
   private readonly compare: (a: BallotToken, b: BallotToken) => number;
-  private readonly known = new Map<string, unknown>();
+  private readonly knownValues = new Map<string, unknown>();
   /** The ballots whose value no event gives, ascending. */
-  readonly unknown: BallotToken[] = [];
+  readonly unknownBallots: BallotToken[] = [];
   private readonly values: unknown[];
 
   constructor(
@@ -28,16 +28,16 @@ export class BallotValueGuesser {
       votes,
     ];
     for (const vote of [...proposals, ...allVotes])
-      if (!lacksValue(vote) && !this.known.has(this.keyOf(vote.ballot)))
-        this.known.set(this.keyOf(vote.ballot), vote.value);
+      if (!lacksValue(vote) && !this.knownValues.has(this.keyOf(vote.ballot)))
+        this.knownValues.set(this.keyOf(vote.ballot), vote.value);
     const unknownBallots = new Map(
       votes
-        .filter((vote) => !this.known.has(this.keyOf(vote.ballot)))
+        .filter((vote) => !this.knownValues.has(this.keyOf(vote.ballot)))
         .map(({ ballot }) => [this.keyOf(ballot), ballot]),
     );
-    this.unknown.push(...[...unknownBallots.values()].sort(this.compare));
+    this.unknownBallots.push(...[...unknownBallots.values()].sort(this.compare));
     const loggedValues = [
-      ...this.known.values(),
+      ...this.knownValues.values(),
       ...events.flatMap((event) =>
         'value' in event && event.value !== undefined ? [event.value] : [],
       ),
@@ -49,7 +49,7 @@ export class BallotValueGuesser {
         [
           ...loggedValues,
           ...(header.noop === undefined ? [] : [header.noop]),
-          ...(isAnyPossible ? [NOT_LOGGED] : []),
+          ...(isAnyPossible ? [UNLOGGED_VALUE] : []),
         ].map((value) => [canonicalJson(value), value]),
       ).values(),
     ];
@@ -59,15 +59,15 @@ export class BallotValueGuesser {
    * Yields assignments of values to ballots: first the one that correct leaders would produce, then
    * all of them.
    */
-  *ways(): Generator<ValuesByBallot> {
-    yield this.likely();
-    const { length } = this.unknown;
+  *assignments(): Generator<ValuesByBallot> {
+    yield this.likeliestAssignment();
+    const { length } = this.unknownBallots;
     if (length === 0 || this.values.length === 0) return;
-    const valueIndices = this.unknown.map(() => 0);
+    const valueIndices = this.unknownBallots.map(() => 0);
     for (;;) {
       yield new Map([
-        ...this.known,
-        ...this.unknown.map((ballot, index): [string, unknown] => [
+        ...this.knownValues,
+        ...this.unknownBallots.map((ballot, index): [string, unknown] => [
           this.keyOf(ballot),
           this.values[valueIndices[index]!],
         ]),
@@ -84,8 +84,8 @@ export class BallotValueGuesser {
    * Gives each unknown ballot the value of the highest vote reported to it, or else the value of
    * the previous unknown ballot.
    */
-  private likely(): ValuesByBallot {
-    const proposed = new Map(this.known);
+  private likeliestAssignment(): ValuesByBallot {
+    const proposed = new Map(this.knownValues);
     const highestReports = new Map<string, BallotToken>();
     for (const event of this.events) {
       if (event.kind !== 'promise') continue;
@@ -94,8 +94,8 @@ export class BallotValueGuesser {
         if (!highestReports.has(key) || this.compare(ballot, highestReports.get(key)!) > 0)
           highestReports.set(key, ballot);
     }
-    let previousValue: unknown = this.values[0] ?? NOT_LOGGED;
-    for (const ballot of this.unknown) {
+    let previousValue: unknown = this.values[0] ?? UNLOGGED_VALUE;
+    for (const ballot of this.unknownBallots) {
       const highest = highestReports.get(this.keyOf(ballot));
       const value = highest === undefined ? undefined : proposed.get(this.keyOf(highest));
       proposed.set(

@@ -8,13 +8,13 @@ import type { Trace } from '../../trace/trace.js';
 import type { Analysis } from '../types/analysis.js';
 import { isClean, isExcused } from '../types/analysis.js';
 import type { CheckContext } from '../types/profile.js';
-import type { ClocksOff } from '../types/result.js';
-import { findingsIn } from '../diagnosis/contradiction.js';
-import type { Linearized } from '../ordering/linearize.js';
+import type { ClockSkew } from '../types/result.js';
+import { findViolations } from '../diagnosis/contradiction.js';
+import type { MergedTrace } from '../ordering/linearize.js';
 import { linearize } from '../ordering/linearize.js';
-import { compile } from '../rules/compile.js';
+import { compileTrace } from '../rules/compile.js';
 import type { Finding } from '../rules/finding.js';
-import { isSerious } from '../rules/finding.js';
+import { isSafetyFinding } from '../rules/finding.js';
 import { analyzeDecision } from './decision.js';
 
 /** The rules that are violated when a node answers a message that has not been sent yet. */
@@ -32,9 +32,9 @@ interface PrematureUse {
 }
 
 /** Reorders a trace whose lines were merged by skewed clocks. A harness records the real order, so its traces stay as they are. */
-export function withClockSkew(analysis: Analysis, { spots }: CheckContext): Analysis {
+export function withClockSkew(analysis: Analysis, { blindSpots }: CheckContext): Analysis {
   const mayBeSkewed =
-    spots.trust !== 'harness' &&
+    blindSpots.trust !== 'harness' &&
     analysis.first !== undefined &&
     analysis.unresolved.every(isExcused);
   return (mayBeSkewed ? reanalyzeInNodeOrder(analysis) : undefined) ?? analysis;
@@ -60,7 +60,7 @@ function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
   if (
     prematureUses.length === 0 ||
     findings.some(
-      (finding) => isSerious(finding) && log !== undefined && finding.slot === undefined,
+      (finding) => isSafetyFinding(finding) && log !== undefined && finding.slot === undefined,
     )
   )
     return undefined;
@@ -99,14 +99,14 @@ function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
  * Returns true if the finding is harmless, or its prerequisites follow it within the proven clock
  * skew.
  */
-const isExplainedBySkew = (finding: Finding, { lines }: ClocksOff): boolean =>
-  !isSerious(finding) || ((finding.later ?? []).at(-1) ?? Infinity) - finding.line <= lines;
+const isExplainedBySkew = (finding: Finding, { lines }: ClockSkew): boolean =>
+  !isSafetyFinding(finding) || ((finding.later ?? []).at(-1) ?? Infinity) - finding.line <= lines;
 
 /** Returns true if the clock skew accounts for every finding and the reordered traces have none. */
 function isCleanAfterReordering(
   { findings, log, untold }: Analysis,
-  clocks: ClocksOff,
-  reordered: readonly Linearized[],
+  clocks: ClockSkew,
+  reordered: readonly MergedTrace[],
 ): boolean {
   const isNodeLevelFinding = ({ severity, slot }: Finding): boolean =>
     severity !== 'warning' && log !== undefined && slot === undefined;
@@ -132,7 +132,7 @@ function findPrematureUse(finding: Finding, { events }: Trace): PrematureUse[] {
 }
 
 /** Reorders the trace, preserving only the order of each node's own events. */
-function reorderByNode(trace: Trace): Linearized {
+function reorderByNode(trace: Trace): MergedTrace {
   const byNode = new Map<string, PartEvent[]>();
   for (const {
     event: { cause: _, ...event },
@@ -147,11 +147,11 @@ function reorderByNode(trace: Trace): Linearized {
     header,
     first: { file, line: headerLine },
     byNode,
-    lastOf: new Map([...byNode].map(([node, nodeEvents]) => [node, String(nodeEvents.length - 1)])),
+    lastIndexByNode: new Map([...byNode].map(([node, nodeEvents]) => [node, String(nodeEvents.length - 1)])),
     warnings,
   });
 }
 
 /** Returns true if the merge forced no event and violates no safety rule. */
-const isExplained = ({ trace, unexplained }: Linearized): boolean =>
-  unexplained.size === 0 && !findingsIn(compile(trace), trace.events).some(isSerious);
+const isExplained = ({ trace, unexplained }: MergedTrace): boolean =>
+  unexplained.size === 0 && !findViolations(compileTrace(trace), trace.events).some(isSafetyFinding);

@@ -1,7 +1,7 @@
 /** Finds decisions in which agreement cannot be checked, because values are not logged. */
 import { includesQuorum } from '../../../model/quorum.js';
 import type { Trace } from '../../trace/trace.js';
-import { compile } from '../rules/compile.js';
+import { compileTrace } from '../rules/compile.js';
 import { votesOf } from './untold.js';
 import { asLogged } from './whole.js';
 
@@ -11,7 +11,7 @@ import { asLogged } from './whole.js';
  */
 export function hasIncomparableValues(trace: Trace): boolean {
   if (trace.supposed?.values !== true) return false;
-  const { rankOf, acceptors, quorums } = compile(trace);
+  const { rankOf, acceptors, quorums } = compileTrace(trace);
   const [proposedBallots, ballotsWithValue, chosenBallots] = [
     new Set<number>(),
     new Set<number>(),

@@ -5,25 +5,25 @@
  * against the blind spots. If that leaves findings unresolved and none definite, the open reading
  * takes no kind of event to be complete. It finds the contradictions that no missing event explains.
  */
-import { isFast } from '../../trace/wire/fast.js';
+import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import type { Analysis } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
-import { newExplorations } from '../types/result.js';
+import { createImpactBudget } from '../types/result.js';
 import type { Visibility } from '../diagnosis/classify.js';
-import type { Linearized } from '../ordering/linearize.js';
-import { isSerious } from '../rules/finding.js';
+import type { MergedTrace } from '../ordering/linearize.js';
+import { isSafetyFinding } from '../rules/finding.js';
 import { onlyDecisions } from './decisions-only.js';
 import { withHiddenEvents } from './hidden-events.js';
 import { readDecision } from './reading.js';
-import { asLogged, wholeTrace } from './whole.js';
+import { asLogged, inferOmittedFields } from './whole.js';
 
 export interface DecisionOptions extends CheckOptions {
   /** The blind spots of the input. Without them, every finding is definite. */
   readonly visibility?: Visibility;
   /** The events that no order explains, if the trace was ordered from per-node logs. */
-  readonly unexplained?: Linearized['unexplained'];
+  readonly unexplained?: MergedTrace['unexplained'];
   /** False skips the search for hidden events in the closed reading. */
   readonly searches?: boolean;
 }
@@ -35,7 +35,7 @@ const MAX_OPEN_STEPS = 20_000;
  * Analyses one decision. The trace must have its omitted fields filled in by `inferOmittedFields`.
  */
 export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analysis {
-  const options = { explorations: newExplorations(), ...overrides };
+  const options = { explorations: createImpactBudget(), ...overrides };
   const initialReading = readDecision(trace, options, options.visibility);
   const closedReading =
     overrides.searches === false
@@ -48,7 +48,7 @@ export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analy
   return withUnexplained(withProbableCauses(analysis), overrides.unexplained);
 }
 
-const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSerious);
+const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSafetyFinding);
 
 function withOpenReading(closedReading: Analysis, options: DecisionOptions): Analysis {
   const { trace } = closedReading;
@@ -65,8 +65,8 @@ function withOpenReading(closedReading: Analysis, options: DecisionOptions): Ana
 
 function readOpen(trace: Trace, options: CheckOptions): Analysis {
   const loggedTrace = asLogged(trace);
-  const events = isFast(trace.header) ? onlyDecisions(loggedTrace.events) : loggedTrace.events;
-  const openTrace = wholeTrace({
+  const events = isFastPaxos(trace.header) ? onlyDecisions(loggedTrace.events) : loggedTrace.events;
+  const openTrace = inferOmittedFields({
     ...loggedTrace,
     events,
     header: { ...loggedTrace.header, complete: [] },
@@ -92,7 +92,7 @@ function withDoubtedValues(analysis: Analysis): Analysis {
  */
 function withUnexplained(
   analysis: Analysis,
-  unexplained: Linearized['unexplained'] = new Map(),
+  unexplained: MergedTrace['unexplained'] = new Map(),
 ): Analysis {
   if (analysis.unresolved.length === 0) return { ...analysis, unexplained };
   const violations = new Set(analysis.findings.map(({ line }) => line));
@@ -110,7 +110,7 @@ function withProbableCauses(analysis: Analysis): Analysis {
   if (impact !== 'counterexample' || first === undefined) return analysis;
   const cause = unresolved.find(
     ({ finding, resolution }) =>
-      resolution.excuse === undefined && isSerious(finding) && finding.line <= first.line,
+      resolution.excuse === undefined && isSafetyFinding(finding) && finding.line <= first.line,
   );
   if (cause === undefined) return analysis;
   const probableCause = { ...cause.finding, unresolved: true as const };

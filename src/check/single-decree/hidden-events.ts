@@ -13,30 +13,30 @@ import { blockedBy } from '../../../model/guard.js';
 import { someRunExplains } from '../../../model/rules/hidden-rules.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import { showVote } from '../../../model/words.js';
-import { minimal } from '../../base/minimal.js';
+import { minimizeList } from '../../base/minimal.js';
 import type { TracedEvent } from '../../trace/trace.js';
-import { isFast } from '../../trace/wire/fast.js';
+import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import { benchFor } from '../rules/context.js';
-import type { Compiled } from '../rules/compile.js';
-import { compile } from '../rules/compile.js';
-import type { Consequence, CostLimits } from '../diagnosis/cost.js';
-import { consequenceOf } from '../diagnosis/cost.js';
-import { findingsIn } from '../diagnosis/contradiction.js';
-import type { Budget, Outcome } from '../diagnosis/explain/explain.js';
-import { explain, isVague, MAX_LINES } from '../diagnosis/explain/explain.js';
-import { factsOf } from '../diagnosis/explain/facts.js';
+import { createCheckerContext } from '../rules/context.js';
+import type { CompiledTrace } from '../rules/compile.js';
+import { compileTrace } from '../rules/compile.js';
+import type { Consequence, ImpactSearchLimits } from '../diagnosis/cost.js';
+import { searchImpact } from '../diagnosis/cost.js';
+import { findViolations } from '../diagnosis/contradiction.js';
+import type { ExplanationBudget, ExplanationOutcome } from '../diagnosis/explain/explain.js';
+import { findExplanation, needsExplanationSearch, MAX_EXPLAINED_EVENTS } from '../diagnosis/explain/explain.js';
+import { extractFacts } from '../diagnosis/explain/facts.js';
 import type { Witness } from '../diagnosis/explain/witness.js';
 import type { Finding } from '../rules/finding.js';
-import { isSerious } from '../rules/finding.js';
-import { judge } from '../rules/judge.js';
+import { isSafetyFinding } from '../rules/finding.js';
+import { checkEvent } from '../rules/judge.js';
 import type { CheckOptions } from '../types/result.js';
-import { MAX_STEPS, newExplorations } from '../types/result.js';
-import { highestOf, votesIn } from '../rules/terms.js';
+import { MAX_EXPLANATION_STEPS, createImpactBudget } from '../types/result.js';
+import { highestVoteAmong, translateVotes } from '../rules/terms.js';
 import type { Analysis } from '../types/analysis.js';
 import { impactOfSearch } from '../types/analysis.js';
 import type { Visibility } from '../diagnosis/classify.js';
-import { anyEvent, Classifier } from '../diagnosis/classify.js';
+import { anyCompleteEvent, FindingClassifier } from '../diagnosis/classify.js';
 
 /** The kinds of event that the search may assume. */
 const SEARCHED_KINDS = ['promise', 'accept', 'accepted'] as const;
@@ -44,7 +44,7 @@ const SEARCHED_KINDS = ['promise', 'accept', 'accepted'] as const;
 /** The first event that no run explains, and the events before it. */
 export interface Contradiction {
   readonly line: TracedEvent;
-  readonly before: readonly TracedEvent[];
+  readonly precedingEvents: readonly TracedEvent[];
   /** A run that explains the preceding events, if one was found. */
   readonly witness: Witness | undefined;
 }
@@ -52,16 +52,16 @@ export interface Contradiction {
 /** Adds the outcome of the search for hidden events, where the event-by-event check may have overlooked something. */
 export function withHiddenEvents(
   result: Analysis,
-  { maxSteps = MAX_STEPS, explorations = newExplorations() }: CheckOptions,
+  { maxSteps = MAX_EXPLANATION_STEPS, explorations = createImpactBudget() }: CheckOptions,
   visibility?: Visibility,
 ): Analysis {
   const { trace } = result;
   const hasSafetyFinding =
-    result.findings.some(isSerious) || result.unresolved.some(({ finding }) => isSerious(finding));
-  if (hasSafetyFinding || isFast(trace.header)) return result;
-  const compiled = compile(trace);
-  const facts = factsOf(compiled, trace.events);
-  if (!isVague(facts)) return result;
+    result.findings.some(isSafetyFinding) || result.unresolved.some(({ finding }) => isSafetyFinding(finding));
+  if (hasSafetyFinding || isFastPaxos(trace.header)) return result;
+  const compiled = compileTrace(trace);
+  const facts = extractFacts(compiled, trace.events);
+  if (!needsExplanationSearch(facts)) return result;
   const hiddenKinds = SEARCHED_KINDS.filter((kind) =>
     kind === 'promise'
       ? facts.hides.promises
@@ -71,7 +71,7 @@ export function withHiddenEvents(
   );
   const stepLimit = Math.min(maxSteps, Number.MAX_SAFE_INTEGER); // The limit must be finite, or the used budget could not be computed.
   const budget = { left: stepLimit };
-  const { kind } = explain(compiled, trace.events, budget);
+  const { kind } = findExplanation(compiled, trace.events, budget);
   const explanation = { steps: stepLimit - budget.left, hidden: hiddenKinds };
   if (kind === 'explained') return { ...result, explanation: { outcome: 'found', ...explanation } };
   if (kind === 'spent')
@@ -85,9 +85,9 @@ export function withHiddenEvents(
       },
     };
   const contradiction = firstContradiction(compiled, maxSteps);
-  const finding = findingOf(compiled, contradiction, hiddenKinds, maxSteps);
+  const finding = contradictionFinding(compiled, contradiction, hiddenKinds, maxSteps);
   const resolution =
-    visibility && new Classifier(compiled, visibility).classify(finding, anyEvent(compiled));
+    visibility && new FindingClassifier(compiled, visibility).classify(finding, anyCompleteEvent(compiled));
   if (resolution !== undefined)
     return { ...result, unresolved: [...result.unresolved, { finding, resolution, count: 1 }] };
   const consequence =
@@ -113,9 +113,9 @@ export function withHiddenEvents(
  * budget of `maxSteps`.
  */
 function bisectPrefix(
-  compiled: Compiled,
+  compiled: CompiledTrace,
   maxSteps: number,
-  isTooLong: (outcome: Outcome) => boolean,
+  isTooLong: (outcome: ExplanationOutcome) => boolean,
 ): { readonly before: number; readonly witness: Witness | undefined } {
   const { events } = compiled.trace;
   let [prefixLength, tooLongLength, witness]: [number, number, Witness | undefined] = [
@@ -125,7 +125,7 @@ function bisectPrefix(
   ];
   while (tooLongLength - prefixLength > 1) {
     const middle = (prefixLength + tooLongLength) >> 1;
-    const outcome = explain(compiled, events.slice(0, middle), { left: maxSteps });
+    const outcome = findExplanation(compiled, events.slice(0, middle), { left: maxSteps });
     if (isTooLong(outcome)) tooLongLength = middle;
     else
       [prefixLength, witness] = [
@@ -142,9 +142,9 @@ function bisectPrefix(
  */
 const PROBE_BUDGET_DIVISOR = 8;
 
-const lastExplainedLine = (compiled: Compiled, maxSteps: number): number | undefined => {
+const lastExplainedLine = (compiled: CompiledTrace, maxSteps: number): number | undefined => {
   const { events } = compiled.trace;
-  if (events.length > MAX_LINES) return undefined;
+  if (events.length > MAX_EXPLAINED_EVENTS) return undefined;
   const { before } = bisectPrefix(
     compiled,
     Math.ceil(maxSteps / PROBE_BUDGET_DIVISOR),
@@ -157,7 +157,7 @@ const lastExplainedLine = (compiled: Compiled, maxSteps: number): number | undef
  * Finds the first event that makes the trace unexplainable. The events before it are explainable,
  * unless the budget ran out for them.
  */
-export function firstContradiction(compiled: Compiled, maxSteps: number): Contradiction {
+export function firstContradiction(compiled: CompiledTrace, maxSteps: number): Contradiction {
   const { events } = compiled.trace;
   const { before, witness } = bisectPrefix(
     compiled,
@@ -165,25 +165,25 @@ export function firstContradiction(compiled: Compiled, maxSteps: number): Contra
     ({ kind }) => kind === 'contradiction',
   );
   const prefixWitness =
-    witness ?? (before === 0 ? witnessIn(explain(compiled, [], { left: maxSteps })) : undefined);
-  return { line: events[before]!, before: events.slice(0, before), witness: prefixWitness };
+    witness ?? (before === 0 ? witnessIn(findExplanation(compiled, [], { left: maxSteps })) : undefined);
+  return { line: events[before]!, precedingEvents: events.slice(0, before), witness: prefixWitness };
 }
 
-const witnessIn = (outcome: Outcome): Witness | undefined =>
+const witnessIn = (outcome: ExplanationOutcome): Witness | undefined =>
   outcome.kind === 'explained' ? outcome.witness : undefined;
 
 /**
  * Builds the finding for a contradiction, with the violated rule and a minimal set of contradicting
  * lines.
  */
-export function findingOf(
-  compiled: Compiled,
+export function contradictionFinding(
+  compiled: CompiledTrace,
   contradiction: Contradiction,
   kinds: readonly string[],
   maxSteps: number,
 ): Finding {
-  const { line: offendingEvent, before } = contradiction;
-  const core = minimizeContradiction(compiled, before, offendingEvent, maxSteps);
+  const { line: offendingEvent, precedingEvents } = contradiction;
+  const core = minimizeContradiction(compiled, precedingEvents, offendingEvent, maxSteps);
   const rule = identifyViolatedRule(compiled, core, offendingEvent, maxSteps);
   return {
     line: offendingEvent.line,
@@ -221,25 +221,25 @@ const DECISION_KINDS: ReadonlySet<string> = new Set(['decided', 'chosen', 'retur
  * the events explainable, and otherwise the rule for the event's kind.
  */
 function identifyViolatedRule(
-  compiled: Compiled,
+  compiled: CompiledTrace,
   core: readonly TracedEvent[],
   offendingEvent: TracedEvent,
   maxSteps: number,
 ): string {
   if (DECISION_KINDS.has(offendingEvent.event.kind)) return 'decision-has-quorum';
   const lines = [...core, offendingEvent];
-  if (explain(compiled, lines, { left: maxSteps }, { unfounded: true }).kind !== 'explained')
+  if (findExplanation(compiled, lines, { left: maxSteps }, { ignoresPromises: true }).kind !== 'explained')
     return RULE_BY_EVENT_KIND[offendingEvent.event.kind] ?? 'promise-kept';
-  return explain(compiled, lines, { left: maxSteps }, { anyValue: true }).kind === 'explained'
+  return findExplanation(compiled, lines, { left: maxSteps }, { allowsAnyValue: true }).kind === 'explained'
     ? 'accept-takes-highest-vote'
     : 'accept-has-quorum';
 }
 
-function describeEvent(compiled: Compiled, event: TraceEvent): string {
+function describeEvent(compiled: CompiledTrace, event: TraceEvent): string {
   const { names, rankOf, valueOf } = compiled;
   switch (event.kind) {
     case 'promise':
-      return `promise of ballot ${names.ballot(rankOf(event.ballot))} that reports ${showVote(highestOf(votesIn(compiled, event.votes ?? [])), names)}`;
+      return `promise of ballot ${names.ballot(rankOf(event.ballot))} that reports ${showVote(highestVoteAmong(translateVotes(compiled, event.votes ?? [])), names)}`;
     case 'accept':
       return `accept(${names.ballot(rankOf(event.ballot))}, ${names.value(valueOf(event.value))})`;
     case 'accepted':
@@ -256,26 +256,26 @@ function describeEvent(compiled: Compiled, event: TraceEvent): string {
 
 /** Returns true if the events pass the event-by-event safety rules but no run explains them. */
 export const isContradiction = (
-  compiled: Compiled,
+  compiled: CompiledTrace,
   lines: readonly TracedEvent[],
-  budget: Budget,
+  budget: ExplanationBudget,
 ): boolean =>
   budget.left > 0 &&
-  !findingsIn(compiled, lines).some(isSerious) &&
-  explain(compiled, lines, budget).kind === 'contradiction';
+  !findViolations(compiled, lines).some(isSafetyFinding) &&
+  findExplanation(compiled, lines, budget).kind === 'contradiction';
 
 /**
  * Returns a minimal set of earlier events that contradicts the offending event. Removing any of
  * them makes the rest explainable or violates an ordinary rule.
  */
 function minimizeContradiction(
-  compiled: Compiled,
+  compiled: CompiledTrace,
   precedingEvents: readonly TracedEvent[],
   offendingEvent: TracedEvent,
   maxSteps: number,
 ): readonly TracedEvent[] {
-  const budget: Budget = { left: maxSteps };
-  return minimal(
+  const budget: ExplanationBudget = { left: maxSteps };
+  return minimizeList(
     precedingEvents,
     (subset) => (isContradiction(compiled, [...subset, offendingEvent], budget) ? subset : null),
     MAX_CORE_LINES,
@@ -291,15 +291,15 @@ const MAX_CORE_LINES = 300_000;
  */
 function searchImpactOfContradiction(
   { line, witness }: Contradiction,
-  limits: CostLimits,
+  limits: ImpactSearchLimits,
 ): Consequence {
   if (witness === undefined)
     return { kind: 'unknown', reason: 'no run was found that explains the lines before it' };
-  const events = [...witness.trace.events, { event: witness.inItsWords(line.event), line: 0 }];
-  const compiledWitness = { ...compile({ ...witness.trace, events }), names: witness.names };
-  const checker = benchFor(compiledWitness);
-  for (const traced of events) judge(checker, traced.event, traced.line);
-  const consequence = consequenceOf(compiledWitness, {
+  const events = [...witness.trace.events, { event: witness.translateEvent(line.event), line: 0 }];
+  const compiledWitness = { ...compileTrace({ ...witness.trace, events }), names: witness.names };
+  const checker = createCheckerContext(compiledWitness);
+  for (const traced of events) checkEvent(checker, traced.event, traced.line);
+  const consequence = searchImpact(compiledWitness, {
     cluster: checker.state.cluster,
     decided: [...checker.state.chosen, ...checker.state.decided],
     limits,

@@ -1,28 +1,28 @@
 /** Searches for the safety impact of each definite violation in one decision, as the violations are found. */
-import type { Explorations } from '../types/result.js';
-import { MAX_CONSEQUENCES } from '../types/result.js';
-import type { ClassifyingBench } from '../diagnosis/classify.js';
+import type { ImpactSearchBudget } from '../types/result.js';
+import { DEFAULT_MAX_IMPACT_SEARCHES } from '../types/result.js';
+import type { ClassifyingContext } from '../diagnosis/classify.js';
 import type { Consequence } from '../diagnosis/cost.js';
-import { consequenceOf, GRAVITY } from '../diagnosis/cost.js';
-import type { Compiled } from '../rules/compile.js';
-import type { Bench } from '../rules/context.js';
-import { benchFor } from '../rules/context.js';
+import { searchImpact, IMPACT_SEVERITY } from '../diagnosis/cost.js';
+import type { CompiledTrace } from '../rules/compile.js';
+import type { CheckerContext } from '../rules/context.js';
+import { createCheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
-import { isSerious } from '../rules/finding.js';
-import { judge } from '../rules/judge.js';
-import { madeUpValues } from '../rules/learner.js';
-import { AMNESIA } from '../diagnosis/amnesia.js';
+import { isSafetyFinding } from '../rules/finding.js';
+import { checkEvent } from '../rules/judge.js';
+import { unrequestedValues } from '../rules/learner.js';
+import { AMNESIA_IMPACT } from '../diagnosis/amnesia.js';
 
 const BELOW_PROMISE_RULES: ReadonlySet<string> = new Set(['promise-kept', 'promise-monotone']);
 
 export class ImpactSearch {
   /** The violation with the worst impact so far. The earliest one wins a tie. */
   worst: { readonly finding: Finding; readonly consequence: Consequence } | undefined;
-  private seen = 0;
+  private processedCount = 0;
 
   constructor(
-    private readonly bench: ClassifyingBench,
-    private readonly explorations: Explorations,
+    private readonly checker: ClassifyingContext,
+    private readonly explorations: ImpactSearchBudget,
   ) {}
 
   /**
@@ -30,15 +30,15 @@ export class ImpactSearch {
    * event.
    */
   update(): void {
-    const { findings, resolutions } = this.bench;
-    if (findings.length === this.seen) return;
-    const newFindings = findings.slice(this.seen).filter((finding) => !resolutions.has(finding));
-    this.seen = findings.length;
-    const safetyFindings = newFindings.filter(isSerious);
+    const { findings, resolutions } = this.checker;
+    if (findings.length === this.processedCount) return;
+    const newFindings = findings.slice(this.processedCount).filter((finding) => !resolutions.has(finding));
+    this.processedCount = findings.length;
+    const safetyFindings = newFindings.filter(isSafetyFinding);
     if (safetyFindings[0] !== undefined && this.needsSearch(safetyFindings))
-      this.note(safetyFindings[0], this.search(safetyFindings[0]));
-    const amnesiaFinding = newFindings.find((finding) => this.followsBlindRestart(finding));
-    if (amnesiaFinding !== undefined) this.note(amnesiaFinding, AMNESIA);
+      this.recordIfWorse(safetyFindings[0], this.search(safetyFindings[0]));
+    const amnesiaFinding = newFindings.find((finding) => this.followsRestartWithoutState(finding));
+    if (amnesiaFinding !== undefined) this.recordIfWorse(amnesiaFinding, AMNESIA_IMPACT);
   }
 
   private needsSearch(safetyFindings: readonly Finding[]): boolean {
@@ -47,10 +47,10 @@ export class ImpactSearch {
     return !isCounterexample && this.worst.consequence.kind !== 'disagreement';
   }
 
-  private note(finding: Finding, consequence: Consequence): void {
+  private recordIfWorse(finding: Finding, consequence: Consequence): void {
     if (
       this.worst === undefined ||
-      GRAVITY[consequence.kind] > GRAVITY[this.worst.consequence.kind]
+      IMPACT_SEVERITY[consequence.kind] > IMPACT_SEVERITY[this.worst.consequence.kind]
     )
       this.worst = { finding, consequence };
   }
@@ -60,10 +60,10 @@ export class ImpactSearch {
       const reason =
         this.worst === undefined
           ? 'it was not explored, as other wrong lines go first'
-          : `only the first ${MAX_CONSEQUENCES} wrong lines are explored`;
+          : `only the first ${DEFAULT_MAX_IMPACT_SEARCHES} wrong lines are explored`;
       return { kind: 'unknown', reason };
     }
-    const consequence = this.searchFrom(this.bench);
+    const consequence = this.searchFrom(this.checker);
     const isProven = consequence.kind !== 'disagreement' || finding.severity === 'consensus';
     if (isProven || !this.wasUnsafeBefore(finding)) return consequence;
     return {
@@ -78,35 +78,35 @@ export class ImpactSearch {
    * a state that no correct run reaches, which may be unsafe by itself.
    */
   private wasUnsafeBefore({ line }: Finding): boolean {
-    const { compiled, resolutions } = this.bench;
+    const { compiled, resolutions } = this.checker;
     if (
       ![...resolutions.keys()].some(
-        (earlierFinding) => isSerious(earlierFinding) && earlierFinding.line < line,
+        (earlierFinding) => isSafetyFinding(earlierFinding) && earlierFinding.line < line,
       )
     )
       return false;
-    const priorChecker = benchFor(compiled);
+    const priorChecker = createCheckerContext(compiled);
     for (const traced of compiled.trace.events)
-      if (traced.line < line) judge(priorChecker, traced.event, traced.line);
+      if (traced.line < line) checkEvent(priorChecker, traced.event, traced.line);
     return this.searchFrom(priorChecker).kind === 'disagreement';
   }
 
-  private searchFrom(checker: Bench<Compiled>): Consequence {
+  private searchFrom(checker: CheckerContext<CompiledTrace>): Consequence {
     const { state } = checker;
     const chosenOrDecided = [...state.chosen, ...state.decided];
-    return consequenceOf(checker.compiled, {
+    return searchImpact(checker.compiled, {
       cluster: state.cluster,
       decided: chosenOrDecided,
-      begunAgain: state.begunAgain,
+      begunAgain: state.reopenedBallots,
       // A value that is already chosen violates validity without any search.
-      madeUp: madeUpValues(checker).filter((value) => !chosenOrDecided.includes(value)),
+      madeUp: unrequestedValues(checker).filter((value) => !chosenOrDecided.includes(value)),
       limits: this.explorations,
     });
   }
 
   /** True if an acceptor falls below its promise after a restart that does not log the recovered promise. */
-  private followsBlindRestart({ rule, at, line, because: [promiseLine = 0] }: Finding): boolean {
-    const { header, events } = this.bench.compiled.trace;
+  private followsRestartWithoutState({ rule, at, line, because: [promiseLine = 0] }: Finding): boolean {
+    const { header, events } = this.checker.compiled.trace;
     if (!BELOW_PROMISE_RULES.has(rule) || header.durable === 'none') return false;
     const crashesAndRestarts = events.filter(
       (traced) =>

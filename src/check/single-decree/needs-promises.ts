@@ -4,8 +4,8 @@
  */
 import { includesQuorum } from '../../../model/quorum.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import type { Compiled } from '../rules/compile.js';
-import { compile } from '../rules/compile.js';
+import type { CompiledTrace } from '../rules/compile.js';
+import { compileTrace } from '../rules/compile.js';
 
 /**
  * Returns true if a proposal lacks a quorum of promises, or a new vote lies below a promise. Each
@@ -13,7 +13,7 @@ import { compile } from '../rules/compile.js';
  */
 export function needsPromises(header: TraceHeader, events: readonly TraceEvent[]): boolean {
   const traced = events.map((event, line) => ({ event, line }));
-  const compiled = compile({ file: '', header, headerLine: 0, warnings: [], events: traced });
+  const compiled = compileTrace({ file: '', header, headerLine: 0, warnings: [], events: traced });
   return (
     (compiled.isComplete('promise') && lacksQuorum(compiled, events)) ||
     (compiled.isComplete('accepted') && votesBelowPromise(compiled, events))
@@ -21,7 +21,7 @@ export function needsPromises(header: TraceHeader, events: readonly TraceEvent[]
 }
 
 function lacksQuorum(
-  { header, isInOrder, acceptors, quorums, rankOf, needsPhase1 }: Compiled,
+  { header, isInOrder, acceptors, quorums, rankOf, needsPhase1 }: CompiledTrace,
   events: readonly TraceEvent[],
 ): boolean {
   // In per-node order a promise may come before the proposal wherever it is listed.
@@ -42,7 +42,7 @@ function lacksQuorum(
   });
 }
 
-function votesBelowPromise({ rankOf }: Compiled, events: readonly TraceEvent[]): boolean {
+function votesBelowPromise({ rankOf }: CompiledTrace, events: readonly TraceEvent[]): boolean {
   const highestPromises = new Map<string, number>();
   const castVotes = new Set<string>();
   return events.some((event) => {

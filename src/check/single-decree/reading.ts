@@ -5,41 +5,41 @@ import type { Trace } from '../../trace/trace.js';
 import type { Analysis } from '../types/analysis.js';
 import { impactOfSearch } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
-import { isTested, MAX_ERRORS, newExplorations, notTestedOf } from '../types/result.js';
-import type { ClassifyingBench, Visibility } from '../diagnosis/classify.js';
-import { classifyingBench } from '../diagnosis/classify.js';
-import { comingLater } from '../diagnosis/comes-later.js';
-import { coreOf } from '../diagnosis/contradiction.js';
-import { judgeMadeUp } from '../diagnosis/made-up.js';
-import type { Compiled } from '../rules/compile.js';
-import { compile } from '../rules/compile.js';
-import type { Bench } from '../rules/context.js';
+import { isTested, MAX_REPORTED_VIOLATIONS, createImpactBudget, findUntestedRules } from '../types/result.js';
+import type { ClassifyingContext, Visibility } from '../diagnosis/classify.js';
+import { createClassifyingContext } from '../diagnosis/classify.js';
+import { findLatePrerequisites } from '../diagnosis/comes-later.js';
+import { minimalCoreOf } from '../diagnosis/contradiction.js';
+import { checkUnrequestedValues } from '../diagnosis/made-up.js';
+import type { CompiledTrace } from '../rules/compile.js';
+import { compileTrace } from '../rules/compile.js';
+import type { CheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
-import { isSerious } from '../rules/finding.js';
-import { judge } from '../rules/judge.js';
-import { lackingIn } from '../rules/unlogged.js';
+import { isSafetyFinding } from '../rules/finding.js';
+import { checkEvent } from '../rules/judge.js';
+import { rulesLackingEvents } from '../rules/unlogged.js';
 import { ImpactSearch } from './impact.js';
 
 /** Checks the events in their order. Without `visibility`, every finding is definite. */
 export function readDecision(
   trace: Trace,
-  { maxErrors = MAX_ERRORS, explorations = newExplorations() }: CheckOptions,
+  { maxErrors = MAX_REPORTED_VIOLATIONS, explorations = createImpactBudget() }: CheckOptions,
   visibility?: Visibility,
 ): Analysis {
-  const checker = classifyingBench(compile(trace), visibility);
+  const checker = createClassifyingContext(compileTrace(trace), visibility);
   const search = new ImpactSearch(checker, explorations);
   checkHeader(checker);
   search.update();
   for (const { event, line } of trace.events) {
-    judge(checker, event, line);
+    checkEvent(checker, event, line);
     search.update();
   }
-  judgeMadeUp(checker);
+  checkUnrequestedValues(checker);
   search.update();
   return analysisOf(checker, search.worst, maxErrors);
 }
 
-function checkHeader({ compiled, exercised, findings }: Bench<Compiled>): void {
+function checkHeader({ compiled, exercised, findings }: CheckerContext<CompiledTrace>): void {
   exercised['quorums-intersect'] = 1;
   const blocked = blockedBy(quorumsIntersect, compiled.quorums, compiled.names);
   if (blocked.length === 0) return;
@@ -56,7 +56,7 @@ function checkHeader({ compiled, exercised, findings }: Bench<Compiled>): void {
 }
 
 function analysisOf(
-  checker: ClassifyingBench,
+  checker: ClassifyingContext,
   worst: ImpactSearch['worst'],
   maxErrors: number,
 ): Analysis {
@@ -64,18 +64,18 @@ function analysisOf(
   const findings = checker.findings.filter((finding) => !resolutions.has(finding));
   const consensusFinding = findings.find(({ severity }) => severity === 'consensus');
   const first =
-    findings.find(isSerious) ?? findings.find(({ severity }) => severity === 'deviation');
+    findings.find(isSafetyFinding) ?? findings.find(({ severity }) => severity === 'deviation');
   const reported = selectIndependentFindings(compiled, findings, maxErrors);
   const isHeadline = (finding: Finding): boolean =>
     finding === first || finding === consensusFinding || finding === worst?.finding;
   const isEarlyMinorFinding = (finding: Finding): boolean =>
-    !isSerious(finding) &&
+    !isSafetyFinding(finding) &&
     (first === undefined || finding.line <= first.line || first.severity === 'deviation');
   for (const finding of findings)
     if (!reported.has(finding) && (isHeadline(finding) || isEarlyMinorFinding(finding)))
       reported.set(finding, isHeadline(finding) ? withCore(compiled, finding) : finding);
   const tested = isTested(exercised);
-  const notTested = notTestedOf(exercised);
+  const notTested = findUntestedRules(exercised);
   const kinds = new Set(compiled.trace.events.map(({ event }) => event.kind));
   return {
     trace: compiled.trace,
@@ -97,15 +97,15 @@ function analysisOf(
     tested,
     exercised,
     notTested,
-    lacking: lackingIn(compiled.header, kinds, notTested),
+    lacking: rulesLackingEvents(compiled.header, kinds, notTested),
 
     unexplained: new Map(),
   };
 }
 
-function withCore(compiled: Compiled, finding: Finding): Finding {
-  const later = comingLater(compiled, finding);
-  return { ...finding, because: coreOf(compiled, finding), ...(later.length > 0 && { later }) };
+function withCore(compiled: CompiledTrace, finding: Finding): Finding {
+  const later = findLatePrerequisites(compiled, finding);
+  return { ...finding, because: minimalCoreOf(compiled, finding), ...(later.length > 0 && { later }) };
 }
 
 /** The number of safety findings that are examined for independent causes. */
@@ -116,13 +116,13 @@ const MAX_EXAMINED_FINDINGS = 50;
  * follow-on violations are hidden. Maps each to a copy with its minimal core.
  */
 function selectIndependentFindings(
-  compiled: Compiled,
+  compiled: CompiledTrace,
   findings: readonly Finding[],
   maxCount: number,
 ): Map<Finding, Finding> {
   const selected = new Map<Finding, Finding>();
   const violatingLines = new Set<number>();
-  for (const finding of findings.filter(isSerious).slice(0, MAX_EXAMINED_FINDINGS)) {
+  for (const finding of findings.filter(isSafetyFinding).slice(0, MAX_EXAMINED_FINDINGS)) {
     if (selected.size >= maxCount || violatingLines.has(finding.line)) continue;
     const minimized = withCore(compiled, finding);
     if (!minimized.because.some((line) => violatingLines.has(line)))

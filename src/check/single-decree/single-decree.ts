@@ -1,24 +1,24 @@
 /** The analysis of a run with one decision, which the `synod`, `fast` and `register` profiles share. */
-import type { Parts } from '../../trace/parts.js';
+import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { Analysis } from '../types/analysis.js';
 import type { CheckContext } from '../types/profile.js';
 import { hasIncomparableValues } from './comparable.js';
 import { analyzeDecision } from './decision.js';
-import { Untold, withoutAssumedCoverage } from './untold.js';
-import { linearizeWhole, wholeTrace } from './whole.js';
+import { OmissionCounter, withoutAssumedCoverage } from './untold.js';
+import { linearizeWithInferredFields, inferOmittedFields } from './whole.js';
 
-export function analyzeInOrder(trace: Trace, { spots, options }: CheckContext): Analysis {
-  const visibility = { spots };
+export function analyzeInOrder(trace: Trace, { blindSpots, options }: CheckContext): Analysis {
+  const visibility = { spots: blindSpots };
   return withOmissions(
-    analyzeDecision(wholeTrace(trace, visibility), { ...options, visibility }),
+    analyzeDecision(inferOmittedFields(trace, visibility), { ...options, visibility }),
     trace.events,
   );
 }
 
-export function analyzeUnordered(parts: Parts, { spots, options }: CheckContext): Analysis {
-  const visibility = { spots };
-  const { trace, unexplained } = linearizeWhole(parts, visibility);
+export function analyzeUnordered(parts: JoinedParts, { blindSpots, options }: CheckContext): Analysis {
+  const visibility = { spots: blindSpots };
+  const { trace, unexplained } = linearizeWithInferredFields(parts, visibility);
   const analysis = analyzeDecision(trace, { ...options, visibility, unexplained });
   // The logs contradict each other without violating a rule, for example through their `cause` fields.
   const hasNoOrder = analysis.first === undefined && analysis.unexplained.size > 0;
@@ -27,7 +27,7 @@ export function analyzeUnordered(parts: Parts, { spots, options }: CheckContext)
 }
 
 function withOmissions(analysis: Analysis, loggedEvents: readonly TracedEvent[]): Analysis {
-  const omissions = new Untold();
+  const omissions = new OmissionCounter();
   for (const { event } of loggedEvents) omissions.see(event);
   const withRealCoverage = withoutAssumedCoverage(analysis, omissions, [analysis.trace.supposed]);
   if (!hasIncomparableValues(analysis.trace)) return withRealCoverage;

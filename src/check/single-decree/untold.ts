@@ -2,14 +2,14 @@
  * Handles partially logged events, which omit a value or a promise's report. Rules that depend on
  * the omitted fields do not count as exercised.
  */
-import type { Supposed } from '../../trace/trace.js';
+import type { TraceAssumptions } from '../../trace/trace.js';
 import type { BallotToken, ReportedVote, TraceEvent } from '../../trace/wire/wire.js';
-import type { Exercised } from '../rules/context.js';
+import type { ExerciseCounts } from '../rules/context.js';
 import type { Analysis } from '../types/analysis.js';
-import { isTested, notTestedOf } from '../types/result.js';
+import { isTested, findUntestedRules } from '../types/result.js';
 
 /** The placeholder for a value that no event gives. */
-export const NOT_LOGGED = 'a value that is not logged';
+export const UNLOGGED_VALUE = 'a value that is not logged';
 
 /** The kinds of event that carry a ballot's value. */
 const VALUE_CARRYING_KINDS: ReadonlySet<string> = new Set([
@@ -62,7 +62,7 @@ export function withValues(
 }
 
 /** Returns true if the event omits a value or a promise's report. */
-export function isUntold(event: TraceEvent): boolean {
+export function isPartiallyLogged(event: TraceEvent): boolean {
   switch (event.kind) {
     case 'accept':
       return event.value === undefined && event.any === undefined;
@@ -120,29 +120,29 @@ const PROMISE_RULES = [
   'restart-remembers',
 ];
 
-export class Untold {
+export class OmissionCounter {
   /** The number of partially logged events. */
   lines = 0;
-  private readonly asked = new Map<string, number>();
+  private readonly assumedExerciseCounts = new Map<string, number>();
 
   see(event: TraceEvent): void {
-    if (!isUntold(event)) return;
+    if (!isPartiallyLogged(event)) return;
     this.lines += 1;
     // A promise without a slot exercises the rules once in every slot.
     const count = event.kind === 'promise' && event.slot === undefined ? Infinity : 1;
     for (const rule of AFFECTED_RULES_BY_KIND[event.kind] ?? [])
-      this.asked.set(rule, (this.asked.get(rule) ?? 0) + count);
+      this.assumedExerciseCounts.set(rule, (this.assumedExerciseCounts.get(rule) ?? 0) + count);
   }
 
   /**
    * Returns the exercise counts without the part that rests on assumed fields. Violated rules keep
    * their full count.
    */
-  tested(
-    exercised: Exercised,
-    { values, promises }: Pick<Supposed, 'values' | 'promises'>,
+  realCoverage(
+    exercised: ExerciseCounts,
+    { values, promises }: Pick<TraceAssumptions, 'values' | 'promises'>,
     violatedRules: ReadonlySet<string>,
-  ): Exercised {
+  ): ExerciseCounts {
     const unverifiedRules = new Set([
       ...(values ? VALUE_RULES : []),
       ...(promises ? PROMISE_RULES : []),
@@ -152,7 +152,7 @@ export class Untold {
         ? count
         : unverifiedRules.has(rule)
           ? 0
-          : Math.max(0, count - (this.asked.get(rule) ?? 0));
+          : Math.max(0, count - (this.assumedExerciseCounts.get(rule) ?? 0));
     return Object.fromEntries(
       Object.entries(exercised).map(([rule, count]) => [rule, adjustedCount(rule, count)]),
     );
@@ -165,19 +165,19 @@ export class Untold {
  */
 export function withoutAssumedCoverage(
   analysis: Analysis,
-  omissions: Untold,
-  assumed: readonly (Pick<Supposed, 'values' | 'promises'> | undefined)[],
+  omissions: OmissionCounter,
+  assumed: readonly (Pick<TraceAssumptions, 'values' | 'promises'> | undefined)[],
 ): Analysis {
   if (omissions.lines === 0) return analysis;
   const values = assumed.some((assumption) => assumption?.values === true);
   const promises = assumed.some((assumption) => assumption?.promises === true);
   const violatedRules = new Set(analysis.findings.map(({ rule }) => rule));
-  const exercised = omissions.tested(analysis.exercised, { values, promises }, violatedRules);
+  const exercised = omissions.realCoverage(analysis.exercised, { values, promises }, violatedRules);
   return {
     ...analysis,
     exercised,
     tested: isTested(exercised),
-    notTested: notTestedOf(exercised),
+    notTested: findUntestedRules(exercised),
     untold: { lines: omissions.lines, supposes: values },
   };
 }

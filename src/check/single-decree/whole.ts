@@ -3,20 +3,20 @@
  * proposal, and a promise without a report reports the correct vote. If no event gives a ballot's
  * value, up to MAX_GUESSES assignments are tried until one explains the trace.
  */
-import type { Parts } from '../../trace/parts.js';
+import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import type { PromiseEvent, ReportedVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { isSerious } from '../rules/finding.js';
-import { compile } from '../rules/compile.js';
+import { isSafetyFinding } from '../rules/finding.js';
+import { compileTrace } from '../rules/compile.js';
 
-import type { Linearized } from '../ordering/linearize.js';
+import type { MergedTrace } from '../ordering/linearize.js';
 import { linearize } from '../ordering/linearize.js';
-import { isUntold, withValues } from './untold.js';
+import { isPartiallyLogged, withValues } from './untold.js';
 import type { Visibility } from '../diagnosis/classify.js';
-import { classifyingBench } from '../diagnosis/classify.js';
-import { judgeMadeUp } from '../diagnosis/made-up.js';
-import { isUnknownVotes } from '../rules/hidden-votes.js';
-import { judge } from '../rules/judge.js';
+import { createClassifyingContext } from '../diagnosis/classify.js';
+import { checkUnrequestedValues } from '../diagnosis/made-up.js';
+import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
+import { checkEvent } from '../rules/judge.js';
 import { needsPromises } from './needs-promises.js';
 import type { ValuesByBallot } from './ballot-values.js';
 import { BallotValueGuesser } from './ballot-values.js';
@@ -24,7 +24,7 @@ import { BallotValueGuesser } from './ballot-values.js';
 /** One guess at all omitted fields: the resulting header, and a function that fills in an event. */
 interface Completion {
   readonly header: TraceHeader;
-  readonly of: (event: TraceEvent) => TraceEvent;
+  readonly fillIn: (event: TraceEvent) => TraceEvent;
 }
 
 /** The number of guesses that are tried. */
@@ -44,7 +44,7 @@ function findBestGuess<T extends { readonly trace: Trace }>(
 ): T {
   const ballots = new BallotValueGuesser(header, events);
   const dropOptions = promiseDropOptions(header, events);
-  const isOnlyGuess = ballots.unknown.length === 0 && dropOptions.length === 1;
+  const isOnlyGuess = ballots.unknownBallots.length === 0 && dropOptions.length === 1;
   let firstGuess: T | undefined;
   let firstUnresolved: T | undefined;
   let guessCount = 0;
@@ -52,10 +52,10 @@ function findBestGuess<T extends { readonly trace: Trace }>(
     ...candidate,
     trace: {
       ...candidate.trace,
-      supposed: { values: ballots.unknown.length > 0, promises, isOpen },
+      supposed: { values: ballots.unknownBallots.length > 0, promises, isOpen },
     },
   });
-  for (const proposed of ballots.ways()) {
+  for (const proposed of ballots.assignments()) {
     for (const dropsPromises of dropOptions) {
       const candidate = build(completionOf(header, events, ballots, proposed, dropsPromises));
       const fit = isOnlyGuess ? 'valid' : fitOf(candidate);
@@ -88,7 +88,7 @@ function promiseDropOptions(
     ),
   );
   if (nodesWithoutReports.size === 0 || needsPromises(header, events)) return [false];
-  if (!complete.includes('accepted') || events.some(isUnknownVotes)) return [true];
+  if (!complete.includes('accepted') || events.some(isUnknownVotesMarker)) return [true];
   return events.some(
     ({ at, kind }) => (kind === 'crash' || kind === 'restart') && nodesWithoutReports.has(at),
   )
@@ -97,16 +97,16 @@ function promiseDropOptions(
 }
 
 /** Returns the trace of one decision with its omitted fields filled in. */
-export function wholeTrace(trace: Trace, visibility?: Visibility): Trace {
+export function inferOmittedFields(trace: Trace, visibility?: Visibility): Trace {
   const bareEvents = trace.events.map(({ event }) => event);
-  const build = ({ header, of }: Completion): { trace: Trace } => ({
+  const build = ({ header, fillIn }: Completion): { trace: Trace } => ({
     trace: {
       ...trace,
       header,
-      events: trace.events.map(({ event, line }) => ({ event: of(event), line })),
+      events: trace.events.map(({ event, line }) => ({ event: fillIn(event), line })),
     },
   });
-  return bareEvents.some(isUntold)
+  return bareEvents.some(isPartiallyLogged)
     ? findBestGuess(trace.header, bareEvents, build, (candidate) =>
         fitOf(candidate.trace, visibility),
       ).trace
@@ -114,9 +114,9 @@ export function wholeTrace(trace: Trace, visibility?: Visibility): Trace {
 }
 
 /** Merges per-node logs into one trace and fills in their omitted fields. */
-export function linearizeWhole(parts: Parts, visibility?: Visibility): Linearized {
+export function linearizeWithInferredFields(parts: JoinedParts, visibility?: Visibility): MergedTrace {
   const bareEvents = [...parts.byNode.values()].flat().map(({ event }) => event);
-  const build = ({ header, of }: Completion): Linearized =>
+  const build = ({ header, fillIn }: Completion): MergedTrace =>
     linearize(
       {
         ...parts,
@@ -124,13 +124,13 @@ export function linearizeWhole(parts: Parts, visibility?: Visibility): Linearize
         byNode: new Map(
           [...parts.byNode].map(([node, nodeEvents]) => [
             node,
-            nodeEvents.map((partEvent) => ({ ...partEvent, event: of(partEvent.event) })),
+            nodeEvents.map((partEvent) => ({ ...partEvent, event: fillIn(partEvent.event) })),
           ]),
         ),
       },
       visibility,
     );
-  return bareEvents.some(isUntold)
+  return bareEvents.some(isPartiallyLogged)
     ? findBestGuess(parts.header, bareEvents, build, ({ trace, unexplained }) => {
         const fit = fitOf(trace, visibility);
         return fit === 'valid' && unexplained.size > 0 ? 'invalid' : fit;
@@ -154,12 +154,12 @@ export const asLogged = ({ supposed: _, ...trace }: Trace): Trace => ({
 });
 
 function fitOf(trace: Trace, visibility: Visibility | undefined): GuessFit {
-  const checker = classifyingBench(compile(trace), visibility);
-  for (const { event, line } of trace.events) judge(checker, event, line);
-  judgeMadeUp(checker);
-  if (checker.findings.some((finding) => isSerious(finding) && !checker.resolutions.has(finding)))
+  const checker = createClassifyingContext(compileTrace(trace), visibility);
+  for (const { event, line } of trace.events) checkEvent(checker, event, line);
+  checkUnrequestedValues(checker);
+  if (checker.findings.some((finding) => isSafetyFinding(finding) && !checker.resolutions.has(finding)))
     return 'invalid';
-  return checker.findings.some(isSerious) ? 'unresolved' : 'valid';
+  return checker.findings.some(isSafetyFinding) ? 'unresolved' : 'valid';
 }
 
 function completionOf(
@@ -190,7 +190,7 @@ function completionOf(
       );
       continue;
     }
-    const filled = !isUntold(event)
+    const filled = !isPartiallyLogged(event)
       ? event
       : markInferred(withValues(event, (ballot) => proposed.get(ballots.keyOf(ballot))));
     if (filled.kind === 'accepted') nodeVotes.push({ ballot: filled.ballot, value: filled.value });
@@ -201,7 +201,7 @@ function completionOf(
     : header.complete;
   for (const [event, filled] of filledEvents)
     if (filled !== event) originalEvents.set(filled, event);
-  return { header: { ...header, complete }, of: (event) => filledEvents.get(event) ?? event };
+  return { header: { ...header, complete }, fillIn: (event) => filledEvents.get(event) ?? event };
 }
 
 /** Marks an event as having inferred fields, so that reports can say so. */

@@ -2,20 +2,20 @@
  * Says where the oracle may add unlogged events to a log. It follows the specification and shares
  * no code with the checker.
  */
-import type { Kind, Log, LogEvent, NodeId } from './log.js';
+import type { Kind, GeneratedLog, LogEvent, NodeId } from './log.js';
 import { NODES, positionOf } from './log.js';
 
 /** The number of events consumed from each sequence. */
 export type Progress = readonly number[];
 
-export class BlindSpots {
+export class OracleBlindSpots {
   /** The event sequences whose order is known: the full log, or each node's events. */
   readonly sequences: readonly (readonly LogEvent[])[];
   private readonly loggedNodes: ReadonlySet<NodeId>;
   private readonly loggedKinds: ReadonlySet<string>;
   private readonly hasOpenStart: readonly boolean[];
 
-  constructor(private readonly log: Log) {
+  constructor(private readonly log: GeneratedLog) {
     const { events, order } = log;
     this.sequences =
       order === 'total' ? [events] : NODES.map((node) => events.filter(({ at }) => at === node));

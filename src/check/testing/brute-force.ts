@@ -21,12 +21,12 @@ type Report = readonly [ballot: number, value: string] | null;
 interface Acceptor {
   readonly votes: Votes;
   /** The votes that the trace has shown so far, as events or in reports. */
-  readonly said: Votes;
+  readonly announcedVotes: Votes;
   /**
    * The votes that the acceptor may mention. If all votes are logged, only a crash can leave a vote
    * unannounced.
    */
-  readonly open: Votes;
+  readonly reportableVotes: Votes;
   /** The highest promised ballot, logged or not. */
   readonly promised: number;
   /** The logged promises. An unlogged promise can be repeated for each use, so it is not stored. */
@@ -36,14 +36,14 @@ interface Acceptor {
 
 interface SearchState {
   /** The number of events consumed from each sequence. */
-  readonly next: readonly number[];
+  readonly progress: readonly number[];
   readonly accepts: Votes;
   readonly acceptors: readonly Acceptor[];
 }
 
 /** The inputs that are constant during one search. */
 interface SearchInput {
-  readonly lists: readonly (readonly TraceEvent[])[];
+  readonly sequences: readonly (readonly TraceEvent[])[];
   readonly ids: readonly string[];
   readonly quorums: { readonly phase1: readonly number[][]; readonly phase2: readonly number[][] };
   readonly hides: (kind: string) => boolean;
@@ -174,7 +174,7 @@ function buildSearchInput({ header, events }: Trace, ballots: readonly number[])
     relevantEvents.flatMap(votesNamedBy).map(({ ballot, value }) => [ballot, [value]]),
   );
   return {
-    lists:
+    sequences:
       header.order === 'total'
         ? [relevantEvents]
         : nodes.map((node) =>
@@ -201,17 +201,17 @@ function search(input: SearchInput, maxSteps: number): boolean | undefined {
   let steps = 0;
   const acceptor: Acceptor = {
     votes: {},
-    said: {},
-    open: {},
+    announcedVotes: {},
+    reportableVotes: {},
     promised: -1,
     promises: [],
     isDown: false,
   };
   const stack: SearchState[] = [
-    { next: input.lists.map(() => 0), accepts: {}, acceptors: input.ids.map(() => acceptor) },
+    { progress: input.sequences.map(() => 0), accepts: {}, acceptors: input.ids.map(() => acceptor) },
   ];
   for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
-    if (state.next.every((count, list) => count === input.lists[list]!.length)) return true;
+    if (state.progress.every((count, list) => count === input.sequences[list]!.length)) return true;
     for (const successor of [...hiddenSteps(input, state), ...loggedSteps(input, state)]) {
       if (steps++ === maxSteps) return undefined;
       const key = keyOf(successor);
@@ -234,14 +234,14 @@ function createKeyFunction(input: SearchInput): (state: SearchState) => string {
     keyCache.set(item, key);
     return key;
   };
-  const describeAcceptor = ({ votes, said, open, promised, isDown }: Acceptor): unknown => [
+  const describeAcceptor = ({ votes, announcedVotes, reportableVotes, promised, isDown }: Acceptor): unknown => [
     votes,
-    input.hides('accepted') || [said, open],
+    input.hides('accepted') || [announcedVotes, reportableVotes],
     promised,
     isDown,
   ];
-  return ({ next, accepts, acceptors }) =>
-    `${next.join()} ${cachedKey(accepts, (proposed) => proposed)} ${acceptors.map((acceptor) => cachedKey(acceptor, describeAcceptor)).join(' ')}`;
+  return ({ progress, accepts, acceptors }) =>
+    `${progress.join()} ${cachedKey(accepts, (proposed) => proposed)} ${acceptors.map((acceptor) => cachedKey(acceptor, describeAcceptor)).join(' ')}`;
 }
 
 /** Checks rule S15, including against values that are decided later in the trace. */
@@ -264,12 +264,12 @@ const isChosen = (
   );
 
 function* loggedSteps(input: SearchInput, state: SearchState): Generator<SearchState> {
-  for (const [list, count] of state.next.entries()) {
-    const event = input.lists[list]![count];
+  for (const [list, count] of state.progress.entries()) {
+    const event = input.sequences[list]![count];
     if (event === undefined) continue;
     const nextState = {
       ...state,
-      next: state.next.map((y, index) => (index === list ? count + 1 : y)),
+      progress: state.progress.map((y, index) => (index === list ? count + 1 : y)),
     };
     yield* applyEvent(input, nextState, event);
   }
@@ -294,8 +294,8 @@ function applyEvent(
       );
     case 'accepted': {
       const [ballot, value] = [toNumber(event.ballot), toJson(event.value)];
-      const { votes, open } = state.acceptors[acceptorIndex]!;
-      if (!input.hides('accepted') && votes[ballot] === value && open[ballot] === undefined)
+      const { votes, reportableVotes } = state.acceptors[acceptorIndex]!;
+      if (!input.hides('accepted') && votes[ballot] === value && reportableVotes[ballot] === undefined)
         return [];
       const votedStates =
         votes[ballot] === value
@@ -311,7 +311,7 @@ function applyEvent(
       return [
         updateAcceptor(state, acceptorIndex, {
           isDown: true,
-          open: state.acceptors[acceptorIndex]!.votes,
+          reportableVotes: state.acceptors[acceptorIndex]!.votes,
         }),
       ];
     case 'restart':
@@ -320,7 +320,7 @@ function applyEvent(
             announceVotes(
               updateAcceptor(state, acceptorIndex, {
                 isDown: false,
-                open: state.acceptors[acceptorIndex]!.votes,
+                reportableVotes: state.acceptors[acceptorIndex]!.votes,
               }),
               acceptorIndex,
               votesOf(event.votes ?? []),
@@ -350,10 +350,10 @@ const announceVotes = (
   acceptorIndex: number,
   votes: readonly (readonly [ballot: number, value: string])[],
 ): SearchState => {
-  const { said, open } = state.acceptors[acceptorIndex]!;
+  const { announcedVotes, reportableVotes } = state.acceptors[acceptorIndex]!;
   return updateAcceptor(state, acceptorIndex, {
-    said: { ...said, ...Object.fromEntries(votes) },
-    open: { ...open, ...Object.fromEntries(votes) },
+    announcedVotes: { ...announcedVotes, ...Object.fromEntries(votes) },
+    reportableVotes: { ...reportableVotes, ...Object.fromEntries(votes) },
   });
 };
 
@@ -372,7 +372,7 @@ function promised(
   if (
     !votes.every(
       ([ballot, value]) =>
-        (input.hides('accepted') ? acceptor.votes : acceptor.open)[ballot] === value,
+        (input.hides('accepted') ? acceptor.votes : acceptor.reportableVotes)[ballot] === value,
     )
   )
     return [];
@@ -533,7 +533,7 @@ function hasVoteQuorum(
 ): boolean {
   const namedVoters = quorum?.map((id) => input.ids.indexOf(id));
   const acceptors = state.acceptors.map((acceptor) =>
-    input.hides('accepted') ? acceptor : { ...acceptor, votes: acceptor.said },
+    input.hides('accepted') ? acceptor : { ...acceptor, votes: acceptor.announcedVotes },
   );
   const hasVotesIn = (ballotOfVotes: number): boolean =>
     (namedVoters ?? []).every(
@@ -571,14 +571,14 @@ function* hiddenSteps(input: SearchInput, state: SearchState): Generator<SearchS
  * follows.
  */
 const mayCrashBeforeLogging = (
-  { lists, ids }: SearchInput,
-  { next, acceptors }: SearchState,
+  { sequences, ids }: SearchInput,
+  { progress, acceptors }: SearchState,
   acceptorIndex: number,
 ): boolean =>
   !acceptors[acceptorIndex]!.isDown &&
-  lists.some((list, index) =>
+  sequences.some((list, index) =>
     list
-      .slice(next[index])
+      .slice(progress[index])
       .some(
         ({ at, kind }) => at === ids[acceptorIndex] && (kind === 'crash' || kind === 'restart'),
       ),
@@ -588,9 +588,9 @@ const mayCrashBeforeLogging = (
  * Returns true if an unlogged vote cannot be postponed: the next event is its acceptor's, a
  * decision, or one that may need unlogged promises.
  */
-function mustVoteNow(input: SearchInput, { next }: SearchState, acceptorIndex: number): boolean {
-  return input.lists.some((list, index) => {
-    const event = list[next[index]!];
+function mustVoteNow(input: SearchInput, { progress }: SearchState, acceptorIndex: number): boolean {
+  return input.sequences.some((list, index) => {
+    const event = list[progress[index]!];
     return (
       event !== undefined &&
       (event.at === input.ids[acceptorIndex] ||

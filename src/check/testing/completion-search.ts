@@ -1,17 +1,17 @@
 /** Searches the interleavings of a log's events and of the events that its blind spots can hold. */
-import type { BlindSpots, Progress } from './blind-spots.js';
+import type { OracleBlindSpots, Progress } from './blind-spots.js';
 import type { LogEvent } from './log.js';
 
 /** Says whether a correct completion exists. `unknown` means that the search reached its limit. */
-export type Answer = 'exists' | 'none' | 'unknown';
+export type CompletionOutcome = 'exists' | 'none' | 'unknown';
 
 /** The rules of a profile as a state machine. States are compared as JSON. */
-export interface Rules<State> {
+export interface CompletionRules<State> {
   readonly initial: State;
   /** Returns the states that can result from a logged event; none if it violates a rule. */
-  logged(state: State, event: LogEvent): State[];
+  applyLogged(state: State, event: LogEvent): State[];
   /** Returns the states that can result from one event in a blind spot. */
-  hidden(state: State, progress: Progress): State[];
+  applyUnlogged(state: State, progress: Progress): State[];
 }
 
 /**
@@ -19,10 +19,10 @@ export interface Rules<State> {
  * events left.
  */
 export function searchCompletions<State>(
-  { sequences }: BlindSpots,
-  rules: Rules<State>,
+  { sequences }: OracleBlindSpots,
+  rules: CompletionRules<State>,
   maxStates: number,
-): Answer {
+): CompletionOutcome {
   const byCost: [State, Progress][][] = [];
   const visited = new Set<string>();
   const visit = (state: State, progress: Progress, cost: number): void => {
@@ -46,9 +46,9 @@ export function searchCompletions<State>(
       const event = sequence[progress[index]!];
       if (event === undefined) continue;
       const advanced = progress.map((count, position) => (position === index ? count + 1 : count));
-      for (const next of rules.logged(state, event)) visit(next, advanced, cost - 1);
+      for (const next of rules.applyLogged(state, event)) visit(next, advanced, cost - 1);
     }
-    for (const next of rules.hidden(state, progress)) visit(next, progress, cost + 1);
+    for (const next of rules.applyUnlogged(state, progress)) visit(next, progress, cost + 1);
   }
   return 'unknown';
 }

@@ -1,10 +1,10 @@
 /** Finds pairs of lines that no correct run can contain, whatever else is missing from the log. */
-import type { LogEvent, Profile, Run } from './log.js';
+import type { LogEvent, Profile, SimulatedRun } from './log.js';
 import { coversSlot, isDecision, recoveredPromise } from './log.js';
 
 type PairTest = (earlier: LogEvent, later: LogEvent, profile: Profile) => boolean;
 
-const somePair = ({ events, profile }: Run, test: PairTest): boolean =>
+const somePair = ({ events, profile }: SimulatedRun, test: PairTest): boolean =>
   events.some((earlier, index) =>
     events.slice(index + 1).some((later) => test(earlier, later, profile)),
   );
@@ -84,7 +84,7 @@ const CONTRADICTIONS = [
  * Returns true if the run contains a contradictory pair. None of the tests depends on the order
  * between nodes.
  */
-export const isContradictory = (run: Run): boolean =>
+export const isContradictory = (run: SimulatedRun): boolean =>
   CONTRADICTIONS.some((test) => somePair(run, test));
 
-export const hasDifferentDecisions = (run: Run): boolean => somePair(run, decisionsDiffer);
+export const hasDifferentDecisions = (run: SimulatedRun): boolean => somePair(run, decisionsDiffer);

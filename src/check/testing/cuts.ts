@@ -1,6 +1,6 @@
 /** Removes parts of a run, in the ways that leave a blind spot the checker must recognise. */
 import fc from 'fast-check';
-import type { Kind, Log, LogEvent, NodeId, Order, Profile, Run } from './log.js';
+import type { Kind, GeneratedLog, LogEvent, NodeId, Order, Profile, SimulatedRun } from './log.js';
 import { KINDS, NODES, positionOf } from './log.js';
 
 /**
@@ -25,7 +25,7 @@ export type Cut =
  * Returns the log that remains of a run after the cuts. It has no `events` count, even if `cuts` is
  * empty.
  */
-export function cutLog(run: Run, order: Order, cuts: readonly Cut[]): Log {
+export function cutLog(run: SimulatedRun, order: Order, cuts: readonly Cut[]): GeneratedLog {
   const removed = new Set(cuts.flatMap((cut) => removedBy(cut, run, order)));
   const lost = new Set(
     cuts.flatMap((cut) => (cut.type === 'lost' ? lineAt(run, cut.percent) : [])),
@@ -49,10 +49,10 @@ export function cutLog(run: Run, order: Order, cuts: readonly Cut[]): Log {
 
 const percentOf = (length: number, percent: number): number => Math.floor((length * percent) / 100);
 
-const lineAt = ({ events }: Run, percent: number): LogEvent[] =>
+const lineAt = ({ events }: SimulatedRun, percent: number): LogEvent[] =>
   events.filter((_, index) => index === percentOf(events.length, percent));
 
-function removedBy(cut: Cut, run: Run, order: Order): readonly LogEvent[] {
+function removedBy(cut: Cut, run: SimulatedRun, order: Order): readonly LogEvent[] {
   const logOf = (node: NodeId): readonly LogEvent[] =>
     run.events.filter(({ at }) => order === 'total' || at === node);
   switch (cut.type) {

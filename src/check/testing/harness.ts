@@ -3,13 +3,13 @@
  * complete.
  */
 import type { Trace } from '../../trace/trace.js';
-import type { NodeLog, OrderTaker } from '../types/profile.js';
+import type { NodeLog, OrderedEventConsumer } from '../types/profile.js';
 import { BlindSpots } from '../evidence/blind-spots.js';
 import type { CheckOptions, CheckResult } from '../pipeline.js';
 import * as pipeline from '../pipeline.js';
-import { createLogMonitor } from '../profiles/multi/monitor.js';
-import type { LogOptions } from '../profiles/multi/slots/limits.js';
-import { decide } from '../verdict.js';
+import { createMultiPaxosMonitor } from '../profiles/multi/monitor.js';
+import type { StreamingCheckerOptions } from '../profiles/multi/slots/limits.js';
+import { decideVerdict } from '../verdict.js';
 import type { ReadTrace } from '../read.js';
 import { replayAll } from '../read.js';
 
@@ -18,20 +18,20 @@ export type { CheckOptions, CheckResult };
 export const check = (trace: Trace, options?: CheckOptions): CheckResult =>
   pipeline.checkTrace(trace, 'harness', options);
 
-export const checkParts = (traces: readonly Trace[], options?: CheckOptions): CheckResult =>
-  pipeline.checkParts(traces, 'harness', options);
+export const checkNodeTraces = (traces: readonly Trace[], options?: CheckOptions): CheckResult =>
+  pipeline.checkNodeTraces(traces, 'harness', options);
 
-export const checkLogParts = (
+export const checkMultiPaxosNodeLogs = (
   logs: readonly NodeLog[],
   options?: CheckOptions,
-  orderConsumer?: OrderTaker,
+  orderConsumer?: OrderedEventConsumer,
 ): Promise<CheckResult> => pipeline.checkNodeLogs(logs, 'harness', options, orderConsumer);
 
 /** Checks a totally ordered Multi-Paxos trace. `options` may disable optimisations. */
-export function checkLog(trace: Trace, options: CheckOptions & LogOptions = {}): CheckResult {
+export function checkMultiPaxos(trace: Trace, options: CheckOptions & StreamingCheckerOptions = {}): CheckResult {
   const blindSpots = new BlindSpots(trace.header, 'harness', 'slot');
-  const monitor = createLogMonitor(
-    { header: trace.header, spots: blindSpots, options },
+  const monitor = createMultiPaxosMonitor(
+    { header: trace.header, blindSpots, options },
     {},
     options,
   );
@@ -39,11 +39,11 @@ export function checkLog(trace: Trace, options: CheckOptions & LogOptions = {}):
     blindSpots.survey.see(event, line);
     monitor.push(event, line);
   }
-  return decide(monitor.diagnose(trace).finish(), blindSpots);
+  return decideVerdict(monitor.diagnose(trace).finish(), blindSpots);
 }
 
 /** Checks a trace as `paxcheck check` does, with its blind spots. */
-export const checkAsLog = (trace: Trace, options?: CheckOptions): CheckResult =>
+export const checkWithBlindSpots = (trace: Trace, options?: CheckOptions): CheckResult =>
   pipeline.checkTrace(trace, 'log', options);
 
 /** Finishes traces after their first pass. `reopen` supplies their file a second time. */

@@ -1,6 +1,6 @@
 /** Generates long, correct runs without concurrency, like the logs of a healthy cluster. */
 import { isAhead } from './entries.js';
-import type { LogEnd, LogEvent, NodeId, Run, Vote } from './log.js';
+import type { LogEnd, LogEvent, NodeId, SimulatedRun, Vote } from './log.js';
 import { NODES } from './log.js';
 import { Random } from './random.js';
 
@@ -83,7 +83,7 @@ const GENERATORS = {
  * Generates a run of 200 slots or entries, or 30 register ballots. Some runs keep one leader, and
  * others change it often.
  */
-export function healthyRun(profile: keyof typeof GENERATORS, seed: number): Run {
+export function healthyRun(profile: keyof typeof GENERATORS, seed: number): SimulatedRun {
   const random = new Random(seed);
   const events = [...GENERATORS[profile](random, random.pick([0, 2, 10]))];
   return {

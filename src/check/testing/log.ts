@@ -54,14 +54,14 @@ export interface LogEvent {
 }
 
 /** All events of a simulated run, in real-time order. */
-export interface Run {
+export interface SimulatedRun {
   readonly profile: Profile;
   readonly complete: readonly Kind[];
   readonly events: readonly LogEvent[];
 }
 
 /** The part of a run that the checker receives. */
-export interface Log extends Run {
+export interface GeneratedLog extends SimulatedRun {
   /** Distinguishes runs when several are checked together. */
   readonly id?: string;
   readonly order: Order;
@@ -71,7 +71,7 @@ export interface Log extends Run {
   readonly isLossy: boolean;
 }
 
-export const uncutLog = (run: Run, order: Order): Log => ({
+export const uncutLog = (run: SimulatedRun, order: Order): GeneratedLog => ({
   ...run,
   order,
   hasEventCount: true,

@@ -1,8 +1,8 @@
 /** Writes generated logs as trace files. */
-import type { Log, LogEvent } from './log.js';
+import type { GeneratedLog, LogEvent } from './log.js';
 import { NODES } from './log.js';
 
-export function headerOf(log: Log): Record<string, unknown> {
+export function headerOf(log: GeneratedLog): Record<string, unknown> {
   return {
     format: 'paxos-trace',
     version: '1.3',
@@ -21,7 +21,7 @@ export function headerOf(log: Log): Record<string, unknown> {
   };
 }
 
-const lossyProvenance = ({ complete, events }: Log): Record<string, unknown> => ({
+const lossyProvenance = ({ complete, events }: GeneratedLog): Record<string, unknown> => ({
   map: 'simulator',
   files: ['simulator.log'],
   hasInferredMembers: false,
@@ -32,13 +32,13 @@ const lossyProvenance = ({ complete, events }: Log): Record<string, unknown> => 
 });
 
 /** Returns the events of each node that has any, numbered with `i`. */
-export const eventsByNode = ({ events }: Log): LogEvent[][] =>
+export const eventsByNode = ({ events }: GeneratedLog): LogEvent[][] =>
   NODES.map((node) =>
     events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),
   ).filter((nodeEvents) => nodeEvents.length > 0);
 
 /** Returns a trace file with the log's header and these events. */
-export function traceFile(log: Log, events: readonly LogEvent[]): string {
+export function traceFile(log: GeneratedLog, events: readonly LogEvent[]): string {
   const header = { ...headerOf(log), ...(log.hasEventCount && { events: events.length }) };
   return [header, ...events].map((line) => `${JSON.stringify(line)}\n`).join('');
 }
@@ -47,11 +47,11 @@ export function traceFile(log: Log, events: readonly LogEvent[]): string {
  * Returns the log as one trace file. Per-node events are grouped by node, which hides their real
  * order.
  */
-export const singleFile = (log: Log): string =>
+export const singleFile = (log: GeneratedLog): string =>
   traceFile(log, log.order === 'total' ? log.events : eventsByNode(log).flat());
 
 /** Returns one trace file per node for a per-node log, and otherwise a single file. */
-export const separateFiles = (log: Log): string[] =>
+export const separateFiles = (log: GeneratedLog): string[] =>
   log.order === 'total' || log.events.length === 0
     ? [singleFile(log)]
     : eventsByNode(log).map((events) => traceFile(log, events));

@@ -41,7 +41,7 @@ interface Message {
 export class Network {
   readonly events: LogEvent[] = [];
   private readonly inFlight: Message[] = [];
-  private readonly down = new Set<NodeId>();
+  private readonly crashedNodes = new Set<NodeId>();
 
   constructor(private readonly random: Random) {}
 
@@ -61,7 +61,7 @@ export class Network {
   }
 
   crash(node: NodeId): void {
-    this.down.add(node);
+    this.crashedNodes.add(node);
     this.log({ at: node, kind: 'crash' });
   }
 
@@ -71,10 +71,10 @@ export class Network {
     for (let step = 0; step < steps; step++) {
       const node = random.pick(NODES);
       const electionChance = ballot === 0 ? 100 : this.inFlight.length === 0 ? 25 : 2;
-      if (this.down.has(node) && random.percent(60)) {
-        this.down.delete(node);
+      if (this.crashedNodes.has(node) && random.percent(60)) {
+        this.crashedNodes.delete(node);
         this.log({ at: node, kind: 'restart', ...protocol.recover(node) });
-      } else if (this.down.has(node)) this.deliver();
+      } else if (this.crashedNodes.has(node)) this.deliver();
       else if (ballot < ballots && random.percent(electionChance))
         protocol.startBallot(node, ++ballot);
       else if (this.inFlight.length > 0 && random.percent(2)) this.crash(node);
@@ -86,7 +86,7 @@ export class Network {
   private deliver(): void {
     const index = this.random.below(this.inFlight.length);
     const message = this.inFlight[index];
-    if (message === undefined || this.down.has(message.to)) return;
+    if (message === undefined || this.crashedNodes.has(message.to)) return;
     const isDuplicated = this.random.percent(10);
     if (!isDuplicated) this.inFlight.splice(index, 1);
     message.receive();

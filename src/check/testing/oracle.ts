@@ -5,16 +5,16 @@
  * only for the simulator's logs. The search uses ballots 1 to 3, and it omits some freedoms that
  * the rules grant but the simulator never uses, such as reporting several votes in one slot.
  */
-import { BlindSpots } from './blind-spots.js';
-import type { Answer, Rules } from './completion-search.js';
+import { OracleBlindSpots } from './blind-spots.js';
+import type { CompletionOutcome, CompletionRules } from './completion-search.js';
 import { searchCompletions } from './completion-search.js';
-import type { Log } from './log.js';
+import type { GeneratedLog } from './log.js';
 import type { SlotState } from './slot-rules.js';
 import { SlotRules } from './slot-rules.js';
 import { WholeLogRules } from './whole-log-rules.js';
 
-export function findCompletion(log: Log, maxStates: number): Answer {
-  const blindSpots = new BlindSpots(log);
+export function findCompletion(log: GeneratedLog, maxStates: number): CompletionOutcome {
+  const blindSpots = new OracleBlindSpots(log);
   if (log.profile === 'whole-log')
     return searchCompletions(blindSpots, new WholeLogRules(log, blindSpots), maxStates);
 
@@ -27,7 +27,7 @@ export function findCompletion(log: Log, maxStates: number): Answer {
   return searchCompletions(blindSpots, allSlots(slots), maxStates);
 }
 
-function slotsOf({ profile, events }: Log): (number | undefined)[] {
+function slotsOf({ profile, events }: GeneratedLog): (number | undefined)[] {
   if (profile !== 'multi') return [undefined];
   const mentions = events.flatMap((event) => [event, ...(event.votes ?? [])]);
   const slots = [...mentions.map(({ slot }) => slot), ...events.map(({ from }) => from)];
@@ -37,21 +37,21 @@ function slotsOf({ profile, events }: Log): (number | undefined)[] {
 /**
  * Combines the rules of all slots into one interleaving. An unlogged event affects a single slot.
  */
-function allSlots(slots: readonly SlotRules[]): Rules<SlotState[]> {
+function allSlots(slots: readonly SlotRules[]): CompletionRules<SlotState[]> {
   return {
     initial: slots.map(({ initial }) => initial),
-    logged: (states, event) =>
+    applyLogged: (states, event) =>
       slots.reduce<SlotState[][]>(
         (partial, rules, index) =>
           rules
-            .logged(states[index]!, event)
+            .applyLogged(states[index]!, event)
             .flatMap((next) => partial.map((earlier) => [...earlier, next])),
         [[]],
       ),
-    hidden: (states, progress) =>
+    applyUnlogged: (states, progress) =>
       slots.flatMap((rules, index) =>
         rules
-          .hidden(states[index]!, progress)
+          .applyUnlogged(states[index]!, progress)
           .map((next) => states.map((state, position) => (position === index ? next : state))),
       ),
   };

@@ -1,5 +1,5 @@
 /** Splits a log into files, as log rotation does. */
-import type { Log } from './log.js';
+import type { GeneratedLog } from './log.js';
 import { eventsByNode, traceFile } from './ndjson.js';
 import type { Random } from './random.js';
 
@@ -9,7 +9,7 @@ export interface LogFile {
 }
 
 /** Returns one file per node, or a single file for a totally ordered log. */
-export const unrotatedFiles = (log: Log): LogFile[] =>
+export const unrotatedFiles = (log: GeneratedLog): LogFile[] =>
   log.order === 'total'
     ? [{ name: 'cluster.ndjson', text: traceFile(log, log.events) }]
     : eventsByNode(log).map((events) => ({

@@ -1,6 +1,6 @@
 /** Generates runs of three nodes, correct or with a mutant. */
 import fc from 'fast-check';
-import type { Profile, Run } from './log.js';
+import type { Profile, SimulatedRun } from './log.js';
 import { KINDS } from './log.js';
 import type { RunOptions } from './network.js';
 import { MUTANTS, Network } from './network.js';
@@ -8,7 +8,7 @@ import { Random } from './random.js';
 import { SlotProtocol } from './simulate-slots.js';
 import { WholeLogProtocol } from './simulate-whole-log.js';
 
-export function simulate(profile: Profile, options: RunOptions): Run {
+export function simulate(profile: Profile, options: RunOptions): SimulatedRun {
   const random = new Random(options.seed);
   const network = new Network(random);
   const protocol =
@@ -26,8 +26,8 @@ export function simulate(profile: Profile, options: RunOptions): Run {
 export function simulateUntil(
   profile: Profile,
   options: RunOptions,
-  predicate: (run: Run) => boolean,
-): Run {
+  predicate: (run: SimulatedRun) => boolean,
+): SimulatedRun {
   for (let attempt = 1; ; attempt++) {
     const run = simulate(profile, { ...options, seed: options.seed + attempt });
     if (attempt === 100 || predicate(run)) return run;

@@ -1,7 +1,7 @@
 /** The rules of spec/synod.md in one slot, for the oracle. Covers `synod`, `multi`, `fast` and `register`. */
-import type { BlindSpots, Progress } from './blind-spots.js';
-import type { Rules } from './completion-search.js';
-import type { Log, LogEvent, NodeId, Vote } from './log.js';
+import type { OracleBlindSpots, Progress } from './blind-spots.js';
+import type { CompletionRules } from './completion-search.js';
+import type { GeneratedLog, LogEvent, NodeId, Vote } from './log.js';
 import { BALLOTS, coversSlot, MAJORITY, NODES, recoveredPromise } from './log.js';
 
 /** The proposal that opens a fast ballot. */
@@ -43,7 +43,7 @@ const announce = (state: SlotState, node: NodeId, ballot: number): SlotState =>
     ? withAcceptor(state, node, { unannounced: 0 })
     : state;
 
-export class SlotRules implements Rules<SlotState> {
+export class SlotRules implements CompletionRules<SlotState> {
   readonly initial: SlotState = {
     leaders: {},
     proposals: {},
@@ -60,8 +60,8 @@ export class SlotRules implements Rules<SlotState> {
   private readonly values: Partial<Record<number, readonly string[]>> = {};
 
   constructor(
-    private readonly log: Log,
-    private readonly blindSpots: BlindSpots,
+    private readonly log: GeneratedLog,
+    private readonly blindSpots: OracleBlindSpots,
     private readonly slot: number | undefined,
   ) {
     this.events = log.events.filter((event) => this.concerns(event));
@@ -72,7 +72,7 @@ export class SlotRules implements Rules<SlotState> {
     this.ballots = BALLOTS.filter((ballot) => ballot >= (lowestMentioned ?? 0));
   }
 
-  logged(state: SlotState, event: LogEvent): SlotState[] {
+  applyLogged(state: SlotState, event: LogEvent): SlotState[] {
     if (!this.concerns(event)) return [state];
     const { at, ballot = 0 } = event;
     const loggedValue = event.any ? ANY_VALUE : event.value;
@@ -101,7 +101,7 @@ export class SlotRules implements Rules<SlotState> {
     }
   }
 
-  hidden(state: SlotState, progress: Progress): SlotState[] {
+  applyUnlogged(state: SlotState, progress: Progress): SlotState[] {
     const states: SlotState[] = [];
     for (const node of NODES)
       for (const ballot of this.ballots)

@@ -1,9 +1,9 @@
 /** The rules of spec/whole-logs.md with `"stamp": "entry"`, for the oracle. */
-import type { BlindSpots, Progress } from './blind-spots.js';
-import type { Rules } from './completion-search.js';
+import type { OracleBlindSpots, Progress } from './blind-spots.js';
+import type { CompletionRules } from './completion-search.js';
 import type { Entries } from './entries.js';
 import { ballotEnds, endOf, isAhead, isPrefix } from './entries.js';
-import type { Log, LogEnd, LogEvent, NodeId } from './log.js';
+import type { GeneratedLog, LogEnd, LogEvent, NodeId } from './log.js';
 import { BALLOTS, MAJORITY, NODES, recoveredPromise } from './log.js';
 
 type ByBallot<T> = Readonly<Partial<Record<number, T>>>;
@@ -72,14 +72,14 @@ const isDecidable = (state: State, node: NodeId, upto: number): boolean =>
       isPrefix(state.nodes[node].entries.slice(0, upto), state.leaders[ballot]!.entries),
   );
 
-export class WholeLogRules implements Rules<State> {
+export class WholeLogRules implements CompletionRules<State> {
   readonly initial: State = { leaders: {}, nodes: { n1: NEW_NODE, n2: NEW_NODE, n3: NEW_NODE } };
   /** All lengths from 0 to that of the longest log that an event mentions. */
   private readonly lengths: readonly number[];
 
   constructor(
-    private readonly log: Log,
-    private readonly blindSpots: BlindSpots,
+    private readonly log: GeneratedLog,
+    private readonly blindSpots: OracleBlindSpots,
   ) {
     const mentioned = log.events.map(
       ({ upto, last, log: ends }) => upto ?? (last ?? ends?.at(-1))?.[1],
@@ -88,7 +88,7 @@ export class WholeLogRules implements Rules<State> {
     this.lengths = Array.from({ length: longest + 1 }, (_, length) => length);
   }
 
-  logged(state: State, event: LogEvent): State[] {
+  applyLogged(state: State, event: LogEvent): State[] {
     const { at, ballot = 0, upto = 0 } = event;
     const nodeState = state.nodes[at];
     switch (event.kind) {
@@ -121,7 +121,7 @@ export class WholeLogRules implements Rules<State> {
     }
   }
 
-  hidden(state: State, progress: Progress): State[] {
+  applyUnlogged(state: State, progress: Progress): State[] {
     return NODES.flatMap((node) =>
       BALLOTS.flatMap((ballot) => [...this.hiddenSteps(state, progress, node, ballot)].flat()),
     );

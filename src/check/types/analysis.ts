@@ -22,7 +22,7 @@ export function impactOfSearch(outcome: 'none' | 'unknown' | 'disagreement' | un
 }
 
 /** A finding whose prerequisite may be in a blind spot. */
-export interface Unresolved {
+export interface UnresolvedFinding {
   readonly finding: Finding;
   readonly resolution: Resolution;
   /** The number of findings that this one stands for. */
@@ -34,7 +34,7 @@ type DerivedField = 'verdict' | 'evidence' | 'lost' | 'unlogged' | 'missed' | 's
 
 export interface Analysis extends Omit<CheckResult, DerivedField> {
   readonly impact: Impact;
-  readonly unresolved: readonly Unresolved[];
+  readonly unresolved: readonly UnresolvedFinding[];
   /**
    * Counts the slots, register ballots or log entries: those that are excused because the trace
    * starts mid-run, and all of them.
@@ -49,7 +49,7 @@ export interface Analysis extends Omit<CheckResult, DerivedField> {
   readonly inferredKinds?: readonly string[];
 }
 
-export const isExcused = ({ resolution }: Unresolved): boolean => resolution.excuse !== undefined;
+export const isExcused = ({ resolution }: UnresolvedFinding): boolean => resolution.excuse !== undefined;
 
 /** Returns true if the analysis has no violation and no evidence gap that prevents a pass. */
 export const isClean = ({ first, impact, gaps, unresolved }: Analysis): boolean =>

@@ -2,8 +2,8 @@
  * The interface between the pipeline and a protocol family. ../profiles/profiles.ts lists the
  * implementations.
  */
-import type { Place } from '../../trace/parse/errors.js';
-import type { Skip } from '../../trace/parse/lines.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
+import type { LineSkipper } from '../../trace/parse/lines.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { BlindSpots, ProgressUnit } from '../evidence/blind-spots.js';
@@ -17,7 +17,7 @@ import type { CheckOptions } from './result.js';
  */
 export interface CheckContext {
   readonly header: TraceHeader;
-  readonly spots: BlindSpots;
+  readonly blindSpots: BlindSpots;
   readonly options: CheckOptions;
 }
 
@@ -36,7 +36,7 @@ export interface Monitor {
   /** Returns true if the event may have introduced a violation. */
   push(event: TraceEvent, line: number): boolean;
   /** A fast path that consumes lines directly from the bytes of a file. */
-  readonly skip?: Skip;
+  readonly skip?: LineSkipper;
   /** Starts the diagnosis of the events so far. It may be called repeatedly while events arrive. */
   diagnose(trace: TraceInfo): Diagnosis;
 }
@@ -57,10 +57,10 @@ export interface NodeLog {
 }
 
 /** Receives the events of a per-node run in the order that was found for them. */
-export interface OrderTaker {
+export interface OrderedEventConsumer {
   /** Called before the first event. A second call discards the events received so far. */
   readonly begin: (header: TraceHeader) => void;
-  readonly event: (event: TraceEvent, place: Required<Place>) => void;
+  readonly event: (event: TraceEvent, place: Required<SourcePosition>) => void;
 }
 
 export interface CheckProfile {
@@ -76,12 +76,12 @@ export interface CheckProfile {
   findViolations(trace: Trace): readonly Finding[];
   createMonitor(context: CheckContext, options: MonitorOptions): Monitor;
   /** Orders and checks per-node traces that are in memory. Throws TraceError if they do not fit together. */
-  analyzeParts(traces: readonly Trace[], context: CheckContext): Analysis;
+  analyzeNodeTraces(traces: readonly Trace[], context: CheckContext): Analysis;
   /**
    * Returns the events of an `analyzeNodeTraces` result as they were logged, in the order that was
    * found.
    */
-  orderOf(analysis: Analysis): Trace;
+  orderedTraceOf(analysis: Analysis): Trace;
   /**
    * Replaces `analyzeNodeTraces` and `orderedTraceOf` for families that merge per-node logs while
    * reading them.
@@ -89,6 +89,6 @@ export interface CheckProfile {
   readonly analyzeNodeLogs?: (
     logs: readonly NodeLog[],
     context: CheckContext,
-    orderConsumer?: OrderTaker,
+    orderConsumer?: OrderedEventConsumer,
   ) => Promise<Analysis>;
 }

@@ -1,14 +1,14 @@
 /** The public result and option types of a trace check. */
 import type { Evidence } from '../evidence/types.js';
 import type { Verdict } from '../../../model/rules/rules.js';
-import { RULES, isOfSafety } from '../../../model/rules/rules.js';
-import type { WholeAction, WholeRules, WholeState } from '../../../model/whole-log/cluster.js';
+import { RULES, isSafetySeverity } from '../../../model/rules/rules.js';
+import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whole-log/cluster.js';
 import type { Names } from '../../../model/words.js';
 import type { ProtocolRun } from '../../engine/protocol.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Consequence, CostLimits } from '../diagnosis/cost.js';
+import type { Consequence, ImpactSearchLimits } from '../diagnosis/cost.js';
 import type { Finding } from '../rules/finding.js';
-import type { Linearized } from '../ordering/linearize.js';
+import type { MergedTrace } from '../ordering/linearize.js';
 
 export interface CheckResult {
   /** The checked trace. Its events may be omitted to save memory; `events` counts them. */
@@ -59,7 +59,7 @@ export interface CheckResult {
    * Set if the logged total order is impossible but another order is valid. The trace was then
    * checked in that order.
    */
-  readonly clocks?: ClocksOff;
+  readonly clocks?: ClockSkew;
   /**
    * True if the trace was checked as a register. `update` names the ballot whose update is or can
    * be lost.
@@ -84,36 +84,36 @@ export interface CheckResult {
    */
   readonly untold?: { readonly lines: number; readonly supposes: boolean };
   /** For per-node traces: the events that no interleaving makes valid, and what each waits for. */
-  readonly unexplained: Linearized['unexplained'];
+  readonly unexplained: MergedTrace['unexplained'];
   /**
    * For traces that omit event kinds and have no invalid single event: whether some run explains
    * them.
    */
   readonly explanation?: Explanation;
   /** Slot counts, for Multi-Paxos traces only. */
-  readonly log?: LogCounts;
+  readonly log?: SlotCounts;
   /** Multi-Paxos only: the events of each examined slot, as a single-decree trace. */
   readonly slots?: ReadonlyMap<number, Trace>;
   /** Replaces `consequence` for the whole-log profile: the worst safety impact of a violation. */
-  readonly whole?: { readonly finding: Finding; readonly cost: WholeCost };
+  readonly whole?: { readonly finding: Finding; readonly cost: WholeLogImpact };
 }
 
 /**
  * The safety impact of a violation in a whole-log protocol. `none` means that chosen logs agree in
  * every continuation.
  */
-export type WholeCost =
+export type WholeLogImpact =
   | { readonly kind: 'none' }
   | {
       readonly kind: 'disagreement';
       readonly run: ProtocolRun<WholeState, WholeAction>;
-      readonly rules: WholeRules;
+      readonly rules: WholeLogRules;
       readonly names: Names;
     }
   | { readonly kind: 'unknown'; readonly reason: string };
 
 /** Describes clock skew that put events into an impossible order. */
-export interface ClocksOff {
+export interface ClockSkew {
   /** The line that uses a message `lines` lines before the message is sent. */
   readonly line: number;
   readonly lines: number;
@@ -137,7 +137,7 @@ export interface Explanation {
   readonly slot?: number;
 }
 
-export interface LogCounts {
+export interface SlotCounts {
   /** The number of slots that some event names. */
   readonly slots: number;
   /** The number of slots with a violation. `unexplored` counts those that were not examined. */
@@ -168,37 +168,37 @@ export interface CheckOptions {
    * The budget of safety impact searches, shared by all traces that receive this object. Defaults
    * to 5 per trace.
    */
-  readonly explorations?: Explorations;
+  readonly explorations?: ImpactSearchBudget;
 }
 
 /**
  * A countdown of safety impact searches. Once `left` is 0, the impact of further violations is
  * unknown.
  */
-export interface Explorations extends CostLimits {
+export interface ImpactSearchBudget extends ImpactSearchLimits {
   left: number;
 }
 
-export const MAX_ERRORS = 10;
+export const MAX_REPORTED_VIOLATIONS = 10;
 
 /**
  * The default step budget of the search for unlogged events, which takes a few seconds to exhaust.
  */
-export const MAX_STEPS = 500_000;
+export const MAX_EXPLANATION_STEPS = 500_000;
 
 /**
  * The number of serious findings whose safety impact is searched. If these are harmless and more
  * remain, the impact is unknown.
  */
-export const MAX_CONSEQUENCES = 5;
+export const DEFAULT_MAX_IMPACT_SEARCHES = 5;
 
-export const newExplorations = (): Explorations => ({ left: MAX_CONSEQUENCES });
+export const createImpactBudget = (): ImpactSearchBudget => ({ left: DEFAULT_MAX_IMPACT_SEARCHES });
 
 /** Returns true if some safety rule other than `quorums-intersect` was exercised. */
 export const isTested = (exercised: CheckResult['exercised']): boolean =>
   RULES.some(
-    ({ id, severity }) => isOfSafety(severity) && id !== 'quorums-intersect' && exercised[id]! > 0,
+    ({ id, severity }) => isSafetySeverity(severity) && id !== 'quorums-intersect' && exercised[id]! > 0,
   );
 
-export const notTestedOf = (exercised: CheckResult['exercised']): string[] =>
+export const findUntestedRules = (exercised: CheckResult['exercised']): string[] =>
   RULES.map(({ id }) => id).filter((id) => exercised[id] === 0);

@@ -7,22 +7,22 @@
  * jobs, and shrink.ts minimizes a trace.
  */
 import { Command, Option } from '@commander-js/extra-typings';
-import { finish } from './formats.js';
+import { finishReport } from './formats.js';
 import { CheckRun } from './run.js';
 import type { FollowOptions } from './follow.js';
-import { follow, interruption, tell } from './follow.js';
-import type { Format } from '../terminal/options.js';
-import { FORMATS, MAX_THREADS, wholeNumber } from '../terminal/options.js';
-import { recognisedSources, sourcesAt, sourcesByMap } from './discovery.js';
-import { mapOf } from './recognised.js';
+import { followTraceFile, createInterruptSignal, printLiveResult } from './follow.js';
+import type { OutputFormat } from '../terminal/options.js';
+import { OUTPUT_FORMATS, MAX_THREADS, integerParser } from '../terminal/options.js';
+import { recognisedSources, traceSources, sourcesByMap } from './discovery.js';
+import { detectMap } from './recognised.js';
 import { OrderFile } from './order-file.js';
-import { progress } from '../terminal/progress.js';
-import { shardOf } from './shard.js';
-import { shipped } from '../terminal/shipped.js';
+import { createProgressLine } from '../terminal/progress.js';
+import { parseShardOption } from './shard.js';
+import { shippedPath } from '../terminal/shipped.js';
 import { textWidth, wantsColour } from '../terminal/terminal.js';
-import type { Source } from './sources.js';
-import { count, countedOf, emptyTally, exitCode, summary } from './tally.js';
-import { refuseInput } from '../terminal/target-file.js';
+import type { CheckSource } from './sources.js';
+import { addToTally, toTallyEntry, emptyTally, exitCodeForTally, formatTally } from './tally.js';
+import { assertNotAnInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 
 const EXAMPLES = `
@@ -38,7 +38,7 @@ Examples:
   paxcheck check -f html logs/ > report.html      a page with charts, for people
   paxcheck check -f github logs/                  annotations of a GitHub workflow, and a summary of the run
 
-The format is in ${shipped('spec/trace-format.md')}; the shortest useful log is a header and a line for each promise and vote.`;
+The format is in ${shippedPath('spec/trace-format.md')}; the shortest useful log is a header and a line for each promise and vote.`;
 
 const defineCheckCommand = () =>
   new Command('check')
@@ -66,7 +66,7 @@ const defineCheckCommand = () =>
         '-f, --format <format>',
         'text; json: one object a line for each trace or file not understood; junit, sarif, github: for what shows test results, findings, annotations; html: a page with charts',
       )
-        .choices(FORMATS)
+        .choices(OUTPUT_FORMATS)
         .default('text' as const),
     )
     .option(
@@ -80,12 +80,12 @@ const defineCheckCommand = () =>
     .option(
       '--max-errors <n>',
       'tell at most so many errors of a trace that do not follow from each other (default 10)',
-      wholeNumber(1, 1000),
+      integerParser(1, 1000),
     )
     .option(
       '-t, --threads <n>',
       'threads, over files or over the traces of one (default: all cores, one where there is little to do)',
-      wholeNumber(1, MAX_THREADS),
+      integerParser(1, MAX_THREADS),
     )
     .addHelpText('after', EXAMPLES);
 
@@ -115,10 +115,10 @@ export const checkCommand = () =>
 async function checkFiles(
   files: readonly string[],
   options: CheckCommandOptions,
-  format: Format,
+  format: OutputFormat,
   strict: boolean,
 ): Promise<void> {
-  const shard = options.shard === undefined ? null : shardOf(options.shard);
+  const shard = options.shard === undefined ? null : parseShardOption(options.shard);
   const orderOutput =
     options.linearize === undefined ? undefined : createOrderFile(options.linearize, files);
   const run = new CheckRun(
@@ -132,16 +132,16 @@ async function checkFiles(
       shard,
       ...(options.maxErrors !== undefined && { maxErrors: options.maxErrors }),
     },
-    progress(format !== 'text'),
+    createProgressLine(format !== 'text'),
     orderOutput,
   );
   try {
     await run.check(await sourcesFor(files, options.map), options.threads);
-    finish(run.reporter);
+    finishReport(run.reporter);
     if (format === 'text') console.log(run.summary);
     else if (format === 'json') console.log(JSON.stringify(run.summaryJson));
     else if (shard !== null) console.error(run.summary);
-    process.exitCode = exitCode(run.tally, strict);
+    process.exitCode = exitCodeForTally(run.tally, strict);
     // Save the order last, so that the findings are reported even if saving fails.
     if (run.tally.badFiles === 0) orderOutput?.save();
     else if (orderOutput !== undefined)
@@ -160,10 +160,10 @@ async function checkFiles(
 async function sourcesFor(
   files: readonly string[],
   map: string | undefined,
-): Promise<AsyncGenerator<Source>> {
-  if (map === 'none') return sourcesAt(files);
+): Promise<AsyncGenerator<CheckSource>> {
+  if (map === 'none') return traceSources(files);
   if (map === undefined) return recognisedSources(files);
-  return sourcesByMap(files, (await import('./mapped.js')).mapNamed(map));
+  return sourcesByMap(files, (await import('./mapped.js')).loadMap(map));
 }
 
 function createOrderFile(file: string, inputs: readonly string[]): OrderFile {
@@ -172,7 +172,7 @@ function createOrderFile(file: string, inputs: readonly string[]): OrderFile {
       '--linearize -: the report goes to standard output',
       'name a file; /dev/stdout is one on most systems',
     );
-  refuseInput('--linearize', file, inputs);
+  assertNotAnInput('--linearize', file, inputs);
   return new OrderFile(file);
 }
 
@@ -182,7 +182,7 @@ function createOrderFile(file: string, inputs: readonly string[]): OrderFile {
 async function checkLive(
   files: readonly string[],
   mapName: string | undefined,
-  options: FollowOptions & { readonly format: Format },
+  options: FollowOptions & { readonly format: OutputFormat },
 ): Promise<void> {
   if (files.includes('-'))
     throw new UsageError(
@@ -198,8 +198,8 @@ async function checkLive(
     mapName === 'none'
       ? undefined
       : mapName === undefined
-        ? await mapOf(files)
-        : (await import('./mapped.js')).mapNamed(mapName);
+        ? await detectMap(files)
+        : (await import('./mapped.js')).loadMap(mapName);
   const [file, ...extraFiles] = files;
   if (map === undefined && extraFiles.length > 0)
     throw new UsageError(
@@ -208,11 +208,11 @@ async function checkLive(
     );
   const tally = emptyTally();
   for (const result of await (map === undefined
-    ? follow(file!, options, interruption())
-    : (await import('./follow-logs.js')).followLogs(files, map, options, interruption()))) {
-    tell(result, options);
-    count(tally, countedOf(result));
+    ? followTraceFile(file!, options, createInterruptSignal())
+    : (await import('./follow-logs.js')).followLogs(files, map, options, createInterruptSignal()))) {
+    printLiveResult(result, options);
+    addToTally(tally, toTallyEntry(result));
   }
-  if (options.format === 'text') console.log(summary(tally));
-  process.exitCode = exitCode(tally, options.strict);
+  if (options.format === 'text') console.log(formatTally(tally));
+  process.exitCode = exitCodeForTally(tally, options.strict);
 }

@@ -6,34 +6,34 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { LogMap } from '../../map/map-file.js';
 import type { ReadFile, SkippedFile } from '../../report/formats/inputs.js';
-import { noFiles, notReadable, openTrace, openTraces } from '../../trace/files/files.js';
+import { noFilesError, notReadableError, openTrace, openTraces } from '../../trace/files/files.js';
 import { isNamedAsLog, isNamedAsTrace, listFolder } from '../../trace/files/folder.js';
 import { joinRotated } from '../../trace/files/joined.js';
 import type { RotatedFile } from '../../trace/files/rotation.js';
-import { rotatedLogs } from '../../trace/files/rotation.js';
+import { groupRotatedLogs } from '../../trace/files/rotation.js';
 import { TraceError, traceError } from '../../trace/parse/errors.js';
-import type { Misread } from './files.js';
-import { misread } from './files.js';
-import type { Format } from './recognised.js';
-import { formatOf, hasTraceEvents, isFile, mapWithEvents, timestampOf } from './recognised.js';
-import type { Source } from './sources.js';
+import type { InputFailure } from './files.js';
+import { toInputFailure } from './files.js';
+import type { InputFileFormat } from './recognised.js';
+import { detectFormat, hasTraceEvents, isFile, mapWithEvents, timestampOf } from './recognised.js';
+import type { CheckSource } from './sources.js';
 
 /** Returns the sources at these paths, reading every file as a trace (`--map none`). */
-export const sourcesAt = (paths: readonly string[]): AsyncGenerator<Source> =>
+export const traceSources = (paths: readonly string[]): AsyncGenerator<CheckSource> =>
   new SourceDiscovery(true).sources(paths);
 
 /**
  * Returns the sources at these paths, detecting each format: traces first, then client histories,
  * then the log files of each built-in map.
  */
-export const recognisedSources = (paths: readonly string[]): AsyncGenerator<Source> =>
+export const recognisedSources = (paths: readonly string[]): AsyncGenerator<CheckSource> =>
   new SourceDiscovery(false).sources(paths);
 
 interface InputFile {
   readonly file: string;
   /** The folder argument that contained the file; undefined if the file was named directly. */
   readonly folder: string | undefined;
-  format: Format;
+  format: InputFileFormat;
 }
 
 /**
@@ -46,19 +46,19 @@ const UNSUPPORTED_COMPRESSION = /\.(?:xz|bz2|lz4|lzma|br|zip|7z)$/i;
 
 class SourceDiscovery {
   /** The inputs in command-line order. A string stands for a pipe or a path that does not exist. */
-  private readonly entries: (InputFile | Misread | string)[] = [];
+  private readonly entries: (InputFile | InputFailure | string)[] = [];
   private readonly skipped: SkippedFile[] = [];
   /** The number of files in each folder named on the command line. */
-  private readonly folders = new Map<string, number>();
+  private readonly fileCountByFolder = new Map<string, number>();
 
   constructor(private readonly tracesOnly: boolean) {}
 
-  async *sources(paths: readonly string[]): AsyncGenerator<Source> {
+  async *sources(paths: readonly string[]): AsyncGenerator<CheckSource> {
     for (const path of paths) await this.addPath(path);
     const candidates = this.entries.filter((entry) => typeof entry !== 'string' && 'file' in entry);
     const logs = await rotationsOf(candidates);
     for (const log of new Set(logs.values())) shareFormat(log.map(({ candidate }) => candidate));
-    await this.settleUnknown(candidates, logs);
+    await this.resolveUnknownFormats(candidates, logs);
     for (const entry of this.entries) {
       if (typeof entry === 'string') yield* catchInputErrors(openTraces(entry));
       else if ('kind' in entry) yield entry;
@@ -81,13 +81,13 @@ class SourceDiscovery {
       else if (stats?.isFile() === true) await this.addFile(path, undefined);
       else this.entries.push(path);
     } catch (error) {
-      this.entries.push(misread(notReadable(path, error)));
+      this.entries.push(toInputFailure(notReadableError(path, error)));
     }
   }
 
   private async addFolder(folder: string): Promise<void> {
-    const { files, leftOut } = await listFolder(folder);
-    this.folders.set(folder, files.length + leftOut.length);
+    const { files, skippedFiles } = await listFolder(folder);
+    this.fileCountByFolder.set(folder, files.length + skippedFiles.length);
     for (const file of files) {
       if (UNSUPPORTED_COMPRESSION.test(file) && isNamedAsLog(file))
         this.entries.push(unsupportedCompression(file));
@@ -95,16 +95,16 @@ class SourceDiscovery {
         this.skipped.push({ file, reason: 'a document or source file', hasEvents: false });
       else await this.addFile(file, folder);
     }
-    for (const { file, why } of leftOut)
-      this.skipped.push({ file, reason: why, hasEvents: await linksToEvents(file) });
+    for (const { file, reason } of skippedFiles)
+      this.skipped.push({ file, reason, hasEvents: await linksToEvents(file) });
   }
 
   private async addFile(file: string, folder: string | undefined): Promise<void> {
-    this.entries.push({ file, folder, format: await formatOf(file, this.tracesOnly) });
+    this.entries.push({ file, folder, format: await detectFormat(file, this.tracesOnly) });
   }
 
   /** Each file of no known format is given to a map, read as a trace for the error, or skipped. */
-  private async settleUnknown(candidates: readonly InputFile[], logs: Rotations): Promise<void> {
+  private async resolveUnknownFormats(candidates: readonly InputFile[], logs: Rotations): Promise<void> {
     const maps = [...groupByMap(candidates).values()].map(({ map }) => map);
     for (const candidate of candidates) {
       const { file, folder, format } = candidate;
@@ -128,15 +128,15 @@ class SourceDiscovery {
     if (hasEvents) return { file, reason: 'no trace header precedes its events', hasEvents };
     if (!this.tracesOnly)
       return { file, reason: 'not a trace, a history or a log of a built-in map', hasEvents };
-    return (await formatOf(file)).as === 'unknown'
+    return (await detectFormat(file)).as === 'unknown'
       ? { file, reason: 'not a trace', hasEvents }
       : { file, reason: 'not a trace, and --map none reads only traces', hasEvents: true };
   }
 
-  private *emptyFolders(candidates: readonly InputFile[]): Generator<Misread> {
+  private *emptyFolders(candidates: readonly InputFile[]): Generator<InputFailure> {
     const foldersWithInputs = new Set(candidates.filter(isRead).map(({ folder }) => folder));
-    for (const [folder, files] of this.folders)
-      if (!foldersWithInputs.has(folder)) yield misread(noFiles(folder, files));
+    for (const [folder, files] of this.fileCountByFolder)
+      if (!foldersWithInputs.has(folder)) yield toInputFailure(noFilesError(folder, files));
   }
 }
 
@@ -146,12 +146,12 @@ const isRead = ({ format }: InputFile): boolean =>
 
 async function linksToEvents(link: string): Promise<boolean> {
   if (!isFile(link) || DOCUMENT_EXTENSION.test(link)) return false;
-  const { as } = await formatOf(link);
+  const { as } = await detectFormat(link);
   return (as !== 'unknown' && as !== 'unreadable') || hasTraceEvents(link);
 }
 
-const unsupportedCompression = (file: string): Misread =>
-  misread(
+const unsupportedCompression = (file: string): InputFailure =>
+  toInputFailure(
     traceError(
       'FILE_NOT_READABLE',
       { file },
@@ -176,12 +176,12 @@ async function rotationsOf(candidates: readonly InputFile[]): Promise<Rotations>
   }
   const rotations = new Map<InputFile, RotatedLog>();
   const files = [...distinct.values()].map((candidate) => ({ file: candidate.file, candidate }));
-  for (const byName of rotatedLogs(files)) {
+  for (const byName of groupRotatedLogs(files)) {
     if (byName.length === 1) continue;
     const timestampedFiles = [];
     for (const rotatedFile of byName)
       timestampedFiles.push({ ...rotatedFile, timestamp: await timestampOf(rotatedFile.file) });
-    const log = rotatedLogs(timestampedFiles).flat();
+    const log = groupRotatedLogs(timestampedFiles).flat();
     for (const { candidate } of log) rotations.set(candidate, log);
   }
   return rotations;
@@ -203,12 +203,12 @@ function shareFormat(log: readonly InputFile[]): void {
  * Turns a TraceError into a source, so that one unreadable input does not stop the others from
  * being checked.
  */
-async function* catchInputErrors(sources: AsyncIterable<Source>): AsyncGenerator<Source> {
+async function* catchInputErrors(sources: AsyncIterable<CheckSource>): AsyncGenerator<CheckSource> {
   try {
     yield* sources;
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
-    yield misread(error);
+    yield toInputFailure(error);
   }
 }
 
@@ -216,13 +216,13 @@ async function* catchInputErrors(sources: AsyncIterable<Source>): AsyncGenerator
  * Opens a trace file. The files of a rotated trace are joined and yielded once, at the position of
  * the oldest.
  */
-async function* tracesFrom(candidate: InputFile, log?: RotatedLog): AsyncGenerator<Source> {
+async function* tracesFrom(candidate: InputFile, log?: RotatedLog): AsyncGenerator<CheckSource> {
   const files = log?.filter((rotatedFile) => isTrace(rotatedFile.candidate));
   if (files === undefined) yield openTrace(candidate.file);
   else if (files[0]!.candidate === candidate) yield* await joinRotated(files);
 }
 
-function* historiesIn(candidates: readonly InputFile[]): Generator<Source> {
+function* historiesIn(candidates: readonly InputFile[]): Generator<CheckSource> {
   for (const { file, format } of candidates)
     if (format.as === 'history') yield { kind: 'history', file };
 }
@@ -240,15 +240,15 @@ function groupByMap(
   return groups;
 }
 
-async function* mappedLogsIn(candidates: readonly InputFile[]): AsyncGenerator<Source> {
+async function* mappedLogsIn(candidates: readonly InputFile[]): AsyncGenerator<CheckSource> {
   for (const { map, files } of groupByMap(candidates).values())
     yield* catchInputErrors(sourcesByMap(files, map));
 }
 
 /** Returns the sources at these paths, reading every file through this map (`--map NAME`). */
-export async function* sourcesByMap(paths: readonly string[], map: LogMap): AsyncGenerator<Source> {
-  const { filesAt, mappedSources } = await import('./mapped.js');
-  const files = paths.flatMap(filesAt);
+export async function* sourcesByMap(paths: readonly string[], map: LogMap): AsyncGenerator<CheckSource> {
+  const { listFilesRecursively, mappedSources } = await import('./mapped.js');
+  const files = paths.flatMap(listFilesRecursively);
   yield {
     kind: 'inputs',
     read: files.map((file): ReadFile => ({ file, as: 'mapped', map: map.name })),

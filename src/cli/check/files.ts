@@ -3,99 +3,99 @@
  * to the main thread.
  */
 import type { CheckReporter } from '../../report/formats/formats.js';
-import type { Finding, TraceErrorCode, TraceLocation } from '../../trace/parse/errors.js';
+import type { ErrorDetails, TraceErrorCode, TraceLocation } from '../../trace/parse/errors.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
-import type { Content } from '../../trace/files/hashes.js';
-import { addHash, Contents } from '../../trace/files/hashes.js';
-import type { Keep, Trace } from '../../trace/trace.js';
-import { collect, MAX_EVENTS, readEach } from '../../trace/trace.js';
-import { skipLines } from '../../trace/files/skip.js';
-import type { Manner } from './formats.js';
+import type { TraceFingerprint } from '../../trace/files/hashes.js';
+import { addHash, TraceHasher } from '../../trace/files/hashes.js';
+import type { TraceConsumerFactory, Trace } from '../../trace/trace.js';
+import { collectTrace, MAX_EVENTS, consumeTraces } from '../../trace/trace.js';
+import { createLineSkipper } from '../../trace/files/skip.js';
+import type { ReportSettings } from './formats.js';
 import { withLogLines } from './log-lines.js';
 import type { Shard } from './shard.js';
-import { mayBeIn, select } from './shard.js';
+import { mayBeInShard, selectShardInput } from './shard.js';
 import { VERSION } from '../terminal/version.js';
-import type { Identity } from '../../report/check/check.js';
+import type { TraceIdentity } from '../../report/check/check.js';
 import type { Trust } from '../../check/evidence/types.js';
 import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
 import { isUnknownVote } from '../../check/profiles/multi/nodes/order.js';
-import { profileOf } from '../../check/profiles/profiles.js';
+import { checkProfileOf } from '../../check/profiles/profiles.js';
 import type { ReadTrace } from '../../check/read.js';
-import { keepChecked, replayAll } from '../../check/read.js';
-import type { Counted } from './tally.js';
-import { countedOf } from './tally.js';
+import { createCheckingConsumer, replayAll } from '../../check/read.js';
+import type { TallyEntry } from './tally.js';
+import { toTallyEntry } from './tally.js';
 
 /**
  * The settings of one `paxcheck check` invocation. They are plain data, so that they can be sent to
  * worker threads.
  */
-export interface Task extends Manner {
+export interface CheckTask extends ReportSettings {
   readonly shard: Shard | null;
   /** The maximum number of independent violations reported per trace. */
   readonly maxErrors?: number;
 }
 
 /** The outcome of checking one trace. */
-export interface Judged extends Counted {
+export interface CheckedTrace extends TallyEntry {
   readonly kind: 'judged';
   readonly file: string;
   /** The line number of the trace header. */
   readonly line: number;
 
   /** The reporter's rendering of this trace, or the full result if the reporter needs that. */
-  readonly piece: unknown;
+  readonly reportFragment: unknown;
 }
 
 /** An input error, as plain data that can be sent between threads. */
-export interface Misread {
+export interface InputFailure {
   readonly kind: 'misread';
   readonly code: TraceErrorCode;
   readonly location: TraceLocation;
-  readonly finding: Finding;
+  readonly finding: ErrorDetails;
 }
 
 /**
  * Summarizes all traces of a file, across all shards. Per-node logs are listed by run ID instead of
  * being counted.
  */
-export interface Census {
+export interface FileSummary {
   readonly kind: 'census';
   readonly file: string;
-  readonly traces: number;
-  readonly runs: readonly (string | undefined)[];
+  readonly traceCount: number;
+  readonly runIds: readonly (string | undefined)[];
   /** An order-independent sum of the traces' content hashes (see `addHash`). */
-  readonly sum: bigint;
+  readonly hashSum: bigint;
   /** The number of log file lines that are not part of a trace. */
   readonly passedOver: number;
   /**
    * The first repeated header. A restarted program may write its header again, so that one run is
    * checked as two.
    */
-  readonly repeated?: Pick<Content, 'line' | 'id'> & { readonly repeats: number };
+  readonly repeatedHeader?: Pick<TraceFingerprint, 'line' | 'id'> & { readonly repeats: number };
 }
 
 /** A per-node log: one node's part of a run. */
-export interface Part {
+export interface NodeLogPart {
   readonly trace: Trace;
   /**
    * Set if the events were not retained and must be reread once all parts of the run are known (see
    * NodeLog).
    */
-  readonly unread?: { readonly hasUnknownVotes: boolean };
+  readonly deferredEvents?: { readonly hasUnknownVotes: boolean };
   /** Reopens the input, for sources that cannot be reopened by file name. */
-  readonly again?: () => AsyncIterable<Uint8Array>;
+  readonly reopen?: () => AsyncIterable<Uint8Array>;
 }
 
 /** The result of the first pass over a trace. */
-type FirstPassResult = ReadTrace | Part;
+type FirstPassResult = ReadTrace | NodeLogPart;
 
-export type Outcome =
-  | Judged
-  | Misread
-  | Census
+export type FileOutcome =
+  | CheckedTrace
+  | InputFailure
+  | FileSummary
   /** A per-node log, which is checked once the other logs of its run have been read. */
-  | ({ readonly kind: 'part'; readonly content: Content } & Part)
+  | ({ readonly kind: 'part'; readonly content: TraceFingerprint } & NodeLogPart)
   /** A trace whose warnings are errors under `--strict`. */
   | { readonly kind: 'refused'; readonly trace: Trace };
 
@@ -103,37 +103,37 @@ export type Outcome =
  * The traces of a file that one thread checks: those whose index modulo the thread count equals the
  * thread's index.
  */
-export interface Share {
-  readonly number: number;
-  readonly of: number;
+export interface ThreadShare {
+  readonly threadIndex: number;
+  readonly threadCount: number;
 }
 
-const ALL_TRACES: Share = { number: 0, of: 1 };
+const ALL_TRACES: ThreadShare = { threadIndex: 0, threadCount: 1 };
 
 /**
  * Wraps a trace consumer so that it receives only the traces of one thread's share. The other
  * traces are skipped.
  */
 class ShareFilter {
-  private place = -1;
+  private traceIndex = -1;
 
   constructor(
-    private readonly share: Share,
-    private readonly keep: Keep<FirstPassResult>,
+    private readonly share: ThreadShare,
+    private readonly createConsumer: TraceConsumerFactory<FirstPassResult>,
   ) {}
 
   /**
    * True if the current trace belongs to this share. Input before the first trace belongs to the
    * first share.
    */
-  get isOwn(): boolean {
-    return Math.max(0, this.place) % this.share.of === this.share.number;
+  get isInShare(): boolean {
+    return Math.max(0, this.traceIndex) % this.share.threadCount === this.share.threadIndex;
   }
 
-  readonly next: Keep<FirstPassResult | null> = (context, place, done) => {
-    this.place++;
-    return this.isOwn
-      ? this.keep(context, place, done)
+  readonly next: TraceConsumerFactory<FirstPassResult | null> = (context, place, done) => {
+    this.traceIndex++;
+    return this.isInShare
+      ? this.createConsumer(context, place, done)
       : {
           event: () => undefined,
           end: () => done(null),
@@ -148,24 +148,24 @@ class ShareFilter {
  * yields only the traces and errors that may belong to the shard.
  */
 export async function* checkFile(
-  { file, input, again, isPipe, isKept, passedOver }: TraceSourceFile,
-  task: Task,
+  { file, input, reopen, isPipe, canAlwaysReopen, countSkippedLines }: TraceSourceFile,
+  task: CheckTask,
   reporter: CheckReporter,
   share = ALL_TRACES,
-): AsyncGenerator<Outcome> {
+): AsyncGenerator<FileOutcome> {
   const { shard } = task;
-  const pending = new PendingTraces(again, task, reporter);
-  const contents = new Contents();
+  const pending = new PendingTraces(reopen, task, reporter);
+  const contents = new TraceHasher();
   const shareFilter = new ShareFilter(
     share,
-    createFirstPassConsumer(task, isPipe === true && isKept !== true),
+    createFirstPassConsumer(task, isPipe === true && canAlwaysReopen !== true),
   );
-  const runs: (string | undefined)[] = [];
-  let traces = 0;
+  const runIds: (string | undefined)[] = [];
+  let traceCount = 0;
   let hashSum = 0n;
   let previousHash = '';
-  let repeated: Census['repeated'];
-  const recordContent = (content: Content): void => {
+  let repeatedHeader: FileSummary['repeatedHeader'];
+  const recordContent = (content: TraceFingerprint): void => {
     const { isPart, id, sha256, line, repeats } = content;
     hashSum = addHash(hashSum, sha256);
     // An identical copy of the previous trace does not count as a repeated header. A repeat with an
@@ -175,23 +175,23 @@ export async function* checkFile(
     if (
       repeats !== undefined &&
       !isCopy &&
-      (repeated === undefined || (repeated.id === undefined && id !== undefined))
+      (repeatedHeader === undefined || (repeatedHeader.id === undefined && id !== undefined))
     )
-      repeated = { line, id, repeats };
-    if (isPart) runs.push(id);
-    else traces++;
+      repeatedHeader = { line, id, repeats };
+    if (isPart) runIds.push(id);
+    else traceCount++;
   };
   try {
-    const hashedInput = contents.through(input);
+    const hashedInput = contents.hashStream(input);
     const shardInput =
       shard === null
         ? { input: hashedInput, last: Infinity }
-        : await select(hashedInput, contents, shard);
+        : await selectShardInput(hashedInput, contents, shard);
     if (shardInput !== null) {
-      for await (const firstPass of readEach(shardInput.input, file, shareFilter.next)) {
-        const content = contents.ended.shift()!;
+      for await (const firstPass of consumeTraces(shardInput.input, file, shareFilter.next)) {
+        const content = contents.fingerprints.shift()!;
         recordContent(content);
-        if (firstPass !== null && mayBeIn(shard, content)) {
+        if (firstPass !== null && mayBeInShard(shard, content)) {
           if ('finish' in firstPass) {
             pending.add(firstPass, content);
             if (pending.areReady) yield* pending.results();
@@ -203,33 +203,33 @@ export async function* checkFile(
                 kind: 'part',
                 content,
                 ...firstPass,
-                ...(firstPass.unread !== undefined && isKept === true && { again }),
+                ...(firstPass.deferredEvents !== undefined && canAlwaysReopen === true && { reopen }),
               };
           }
         }
-        if (content.line === shardInput.last) break;
+        if (content.line === shardInput.lastHeaderLine) break;
       }
     }
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
     yield* pending.results();
     const { line = 0 } = error.location;
-    const failingTrace = contents.ended.filter((content) => content.line <= line).at(-1);
+    const failingTrace = contents.fingerprints.filter((content) => content.line <= line).at(-1);
     // An error without a line number concerns every share.
-    const isInShare = shareFilter.isOwn || error.location.line === undefined;
-    if (isInShare && (failingTrace === undefined || mayBeIn(shard, failingTrace)))
-      yield misread(error);
+    const isInShare = shareFilter.isInShare || error.location.line === undefined;
+    if (isInShare && (failingTrace === undefined || mayBeInShard(shard, failingTrace)))
+      yield toInputFailure(error);
   }
   yield* pending.results();
-  contents.ended.forEach(recordContent);
+  contents.fingerprints.forEach(recordContent);
   yield {
     kind: 'census',
     file,
-    traces,
-    runs,
-    sum: hashSum,
-    passedOver: passedOver?.() ?? 0,
-    ...(repeated && { repeated }),
+    traceCount,
+    runIds,
+    hashSum,
+    passedOver: countSkippedLines?.() ?? 0,
+    ...(repeatedHeader && { repeatedHeader }),
   };
 }
 
@@ -238,20 +238,20 @@ export async function* checkFile(
  * per-node log waits for the other logs of its run.
  */
 const createFirstPassConsumer =
-  (task: Task, isPipe: boolean): Keep<FirstPassResult> =>
+  (task: CheckTask, isPipe: boolean): TraceConsumerFactory<FirstPassResult> =>
   (context, place, done) => {
     const { header } = context;
     if (header.order === 'total')
-      return keepChecked(trustOf(task), optionsOf(task))(context, place, done);
-    if (isPipe || profileOf(header).analyzeNodeLogs === undefined)
-      return collect(context, place, MAX_EVENTS, (trace) => done({ trace }));
+      return createCheckingConsumer(trustOf(task), checkOptionsOf(task))(context, place, done);
+    if (isPipe || checkProfileOf(header).analyzeNodeLogs === undefined)
+      return collectTrace(context, place, MAX_EVENTS, (trace) => done({ trace }));
     return scanPart(context, place, done);
   };
 
-const SKIP_ALL_EVENTS = skipLines([]);
-const SKIP_EVENTS_WITHOUT_UPTO = skipLines(['upto']);
+const SKIP_ALL_EVENTS = createLineSkipper([]);
+const SKIP_EVENTS_WITHOUT_UPTO = createLineSkipper(['upto']);
 
-const scanPart: Keep<Part> = ({ header }, place, done) => {
+const scanPart: TraceConsumerFactory<NodeLogPart> = ({ header }, place, done) => {
   let hasUnknownVotes = false;
   return {
     event: (event) => {
@@ -260,7 +260,7 @@ const scanPart: Keep<Part> = ({ header }, place, done) => {
     end: ({ warnings }) =>
       done({
         trace: { file: place.file, header, headerLine: place.line, events: [], warnings },
-        unread: { hasUnknownVotes },
+        deferredEvents: { hasUnknownVotes },
       }),
     ignored: () => undefined,
     skip: SKIP_EVENTS_WITHOUT_UPTO,
@@ -274,46 +274,46 @@ const MAX_PENDING_TRACES = 100;
  * share one reread.
  */
 class PendingTraces {
-  private waiting: { readonly read: ReadTrace; readonly content: Content }[] = [];
+  private pending: { readonly read: ReadTrace; readonly content: TraceFingerprint }[] = [];
 
   constructor(
-    private readonly again: () => AsyncIterable<Uint8Array>,
-    private readonly task: Task,
+    private readonly reopen: () => AsyncIterable<Uint8Array>,
+    private readonly task: CheckTask,
     private readonly reporter: CheckReporter,
   ) {}
 
-  add(firstPass: ReadTrace, content: Content): void {
-    this.waiting.push({ read: firstPass, content });
+  add(firstPass: ReadTrace, content: TraceFingerprint): void {
+    this.pending.push({ read: firstPass, content });
   }
 
   get areReady(): boolean {
     return (
-      this.waiting.length >= MAX_PENDING_TRACES ||
-      this.waiting.every(({ read: firstPass }) => firstPass.replay === undefined)
+      this.pending.length >= MAX_PENDING_TRACES ||
+      this.pending.every(({ read: firstPass }) => firstPass.replay === undefined)
     );
   }
 
-  async *results(): AsyncGenerator<Outcome> {
-    const { waiting, task } = this;
-    this.waiting = [];
+  async *results(): AsyncGenerator<FileOutcome> {
+    const { pending, task } = this;
+    this.pending = [];
     try {
       await replayAll(
-        waiting
+        pending
           .map(({ read: firstPass }) => firstPass)
-          .filter(({ about }) => !isRefused(about, task)),
-        this.again,
+          .filter(({ traceInfo }) => !isRefused(traceInfo, task)),
+        this.reopen,
       );
     } catch (error) {
       // The first pass could read the file, so it must have changed since.
       if (!(error instanceof TraceError)) throw error;
-      yield misread(error);
+      yield toInputFailure(error);
       return;
     }
-    for (const { read: firstPass, content } of waiting) {
-      if (isRefused(firstPass.about, task))
-        yield { kind: 'refused', trace: { ...firstPass.about, events: [] } };
+    for (const { read: firstPass, content } of pending) {
+      if (isRefused(firstPass.traceInfo, task))
+        yield { kind: 'refused', trace: { ...firstPass.traceInfo, events: [] } };
       else
-        yield judged(
+        yield toCheckedTrace(
           await withLogLines(firstPass.finish()),
           { checker: VERSION, sha256: content.sha256 },
           this.reporter,
@@ -322,29 +322,29 @@ class PendingTraces {
   }
 }
 
-export const optionsOf = ({ maxErrors }: Pick<Task, 'maxErrors'>): CheckOptions =>
+export const checkOptionsOf = ({ maxErrors }: Pick<CheckTask, 'maxErrors'>): CheckOptions =>
   maxErrors === undefined ? {} : { maxErrors };
 
-export const trustOf = ({ strict }: Pick<Task, 'strict'>): Trust => (strict ? 'strict' : 'log');
+export const trustOf = ({ strict }: Pick<CheckTask, 'strict'>): Trust => (strict ? 'strict' : 'log');
 
 /**
  * Returns true if `--strict` turns the trace's warnings, such as an unknown event kind or a newer
  * version, into an error.
  */
-const isRefused = ({ warnings }: Pick<Trace, 'warnings'>, { strict }: Task): boolean =>
+const isRefused = ({ warnings }: Pick<Trace, 'warnings'>, { strict }: CheckTask): boolean =>
   strict && warnings.length > 0;
 
-export function judged(result: CheckResult, identity: Identity, reporter: CheckReporter): Judged {
+export function toCheckedTrace(result: CheckResult, identity: TraceIdentity, reporter: CheckReporter): CheckedTrace {
   return {
     kind: 'judged',
     file: result.trace.file,
     line: result.trace.headerLine,
-    ...countedOf(result),
-    piece: reporter.pieces === null ? result : reporter.pieces.of(result, identity),
+    ...toTallyEntry(result),
+    reportFragment: reporter.fragments === null ? result : reporter.fragments.render(result, identity),
   };
 }
 
-export const misread = ({ code, location, expected, got, hint }: TraceError): Misread => ({
+export const toInputFailure = ({ code, location, expected, got, hint }: TraceError): InputFailure => ({
   kind: 'misread',
   code,
   location,

@@ -8,9 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { LogMap } from '../../map/map-file.js';
 import { TraceError } from '../../trace/parse/errors.js';
-import { progress } from '../terminal/progress.js';
+import { createProgressLine } from '../terminal/progress.js';
 import type { FollowOptions } from './follow.js';
-import { tell } from './follow.js';
+import { printLiveResult } from './follow.js';
 import { mappedSources } from './mapped.js';
 import { CheckRun } from './run.js';
 
@@ -46,7 +46,7 @@ export async function followLogs(
         failingResults.map(({ findings }) => findings.map(({ rule, line }) => [rule, line])),
       );
       if (currentFindings !== reportedFindings)
-        for (const result of failingResults) tell(result, options);
+        for (const result of failingResults) printLiveResult(result, options);
       reportedFindings = currentFindings;
     }
     await sleep(
@@ -86,7 +86,7 @@ async function checkCurrentContents(
   };
   const run = new CheckRun(
     { ...options, format: 'json', quiet: false, verbose: false, colour: false, shard: null },
-    progress(true),
+    createProgressLine(true),
     undefined,
     reporter,
   );

@@ -27,7 +27,7 @@ const corpusTraceText = (id: string): string => {
 
 interface RunningCheck {
   /** Resolves once standard output contains the text. */
-  readonly said: (text: string) => Promise<string>;
+  readonly waitForOutput: (text: string) => Promise<string>;
   readonly end: (signal?: NodeJS.Signals) => Promise<{ code: number | null; stdout: string }>;
   readonly write: (text: string) => void;
 }
@@ -46,7 +46,7 @@ function startCheck(args: readonly string[]): RunningCheck {
   const closed = new Promise<number | null>((resolve) => child.on('close', resolve));
   return {
     write: (text) => void child.stdin.write(text),
-    async said(text) {
+    async waitForOutput(text) {
       while (!stdout.includes(text)) await new Promise<void>((resolve) => (wake = resolve));
       return stdout;
     },
@@ -69,7 +69,7 @@ describe('checking a log that is still being written', () => {
       const running = startCheck(['--follow', '--json', file]);
       appendFileSync(file, text.slice(100, splitOffset));
       appendFileSync(file, text.slice(splitOffset));
-      await running.said('"verdict":"unsafe"');
+      await running.waitForOutput('"verdict":"unsafe"');
       appendFileSync(file, '{"at":"a1","ki');
       const { code, stdout } = await running.end('SIGINT');
       expect(code).toBe(1);
@@ -109,7 +109,7 @@ describe('checking a log that is still being written', () => {
     appendLogLines(0, 'commit 6');
     appendLogLines(2, 'begin for 6 300 bytes', 'commit 6');
     appendLogLines(1, 'accepting value for 6 pn 202');
-    await running.said('"verdict":"unsafe"');
+    await running.waitForOutput('"verdict":"unsafe"');
     const { code, stdout } = await running.end('SIGINT');
     expect([code, JSON.parse(stdout.trim().split('\n').at(-1)!)]).toEqual([
       1,

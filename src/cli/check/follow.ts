@@ -5,18 +5,18 @@
 import { checkJson, describeCheck } from '../../report/check/check.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { openTrace } from '../../trace/files/files.js';
-import { readLive } from '../../trace/files/live-file.js';
-import { unwrapped } from '../../trace/files/wrapped.js';
-import type { Open } from '../../trace/trace.js';
+import { followFile } from '../../trace/files/live-file.js';
+import { extractEmbeddedTrace } from '../../trace/files/wrapped.js';
+import type { TraceOpener } from '../../trace/trace.js';
 import { TraceReader } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
-import { headerAgain } from './rotated.js';
-import { passedOverIn } from './run.js';
+import { repeatedHeaderError } from './rotated.js';
+import { describeSkippedLines } from './run.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
 import { TraceCheck } from '../../check/pipeline.js';
 import { replayAll } from '../../check/read.js';
-import { optionsOf, trustOf } from './files.js';
+import { checkOptionsOf, trustOf } from './files.js';
 
 export interface FollowOptions extends CheckOptions {
   readonly json: boolean;
@@ -31,16 +31,16 @@ interface LiveTrace {
   readonly check: TraceCheck;
   lastLine: number;
   /** True if an event since the last report may have introduced a violation. */
-  isSuspect: boolean;
+  mayHaveNewViolation: boolean;
   /** A key identifying the findings of the last report. */
-  reported: string;
+  reportedFindings: string;
 }
 
 /**
  * Follows the file until the signal aborts, then returns the result of every trace. The last trace
  * may be incomplete.
  */
-export async function follow(
+export async function followTraceFile(
   file: string,
   options: FollowOptions,
   stopSignal: AbortSignal,
@@ -48,7 +48,7 @@ export async function follow(
   const results: CheckResult[] = [];
   let currentTrace: LiveTrace | undefined;
   let endedTraces: LiveTrace[] = [];
-  const openLiveTrace: Open = (context, place) => {
+  const openLiveTrace: TraceOpener = (context, place) => {
     const { header } = context;
     if (header.order !== 'total')
       throw traceError(
@@ -62,7 +62,7 @@ export async function follow(
       );
     if (currentTrace !== undefined) {
       if (header.id !== undefined && header.id === currentTrace.header.id)
-        throw headerAgain(file, {
+        throw repeatedHeaderError(file, {
           line: place.line,
           id: header.id,
           repeats: currentTrace.headerLine,
@@ -72,16 +72,16 @@ export async function follow(
     const liveTrace: LiveTrace = {
       header,
       headerLine: place.line,
-      check: new TraceCheck(header, trustOf(options), optionsOf(options), { isLive: true }),
+      check: new TraceCheck(header, trustOf(options), checkOptionsOf(options), { isLive: true }),
       lastLine: place.line,
-      isSuspect: false,
-      reported: '',
+      mayHaveNewViolation: false,
+      reportedFindings: '',
     };
     currentTrace = liveTrace;
     return {
       event: (event, line) => {
         liveTrace.lastLine = line;
-        if (liveTrace.check.push(event, line)) liveTrace.isSuspect = true;
+        if (liveTrace.check.push(event, line)) liveTrace.mayHaveNewViolation = true;
       },
       end: () => undefined,
     };
@@ -93,15 +93,15 @@ export async function follow(
     if (currentTrace !== undefined) await reportNewFindings(file, currentTrace, options);
   };
   let skippedLines = 0;
-  for await (const chunk of unwrapped(
-    readLive(file, stopSignal, reportProgress),
+  for await (const chunk of extractEmbeddedTrace(
+    followFile(file, stopSignal, reportProgress),
     file,
     (lines) => void (skippedLines = lines),
     true,
   ))
     reader.push(chunk);
   reader.end();
-  if (skippedLines > 0) console.error(passedOverIn(file, skippedLines));
+  if (skippedLines > 0) console.error(describeSkippedLines(file, skippedLines));
   await reportProgress();
   return currentTrace === undefined ? results : [...results, await resultOf(file, currentTrace)];
 }
@@ -112,16 +112,16 @@ async function reportNewFindings(
   currentTrace: LiveTrace,
   options: FollowOptions,
 ): Promise<void> {
-  if (!currentTrace.isSuspect) return;
-  currentTrace.isSuspect = false;
+  if (!currentTrace.mayHaveNewViolation) return;
+  currentTrace.mayHaveNewViolation = false;
   const result = await resultOf(file, currentTrace);
   const findings = result.findings.map(({ line, rule }) => `${line} ${rule}`).join();
-  if (findings === currentTrace.reported) return;
-  currentTrace.reported = findings;
-  tell(result, options);
+  if (findings === currentTrace.reportedFindings) return;
+  currentTrace.reportedFindings = findings;
+  printLiveResult(result, options);
 }
 
-export function tell(result: CheckResult, { json, width }: FollowOptions): void {
+export function printLiveResult(result: CheckResult, { json, width }: FollowOptions): void {
   console.log(
     json
       ? JSON.stringify(checkJson(result))
@@ -136,7 +136,7 @@ async function resultOf(
   const traceInfo = { file, header, headerLine, warnings: [] };
   const pendingDiagnosis = check.diagnose(traceInfo);
   await replayAll(
-    [{ about: traceInfo, lastLine, ...pendingDiagnosis }],
+    [{ traceInfo, lastLine, ...pendingDiagnosis }],
     () => openTrace(file).input,
   );
   return pendingDiagnosis.finish();
@@ -146,7 +146,7 @@ async function resultOf(
  * Returns a signal that aborts on the first Ctrl-C or when standard output is closed. A second
  * Ctrl-C ends the process as usual.
  */
-export function interruption(): AbortSignal {
+export function createInterruptSignal(): AbortSignal {
   const stopSignal = new AbortController();
   process.once('SIGINT', () => stopSignal.abort());
   process.stdout.once('error', () => stopSignal.abort());

@@ -7,14 +7,14 @@ import { jsonReporter, textReporter } from '../../report/formats/check-lines.js'
 import type { Print } from '../../report/formats/check-lines.js';
 import type { CheckReporter } from '../../report/formats/formats.js';
 import { sarifReporter } from '../../report/formats/check-sarif.js';
-import type { Format } from '../terminal/options.js';
+import type { OutputFormat } from '../terminal/options.js';
 import { appendSummary } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { VERSION } from '../terminal/version.js';
 
 /** The report settings, as plain data that can be sent to worker threads. */
-export interface Manner {
-  readonly format: Format;
+export interface ReportSettings {
+  readonly format: OutputFormat;
   readonly strict: boolean;
   readonly quiet: boolean;
   readonly verbose: boolean;
@@ -24,7 +24,7 @@ export interface Manner {
 }
 
 export function reporterFor(
-  { format, strict, quiet, verbose, colour, width }: Manner,
+  { format, strict, quiet, verbose, colour, width }: ReportSettings,
   print: Print,
 ): CheckReporter {
   switch (format) {
@@ -47,7 +47,7 @@ export function reporterFor(
 }
 
 /** Prints the end of the report, and appends the job summary for the GitHub format. */
-export function finish(reporter: CheckReporter | GithubReporter): void {
+export function finishReport(reporter: CheckReporter | GithubReporter): void {
   const text = reporter.end();
   if (text !== '') console.log(text);
   if ('summary' in reporter) appendSummary(reporter.summary);

@@ -2,10 +2,10 @@ import { afterEach, describe, expect, test, vi } from 'vitest';
 import { ruleEntries } from '../../corpus/rule-entries.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
 import { writeTrace } from '../../trace/write.js';
-import type { Outcome, Task } from './files.js';
+import type { FileOutcome, CheckTask } from './files.js';
 import { checkFile } from './files.js';
 import { CheckRun } from './run.js';
-import { exitCode } from './tally.js';
+import { exitCodeForTally } from './tally.js';
 
 const [baseHeader, ...events] = ruleEntries().find(
   ({ expected }) => expected === 'conforms',
@@ -15,7 +15,7 @@ const traceText = (overrides: Partial<TraceHeader>, upTo = events.length): strin
   return writeTrace({ ...header, ...overrides }, events.slice(0, upTo));
 };
 
-const task: Task = {
+const task: CheckTask = {
   format: 'json',
   strict: false,
   quiet: false,
@@ -45,12 +45,12 @@ async function checkText(
       ),
   );
   const run = new CheckRun(task, { update: () => undefined, clear: () => undefined });
-  const outcomes = async function* (): AsyncGenerator<Outcome> {
-    yield* checkFile({ file: 'log.ndjson', input: reopen(), again: reopen }, task, run.reporter);
+  const outcomes = async function* (): AsyncGenerator<FileOutcome> {
+    yield* checkFile({ file: 'log.ndjson', input: reopen(), reopen }, task, run.reporter);
   };
-  await run.takeAll(outcomes());
+  await run.recordOutcomes(outcomes());
   const notes = run.summaryJson.inputs.notes.map(({ message }) => message);
-  return { codes, notes, code: exitCode(run.tally, false) };
+  return { codes, notes, code: exitCodeForTally(run.tally, false) };
 }
 
 afterEach(() => void vi.restoreAllMocks());

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
-import type { Task } from './files.js';
+import type { CheckTask } from './files.js';
 import { recognisedSources } from './discovery.js';
 import { CheckRun } from './run.js';
 
@@ -20,7 +20,7 @@ interface VerdictLine {
 
 async function checkPaths(
   paths: readonly string[],
-  overrides: Partial<Task> = {},
+  overrides: Partial<CheckTask> = {},
 ): Promise<{ verdicts: VerdictLine[]; text: string; summary: object }> {
   const lines: string[] = [];
   vi.spyOn(console, 'log').mockImplementation((line: string) => void lines.push(line));
@@ -76,8 +76,8 @@ it('assigns each register to exactly one shard', async () => {
   const file = join(folder, 'sharded.txt');
   writeFileSync(file, Array.from({ length: 12 }, (_, key) => writeThenRead(key, 1)).join(''));
   const shards = [
-    await checkPaths([file], { shard: { number: 1, of: 2 } }),
-    await checkPaths([file], { shard: { number: 2, of: 2 } }),
+    await checkPaths([file], { shard: { number: 1, shardCount: 2 } }),
+    await checkPaths([file], { shard: { number: 2, shardCount: 2 } }),
   ];
   expect(shards.every(({ verdicts }) => verdicts.length > 0)).toBe(true);
   expect(new Set(shards.flatMap(({ verdicts }) => verdicts.map(({ sha256 }) => sha256))).size).toBe(

@@ -1,17 +1,17 @@
 /** Checks Jepsen-style client histories. Each register in a file is checked separately. */
 import { createHash } from 'node:crypto';
 import { checkTrace } from '../../check/pipeline.js';
-import { registersIn } from '../../map/history/history.js';
+import { readJepsenHistory } from '../../map/history/history.js';
 import type { CheckReporter } from '../../report/formats/formats.js';
 import { TraceError } from '../../trace/parse/errors.js';
-import { openLog } from '../../trace/files/files.js';
+import { openLogFile } from '../../trace/files/files.js';
 import { addHash, hashOfText } from '../../trace/files/hashes.js';
 import type { Trace } from '../../trace/trace.js';
 import { VERSION } from '../terminal/version.js';
-import type { Outcome, Task } from './files.js';
-import { judged, misread, optionsOf } from './files.js';
+import type { FileOutcome, CheckTask } from './files.js';
+import { toCheckedTrace, toInputFailure, checkOptionsOf } from './files.js';
 import { withLogLines } from './log-lines.js';
-import { isIn } from './shard.js';
+import { isInShard } from './shard.js';
 
 /** A history file that has not been opened yet. */
 export interface HistoryFile {
@@ -21,16 +21,16 @@ export interface HistoryFile {
 
 export async function* checkHistory(
   { file }: HistoryFile,
-  task: Task,
+  task: CheckTask,
   reporter: CheckReporter,
-): AsyncGenerator<Outcome> {
+): AsyncGenerator<FileOutcome> {
   const hash = createHash('sha256');
   let registers: readonly Trace[];
   try {
-    registers = await registersIn(file, withHashing(openLog(file).input, hash));
+    registers = await readJepsenHistory(file, withHashing(openLogFile(file).input, hash));
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
-    yield misread(error);
+    yield toInputFailure(error);
     return;
   }
   const fileHash = hash.digest('hex');
@@ -39,14 +39,14 @@ export async function* checkHistory(
     const { id } = trace.header;
     const sha256 = id === undefined ? fileHash : hashOfText(`${fileHash} ${id}`);
     hashSum = addHash(hashSum, sha256);
-    if (isIn(task.shard, sha256))
-      yield judged(
-        await withLogLines(checkTrace(trace, 'log', optionsOf(task))),
+    if (isInShard(task.shard, sha256))
+      yield toCheckedTrace(
+        await withLogLines(checkTrace(trace, 'log', checkOptionsOf(task))),
         { checker: VERSION, sha256 },
         reporter,
       );
   }
-  yield { kind: 'census', file, traces: registers.length, runs: [], sum: hashSum, passedOver: 0 };
+  yield { kind: 'census', file, traceCount: registers.length, runIds: [], hashSum, passedOver: 0 };
 }
 
 async function* withHashing(

@@ -7,15 +7,15 @@ import type {
 } from '../../report/formats/inputs.js';
 
 export class InputLog {
-  private readonly read = new Map<string, ReadFile>();
-  private readonly skipped = new Map<string, SkippedFile>();
+  private readonly readFiles = new Map<string, ReadFile>();
+  private readonly skippedFiles = new Map<string, SkippedFile>();
   private readonly notes = new Map<string, InputNote>();
 
   /** A later entry for the same file replaces the earlier one. */
   add({ read = [], skipped = [], notes = [] }: Partial<InputSummary>): void {
-    for (const entry of read) this.read.set(entry.file, entry);
+    for (const entry of read) this.readFiles.set(entry.file, entry);
     for (const entry of skipped)
-      if (this.skipped.get(entry.file)?.hasEvents !== true) this.skipped.set(entry.file, entry);
+      if (this.skippedFiles.get(entry.file)?.hasEvents !== true) this.skippedFiles.set(entry.file, entry);
     for (const note of notes) this.notes.set(JSON.stringify(note), note);
   }
 
@@ -23,7 +23,7 @@ export class InputLog {
    * Removes a file that turned out to be unreadable, because it is reported as an error instead.
    */
   retract(file: string): void {
-    this.read.delete(file);
+    this.readFiles.delete(file);
   }
 
   /**
@@ -32,8 +32,8 @@ export class InputLog {
    */
   get summary(): InputSummary {
     return {
-      read: [...this.read.values()],
-      skipped: [...this.skipped.values()].filter(({ file }) => !this.read.has(file)),
+      read: [...this.readFiles.values()],
+      skipped: [...this.skippedFiles.values()].filter(({ file }) => !this.readFiles.has(file)),
       notes: [...this.notes.values()],
     };
   }

@@ -4,8 +4,8 @@
  */
 import { Buffer } from 'node:buffer';
 import type { CheckResult } from '../../check/pipeline.js';
-import { openLog } from '../../trace/files/files.js';
-import { newlinesIn } from '../../trace/files/marks.js';
+import { openLogFile } from '../../trace/files/files.js';
+import { countNewlines } from '../../trace/files/marks.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
 type EventWithLogLine = TraceEvent & { 'x-line'?: string };
@@ -52,12 +52,12 @@ async function attachLinesFromFile(
       line++;
     }
   };
-  for await (const chunk of openLog(file).input) {
+  for await (const chunk of openLogFile(file).input) {
     const bytes = Buffer.concat([carry, chunk]);
     const end = bytes.lastIndexOf(0x0a);
     carry = Buffer.from(bytes.subarray(end + 1, end + 1 + MAX_CARRY_BYTES));
     if (end < 0) continue;
-    const nextLine = line + newlinesIn(bytes, 0, end + 1);
+    const nextLine = line + countNewlines(bytes, 0, end + 1);
     if ([...eventsByLine.keys()].some((neededLine) => neededLine >= line && neededLine < nextLine))
       attachLines(bytes.subarray(0, end));
     line = nextLine;

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { knownMapText } from '../../map/known-maps.js';
-import { mapNamed } from './mapped.js';
+import { builtInMapText } from '../../map/known-maps.js';
+import { loadMap } from './mapped.js';
 
 let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'mapped-test-'))));
@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 it('reads a map file in common encodings and line endings, and explains why a file is unreadable', () => {
   const file = join(folder, 'mine.yaml');
-  const text = knownMapText('ceph')!;
+  const text = builtInMapText('ceph')!;
   for (const contents of [
     text,
     `\ufeff${text}`,
@@ -20,7 +20,7 @@ it('reads a map file in common encodings and line endings, and explains why a fi
     Buffer.from(text, 'utf16le'),
   ]) {
     writeFileSync(file, contents);
-    expect(mapNamed(file).lines).toEqual(mapNamed('ceph').lines);
+    expect(loadMap(file).lines).toEqual(loadMap('ceph').lines);
   }
   for (const [contents, got] of [
     [
@@ -30,11 +30,11 @@ it('reads a map file in common encodings and line endings, and explains why a fi
     ['\n', 'an empty file'],
   ] as const) {
     writeFileSync(file, contents);
-    expect(() => mapNamed(file)).toThrow(
+    expect(() => loadMap(file)).toThrow(
       expect.objectContaining({ code: 'FILE_NOT_READABLE', got }) as Error,
     );
   }
-  expect(() => mapNamed(folder)).toThrow(
+  expect(() => loadMap(folder)).toThrow(
     expect.objectContaining({ code: 'FILE_NOT_READABLE' }) as Error,
   );
 });

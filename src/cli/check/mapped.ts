@@ -5,24 +5,24 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { plural } from '../../base/base.js';
-import { namesOf } from '../../map/file-names.js';
-import { knownMap, mapNames } from '../../map/known-maps.js';
+import { distinguishingNames } from '../../map/file-names.js';
+import { builtInMap, builtInMapNames } from '../../map/known-maps.js';
 import type { LogMap } from '../../map/map-file.js';
 import { readMap } from '../../map/map-file.js';
 import type { LogFile } from '../../map/map.js';
 import type { StoredLogs } from '../../map/stored-logs.js';
 import { storeLogs } from '../../map/stored-logs.js';
-import { readText } from '../../trace/files/encoding.js';
+import { readTextFile } from '../../trace/files/encoding.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
-import { openLog } from '../../trace/files/files.js';
-import { rotatedLogs } from '../../trace/files/rotation.js';
+import { openLogFile } from '../../trace/files/files.js';
+import { groupRotatedLogs } from '../../trace/files/rotation.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { didYouMean } from '../../trace/parse/nearest.js';
-import { printable, showText } from '../../trace/parse/show.js';
+import { toPrintable, showText } from '../../trace/parse/show.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { isFile, timestampOf } from './recognised.js';
-import type { Source } from './sources.js';
+import type { CheckSource } from './sources.js';
 
 const MAX_MAP_BYTES = 2 ** 20;
 
@@ -30,16 +30,16 @@ const MAX_MAP_BYTES = 2 ** 20;
  * Loads a map from a file, or a built-in map by name. Throws UsageError if neither exists, and
  * TraceError if the file is not a valid map.
  */
-export function mapNamed(name: string): LogMap {
-  const map = knownMap(name);
+export function loadMap(name: string): LogMap {
+  const map = builtInMap(name);
   const entry = statSync(name, { throwIfNoEntry: false });
   // A folder with the name of a built-in map, such as "ceph", must not hide that map.
   if (entry !== undefined && (map === undefined || !entry.isDirectory()))
     return readMap(readMapFile(name), name);
   if (map === undefined)
     throw new UsageError(
-      `there is no file ${printable(name)}, and no map of that name`,
-      didYouMean(name, mapNames(), `the maps that come along are ${mapNames().join(', ')}`),
+      `there is no file ${toPrintable(name)}, and no map of that name`,
+      didYouMean(name, builtInMapNames(), `the maps that come along are ${builtInMapNames().join(', ')}`),
     );
   return map;
 }
@@ -57,7 +57,7 @@ function readMapFile(file: string): string {
     );
   let text: string;
   try {
-    text = readText(file, MAX_MAP_BYTES);
+    text = readTextFile(file, MAX_MAP_BYTES);
   } catch (error) {
     throw unreadableMapError((error as Error).message);
   }
@@ -69,21 +69,21 @@ function readMapFile(file: string): string {
 export async function* mappedSources(
   paths: readonly string[],
   map: LogMap,
-): AsyncGenerator<Source> {
-  yield* applyMap(paths.flatMap(filesAt), map);
+): AsyncGenerator<CheckSource> {
+  yield* applyMap(paths.flatMap(listFilesRecursively), map);
 }
 
-export const filesAt = (path: string): string[] =>
+export const listFilesRecursively = (path: string): string[] =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() === true
     ? readdirSync(path)
         .sort()
-        .flatMap((name) => filesAt(join(path, name)))
+        .flatMap((name) => listFilesRecursively(join(path, name)))
     : [path];
 
 /** Opens the files in reading order: the rotated files of each log together, oldest first. */
-export async function* opened(files: readonly string[]): AsyncGenerator<LogFile> {
-  const names = namesOf(files);
-  for (const log of rotatedLogs(files.map((file, index) => ({ file, name: names[index]! })))) {
+export async function* openLogFiles(files: readonly string[]): AsyncGenerator<LogFile> {
+  const names = distinguishingNames(files);
+  for (const log of groupRotatedLogs(files.map((file, index) => ({ file, name: names[index]! })))) {
     const timestampedFiles = [];
     for (const { file, name } of log) {
       const needsTimestamp = log.length > 1 && isFile(file);
@@ -93,11 +93,11 @@ export async function* opened(files: readonly string[]): AsyncGenerator<LogFile>
         timestamp: needsTimestamp ? await timestampOf(file) : undefined,
       });
     }
-    for (const [index, { file, name, followsMissingFile }] of rotatedLogs(timestampedFiles)
+    for (const [index, { file, name, followsMissingFile }] of groupRotatedLogs(timestampedFiles)
       .flat()
       .entries())
       yield {
-        ...(file === '-' ? { file, input: process.stdin } : openLog(file)),
+        ...(file === '-' ? { file, input: process.stdin } : openLogFile(file)),
         name,
         isPipe: !isFile(file),
         ...(index > 0 && { follows: followsMissingFile ? 'missing-file' : 'previous-file' }),
@@ -106,15 +106,15 @@ export async function* opened(files: readonly string[]): AsyncGenerator<LogFile>
 }
 
 async function* applyMap(files: readonly string[], map: LogMap): AsyncGenerator<TraceSourceFile> {
-  const logs = await storeLogs(map, opened(files));
+  const logs = await storeLogs(map, openLogFiles(files));
   if (logs.events === 0) throw noEventsError(files, map, logs);
   for (const { files: partFiles, open } of logs.parts)
     yield {
       file: describeFiles(partFiles),
       input: open(),
-      again: open,
+      reopen: open,
       isPipe: true,
-      isKept: true,
+      canAlwaysReopen: true,
     };
 }
 
@@ -123,13 +123,13 @@ const describeFiles = (files: readonly string[]): string =>
 
 function noEventsError(
   files: readonly string[],
-  { name, given, source }: LogMap,
+  { name, requestedName, source }: LogMap,
   { records, unreadable }: StoredLogs,
 ): TraceError {
   const advice = [
     ...[...unreadable].map(([reason, count]) => `${plural(count, 'unreadable record')}: ${reason}`),
     (source.requires ?? source.about)?.trim(),
-    `"paxcheck map try ${given} ${files[0]}" shows which lines match`,
+    `"paxcheck map try ${requestedName} ${files[0]}" shows which lines match`,
   ];
   return traceError(
     'EMPTY_FILE',

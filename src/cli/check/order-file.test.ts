@@ -18,7 +18,7 @@ import { tracesIn } from '../../corpus/stored-node.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { OrderFile } from './order-file.js';
-import { refuseInput } from '../terminal/target-file.js';
+import { assertNotAnInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { asLogged } from '../../check/single-decree/whole.js';
 
@@ -145,7 +145,7 @@ describe('an output file', () => {
     symlinkSync(pathOf('logs/deep/a.ndjson'), pathOf('soft'));
     const isRefused = (file: string, ...inputs: string[]): boolean => {
       try {
-        refuseInput(
+        assertNotAnInput(
           '-o',
           pathOf(file),
           inputs.map((input) => (input === '-' ? input : pathOf(input))),

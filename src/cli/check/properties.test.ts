@@ -13,7 +13,7 @@ import { bundled } from '../../../.ci/bundled.mjs';
 import { BranchCounts } from '../../check/testing/branch-counts.js';
 import { hasDifferentDecisions, isContradictory } from '../../check/testing/contradictions.js';
 import { cutLog, cutsFor } from '../../check/testing/cuts.js';
-import type { Log, Order } from '../../check/testing/log.js';
+import type { GeneratedLog, Order } from '../../check/testing/log.js';
 import { ORDERS, PROFILES } from '../../check/testing/log.js';
 import { headerOf, singleFile } from '../../check/testing/ndjson.js';
 import { Random } from '../../check/testing/random.js';
@@ -44,7 +44,7 @@ const summarize = (outcome: Outcome | undefined): string =>
     : `${outcome.verdict} [${outcome.findings.map(({ rule }) => rule).join(', ')}]`;
 
 /** Returns partial logs of correct and of contradictory runs of every profile, shortest first. */
-function sampleLogs(order: Order): Log[] {
+function sampleLogs(order: Order): GeneratedLog[] {
   const logs = PROFILES.flatMap((profile) => {
     const run = fc.oneof(
       correctOptions(100).map((options) => simulate(profile, options)),
@@ -93,13 +93,13 @@ async function runCheck(args: string[], interruptAt?: string): Promise<Map<strin
   return new Map(lines.flatMap((line) => (line.id === undefined ? [] : [[line.id, line]])));
 }
 
-async function checkWithLibrary(log: Log): Promise<Outcome> {
+async function checkWithLibrary(log: GeneratedLog): Promise<Outcome> {
   const traces: Trace[] = [];
   for await (const trace of readTraces(singleFile(log), 'run.ndjson')) traces.push(trace);
   return (await checkAll(traces))[0]!;
 }
 
-function checkIncrementally(log: Log): Outcome {
+function checkIncrementally(log: GeneratedLog): Outcome {
   const { order: _order, ...header } = headerOf(log);
   const checker = createChecker(header as CheckerHeader);
   for (const event of log.events) checker.add(event as TraceEvent);

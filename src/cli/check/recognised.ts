@@ -1,15 +1,15 @@
 /** Decides from a file's content how to read it: as a trace, as a client history, or through a built-in map. */
 import { statSync } from 'node:fs';
-import { isHistory } from '../../map/history/steps.js';
+import { isJepsenHistory } from '../../map/history/steps.js';
 import type { LogMap } from '../../map/map-file.js';
-import { begun } from '../../trace/files/beginning.js';
-import { openLog, openTrace } from '../../trace/files/files.js';
-import { textAt, TRACES } from '../../trace/files/folder.js';
+import { peekInput } from '../../trace/files/beginning.js';
+import { openLogFile, openTrace } from '../../trace/files/files.js';
+import { peekText, TRACE_FILES } from '../../trace/files/folder.js';
 import type { Timestamp } from '../../trace/files/rotation.js';
 import { firstTimestamp } from '../../trace/files/rotation.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { EVENT_FIELDS } from '../../trace/wire/fields.js';
-import { FORMAT } from '../../trace/wire/validate.js';
+import { TRACE_FORMAT } from '../../trace/wire/validate.js';
 
 /**
  * How much of a log file is searched for a matching map. The first leader election may come late in
@@ -19,7 +19,7 @@ const DETECTION_BYTES = 2 ** 20;
 /** Enough bytes for a trace header and the lines before it. */
 const HEADER_SEARCH_BYTES = 2 ** 16;
 
-export type Format =
+export type InputFileFormat =
   | { readonly as: 'trace' | 'history' | 'unknown' }
   | { readonly as: 'mapped'; readonly map: LogMap }
   | { readonly as: 'unreadable'; readonly reason: string };
@@ -28,15 +28,15 @@ export const isFile = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
 /** Detects the format of a regular file. With `tracesOnly`, histories and maps are not tried. */
-export async function formatOf(path: string, tracesOnly = false): Promise<Format> {
+export async function detectFormat(path: string, tracesOnly = false): Promise<InputFileFormat> {
   try {
     if (beginsWithHeader(path)) return { as: 'trace' };
     const beginning = await readPrefix(openTrace(path).input, DETECTION_BYTES);
     const text = new TextDecoder().decode(beginning);
-    if (TRACES.begins(text.trimStart().slice(0, HEADER_SEARCH_BYTES))) return { as: 'trace' };
+    if (TRACE_FILES.matchesStart(text.trimStart().slice(0, HEADER_SEARCH_BYTES))) return { as: 'trace' };
     if (tracesOnly) return { as: 'unknown' };
-    if (isHistory(text)) return { as: 'history' };
-    const map = await (await import('../../map/known-maps.js')).mapFor(path, beginning);
+    if (isJepsenHistory(text)) return { as: 'history' };
+    const map = await (await import('../../map/known-maps.js')).detectMap(path, beginning);
     return map === undefined ? { as: 'unknown' } : { as: 'mapped', map };
   } catch (error) {
     // An error with a line number means that a trace header was found.
@@ -49,13 +49,13 @@ export async function formatOf(path: string, tracesOnly = false): Promise<Format
  * A fast path for plain traces that avoids opening a stream, because a folder may hold many
  * thousands of them.
  */
-const beginsWithHeader = (path: string): boolean => TRACES.begins(textAt(path, 4096));
+const beginsWithHeader = (path: string): boolean => TRACE_FILES.matchesStart(peekText(path, 4096));
 
 async function readPrefix(input: AsyncIterable<Uint8Array>, bytes: number): Promise<Uint8Array> {
   const chunks = input[Symbol.asyncIterator]();
   try {
-    const { beginning } = await begun({ [Symbol.asyncIterator]: () => chunks }, bytes);
-    return beginning.subarray(0, bytes);
+    const { head } = await peekInput({ [Symbol.asyncIterator]: () => chunks }, bytes);
+    return head.subarray(0, bytes);
   } finally {
     await chunks.return?.(undefined);
   }
@@ -65,8 +65,8 @@ async function readPrefix(input: AsyncIterable<Uint8Array>, bytes: number): Prom
  * Returns the built-in map that matches some of the files, or undefined if none does or different
  * ones do.
  */
-export async function mapOf(files: readonly string[]): Promise<LogMap | undefined> {
-  const formats = await Promise.all(files.filter(isFile).map((file) => formatOf(file)));
+export async function detectMap(files: readonly string[]): Promise<LogMap | undefined> {
+  const formats = await Promise.all(files.filter(isFile).map((file) => detectFormat(file)));
   const maps = formats.flatMap((format) => (format.as === 'mapped' ? [format.map] : []));
   const isSameMap = maps.every(({ name }) => name === maps[0]!.name);
   return isSameMap && !formats.some(({ as }) => as === 'history') ? maps[0] : undefined;
@@ -74,7 +74,7 @@ export async function mapOf(files: readonly string[]): Promise<LogMap | undefine
 
 export async function timestampOf(file: string): Promise<Timestamp | undefined> {
   try {
-    const beginning = await readPrefix(openLog(file).input, HEADER_SEARCH_BYTES);
+    const beginning = await readPrefix(openLogFile(file).input, HEADER_SEARCH_BYTES);
     return firstTimestamp(new TextDecoder().decode(beginning));
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
@@ -93,7 +93,7 @@ const KIND_PATTERN = jsonMemberPattern(
   String.raw`(?:${[...EVENT_FIELDS.keys()].join('|')})\\*"`,
 );
 const NODE_FIELD_PATTERN = jsonMemberPattern('at', '');
-const HEADER_PATTERN = jsonMemberPattern('format', String.raw`${FORMAT}\\*"`);
+const HEADER_PATTERN = jsonMemberPattern('format', String.raw`${TRACE_FORMAT}\\*"`);
 /**
  * Matches paxcheck's own verdicts, test vectors and machine files, which quote events but are not
  * logs.
@@ -122,9 +122,9 @@ export async function mapWithEvents(
   maps: readonly LogMap[],
 ): Promise<LogMap | undefined> {
   if (maps.length === 0) return undefined;
-  const { eventsIn } = await import('../../map/known-maps.js');
+  const { countMappedEvents } = await import('../../map/known-maps.js');
   for await (const window of overlappingWindows(file))
-    for (const map of maps) if ((await eventsIn(map, file, window)) > 0) return map;
+    for (const map of maps) if ((await countMappedEvents(map, file, window)) > 0) return map;
   return undefined;
 }
 
@@ -132,7 +132,7 @@ export async function mapWithEvents(
 async function* overlappingWindows(file: string): AsyncGenerator<Buffer> {
   let overlap = Buffer.alloc(0);
   try {
-    for await (const chunk of openLog(file).input) {
+    for await (const chunk of openLogFile(file).input) {
       const window = Buffer.concat([overlap, chunk]);
       yield window;
       overlap = window.subarray(-HEADER_SEARCH_BYTES);

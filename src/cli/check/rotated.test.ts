@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { InputSummary } from '../../report/formats/inputs.js';
 import { recognisedSources } from './discovery.js';
 import { CheckRun } from './run.js';
-import { exitCode } from './tally.js';
+import { exitCodeForTally } from './tally.js';
 
 const header = (fields: object = {}): object => ({
   format: 'paxos-trace',
@@ -94,7 +94,7 @@ async function check(files: Record<string, string | Buffer>, names = ['']): Prom
   );
   await run.check(recognisedSources(names.map((name) => join(folder, name))), 1);
   const inputs = parseWithRelativePaths(JSON.stringify(run.summaryJson.inputs)) as InputSummary;
-  return { code: exitCode(run.tally, false), lines, inputs };
+  return { code: exitCodeForTally(run.tally, false), lines, inputs };
 }
 
 describe('a rotated trace', () => {

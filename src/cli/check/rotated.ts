@@ -4,20 +4,20 @@
  */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { JoinedSource } from '../../trace/files/joined.js';
-import type { Content } from '../../trace/files/hashes.js';
-import type { Place, TraceError } from '../../trace/parse/errors.js';
+import type { TraceFingerprint } from '../../trace/files/hashes.js';
+import type { SourcePosition, TraceError } from '../../trace/parse/errors.js';
 import { traceError } from '../../trace/parse/errors.js';
-import { show, showText } from '../../trace/parse/show.js';
+import { showJson, showText } from '../../trace/parse/show.js';
 import type { Segment, Trace } from '../../trace/trace.js';
-import { placeInSegments } from '../../trace/trace.js';
+import { positionInSegments } from '../../trace/trace.js';
 
 /**
  * Creates the error for a repeated header, which means either two runs with one ID or one run of a
  * program that restarted.
  */
-export const headerAgain = (
+export const repeatedHeaderError = (
   file: string,
-  { line, id, repeats }: Pick<Content, 'line' | 'id'> & { readonly repeats: number },
+  { line, id, repeats }: Pick<TraceFingerprint, 'line' | 'id'> & { readonly repeats: number },
   earlierFile = file,
 ): TraceError =>
   traceError(
@@ -25,7 +25,7 @@ export const headerAgain = (
     { file, line, field: 'id' },
     {
       expected: `another id than that of the trace in line ${repeats}${earlierFile === file ? '' : ` of ${showText(earlierFile)}`}`,
-      got: show(id),
+      got: showJson(id),
       hint: 'if the program was restarted, it is one run: write the header once, and a line {"at":"a1","kind":"restart"} for each node that came back; if these are two runs, give each an "id" of its own',
     },
   );
@@ -34,7 +34,7 @@ export const headerAgain = (
  * Maps line numbers in joined rotated traces back to their files. Locations in other sources are
  * returned unchanged.
  */
-export class Relocator {
+export class LineRelocator {
   private readonly segments = new Map<string, readonly Segment[]>();
 
   add({ file, segments }: JoinedSource): void {
@@ -45,11 +45,11 @@ export class Relocator {
     return this.segments.has(source);
   }
 
-  readonly place = <Located extends Place>(place: Located): Located => {
+  readonly place = <Located extends SourcePosition>(place: Located): Located => {
     const segments = this.segments.get(place.file);
     return segments === undefined || place.line === undefined
       ? place
-      : { ...place, ...placeInSegments(segments, place.line) };
+      : { ...place, ...positionInSegments(segments, place.line) };
   };
 
   error(error: TraceError): TraceError {

@@ -3,46 +3,46 @@
  * per-node logs into runs.
  */
 import { count as formatCount, plural } from '../../base/base.js';
-import { refusalsOf } from '../../report/check/check-problems.js';
-import type { Identity } from '../../report/check/check.js';
+import { listStrictErrors } from '../../report/check/check-problems.js';
+import type { TraceIdentity } from '../../report/check/check.js';
 import type { CheckReporter } from '../../report/formats/formats.js';
 import type { InputSummary, ReadFile } from '../../report/formats/inputs.js';
 import { TraceError, traceError } from '../../trace/parse/errors.js';
 import { showText } from '../../trace/parse/show.js';
 import { openTrace } from '../../trace/files/files.js';
-import type { Content } from '../../trace/files/hashes.js';
+import type { TraceFingerprint } from '../../trace/files/hashes.js';
 import { hashOfParts } from '../../trace/files/hashes.js';
 import type { JoinedSource } from '../../trace/files/joined.js';
 import { groupParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Census, Judged, Outcome, Part, Task } from './files.js';
-import { checkFile, judged, optionsOf, trustOf } from './files.js';
+import type { FileSummary, CheckedTrace, FileOutcome, NodeLogPart, CheckTask } from './files.js';
+import { checkFile, toCheckedTrace, checkOptionsOf, trustOf } from './files.js';
 import { reporterFor } from './formats.js';
-import type { Source } from './sources.js';
-import { mostThreads, planThreads, sharedFile } from './sources.js';
-import { checkInThreads, checkShared } from './threads.js';
+import type { CheckSource } from './sources.js';
+import { maxUsableThreads, planThreads, findShareableFile } from './sources.js';
+import { checkInThreads, checkSharedFile } from './threads.js';
 import { reportFailure } from '../terminal/failure.js';
 import { checkHistory } from './histories.js';
 import { withLogLines } from './log-lines.js';
 import type { OrderFile } from './order-file.js';
-import type { Progress } from '../terminal/progress.js';
+import type { ProgressLine } from '../terminal/progress.js';
 import { InputLog } from './input-log.js';
-import { headerAgain, Relocator } from './rotated.js';
-import { isIn, showShard } from './shard.js';
-import { count, emptyTally, summary, tracesIn } from './tally.js';
+import { repeatedHeaderError, LineRelocator } from './rotated.js';
+import { isInShard, formatShard } from './shard.js';
+import { addToTally, emptyTally, formatTally, countTraces } from './tally.js';
 import { VERSION } from '../terminal/version.js';
 import type { NodeLog } from '../../check/types/profile.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { checkNodeLogs } from '../../check/pipeline.js';
 
-export const passedOverIn = (file: string, lines: number): string =>
+export const describeSkippedLines = (file: string, lines: number): string =>
   `paxcheck: ${showText(file)}: a trace within a log: ${plural(lines, 'line')} passed over that ${lines === 1 ? 'has' : 'have'} no event`;
 
 /**
  * The warning printed when an input error prevents checking per-node logs. `paxcheck merge` prints
  * it too.
  */
-export const RUNS_NOT_CHECKED =
+export const RUNS_NOT_CHECKED_WARNING =
   'paxcheck: the logs of single nodes are not checked: one that was not understood may be a part of their run';
 
 const toReadFileEntry = (file: string, passedOver: number): ReadFile =>
@@ -51,42 +51,42 @@ const toReadFileEntry = (file: string, passedOver: number): ReadFile =>
 export class CheckRun {
   readonly tally = emptyTally();
   readonly reporter: CheckReporter;
-  private readonly parts = new Map<Trace, Omit<Part, 'trace'> & { readonly content: Content }>();
+  private readonly parts = new Map<Trace, Omit<NodeLogPart, 'trace'> & { readonly content: TraceFingerprint }>();
   /** The number of totally ordered traces in all shards. */
-  private traces = 0;
-  private readonly runs = new Set<string>();
+  private traceCount = 0;
+  private readonly runKeys = new Set<string>();
   /** For each source that a map produced, the map's name. */
-  private readonly maps = new Map<string, string | undefined>();
+  private readonly mapNameBySource = new Map<string, string | undefined>();
   /** An order-independent sum of the content hashes of all traces and per-node logs. */
-  private sum = 0n;
-  private lines = 0;
-  private seen = 0;
+  private hashSum = 0n;
+  private printedLineCount = 0;
+  private progressCount = 0;
   private readonly inputs = new InputLog();
-  private readonly relocator = new Relocator();
+  private readonly relocator = new LineRelocator();
   /** A reporter that first maps line numbers in rotated traces back to their files. */
-  private readonly relocating: CheckReporter;
+  private readonly relocatingReporter: CheckReporter;
   /** The number of log file lines that are not part of a trace. */
-  private passedOver = 0;
+  private skippedLineCount = 0;
   /** True once a repeated header without an ID has been reported. That note appears only once. */
-  private isNoted = false;
+  private hasNotedRepeatedHeader = false;
 
   /**
    * `orderOutput` receives the event orders found for per-node logs. `reporter` overrides the
    * reporter for the task's format.
    */
   constructor(
-    private readonly task: Task,
-    private readonly bar: Progress,
-    private readonly orders?: OrderFile,
+    private readonly task: CheckTask,
+    private readonly progressLine: ProgressLine,
+    private readonly orderOutput?: OrderFile,
     reporter?: CheckReporter,
   ) {
     this.reporter = reporter ?? reporterFor(task, (text) => this.print(text));
-    const { pieces } = this.reporter;
-    this.relocating = {
+    const { fragments } = this.reporter;
+    this.relocatingReporter = {
       ...this.reporter,
-      pieces: pieces && {
-        ...pieces,
-        of: (result, identity) => pieces.of(this.relocator.result(result), identity),
+      fragments: fragments && {
+        ...fragments,
+        render: (result, identity) => fragments.render(this.relocator.result(result), identity),
       },
     };
   }
@@ -95,16 +95,16 @@ export class CheckRun {
    * Checks every source, continuing after input errors. If `threads` is undefined, the count
    * depends on the amount of work. Reporters that need full results always use one thread.
    */
-  async check(sources: AsyncGenerator<Source>, threads: number | undefined): Promise<void> {
-    const maxThreads = this.reporter.pieces === null ? 1 : threads;
-    await this.takeAll(await this.outcomes(this.recorded(sources), maxThreads));
+  async check(sources: AsyncGenerator<CheckSource>, threads: number | undefined): Promise<void> {
+    const maxThreads = this.reporter.fragments === null ? 1 : threads;
+    await this.recordOutcomes(await this.outcomes(this.recordSources(sources), maxThreads));
   }
 
   /** Records the outcomes of all files, then checks the runs that were logged per node. */
-  async takeAll(outcomes: AsyncIterable<Outcome>): Promise<void> {
-    for await (const outcome of outcomes) this.take(outcome);
+  async recordOutcomes(outcomes: AsyncIterable<FileOutcome>): Promise<void> {
+    for await (const outcome of outcomes) this.recordOutcome(outcome);
     await this.checkRuns();
-    this.bar.clear();
+    this.progressLine.clear();
     this.tally.skippedWithEvents = this.inputs.skippedWithEvents;
     this.reporter.inputs?.(this.inputs.summary);
   }
@@ -113,8 +113,8 @@ export class CheckRun {
   get summary(): string {
     const { shard } = this.task;
     return shard === null
-      ? summary(this.tally)
-      : `shard ${shard.number} of ${shard.of}: ${formatCount(tracesIn(this.tally))} of ${summary(this.tally, this.all)}`;
+      ? formatTally(this.tally)
+      : `shard ${shard.number} of ${shard.shardCount}: ${formatCount(countTraces(this.tally))} of ${formatTally(this.tally, this.totalTraceCount)}`;
   }
 
   /**
@@ -127,27 +127,27 @@ export class CheckRun {
       format: 'paxcheck-summary',
       version: 1,
       checker: VERSION,
-      ...(shard && { shard: showShard(shard) }),
+      ...(shard && { shard: formatShard(shard) }),
       strict,
-      lines: this.lines,
-      traces: tracesIn(this.tally),
-      of: this.all,
-      contents: this.sum.toString(16).padStart(64, '0'),
+      lines: this.printedLineCount,
+      traces: countTraces(this.tally),
+      of: this.totalTraceCount,
+      contents: this.hashSum.toString(16).padStart(64, '0'),
       verdicts,
       notUnderstood: badFiles,
       untested,
-      ...(this.passedOver > 0 && { passedOver: this.passedOver }),
+      ...(this.skippedLineCount > 0 && { passedOver: this.skippedLineCount }),
       inputs: this.inputs.summary,
     };
   }
 
   /** The number of traces in all shards. The per-node logs of one run count as one trace. */
-  private get all(): number {
-    return this.traces + this.runs.size;
+  private get totalTraceCount(): number {
+    return this.traceCount + this.runKeys.size;
   }
 
   /** Adds every source to the input summary, and yields those that have something to check. */
-  private async *recorded(sources: AsyncGenerator<Source>): AsyncGenerator<Source> {
+  private async *recordSources(sources: AsyncGenerator<CheckSource>): AsyncGenerator<CheckSource> {
     let map: string | undefined;
     for await (const source of sources) {
       if ('kind' in source) {
@@ -161,7 +161,7 @@ export class CheckRun {
       } else if ('segments' in source) this.recordJoined(source as JoinedSource);
       // A stored source that is not a joined trace comes from a map, whose log files are already in
       // the summary.
-      else if (source.isKept === true) this.maps.set(source.file, map);
+      else if (source.canAlwaysReopen === true) this.mapNameBySource.set(source.file, map);
       else this.inputs.add({ read: [toReadFileEntry(source.file, 0)] });
       yield source;
     }
@@ -169,71 +169,71 @@ export class CheckRun {
 
   private recordJoined(source: JoinedSource): void {
     this.relocator.add(source);
-    const readFiles = source.files.map(({ file, passedOver }, index) => ({
-      ...toReadFileEntry(file, passedOver),
+    const readFiles = source.files.map(({ file, skippedLines }, index) => ({
+      ...toReadFileEntry(file, skippedLines),
       ...(index > 0 && { continues: source.files[index - 1]!.file }),
     }));
     this.inputs.add({ read: readFiles });
   }
 
   private async outcomes(
-    allSources: AsyncGenerator<Source>,
+    allSources: AsyncGenerator<CheckSource>,
     requestedThreads: number | undefined,
-  ): Promise<AsyncGenerator<Outcome>> {
-    if (requestedThreads === 1) return this.checkHere(allSources);
+  ): Promise<AsyncGenerator<FileOutcome>> {
+    if (requestedThreads === 1) return this.checkInMainThread(allSources);
     // An explicit thread count is honoured regardless of the file's size.
-    const { file, sources } = await sharedFile(
+    const { file, sources } = await findShareableFile(
       allSources,
       requestedThreads === undefined ? undefined : 0,
     );
     if (file !== null) {
-      const maxThreads = requestedThreads ?? mostThreads();
-      return maxThreads === 1 ? this.checkHere(sources) : checkShared(file, this.task, maxThreads);
+      const maxThreads = requestedThreads ?? maxUsableThreads();
+      return maxThreads === 1 ? this.checkInMainThread(sources) : checkSharedFile(file, this.task, maxThreads);
     }
     const plan =
       requestedThreads === undefined
         ? await planThreads(sources)
         : { threads: requestedThreads, sources };
     return plan.threads === 1
-      ? this.checkHere(plan.sources)
+      ? this.checkInMainThread(plan.sources)
       : checkInThreads(plan.sources, this.task, plan.threads, (source) => this.outcomesOf(source));
   }
 
-  private async *checkHere(sources: AsyncGenerator<Source>): AsyncGenerator<Outcome> {
+  private async *checkInMainThread(sources: AsyncGenerator<CheckSource>): AsyncGenerator<FileOutcome> {
     for await (const source of sources) yield* this.outcomesOf(source);
   }
 
-  private async *outcomesOf(source: Source): AsyncGenerator<Outcome> {
-    if (!('kind' in source)) yield* checkFile(source, this.task, this.relocating);
+  private async *outcomesOf(source: CheckSource): AsyncGenerator<FileOutcome> {
+    if (!('kind' in source)) yield* checkFile(source, this.task, this.relocatingReporter);
     else if (source.kind === 'history') yield* checkHistory(source, this.task, this.reporter);
     else if (source.kind === 'misread') yield source;
   }
 
-  private take(outcome: Outcome): void {
+  private recordOutcome(outcome: FileOutcome): void {
     switch (outcome.kind) {
       case 'judged':
-        this.tellProgress(outcome.file);
-        this.takeJudged(outcome);
+        this.updateProgress(outcome.file);
+        this.recordCheckedTrace(outcome);
         break;
       case 'misread':
         if (outcome.code === 'FILE_NOT_READABLE') this.inputs.retract(outcome.location.file);
-        this.tellError(traceError(outcome.code, outcome.location, outcome.finding));
+        this.reportRelocatedError(traceError(outcome.code, outcome.location, outcome.finding));
         break;
       case 'refused':
-        this.tellProgress(outcome.trace.file);
-        this.takeRefused(this.relocator.trace(outcome.trace));
+        this.updateProgress(outcome.trace.file);
+        this.recordRefusedTrace(this.relocator.trace(outcome.trace));
         break;
       case 'part':
-        this.tellProgress(outcome.trace.file);
+        this.updateProgress(outcome.trace.file);
         this.parts.set(outcome.trace, outcome);
         break;
       case 'census':
-        this.traces += outcome.traces;
-        this.sum = BigInt.asUintN(256, this.sum + outcome.sum);
-        for (const id of outcome.runs)
-          this.runs.add(JSON.stringify([this.maps.get(outcome.file), id]));
-        this.takeAgain(outcome);
-        this.takePassedOver(outcome);
+        this.traceCount += outcome.traceCount;
+        this.hashSum = BigInt.asUintN(256, this.hashSum + outcome.hashSum);
+        for (const id of outcome.runIds)
+          this.runKeys.add(JSON.stringify([this.mapNameBySource.get(outcome.file), id]));
+        this.reportRepeatedHeader(outcome);
+        this.recordSkippedLines(outcome);
     }
   }
 
@@ -241,47 +241,47 @@ export class CheckRun {
    * Reports a repeated header, because an unsafe run that is checked as two separate runs may pass.
    * It is an error if the header has an ID, and only a note otherwise.
    */
-  private takeAgain({ file, repeated }: Census): void {
-    if (repeated === undefined) return;
-    const place = this.relocator.place({ file, line: repeated.line });
-    const earlierPlace = this.relocator.place({ file, line: repeated.repeats });
-    const error = headerAgain(
+  private reportRepeatedHeader({ file, repeatedHeader }: FileSummary): void {
+    if (repeatedHeader === undefined) return;
+    const place = this.relocator.place({ file, line: repeatedHeader.line });
+    const earlierPlace = this.relocator.place({ file, line: repeatedHeader.repeats });
+    const error = repeatedHeaderError(
       place.file,
-      { ...repeated, line: place.line, repeats: earlierPlace.line },
+      { ...repeatedHeader, line: place.line, repeats: earlierPlace.line },
       earlierPlace.file,
     );
-    if (repeated.id !== undefined) this.reportError(error);
-    else if (!this.isNoted) {
-      this.isNoted = true;
+    if (repeatedHeader.id !== undefined) this.reportError(error);
+    else if (!this.hasNotedRepeatedHeader) {
+      this.hasNotedRepeatedHeader = true;
       const locationPrefix = earlierPlace.file === place.file ? 'line ' : `${earlierPlace.file}:`;
       const message = `the header of ${locationPrefix}${earlierPlace.line} is repeated without an "id", so what follows is checked as a separate run`;
       this.inputs.add({ notes: [{ ...place, message, hint: error.hint }] });
     }
   }
 
-  private takePassedOver({ file, passedOver }: Census): void {
-    this.passedOver += passedOver;
+  private recordSkippedLines({ file, passedOver }: FileSummary): void {
+    this.skippedLineCount += passedOver;
     if (passedOver > 0 && !this.relocator.has(file))
       this.inputs.add({ read: [toReadFileEntry(file, passedOver)] });
   }
 
-  private takeJudged({ piece, ...counted }: Judged): void {
-    count(this.tally, counted);
-    if (this.reporter.pieces === null)
-      this.reporter.result(this.relocator.result(piece as CheckResult));
-    else this.reporter.pieces.add(piece);
+  private recordCheckedTrace({ reportFragment, ...counted }: CheckedTrace): void {
+    addToTally(this.tally, counted);
+    if (this.reporter.fragments === null)
+      this.reporter.result(this.relocator.result(reportFragment as CheckResult));
+    else this.reporter.fragments.add(reportFragment);
   }
 
-  private takeRefused(trace: Trace): void {
+  private recordRefusedTrace(trace: Trace): void {
     this.tally.badFiles++;
-    this.bar.clear();
-    this.reporter.refused(trace);
+    this.progressLine.clear();
+    this.reporter.strictError(trace);
     if (this.task.format === 'json') return;
-    for (const { place, code, message } of refusalsOf(trace))
+    for (const { place, code, message } of listStrictErrors(trace))
       console.error(`${place.file}:${place.line}: ${code}: ${message}`);
   }
 
-  private tellError(error: TraceError): void {
+  private reportRelocatedError(error: TraceError): void {
     this.reportError(this.relocator.error(error));
   }
 
@@ -294,7 +294,7 @@ export class CheckRun {
 
   private async checkRuns(): Promise<void> {
     if (this.tally.badFiles > 0 && this.parts.size > 0) {
-      console.error(RUNS_NOT_CHECKED);
+      console.error(RUNS_NOT_CHECKED_WARNING);
       return;
     }
     for (const group of this.partsByRun()) {
@@ -304,7 +304,7 @@ export class CheckRun {
       }));
       const sha256 = hashOfParts(contents);
       // A run with an ID was already assigned to this shard while it was being read.
-      if (group[0].header.id === undefined && !isIn(this.task.shard, sha256)) continue;
+      if (group[0].header.id === undefined && !isInShard(this.task.shard, sha256)) continue;
       await this.checkRun(group, {
         checker: VERSION,
         sha256,
@@ -319,42 +319,42 @@ export class CheckRun {
    */
   private partsByRun(): [Trace, ...Trace[]][] {
     const traces = [...this.parts.keys()];
-    const mapNameOf = ({ file }: Trace): string | undefined => this.maps.get(file);
+    const mapNameOf = ({ file }: Trace): string | undefined => this.mapNameBySource.get(file);
     return [...new Set(traces.map(mapNameOf))].flatMap((map) =>
       groupParts(traces.filter((trace) => mapNameOf(trace) === map)),
     );
   }
 
-  private async checkRun(group: readonly [Trace, ...Trace[]], identity: Identity): Promise<void> {
+  private async checkRun(group: readonly [Trace, ...Trace[]], identity: TraceIdentity): Promise<void> {
     try {
-      const logs = group.map((trace) => this.logOf(trace));
+      const logs = group.map((trace) => this.toNodeLog(trace));
       const result = await checkNodeLogs(
         logs,
         trustOf(this.task),
-        optionsOf(this.task),
-        this.orders,
+        checkOptionsOf(this.task),
+        this.orderOutput,
       );
-      this.orders?.end();
-      this.takeJudged(judged(await withLogLines(result), identity, this.relocating));
+      this.orderOutput?.end();
+      this.recordCheckedTrace(toCheckedTrace(await withLogLines(result), identity, this.relocatingReporter));
     } catch (error) {
       if (!(error instanceof TraceError)) throw error;
-      this.tellError(error);
+      this.reportRelocatedError(error);
     }
   }
 
-  private logOf(trace: Trace): NodeLog {
-    const { unread, again = () => openTrace(trace.file).input } = this.parts.get(trace)!;
-    return unread === undefined ? { trace, open: null } : { trace, open: again, ...unread };
+  private toNodeLog(trace: Trace): NodeLog {
+    const { deferredEvents, reopen = () => openTrace(trace.file).input } = this.parts.get(trace)!;
+    return deferredEvents === undefined ? { trace, open: null } : { trace, open: reopen, ...deferredEvents };
   }
 
   private print(text: string): void {
-    this.bar.clear();
-    this.lines++;
+    this.progressLine.clear();
+    this.printedLineCount++;
     console.log(text);
   }
 
-  private tellProgress(file: string): void {
-    this.seen++;
-    this.bar.update(() => `${plural(this.seen, 'trace')} checked, now ${file}`);
+  private updateProgress(file: string): void {
+    this.progressCount++;
+    this.progressLine.update(() => `${plural(this.progressCount, 'trace')} checked, now ${file}`);
   }
 }

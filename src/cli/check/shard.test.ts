@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { bytesOf, storedTraces } from '../../corpus/stored-node.js';
 import { jsonReporter } from '../../report/formats/check-lines.js';
-import type { Outcome, Task } from './files.js';
+import type { FileOutcome, CheckTask } from './files.js';
 import { checkFile } from './files.js';
 import type { Shard } from './shard.js';
-import { readShard, shardOf } from './shard.js';
+import { parseShard, parseShardOption } from './shard.js';
 
 const reporter = jsonReporter(() => undefined);
 
@@ -12,9 +12,9 @@ async function outcomesOf(
   text: string | Uint8Array,
   shard: Shard | null,
   strict = false,
-): Promise<Outcome[]> {
+): Promise<FileOutcome[]> {
   const bytes = Buffer.from(text);
-  const task: Task = {
+  const task: CheckTask = {
     format: 'json',
     strict,
     quiet: false,
@@ -27,9 +27,9 @@ async function outcomesOf(
     for (let start = 0; start < bytes.length; start += 2 ** 16)
       yield bytes.subarray(start, start + 2 ** 16);
   };
-  const outcomes: Outcome[] = [];
+  const outcomes: FileOutcome[] = [];
   for await (const outcome of checkFile(
-    { file: 'log.ndjson', input: reopen(), again: reopen },
+    { file: 'log.ndjson', input: reopen(), reopen },
     task,
     reporter,
   ))
@@ -40,14 +40,14 @@ async function outcomesOf(
 const shardsOf = (shardCount: number): Shard[] =>
   Array.from({ length: shardCount }, (_, index) => ({ number: index + 1, of: shardCount }));
 
-const checkedFragments = (outcomes: readonly Outcome[]): unknown[] =>
-  outcomes.flatMap((outcome) => (outcome.kind === 'judged' ? [outcome.piece] : []));
-const inputFailures = (outcomes: readonly Outcome[]): Outcome[] =>
+const checkedFragments = (outcomes: readonly FileOutcome[]): unknown[] =>
+  outcomes.flatMap((outcome) => (outcome.kind === 'judged' ? [outcome.reportFragment] : []));
+const inputFailures = (outcomes: readonly FileOutcome[]): FileOutcome[] =>
   outcomes.filter(({ kind }) => kind === 'misread');
 const shaOf = (fragment: unknown): string =>
   (JSON.parse(fragment as string) as { sha256: string }).sha256;
 /** Returns the sum of the content hashes of all checked traces. */
-const hashSumOf = (outcomes: readonly Outcome[]): bigint =>
+const hashSumOf = (outcomes: readonly FileOutcome[]): bigint =>
   BigInt.asUintN(
     256,
     checkedFragments(outcomes).reduce(
@@ -55,7 +55,7 @@ const hashSumOf = (outcomes: readonly Outcome[]): bigint =>
       0n,
     ),
   );
-const fileSummaryOf = (outcomes: readonly Outcome[]): Outcome =>
+const fileSummaryOf = (outcomes: readonly FileOutcome[]): FileOutcome =>
   outcomes.find(({ kind }) => kind === 'census')!;
 
 const corpus = storedTraces()
@@ -69,10 +69,10 @@ const PER_NODE_HEADER =
 
 describe('sharding', () => {
   test('parses i/n only for 1 <= i <= n', () => {
-    expect([readShard('1/1'), readShard('2/4'), readShard('4/4')]).toEqual([
-      { number: 1, of: 1 },
-      { number: 2, of: 4 },
-      { number: 4, of: 4 },
+    expect([parseShard('1/1'), parseShard('2/4'), parseShard('4/4')]).toEqual([
+      { number: 1, shardCount: 1 },
+      { number: 2, shardCount: 4 },
+      { number: 4, shardCount: 4 },
     ]);
     for (const text of [
       '0/4',
@@ -90,8 +90,8 @@ describe('sharding', () => {
       '01/4',
       '1/99999999999',
     ]) {
-      expect(readShard(text)).toBe(null);
-      expect(() => shardOf(text)).toThrow(`--shard ${text}: expected i/n`);
+      expect(parseShard(text)).toBe(null);
+      expect(() => parseShardOption(text)).toThrow(`--shard ${text}: expected i/n`);
     }
   });
 
@@ -109,9 +109,9 @@ describe('sharding', () => {
       for (const outcomes of shardOutcomes)
         expect(fileSummaryOf(outcomes)).toMatchObject({
           kind: 'census',
-          traces: corpus.length,
-          runs: [],
-          sum: hashSumOf(unsharded),
+          traceCount: corpus.length,
+          runIds: [],
+          hashSum: hashSumOf(unsharded),
         });
     },
   );
@@ -207,8 +207,8 @@ describe('sharding', () => {
     expect(unsharded).toHaveLength(3);
     expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(unsharded.sort());
     expect(shardOutcomes.map(fileSummaryOf)).toMatchObject([
-      { kind: 'census', traces: 3, runs: [], sum: hashSumOf(unshardedOutcomes) },
-      { kind: 'census', traces: 3, runs: [], sum: hashSumOf(unshardedOutcomes) },
+      { kind: 'census', traceCount: 3, runIds: [], hashSum: hashSumOf(unshardedOutcomes) },
+      { kind: 'census', traceCount: 3, runIds: [], hashSum: hashSumOf(unshardedOutcomes) },
     ]);
   });
 });

@@ -1,23 +1,23 @@
 /** Assigns each trace to exactly one shard, by content hash rather than by file name. */
-import type { Content, Contents } from '../../trace/files/hashes.js';
+import type { TraceFingerprint, TraceHasher } from '../../trace/files/hashes.js';
 import { hashOfText } from '../../trace/files/hashes.js';
 import { UsageError } from '../terminal/usage-error.js';
 
 export interface Shard {
   /** The one-based shard number. */
   readonly number: number;
-  readonly of: number;
+  readonly shardCount: number;
 }
 
 /** Parses a shard such as `2/4`. Returns null if the text is not a valid shard. */
-export function readShard(text: string): Shard | null {
-  const [, number, of] = /^([1-9]\d{0,8})\/([1-9]\d{0,8})$/.exec(text)?.map(Number) ?? [];
-  return number === undefined || of === undefined || number > of ? null : { number, of };
+export function parseShard(text: string): Shard | null {
+  const [, number, shardCount] = /^([1-9]\d{0,8})\/([1-9]\d{0,8})$/.exec(text)?.map(Number) ?? [];
+  return number === undefined || shardCount === undefined || number > shardCount ? null : { number, shardCount };
 }
 
 /** Parses the `--shard` option. Throws UsageError. */
-export function shardOf(text: string): Shard {
-  const shard = readShard(text);
+export function parseShardOption(text: string): Shard {
+  const shard = parseShard(text);
   if (shard === null)
     throw new UsageError(
       `--shard ${text}: expected i/n, the i-th of n shards, i from 1 to n`,
@@ -26,42 +26,42 @@ export function shardOf(text: string): Shard {
   return shard;
 }
 
-export const showShard = ({ number, of }: Shard): string => `${number}/${of}`;
+export const formatShard = ({ number, shardCount }: Shard): string => `${number}/${shardCount}`;
 
 /**
  * Returns true if the hash belongs to the shard. It uses 48 bits, which fit exactly in a number and
  * far exceed any shard count.
  */
-export const isIn = (shard: Shard | null, sha256: string): boolean =>
-  shard === null || parseInt(sha256.slice(0, 12), 16) % shard.of === shard.number - 1;
+export const isInShard = (shard: Shard | null, sha256: string): boolean =>
+  shard === null || parseInt(sha256.slice(0, 12), 16) % shard.shardCount === shard.number - 1;
 
 /**
  * Returns true if the trace may belong to the shard. Per-node logs are assigned by run ID. Without
  * an ID, the assignment depends on all logs of the run, so every shard reads them.
  */
-export function mayBeIn(shard: Shard | null, { isPart, id, sha256 }: Content): boolean {
-  if (!isPart) return isIn(shard, sha256);
-  return id === undefined || isIn(shard, hashOfText(id));
+export function mayBeInShard(shard: Shard | null, { isPart, id, sha256 }: TraceFingerprint): boolean {
+  if (!isPart) return isInShard(shard, sha256);
+  return id === undefined || isInShard(shard, hashOfText(id));
 }
 
 /** Input up to this size is buffered, so that only the part that the shard needs is parsed. */
 const MAX_BUFFERED_BYTES = 2 ** 24;
 
-export interface Selected {
+export interface ShardInput {
   readonly input: AsyncIterable<Uint8Array>;
   /** The header line of the last trace that the shard needs, or Infinity if unknown. */
-  readonly last: number;
+  readonly lastHeaderLine: number;
 }
 
 /**
  * Returns the prefix of the input that the shard needs, or null if it needs none. `contents` must
  * be the hasher that the input passes through.
  */
-export async function select(
+export async function selectShardInput(
   input: AsyncIterable<Uint8Array>,
-  contents: Contents,
+  contents: TraceHasher,
   shard: Shard,
-): Promise<Selected | null> {
+): Promise<ShardInput | null> {
   const source = input[Symbol.asyncIterator]();
   const chunks: Uint8Array[] = [];
   let bytes = 0;
@@ -72,19 +72,19 @@ export async function select(
       if (bytes > MAX_BUFFERED_BYTES)
         return {
           input: concatChunks(chunks, { [Symbol.asyncIterator]: () => source }),
-          last: Infinity,
+          lastHeaderLine: Infinity,
         };
     }
   } catch (error) {
     // Still check the data that was read before the error.
-    return { input: concatChunks(chunks, failingStream(error)), last: Infinity };
+    return { input: concatChunks(chunks, failingStream(error)), lastHeaderLine: Infinity };
   }
   // Input without any trace is passed on, so that the reader reports the error.
-  if (contents.ended.length === 0) return { input: concatChunks(chunks), last: Infinity };
-  const lastTrace = contents.ended.filter((content) => mayBeIn(shard, content)).at(-1);
+  if (contents.fingerprints.length === 0) return { input: concatChunks(chunks), lastHeaderLine: Infinity };
+  const lastTrace = contents.fingerprints.filter((content) => mayBeInShard(shard, content)).at(-1);
   return lastTrace === undefined
     ? null
-    : { input: concatChunks(takeBytes(chunks, lastTrace.until)), last: lastTrace.line };
+    : { input: concatChunks(takeBytes(chunks, lastTrace.bytesUntilEndKnown)), lastHeaderLine: lastTrace.line };
 }
 
 async function* concatChunks(

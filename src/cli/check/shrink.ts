@@ -2,17 +2,17 @@
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../../base/base.js';
 import { checkTrace } from '../../check/pipeline.js';
-import type { Shrunk } from '../../check/shrink.js';
-import { inOneOrder } from '../../check/run-in-order.js';
+import type { MinimizedTrace } from '../../check/shrink.js';
+import { mergeIntoTotalOrder } from '../../check/run-in-order.js';
 import { shrink } from '../../check/shrink.js';
 import { groupParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import { readTraces } from '../../trace/trace.js';
 import { writeTrace } from '../../trace/write.js';
-import { openGiven } from '../terminal/given.js';
-import { wholeNumber } from '../terminal/options.js';
+import { openInputFiles } from '../terminal/given.js';
+import { integerParser } from '../terminal/options.js';
 import { saveText } from '../terminal/save-text.js';
-import { refuseInput } from '../terminal/target-file.js';
+import { assertNotAnInput } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 
 const EXAMPLES = `
@@ -34,12 +34,12 @@ export const shrinkCommand = () =>
     .option(
       '-l, --line <n>',
       'the line of the header, if the file has several traces',
-      wholeNumber(1, 2 ** 31),
+      integerParser(1, 2 ** 31),
     )
     .option('-o, --output <file>', 'where to write it (default: standard output)')
     .addHelpText('after', EXAMPLES)
     .action(async (files, { line, output }) => {
-      if (output !== undefined) refuseInput('--output', output, files);
+      if (output !== undefined) assertNotAnInput('--output', output, files);
       const shrunk = await shrinkFirstViolation(files, line);
       const text = writeTrace(shrunk.header, shrunk.events);
       if (output === undefined) process.stdout.write(text);
@@ -53,7 +53,7 @@ export const shrinkCommand = () =>
  * Returns a caveat if the minimized trace is not unsafe by itself. Removing events can reduce a
  * violation's safety impact, so its verdict may differ from that of the full trace.
  */
-function describeReducedImpact({ header, events, place }: Shrunk): string {
+function describeReducedImpact({ header, events, place }: MinimizedTrace): string {
   const { verdict } = checkTrace(
     {
       file: place.file,
@@ -79,12 +79,12 @@ const hasDisjointQuorums = (trace: Trace): boolean =>
 async function shrinkFirstViolation(
   paths: readonly string[],
   line: number | undefined,
-): Promise<Shrunk> {
+): Promise<MinimizedTrace> {
   const nodeLogs: Trace[] = [];
   let disjointQuorumLocation: string | undefined;
   let traceCount = 0;
   for (const path of paths) {
-    for await (const { file, input } of openGiven(path)) {
+    for await (const { file, input } of openInputFiles(path)) {
       for await (const trace of readTraces(input, file)) {
         if (line !== undefined && trace.headerLine !== line) continue;
         traceCount++;
@@ -96,7 +96,7 @@ async function shrinkFirstViolation(
     }
   }
   for (const group of groupParts(nodeLogs)) {
-    const shrunk = shrink((await inOneOrder(group)).trace);
+    const shrunk = shrink((await mergeIntoTotalOrder(group)).trace);
     if (shrunk !== null) return shrunk;
   }
   if (traceCount === 0)

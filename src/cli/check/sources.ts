@@ -5,8 +5,8 @@ import type { InputSummary } from '../../report/formats/inputs.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import { openTrace } from '../../trace/files/files.js';
-import { Contents } from '../../trace/files/hashes.js';
-import type { Misread } from './files.js';
+import { TraceHasher } from '../../trace/files/hashes.js';
+import type { InputFailure } from './files.js';
 import type { HistoryFile } from './histories.js';
 import { MAX_THREADS } from '../terminal/options.js';
 
@@ -15,7 +15,7 @@ export interface InputEntries extends Partial<InputSummary> {
   readonly kind: 'inputs';
 }
 
-export type Source = TraceSourceFile | Misread | HistoryFile | InputEntries;
+export type CheckSource = TraceSourceFile | InputFailure | HistoryFile | InputEntries;
 
 /** Starting a thread takes about as long as checking this many short files. */
 const FILES_PER_THREAD = 100;
@@ -23,17 +23,17 @@ const FILES_PER_THREAD = 100;
 /** The size of a short file. A longer file counts as several when estimating work. */
 const SHORT_FILE_BYTES = 2 ** 18;
 
-export const mostThreads = (): number => Math.min(availableParallelism(), MAX_THREADS);
+export const maxUsableThreads = (): number => Math.min(availableParallelism(), MAX_THREADS);
 
 /**
  * Chooses a thread count from the amount of work: one for a single file or little work. The
  * returned `sources` includes those consumed for the estimate.
  */
 export async function planThreads(
-  sources: AsyncGenerator<Source>,
-  maxThreads = mostThreads(),
-): Promise<{ threads: number; sources: AsyncGenerator<Source> }> {
-  const peekedSources: Source[] = [];
+  sources: AsyncGenerator<CheckSource>,
+  maxThreads = maxUsableThreads(),
+): Promise<{ threads: number; sources: AsyncGenerator<CheckSource> }> {
+  const peekedSources: CheckSource[] = [];
   let estimatedWork = 0;
   while (peekedSources.length < maxThreads || estimatedWork < maxThreads * FILES_PER_THREAD) {
     const next = await sources.next();
@@ -57,11 +57,11 @@ const PEEKED_BYTES = 2 ** 22;
  * If the only source is a large file with several traces, returns it so that threads can share it.
  * Also returns an equivalent of the consumed `sources`.
  */
-export async function sharedFile(
-  sources: AsyncGenerator<Source>,
+export async function findShareableFile(
+  sources: AsyncGenerator<CheckSource>,
   minBytes = FILES_PER_THREAD * SHORT_FILE_BYTES,
-): Promise<{ file: TraceSourceFile | null; sources: AsyncGenerator<Source> }> {
-  const peekedSources: Source[] = [];
+): Promise<{ file: TraceSourceFile | null; sources: AsyncGenerator<CheckSource> }> {
+  const peekedSources: CheckSource[] = [];
   for (let next = await sources.next(); next.done !== true; next = await sources.next())
     if (peekedSources.push(next.value) > 1) break;
   const [onlySource] = peekedSources;
@@ -77,21 +77,21 @@ export async function sharedFile(
 }
 
 async function hasSeveralTraces(file: string): Promise<boolean> {
-  const contents = new Contents();
+  const contents = new TraceHasher();
   let bytes = 0;
   try {
-    for await (const chunk of contents.through(openTrace(file).input)) {
+    for await (const chunk of contents.hashStream(openTrace(file).input)) {
       bytes += chunk.length;
-      if (contents.ended.length > 0) return true;
+      if (contents.fingerprints.length > 0) return true;
       if (bytes > PEEKED_BYTES) return false;
     }
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
   }
-  return contents.ended.length > 1;
+  return contents.fingerprints.length > 1;
 }
 
-function estimateWork(source: Source): number {
+function estimateWork(source: CheckSource): number {
   if ('kind' in source || source.isPipe === true) return 0;
   // An unreadable file is reported later, when it is checked.
   return Math.max(
@@ -101,9 +101,9 @@ function estimateWork(source: Source): number {
 }
 
 async function* prependSources(
-  peekedSources: readonly Source[],
-  rest: AsyncGenerator<Source>,
-): AsyncGenerator<Source> {
+  peekedSources: readonly CheckSource[],
+  rest: AsyncGenerator<CheckSource>,
+): AsyncGenerator<CheckSource> {
   yield* peekedSources;
   yield* rest;
 }

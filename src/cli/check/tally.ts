@@ -35,7 +35,7 @@ export const emptyTally = (): Tally => ({
 });
 
 /** The fields of one result that the tally needs. */
-export interface Counted {
+export interface TallyEntry {
   readonly verdict: Verdict;
   readonly isUntested: boolean;
   readonly hasViolation: boolean;
@@ -43,28 +43,28 @@ export interface Counted {
   readonly isKey: boolean;
 }
 
-export const countedOf = (result: CheckResult): Counted => ({
+export const toTallyEntry = (result: CheckResult): TallyEntry => ({
   verdict: result.verdict,
   isUntested: isUntested(result),
   hasViolation: result.first !== undefined,
   isKey: result.evidence?.map !== undefined && result.trace.header.id !== undefined,
 });
 
-export function count(tally: Tally, entry: Counted): void {
+export function addToTally(tally: Tally, entry: TallyEntry): void {
   tally.verdicts[entry.verdict]++;
   if (entry.hasViolation) tally.violations++;
   if (entry.isUntested) tally.untested++;
   if (entry.isUntested && entry.isKey) tally.untestedKeys++;
 }
 
-export const tracesIn = ({ verdicts }: Tally): number =>
+export const countTraces = ({ verdicts }: Tally): number =>
   Object.values(verdicts).reduce((sum, times) => sum + times, 0);
 
 /**
  * Returns the exit code for a tally. `isComplete` is false if some traces may be missing, in which
  * case the check cannot pass.
  */
-export function exitCode(
+export function exitCodeForTally(
   { verdicts, badFiles, untested, untestedKeys, violations, skippedWithEvents }: Tally,
   strict: boolean,
   isComplete = true,
@@ -81,7 +81,7 @@ export function exitCode(
 /**
  * Formats the one-line summary. `totalTraces` may exceed the tally if other shards check the rest.
  */
-export function summary(tally: Tally, totalTraces = tracesIn(tally)): string {
+export function formatTally(tally: Tally, totalTraces = countTraces(tally)): string {
   const parts = (Object.entries(tally.verdicts) as [Verdict, number][])
     .filter(([, times]) => times > 0)
     .map(([verdict, times]) => `${times} ${paintVerdict(verdict)}`);

@@ -6,12 +6,12 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { bytesOf, storedTraces } from '../../corpus/stored-node.js';
 import { jsonReporter } from '../../report/formats/check-lines.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
-import type { Outcome, Task } from './files.js';
+import type { FileOutcome, CheckTask } from './files.js';
 import { checkFile } from './files.js';
-import type { Source } from './sources.js';
-import { sourcesAt } from './discovery.js';
-import { planThreads, sharedFile } from './sources.js';
-import { checkInThreads, checkShared } from './threads.js';
+import type { CheckSource } from './sources.js';
+import { traceSources } from './discovery.js';
+import { planThreads, findShareableFile } from './sources.js';
+import { checkInThreads, checkSharedFile } from './threads.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
@@ -27,7 +27,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const task: Task = {
+const task: CheckTask = {
   format: 'json',
   strict: false,
   quiet: false,
@@ -37,7 +37,7 @@ const task: Task = {
   shard: null,
 };
 
-async function* checkLocally(source: Source): AsyncGenerator<Outcome> {
+async function* checkLocally(source: CheckSource): AsyncGenerator<FileOutcome> {
   if (!('kind' in source))
     yield* checkFile(
       source,
@@ -74,14 +74,14 @@ describe('checking files in threads', () => {
       folder,
       join(folder, '3.ndjson'),
     ];
-    const expected: Outcome[] = [];
-    for await (const source of sourcesAt(paths))
+    const expected: FileOutcome[] = [];
+    for await (const source of traceSources(paths))
       expected.push(...(await collectAll(checkLocally(source))));
     expect(expected.filter(({ kind }) => kind === 'misread')).toHaveLength(2);
     expect(expected.filter(({ kind }) => kind === 'judged')).toHaveLength(21);
     for (const threads of RUN_SLOW_TESTS ? [1, 3] : [2])
       expect(
-        await collectAll(checkInThreads(sourcesAt(paths), task, threads, checkLocally)),
+        await collectAll(checkInThreads(traceSources(paths), task, threads, checkLocally)),
       ).toEqual(expected);
   });
 
@@ -90,7 +90,7 @@ describe('checking files in threads', () => {
     ['ends', 'process.exit(9)', 'it ended with code 9'],
   ])('a worker that %s causes an error that names its file', async (_name, statement, reason) => {
     const pendingOutcomes = collectAll(
-      checkInThreads(sourcesAt([folder]), task, 2, checkLocally, writeWorkerScript(statement)),
+      checkInThreads(traceSources([folder]), task, 2, checkLocally, writeWorkerScript(statement)),
     );
     // The worker may not have reported earlier files yet, so the error may name one of those.
     await expect(pendingOutcomes).rejects.toThrow(
@@ -100,7 +100,7 @@ describe('checking files in threads', () => {
   });
 
   test.runIf(RUN_SLOW_TESTS)('lets the consumer stop iterating early', async () => {
-    for await (const outcome of checkInThreads(sourcesAt([folder]), task, 2, checkLocally)) {
+    for await (const outcome of checkInThreads(traceSources([folder]), task, 2, checkLocally)) {
       expect(outcome.kind).toBe('judged');
       break;
     }
@@ -145,10 +145,10 @@ describe('checking files in threads', () => {
       async (_, transform) => {
         const file = join(folder, 'many.txt');
         writeFileSync(file, transform(texts()).join(''));
-        const [source] = await collectAll(sourcesAt([file]));
+        const [source] = await collectAll(traceSources([file]));
         const expected = await collectAll(checkLocally(source!));
         expect(expected.length).toBeGreaterThan(0);
-        expect(await collectAll(checkShared(source as TraceSourceFile, task, 3))).toEqual(expected);
+        expect(await collectAll(checkSharedFile(source as TraceSourceFile, task, 3))).toEqual(expected);
       },
     );
 
@@ -160,7 +160,7 @@ describe('checking files in threads', () => {
       writeFileSync(multiTraceFile, texts().slice(0, 2).join(''));
       writeFileSync(singleTraceFile, texts()[0]!);
       const isShared = async (paths: readonly string[], minBytes?: number): Promise<boolean> =>
-        (await sharedFile(sourcesAt(paths), minBytes)).file !== null;
+        (await findShareableFile(traceSources(paths), minBytes)).file !== null;
       expect([
         await isShared([multiTraceFile], 0),
         await isShared([singleTraceFile], 0),
@@ -170,7 +170,7 @@ describe('checking files in threads', () => {
       ]).toEqual([true, false, false, false, false]);
       expect(
         await collectAll(
-          (await sharedFile(sourcesAt([multiTraceFile, singleTraceFile]), 0)).sources,
+          (await findShareableFile(traceSources([multiTraceFile, singleTraceFile]), 0)).sources,
         ),
       ).toHaveLength(2);
     });
@@ -179,14 +179,14 @@ describe('checking files in threads', () => {
   test('chooses the thread count from the amount of work, without losing a source', async () => {
     const repeatedPaths = (count: number): string[] =>
       Array.from({ length: count }, () => join(folder, '3.ndjson'));
-    expect((await planThreads(sourcesAt(repeatedPaths(1)), 8)).threads).toBe(1);
-    expect((await planThreads(sourcesAt([folder]), 8)).threads).toBe(1);
-    const { threads, sources } = await planThreads(sourcesAt(repeatedPaths(950)), 4);
+    expect((await planThreads(traceSources(repeatedPaths(1)), 8)).threads).toBe(1);
+    expect((await planThreads(traceSources([folder]), 8)).threads).toBe(1);
+    const { threads, sources } = await planThreads(traceSources(repeatedPaths(950)), 4);
     expect([threads, (await collectAll(sources)).length]).toEqual([4, 950]);
     const largeFile = join(folder, 'large.txt');
     writeFileSync(largeFile, '');
     truncateSync(largeFile, 30_000_000);
-    expect((await planThreads(sourcesAt([largeFile]), 8)).threads).toBe(1);
-    expect((await planThreads(sourcesAt([largeFile, largeFile, largeFile]), 8)).threads).toBe(3);
+    expect((await planThreads(traceSources([largeFile]), 8)).threads).toBe(1);
+    expect((await planThreads(traceSources([largeFile, largeFile, largeFile]), 8)).threads).toBe(3);
   });
 });

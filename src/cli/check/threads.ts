@@ -3,28 +3,28 @@
  * thread.
  */
 import { Worker } from 'node:worker_threads';
-import type { Outcome, Share, Task } from './files.js';
-import type { Source } from './sources.js';
+import type { FileOutcome, ThreadShare, CheckTask } from './files.js';
+import type { CheckSource } from './sources.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 
 /** A request for a worker thread to check one file. */
-export interface Job {
+export interface FileJob {
   readonly id: number;
   readonly file: string;
   /** Set if several threads share the file's traces. */
-  readonly share?: Share;
+  readonly share?: ThreadShare;
 }
 
-export interface FromThread {
+export interface WorkerMessage {
   readonly id: number;
-  readonly outcomes: readonly Outcome[];
+  readonly outcomes: readonly FileOutcome[];
   readonly isLast: boolean;
 }
 
 /** A source and the outcomes received for it that have not been yielded yet. */
 interface SourceEntry {
-  readonly source: Source;
-  outcomes: Outcome[];
+  readonly source: CheckSource;
+  outcomes: FileOutcome[];
   isDone: boolean;
 }
 
@@ -47,17 +47,17 @@ const WORKER_URL = new URL('./worker.js', import.meta.url);
  * the file. All workers are terminated on exit.
  */
 export async function* checkInThreads(
-  sources: AsyncGenerator<Source>,
-  task: Task,
+  sources: AsyncGenerator<CheckSource>,
+  task: CheckTask,
   threads: number,
-  checkLocally: (source: Source) => AsyncGenerator<Outcome>,
+  checkLocally: (source: CheckSource) => AsyncGenerator<FileOutcome>,
   worker = WORKER_URL,
-): AsyncGenerator<Outcome> {
+): AsyncGenerator<FileOutcome> {
   const pool = new WorkerPool(task, threads, worker);
   try {
     let hasMoreSources = true;
     while (hasMoreSources || pool.entries.length > 0) {
-      while (hasMoreSources && pool.hasRoom) hasMoreSources = await pool.take(sources);
+      while (hasMoreSources && pool.hasCapacity) hasMoreSources = await pool.enqueueNext(sources);
       const [firstEntry] = pool.entries;
       if (firstEntry === undefined) continue;
       if (!canRunInWorker(firstEntry.source)) {
@@ -67,12 +67,12 @@ export async function* checkInThreads(
       // Read the flag before draining the outcomes, so that none can arrive after the entry is
       // considered finished.
       const { isDone } = firstEntry;
-      yield* pool.toldOf(firstEntry);
+      yield* pool.drainOutcomes(firstEntry);
       if (isDone) pool.entries.shift();
-      else await pool.news();
+      else await pool.waitForFirstEntry();
     }
   } finally {
-    await pool.end();
+    await pool.terminate();
   }
 }
 
@@ -81,41 +81,41 @@ export async function* checkInThreads(
  * first input error, as a single thread would. Throws if a worker fails. All workers are terminated
  * on exit.
  */
-export async function* checkShared(
+export async function* checkSharedFile(
   source: TraceSourceFile,
-  task: Task,
+  task: CheckTask,
   threads: number,
   worker = WORKER_URL,
-): AsyncGenerator<Outcome> {
+): AsyncGenerator<FileOutcome> {
   const pool = new WorkerPool(task, threads, worker);
   try {
-    const shares = pool.shareOut(source).map((entry) => ({ entry, told: [] as Outcome[], at: 0 }));
+    const shares = pool.splitFile(source).map((entry) => ({ entry, outcomes: [] as FileOutcome[], nextIndex: 0 }));
     for (;;) {
-      for (const { entry, told } of shares)
-        for (const outcome of pool.toldOf(entry)) told.push(outcome);
+      for (const { entry, outcomes } of shares)
+        for (const outcome of pool.drainOutcomes(entry)) outcomes.push(outcome);
       // The next outcome in file order is known once every share has an outcome pending or has
       // finished.
-      while (shares.every(({ entry, told, at }) => at < told.length || entry.isDone)) {
-        const pendingShares = shares.filter(({ told, at }) => at < told.length);
+      while (shares.every(({ entry, outcomes, nextIndex }) => nextIndex < outcomes.length || entry.isDone)) {
+        const pendingShares = shares.filter(({ outcomes, nextIndex }) => nextIndex < outcomes.length);
         if (pendingShares.length === 0) return;
         const earliestShare = pendingShares.reduce((a, b) =>
-          lineOf(b.told[b.at]!) < lineOf(a.told[a.at]!) ? b : a,
+          lineOf(b.outcomes[b.nextIndex]!) < lineOf(a.outcomes[a.nextIndex]!) ? b : a,
         );
-        const outcome = earliestShare.told[earliestShare.at++]!;
+        const outcome = earliestShare.outcomes[earliestShare.nextIndex++]!;
         // Every thread produces the same file summary, so yield it only once.
         if (outcome.kind !== 'census' || earliestShare === pendingShares[0]) yield outcome;
         if (outcome.kind === 'census') return;
         if (outcome.kind === 'misread') shares.splice(0, shares.length, earliestShare);
       }
-      await pool.change();
+      await pool.nextMessage();
     }
   } finally {
-    await pool.end();
+    await pool.terminate();
   }
 }
 
 /** Returns the line number by which the outcome is ordered within its file. */
-function lineOf(outcome: Outcome): number {
+function lineOf(outcome: FileOutcome): number {
   switch (outcome.kind) {
     case 'judged':
       return outcome.line;
@@ -133,7 +133,7 @@ function lineOf(outcome: Outcome): number {
  * Returns true if a worker can open the source. Pipes and sources that are not trace files stay in
  * the main thread.
  */
-const canRunInWorker = (source: Source): source is Exclude<Source, { kind: unknown }> =>
+const canRunInWorker = (source: CheckSource): source is Exclude<CheckSource, { kind: unknown }> =>
   !('kind' in source) && source.isPipe !== true;
 
 class WorkerPool {
@@ -143,21 +143,21 @@ class WorkerPool {
     readonly thread: Worker;
     readonly jobs: Map<number, SourceEntry>;
   }[];
-  private readonly waiting: SourceEntry[] = [];
-  private serial = 0;
+  private readonly unassignedEntries: SourceEntry[] = [];
+  private nextJobId = 0;
   private failure: Error | null = null;
   private isEnding = false;
   private wake: () => void = () => undefined;
 
-  constructor(task: Task, threads: number, worker: URL) {
+  constructor(task: CheckTask, threads: number, worker: URL) {
     this.workers = Array.from({ length: threads }, () => ({
       thread: new Worker(worker, { workerData: task }),
       jobs: new Map<number, SourceEntry>(),
     }));
     for (const { thread, jobs } of this.workers) {
-      thread.on('message', (messages: readonly FromThread[]) => {
-        for (const message of messages) this.hear(message, jobs);
-        this.share();
+      thread.on('message', (messages: readonly WorkerMessage[]) => {
+        for (const message of messages) this.receiveMessage(message, jobs);
+        this.assignJobs();
         this.wake();
       });
       thread.on('error', (error: unknown) =>
@@ -168,44 +168,44 @@ class WorkerPool {
     }
   }
 
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.entries.length < this.workers.length * MAX_LOOKAHEAD_PER_THREAD;
   }
 
   /** Queues the next source. Returns false if there are no more. */
-  async take(sources: AsyncGenerator<Source>): Promise<boolean> {
+  async enqueueNext(sources: AsyncGenerator<CheckSource>): Promise<boolean> {
     const next = await sources.next();
     if (next.done === true) return false;
     const entry = { source: next.value, outcomes: [], isDone: false };
     this.entries.push(entry);
-    if (canRunInWorker(entry.source)) this.waiting.push(entry);
-    this.share();
+    if (canRunInWorker(entry.source)) this.unassignedEntries.push(entry);
+    this.assignJobs();
     return true;
   }
 
   /** Assigns one share of the file's traces to each worker. */
-  shareOut(source: TraceSourceFile): readonly SourceEntry[] {
+  splitFile(source: TraceSourceFile): readonly SourceEntry[] {
     return this.workers.map(({ thread, jobs }, threadIndex) => {
       const entry: SourceEntry = { source, outcomes: [], isDone: false };
-      const id = this.serial++;
+      const id = this.nextJobId++;
       jobs.set(id, entry);
       thread.postMessage({
         id,
         file: source.file,
-        share: { number: threadIndex, of: this.workers.length },
-      } satisfies Job);
+        share: { threadIndex, threadCount: this.workers.length },
+      } satisfies FileJob);
       return entry;
     });
   }
 
   /** Waits for the next message from a worker. Throws if a worker has failed. */
-  async change(): Promise<void> {
+  async nextMessage(): Promise<void> {
     if (this.failure === null) await new Promise<void>((resolve) => (this.wake = resolve));
     if (this.failure !== null) throw this.failure;
   }
 
   /** Yields and removes the outcomes received for the entry so far. */
-  *toldOf(entry: SourceEntry): Generator<Outcome> {
+  *drainOutcomes(entry: SourceEntry): Generator<FileOutcome> {
     while (entry.outcomes.length > 0) {
       const { outcomes } = entry;
       entry.outcomes = [];
@@ -217,40 +217,40 @@ class WorkerPool {
    * Waits for a worker message unless the first entry already has outcomes or is done. Throws if a
    * worker has failed.
    */
-  async news(): Promise<void> {
+  async waitForFirstEntry(): Promise<void> {
     const [first] = this.entries;
     if (this.failure === null && first?.outcomes.length === 0 && !first.isDone)
       await new Promise<void>((resolve) => (this.wake = resolve));
     if (this.failure !== null) throw this.failure;
   }
 
-  async end(): Promise<void> {
+  async terminate(): Promise<void> {
     this.isEnding = true;
     await Promise.all(this.workers.map(({ thread }) => thread.terminate()));
   }
 
   /** Assigns queued files to workers with spare capacity, least loaded first. */
-  private share(): void {
+  private assignJobs(): void {
     const leastLoadedWorker = (): (typeof this.workers)[number] | undefined =>
       this.workers
         .filter(({ jobs }) => jobs.size <= MAX_QUEUED_PER_THREAD)
         .sort((a, b) => a.jobs.size - b.jobs.size)[0];
     for (
       let worker = leastLoadedWorker();
-      worker !== undefined && this.waiting.length > 0;
+      worker !== undefined && this.unassignedEntries.length > 0;
       worker = leastLoadedWorker()
     ) {
-      const entry = this.waiting.shift()!;
-      const id = this.serial++;
+      const entry = this.unassignedEntries.shift()!;
+      const id = this.nextJobId++;
       worker.jobs.set(id, entry);
       worker.thread.postMessage({
         id,
         file: (entry.source as { file: string }).file,
-      } satisfies Job);
+      } satisfies FileJob);
     }
   }
 
-  private hear({ id, outcomes, isLast }: FromThread, jobs: Map<number, SourceEntry>): void {
+  private receiveMessage({ id, outcomes, isLast }: WorkerMessage, jobs: Map<number, SourceEntry>): void {
     const entry = jobs.get(id)!;
     for (const outcome of outcomes) entry.outcomes.push(outcome);
     if (isLast) {

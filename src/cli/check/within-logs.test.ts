@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { ruleEntries } from '../../corpus/rule-entries.js';
-import type { Task } from './files.js';
+import type { CheckTask } from './files.js';
 import { CheckRun } from './run.js';
-import { sourcesAt } from './discovery.js';
+import { traceSources } from './discovery.js';
 
 let folder = '';
 beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'within-logs-test-'))));
 afterAll(() => rmSync(folder, { recursive: true }));
 afterEach(() => void vi.restoreAllMocks());
 
-const task: Task = {
+const task: CheckTask = {
   format: 'json',
   strict: false,
   quiet: false,
@@ -38,7 +38,7 @@ async function checkPath(
     (line: string) => void verdicts.push(JSON.parse(line) as VerdictLine),
   );
   const run = new CheckRun(task, { update: () => undefined, clear: () => undefined });
-  await run.check(sourcesAt([path]), 1);
+  await run.check(traceSources([path]), 1);
   return { verdicts, notes, summary: run.summaryJson };
 }
 

@@ -5,9 +5,9 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { openTrace } from '../../trace/files/files.js';
 import { checkFile } from './files.js';
-import type { Outcome, Task } from './files.js';
+import type { FileOutcome, CheckTask } from './files.js';
 import { reporterFor } from './formats.js';
-import type { FromThread, Job } from './threads.js';
+import type { WorkerMessage, FileJob } from './threads.js';
 
 /**
  * Outcomes are batched because a message costs as much as checking a short file. Larger batches use
@@ -15,13 +15,13 @@ import type { FromThread, Job } from './threads.js';
  */
 const OUTCOMES_PER_MESSAGE = 100;
 
-const task = workerData as Task;
+const task = workerData as CheckTask;
 const reporter = reporterFor(task, () => undefined);
 let pendingJobs = 0;
 let batchedOutcomes = 0;
-let batch: FromThread[] = [];
+let batch: WorkerMessage[] = [];
 
-function sendBatched(message: FromThread): void {
+function sendBatched(message: WorkerMessage): void {
   batch.push(message);
   batchedOutcomes += message.outcomes.length;
   if (pendingJobs > 0 && batchedOutcomes < OUTCOMES_PER_MESSAGE) return;
@@ -29,8 +29,8 @@ function sendBatched(message: FromThread): void {
   [batch, batchedOutcomes] = [[], 0];
 }
 
-async function runJob({ id, file, share }: Job): Promise<void> {
-  let outcomes: Outcome[] = [];
+async function runJob({ id, file, share }: FileJob): Promise<void> {
+  let outcomes: FileOutcome[] = [];
   for await (const outcome of checkFile(openTrace(file), task, reporter, share)) {
     if (outcomes.push(outcome) < OUTCOMES_PER_MESSAGE) continue;
     sendBatched({ id, outcomes, isLast: false });
@@ -41,7 +41,7 @@ async function runJob({ id, file, share }: Job): Promise<void> {
 }
 
 let jobChain = Promise.resolve();
-parentPort!.on('message', (job: Job) => {
+parentPort!.on('message', (job: FileJob) => {
   pendingJobs++;
   jobChain = jobChain.then(() => runJob(job));
 });

@@ -14,7 +14,7 @@ import {
   CLUSTER_DEFAULTS,
   MAX_NODES,
   NodeFailure,
-  showAction,
+  formatNodeAction,
   describeClusterReport,
   describeSchedule,
   driveClusterCommand,
@@ -22,12 +22,12 @@ import {
   loadNodeModule,
   readSchedule,
 } from '../../drive/drive.js';
-import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
+import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
-import { readText } from '../../trace/files/encoding.js';
-import { printable } from '../../trace/parse/show.js';
-import type { Driven } from './formats.js';
-import { positive, wholeNumber } from '../terminal/options.js';
+import { readTextFile } from '../../trace/files/encoding.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import type { DriveOutput } from './formats.js';
+import { parsePositive, integerParser } from '../terminal/options.js';
 import { saveText } from '../terminal/save-text.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
@@ -39,42 +39,42 @@ const { nodes, actions, proposals, crashes, kills, departures, schedules, runs, 
 /** The options that apply only to `--role cluster`. */
 export const CLUSTER_OPTIONS = {
   nodes: new Option('--nodes <n>', `cluster: number of nodes, 1 to ${MAX_NODES}`)
-    .argParser(wholeNumber(1, MAX_NODES))
+    .argParser(integerParser(1, MAX_NODES))
     .default(nodes),
   actions: new Option('--actions <n>', 'cluster: actions in a run before it gets quiet')
-    .argParser(wholeNumber(1, 10_000))
+    .argParser(integerParser(1, 10_000))
     .default(actions),
   proposals: new Option('--proposals <n>', 'cluster: requests of clients in a run')
-    .argParser(wholeNumber(1, 100))
+    .argParser(integerParser(1, 100))
     .default(proposals),
   crashes: new Option('--crashes <n>', 'cluster: crashes in a run')
-    .argParser(wholeNumber(0, 100))
+    .argParser(integerParser(0, 100))
     .default(crashes),
   kills: new Option('--kills <n>', 'cluster: crashes in all, where each ends a process')
-    .argParser(wholeNumber(0, 1_000_000))
+    .argParser(integerParser(0, 1_000_000))
     .default(kills),
   departures: new Option(
     '--departures <n>',
     'cluster: all schedules with up to n departures from delivery in order',
   )
-    .argParser(wholeNumber(0, 20))
+    .argParser(integerParser(0, 20))
     .default(departures),
   schedules: new Option('--schedules <n>', 'cluster: at most so many of them')
-    .argParser(wholeNumber(0, 10_000_000))
+    .argParser(integerParser(0, 10_000_000))
     .default(schedules),
   runs: new Option('--runs <n>', 'cluster: random schedules')
-    .argParser(wholeNumber(0, 10_000_000))
+    .argParser(integerParser(0, 10_000_000))
     .default(runs),
   quietSteps: new Option(
     '--quiet-steps <n>',
     'cluster: steps in which a node left alone must get a value decided; 0: not asked',
   )
-    .argParser(wholeNumber(0, 1_000_000))
+    .argParser(integerParser(0, 1_000_000))
     .default(quietSteps),
   maxSeconds: new Option(
     '--max-seconds <s>',
     'cluster: begin nothing new after so many seconds, and tell what is known',
-  ).argParser(positive),
+  ).argParser(parsePositive),
   save: new Option('--save <file>', 'cluster: write the schedule that is shown'),
   saveTrace: new Option('--save-trace <file>', 'cluster: write its events, for "paxcheck check"'),
   replay: new Option('--replay <file>', 'cluster: run a schedule that was saved, and nothing else'),
@@ -121,7 +121,7 @@ const MAX_SHOWN_ACTIONS = 30;
  * Reports the schedule that led to a node's failure: saves it if `--save` was given, and prints its
  * last actions in text format.
  */
-export function tellFailure(
+export function reportFailedSchedule(
   error: DriverError,
   { save, format }: { readonly save?: string | undefined; readonly format: string },
 ): void {
@@ -132,13 +132,13 @@ export function tellFailure(
   const firstShownIndex = Math.max(0, schedule.actions.length - MAX_SHOWN_ACTIONS);
   const steps = schedule.actions
     .slice(firstShownIndex)
-    .map((action, index) => `    ${firstShownIndex + index + 1}. ${showAction(action)}`);
+    .map((action, index) => `    ${firstShownIndex + index + 1}. ${formatNodeAction(action)}`);
   console.error(
     [
       `  this happened in action ${schedule.actions.length} of a schedule${firstShownIndex > 0 ? `, of which these are the last ${MAX_SHOWN_ACTIONS}` : ''}:`,
       ...steps,
     ]
-      .map(printable)
+      .map(toPrintable)
       .join('\n'),
   );
   console.error(
@@ -149,7 +149,7 @@ export function tellFailure(
 }
 
 /** Prepares a cluster report for output in any format. */
-export function clusterSubject(report: ClusterReport): Driven {
+export function clusterOutput(report: ClusterReport): DriveOutput {
   const {
     implementation: { name, version },
     role,
@@ -166,10 +166,10 @@ export function clusterSubject(report: ClusterReport): Driven {
     verdict,
     tested,
     summary,
-    within: `${plural(bounds.runs, 'run')} of ${plural(bounds.nodes, 'node')}`,
+    boundsText: `${plural(bounds.runs, 'run')} of ${plural(bounds.nodes, 'node')}`,
     findings: findings.map((finding): SubjectFinding => ({
       id: finding.rule,
-      gravity: finding.severity === 'liveness' ? 1 : gravityOf(finding.severity),
+      gravity: finding.severity === 'liveness' ? 1 : severityRankOf(finding.severity),
       title: `${finding.actions.length} actions, and ${finding.severity === 'liveness' ? 'nothing gets decided' : `the last breaks ${finding.rule}`}`,
       lines: describeSchedule(finding),
       facts: [
@@ -178,7 +178,7 @@ export function clusterSubject(report: ClusterReport): Driven {
       ],
     })),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
-    whole: describeClusterReport(report),
+    textLines: describeClusterReport(report),
   };
   return {
     report,
@@ -203,7 +203,7 @@ function readScheduleFile(file: string): Schedule {
     new UsageError(`--replay ${file}: ${reason}`, 'give a file that --save has written');
   let text: string;
   try {
-    text = readText(file, MAX_SCHEDULE_BYTES);
+    text = readTextFile(file, MAX_SCHEDULE_BYTES);
   } catch (error) {
     throw invalidScheduleError((error as Error).message);
   }

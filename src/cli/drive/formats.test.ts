@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AcceptorReport } from '../../drive/drive.js';
 import { DriverError, describeReport, driveModule, loadModule } from '../../drive/drive.js';
-import { elements, unescaped } from '../../report/formats/elements.js';
+import { parseXmlElements, unescapeXml } from '../../report/formats/elements.js';
 import {
   githubFormat,
   htmlFormat,
@@ -12,7 +12,7 @@ import {
   sarifFormat,
 } from '../../report/formats/subject-formats.js';
 import { adapterFile, subjectFailure, subjectReport } from './formats.js';
-import { readKnownFailures, reckon } from './known-failures.js';
+import { readKnownFailures, applyKnownFailures } from './known-failures.js';
 
 const specialCharacters = 'a,b:c%"<&]]>\u0007\n';
 const failure = subjectFailure(
@@ -36,9 +36,9 @@ beforeAll(async () => {
 }, 120_000);
 
 const attributesOf = (xml: string, name: string): string[] =>
-  elements(xml)
+  parseXmlElements(xml)
     .filter((element) => element.name === name)
-    .map(({ attributes }) => unescaped(attributes));
+    .map(({ attributes }) => unescapeXml(attributes));
 
 describe('junit', () => {
   it('fails the verdict and each violated rule, passes satisfied rules and skips unexercised ones', () => {
@@ -53,8 +53,8 @@ describe('junit', () => {
     ]);
     expect(attributesOf(xml, 'testcase').length).toBe(Number(/tests="(\d+)"/.exec(suite!)![1]));
     expect(attributesOf(xml, 'skipped').length).toBe(Number(/skipped="(\d+)"/.exec(suite!)![1]));
-    const [verdictFailure] = elements(xml).filter(({ name }) => name === 'failure');
-    expect(unescaped(verdictFailure!.text)).toBe(describeReport(seedReport).join('\n'));
+    const [verdictFailure] = parseXmlElements(xml).filter(({ name }) => name === 'failure');
+    expect(unescapeXml(verdictFailure!.text)).toBe(describeReport(seedReport).join('\n'));
   });
 
   it('passes a conforming acceptor, and reports an adapter failure as an error', () => {
@@ -169,31 +169,31 @@ describe('known failures', () => {
       .filter(({ result }) => result === 'broken')
       .map(({ id }) => id);
     expect(violatedRules).toEqual(['promise-reports-highest-vote', 'vote-monotone']);
-    const fullMatch = reckon(
+    const fullMatch = applyKnownFailures(
       subjectReport(seedReport),
       readKnownFailures(writeListFile(knownFailuresJson(...violatedRules))),
     );
-    expect([fullMatch.isKnown, fullMatch.mended]).toEqual([true, []]);
+    expect([fullMatch.areAllKnown, fullMatch.fixedRules]).toEqual([true, []]);
     expect(fullMatch.report.findings.find(({ id }) => id === 'Agreement')!.issue).toBe(
       `issue of ${fullMatch.report.findings[0]!.id}`,
     );
     expect(attributesOf(junitFormat(true).report(fullMatch.report), 'failure')).toEqual([]);
     expect(
-      reckon(
+      applyKnownFailures(
         subjectReport(seedReport),
         readKnownFailures(writeListFile(knownFailuresJson(...violatedRules.slice(1)))),
-      ).isKnown,
+      ).areAllKnown,
     ).toBe(false);
   });
 
   it('are flagged as fixed when a listed rule is satisfied', () => {
     expect(
-      reckon(
+      applyKnownFailures(
         subjectReport(correctReport),
         readKnownFailures(writeListFile(knownFailuresJson('promise-kept'))),
-      ).mended,
+      ).fixedRules,
     ).toEqual(['promise-kept']);
-    expect(reckon(subjectReport(correctReport), new Map()).isKnown).toBe(false);
+    expect(applyKnownFailures(subjectReport(correctReport), new Map()).areAllKnown).toBe(false);
   });
 
   it('must name existing rules or properties', () => {

@@ -2,11 +2,11 @@
 import { plural } from '../../base/base.js';
 import { existsSync, statSync } from 'node:fs';
 import type { AcceptorReport, DriverError } from '../../drive/drive.js';
-import { describeCase, describeReport, sentenceOf } from '../../drive/drive.js';
+import { describeCase, describeReport, ruleSentence } from '../../drive/drive.js';
 import type { Verdict } from '../../../model/rules/rules.js';
-import { gravityOf } from '../../../model/rules/rules.js';
+import { severityRankOf } from '../../../model/rules/rules.js';
 import { badgeFormat } from '../../report/formats/badge.js';
-import type { SubjectGithub, SubjectFormat } from '../../report/formats/subject-formats.js';
+import type { SubjectGithubFormat, SubjectFormat } from '../../report/formats/subject-formats.js';
 import {
   githubFormat,
   htmlFormat,
@@ -29,7 +29,7 @@ export const FORMAT_HELP =
   'text; json: one object; junit, sarif, github: for what shows test results, findings, annotations; html: a page; badge: a picture for a README, or badge-json for a service that draws it';
 
 /** The settings for printing a report. */
-export interface Telling {
+export interface DriveOutputOptions {
   readonly format: DriveFormat;
   readonly strict: boolean;
   /** The adapter's file, which SARIF results point to. */
@@ -50,11 +50,11 @@ export const adapterFile = (command: readonly string[], module?: string): string
  * Returns the formatter for the selected format, or null for text and JSON, which print the suite's
  * own report.
  */
-export function formatNamed({
+export function createFormatter({
   format,
   strict,
   file,
-}: Telling): SubjectFormat | SubjectGithub | null {
+}: DriveOutputOptions): SubjectFormat | SubjectGithubFormat | null {
   switch (format) {
     case 'junit':
       return junitFormat(strict);
@@ -73,9 +73,9 @@ export function formatNamed({
 }
 
 /** Prints a report in the selected format. */
-export function printDriven({ report, subject, text }: Driven, outputOptions: Telling): void {
+export function printDriveOutput({ report, subject, text }: DriveOutput, outputOptions: DriveOutputOptions): void {
   const { format } = outputOptions;
-  const formatter = formatNamed(outputOptions);
+  const formatter = createFormatter(outputOptions);
   if (formatter === null) {
     print(format === 'json' ? JSON.stringify(report) : text().join('\n'));
     return;
@@ -86,12 +86,12 @@ export function printDriven({ report, subject, text }: Driven, outputOptions: Te
 }
 
 /** Appends the job summary, if the format has one. */
-export function finishFormat(format: SubjectFormat | SubjectGithub): void {
+export function finishFormat(format: SubjectFormat | SubjectGithubFormat): void {
   if ('summary' in format) appendSummary(format.summary);
 }
 
 /** A suite's report, prepared for output in any format. */
-export interface Driven {
+export interface DriveOutput {
   /** The report that `--json` prints. */
   readonly report: { readonly tested: boolean; readonly verdict: Verdict };
   readonly subject: SubjectReport;
@@ -102,7 +102,7 @@ export interface Driven {
 }
 
 /** Serializes a trace, if there is one. */
-export const textOf = (
+export const serializeTrace = (
   trace: readonly [TraceHeader, ...TraceEvent[]] | undefined,
 ): string | undefined => trace && writeTrace(trace[0], trace.slice(1) as TraceEvent[]);
 
@@ -128,11 +128,11 @@ export function subjectReport(
     role,
     verdict,
     tested,
-    within: `${plural(ballots, 'ballot')}, ${plural(values, 'value')}`,
+    boundsText: `${plural(ballots, 'ballot')}, ${plural(values, 'value')}`,
     summary,
     findings: findingsOf(report).sort((a, b) => a.gravity - b.gravity),
-    rules: rules.map(({ id, result }) => ({ id, sentence: sentenceOf(id), result })),
-    whole: fullText,
+    rules: rules.map(({ id, result }) => ({ id, sentence: ruleSentence(id), result })),
+    textLines: fullText,
   };
 }
 
@@ -146,7 +146,7 @@ function findingsOf({
   rules,
 }: AcceptorReport): SubjectFinding[] {
   const severityOf = (id: string): SubjectFinding['gravity'] =>
-    gravityOf(rules.find((rule) => rule.id === id)?.severity ?? 'deviation');
+    severityRankOf(rules.find((rule) => rule.id === id)?.severity ?? 'deviation');
   const cases = [symptom, proof, ...others]
     .filter((violation) => violation !== undefined)
     .map((violation): SubjectFinding => ({
@@ -173,11 +173,11 @@ function findingsOf({
     lines: [],
     facts: [['because', because]],
   }));
-  return [...cases, ...counterexampleFindings, ...deviationFindings, ...unsteady(nondeterministic)];
+  return [...cases, ...counterexampleFindings, ...deviationFindings, ...nondeterminismFindings(nondeterministic)];
 }
 
 /** Returns a finding for two different answers to the same inputs, if there were any. */
-export const unsteady = (
+export const nondeterminismFindings = (
   answers: { readonly first: readonly string[]; readonly second: readonly string[] } | undefined,
 ): SubjectFinding[] =>
   answers === undefined

@@ -4,11 +4,11 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import schema from '../../../spec/schema/known-failures.schema.json' with { type: 'json' };
 import { PROPERTIES } from '../../../model/properties/invariants.js';
-import { JUDGED_RULES } from '../../../model/rules/rules.js';
+import { CHECKED_RULE_IDS } from '../../../model/rules/rules.js';
 import type { SubjectReport } from '../../report/formats/subject-report.js';
-import { readText } from '../../trace/files/encoding.js';
+import { readTextFile } from '../../trace/files/encoding.js';
 import { didYouMean } from '../../trace/parse/nearest.js';
-import { show } from '../../trace/parse/show.js';
+import { showJson } from '../../trace/parse/show.js';
 import { UsageError } from '../terminal/usage-error.js';
 
 /** Maps a rule or property ID to the issue that tracks its violation. */
@@ -16,7 +16,7 @@ export type KnownFailures = ReadonlyMap<string, string>;
 
 /** Every ID that a finding can have. */
 const FINDING_IDS: readonly string[] = [
-  ...JUDGED_RULES,
+  ...CHECKED_RULE_IDS,
   ...PROPERTIES.map(({ name }) => name),
   'stuck',
   'nondeterministic',
@@ -33,7 +33,7 @@ export function readKnownFailures(file: string): KnownFailures {
     );
   let data: unknown;
   try {
-    data = JSON.parse(readText(file, MAX_FILE_BYTES));
+    data = JSON.parse(readTextFile(file, MAX_FILE_BYTES));
   } catch (error) {
     throw invalidFileError(
       `${error instanceof SyntaxError ? 'not JSON: ' : ''}${(error as Error).message}`,
@@ -49,7 +49,7 @@ export function readKnownFailures(file: string): KnownFailures {
   const unknownEntry = data.failures.find(({ id }) => !FINDING_IDS.includes(id));
   if (unknownEntry !== undefined)
     throw new UsageError(
-      `--known-failures ${file}: there is no rule or property ${show(unknownEntry.id)}`,
+      `--known-failures ${file}: there is no rule or property ${showJson(unknownEntry.id)}`,
       didYouMean(
         unknownEntry.id,
         FINDING_IDS,
@@ -59,19 +59,19 @@ export function readKnownFailures(file: string): KnownFailures {
   return new Map(data.failures.map(({ id, issue }) => [id, issue]));
 }
 
-export interface Reckoning {
+export interface KnownFailureMatch {
   readonly report: SubjectReport;
   /** True if there are findings and all of them are known. */
-  readonly isKnown: boolean;
+  readonly areAllKnown: boolean;
   /** Listed rules that were exercised and satisfied, and should be removed from the list. */
-  readonly mended: readonly string[];
+  readonly fixedRules: readonly string[];
 }
 
 /**
  * Attaches issue links to known findings. A violated safety property counts as known if every
  * violated rule is known.
  */
-export function reckon(report: SubjectReport, knownFailures: KnownFailures): Reckoning {
+export function applyKnownFailures(report: SubjectReport, knownFailures: KnownFailures): KnownFailureMatch {
   const ruleIds = new Set(report.rules.map(({ id }) => id));
   const ruleFindings = report.findings.filter(({ id }) => ruleIds.has(id));
   const causeIssue =
@@ -86,8 +86,8 @@ export function reckon(report: SubjectReport, knownFailures: KnownFailures): Rec
   });
   return {
     report: { ...report, findings },
-    isKnown: findings.length > 0 && findings.every(({ issue }) => issue !== undefined),
-    mended: report.rules
+    areAllKnown: findings.length > 0 && findings.every(({ issue }) => issue !== undefined),
+    fixedRules: report.rules
       .filter(({ id, result }) => result === 'kept' && knownFailures.has(id))
       .map(({ id }) => id),
   };

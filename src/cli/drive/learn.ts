@@ -13,20 +13,20 @@ import {
   learnCommandLine,
   learnModule,
   loadModule,
-  machineText,
+  formatMachineFile,
   readMachine,
   storedAcceptor,
 } from '../../drive/drive.js';
-import { exitCodeFor, reportAdapter, transcriptTo } from './drive.js';
-import type { Telling } from './formats.js';
-import { adapterFile, finishFormat, formatNamed, printDriven, subjectReport } from './formats.js';
-import { readText } from '../../trace/files/encoding.js';
+import { exitCodeForReport, reportAdapterFailure, openTranscript } from './drive.js';
+import type { DriveOutputOptions } from './formats.js';
+import { adapterFile, finishFormat, createFormatter, printDriveOutput, subjectReport } from './formats.js';
+import { readTextFile } from '../../trace/files/encoding.js';
 import { EXIT } from '../terminal/exit-code.js';
-import { fileName, wholeNumber } from '../terminal/options.js';
+import { parseFileName, integerParser } from '../terminal/options.js';
 import { print } from '../terminal/print.js';
-import { progress } from '../terminal/progress.js';
+import { createProgressLine } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
-import { examples, shipped } from '../terminal/shipped.js';
+import { formatExamples, shippedPath } from '../terminal/shipped.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { SUITE_OPTIONS } from './suite-options.js';
 import { UsageError } from '../terminal/usage-error.js';
@@ -34,18 +34,18 @@ import { prepareSubjectModule } from './subject-module.js';
 
 const EXAMPLES = `
 Examples:
-${examples(
+${formatExamples(
   [
-    `paxcheck learn -- python3 ${shipped('conformance/adapters/python/acceptor.py')}`,
+    `paxcheck learn -- python3 ${shippedPath('conformance/adapters/python/acceptor.py')}`,
     'its machine, dialect and differences from the reference',
   ],
   [
-    `paxcheck learn --module ${shipped('conformance/subjects/seed.ts')} --dot seed.dot`,
+    `paxcheck learn --module ${shippedPath('conformance/subjects/seed.ts')} --dot seed.dot`,
     "the blog post's acceptor as a picture: dot -Tsvg seed.dot",
   ],
   [
     'paxcheck learn -o machine.json -- ./my-adapter',
-    `the machine as a file: ${shipped('spec/machine-format.md')}`,
+    `the machine as a file: ${shippedPath('spec/machine-format.md')}`,
   ],
   ['paxcheck learn --load machine.json -a 5', 'such a file, in a larger cluster'],
   ['paxcheck learn --faulty 1 -- ./my-adapter', 'one of it among correct acceptors'],
@@ -73,31 +73,31 @@ const defineLearnCommand = () =>
       '--load <file>',
       'a machine that -o wrote, instead of a command; ballots and values are those of the file',
     )
-    .option('-o, --out <file>', 'write the machine as JSON', fileName)
-    .option('--dot <file>', 'write the machine for Graphviz', fileName)
+    .option('-o, --out <file>', 'write the machine as JSON', parseFileName)
+    .option('--dot <file>', 'write the machine for Graphviz', parseFileName)
     .option(
       '-a, --acceptors <n>',
       'acceptors of the cluster, 1 to 7',
-      wholeNumber(1, 7),
+      integerParser(1, 7),
       SUITE_DEFAULTS.acceptors,
     )
     .option(
       '--faulty <k>',
       'so many of them are like this one, the others correct; all, unless told',
-      wholeNumber(1, 7),
+      integerParser(1, 7),
     )
     .addOption(SUITE_OPTIONS.ballots)
     .addOption(SUITE_OPTIONS.values)
     .option(
       '--extra-states <n>',
       'find whatever has up to n states more than the machine learned, 0 to 2',
-      wholeNumber(0, 2),
+      integerParser(0, 2),
       SUITE_DEFAULTS.extraStates,
     )
     .option(
       '-l, --length <n>',
       'begin with all sequences of up to n inputs',
-      wholeNumber(1, 8),
+      integerParser(1, 8),
       SUITE_DEFAULTS.length,
     )
     .addOption(SUITE_OPTIONS.restartLength)
@@ -123,8 +123,8 @@ async function runLearn(command: readonly string[], options: LearnCommandOptions
     strict: options.strict === true,
     file: adapterFile(command, options.load ?? options.module),
   };
-  const progressLine = progress(format !== 'text');
-  const transcript = options.transcript === undefined ? null : transcriptTo(options.transcript);
+  const progressLine = createProgressLine(format !== 'text');
+  const transcript = options.transcript === undefined ? null : openTranscript(options.transcript);
   try {
     const { report, dot } = await learnFromSource(command, options, {
       ...toDriveOptions(options),
@@ -133,14 +133,14 @@ async function runLearn(command: readonly string[], options: LearnCommandOptions
     });
     progressLine.clear();
     if (options.out !== undefined)
-      saveIfLearned(options.out, report.machine && machineText(report.machine));
+      saveIfLearned(options.out, report.machine && formatMachineFile(report.machine));
     if (options.dot !== undefined) saveIfLearned(options.dot, dot);
     const subject = subjectReport({ ...report, format: 'paxcheck-drive' }, describeLearned(report));
-    printDriven(
+    printDriveOutput(
       { report, subject, text: () => describeLearned(report, { paint: paintVerdict }) },
       outputOptions,
     );
-    process.exitCode = exitCodeFor(report, options.strict === true);
+    process.exitCode = exitCodeForReport(report, options.strict === true);
   } catch (error) {
     progressLine.clear();
     process.exitCode = reportLearnFailure(
@@ -184,15 +184,15 @@ function saveIfLearned(file: string, text: string | null): void {
  * Reports an adapter failure or an invalid machine file, and returns the exit code. Rethrows other
  * errors.
  */
-function reportLearnFailure(error: unknown, file: string, outputOptions: Telling): number {
+function reportLearnFailure(error: unknown, file: string, outputOptions: DriveOutputOptions): number {
   if (error instanceof DriverError) {
-    reportAdapter(error, outputOptions, file, 'acceptor', 'paxcheck-learn');
+    reportAdapterFailure(error, outputOptions, file, 'acceptor', 'paxcheck-learn');
     return EXIT.adapterFailed;
   }
   if (!(error instanceof MachineFileError)) throw error;
   const { name, message, hint } = error;
   const { format } = outputOptions;
-  const formatter = formatNamed(outputOptions);
+  const formatter = createFormatter(outputOptions);
   if (formatter !== null) {
     print(
       formatter.failure({
@@ -265,7 +265,7 @@ const MAX_MACHINE_FILE_BYTES = 64 * 2 ** 20;
 
 function readMachineText(file: string): string {
   try {
-    return readText(file, MAX_MACHINE_FILE_BYTES);
+    return readTextFile(file, MAX_MACHINE_FILE_BYTES);
   } catch (error) {
     throw new MachineFileError(
       `cannot be read: ${error instanceof Error ? error.message : String(error)}`,

@@ -8,21 +8,21 @@ import {
   driveRoleModule,
   learnModule,
 } from '../../drive/drive.js';
-import { leaderOf, learnerOf } from '../../../conformance/subjects/roles.js';
+import { mutantLeader, mutantLearner } from '../../../conformance/subjects/roles.js';
 import { mutantModule } from '../../../conformance/subjects/mutant.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
-import { elements, unescaped } from '../../report/formats/elements.js';
-import { clusterSubject } from './cluster.js';
-import type { Driven } from './formats.js';
-import { printDriven, subjectReport } from './formats.js';
-import type { Format } from '../terminal/options.js';
-import { roleSubject } from './role.js';
-import { reckon } from './known-failures.js';
+import { parseXmlElements, unescapeXml } from '../../report/formats/elements.js';
+import { clusterOutput } from './cluster.js';
+import type { DriveOutput } from './formats.js';
+import { printDriveOutput, subjectReport } from './formats.js';
+import type { OutputFormat } from '../terminal/options.js';
+import { roleOutput } from './role.js';
+import { applyKnownFailures } from './known-failures.js';
 
 const attributesOf = (xml: string, name: string): string[] =>
-  elements(xml)
+  parseXmlElements(xml)
     .filter((element) => element.name === name)
-    .map(({ attributes }) => unescaped(attributes));
+    .map(({ attributes }) => unescapeXml(attributes));
 
 /**
  * For each suite, the expected findings: the violated rules, most severe first, then the violated
@@ -34,16 +34,16 @@ const EXPECTED_FINDINGS: Readonly<Record<string, readonly string[]>> = {
   cluster: ['decision-has-quorum'],
   learn: ['promise-kept', 'Agreement'],
 };
-const outputBySuite = new Map<string, Driven>();
+const outputBySuite = new Map<string, DriveOutput>();
 beforeAll(async () => {
-  outputBySuite.set('leader', roleSubject(await driveRoleModule('leader', leaderOf('P1'), 'P1')));
+  outputBySuite.set('leader', roleOutput(await driveRoleModule('leader', mutantLeader('P1'), 'P1')));
   outputBySuite.set(
     'learner',
-    roleSubject(await driveRoleModule('learner', learnerOf('L7'), 'L7')),
+    roleOutput(await driveRoleModule('learner', mutantLearner('L7'), 'L7')),
   );
   outputBySuite.set(
     'cluster',
-    clusterSubject(
+    clusterOutput(
       await driveClusterModule(nodeModule('invents'), 'node', { schedules: 60, runs: 60 }),
     ),
   );
@@ -64,8 +64,8 @@ afterEach(() => {
   lines.length = 0;
 });
 
-const printInFormat = (name: string, format: Format): string => {
-  printDriven(outputBySuite.get(name)!, { format, strict: false, file: 'adapter.mjs' });
+const printInFormat = (name: string, format: OutputFormat): string => {
+  printDriveOutput(outputBySuite.get(name)!, { format, strict: false, file: 'adapter.mjs' });
   return lines.join('\n');
 };
 
@@ -133,7 +133,7 @@ describe('known failures of a leader', () => {
   it('cover the report if every violated rule is listed, including the resulting agreement violation', () => {
     const { subject } = outputBySuite.get('leader')!;
     const rules = subject.rules.filter(({ result }) => result === 'broken').map(({ id }) => id);
-    expect(reckon(subject, new Map(rules.map((id) => [id, 'issue']))).isKnown).toBe(true);
-    expect(reckon(subject, new Map()).isKnown).toBe(false);
+    expect(applyKnownFailures(subject, new Map(rules.map((id) => [id, 'issue']))).areAllKnown).toBe(true);
+    expect(applyKnownFailures(subject, new Map()).areAllKnown).toBe(false);
   });
 });

@@ -5,21 +5,21 @@
 import { plural } from '../../base/base.js';
 import type { RoleDriveOptions, RoleName, RoleReport } from '../../drive/drive.js';
 import {
-  describeRole,
+  describeRoleReport,
   describeRoleCase,
   driveRoleCommandLine,
   driveRoleModule,
   loadRoleModule,
 } from '../../drive/drive.js';
 import { modelProfileOf } from '../../../model/profiles.js';
-import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
+import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { SubjectFinding, SubjectReport } from '../../report/formats/subject-report.js';
-import type { Driven } from './formats.js';
-import { textOf, unsteady } from './formats.js';
+import type { DriveOutput } from './formats.js';
+import { serializeTrace, nondeterminismFindings } from './formats.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { prepareSubjectModule } from './subject-module.js';
 
-export const isRole = (role: string): role is RoleName => role === 'leader' || role === 'learner';
+export const isLeaderOrLearner = (role: string): role is RoleName => role === 'leader' || role === 'learner';
 
 export async function driveRole(
   role: RoleName,
@@ -33,7 +33,7 @@ export async function driveRole(
 }
 
 /** Prepares a leader or learner report for output in any format. */
-export function roleSubject(report: RoleReport): Driven {
+export function roleOutput(report: RoleReport): DriveOutput {
   const {
     implementation: { name, version },
     role,
@@ -49,16 +49,16 @@ export function roleSubject(report: RoleReport): Driven {
     verdict,
     tested,
     summary,
-    within: `${plural(sequences, 'sequence')} in ${plural(situations.filter(({ reached }) => reached).length, 'situation')}`,
+    boundsText: `${plural(sequences, 'sequence')} in ${plural(situations.filter(({ reached }) => reached).length, 'situation')}`,
     findings: findingsOf(report).sort((a, b) => a.gravity - b.gravity),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
-    whole: describeRole(report),
+    textLines: describeRoleReport(report),
   };
   return {
     report,
     subject,
-    trace: textOf((report.proof ?? report.symptom)?.trace),
-    text: () => describeRole(report, { paint: paintVerdict }),
+    trace: serializeTrace((report.proof ?? report.symptom)?.trace),
+    text: () => describeRoleReport(report, { paint: paintVerdict }),
   };
 }
 
@@ -74,7 +74,7 @@ function findingsOf({
     .filter((violation) => violation !== undefined)
     .map((violation): SubjectFinding => ({
       id: violation.rule,
-      gravity: gravityOf(ruleNamed(violation.rule).severity),
+      gravity: severityRankOf(ruleNamed(violation.rule).severity),
       ...describeRoleCase(violation),
     }));
   const counterexampleFindings: SubjectFinding[] =
@@ -93,5 +93,5 @@ function findingsOf({
     first: [...nondeterministic.inputs, ...nondeterministic.first],
     second: nondeterministic.second,
   };
-  return [...cases, ...counterexampleFindings, ...unsteady(conflictingAnswers)];
+  return [...cases, ...counterexampleFindings, ...nondeterminismFindings(conflictingAnswers)];
 }

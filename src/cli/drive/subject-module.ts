@@ -1,6 +1,6 @@
 /** Prepares the process for loading the user's `--module` file. */
 import { basename, resolve } from 'node:path';
-import { divertPrints } from '../terminal/print.js';
+import { redirectModuleOutput } from '../terminal/print.js';
 
 /**
  * Keeps the module's output out of the report, and registers the TypeScript loader if the module
@@ -10,7 +10,7 @@ export async function prepareSubjectModule(
   file: string,
 ): Promise<{ readonly path: string; readonly name: string }> {
   const path = resolve(file);
-  divertPrints();
+  redirectModuleOutput();
   if (/\.m?ts$/.test(path)) await import('../loader/register.mjs');
   return { path, name: basename(path) };
 }

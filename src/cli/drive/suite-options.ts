@@ -2,7 +2,7 @@
 import { Option } from '@commander-js/extra-typings';
 import { SUITE_DEFAULTS } from '../../drive/drive.js';
 import { FORMAT_HELP } from './formats.js';
-import { DRIVE_FORMATS, positive, wholeNumber } from '../terminal/options.js';
+import { DRIVE_FORMATS, parsePositive, integerParser } from '../terminal/options.js';
 
 const { restartLength, ballots, values, seed, maxStates } = SUITE_DEFAULTS;
 
@@ -11,23 +11,23 @@ export const SUITE_OPTIONS = {
     '--restart-length <n>',
     'the same for sequences with a restart, where a restart is a new process',
   )
-    .argParser(wholeNumber(3, 6))
+    .argParser(integerParser(3, 6))
     .default(restartLength),
   ballots: new Option('-b, --ballots <n>', 'number of ballots, 2 to 5')
-    .argParser(wholeNumber(2, 5))
+    .argParser(integerParser(2, 5))
     .default(ballots),
   values: new Option('-v, --values <n>', 'number of values, 1 to 3')
-    .argParser(wholeNumber(1, 3))
+    .argParser(integerParser(1, 3))
     .default(values),
   seed: new Option('--seed <n>', 'of the random walks, and for the adapter')
-    .argParser(wholeNumber(0, 2 ** 31 - 1))
+    .argParser(integerParser(0, 2 ** 31 - 1))
     .default(seed),
-  timeout: new Option('--timeout <s>', 'seconds for an answer').argParser(positive).default(2),
+  timeout: new Option('--timeout <s>', 'seconds for an answer').argParser(parsePositive).default(2),
   startTimeout: new Option('--start-timeout <s>', 'seconds for the answers to hello and init')
-    .argParser(positive)
+    .argParser(parsePositive)
     .default(10),
   maxStates: new Option('--max-states <n>', 'give up exploring a cluster after so many states')
-    .argParser(wholeNumber(1, 4_000_000_000))
+    .argParser(integerParser(1, 4_000_000_000))
     .default(maxStates),
   transcript: new Option('--transcript <file>', 'write every command and answer'),
   strict: new Option('--strict', 'exit 1 for "deviates", too'),

@@ -4,7 +4,7 @@
  */
 import { Command } from '@commander-js/extra-typings';
 import { SUITE_DEFAULTS, describePlan, planSuite } from '../../drive/drive.js';
-import { wholeNumber } from '../terminal/options.js';
+import { integerParser } from '../terminal/options.js';
 import { UsageError } from '../terminal/usage-error.js';
 
 const EXAMPLES = `
@@ -22,25 +22,25 @@ export const suiteCommand = () =>
     .option(
       '-b, --ballots <n>',
       'number of ballots, 2 to 4',
-      wholeNumber(2, 4),
+      integerParser(2, 4),
       SUITE_DEFAULTS.ballots,
     )
     .option(
       '-v, --values <n>',
       'number of values, 1 to 3',
-      wholeNumber(1, 3),
+      integerParser(1, 3),
       SUITE_DEFAULTS.values,
     )
     .option(
       '-l, --length <n>',
       'all sequences of so many inputs, 1 to 5',
-      wholeNumber(1, 5),
+      integerParser(1, 5),
       SUITE_DEFAULTS.length,
     )
     .option(
       '--extra-states <n>',
       'complete for so many states more than the reference has, 0 to 2',
-      wholeNumber(0, 2),
+      integerParser(0, 2),
       SUITE_DEFAULTS.extraStates,
     )
     .option('--no-restarts', 'as for an adapter that offers none')

@@ -8,8 +8,8 @@ import { describeReplicas, replicaJson } from '../../report/explore/replica-repo
 import { exitCodeOf } from '../terminal/exit-code.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
-import type { WholeOptions } from './whole.js';
-import { explorePlainly } from './whole.js';
+import type { WholeLogOptions } from './whole.js';
+import { exploreGenericProtocol } from './whole.js';
 
 export const isExecutionMutant = (id: string | undefined): boolean =>
   REPLICA_MUTANTS.some((mutant) => mutant.id === id);
@@ -19,7 +19,7 @@ export function exploreExecution({
   slots = 2,
   mutant: id,
   ...options
-}: WholeOptions & { readonly slots?: number | undefined }): void {
+}: WholeLogOptions & { readonly slots?: number | undefined }): void {
   const mutant = REPLICA_MUTANTS.find((candidate) => candidate.id === id);
   if (id !== undefined && mutant === undefined)
     throw new UsageError(
@@ -29,7 +29,7 @@ export function exploreExecution({
   const report = {
     bounds: { nodes, slots },
     mutant,
-    ...explorePlainly(replicas(nodes, slots, mutant?.parts), options),
+    ...exploreGenericProtocol(replicas(nodes, slots, mutant?.parts), options),
   };
   console.log(
     options.json

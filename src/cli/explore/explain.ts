@@ -6,12 +6,12 @@ import { Command } from '@commander-js/extra-typings';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { explore } from '../../engine/engine.js';
-import type { Explained, RuleBehind } from '../../report/explore/explain-report.js';
+import type { TopicExplanation, SupportingRule } from '../../report/explore/explain-report.js';
 import {
-  describeExplained,
-  explainable,
-  explained,
-  explainedJson,
+  describeTopicExplanation,
+  listExplainTopics,
+  explainTopic,
+  topicExplanationJson,
 } from '../../report/explore/explain-report.js';
 import { describeViolation } from '../../report/explore/explore-text.js';
 import { EXIT } from '../terminal/exit-code.js';
@@ -33,7 +33,7 @@ const SECTION_TITLES = {
 } as const;
 
 function listLines(): string[] {
-  const topics = explainable();
+  const topics = listExplainTopics();
   const width = Math.max(...topics.map(({ name }) => name.length));
   return (['level', 'step', 'property'] as const).flatMap((kind, index) => [
     ...(index === 0 ? [] : ['']),
@@ -45,13 +45,13 @@ function listLines(): string[] {
 }
 
 /** Searches for the shortest counterexample in a model without the rule, and formats it. */
-function counterexampleLines({ explored }: Explained, { id, without }: RuleBehind): string[] {
-  if (without === undefined) return [];
-  const { mutant, run } = without;
+function counterexampleLines({ checkedProperties }: TopicExplanation, { id, shortestMutant }: SupportingRule): string[] {
+  if (shortestMutant === undefined) return [];
+  const { mutant, run } = shortestMutant;
   const properties = PROPERTIES.filter(
     ({ name, kind }) =>
       kind !== 'possibility' &&
-      (explored.includes(name) || name === 'Agreement' || name === 'Validity'),
+      (checkedProperties.includes(name) || name === 'Agreement' || name === 'Validity'),
   );
   const protocol = synodWith(mutant, run.acceptors, run.ballots, run.values);
   const { properties: results } = explore(protocol, { properties });
@@ -59,7 +59,7 @@ function counterexampleLines({ explored }: Explained, { id, without }: RuleBehin
     .filter((result) => result.run !== undefined)
     .sort(
       (result, otherResult) =>
-        Number(explored.includes(otherResult.name)) - Number(explored.includes(result.name)),
+        Number(checkedProperties.includes(otherResult.name)) - Number(checkedProperties.includes(result.name)),
     );
   const firstViolation = violatedProperties[0];
   return [
@@ -86,7 +86,7 @@ export const explainCommand = () =>
     .action((name, options) => {
       process.exitCode = EXIT.conforms;
       if (name === undefined) {
-        const list = explainable().map(({ name: topicName, kind, sentence }) => ({
+        const list = listExplainTopics().map(({ name: topicName, kind, sentence }) => ({
           name: topicName,
           kind,
           sentence,
@@ -98,19 +98,19 @@ export const explainCommand = () =>
         );
         return;
       }
-      const explanation = explained(name);
+      const explanation = explainTopic(name);
       if (explanation === undefined)
         throw new UsageError(
           `there is nothing called ${name} to explain`,
-          `one of ${explainable()
+          `one of ${listExplainTopics()
             .map((topic) => topic.name)
             .join(' ')}`,
         );
       console.log(
         options.json
-          ? JSON.stringify(explainedJson(explanation))
+          ? JSON.stringify(topicExplanationJson(explanation))
           : [
-              ...describeExplained(explanation),
+              ...describeTopicExplanation(explanation),
               ...(options.run
                 ? explanation.rules.flatMap((rule) => counterexampleLines(explanation, rule))
                 : []),

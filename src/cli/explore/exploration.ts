@@ -11,22 +11,22 @@ import {
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Property } from '../../../model/properties/properties.js';
-import type { Recipe, Relative } from '../../engine/recipe.js';
-import { mutantsOf, protocolOf } from '../../engine/recipe.js';
+import type { ModelConfig, ProtocolFamily } from '../../engine/recipe.js';
+import { mutantsOf, buildProtocol } from '../../engine/recipe.js';
 import type { Progress } from '../../engine/bfs/search.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
-import { exploreRecipe } from '../../engine/threads/threads-node.js';
+import { exploreConfig } from '../../engine/threads/threads-node.js';
 import { walk } from '../../engine/random-walk.js';
 import type { ExploreReport } from '../../report/explore/explore.js';
 import type { WalkReport } from '../../report/explore/walk-report.js';
 import { count, plural } from '../../base/base.js';
 import { MAX_THREADS, quorumsFor } from '../terminal/options.js';
-import { progress } from '../terminal/progress.js';
+import { createProgressLine } from '../terminal/progress.js';
 import { UsageError } from '../terminal/usage-error.js';
 import { PROTOCOL_NAMES, protocolRowOf } from './protocols.js';
 
 /** Returns the protocol's mutant with this ID. Throws UsageError with a suggestion if there is none. */
-export function mutantFor(id: string, protocol?: Relative): Mutant {
+export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {
   const mutant = protocolRowOf(protocol).findMutant(id);
   if (mutant !== undefined) return mutant;
   const protocolMutants = mutantsOf(protocol);
@@ -44,7 +44,7 @@ export function mutantFor(id: string, protocol?: Relative): Mutant {
   );
 }
 
-function propertiesFor(names: readonly string[], protocol?: Relative): readonly Property[] {
+function propertiesFor(names: readonly string[], protocol?: ProtocolFamily): readonly Property[] {
   const { profile } = protocolRowOf(protocol);
   const protocolProperties = propertiesOf({ profile });
   if (names.length === 0) return protocolProperties;
@@ -65,7 +65,7 @@ function propertiesFor(names: readonly string[], protocol?: Relative): readonly 
 
 /** The command-line options that define the model. */
 interface ModelOptions {
-  protocol?: Relative | undefined;
+  protocol?: ProtocolFamily | undefined;
   slots?: number | undefined;
   window?: number | undefined;
   mutant: string | undefined;
@@ -79,7 +79,7 @@ interface ModelOptions {
   reduce?: true | undefined;
 }
 
-export const recipeFor = ({
+export const modelConfigFor = ({
   protocol,
   slots,
   window,
@@ -92,7 +92,7 @@ export const recipeFor = ({
   symmetry,
   exhaust,
   reduce,
-}: ModelOptions): Recipe => ({
+}: ModelOptions): ModelConfig => ({
   ...(protocol !== undefined && { protocol }),
   ...(slots !== undefined && { slots }),
   ...(window !== undefined && { window }),
@@ -111,7 +111,7 @@ export const recipeFor = ({
  * Returns true if one thread finishes within seconds, so that more threads would not repay their
  * start-up and memory-sharing cost.
  */
-const isSmall = ({ acceptors, ballots, slots = 1, values }: Recipe): boolean =>
+const isSmall = ({ acceptors, ballots, slots = 1, values }: ModelConfig): boolean =>
   (acceptors * ballots) ** 2 * (values + 1) ** slots <= 800;
 
 /** Returns the default memory limit in bytes: three quarters of what this process may use. */
@@ -140,7 +140,7 @@ const formatTimeLeft = (fractionDone: number, elapsedMs: number): string =>
  * Installs signal handlers. The first Ctrl-C stops the search with partial results, and a second
  * one ends the process.
  */
-function watchForInterrupt(): { asked: () => boolean; end: () => void } {
+function watchForInterrupt(): { wasInterrupted: () => boolean; dispose: () => void } {
   let wasInterrupted = false;
   const onSignal = (): void => {
     wasInterrupted = true;
@@ -150,8 +150,8 @@ function watchForInterrupt(): { asked: () => boolean; end: () => void } {
   process.on('SIGINT', onSignal);
   process.on('SIGTERM', onSignal);
   return {
-    asked: () => wasInterrupted,
-    end: () => {
+    wasInterrupted: () => wasInterrupted,
+    dispose: () => {
       process.removeListener('SIGINT', onSignal);
       process.removeListener('SIGTERM', onSignal);
     },
@@ -172,47 +172,47 @@ interface SearchLimitOptions {
 const secondsSince = (startMs: number): number => Math.round(performance.now() - startMs) / 1000;
 
 /** Runs the model checker within the limits, showing progress on the terminal. */
-export async function exploreAsAsked(
-  recipe: Recipe,
+export async function runExploration(
+  recipe: ModelConfig,
   mutant: Mutant | undefined,
   options: SearchLimitOptions,
 ): Promise<ExploreReport> {
   const threads =
     options.threads ?? (isSmall(recipe) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
   const startMs = performance.now();
-  const progressLine = progress(options.json);
+  const progressLine = createProgressLine(options.json);
   const interruption = watchForInterrupt();
   const isPastDeadline = (): boolean =>
     options.maxSeconds !== undefined && performance.now() - startMs > options.maxSeconds * 1000;
   try {
-    const exploration = await exploreRecipe(recipe, {
+    const exploration = await exploreConfig(recipe, {
       threads,
       ...(options.maxStates !== undefined && { maxStates: options.maxStates }),
       maxBytes: options.memory ?? defaultMemoryBytes(),
       // With a time limit, avoid the sweep, so that the report can say up to which length all runs
       // were explored.
       sweep: options.maxSeconds === undefined,
-      interrupted: () => (interruption.asked() ? 'interrupt' : isPastDeadline() ? 'time' : null),
+      interrupted: () => (interruption.wasInterrupted() ? 'interrupt' : isPastDeadline() ? 'time' : null),
       warn: (message) => console.error(`paxcheck: ${message}`),
       progress: (currentProgress) =>
         progressLine.update(() => formatProgress(currentProgress, performance.now() - startMs)),
       ...(options.checkpoint !== undefined && {
         checkpoint: {
           dir: options.checkpoint,
-          every: (options.checkpointSeconds ?? 30) * 1000,
+          intervalMs: (options.checkpointSeconds ?? 30) * 1000,
           resume: options.resume === true,
         },
       }),
     });
     return {
-      protocol: protocolOf(recipe),
+      protocol: buildProtocol(recipe),
       mutant,
       exploration,
       threads: exploration.threads,
       seconds: secondsSince(startMs),
     };
   } finally {
-    interruption.end();
+    interruption.dispose();
     progressLine.clear();
   }
 }
@@ -232,15 +232,15 @@ interface RandomOptions {
  * Runs random walks instead of an exhaustive search. Ctrl-C simply ends the process, because there
  * is no partial result worth keeping.
  */
-export function walkAtRandom(
-  recipe: Recipe,
+export function runRandomWalks(
+  recipe: ModelConfig,
   mutant: Mutant | undefined,
   { random, depth = 100, seed = 1, exhaust, invariant, quorums, maxSeconds, json }: RandomOptions,
 ): WalkReport {
-  const protocol = protocolOf(recipe);
+  const protocol = buildProtocol(recipe);
   const options = { runs: random, depth, seed, exhaust: exhaust === true };
   const startMs = performance.now();
-  const progressLine = progress(json);
+  const progressLine = createProgressLine(json);
   const result = walk(protocol, {
     ...options,
     properties: propertiesFor(invariant, recipe.protocol),

@@ -11,17 +11,17 @@ import { Command, Option } from '@commander-js/extra-typings';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { PropertyResult } from '../../engine/engine.js';
-import type { Recipe } from '../../engine/recipe.js';
-import { protocolOf } from '../../engine/recipe.js';
+import type { ModelConfig } from '../../engine/recipe.js';
+import { buildProtocol } from '../../engine/recipe.js';
 import type { ExploreReport } from '../../report/explore/explore.js';
-import { exploreJson, violationId, violationOf } from '../../report/explore/explore.js';
+import { exploreJson, violationId, mainViolationOf } from '../../report/explore/explore.js';
 import { describeExploration } from '../../report/explore/explore-text.js';
 import type { WalkReport } from '../../report/explore/walk-report.js';
 import { describeWalk, walkJson, walkViolationOf } from '../../report/explore/walk-report.js';
-import { traceOfExplored } from '../../trace/from-explored.js';
+import { traceOfExploredRun } from '../../trace/from-explored.js';
 import { writeTrace } from '../../trace/write.js';
 import { exitCodeOf } from '../terminal/exit-code.js';
-import { exploreAsAsked, mutantFor, recipeFor, walkAtRandom } from './exploration.js';
+import { runExploration, requireMutant, modelConfigFor, runRandomWalks } from './exploration.js';
 import { exploreExecution, isExecutionMutant } from './execution.js';
 import {
   EXECUTION_OPTIONS,
@@ -32,18 +32,18 @@ import {
 } from './option-conflicts.js';
 import type { ProtocolName } from './protocols.js';
 import { PROTOCOL_NAMES, PROTOCOLS_HELP, impliedProtocol, protocolRowOf } from './protocols.js';
-import { saveRun } from './save-run.js';
+import { saveCounterexample } from './save-run.js';
 import {
   MAX_THREADS,
-  bytes,
-  collect,
-  notNegative,
-  positive,
-  wholeNumber,
+  parseMemorySize,
+  collectRepeated,
+  parseNonNegative,
+  parsePositive,
+  integerParser,
 } from '../terminal/options.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
-import { exploreWhole, isWholeMutant } from './whole.js';
+import { exploreWholeLog, isWholeLogMutant } from './whole.js';
 
 const EXAMPLES = `
 Examples:
@@ -81,31 +81,31 @@ const defineExploreCommand = () =>
         .choices([...PROTOCOL_NAMES, 'whole-log', 'execution'] as const)
         .default('synod' as const),
     )
-    .option('--slots <n>', 'of a log (default: 2)', wholeNumber(1, 9))
+    .option('--slots <n>', 'of a log (default: 2)', integerParser(1, 9))
     .option(
       '--window <n>',
       'of a reconfiguration: new members count so many slots after the one that chooses them (default: 1)',
-      wholeNumber(1, MAX_EXHAUSTIVE_SLOTS - 1),
+      integerParser(1, MAX_EXHAUSTIVE_SLOTS - 1),
     )
     .option(
       '-a, --acceptors <n>',
       'number of acceptors (default: 3; 2 for reconfiguration)',
-      wholeNumber(1, 9),
+      integerParser(1, 9),
     )
     .option(
       '-b, --ballots <n>',
       'number of ballots (default: 3, or what the mutant needs)',
-      wholeNumber(1, 9),
+      integerParser(1, 9),
     )
     .option(
       '-v, --values <n>',
       'number of values that clients propose, in a log in each slot (default: 2)',
-      wholeNumber(1, 6),
+      integerParser(1, 6),
     )
     .option(
       '--entries <n>',
       'of a whole-log: how long logs get (default: 1, or what the mutant needs)',
-      wholeNumber(1, 4),
+      integerParser(1, 4),
     )
     .addOption(
       new Option(
@@ -125,7 +125,7 @@ const defineExploreCommand = () =>
     .option(
       '-i, --invariant <name>',
       'check this one only (repeatable); Agreement and Validity decide the verdict in any case, and the search ends where one of them breaks',
-      collect,
+      collectRepeated,
       [] as string[],
     )
     .addOption(
@@ -137,7 +137,7 @@ const defineExploreCommand = () =>
     .option(
       '-t, --threads <n>',
       'threads (default: all cores, one for small bounds)',
-      wholeNumber(1, MAX_THREADS),
+      integerParser(1, MAX_THREADS),
     )
     .option(
       '--reduce',
@@ -146,19 +146,19 @@ const defineExploreCommand = () =>
     .option(
       '--memory <size>',
       'give up when states take so much, such as 512M or 4G (default: three quarters of the machine)',
-      bytes,
+      parseMemorySize,
     )
     .option(
       '--max-states <n>',
       'give up after about so many states (inconclusive)',
-      wholeNumber(1, 4_000_000_000),
+      integerParser(1, 4_000_000_000),
     )
-    .option('--max-seconds <s>', 'give up after so much time (inconclusive)', positive)
+    .option('--max-seconds <s>', 'give up after so much time (inconclusive)', parsePositive)
     .option('--checkpoint <dir>', 'save the search there now and then')
     .option(
       '--checkpoint-seconds <s>',
       'how often, at the end of a level (default: 30)',
-      notNegative,
+      parseNonNegative,
     )
     .option('--resume', 'go on from the checkpoint, if there is one')
     .option(
@@ -168,14 +168,14 @@ const defineExploreCommand = () =>
     .option(
       '--random <n>',
       'so many random runs in place of the search: not exhaustive, never a proof',
-      wholeNumber(1, 1_000_000_000),
+      integerParser(1, 1_000_000_000),
     )
     .option(
       '--depth <d>',
       'actions in a random run, at most (default: 100)',
-      wholeNumber(1, 1_000_000),
+      integerParser(1, 1_000_000),
     )
-    .option('--seed <s>', 'of the random runs (default: 1)', wholeNumber(0, 4_294_967_295))
+    .option('--seed <s>', 'of the random runs (default: 1)', integerParser(0, 4_294_967_295))
     .option('--trace <file>', 'write the run that breaks it as a trace')
     .option('--open', 'show that run step by step, in the browser, until Ctrl-C')
     .option('--strict', 'exit 1 for "deviates", too')
@@ -186,9 +186,9 @@ export const exploreCommand = () =>
   defineExploreCommand().action(
     async ({ protocol: requestedProtocol, entries, stamp, ...otherOptions }) => {
       if (otherOptions.trace !== undefined) assertWritable(otherOptions.trace);
-      if (requestedProtocol === 'whole-log' || isWholeMutant(otherOptions.mutant)) {
+      if (requestedProtocol === 'whole-log' || isWholeLogMutant(otherOptions.mutant)) {
         rejectOptionsExcept(WHOLE_LOG_OPTIONS, otherOptions, 'logs that are adopted as a whole');
-        exploreWhole({ ...otherOptions, entries, stamp });
+        exploreWholeLog({ ...otherOptions, entries, stamp });
         return;
       }
       if (entries !== undefined || stamp !== undefined)
@@ -212,13 +212,13 @@ type PaxosOptions = Omit<
 > & { readonly protocol: ProtocolName };
 
 /** Resolves the protocol and the mutant, and fills in their default bounds. */
-function resolveModel(options: PaxosOptions): { recipe: Recipe; mutant: Mutant | undefined } {
+function resolveModel(options: PaxosOptions): { recipe: ModelConfig; mutant: Mutant | undefined } {
   const protocol = impliedProtocol(options);
   const { profile, defaultAcceptors, defaultBallots } = protocolRowOf(protocol);
   const { hasSlots, hasDerivedValues } = modelProfileOf({ profile });
-  const mutant = options.mutant === undefined ? undefined : mutantFor(options.mutant, protocol);
+  const mutant = options.mutant === undefined ? undefined : requireMutant(options.mutant, protocol);
   const ballots = options.ballots ?? defaultBallots(mutant);
-  const recipe = recipeFor({
+  const recipe = modelConfigFor({
     ...options,
     protocol,
     acceptors: options.acceptors ?? defaultAcceptors,
@@ -239,7 +239,7 @@ async function explorePaxos(options: PaxosOptions): Promise<void> {
   const requestedInvariants = options.invariant.length > 0 ? options.invariant : undefined;
   if (options.random !== undefined) {
     await reportRandomWalks(
-      walkAtRandom(recipe, mutant, { ...options, random: options.random }),
+      runRandomWalks(recipe, mutant, { ...options, random: options.random }),
       requestedInvariants,
       options,
     );
@@ -247,15 +247,15 @@ async function explorePaxos(options: PaxosOptions): Promise<void> {
   }
   if (options.graph !== undefined)
     (await import('./graph-file.js')).saveGraph(
-      protocolOf(recipe),
+      buildProtocol(recipe),
       options.symmetry,
       options.graph,
       mutant?.id,
     );
-  const report = await exploreAsAsked(recipe, mutant, options);
+  const report = await runExploration(recipe, mutant, options);
   if (options.trace !== undefined)
-    saveRun(
-      serializeCounterexample(report, violationOf(report.exploration, requestedInvariants)),
+    saveCounterexample(
+      serializeCounterexample(report, mainViolationOf(report.exploration, requestedInvariants)),
       options.trace,
     );
   console.log(
@@ -263,13 +263,13 @@ async function explorePaxos(options: PaxosOptions): Promise<void> {
       ? JSON.stringify(exploreJson(report, requestedInvariants))
       : describeExploration(report, {
           paint: paintVerdict,
-          ...(requestedInvariants && { wanted: requestedInvariants }),
+          ...(requestedInvariants && { selectedInvariants: requestedInvariants }),
         }).join('\n'),
   );
   process.exitCode = exitCodeOf(report.exploration.verdict, options.strict);
   if (options.open === true)
     await showInPage(
-      serializeCounterexample(report, violationOf(report.exploration, requestedInvariants)),
+      serializeCounterexample(report, mainViolationOf(report.exploration, requestedInvariants)),
     );
 }
 
@@ -279,13 +279,13 @@ async function reportRandomWalks(
   { trace, json, strict, open }: PaxosOptions,
 ): Promise<void> {
   const violation = walkViolationOf(report.result, requestedInvariants);
-  if (trace !== undefined) saveRun(serializeCounterexample(report, violation), trace);
+  if (trace !== undefined) saveCounterexample(serializeCounterexample(report, violation), trace);
   console.log(
     json
       ? JSON.stringify(walkJson(report, requestedInvariants))
       : describeWalk(report, {
           paint: paintVerdict,
-          ...(requestedInvariants && { wanted: requestedInvariants }),
+          ...(requestedInvariants && { selectedInvariants: requestedInvariants }),
         }).join('\n'),
   );
   process.exitCode = exitCodeOf(report.result.verdict, strict);
@@ -293,7 +293,7 @@ async function reportRandomWalks(
 }
 
 const showInPage = async (trace: string | undefined): Promise<void> =>
-  (await import('../terminal/stage.js')).openRun('run.ndjson', trace);
+  (await import('../terminal/stage.js')).showRunInBrowser('run.ndjson', trace);
 
 /**
  * Checks the `--trace` path up front, so that a bad path fails before a long search instead of
@@ -320,7 +320,7 @@ function serializeCounterexample(
   violation: Violation,
 ): string | undefined {
   if (violation?.run === undefined) return undefined;
-  const [header, ...events] = traceOfExplored(protocol, violation.run, {
+  const [header, ...events] = traceOfExploredRun(protocol, violation.run, {
     id: violationId({ protocol, mutant }, violation),
   });
   return writeTrace(header, events);

@@ -2,14 +2,14 @@
 import { closeSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import type { Synod } from '../../../model/synod.js';
-import type { Graph, GraphLimits } from '../../engine/state-graph.js';
-import { graphOf } from '../../engine/state-graph.js';
-import { spaceOf } from '../../engine/space/space.js';
+import type { StateGraph, GraphLimits } from '../../engine/state-graph.js';
+import { buildStateGraph } from '../../engine/state-graph.js';
+import { buildStateSpace } from '../../engine/space/space.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
 import { graphDot } from '../../report/explore/graph-dot.js';
 import { graphNdjson } from '../../report/explore/graph-ndjson.js';
 import { inChunks } from '../terminal/save-text.js';
-import { closeQuietly, placeFor } from '../terminal/target-file.js';
+import { closeQuietly, resolveOutputPaths } from '../terminal/target-file.js';
 import { UsageError } from '../terminal/usage-error.js';
 
 export type GraphFormat = 'dot' | 'ndjson';
@@ -37,7 +37,7 @@ export function saveGraph(
   limits: GraphLimits = {},
 ): SavedGraph {
   return writeAtomically(file, (write) => {
-    const graph = graphOf(spaceOf(protocol, symmetry, []), limits);
+    const graph = buildStateGraph(buildStateSpace(protocol, symmetry, []), limits);
     const format = graphFormatOf(file);
     for (const chunk of inChunks(linesOf(graph, format, mutantId))) write(chunk);
     return { format, states: graph.states.length, edges: graph.edges.length };
@@ -45,7 +45,7 @@ export function saveGraph(
 }
 
 const linesOf = (
-  graph: Graph,
+  graph: StateGraph,
   format: GraphFormat,
   mutant: string | undefined,
 ): Generator<string> => (format === 'dot' ? graphDot : graphNdjson)(graph, { mutant });
@@ -55,17 +55,17 @@ const linesOf = (
  * returns.
  */
 function writeAtomically<T>(file: string, fill: (write: (text: string) => void) => T): T {
-  const { target, open } = withUsageErrors(file, () => placeFor(file));
+  const { target, writePath } = withUsageErrors(file, () => resolveOutputPaths(file));
   // Open the file first, so that a bad path fails before the graph is built.
-  const descriptor = withUsageErrors(file, () => openSync(open, open === target ? 'w' : 'wx'));
+  const descriptor = withUsageErrors(file, () => openSync(writePath, writePath === target ? 'w' : 'wx'));
   try {
     const result = fill((text) => withUsageErrors(file, () => writeFileSync(descriptor, text)));
     closeSync(descriptor);
-    if (open !== target) withUsageErrors(file, () => renameSync(open, target));
+    if (writePath !== target) withUsageErrors(file, () => renameSync(writePath, target));
     return result;
   } catch (error) {
     closeQuietly(descriptor);
-    if (open !== target) rmSync(open, { force: true });
+    if (writePath !== target) rmSync(writePath, { force: true });
     throw error;
   }
 }

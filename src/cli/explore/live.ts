@@ -2,15 +2,15 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import type { Duel } from '../../../model/duel.js';
-import { RETRIES } from '../../../model/duel.js';
-import { protocolOf } from '../../engine/recipe.js';
-import { notForDuels } from '../../engine/liveness/duel-rules.js';
-import { liveness } from '../../engine/liveness/liveness.js';
+import { RETRY_POLICIES } from '../../../model/duel.js';
+import { buildProtocol } from '../../engine/recipe.js';
+import { whyUnsupportedForLiveness } from '../../engine/liveness/duel-rules.js';
+import { checkLiveness } from '../../engine/liveness/liveness.js';
 import { describeLiveness, isLive, liveJson } from '../../report/explore/live-report.js';
 import { EXIT } from '../terminal/exit-code.js';
-import { mutantFor, recipeFor } from './exploration.js';
-import { wholeNumber } from '../terminal/options.js';
-import { shipped } from '../terminal/shipped.js';
+import { requireMutant, modelConfigFor } from './exploration.js';
+import { integerParser } from '../terminal/options.js';
+import { shippedPath } from '../terminal/shipped.js';
 import { paint, textWidth } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
 
@@ -22,7 +22,7 @@ Examples:
   paxcheck live --quorums 3,2 -a 4     flexible quorums
   paxcheck live --json                 for machines
 
-Ballots have no end here: states are taken up to the order of their ballots (${shipped('spec/liveness.md')} says why that is exact).
+Ballots have no end here: states are taken up to the order of their ballots (${shippedPath('spec/liveness.md')} says why that is exact).
 Whether agreement holds is what "paxcheck explore" asks. Exit code 1: stuck.`;
 
 export const liveCommand = () =>
@@ -30,8 +30,8 @@ export const liveCommand = () =>
     .description(
       'Whether a decision stays possible, when it is certain, and how a run can go on for ever without one.',
     )
-    .option('-a, --acceptors <n>', 'number of acceptors', wholeNumber(1, 4), 3)
-    .option('-l, --leaders <n>', 'leaders that compete', wholeNumber(1, 3), 2)
+    .option('-a, --acceptors <n>', 'number of acceptors', integerParser(1, 4), 3)
+    .option('-l, --leaders <n>', 'leaders that compete', integerParser(1, 3), 2)
     .option(
       '--quorums <rule>',
       'majority, two sizes such as 3,2 for phases 1 and 2, or a grid such as 2x2',
@@ -52,10 +52,10 @@ export const liveCommand = () =>
     .option('--json', 'one JSON object on stdout')
     .addHelpText('after', EXAMPLES)
     .action(({ acceptors, leaders, quorums, mutant: id, retry, json }) => {
-      const mutant = id === undefined ? undefined : mutantFor(id);
+      const mutant = id === undefined ? undefined : requireMutant(id);
       const values = 2;
-      const protocol = protocolOf(
-        recipeFor({
+      const protocol = buildProtocol(
+        modelConfigFor({
           mutant: mutant?.id,
           acceptors,
           ballots: 1,
@@ -68,7 +68,7 @@ export const liveCommand = () =>
       const unsupportedReason =
         mutant?.role === 'learner'
           ? 'what learners believe does not matter here'
-          : notForDuels(protocol);
+          : whyUnsupportedForLiveness(protocol);
       if (unsupportedReason !== undefined)
         throw new UsageError(
           `${mutant?.id ?? 'the reference'} cannot be asked this: ${unsupportedReason}`,
@@ -80,9 +80,9 @@ export const liveCommand = () =>
         quorums: protocol.quorums,
         machine: protocol.machines[0] as AcceptorMachine<AcceptorState>,
         leader: protocol.leader,
-        retry: RETRIES[retry],
+        retry: RETRY_POLICIES[retry],
       };
-      const report = { liveness: liveness(duel), mutant: mutant?.id };
+      const report = { liveness: checkLiveness(duel), mutant: mutant?.id };
       console.log(
         json
           ? JSON.stringify(liveJson(report))

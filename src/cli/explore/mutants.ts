@@ -6,14 +6,14 @@ import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import type { Exploration } from '../../engine/engine.js';
 import { explore } from '../../engine/engine.js';
-import { violationOf } from '../../report/explore/explore.js';
+import { mainViolationOf } from '../../report/explore/explore.js';
 import { EXIT } from '../terminal/exit-code.js';
-import type { Relative } from '../../engine/recipe.js';
-import { mutantsOf, protocolOf } from '../../engine/recipe.js';
-import { mutantFor } from './exploration.js';
+import type { ProtocolFamily } from '../../engine/recipe.js';
+import { mutantsOf, buildProtocol } from '../../engine/recipe.js';
+import { requireMutant } from './exploration.js';
 import type { ModelBounds } from './protocols.js';
 import { PROTOCOL_NAMES, PROTOCOLS_HELP, protocolRowOf, toEngineProtocol } from './protocols.js';
-import { progress } from '../terminal/progress.js';
+import { createProgressLine } from '../terminal/progress.js';
 import { paintVerdict } from '../terminal/terminal.js';
 
 const EXAMPLES = `
@@ -32,12 +32,12 @@ implementations do, and must not be called unsafe. Exit code 1 if one is not jud
 
 interface MutantRow {
   readonly mutant: Mutant;
-  readonly protocol: Relative | undefined;
+  readonly protocol: ProtocolFamily | undefined;
   readonly bounds: ModelBounds;
   readonly exploration: Exploration | undefined;
 }
 
-function exploreMutant(mutant: Mutant, protocol: Relative | undefined): MutantRow {
+function exploreMutant(mutant: Mutant, protocol: ProtocolFamily | undefined): MutantRow {
   const bounds = protocolRowOf(protocol).mutantBounds(mutant);
   const recipe = {
     mutant: mutant.id,
@@ -45,7 +45,7 @@ function exploreMutant(mutant: Mutant, protocol: Relative | undefined): MutantRo
     ...bounds,
     ...(protocol !== undefined && { protocol }),
   };
-  return { mutant, protocol, bounds, exploration: explore(protocolOf(recipe)) };
+  return { mutant, protocol, bounds, exploration: explore(buildProtocol(recipe)) };
 }
 
 /**
@@ -78,7 +78,7 @@ function isAsExpected({ mutant, protocol, exploration }: MutantRow): boolean {
 function formatRow({ mutant, bounds, exploration }: MutantRow): string {
   const prefix = `${mutant.id.padEnd(4)} ${mutant.role.padEnd(11)}`;
   if (exploration === undefined) return `${prefix} ${mutant.title}`;
-  const violation = violationOf(exploration);
+  const violation = mainViolationOf(exploration);
   const violationText =
     violation?.run === undefined
       ? ''
@@ -87,7 +87,7 @@ function formatRow({ mutant, bounds, exploration }: MutantRow): string {
 }
 
 const rowJson = ({ mutant, bounds, exploration }: MutantRow): object => {
-  const violation = exploration && violationOf(exploration);
+  const violation = exploration && mainViolationOf(exploration);
   return {
     id: mutant.id,
     role: mutant.role,
@@ -117,8 +117,8 @@ export const mutantsCommand = () =>
     .action((ids, options) => {
       const protocol = toEngineProtocol(options.protocol);
       const mutants =
-        ids.length > 0 ? ids.map((id) => mutantFor(id, protocol)) : mutantsOf(protocol);
-      const progressLine = progress(options.json);
+        ids.length > 0 ? ids.map((id) => requireMutant(id, protocol)) : mutantsOf(protocol);
+      const progressLine = createProgressLine(options.json);
       const rows = mutants.map((mutant, index) => {
         progressLine.update(() => `${index + 1} of ${mutants.length}: ${mutant.id}`);
         const row = options.run

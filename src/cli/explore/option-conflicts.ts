@@ -1,7 +1,7 @@
 /** Rejects combinations of `explore` options that make no sense. */
 import { resolve } from 'node:path';
 import { modelProfileOf } from '../../../model/profiles.js';
-import { NOT_REDUCIBLE } from '../../engine/space/reduce.js';
+import { IRREDUCIBLE_PROPERTIES } from '../../engine/space/reduce.js';
 import { flagOf } from '../terminal/options.js';
 import { UsageError } from '../terminal/usage-error.js';
 import type { ProtocolName } from './protocols.js';
@@ -64,7 +64,7 @@ export function rejectConflictingOptions(options: CombinedOptions): void {
     resolve(options.graph) === resolve(options.trace)
   )
     throw new UsageError('--graph and --trace name the same file', 'give each a file of its own');
-  const unreducibleInvariant = options.invariant.find((name) => NOT_REDUCIBLE.has(name));
+  const unreducibleInvariant = options.invariant.find((name) => IRREDUCIBLE_PROPERTIES.has(name));
   if (options.reduce && unreducibleInvariant !== undefined)
     throw new UsageError(
       `${unreducibleInvariant} cannot be checked with --reduce`,

@@ -8,11 +8,11 @@ import {
   BOUNDS_OF_RECONFIGURATION,
   RECONFIGURATION_MUTANTS,
 } from '../../../model/mutants/reconfiguration-mutants.js';
-import { REGISTER_MUTANTS, ballotsFor } from '../../../model/mutants/register-mutants.js';
+import { REGISTER_MUTANTS, ballotsForRegisterMutant } from '../../../model/mutants/register-mutants.js';
 import type { ModelProfileId } from '../../../model/profiles.js';
-import type { Relative } from '../../engine/recipe.js';
+import type { ProtocolFamily } from '../../engine/recipe.js';
 
-export type ProtocolName = 'synod' | Relative;
+export type ProtocolName = 'synod' | ProtocolFamily;
 
 /** The protocols that the main model checker supports, in the order of the help text. */
 export const PROTOCOL_NAMES = ['synod', 'register', 'multi', 'reconfiguration', 'fast'] as const;
@@ -71,9 +71,9 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     phrase: 'of registers',
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
-    defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : ballotsFor(mutant)),
+    defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : ballotsForRegisterMutant(mutant)),
     findMutant: (id) => REGISTER_MUTANTS.find((mutant) => mutant.id === id),
-    mutantBounds: (mutant) => ({ acceptors: 3, ballots: ballotsFor(mutant) }),
+    mutantBounds: (mutant) => ({ acceptors: 3, ballots: ballotsForRegisterMutant(mutant) }),
   },
   multi: {
     profile: 'multi',
@@ -127,7 +127,7 @@ export function impliedProtocol({
   readonly protocol: ProtocolName;
   readonly slots?: number | undefined;
   readonly mutant?: string | undefined;
-}): Relative | undefined {
+}): ProtocolFamily | undefined {
   const explicitProtocol = toEngineProtocol(protocol);
   if (explicitProtocol !== undefined) return explicitProtocol;
   const hasMutant = (name: ProtocolName): boolean =>

@@ -11,20 +11,20 @@ import { mutantsOf } from '../../engine/recipe.js';
 import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
 import type { QuorumRule } from '../../prove/system/invariant.js';
 import type { Proof } from '../../prove/prove.js';
-import { prove, remembering } from '../../prove/prove.js';
+import { prove, cachingSolver as remembering } from '../../prove/prove.js';
 import type { Solver } from '../../prove/formula/solver.js';
 import { logSystem } from '../../prove/system/log.js';
-import { hasFormulas, registerNamed, ruleFor, systemNamed } from '../../prove/system/variants.js';
+import { hasFormulas, registerSystemNamed, quorumRuleFor, systemNamed } from '../../prove/system/variants.js';
 import type { System } from '../../prove/system/system.js';
 import { SolverMissing, z3Solver } from '../../prove/formula/z3-node.js';
 import { describeProof, proofJson } from '../../report/explore/prove-report.js';
 import { EXIT } from '../terminal/exit-code.js';
-import { mutantFor } from './exploration.js';
+import { requireMutant } from './exploration.js';
 import { toEngineProtocol } from './protocols.js';
-import { positive } from '../terminal/options.js';
-import { progress } from '../terminal/progress.js';
+import { parsePositive } from '../terminal/options.js';
+import { createProgressLine } from '../terminal/progress.js';
 import { saveText } from '../terminal/save-text.js';
-import { shipped } from '../terminal/shipped.js';
+import { shippedPath } from '../terminal/shipped.js';
 import { paint } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
 
@@ -41,7 +41,7 @@ Examples:
   paxcheck prove --json                 for machines
 
 Needs Z3: npm install z3-solver. Exit code 0: proved; 1: an obligation fails; 2: one is not decided, or steps of
-the mutant are left out; 5: Z3 is not installed. What is proved, and what not: ${shipped('spec/proof.md')}.`;
+the mutant are left out; 5: Z3 is not installed. What is proved, and what not: ${shippedPath('spec/proof.md')}.`;
 
 const EXIT_CODE_BY_VERDICT: Readonly<Record<Proof['verdict'], number>> = {
   proved: EXIT.conforms,
@@ -77,7 +77,7 @@ export const proveCommand = () =>
     )
     .option('--mutants', 'every mutant of the catalogue')
     .option('--smt2 <dir>', 'write each obligation as a file of SMT-LIB 2')
-    .option('--max-seconds <s>', 'for one obligation (default: 20)', positive)
+    .option('--max-seconds <s>', 'for one obligation (default: 20)', parsePositive)
     .option('--json', 'one JSON object on stdout')
     .addHelpText('after', EXAMPLES)
     .action(async (options) => {
@@ -95,13 +95,13 @@ export const proveCommand = () =>
           'what mutants of a log change crosses slots, and is not in the formulas',
           'paxcheck mutants -p multi --run explores them',
         );
-      const mutant = options.mutant === undefined ? undefined : mutantFor(options.mutant, protocol);
+      const mutant = options.mutant === undefined ? undefined : requireMutant(options.mutant, protocol);
       if (mutant !== undefined && protocol === undefined && !hasFormulas(mutant.id))
         throw new UsageError(
           `${mutant.id} is a draft, and has no formulas yet`,
           `use "paxcheck explore --mutant ${mutant.id}", or write them into src/prove/system/variants-acceptor.ts or variants-leader.ts`,
         );
-      const rule = ruleFor(mutant?.id, options.quorums);
+      const rule = quorumRuleFor(mutant?.id, options.quorums);
       const system = systemFor(protocol, mutant?.id, rule);
       if (options.smt2 !== undefined) writeObligations(system, rule, options.smt2);
       const solver = await tryLoadSolver();
@@ -127,7 +127,7 @@ const SYSTEM_BUILDERS: Readonly<
 > = {
   synod: systemNamed,
   multi: (_mutantId, rule) => logSystem(rule),
-  register: registerNamed,
+  register: registerSystemNamed,
 };
 
 const systemFor = (protocol: ProvedProtocol, id: string | undefined, rule: QuorumRule): System =>
@@ -155,10 +155,10 @@ async function proveOne(
   timeoutMs: number,
   json: true | undefined,
 ): Promise<number> {
-  const progressLine = progress(json);
+  const progressLine = createProgressLine(json);
   const proof = await prove(system, rule, solver, {
     milliseconds: timeoutMs,
-    onJudged: ({ obligation }, done, total) =>
+    onResult: ({ obligation }, done, total) =>
       progressLine.update(() => `${done} of ${total}: ${obligation.id}`),
   });
   progressLine.clear();
@@ -185,13 +185,13 @@ async function proveAll(
   timeoutMs: number,
   json: true | undefined,
 ): Promise<number> {
-  const progressLine = progress(json);
+  const progressLine = createProgressLine(json);
   const cachingSolver = remembering(solver);
   const proofs: { mutant: Mutant; proof: Proof }[] = [];
   const mutants = mutantsOf(protocol);
   for (const mutant of mutants) {
     progressLine.update(() => `${proofs.length + 1} of ${mutants.length}: ${mutant.id}`);
-    const rule = ruleFor(mutant.id, quorums);
+    const rule = quorumRuleFor(mutant.id, quorums);
     const proof = await prove(systemFor(protocol, mutant.id, rule), rule, cachingSolver, {
       milliseconds: timeoutMs,
       counterexamples: json ? Infinity : 1,
@@ -217,8 +217,8 @@ async function proveAll(
   return unexpectedIds.length > 0 ? EXIT.unsafe : EXIT.conforms;
 }
 
-function mutantLine({ id, title }: Mutant, { judged, verdict }: Proof): string {
-  const failedClauses = judged
+function mutantLine({ id, title }: Mutant, { results, verdict }: Proof): string {
+  const failedClauses = results
     .filter(({ outcome }) => outcome === 'fails')
     .map(({ obligation }) => obligation.clause?.name ?? obligation.id);
   const failedText = failedClauses.length === 0 ? '' : ` ${[...new Set(failedClauses)].join(', ')}`;

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 
 /** Writes the trace, or prints a note if `text` is undefined because there was no violation. */
-export function saveRun(text: string | undefined, file: string): void {
+export function saveCounterexample(text: string | undefined, file: string): void {
   if (text === undefined) console.error(`paxcheck: nothing was broken, so ${file} was not written`);
   else writeFileSync(file, text);
 }

@@ -3,22 +3,22 @@
  * adopts an entire replicated log, as in Raft.
  */
 import type { Protocol } from '../../../model/protocol.js';
-import type { WholeMutant } from '../../../model/whole-log/mutants.js';
-import { WHOLE_MUTANTS } from '../../../model/whole-log/mutants.js';
+import type { WholeLogMutant } from '../../../model/whole-log/mutants.js';
+import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { wholeCluster } from '../../../model/whole-log/cluster.js';
 import type { Stamp } from '../../../model/whole-log/whole.js';
 import { count } from '../../base/base.js';
 import type { ProtocolExploration } from '../../engine/protocol.js';
-import { exploreClasses } from '../../engine/protocol.js';
-import { classBy } from '../../engine/protocol-names.js';
-import { describeWhole, wholeJson, wholeTraceOf } from '../../report/explore/whole-report.js';
+import { exploreByKey } from '../../engine/protocol.js';
+import { createSymmetryKey } from '../../engine/protocol-names.js';
+import { describeWholeLogExploration, wholeLogJson, wholeLogCounterexampleTrace } from '../../report/explore/whole-report.js';
 import { exitCodeOf } from '../terminal/exit-code.js';
-import { progress } from '../terminal/progress.js';
+import { createProgressLine } from '../terminal/progress.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
-import { saveRun } from './save-run.js';
+import { saveCounterexample } from './save-run.js';
 
-export interface WholeOptions {
+export interface WholeLogOptions {
   readonly stamp?: Stamp | undefined;
   readonly acceptors?: number | undefined;
   readonly ballots?: number | undefined;
@@ -35,30 +35,30 @@ export interface WholeOptions {
  */
 const MAX_STATES = 2_000_000;
 
-const mutantNamed = (id: string | undefined): WholeMutant | undefined =>
-  WHOLE_MUTANTS.find((mutant) => mutant.id === id);
-export const isWholeMutant = (id: string | undefined): boolean => mutantNamed(id) !== undefined;
+const mutantNamed = (id: string | undefined): WholeLogMutant | undefined =>
+  WHOLE_LOG_MUTANTS.find((mutant) => mutant.id === id);
+export const isWholeLogMutant = (id: string | undefined): boolean => mutantNamed(id) !== undefined;
 
-function requireWholeLogMutant(id: string): WholeMutant {
+function requireWholeLogMutant(id: string): WholeLogMutant {
   const mutant = mutantNamed(id);
   if (mutant === undefined)
     throw new UsageError(
       `there is no mutant ${id} of logs that are adopted as a whole`,
-      `one of ${WHOLE_MUTANTS.map((candidate) => candidate.id).join(', ')}: rules that nobody keeps then`,
+      `one of ${WHOLE_LOG_MUTANTS.map((candidate) => candidate.id).join(', ')}: rules that nobody keeps then`,
     );
   return mutant;
 }
 
 /** Model-checks any protocol with the generic engine, showing progress on the terminal. */
-export function explorePlainly<S, A>(
+export function exploreGenericProtocol<S, A>(
   protocol: Protocol<S, A>,
-  { maxStates = MAX_STATES, json }: WholeOptions,
+  { maxStates = MAX_STATES, json }: WholeLogOptions,
 ): { readonly exploration: ProtocolExploration<S, A>; readonly seconds: number } {
   const startMs = performance.now();
-  const progressLine = progress(json);
-  const exploration = exploreClasses(
+  const progressLine = createProgressLine(json);
+  const exploration = exploreByKey(
     protocol,
-    classBy(protocol.exchanges ?? []),
+    createSymmetryKey(protocol.exchanges ?? []),
     maxStates,
     (_, stateCount) => progressLine.update(() => `${count(stateCount)} states`),
   );
@@ -66,7 +66,7 @@ export function explorePlainly<S, A>(
   return { exploration, seconds: Math.round(performance.now() - startMs) / 1000 };
 }
 
-export function exploreWhole({
+export function exploreWholeLog({
   stamp = 'entry',
   acceptors = 3,
   ballots,
@@ -76,7 +76,7 @@ export function exploreWhole({
   trace,
   json,
   strict,
-}: WholeOptions): void {
+}: WholeLogOptions): void {
   const mutant = id === undefined ? undefined : requireWholeLogMutant(id);
   const bounds = {
     stamp,
@@ -85,16 +85,16 @@ export function exploreWhole({
     length: entries ?? mutant?.length ?? 1,
     ...(mutant && { without: mutant.id }),
   };
-  const report = { bounds, mutant, ...explorePlainly(wholeCluster(bounds), { maxStates, json }) };
+  const report = { bounds, mutant, ...exploreGenericProtocol(wholeCluster(bounds), { maxStates, json }) };
   if (trace !== undefined)
-    saveRun(
-      wholeTraceOf(report)
+    saveCounterexample(
+      wholeLogCounterexampleTrace(report)
         ?.map((line) => `${JSON.stringify(line)}\n`)
         .join(''),
       trace,
     );
   console.log(
-    json ? JSON.stringify(wholeJson(report)) : describeWhole(report, paintVerdict).join('\n'),
+    json ? JSON.stringify(wholeLogJson(report)) : describeWholeLogExploration(report, paintVerdict).join('\n'),
   );
   process.exitCode = exitCodeOf(report.exploration.verdict, strict);
 }

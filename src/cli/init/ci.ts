@@ -2,14 +2,14 @@
  * Generates a CI job that runs the starter test: a workflow for GitHub, or a fragment of
  * .gitlab-ci.yml for GitLab.
  */
-import { hasAny, packagesOf } from './project.js';
-import type { Service } from './project.js';
+import { hasAnyFile, dependenciesOf } from './project.js';
+import type { CiService } from './project.js';
 
-export interface Job {
+export interface CiJob {
   readonly language: string;
   /** The project's folder. */
   readonly folder: string;
-  readonly below: string;
+  readonly relativePath: string;
   /** The shell commands that run the starter (see `Starter.run`). */
   readonly run: readonly string[];
   /** The URL from which npm installs paxcheck. */
@@ -40,16 +40,16 @@ const DEBIAN_TOOLS: Readonly<Record<string, string>> = {
  * Returns the job's commands. If paxcheck is a dependency of the project, installing the
  * dependencies provides it.
  */
-function jobCommands({ folder, run, url }: Job, ...tools: string[]): string[] {
-  const install = hasAny(folder, ['package-lock.json']) ? 'npm ci' : 'npm install';
+function jobCommands({ folder, run, url }: CiJob, ...tools: string[]): string[] {
+  const install = hasAnyFile(folder, ['package-lock.json']) ? 'npm ci' : 'npm install';
   return [
     ...tools,
-    packagesOf(folder).has('paxcheck') ? install : `npm install --no-save "${url}"`,
+    dependenciesOf(folder).has('paxcheck') ? install : `npm install --no-save "${url}"`,
     ...run.map((line) => line.replace(/^paxcheck /, 'npx --no paxcheck ')),
   ];
 }
 
-const githubWorkflow = (job: Job): string => `name: paxcheck
+const githubWorkflow = (job: CiJob): string => `name: paxcheck
 on: [push, pull_request]
 permissions: { contents: read }
 jobs:
@@ -59,25 +59,25 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with: { node-version: 24 }
-${GITHUB_TOOLS[job.language]?.(job.below) ?? ''}      - run: |
+${GITHUB_TOOLS[job.language]?.(job.relativePath) ?? ''}      - run: |
 ${jobCommands(
   job,
   ...(job.language === 'python' ? ['pip install pytest  # and what your nodes need'] : []),
 )
   .map((line) => `          ${line}\n`)
-  .join('')}${job.below === '.' ? '' : `        working-directory: ${job.below}\n`}`;
+  .join('')}${job.relativePath === '.' ? '' : `        working-directory: ${job.relativePath}\n`}`;
 
-function gitlabJob(job: Job): string {
+function gitlabJob(job: CiJob): string {
   const tools = DEBIAN_TOOLS[job.language];
   const lines = jobCommands(
     job,
     ...(tools === undefined ? [] : [`apt-get update && apt-get install --yes ${tools}`]),
-    ...(job.below === '.' ? [] : [`cd ${job.below}`]),
+    ...(job.relativePath === '.' ? [] : [`cd ${job.relativePath}`]),
   );
   return `paxcheck:\n  image: node:24-trixie\n  script:\n${lines.map((line) => `    - ${line}\n`).join('')}`;
 }
 
-export const JOBS: Readonly<Record<Service, (job: Job) => string>> = {
+export const CI_JOB_GENERATORS: Readonly<Record<CiService, (job: CiJob) => string>> = {
   github: githubWorkflow,
   gitlab: gitlabJob,
 };

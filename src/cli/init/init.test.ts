@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { inPackage } from '../terminal/shipped.js';
-import { startIn } from './init.js';
+import { packagePath } from '../terminal/shipped.js';
+import { initProject } from './init.js';
 import { LANGUAGES } from './languages.js';
 import { publicUrl } from './paxcheck-command.js';
 
@@ -30,7 +30,7 @@ async function runInit(
   what: 'logs' | 'acceptor' = 'logs',
 ) {
   const dir = createProject(files);
-  const { language, written, next } = await startIn({ dir, what });
+  const { language, written, next } = await initProject({ dir, what });
   return [
     language,
     ...written.map((path) => relative(dir, path).replaceAll('\\', '/')),
@@ -129,7 +129,7 @@ describe('paxcheck init detects the language and the test folder', () => {
     const dir = createProject({
       'package.json': '{"devDependencies":{"typescript":"6","jest":"30"}}',
     });
-    await startIn({ dir, what: 'logs' });
+    await initProject({ dir, what: 'logs' });
     const text = readFileSync(join(dir, 'paxos-trace.test.ts'), 'utf8');
     expect(text).toContain("from '@jest/globals'");
     expect(text).not.toMatch(/vitest|\.js'/);
@@ -140,7 +140,7 @@ describe('paxcheck init detects the language and the test folder', () => {
     [{ 'Cargo.toml': '[workspace]' }, /nothing in .* tells/],
     [{ 'go.mod': '', 'pyproject.toml': '' }, /python and go$/],
   ])('rejects %j and suggests --language', async (files, message) => {
-    await expect(startIn({ dir: createProject(files), what: 'logs' })).rejects.toMatchObject({
+    await expect(initProject({ dir: createProject(files), what: 'logs' })).rejects.toMatchObject({
       message: expect.stringMatching(message),
       hint: expect.stringContaining('--language'),
     });
@@ -148,7 +148,7 @@ describe('paxcheck init detects the language and the test folder', () => {
 
   it('suggests an acceptor for C, which has no logger', async () => {
     await expect(
-      startIn({ dir: createProject({}), what: 'logs', language: 'c' }),
+      initProject({ dir: createProject({}), what: 'logs', language: 'c' }),
     ).rejects.toMatchObject({
       hint: expect.stringContaining('--what acceptor'),
     });
@@ -158,7 +158,7 @@ describe('paxcheck init detects the language and the test folder', () => {
 describe('the output of paxcheck init', () => {
   it.each(Object.keys(LANGUAGES))('includes an acceptor in %s', async (language) => {
     const dir = createProject({});
-    const { written, next } = await startIn({ dir, what: 'acceptor', language });
+    const { written, next } = await initProject({ dir, what: 'acceptor', language });
     expect(written).toHaveLength(1);
     expect(readFileSync(written[0]!, 'utf8')).toContain('paxos-drive');
     expect(next.at(-1)).toContain(' drive -- ');
@@ -166,7 +166,7 @@ describe('the output of paxcheck init', () => {
 
   it('never overwrites an existing file', async () => {
     const dir = createProject({ 'go.mod': '', 'paxostrace/trace.go': 'package mine' });
-    const { written, kept } = await startIn({ dir, what: 'logs' });
+    const { written, kept } = await initProject({ dir, what: 'logs' });
     expect([written, kept]).toEqual([
       [join(dir, 'paxostrace/trace_test.go')],
       [join(dir, 'paxostrace/trace.go')],
@@ -175,10 +175,10 @@ describe('the output of paxcheck init', () => {
   });
 
   it('uses npx if paxcheck is installed in the project, and a full command otherwise', async () => {
-    expect((await startIn({ dir: createProject({ 'go.mod': '' }), what: 'logs' })).next[1]).toMatch(
+    expect((await initProject({ dir: createProject({ 'go.mod': '' }), what: 'logs' })).next[1]).toMatch(
       /^(export |\$env:)PAXCHECK.*(--prefix|main\.js)/,
     );
-    const { next } = await startIn({
+    const { next } = await initProject({
       dir: createProject({ 'setup.py': '', 'node_modules/.bin/paxcheck': '' }),
       what: 'acceptor',
     });
@@ -192,7 +192,7 @@ describe('the generated CI job', () => {
       '.git/config': 'url = git@github.com:me/mine.git',
       'services/log/go.mod': '',
     });
-    const { written, next } = await startIn({ dir: join(root, 'services/log'), what: 'logs' });
+    const { written, next } = await initProject({ dir: join(root, 'services/log'), what: 'logs' });
     expect(written.map((path) => relative(root, path))).toContain(
       join('.github', 'workflows', 'paxcheck.yml'),
     );
@@ -213,7 +213,7 @@ describe('the generated CI job', () => {
       'package.json': '{"devDependencies":{"vitest":"4","paxcheck":"1"}}',
       'package-lock.json': '{}',
     });
-    const { written, gitlab } = await startIn({ dir, what: 'logs' });
+    const { written, gitlab } = await initProject({ dir, what: 'logs' });
     expect(written).toHaveLength(2);
     expect(parse(gitlab!)).toEqual({
       paxcheck: {
@@ -229,7 +229,7 @@ describe('the generated CI job', () => {
     ),
   )('is valid YAML for %s and %s', async (language, ci) => {
     const dir = createProject({});
-    const { gitlab } = await startIn({ dir, what: 'acceptor', language, ci });
+    const { gitlab } = await initProject({ dir, what: 'acceptor', language, ci });
     const job = parse(gitlab ?? readFileSync(join(dir, '.github/workflows/paxcheck.yml'), 'utf8'));
     expect(JSON.stringify(job)).toContain('npx --no paxcheck drive -- ');
   });
@@ -251,5 +251,5 @@ describe('the generated CI job', () => {
 });
 
 it('the npm package includes the starters', () => {
-  expect(readFileSync(inPackage('package.json'), 'utf8')).toContain('"conformance/starters"');
+  expect(readFileSync(packagePath('package.json'), 'utf8')).toContain('"conformance/starters"');
 });

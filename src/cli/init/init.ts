@@ -10,14 +10,14 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { Command, Option } from '@commander-js/extra-typings';
 import { print } from '../terminal/print.js';
-import { inPackage } from '../terminal/shipped.js';
+import { packagePath } from '../terminal/shipped.js';
 import { UsageError } from '../terminal/usage-error.js';
-import { JOBS } from './ci.js';
-import { KINDS, LANGUAGES, languagesFor, languagesIn } from './languages.js';
-import type { Kind, Starter } from './languages.js';
-import { commandFor, packageUrl, quoted } from './paxcheck-command.js';
-import { SERVICES, repositoryOf, serviceOf } from './project.js';
-import type { Service } from './project.js';
+import { CI_JOB_GENERATORS } from './ci.js';
+import { STARTER_KINDS, LANGUAGES, languagesFor, detectLanguages } from './languages.js';
+import type { StarterKind, Starter } from './languages.js';
+import { paxcheckCommandFor, packageUrl, quotePath } from './paxcheck-command.js';
+import { CI_SERVICES, repositoryOf, detectCiService } from './project.js';
+import type { CiService } from './project.js';
 
 const EXAMPLES = `
 Examples:
@@ -43,20 +43,20 @@ export const initCommand = () =>
         '--what <kind>',
         'logs: a logger and a test; acceptor: an adapter for "paxcheck drive"',
       )
-        .choices(KINDS)
+        .choices(STARTER_KINDS)
         .default('logs' as const),
     )
     .addOption(
       new Option(
         '--ci <service>',
         'github: a workflow; gitlab: prints a job; none (default: what the repository tells)',
-      ).choices([...SERVICES, 'none'] as const),
+      ).choices([...CI_SERVICES, 'none'] as const),
     )
     .option('-d, --dir <folder>', 'the folder of the project', '.')
     .option('--json', 'one JSON object on stdout')
     .addHelpText('after', EXAMPLES)
     .action(async ({ json = false, ...options }) => {
-      const result = await startIn(options, !json);
+      const result = await initProject(options, !json);
       if (json) print(JSON.stringify({ format: 'paxcheck-init', version: 1, ...result }));
       else printResult(result);
       if (result.missesUrl === true)
@@ -67,14 +67,14 @@ export const initCommand = () =>
 
 interface InitOptions {
   readonly language?: string | undefined;
-  readonly what: Kind;
-  readonly ci?: Service | 'none' | undefined;
+  readonly what: StarterKind;
+  readonly ci?: CiService | 'none' | undefined;
   readonly dir: string;
 }
 
 interface InitResult {
   readonly language: string;
-  readonly what: Kind;
+  readonly what: StarterKind;
   readonly written: readonly string[];
   /** The files that already existed and were left unchanged. */
   readonly kept: readonly string[];
@@ -92,7 +92,7 @@ const URL_PLACEHOLDER = 'git+<url of the repository of paxcheck>';
  * Writes the starter files that the project lacks. Throws UsageError if the language is neither
  * given nor detectable.
  */
-export async function startIn(
+export async function initProject(
   { language: requestedLanguage, what, ci, dir }: InitOptions,
   canPrompt = false,
 ): Promise<InitResult> {
@@ -103,21 +103,21 @@ export async function startIn(
     );
   const language = requestedLanguage ?? (await chooseLanguage(dir, what, canPrompt));
   const starter = starterFor(language, what, dir);
-  const adaptText = starter.fit ?? ((text: string) => text);
+  const adaptText = starter.adaptText ?? ((text: string) => text);
   const files = starter.files.map(([sourcePath, targetPath]) => ({
     path: join(dir, targetPath),
-    text: adaptText(readFileSync(inPackage(`conformance/${sourcePath}`), 'utf8')),
+    text: adaptText(readFileSync(packagePath(`conformance/${sourcePath}`), 'utf8')),
   }));
 
-  const { root, below } = repositoryOf(dir);
-  const service = ci ?? serviceOf(root) ?? 'none';
+  const { root, relativePath } = repositoryOf(dir);
+  const service = ci ?? detectCiService(root) ?? 'none';
   const job =
     service === 'none'
       ? ''
-      : JOBS[service]({
+      : CI_JOB_GENERATORS[service]({
           language,
           folder: dir,
-          below,
+          relativePath,
           run: starter.run,
           url: packageUrl() ?? URL_PLACEHOLDER,
         });
@@ -145,8 +145,8 @@ export async function startIn(
  * Detects the project's language. If there are several and the terminal is interactive, it asks the
  * user.
  */
-async function chooseLanguage(folder: string, kind: Kind, canPrompt: boolean): Promise<string> {
-  const detectedLanguages = languagesIn(folder, kind);
+async function chooseLanguage(folder: string, kind: StarterKind, canPrompt: boolean): Promise<string> {
+  const detectedLanguages = detectLanguages(folder, kind);
   if (detectedLanguages.length === 1) return detectedLanguages[0]!;
   const supportedLanguages = languagesFor(kind).join(', ');
   if (detectedLanguages.length === 0)
@@ -183,7 +183,7 @@ async function promptUser(question: string): Promise<string> {
   }
 }
 
-function starterFor(language: string, kind: Kind, folder: string): Starter {
+function starterFor(language: string, kind: StarterKind, folder: string): Starter {
   const { logs, acceptor } = LANGUAGES[language]!;
   if (kind === 'acceptor') return acceptor;
   if (logs === undefined)
@@ -211,11 +211,11 @@ function writeIfAbsent(path: string, text: string): boolean {
 }
 
 /** Returns the commands that the user should run next, from the current folder. */
-function commandsFor({ run }: Starter, kind: Kind, folder: string): string[] {
-  const { command, installed } = commandFor(folder);
+function commandsFor({ run }: Starter, kind: StarterKind, folder: string): string[] {
+  const { command, isInstalled } = paxcheckCommandFor(folder);
   return [
-    ...(resolve(folder) === resolve('.') ? [] : [`cd ${quoted(folder)}`]),
-    ...(kind === 'logs' && !installed
+    ...(resolve(folder) === resolve('.') ? [] : [`cd ${quotePath(folder)}`]),
+    ...(kind === 'logs' && !isInstalled
       ? [
           process.platform === 'win32'
             ? `$env:PAXCHECK = '${command}'`
@@ -231,12 +231,12 @@ function withLoader(line: string): string {
   const runsTypeScript = Boolean((process.features as { typescript?: unknown }).typescript);
   // A checkout has the loader in src/, but an installed package has it only in dist/.
   const loaderPaths = ['src', 'dist/src'].map((folder) =>
-    inPackage(`${folder}/cli/loader/register.mjs`),
+    packagePath(`${folder}/cli/loader/register.mjs`),
   );
   const register = loaderPaths.find((path) => existsSync(path)) ?? loaderPaths[0]!;
   return runsTypeScript
     ? line
-    : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quoted(register)} `);
+    : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quotePath(register)} `);
 }
 
 function printResult({

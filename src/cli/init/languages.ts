@@ -3,10 +3,10 @@
  * to run them.
  */
 import { join } from 'node:path';
-import { hasAny, hasFile, packagesOf, testFolder, textIn } from './project.js';
+import { hasAnyFile, hasFile, dependenciesOf, testFolder, readProjectFile } from './project.js';
 
-export const KINDS = ['logs', 'acceptor'] as const;
-export type Kind = (typeof KINDS)[number];
+export const STARTER_KINDS = ['logs', 'acceptor'] as const;
+export type StarterKind = (typeof STARTER_KINDS)[number];
 
 export interface Starter {
   /**
@@ -15,7 +15,7 @@ export interface Starter {
    */
   readonly files: readonly (readonly [from: string, to: string])[];
   /** Adapts a file's text to the project. */
-  readonly fit?: (text: string) => string;
+  readonly adaptText?: (text: string) => string;
   /**
    * Shell commands to run in the project folder. `paxcheck` is a placeholder for the actual
    * invocation.
@@ -24,9 +24,9 @@ export interface Starter {
 }
 
 export interface Language {
-  readonly isIn: (folder: string) => boolean;
+  readonly isUsedIn: (folder: string) => boolean;
   /** A weaker test, used only if no language is detected for certain. */
-  readonly mayBeIn?: (folder: string) => boolean;
+  readonly mayBeUsedIn?: (folder: string) => boolean;
   /** Returns the starter for trace logging. Undefined if the language has none. */
   readonly logs?: (folder: string) => Starter;
   readonly acceptor: Starter;
@@ -44,7 +44,7 @@ function starterInTestFolder(
   starterName: string,
   [logger, test]: readonly [string, string],
   run: string,
-  adaptText?: Starter['fit'],
+  adaptText?: Starter['adaptText'],
 ): Starter {
   const targetPathOf = (file: string): string =>
     join(testFolder(folder, testFilePattern), file).replaceAll('\\', '/');
@@ -53,7 +53,7 @@ function starterInTestFolder(
       (file) => [`starters/${starterName}/${file}`, targetPathOf(file)] as const,
     ),
     run: [`${run} ${targetPathOf(test)}`],
-    ...(adaptText !== undefined && { fit: adaptText }),
+    ...(adaptText !== undefined && { adaptText }),
   };
 }
 
@@ -70,7 +70,7 @@ const starterWithSameLayout = (
 const SCRIPT_TEST_PATTERN = /\.(test|spec)\.[cm]?[jt]sx?$/;
 
 function typescriptStarter(folder: string): Starter {
-  const packages = packagesOf(folder);
+  const packages = dependenciesOf(folder);
   const files = ['paxos-trace.ts', 'paxos-trace.test.ts'] as const;
   if (packages.has('vitest') || !packages.has('jest')) {
     const starter = starterInTestFolder(
@@ -96,21 +96,21 @@ function javaTestCommand(folder: string): string {
       ['mvnw', './mvnw'],
       ['pom.xml', 'mvn'],
       ['gradlew', './gradlew'],
-    ].find(([file]) => hasAny(folder, [file!]))?.[1] ?? 'gradle';
+    ].find(([file]) => hasAnyFile(folder, [file!]))?.[1] ?? 'gradle';
   return tool.endsWith('mvn') || tool.endsWith('mvnw')
     ? `${tool} test -Dtest=PaxosTraceTest`
     : `${tool} test --tests PaxosTraceTest`;
 }
 
 const hasTypeScript = (folder: string): boolean =>
-  hasAny(folder, ['package.json']) &&
-  (hasAny(folder, ['tsconfig.json']) ||
-    ['vitest', 'typescript'].some((name) => packagesOf(folder).has(name)));
+  hasAnyFile(folder, ['package.json']) &&
+  (hasAnyFile(folder, ['tsconfig.json']) ||
+    ['vitest', 'typescript'].some((name) => dependenciesOf(folder).has(name)));
 
 export const LANGUAGES: Readonly<Record<string, Language>> = {
   python: {
-    isIn: (folder) =>
-      hasAny(folder, [
+    isUsedIn: (folder) =>
+      hasAnyFile(folder, [
         'pyproject.toml',
         'setup.py',
         'setup.cfg',
@@ -119,7 +119,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
         'tox.ini',
         'Pipfile',
       ]),
-    mayBeIn: (folder) => hasFile(folder, /\.py$/),
+    mayBeUsedIn: (folder) => hasFile(folder, /\.py$/),
     logs: (folder) =>
       starterInTestFolder(
         folder,
@@ -135,7 +135,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   go: {
-    isIn: (folder) => hasAny(folder, ['go.mod']),
+    isUsedIn: (folder) => hasAnyFile(folder, ['go.mod']),
     logs: () =>
       starterWithSameLayout(
         'go',
@@ -151,7 +151,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   },
   rust: {
     // A Cargo workspace without a package has no tests.
-    isIn: (folder) => /^\s*\[package\]/m.test(textIn(folder, 'Cargo.toml') ?? ''),
+    isUsedIn: (folder) => /^\s*\[package\]/m.test(readProjectFile(folder, 'Cargo.toml') ?? ''),
     logs: () =>
       starterWithSameLayout(
         'rust',
@@ -166,9 +166,9 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   java: {
-    isIn: (folder) =>
-      hasAny(folder, ['build.gradle', 'build.gradle.kts']) ||
-      /^(?![^]*<packaging>\s*pom\s*<)[^]/.test(textIn(folder, 'pom.xml') ?? ''),
+    isUsedIn: (folder) =>
+      hasAnyFile(folder, ['build.gradle', 'build.gradle.kts']) ||
+      /^(?![^]*<packaging>\s*pom\s*<)[^]/.test(readProjectFile(folder, 'pom.xml') ?? ''),
     logs: (folder) =>
       starterWithSameLayout(
         'java',
@@ -186,7 +186,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   typescript: {
-    isIn: hasTypeScript,
+    isUsedIn: hasTypeScript,
     logs: typescriptStarter,
     acceptor: adapterStarter(
       'typescript/acceptor.ts',
@@ -195,7 +195,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   javascript: {
-    isIn: (folder) => hasAny(folder, ['package.json']),
+    isUsedIn: (folder) => hasAnyFile(folder, ['package.json']),
     logs: (folder) =>
       starterInTestFolder(
         folder,
@@ -211,7 +211,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
     ),
   },
   c: {
-    isIn: (folder) => hasAny(folder, ['CMakeLists.txt']),
+    isUsedIn: (folder) => hasAnyFile(folder, ['CMakeLists.txt']),
     acceptor: adapterStarter(
       'c/acceptor.c',
       'paxcheck/acceptor.c',
@@ -222,17 +222,17 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
 };
 
 /** Returns the languages that have a starter of this kind. */
-export const languagesFor = (kind: Kind): string[] =>
+export const languagesFor = (kind: StarterKind): string[] =>
   Object.keys(LANGUAGES).filter((name) => LANGUAGES[name]![kind] !== undefined);
 
 /**
  * Detects a project's languages. JavaScript is ignored if there is another language, because `npm
  * install` creates a package.json in any folder.
  */
-export function languagesIn(folder: string, kind: Kind): string[] {
-  const detectedLanguages = languagesFor(kind).filter((name) => LANGUAGES[name]!.isIn(folder));
+export function detectLanguages(folder: string, kind: StarterKind): string[] {
+  const detectedLanguages = languagesFor(kind).filter((name) => LANGUAGES[name]!.isUsedIn(folder));
   if (detectedLanguages.length === 0)
-    return languagesFor(kind).filter((name) => LANGUAGES[name]!.mayBeIn?.(folder) === true);
+    return languagesFor(kind).filter((name) => LANGUAGES[name]!.mayBeUsedIn?.(folder) === true);
   return detectedLanguages.length > 1
     ? detectedLanguages.filter((name) => name !== 'javascript')
     : detectedLanguages;

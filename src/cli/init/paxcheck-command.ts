@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { inPackage } from '../terminal/shipped.js';
+import { packagePath } from '../terminal/shipped.js';
 
 /** Returns true if `npx --no paxcheck` would find an installation in this folder or above. */
 function isInstalled(folder: string): boolean {
@@ -14,19 +14,19 @@ function isInstalled(folder: string): boolean {
 }
 
 /** Quotes a path for the shell if it contains special characters. */
-export const quoted = (path: string): string =>
+export const quotePath = (path: string): string =>
   /^[\w./\\:@+-]+$/.test(path) ? path : JSON.stringify(path);
 
 /** Returns a shell command that starts paxcheck from this folder. */
-export function commandFor(folder: string): { command: string; installed: boolean } {
-  if (isInstalled(resolve(folder))) return { command: 'npx paxcheck', installed: true };
-  const compiledMain = inPackage('dist/src/cli/main.js');
-  const isCheckout = existsSync(inPackage('src/cli/main.ts'));
+export function paxcheckCommandFor(folder: string): { command: string; isInstalled: boolean } {
+  if (isInstalled(resolve(folder))) return { command: 'npx paxcheck', isInstalled: true };
+  const compiledMain = packagePath('dist/src/cli/main.js');
+  const isCheckout = existsSync(packagePath('src/cli/main.ts'));
   return {
     command: isCheckout
-      ? `npm --prefix ${quoted(resolve(inPackage('.')))} start --silent --`
-      : `node ${quoted(compiledMain)}`,
-    installed: false,
+      ? `npm --prefix ${quotePath(resolve(packagePath('.')))} start --silent --`
+      : `node ${quotePath(compiledMain)}`,
+    isInstalled: false,
   };
 }
 
@@ -35,10 +35,10 @@ export function commandFor(folder: string): { command: string; installed: boolea
  * there is no network origin.
  */
 export function packageUrl(): string | undefined {
-  if (!existsSync(inPackage('.git'))) return undefined;
+  if (!existsSync(packagePath('.git'))) return undefined;
   const { status, stdout } = spawnSync(
     'git',
-    ['-C', inPackage('.'), 'remote', 'get-url', 'origin'],
+    ['-C', packagePath('.'), 'remote', 'get-url', 'origin'],
     { encoding: 'utf8' },
   );
   return status === 0 ? publicUrl(stdout.trim()) : undefined;

@@ -3,14 +3,14 @@ import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 
 /** Returns the text of a file in the folder, or undefined if it does not exist. */
-export function textIn(folder: string, file: string): string | undefined {
+export function readProjectFile(folder: string, file: string): string | undefined {
   const path = join(folder, file);
   return statSync(path, { throwIfNoEntry: false })?.isFile()
     ? readFileSync(path, 'utf8')
     : undefined;
 }
 
-export const hasAny = (folder: string, files: readonly string[]): boolean =>
+export const hasAnyFile = (folder: string, files: readonly string[]): boolean =>
   files.some((file) => existsSync(join(folder, file)));
 
 /** Returns true if a file name matches in the folder or in one of its direct subfolders. */
@@ -26,11 +26,11 @@ export function hasFile(folder: string, name: RegExp): boolean {
 }
 
 /** Returns the names of the dependencies and devDependencies in package.json. */
-export function packagesOf(folder: string): ReadonlySet<string> {
+export function dependenciesOf(folder: string): ReadonlySet<string> {
   const names = new Set<string>();
   try {
     const { dependencies, devDependencies } = JSON.parse(
-      textIn(folder, 'package.json') ?? '{}',
+      readProjectFile(folder, 'package.json') ?? '{}',
     ) as { dependencies?: object; devDependencies?: object };
     for (const name of Object.keys({ ...dependencies, ...devDependencies })) names.add(name);
   } catch {
@@ -56,22 +56,22 @@ export function testFolder(folder: string, testFilePattern: RegExp): string {
 }
 
 /** Returns the root of the enclosing git repository and the folder's path relative to it. */
-export function repositoryOf(folder: string): { root: string; below: string } {
+export function repositoryOf(folder: string): { root: string; relativePath: string } {
   const names: string[] = [];
   for (let root = resolve(folder); ; root = dirname(root)) {
-    if (existsSync(join(root, '.git'))) return { root, below: posix.join(...names) };
-    if (dirname(root) === root) return { root: resolve(folder), below: '.' };
+    if (existsSync(join(root, '.git'))) return { root, relativePath: posix.join(...names) };
+    if (dirname(root) === root) return { root: resolve(folder), relativePath: '.' };
     names.unshift(root.slice(dirname(root).length).replace(/^[/\\]/, ''));
   }
 }
 
-export const SERVICES = ['github', 'gitlab'] as const;
-export type Service = (typeof SERVICES)[number];
+export const CI_SERVICES = ['github', 'gitlab'] as const;
+export type CiService = (typeof CI_SERVICES)[number];
 
 /** Detects the repository's CI service, or returns undefined. */
-export function serviceOf(root: string): Service | undefined {
-  if (hasAny(root, ['.gitlab-ci.yml'])) return 'gitlab';
-  if (hasAny(root, ['.github'])) return 'github';
-  const gitConfig = textIn(root, '.git/config') ?? '';
-  return SERVICES.find((name) => gitConfig.includes(`${name}.`));
+export function detectCiService(root: string): CiService | undefined {
+  if (hasAnyFile(root, ['.gitlab-ci.yml'])) return 'gitlab';
+  if (hasAnyFile(root, ['.github'])) return 'github';
+  const gitConfig = readProjectFile(root, '.git/config') ?? '';
+  return CI_SERVICES.find((name) => gitConfig.includes(`${name}.`));
 }

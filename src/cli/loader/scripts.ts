@@ -14,7 +14,7 @@ interface LoadedScript {
   readonly source: Buffer;
   readonly script: Script;
   /** The number of earlier runs that contributed to the cached code. */
-  readonly runs: number;
+  readonly cacheUpdates: number;
 }
 
 /**
@@ -34,12 +34,12 @@ function checksum(source: Buffer, cacheEntry: Buffer): number {
   return crc32(cacheEntry.subarray(CHECKSUM_BYTES), crc32(source));
 }
 
-export class Scripts {
+export class CachedScriptLoader {
   private readonly loaded = new Map<string, LoadedScript>();
 
   constructor(
     private readonly folder: URL,
-    private readonly cache: URL,
+    private readonly cacheFolder: URL,
   ) {}
 
   /** Loads the named bundle and returns its exports. */
@@ -48,7 +48,7 @@ export class Scripts {
     if (alreadyLoaded !== undefined) return alreadyLoaded.exports;
     const url = new URL(name, this.folder);
     const source = fs.readFileSync(url);
-    const cacheEntry = this.kept(name, source);
+    const cacheEntry = this.readCache(name, source);
     const script = new vm.Script(
       `(function (exports, require, scriptUrl) {'use strict';${source.toString()}\n})`,
       { filename: url.href, cachedData: cacheEntry?.subarray(CHECKSUM_BYTES + 1) },
@@ -58,7 +58,7 @@ export class Scripts {
       exports,
       source,
       script,
-      runs:
+      cacheUpdates:
         cacheEntry === undefined || script.cachedDataRejected === true
           ? 0
           : cacheEntry[CHECKSUM_BYTES]!,
@@ -73,35 +73,35 @@ export class Scripts {
   }
 
   /** Writes the code compiled so far to the cache. */
-  keep(): void {
+  saveCache(): void {
     try {
-      for (const [name, { source, script, runs }] of this.loaded) {
-        if (runs >= MAX_CACHE_UPDATES) continue;
-        fs.mkdirSync(this.cache, { recursive: true });
+      for (const [name, { source, script, cacheUpdates }] of this.loaded) {
+        if (cacheUpdates >= MAX_CACHE_UPDATES) continue;
+        fs.mkdirSync(this.cacheFolder, { recursive: true });
         const cacheEntry = Buffer.concat([
           Buffer.alloc(CHECKSUM_BYTES),
-          Buffer.of(runs + 1),
+          Buffer.of(cacheUpdates + 1),
           script.createCachedData(),
         ]);
         cacheEntry.writeUInt32LE(checksum(source, cacheEntry));
         // The write need not be atomic, because a concurrent reader will see a checksum mismatch.
-        fs.writeFileSync(this.fileOf(name), cacheEntry);
+        fs.writeFileSync(this.cacheFileOf(name), cacheEntry);
       }
     } catch {
       // A read-only installation runs without the cache.
     }
   }
 
-  private kept(name: string, source: Buffer): Buffer | undefined {
+  private readCache(name: string, source: Buffer): Buffer | undefined {
     try {
-      const cacheEntry = fs.readFileSync(this.fileOf(name));
+      const cacheEntry = fs.readFileSync(this.cacheFileOf(name));
       return cacheEntry.readUInt32LE() === checksum(source, cacheEntry) ? cacheEntry : undefined;
     } catch {
       return undefined;
     }
   }
 
-  private fileOf(name: string): URL {
-    return new URL(`${name}-${process.version}-${process.platform}-${process.arch}`, this.cache);
+  private cacheFileOf(name: string): URL {
+    return new URL(`${name}-${process.version}-${process.platform}-${process.arch}`, this.cacheFolder);
   }
 }

@@ -1,23 +1,23 @@
 /** Opens the input files named on the command line. */
-import { printable } from '../../trace/parse/show.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import { openTraces } from '../../trace/files/files.js';
-import type { LeftOut, Wanted } from '../../trace/files/folder.js';
-import { TRACES } from '../../trace/files/folder.js';
+import type { SkippedFile, InputFileKind } from '../../trace/files/folder.js';
+import { TRACE_FILES } from '../../trace/files/folder.js';
 
 /** Opens a file or folder like `openTraces`, and reports skipped files on standard error. */
-export const openGiven = (
+export const openInputFiles = (
   path: string,
-  fileFilter: Wanted = TRACES,
+  fileFilter: InputFileKind = TRACE_FILES,
 ): AsyncGenerator<TraceSourceFile> =>
-  openTraces(path, { wanted: fileFilter, leftOut: reportSkippedFiles });
+  openTraces(path, { fileKind: fileFilter, onSkippedFiles: reportSkippedFiles });
 
 const MAX_LISTED_FILES = 20;
 
 /** Lists only the first few skipped files, which is enough to show what kind they are. */
-function reportSkippedFiles(files: readonly LeftOut[]): void {
-  for (const { file, why } of files.slice(0, MAX_LISTED_FILES))
-    console.error(`paxcheck: ${printable(file)}: not read: ${why}`);
+function reportSkippedFiles(files: readonly SkippedFile[]): void {
+  for (const { file, reason } of files.slice(0, MAX_LISTED_FILES))
+    console.error(`paxcheck: ${toPrintable(file)}: not read: ${reason}`);
   if (files.length > MAX_LISTED_FILES)
     console.error(`paxcheck: and ${files.length - MAX_LISTED_FILES} more files that are not read`);
 }

@@ -10,15 +10,15 @@ import { UsageError } from './usage-error.js';
 export const MAX_THREADS = 32;
 
 /** The output formats of both `check` and `drive`. */
-export const FORMATS = ['text', 'json', 'junit', 'sarif', 'github', 'html'] as const;
-export type Format = (typeof FORMATS)[number];
+export const OUTPUT_FORMATS = ['text', 'json', 'junit', 'sarif', 'github', 'html'] as const;
+export type OutputFormat = (typeof OUTPUT_FORMATS)[number];
 
 /** The output formats of commands that test a single implementation. */
-export const DRIVE_FORMATS = [...FORMATS, 'badge', 'badge-json'] as const;
+export const DRIVE_FORMATS = [...OUTPUT_FORMATS, 'badge', 'badge-json'] as const;
 export type DriveFormat = (typeof DRIVE_FORMATS)[number];
 
 /** Returns a parser for an integer from `min` to `max`. */
-export const wholeNumber =
+export const integerParser =
   (min: number, max: number) =>
   (text: string): number => {
     const number = Number(text);
@@ -28,7 +28,7 @@ export const wholeNumber =
   };
 
 /** Parses a number greater than zero. */
-export const positive = (text: string): number => {
+export const parsePositive = (text: string): number => {
   const number = Number(text);
   if (!(number > 0) || !Number.isFinite(number))
     throw new InvalidArgumentError('Expected a number above 0.');
@@ -36,7 +36,7 @@ export const positive = (text: string): number => {
 };
 
 /** Parses a number that is zero or greater. */
-export const notNegative = (text: string): number => (text.trim() === '0' ? 0 : positive(text));
+export const parseNonNegative = (text: string): number => (text.trim() === '0' ? 0 : parsePositive(text));
 
 const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   '': 2 ** 20,
@@ -46,7 +46,7 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
 };
 
 /** Parses a memory size such as `512M` or `4G` into bytes. The default unit is megabytes. */
-export function bytes(text: string): number {
+export function parseMemorySize(text: string): number {
   const match = /^(\d+(?:\.\d+)?)([kmg]?)b?$/i.exec(text);
   const amount = match === null ? 0 : Number(match[1]) * BYTES_PER_UNIT[match[2]!.toLowerCase()]!;
   if (!(amount >= 1) || !Number.isSafeInteger(Math.floor(amount)))
@@ -80,7 +80,7 @@ export function quorumsFor(text: string, acceptors: number): Quorums {
 }
 
 /** Appends one more value of a repeatable option. */
-export const collect = (item: string, previousItems: string[]): string[] => [
+export const collectRepeated = (item: string, previousItems: string[]): string[] => [
   ...previousItems,
   item,
 ];
@@ -89,7 +89,7 @@ export const collect = (item: string, previousItems: string[]): string[] => [
  * Parses a file name. It rejects `--`, which an option would otherwise consume if its file name was
  * omitted.
  */
-export function fileName(text: string): string {
+export function parseFileName(text: string): string {
   if (text === '--') throw new InvalidArgumentError('Expected the name of a file before --.');
   return text;
 }

@@ -16,7 +16,7 @@ export function print(text: string): void {
  * Redirects all other writes from standard output to standard error, and protects `print` from a
  * module that replaces the output functions. Call this before loading a user module.
  */
-export function divertPrints(): void {
+export function redirectModuleOutput(): void {
   if (originalWrite !== undefined) return;
   originalWrite = process.stdout.write.bind(process.stdout);
   process.stdout.write = process.stderr.write.bind(process.stderr);
@@ -39,7 +39,7 @@ const isBrokenPipe = (error: unknown): boolean => (error as NodeJS.ErrnoExceptio
  * Ignores a closed pipe, as with `| head -1`, so that the exit code still reflects the verdict. Any
  * other write error loses the report, and exits as inconclusive.
  */
-export function outliveReaders(): void {
+export function ignoreBrokenPipes(): void {
   process.stdout.on('error', (error) => {
     if (!isBrokenPipe(error)) process.exit(EXIT.inconclusive);
   });

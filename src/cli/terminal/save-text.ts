@@ -1,6 +1,6 @@
 /** Writes the output files named on the command line. */
 import { appendFileSync, closeSync, openSync, statSync, writeFileSync } from 'node:fs';
-import { MAX_SUMMARY } from '../../report/formats/workflow.js';
+import { MAX_SUMMARY_BYTES } from '../../report/formats/workflow.js';
 import { UsageError } from './usage-error.js';
 
 /** Writes a file. Throws UsageError if that fails. */
@@ -20,7 +20,7 @@ export function appendSummary(formatSummary: (maxBytes: number) => string): void
   appendText(
     file,
     formatSummary(
-      Math.max(0, MAX_SUMMARY - (statSync(file, { throwIfNoEntry: false })?.size ?? 0)),
+      Math.max(0, MAX_SUMMARY_BYTES - (statSync(file, { throwIfNoEntry: false })?.size ?? 0)),
     ),
   );
 }

@@ -14,13 +14,13 @@ const PACKAGE_ROOT =
 /**
  * Returns the absolute path of a file or folder that exists both in a checkout and in the package.
  */
-export const inPackage = (path: string): string => join(PACKAGE_ROOT, path);
+export const packagePath = (path: string): string => join(PACKAGE_ROOT, path);
 
 /**
  * Returns the path of a shipped file as the user would type it from the current folder. `path` is
  * the path in a checkout; the package may have only the compiled form of a TypeScript file.
  */
-export function shipped(path: string): string {
+export function shippedPath(path: string): string {
   const existingPath =
     [path, join('dist', path.replace(/\.ts$/, '.js'))]
       .map((name) => join(PACKAGE_ROOT, name))
@@ -34,7 +34,7 @@ export function shipped(path: string): string {
 }
 
 /** Formats example commands for a help text, with their descriptions aligned in a column. */
-export function examples(
+export function formatExamples(
   ...lines: readonly (readonly [command: string, description?: string])[]
 ): string {
   const width = Math.max(

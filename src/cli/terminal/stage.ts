@@ -3,7 +3,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { UsageError } from './usage-error.js';
-import type { GivenTrace } from './web-server.js';
+import type { EmbeddedTrace } from './web-server.js';
 import { servePage } from './web-server.js';
 
 /**
@@ -13,11 +13,11 @@ import { servePage } from './web-server.js';
 const PAGE_LOCATIONS = ['../../web/page.html', '../../../dist/src/web/page.html'].map(
   (path) => new URL(path, import.meta.url),
 );
-export const builtPage = (): URL | undefined =>
+export const findBuiltPage = (): URL | undefined =>
   PAGE_LOCATIONS.find((location) => existsSync(location));
 
-export function pageText(): string {
-  const file = builtPage() ?? buildPage();
+export function loadPageHtml(): string {
+  const file = findBuiltPage() ?? buildPage();
   if (file === undefined)
     throw new UsageError(
       'the page was not built yet',
@@ -37,7 +37,7 @@ function buildPage(): URL | undefined {
   spawnSync(process.execPath, [fileURLToPath(buildScript), fileURLToPath(PAGE_LOCATIONS.at(-1)!)], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
-  return builtPage();
+  return findBuiltPage();
 }
 
 const BROWSER_COMMANDS: Readonly<Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>>> =
@@ -60,9 +60,9 @@ function openInBrowser(address: string): void {
 }
 
 /** Serves the page until Ctrl-C, and passes its address to `print`. */
-export async function serveStage(
+export async function serveUntilInterrupted(
   page: string,
-  traces: readonly GivenTrace[],
+  traces: readonly EmbeddedTrace[],
   { port = 0, open = true, print = console.log as (text: string) => void } = {},
 ): Promise<void> {
   const { address, closed, close } = await servePage(page, traces, port);
@@ -76,8 +76,8 @@ export async function serveStage(
  * Shows a report's counterexample in the browser, if there is one. Messages go to standard error,
  * because standard output holds the report.
  */
-export async function openRun(name: string, trace: string | undefined): Promise<void> {
+export async function showRunInBrowser(name: string, trace: string | undefined): Promise<void> {
   const print = (text: string): void => console.error(text);
   if (trace === undefined) print('paxcheck: --open: there is no run to show');
-  else await serveStage(pageText(), [{ name, bytes: Buffer.from(trace) }], { print });
+  else await serveUntilInterrupted(loadPageHtml(), [{ name, bytes: Buffer.from(trace) }], { print });
 }

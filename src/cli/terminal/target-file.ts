@@ -9,7 +9,7 @@ import { UsageError } from './usage-error.js';
  * Returns the final path of an output file, with links resolved, and the path to write to: a
  * temporary file beside it, or the target itself for a device or pipe.
  */
-export function placeFor(file: string): { target: string; open: string } {
+export function resolveOutputPaths(file: string): { target: string; writePath: string } {
   const exists = existsSync(file);
   const isDeviceOrPipe = exists && !statSync(file).isFile();
   // A pipe has no real path to resolve.
@@ -18,7 +18,7 @@ export function placeFor(file: string): { target: string; open: string } {
   if (exists) accessSync(target, constants.W_OK);
   return {
     target,
-    open: isDeviceOrPipe
+    writePath: isDeviceOrPipe
       ? target
       : join(dirname(target), `.paxcheck-${process.pid}-${randomBytes(4).toString('hex')}.tmp`),
   };
@@ -36,7 +36,7 @@ export function closeQuietly(descriptor: number): void {
  * Throws UsageError if the output file is also an input, because overwriting it would destroy the
  * log.
  */
-export function refuseInput(option: string, file: string, inputs: readonly string[]): void {
+export function assertNotAnInput(option: string, file: string, inputs: readonly string[]): void {
   if (!existsSync(file)) return;
   const target = statSync(file);
   const path = realpathSync(file);

@@ -18,14 +18,14 @@ const LOOPBACK_NAMES = [HOST, 'localhost', '[::1]'];
 /** The size limit for a trace, which is embedded in the page. */
 export const MAX_TRACE_BYTES = 64 * 2 ** 20;
 
-export interface GivenTrace {
+export interface EmbeddedTrace {
   readonly name: string;
   /** The raw contents. The page itself checks whether they are text. */
   readonly bytes: Buffer;
 }
 
 /** Reads a file unchanged. Throws UsageError if it is unreadable or too large to embed. */
-export function loadTrace(file: string): GivenTrace {
+export function loadTrace(file: string): EmbeddedTrace {
   try {
     const { size } = statSync(file);
     if (size > MAX_TRACE_BYTES)
@@ -47,7 +47,7 @@ export function loadTrace(file: string): GivenTrace {
  * Reads a trace for the page, decompressed and extracted from any surrounding log lines. On a trace
  * error it returns the raw file, so that the page reports the error.
  */
-export async function loadPlain(file: string): Promise<GivenTrace> {
+export async function loadExtractedTrace(file: string): Promise<EmbeddedTrace> {
   const rawFile = loadTrace(file);
   const chunks: Uint8Array[] = [];
   let bytes = 0;
@@ -64,7 +64,7 @@ export async function loadPlain(file: string): Promise<GivenTrace> {
   return { ...rawFile, bytes: Buffer.concat(chunks) };
 }
 
-export interface Served {
+export interface PageServer {
   readonly address: string;
   /** Resolves when the server has stopped. */
   readonly closed: Promise<void>;
@@ -77,9 +77,9 @@ export interface Served {
  */
 export async function servePage(
   page: string,
-  traces: readonly GivenTrace[] = [],
+  traces: readonly EmbeddedTrace[] = [],
   port = 0,
-): Promise<Served> {
+): Promise<PageServer> {
   const body = traces.length === 0 ? page : withTraces(page, traces);
   const server = createServer((request, response) =>
     handleRequest(request, response, body, allowedHosts),
@@ -109,7 +109,7 @@ export async function servePage(
 }
 
 /** Embeds the traces in the page as a JSON element, which browsers do not execute. */
-const withTraces = (page: string, traces: readonly GivenTrace[]): string =>
+const withTraces = (page: string, traces: readonly EmbeddedTrace[]): string =>
   page.replace(
     '<script id="code">',
     () =>

@@ -1,41 +1,41 @@
 /** Decodes an acceptor's wire answer into model terms. */
 import type { Reply, Request, Value } from '../../../model/words.js';
-import { byRelease } from '../../../model/words.js';
+import { compareReplies } from '../../../model/words.js';
 import type { DriveCaps, DriveDecision, DriveReply } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
-import { SlotTokens } from '../module/slot-tokens.js';
-import type { Claim, Known, Tokens } from '../module/tokens.js';
-import { counted } from '../module/tokens.js';
+import { SlotTokenCodec } from '../module/slot-tokens.js';
+import type { BallotMention, ReportedState, TokenCodec } from '../module/tokens.js';
+import { normalizeRefusal } from '../module/tokens.js';
 import type { Input } from './alphabet.js';
 
 /** An acceptor's response to one input. */
-export interface Answer {
+export interface AcceptorAnswer {
   /**
    * The replies to check. A promise or accepted message for a higher ballot than requested counts
    * as a nack.
    */
   readonly replies: readonly Reply[];
   /** Every ballot and vote that the answer mentions, including in nacks. */
-  readonly claims: readonly Claim[];
+  readonly mentions: readonly BallotMention[];
   /** The reason why the adapter did not pass the input to the implementation. */
   readonly skipped?: string;
   /** The state that the acceptor reports having recovered after a restart. */
-  readonly known?: Known;
+  readonly recoveredState?: ReportedState;
   /**
    * Multi-Paxos only: the decisions that the acceptor reports, and its unmodified replies. In the
    * outer `replies`, a promise does not cover slots up to the last decided one.
    */
-  readonly told?: {
+  readonly reportedDecisions?: {
     readonly decisions: readonly { readonly slot: number; readonly value: Value }[];
     readonly replies: readonly Reply[];
   };
 }
 
 /** The request that an answer responds to, or null if the input was not a message. */
-export type Asked = Extract<Input, Request> | null;
+export type AnsweredRequest = Extract<Input, Request> | null;
 
 interface DecodingContext {
-  readonly tokens: Tokens;
+  readonly tokens: TokenCodec;
   readonly caps: DriveCaps;
 }
 
@@ -43,22 +43,22 @@ interface DecodingContext {
  * Decodes wire replies and decisions. Throws DriverError if a single-decree acceptor reports
  * decisions.
  */
-export function answerFrom(
+export function decodeAnswer(
   context: DecodingContext,
   out: readonly DriveReply[],
   decided: readonly DriveDecision[],
-  request: Asked,
-): Answer {
+  request: AnsweredRequest,
+): AcceptorAnswer {
   const answer = decodeReplies(context, out, request, request?.from ?? 0);
   if (decided.length === 0) return answer;
-  if (!(context.tokens instanceof SlotTokens))
+  if (!(context.tokens instanceof SlotTokenCodec))
     throw new DriverError(
       'ADAPTER_INVALID_ANSWER',
       'the adapter tells decisions, which only an acceptor of a log does',
       {},
       'say "profiles": ["multi"] in the answer to hello, or leave "decided" out',
     );
-  const decisions = context.tokens.decisions(decided);
+  const decisions = context.tokens.decodeDecisions(decided);
   return {
     ...decodeReplies(
       context,
@@ -66,7 +66,7 @@ export function answerFrom(
       request,
       Math.max(request?.from ?? 0, ...decisions.map(({ slot }) => slot + 1)),
     ),
-    told: { decisions, replies: answer.replies },
+    reportedDecisions: { decisions, replies: answer.replies },
   };
 }
 
@@ -74,22 +74,22 @@ export function answerFrom(
 function decodeReplies(
   context: DecodingContext,
   wireReplies: readonly DriveReply[],
-  request: Asked,
+  request: AnsweredRequest,
   uncoveredSlots: number,
-): Answer {
+): AcceptorAnswer {
   const out = wireReplies.map((message) =>
     uncoveredSlots > 0 && message.kind === 'promise'
       ? { ...message, floor: Math.max(message.floor ?? 1, uncoveredSlots + 1) }
       : message,
   );
-  const modelReplies = out.flatMap((message) => context.tokens.replies(message));
+  const modelReplies = out.flatMap((message) => context.tokens.decodeReplies(message));
   // With a persist step, a reply for a higher ballot may be a delayed answer to an earlier request,
   // so only explicit nacks count as refusals.
   return {
     replies:
       context.caps.persist === true
-        ? modelReplies.sort(byRelease)
-        : modelReplies.map((reply) => counted(reply, request)),
-    claims: out.flatMap((message) => context.tokens.claims(message)),
+        ? modelReplies.sort(compareReplies)
+        : modelReplies.map((reply) => normalizeRefusal(reply, request)),
+    mentions: out.flatMap((message) => context.tokens.decodeMentions(message)),
   };
 }

@@ -4,68 +4,68 @@
  * that refuse it at first.
  */
 import type { DriveCaps } from '../../trace/wire/wire.js';
-import type { Naming, Tokens } from '../module/tokens.js';
-import type { Answer, Subject, ValueKind } from './acceptor.js';
+import type { TokenNaming, TokenCodec } from '../module/tokens.js';
+import type { AcceptorAnswer, AcceptorSubject, ValueKind } from './acceptor.js';
 import type { Input } from './alphabet.js';
-import type { Edge, Node } from './observations.js';
+import type { ObservationEdge, ObservationNode } from './observations.js';
 
 const PERSIST: Input = { kind: 'persist' };
 
-class ExpandingSubject implements Subject {
-  readonly implementation: Subject['implementation'];
+class ExpandingSubject implements AcceptorSubject {
+  readonly implementation: AcceptorSubject['implementation'];
   readonly roles: readonly string[];
   readonly caps: DriveCaps;
   readonly isRegister: boolean;
-  readonly isLog: boolean;
+  readonly isMultiPaxos: boolean;
   readonly isFast: boolean;
   readonly maxBallot: bigint;
   readonly valueKind: ValueKind;
-  readonly behind: NonNullable<Subject['behind']>;
+  readonly wrapped: NonNullable<AcceptorSubject['wrapped']>;
 
   /** `followUps` returns the inputs to send after each input other than a restart. */
   constructor(
-    private readonly subject: Subject,
+    private readonly subject: AcceptorSubject,
     caps: DriveCaps,
-    private readonly then: (input: Input) => readonly Input[],
+    private readonly followUps: (input: Input) => readonly Input[],
   ) {
     ({
       implementation: this.implementation,
       roles: this.roles,
       isRegister: this.isRegister,
-      isLog: this.isLog,
+      isMultiPaxos: this.isMultiPaxos,
       isFast: this.isFast,
       maxBallot: this.maxBallot,
       valueKind: this.valueKind,
     } = subject);
     this.caps = caps;
-    this.behind = { subject, inputs: (inputs) => this.all(inputs) };
+    this.wrapped = { subject, inputs: (inputs) => this.expandInputs(inputs) };
   }
 
-  get tokens(): Tokens {
+  get tokens(): TokenCodec {
     return this.subject.tokens;
   }
 
-  spread(slots: number): void {
-    this.subject.spread(slots);
+  setSlotCount(slots: number): void {
+    this.subject.setSlotCount(slots);
   }
 
-  call(naming: Naming): void {
-    this.subject.call(naming);
+  setNaming(naming: TokenNaming): void {
+    this.subject.setNaming(naming);
   }
 
-  expect(sequences: readonly (readonly Input[])[]): void {
-    this.subject.expect?.(sequences.map((inputs) => this.all(inputs)));
+  announceSequences(sequences: readonly (readonly Input[])[]): void {
+    this.subject.announceSequences?.(sequences.map((inputs) => this.expandInputs(inputs)));
   }
 
-  fresh(coming: readonly Input[] = []): Promise<void> {
-    return this.subject.fresh(this.all(coming));
+  startFresh(coming: readonly Input[] = []): Promise<void> {
+    return this.subject.startFresh(this.expandInputs(coming));
   }
 
-  async give(input: Input): Promise<Answer> {
-    const firstAnswer = await this.subject.give(input);
+  async sendInput(input: Input): Promise<AcceptorAnswer> {
+    const firstAnswer = await this.subject.sendInput(input);
     if (input.kind === 'restart') return firstAnswer;
     const allAnswers = [firstAnswer];
-    for (const followUp of this.then(input)) allAnswers.push(await this.subject.give(followUp));
+    for (const followUp of this.followUps(input)) allAnswers.push(await this.subject.sendInput(followUp));
     // Drop nacks and duplicate replies, since neither affects the model.
     const nonNackReplies = allAnswers
       .flatMap((answer) => answer.replies)
@@ -73,17 +73,17 @@ class ExpandingSubject implements Subject {
     const replies = [
       ...new Map(nonNackReplies.map((reply) => [JSON.stringify(reply), reply])).values(),
     ];
-    return { ...firstAnswer, replies, claims: allAnswers.flatMap((answer) => answer.claims) };
+    return { ...firstAnswer, replies, mentions: allAnswers.flatMap((answer) => answer.mentions) };
   }
 
-  private all(inputs: readonly Input[]): Input[] {
+  private expandInputs(inputs: readonly Input[]): Input[] {
     return inputs.flatMap((input) =>
-      input.kind === 'restart' ? [input] : [input, ...this.then(input)],
+      input.kind === 'restart' ? [input] : [input, ...this.followUps(input)],
     );
   }
 
-  again(): Promise<void> {
-    return this.subject.again();
+  restartAfterFailure(): Promise<void> {
+    return this.subject.restartAfterFailure();
   }
 
   snapshot(): Promise<unknown> {
@@ -99,20 +99,20 @@ class ExpandingSubject implements Subject {
   }
 }
 
-export const writesAtOnce = (subject: Subject): Subject =>
+export const withImmediatePersist = (subject: AcceptorSubject): AcceptorSubject =>
   new ExpandingSubject(subject, { ...subject.caps, persist: false }, () => [PERSIST]);
 
-export const asksAgain = (subject: Subject, copies: number): Subject =>
+export const withRepeatedMessages = (subject: AcceptorSubject, copies: number): AcceptorSubject =>
   new ExpandingSubject(subject, subject.caps, (input) => Array<Input>(copies - 1).fill(input));
 
-const isRefusal = ({ replies, skipped }: Answer): boolean =>
+const isRefusal = ({ replies, skipped }: AcceptorAnswer): boolean =>
   skipped === undefined && replies.every(({ kind }) => kind === 'nack');
 
 /**
  * Returns the largest number of consecutive copies of a message that were needed to get a reply; 1
  * if no message was refused at first.
  */
-export const copiesNeeded = ({ edges }: Node): number =>
+export const copiesNeeded = ({ edges }: ObservationNode): number =>
   [...edges].reduce(
     (maxCopies, [index, edge]) =>
       Math.max(maxCopies, countCopiesUntilReply(index, edge), copiesNeeded(edge.node)),
@@ -120,7 +120,7 @@ export const copiesNeeded = ({ edges }: Node): number =>
   );
 
 /** Returns how many copies of this input were needed to get a reply, or 0 if none was answered. */
-function countCopiesUntilReply(index: number, { answer, node }: Edge): number {
+function countCopiesUntilReply(index: number, { answer, node }: ObservationEdge): number {
   if (!isRefusal(answer)) return 1;
   const repeatEdge = node.edges.get(index);
   const furtherCopies = repeatEdge === undefined ? 0 : countCopiesUntilReply(index, repeatEdge);

@@ -1,10 +1,10 @@
 /** Finds the acceptor rule violations that cause a cluster counterexample. */
 import type { Run } from '../../engine/counterexample/run.js';
 import type { Alphabet } from './alphabet.js';
-import { NEW_ACCEPTOR, judge } from './judge.js';
-import { inputOf } from './replay.js';
+import { INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from './judge.js';
+import { inputForAcceptor } from './replay.js';
 
-export interface Blame {
+export interface RuleViolationInRun {
   readonly rule: string;
   readonly acceptor: string;
   /** The 1-based position of the action in the counterexample. */
@@ -12,15 +12,15 @@ export interface Blame {
 }
 
 /** Returns the first violation of each rule by the given acceptors, in the order of the run. */
-export function blamesOf(run: Run, acceptors: readonly number[], alphabet: Alphabet): Blame[] {
+export function findViolationsInRun(run: Run, acceptors: readonly number[], alphabet: Alphabet): RuleViolationInRun[] {
   const violations = acceptors.flatMap((acceptor) => {
-    let context = NEW_ACCEPTOR;
-    return run.transitions.flatMap(({ action, replies }, index): Blame[] => {
-      const input = inputOf(action, acceptor);
+    let context = INITIAL_ACCEPTOR_CONTEXT;
+    return run.transitions.flatMap(({ action, replies }, index): RuleViolationInRun[] => {
+      const input = inputForAcceptor(action, acceptor);
       if (input === null) return [];
-      const checked = judge(context, input, { replies, claims: [] }, alphabet);
+      const checked = checkAnswer(context, input, { replies, mentions: [] }, alphabet);
       ({ context } = checked);
-      return checked.broken.map(({ rule }) => ({
+      return checked.violations.map(({ rule }) => ({
         rule,
         acceptor: alphabet.names.acceptor(acceptor),
         action: index + 1,

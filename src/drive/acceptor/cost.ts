@@ -20,16 +20,16 @@ import {
 } from '../../../model/leader.js';
 import { chosenValues } from '../../../model/learner.js';
 import { log, logAcceptor } from '../../../model/log.js';
-import { promisesOf, propertiesOf } from '../../../model/properties/invariants.js';
+import { safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
 import { modelProfileOf } from '../../../model/profiles.js';
-import { saidIn, synod } from '../../../model/synod.js';
+import { messageHistoryOf, synod } from '../../../model/synod.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
 import { LimitError } from '../../base/base.js';
-import { becauseOf, explore } from '../../engine/engine.js';
-import type { Alphabet, Word } from './alphabet.js';
-import type { Answer } from './acceptor.js';
+import { describeViolation, explore } from '../../engine/engine.js';
+import type { Alphabet, InputWord } from './alphabet.js';
+import type { AcceptorAnswer } from './acceptor.js';
 
-export interface ClusterOptions {
+export interface ImpactSearchOptions {
   readonly ballots: number;
   /** The number of values; in Multi-Paxos, the total over all slots. */
   readonly values: number;
@@ -43,7 +43,7 @@ export interface ClusterOptions {
   readonly progress?: (phase: string) => void;
 }
 
-export interface ClusterResult {
+export interface ImpactSearchResult {
   /** A description of the cluster's acceptors, for reports. */
   readonly members: string;
   /**
@@ -56,14 +56,14 @@ export interface ClusterResult {
    * The number of values that clients propose. The model may have more, which only acceptors
    * mention.
    */
-  readonly clients: number;
+  readonly clientValueCount: number;
   readonly exploration: Exploration;
 }
 
-export const ACCEPTORS = 3;
+export const CLUSTER_SIZE = 3;
 
 /** The acceptor machines of a cluster, with a description for reports. */
-export interface Members {
+export interface ClusterMembers {
   readonly machines: readonly AcceptorMachine[];
   readonly members: string;
 }
@@ -71,12 +71,12 @@ export interface Members {
 /**
  * Builds a cluster in which the first `faulty` acceptors use `machine` and the others are correct.
  */
-export function amongReferences(
+export function mixWithReferenceAcceptors(
   machine: AcceptorMachine,
   acceptors: number,
   faulty: number,
   description?: string,
-): Members {
+): ClusterMembers {
   const machines = Array.from({ length: acceptors }, (_, index) =>
     index < faulty ? machine : (referenceAcceptor as AcceptorMachine),
   );
@@ -95,14 +95,14 @@ export function amongReferences(
  * `unproposedValues` counts the values that the machines mention but no client proposes.
  */
 export function exploreCluster(
-  { machines, members }: Members,
-  options: ClusterOptions,
+  { machines, members }: ClusterMembers,
+  options: ImpactSearchOptions,
   unproposedValues = 0,
-): ClusterResult | null {
+): ImpactSearchResult | null {
   // In Multi-Paxos a value index encodes its slot, so an unproposed value cannot be represented.
   // The single-slot run covers that case.
   if ((options.slots !== undefined || options.isFast === true) && unproposedValues > 0) return null;
-  let result: ClusterResult | null = null;
+  let result: ImpactSearchResult | null = null;
   for (const ballots of new Set([Math.min(2, options.ballots), options.ballots])) {
     options.progress?.(
       `exploring ${machines.length} acceptors with ${ballots} ballots and ${options.values} values`,
@@ -115,18 +115,18 @@ export function exploreCluster(
           properties: [...propertiesOf(protocol), chosenValueWasRequested(options.values)],
         }),
       });
-      result = { members, protocol, clients: options.values, exploration };
+      result = { members, protocol, clientValueCount: options.values, exploration };
       if (
         exploration.limit === 'states' &&
         unproposedValues === 0 &&
-        brokenConsensus(result) === null
+        findSafetyViolation(result) === null
       )
         result = retryWithReduction(result, options);
     } catch (error) {
       if (error instanceof LimitError) return null;
       throw error;
     }
-    if (brokenConsensus(result) !== null) return result;
+    if (findSafetyViolation(result) !== null) return result;
   }
   return result;
 }
@@ -135,7 +135,7 @@ export function exploreCluster(
  * Retries with state-space reduction, and returns the original result if that also hits a limit.
  * Earlier findings are kept, because their counterexamples are the shortest.
  */
-function retryWithReduction(cluster: ClusterResult, { maxStates }: ClusterOptions): ClusterResult {
+function retryWithReduction(cluster: ImpactSearchResult, { maxStates }: ImpactSearchOptions): ImpactSearchResult {
   const exploration = explore(cluster.protocol, { maxStates, reduce: true });
   if (exploration.limit !== null) return cluster;
   const properties = exploration.properties.map(
@@ -174,7 +174,7 @@ const ignoringAnyValue = (anyValue: Value, machine: AcceptorMachine): AcceptorMa
 function buildProtocol(
   machines: readonly AcceptorMachine[],
   ballots: number,
-  { values, slots, isRegister, isFast = false }: ClusterOptions,
+  { values, slots, isRegister, isFast = false }: ImpactSearchOptions,
   unproposedValues: number,
 ): Synod {
   if (isFast)
@@ -236,34 +236,34 @@ const chosenValueWasRequested = (values: number): StateInvariant => ({
   sentence: 'What is chosen was proposed by a client.',
   source: 'PMS 2.1',
   holds: (protocol, cluster) =>
-    chosenValues(saidIn(protocol, cluster)).every((value) => value < values),
+    chosenValues(messageHistoryOf(protocol, cluster)).every((value) => value < values),
   because: (protocol, cluster, names = PLAIN_NAMES) =>
-    `${chosenValues(saidIn(protocol, cluster))
+    `${chosenValues(messageHistoryOf(protocol, cluster))
       .filter((value) => value >= values)
       .map(names.value)
       .join(' and ')} is decided, and no client asked for it`,
 });
 
 /** A violation of Agreement, Validity or a register's safety property, with its counterexample. */
-export interface Broken {
+export interface SafetyViolation {
   readonly name: string;
   readonly run: Run;
   readonly because: (names: Names) => string;
 }
 
 /** Returns the protocol's property with this name. */
-export const propertyIn = (protocol: Synod, name: string): Property =>
+export const findProperty = (protocol: Synod, name: string): Property =>
   propertiesOf(protocol).find((property) => property.name === name)!;
 
 /** Returns the first safety property that the cluster violates, or null if there is none. */
-export function brokenConsensus({ exploration, protocol, clients }: ClusterResult): Broken | null {
-  const validityProperty = chosenValueWasRequested(clients);
+export function findSafetyViolation({ exploration, protocol, clientValueCount }: ImpactSearchResult): SafetyViolation | null {
+  const validityProperty = chosenValueWasRequested(clientValueCount);
   for (const { name, holds, run } of exploration.properties) {
     const property =
       name === validityProperty.name
         ? validityProperty
-        : promisesOf(protocol).includes(name)
-          ? propertyIn(protocol, name)
+        : safetyPropertyNames(protocol).includes(name)
+          ? findProperty(protocol, name)
           : null;
     if (holds !== false || run === undefined || property === null) continue;
     return {
@@ -274,7 +274,7 @@ export function brokenConsensus({ exploration, protocol, clients }: ClusterResul
             ? 'NoLostUpdate'
             : name,
       run,
-      because: (names) => becauseOf(protocol, property, run, names),
+      because: (names) => describeViolation(protocol, property, run, names),
     };
   }
   return null;
@@ -284,7 +284,7 @@ export function brokenConsensus({ exploration, protocol, clients }: ClusterResul
  * Relabels the result after the implementation has reproduced every acceptor's role in the
  * counterexample.
  */
-export const playedByAll = (cluster: ClusterResult): ClusterResult => {
+export const withAllAcceptorsFaulty = (cluster: ImpactSearchResult): ImpactSearchResult => {
   const { length } = cluster.protocol.machines;
   return { ...cluster, members: `${length} acceptors like this one`, faulty: length };
 };
@@ -293,10 +293,10 @@ export const playedByAll = (cluster: ClusterResult): ClusterResult => {
  * Builds a machine that replays one observed sequence and is silent otherwise. This is all that is
  * known about an acceptor whose state machine cannot be learned.
  */
-export function seenOnly(
+export function createReplayMachine(
   alphabet: Alphabet,
-  word: Word,
-  answers: readonly Answer[],
+  word: InputWord,
+  answers: readonly AcceptorAnswer[],
 ): AcceptorMachine<number> {
   const step = (state: number, index: number) =>
     word[state] === index
@@ -306,19 +306,19 @@ export function seenOnly(
     initial: 0,
     prepare: (state, ballot) => step(state, alphabet.prepare(ballot)),
     accept: (state, ballot, value) => step(state, alphabet.accept(ballot, value)),
-    restart: (state) => step(state, alphabet.own('restart')).state,
+    restart: (state) => step(state, alphabet.indexOfKind('restart')).state,
     ...(alphabet.decided(0) >= 0 && {
       learn: (state: number, value = 0) => step(state, alphabet.decided(value)).state,
     }),
-    ...(alphabet.own('persist') >= 0 && {
-      act: (state: number) => step(state, alphabet.own('persist')),
+    ...(alphabet.indexOfKind('persist') >= 0 && {
+      act: (state: number) => step(state, alphabet.indexOfKind('persist')),
     }),
   };
 }
 
 /** Returns the indexes of the acceptors that are not reference acceptors. */
-export const suspects = ({ machines }: Synod): number[] =>
+export const nonReferenceIndexes = ({ machines }: Synod): number[] =>
   [...machines.keys()].filter((index) => !isReference(machines[index]!));
 
-export const references = ({ machines }: Synod): number[] =>
+export const referenceIndexes = ({ machines }: Synod): number[] =>
   [...machines.keys()].filter((index) => isReference(machines[index]!));

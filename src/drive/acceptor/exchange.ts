@@ -5,25 +5,25 @@
  * full enumeration.
  */
 import type { Reply, Value, Vote } from '../../../model/words.js';
-import type { Alphabet, Word } from './alphabet.js';
-import type { Answer } from './acceptor.js';
+import type { Alphabet, InputWord } from './alphabet.js';
+import type { AcceptorAnswer } from './acceptor.js';
 
 /**
  * The original values in order of first use: entry i is the value that is called i in the canonical
  * sequence.
  */
-export type Renaming = readonly Value[];
+export type ValueRenaming = readonly Value[];
 
 /** Returns the empty renaming, or the identity if value symmetry is disabled. */
-export const startRenaming = (alphabet: Alphabet, useValueSymmetry: boolean): Renaming =>
+export const initialRenaming = (alphabet: Alphabet, useValueSymmetry: boolean): ValueRenaming =>
   useValueSymmetry ? [] : Array.from({ length: alphabet.values }, (_, value) => value);
 
 /** Returns the input's index in the canonical sequence, and the renaming extended by its value. */
-export function rename(
+export function canonicalizeInput(
   alphabet: Alphabet,
-  renaming: Renaming,
+  renaming: ValueRenaming,
   index: number,
-): { readonly index: number; readonly renaming: Renaming } {
+): { readonly index: number; readonly renaming: ValueRenaming } {
   const input = alphabet.input(index);
   if (input.kind !== 'accept') return { index, renaming };
   const canonicalValue = renaming.indexOf(input.value);
@@ -34,10 +34,10 @@ export function rename(
 }
 
 /** Returns the canonical representative of the sequence's symmetry class. */
-export function canonical(alphabet: Alphabet, word: Word, useValueSymmetry: boolean): Word {
-  let renaming = startRenaming(alphabet, useValueSymmetry);
+export function canonicalizeWord(alphabet: Alphabet, word: InputWord, useValueSymmetry: boolean): InputWord {
+  let renaming = initialRenaming(alphabet, useValueSymmetry);
   return word.map((index) => {
-    const canonicalInput = rename(alphabet, renaming, index);
+    const canonicalInput = canonicalizeInput(alphabet, renaming, index);
     renaming = canonicalInput.renaming;
     return canonicalInput.index;
   });
@@ -46,7 +46,7 @@ export function canonical(alphabet: Alphabet, word: Word, useValueSymmetry: bool
 /**
  * Renames values in ballot order (x for the lowest ballot, then y, ...), as examples are written.
  */
-export function asInExamples(alphabet: Alphabet, word: Word): Word {
+export function renameValuesByBallot(alphabet: Alphabet, word: InputWord): InputWord {
   const accepts = word.flatMap((index) => {
     const input = alphabet.input(index);
     return input.kind === 'accept' ? [input] : [];
@@ -62,11 +62,11 @@ export function asInExamples(alphabet: Alphabet, word: Word): Word {
   });
 }
 
-const isIdentity = (renaming: Renaming): boolean =>
+const isIdentity = (renaming: ValueRenaming): boolean =>
   renaming.every((value, index) => value === index);
 
 /** Translates an answer from canonical values back to the caller's values. */
-export function translate(answer: Answer, renaming: Renaming, values: number): Answer {
+export function translateAnswer(answer: AcceptorAnswer, renaming: ValueRenaming, values: number): AcceptorAnswer {
   if (isIdentity(renaming)) return answer;
   const unusedValues = Array.from({ length: values }, (_, value) => value).filter(
     (value) => !renaming.includes(value),
@@ -80,13 +80,13 @@ export function translate(answer: Answer, renaming: Renaming, values: number): A
       : reply.kind === 'accepted'
         ? translateVote(reply as R & Vote)
         : reply;
-  const { known: canonicalValue } = answer;
+  const { recoveredState: canonicalValue } = answer;
   return {
     ...answer,
     replies: answer.replies.map(translateReply),
-    claims: answer.claims.map(translateReply),
+    mentions: answer.mentions.map(translateReply),
     ...(canonicalValue?.vote !== undefined && {
-      known: { ...canonicalValue, vote: translateVote(canonicalValue.vote) },
+      recoveredState: { ...canonicalValue, vote: translateVote(canonicalValue.vote) },
     }),
   };
 }

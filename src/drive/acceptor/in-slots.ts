@@ -15,24 +15,24 @@ import {
 } from '../../../model/slots.js';
 import type { Alphabet, Input } from './alphabet.js';
 
-export type Judging = Pick<Alphabet, 'values' | 'names' | 'slots'>;
+export type CheckingBounds = Pick<Alphabet, 'values' | 'names' | 'slots'>;
 
 /** The requests that an acceptor has received and the replies that it has sent. */
-export interface Exchange {
+export interface AcceptorHistory {
   readonly history: History;
   readonly prepares: readonly Ballot[];
   readonly accepts: readonly Vote[];
 }
 
-export interface InSlot {
+export interface SlotProjection {
   readonly slot: number;
-  readonly context: Exchange;
+  readonly context: AcceptorHistory;
   readonly replies: readonly Reply[];
   readonly names: Alphabet['names'];
 }
 
 /** Splits the history and replies into one projection per slot. */
-export function partsOf(bounds: Judging, context: Exchange, replies: readonly Reply[]): InSlot[] {
+export function projectOntoSlots(bounds: CheckingBounds, context: AcceptorHistory, replies: readonly Reply[]): SlotProjection[] {
   if (bounds.slots === 1) return [{ slot: 0, context, replies, names: bounds.names }];
   return slotsOf(bounds).map((slot) => ({
     slot,
@@ -47,11 +47,11 @@ export function partsOf(bounds: Judging, context: Exchange, replies: readonly Re
 }
 
 /** Returns the slots that a reply to this input can concern. */
-export const slotsAsked = (bounds: Slots, input: Input): number[] =>
+export const slotsAffectedBy = (bounds: Slots, input: Input): number[] =>
   input.kind === 'accept' ? [slotOf(bounds, input.value)] : slotsOf(bounds);
 
 /** Converts a reply from one slot's value indexes to the indexes of the whole replicated log. */
-export function outOfSlot(bounds: Slots, reply: Reply, slot: number): Reply {
+export function liftReplyFromSlot(bounds: Slots, reply: Reply, slot: number): Reply {
   const firstValueIndex = slot * valuesInSlot(bounds);
   if (reply.kind === 'accepted') return { ...reply, value: reply.value + firstValueIndex };
   return reply.kind === 'promise' && reply.vote !== null

@@ -4,10 +4,10 @@
  * disk, hold a lease or are busy. This test retries with higher ballots, as a real leader would.
  */
 import type { BallotToken } from '../../trace/wire/wire.js';
-import { OWNERS } from '../module/tokens.js';
-import { asIndex, counterOf } from '../module/token-text.js';
-import type { Subject } from './acceptor.js';
-import type { Alphabet, Input, Word } from './alphabet.js';
+import { BALLOT_OWNERS } from '../module/tokens.js';
+import { encodeCounter, counterOf } from '../module/token-text.js';
+import type { AcceptorSubject } from './acceptor.js';
+import type { Alphabet, Input, InputWord } from './alphabet.js';
 
 /**
  * The number of exponentially spaced ballots to try, the last about a million above the first. Each
@@ -19,20 +19,20 @@ const ATTEMPT_COUNT = 21;
  * Returns true if, after each of these sequences, a new acceptor promises and votes in the last of
  * the later ballots. Throws DriverError.
  */
-export async function takesLaterBallots(
-  subject: Subject,
+export async function acceptsLaterBallots(
+  subject: AcceptorSubject,
   alphabet: Alphabet,
-  inputWords: readonly Word[],
+  inputWords: readonly InputWord[],
 ): Promise<boolean> {
   const { naming, kind } = subject.tokens;
   const highestCounter = counterOf(naming.ballots.at(-1)!);
   // Do not fault an acceptor that has run out of ballots; no cluster can make progress then.
   if (highestCounter + (1n << BigInt(ATTEMPT_COUNT)) > subject.maxBallot) return true;
   const laterBallots = Array.from({ length: ATTEMPT_COUNT }, (_, attempt): BallotToken => {
-    const counter = asIndex(highestCounter + (1n << BigInt(attempt)));
-    return kind === 'integer' ? counter : [counter, OWNERS[attempt % OWNERS.length]!];
+    const counter = encodeCounter(highestCounter + (1n << BigInt(attempt)));
+    return kind === 'integer' ? counter : [counter, BALLOT_OWNERS[attempt % BALLOT_OWNERS.length]!];
   });
-  subject.call({ ...naming, ballots: [...naming.ballots, ...laterBallots] });
+  subject.setNaming({ ...naming, ballots: [...naming.ballots, ...laterBallots] });
   try {
     for (const word of inputWords)
       if (
@@ -45,7 +45,7 @@ export async function takesLaterBallots(
         return false;
     return true;
   } finally {
-    subject.call(naming);
+    subject.setNaming(naming);
   }
 }
 
@@ -54,7 +54,7 @@ export async function takesLaterBallots(
  * answers both, a cluster of such acceptors can decide in that ballot.
  */
 async function acceptsLastBallot(
-  subject: Subject,
+  subject: AcceptorSubject,
   prefix: readonly Input[],
   ballots: number,
 ): Promise<boolean> {
@@ -73,10 +73,10 @@ async function acceptsLastBallot(
       subject.caps.persist === true ? [input, { kind: 'persist' }] : [input],
     ),
   ];
-  await subject.fresh(inputs);
+  await subject.startFresh(inputs);
   const replyKinds = new Set<string>();
   for (const input of inputs)
-    for (const { kind, ballot } of (await subject.give(input)).replies)
+    for (const { kind, ballot } of (await subject.sendInput(input)).replies)
       if (ballot === lastBallot) replyKinds.add(kind);
   return replyKinds.has('promise') && replyKinds.has('accepted');
 }

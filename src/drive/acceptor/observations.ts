@@ -3,40 +3,40 @@
  * is an input with its answer. Cached sequences are not rerun. If a prefix is rerun as part of a
  * longer sequence, different answers are recorded as nondeterminism.
  */
-import type { Alphabet, Word } from './alphabet.js';
-import type { Renaming } from './exchange.js';
-import { canonical, rename, startRenaming, translate } from './exchange.js';
-import type { Runner } from './runner.js';
-import type { Answer } from './acceptor.js';
+import type { Alphabet, InputWord } from './alphabet.js';
+import type { ValueRenaming } from './exchange.js';
+import { canonicalizeWord, canonicalizeInput, initialRenaming, translateAnswer } from './exchange.js';
+import type { SequenceRunner } from './runner.js';
+import type { AcceptorAnswer } from './acceptor.js';
 
-export interface Edge {
-  readonly answer: Answer;
-  readonly node: Node;
+export interface ObservationEdge {
+  readonly answer: AcceptorAnswer;
+  readonly node: ObservationNode;
 }
 
-export interface Node {
-  readonly edges: Map<number, Edge>;
+export interface ObservationNode {
+  readonly edges: Map<number, ObservationEdge>;
 }
 
 /** A position in the tree, with the renaming from the caller's values to the canonical ones. */
-export interface Cursor {
-  readonly node: Node;
-  readonly renaming: Renaming;
+export interface ObservationCursor {
+  readonly node: ObservationNode;
+  readonly renaming: ValueRenaming;
 }
 
 /** Evidence of nondeterminism: two runs of the same sequence with different last answers. */
-export interface Disagreement {
-  readonly word: Word;
-  readonly first: readonly Answer[];
-  readonly second: readonly Answer[];
+export interface Nondeterminism {
+  readonly word: InputWord;
+  readonly first: readonly AcceptorAnswer[];
+  readonly second: readonly AcceptorAnswer[];
 }
 
-const answerKeyCache = new WeakMap<Answer, string>();
+const answerKeyCache = new WeakMap<AcceptorAnswer, string>();
 
 /**
  * Returns a key that is equal for answers that a leader or the automaton learner cannot tell apart.
  */
-export function keyOf(answer: Answer): string {
+export function answerKey(answer: AcceptorAnswer): string {
   let key = answerKeyCache.get(answer);
   if (key === undefined)
     answerKeyCache.set(
@@ -50,69 +50,69 @@ export function keyOf(answer: Answer): string {
  * Returns true if the answers have the same key and also mention the same ballots and values in
  * nacks.
  */
-export const isSameAnswer = (a: Answer, b: Answer): boolean =>
+export const isSameAnswer = (a: AcceptorAnswer, b: AcceptorAnswer): boolean =>
   a === b ||
-  (keyOf(a) === keyOf(b) &&
-    (a.claims.length + b.claims.length === 0 ||
-      JSON.stringify(a.claims) === JSON.stringify(b.claims)));
+  (answerKey(a) === answerKey(b) &&
+    (a.mentions.length + b.mentions.length === 0 ||
+      JSON.stringify(a.mentions) === JSON.stringify(b.mentions)));
 
 /** The number of sequences that are examined together for common prefixes. */
 const BATCH_SIZE = 256;
 
-const newNode = (): Node => ({ edges: new Map() });
+const newNode = (): ObservationNode => ({ edges: new Map() });
 
 export class Observations {
   readonly root = newNode();
-  readonly start: Cursor;
+  readonly startCursor: ObservationCursor;
   /** The first nondeterminism found. The tree keeps the answer that was observed first. */
-  disagreement: Disagreement | null = null;
+  nondeterminism: Nondeterminism | null = null;
   /** The number of nodes excluding the root, that is, of sequences whose last answer is cached. */
   size = 0;
   /** Caches answers translated back to the caller's values, by answer and renaming. */
-  private readonly translations = new Map<Answer, Map<string, Answer>>();
+  private readonly translations = new Map<AcceptorAnswer, Map<string, AcceptorAnswer>>();
 
   constructor(
     readonly alphabet: Alphabet,
-    readonly runner: Runner,
-    readonly exchange: boolean,
+    readonly runner: SequenceRunner,
+    readonly useValueSymmetry: boolean,
   ) {
-    this.start = { node: this.root, renaming: startRenaming(alphabet, exchange) };
+    this.startCursor = { node: this.root, renaming: initialRenaming(alphabet, useValueSymmetry) };
   }
 
   /** Returns the answers to the word, running it unless they are cached. */
-  async ask(word: Word): Promise<readonly Answer[]> {
-    return this.known(word) ?? this.run(word);
+  async query(word: InputWord): Promise<readonly AcceptorAnswer[]> {
+    return this.cachedAnswers(word) ?? this.run(word);
   }
 
   /** Runs all uncached words in order. Batching makes this faster than calling `query` for each. */
-  async askAll(inputWords: Iterable<Word>): Promise<void> {
-    const batch: Word[] = [];
+  async queryAll(inputWords: Iterable<InputWord>): Promise<void> {
+    const batch: InputWord[] = [];
     for (const word of inputWords)
-      if (batch.push(word) === BATCH_SIZE) await this.askSome(batch.splice(0));
-    await this.askSome(batch);
+      if (batch.push(word) === BATCH_SIZE) await this.queryBatch(batch.splice(0));
+    await this.queryBatch(batch);
   }
 
-  private async askSome(inputWords: readonly Word[]): Promise<void> {
+  private async queryBatch(inputWords: readonly InputWord[]): Promise<void> {
     const coveredPrefixes = new Set<string>();
-    const uncachedWords: Word[] = [];
+    const uncachedWords: InputWord[] = [];
     for (const word of inputWords) {
-      const canonicalWord = canonical(this.alphabet, word, this.exchange);
-      if (coveredPrefixes.has(canonicalWord.join()) || this.known(canonicalWord) !== null) continue;
+      const canonicalWord = canonicalizeWord(this.alphabet, word, this.useValueSymmetry);
+      if (coveredPrefixes.has(canonicalWord.join()) || this.cachedAnswers(canonicalWord) !== null) continue;
       for (let end = 1; end <= canonicalWord.length; end++)
         coveredPrefixes.add(canonicalWord.slice(0, end).join());
       uncachedWords.push(canonicalWord);
     }
-    for (const { word, answers } of await this.runner.prepare(uncachedWords))
+    for (const { word, answers } of await this.runner.prepareDiskCopies(uncachedWords))
       this.add(word, 0, answers);
-    const wordsToRun = uncachedWords.filter((word) => this.known(word) === null);
-    this.runner.expect(wordsToRun);
+    const wordsToRun = uncachedWords.filter((word) => this.cachedAnswers(word) === null);
+    this.runner.announceWords(wordsToRun);
     for (const word of wordsToRun) await this.run(word);
   }
 
   /** Returns the answers to the word, or null unless all of them are cached. */
-  known(word: Word): readonly Answer[] | null {
-    const answers: Answer[] = [];
-    let cursor = this.start;
+  cachedAnswers(word: InputWord): readonly AcceptorAnswer[] | null {
+    const answers: AcceptorAnswer[] = [];
+    let cursor = this.startCursor;
     for (const index of word) {
       const step = this.step(cursor, index);
       if (step === null) return null;
@@ -124,35 +124,35 @@ export class Observations {
 
   /** Follows one input in the tree. Returns null if that input has not been observed here. */
   step(
-    { node, renaming }: Cursor,
+    { node, renaming }: ObservationCursor,
     index: number,
-  ): { readonly answer: Answer; readonly cursor: Cursor } | null {
-    const canonicalInput = rename(this.alphabet, renaming, index);
+  ): { readonly answer: AcceptorAnswer; readonly cursor: ObservationCursor } | null {
+    const canonicalInput = canonicalizeInput(this.alphabet, renaming, index);
     const edge = node.edges.get(canonicalInput.index);
     if (edge === undefined) return null;
     return {
-      answer: this.translated(edge.answer, canonicalInput.renaming),
+      answer: this.translateCached(edge.answer, canonicalInput.renaming),
       cursor: { node: edge.node, renaming: canonicalInput.renaming },
     };
   }
 
-  private translated(answer: Answer, renaming: Renaming): Answer {
+  private translateCached(answer: AcceptorAnswer, renaming: ValueRenaming): AcceptorAnswer {
     if (renaming.every((value, index) => value === index)) return answer;
-    const translations = this.translations.get(answer) ?? new Map<string, Answer>();
+    const translations = this.translations.get(answer) ?? new Map<string, AcceptorAnswer>();
     this.translations.set(answer, translations);
     const renamingKey = renaming.join();
     let translated = translations.get(renamingKey);
     if (translated === undefined)
       translations.set(
         renamingKey,
-        (translated = translate(answer, renaming, this.alphabet.values)),
+        (translated = translateAnswer(answer, renaming, this.alphabet.values)),
       );
     return translated;
   }
 
   /** Returns the cursor at the end of the word, or null if the word has not been observed. */
-  at(word: Word): Cursor | null {
-    let cursor = this.start;
+  cursorAt(word: InputWord): ObservationCursor | null {
+    let cursor = this.startCursor;
     for (const index of word) {
       const step = this.step(cursor, index);
       if (step === null) return null;
@@ -165,9 +165,9 @@ export class Observations {
    * Returns up to `limit` observed sequences, in canonical form, that are not a prefix of another
    * one.
    */
-  longest(limit: number): { readonly word: Word; readonly answers: readonly Answer[] }[] {
-    const sequences: { readonly word: Word; readonly answers: readonly Answer[] }[] = [];
-    const visit = (node: Node, word: readonly number[], answers: readonly Answer[]): void => {
+  maximalSequences(limit: number): { readonly word: InputWord; readonly answers: readonly AcceptorAnswer[] }[] {
+    const sequences: { readonly word: InputWord; readonly answers: readonly AcceptorAnswer[] }[] = [];
+    const visit = (node: ObservationNode, word: readonly number[], answers: readonly AcceptorAnswer[]): void => {
       if (sequences.length >= limit) return;
       if (node.edges.size === 0) sequences.push({ word, answers });
       for (const [index, edge] of node.edges)
@@ -178,18 +178,18 @@ export class Observations {
   }
 
   /** Runs the word without renaming its values, bypassing the cache and not adding to it. */
-  async runAsIs(word: Word): Promise<readonly Answer[]> {
+  async runUncached(word: InputWord): Promise<readonly AcceptorAnswer[]> {
     return (await this.runner.run(word, true)).answers;
   }
 
-  private async run(word: Word): Promise<readonly Answer[]> {
-    const canonicalWord = canonical(this.alphabet, word, this.exchange);
+  private async run(word: InputWord): Promise<readonly AcceptorAnswer[]> {
+    const canonicalWord = canonicalizeWord(this.alphabet, word, this.useValueSymmetry);
     const { from, answers } = await this.runner.run(canonicalWord);
     this.add(canonicalWord, from, answers);
-    return this.known(word)!;
+    return this.cachedAnswers(word)!;
   }
 
-  private add(word: Word, from: number, answers: readonly Answer[]): void {
+  private add(word: InputWord, from: number, answers: readonly AcceptorAnswer[]): void {
     let node = this.root;
     word.forEach((index, position) => {
       const answer = answers[position - from];
@@ -200,21 +200,21 @@ export class Observations {
         node.edges.set(index, edge);
         this.size++;
       } else if (answer !== undefined && !isSameAnswer(edge.answer, answer)) {
-        this.disagree(word.slice(0, position + 1), answers.slice(0, position + 1));
+        this.recordNondeterminism(word.slice(0, position + 1), answers.slice(0, position + 1));
       }
       node = edge.node;
     });
   }
 
-  private disagree(word: Word, secondAnswers: readonly Answer[]): void {
-    if (this.disagreement !== null) return;
-    const firstAnswers: Answer[] = [];
+  private recordNondeterminism(word: InputWord, secondAnswers: readonly AcceptorAnswer[]): void {
+    if (this.nondeterminism !== null) return;
+    const firstAnswers: AcceptorAnswer[] = [];
     let node = this.root;
     for (const index of word) {
       const edge = node.edges.get(index)!;
       firstAnswers.push(edge.answer);
       node = edge.node;
     }
-    this.disagreement = { word, first: firstAnswers, second: secondAnswers };
+    this.nondeterminism = { word, first: firstAnswers, second: secondAnswers };
   }
 }

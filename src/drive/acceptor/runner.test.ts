@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { driveCommandLine } from '../drive.js';
-import { Driver } from '../adapter/driver.js';
-import { temporaryDisks } from '../adapter/temp-folder.js';
-import { openSubject } from './acceptor.js';
+import { AdapterProcess } from '../adapter/driver.js';
+import { createTemporaryDisks } from '../adapter/temp-folder.js';
+import { openAcceptorSubject } from './acceptor.js';
 import { Alphabet } from './alphabet.js';
-import { Observations, keyOf } from './observations.js';
-import { Runner } from './runner.js';
+import { Observations, answerKey } from './observations.js';
+import { SequenceRunner } from './runner.js';
 import { restartSequences } from './sequences.js';
 
 /**
@@ -55,18 +55,18 @@ function writeAdapter(readCondition: string, value = "rest.join('|')"): string[]
  * new processes.
  */
 async function probeAfterRestart(command: readonly string[]) {
-  const disks = temporaryDisks();
-  const subject = await openSubject(new Driver(command), disks, { ballots: 4, values: 1, seed: 1 });
+  const disks = createTemporaryDisks();
+  const subject = await openAcceptorSubject(new AdapterProcess(command), disks, { ballots: 4, values: 1, seed: 1 });
   try {
     const alphabet = new Alphabet({ ballots: 4, values: 1, restart: true, persist: false });
-    const runner = new Runner(subject, alphabet);
+    const runner = new SequenceRunner(subject, alphabet);
     const last = [];
     for (const ballot of [1, 2, 3, 4])
       last.push(
         (
           await runner.run([
             alphabet.accept(1, 0),
-            alphabet.own('restart'),
+            alphabet.indexOfKind('restart'),
             alphabet.prepare(ballot),
           ])
         ).answers.at(-1)!.replies[0],
@@ -102,24 +102,24 @@ test('starts a process per sequence for an acceptor whose files contain their ow
 test.runIf(process.env.PAXCHECK_SLOW)(
   'sequences with different prefixes share one restart and give the same answers as separate runs',
   async () => {
-    const disks = temporaryDisks();
-    const subject = await openSubject(new Driver(writeAdapter('true')), disks, {
+    const disks = createTemporaryDisks();
+    const subject = await openAcceptorSubject(new AdapterProcess(writeAdapter('true')), disks, {
       ballots: 2,
       values: 1,
       seed: 1,
     });
     try {
       const alphabet = new Alphabet({ ballots: 2, values: 1, restart: true, persist: false });
-      const words = [...restartSequences(alphabet, { length: 3, exchange: true })];
-      const observations = new Observations(alphabet, new Runner(subject, alphabet), true);
-      await observations.askAll(words);
+      const words = [...restartSequences(alphabet, { length: 3, useValueSymmetry: true })];
+      const observations = new Observations(alphabet, new SequenceRunner(subject, alphabet), true);
+      await observations.queryAll(words);
       // One of the two processes is the test that disk copies work.
       expect(observations.runner.processes).toBe(2);
-      expect(observations.disagreement).toBeNull();
+      expect(observations.nondeterminism).toBeNull();
       expect(words).toHaveLength(16);
       for (const word of words)
-        expect(observations.known(word)!.map(keyOf)).toEqual(
-          (await observations.runAsIs(word)).map(keyOf),
+        expect(observations.cachedAnswers(word)!.map(answerKey)).toEqual(
+          (await observations.runUncached(word)).map(answerKey),
         );
     } finally {
       await subject.close();

@@ -3,15 +3,15 @@
  * the point where it diverges from the previous sequence. If restarts need a new process, sequences
  * share one: each continues from a copy of the disk taken when its process was killed or suspended.
  */
-import type { Kept } from '../adapter/temp-folder.js';
-import type { Alphabet, Input, Word } from './alphabet.js';
-import type { Answer, Subject } from './acceptor.js';
-import { SMALL } from './acceptor.js';
+import type { DiskCopy } from '../adapter/temp-folder.js';
+import type { Alphabet, Input, InputWord } from './alphabet.js';
+import type { AcceptorAnswer, AcceptorSubject } from './acceptor.js';
+import { SMALL_DISK_BYTES } from './acceptor.js';
 
 export interface RunResult {
   /** The index of the input that `answers` starts at. Earlier inputs were not resent. */
   readonly from: number;
-  readonly answers: readonly Answer[];
+  readonly answers: readonly AcceptorAnswer[];
 }
 
 /**
@@ -19,21 +19,21 @@ export interface RunResult {
  * suspension.
  */
 interface DiskCopySupport {
-  readonly killed: boolean;
-  readonly stopped: boolean;
+  readonly worksAfterKill: boolean;
+  readonly worksAfterSuspend: boolean;
 }
 
 /** Caches the disk copy test, which runs at most once per acceptor under test. */
-const diskCopySupportCache = new WeakMap<Subject, DiskCopySupport>();
+const diskCopySupportCache = new WeakMap<AcceptorSubject, DiskCopySupport>();
 
-export class Runner {
+export class SequenceRunner {
   /** The inputs of the previous sequence, each with the snapshot taken after it. */
-  private readonly trail: { readonly index: number; readonly snapshot: unknown }[] = [];
+  private readonly snapshotTrail: { readonly index: number; readonly snapshot: unknown }[] = [];
   /**
    * For each prefix that ends in a restart: the disk copy at that point, and the restart count of
    * the process that wrote it.
    */
-  private readonly kept = new Map<string, { readonly disk: Kept; readonly processes: number }>();
+  private readonly diskCopies = new Map<string, { readonly disk: DiskCopy; readonly processes: number }>();
   /** The number of sequences run. */
   runs = 0;
   /** The number of inputs sent. */
@@ -42,50 +42,50 @@ export class Runner {
   processes = 0;
 
   constructor(
-    private readonly subject: Subject,
+    private readonly subject: AcceptorSubject,
     private readonly alphabet: Alphabet,
   ) {}
 
   /** Announces the next sequences in order, so that they can be pipelined. */
-  expect(inputWords: readonly Word[]): void {
+  announceWords(inputWords: readonly InputWord[]): void {
     if (this.subject.caps.snapshot !== true)
-      this.subject.expect?.(inputWords.map((word) => this.inputsOf(word)));
+      this.subject.announceSequences?.(inputWords.map((word) => this.inputsOf(word)));
   }
 
-  async run(word: Word, fromScratch = false): Promise<RunResult> {
+  async run(word: InputWord, fromScratch = false): Promise<RunResult> {
     this.runs++;
     const useSnapshots = this.subject.caps.snapshot === true && !fromScratch;
-    const resumed = useSnapshots || fromScratch ? null : await this.restartAgain(word);
-    const from = useSnapshots ? await this.goBack(word) : (resumed?.from ?? 0);
-    if (from === 0 && resumed === null) await this.begin(useSnapshots ? [] : word);
-    const answers: Answer[] = resumed === null ? [] : [resumed.answer];
+    const resumed = useSnapshots || fromScratch ? null : await this.resumeFromDiskCopy(word);
+    const from = useSnapshots ? await this.restoreCommonPrefix(word) : (resumed?.from ?? 0);
+    if (from === 0 && resumed === null) await this.startFresh(useSnapshots ? [] : word);
+    const answers: AcceptorAnswer[] = resumed === null ? [] : [resumed.answer];
     for (let position = from + answers.length; position < word.length; position++) {
       this.inputs++;
-      answers.push(await this.subject.give(this.alphabet.input(word[position]!)));
+      answers.push(await this.subject.sendInput(this.alphabet.input(word[position]!)));
       if (this.alphabet.isRestart(word[position]!)) this.noteRestart(word.slice(0, position + 1));
       if (useSnapshots && position < word.length - 1)
-        this.trail.push({ index: word[position]!, snapshot: await this.subject.snapshot() });
+        this.snapshotTrail.push({ index: word[position]!, snapshot: await this.subject.snapshot() });
     }
     return { from, answers };
   }
 
-  private noteRestart(word: Word): void {
-    const { found, processes } = this.subject;
-    if (found === undefined || processes === undefined) return;
+  private noteRestart(word: InputWord): void {
+    const { lastRestartDisk, restartCount } = this.subject;
+    if (lastRestartDisk === undefined || restartCount === undefined) return;
     this.processes++;
-    if (found.bytes > SMALL) this.kept.clear();
-    this.kept.set(word.join(), { disk: found, processes: processes - 1 });
+    if (lastRestartDisk.bytes > SMALL_DISK_BYTES) this.diskCopies.clear();
+    this.diskCopies.set(word.join(), { disk: lastRestartDisk, processes: restartCount - 1 });
   }
 
   /**
    * Starts a new acceptor. `upcomingWord` lists the inputs that will follow without interruption.
    */
-  private async begin(upcomingWord: Word): Promise<void> {
-    this.trail.length = 0;
-    await this.subject.fresh(this.inputsOf(upcomingWord));
+  private async startFresh(upcomingWord: InputWord): Promise<void> {
+    this.snapshotTrail.length = 0;
+    await this.subject.startFresh(this.inputsOf(upcomingWord));
   }
 
-  private inputsOf(word: Word): Input[] {
+  private inputsOf(word: InputWord): Input[] {
     return word.map((index) => this.alphabet.input(index));
   }
 
@@ -94,11 +94,11 @@ export class Runner {
    * serves them all. Returns the prefixes that it ran, or none if each sequence needs its own
    * process.
    */
-  async prepare(
-    inputWords: readonly Word[],
-  ): Promise<readonly { readonly word: Word; readonly answers: readonly Answer[] }[]> {
+  async prepareDiskCopies(
+    inputWords: readonly InputWord[],
+  ): Promise<readonly { readonly word: InputWord; readonly answers: readonly AcceptorAnswer[] }[]> {
     const { subject, alphabet } = this;
-    const restart = alphabet.own('restart');
+    const restart = alphabet.indexOfKind('restart');
     const prefixes = new Map(
       inputWords
         .filter(
@@ -108,12 +108,12 @@ export class Runner {
         .map((word) => word.slice(0, word.indexOf(restart) + 1))
         .map((prefix) => [prefix.join(), prefix]),
     );
-    for (const prefix of this.kept.keys()) prefixes.delete(prefix);
+    for (const prefix of this.diskCopies.keys()) prefixes.delete(prefix);
     if (
       prefixes.size < 2 ||
-      subject.keepDisk === undefined ||
+      subject.copyDisk === undefined ||
       subject.caps.crash === true ||
-      !(await this.copies()).stopped
+      !(await this.diskCopySupport()).worksAfterSuspend
     )
       return [];
     const results = [];
@@ -122,8 +122,8 @@ export class Runner {
       const word = isLast ? prefix : prefix.slice(0, -1);
       results.push({ word, answers: (await this.run(word, true)).answers });
       // The last prefix includes the restart, which kills the process and copies its disk.
-      const disk = isLast ? undefined : subject.keepDisk();
-      if (disk !== undefined) this.kept.set(prefix.join(), { disk, processes: subject.processes! });
+      const disk = isLast ? undefined : subject.copyDisk();
+      if (disk !== undefined) this.diskCopies.set(prefix.join(), { disk, processes: subject.restartCount! });
     }
     return results;
   }
@@ -132,18 +132,18 @@ export class Runner {
    * Resumes from the latest restart in the word that has a disk copy. Returns that restart's index
    * and answer, or null if there is none.
    */
-  private async restartAgain(
-    word: Word,
-  ): Promise<{ readonly from: number; readonly answer: Answer } | null> {
-    const { subject, alphabet, kept } = this;
-    for (let from = word.length - 2; from >= 0 && kept.size > 0; from--) {
+  private async resumeFromDiskCopy(
+    word: InputWord,
+  ): Promise<{ readonly from: number; readonly answer: AcceptorAnswer } | null> {
+    const { subject, alphabet, diskCopies } = this;
+    for (let from = word.length - 2; from >= 0 && diskCopies.size > 0; from--) {
       const cached = alphabet.isRestart(word[from]!)
-        ? kept.get(word.slice(0, from + 1).join())
+        ? diskCopies.get(word.slice(0, from + 1).join())
         : undefined;
       // A process must not resume from a disk that it wrote itself, since it may still hold that
       // state in memory.
-      if (cached === undefined || cached.processes >= subject.processes!) continue;
-      if (!(await this.copies()).killed) return null;
+      if (cached === undefined || cached.processes >= subject.restartCount!) continue;
+      if (!(await this.diskCopySupport()).worksAfterKill) return null;
       return {
         from,
         answer: await subject.restartFrom!(cached.disk, this.inputsOf(word.slice(from + 1))),
@@ -152,8 +152,8 @@ export class Runner {
     return null;
   }
 
-  private async copies(): Promise<DiskCopySupport> {
-    const cached = diskCopySupportCache.get(this.subject) ?? (await this.compareCopies());
+  private async diskCopySupport(): Promise<DiskCopySupport> {
+    const cached = diskCopySupportCache.get(this.subject) ?? (await this.testDiskCopies());
     diskCopySupportCache.set(this.subject, cached);
     return cached;
   }
@@ -162,29 +162,29 @@ export class Runner {
    * Tests whether the acceptor recovers a vote from a disk copy as it does from the original. It
    * may not if its files contain their own path.
    */
-  private async compareCopies(): Promise<DiskCopySupport> {
+  private async testDiskCopies(): Promise<DiskCopySupport> {
     const { subject, alphabet } = this;
-    if (subject.restartFrom === undefined) return { killed: false, stopped: false };
+    if (subject.restartFrom === undefined) return { worksAfterKill: false, worksAfterSuspend: false };
     const votingPrefix = [alphabet.prepare(1), alphabet.accept(1, 0)];
     const probeInput = alphabet.input(alphabet.prepare(alphabet.ballots));
     await this.run(votingPrefix, true);
-    const suspendedCopy = subject.keepDisk?.();
+    const suspendedCopy = subject.copyDisk?.();
     const { answers } = await this.run(
-      [...votingPrefix, alphabet.own('restart'), alphabet.prepare(alphabet.ballots)],
+      [...votingPrefix, alphabet.indexOfKind('restart'), alphabet.prepare(alphabet.ballots)],
       true,
     );
-    const behavesLikeOriginal = async (disk: Kept | undefined): Promise<boolean> => {
-      if (disk === undefined || disk.bytes > SMALL) return false;
+    const behavesLikeOriginal = async (disk: DiskCopy | undefined): Promise<boolean> => {
+      if (disk === undefined || disk.bytes > SMALL_DISK_BYTES) return false;
       await subject.restartFrom!(disk, [probeInput]);
       return (
-        JSON.stringify((await subject.give(probeInput)).replies) ===
+        JSON.stringify((await subject.sendInput(probeInput)).replies) ===
         JSON.stringify(answers.at(-1)!.replies)
       );
     };
-    const worksAfterKill = await behavesLikeOriginal(subject.found);
+    const worksAfterKill = await behavesLikeOriginal(subject.lastRestartDisk);
     return {
-      killed: worksAfterKill,
-      stopped: worksAfterKill && (await behavesLikeOriginal(suspendedCopy)),
+      worksAfterKill,
+      worksAfterSuspend: worksAfterKill && (await behavesLikeOriginal(suspendedCopy)),
     };
   }
 
@@ -192,16 +192,16 @@ export class Runner {
    * Restores the snapshot after the longest prefix shared with the previous sequence, and returns
    * that prefix's length.
    */
-  private async goBack(word: Word): Promise<number> {
+  private async restoreCommonPrefix(word: InputWord): Promise<number> {
     let commonLength = 0;
     while (
-      commonLength < this.trail.length &&
+      commonLength < this.snapshotTrail.length &&
       commonLength < word.length - 1 &&
-      this.trail[commonLength]!.index === word[commonLength]
+      this.snapshotTrail[commonLength]!.index === word[commonLength]
     )
       commonLength++;
-    this.trail.length = commonLength;
-    if (commonLength > 0) await this.subject.restore(this.trail[commonLength - 1]!.snapshot);
+    this.snapshotTrail.length = commonLength;
+    if (commonLength > 0) await this.subject.restore(this.snapshotTrail[commonLength - 1]!.snapshot);
     return commonLength;
   }
 }

@@ -1,22 +1,22 @@
 import { describe, expect, test } from 'vitest';
-import type { Input, Word } from './alphabet.js';
+import type { Input, InputWord } from './alphabet.js';
 import { Alphabet } from './alphabet.js';
-import { asInExamples, canonical } from './exchange.js';
-import { restartSequences, sequences } from './sequences.js';
+import { renameValuesByBallot, canonicalizeWord } from './exchange.js';
+import { restartSequences, enumerateSequences } from './sequences.js';
 
 const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });
 
 /** Enumerates every word of this length by brute force. */
-const allWords = (length: number): Word[] =>
+const allWords = (length: number): InputWord[] =>
   length === 0
     ? [[]]
     : allWords(length - 1).flatMap((word) =>
         [...alphabet.inputs.keys()].map((index) => [...word, index]),
       );
 
-const inputs = (word: Word): Input[] => word.map((index) => alphabet.input(index));
+const inputs = (word: InputWord): Input[] => word.map((index) => alphabet.input(index));
 
-function sendsTwoValuesInABallot(word: Word): boolean {
+function sendsTwoValuesInABallot(word: InputWord): boolean {
   const values = new Map<number, number>();
   return inputs(word).some((input) => {
     if (input.kind !== 'accept') return false;
@@ -26,7 +26,7 @@ function sendsTwoValuesInABallot(word: Word): boolean {
   });
 }
 
-const swapValues = (word: Word): Word =>
+const swapValues = (word: InputWord): InputWord =>
   word.map((index) => {
     const input = alphabet.input(index);
     return input.kind === 'accept' ? alphabet.accept(input.ballot, 1 - input.value) : index;
@@ -36,7 +36,7 @@ describe('input sequence enumeration', () => {
   test.each([1, 2, 3, 4])(
     'yields one sequence of length %i per value-symmetry class, never two values in a ballot (B=3 V=2, restarts)',
     (length) => {
-      const generatedWords = [...sequences(alphabet, { length, exchange: true })].map((word) =>
+      const generatedWords = [...enumerateSequences(alphabet, { length, useValueSymmetry: true })].map((word) =>
         word.join(),
       );
       const validWords = allWords(length).filter((word) => !sendsTwoValuesInABallot(word));
@@ -56,15 +56,15 @@ describe('input sequence enumeration', () => {
   );
 
   test('without value symmetry, yields every sequence with one value per ballot (B=3 V=2, length 3)', () => {
-    const generatedWords = [...sequences(alphabet, { length: 3, exchange: false })];
+    const generatedWords = [...enumerateSequences(alphabet, { length: 3, useValueSymmetry: false })];
     expect(generatedWords.length).toBe(
       allWords(3).filter((word) => !sendsTwoValuesInABallot(word)).length,
     );
   });
 
   test('never places the restart first or last', () => {
-    const generatedWords = [...restartSequences(alphabet, { length: 3, exchange: true })];
-    const restart = alphabet.own('restart');
+    const generatedWords = [...restartSequences(alphabet, { length: 3, useValueSymmetry: true })];
+    const restart = alphabet.indexOfKind('restart');
     expect(generatedWords.length).toBe(42);
     for (const word of generatedWords)
       expect(word.map((index) => index === restart)).toEqual([false, true, false]);
@@ -72,16 +72,16 @@ describe('input sequence enumeration', () => {
 
   test('swapping values keeps the canonical form, and examples name values in ballot order', () => {
     for (const word of allWords(3).filter((candidate) => !sendsTwoValuesInABallot(candidate))) {
-      expect(canonical(alphabet, swapValues(word), true)).toEqual(canonical(alphabet, word, true));
-      expect(canonical(alphabet, asInExamples(alphabet, word), true)).toEqual(
-        canonical(alphabet, word, true),
+      expect(canonicalizeWord(alphabet, swapValues(word), true)).toEqual(canonicalizeWord(alphabet, word, true));
+      expect(canonicalizeWord(alphabet, renameValuesByBallot(alphabet, word), true)).toEqual(
+        canonicalizeWord(alphabet, word, true),
       );
     }
     const reversedWord = alphabet.word(
       { kind: 'accept', ballot: 2, value: 0 },
       { kind: 'accept', ballot: 1, value: 1 },
     );
-    expect(inputs(asInExamples(alphabet, reversedWord))).toEqual([
+    expect(inputs(renameValuesByBallot(alphabet, reversedWord))).toEqual([
       { kind: 'accept', ballot: 2, value: 1 },
       { kind: 'accept', ballot: 1, value: 0 },
     ]);

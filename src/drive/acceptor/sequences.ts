@@ -1,12 +1,12 @@
 /** Enumerates the input sequences that a correct cluster could send, up to a renaming of values. */
-import type { Alphabet, Carried, Word } from './alphabet.js';
-import { NOTHING_CARRIED } from './alphabet.js';
-import type { Renaming } from './exchange.js';
-import { rename, startRenaming } from './exchange.js';
+import type { Alphabet, ProposalCode, InputWord } from './alphabet.js';
+import { NO_PROPOSALS } from './alphabet.js';
+import type { ValueRenaming } from './exchange.js';
+import { canonicalizeInput, initialRenaming } from './exchange.js';
 
 export interface SequenceOptions {
   readonly length: number;
-  readonly exchange: boolean;
+  readonly useValueSymmetry: boolean;
   /** Omits sequences with restarts; see `restartSequences`. */
   readonly withoutRestarts?: boolean;
 }
@@ -15,38 +15,38 @@ export interface SequenceOptions {
  * Yields every sequence of exactly this length in lexicographic order. Shorter ones are their
  * prefixes.
  */
-export function* sequences(
+export function* enumerateSequences(
   alphabet: Alphabet,
-  { length, exchange, withoutRestarts = false }: SequenceOptions,
-): Generator<Word> {
+  { length, useValueSymmetry, withoutRestarts = false }: SequenceOptions,
+): Generator<InputWord> {
   const usableInputs = [...alphabet.inputs.keys()].filter(
     (index) => !(withoutRestarts && alphabet.isRestart(index)),
   );
-  function* extend(word: number[], proposals: Carried, renaming: Renaming): Generator<Word> {
+  function* extend(word: number[], proposals: ProposalCode, renaming: ValueRenaming): Generator<InputWord> {
     if (word.length === length) {
       yield [...word];
       return;
     }
     for (const index of usableInputs) {
-      const nextProposals = alphabet.carry(proposals, index);
-      const canonicalInput = rename(alphabet, renaming, index);
+      const nextProposals = alphabet.addProposal(proposals, index);
+      const canonicalInput = canonicalizeInput(alphabet, renaming, index);
       if (nextProposals === null || canonicalInput.index !== index) continue;
       word.push(index);
       yield* extend(word, nextProposals, canonicalInput.renaming);
       word.pop();
     }
   }
-  yield* extend([], NOTHING_CARRIED, startRenaming(alphabet, exchange));
+  yield* extend([], NO_PROPOSALS, initialRenaming(alphabet, useValueSymmetry));
 }
 
 /**
  * Yields every sequence of this length with exactly one restart, neither first nor last. Used for
  * acceptors whose restarts need a new process.
  */
-export function* restartSequences(alphabet: Alphabet, options: SequenceOptions): Generator<Word> {
-  const restart = alphabet.own('restart');
+export function* restartSequences(alphabet: Alphabet, options: SequenceOptions): Generator<InputWord> {
+  const restart = alphabet.indexOfKind('restart');
   if (restart < 0) return;
-  for (const word of sequences(alphabet, {
+  for (const word of enumerateSequences(alphabet, {
     ...options,
     length: options.length - 1,
     withoutRestarts: true,

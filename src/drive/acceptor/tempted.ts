@@ -5,9 +5,9 @@
 import type { Reply, Vote } from '../../../model/words.js';
 import type { Alphabet, Input } from './alphabet.js';
 import { valuesInSlot } from '../../../model/slots.js';
-import { outOfSlot, partsOf, slotsAsked } from './in-slots.js';
-import type { Context } from './judge.js';
-import { brokenBy, sent } from './judge.js';
+import { liftReplyFromSlot, projectOntoSlots, slotsAffectedBy } from './in-slots.js';
+import type { AcceptorContext } from './judge.js';
+import { findReplyViolations, recordInput } from './judge.js';
 
 type AlphabetBounds = Pick<Alphabet, 'ballots' | 'values'>;
 
@@ -17,7 +17,7 @@ const valuesOf = ({ values }: AlphabetBounds): number[] =>
   Array.from({ length: values }, (_, value) => value);
 
 /** Returns all replies to this input, correct or not, other than a nack. */
-export function conceivable(alphabet: AlphabetBounds, input: Input): Reply[] {
+export function possibleReplies(alphabet: AlphabetBounds, input: Input): Reply[] {
   if (input.kind === 'accept')
     return valuesOf(alphabet).map((value) => ({ kind: 'accepted', ballot: input.ballot, value }));
   if (input.kind !== 'prepare') return [];
@@ -33,18 +33,18 @@ export function conceivable(alphabet: AlphabetBounds, input: Input): Reply[] {
 /** Returns the possible replies in each slot that the input concerns, with that slot's context. */
 function possibleRepliesBySlot(
   alphabet: Alphabet,
-  contextBefore: Context,
+  contextBefore: AcceptorContext,
   input: Input,
-): { readonly slot: number; readonly context: Context; readonly reply: Reply }[] {
-  const affectedSlots = slotsAsked(alphabet, input);
-  const projections = partsOf(alphabet, sent(contextBefore, input), []).filter(({ slot }) =>
+): { readonly slot: number; readonly context: AcceptorContext; readonly reply: Reply }[] {
+  const affectedSlots = slotsAffectedBy(alphabet, input);
+  const projections = projectOntoSlots(alphabet, recordInput(contextBefore, input), []).filter(({ slot }) =>
     affectedSlots.includes(slot),
   );
   const values = valuesInSlot(alphabet);
   const slotInput: Input =
     input.kind === 'accept' ? { ...input, value: input.value % values } : input;
   return projections.flatMap(({ slot, context }) =>
-    conceivable({ ballots: alphabet.ballots, values }, slotInput).map((reply) => ({
+    possibleReplies({ ballots: alphabet.ballots, values }, slotInput).map((reply) => ({
       slot,
       context,
       reply,
@@ -53,18 +53,18 @@ function possibleRepliesBySlot(
 }
 
 /** Returns the ids of the rules that the input exercises. */
-export const tempted = (alphabet: Alphabet, contextBefore: Context, input: Input): Set<string> =>
+export const findExercisedRules = (alphabet: Alphabet, contextBefore: AcceptorContext, input: Input): Set<string> =>
   new Set(
     possibleRepliesBySlot(alphabet, contextBefore, input).flatMap(({ context, reply }) =>
-      brokenBy(context, reply).map((violation) => violation.rule),
+      findReplyViolations(context, reply).map((violation) => violation.rule),
     ),
   );
 
 /** Returns the replies, other than a nack, that violate no rule in this context. */
-export function permitted(alphabet: Alphabet, contextBefore: Context, input: Input): Reply[] {
+export function permittedReplies(alphabet: Alphabet, contextBefore: AcceptorContext, input: Input): Reply[] {
   const validReplies = possibleRepliesBySlot(alphabet, contextBefore, input)
-    .filter(({ context, reply }) => brokenBy(context, reply).length === 0)
-    .map(({ slot, reply }) => outOfSlot(alphabet, reply, slot));
+    .filter(({ context, reply }) => findReplyViolations(context, reply).length === 0)
+    .map(({ slot, reply }) => liftReplyFromSlot(alphabet, reply, slot));
   // One promise covers all slots, so omit "no vote" entries if any slot has a vote to report.
   const informativeReplies = validReplies.filter(
     (reply) => reply.kind !== 'promise' || reply.vote !== null,

@@ -33,7 +33,7 @@ function removeExitHandlers(): void {
  * Registers `cleanup` to run at process exit. It must be synchronous and must not throw. Returns a
  * function that runs it early; it runs at most once.
  */
-export function undoAtExit(cleanup: () => void): () => void {
+export function cleanUpAtExit(cleanup: () => void): () => void {
   if (pendingCleanups.size === 0) installExitHandlers();
   pendingCleanups.add(cleanup);
   return () => {

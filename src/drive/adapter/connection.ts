@@ -3,8 +3,8 @@
  */
 import type { DriveAnswer, DriveCommand, HelloAnswer } from '../../trace/wire/wire.js';
 import type { DriverError } from './error.js';
-import type { Answering } from './validate.js';
-import { problemWith } from './validate.js';
+import type { AnsweringRole } from './validate.js';
+import { findAnswerProblem } from './validate.js';
 
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 
@@ -20,22 +20,22 @@ export interface Connection {
    * Announces the next commands that `call` will receive, in order and regardless of the answers,
    * so that the connection can pipeline them.
    */
-  ahead?(bodies: readonly CommandBody[]): void;
+  sendAhead?(bodies: readonly CommandBody[]): void;
   /**
    * Starts a spare process for the `start` that follows the next `kill`. Call it only if several
    * processes of the implementation may run at once.
    */
-  prepare?(): void;
+  startSpareProcess?(): void;
   /**
    * Restarts the implementation after a failure and returns its answer to `hello`. Throws
    * DriverError if it fails again.
    */
-  again?(): Promise<HelloAnswer>;
+  restartAfterFailure?(): Promise<HelloAnswer>;
   /**
    * Calls `action` while the process is suspended, so that its files are as a SIGKILL would leave
    * them. Returns false, without calling it, if the process cannot be suspended.
    */
-  whileStopped?(action: () => void): boolean;
+  whileSuspended?(action: () => void): boolean;
   /** Kills the implementation abruptly, without letting it clean up. */
   kill(): Promise<void>;
   /** Asks the implementation to stop, then ends any of its processes that remain. */
@@ -47,13 +47,13 @@ export type TranscriptLine =
   { readonly command: DriveCommand } | { readonly answer: DriveAnswer } | { readonly killed: true };
 
 /** Receives each transcript entry as it happens. */
-export type Recorder = (line: TranscriptLine) => void;
+export type TranscriptRecorder = (line: TranscriptLine) => void;
 
 /**
  * Infers the answering role from the command: only leaders and learners receive acceptor replies,
  * client proposals or timers. Callers that drive complete nodes pass the role explicitly.
  */
-function inferAnsweringRole(command: DriveCommand): Answering {
+function inferAnsweringRole(command: DriveCommand): AnsweringRole {
   const isProposalOrTimer = command.command === 'propose' || command.command === 'fire';
   return isProposalOrTimer ||
     (command.command === 'deliver' &&
@@ -69,11 +69,11 @@ const MAX_ERROR_CHARS = 4000;
  * Returns the answer if it is valid for the command. Otherwise throws the DriverError that `fail`
  * creates.
  */
-export function checkedAnswer(
+export function validateAnswer(
   command: DriveCommand,
   answer: unknown,
   fail: (code: DriverError['code'], message: string) => DriverError,
-  role?: Answering,
+  role?: AnsweringRole,
 ): DriveAnswer {
   if (typeof answer !== 'object' || answer === null || Array.isArray(answer))
     throw fail(
@@ -86,7 +86,7 @@ export function checkedAnswer(
       'ADAPTER_WRONG_ID',
       `answered ${id === undefined ? 'without an id' : `with id ${JSON.stringify(id)}`} to command ${command.id} (${command.command})`,
     );
-  const problem = problemWith(command.command, answer, role ?? inferAnsweringRole(command));
+  const problem = findAnswerProblem(command.command, answer, role ?? inferAnsweringRole(command));
   if (problem !== null)
     throw fail(
       'ADAPTER_INVALID_ANSWER',

@@ -4,13 +4,13 @@ import { Deadline } from './deadline.js';
 /** Reference implementation of Deadline that uses one timer per wait. */
 class ReferenceDeadline {
   private timer: NodeJS.Timeout | undefined;
-  constructor(private readonly expired: () => void) {}
+  constructor(private readonly onExpired: () => void) {}
   set(milliseconds: number): void {
     clearTimeout(this.timer);
     // Use setImmediate as Deadline does, because the fake clock advances while it is pending.
-    this.timer = setTimeout(() => setImmediate(this.expired), milliseconds);
+    this.timer = setTimeout(() => setImmediate(this.onExpired), milliseconds);
   }
-  lift(): void {
+  endWait(): void {
     clearTimeout(this.timer);
   }
 }
@@ -38,7 +38,7 @@ describe('Deadline', () => {
     for (const [wait, answerDelay] of waits) {
       deadline.set(wait);
       await vi.advanceTimersByTimeAsync(answerDelay);
-      deadline.lift();
+      deadline.endWait();
       await vi.advanceTimersByTimeAsync(3);
     }
     deadline.set(20);
@@ -100,7 +100,7 @@ describe('Deadline', () => {
     const deadline = new Deadline(() => expect.unreachable());
     for (let wait = 0; wait < 1000; wait++) {
       deadline.set(20);
-      deadline.lift();
+      deadline.endWait();
       expect(vi.getTimerCount()).toBe(1);
     }
     deadline.set(20);

@@ -10,46 +10,46 @@ export class Deadline {
   /** The time at which the timer fires; `NEVER` if no timer is set. */
   private firesAt = NEVER;
   /** The deadline of the current wait; `NEVER` if nothing is awaited. */
-  private due = NEVER;
+  private dueAt = NEVER;
 
-  constructor(private readonly expired: () => void) {}
+  constructor(private readonly onExpired: () => void) {}
 
   /** Starts a wait, replacing the current one. */
   set(milliseconds: number): void {
-    this.due = performance.now() + milliseconds;
-    if (this.due < this.firesAt) this.arm();
+    this.dueAt = performance.now() + milliseconds;
+    if (this.dueAt < this.firesAt) this.scheduleTimer();
   }
 
   /** Ends the current wait but leaves the timer running for reuse. */
-  lift(): void {
-    this.due = NEVER;
+  endWait(): void {
+    this.dueAt = NEVER;
   }
 
   /** Ends the current wait and cancels the timer, so that it cannot keep the process alive. */
   clear(): void {
-    this.lift();
+    this.endWait();
     clearTimeout(this.timer);
     this.firesAt = NEVER;
   }
 
-  private arm(): void {
+  private scheduleTimer(): void {
     clearTimeout(this.timer);
-    this.firesAt = this.due;
-    this.timer = setTimeout(() => this.fired(), this.due - performance.now());
+    this.firesAt = this.dueAt;
+    this.timer = setTimeout(() => this.onTimer(), this.dueAt - performance.now());
   }
 
-  private fired(): void {
+  private onTimer(): void {
     this.firesAt = NEVER;
-    const { due } = this;
-    if (due === NEVER) return;
-    if (due > performance.now()) this.arm();
+    const { dueAt } = this;
+    if (dueAt === NEVER) return;
+    if (dueAt > performance.now()) this.scheduleTimer();
     // If this process was suspended, let it read pending input before declaring a timeout.
-    else setImmediate(() => this.expire(due));
+    else setImmediate(() => this.expire(dueAt));
   }
 
   private expire(dueAt: number): void {
-    if (this.due !== dueAt) return;
-    this.lift();
-    this.expired();
+    if (this.dueAt !== dueAt) return;
+    this.endWait();
+    this.onExpired();
   }
 }

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
-import { Driver } from './driver.js';
+import { AdapterProcess } from './driver.js';
 import type { DriverOptions } from './driver.js';
 import { DriverError } from './error.js';
-import { openSubject } from '../acceptor/acceptor.js';
-import { namedDisks } from './temp-folder.js';
+import { openAcceptorSubject } from '../acceptor/acceptor.js';
+import { createNameOnlyDisks } from './temp-folder.js';
 
 const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const misbehavingAdapter = (faultName: string, ...args: string[]): string[] => [
@@ -64,12 +64,12 @@ async function runSession(
   command: readonly string[],
   options: DriverOptions = {},
 ): Promise<DriverError | null> {
-  const driver = new Driver(command, { timeout: 20_000, startTimeout: 40_000, ...options });
+  const driver = new AdapterProcess(command, { timeout: 20_000, startTimeout: 40_000, ...options });
   try {
-    const subject = await openSubject(driver, namedDisks(), { ballots: 3, values: 2, seed: 1 });
-    await subject.fresh();
-    await subject.give({ kind: 'prepare', ballot: 1 });
-    await subject.give({ kind: 'accept', ballot: 1, value: 0 });
+    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), { ballots: 3, values: 2, seed: 1 });
+    await subject.startFresh();
+    await subject.sendInput({ kind: 'prepare', ballot: 1 });
+    await subject.sendInput({ kind: 'accept', ballot: 1, value: 0 });
     return null;
   } catch (error) {
     if (error instanceof DriverError) return error;
@@ -117,7 +117,7 @@ describe('adapter failures are reported as adapter errors, not as violations', (
   test.runIf(process.env.PAXCHECK_SLOW)(
     'does not time out on an answer that arrived while paxcheck was suspended',
     async () => {
-      const driver = new Driver(['sh', '-c', `read command; echo '${HELLO}'; exec sleep 60`], {
+      const driver = new AdapterProcess(['sh', '-c', `read command; echo '${HELLO}'; exec sleep 60`], {
         startTimeout: 1000,
       });
       try {
@@ -170,7 +170,7 @@ describe('adapter failures are reported as adapter errors, not as violations', (
         '-e',
         `process.stdin.once('data', () => { ${spawnDetachedCode}; console.log('${HELLO}'); ${followUpCode} }); process.stdin.resume()`,
       ];
-      const driver = new Driver(detachingAdapter, { startTimeout: 40_000 });
+      const driver = new AdapterProcess(detachingAdapter, { startTimeout: 40_000 });
       await driver.start();
       await waitUntil(() => processesWith(marker).length > 0);
       await driver.close();

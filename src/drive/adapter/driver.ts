@@ -12,16 +12,16 @@
 import { isAscii } from 'node:buffer';
 import { randomUUID } from 'node:crypto';
 import type { DriveAnswer, DriveCommand, HelloAnswer } from '../../trace/wire/wire.js';
-import type { CommandBody, Connection, Recorder } from './connection.js';
-import { checkedAnswer } from './connection.js';
-import { undoAtExit } from './cleanup.js';
+import type { CommandBody, Connection, TranscriptRecorder } from './connection.js';
+import { validateAnswer } from './connection.js';
+import { cleanUpAtExit } from './cleanup.js';
 import { Deadline } from './deadline.js';
 import type { DriverErrorCode } from './error.js';
 import { DriverError } from './error.js';
 import { LineBuffer } from './line-buffer.js';
 import type { ProcessGroup } from './process-group.js';
-import { endMarked, startGroup } from './process-group.js';
-import type { Answering } from './validate.js';
+import { killMarkedProcesses, startProcessGroup } from './process-group.js';
+import type { AnsweringRole } from './validate.js';
 
 export interface DriverOptions {
   /** Timeout for `hello` and `init`, in milliseconds. Default: 10000. */
@@ -30,9 +30,9 @@ export interface DriverOptions {
   readonly timeout?: number;
   /** Limit in bytes on one answer, and on output that no command asked for. Default: 1 MiB. */
   readonly maxBytes?: number;
-  readonly record?: Recorder;
+  readonly record?: TranscriptRecorder;
   /** The role whose answer schema applies. By default it is inferred from each command. */
-  readonly answering?: Answering;
+  readonly answering?: AnsweringRole;
   /** Disables pipelining: waits for each answer before sending the next command. */
   readonly lockStep?: boolean;
 }
@@ -42,7 +42,7 @@ interface PendingCall {
   readonly resolve: (answer: DriveAnswer) => void;
   readonly reject: (error: DriverError) => void;
   /** True if an output line had already arrived before the command was sent. */
-  readonly answeredBefore: boolean;
+  readonly wasAnsweredEarly: boolean;
 }
 
 const MAX_STDERR_LINES = 20;
@@ -81,19 +81,19 @@ const isNestedDeeperThan = (value: unknown, levels: number): boolean =>
 
 const utf8Decoder = new TextDecoder('utf-8', { fatal: true });
 
-export class Driver implements Connection {
+export class AdapterProcess implements Connection {
   private group: ProcessGroup | undefined;
   /** A process that was started in advance and has received no command yet. */
-  private next: ProcessGroup | undefined;
+  private spareGroup: ProcessGroup | undefined;
   private lines = new LineBuffer();
   private stderr = '';
-  private waiting: PendingCall | undefined;
-  private readonly deadline = new Deadline(() => this.fail('ADAPTER_TIMEOUT', this.silence()));
+  private pendingCall: PendingCall | undefined;
+  private readonly deadline = new Deadline(() => this.fail('ADAPTER_TIMEOUT', this.describeTimeout()));
   private failure: DriverError | undefined;
   private lastCommand: string | undefined;
-  private readonly mark = randomUUID();
-  private sweep: (() => void) | undefined;
-  private id = 0;
+  private readonly groupMarker = randomUUID();
+  private killStrayProcesses: (() => void) | undefined;
+  private lastCommandId = 0;
   /** Pipelined commands that have been written but not yet passed to `call`. */
   private sentAhead: { readonly body: CommandBody; readonly line: string }[] = [];
 
@@ -109,9 +109,9 @@ export class Driver implements Connection {
 
   async start(): Promise<HelloAnswer> {
     this.lines = new LineBuffer();
-    this.sweep ??= undoAtExit(() => endMarked(this.mark));
+    this.killStrayProcesses ??= cleanUpAtExit(() => killMarkedProcesses(this.groupMarker));
     try {
-      this.group = this.takeNext() ?? startGroup(this.command, this.mark);
+      this.group = this.takeSpareGroup() ?? startProcessGroup(this.command, this.groupMarker);
     } catch (error) {
       // `spawn` throws synchronously for an empty or malformed program name.
       throw this.fail('ADAPTER_NOT_FOUND', `cannot be started: ${(error as Error).message}`);
@@ -132,7 +132,7 @@ export class Driver implements Connection {
   }
 
   call(body: CommandBody): Promise<DriveAnswer> {
-    const command = { id: ++this.id, ...body };
+    const command = { id: ++this.lastCommandId, ...body };
     return new Promise((resolve, reject) => {
       if (this.failure !== undefined) {
         reject(this.failure);
@@ -143,12 +143,12 @@ export class Driver implements Connection {
         pipelinedCommand?.body === body ? pipelinedCommand.line : JSON.stringify(command);
       if (pipelinedCommand !== undefined && pipelinedCommand.line !== this.lastCommand)
         throw new Error(`${pipelinedCommand.line} was sent ahead, and not ${this.lastCommand}`);
-      this.deadline.set(this.timeFor(command));
-      this.waiting = {
+      this.deadline.set(this.timeoutMsFor(command));
+      this.pendingCall = {
         command,
         resolve,
         reject,
-        answeredBefore: pipelinedCommand === undefined && this.lines.ready,
+        wasAnsweredEarly: pipelinedCommand === undefined && this.lines.hasLine,
       };
       this.options.record?.({ command });
       if (pipelinedCommand === undefined) this.write(`${this.lastCommand}\n`);
@@ -156,9 +156,9 @@ export class Driver implements Connection {
     });
   }
 
-  ahead(bodies: readonly CommandBody[]): void {
+  sendAhead(bodies: readonly CommandBody[]): void {
     if (this.failure !== undefined || this.options.lockStep === true) return;
-    const firstId = this.id + this.sentAhead.length + 1;
+    const firstId = this.lastCommandId + this.sentAhead.length + 1;
     const lines = bodies.map((body, index) => ({
       body,
       line: `{"id":${firstId + index},${JSON.stringify(body).slice(1)}`,
@@ -167,32 +167,32 @@ export class Driver implements Connection {
     this.write(lines.map(({ line }) => `${line}\n`).join(''));
   }
 
-  prepare(): void {
-    if (this.next !== undefined || this.failure !== undefined) return;
-    this.next = startGroup(this.command, this.mark);
+  startSpareProcess(): void {
+    if (this.spareGroup !== undefined || this.failure !== undefined) return;
+    this.spareGroup = startProcessGroup(this.command, this.groupMarker);
     // If the spare process fails to start, the next `start` reports the error.
-    this.next.child.on('error', () => undefined);
+    this.spareGroup.child.on('error', () => undefined);
   }
 
-  private takeNext(): ProcessGroup | undefined {
-    const { next } = this;
-    this.next = undefined;
-    return next?.child.exitCode === null &&
-      next.child.signalCode === null &&
-      next.child.pid !== undefined
-      ? next
+  private takeSpareGroup(): ProcessGroup | undefined {
+    const { spareGroup } = this;
+    this.spareGroup = undefined;
+    return spareGroup?.child.exitCode === null &&
+      spareGroup.child.signalCode === null &&
+      spareGroup.child.pid !== undefined
+      ? spareGroup
       : undefined;
   }
 
-  async again(): Promise<HelloAnswer> {
+  async restartAfterFailure(): Promise<HelloAnswer> {
     await this.kill();
     this.failure = undefined;
     this.stderr = '';
     return this.start();
   }
 
-  whileStopped(action: () => void): boolean {
-    return this.group?.whileStopped(action) ?? false;
+  whileSuspended(action: () => void): boolean {
+    return this.group?.whileSuspended(action) ?? false;
   }
 
   async kill(): Promise<void> {
@@ -206,17 +206,17 @@ export class Driver implements Connection {
 
   async close(): Promise<void> {
     this.deadline.clear();
-    await this.next?.kill();
-    if (this.group !== undefined) await this.end(this.group);
-    this.sweep?.();
+    await this.spareGroup?.kill();
+    if (this.group !== undefined) await this.stopGroup(this.group);
+    this.killStrayProcesses?.();
   }
 
-  private async end(group: ProcessGroup): Promise<void> {
+  private async stopGroup(group: ProcessGroup): Promise<void> {
     const exited = new Promise((resolve) => group.child.once('exit', resolve));
-    if (this.waiting === undefined) this.group = undefined;
+    if (this.pendingCall === undefined) this.group = undefined;
     if (this.failure === undefined && group.child.exitCode === null) {
       group.child.stdin.end(
-        `${JSON.stringify({ id: this.id + this.sentAhead.length + 1, command: 'stop' } satisfies DriveCommand)}\n`,
+        `${JSON.stringify({ id: this.lastCommandId + this.sentAhead.length + 1, command: 'stop' } satisfies DriveCommand)}\n`,
       );
       await Promise.race([
         exited,
@@ -231,20 +231,20 @@ export class Driver implements Connection {
     const { group } = this;
     // If the adapter closed its stdin, only a failed write reveals it.
     group?.child.stdin.write(lines, (error) => {
-      if (error) this.ended(group, 'closed its input');
+      if (error) this.onProcessEnded(group, 'closed its input');
     });
   }
 
-  private timeFor({ command }: DriveCommand): number {
+  private timeoutMsFor({ command }: DriveCommand): number {
     return command === 'hello' || command === 'init'
       ? (this.options.startTimeout ?? 10_000)
       : (this.options.timeout ?? 2000);
   }
 
-  private silence(): string {
-    const { command } = this.waiting!;
-    const partialLineNote = this.lines.unfinished ? ', but half a line, without its newline' : '';
-    return `gave no answer to ${command.command} within ${this.timeFor(command) / 1000} s${partialLineNote}`;
+  private describeTimeout(): string {
+    const { command } = this.pendingCall!;
+    const partialLineNote = this.lines.hasPartialLine ? ', but half a line, without its newline' : '';
+    return `gave no answer to ${command.command} within ${this.timeoutMsFor(command) / 1000} s${partialLineNote}`;
   }
 
   private listenTo(group: ProcessGroup): void {
@@ -258,13 +258,13 @@ export class Driver implements Connection {
         );
     });
     child.stdout.on('data', (chunk: Buffer) => {
-      if (isCurrentGroup()) this.received(chunk);
+      if (isCurrentGroup()) this.onOutput(chunk);
     });
     child.stderr.on('data', (chunk: Buffer) => {
       this.stderr = (this.stderr + chunk.toString('utf8')).slice(-MAX_STDERR_CHARS);
     });
-    child.on('exit', () => this.ended(group, 'ended'));
-    child.stdout.on('end', () => this.ended(group, 'closed its output'));
+    child.on('exit', () => this.onProcessEnded(group, 'ended'));
+    child.stdout.on('end', () => this.onProcessEnded(group, 'closed its output'));
     // The callback in `write` handles these errors.
     child.stdin.on('error', () => undefined);
   }
@@ -272,28 +272,28 @@ export class Driver implements Connection {
   /**
    * Fails the pending call after a grace period, because the last answer may still be in the pipe.
    */
-  private ended(group: ProcessGroup, reason: string): void {
+  private onProcessEnded(group: ProcessGroup, reason: string): void {
     if (this.group !== group) return;
     setTimeout(() => {
-      if (this.group === group && this.waiting !== undefined)
+      if (this.group === group && this.pendingCall !== undefined)
         this.fail('ADAPTER_EXITED', `${describeExit(group.child) ?? reason} before it answered`);
     }, EXIT_GRACE_MS);
   }
 
-  private received(chunk: Buffer): void {
+  private onOutput(chunk: Buffer): void {
     this.lines.push(chunk);
     this.takeLine();
     // `takeLine` checks the size of output that a pending or pipelined call will consume.
-    if (this.waiting === undefined && this.sentAhead.length === 0 && this.lines.bytes > this.most)
-      this.flooded();
+    if (this.pendingCall === undefined && this.sentAhead.length === 0 && this.lines.bufferedBytes > this.maxBytes)
+      this.failWithFlood();
   }
 
-  private get most(): number {
+  private get maxBytes(): number {
     return this.options.maxBytes ?? 1 << 20;
   }
 
-  private flooded(): DriverError {
-    return this.fail('ADAPTER_FLOOD', `sent more than ${this.most} bytes where one answer was due`);
+  private failWithFlood(): DriverError {
+    return this.fail('ADAPTER_FLOOD', `sent more than ${this.maxBytes} bytes where one answer was due`);
   }
 
   /**
@@ -301,27 +301,27 @@ export class Driver implements Connection {
    * buffered for the next command.
    */
   private takeLine(): void {
-    const { waiting } = this;
-    if (waiting === undefined) return;
+    const { pendingCall } = this;
+    if (pendingCall === undefined) return;
     const line = this.lines.shift();
-    if ((line?.length ?? this.lines.bytes) >= this.most) this.flooded();
+    if ((line?.length ?? this.lines.bufferedBytes) >= this.maxBytes) this.failWithFlood();
     if (line === undefined || this.failure !== undefined) return;
     try {
-      const answer = checkedAnswer(
-        waiting.command,
-        this.parse(line, waiting.command),
+      const answer = validateAnswer(
+        pendingCall.command,
+        this.parse(line, pendingCall.command),
         (code, message) => this.fail(code, message),
         this.options.answering,
       );
-      if (waiting.answeredBefore)
+      if (pendingCall.wasAnsweredEarly)
         throw this.fail(
           'ADAPTER_WRONG_ID',
-          `answered command ${waiting.command.id} (${waiting.command.command}) before it was sent`,
+          `answered command ${pendingCall.command.id} (${pendingCall.command.command}) before it was sent`,
         );
-      this.deadline.lift();
-      this.waiting = undefined;
+      this.deadline.endWait();
+      this.pendingCall = undefined;
       this.options.record?.({ answer });
-      waiting.resolve(answer);
+      pendingCall.resolve(answer);
     } catch (error) {
       // `fail` has already rejected the pending call with the DriverError.
       if (!(error instanceof DriverError)) throw error;
@@ -370,11 +370,11 @@ export class Driver implements Connection {
       { ...(this.lastCommand !== undefined && { command: this.lastCommand }), stderr },
       hint,
     );
-    const { waiting } = this;
-    this.waiting = undefined;
+    const { pendingCall } = this;
+    this.pendingCall = undefined;
     this.deadline.clear();
     void this.group?.kill();
-    waiting?.reject(this.failure);
+    pendingCall?.reject(this.failure);
     return this.failure;
   }
 }

@@ -28,7 +28,7 @@ const HINTS: Readonly<Record<DriverErrorCode, string>> = {
 };
 
 /** The state of the adapter session at the time of an error. */
-export interface Circumstances {
+export interface DriverErrorContext {
   /** The last command sent, as a line of JSON. */
   readonly command?: string;
   /** The last lines that the adapter wrote to stderr. */
@@ -45,7 +45,7 @@ export class DriverError extends Error {
   constructor(
     readonly code: DriverErrorCode,
     message: string,
-    context: Circumstances = {},
+    context: DriverErrorContext = {},
     hint?: string,
   ) {
     super(message);

@@ -4,7 +4,7 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { spawn } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
-import { undoAtExit } from './cleanup.js';
+import { cleanUpAtExit } from './cleanup.js';
 import { watchGroup } from './watchdog.js';
 
 export interface ProcessGroup {
@@ -13,7 +13,7 @@ export interface ProcessGroup {
    * Suspends the group, calls `action` and resumes the group. Returns false if the platform cannot
    * suspend it or the child has exited.
    */
-  whileStopped(action: () => void): boolean;
+  whileSuspended(action: () => void): boolean;
   /** Sends SIGKILL to the group and resolves when the child has exited. Safe to call repeatedly. */
   kill(): Promise<void>;
 }
@@ -37,7 +37,7 @@ function killGroup(child: ChildProcessWithoutNullStreams): void {
 const MARKER_VARIABLE = 'PAXCHECK_GROUP';
 
 /** Sends SIGKILL to every process whose environment has this marker. Works only on Linux. */
-export function endMarked(marker: string): void {
+export function killMarkedProcesses(marker: string): void {
   if (process.platform !== 'linux') return;
   for (const pid of readdirSync('/proc')
     .map(Number)
@@ -59,7 +59,7 @@ export function endMarked(marker: string): void {
  * Starts the command without a shell. The child's `error` event reports a failure to start.
  * `marker` is for `killMarkedProcesses`.
  */
-export function startGroup(command: readonly string[], marker: string): ProcessGroup {
+export function startProcessGroup(command: readonly string[], marker: string): ProcessGroup {
   const [file = '', ...args] = command;
   const child = spawn(file, args, {
     detached: hasProcessGroups,
@@ -73,7 +73,7 @@ export function startGroup(command: readonly string[], marker: string): ProcessG
   });
   const unwatch =
     child.pid === undefined || !hasProcessGroups ? () => undefined : watchGroup(child.pid);
-  const cleanup = undoAtExit(() => {
+  const cleanup = cleanUpAtExit(() => {
     killGroup(child);
     unwatch();
   });
@@ -81,7 +81,7 @@ export function startGroup(command: readonly string[], marker: string): ProcessG
   child.once('exit', cleanup);
   return {
     child,
-    whileStopped(action) {
+    whileSuspended(action) {
       if (!hasProcessGroups || child.pid === undefined || child.exitCode !== null) return false;
       process.kill(-child.pid, 'SIGSTOP');
       try {

@@ -3,7 +3,7 @@
  * comparing profile names.
  */
 import type { ClientDeed, HelloAnswer } from '../../trace/wire/wire.js';
-import { DEEDS } from './request.js';
+import { REGISTER_OPERATION_TYPES } from './request.js';
 
 /** The protocol families that an adapter can declare in its answer to `hello`. */
 export type DriveProfileId = 'synod' | 'multi' | 'register' | 'fast';
@@ -73,7 +73,7 @@ const DRIVE_PROFILES: Readonly<Record<DriveProfileId, DriveProfile>> = {
     id: 'register',
     hasMutableValue: true,
     isSingleDecree: false,
-    operationTypes: DEEDS,
+    operationTypes: REGISTER_OPERATION_TYPES,
     // A register may answer its client without a new decision.
     completionKinds: [...SINGLE_DECREE.completionKinds, 'returned'],
     clusterHeaderFields: { version: '1.1', initial: null },

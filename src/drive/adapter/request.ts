@@ -10,10 +10,10 @@ export interface ClientRequest {
   readonly expected?: unknown;
 }
 
-export const DEEDS: readonly ClientDeed[] = ['write', 'read', 'compare-and-set'];
+export const REGISTER_OPERATION_TYPES: readonly ClientDeed[] = ['write', 'read', 'compare-and-set'];
 
 /** Formats a request as `write "x"`, `read`, `put "y" in place of "x"` or `propose "x"`. */
-export function showRequest(
+export function formatClientRequest(
   { value, does, expected }: ClientRequest,
   formatValue: (value: unknown) => string,
 ): string {
@@ -26,7 +26,7 @@ export function showRequest(
 }
 
 /** Returns the register's value after applying the request to `currentValue`. */
-export const madeBy = (
+export const applyRegisterRequest = (
   { value, does = 'write', expected }: ClientRequest,
   currentValue: unknown,
 ): unknown =>

@@ -16,11 +16,11 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, sep } from 'node:path';
 import { TempFolderError, writingBelow } from '../../base/temp-error.js';
-import { undoAtExit } from './cleanup.js';
+import { cleanUpAtExit } from './cleanup.js';
 import { watchFolder } from './watchdog.js';
 
 /** A saved copy of a disk folder, with its size in bytes. */
-export interface Kept {
+export interface DiskCopy {
   readonly path: string;
   readonly bytes: number;
 }
@@ -37,17 +37,17 @@ export interface Disks {
    */
   next(subfolders?: readonly string[]): string;
   /** Creates and returns the folder that `next` will return after `offset` other folders. */
-  ahead(offset: number): string;
+  reserve(offset: number): string;
   /** Discards all reserved folders, because pipelined commands may have written to them. */
-  skipAhead(): void;
+  discardReserved(): void;
   /** Saves a copy of the current disk. With `replaceEarlier`, deletes all earlier copies first. */
-  keep(replaceEarlier: boolean): Kept;
+  saveCopy(replaceEarlier: boolean): DiskCopy;
   /** Like `next`, but fills the new disk from a saved copy. */
-  nextAsKept(diskCopy: Kept): string;
+  nextFromCopy(diskCopy: DiskCopy): string;
   /**
    * Throws TempFolderError if the file system is full, which makes correct implementations fail.
    */
-  checkRoom(): void;
+  checkFreeSpace(): void;
   remove(): void;
 }
 
@@ -61,19 +61,19 @@ const SHARED_MEMORY_PATH = '/dev/shm';
  * Creates a private folder in `parent`. The watchdog is told first, so that a SIGKILL in between
  * cannot leak the folder.
  */
-function createWatchedFolder(parent: string): { root: string; forget: () => void } {
+function createWatchedFolder(parent: string): { root: string; unwatch: () => void } {
   const root = join(parent, `paxcheck-${randomUUID()}`);
-  const forget = watchFolder(root);
+  const unwatch = watchFolder(root);
   try {
     mkdirSync(root, { mode: 0o700 });
   } catch (error) {
-    forget();
+    unwatch();
     throw error;
   }
-  return { root, forget };
+  return { root, unwatch };
 }
 
-function createRootFolder(): { root: string; forget: () => void } {
+function createRootFolder(): { root: string; unwatch: () => void } {
   if (process.env.TMPDIR === undefined) {
     try {
       return createWatchedFolder(SHARED_MEMORY_PATH);
@@ -119,11 +119,11 @@ const folderSizeInBytes = (path: string): number =>
   );
 
 /** Creates disks backed by real folders. Throws TempFolderError, as `next` does, if it cannot. */
-export function temporaryDisks(): Disks {
-  const { root, forget } = createRootFolder();
-  const remove = undoAtExit(() => {
+export function createTemporaryDisks(): Disks {
+  const { root, unwatch } = createRootFolder();
+  const remove = cleanUpAtExit(() => {
     forceRemove(root);
-    forget();
+    unwatch();
   });
   let usedCount = 0;
   /** The number of the most recently created disk folder. */
@@ -152,26 +152,26 @@ export function temporaryDisks(): Disks {
   return {
     root,
     next,
-    ahead(offset) {
+    reserve(offset) {
       createDisksUpTo(usedCount + offset + 1);
       return pathOf(usedCount + offset + 1);
     },
-    skipAhead() {
+    discardReserved() {
       while (usedCount < createdCount) removeDisk(pathOf(++usedCount));
     },
-    keep(replaceEarlier) {
+    saveCopy(replaceEarlier) {
       if (replaceEarlier) forceRemove(copiesFolder);
       const path = join(copiesFolder, String(++copyCount));
       withWriteErrors(() => mkdirSync(path, { recursive: true }));
       if (currentDisk !== undefined) copy(currentDisk, path);
       return { path, bytes: folderSizeInBytes(path) };
     },
-    nextAsKept({ path }) {
+    nextFromCopy({ path }) {
       const disk = next();
       copy(path, disk);
       return disk;
     },
-    checkRoom() {
+    checkFreeSpace() {
       const { bavail, files, ffree } = statfsSync(dirname(root));
       if (bavail === 0 || (files > 0 && ffree === 0))
         throw new TempFolderError(dirname(root), 'ENOSPC');
@@ -181,18 +181,18 @@ export function temporaryDisks(): Disks {
 }
 
 /** Creates disks that are only names, for in-memory implementations that use the name as a key. */
-export function namedDisks(): Disks {
+export function createNameOnlyDisks(): Disks {
   let usedCount = 0;
   const next = (): string => `memory/disk-${++usedCount}`;
-  const ahead = (offset: number): string => `memory/disk-${usedCount + offset + 1}`;
+  const reserve = (offset: number): string => `memory/disk-${usedCount + offset + 1}`;
   return {
     root: 'memory',
     next,
-    ahead,
-    skipAhead: () => undefined,
-    keep: () => ({ path: '', bytes: 0 }),
-    nextAsKept: next,
-    checkRoom: () => undefined,
+    reserve,
+    discardReserved: () => undefined,
+    saveCopy: () => ({ path: '', bytes: 0 }),
+    nextFromCopy: next,
+    checkFreeSpace: () => undefined,
     remove: () => undefined,
   };
 }

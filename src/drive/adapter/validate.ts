@@ -39,9 +39,9 @@ const ACCEPTOR_DEFINITIONS: Readonly<Record<string, string>> = {
  * The role that answers. Acceptors, leaders and learners, and complete nodes answer the same
  * command with different messages and states.
  */
-export type Answering = 'acceptor' | 'leader or learner' | 'node';
+export type AnsweringRole = 'acceptor' | 'leader or learner' | 'node';
 
-const DEFINITIONS_BY_ROLE: Readonly<Record<Answering, Readonly<Record<string, string>>>> = {
+const DEFINITIONS_BY_ROLE: Readonly<Record<AnsweringRole, Readonly<Record<string, string>>>> = {
   acceptor: ACCEPTOR_DEFINITIONS,
   'leader or learner': { ...ACCEPTOR_DEFINITIONS, out: 'roleAnswer' },
   node: {
@@ -99,10 +99,10 @@ const describeSchemaError = ({ instancePath, message, params }: ErrorObject): st
 };
 
 /** Describes why the answer is invalid for this command, or returns null if it is valid. */
-export function problemWith(
+export function findAnswerProblem(
   command: CommandName,
   answer: object,
-  role: Answering = 'acceptor',
+  role: AnsweringRole = 'acceptor',
 ): string | null {
   const allowedFields = [...ANSWER_FIELDS[command], 'unsupported', 'skip', 'error'];
   const field = allowedFields.find((name) => name in answer);
@@ -112,7 +112,7 @@ export function problemWith(
 }
 
 /** Describes why the value is not a valid machine file, or returns null if it is valid. */
-export function problemWithMachine(value: unknown): string | null {
+export function findMachineFileProblem(value: unknown): string | null {
   schemas ??= loadSchemas();
   const validate = schemas.getSchema('machine.schema.json')!;
   return validate(value) === true

@@ -19,19 +19,19 @@ export type NodeRequest = Extract<
 /** The fields of a node's `init` command. */
 export type NodeInit = Omit<InitCommand, 'id' | 'command'>;
 
-export interface Hosts {
+export interface NodeHosts {
   readonly hello: HelloAnswer;
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
   /**
    * The register operations that the nodes support. If it is empty, clients send plain proposals.
    */
-  readonly deeds: Set<ClientDeed>;
+  readonly operationTypes: Set<ClientDeed>;
   /** Pipelines a node's next `init`, so that nodes in separate processes initialize in parallel. */
-  ahead?(body: NodeInit): void;
+  pipelineInit?(body: NodeInit): void;
   /** Starts or restarts a node on the given disk. Like the other methods, it throws DriverError. */
   init(body: NodeInit): Promise<NodeAnswer>;
-  ask(node: string, body: NodeRequest): Promise<NodeAnswer>;
+  callNode(node: string, body: NodeRequest): Promise<NodeAnswer>;
   /** Crashes the node abruptly, without letting it clean up. */
   crash(node: string): Promise<void>;
   close(): Promise<void>;
@@ -47,14 +47,14 @@ const initialOperationTypes = (hello: HelloAnswer): Set<ClientDeed> =>
 /**
  * Returns a view of the same nodes as an undeclared register. Clients still send plain proposals.
  */
-export const asRegister = (hosts: Hosts): Hosts => ({
+export const asRegisterHosts = (hosts: NodeHosts): NodeHosts => ({
   hello: { ...hosts.hello, profiles: ['register'] },
   caps: hosts.caps,
   canCrash: hosts.canCrash,
-  deeds: new Set(),
-  ahead: (body) => hosts.ahead?.(body),
+  operationTypes: new Set(),
+  pipelineInit: (body) => hosts.pipelineInit?.(body),
   init: (body) => hosts.init(body),
-  ask: (node, body) => hosts.ask(node, body),
+  callNode: (node, body) => hosts.callNode(node, body),
   crash: (node) => hosts.crash(node),
   close: () => hosts.close(),
 });
@@ -66,7 +66,7 @@ export const asRegister = (hosts: Hosts): Hosts => ({
 export async function openHosts(
   nodes: readonly string[],
   connect: (node: string) => Connection,
-): Promise<Hosts> {
+): Promise<NodeHosts> {
   const connections = new Map(nodes.map((node) => [node, connect(node)]));
   const close = async (): Promise<void> => {
     await Promise.all([...connections.values()].map((connection) => connection.close()));
@@ -93,17 +93,17 @@ export async function openHosts(
 }
 
 /** Hosts all nodes in one process, so a node can crash only by the `crash` command. */
-class SingleProcessHosts implements Hosts {
+class SingleProcessHosts implements NodeHosts {
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
-  readonly deeds: Set<ClientDeed>;
+  readonly operationTypes: Set<ClientDeed>;
 
   constructor(
     private readonly connection: Connection,
     readonly hello: HelloAnswer,
     readonly close: () => Promise<void>,
   ) {
-    this.deeds = initialOperationTypes(hello);
+    this.operationTypes = initialOperationTypes(hello);
     this.caps = hello.caps ?? {};
     this.canCrash = this.caps.crash === true;
   }
@@ -112,7 +112,7 @@ class SingleProcessHosts implements Hosts {
     return callExpectingOk(this.connection, { command: 'init', ...body });
   }
 
-  ask(node: string, body: NodeRequest): Promise<NodeAnswer> {
+  callNode(node: string, body: NodeRequest): Promise<NodeAnswer> {
     return sendCommand(this.connection, { ...body, node });
   }
 
@@ -122,38 +122,38 @@ class SingleProcessHosts implements Hosts {
 }
 
 /** Hosts each node in its own process. */
-class ProcessPerNodeHosts implements Hosts {
+class ProcessPerNodeHosts implements NodeHosts {
   readonly caps: DriveCaps;
   readonly canCrash: boolean;
-  readonly deeds: Set<ClientDeed>;
-  private readonly ended = new Set<string>();
+  readonly operationTypes: Set<ClientDeed>;
+  private readonly killedNodes = new Set<string>();
 
   constructor(
     private readonly connections: ReadonlyMap<string, Connection>,
     readonly hello: HelloAnswer,
     readonly close: () => Promise<void>,
   ) {
-    this.deeds = initialOperationTypes(hello);
+    this.operationTypes = initialOperationTypes(hello);
     this.caps = hello.caps ?? {};
     this.canCrash = this.caps.crash === true || this.caps.restart === true;
   }
 
-  ahead(body: NodeInit): void {
-    if (!this.ended.has(body.node))
-      this.connections.get(body.node)!.ahead?.([{ command: 'init', ...body }]);
+  pipelineInit(body: NodeInit): void {
+    if (!this.killedNodes.has(body.node))
+      this.connections.get(body.node)!.sendAhead?.([{ command: 'init', ...body }]);
   }
 
   async init(body: NodeInit): Promise<NodeAnswer> {
     const connection = this.connections.get(body.node)!;
-    const wasKilled = this.ended.delete(body.node);
+    const wasKilled = this.killedNodes.delete(body.node);
     if (wasKilled) await connection.start();
     const answer = await callExpectingOk(connection, { command: 'init', ...body });
     // This node will probably be killed again, so start its next process early.
-    if (wasKilled) connection.prepare?.();
+    if (wasKilled) connection.startSpareProcess?.();
     return answer;
   }
 
-  ask(node: string, body: NodeRequest): Promise<NodeAnswer> {
+  callNode(node: string, body: NodeRequest): Promise<NodeAnswer> {
     return sendCommand(this.connections.get(node)!, { ...body, node });
   }
 
@@ -164,7 +164,7 @@ class ProcessPerNodeHosts implements Hosts {
       return;
     }
     await connection.kill();
-    this.ended.add(node);
+    this.killedNodes.add(node);
   }
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeAction, Schedule } from './schedule.js';
-import { readSchedule, showAction } from './schedule.js';
+import { readSchedule, formatNodeAction } from './schedule.js';
 
 const scheduleJson = (actions: readonly unknown[]): string =>
   JSON.stringify({ format: 'paxcheck-schedule', version: 1, nodes: 3, seed: 1, actions });
@@ -28,7 +28,7 @@ describe('schedule files', () => {
   test('parses and formats every kind of action', () => {
     const actions = ACTION_EXAMPLES.map(([action]) => action);
     expect((readSchedule(scheduleJson(actions)) as Schedule).actions).toEqual(actions);
-    expect(ACTION_EXAMPLES.map(([action]) => showAction(action))).toEqual(
+    expect(ACTION_EXAMPLES.map(([action]) => formatNodeAction(action))).toEqual(
       ACTION_EXAMPLES.map(([, text]) => text),
     );
   });

@@ -2,11 +2,11 @@
  * A schedule is the list of actions that the harness applies to a cluster. It identifies messages
  * by content, so that it can be shrunk and replayed.
  */
-import { shortened } from '../../report/text/lines.js';
+import { truncateText } from '../../report/text/lines.js';
 import { didYouMean } from '../../trace/parse/nearest.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../adapter/request.js';
-import { DEEDS, showRequest } from '../adapter/request.js';
+import { REGISTER_OPERATION_TYPES, formatClientRequest } from '../adapter/request.js';
 
 /** A message with its sender and recipient. */
 export interface Envelope {
@@ -39,13 +39,13 @@ export interface Schedule {
 const MAX_VALUE_CHARS = 100;
 
 const formatTruncated = (value: unknown): string =>
-  shortened(JSON.stringify(value), MAX_VALUE_CHARS);
+  truncateText(JSON.stringify(value), MAX_VALUE_CHARS);
 
 /** Formats an action, for example `deliver n1 -> n2: {"kind":"prepare"}`. */
-export function showAction(action: NodeAction): string {
+export function formatNodeAction(action: NodeAction): string {
   switch (action.do) {
     case 'propose':
-      return `${showRequest(action, formatTruncated)} at ${action.node}`;
+      return `${formatClientRequest(action, formatTruncated)} at ${action.node}`;
     case 'deliver':
     case 'drop':
     case 'duplicate':
@@ -110,9 +110,9 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
       return (
         checkNodeField('node') ??
         checkPresent('value') ??
-        (action.does === undefined || DEEDS.includes(action.does as ClientDeed)
+        (action.does === undefined || REGISTER_OPERATION_TYPES.includes(action.does as ClientDeed)
           ? null
-          : `"does" is ${formatTruncated(action.does)}, and none of ${DEEDS.join(', ')}`)
+          : `"does" is ${formatTruncated(action.does)}, and none of ${REGISTER_OPERATION_TYPES.join(', ')}`)
       );
     case 'deliver':
     case 'drop':

@@ -3,23 +3,23 @@
  * same suffix was observed after both and produced different answers. Such a suffix is called a
  * witness.
  */
-import type { Word } from '../acceptor/alphabet.js';
-import type { Cursor, Observations } from '../acceptor/observations.js';
-import { keyOf } from '../acceptor/observations.js';
+import type { InputWord } from '../acceptor/alphabet.js';
+import type { ObservationCursor, Observations } from '../acceptor/observations.js';
+import { answerKey } from '../acceptor/observations.js';
 
 /**
  * Caches witnesses by pair of input sequences. A witness stays valid when more observations are
  * added.
  */
-const witnessCache = new WeakMap<Observations, Map<string, Map<string, Word>>>();
+const witnessCache = new WeakMap<Observations, Map<string, Map<string, InputWord>>>();
 
 /**
  * Caches the string key of each sequence. Sequences are compared with every state repeatedly, and a
  * lookup is faster than `join`.
  */
-const wordKeyCache = new WeakMap<Word, string>();
+const wordKeyCache = new WeakMap<InputWord, string>();
 
-function wordKey(word: Word): string {
+function wordKey(word: InputWord): string {
   const key = wordKeyCache.get(word) ?? word.join();
   wordKeyCache.set(word, key);
   return key;
@@ -39,11 +39,11 @@ function getOrCreateMap<K, T, V>(
  * suffix was the shortest one when it was first found; later observations may contain a shorter
  * one.
  */
-export function witness(
+export function findWitness(
   observations: Observations,
-  firstWord: Word,
-  secondWord: Word,
-): Word | null {
+  firstWord: InputWord,
+  secondWord: InputWord,
+): InputWord | null {
   const cachedWitnesses = getOrCreateMap(
     getOrCreateMap(witnessCache, observations),
     wordKey(firstWord),
@@ -58,27 +58,27 @@ export function witness(
 /** Searches both observation subtrees breadth-first for a common suffix with different answers. */
 function searchForWitness(
   observations: Observations,
-  firstWord: Word,
-  secondWord: Word,
-): Word | null {
-  const [firstCursor, secondCursor] = [observations.at(firstWord), observations.at(secondWord)];
+  firstWord: InputWord,
+  secondWord: InputWord,
+): InputWord | null {
+  const [firstCursor, secondCursor] = [observations.cursorAt(firstWord), observations.cursorAt(secondWord)];
   if (firstCursor === null || secondCursor === null) return null;
-  let pairs: { readonly first: Cursor; readonly second: Cursor; readonly word: Word }[] = [
-    { first: firstCursor, second: secondCursor, word: [] },
+  let pairs: { readonly firstCursor: ObservationCursor; readonly secondCursor: ObservationCursor; readonly word: InputWord }[] = [
+    { firstCursor, secondCursor, word: [] },
   ];
   while (pairs.length > 0) {
     const nextPairs: typeof pairs = [];
     for (const pair of pairs) {
       for (const inputIndex of observations.alphabet.inputs.keys()) {
         const [a, b] = [
-          observations.step(pair.first, inputIndex),
-          observations.step(pair.second, inputIndex),
+          observations.step(pair.firstCursor, inputIndex),
+          observations.step(pair.secondCursor, inputIndex),
         ];
         if (a === null || b === null) continue;
         const word = [...pair.word, inputIndex];
-        if (a.answer !== b.answer && keyOf(a.answer) !== keyOf(b.answer)) return word;
+        if (a.answer !== b.answer && answerKey(a.answer) !== answerKey(b.answer)) return word;
         if (a.cursor.node.edges.size > 0 && b.cursor.node.edges.size > 0)
-          nextPairs.push({ first: a.cursor, second: b.cursor, word });
+          nextPairs.push({ firstCursor: a.cursor, secondCursor: b.cursor, word });
       }
     }
     pairs = nextPairs;

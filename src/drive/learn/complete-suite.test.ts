@@ -2,16 +2,16 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
-import type { Carried, Word } from '../acceptor/alphabet.js';
-import { Alphabet, NOTHING_CARRIED } from '../acceptor/alphabet.js';
-import { completeSuite } from './complete-suite.js';
-import type { Hypothesis, MachineState, Move } from './hypothesis.js';
-import { follow } from './hypothesis.js';
-import { tabulate } from './tabulate.js';
-import { keyOf } from '../acceptor/observations.js';
+import type { ProposalCode, InputWord } from '../acceptor/alphabet.js';
+import { Alphabet, NO_PROPOSALS } from '../acceptor/alphabet.js';
+import { generateCompleteSuite } from './complete-suite.js';
+import type { Hypothesis, MachineState, MealyTransition } from './hypothesis.js';
+import { runMachine } from './hypothesis.js';
+import { computeMinimalMachine } from './tabulate.js';
+import { answerKey } from '../acceptor/observations.js';
 
 const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });
-const reference = tabulate(referenceAcceptor, alphabet);
+const reference = computeMinimalMachine(referenceAcceptor, alphabet);
 
 /**
  * Reference implementation: searches the product of two machines for the shortest legal sequence
@@ -21,27 +21,27 @@ function findDifference(
   firstMachine: Hypothesis,
   secondMachine: Hypothesis,
   allowedInputs: readonly number[],
-): Word | null {
-  const queue: { a: number; b: number; carried: Carried; word: Word }[] = [
-    { a: 0, b: 0, carried: NOTHING_CARRIED, word: [] },
+): InputWord | null {
+  const queue: { a: number; b: number; proposals: ProposalCode; word: InputWord }[] = [
+    { a: 0, b: 0, proposals: NO_PROPOSALS, word: [] },
   ];
   const visited = new Set<string>();
-  for (const { a, b, carried, word } of queue) {
+  for (const { a, b, proposals, word } of queue) {
     for (const index of allowedInputs) {
-      const nextProposals = alphabet.carry(carried, index);
+      const nextProposals = alphabet.addProposal(proposals, index);
       if (nextProposals === null) continue;
       const [firstTransition, secondTransition] = [
         firstMachine[a]!.moves.get(index)!,
         secondMachine[b]!.moves.get(index)!,
       ];
-      if (keyOf(firstTransition.answer) !== keyOf(secondTransition.answer)) return [...word, index];
+      if (answerKey(firstTransition.answer) !== answerKey(secondTransition.answer)) return [...word, index];
       const key = [firstTransition.to, secondTransition.to, nextProposals].join();
       if (visited.has(key)) continue;
       visited.add(key);
       queue.push({
         a: firstTransition.to,
         b: secondTransition.to,
-        carried: nextProposals,
+        proposals: nextProposals,
         word: [...word, index],
       });
     }
@@ -49,9 +49,9 @@ function findDifference(
   return null;
 }
 
-const answersKey = (machine: Hypothesis, word: Word): string =>
-  follow(machine, word)!.answers.map(keyOf).join();
-const passesSuite = (subject: Hypothesis, machine: Hypothesis, words: readonly Word[]): boolean =>
+const answersKey = (machine: Hypothesis, word: InputWord): string =>
+  runMachine(machine, word)!.answers.map(answerKey).join();
+const passesSuite = (subject: Hypothesis, machine: Hypothesis, words: readonly InputWord[]): boolean =>
   words.every((word) => answersKey(subject, word) === answersKey(machine, word));
 
 interface TransitionChange {
@@ -76,7 +76,7 @@ function mutateMachine(
   ].map(({ access, moves }) => ({ access, moves: new Map(moves) }));
   for (const { state, input, to, answer } of changes) {
     const changedState = states[state % states.length]!;
-    const move: Move = changedState.moves.get(input)!;
+    const move: MealyTransition = changedState.moves.get(input)!;
     const donorTransition = machine[answer % machine.length]!.moves.get(input)!;
     changedState.moves.set(input, {
       to: to % states.length,
@@ -108,9 +108,9 @@ function countMissedFaults(
   k: number,
   withoutRestarts: boolean,
   numRuns: number,
-): { different: number; missed: number } {
-  const suite = completeSuite(alphabet, machine, { extraStates: k, withoutRestarts });
-  expect(suite.complete).toBe(true);
+): { faultyCount: number; missedCount: number } {
+  const suite = generateCompleteSuite(alphabet, machine, { extraStates: k, withoutRestarts });
+  expect(suite.isComplete).toBe(true);
   const allowedInputs = allInputs.filter(
     (index) => !(withoutRestarts && alphabet.isRestart(index)),
   );
@@ -139,7 +139,7 @@ function countMissedFaults(
 function machineWithHiddenFault(depth: number): Hypothesis {
   const start = 0;
   const refusedAccept = alphabet.accept(1, 0);
-  const promisedState = follow(reference, [alphabet.prepare(3)])!.states.at(-1)!;
+  const promisedState = runMachine(reference, [alphabet.prepare(3)])!.states.at(-1)!;
   const chain = Array.from({ length: depth }, () => promisedState);
   const states = mutateMachine(reference, chain, []).map(({ access, moves }) => ({
     access,
@@ -165,9 +165,9 @@ describe('the complete test suite for n + k states', () => {
   test('has the expected sizes for the reference acceptor (B=3 V=2, restarts)', () => {
     expect(reference.length).toBe(10);
     const sizes = [0, 1, 2].map((extraStates) =>
-      completeSuite(alphabet, reference, { extraStates, withoutRestarts: false }),
+      generateCompleteSuite(alphabet, reference, { extraStates, withoutRestarts: false }),
     );
-    expect(sizes.map(({ states, cover, complete }) => [states, cover.length, complete])).toEqual([
+    expect(sizes.map(({ states, cover, isComplete }) => [states, cover.length, isComplete])).toEqual([
       [10, 10, true],
       [10, 10, true],
       [10, 10, true],
@@ -176,11 +176,11 @@ describe('the complete test suite for n + k states', () => {
   });
 
   test('contains only sequences that a correct cluster can send, and none is a prefix of another', () => {
-    const { words } = completeSuite(alphabet, reference, {
+    const { words } = generateCompleteSuite(alphabet, reference, {
       extraStates: 1,
       withoutRestarts: false,
     });
-    expect(words.filter((word) => alphabet.carriedBy(word) === null)).toEqual([]);
+    expect(words.filter((word) => alphabet.proposalsIn(word) === null)).toEqual([]);
     const texts = words.map((word) => `${word.join()},`).sort();
     expect(texts.filter((text, position) => texts[position + 1]?.startsWith(text))).toEqual([]);
   });
@@ -192,14 +192,14 @@ describe('the complete test suite for n + k states', () => {
   ])(
     'detects every faulty acceptor of n + %i states that the product search detects (suite for k = %i)',
     (extraStates, k, numRuns) => {
-      const { different, missed } = countMissedFaults(reference, extraStates, k, false, numRuns);
-      expect(missed).toBe(0);
-      expect(different).toBeGreaterThan(numRuns / 2);
+      const { faultyCount, missedCount } = countMissedFaults(reference, extraStates, k, false, numRuns);
+      expect(missedCount).toBe(0);
+      expect(faultyCount).toBeGreaterThan(numRuns / 2);
     },
   );
 
   test('with k = -1, is smaller but still detects a cover transition that leads to the wrong state', () => {
-    const { words, cover } = completeSuite(alphabet, reference, {
+    const { words, cover } = generateCompleteSuite(alphabet, reference, {
       extraStates: -1,
       withoutRestarts: false,
     });
@@ -207,7 +207,7 @@ describe('the complete test suite for n + k states', () => {
     const passResults = cover
       .filter((word) => word.length > 0)
       .flatMap((word) => {
-        const [from, correctTarget] = follow(reference, word)!.states.slice(-2);
+        const [from, correctTarget] = runMachine(reference, word)!.states.slice(-2);
         return [...reference.keys()]
           .filter((to) => to !== correctTarget)
           .map((to) => {
@@ -221,21 +221,21 @@ describe('the complete test suite for n + k states', () => {
   });
 
   test('covers a state twice if it is reached with incomparable ballot-value bindings (A15)', () => {
-    const machine = tabulate(mutantNamed('A15')!.machine!(0, 3), alphabet);
-    const { cover, states } = completeSuite(alphabet, machine, {
+    const machine = computeMinimalMachine(mutantNamed('A15')!.machine!(0, 3), alphabet);
+    const { cover, states } = generateCompleteSuite(alphabet, machine, {
       extraStates: 1,
       withoutRestarts: false,
     });
     expect([states, cover.length]).toEqual([10, 12]);
-    const { different, missed } = countMissedFaults(machine, 1, 1, false, 1000);
-    expect(missed).toBe(0);
-    expect(different).toBeGreaterThan(500);
+    const { faultyCount, missedCount } = countMissedFaults(machine, 1, 1, false, 1000);
+    expect(missedCount).toBe(0);
+    expect(faultyCount).toBeGreaterThan(500);
   });
 
   test('without restarts, detects every difference that needs no restart', () => {
-    const { different, missed } = countMissedFaults(reference, 1, 1, true, 500);
-    expect(missed).toBe(0);
-    expect(different).toBeGreaterThan(250);
+    const { faultyCount, missedCount } = countMissedFaults(reference, 1, 1, true, 500);
+    expect(missedCount).toBe(0);
+    expect(faultyCount).toBeGreaterThan(250);
   });
 
   test.each([1, 2])(
@@ -247,14 +247,14 @@ describe('the complete test suite for n + k states', () => {
         passesSuite(
           subject,
           reference,
-          completeSuite(alphabet, reference, { extraStates: depth, withoutRestarts: false }).words,
+          generateCompleteSuite(alphabet, reference, { extraStates: depth, withoutRestarts: false }).words,
         ),
       ).toBe(false);
       expect(
         passesSuite(
           subject,
           reference,
-          completeSuite(alphabet, reference, { extraStates: depth - 1, withoutRestarts: false })
+          generateCompleteSuite(alphabet, reference, { extraStates: depth - 1, withoutRestarts: false })
             .words,
         ),
       ).toBe(true);

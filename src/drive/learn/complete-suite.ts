@@ -19,12 +19,12 @@
  * complete-suite.test.ts compares the suite with a search of the product machine, on random faulty
  * acceptors.
  */
-import type { Alphabet, Carried, Word } from '../acceptor/alphabet.js';
-import { NOTHING_CARRIED } from '../acceptor/alphabet.js';
+import type { Alphabet, ProposalCode, InputWord } from '../acceptor/alphabet.js';
+import { NO_PROPOSALS } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
-import { Identifiers } from './identifiers.js';
+import { StateIdentifiers } from './identifiers.js';
 
-export interface SuiteRequest {
+export interface CompleteSuiteOptions {
   /**
    * The bound k: how many more states than the learned machine the acceptor may have. With -1, the
    * suite only separates the states and does not test the transitions.
@@ -34,21 +34,21 @@ export interface SuiteRequest {
   readonly withoutRestarts: boolean;
 }
 
-export interface CompleteSuite extends SuiteRequest {
+export interface CompleteSuite extends CompleteSuiteOptions {
   /** The test sequences. No sequence is a prefix of another. */
-  readonly words: readonly Word[];
+  readonly words: readonly InputWord[];
   /** The number n of machine states that the sequences reach. */
   readonly states: number;
   /**
    * The state cover: sequences that reach each state while binding as few ballots to values as
    * possible.
    */
-  readonly cover: readonly Word[];
+  readonly cover: readonly InputWord[];
   /**
    * False if some pair of states cannot always be separated by inputs from a correct cluster. The
    * suite then gives no completeness guarantee.
    */
-  readonly complete: boolean;
+  readonly isComplete: boolean;
 }
 
 /**
@@ -56,15 +56,15 @@ export interface CompleteSuite extends SuiteRequest {
  */
 interface SearchNode {
   readonly state: number;
-  readonly carried: Carried;
-  readonly word: Word;
+  readonly proposals: ProposalCode;
+  readonly word: InputWord;
 }
 
 /** Generates the complete test suite for a learned machine. */
-export function completeSuite(
+export function generateCompleteSuite(
   alphabet: Alphabet,
   machine: Hypothesis,
-  options: SuiteRequest,
+  options: CompleteSuiteOptions,
 ): CompleteSuite {
   const allowedInputs = [...alphabet.inputs.keys()].filter(
     (index) => !(options.withoutRestarts && alphabet.isRestart(index)),
@@ -78,17 +78,17 @@ export function completeSuite(
       .map((node) => [node.word.join(), node]),
   );
   const nodes = [...nodesByWord.values()];
-  const identifiers = new Identifiers(alphabet, machine, allowedInputs, nodes);
-  const words = nodes.flatMap(({ state, carried, word }) => [
+  const identifiers = new StateIdentifiers(alphabet, machine, allowedInputs, nodes);
+  const words = nodes.flatMap(({ state, proposals, word }) => [
     word,
-    ...identifiers.of(state, carried).map((suffix) => [...word, ...suffix]),
+    ...identifiers.forState(state, proposals).map((suffix) => [...word, ...suffix]),
   ]);
   return {
     ...options,
     words: removePrefixes(words),
     states: new Set(cover.map(({ state }) => state)).size,
     cover: cover.map(({ word }) => word),
-    complete: identifiers.complete,
+    isComplete: identifiers.isComplete,
   };
 }
 
@@ -99,14 +99,14 @@ export function completeSuite(
 function applyInput(
   alphabet: Alphabet,
   machine: Hypothesis,
-  { state, carried, word }: SearchNode,
+  { state, proposals, word }: SearchNode,
   index: number,
 ): SearchNode | null {
-  const nextProposals = alphabet.carry(carried, index);
+  const nextProposals = alphabet.addProposal(proposals, index);
   const transition = machine[state]!.moves.get(index);
   return nextProposals === null || transition === undefined
     ? null
-    : { state: transition.to, carried: nextProposals, word: [...word, index] };
+    : { state: transition.to, proposals: nextProposals, word: [...word, index] };
 }
 
 /** Returns `start` and every search node within `maxInputs` inputs of it. */
@@ -137,22 +137,22 @@ function computeStateCover(
   machine: Hypothesis,
   allowedInputs: readonly number[],
 ): SearchNode[] {
-  const nodes: SearchNode[] = [{ state: 0, carried: NOTHING_CARRIED, word: [] }];
+  const nodes: SearchNode[] = [{ state: 0, proposals: NO_PROPOSALS, word: [] }];
   const visited = new Set(['0/0']);
   for (const node of nodes) {
     for (const index of allowedInputs) {
       const next = applyInput(alphabet, machine, node, index);
-      if (next === null || visited.has(`${next.state}/${next.carried}`)) continue;
-      visited.add(`${next.state}/${next.carried}`);
+      if (next === null || visited.has(`${next.state}/${next.proposals}`)) continue;
+      visited.add(`${next.state}/${next.proposals}`);
       nodes.push(next);
     }
   }
-  const hasMinimalBindings = ({ state, carried }: SearchNode): boolean =>
+  const hasMinimalBindings = ({ state, proposals }: SearchNode): boolean =>
     !nodes.some(
       (other) =>
         other.state === state &&
-        other.carried !== carried &&
-        alphabet.extends(carried, other.carried),
+        other.proposals !== proposals &&
+        alphabet.extends(proposals, other.proposals),
     );
   return nodes.filter(hasMinimalBindings);
 }
@@ -161,7 +161,7 @@ function computeStateCover(
  * Removes duplicates and sequences that are a prefix of another, because running the longer
  * sequence also tests its prefixes.
  */
-function removePrefixes(words: readonly Word[]): Word[] {
+function removePrefixes(words: readonly InputWord[]): InputWord[] {
   const sorted = [...new Map(words.map((word) => [`${word.join()},`, word]))].sort(([a], [b]) =>
     a < b ? -1 : 1,
   );

@@ -3,35 +3,35 @@
  * sequences that no observation separates share a state. The builder queries the acceptor where the
  * observations are insufficient.
  */
-import type { Carried, Word } from '../acceptor/alphabet.js';
-import { NOTHING_CARRIED } from '../acceptor/alphabet.js';
-import { witness } from './apartness.js';
-import type { Node, Observations } from '../acceptor/observations.js';
-import { keyOf } from '../acceptor/observations.js';
-import type { Answer } from '../acceptor/acceptor.js';
+import type { ProposalCode, InputWord } from '../acceptor/alphabet.js';
+import { NO_PROPOSALS } from '../acceptor/alphabet.js';
+import { findWitness } from './apartness.js';
+import type { ObservationNode, Observations } from '../acceptor/observations.js';
+import { answerKey } from '../acceptor/observations.js';
+import type { AcceptorAnswer } from '../acceptor/acceptor.js';
 
-export interface Move {
+export interface MealyTransition {
   readonly to: number;
-  readonly answer: Answer;
+  readonly answer: AcceptorAnswer;
 }
 
 export interface MachineState {
   /** The access sequence: the inputs that first reached this state. */
-  readonly access: Word;
+  readonly access: InputWord;
   /**
    * Transitions by input index. Inputs that a correct cluster cannot send in this state are absent.
    */
-  readonly moves: Map<number, Move>;
+  readonly moves: Map<number, MealyTransition>;
 }
 
 /** A learned Mealy machine, indexed by state number. State 0 is the initial state. */
 export type Hypothesis = readonly MachineState[];
 
-export interface BuildOptions {
+export interface HypothesisOptions {
   readonly maxStates: number;
-  readonly care: Care;
+  readonly mergePolicy: MergePolicy;
   /** Returns true once the query budget is exhausted. */
-  readonly isSpent: () => boolean;
+  readonly isBudgetExhausted: () => boolean;
 }
 
 /**
@@ -42,14 +42,14 @@ export interface BuildOptions {
  *   This creates more states, but every suffix that is legal after one sequence is legal after the
  *   other.
  */
-export type Care = 'quick' | 'careful' | 'separate';
+export type MergePolicy = 'quick' | 'careful' | 'separate';
 
 class HypothesisBuilder {
   readonly states: MachineState[] = [{ access: [], moves: new Map() }];
 
   constructor(
     private readonly observations: Observations,
-    private readonly options: BuildOptions,
+    private readonly options: HypothesisOptions,
   ) {}
 
   /**
@@ -58,37 +58,37 @@ class HypothesisBuilder {
    */
   async build(): Promise<Hypothesis | null> {
     const { alphabet } = this.observations;
-    const queue: { state: number; carried: Carried; word: Word }[] = [
-      { state: 0, carried: NOTHING_CARRIED, word: [] },
+    const queue: { state: number; proposals: ProposalCode; word: InputWord }[] = [
+      { state: 0, proposals: NO_PROPOSALS, word: [] },
     ];
     const visited = new Set(['0/0']);
-    for (const { state, carried: proposals, word } of queue) {
+    for (const { state, proposals, word } of queue) {
       for (const index of alphabet.inputs.keys()) {
-        const nextProposals = alphabet.carry(proposals, index);
+        const nextProposals = alphabet.addProposal(proposals, index);
         if (nextProposals === null) continue;
         const extendedWord = [...word, index];
         const transition =
           this.states[state]!.moves.get(index) ??
-          (await this.define(state, index, extendedWord, nextProposals));
-        if (this.states.length > this.options.maxStates || this.options.isSpent()) return null;
+          (await this.defineTransition(state, index, extendedWord, nextProposals));
+        if (this.states.length > this.options.maxStates || this.options.isBudgetExhausted()) return null;
         const key = `${transition.to}/${nextProposals}`;
         if (!visited.has(key)) {
           visited.add(key);
-          queue.push({ state: transition.to, carried: nextProposals, word: extendedWord });
+          queue.push({ state: transition.to, proposals: nextProposals, word: extendedWord });
         }
       }
     }
     return this.states;
   }
 
-  private async define(
+  private async defineTransition(
     state: number,
     index: number,
-    word: Word,
-    proposals: Carried,
-  ): Promise<Move> {
-    const answers = await this.observations.ask(word);
-    const transition = { to: await this.identify(word, proposals), answer: answers.at(-1)! };
+    word: InputWord,
+    proposals: ProposalCode,
+  ): Promise<MealyTransition> {
+    const answers = await this.observations.query(word);
+    const transition = { to: await this.identifyState(word, proposals), answer: answers.at(-1)! };
     this.states[state]!.moves.set(index, transition);
     return transition;
   }
@@ -97,20 +97,20 @@ class HypothesisBuilder {
    * Returns the state that the sequence leads to, creating a new state if the sequence is apart
    * from all existing ones.
    */
-  private async identify(word: Word, proposals: Carried): Promise<number> {
+  private async identifyState(word: InputWord, proposals: ProposalCode): Promise<number> {
     const { alphabet } = this.observations;
-    const mustMatchBindings = this.options.care === 'separate';
+    const mustMatchBindings = this.options.mergePolicy === 'separate';
     const eligibleStates = [...this.states.keys()].filter(
-      (state) => !mustMatchBindings || alphabet.carriedBy(this.states[state]!.access) === proposals,
+      (state) => !mustMatchBindings || alphabet.proposalsIn(this.states[state]!.access) === proposals,
     );
-    let [candidate] = await this.candidates(word, eligibleStates);
+    let [candidate] = await this.narrowCandidates(word, eligibleStates);
     for (
-      let needsConfirmation = this.options.care === 'careful';
+      let needsConfirmation = this.options.mergePolicy === 'careful';
       needsConfirmation && candidate !== undefined;
     ) {
       const previousCandidate = candidate;
-      await this.compare(word, this.states[previousCandidate]!.access);
-      [candidate] = await this.candidates(word, eligibleStates);
+      await this.probeSuccessors(word, this.states[previousCandidate]!.access);
+      [candidate] = await this.narrowCandidates(word, eligibleStates);
       needsConfirmation = candidate !== previousCandidate;
     }
     return candidate ?? this.states.push({ access: word, moves: new Map() }) - 1;
@@ -119,18 +119,18 @@ class HypothesisBuilder {
   /**
    * Runs separating queries after the sequence, and returns the states that it may still lead to.
    */
-  private async candidates(word: Word, eligibleStates: readonly number[]): Promise<number[]> {
+  private async narrowCandidates(word: InputWord, eligibleStates: readonly number[]): Promise<number[]> {
     const compatibleStates = (stateNumbers: readonly number[]): number[] =>
       stateNumbers.filter(
-        (state) => witness(this.observations, word, this.states[state]!.access) === null,
+        (state) => findWitness(this.observations, word, this.states[state]!.access) === null,
       );
     let remainingStates = compatibleStates(eligibleStates);
     for (
-      let suffix = this.question(remainingStates, word);
+      let suffix = this.findSeparatingSuffix(remainingStates, word);
       suffix !== null;
-      suffix = this.question(remainingStates, word)
+      suffix = this.findSeparatingSuffix(remainingStates, word)
     ) {
-      await this.observations.ask([...word, ...suffix]);
+      await this.observations.query([...word, ...suffix]);
       remainingStates = compatibleStates(remainingStates);
     }
     return remainingStates;
@@ -140,34 +140,34 @@ class HypothesisBuilder {
    * Extends both sequences by each legal input and then by the identifiers of the expected next
    * state, to expose a difference between them.
    */
-  private async compare(word: Word, access: Word): Promise<void> {
+  private async probeSuccessors(word: InputWord, access: InputWord): Promise<void> {
     const { observations } = this;
-    const isLegal = (sequence: Word): boolean => observations.alphabet.carriedBy(sequence) !== null;
+    const isLegal = (sequence: InputWord): boolean => observations.alphabet.proposalsIn(sequence) !== null;
     for (const index of observations.alphabet.inputs.keys()) {
       const [extendedWord, extendedAccess] = [
         [...word, index],
         [...access, index],
       ];
       if (!isLegal(extendedWord) || !isLegal(extendedAccess)) continue;
-      await observations.ask(extendedWord);
-      await observations.ask(extendedAccess);
-      const [state] = await this.candidates(extendedAccess, [...this.states.keys()]);
+      await observations.query(extendedWord);
+      await observations.query(extendedAccess);
+      const [state] = await this.narrowCandidates(extendedAccess, [...this.states.keys()]);
       for (const suffix of state === undefined ? [] : this.identifiers(state)) {
         if (!isLegal([...extendedWord, ...suffix]) || !isLegal([...extendedAccess, ...suffix]))
           continue;
-        await observations.ask([...extendedWord, ...suffix]);
-        await observations.ask([...extendedAccess, ...suffix]);
+        await observations.query([...extendedWord, ...suffix]);
+        await observations.query([...extendedAccess, ...suffix]);
       }
     }
   }
 
   /** Returns the observed suffixes that separate the state from the other states. */
-  private identifiers(state: number): Word[] {
+  private identifiers(state: number): InputWord[] {
     const words = this.states.flatMap((otherState, stateNumber) => {
       const separatingSuffix =
         stateNumber === state
           ? null
-          : witness(this.observations, this.states[state]!.access, otherState.access);
+          : findWitness(this.observations, this.states[state]!.access, otherState.access);
       return separatingSuffix === null ? [] : [separatingSuffix];
     });
     return [...new Map(words.map((word) => [word.join(), word])).values()];
@@ -177,18 +177,18 @@ class HypothesisBuilder {
    * Returns a suffix that separates two of the candidate states and is legal after `word`, or null
    * if there is none.
    */
-  private question(candidates: readonly number[], word: Word): Word | null {
+  private findSeparatingSuffix(candidates: readonly number[], word: InputWord): InputWord | null {
     for (const firstState of candidates) {
       for (const secondState of candidates) {
         if (secondState <= firstState) continue;
-        const separatingSuffix = witness(
+        const separatingSuffix = findWitness(
           this.observations,
           this.states[firstState]!.access,
           this.states[secondState]!.access,
         );
         if (
           separatingSuffix !== null &&
-          this.observations.alphabet.carriedBy([...word, ...separatingSuffix]) !== null
+          this.observations.alphabet.proposalsIn([...word, ...separatingSuffix]) !== null
         )
           return separatingSuffix;
       }
@@ -203,25 +203,25 @@ class HypothesisBuilder {
  */
 export const buildHypothesis = (
   observations: Observations,
-  options: BuildOptions,
+  options: HypothesisOptions,
 ): Promise<Hypothesis | null> => new HypothesisBuilder(observations, options).build();
 
 /**
  * Runs an input sequence from the initial state. Returns null if the machine lacks a transition for
  * it.
  */
-export const follow = (machine: Hypothesis, word: Word): Path | null =>
-  followFrom(machine, 0, word);
+export const runMachine = (machine: Hypothesis, word: InputWord): MachineRun | null =>
+  runMachineFrom(machine, 0, word);
 
 /** The states that a run visits, including the first, and the answer to each input. */
-export interface Path {
+export interface MachineRun {
   readonly states: readonly number[];
-  readonly answers: readonly Answer[];
+  readonly answers: readonly AcceptorAnswer[];
 }
 
-export function followFrom(machine: Hypothesis, state: number, word: Word): Path | null {
+export function runMachineFrom(machine: Hypothesis, state: number, word: InputWord): MachineRun | null {
   const states = [state];
-  const answers: Answer[] = [];
+  const answers: AcceptorAnswer[] = [];
   for (const index of word) {
     const transition = machine[states.at(-1)!]!.moves.get(index);
     if (transition === undefined) return null;
@@ -235,8 +235,8 @@ export function followFrom(machine: Hypothesis, state: number, word: Word): Path
  * Returns the shortest observed sequence that the machine answers differently, or null if the
  * machine agrees with all observations.
  */
-export function counterexample(observations: Observations, machine: Hypothesis): Word | null {
-  let frontier: { readonly node: Node; readonly state: number; readonly word: Word }[] = [
+export function findDisagreement(observations: Observations, machine: Hypothesis): InputWord | null {
+  let frontier: { readonly node: ObservationNode; readonly state: number; readonly word: InputWord }[] = [
     { node: observations.root, state: 0, word: [] },
   ];
   while (frontier.length > 0) {
@@ -244,7 +244,7 @@ export function counterexample(observations: Observations, machine: Hypothesis):
     for (const { node, state, word } of frontier) {
       for (const [index, edge] of node.edges) {
         const transition = machine[state]!.moves.get(index);
-        if (transition === undefined || keyOf(transition.answer) !== keyOf(edge.answer))
+        if (transition === undefined || answerKey(transition.answer) !== answerKey(edge.answer))
           return [...word, index];
         nextFrontier.push({ node: edge.node, state: transition.to, word: [...word, index] });
       }

@@ -2,23 +2,23 @@
  * Computes harmonised state identifiers: for each pair of states, input suffixes that separate
  * them. Both states of a pair are tested with the same suffixes.
  */
-import type { Alphabet, Carried, Word } from '../acceptor/alphabet.js';
-import { NOTHING_CARRIED } from '../acceptor/alphabet.js';
+import type { Alphabet, ProposalCode, InputWord } from '../acceptor/alphabet.js';
+import { NO_PROPOSALS } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
-import { followFrom } from './hypothesis.js';
-import { keyOf } from '../acceptor/observations.js';
+import { runMachineFrom } from './hypothesis.js';
+import { answerKey } from '../acceptor/observations.js';
 
 interface StateWithBindings {
   readonly state: number;
-  readonly carried: Carried;
+  readonly proposals: ProposalCode;
 }
 
 /**
  * Returns a key for the machine's answers to the sequence from this state, or null if a transition
  * is missing.
  */
-const answersKey = (machine: Hypothesis, state: number, word: Word): string | null =>
-  followFrom(machine, state, word)?.answers.map(keyOf).join() ?? null;
+const answersKey = (machine: Hypothesis, state: number, word: InputWord): string | null =>
+  runMachineFrom(machine, state, word)?.answers.map(answerKey).join() ?? null;
 
 /**
  * Returns the shortest sequence of allowed inputs that is legal in both states and gets different
@@ -30,8 +30,8 @@ function findSeparatingWord(
   allowedInputs: readonly number[],
   firstState: StateWithBindings,
   secondState: StateWithBindings,
-): Word | null {
-  const queue = [{ a: firstState, b: secondState, word: [] as Word }];
+): InputWord | null {
+  const queue = [{ a: firstState, b: secondState, word: [] as InputWord }];
   const visited = new Set<string>();
   for (const { a, b, word } of queue) {
     for (const index of allowedInputs) {
@@ -40,19 +40,19 @@ function findSeparatingWord(
         machine[b.state]!.moves.get(index),
       ];
       const [leftProposals, rightProposals] = [
-        alphabet.carry(a.carried, index),
-        alphabet.carry(b.carried, index),
+        alphabet.addProposal(a.proposals, index),
+        alphabet.addProposal(b.proposals, index),
       ];
       if (!leftTransition || !rightTransition || leftProposals === null || rightProposals === null)
         continue;
       const extendedWord = [...word, index];
-      if (keyOf(leftTransition.answer) !== keyOf(rightTransition.answer)) return extendedWord;
+      if (answerKey(leftTransition.answer) !== answerKey(rightTransition.answer)) return extendedWord;
       const key = `${leftTransition.to} ${rightTransition.to} ${leftProposals} ${rightProposals}`;
       if (leftTransition.to === rightTransition.to || visited.has(key)) continue;
       visited.add(key);
       queue.push({
-        a: { state: leftTransition.to, carried: leftProposals },
-        b: { state: rightTransition.to, carried: rightProposals },
+        a: { state: leftTransition.to, proposals: leftProposals },
+        b: { state: rightTransition.to, proposals: rightProposals },
         word: extendedWord,
       });
     }
@@ -64,26 +64,26 @@ function findSeparatingWord(
  * Holds the separating suffixes of a machine's states, for the ballot-value bindings with which the
  * test suite reaches them.
  */
-export class Identifiers {
+export class StateIdentifiers {
   /**
    * True if every pair of different states can be separated, under all of their ballot-value
    * bindings.
    */
-  complete = true;
-  private readonly words = new Map<string, readonly Word[]>();
-  private readonly carriedIn = new Map<number, ReadonlySet<Carried>>();
+  isComplete = true;
+  private readonly wordsByPair = new Map<string, readonly InputWord[]>();
+  private readonly bindingsByState = new Map<number, ReadonlySet<ProposalCode>>();
   /** Caches all identifiers of a state, which is reached many times with different bindings. */
-  private readonly byState = new Map<number, readonly Word[]>();
+  private readonly wordsByState = new Map<number, readonly InputWord[]>();
 
   constructor(
     private readonly alphabet: Alphabet,
     private readonly machine: Hypothesis,
-    private readonly usable: readonly number[],
+    private readonly allowedInputs: readonly number[],
     reachedStates: readonly StateWithBindings[],
   ) {
-    for (const { state, carried: proposals } of reachedStates)
-      this.carriedIn.set(state, new Set([...(this.carriedIn.get(state) ?? []), proposals]));
-    const states = [...this.carriedIn.keys()].sort(
+    for (const { state, proposals } of reachedStates)
+      this.bindingsByState.set(state, new Set([...(this.bindingsByState.get(state) ?? []), proposals]));
+    const states = [...this.bindingsByState.keys()].sort(
       (firstState, secondState) => firstState - secondState,
     );
     const pairs = states.flatMap((firstState) =>
@@ -91,11 +91,11 @@ export class Identifiers {
         .filter((secondState) => secondState > firstState)
         .map((secondState) => [firstState, secondState] as const),
     );
-    const acceptFreeWords = this.freePool(pairs);
+    const acceptFreeWords = this.findAcceptFreeWords(pairs);
     for (const [firstState, secondState] of pairs)
-      this.words.set(
+      this.wordsByPair.set(
         `${firstState}/${secondState}`,
-        this.between(firstState, secondState, acceptFreeWords),
+        this.separatePair(firstState, secondState, acceptFreeWords),
       );
   }
 
@@ -103,27 +103,27 @@ export class Identifiers {
    * Returns the state's identifiers that a correct cluster can send under these ballot-value
    * bindings.
    */
-  of(state: number, proposals: Carried): Word[] {
-    const words = this.byState.get(state) ?? this.fromAllOthers(state);
-    this.byState.set(state, words);
-    return words.filter((word) => this.mayFollow(proposals, word));
+  forState(state: number, proposals: ProposalCode): InputWord[] {
+    const words = this.wordsByState.get(state) ?? this.collectIdentifiers(state);
+    this.wordsByState.set(state, words);
+    return words.filter((word) => this.isLegalAfter(proposals, word));
   }
 
-  private fromAllOthers(state: number): Word[] {
-    const words = [...this.carriedIn.keys()].flatMap(
+  private collectIdentifiers(state: number): InputWord[] {
+    const words = [...this.bindingsByState.keys()].flatMap(
       (secondState) =>
-        this.words.get(
+        this.wordsByPair.get(
           state < secondState ? `${state}/${secondState}` : `${secondState}/${state}`,
         ) ?? [],
     );
     return [...new Map(words.map((word) => [word.join(), word])).values()];
   }
 
-  private mayFollow(proposals: Carried, word: Word): boolean {
+  private isLegalAfter(proposals: ProposalCode, word: InputWord): boolean {
     return (
-      word.reduce<Carried | null>(
+      word.reduce<ProposalCode | null>(
         (currentProposals, index) =>
-          currentProposals === null ? null : this.alphabet.carry(currentProposals, index),
+          currentProposals === null ? null : this.alphabet.addProposal(currentProposals, index),
         proposals,
       ) !== null
     );
@@ -133,18 +133,18 @@ export class Identifiers {
    * Greedily collects a small set of sequences without accepts that separates every pair such
    * sequences can separate. They bind no values, so they are legal everywhere.
    */
-  private freePool(pairs: readonly (readonly [number, number])[]): Word[] {
+  private findAcceptFreeWords(pairs: readonly (readonly [number, number])[]): InputWord[] {
     const { alphabet, machine } = this;
-    const nonAcceptInputs = this.usable.filter((index) => alphabet.input(index).kind !== 'accept');
-    const acceptFreeWords: Word[] = [];
+    const nonAcceptInputs = this.allowedInputs.filter((index) => alphabet.input(index).kind !== 'accept');
+    const acceptFreeWords: InputWord[] = [];
     for (const [firstState, secondState] of pairs) {
       if (acceptFreeWords.some((word) => this.separates(word, firstState, secondState))) continue;
       const word = findSeparatingWord(
         alphabet,
         machine,
         nonAcceptInputs,
-        { state: firstState, carried: NOTHING_CARRIED },
-        { state: secondState, carried: NOTHING_CARRIED },
+        { state: firstState, proposals: NO_PROPOSALS },
+        { state: secondState, proposals: NO_PROPOSALS },
       );
       if (word !== null) acceptFreeWords.push(word);
     }
@@ -153,7 +153,7 @@ export class Identifiers {
     );
   }
 
-  private separates(word: Word, firstState: number, secondState: number): boolean {
+  private separates(word: InputWord, firstState: number, secondState: number): boolean {
     const [firstAnswers, secondAnswers] = [
       answersKey(this.machine, firstState, word),
       answersKey(this.machine, secondState, word),
@@ -165,32 +165,32 @@ export class Identifiers {
    * Returns separating suffixes for two states, such that every combination of their bindings
    * permits at least one. Clears `isComplete` if that is impossible.
    */
-  private between(
+  private separatePair(
     firstState: number,
     secondState: number,
-    acceptFreeWords: readonly Word[],
-  ): Word[] {
+    acceptFreeWords: readonly InputWord[],
+  ): InputWord[] {
     const acceptFreeWord = acceptFreeWords.find((word) =>
       this.separates(word, firstState, secondState),
     );
     if (acceptFreeWord !== undefined) return [acceptFreeWord];
-    const separatingWords: Word[] = [];
-    for (const firstProposals of this.carriedIn.get(firstState)!) {
-      for (const secondProposals of this.carriedIn.get(secondState)!) {
+    const separatingWords: InputWord[] = [];
+    for (const firstProposals of this.bindingsByState.get(firstState)!) {
+      for (const secondProposals of this.bindingsByState.get(secondState)!) {
         if (
           separatingWords.some(
-            (word) => this.mayFollow(firstProposals, word) && this.mayFollow(secondProposals, word),
+            (word) => this.isLegalAfter(firstProposals, word) && this.isLegalAfter(secondProposals, word),
           )
         )
           continue;
         const word = findSeparatingWord(
           this.alphabet,
           this.machine,
-          this.usable,
-          { state: firstState, carried: firstProposals },
-          { state: secondState, carried: secondProposals },
+          this.allowedInputs,
+          { state: firstState, proposals: firstProposals },
+          { state: secondState, proposals: secondProposals },
         );
-        if (word === null) this.complete = false;
+        if (word === null) this.isComplete = false;
         else separatingWords.push(word);
       }
     }

@@ -5,14 +5,14 @@ import type { Reply } from '../../../model/words.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import type { Alphabet } from '../acceptor/alphabet.js';
-import { NOTHING_CARRIED } from '../acceptor/alphabet.js';
+import { NO_PROPOSALS } from '../acceptor/alphabet.js';
 import { LocalConnection } from '../module/module.js';
-import { machineFrom } from './machine.js';
+import { toModelAcceptor } from './machine.js';
 import { modelAcceptor } from '../module/model-acceptor.js';
 import type { StudyOptions } from '../suite/study.js';
-import { study } from '../suite/study.js';
-import { openSubject } from '../acceptor/acceptor.js';
-import { namedDisks } from '../adapter/temp-folder.js';
+import { studyAcceptor } from '../suite/study.js';
+import { openAcceptorSubject } from '../acceptor/acceptor.js';
+import { createNameOnlyDisks } from '../adapter/temp-folder.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const options: StudyOptions = {
@@ -27,12 +27,12 @@ const options: StudyOptions = {
 
 async function learnAcceptor(machine: AcceptorMachine, overrides: Partial<StudyOptions> = {}) {
   const mergedOptions = { ...options, ...overrides };
-  const subject = await openSubject(
+  const subject = await openAcceptorSubject(
     new LocalConnection(modelAcceptor(machine), 'test'),
-    namedDisks(),
+    createNameOnlyDisks(),
     mergedOptions,
   );
-  return study(subject, mergedOptions);
+  return studyAcceptor(subject, mergedOptions);
 }
 
 function applyInput(
@@ -98,14 +98,14 @@ function findDifference(
     {
       a: firstMachine.initial,
       b: secondMachine.initial,
-      proposals: NOTHING_CARRIED,
+      proposals: NO_PROPOSALS,
       word: [] as number[],
     },
   ];
   const visited = new Set<string>();
   for (const { a, b, proposals, word } of queue) {
     for (const index of alphabet.inputs.keys()) {
-      const nextProposals = alphabet.carry(proposals, index);
+      const nextProposals = alphabet.addProposal(proposals, index);
       if (nextProposals === null) continue;
       const [firstStep, secondStep] = [
         applyInput(firstMachine, alphabet, a, index),
@@ -135,7 +135,7 @@ describe('the learned machine', () => {
     const { machine, alphabet } = await learnAcceptor(referenceAcceptor);
     expect(countMinimalStates(referenceAcceptor, alphabet)).toEqual({ reachable: 16, classes: 10 });
     expect(machine?.length).toBe(10);
-    expect(findDifference(referenceAcceptor, machineFrom(alphabet, machine!), alphabet)).toBeNull();
+    expect(findDifference(referenceAcceptor, toModelAcceptor(alphabet, machine!), alphabet)).toBeNull();
   });
 
   test.each([
@@ -160,7 +160,7 @@ describe('the learned machine', () => {
     const machine = mutantNamed(id)!.machine!(0, 3);
     const { machine: learnedMachine, alphabet } = await learnAcceptor(machine);
     expect(learnedMachine).not.toBeNull();
-    expect(findDifference(machine, machineFrom(alphabet, learnedMachine!), alphabet)).toBeNull();
+    expect(findDifference(machine, toModelAcceptor(alphabet, learnedMachine!), alphabet)).toBeNull();
   });
 
   test('is equivalent to random 3-state acceptors, value-symmetric or not (B=2 V=2; 3 machines, 12 in slow tests)', async () => {
@@ -208,7 +208,7 @@ describe('the learned machine', () => {
             normalizeRefusals(machine.accept(state, ballot, value), ballot, 'accept'),
         };
         expect(
-          findDifference(normalizedMachine, machineFrom(alphabet, learnedMachine!), alphabet),
+          findDifference(normalizedMachine, toModelAcceptor(alphabet, learnedMachine!), alphabet),
         ).toBeNull();
       }),
       { numRuns: RUN_SLOW_TESTS ? 12 : 3, seed: 7 },

@@ -17,11 +17,11 @@
  * machine to a model acceptor, and machine-check.ts checks it against the rules. machine-file.ts,
  * machine-dot.ts, reference-differences.ts and dialect.ts produce output.
  */
-import type { Word } from '../acceptor/alphabet.js';
-import type { Care, Hypothesis } from './hypothesis.js';
-import { buildHypothesis, counterexample, follow } from './hypothesis.js';
+import type { InputWord } from '../acceptor/alphabet.js';
+import type { MergePolicy, Hypothesis } from './hypothesis.js';
+import { buildHypothesis, findDisagreement, runMachine } from './hypothesis.js';
 import type { Observations } from '../acceptor/observations.js';
-import { keyOf } from '../acceptor/observations.js';
+import { answerKey } from '../acceptor/observations.js';
 
 export interface LearnOptions {
   /** Learning fails if the machine would need more states than this. Default: 400. */
@@ -30,13 +30,13 @@ export interface LearnOptions {
    * Sequences that the machine must agree with in addition to those in the observation tree, which
    * may store them with renamed values.
    */
-  readonly mustExplain?: readonly Word[];
+  readonly requiredWords?: readonly InputWord[];
   /** Returns true once the query budget is exhausted. Default: no budget. */
-  readonly isSpent?: () => boolean;
+  readonly isBudgetExhausted?: () => boolean;
 }
 
 /** The learned machine, or the reason why learning failed. */
-export type Learned =
+export type LearningOutcome =
   | { readonly machine: Hypothesis }
   | { readonly failure: 'too many states' | 'too many questions' | 'no machine explains it' };
 
@@ -44,22 +44,22 @@ export type Learned =
  * Learns a machine that agrees with every observation, querying the acceptor where the observations
  * are insufficient.
  */
-export async function learn(
+export async function learnMachine(
   observations: Observations,
-  { maxStates = 400, mustExplain = [], isSpent = () => false }: LearnOptions = {},
-): Promise<Learned> {
-  const mergePolicies: Care[] = ['quick', 'careful', 'separate'];
+  { maxStates = 400, requiredWords = [], isBudgetExhausted = () => false }: LearnOptions = {},
+): Promise<LearningOutcome> {
+  const mergePolicies: MergePolicy[] = ['quick', 'careful', 'separate'];
   for (;;) {
     const observationCount = observations.size;
     const machine = await buildHypothesis(observations, {
       maxStates,
-      care: mergePolicies[0]!,
-      isSpent,
+      mergePolicy: mergePolicies[0]!,
+      isBudgetExhausted,
     });
-    if (machine === null) return { failure: isSpent() ? 'too many questions' : 'too many states' };
+    if (machine === null) return { failure: isBudgetExhausted() ? 'too many questions' : 'too many states' };
     const mismatch =
-      counterexample(observations, machine) ??
-      mustExplain.find((word) => !explains(observations, machine, word)) ??
+      findDisagreement(observations, machine) ??
+      requiredWords.find((word) => !agreesWithObservation(observations, machine, word)) ??
       null;
     if (mismatch === null) return { machine };
     await queryCounterexampleSuffixes(observations, machine, mismatch);
@@ -74,13 +74,13 @@ export async function learn(
  * Returns true if the machine answers the sequence as the acceptor did, or if the sequence has not
  * been observed.
  */
-export function explains(observations: Observations, machine: Hypothesis, word: Word): boolean {
-  const observedAnswers = observations.known(word);
-  const machineRun = follow(machine, word);
+export function agreesWithObservation(observations: Observations, machine: Hypothesis, word: InputWord): boolean {
+  const observedAnswers = observations.cachedAnswers(word);
+  const machineRun = runMachine(machine, word);
   return (
     observedAnswers === null ||
     (machineRun !== null &&
-      machineRun.answers.map(keyOf).join() === observedAnswers.map(keyOf).join())
+      machineRun.answers.map(answerKey).join() === observedAnswers.map(answerKey).join())
   );
 }
 
@@ -91,11 +91,11 @@ export function explains(observations: Observations, machine: Hypothesis, word: 
 async function queryCounterexampleSuffixes(
   observations: Observations,
   machine: Hypothesis,
-  mismatch: Word,
+  mismatch: InputWord,
 ): Promise<void> {
-  const path = follow(machine, mismatch.slice(0, -1));
+  const path = runMachine(machine, mismatch.slice(0, -1));
   for (const [position, state] of (path?.states ?? []).entries()) {
     const word = [...machine[state]!.access, ...mismatch.slice(position)];
-    if (observations.alphabet.carriedBy(word) !== null) await observations.ask(word);
+    if (observations.alphabet.proposalsIn(word) !== null) await observations.query(word);
   }
 }

@@ -2,14 +2,14 @@ import { describe, expect, test } from 'vitest';
 import type { MachineFile } from '../../trace/wire/wire.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { Alphabet } from '../acceptor/alphabet.js';
-import { differences } from './difference.js';
+import { findDifferences } from './difference.js';
 import type { DriveOptions, LearnReport, Learned } from '../drive.js';
 import {
   MachineFileError,
   describeLearned,
   driveModule,
   learnModule,
-  machineText,
+  formatMachineFile,
   readMachine,
   storedAcceptor,
 } from '../drive.js';
@@ -17,19 +17,19 @@ import type { AcceptorModule } from '../module/module.js';
 import { stateNames } from './state-names.js';
 import { mutantModule } from '../../../conformance/subjects/mutant.js';
 import * as seed from '../../../conformance/subjects/seed.js';
-import { tabulate } from './tabulate.js';
+import { computeMinimalMachine } from './tabulate.js';
 
 const learn = (module: AcceptorModule, options: DriveOptions = {}): Promise<Learned> =>
   learnModule(module, 'module', { length: 3, ...options });
 const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });
-const machineOf = (id: string) => tabulate(mutantNamed(id)!.machine!(0, 3), alphabet);
+const machineOf = (id: string) => computeMinimalMachine(mutantNamed(id)!.machine!(0, 3), alphabet);
 const traitsById = ({ dialect }: LearnReport): Record<string, string> =>
   Object.fromEntries(dialect.map(({ id, answer }) => [id, answer]));
 
 describe('comparing a learned machine with the reference acceptor', () => {
   test('finds no differences for the reference itself, and names states after its variables', () => {
     const reference = machineOf('H9');
-    expect(differences(alphabet, reference, true)).toEqual([]);
+    expect(findDifferences(alphabet, reference, true)).toEqual([]);
     expect(stateNames(alphabet, reference)).toEqual([
       'promised 0, no vote',
       'promised 1, no vote',
@@ -56,13 +56,13 @@ describe('comparing a learned machine with the reference acceptor', () => {
       ['prepare(1)', 'crash and restart', 'prepare(1)'],
     ],
   ])('mutant %s: %s', (id, kind, inputs) => {
-    const [shortest] = differences(alphabet, machineOf(id), true);
+    const [shortest] = findDifferences(alphabet, machineOf(id), true);
     expect(shortest).toMatchObject({ kind, inputs });
     expect(shortest!.answers).not.toBe(shortest!.reference);
   });
 
   test('reports one sequence per kind of difference, shortest first', () => {
-    const foundDifferences = differences(alphabet, machineOf('A13'), true);
+    const foundDifferences = findDifferences(alphabet, machineOf('A13'), true);
     expect(new Set(foundDifferences.map(({ kind }) => kind)).size).toBe(foundDifferences.length);
     expect(foundDifferences.map(({ inputs }) => inputs.length)).toEqual(
       foundDifferences.map(({ inputs }) => inputs.length).sort(),
@@ -181,7 +181,7 @@ describe('paxcheck learn: verdicts', () => {
        */
       const initiallyFaultyModule = (
         faultyCount: number,
-      ): { module: AcceptorModule; made: () => number } => {
+      ): { module: AcceptorModule; createdCount: () => number } => {
         let createdCount = 0;
         const [faultyModule, correctModule] = [mutantModule('A2'), mutantModule('H9')];
         return {
@@ -191,7 +191,7 @@ describe('paxcheck learn: verdicts', () => {
             createAcceptor: (init) =>
               (++createdCount > faultyCount ? correctModule : faultyModule).createAcceptor(init),
           },
-          made: () => createdCount,
+          createdCount: () => createdCount,
         };
       };
       const alwaysFaulty = initiallyFaultyModule(Infinity);
@@ -203,7 +203,7 @@ describe('paxcheck learn: verdicts', () => {
         verdict: 'unsafe',
         consequence: { replay: { confirmed: true } },
       });
-      const faultyCount = alwaysFaulty.made() - faultyReport.consequence!.replay!.acceptors;
+      const faultyCount = alwaysFaulty.createdCount() - faultyReport.consequence!.replay!.acceptors;
       const switchedReport = await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', {
         length: 3,
         extraStates: 0,
@@ -235,7 +235,7 @@ describe('machine files', () => {
     '%s: writing, reading and relearning a machine yields the same machine',
     async (id) => {
       const file = await learnMachineFile(mutantModule(id, { ownStep: 'persist' }));
-      const repeatedResult = await learnMachineFile(storedAcceptor(readMachine(machineText(file))));
+      const repeatedResult = await learnMachineFile(storedAcceptor(readMachine(formatMachineFile(file))));
       expect({ ...repeatedResult, implementation: file.implementation }).toEqual(file);
       expect(repeatedResult.implementation.name).toBe(
         `the stored machine of ${file.implementation.name}`,
@@ -245,7 +245,7 @@ describe('machine files', () => {
 
   test('rejects an invalid machine file and reports the location of the error', async () => {
     const validFile = JSON.parse(
-      machineText(await learnMachineFile(mutantModule('H9'))),
+      formatMachineFile(await learnMachineFile(mutantModule('H9'))),
     ) as MachineFile;
     const corruptedText = (change: (file: MachineFile) => void): string => {
       const copy = structuredClone(validFile);
@@ -316,8 +316,8 @@ describe('machine files', () => {
 
 test('the minimal machine includes replies that an acceptor releases at its persist step', () => {
   const persistAlphabet = new Alphabet({ ballots: 2, values: 1, restart: false, persist: true });
-  const machine = tabulate(mutantNamed('A21')!.machine!(0, 3), persistAlphabet);
-  const [accept, persist] = [persistAlphabet.accept(1, 0), persistAlphabet.own('persist')];
+  const machine = computeMinimalMachine(mutantNamed('A21')!.machine!(0, 3), persistAlphabet);
+  const [accept, persist] = [persistAlphabet.accept(1, 0), persistAlphabet.indexOfKind('persist')];
   const acceptTransition = machine[0]!.moves.get(accept)!;
   expect(acceptTransition.answer.replies).toEqual([]);
   expect(machine[acceptTransition.to]!.moves.get(persist)!.answer.replies).toEqual([

@@ -3,27 +3,27 @@
  * cluster can send. If the machine satisfies all rules of severity `safety`, agreement holds in a
  * cluster of such acceptors of any size (spec/synod.md).
  */
-import type { Alphabet, Carried, Word } from '../acceptor/alphabet.js';
-import { NOTHING_CARRIED } from '../acceptor/alphabet.js';
+import type { Alphabet, ProposalCode, InputWord } from '../acceptor/alphabet.js';
+import { NO_PROPOSALS } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
-import type { Context } from '../acceptor/judge.js';
-import { NEW_ACCEPTOR, judge } from '../acceptor/judge.js';
-import { isSafety } from '../acceptor/review.js';
+import type { AcceptorContext } from '../acceptor/judge.js';
+import { INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from '../acceptor/judge.js';
+import { isSafetyRule } from '../acceptor/review.js';
 
 export interface MachineCheck {
   /** A shortest violating input sequence for each violated rule. */
-  readonly breaches: ReadonlyMap<string, Word>;
+  readonly violations: ReadonlyMap<string, InputWord>;
   /** False if the search stopped before it had visited every reachable node. */
-  readonly complete: boolean;
+  readonly isComplete: boolean;
   /** The number of search nodes, each a machine state combined with a message history. */
-  readonly places: number;
+  readonly nodeCount: number;
 }
 
 interface SearchNode {
   readonly state: number;
-  readonly carried: Carried;
-  readonly context: Context;
-  readonly word: Word;
+  readonly proposals: ProposalCode;
+  readonly context: AcceptorContext;
+  readonly word: InputWord;
 }
 
 /**
@@ -35,46 +35,46 @@ export function checkMachine(
   machine: Hypothesis,
   limit = 100_000,
 ): MachineCheck {
-  const violations = new Map<string, Word>();
+  const violations = new Map<string, InputWord>();
   // Treat every prepare as already sent, which shrinks the search. Only the harmless rule
   // promise-has-prepare could notice.
   const prepares = Array.from({ length: alphabet.ballots }, (_, index) => index + 1);
   const nodes: SearchNode[] = [
-    { state: 0, carried: NOTHING_CARRIED, context: { ...NEW_ACCEPTOR, prepares }, word: [] },
+    { state: 0, proposals: NO_PROPOSALS, context: { ...INITIAL_ACCEPTOR_CONTEXT, prepares }, word: [] },
   ];
   const visited = new Set<string>();
-  for (const { state, carried, context, word } of nodes) {
+  for (const { state, proposals, context, word } of nodes) {
     for (const [index, transition] of machine[state]!.moves) {
-      const nextProposals = alphabet.carry(carried, index);
+      const nextProposals = alphabet.addProposal(proposals, index);
       if (nextProposals === null) continue;
       // No rule depends on nacks or their claims, and keeping them would enlarge the search.
-      const stepResult = judge(
+      const stepResult = checkAnswer(
         context,
         alphabet.input(index),
         {
           ...transition.answer,
-          claims: [],
+          mentions: [],
           replies: transition.answer.replies.filter(({ kind }) => kind !== 'nack'),
         },
         alphabet,
       );
       const extendedWord = [...word, index];
-      for (const { rule } of stepResult.broken)
+      for (const { rule } of stepResult.violations)
         if (!violations.has(rule)) violations.set(rule, extendedWord);
-      if (stepResult.broken.some(({ rule }) => isSafety(rule)))
-        return { breaches: violations, complete: false, places: nodes.length };
+      if (stepResult.violations.some(({ rule }) => isSafetyRule(rule)))
+        return { violations, isComplete: false, nodeCount: nodes.length };
       const key = `${transition.to} ${nextProposals} ${JSON.stringify(stepResult.context.history)}`;
       if (visited.has(key)) continue;
       if (nodes.length >= limit)
-        return { breaches: violations, complete: false, places: nodes.length };
+        return { violations, isComplete: false, nodeCount: nodes.length };
       visited.add(key);
       nodes.push({
         state: transition.to,
-        carried: nextProposals,
+        proposals: nextProposals,
         context: stepResult.context,
         word: extendedWord,
       });
     }
   }
-  return { breaches: violations, complete: true, places: nodes.length };
+  return { violations, isComplete: true, nodeCount: nodes.length };
 }

@@ -10,12 +10,12 @@ import type {
   StoredMove,
   StoredReply,
 } from '../../trace/wire/wire.js';
-import type { Carried, Input } from '../acceptor/alphabet.js';
-import { Alphabet, NOTHING_CARRIED } from '../acceptor/alphabet.js';
-import type { Hypothesis, Move } from './hypothesis.js';
+import type { ProposalCode, Input } from '../acceptor/alphabet.js';
+import { Alphabet, NO_PROPOSALS } from '../acceptor/alphabet.js';
+import type { Hypothesis, MealyTransition } from './hypothesis.js';
 import { stateNames } from './state-names.js';
-import { problemWithMachine } from '../adapter/validate.js';
-import { showInput } from '../acceptor/wording.js';
+import { findMachineFileProblem } from '../adapter/validate.js';
+import { formatAcceptorInput } from '../acceptor/wording.js';
 
 /** Thrown when a file does not describe a valid acceptor machine. */
 export class MachineFileError extends Error {
@@ -34,7 +34,7 @@ const fromStoredReply = (stored: StoredReply): Reply =>
     : stored;
 
 /** Converts a learned machine to its file representation. The output is deterministic. */
-export function machineFile(
+export function toMachineFile(
   alphabet: Alphabet,
   machine: Hypothesis,
   { name, version, language }: HelloAnswer['implementation'],
@@ -77,7 +77,7 @@ export function machineFile(
 }
 
 /** Serializes a machine file as JSON with one transition per line. */
-export function machineText({ states, ...header }: MachineFile): string {
+export function formatMachineFile({ states, ...header }: MachineFile): string {
   const formatState = ({ name, moves }: MachineFile['states'][number]): string =>
     `{"name":${JSON.stringify(name)},"moves":[\n${moves.map((move) => JSON.stringify(move)).join(',\n')}\n]}`;
   return `${JSON.stringify(header).slice(0, -1)},"states":[\n${states.map(formatState).join(',\n')}\n]}\n`;
@@ -116,7 +116,7 @@ function parseMachineFile(text: string): MachineFile {
       `expected JSON: ${error instanceof Error ? error.message.slice(0, 200) : 'not JSON'}`,
     );
   }
-  const problem = problemWithMachine(value);
+  const problem = findMachineFileProblem(value);
   if (problem !== null) throw new MachineFileError(problem.slice(0, 1000));
   return value as MachineFile;
 }
@@ -131,8 +131,8 @@ function readTransitions(
   stateCount: number,
   state: number,
   stored: readonly StoredMove[],
-): Map<number, Move> {
-  const moves = new Map<number, Move>();
+): Map<number, MealyTransition> {
+  const moves = new Map<number, MealyTransition>();
   for (const [position, { input, to, out, skip }] of stored.entries()) {
     const fail = (problem: string): never => {
       throw new MachineFileError(`states[${state}].moves[${position}]: ${problem}`);
@@ -142,13 +142,13 @@ function readTransitions(
       fail(
         `${JSON.stringify(input)} is no input within ${alphabet.ballots} ballots and ${alphabet.values} values`,
       );
-    if (moves.has(index)) fail(`a second move for ${showInput(alphabet.input(index))}`);
+    if (moves.has(index)) fail(`a second move for ${formatAcceptorInput(alphabet.input(index))}`);
     if (to >= stateCount) fail(`"to" is ${to}, and the last state is ${stateCount - 1}`);
     moves.set(index, {
       to,
       answer: {
         replies: out.map(fromStoredReply),
-        claims: [],
+        mentions: [],
         ...(skip !== undefined && { skipped: skip }),
       },
     });
@@ -158,22 +158,22 @@ function readTransitions(
 
 /** Throws MachineFileError unless every input that a correct cluster can send has a transition. */
 function assertAllTransitionsDefined(alphabet: Alphabet, machine: Hypothesis): void {
-  const queue: { readonly state: number; readonly carried: Carried }[] = [
-    { state: 0, carried: NOTHING_CARRIED },
+  const queue: { readonly state: number; readonly proposals: ProposalCode }[] = [
+    { state: 0, proposals: NO_PROPOSALS },
   ];
   const visited = new Set(['0/0']);
-  for (const { state, carried } of queue) {
+  for (const { state, proposals } of queue) {
     for (const index of alphabet.inputs.keys()) {
-      const nextProposals = alphabet.carry(carried, index);
+      const nextProposals = alphabet.addProposal(proposals, index);
       if (nextProposals === null) continue;
       const move = machine[state]!.moves.get(index);
       if (move === undefined)
         throw new MachineFileError(
-          `states[${state}] has no move for ${showInput(alphabet.input(index))}, which a correct cluster can give it there`,
+          `states[${state}] has no move for ${formatAcceptorInput(alphabet.input(index))}, which a correct cluster can give it there`,
         );
       if (visited.has(`${move.to}/${nextProposals}`)) continue;
       visited.add(`${move.to}/${nextProposals}`);
-      queue.push({ state: move.to, carried: nextProposals });
+      queue.push({ state: move.to, proposals: nextProposals });
     }
   }
 }

@@ -10,7 +10,7 @@ import type { Hypothesis } from './hypothesis.js';
  * Returns a model acceptor whose state is the learned state number. It ignores inputs that no
  * correct cluster can send.
  */
-export function machineFrom(
+export function toModelAcceptor(
   alphabet: Alphabet,
   learnedMachine: Hypothesis,
 ): AcceptorMachine<number> {
@@ -20,8 +20,8 @@ export function machineFrom(
       ? { state, replies: [] }
       : { state: transition.to, replies: transition.answer.replies };
   };
-  const restartIndex = alphabet.own('restart');
-  const persistIndex = alphabet.own('persist');
+  const restartIndex = alphabet.indexOfKind('restart');
+  const persistIndex = alphabet.indexOfKind('persist');
   return {
     initial: 0,
     prepare: (state, ballot) => applyInput(state, alphabet.prepare(ballot)),

@@ -3,11 +3,11 @@
  * states are merged.
  */
 import type { AcceptorMachine, Step } from '../../../model/acceptor.js';
-import type { Alphabet, Word } from '../acceptor/alphabet.js';
+import type { Alphabet, InputWord } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
 
 /** Applies the input with this index to a model acceptor. */
-export function stepOf(
+export function stepModelAcceptor(
   machine: AcceptorMachine,
   alphabet: Alphabet,
   state: unknown,
@@ -33,7 +33,7 @@ export function stepOf(
 
 interface ReachedState {
   readonly state: unknown;
-  readonly access: Word;
+  readonly access: InputWord;
 }
 
 /** Returns the reachable states in breadth-first order, each with a shortest access sequence. */
@@ -46,7 +46,7 @@ function findReachableStates(
   ]);
   for (const { state, access } of states.values()) {
     for (const index of alphabet.inputs.keys()) {
-      const next = stepOf(machine, alphabet, state, index).state;
+      const next = stepModelAcceptor(machine, alphabet, state, index).state;
       if (!states.has(JSON.stringify(next)))
         states.set(JSON.stringify(next), { state: next, access: [...access, index] });
     }
@@ -58,11 +58,11 @@ function findReachableStates(
  * Returns the minimal machine that gives the same answers as the model acceptor, using partition
  * refinement (Moore 1956).
  */
-export function tabulate(machine: AcceptorMachine, alphabet: Alphabet): Hypothesis {
+export function computeMinimalMachine(machine: AcceptorMachine, alphabet: Alphabet): Hypothesis {
   const states = [...findReachableStates(machine, alphabet)];
   const inputs = [...alphabet.inputs.keys()];
   const steps = states.map(([, { state }]) =>
-    inputs.map((index) => stepOf(machine, alphabet, state, index)),
+    inputs.map((index) => stepModelAcceptor(machine, alphabet, state, index)),
   );
   const indexByKey = new Map(states.map(([key], stateIndex) => [key, stateIndex]));
   const successors = steps.map((row) =>

@@ -8,10 +8,10 @@ import type {
   HelloAnswer,
   ProposeCommand,
 } from '../../trace/wire/wire.js';
-import type { CommandBody, Connection, Recorder } from '../adapter/connection.js';
-import { checkedAnswer } from '../adapter/connection.js';
+import type { CommandBody, Connection, TranscriptRecorder } from '../adapter/connection.js';
+import { validateAnswer } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
-import type { Answering } from '../adapter/validate.js';
+import type { AnsweringRole } from '../adapter/validate.js';
 
 /** Copies a message through JSON, as a pipe would, so that both sides may mutate their copy. */
 const copyThroughJson = <T extends object>(message: T): T =>
@@ -21,7 +21,7 @@ const copyThroughJson = <T extends object>(message: T): T =>
  * Builds the answer to command `id` from `body`. An exception in the module becomes an error
  * answer.
  */
-export async function answered(id: number, body: () => Promise<object>): Promise<DriveAnswer> {
+export async function buildAnswer(id: number, body: () => Promise<object>): Promise<DriveAnswer> {
   try {
     return { id, ...copyThroughJson(await body()) } as DriveAnswer;
   } catch (error) {
@@ -41,14 +41,14 @@ export const operationOf = ({ does, expected, op }: ProposeCommand): ClientOpera
   ...(op !== undefined && { op }),
 });
 
-export abstract class InProcess implements Connection {
+export abstract class InProcessConnection implements Connection {
   private id = 0;
 
   /** `role` selects the answer schema if it cannot be inferred from the command. */
   constructor(
     private readonly name: string,
-    private readonly record?: Recorder,
-    private readonly answering?: Answering,
+    private readonly record?: TranscriptRecorder,
+    private readonly role?: AnsweringRole,
   ) {}
 
   protected abstract answer(command: DriveCommand): Promise<unknown>;
@@ -57,7 +57,7 @@ export abstract class InProcess implements Connection {
     return (await this.call({ command: 'hello', versions: [1] })) as HelloAnswer;
   }
 
-  again(): Promise<HelloAnswer> {
+  restartAfterFailure(): Promise<HelloAnswer> {
     return this.start();
   }
 
@@ -66,11 +66,11 @@ export abstract class InProcess implements Connection {
     this.record?.({ command });
     const fail = (code: DriverError['code'], message: string): DriverError =>
       new DriverError(code, `${this.name} ${message}`, { command: JSON.stringify(command) });
-    const answer = checkedAnswer(
+    const answer = validateAnswer(
       command,
       await this.answer(copyThroughJson(command)),
       fail,
-      this.answering,
+      this.role,
     );
     this.record?.({ answer });
     return answer;

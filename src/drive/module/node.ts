@@ -9,9 +9,9 @@ import type {
   NodeTimer,
   SentMessage,
 } from '../../trace/wire/wire.js';
-import type { Recorder } from '../adapter/connection.js';
+import type { TranscriptRecorder } from '../adapter/connection.js';
 import type { ClientOperation } from './in-process.js';
-import { InProcess, answered, operationOf } from './in-process.js';
+import { InProcessConnection, buildAnswer, operationOf } from './in-process.js';
 
 /**
  * The messages that a node sends, the events that it reports and the timers that it sets; undefined
@@ -77,10 +77,10 @@ export class NodeResponder {
   ) {}
 
   answer(command: DriveCommand): Promise<DriveAnswer> {
-    return answered(command.id, () => this.body(command));
+    return buildAnswer(command.id, () => this.answerBody(command));
   }
 
-  private async body(command: DriveCommand): Promise<object> {
+  private async answerBody(command: DriveCommand): Promise<object> {
     switch (command.command) {
       case 'hello':
         return this.hello();
@@ -98,13 +98,13 @@ export class NodeResponder {
       case 'deliver':
       case 'fire':
       case 'state':
-        return this.ask(command, this.nodes.get(command.node!));
+        return this.callNode(command, this.nodes.get(command.node!));
       default:
         return { unsupported: true };
     }
   }
 
-  private async ask(command: NodeCommand, node: LocalNode | undefined): Promise<object> {
+  private async callNode(command: NodeCommand, node: LocalNode | undefined): Promise<object> {
     if (node === undefined) throw new Error(`${command.command} before init`);
     switch (command.command) {
       case 'propose':
@@ -156,10 +156,10 @@ const toAnswerBody = (effects: Effects): object =>
   effects === undefined ? { out: [] } : 'skip' in effects ? effects : { out: [], ...effects };
 
 /** A connection to an in-process module that hosts all nodes of a cluster. It has no timeouts. */
-export class LocalNodes extends InProcess {
+export class LocalClusterConnection extends InProcessConnection {
   private readonly responder: NodeResponder;
 
-  constructor(module: NodeModule, name: string, record?: Recorder) {
+  constructor(module: NodeModule, name: string, record?: TranscriptRecorder) {
     super(name, record, 'node');
     this.responder = new NodeResponder(module, name);
   }

@@ -7,21 +7,21 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { DriveCommand } from '../../trace/wire/wire.js';
 import type { AcceptorModule } from './module.js';
-import { Responder } from './module.js';
+import { ModuleResponder } from './module.js';
 import type { NodeModule } from './node.js';
 import { NodeResponder } from './node.js';
 
 /** Serves an acceptor module. Resolves after `stop` or the end of input. */
 export const serve = (module: AcceptorModule, name: string): Promise<void> =>
   serveStdin(
-    new Responder({ ...module, capabilities: { ...module.capabilities, pipelining: true } }, name),
+    new ModuleResponder({ ...module, capabilities: { ...module.capabilities, pipelining: true } }, name),
   );
 
 /** Serves all nodes of a cluster. */
 export const serveNodes = (module: NodeModule, name: string): Promise<void> =>
   serveStdin(new NodeResponder(module, name));
 
-async function serveStdin(responder: Pick<Responder | NodeResponder, 'answer'>): Promise<void> {
+async function serveStdin(responder: Pick<ModuleResponder | NodeResponder, 'answer'>): Promise<void> {
   for await (const line of createInterface({ input: process.stdin })) {
     const command = JSON.parse(line) as DriveCommand;
     process.stdout.write(`${JSON.stringify(await responder.answer(command))}\n`);
@@ -30,5 +30,5 @@ async function serveStdin(responder: Pick<Responder | NodeResponder, 'answer'>):
 }
 
 /** Returns true if the file at `url` is Node's entry script rather than an imported module. */
-export const isProgram = (url: string): boolean =>
+export const isEntryScript = (url: string): boolean =>
   process.argv[1] !== undefined && realpathSync(process.argv[1]) === fileURLToPath(url);

@@ -1,21 +1,21 @@
 /** Disks and transcript recording, which every kind of `drive` run needs. */
-import type { Connection, Recorder } from '../adapter/connection.js';
+import type { Connection, TranscriptRecorder } from '../adapter/connection.js';
 import type { DriverOptions } from '../adapter/driver.js';
-import { Driver } from '../adapter/driver.js';
+import { AdapterProcess } from '../adapter/driver.js';
 import { DriverError } from '../adapter/error.js';
 import type { NodeModule } from './module.js';
 import { LocalConnection } from './module.js';
 import type { Disks } from '../adapter/temp-folder.js';
-import { namedDisks, temporaryDisks } from '../adapter/temp-folder.js';
+import { createNameOnlyDisks, createTemporaryDisks } from '../adapter/temp-folder.js';
 
-export const disksFor = ({
+export const createDisksFor = ({
   capabilities,
   disks,
 }: Pick<NodeModule, 'capabilities' | 'disks'>): Disks =>
-  capabilities?.crash === true && disks !== 'names' ? temporaryDisks() : namedDisks();
+  capabilities?.crash === true && disks !== 'names' ? createTemporaryDisks() : createNameOnlyDisks();
 
 /** Options with a callback that receives every command and answer as a line of NDJSON. */
-export interface Transcribed {
+export interface TranscriptOptions {
   readonly transcript?: (line: string) => void;
 }
 
@@ -23,7 +23,7 @@ export interface Transcribed {
  * Creates a recorder that writes the transcript. It replaces the disks' root folder with `DISK`, so
  * that the text does not depend on the machine. `of` names the node that owns the process.
  */
-export function recorderFor({ transcript }: Transcribed, { root }: Disks, of?: string): Recorder {
+export function createRecorder({ transcript }: TranscriptOptions, { root }: Disks, of?: string): TranscriptRecorder {
   if (transcript === undefined) return () => undefined;
   const folder = JSON.stringify(root).slice(1, -1);
   return (line) =>
@@ -36,11 +36,11 @@ export function recorderFor({ transcript }: Transcribed, { root }: Disks, of?: s
  * Runs `work`, then removes the disks. If the adapter failed while the file system is full, throws
  * TempFolderError instead of the DriverError.
  */
-export async function onDisks<T>(disks: Disks, work: () => Promise<T>): Promise<T> {
+export async function withDisks<T>(disks: Disks, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
-    if (error instanceof DriverError) disks.checkRoom();
+    if (error instanceof DriverError) disks.checkFreeSpace();
     throw error;
   } finally {
     disks.remove();
@@ -56,11 +56,11 @@ export interface DriveTarget {
 /** Creates the target for an adapter command. The caller must close it and remove its disks. */
 export function createCommandTarget(
   command: readonly string[],
-  options: Transcribed & Omit<DriverOptions, 'record'>,
+  options: TranscriptOptions & Omit<DriverOptions, 'record'>,
 ): DriveTarget {
-  const disks = temporaryDisks();
+  const disks = createTemporaryDisks();
   return {
-    connection: new Driver(command, { ...options, record: recorderFor(options, disks) }),
+    connection: new AdapterProcess(command, { ...options, record: createRecorder(options, disks) }),
     disks,
   };
 }
@@ -69,8 +69,8 @@ export function createCommandTarget(
 export function createModuleTarget(
   module: NodeModule,
   name: string,
-  options: Transcribed,
+  options: TranscriptOptions,
 ): DriveTarget {
-  const disks = disksFor(module);
-  return { connection: new LocalConnection(module, name, recorderFor(options, disks)), disks };
+  const disks = createDisksFor(module);
+  return { connection: new LocalConnection(module, name, createRecorder(options, disks)), disks };
 }

@@ -11,16 +11,16 @@ import type {
   DriveRequest,
   DriveVote,
 } from '../../trace/wire/wire.js';
-import type { BallotKind, Claim, Known, Naming } from './tokens.js';
-import { Tokens } from './tokens.js';
+import type { BallotKind, BallotMention, ReportedState, TokenNaming } from './tokens.js';
+import { TokenCodec } from './tokens.js';
 
 /** A vote on the wire. It may omit its slot if there is only one. */
 type SlotVote = Pick<DriveVote, 'slot' | 'ballot' | 'value'>;
 
-export class SlotTokens extends Tokens {
+export class SlotTokenCodec extends TokenCodec {
   constructor(
     kind: BallotKind,
-    naming: Naming,
+    naming: TokenNaming,
     readonly slots: number,
   ) {
     super(kind, naming);
@@ -33,7 +33,7 @@ export class SlotTokens extends Tokens {
   override get names(): Names {
     if (this.slots === 1) return super.names;
     const valuesPerSlot = valuesInSlot(this);
-    const { names } = new Tokens(this.kind, this.naming);
+    const { names } = new TokenCodec(this.kind, this.naming);
     return {
       ...names,
       value: (value) =>
@@ -43,16 +43,16 @@ export class SlotTokens extends Tokens {
     };
   }
 
-  override called(naming: Naming): Tokens {
-    return new SlotTokens(this.kind, naming, this.slots);
+  override withNaming(naming: TokenNaming): TokenCodec {
+    return new SlotTokenCodec(this.kind, naming, this.slots);
   }
 
   override value(value: Value): unknown {
     return super.value(value < this.values ? value % valuesInSlot(this) : value);
   }
 
-  override request(request: Request): DriveRequest {
-    const message = super.request(request);
+  override encodeRequest(request: Request): DriveRequest {
+    const message = super.encodeRequest(request);
     return message.kind === 'accept' && request.kind === 'accept'
       ? {
           kind: 'accept',
@@ -67,14 +67,14 @@ export class SlotTokens extends Tokens {
    * Decodes a reply. A promise becomes one model reply per slot with the highest vote in that slot.
    * Votes in slots beyond the tested ones are ignored.
    */
-  override replies(message: DriveReply): Reply[] {
-    if (message.kind === 'nack') return [this.reply(message)];
+  override decodeReplies(message: DriveReply): Reply[] {
+    if (message.kind === 'nack') return [this.decodeReply(message)];
     const ballot = this.rankOf(message.ballot);
     if (message.kind === 'accepted')
-      return this.votesOf([message]).map((vote) => ({ kind: 'accepted', ...vote }));
+      return this.decodeVotes([message]).map((vote) => ({ kind: 'accepted', ...vote }));
     const trimmedSlots = (message.floor ?? 1) - 1;
     if (trimmedSlots >= this.slots) return [];
-    const votes = this.votesOf(message.votes);
+    const votes = this.decodeVotes(message.votes);
     const highestVotes = votes.filter((vote) =>
       votes.every(
         (other) =>
@@ -94,17 +94,17 @@ export class SlotTokens extends Tokens {
     }));
   }
 
-  override claims(message: DriveReply): Claim[] {
-    return message.kind === 'nack' ? super.claims(message) : (this.replies(message) as Claim[]);
+  override decodeMentions(message: DriveReply): BallotMention[] {
+    return message.kind === 'nack' ? super.decodeMentions(message) : (this.decodeReplies(message) as BallotMention[]);
   }
 
   /**
    * With several slots, only the promise is decoded; later promises reveal which votes were
    * recovered.
    */
-  override known({ promised, votes }: DriveKnowledge): Known {
+  override decodeState({ promised, votes }: DriveKnowledge): ReportedState {
     if (this.slots === 1)
-      return super.known({
+      return super.decodeState({
         ...(promised !== undefined && { promised }),
         ...(votes !== undefined && { votes: votes.filter(({ slot = 1 }) => slot === 1) }),
       });
@@ -112,16 +112,16 @@ export class SlotTokens extends Tokens {
   }
 
   /** Decodes decisions, numbering slots from 0. */
-  decisions(decided: readonly DriveDecision[]): { readonly slot: number; readonly value: Value }[] {
+  decodeDecisions(decided: readonly DriveDecision[]): { readonly slot: number; readonly value: Value }[] {
     return decided.flatMap((decision) =>
-      this.votesOf([{ ...decision, ballot: this.ballot(1) }]).map(({ value }) => ({
+      this.decodeVotes([{ ...decision, ballot: this.ballot(1) }]).map(({ value }) => ({
         slot: decision.slot - 1,
         value,
       })),
     );
   }
 
-  private votesOf(votes: readonly SlotVote[]): Vote[] {
+  private decodeVotes(votes: readonly SlotVote[]): Vote[] {
     return votes
       .filter(({ slot = 1 }) => slot <= this.slots)
       .map(({ slot = 1, ...vote }) => {

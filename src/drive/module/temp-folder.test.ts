@@ -13,8 +13,8 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { TempFolderError } from '../../base/temp-error.js';
 import { DriverError } from '../adapter/error.js';
-import { onDisks } from './setup.js';
-import { namedDisks, temporaryDisks } from '../adapter/temp-folder.js';
+import { withDisks } from './setup.js';
+import { createNameOnlyDisks, createTemporaryDisks } from '../adapter/temp-folder.js';
 
 describe('temporary disks', () => {
   test.each<[string, (disk: string, outsideFolder: string) => void]>([
@@ -42,7 +42,7 @@ describe('temporary disks', () => {
     (_, fill) => {
       const outsideFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
       writeFileSync(join(outsideFolder, 'mine'), '');
-      const disks = temporaryDisks();
+      const disks = createTemporaryDisks();
       try {
         const firstDisk = disks.next();
         fill(firstDisk, outsideFolder);
@@ -66,7 +66,7 @@ describe('temporary disks', () => {
     writeFileSync(join(parentFolder, 'file'), '');
     vi.stubEnv('TMPDIR', join(parentFolder, name));
     try {
-      expect(() => temporaryDisks()).toThrow(
+      expect(() => createTemporaryDisks()).toThrow(
         expect.objectContaining({
           name: 'TempFolderError',
           message: expect.stringMatching(message),
@@ -82,12 +82,12 @@ describe('temporary disks', () => {
 
   test('reports a full file system instead of the adapter failure that it caused', async () => {
     const removeSpy = vi.fn();
-    const disks = (checkRoom: () => void) => ({ ...namedDisks(), checkRoom, remove: removeSpy });
+    const disks = (checkFreeSpace: () => void) => ({ ...createNameOnlyDisks(), checkFreeSpace, remove: removeSpy });
     const failingWork = (): Promise<never> =>
       Promise.reject(new DriverError('ADAPTER_EXITED', 'it ended'));
     const diskFullError = new TempFolderError('/tmp', 'ENOSPC');
     await expect(
-      onDisks(
+      withDisks(
         disks(() => {
           throw diskFullError;
         }),
@@ -95,7 +95,7 @@ describe('temporary disks', () => {
       ),
     ).rejects.toBe(diskFullError);
     await expect(
-      onDisks(
+      withDisks(
         disks(() => undefined),
         failingWork,
       ),

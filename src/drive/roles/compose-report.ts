@@ -1,23 +1,23 @@
 /** Computes the verdict on a leader or learner and builds the report. */
-import { isForStates } from '../../check/diagnosis/cost.js';
+import { isStateLimitReason } from '../../check/diagnosis/cost.js';
 import { registerLeader } from '../../../model/register.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { describeRun } from '../../report/text/run.js';
-import { showValue } from '../module/token-text.js';
-import { acceptorId, chronicle } from '../scenario/trace.js';
-import type { Cast } from '../scenario/trace.js';
-import type { Breach } from './explore.js';
+import { formatWireValue } from '../module/token-text.js';
+import { acceptorId, scenarioToTrace } from '../scenario/trace.js';
+import type { ScenarioConfig } from '../scenario/trace.js';
+import type { RoleViolation } from './explore.js';
 import { severityOf } from './explore.js';
 import type { RoleCase, RoleReport, RoleRule } from './report.js';
-import type { Session } from './session.js';
-import type { Story } from '../scenario/story.js';
+import type { RoleSession } from './session.js';
+import type { Scenario } from '../scenario/story.js';
 import { inputsOf } from '../scenario/story.js';
-import { highestVote } from '../scenario/lines.js';
-import { judgedAs } from '../scenario/judge.js';
+import { highestReportedValue } from '../scenario/lines.js';
+import { toCheckedScenario } from '../scenario/judge.js';
 import type { RoleName } from '../scenario/subject.js';
-import { asOnWire, showAnswers, showRoleInput, showStory } from '../scenario/wording.js';
+import { withWireBallots, formatOutcomes, formatRoleInput, formatScenario } from '../scenario/wording.js';
 
 /** The rules that each role's answers can exercise. */
 const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {
@@ -41,27 +41,27 @@ const REQUIRED_OUTPUT_KINDS: Readonly<Record<RoleName, readonly string[]>> = {
   learner: ['decided', 'chosen'],
 };
 
-export function composeRoleReport(session: Session): RoleReport {
-  const { subject, record, played, runners, seed } = session;
-  const violations = [...record.shortest.values()].sort(
+export function composeRoleReport(session: RoleSession): RoleReport {
+  const { subject, findings, situationResults, runners, seed } = session;
+  const violations = [...findings.shortestViolations.values()].sort(
     (a, b) =>
-      inputsOf(a.story).length - inputsOf(b.story).length || severityRank(a) - severityRank(b),
+      inputsOf(a.scenario).length - inputsOf(b.scenario).length || severityRank(a) - severityRank(b),
   );
-  const { unsafe } = record;
+  const { unsafeViolation } = findings;
   // If the unsafe case is also the shortest violation of its rule, show it as the symptom instead
   // of as a separate proof.
   const primaryViolation =
-    unsafe !== undefined &&
-    violations[0]?.finding.rule === unsafe.finding.rule &&
-    unsafe.story.length <= violations[0].story.length
-      ? unsafe
+    unsafeViolation !== undefined &&
+    violations[0]?.finding.rule === unsafeViolation.finding.rule &&
+    unsafeViolation.scenario.length <= violations[0].scenario.length
+      ? unsafeViolation
       : violations[0];
-  const needsSeparateProof = unsafe !== undefined && unsafe.story !== primaryViolation?.story;
+  const needsSeparateProof = unsafeViolation !== undefined && unsafeViolation.scenario !== primaryViolation?.scenario;
   const symptom = primaryViolation && buildRoleCase(primaryViolation, subject.implementation.name);
-  const proof = needsSeparateProof ? buildRoleCase(unsafe, subject.implementation.name) : undefined;
-  const wasTested = REQUIRED_OUTPUT_KINDS[subject.role].some((kind) => record.said.has(kind));
+  const proof = needsSeparateProof ? buildRoleCase(unsafeViolation, subject.implementation.name) : undefined;
+  const wasTested = REQUIRED_OUTPUT_KINDS[subject.role].some((kind) => findings.outputCounts.has(kind));
   const verdict = decideVerdict(session, wasTested);
-  const consequence = unsafe && describeImpact(unsafe);
+  const consequence = unsafeViolation && describeImpact(unsafeViolation);
   const nondeterministic = describeNondeterminism(session);
   return {
     format: 'paxcheck-drive',
@@ -84,7 +84,7 @@ export function composeRoleReport(session: Session): RoleReport {
     ...(nondeterministic && { nondeterministic }),
     rules: summarizeRules(session),
     bounds: {
-      situations: played.map(({ observed: _, ...situation }) => situation),
+      situations: situationResults.map(({ observed: _, ...situation }) => situation),
       sequences: runners.reduce((sum, { sequences }) => sum + sequences, 0),
       observed: runners.reduce((sum, { size }) => sum + size, 0),
       restarts: subject.restarts,
@@ -104,50 +104,50 @@ export function composeRoleReport(session: Session): RoleReport {
   };
 }
 
-const severityRank = ({ finding }: Breach): number =>
+const severityRank = ({ finding }: RoleViolation): number =>
   ['consensus', 'safety', 'deviation', 'warning'].indexOf(finding.severity);
 
 /** Describes each limit that left something unexamined, and the option that raises it. */
-function describeLimitsReached({ record, played, maxStates }: Session): string[] {
+function describeLimitsReached({ findings, situationResults, maxStates }: RoleSession): string[] {
   const limit = maxStates.toLocaleString('en');
   return [
-    ...played
+    ...situationResults
       .filter(({ complete }) => !complete)
       .map(
         ({ name }) =>
           `the situation "${name}" has more than ${limit} states: --max-states raises that`,
       ),
-    ...(record.unexplored > 0
+    ...(findings.skippedImpactSearches > 0
       ? [
-          `it breaks a rule of safety in ${record.unexplored} more ways than were followed to what they can cost: a higher --max-states than ${limit} follows more`,
+          `it breaks a rule of safety in ${findings.skippedImpactSearches} more ways than were followed to what they can cost: a higher --max-states than ${limit} follows more`,
         ]
       : []),
-    ...[...record.unknown].map(
+    ...[...findings.inconclusiveReasons].map(
       (reason) =>
-        `what a broken rule can cost could not be told (${reason})${isForStates(reason) ? ': --max-states raises that' : ', and no option raises that limit: mend what is broken, and drive it again'}`,
+        `what a broken rule can cost could not be told (${reason})${isStateLimitReason(reason) ? ': --max-states raises that' : ', and no option raises that limit: mend what is broken, and drive it again'}`,
     ),
   ];
 }
 
-function decideVerdict(session: Session, wasTested: boolean): Verdict {
-  const { record, runners } = session;
-  if (record.unsafe !== undefined) return 'unsafe';
-  if (!wasTested || runners.some(({ disagreement }) => disagreement !== undefined))
+function decideVerdict(session: RoleSession, wasTested: boolean): Verdict {
+  const { findings, runners } = session;
+  if (findings.unsafeViolation !== undefined) return 'unsafe';
+  if (!wasTested || runners.some(({ nondeterminism }) => nondeterminism !== undefined))
     return 'inconclusive';
   if (describeLimitsReached(session).length > 0) return 'inconclusive';
-  return [...record.shortest.keys()].some((rule) => severityOf(rule) !== 'warning')
+  return [...findings.shortestViolations.keys()].some((rule) => severityOf(rule) !== 'warning')
     ? 'deviates'
     : 'conforms';
 }
 
-function summarize(session: Session, verdict: Verdict, wasTested: boolean): string {
+function summarize(session: RoleSession, verdict: Verdict, wasTested: boolean): string {
   const {
     runners,
     subject: { role },
   } = session;
   if (verdict === 'unsafe')
     return `a cluster with this ${role} can ${session.isRegister ? 'lose an update' : 'choose or decide two values'}`;
-  if (runners.some(({ disagreement }) => disagreement !== undefined))
+  if (runners.some(({ nondeterminism }) => nondeterminism !== undefined))
     return 'it is not deterministic: the same inputs were answered in two ways';
   if (!wasTested)
     return `nothing was tested: it ${role === 'leader' ? 'proposed nothing, though majorities promised its ballots, be it that each promise came twice' : 'decided nothing, whatever was voted'}`;
@@ -157,20 +157,20 @@ function summarize(session: Session, verdict: Verdict, wasTested: boolean): stri
   return describeLimitsReached(session)[0]!;
 }
 
-function buildRoleCase({ cast, story, finding }: Breach, implementation: string): RoleCase {
-  const { trace } = chronicle(cast, judgedAs(cast, story), implementation);
+function buildRoleCase({ config, scenario, finding }: RoleViolation, implementation: string): RoleCase {
+  const { trace } = scenarioToTrace(config, toCheckedScenario(config, scenario), implementation);
   const [falseConjunct] = finding.blocked;
   return {
     rule: finding.rule,
     ...(finding.slot !== undefined && { slot: finding.slot }),
-    inputs: inputsOf(story).map(showRoleInput),
-    steps: showStory(cast, story),
+    inputs: inputsOf(scenario).map(formatRoleInput),
+    steps: formatScenario(config, scenario),
     conjunct: falseConjunct?.conjunct ?? finding.rule,
     formula: falseConjunct?.formula ?? '',
-    numbers: asOnWire(cast, rewordPromiseCount(falseConjunct?.numbers ?? '')),
-    expected: asOnWire(cast, finding.expected),
-    got: asOnWire(cast, stripInferredBallot(finding.got)),
-    ...registerCaseDetails(cast, story, finding),
+    numbers: withWireBallots(config, rewordPromiseCount(falseConjunct?.numbers ?? '')),
+    expected: withWireBallots(config, finding.expected),
+    got: withWireBallots(config, stripInferredBallot(finding.got)),
+    ...registerCaseDetails(config, scenario, finding),
     trace: [trace.header, ...trace.events.map(({ event }) => event)],
   };
 }
@@ -192,7 +192,7 @@ const stripInferredBallot = (description: string): string =>
  * Rewrites a register's accept-takes-highest-vote finding with the real values from the scenario,
  * because the checked trace has lineages instead of values (lineages.ts).
  */
-function registerCaseDetails(config: Cast, scenario: Story, { rule }: Finding): Partial<RoleCase> {
+function registerCaseDetails(config: ScenarioConfig, scenario: Scenario, { rule }: Finding): Partial<RoleCase> {
   const lastStep = scenario.at(-1);
   if (
     config.isRegister !== true ||
@@ -201,14 +201,14 @@ function registerCaseDetails(config: Cast, scenario: Story, { rule }: Finding): 
   )
     return {};
   const proposal = lastStep.outcome.out.find((message) => message.kind === 'accept')!;
-  const highestValue = showValue(
-    highestVote(config.ballots.rankOf(proposal.ballot), lastStep.told, config.values),
+  const highestValue = formatWireValue(
+    highestReportedValue(config.ballots.rankOf(proposal.ballot), lastStep.receivedReplies, config.values),
   );
   const formula = registerLeader.mayAccept[rule]!.formula;
   return {
     formula,
     expected: `${highestValue}, or what a client makes of it`,
-    got: showValue(proposal.value),
+    got: formatWireValue(proposal.value),
     numbers: `the highest vote reported is for ${highestValue}`,
   };
 }
@@ -218,18 +218,18 @@ function registerCaseDetails(config: Cast, scenario: Story, { rule }: Finding): 
  * update.
  */
 function describeImpact({
-  cast,
-  cost,
+  config,
+  impact,
   finding: { slot },
-}: Breach): NonNullable<RoleReport['consequence']> | undefined {
-  const consequence = cost?.consequence?.consequence;
-  const cluster = `${slot === undefined ? '' : `in slot ${slot}, `}after the case above, with everybody correct from there on, ${cast.acceptors} acceptors${consequence?.kind === 'disagreement' ? `, ${plural(consequence.bounds.ballots, 'ballot')} and ${plural(consequence.bounds.values, 'value')}` : ''}`;
-  const consensusFinding = cost?.findings.find(({ severity }: Finding) => severity === 'consensus');
+}: RoleViolation): NonNullable<RoleReport['consequence']> | undefined {
+  const consequence = impact?.consequence?.consequence;
+  const cluster = `${slot === undefined ? '' : `in slot ${slot}, `}after the case above, with everybody correct from there on, ${config.acceptors} acceptors${consequence?.kind === 'disagreement' ? `, ${plural(consequence.bounds.ballots, 'ballot')} and ${plural(consequence.bounds.values, 'value')}` : ''}`;
+  const consensusFinding = impact?.findings.find(({ severity }: Finding) => severity === 'consensus');
   if (consequence?.kind !== 'disagreement')
     return (
       consensusFinding && {
-        property: cast.isRegister === true ? 'NoLostUpdate' : 'Agreement',
-        because: asOnWire(cast, consensusFinding.got),
+        property: config.isRegister === true ? 'NoLostUpdate' : 'Agreement',
+        because: withWireBallots(config, consensusFinding.got),
         cluster,
         actions: 0,
         run: [],
@@ -237,36 +237,36 @@ function describeImpact({
     );
   const { run, protocol, names } = consequence;
   return {
-    property: cast.isRegister === true ? 'NoLostUpdate' : 'Agreement',
+    property: config.isRegister === true ? 'NoLostUpdate' : 'Agreement',
     because:
-      cast.isRegister === true
+      config.isRegister === true
         ? 'one of two values that are chosen was made without the other'
         : 'two different values are chosen or decided',
     cluster,
     actions: run.transitions.length,
     run: describeRun(protocol, run, { ...names, acceptor: acceptorId }).map((line) =>
-      asOnWire(cast, line),
+      withWireBallots(config, line),
     ),
   };
 }
 
-function describeNondeterminism({ runners }: Session): RoleReport['nondeterministic'] {
-  const evidence = runners.find(({ disagreement }) => disagreement !== undefined)?.disagreement;
+function describeNondeterminism({ runners }: RoleSession): RoleReport['nondeterministic'] {
+  const evidence = runners.find(({ nondeterminism }) => nondeterminism !== undefined)?.nondeterminism;
   return (
     evidence && {
-      inputs: evidence.inputs.map(showRoleInput),
-      first: showAnswers([evidence.first]),
-      second: showAnswers([evidence.second]),
+      inputs: evidence.inputs.map(formatRoleInput),
+      first: formatOutcomes([evidence.first]),
+      second: formatOutcomes([evidence.second]),
     }
   );
 }
 
-function summarizeRules({ record, subject }: Session): RoleRule[] {
-  const otherViolatedRules = [...record.broken.keys()].filter(
+function summarizeRules({ findings, subject }: RoleSession): RoleRule[] {
+  const otherViolatedRules = [...findings.violationCounts.keys()].filter(
     (rule) => !RULES_BY_ROLE[subject.role].includes(rule),
   );
   return [...RULES_BY_ROLE[subject.role], ...otherViolatedRules].map((id) => {
-    const [exercised, broken] = [record.exercised.get(id) ?? 0, record.broken.get(id) ?? 0];
+    const [exercised, broken] = [findings.exercisedCounts.get(id) ?? 0, findings.violationCounts.get(id) ?? 0];
     return {
       id,
       severity: severityOf(id),
@@ -277,16 +277,16 @@ function summarizeRules({ record, subject }: Session): RoleRule[] {
   });
 }
 
-function listAssumptions({ subject, runners, record }: Session): string[] {
+function listAssumptions({ subject, runners, findings }: RoleSession): string[] {
   const skipCounts = new Map<string, number>();
   for (const runner of runners)
-    for (const [reason, skipCount] of runner.skipped)
+    for (const [reason, skipCount] of runner.skipCounts)
       skipCounts.set(reason, (skipCounts.get(reason) ?? 0) + skipCount);
   return [
     'acceptors and other leaders are correct: it was told nothing that a correct cluster cannot tell',
     `acceptors are alike but for their names: the first that is spoken to is a1${subject.role === 'leader' ? '; a promise reports the highest vote, a refusal says what was promised' : ''}`,
     'the same inputs are answered in the same way; every answer was compared with those of the same inputs before',
-    ...(record.unsafe?.cast.again === true
+    ...(findings.unsafeViolation?.config.allowsRepeatedPromises === true
       ? [
           'in the case that costs agreement acceptors promise a ballot again when they are asked again, as they may where each ballot has one leader; where they refuse, two leaders of a ballot do less harm',
         ]
@@ -303,12 +303,12 @@ function listAssumptions({ subject, runners, record }: Session): string[] {
 
 function listUnchecked({
   subject,
-  played,
-  unusual,
-  record,
+  situationResults,
+  maxFaults,
+  findings,
   isRegister,
-  leftOut,
-}: Session): string[] {
+  omissions,
+}: RoleSession): string[] {
   const { ballots } = subject;
   const uncheckedBallots =
     ballots.max < 2 ** 31
@@ -320,13 +320,13 @@ function listUnchecked({
     ...(subject.restarts === 'none'
       ? ['restarts: the adapter offers neither crash nor restart']
       : []),
-    ...played
+    ...situationResults
       .filter(({ reached }) => !reached)
       .map(({ name }) => `the situation "${name}" was not reached`),
-    ...leftOut,
+    ...omissions,
     ...(subject.role === 'leader'
       ? [
-          `more than ${unusual} of these after the beginning of a situation, unless ballots follow one another: a rival's ballot, another client, a time-out, a restart, a message that is late or comes again`,
+          `more than ${maxFaults} of these after the beginning of a situation, unless ballots follow one another: a rival's ballot, another client, a time-out, a restart, a message that is late or comes again`,
           'whether it gets a value chosen in the end',
           uncheckedBallots,
           `values other than x, y, z${subject.valueKind === 'word' || isRegister ? '' : ' and an empty one'}`,
@@ -337,8 +337,8 @@ function listUnchecked({
           uncheckedBallots,
           `values other than x and y${subject.valueKind === 'json' ? ', as words and within objects' : ''}`,
         ]),
-    ...(subject.isLog && !record.namesSlots ? ['several slots: its answers name none'] : []),
-    `quorums other than majorities${subject.profile.hasFastBallots ? ' and the smallest that are safe where clients propose' : ''}, ${record.namesSlots ? `more than ${subject.role === 'leader' ? 'three' : 'two'} slots` : 'several slots'}, reconfiguration`,
+    ...(subject.isMultiPaxos && !findings.hasNamedSlots ? ['several slots: its answers name none'] : []),
+    `quorums other than majorities${subject.profile.hasFastBallots ? ' and the smallest that are safe where clients propose' : ''}, ${findings.hasNamedSlots ? `more than ${subject.role === 'leader' ? 'three' : 'two'} slots` : 'several slots'}, reconfiguration`,
   ];
 }
 
@@ -379,10 +379,10 @@ const RESPECT_FLOOR_ADVICE =
 function suggestNextSteps(
   verdict: Verdict,
   wasTested: boolean,
-  { subject: { role, isLog, profile, noop }, runners, isRegister }: Session,
+  { subject: { role, isMultiPaxos, profile, noop }, runners, isRegister }: RoleSession,
   rules: readonly string[],
 ): string[] {
-  if (runners.some(({ disagreement }) => disagreement !== undefined))
+  if (runners.some(({ nondeterminism }) => nondeterminism !== undefined))
     return [
       'make the adapter deterministic: draw with the seed of init, and let each node begin with the same time',
     ];
@@ -404,9 +404,9 @@ function suggestNextSteps(
       ),
     ),
   ];
-  if (isLog && role === 'leader' && rules.includes('accept-has-quorum'))
+  if (isMultiPaxos && role === 'leader' && rules.includes('accept-has-quorum'))
     advice.push(RESPECT_FLOOR_ADVICE);
-  if (isLog && noop === undefined && rules.includes('validity')) advice.push(DECLARE_NOOP_ADVICE);
+  if (isMultiPaxos && noop === undefined && rules.includes('validity')) advice.push(DECLARE_NOOP_ADVICE);
   if (advice.length > 0) return advice;
   return [
     verdict === 'inconclusive'

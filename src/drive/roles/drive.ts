@@ -3,12 +3,12 @@ import type { DriverOptions } from '../adapter/driver.js';
 import { SUITE_DEFAULTS } from '../suite/findings.js';
 import type { NodeModule } from '../module/module.js';
 import type { DriveTarget } from '../module/setup.js';
-import { createCommandTarget, createModuleTarget, onDisks } from '../module/setup.js';
+import { createCommandTarget, createModuleTarget, withDisks } from '../module/setup.js';
 import type { RoleReport } from './report.js';
 import type { RoleOptions } from './roles.js';
-import { roleSuite } from './roles.js';
+import { runRoleSuite } from './roles.js';
 import type { RoleName } from '../scenario/subject.js';
-import { openRole } from '../scenario/subject.js';
+import { openRoleSubject } from '../scenario/subject.js';
 
 export interface RoleDriveOptions extends Omit<DriverOptions, 'record'>, Partial<RoleOptions> {
   readonly transcript?: (line: string) => void;
@@ -39,9 +39,9 @@ function driveRole(
   options: RoleDriveOptions,
 ): Promise<RoleReport> {
   const { seed, maxStates } = { ...SUITE_DEFAULTS, ...options };
-  return onDisks(disks, async () => {
+  return withDisks(disks, async () => {
     try {
-      return await roleSuite(await openRole(connection, disks, role, seed), {
+      return await runRoleSuite(await openRoleSubject(connection, disks, role, seed), {
         ...options,
         seed,
         maxStates,

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import type { Habits, Needs } from '../../../conformance/subjects/fast/roles.js';
+import type { FastLeaderOptions, QuorumSizeRule } from '../../../conformance/subjects/fast/roles.js';
 import { fastLeader, fastLearner, majority } from '../../../conformance/subjects/fast/roles.js';
 import type { NodeModule } from '../drive.js';
 import { driveRoleModule, loadRoleModule } from '../drive.js';
@@ -13,20 +13,20 @@ const withLength = (length: number): { readonly length?: number } =>
   RUN_ALL_SLOW_TESTS ? {} : { length };
 
 describe('Fast Paxos leaders', () => {
-  it.each<[string, Habits]>([
+  it.each<[string, FastLeaderOptions]>([
     ['lets clients propose when it is free', { opens: true }],
     ['never does, and recovers rightly', {}],
     ...(RUN_SLOW_TESTS
       ? ([['knows more votes than promises tell', { opens: true, remembers: true }]] satisfies [
           string,
-          Habits,
+          FastLeaderOptions,
         ][])
       : []),
     ...(RUN_ALL_SLOW_TESTS
       ? ([
           ['prefers what others proposed where it is free', { prefersOthers: true }],
           ['hears everybody', { patient: true }],
-        ] satisfies [string, Habits][])
+        ] satisfies [string, FastLeaderOptions][])
       : []),
   ])(
     'a leader that %s conforms',
@@ -42,7 +42,7 @@ describe('Fast Paxos leaders', () => {
     600_000,
   );
 
-  it.each<[string, number, string, Habits]>([
+  it.each<[string, number, string, FastLeaderOptions]>([
     ['F2: takes any value of a fast ballot', 4, 'accept-takes-highest-vote', { takesAny: true }],
     [
       'F2: takes the last value that it hears of',
@@ -106,14 +106,14 @@ it.each(['leader', 'learner'] as const)(
 );
 
 describe('Fast Paxos learners', () => {
-  it.each<[string, Needs]>([
+  it.each<[string, QuorumSizeRule]>([
     ...(RUN_SLOW_TESTS
       ? ([
           [
             'as many as init says',
             (isFast, acceptors, fastQuorumSize) => (isFast ? fastQuorumSize : majority(acceptors)),
           ],
-        ] satisfies [string, Needs][])
+        ] satisfies [string, QuorumSizeRule][])
       : []),
     ...(RUN_ALL_SLOW_TESTS
       ? ([
@@ -122,7 +122,7 @@ describe('Fast Paxos learners', () => {
             (isFast, acceptors) => (isFast ? Math.ceil((3 * acceptors) / 4) : majority(acceptors)),
           ],
           ['all of them', (_, acceptors) => acceptors],
-        ] satisfies [string, Needs][])
+        ] satisfies [string, QuorumSizeRule][])
       : []),
   ])(
     'a learner conforms if it waits for %s',
@@ -138,7 +138,7 @@ describe('Fast Paxos learners', () => {
     240_000,
   );
 
-  it.each<[string, number, Needs]>([
+  it.each<[string, number, QuorumSizeRule]>([
     ['F1: a majority in any ballot', 2, (_, acceptors) => majority(acceptors)],
     ...(RUN_ALL_SLOW_TESTS
       ? ([
@@ -147,7 +147,7 @@ describe('Fast Paxos learners', () => {
             3,
             (isFast, acceptors) => (isFast ? 3 : majority(acceptors)),
           ],
-        ] satisfies [string, number, Needs][])
+        ] satisfies [string, number, QuorumSizeRule][])
       : []),
   ])(
     'a learner is unsafe if its quorum is %s',

@@ -3,15 +3,15 @@
  * in one ballot.
  */
 import type { Value } from '../../../model/words.js';
-import type { Ballots } from '../scenario/ballots.js';
-import { LEADERS } from '../scenario/ballots.js';
-import type { Values } from '../scenario/values.js';
+import type { BallotNumbering } from '../scenario/ballots.js';
+import { LEADER_IDS } from '../scenario/ballots.js';
+import type { ValueTable } from '../scenario/values.js';
 import { X, Y } from '../scenario/values.js';
-import type { LeaderCue, Situation } from './leader-game.js';
-import { exchange, promise, propose, retry, rivalsVote } from './leader-script.js';
-import { NO_BUDGET } from './leader-moves.js';
+import type { LeaderScriptStep, Situation } from './leader-game.js';
+import { deliverLatest, promise, propose, retry, rivalsVote } from './leader-script.js';
+import { BASE_FAULT_BUDGET } from './leader-moves.js';
 import type { LeaderState, RivalBallot } from './leader-state.js';
-import { keyOf } from './leader-state.js';
+import { messageKey } from './leader-state.js';
 
 /** A rival's fast ballot in which the first acceptors vote for these client values. */
 const fastRivalBallot = (
@@ -20,15 +20,15 @@ const fastRivalBallot = (
 ): RivalBallot => ({
   quorum,
   voters: [...clientValues.keys()],
-  wanted: clientValues,
+  clientValues,
 });
 
 /**
  * Returns the leader's latest accept if its ballot is fast, which shows as several values in that
  * ballot.
  */
-function latestFastAccept({ sent }: LeaderState) {
-  const accepts = sent.flatMap((message) => (message.kind === 'accept' ? [message] : []));
+function latestFastAccept({ sentMessages }: LeaderState) {
+  const accepts = sentMessages.flatMap((message) => (message.kind === 'accept' ? [message] : []));
   const latestAccept = accepts.at(-1);
   return accepts.filter(({ ballot }) => ballot === latestAccept?.ballot).length > 1
     ? latestAccept
@@ -39,12 +39,12 @@ function latestFastAccept({ sent }: LeaderState) {
  * Delivers a promise unless the leader has already opened a fast ballot; the lowest ballot needs no
  * phase 1.
  */
-const promiseIfNeeded: LeaderCue = (state) =>
+const promiseIfNeeded: LeaderScriptStep = (state) =>
   latestFastAccept(state) === undefined ? promise(state) : 'not needed';
 
 /** Makes the acceptor vote for this client value in the leader's fast ballot. */
 const voteOfClient =
-  (acceptor: number, value: Value): LeaderCue =>
+  (acceptor: number, value: Value): LeaderScriptStep =>
   (state) => {
     const accept = latestFastAccept(state);
     return accept === undefined
@@ -52,23 +52,23 @@ const voteOfClient =
       : {
           kind: 'exchange',
           acceptor,
-          message: keyOf({ ...accept, value }),
-          before: { kind: 'nothing' },
+          message: messageKey({ ...accept, value }),
+          interference: { kind: 'nothing' },
         };
   };
 
-export function fastSituations(ballots: Ballots, values: Values, canFire: boolean): Situation[] {
+export function fastSituations(ballots: BallotNumbering, values: ValueTable, canFire: boolean): Situation[] {
   const situation = (
     name: string,
     acceptors: number,
-    script: readonly LeaderCue[],
+    script: readonly LeaderScriptStep[],
     length: number,
-    node: string = LEADERS[1],
+    node: string = LEADER_IDS[1],
   ): Situation => ({
     name,
     setting: { node, acceptors, ballots, values },
     script,
-    budget: { ...NO_BUDGET, repeats: 1, fires: Number(canFire) },
+    budget: { ...BASE_FAULT_BUDGET, repeats: 1, fires: Number(canFire) },
     length,
   });
   const [quorumOfThree, quorumOfFour, quorumOfFive] = [
@@ -117,7 +117,7 @@ export function fastSituations(ballots: Ballots, values: Values, canFire: boolea
       3,
       [rivalsVote(fastRivalBallot(quorumOfThree, X, Y), { quorum: [0, 1], voters: [1] }), propose],
       3,
-      LEADERS[2],
+      LEADER_IDS[2],
     ),
     situation(
       'it lets clients propose, of 4 acceptors three vote, and it tries again',
@@ -130,10 +130,10 @@ export function fastSituations(ballots: Ballots, values: Values, canFire: boolea
         voteOfClient(0, X),
         voteOfClient(1, Y),
         voteOfClient(2, Y),
-        ...(canFire ? [retry, exchange('prepare', -1)] : []),
+        ...(canFire ? [retry, deliverLatest('prepare', -1)] : []),
       ],
       3,
-      LEADERS[0],
+      LEADER_IDS[0],
     ),
   ];
 }

@@ -1,62 +1,62 @@
 /** The steps from which the scripts of leader situations are built. */
 import { membersOf } from '../../../model/quorum.js';
-import type { Ballots } from '../scenario/ballots.js';
-import { LEADERS } from '../scenario/ballots.js';
+import type { BallotNumbering } from '../scenario/ballots.js';
+import { LEADER_IDS } from '../scenario/ballots.js';
 import { isUntouched, quorumsToTry, rivalBallots } from '../scenario/world.js';
-import type { LeaderCue } from './leader-game.js';
-import type { Before, LeaderState, RivalBallot } from './leader-state.js';
-import { keyOf } from './leader-state.js';
+import type { LeaderScriptStep } from './leader-game.js';
+import type { Interference, LeaderState, RivalBallot } from './leader-state.js';
+import { messageKey } from './leader-state.js';
 
 /** Runs these rival ballots, unseen by the leader. */
 export const rivalsVote =
-  (...ballots: readonly RivalBallot[]): LeaderCue =>
+  (...ballots: readonly RivalBallot[]): LeaderScriptStep =>
   () => ({ kind: 'rivals', ballots });
 
-export const propose: LeaderCue = () => ({ kind: 'propose' });
-export const restart: LeaderCue = () => ({ kind: 'restart' });
-export const switchLeader: LeaderCue = () => ({ kind: 'another', node: LEADERS[2] });
+export const propose: LeaderScriptStep = () => ({ kind: 'propose' });
+export const restart: LeaderScriptStep = () => ({ kind: 'restart' });
+export const switchLeader: LeaderScriptStep = () => ({ kind: 'another', node: LEADER_IDS[2] });
 
 const latestSent = (state: LeaderState, kind: 'prepare' | 'accept') =>
-  state.sent.filter((sentMessage) => sentMessage.kind === kind).at(-1);
+  state.sentMessages.filter((sentMessage) => sentMessage.kind === kind).at(-1);
 
 /**
  * Delivers the leader's latest message of this kind to an acceptor that has not received it yet.
  * `position` selects the first, second or last such acceptor.
  */
-export const exchange =
+export const deliverLatest =
   (
     kind: 'prepare' | 'accept',
     position: 0 | 1 | -1 = 0,
-    before: Before = { kind: 'nothing' },
-  ): LeaderCue =>
+    interference: Interference = { kind: 'nothing' },
+  ): LeaderScriptStep =>
   (state) => {
     const sentMessage = latestSent(state, kind);
     const acceptor = sentMessage?.to
-      .filter((candidate) => !state.handled.includes(`${candidate} ${keyOf(sentMessage)}`))
+      .filter((candidate) => !state.deliveryKeys.includes(`${candidate} ${messageKey(sentMessage)}`))
       .at(position);
     return sentMessage === undefined || acceptor === undefined
       ? null
-      : { kind: 'exchange', acceptor, message: keyOf(sentMessage), before };
+      : { kind: 'exchange', acceptor, message: messageKey(sentMessage), interference };
   };
-export const promise = exchange('prepare');
-export const vote = exchange('accept');
+export const promise = deliverLatest('prepare');
+export const vote = deliverLatest('accept');
 
 /** An acceptor rejects the leader's latest prepare because it has promised a rival's ballot. */
-export const rejectPrepare: LeaderCue = (state) => {
+export const rejectPrepare: LeaderScriptStep = (state) => {
   const sentMessage = latestSent(state, 'prepare');
   const acceptor =
-    [...state.world.cluster.acceptors.keys()].find((candidate) =>
-      isUntouched(state.world, candidate),
+    [...state.environment.cluster.acceptors.keys()].find((candidate) =>
+      isUntouched(state.environment, candidate),
     ) ?? 0;
-  const quorum = quorumsToTry(state.world, [acceptor]).find((members) =>
+  const quorum = quorumsToTry(state.environment, [acceptor]).find((members) =>
     members.includes(acceptor),
   );
   if (sentMessage?.to.includes(acceptor) !== true || quorum === undefined) return null;
   return {
     kind: 'exchange',
     acceptor,
-    message: keyOf(sentMessage),
-    before: { kind: 'rival', quorum, votes: false },
+    message: messageKey(sentMessage),
+    interference: { kind: 'rival', quorum, votes: false },
   };
 };
 
@@ -64,25 +64,25 @@ export const rejectPrepare: LeaderCue = (state) => {
  * The last acceptor that has not received the leader's latest prepare first votes for a rival's
  * proposal, then promises. The rival's quorum contains no other acceptor that has voted.
  */
-export const promiseWithRivalVote: LeaderCue = (state) => {
-  const move = exchange('prepare', -1)(state);
+export const promiseWithRivalVote: LeaderScriptStep = (state) => {
+  const move = deliverLatest('prepare', -1)(state);
   if (move === null || move === 'not needed' || move.kind !== 'exchange') return move;
-  const nonVoters = [...state.world.cluster.acceptors.entries()]
+  const nonVoters = [...state.environment.cluster.acceptors.entries()]
     .filter(([index, { history }]) => index !== move.acceptor && history.votes.length === 0)
     .map(([index]) => index);
-  const quorum = state.world.protocol.quorums.phase1
+  const quorum = state.environment.protocol.quorums.phase1
     .map(membersOf)
     .find((members) =>
       members.every((candidate) => candidate === move.acceptor || nonVoters.includes(candidate)),
     );
-  return quorum === undefined ? null : { ...move, before: { kind: 'rival', quorum, votes: true } };
+  return quorum === undefined ? null : { ...move, interference: { kind: 'rival', quorum, votes: true } };
 };
 
 /**
  * Two of three acceptors vote for the same value in different ballots. A ballot between them
  * proposed another value, for which the third acceptor can still vote.
  */
-export const sameValueInTwoBallots: LeaderCue = () => ({
+export const sameValueInTwoBallots: LeaderScriptStep = () => ({
   kind: 'rivals',
   ballots: [
     { quorum: [0, 1], voters: [0] },
@@ -92,7 +92,7 @@ export const sameValueInTwoBallots: LeaderCue = () => ({
 });
 
 /** Two acceptors vote for different values in consecutive rival ballots. */
-export const votesInAdjacentBallots: LeaderCue = () => ({
+export const votesInAdjacentBallots: LeaderScriptStep = () => ({
   kind: 'rivals',
   ballots: [
     { quorum: [0, 1], voters: [0] },
@@ -101,7 +101,7 @@ export const votesInAdjacentBallots: LeaderCue = () => ({
 });
 
 /** The last of three acceptors votes for a rival's value. */
-export const lastAcceptorVotesForRival: LeaderCue = () => ({
+export const lastAcceptorVotesForRival: LeaderScriptStep = () => ({
   kind: 'rivals',
   ballots: [{ quorum: [1, 2], voters: [2] }],
 });
@@ -110,7 +110,7 @@ export const lastAcceptorVotesForRival: LeaderCue = () => ({
  * Two of five acceptors vote for one value, then one votes for another in a higher ballot. The most
  * frequently reported value is therefore the wrong one to adopt.
  */
-export const minorityHasHighestVote: LeaderCue = () => ({
+export const minorityHasHighestVote: LeaderScriptStep = () => ({
   kind: 'rivals',
   ballots: [
     { quorum: [0, 1, 2], voters: [0, 1] },
@@ -119,13 +119,13 @@ export const minorityHasHighestVote: LeaderCue = () => ({
 });
 
 /** The first of three acceptors votes for a rival's value. */
-export const firstAcceptorVotesForRival: LeaderCue = () => ({
+export const firstAcceptorVotesForRival: LeaderScriptStep = () => ({
   kind: 'rivals',
   ballots: [{ quorum: [0, 1], voters: [0] }],
 });
 
 /** A rival gets its value chosen. */
-export const rivalValueChosen: LeaderCue = () => ({
+export const rivalValueChosen: LeaderScriptStep = () => ({
   kind: 'rivals',
   ballots: [{ quorum: [0, 1], voters: [0, 1] }],
 });
@@ -134,19 +134,19 @@ export const rivalValueChosen: LeaderCue = () => ({
  * Fires the retry timer, unless the leader has already sent a new prepare that no acceptor has
  * received.
  */
-export const retry: LeaderCue = (state) => {
+export const retry: LeaderScriptStep = (state) => {
   const sentMessage = latestSent(state, 'prepare');
   const hasAlreadyRetried =
     sentMessage !== undefined &&
-    state.fires + state.told.length > 0 &&
-    !state.handled.some((candidate) => candidate.endsWith(` ${keyOf(sentMessage)}`)) &&
-    state.sent.length > 1;
+    state.timeoutCount + state.receivedReplies.length > 0 &&
+    !state.deliveryKeys.some((candidate) => candidate.endsWith(` ${messageKey(sentMessage)}`)) &&
+    state.sentMessages.length > 1;
   return hasAlreadyRetried ? 'not needed' : { kind: 'fire' };
 };
 
 /** Makes a script step optional: it is skipped if it is not possible. */
 export const optional =
-  (scriptStep: LeaderCue): LeaderCue =>
+  (scriptStep: LeaderScriptStep): LeaderScriptStep =>
   (state) =>
     scriptStep(state) ?? 'not needed';
 
@@ -156,16 +156,16 @@ const FIRST_TWO_DIGIT_BALLOT = 10;
  * Fires the timer until the leader's ballot has two digits. If it never does, the situation is not
  * reached.
  */
-export function retryUntilBallotTen(ballots: Ballots): LeaderCue[] {
+export function retryUntilBallotTen(ballots: BallotNumbering): LeaderScriptStep[] {
   const rankOfTen = ballots.rankOf(
-    ballots.kind === 'pair' ? [FIRST_TWO_DIGIT_BALLOT, LEADERS[0]] : FIRST_TWO_DIGIT_BALLOT,
+    ballots.kind === 'pair' ? [FIRST_TWO_DIGIT_BALLOT, LEADER_IDS[0]] : FIRST_TWO_DIGIT_BALLOT,
   );
   const hasReachedTen = (state: LeaderState): boolean =>
     (latestSent(state, 'prepare')?.ballot ?? 0) >= rankOfTen;
   return [
     ...Array.from(
       { length: FIRST_TWO_DIGIT_BALLOT },
-      (): LeaderCue => (state) => (hasReachedTen(state) ? 'not needed' : { kind: 'fire' }),
+      (): LeaderScriptStep => (state) => (hasReachedTen(state) ? 'not needed' : { kind: 'fire' }),
     ),
     (state) => (hasReachedTen(state) ? 'not needed' : null),
   ];
@@ -175,11 +175,11 @@ export function retryUntilBallotTen(ballots: Ballots): LeaderCue[] {
  * Lets the leader be rejected and retry, at most `maxRetries` times, until its ballot exceeds those
  * of its rivals. Some leaders take their next ballot regardless of the nack's contents.
  */
-export function retryUntilAboveRivals(maxRetries: number, canFire: boolean): LeaderCue[] {
+export function retryUntilAboveRivals(maxRetries: number, canFire: boolean): LeaderScriptStep[] {
   const unlessAbove =
-    (scriptStep: LeaderCue): LeaderCue =>
+    (scriptStep: LeaderScriptStep): LeaderScriptStep =>
     (state) =>
-      (latestSent(state, 'prepare')?.ballot ?? 0) > Math.max(...rivalBallots(state.world))
+      (latestSent(state, 'prepare')?.ballot ?? 0) > Math.max(...rivalBallots(state.environment))
         ? 'not needed'
         : optional(scriptStep)(state);
   return Array.from({ length: maxRetries }, () =>
@@ -189,17 +189,17 @@ export function retryUntilAboveRivals(maxRetries: number, canFire: boolean): Lea
 
 /** Delivers the leader's accept to an acceptor, if the leader has sent one. */
 const voteIfProposed =
-  (position: 0 | -1): LeaderCue =>
+  (position: 0 | -1): LeaderScriptStep =>
   (state) =>
-    latestSent(state, 'accept') === undefined ? 'not needed' : exchange('accept', position)(state);
+    latestSent(state, 'accept') === undefined ? 'not needed' : deliverLatest('accept', position)(state);
 
 /**
  * Runs both phases with only half of four acceptors. `position` selects the first or the last half.
  */
-export const runWithHalfOfAcceptors = (position: 0 | -1): LeaderCue[] => [
+export const runWithHalfOfAcceptors = (position: 0 | -1): LeaderScriptStep[] => [
   propose,
-  exchange('prepare', position),
-  exchange('prepare', position),
+  deliverLatest('prepare', position),
+  deliverLatest('prepare', position),
   voteIfProposed(position),
   voteIfProposed(position),
 ];

@@ -1,13 +1,13 @@
 /** The situations in which every leader is tested: a script, then a bounded exhaustive search. */
 import type { ValueKind } from '../acceptor/acceptor.js';
-import type { Ballots } from '../scenario/ballots.js';
-import { LEADERS } from '../scenario/ballots.js';
-import type { Values } from '../scenario/values.js';
-import type { LeaderCue, Situation } from './leader-game.js';
-import type { Budget } from './leader-moves.js';
-import { NO_BUDGET } from './leader-moves.js';
+import type { BallotNumbering } from '../scenario/ballots.js';
+import { LEADER_IDS } from '../scenario/ballots.js';
+import type { ValueTable } from '../scenario/values.js';
+import type { LeaderScriptStep, Situation } from './leader-game.js';
+import type { FaultBudget } from './leader-moves.js';
+import { BASE_FAULT_BUDGET } from './leader-moves.js';
 import {
-  exchange,
+  deliverLatest,
   firstAcceptorVotesForRival,
   lastAcceptorVotesForRival,
   minorityHasHighestVote,
@@ -27,43 +27,43 @@ import {
   vote,
   votesInAdjacentBallots,
 } from './leader-script.js';
-import type { Setting } from './leader-state.js';
+import type { LeaderSetting } from './leader-state.js';
 
 /**
  * Returns the situation with a budget of one more fault, for leaders that violated a rule in it.
  * With `allowRepeatedPromises`, acceptors promise the same ballot again, which is safe if each
  * ballot has one leader.
  */
-export const harder = (
+export const withExtraFault = (
   { name, setting, budget, ...situation }: Situation,
   allowRepeatedPromises: boolean,
 ): Situation => ({
   ...situation,
   name: `${name}, ${allowRepeatedPromises ? 'acceptors promise a ballot again, ' : ''}and more happens`,
-  setting: { ...setting, again: allowRepeatedPromises && setting.slots === undefined },
-  budget: { ...budget, unusual: budget.unusual + 1, lateVotes: true },
+  setting: { ...setting, allowsRepeatedPromises: allowRepeatedPromises && setting.slots === undefined },
+  budget: { ...budget, maxTotalFaults: budget.maxTotalFaults + 1, allowsDelayedRivalVotes: true },
 });
 
 /**
  * Returns the situation with every promise delivered twice, for leaders that wait for a duplicate.
  */
-export const twice = ({ name, setting, ...situation }: Situation): Situation => ({
+export const withDuplicatePromises = ({ name, setting, ...situation }: Situation): Situation => ({
   ...situation,
   name: `${name}; promises come twice`,
-  setting: { ...setting, twice: true },
+  setting: { ...setting, duplicatesPromises: true },
 });
 
 /**
  * Builds a situation in which all acceptors vote for the first client's value, and then a second
  * client sends a request.
  */
-export const twoClients = (
-  ballots: Ballots,
-  values: Values,
-  requests: NonNullable<Setting['requests']>,
+export const twoClientSituation = (
+  ballots: BallotNumbering,
+  values: ValueTable,
+  requests: NonNullable<LeaderSetting['requests']>,
   canFire: boolean,
 ): Omit<Situation, 'name' | 'length'> => ({
-  setting: { node: LEADERS[1], acceptors: 3, ballots, values, requests },
+  setting: { node: LEADER_IDS[1], acceptors: 3, ballots, values, requests },
   script: [
     propose,
     promise,
@@ -77,7 +77,7 @@ export const twoClients = (
     promise,
     promise,
   ],
-  budget: { ...NO_BUDGET, proposals: 2, fires: 1 },
+  budget: { ...BASE_FAULT_BUDGET, proposals: 2, fires: 1 },
 });
 
 /** Ballot numbers at which integers overflow or text order differs from numeric order. */
@@ -97,13 +97,13 @@ const BOUNDARY_BALLOTS = [
  * From this ballot on, an adapter failure is tolerated because the leader's ballot type may
  * overflow.
  */
-export const WIDE = 2 ** 31;
+export const MIN_OVERFLOWING_BALLOT = 2 ** 31;
 
 /**
  * From this ballot on, a leader that counts up one ballot at a time is slow, so each situation
  * makes it do so only once.
  */
-export const HIGH = 2 ** 15;
+export const MIN_SLOW_BALLOT = 2 ** 15;
 
 /**
  * The number of retries that take a leader from its first ballot past the rival ballots around 10.
@@ -123,24 +123,24 @@ interface LeaderCapabilities {
   readonly restartMode: 'crash' | 'kill' | 'none';
   readonly valueKind: ValueKind;
   /** The client requests to use if the leader implements a register. */
-  readonly requests?: Setting['requests'];
+  readonly requests?: LeaderSetting['requests'];
 }
 
 /** The inputs that all groups of situations share. */
 interface SituationContext extends LeaderCapabilities {
-  readonly ballots: Ballots;
-  readonly values: Values;
+  readonly ballots: BallotNumbering;
+  readonly values: ValueTable;
   /** The script steps that make the leader retry; empty if it has no timer. */
-  readonly retryIfPossible: readonly LeaderCue[];
+  readonly retryIfPossible: readonly LeaderScriptStep[];
   /** A budget that allows every kind of fault that the leader supports. */
-  readonly allFaults: Omit<Budget, 'unusual'>;
+  readonly allFaults: Omit<FaultBudget, 'maxTotalFaults'>;
   /** Builds a situation with three acceptors and no faults, unless the overrides say otherwise. */
   readonly situation: (
     name: string,
-    script: readonly LeaderCue[],
+    script: readonly LeaderScriptStep[],
     length: number,
-    budget?: Partial<Budget>,
-    setting?: Partial<Setting>,
+    budget?: Partial<FaultBudget>,
+    setting?: Partial<LeaderSetting>,
   ) => Situation;
 }
 
@@ -148,15 +148,15 @@ interface SituationContext extends LeaderCapabilities {
  * Returns the situations for every leader. Small clusters mostly come first, so that
  * counterexamples are small.
  */
-export function situationsFor(
-  ballots: Ballots,
-  values: Values,
+export function leaderSituations(
+  ballots: BallotNumbering,
+  values: ValueTable,
   capabilities: LeaderCapabilities,
   noop?: unknown,
 ): Situation[] {
   const { canFire, restartMode, requests } = capabilities;
-  const defaultSetting: Setting = {
-    node: LEADERS[1],
+  const defaultSetting: LeaderSetting = {
+    node: LEADER_IDS[1],
     acceptors: 3,
     ballots,
     values,
@@ -175,13 +175,13 @@ export function situationsFor(
       // A restart that needs a new process is too slow to try at every step.
       restarts: Number(restartMode === 'crash'),
       repeats: 1,
-      late: 1,
+      maxDelayedReplies: 1,
     },
     situation: (name, script, length, budget, setting) => ({
       name,
       setting: { ...defaultSetting, ...setting },
       script,
-      budget: { ...NO_BUDGET, ...budget },
+      budget: { ...BASE_FAULT_BUDGET, ...budget },
       length,
     }),
   };
@@ -213,7 +213,7 @@ function firstBallotSituations({
     ),
     // One leader has rivals in ballots 2 and 3, the other in 1 and 2. A leader that drops a
     // ballot's lowest bit treats one of these pairs as equal.
-    ...([LEADERS[0], LEADERS[2]] as const).map((node) =>
+    ...([LEADER_IDS[0], LEADER_IDS[2]] as const).map((node) =>
       situation(
         `two acceptors report votes in neighbouring ballots, to ${node}`,
         [votesInAdjacentBallots, propose, promise, ...retryIfPossible],
@@ -239,19 +239,19 @@ function ballotBoundarySituations({
   canFire,
   retryIfPossible,
 }: SituationContext): Situation[] {
-  const atBoundary = (near: number): Situation => {
-    const name = `rivals come close to ballot ${near}`;
+  const atBoundary = (boundaryBallot: number): Situation => {
+    const name = `rivals come close to ballot ${boundaryBallot}`;
     const script = [votesInAdjacentBallots, propose, promise, promise, ...retryIfPossible];
-    if (near < HIGH) return situation(name, script, 2, {}, { near });
+    if (boundaryBallot < MIN_SLOW_BALLOT) return situation(name, script, 2, {}, { boundaryBallot });
     // A leader that treats both votes as equal takes either the first or the last, so deliver them
     // in both orders.
-    const reversedOrder = canFire ? [retry, exchange('prepare', 1), promise] : [];
+    const reversedOrder = canFire ? [retry, deliverLatest('prepare', 1), promise] : [];
     return situation(
       name,
       [...script, ...[promise, promise, ...reversedOrder].map(optional)],
       0,
       {},
-      { near },
+      { boundaryBallot },
     );
   };
   return [
@@ -265,7 +265,7 @@ function ballotBoundarySituations({
       ],
       2,
       {},
-      { near: 10 },
+      { boundaryBallot: 10 },
     ),
   ];
 }
@@ -288,7 +288,7 @@ function reportedVoteSituations({
             [firstAcceptorVotesForRival, propose, promise, ...retryIfPossible],
             2,
             {},
-            { values: values.called('x', EMPTY_VALUES[valueKind], 'z') },
+            { values: values.withNames('x', EMPTY_VALUES[valueKind], 'z') },
           ),
         ]),
     // The leader has already proposed, so the late promise must not change this ballot's value.
@@ -340,17 +340,17 @@ function laterBallotSituations({
       ...allFaults,
       restarts: 0,
       proposals: 1,
-      late: 0,
+      maxDelayedReplies: 0,
       fires: allFaults.fires * 2,
     }),
     {
       ...situation('one ballot after another', [], 3),
-      byTheBook: canFire ? 'fire' : 'refusals',
+      roundTrigger: canFire ? 'fire' : 'refusals',
     },
     situation('two acceptors have promised', [propose, promise, promise], 3, {
       ...allFaults,
       rivals: 1,
-      late: 0,
+      maxDelayedReplies: 0,
     }),
     situation(
       'an acceptor has voted for its value, and it tries again',
@@ -411,7 +411,7 @@ function restartSituations({
       : [
           {
             ...situation('one ballot after another, with a restart between them', [], 2),
-            byTheBook: 'restart',
+            roundTrigger: 'restart',
           } as const,
         ]),
   ];
@@ -429,7 +429,7 @@ function rivalSituations({
       ? [
           situation(
             'it takes over the value of a rival, after a vote for its own',
-            [propose, promise, promise, vote, retry, promiseWithRivalVote, exchange('prepare', -1)],
+            [propose, promise, promise, vote, retry, promiseWithRivalVote, deliverLatest('prepare', -1)],
             2,
             { repeats: 1 },
           ),
@@ -455,14 +455,14 @@ function rivalSituations({
       [propose, rejectPrepare, ...retryIfPossible],
       3,
       { rivals: 2, fires: allFaults.fires * 2 },
-      { near: 10 },
+      { boundaryBallot: 10 },
     ),
     situation(
       'it leads the lowest ballot',
       [propose],
       3,
       { ...allFaults, rivals: 1 },
-      { node: LEADERS[0] },
+      { node: LEADER_IDS[0] },
     ),
   ];
 }
@@ -477,7 +477,7 @@ function largerClusterSituations({ situation }: SituationContext): Situation[] {
       [minorityHasHighestVote, propose, promise],
       2,
       {},
-      { acceptors: 5, node: LEADERS[2] },
+      { acceptors: 5, node: LEADER_IDS[2] },
     ),
     situation(
       '4 acceptors have promised',

@@ -1,25 +1,25 @@
 /** Additional situations for Multi-Paxos leaders, where one promise covers two or three slots. */
-import type { Ballots } from '../scenario/ballots.js';
-import { LEADERS } from '../scenario/ballots.js';
-import type { Values } from '../scenario/values.js';
-import type { LeaderCue, Situation } from './leader-game.js';
-import { exchange, promise, propose, retry, rivalsVote, vote } from './leader-script.js';
-import type { Budget } from './leader-moves.js';
-import { NO_BUDGET } from './leader-moves.js';
+import type { BallotNumbering } from '../scenario/ballots.js';
+import { LEADER_IDS } from '../scenario/ballots.js';
+import type { ValueTable } from '../scenario/values.js';
+import type { LeaderScriptStep, Situation } from './leader-game.js';
+import { deliverLatest, promise, propose, retry, rivalsVote, vote } from './leader-script.js';
+import type { FaultBudget } from './leader-moves.js';
+import { BASE_FAULT_BUDGET } from './leader-moves.js';
 import type { RivalBallot } from './leader-state.js';
 
 /**
  * Gets a value chosen in `chosenSlot`. The second acceptor misses that and votes only in
  * `otherSlot`, in a higher ballot.
  */
-const votesInSlots = (chosenSlot: number, otherSlot: number): LeaderCue =>
+const votesInSlots = (chosenSlot: number, otherSlot: number): LeaderScriptStep =>
   rivalsVote(
     { quorum: [0, 2], voters: [0, 2], slot: chosenSlot },
     { quorum: [1, 2], voters: [1], slot: otherSlot },
   );
 
 /** One acceptor votes for a rival in this slot, or in all slots if none is given. */
-const oneVoteIn = (slot?: number): LeaderCue =>
+const oneVoteIn = (slot?: number): LeaderScriptStep =>
   rivalsVote({ quorum: [0, 1], voters: [0], ...(slot !== undefined && { slot }) });
 
 /** A rival ballot in which the first and last acceptors choose a value in slot 1. */
@@ -29,30 +29,30 @@ const CHOSEN_IN_SLOT_1: RivalBallot = { quorum: [0, 2], voters: [0, 2], slot: 1 
 const STALE_VOTE_IN_SLOT_1: RivalBallot = { quorum: [0, 1], voters: [1], slot: 1 };
 
 /** An acceptor trims the decided slots and then promises. */
-const trimAndPromise = (position: 0 | -1 = 0): LeaderCue =>
-  exchange('prepare', position, { kind: 'trim' });
+const trimAndPromise = (position: 0 | -1 = 0): LeaderScriptStep =>
+  deliverLatest('prepare', position, { kind: 'trim' });
 
 /** Builds a Multi-Paxos situation. The overrides change the fault budget or the number of slots. */
 type SituationBuilder = (
   name: string,
-  script: readonly LeaderCue[],
-  overrides?: Partial<Budget> & { readonly slots?: number },
+  script: readonly LeaderScriptStep[],
+  overrides?: Partial<FaultBudget> & { readonly slots?: number },
 ) => Situation;
 
 export function slotSituations(
-  ballots: Ballots,
-  values: Values,
+  ballots: BallotNumbering,
+  values: ValueTable,
   noop: unknown,
   canFire: boolean,
 ): Situation[] {
   // As p2, the leader's first ballot is above those of both rivals.
-  const setting = { node: LEADERS[2], acceptors: 3, ballots, values, noop };
+  const setting = { node: LEADER_IDS[2], acceptors: 3, ballots, values, noop };
   const situation: SituationBuilder = (name, script, { slots = 2, ...budgetOverrides } = {}) => ({
     name,
     setting: { ...setting, slots },
     script,
     budget: {
-      ...NO_BUDGET,
+      ...BASE_FAULT_BUDGET,
       proposals: 2,
       rivals: 1,
       repeats: 1,

@@ -5,36 +5,36 @@
 import { isFastIn } from '../../../model/quorum.js';
 import type { Vote } from '../../../model/words.js';
 import { plural } from '../../base/base.js';
-import { once } from '../../base/once.js';
+import { memoizeByKey } from '../../base/once.js';
 import type { ValueKind } from '../acceptor/acceptor.js';
-import type { Ballots } from '../scenario/ballots.js';
+import type { BallotNumbering } from '../scenario/ballots.js';
 import { acceptorId } from '../scenario/trace.js';
-import type { Game, Prepared } from './explore.js';
-import type { Cue } from './leader-game.js';
-import { wire } from './leader-state.js';
-import type { Letter, Story } from '../scenario/story.js';
-import { inputsText, textOf } from '../scenario/story.js';
+import type { RoleStateSpace, PreparedMove } from './explore.js';
+import type { ScriptStep } from './leader-game.js';
+import { encodeAcceptorReply } from './leader-state.js';
+import type { AcceptorReply, Scenario } from '../scenario/story.js';
+import { inputsKeyOf, cachedJson } from '../scenario/story.js';
 import type { RoleInput } from '../scenario/subject.js';
-import type { Values } from '../scenario/values.js';
+import type { ValueTable } from '../scenario/values.js';
 import { X, Y } from '../scenario/values.js';
-import type { Moved, World } from '../scenario/world.js';
+import type { EnvironmentUpdate, SimulatedEnvironment } from '../scenario/world.js';
 import {
-  newWorld,
-  openRival,
+  createEnvironment,
+  openRivalBallot,
   promisedBy,
   quorumsToTry,
   rivalBallots,
-  stay,
+  emptyUpdate,
   voteFor,
 } from '../scenario/world.js';
 
 export interface LearnerState {
-  readonly world: World;
-  readonly story: Story;
-  readonly told: readonly Letter[];
-  readonly late: readonly Letter[];
-  readonly repeats: number;
-  readonly restarts: number;
+  readonly environment: SimulatedEnvironment;
+  readonly scenario: Scenario;
+  readonly receivedReplies: readonly AcceptorReply[];
+  readonly delayedReplies: readonly AcceptorReply[];
+  readonly duplicateCount: number;
+  readonly restartCount: number;
 }
 
 /**
@@ -47,39 +47,39 @@ export type LearnerMove =
       readonly kind: 'vote';
       readonly acceptor: number;
       readonly rival: number;
-      readonly tells: boolean;
+      readonly isDeliveredNow: boolean;
     }
-  | { readonly kind: 'again' | 'arrive'; readonly letter: number }
+  | { readonly kind: 'again' | 'arrive'; readonly replyIndex: number }
   | { readonly kind: 'restart' };
 
 type VoteMove = Extract<LearnerMove, { kind: 'vote' }>;
 
 export interface LearnerSetting {
   readonly name: string;
-  readonly script?: readonly Cue<LearnerState, LearnerMove>[];
+  readonly script?: readonly ScriptStep<LearnerState, LearnerMove>[];
   readonly acceptors: number;
   /** For Multi-Paxos: the number of slots with proposals. */
   readonly slots?: number;
   /** The maximum number of ballots with a proposal. */
-  readonly opened: number;
+  readonly ballotCount: number;
   /** True if the first ballot is fast, so that clients propose in it. */
-  readonly letsClients?: boolean;
+  readonly hasFastFirstBallot?: boolean;
   /**
    * If set, all ballots belong to one leader and use this numbering, which puts a gap after the
    * first.
    */
-  readonly apart?: Ballots;
+  readonly spacedBallots?: BallotNumbering;
   /** The values to propose instead of the default letters. */
-  readonly values?: Values;
-  readonly late: number;
-  readonly repeats: number;
-  readonly restarts: number;
+  readonly values?: ValueTable;
+  readonly maxDelayedReplies: number;
+  readonly maxDuplicates: number;
+  readonly maxRestarts: number;
   readonly length: number;
 }
 
 const openBallot = (): LearnerMove => ({ kind: 'open', quorum: [0, 1] });
-const deliverVote = (): LearnerMove => ({ kind: 'vote', acceptor: 0, rival: 0, tells: true });
-const redeliverVote = (): LearnerMove => ({ kind: 'again', letter: 0 });
+const deliverVote = (): LearnerMove => ({ kind: 'vote', acceptor: 0, rival: 0, isDeliveredNow: true });
+const redeliverVote = (): LearnerMove => ({ kind: 'again', replyIndex: 0 });
 const restartLearner = (): LearnerMove => ({ kind: 'restart' });
 
 /** Distinct values that JavaScript's `String()` converts to the same text. */
@@ -88,16 +88,16 @@ const OBJECT_VALUES = [{ of: 'x' }, { of: 'y' }, { of: 'z' }] as const;
 /** Builds a setting with three acceptors and no faults, unless the overrides say otherwise. */
 const createSetting = (
   name: string,
-  opened: number,
+  ballotCount: number,
   length: number,
   overrides: Partial<LearnerSetting> = {},
 ): LearnerSetting => ({
   name,
   acceptors: 3,
-  opened,
-  late: 0,
-  repeats: 0,
-  restarts: 0,
+  ballotCount,
+  maxDelayedReplies: 0,
+  maxDuplicates: 0,
+  maxRestarts: 0,
   length,
   ...overrides,
 });
@@ -105,40 +105,40 @@ const createSetting = (
 /** Returns the settings in which every learner is tested, as far as it supports them. */
 export function learnerSettings(
   restartMode: 'crash' | 'kill' | 'none',
-  ballots: Ballots,
-  values: Values,
+  ballots: BallotNumbering,
+  values: ValueTable,
   valueKind: ValueKind,
 ): LearnerSetting[] {
-  const withNumbering = (name: string, apart: Ballots | null): LearnerSetting[] =>
-    apart === null ? [] : [createSetting(name, 2, 2, { apart })];
+  const withNumbering = (name: string, spacedBallots: BallotNumbering | null): LearnerSetting[] =>
+    spacedBallots === null ? [] : [createSetting(name, 2, 2, { spacedBallots })];
   // Restarts that need a new process are slow, so place them where there is a vote to forget.
   const restartAfterVote = createSetting('it restarts after a vote', 2, 2, {
     script: [openBallot, deliverVote, restartLearner],
-    repeats: 1,
+    maxDuplicates: 1,
   });
   const objectValues = createSetting('3 acceptors, 2 ballots, values are objects', 2, 3, {
-    values: values.called(...OBJECT_VALUES),
+    values: values.withNames(...OBJECT_VALUES),
   });
   return [
     createSetting('3 acceptors, 1 ballot', 1, 4, {
-      late: 1,
-      repeats: 2,
-      restarts: Number(restartMode === 'crash'),
+      maxDelayedReplies: 1,
+      maxDuplicates: 2,
+      maxRestarts: Number(restartMode === 'crash'),
     }),
     ...(restartMode === 'none' ? [] : [restartAfterVote]),
-    createSetting('3 acceptors, 2 ballots', 2, 4, { late: 1, repeats: 1 }),
-    ...withNumbering('3 acceptors, 2 ballots far apart', ballots.farApart()),
-    ...withNumbering('3 acceptors, ballots 1 and 10', ballots.oneAndTen()),
+    createSetting('3 acceptors, 2 ballots', 2, 4, { maxDelayedReplies: 1, maxDuplicates: 1 }),
+    ...withNumbering('3 acceptors, 2 ballots far apart', ballots.withLargeGap()),
+    ...withNumbering('3 acceptors, ballots 1 and 10', ballots.withBallotsOneAndTen()),
     ...(valueKind === 'json' ? [objectValues] : []),
     createSetting('3 acceptors, 3 ballots', 3, 4),
     // A learner that counts only duplicated votes gets too few duplicates in the other settings to
     // decide wrongly.
     createSetting('3 acceptors, 3 ballots, votes come twice', 3, 2, {
       script: [openBallot, deliverVote, redeliverVote],
-      repeats: 2,
+      maxDuplicates: 2,
     }),
-    createSetting('4 acceptors', 1, 5, { acceptors: 4, repeats: 1 }),
-    createSetting('5 acceptors', 1, 6, { acceptors: 5, repeats: 1 }),
+    createSetting('4 acceptors', 1, 5, { acceptors: 4, maxDuplicates: 1 }),
+    createSetting('5 acceptors', 1, 6, { acceptors: 5, maxDuplicates: 1 }),
   ];
 }
 
@@ -151,10 +151,10 @@ export const fastSettings = (settings: readonly LearnerSetting[]): LearnerSettin
   ...settings.map((setting): LearnerSetting => ({
     ...setting,
     name: `clients propose: ${setting.name}`,
-    letsClients: true,
+    hasFastFirstBallot: true,
     length: Math.min(setting.length, 5),
   })),
-  ...settings.filter(({ opened }) => opened === 1),
+  ...settings.filter(({ ballotCount }) => ballotCount === 1),
 ];
 
 /** Multi-Paxos settings, with votes in two slots. */
@@ -163,86 +163,86 @@ export const slotSettings: readonly LearnerSetting[] = [1, 2].map(
     name: `2 slots, ${plural(ballotCount, 'ballot')}`,
     slots: 2,
     acceptors: 3,
-    opened: ballotCount,
-    late: 0,
-    repeats: 1,
-    restarts: 0,
+    ballotCount,
+    maxDelayedReplies: 0,
+    maxDuplicates: 1,
+    maxRestarts: 0,
     length: 5 - ballotCount,
   }),
 );
 
-export const newLearner = ({
+export const initialLearnerState = ({
   acceptors,
-  letsClients = false,
+  hasFastFirstBallot = false,
   slots,
 }: LearnerSetting): LearnerState => ({
-  world: newWorld(acceptors, { isFast: letsClients, slots }),
-  story: [],
-  told: [],
-  late: [],
-  repeats: 0,
-  restarts: 0,
+  environment: createEnvironment(acceptors, { isFast: hasFastFirstBallot, slots }),
+  scenario: [],
+  receivedReplies: [],
+  delayedReplies: [],
+  duplicateCount: 0,
+  restartCount: 0,
 });
 
 const LEADER_IDS = ['p0', 'p1', 'p2'] as const;
 
-export function learnerGame(
+export function learnerStateSpace(
   setting: LearnerSetting,
-  defaultBallots: Ballots,
-  defaultValues: Values,
-): Game<LearnerState, LearnerMove> {
-  const { apart: ballots = defaultBallots, values = defaultValues } = setting;
+  defaultBallots: BallotNumbering,
+  defaultValues: ValueTable,
+): RoleStateSpace<LearnerState, LearnerMove> {
+  const { spacedBallots: ballots = defaultBallots, values = defaultValues } = setting;
   const environments = new EnvironmentCache(setting, ballots, values);
   return {
-    cast: { role: 'learner', node: 'l1', acceptors: setting.acceptors, ballots, values },
-    open: (state) => state,
+    config: { role: 'learner', node: 'l1', acceptors: setting.acceptors, ballots, values },
+    endScript: (state) => state,
     moves: (state) => learnerMoves(setting, state),
     prepare: (state, move) => prepareLearnerMove(state, move, environments),
-    after: ({ state, input }, outcome) =>
+    applyOutcome: ({ state, input }, outcome) =>
       input === null
         ? state
         : {
             ...state,
-            story: [...state.story, { kind: 'input', input, told: state.told, outcome }],
+            scenario: [...state.scenario, { kind: 'input', input, receivedReplies: state.receivedReplies, outcome }],
           },
-    storyOf: ({ story }) => story,
-    worldOf: ({ world }) => world,
-    key: ({ story, world, late, repeats }) =>
-      `${inputsText(story)} ${environments.numberOf(textOf(world.cluster))} ${late.map(textOf).join()} ${repeats}`,
+    scenarioOf: ({ scenario }) => scenario,
+    environmentOf: ({ environment }) => environment,
+    key: ({ scenario, environment, delayedReplies, duplicateCount }) =>
+      `${inputsKeyOf(scenario)} ${environments.numberOf(cachedJson(environment.cluster))} ${delayedReplies.map(cachedJson).join()} ${duplicateCount}`,
   };
 }
 
 function learnerMoves(
   setting: LearnerSetting,
-  { world, told, late, repeats, restarts }: LearnerState,
+  { environment, receivedReplies, delayedReplies, duplicateCount, restartCount }: LearnerState,
 ): LearnerMove[] {
-  const acceptors = [...world.cluster.acceptors.keys()];
-  const replyKeys = repeats < setting.repeats ? told.map(textOf) : [];
+  const acceptors = [...environment.cluster.acceptors.keys()];
+  const replyKeys = duplicateCount < setting.maxDuplicates ? receivedReplies.map(cachedJson) : [];
   const [firstUntouchedAcceptor] = acceptors.filter(
-    (acceptor) => promisedBy(world, acceptor) === 0,
+    (acceptor) => promisedBy(environment, acceptor) === 0,
   );
-  const votes = world.rivals.flatMap((proposal, rival) =>
-    isSymmetricFastVote(world, proposal)
+  const votes = environment.rivalProposals.flatMap((proposal, rival) =>
+    isSymmetricFastVote(environment, proposal)
       ? []
       : acceptors
           .filter(
-            (acceptor) => promisedBy(world, acceptor) > 0 || acceptor === firstUntouchedAcceptor,
+            (acceptor) => promisedBy(environment, acceptor) > 0 || acceptor === firstUntouchedAcceptor,
           )
-          .map((acceptor): VoteMove => ({ kind: 'vote', acceptor, rival, tells: true })),
+          .map((acceptor): VoteMove => ({ kind: 'vote', acceptor, rival, isDeliveredNow: true })),
   );
   return [
     ...votes,
-    ...(late.length < setting.late
-      ? votes.map((vote): VoteMove => ({ ...vote, tells: false }))
+    ...(delayedReplies.length < setting.maxDelayedReplies
+      ? votes.map((vote): VoteMove => ({ ...vote, isDeliveredNow: false }))
       : []),
-    ...(rivalBallots(world).length < setting.opened
-      ? quorumsToTry(world).map((quorum) => ({ kind: 'open', quorum }) as const)
+    ...(rivalBallots(environment).length < setting.ballotCount
+      ? quorumsToTry(environment).map((quorum) => ({ kind: 'open', quorum }) as const)
       : []),
-    ...late.map((__, letter): LearnerMove => ({ kind: 'arrive', letter })),
+    ...delayedReplies.map((__, replyIndex): LearnerMove => ({ kind: 'arrive', replyIndex })),
     ...[...replyKeys.keys()]
       .filter((index) => replyKeys.indexOf(replyKeys[index]!) === index)
-      .map((letter): LearnerMove => ({ kind: 'again', letter })),
-    ...(restarts < setting.restarts ? [{ kind: 'restart' } as const] : []),
+      .map((replyIndex): LearnerMove => ({ kind: 'again', replyIndex })),
+    ...(restartCount < setting.maxRestarts ? [{ kind: 'restart' } as const] : []),
   ];
 }
 
@@ -250,7 +250,7 @@ function learnerMoves(
  * Returns true for a first vote for y in a fast ballot, which is skipped because it is symmetric to
  * one for x.
  */
-const isSymmetricFastVote = ({ protocol, cluster }: World, { ballot, value }: Vote): boolean =>
+const isSymmetricFastVote = ({ protocol, cluster }: SimulatedEnvironment, { ballot, value }: Vote): boolean =>
   value === Y &&
   isFastIn(protocol.quorums, ballot) &&
   !cluster.acceptors.some(({ history }) => history.votes.some((vote) => vote.ballot === ballot));
@@ -260,9 +260,9 @@ const isSymmetricFastVote = ({ protocol, cluster }: World, { ballot, value }: Vo
  * message for the learner.
  */
 interface ClusterMoveResult {
-  readonly world: World;
-  readonly parts: Story;
-  readonly letter?: Letter;
+  readonly environment: SimulatedEnvironment;
+  readonly steps: Scenario;
+  readonly reply?: AcceptorReply;
 }
 
 type ClusterMove = Extract<LearnerMove, { kind: 'open' | 'vote' }>;
@@ -272,83 +272,83 @@ type ClusterMove = Extract<LearnerMove, { kind: 'open' | 'vote' }>;
  * so there are few distinct environments.
  */
 class EnvironmentCache {
-  private readonly byText = new Map<string, World>();
-  private readonly movesIn = once((_: World) => new Map<string, ClusterMoveResult | null>());
-  private clusters = 0;
+  private readonly environmentsByKey = new Map<string, SimulatedEnvironment>();
+  private readonly moveResultsOf = memoizeByKey((_: SimulatedEnvironment) => new Map<string, ClusterMoveResult | null>());
+  private clusterCount = 0;
   /** Maps a serialized cluster to a small number, to keep state keys short. */
-  readonly numberOf = once((_: string) => this.clusters++);
-  private readonly inputs = new Map<Letter, RoleInput>();
+  readonly numberOf = memoizeByKey((_: string) => this.clusterCount++);
+  private readonly inputsByReply = new Map<AcceptorReply, RoleInput>();
 
   constructor(
     private readonly setting: LearnerSetting,
-    private readonly ballots: Ballots,
-    private readonly values: Values,
+    private readonly ballots: BallotNumbering,
+    private readonly values: ValueTable,
   ) {}
 
   /** Applies a cluster move. Returns null if it is not enabled. */
-  after(environment: World, move: ClusterMove): ClusterMoveResult | null {
-    const moveResults = this.movesIn(environment);
+  applyMove(environment: SimulatedEnvironment, move: ClusterMove): ClusterMoveResult | null {
+    const moveResults = this.moveResultsOf(environment);
     const key =
       move.kind === 'open' ? `open ${move.quorum.join()}` : `${move.acceptor} ${move.rival}`;
     if (!moveResults.has(key))
       moveResults.set(
         key,
         move.kind === 'open'
-          ? this.open(environment, move.quorum)
-          : this.vote(environment, move.acceptor, environment.rivals[move.rival]),
+          ? this.applyOpen(environment, move.quorum)
+          : this.applyVote(environment, move.acceptor, environment.rivalProposals[move.rival]),
       );
     return moveResults.get(key) ?? null;
   }
 
-  inputOf(reply: Letter): RoleInput {
-    return this.inputs.get(reply)!;
+  inputOf(reply: AcceptorReply): RoleInput {
+    return this.inputsByReply.get(reply)!;
   }
 
-  private open(environment: World, quorum: readonly number[]): ClusterMoveResult | null {
+  private applyOpen(environment: SimulatedEnvironment, quorum: readonly number[]): ClusterMoveResult | null {
     const {
       ballots,
-      setting: { apart, letsClients = false },
+      setting: { spacedBallots, hasFastFirstBallot = false },
     } = this;
     const openedCount = rivalBallots(environment).length;
     const leader =
-      apart !== undefined ? LEADER_IDS[0] : LEADER_IDS[openedCount % LEADER_IDS.length]!;
-    const update = openRival(
-      stay(environment),
+      spacedBallots !== undefined ? LEADER_IDS[0] : LEADER_IDS[openedCount % LEADER_IDS.length]!;
+    const update = openRivalBallot(
+      emptyUpdate(environment),
       ballots,
       {
         leader,
         value: openedCount % 2 === 0 ? X : Y,
-        from: ballots.first,
-        letsClients: letsClients && openedCount === 0,
+        minBallot: ballots.firstRivalRank,
+        opensFastBallot: hasFastFirstBallot && openedCount === 0,
       },
       quorum,
     );
-    return update && this.happened(update);
+    return update && this.toMoveResult(update);
   }
 
-  private vote(
-    environment: World,
+  private applyVote(
+    environment: SimulatedEnvironment,
     acceptor: number,
     proposal: Vote | undefined,
   ): ClusterMoveResult | null {
-    const update = proposal === undefined ? null : voteFor(stay(environment), acceptor, proposal);
+    const update = proposal === undefined ? null : voteFor(emptyUpdate(environment), acceptor, proposal);
     const replies = update?.steps.at(-1)?.replies ?? [];
     if (update === null || replies[0]?.kind !== 'accepted') return null;
-    const letter: Letter = { from: acceptor, replies, promised: 0 };
-    this.inputs.set(letter, {
+    const reply: AcceptorReply = { from: acceptor, replies, promised: 0 };
+    this.inputsByReply.set(reply, {
       kind: 'deliver',
       from: acceptorId(acceptor),
-      message: wire({ ballots: this.ballots, values: this.values }, update.world, letter),
+      message: encodeAcceptorReply({ ballots: this.ballots, values: this.values }, update.environment, reply),
     });
-    return { ...this.happened(update), letter };
+    return { ...this.toMoveResult(update), reply };
   }
 
-  private happened({ world: environment, steps }: Moved): ClusterMoveResult {
-    const key = textOf(environment.cluster) + textOf(environment.rivals);
-    if (!this.byText.has(key)) this.byText.set(key, environment);
+  private toMoveResult({ environment, steps }: EnvironmentUpdate): ClusterMoveResult {
+    const key = cachedJson(environment.cluster) + cachedJson(environment.rivalProposals);
+    if (!this.environmentsByKey.has(key)) this.environmentsByKey.set(key, environment);
     return {
-      world: this.byText.get(key)!,
-      parts: steps.map((transition) => ({ kind: 'step', transition })),
+      environment: this.environmentsByKey.get(key)!,
+      steps: steps.map((transition) => ({ kind: 'step', transition })),
     };
   }
 }
@@ -357,36 +357,36 @@ function prepareLearnerMove(
   state: LearnerState,
   move: LearnerMove,
   environments: EnvironmentCache,
-): Prepared<LearnerState> | null {
-  const deliverVote = (baseState: LearnerState, reply: Letter): Prepared<LearnerState> => ({
-    state: { ...baseState, told: [...baseState.told, reply] },
+): PreparedMove<LearnerState> | null {
+  const deliverVote = (baseState: LearnerState, reply: AcceptorReply): PreparedMove<LearnerState> => ({
+    state: { ...baseState, receivedReplies: [...baseState.receivedReplies, reply] },
     input: environments.inputOf(reply),
   });
   switch (move.kind) {
     case 'open':
     case 'vote': {
-      const moveResult = environments.after(state.world, move);
+      const moveResult = environments.applyMove(state.environment, move);
       if (moveResult === null) return null;
-      const { world, parts, letter: reply } = moveResult;
-      const nextState = { ...state, world, story: state.story.concat(parts) };
+      const { environment, steps, reply } = moveResult;
+      const nextState = { ...state, environment, scenario: state.scenario.concat(steps) };
       if (move.kind === 'open') return { state: nextState, input: null };
-      return move.tells
+      return move.isDeliveredNow
         ? deliverVote(nextState, reply!)
-        : { state: { ...nextState, late: [...nextState.late, reply!] }, input: null };
+        : { state: { ...nextState, delayedReplies: [...nextState.delayedReplies, reply!] }, input: null };
     }
     case 'again': {
-      const reply = state.told[move.letter];
+      const reply = state.receivedReplies[move.replyIndex];
       return reply === undefined
         ? null
-        : deliverVote({ ...state, repeats: state.repeats + 1 }, reply);
+        : deliverVote({ ...state, duplicateCount: state.duplicateCount + 1 }, reply);
     }
     case 'arrive': {
-      const reply = state.late[move.letter];
+      const reply = state.delayedReplies[move.replyIndex];
       return reply === undefined
         ? null
-        : deliverVote({ ...state, late: state.late.filter((other) => other !== reply) }, reply);
+        : deliverVote({ ...state, delayedReplies: state.delayedReplies.filter((other) => other !== reply) }, reply);
     }
     case 'restart':
-      return { state: { ...state, restarts: state.restarts + 1 }, input: { kind: 'restart' } };
+      return { state: { ...state, restartCount: state.restartCount + 1 }, input: { kind: 'restart' } };
   }
 }

@@ -6,28 +6,28 @@ import type { AcceptorState } from '../../../model/acceptor.js';
 import type { Ballot, Value, Vote } from '../../../model/words.js';
 import { noneOtherChoosableAt } from '../../../model/properties/invariants.js';
 import { membersOf } from '../../../model/quorum.js';
-import { saidIn } from '../../../model/synod.js';
-import type { Story } from '../scenario/story.js';
-import type { Cast } from '../scenario/trace.js';
-import type { World } from '../scenario/world.js';
-import { worldIn } from '../scenario/world.js';
+import { messageHistoryOf } from '../../../model/synod.js';
+import type { Scenario } from '../scenario/story.js';
+import type { ScenarioConfig } from '../scenario/trace.js';
+import type { SimulatedEnvironment } from '../scenario/world.js';
+import { projectEnvironmentOntoSlot } from '../scenario/world.js';
 
 /**
  * The state just after an output: the cluster, including the implementation's proposals, and the
  * values that it has declared chosen or decided.
  */
-export interface Moment {
-  readonly world: World;
-  readonly decided: readonly Value[];
+export interface ViolationSnapshot {
+  readonly environment: SimulatedEnvironment;
+  readonly decidedValues: readonly Value[];
 }
 
 /** Returns the snapshot at the end of the scenario, projected onto `slot` for Multi-Paxos. */
-export function momentIn(
-  { values }: Cast,
-  environment: World,
-  scenario: Story,
+export function takeSnapshot(
+  { values }: ScenarioConfig,
+  environment: SimulatedEnvironment,
+  scenario: Scenario,
   slot?: number,
-): Moment {
+): ViolationSnapshot {
   const decisions = scenario.flatMap((step) =>
     step.kind === 'input'
       ? step.outcome.out.flatMap((message) =>
@@ -36,10 +36,10 @@ export function momentIn(
       : [],
   );
   if (slot === undefined)
-    return { world: environment, decided: decisions.map(({ value }) => values.indexOf(value)) };
+    return { environment, decidedValues: decisions.map(({ value }) => values.indexOf(value)) };
   return {
-    world: worldIn(environment, slot - 1),
-    decided: decisions
+    environment: projectEnvironmentOntoSlot(environment, slot - 1),
+    decidedValues: decisions
       .filter((message) => (message.slot ?? 1) === slot)
       .map(({ value }) => values.indexOf(value)),
   };
@@ -50,10 +50,10 @@ export function momentIn(
  * proposal is unsafe, but no conflicting value has been proposed yet. `unlikely`: all proposals are
  * safe.
  */
-export type Prospect = 'likely' | 'open' | 'unlikely';
+export type ImpactLikelihood = 'likely' | 'open' | 'unlikely';
 
-export function prospectOf({ world: { protocol, cluster }, decided }: Moment): Prospect {
-  const messageHistory = saidIn(protocol, cluster);
+export function estimateImpact({ environment: { protocol, cluster }, decidedValues }: ViolationSnapshot): ImpactLikelihood {
+  const messageHistory = messageHistoryOf(protocol, cluster);
   const hasChoosableRival = (ballot: Ballot, value: Value): boolean =>
     cluster.accepts.some(
       (other) =>
@@ -64,7 +64,7 @@ export function prospectOf({ world: { protocol, cluster }, decided }: Moment): P
   if (cluster.accepts.some(({ ballot, value }) => hasChoosableRival(ballot, value)))
     return 'likely';
   if (
-    decided.some(
+    decidedValues.some(
       (value) =>
         hasChoosableRival(Infinity, value) || canBeOverwritten({ protocol, cluster }, value),
     )
@@ -84,7 +84,7 @@ export function prospectOf({ world: { protocol, cluster }, decided }: Moment): P
  * be billions): those with a proposal, and the highest without one, which the fewest acceptors have
  * promised to reject.
  */
-function relevantBallotsBelow(ballot: Ballot, { accepts }: World['cluster']): Ballot[] {
+function relevantBallotsBelow(ballot: Ballot, { accepts }: SimulatedEnvironment['cluster']): Ballot[] {
   const proposedBallots = accepts.map((proposal) => proposal.ballot);
   let highestUnusedBallot = ballot - 1;
   while (proposedBallots.includes(highestUnusedBallot)) highestUnusedBallot--;
@@ -99,7 +99,7 @@ function relevantBallotsBelow(ballot: Ballot, { accepts }: World['cluster']): Ba
  * value that is at least as high, counting votes that can still be cast.
  */
 const canBeOverwritten = (
-  { protocol, cluster }: Pick<World, 'protocol' | 'cluster'>,
+  { protocol, cluster }: Pick<SimulatedEnvironment, 'protocol' | 'cluster'>,
   value: Value,
 ): boolean =>
   protocol.quorums.phase1.some((quorum) => {
@@ -121,10 +121,10 @@ const canBeOverwritten = (
   });
 
 /** Returns a key that is equal for snapshots that differ only in acceptor names. */
-export const momentText = ({ world: { cluster }, decided }: Moment): string =>
+export const snapshotKey = ({ environment: { cluster }, decidedValues }: ViolationSnapshot): string =>
   JSON.stringify([
     cluster.prepares,
     cluster.accepts,
     cluster.acceptors.map((acceptor) => JSON.stringify(acceptor)).sort(),
-    decided,
+    decidedValues,
   ]);

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import type { LeaderBug } from '../../../conformance/subjects/registers/leader.js';
+import type { RegisterLeaderBug } from '../../../conformance/subjects/registers/leader.js';
 import { registerLeader } from '../../../conformance/subjects/registers/leader.js';
 import type { RoleReport } from '../drive.js';
 import { driveRoleModule } from '../drive.js';
 import type { NodeModule } from '../module/module.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-const driveRegisterLeader = (bug: LeaderBug): Promise<RoleReport> =>
+const driveRegisterLeader = (bug: RegisterLeaderBug): Promise<RoleReport> =>
   driveRoleModule('leader', registerLeader(bug), bug, { length: 2 });
 
 describe('register leaders', () => {
@@ -21,7 +21,7 @@ describe('register leaders', () => {
     expect(report.rules.find(({ id }) => id === 'accept-takes-highest-vote')?.result).toBe('kept');
   });
 
-  const bugs: readonly [LeaderBug, string][] = [
+  const bugs: readonly [RegisterLeaderBug, string][] = [
     ['any-value', 'accept-takes-highest-vote'],
     ['heedless', 'accept-takes-highest-vote'],
     ['cached-value', 'accept-takes-highest-vote'],

@@ -4,13 +4,13 @@
  */
 import { LOOKS_LIKE_REGISTER } from '../../report/check/register.js';
 import type { ClientRequest } from '../adapter/request.js';
-import { Runner } from '../scenario/runner.js';
+import { ScenarioRunner } from '../scenario/runner.js';
 import type { RoleSubject } from '../scenario/subject.js';
-import type { Values } from '../scenario/values.js';
-import { step } from './explore.js';
-import { leaderGame } from './leader-game.js';
-import { twoClients } from './leader-situations.js';
-import { newLeader, placeOf } from './leader-state.js';
+import type { ValueTable } from '../scenario/values.js';
+import { takeMove } from './explore.js';
+import { leaderStateSpace } from './leader-game.js';
+import { twoClientSituation } from './leader-situations.js';
+import { initialLeaderState, placementOf } from './leader-state.js';
 import type { RoleReport } from './report.js';
 
 type RequestPair = readonly [first: ClientRequest, later: ClientRequest];
@@ -39,11 +39,11 @@ const TYPED_REQUEST_PAIRS: readonly RequestPair[] = [
  * Returns the first request pair that the leader supports, or undefined if it does not declare a
  * register.
  */
-export async function requestsFor(subject: RoleSubject): Promise<RequestPair | undefined> {
+export async function findSupportedRequests(subject: RoleSubject): Promise<RequestPair | undefined> {
   if (subject.isRegister !== true) return undefined;
   for (const requests of TYPED_REQUEST_PAIRS) {
-    await subject.fresh(placeOf({ node: 'p1', acceptors: 3 }));
-    if ((await subject.give({ kind: 'propose', ...requests[0] })).skipped === undefined)
+    await subject.startFresh(placementOf({ node: 'p1', acceptors: 3 }));
+    if ((await subject.sendInput({ kind: 'propose', ...requests[0] })).skipped === undefined)
       return requests;
   }
   return PLAIN_PROPOSALS;
@@ -55,30 +55,30 @@ export async function requestsFor(subject: RoleSubject): Promise<RequestPair | u
  */
 async function probeValueChange(
   subject: RoleSubject,
-  values: Values,
+  values: ValueTable,
 ): Promise<'knowing' | 'unknowing' | 'none'> {
-  const { setting, script, budget } = twoClients(
+  const { setting, script, budget } = twoClientSituation(
     subject.ballots,
     values,
     PLAIN_PROPOSALS,
     subject.caps.timers !== false,
   );
-  const [space, runner] = [leaderGame(setting, budget), new Runner(subject, placeOf(setting))];
-  let state = newLeader(setting);
+  const [space, runner] = [leaderStateSpace(setting, budget), new ScenarioRunner(subject, placementOf(setting))];
+  let state = initialLeaderState(setting);
   for (const scriptStep of script) {
     const move = scriptStep(state);
     const moveResult =
-      move === null || move === 'not needed' ? null : await step(space, runner, state, move);
+      move === null || move === 'not needed' ? null : await takeMove(space, runner, state, move);
     state = moveResult?.state ?? state;
   }
   if (
-    !state.sent.some(
+    !state.sentMessages.some(
       (sentMessage) =>
         sentMessage.kind === 'accept' && sentMessage.value === values.indexOf(LATER_VALUE),
     )
   )
     return 'none';
-  const hasAnnouncedChosen = state.story.some(
+  const hasAnnouncedChosen = state.scenario.some(
     (scenarioStep) =>
       scenarioStep.kind === 'input' &&
       scenarioStep.outcome.out.some(
@@ -96,10 +96,10 @@ const DECLARE_REGISTER_ADVICE =
  * Returns the report, unless it is unsafe and the leader behaves like an undeclared register. In
  * that case, reruns the suite as a register through `runSuite` and returns that report.
  */
-export async function unlessChanging(
+export async function retestIfUndeclaredRegister(
   report: RoleReport,
   subject: RoleSubject,
-  values: Values,
+  values: ValueTable,
   runSuite: (requests: RequestPair) => Promise<RoleReport>,
 ): Promise<RoleReport> {
   if (report.verdict !== 'unsafe' || subject.role !== 'leader' || subject.isRegister !== undefined)
@@ -109,7 +109,7 @@ export async function unlessChanging(
     return change === 'none'
       ? report
       : { ...report, next: [...report.next, DECLARE_REGISTER_ADVICE] };
-  return asChanging(
+  return asUndeclaredRegisterReport(
     await runSuite(PLAIN_PROPOSALS),
     (registerReport) => registerReport.symptom === undefined,
   );
@@ -119,7 +119,7 @@ export async function unlessChanging(
  * Adapts the report of a rerun as a register for an implementation that did not declare that
  * profile.
  */
-export function asChanging<R extends Pick<RoleReport, 'verdict' | 'summary' | 'next'>>(
+export function asUndeclaredRegisterReport<R extends Pick<RoleReport, 'verdict' | 'summary' | 'next'>>(
   registerReport: R,
   hasNoViolation: (registerReport: R) => boolean,
 ): R & { readonly changes: true } {

@@ -5,17 +5,17 @@
 import type { Verdict } from '../../../model/rules/rules.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
-import { implementationText, indent, list, numbered } from '../../report/text/lines.js';
+import { formatImplementation, indent, titledList, numberLines } from '../../report/text/lines.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
 import type { RoleCase, RoleReport } from './report.js';
 
-export function describeRole(
+export function describeRoleReport(
   report: RoleReport,
   { paint = (verdict) => verdict }: { readonly paint?: (verdict: Verdict) => string } = {},
 ): string[] {
   const { implementation, consequence, nondeterministic } = report;
   return [
-    `${paint(report.verdict)}: ${implementationText(implementation)}: ${report.summary}`,
+    `${paint(report.verdict)}: ${formatImplementation(implementation)}: ${report.summary}`,
     ...(report.symptom ? formatCaseSection('symptom', report.symptom) : []),
     ...(report.proof ? formatCaseSection('proof', report.proof) : []),
     ...(consequence
@@ -30,21 +30,21 @@ export function describeRole(
       ? [
           '',
           'nondeterministic: the same inputs, two different answers to the last of them',
-          ...indent(numbered(nondeterministic.inputs)),
+          ...indent(numberLines(nondeterministic.inputs)),
           ...indent([
             `first     ${nondeterministic.first.join('; ')}`,
             `then      ${nondeterministic.second.join('; ')}`,
           ]),
         ]
       : []),
-    ...list(
+    ...titledList(
       'also broken',
       report.others.map(
         ({ rule, slot, inputs, expected, got }) =>
           `${rule}${formatSlotSuffix({ slot })} by ${inputs.join(', ')}: expected ${expected}; got ${got}`,
       ),
     ),
-    ...list('what to do next', report.next),
+    ...titledList('what to do next', report.next),
     '',
     'rules',
     ...indent(
@@ -56,8 +56,8 @@ export function describeRole(
     '',
     'bounds',
     ...indent(formatBounds(report)),
-    ...list('taken for granted', report.assumptions),
-    ...list('not checked', report.notChecked),
+    ...titledList('taken for granted', report.assumptions),
+    ...titledList('not checked', report.notChecked),
   ];
 }
 
@@ -79,7 +79,7 @@ export const describeRoleCase = (
   readonly facts: (readonly [string, string])[];
 } => ({
   title: `${plural(roleCase.inputs.length, 'input')} where there are ${countAcceptors(roleCase)} acceptors, and the last answer breaks ${roleCase.rule}${formatSlotSuffix(roleCase)}`,
-  lines: numbered(roleCase.steps),
+  lines: numberLines(roleCase.steps),
   facts: [
     ['expected', roleCase.expected],
     ['got', roleCase.got],

@@ -9,13 +9,13 @@ export type BallotKind = 'integer' | 'pair';
  * The leaders of the simulated cluster. The implementation is usually the middle one, so that
  * ballots below its first exist.
  */
-export const LEADERS = ['p0', 'p1', 'p2'] as const;
+export const LEADER_IDS = ['p0', 'p1', 'p2'] as const;
 
 /**
  * A gap in ranks that makes a leader's first and second ballots collide when truncated to fewer
  * than 28 bits, or reduced modulo common table sizes.
  */
-const LARGE_RANK_GAP = LEADERS.length * (2 ** 28 - 1);
+const LARGE_RANK_GAP = LEADER_IDS.length * (2 ** 28 - 1);
 
 const FIRST_TWO_DIGIT_BALLOT = 10;
 
@@ -23,7 +23,7 @@ const FIRST_TWO_DIGIT_BALLOT = 10;
  * A ballot numbering. Ranks count (counter, leader) pairs from 1 at [0, p0]. The integer ballot 1
  * corresponds to [1, p0].
  */
-export class Ballots {
+export class BallotNumbering {
   /**
    * `max` is the largest integer or counter that the implementation supports. `gap` is the number
    * of ranks skipped after each leader's first ballot.
@@ -31,74 +31,74 @@ export class Ballots {
   constructor(
     readonly kind: BallotKind,
     readonly max = Infinity,
-    private readonly leap = 0,
+    private readonly gap = 0,
   ) {}
 
   /**
    * Returns a numbering in which each leader's second ballot is far above its first, or null if the
    * implementation does not support such high ballots.
    */
-  farApart(): Ballots | null {
-    return this.max < 2 * LARGE_RANK_GAP ? null : new Ballots(this.kind, this.max, LARGE_RANK_GAP);
+  withLargeGap(): BallotNumbering | null {
+    return this.max < 2 * LARGE_RANK_GAP ? null : new BallotNumbering(this.kind, this.max, LARGE_RANK_GAP);
   }
 
   /**
    * Returns a numbering in which a leader's first ballots are 1 and 10, which share a text prefix,
    * or null if the implementation does not support such high ballots.
    */
-  oneAndTen(): Ballots | null {
+  withBallotsOneAndTen(): BallotNumbering | null {
     return this.max < 2 * FIRST_TWO_DIGIT_BALLOT
       ? null
-      : new Ballots(
+      : new BallotNumbering(
           this.kind,
           this.max,
           this.kind === 'pair'
-            ? LEADERS.length * (FIRST_TWO_DIGIT_BALLOT - 2)
-            : FIRST_TWO_DIGIT_BALLOT - 1 - LEADERS.length,
+            ? LEADER_IDS.length * (FIRST_TWO_DIGIT_BALLOT - 2)
+            : FIRST_TWO_DIGIT_BALLOT - 1 - LEADER_IDS.length,
         );
   }
 
-  private get second(): Ballot {
-    return this.first + LEADERS.length;
+  private get secondRoundRank(): Ballot {
+    return this.firstRivalRank + LEADER_IDS.length;
   }
 
-  private written(rank: Ballot): number {
-    return rank < this.second ? rank : rank + this.leap;
+  private positionOf(rank: Ballot): number {
+    return rank < this.secondRoundRank ? rank : rank + this.gap;
   }
 
   private counterOf(rank: Ballot): number {
-    return Math.floor((this.written(rank) - 1) / LEADERS.length);
+    return Math.floor((this.positionOf(rank) - 1) / LEADER_IDS.length);
   }
 
   /** The lowest rank that has a wire token. */
-  get lowest(): Ballot {
-    return this.kind === 'pair' ? 1 : LEADERS.length + 1;
+  get lowestRank(): Ballot {
+    return this.kind === 'pair' ? 1 : LEADER_IDS.length + 1;
   }
 
   /** The rank of [1, p0], where rivals' ballots start. */
-  get first(): Ballot {
-    return LEADERS.length + 1;
+  get firstRivalRank(): Ballot {
+    return LEADER_IDS.length + 1;
   }
 
   /**
    * Returns the minimum rank for the given rival's ballot: just below `limit` for rival 0, above it
    * for the others.
    */
-  around(limit: number, rival: number): Ballot {
+  rankNear(limit: number, rival: number): Ballot {
     return this.kind === 'pair'
-      ? (limit - 1 + rival) * LEADERS.length + 1
-      : (rival === 0 ? limit - LEADERS.length : limit + rival) + LEADERS.length;
+      ? (limit - 1 + rival) * LEADER_IDS.length + 1
+      : (rival === 0 ? limit - LEADER_IDS.length : limit + rival) + LEADER_IDS.length;
   }
 
   ownerOf(rank: Ballot): string {
-    return LEADERS[(rank - 1) % LEADERS.length]!;
+    return LEADER_IDS[(rank - 1) % LEADER_IDS.length]!;
   }
 
   /**
    * Returns the ballot as a (counter, owner) pair for traces, whatever kind the implementation
    * uses.
    */
-  pair(rank: Ballot): [number | string, string] {
+  toPair(rank: Ballot): [number | string, string] {
     return [encodeTraceCounter(this.counterOf(rank)), this.ownerOf(rank)];
   }
 
@@ -106,7 +106,7 @@ export class Ballots {
   token(rank: Ballot): DriveBallot {
     return this.kind === 'pair'
       ? [this.counterOf(rank), this.ownerOf(rank)]
-      : this.written(rank) - LEADERS.length;
+      : this.positionOf(rank) - LEADER_IDS.length;
   }
 
   /**
@@ -115,16 +115,16 @@ export class Ballots {
    */
   rankOf(token: DriveBallot): Ballot {
     const [counter, ownerIndex] = Array.isArray(token)
-      ? [Number(token[0]), LEADERS.indexOf(token[1] as 'p0')]
+      ? [Number(token[0]), LEADER_IDS.indexOf(token[1] as 'p0')]
       : [Number(token), -1];
     const isWellFormed =
       Array.isArray(token) === (this.kind === 'pair') &&
-      Number.isSafeInteger(counter * LEADERS.length * 2) &&
+      Number.isSafeInteger(counter * LEADER_IDS.length * 2) &&
       counter >= 0;
     if (!isWellFormed || (this.kind === 'pair' && ownerIndex < 0)) {
       const expectedKind =
         this.kind === 'pair'
-          ? `[counter, owner] with an owner of ${LEADERS.join(', ')}`
+          ? `[counter, owner] with an owner of ${LEADER_IDS.join(', ')}`
           : 'an integer';
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',
@@ -133,18 +133,18 @@ export class Ballots {
         'say in hello what ballots look like, and let the adapter translate',
       );
     }
-    return this.rankWritten(
-      this.kind === 'pair' ? counter * LEADERS.length + ownerIndex + 1 : counter + LEADERS.length,
+    return this.rankAtPosition(
+      this.kind === 'pair' ? counter * LEADER_IDS.length + ownerIndex + 1 : counter + LEADER_IDS.length,
     );
   }
 
   /** Converts a pair's position among all pairs, including the gap, to its rank. */
-  rankWritten(position: number): Ballot {
-    return position < this.second ? position : position - this.leap;
+  rankAtPosition(position: number): Ballot {
+    return position < this.secondRoundRank ? position : position - this.gap;
   }
 
   /** Formats a ballot for reports as it appears on the wire. */
-  show(rank: Ballot): string {
+  format(rank: Ballot): string {
     const token = this.token(rank);
     return Array.isArray(token) ? `[${token[0]},${token[1]}]` : String(token);
   }

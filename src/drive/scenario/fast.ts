@@ -24,19 +24,19 @@ function quorumSizes(acceptors: number): readonly [majority: number, fast: numbe
  * Returns the smallest fast quorums that are safe with majorities in phase 1, as trace headers and
  * `init` declare them.
  */
-export function fastRule(acceptors: number): QuorumRule {
+export function fastQuorumRule(acceptors: number): QuorumRule {
   const [phase1, phase2] = quorumSizes(acceptors);
   return { kind: 'flexible', phase1, phase2 };
 }
 
 /** Returns how many more votes than a majority a fast ballot needs. */
-export function moreWhereFast(acceptors: number): number {
+export function extraFastVotes(acceptors: number): number {
   const [majority, fastQuorumSize] = quorumSizes(acceptors);
   return fastQuorumSize - majority;
 }
 
 /** Returns the model's fast quorums, with no ballot marked as fast yet. */
-export const noneFast = (acceptors: number): FastBallots => ({
+export const initialFastBallots = (acceptors: number): FastBallots => ({
   ballots: [],
   phase1: majorities(acceptors).phase1,
   sets: fastQuorums(acceptors),

@@ -1,36 +1,36 @@
 /** Checks scenarios with the trace checker, which also finds the safety impact of violations. */
 import type { CheckResult } from '../../check/types/result.js';
-import { newExplorations } from '../../check/types/result.js';
+import { createImpactBudget } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
-import { choosableIn } from '../../../model/fast.js';
+import { possiblyChosenValues } from '../../../model/fast.js';
 import { majorities } from '../../../model/quorum.js';
 import type { Vote } from '../../../model/words.js';
 import type { DriveAnnouncement } from '../../trace/wire/wire.js';
 import { checkTrace } from '../../check/pipeline.js';
-import { eventIn } from '../../check/profiles/multi/slots/slots.js';
-import { compile } from '../../check/rules/compile.js';
-import { benchFor } from '../../check/rules/context.js';
-import { judge } from '../../check/rules/judge.js';
+import { projectOntoSlot } from '../../check/profiles/multi/slots/slots.js';
+import { compileTrace } from '../../check/rules/compile.js';
+import { createCheckerContext } from '../../check/rules/context.js';
+import { checkEvent } from '../../check/rules/judge.js';
 import type { Trace } from '../../trace/trace.js';
-import { noneFast } from './fast.js';
-import { asOneDecision, reportedTo } from './lines.js';
-import type { Cast } from './trace.js';
-import { bestHeard, chronicle, fastBallots, nodeIn, votesTold } from './trace.js';
-import type { Story } from './story.js';
+import { initialFastBallots } from './fast.js';
+import { reduceToSingleDecree, votesReportedFor } from './lines.js';
+import type { ScenarioConfig } from './trace.js';
+import { bestSupportedBallot, scenarioToTrace, findFastBallots, activeNode, votesInReplies } from './trace.js';
+import type { Scenario } from './story.js';
 
 /** The rules that a scenario's last outputs violate and exercise. */
-export interface Judgement {
+export interface StepCheckResult {
   readonly findings: readonly Finding[];
   /** The ids of the rules that the last outputs exercised. */
-  readonly tested: readonly string[];
+  readonly exercisedRules: readonly string[];
   /**
    * False if there is no violation other than ballot-owned. Ballots have no owners in Paxos.tla, so
    * that rule alone cannot cause disagreement.
    */
-  readonly mayCost: boolean;
+  readonly mayHaveImpact: boolean;
 }
 
-const EMPTY_RESULT: Judgement = { findings: [], tested: [], mayCost: false };
+const EMPTY_RESULT: StepCheckResult = { findings: [], exercisedRules: [], mayHaveImpact: false };
 
 /** Returns checker options that disable the impact search. */
 const optionsWithoutImpactSearch = () => ({ explorations: { left: 0 }, maxErrors: 50 });
@@ -38,15 +38,15 @@ const optionsWithoutImpactSearch = () => ({ explorations: { left: 0 }, maxErrors
 /**
  * Returns the scenario in the form that is checked: a register's is reduced to single-decree form.
  */
-export const judgedAs = (config: Cast, scenario: Story): Story =>
-  config.isRegister === true ? asOneDecision(config, scenario) : scenario;
+export const toCheckedScenario = (config: ScenarioConfig, scenario: Scenario): Scenario =>
+  config.isRegister === true ? reduceToSingleDecree(config, scenario) : scenario;
 
 /** Checks the outputs of the scenario's last step. Earlier steps have been checked already. */
-export function judgeEnd(config: Cast, originalScenario: Story): Judgement {
+export function checkLastStep(config: ScenarioConfig, originalScenario: Scenario): StepCheckResult {
   const lastStep = originalScenario.at(-1);
   if (lastStep?.kind !== 'input' || lastStep.outcome.out.length === 0) return EMPTY_RESULT;
-  const scenario = judgedAs(config, originalScenario);
-  const { trace } = chronicle(config, scenario, config.node);
+  const scenario = toCheckedScenario(config, originalScenario);
+  const { trace } = scenarioToTrace(config, scenario, config.node);
   const firstNewEvent = trace.events.length - lastStep.outcome.out.length;
   const slotResults = affectedSlots(config, lastStep.outcome.out).map((slot) =>
     checkLastStepInSlot(config, scenario, {
@@ -58,8 +58,8 @@ export function judgeEnd(config: Cast, originalScenario: Story): Judgement {
   if (slotResults.length === 1) return slotResults[0]!;
   return {
     findings: slotResults.flatMap(({ findings }) => findings),
-    tested: slotResults.flatMap(({ tested }) => tested),
-    mayCost: slotResults.some(({ mayCost }) => mayCost),
+    exercisedRules: slotResults.flatMap(({ exercisedRules }) => exercisedRules),
+    mayHaveImpact: slotResults.some(({ mayHaveImpact }) => mayHaveImpact),
   };
 }
 
@@ -68,10 +68,10 @@ export function judgeEnd(config: Cast, originalScenario: Story): Judgement {
  * all slots and is checked in slot 1.
  */
 function affectedSlots(
-  { values }: Cast,
+  { values }: ScenarioConfig,
   out: readonly DriveAnnouncement[],
 ): (number | undefined)[] {
-  return values.isLog
+  return values.isMultiPaxos
     ? [...new Set(out.map((message) => (message.kind === 'prepare' ? 1 : (message.slot ?? 1))))]
     : [undefined];
 }
@@ -80,34 +80,34 @@ function affectedSlots(
 function projectTraceOntoSlot(trace: Trace, slot: number | undefined): Trace {
   if (slot === undefined) return trace;
   const events = trace.events.flatMap(({ event, line }) => {
-    const projectedEvent = eventIn(event, slot);
+    const projectedEvent = projectOntoSlot(event, slot);
     return projectedEvent === null ? [] : [{ event: projectedEvent, line }];
   });
   return { ...trace, header: { ...trace.header, profile: 'synod' }, events };
 }
 
 function checkLastStepInSlot(
-  config: Cast,
-  scenario: Story,
+  config: ScenarioConfig,
+  scenario: Scenario,
   {
     trace,
     firstNewEvent,
     slot,
   }: { readonly trace: Trace; readonly firstNewEvent: number; readonly slot: number | undefined },
-): Judgement {
-  const { tested, broken } = quickCheck(trace, firstNewEvent);
-  const unexcusedRules = broken.filter((rule) => !isExcused(config, scenario, rule, slot));
-  if (unexcusedRules.length === 0) return { findings: [], tested, mayCost: false };
+): StepCheckResult {
+  const { exercisedRules, violatedRules } = quickCheck(trace, firstNewEvent);
+  const unexcusedRules = violatedRules.filter((rule) => !isExcused(config, scenario, rule, slot));
+  if (unexcusedRules.length === 0) return { findings: [], exercisedRules, mayHaveImpact: false };
   const findings = checkTrace(trace, 'harness', optionsWithoutImpactSearch()).findings.filter(
     ({ line, at, rule }) =>
-      at === nodeIn(config, scenario) &&
+      at === activeNode(config, scenario) &&
       line > firstNewEvent + 1 &&
       !isExcused(config, scenario, rule, slot),
   );
   return {
     findings: findings.map((finding) => ({ ...finding, ...(slot !== undefined && { slot }) })),
-    tested,
-    mayCost: unexcusedRules.some((rule) => rule !== 'ballot-owned'),
+    exercisedRules,
+    mayHaveImpact: unexcusedRules.some((rule) => rule !== 'ballot-owned'),
   };
 }
 
@@ -115,7 +115,7 @@ function checkLastStepInSlot(
  * Returns true if a violation is justified by what the leader learned earlier. The rules consider
  * only the promises of one ballot, but a leader may know more.
  */
-function isExcused(config: Cast, scenario: Story, rule: string, slot: number | undefined): boolean {
+function isExcused(config: ScenarioConfig, scenario: Scenario, rule: string, slot: number | undefined): boolean {
   if (rule === 'accept-takes-highest-vote') return isJustifiedByEarlierVote(config, scenario, slot);
   return (
     rule === 'accept-has-quorum' &&
@@ -126,14 +126,14 @@ function isExcused(config: Cast, scenario: Story, rule: string, slot: number | u
 
 /** Returns the proposals among the outputs for this slot. */
 function proposalsIn(
-  { ballots, values }: Cast,
+  { ballots, values }: ScenarioConfig,
   out: readonly DriveAnnouncement[],
   slot: number,
 ): Vote[] {
   return out
     .flatMap((message) =>
       message.kind === 'accept'
-        ? [{ ballot: ballots.rankOf(message.ballot), value: values.indexIn(message) }]
+        ? [{ ballot: ballots.rankOf(message.ballot), value: values.decodeProposal(message) }]
         : [],
     )
     .filter(({ value }) => values.slotOf(value) === slot);
@@ -143,10 +143,10 @@ function proposalsIn(
  * Returns true if the leader has seen a majority of votes for the value that it proposes in this
  * slot. It then needs no promises for the slot, which acceptors that trimmed it cannot give.
  */
-function proposesKnownChosenValue(config: Cast, scenario: Story, slot: number): boolean {
-  const { told, outcome } = scenario.filter((step) => step.kind === 'input').at(-1)!;
+function proposesKnownChosenValue(config: ScenarioConfig, scenario: Scenario, slot: number): boolean {
+  const { receivedReplies, outcome } = scenario.filter((step) => step.kind === 'input').at(-1)!;
   return proposalsIn(config, outcome.out, slot).every(
-    ({ value }) => bestHeard(told, value).voters.length * 2 > config.acceptors,
+    ({ value }) => bestSupportedBallot(receivedReplies, value).voters.length * 2 > config.acceptors,
   );
 }
 
@@ -155,15 +155,15 @@ function proposesKnownChosenValue(config: Cast, scenario: Story, slot: number): 
  * least as high as every vote reported now. No other value can then have been chosen. In Fast Paxos
  * that ballot must be strictly higher, because a fast ballot can hold several values.
  */
-function isJustifiedByEarlierVote(config: Cast, scenario: Story, slot = 1): boolean {
+function isJustifiedByEarlierVote(config: ScenarioConfig, scenario: Scenario, slot = 1): boolean {
   const inputSteps = scenario.filter((step) => step.kind === 'input');
-  const { told, outcome } = inputSteps.at(-1)!;
+  const { receivedReplies, outcome } = inputSteps.at(-1)!;
   const knownVotes = [
-    ...told.flatMap(({ replies }) => votesTold(replies)),
+    ...receivedReplies.flatMap(({ replies }) => votesInReplies(replies)),
     ...inputSteps.slice(0, -1).flatMap((step) => proposalsIn(config, step.outcome.out, slot)),
   ];
   return proposalsIn(config, outcome.out, slot).every(({ ballot, value }) => {
-    const reportedBallots = reportedTo(ballot, told)
+    const reportedBallots = votesReportedFor(ballot, receivedReplies)
       .filter((vote) => config.values.slotOf(vote.value) === slot)
       .map((vote) => vote.ballot);
     if (config.values.isFast && isOnlyChoosableFastValue(config, scenario, { ballot, value }))
@@ -182,23 +182,23 @@ function isJustifiedByEarlierVote(config: Cast, scenario: Story, slot = 1): bool
  * Returns true if the highest reported ballot is fast and, given all votes in it that the leader
  * has ever seen, no other value can be chosen there. An acceptor votes only once in a fast ballot.
  */
-function isOnlyChoosableFastValue(config: Cast, scenario: Story, { ballot, value }: Vote): boolean {
-  const { told } = scenario.filter((step) => step.kind === 'input').at(-1)!;
-  const highestBallot = Math.max(...reportedTo(ballot, told).map((vote) => vote.ballot));
-  if (!fastBallots(config, scenario).includes(highestBallot)) return false;
-  const promisers = told.flatMap(({ from, replies: [reply] }) =>
+function isOnlyChoosableFastValue(config: ScenarioConfig, scenario: Scenario, { ballot, value }: Vote): boolean {
+  const { receivedReplies } = scenario.filter((step) => step.kind === 'input').at(-1)!;
+  const highestBallot = Math.max(...votesReportedFor(ballot, receivedReplies).map((vote) => vote.ballot));
+  if (!findFastBallots(config, scenario).includes(highestBallot)) return false;
+  const promisers = receivedReplies.flatMap(({ from, replies: [reply] }) =>
     reply?.kind === 'promise' && reply.ballot === ballot ? [[from, null] as const] : [],
   );
-  const votesInHighestBallot = told.flatMap(({ from, replies }) =>
-    votesTold(replies).flatMap((vote) =>
+  const votesInHighestBallot = receivedReplies.flatMap(({ from, replies }) =>
+    votesInReplies(replies).flatMap((vote) =>
       vote.ballot === highestBallot ? [[from, vote] as const] : [],
     ),
   );
   const quorums = {
     ...majorities(config.acceptors),
-    fast: { ...noneFast(config.acceptors), ballots: [highestBallot] },
+    fast: { ...initialFastBallots(config.acceptors), ballots: [highestBallot] },
   };
-  return choosableIn(
+  return possiblyChosenValues(
     quorums,
     highestBallot,
     new Map<number, Vote | null>([...promisers, ...votesInHighestBallot]),
@@ -213,32 +213,32 @@ function isOnlyChoosableFastValue(config: Cast, scenario: Story, { ballot, value
 function quickCheck(
   trace: Trace,
   firstNewEvent: number,
-): { readonly tested: string[]; readonly broken: string[] } {
-  const context = benchFor(compile(trace));
+): { readonly exercisedRules: string[]; readonly violatedRules: string[] } {
+  const context = createCheckerContext(compileTrace(trace));
   const isNew = ({ line }: { readonly line: number }): boolean => line > firstNewEvent + 1;
   for (const { event, line } of trace.events.filter((entry) => !isNew(entry)))
-    judge(context, event, line);
+    checkEvent(context, event, line);
   const exercisedBefore = { ...context.exercised };
-  for (const { event, line } of trace.events.filter(isNew)) judge(context, event, line);
+  for (const { event, line } of trace.events.filter(isNew)) checkEvent(context, event, line);
   return {
-    tested: Object.keys(context.exercised).filter(
+    exercisedRules: Object.keys(context.exercised).filter(
       (rule) => context.exercised[rule]! > exercisedBefore[rule]!,
     ),
-    broken: context.findings.map(({ rule }) => rule),
+    violatedRules: context.findings.map(({ rule }) => rule),
   };
 }
 
 /** The whole story with what it can cost a cluster in which everybody is correct from there on; of a log, in this slot. */
-export const costOf = (
-  config: Cast,
-  scenario: Story,
+export const findScenarioImpact = (
+  config: ScenarioConfig,
+  scenario: Scenario,
   slot?: number,
   maxStates?: number,
 ): CheckResult =>
   checkTrace(
-    projectTraceOntoSlot(chronicle(config, judgedAs(config, scenario), config.node).trace, slot),
+    projectTraceOntoSlot(scenarioToTrace(config, toCheckedScenario(config, scenario), config.node).trace, slot),
     'harness',
     {
-      explorations: { ...newExplorations(), maxStates },
+      explorations: { ...createImpactBudget(), maxStates },
     },
   );

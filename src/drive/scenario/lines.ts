@@ -8,36 +8,36 @@
 import type { Ballot, Reply, Value, Vote } from '../../../model/words.js';
 import type { DriveAnnouncement } from '../../trace/wire/wire.js';
 import type { ClientRequest } from '../adapter/request.js';
-import { madeBy } from '../adapter/request.js';
-import type { Letter, Part, Story } from './story.js';
-import type { Cast } from './trace.js';
-import { bestHeard, votesTold } from './trace.js';
-import type { Values } from './values.js';
+import { applyRegisterRequest } from '../adapter/request.js';
+import type { AcceptorReply, ScenarioStep, Scenario } from './story.js';
+import type { ScenarioConfig } from './trace.js';
+import { bestSupportedBallot, votesInReplies } from './trace.js';
+import type { ValueTable } from './values.js';
 
-export function asOneDecision(config: Cast, scenario: Story): Story {
+export function reduceToSingleDecree(config: ScenarioConfig, scenario: Scenario): Scenario {
   const tracker = new LineageTracker(config);
-  return scenario.map((step) => tracker.take(step));
+  return scenario.map((step) => tracker.rewriteStep(step));
 }
 
 const formatUnquoted = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value);
 
 /** Returns the votes that the received promises for this ballot report. */
-export const reportedTo = (ballot: Ballot, receivedReplies: readonly Letter[]): Vote[] =>
+export const votesReportedFor = (ballot: Ballot, receivedReplies: readonly AcceptorReply[]): Vote[] =>
   receivedReplies.flatMap(({ replies }) =>
-    votesTold(replies.filter((reply) => reply.kind === 'promise' && reply.ballot === ballot)),
+    votesInReplies(replies.filter((reply) => reply.kind === 'promise' && reply.ballot === ballot)),
   );
 
 /**
  * Returns the value of the highest vote that promises for this ballot report, or null if they
  * report none.
  */
-export function highestVote(
+export function highestReportedValue(
   ballot: Ballot,
-  receivedReplies: readonly Letter[],
-  values: Values,
+  receivedReplies: readonly AcceptorReply[],
+  values: ValueTable,
 ): unknown {
-  const highest = reportedTo(ballot, receivedReplies).reduce<Vote | null>(
+  const highest = votesReportedFor(ballot, receivedReplies).reduce<Vote | null>(
     (best, vote) => (best === null || vote.ballot > best.ballot ? vote : best),
     null,
   );
@@ -46,40 +46,40 @@ export function highestVote(
 
 class LineageTracker {
   /** Maps each "ballot value" proposal to the first value of its lineage. */
-  private readonly first = new Map<string, Value>();
+  private readonly lineageRoots = new Map<string, Value>();
   private readonly proposals: Vote[] = [];
   /** The votes reported in promises, each with the ballot that was promised. */
-  private readonly reported: { readonly to: Ballot; readonly vote: Vote }[] = [];
+  private readonly reportedVotes: { readonly to: Ballot; readonly vote: Vote }[] = [];
   private readonly requests: ClientRequest[] = [];
 
-  constructor(private readonly cast: Cast) {}
+  constructor(private readonly config: ScenarioConfig) {}
 
-  take(step: Part): Part {
+  rewriteStep(step: ScenarioStep): ScenarioStep {
     if (step.kind === 'step') {
       const { action, replies } = step.transition;
       for (const reply of replies)
         if (reply.kind === 'promise' && reply.vote !== null)
-          this.reported.push({ to: reply.ballot, vote: reply.vote });
-      if (action.kind === 'accept') this.begin(action, this.foundBy(action.ballot));
+          this.reportedVotes.push({ to: reply.ballot, vote: reply.vote });
+      if (action.kind === 'accept') this.assignLineage(action, this.rivalBaseVote(action.ballot));
       return {
         ...step,
         transition: {
           ...step.transition,
           action:
             action.kind === 'accept' || action.kind === 'vote'
-              ? { ...action, value: this.lineOf(action) }
+              ? { ...action, value: this.lineageOf(action) }
               : action,
-          replies: replies.map((reply) => this.reply(reply)),
+          replies: replies.map((reply) => this.rewriteReply(reply)),
         },
       };
     }
     if (step.input.kind === 'propose') this.requests.push(step.input);
-    const out = step.outcome.out.map((message) => this.announcement(message, step.told));
+    const out = step.outcome.out.map((message) => this.rewriteOutput(message, step.receivedReplies));
     return {
       ...step,
-      told: step.told.map((receivedReply) => ({
+      receivedReplies: step.receivedReplies.map((receivedReply) => ({
         ...receivedReply,
-        replies: receivedReply.replies.map((reply) => this.reply(reply)),
+        replies: receivedReply.replies.map((reply) => this.rewriteReply(reply)),
       })),
       outcome: { ...step.outcome, out },
     };
@@ -89,8 +89,8 @@ class LineageTracker {
    * Returns the vote from which a rival in this ballot derives its value. Rivals always use the
    * highest one.
    */
-  private foundBy(ballot: Ballot): Vote | undefined {
-    const votes = this.reported.flatMap(({ to, vote }) => (to === ballot ? [vote] : []));
+  private rivalBaseVote(ballot: Ballot): Vote | undefined {
+    const votes = this.reportedVotes.flatMap(({ to, vote }) => (to === ballot ? [vote] : []));
     return votes.reduce<Vote | undefined>(
       (highestSoFar, candidate) =>
         highestSoFar === undefined || candidate.ballot > highestSoFar.ballot
@@ -100,43 +100,43 @@ class LineageTracker {
     );
   }
 
-  private lineOf({ ballot, value }: Vote): Value {
-    return this.first.get(`${ballot} ${value}`) ?? value;
+  private lineageOf({ ballot, value }: Vote): Value {
+    return this.lineageRoots.get(`${ballot} ${value}`) ?? value;
   }
 
-  private reply(reply: Reply): Reply {
-    if (reply.kind === 'accepted') return { ...reply, value: this.lineOf(reply) };
+  private rewriteReply(reply: Reply): Reply {
+    if (reply.kind === 'accepted') return { ...reply, value: this.lineageOf(reply) };
     return reply.kind === 'promise' && reply.vote !== null
-      ? { ...reply, vote: { ...reply.vote, value: this.lineOf(reply.vote) } }
+      ? { ...reply, vote: { ...reply.vote, value: this.lineageOf(reply.vote) } }
       : reply;
   }
 
-  private announcement(
+  private rewriteOutput(
     message: DriveAnnouncement,
-    receivedReplies: readonly Letter[],
+    receivedReplies: readonly AcceptorReply[],
   ): DriveAnnouncement {
-    const { ballots, values } = this.cast;
+    const { ballots, values } = this.config;
     if (message.kind === 'prepare') return message;
     const value = values.indexOf(message.value);
     if (message.kind !== 'accept') {
-      const { ballot } = bestHeard(receivedReplies, value);
-      return { ...message, value: values.token(this.lineOf({ ballot, value })) };
+      const { ballot } = bestSupportedBallot(receivedReplies, value);
+      return { ...message, value: values.token(this.lineageOf({ ballot, value })) };
     }
     const proposal = { ballot: ballots.rankOf(message.ballot), value };
-    if (!this.first.has(`${proposal.ballot} ${value}`)) this.propose(proposal, receivedReplies);
-    return { ...message, value: values.token(this.lineOf(proposal)) };
+    if (!this.lineageRoots.has(`${proposal.ballot} ${value}`)) this.recordProposal(proposal, receivedReplies);
+    return { ...message, value: values.token(this.lineageOf(proposal)) };
   }
 
   /**
    * Records the implementation's proposal. A valid one derives from the highest reported vote, or
    * from a higher vote that the leader knows of.
    */
-  private propose(proposal: Vote, receivedReplies: readonly Letter[]): void {
-    const { values } = this.cast;
-    const reportedVotes = reportedTo(proposal.ballot, receivedReplies);
+  private recordProposal(proposal: Vote, receivedReplies: readonly AcceptorReply[]): void {
+    const { values } = this.config;
+    const reportedVotes = votesReportedFor(proposal.ballot, receivedReplies);
     const highestBallot = Math.max(0, ...reportedVotes.map(({ ballot }) => ballot));
     const higherKnownVotes = [
-      ...receivedReplies.flatMap(({ replies }) => votesTold(replies)),
+      ...receivedReplies.flatMap(({ replies }) => votesInReplies(replies)),
       ...this.proposals,
     ].filter(({ ballot }) => ballot > highestBallot && ballot < proposal.ballot);
     const candidateBases = [
@@ -144,18 +144,18 @@ class LineageTracker {
       ...higherKnownVotes,
     ];
     const isDerivedFrom = (baseValue: unknown): boolean =>
-      [baseValue, ...this.requests.map((request) => madeBy(request, baseValue))].some(
+      [baseValue, ...this.requests.map((request) => applyRegisterRequest(request, baseValue))].some(
         (derivedValue) => values.indexOf(derivedValue) === proposal.value,
       );
     const base = candidateBases.find(({ value }) => isDerivedFrom(values.token(value)));
     if (base !== undefined || (highestBallot === 0 && isDerivedFrom(null)))
-      this.begin(proposal, base);
+      this.assignLineage(proposal, base);
     else
-      this.begin(
+      this.assignLineage(
         proposal,
         undefined,
         values.indexOf(
-          `${formatUnquoted(values.token(proposal.value))}, not made from ${reportedVotes.length === 0 ? 'what a client asked for' : formatUnquoted(highestVote(proposal.ballot, receivedReplies, values))}`,
+          `${formatUnquoted(values.token(proposal.value))}, not made from ${reportedVotes.length === 0 ? 'what a client asked for' : formatUnquoted(highestReportedValue(proposal.ballot, receivedReplies, values))}`,
         ),
       );
   }
@@ -164,17 +164,17 @@ class LineageTracker {
    * Assigns a proposal to a lineage. A second value in one ballot starts its own lineage even if it
    * has the same base, so that one-value-per-ballot catches it.
    */
-  private begin(
+  private assignLineage(
     proposal: Vote,
     base: Vote | undefined,
-    lineage: Value = base === undefined ? proposal.value : this.lineOf(base),
+    lineage: Value = base === undefined ? proposal.value : this.lineageOf(base),
   ): void {
     const { ballot, value } = proposal;
-    const { values } = this.cast;
+    const { values } = this.config;
     const isSecondValueInBallot = this.proposals.some(
-      (other) => other.ballot === ballot && this.lineOf(other) === lineage,
+      (other) => other.ballot === ballot && this.lineageOf(other) === lineage,
     );
-    this.first.set(
+    this.lineageRoots.set(
       `${ballot} ${value}`,
       isSecondValueInBallot
         ? values.indexOf(`${formatUnquoted(values.token(value))}, in the same ballot`)

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { driveRoleCommandLine } from '../roles/drive.js';
-import { Driver } from '../adapter/driver.js';
-import { namedDisks } from '../adapter/temp-folder.js';
-import { Runner } from './runner.js';
+import { AdapterProcess } from '../adapter/driver.js';
+import { createNameOnlyDisks } from '../adapter/temp-folder.js';
+import { ScenarioRunner } from './runner.js';
 import type { RoleInput, RoleName } from './subject.js';
-import { openRole } from './subject.js';
+import { openRoleSubject } from './subject.js';
 
 /** Returns the command for the example adapter with one piece of its source replaced. */
 function patchedAdapter(
@@ -81,7 +81,7 @@ describe('pipelined sequences give the same results as sequential ones', () => {
   });
 
   it('recovers if the adapter fails in the middle of a batch and is restarted', async () => {
-    const driver = new Driver(
+    const driver = new AdapterProcess(
       patchedAdapter('learner', 'const key', "if (value === 'y') process.exit(1); const key"),
       LONG_TIMEOUTS,
     );
@@ -92,12 +92,12 @@ describe('pipelined sequences give the same results as sequential ones', () => {
         message: { kind: 'accepted', ballot: 1, value },
       }));
     try {
-      const subject = await openRole(driver, namedDisks(), 'learner', 1);
-      const runner = new Runner(subject, { node: 'l1', acceptors: ['a1', 'a2', 'a3'] });
-      expect(runner.foresee(['x', 'y', 'z'].map(votes))).toBe(true);
-      await expect(runner.catchUp()).rejects.toMatchObject({ code: 'ADAPTER_EXITED' });
-      await subject.again();
-      runner.foresee(['w', 'z'].map(votes));
+      const subject = await openRoleSubject(driver, createNameOnlyDisks(), 'learner', 1);
+      const runner = new ScenarioRunner(subject, { node: 'l1', acceptors: ['a1', 'a2', 'a3'] });
+      expect(runner.pipeline(['x', 'y', 'z'].map(votes))).toBe(true);
+      await expect(runner.drainPipeline()).rejects.toMatchObject({ code: 'ADAPTER_EXITED' });
+      await subject.restartAfterFailure();
+      runner.pipeline(['w', 'z'].map(votes));
       for (const value of ['z', 'x', 'w'])
         expect(await runner.outcome(votes(value))).toEqual({ out: [{ kind: 'decided', value }] });
     } finally {

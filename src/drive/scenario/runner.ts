@@ -2,47 +2,47 @@
  * Runs input sequences on a leader or learner, each on a new instance, and caches the outcomes in a
  * prefix tree. Different answers to the same prefix are recorded as nondeterminism.
  */
-import { textOf } from './story.js';
-import type { Place, RoleInput, RoleOutcome, RoleSubject } from './subject.js';
+import { cachedJson } from './story.js';
+import type { NodePlacement, RoleInput, RoleOutcome, RoleSubject } from './subject.js';
 
 /** Evidence of nondeterminism: two different answers to the same inputs. */
-export interface Disagreement {
+export interface RoleNondeterminism {
   readonly inputs: readonly RoleInput[];
   readonly first: RoleOutcome;
   readonly second: RoleOutcome;
 }
 
 const isSameOutcome = (cachedOutcome: RoleOutcome, other: RoleOutcome): boolean =>
-  cachedOutcome === other || textOf(cachedOutcome) === JSON.stringify(other);
+  cachedOutcome === other || cachedJson(cachedOutcome) === JSON.stringify(other);
 
 /** A node of the prefix tree, with the cached outcome of its last input. */
 class OutcomeNode {
   outcome: RoleOutcome | undefined;
-  private next: Map<string, OutcomeNode> | undefined;
+  private children: Map<string, OutcomeNode> | undefined;
 
-  after(input: RoleInput): OutcomeNode {
-    const inputKey = textOf(input);
-    let child = this.next?.get(inputKey);
-    if (child === undefined) (this.next ??= new Map()).set(inputKey, (child = new OutcomeNode()));
+  childFor(input: RoleInput): OutcomeNode {
+    const inputKey = cachedJson(input);
+    let child = this.children?.get(inputKey);
+    if (child === undefined) (this.children ??= new Map()).set(inputKey, (child = new OutcomeNode()));
     return child;
   }
 }
 
-export class Runner {
+export class ScenarioRunner {
   /** The number of input sequences that were run from the start. */
   sequences = 0;
-  disagreement: Disagreement | undefined;
-  readonly skipped = new Map<string, number>();
+  nondeterminism: RoleNondeterminism | undefined;
+  readonly skipCounts = new Map<string, number>();
   /** The number of distinct sequences with a cached outcome. */
   size = 0;
-  private readonly known = new OutcomeNode();
+  private readonly root = new OutcomeNode();
   /** Pipelined sequences whose answers have not been read yet, in the order sent. */
-  private readonly foreseen = new Map<OutcomeNode, readonly RoleInput[]>();
-  private now: readonly RoleInput[] | undefined;
+  private readonly pipelinedSequences = new Map<OutcomeNode, readonly RoleInput[]>();
+  private currentInputs: readonly RoleInput[] | undefined;
 
   constructor(
     private readonly subject: RoleSubject,
-    private readonly place: Place,
+    private readonly placement: NodePlacement,
   ) {}
 
   /**
@@ -52,22 +52,22 @@ export class Runner {
   async outcome(inputs: readonly RoleInput[]): Promise<RoleOutcome> {
     const path = this.pathOf(inputs);
     const lastNode = path.at(-1);
-    if (lastNode?.outcome === undefined) await this.catchUp(lastNode);
+    if (lastNode?.outcome === undefined) await this.drainPipeline(lastNode);
     if (lastNode?.outcome !== undefined) return lastNode.outcome;
-    const { now } = this;
+    const { currentInputs } = this;
     const continuesCurrentRun =
-      now?.length === inputs.length - 1 && now.every((input, index) => input === inputs[index]);
-    if (!continuesCurrentRun) await this.begin(inputs);
+      currentInputs?.length === inputs.length - 1 && currentInputs.every((input, index) => input === inputs[index]);
+    if (!continuesCurrentRun) await this.startFresh(inputs);
     // If the implementation fails below, the instance must not be continued.
-    this.now = undefined;
+    this.currentInputs = undefined;
     let outcome: RoleOutcome = { out: [] };
     for (
       let position = continuesCurrentRun ? inputs.length - 1 : 0;
       position < inputs.length;
       position++
     )
-      outcome = await this.give(inputs, position, path[position]!);
-    this.now = inputs;
+      outcome = await this.sendInput(inputs, position, path[position]!);
+    this.currentInputs = inputs;
     return outcome;
   }
 
@@ -76,62 +76,62 @@ export class Runner {
    * checked. Returns false if it does not support that. Call `drainPipeline` before another runner
    * uses the implementation.
    */
-  foresee(sequences: readonly (readonly RoleInput[])[]): boolean {
-    if (!sequences.every((inputs) => this.subject.canForesee(inputs))) return false;
+  pipeline(sequences: readonly (readonly RoleInput[])[]): boolean {
+    if (!sequences.every((inputs) => this.subject.canPipeline(inputs))) return false;
     const newSequences: (readonly RoleInput[])[] = [];
     for (const inputs of sequences) {
       const lastNode = this.pathOf(inputs).at(-1)!;
-      if (lastNode.outcome !== undefined || this.foreseen.has(lastNode)) continue;
-      this.foreseen.set(lastNode, inputs);
+      if (lastNode.outcome !== undefined || this.pipelinedSequences.has(lastNode)) continue;
+      this.pipelinedSequences.set(lastNode, inputs);
       newSequences.push(inputs);
     }
-    if (newSequences.length > 0) this.subject.foresee(this.place, newSequences);
+    if (newSequences.length > 0) this.subject.pipeline(this.placement, newSequences);
     return true;
   }
 
   /** Reads the answers to pipelined sequences, up to `target` or to the end. */
-  async catchUp(target?: OutcomeNode): Promise<void> {
+  async drainPipeline(target?: OutcomeNode): Promise<void> {
     try {
-      for (const [lastNode, inputs] of this.foreseen) {
-        this.foreseen.delete(lastNode);
-        await this.again(inputs);
+      for (const [lastNode, inputs] of this.pipelinedSequences) {
+        this.pipelinedSequences.delete(lastNode);
+        await this.rerun(inputs);
         if (lastNode === target) return;
       }
     } catch (error) {
-      this.foreseen.clear();
+      this.pipelinedSequences.clear();
       throw error;
     }
   }
 
   /** Runs the whole sequence on a new instance, even if it is cached. */
-  async again(inputs: readonly RoleInput[]): Promise<void> {
-    await this.begin(inputs);
+  async rerun(inputs: readonly RoleInput[]): Promise<void> {
+    await this.startFresh(inputs);
     for (const [position, node] of this.pathOf(inputs).entries())
-      await this.give(inputs, position, node);
+      await this.sendInput(inputs, position, node);
   }
 
-  private async begin(upcomingInputs: readonly RoleInput[]): Promise<void> {
+  private async startFresh(upcomingInputs: readonly RoleInput[]): Promise<void> {
     this.sequences++;
-    this.now = undefined;
-    await this.subject.fresh(this.place, upcomingInputs);
+    this.currentInputs = undefined;
+    await this.subject.startFresh(this.placement, upcomingInputs);
   }
 
   /** Returns the tree node of each prefix of the inputs. */
   private pathOf(inputs: readonly RoleInput[]): OutcomeNode[] {
-    let node = this.known;
-    return inputs.map((input) => (node = node.after(input)));
+    let node = this.root;
+    return inputs.map((input) => (node = node.childFor(input)));
   }
 
-  private async give(
+  private async sendInput(
     inputs: readonly RoleInput[],
     position: number,
     node: OutcomeNode,
   ): Promise<RoleOutcome> {
-    const outcome = await this.subject.give(inputs[position]!);
+    const outcome = await this.subject.sendInput(inputs[position]!);
     const { outcome: cachedOutcome } = node;
     if (cachedOutcome !== undefined) {
       if (!isSameOutcome(cachedOutcome, outcome))
-        this.disagreement ??= {
+        this.nondeterminism ??= {
           inputs: inputs.slice(0, position + 1),
           first: cachedOutcome,
           second: outcome,
@@ -141,7 +141,7 @@ export class Runner {
     node.outcome = outcome;
     this.size++;
     if (outcome.skipped !== undefined)
-      this.skipped.set(outcome.skipped, (this.skipped.get(outcome.skipped) ?? 0) + 1);
+      this.skipCounts.set(outcome.skipped, (this.skipCounts.get(outcome.skipped) ?? 0) + 1);
     return outcome;
   }
 }

@@ -11,7 +11,7 @@ import type { Ballot, Reply, Value } from '../../../model/words.js';
 import type { RoleInput, RoleOutcome } from './subject.js';
 
 /** A message from the leader under test to acceptors. `to` holds their indexes. */
-export type Sent =
+export type SentLeaderMessage =
   | { readonly kind: 'prepare'; readonly ballot: Ballot; readonly to: readonly number[] }
   | {
       readonly kind: 'accept';
@@ -21,7 +21,7 @@ export type Sent =
     };
 
 /** An acceptor's reply that has reached the implementation or is in flight. */
-export interface Letter {
+export interface AcceptorReply {
   readonly from: number;
   /** The model's replies. A Multi-Paxos promise has one entry per slot with a reported vote. */
   readonly replies: readonly Reply[];
@@ -33,7 +33,7 @@ export interface Letter {
  * One step of a scenario. An input step includes all replies that the implementation had received
  * by then.
  */
-export type Part =
+export type ScenarioStep =
   | {
       readonly kind: 'step';
       readonly transition: Transition;
@@ -41,14 +41,14 @@ export type Part =
   | {
       readonly kind: 'input';
       readonly input: RoleInput;
-      readonly told: readonly Letter[];
+      readonly receivedReplies: readonly AcceptorReply[];
       readonly outcome: RoleOutcome;
     };
 
-export type Story = readonly Part[];
+export type Scenario = readonly ScenarioStep[];
 
 /** Returns the inputs that the implementation received, in order. */
-export function inputsOf(scenario: Story): readonly RoleInput[] {
+export function inputsOf(scenario: Scenario): readonly RoleInput[] {
   const inputs: RoleInput[] = [];
   for (const step of scenario) if (step.kind === 'input') inputs.push(step.input);
   return inputs;
@@ -60,11 +60,11 @@ const jsonCache = new WeakMap<object, string>();
  * Serializes an object to JSON, cached by identity, because search states share most of their
  * objects.
  */
-export function textOf(value: object): string {
+export function cachedJson(value: object): string {
   let json = jsonCache.get(value);
   if (json === undefined) jsonCache.set(value, (json = JSON.stringify(value)));
   return json;
 }
 
 /** Returns a key that is equal for scenarios with the same inputs. */
-export const inputsText = (scenario: Story): string => inputsOf(scenario).map(textOf).join();
+export const inputsKeyOf = (scenario: Scenario): string => inputsOf(scenario).map(cachedJson).join();

@@ -5,7 +5,7 @@ import type {
   DriveReply,
   HelloAnswer,
 } from '../../trace/wire/wire.js';
-import { once } from '../../base/once.js';
+import { memoizeByKey } from '../../base/once.js';
 import type { ValueKind } from '../acceptor/acceptor.js';
 import type { CommandBody, Connection } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
@@ -13,8 +13,8 @@ import type { DriveProfile } from '../adapter/profiles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
 import type { ClientRequest } from '../adapter/request.js';
 import type { Disks } from '../adapter/temp-folder.js';
-import { Ballots, LEADERS } from './ballots.js';
-import { fastRule } from './fast.js';
+import { BallotNumbering, LEADER_IDS } from './ballots.js';
+import { fastQuorumRule } from './fast.js';
 
 export type RoleName = 'leader' | 'learner';
 
@@ -38,7 +38,7 @@ export interface RoleOutcome {
 }
 
 /** The node id of the implementation in a scenario, and the ids of the acceptors around it. */
-export interface Place {
+export interface NodePlacement {
   readonly node: string;
   readonly acceptors: readonly [string, ...string[]];
 }
@@ -47,14 +47,14 @@ export interface RoleSubject {
   readonly role: RoleName;
   readonly implementation: HelloAnswer['implementation'];
   readonly caps: DriveCaps;
-  readonly ballots: Ballots;
+  readonly ballots: BallotNumbering;
   /** The kind of values that the adapter declares it supports. */
   readonly valueKind: ValueKind;
   /** Whether the adapter declares a register; undefined if it declares no profile. */
   readonly isRegister: boolean | undefined;
   readonly profile: DriveProfile;
   /** True for Multi-Paxos. */
-  readonly isLog: boolean;
+  readonly isMultiPaxos: boolean;
   /** For Multi-Paxos: the no-op value, which needs no client request, if there is one. */
   readonly noop: unknown;
   /** How the node is restarted: by the `crash` command, by killing its process, or not at all. */
@@ -63,23 +63,23 @@ export interface RoleSubject {
    * Starts a new node with an empty disk. `upcomingInputs` lists the inputs that will follow, for
    * pipelining. Like `sendInput`, it throws DriverError.
    */
-  fresh(placement: Place, upcomingInputs?: readonly RoleInput[]): Promise<void>;
+  startFresh(placement: NodePlacement, upcomingInputs?: readonly RoleInput[]): Promise<void>;
   /** Returns true if these inputs can be sent before the previous sequence has been answered. */
-  canForesee(inputs: readonly RoleInput[]): boolean;
+  canPipeline(inputs: readonly RoleInput[]): boolean;
   /**
    * Pipelines these sequences, each for a new node. The caller must run them next, in this order.
    */
-  foresee(placement: Place, sequences: readonly (readonly RoleInput[])[]): void;
-  give(input: RoleInput): Promise<RoleOutcome>;
+  pipeline(placement: NodePlacement, sequences: readonly (readonly RoleInput[])[]): void;
+  sendInput(input: RoleInput): Promise<RoleOutcome>;
   /** Restarts the adapter after a failure. Throws DriverError. */
-  again(): Promise<void>;
+  restartAfterFailure(): Promise<void>;
 }
 
 /**
  * Starts the connection and returns the leader or learner. Throws DriverError, also if the adapter
  * lacks the role.
  */
-export async function openRole(
+export async function openRoleSubject(
   connection: Connection,
   disks: Disks,
   role: RoleName,
@@ -113,7 +113,7 @@ function commandFor(input: Exclude<RoleInput, { kind: 'restart' | 'another' }>):
   }
 }
 
-export const namesSlot = (message: DriveAnnouncement): boolean =>
+export const hasSlotNumber = (message: DriveAnnouncement): boolean =>
   message.kind !== 'prepare' && message.slot !== undefined;
 
 const NO_OUTPUT: RoleOutcome = { out: [] };
@@ -121,21 +121,21 @@ const NO_OUTPUT: RoleOutcome = { out: [] };
 class ConnectedRole implements RoleSubject {
   readonly implementation: HelloAnswer['implementation'];
   readonly caps: DriveCaps;
-  readonly ballots: Ballots;
+  readonly ballots: BallotNumbering;
   readonly valueKind: ValueKind;
   readonly isRegister: boolean | undefined;
   readonly profile: DriveProfile;
   readonly noop: unknown;
-  private place: Place = { node: '', acceptors: [''] };
+  private placement: NodePlacement = { node: '', acceptors: [''] };
   private disk = '';
   /** The remaining inputs of the current sequence, as far as they are known. */
-  private coming: readonly RoleInput[] = [];
+  private upcomingInputs: readonly RoleInput[] = [];
   /** The number of pipelined sequences that have not been started yet. */
-  private foreseen = 0;
+  private pipelinedCount = 0;
   /**
    * Caches commands by input, so that the connection can recognize a pipelined command by identity.
    */
-  private bodyOf = once(commandFor);
+  private cachedCommandFor = memoizeByKey(commandFor);
 
   constructor(
     private readonly connection: Connection,
@@ -150,13 +150,13 @@ class ConnectedRole implements RoleSubject {
     this.isRegister = hello.profiles && this.profile.hasMutableValue;
     this.noop = hello.noop;
     this.valueKind = hello.values?.kind ?? 'string';
-    this.ballots = new Ballots(
+    this.ballots = new BallotNumbering(
       hello.ballots?.kind ?? 'integer',
       Number(hello.ballots?.max ?? Infinity),
     );
   }
 
-  get isLog(): boolean {
+  get isMultiPaxos(): boolean {
     return this.profile.hasSlots;
   }
 
@@ -165,75 +165,75 @@ class ConnectedRole implements RoleSubject {
     return this.caps.restart === true ? 'kill' : 'none';
   }
 
-  async fresh(placement: Place, upcomingInputs: readonly RoleInput[] = []): Promise<void> {
-    this.coming = upcomingInputs;
-    await this.begin(placement);
+  async startFresh(placement: NodePlacement, upcomingInputs: readonly RoleInput[] = []): Promise<void> {
+    this.upcomingInputs = upcomingInputs;
+    await this.startNode(placement);
   }
 
-  private async begin(placement: Place): Promise<void> {
-    this.place = placement;
+  private async startNode(placement: NodePlacement): Promise<void> {
+    this.placement = placement;
     this.disk = this.disks.next();
-    if (this.foreseen > 0) this.foreseen--;
+    if (this.pipelinedCount > 0) this.pipelinedCount--;
     else this.sendAhead();
     await this.init();
   }
 
-  canForesee(inputs: readonly RoleInput[]): boolean {
-    return this.caps.pipelining === true && !inputs.some((input) => this.needsMore(input));
+  canPipeline(inputs: readonly RoleInput[]): boolean {
+    return this.caps.pipelining === true && !inputs.some((input) => this.endsPipelining(input));
   }
 
-  foresee(placement: Place, sequences: readonly (readonly RoleInput[])[]): void {
+  pipeline(placement: NodePlacement, sequences: readonly (readonly RoleInput[])[]): void {
     const bodies: CommandBody[] = [];
-    this.bodyOf = once(commandFor);
+    this.cachedCommandFor = memoizeByKey(commandFor);
     for (const inputs of sequences)
       bodies.push(
-        ...this.bodiesOf(this.initBody(placement, this.disks.ahead(this.foreseen++)), inputs),
+        ...this.commandsFor(this.initCommand(placement, this.disks.reserve(this.pipelinedCount++)), inputs),
       );
-    this.connection.ahead?.(bodies);
+    this.connection.sendAhead?.(bodies);
   }
 
   private sendAhead(): void {
     if (this.caps.pipelining === true)
-      this.connection.ahead?.(this.bodiesOf(this.initBody(this.place, this.disk), this.coming));
+      this.connection.sendAhead?.(this.commandsFor(this.initCommand(this.placement, this.disk), this.upcomingInputs));
   }
 
   /** Returns true if the input needs a new process or a new disk, which ends pipelining. */
-  private needsMore({ kind }: RoleInput): boolean {
+  private endsPipelining({ kind }: RoleInput): boolean {
     return kind === 'another' || (kind === 'restart' && this.restarts !== 'crash');
   }
 
   /** Returns `init` and the commands for the inputs, up to the first input that ends pipelining. */
-  private bodiesOf(init: CommandBody, inputs: readonly RoleInput[]): CommandBody[] {
+  private commandsFor(init: CommandBody, inputs: readonly RoleInput[]): CommandBody[] {
     const bodies = [init];
     for (const input of inputs) {
-      if (this.needsMore(input)) break;
+      if (this.endsPipelining(input)) break;
       if (input.kind === 'restart') bodies.push({ command: 'crash' }, init);
-      else if (input.kind !== 'another') bodies.push(this.bodyOf(input));
+      else if (input.kind !== 'another') bodies.push(this.cachedCommandFor(input));
     }
     return bodies;
   }
 
-  async give(input: RoleInput): Promise<RoleOutcome> {
-    this.coming = this.coming.slice(1);
+  async sendInput(input: RoleInput): Promise<RoleOutcome> {
+    this.upcomingInputs = this.upcomingInputs.slice(1);
     if (input.kind === 'restart') return this.restart();
-    if (input.kind !== 'another') return this.ask(this.bodyOf(input));
-    await this.begin({ ...this.place, node: input.node });
+    if (input.kind !== 'another') return this.sendCommand(this.cachedCommandFor(input));
+    await this.startNode({ ...this.placement, node: input.node });
     return NO_OUTPUT;
   }
 
-  async again(): Promise<void> {
-    await this.connection.again?.();
-    this.foreseen = 0;
-    this.disks.skipAhead();
+  async restartAfterFailure(): Promise<void> {
+    await this.connection.restartAfterFailure?.();
+    this.pipelinedCount = 0;
+    this.disks.discardReserved();
   }
 
-  private async ask(body: CommandBody): Promise<RoleOutcome> {
+  private async sendCommand(body: CommandBody): Promise<RoleOutcome> {
     const answer = await this.connection.call(body);
     if ('skip' in answer) return { out: [], skipped: answer.skip.reason };
     if ('unsupported' in answer) return { out: [], skipped: `${body.command} is not supported` };
     // The cast is safe because the answer was validated against the leader and learner schema.
     const out = 'out' in answer ? (answer.out as unknown as readonly DriveAnnouncement[]) : [];
-    if (!this.isLog && out.some(namesSlot))
+    if (!this.isMultiPaxos && out.some(hasSlotNumber))
       throw new DriverError(
         'ADAPTER_INVALID_ANSWER',
         'the adapter names a slot, and did not say that it decides a log',
@@ -260,7 +260,7 @@ class ConnectedRole implements RoleSubject {
   }
 
   private async restart(): Promise<RoleOutcome> {
-    if (this.restarts === 'crash') await this.must({ command: 'crash' });
+    if (this.restarts === 'crash') await this.callExpectingOk({ command: 'crash' });
     else {
       await this.connection.kill();
       await this.connection.start();
@@ -271,27 +271,27 @@ class ConnectedRole implements RoleSubject {
   }
 
   private init(): Promise<void> {
-    return this.must(this.initBody(this.place, this.disk));
+    return this.callExpectingOk(this.initCommand(this.placement, this.disk));
   }
 
-  private initBody(placement: Place, dir: string): CommandBody {
+  private initCommand(placement: NodePlacement, dir: string): CommandBody {
     const { ballots, role } = this;
     return {
       command: 'init',
       node: placement.node,
       nodes: [...placement.acceptors],
-      ...(role === 'leader' && { leaders: [...LEADERS] }),
+      ...(role === 'leader' && { leaders: [...LEADER_IDS] }),
       role,
       quorums: { kind: 'majority' },
-      ...(this.profile.hasFastBallots && { fastQuorums: fastRule(placement.acceptors.length) }),
+      ...(this.profile.hasFastBallots && { fastQuorums: fastQuorumRule(placement.acceptors.length) }),
       ballots:
-        ballots.kind === 'integer' ? { kind: 'integer' } : { kind: 'pair', owners: [...LEADERS] },
+        ballots.kind === 'integer' ? { kind: 'integer' } : { kind: 'pair', owners: [...LEADER_IDS] },
       dir,
       seed: this.seed,
     };
   }
 
-  private async must(body: CommandBody): Promise<void> {
+  private async callExpectingOk(body: CommandBody): Promise<void> {
     const answer = await this.connection.call(body);
     if ('ok' in answer) return;
     throw new DriverError(

@@ -7,34 +7,34 @@ import type { Ballot, PromiseMessage, Reply, Vote } from '../../../model/words.j
 import type { Trace } from '../../trace/trace.js';
 import type { DriveAnnouncement, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
-import type { Ballots } from './ballots.js';
-import { LEADERS } from './ballots.js';
-import { fastRule, moreWhereFast } from './fast.js';
-import type { Letter, Story } from './story.js';
+import type { BallotNumbering } from './ballots.js';
+import { LEADER_IDS } from './ballots.js';
+import { fastQuorumRule, extraFastVotes } from './fast.js';
+import type { AcceptorReply, Scenario } from './story.js';
 import type { RoleName } from './subject.js';
-import type { Values } from './values.js';
-import { ANY, CLIENTS_ASK } from './values.js';
+import type { ValueTable } from './values.js';
+import { ANY_VALUE, FAST_CLIENT_VALUES } from './values.js';
 
 /** The fixed parameters of a scenario: the role under test, the cluster size and the encodings. */
-export interface Cast {
+export interface ScenarioConfig {
   readonly role: RoleName;
   /** The id of the node under test at the start. Another may take over later; see `activeNode`. */
   readonly node: string;
   readonly acceptors: number;
-  readonly ballots: Ballots;
-  readonly values: Values;
+  readonly ballots: BallotNumbering;
+  readonly values: ValueTable;
   /** True for a register leader; see lineages.ts. */
   readonly isRegister?: boolean;
   /** For Multi-Paxos: the no-op value, which needs no client request, if there is one. */
   readonly noop?: unknown;
   /** True if acceptors promise the same ballot again when asked again. */
-  readonly again?: boolean;
+  readonly allowsRepeatedPromises?: boolean;
 }
 
 /** A scenario's trace, with the number of events at the end of each scenario step. */
-export interface Chronicle {
+export interface ScenarioTrace {
   readonly trace: Trace;
-  readonly ends: readonly number[];
+  readonly stepEnds: readonly number[];
 }
 
 const TRACE_FILE_NAME = 'case';
@@ -42,19 +42,19 @@ const TRACE_FILE_NAME = 'case';
 export const acceptorId = PLAIN_NAMES.acceptor;
 
 /** Returns the id of the node that received the last input. */
-export const nodeIn = ({ node }: Pick<Cast, 'node'>, scenario: Story): string =>
+export const activeNode = ({ node }: Pick<ScenarioConfig, 'node'>, scenario: Scenario): string =>
   scenario.reduce(
     (currentNode, step) =>
       step.kind === 'input' && step.input.kind === 'another' ? step.input.node : currentNode,
     node,
   );
 
-export function chronicle(config: Cast, scenario: Story, implementation: string): Chronicle {
+export function scenarioToTrace(config: ScenarioConfig, scenario: Scenario, implementation: string): ScenarioTrace {
   const events: TraceEvent[] = preludeEvents(config);
   const stepEnds: number[] = [];
-  const fastBallotList = fastBallots(config, scenario);
+  const fastBallotList = findFastBallots(config, scenario);
   const extraVotes = (ballot: Ballot): number =>
-    fastBallotList.includes(ballot) ? moreWhereFast(config.acceptors) : 0;
+    fastBallotList.includes(ballot) ? extraFastVotes(config.acceptors) : 0;
   let { node } = config;
   for (const step of scenario) {
     if (step.kind === 'step') events.push(...stepEvents(config, step.transition));
@@ -67,7 +67,7 @@ export function chronicle(config: Cast, scenario: Story, implementation: string)
           outputEvent(
             node === config.node ? config : { ...config, node },
             message,
-            step.told,
+            step.receivedReplies,
             extraVotes,
           ),
         ),
@@ -84,7 +84,7 @@ export function chronicle(config: Cast, scenario: Story, implementation: string)
       events: numberedEvents,
       warnings: [],
     },
-    ends: stepEnds,
+    stepEnds,
   };
 }
 
@@ -96,10 +96,10 @@ const CLIENT_ID = 'c1';
  * from phase 1, so the true lowest ballot is prepared here unless the node under test owns it. In
  * Fast Paxos, the client also proposes its values here.
  */
-function preludeEvents({ ballots, node, values }: Cast): TraceEvent[] {
-  const owner = ballots.ownerOf(ballots.lowest);
+function preludeEvents({ ballots, node, values }: ScenarioConfig): TraceEvent[] {
+  const owner = ballots.ownerOf(ballots.lowestRank);
   const clientProposals = values.isFast
-    ? CLIENTS_ASK.map((value): TraceEvent => ({
+    ? FAST_CLIENT_VALUES.map((value): TraceEvent => ({
         at: CLIENT_ID,
         kind: 'propose',
         value: values.token(value),
@@ -109,18 +109,18 @@ function preludeEvents({ ballots, node, values }: Cast): TraceEvent[] {
     ...clientProposals,
     ...(owner === node
       ? []
-      : [{ at: owner, kind: 'prepare' as const, ballot: ballots.pair(ballots.lowest) }]),
+      : [{ at: owner, kind: 'prepare' as const, ballot: ballots.toPair(ballots.lowestRank) }]),
   ];
 }
 
-const headerCache = new WeakMap<Cast, TraceHeader>();
+const headerCache = new WeakMap<ScenarioConfig, TraceHeader>();
 
-function cachedHeader(config: Cast): TraceHeader {
+function cachedHeader(config: ScenarioConfig): TraceHeader {
   if (!headerCache.has(config)) headerCache.set(config, buildHeader(config));
   return headerCache.get(config)!;
 }
 
-function buildHeader({ role, node, acceptors, isRegister, values, noop }: Cast): TraceHeader {
+function buildHeader({ role, node, acceptors, isRegister, values, noop }: ScenarioConfig): TraceHeader {
   const acceptorNodes = Array.from({ length: acceptors }, (_, index) => ({
     id: acceptorId(index),
     roles: ['acceptor' as const],
@@ -132,12 +132,12 @@ function buildHeader({ role, node, acceptors, isRegister, values, noop }: Cast):
     nodes: [
       ...acceptorNodes,
       ...(values.isFast ? [{ id: CLIENT_ID, roles: ['client' as const] }] : []),
-      ...LEADERS.map((id) => ({ id, roles: ['leader' as const] })),
+      ...LEADER_IDS.map((id) => ({ id, roles: ['leader' as const] })),
       ...(role === 'learner' ? [{ id: node, roles: ['learner' as const] }] : []),
     ],
     quorums: { kind: 'majority' },
-    ...(values.isFast && { fastQuorums: fastRule(acceptors) }),
-    ballots: { kind: 'pair', owners: [...LEADERS] },
+    ...(values.isFast && { fastQuorums: fastQuorumRule(acceptors) }),
+    ballots: { kind: 'pair', owners: [...LEADER_IDS] },
     order: 'total',
     complete: [
       'prepare',
@@ -155,7 +155,7 @@ function buildHeader({ role, node, acceptors, isRegister, values, noop }: Cast):
   };
 }
 
-function stepEvents(config: Cast, { action, replies }: Transition): TraceEvent[] {
+function stepEvents(config: ScenarioConfig, { action, replies }: Transition): TraceEvent[] {
   const { ballots, values } = config;
   switch (action.kind) {
     case 'prepare':
@@ -163,14 +163,14 @@ function stepEvents(config: Cast, { action, replies }: Transition): TraceEvent[]
         {
           at: ballots.ownerOf(action.ballot),
           kind: 'prepare',
-          ballot: ballots.pair(action.ballot),
+          ballot: ballots.toPair(action.ballot),
         },
       ];
     case 'accept': {
-      const [at, proposal] = [ballots.ownerOf(action.ballot), values.proposed(action.value)];
+      const [at, proposal] = [ballots.ownerOf(action.ballot), values.encodeProposal(action.value)];
       return [
         ...(proposal.any === true ? [] : [{ at, kind: 'propose' as const, value: proposal.value }]),
-        { at, kind: 'accept', ballot: ballots.pair(action.ballot), ...proposal },
+        { at, kind: 'accept', ballot: ballots.toPair(action.ballot), ...proposal },
       ];
     }
     case 'crash':
@@ -182,7 +182,7 @@ function stepEvents(config: Cast, { action, replies }: Transition): TraceEvent[]
 }
 
 /** Returns the votes in these replies, from accepted messages and promises alike. */
-export const votesTold = (replies: readonly Reply[]): Vote[] =>
+export const votesInReplies = (replies: readonly Reply[]): Vote[] =>
   replies
     .map((reply) =>
       reply.kind === 'accepted'
@@ -197,26 +197,26 @@ export const votesTold = (replies: readonly Reply[]): Vote[] =>
  * Returns a promise's wire `floor`, the first slot that it covers. The model instead counts the
  * slots that it does not cover.
  */
-export const floorOf = ({ floor }: PromiseMessage): { readonly floor?: number } =>
+export const wireFloorOf = ({ floor }: PromiseMessage): { readonly floor?: number } =>
   floor === undefined ? {} : { floor: floor + 1 };
 
-function replyEvent({ ballots, values }: Cast, at: string, replies: readonly Reply[]): TraceEvent {
+function replyEvent({ ballots, values }: ScenarioConfig, at: string, replies: readonly Reply[]): TraceEvent {
   const [reply] = replies as readonly [Reply];
-  const ballot = ballots.pair(reply.ballot);
+  const ballot = ballots.toPair(reply.ballot);
   switch (reply.kind) {
     case 'promise':
       return {
         at,
         kind: 'promise',
         ballot,
-        votes: votesTold(replies).map((vote) => ({
-          ballot: ballots.pair(vote.ballot),
-          ...values.told(vote.value),
+        votes: votesInReplies(replies).map((vote) => ({
+          ballot: ballots.toPair(vote.ballot),
+          ...values.encodeValue(vote.value),
         })),
-        ...floorOf(reply),
+        ...wireFloorOf(reply),
       };
     case 'accepted':
-      return { at, kind: 'accepted', ballot, ...values.told(reply.value) };
+      return { at, kind: 'accepted', ballot, ...values.encodeValue(reply.value) };
     case 'nack':
       return { at, kind: 'nack', ballot, of: reply.of };
   }
@@ -227,14 +227,14 @@ function replyEvent({ ballots, values }: Cast, at: string, replies: readonly Rep
  * implementation had heard from by then.
  */
 function outputEvent(
-  { ballots, values, node }: Cast,
+  { ballots, values, node }: ScenarioConfig,
   message: DriveAnnouncement,
-  receivedReplies: readonly Letter[],
+  receivedReplies: readonly AcceptorReply[],
   extraVotes: (ballot: Ballot) => number,
 ): TraceEvent {
   switch (message.kind) {
     case 'prepare':
-      return { at: node, kind: 'prepare', ballot: ballots.pair(ballots.rankOf(message.ballot)) };
+      return { at: node, kind: 'prepare', ballot: ballots.toPair(ballots.rankOf(message.ballot)) };
     case 'accept': {
       const rank = ballots.rankOf(message.ballot);
       const promises = receivedReplies.filter(
@@ -243,56 +243,56 @@ function outputEvent(
       return {
         at: node,
         kind: 'accept',
-        ballot: ballots.pair(rank),
-        ...values.proposed(values.indexIn(message)),
+        ballot: ballots.toPair(rank),
+        ...values.encodeProposal(values.decodeProposal(message)),
         quorum: senderIds(promises),
       };
     }
     case 'chosen':
     case 'decided': {
-      const value = values.indexIn(message);
-      const best = bestHeard(receivedReplies, value, extraVotes);
+      const value = values.decodeProposal(message);
+      const best = bestSupportedBallot(receivedReplies, value, extraVotes);
       return {
         at: node,
         kind: message.kind,
-        ...values.told(value),
-        ...(best.ballot > 0 && { ballot: ballots.pair(best.ballot) }),
+        ...values.encodeValue(value),
+        ...(best.ballot > 0 && { ballot: ballots.toPair(best.ballot) }),
         quorum: best.voters.map(acceptorId),
       };
     }
   }
 }
 
-const senderIds = (replies: readonly Letter[]): string[] =>
+const senderIds = (replies: readonly AcceptorReply[]): string[] =>
   [...new Set(replies.map(({ from }) => acceptorId(from)))].sort();
 
 /** Returns the ballots whose leaders let clients propose. */
-export function fastBallots({ ballots, values }: Cast, scenario: Story): Ballot[] {
+export function findFastBallots({ ballots, values }: ScenarioConfig, scenario: Scenario): Ballot[] {
   if (!values.isFast) return [];
   const proposals = scenario.flatMap((step): Vote[] => {
     if (step.kind === 'step')
       return step.transition.action.kind === 'accept' ? [step.transition.action] : [];
     return step.outcome.out.flatMap((message) =>
       message.kind === 'accept'
-        ? [{ ballot: ballots.rankOf(message.ballot), value: values.indexIn(message) }]
+        ? [{ ballot: ballots.rankOf(message.ballot), value: values.decodeProposal(message) }]
         : [],
     );
   });
-  return proposals.filter(({ value }) => value === ANY).map(({ ballot }) => ballot);
+  return proposals.filter(({ value }) => value === ANY_VALUE).map(({ ballot }) => ballot);
 }
 
 /**
  * Returns the ballot with the most received votes for the value, and its voters. `extraVotes` gives
  * the additional votes that a (fast) ballot needs, which are subtracted from its score.
  */
-export function bestHeard(
-  receivedReplies: readonly Letter[],
+export function bestSupportedBallot(
+  receivedReplies: readonly AcceptorReply[],
   value: number,
   extraVotes: (ballot: Ballot) => number = () => 0,
 ): { readonly ballot: Ballot; readonly voters: readonly number[] } {
   const voters = new Map<Ballot, Set<number>>();
   for (const { from, replies } of receivedReplies) {
-    for (const vote of votesTold(replies))
+    for (const vote of votesInReplies(replies))
       if (vote.value === value)
         voters.set(vote.ballot, (voters.get(vote.ballot) ?? new Set()).add(from));
   }

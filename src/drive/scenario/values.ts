@@ -2,12 +2,12 @@
  * Maps values to indexes: x, y, z and any others that the implementation mentions. In Multi-Paxos
  * the index also encodes the slot (model/slots.ts).
  */
-import { anyOf } from '../../../model/synod.js';
+import { fastAnyValue } from '../../../model/synod.js';
 import type { Value } from '../../../model/words.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
 import type { DriveProfile } from '../adapter/profiles.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
-import { sameJson, showValue } from '../module/token-text.js';
+import { jsonValueKey, formatWireValue } from '../module/token-text.js';
 
 /**
  * The proposed values. Clients ask the leader under test for x and later z; rivals propose y and z.
@@ -16,7 +16,7 @@ export const [X, Y, Z]: readonly [Value, Value, Value] = [0, 1, 2];
 const NAMED_VALUE_COUNT = 3;
 
 /** The values that clients send directly to acceptors in fast ballots. */
-export const CLIENTS_ASK: readonly Value[] = [X, Y];
+export const FAST_CLIENT_VALUES: readonly Value[] = [X, Y];
 
 /**
  * The size of each slot's range of value indexes. It exceeds the number of values that any test
@@ -28,21 +28,21 @@ export const VALUES_IN_SLOT = 2 ** 20;
  * The "any" value, which opens a fast ballot (model/fast.ts). Its index would belong to slot 2, but
  * Multi-Paxos has no fast ballots here.
  */
-export const ANY: Value = anyOf({ values: VALUES_IN_SLOT + 1 });
+export const ANY_VALUE: Value = fastAnyValue({ values: VALUES_IN_SLOT + 1 });
 
 /**
  * A value as it appears in wire messages. Only Multi-Paxos messages have a slot, numbered from 1.
  */
-export interface Told {
+export interface WireValue {
   readonly slot?: number;
   readonly value: unknown;
 }
 
 /** A proposal as it appears in wire messages: a value or `any`. */
-export type Proposed = Partial<Told> & { readonly any?: true };
+export type WireProposal = Partial<WireValue> & { readonly any?: true };
 
-export class Values {
-  private readonly strangers: unknown[] = [];
+export class ValueTable {
+  private readonly extraValues: unknown[] = [];
 
   /** `names` gives the wire values of x, y and z. */
   constructor(
@@ -54,11 +54,11 @@ export class Values {
     ],
   ) {}
 
-  called(...names: readonly [unknown, unknown, unknown]): Values {
-    return new Values(this.profile, names);
+  withNames(...names: readonly [unknown, unknown, unknown]): ValueTable {
+    return new ValueTable(this.profile, names);
   }
 
-  get isLog(): boolean {
+  get isMultiPaxos(): boolean {
     return this.profile.hasSlots;
   }
 
@@ -71,41 +71,41 @@ export class Values {
     const index = value % VALUES_IN_SLOT;
     return index < NAMED_VALUE_COUNT
       ? this.names[index]
-      : this.strangers[index - NAMED_VALUE_COUNT];
+      : this.extraValues[index - NAMED_VALUE_COUNT];
   }
 
   slotOf(value: Value): number {
-    return this.isLog ? Math.floor(value / VALUES_IN_SLOT) + 1 : 1;
+    return this.isMultiPaxos ? Math.floor(value / VALUES_IN_SLOT) + 1 : 1;
   }
 
-  told(value: Value): Told {
-    return { ...(this.isLog && { slot: this.slotOf(value) }), value: this.token(value) };
+  encodeValue(value: Value): WireValue {
+    return { ...(this.isMultiPaxos && { slot: this.slotOf(value) }), value: this.token(value) };
   }
 
-  proposed(value: Value): Proposed {
-    return this.isFast && value === ANY ? { any: true } : this.told(value);
+  encodeProposal(value: Value): WireProposal {
+    return this.isFast && value === ANY_VALUE ? { any: true } : this.encodeValue(value);
   }
 
-  indexIn({ slot = 1, value, any }: Proposed): Value {
-    return any === true ? ANY : (slot - 1) * VALUES_IN_SLOT + this.indexOf(value);
+  decodeProposal({ slot = 1, value, any }: WireProposal): Value {
+    return any === true ? ANY_VALUE : (slot - 1) * VALUES_IN_SLOT + this.indexOf(value);
   }
 
   indexOf(token: unknown): Value {
     const identicalValue = [X, Y, Z].find((value) => this.token(value) === token);
     if (identicalValue !== undefined) return identicalValue;
-    const key = sameJson(token);
-    const isEqual = (other: unknown): boolean => sameJson(other) === key;
+    const key = jsonValueKey(token);
+    const isEqual = (other: unknown): boolean => jsonValueKey(other) === key;
     const equalValue = [X, Y, Z].find((value) => isEqual(this.token(value)));
     if (equalValue !== undefined) return equalValue;
-    const extraIndex = this.strangers.findIndex(isEqual);
-    return NAMED_VALUE_COUNT + (extraIndex >= 0 ? extraIndex : this.strangers.push(token) - 1);
+    const extraIndex = this.extraValues.findIndex(isEqual);
+    return NAMED_VALUE_COUNT + (extraIndex >= 0 ? extraIndex : this.extraValues.push(token) - 1);
   }
 
-  show(value: Value): string {
-    if (this.isFast && value === ANY) return 'any';
+  format(value: Value): string {
+    if (this.isFast && value === ANY_VALUE) return 'any';
     const token = this.token(value);
     const key =
-      value % VALUES_IN_SLOT < NAMED_VALUE_COUNT ? showValue(token) : JSON.stringify(token);
-    return this.isLog ? `${key} in slot ${this.slotOf(value)}` : key;
+      value % VALUES_IN_SLOT < NAMED_VALUE_COUNT ? formatWireValue(token) : JSON.stringify(token);
+    return this.isMultiPaxos ? `${key} in slot ${this.slotOf(value)}` : key;
   }
 }

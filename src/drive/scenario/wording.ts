@@ -1,14 +1,14 @@
 /** Formats scenarios for reports. */
 import type { Names, Reply } from '../../../model/words.js';
-import { showValue } from '../module/token-text.js';
+import { formatWireValue } from '../module/token-text.js';
 import type { DriveAnnouncement, DriveReply } from '../../trace/wire/wire.js';
-import { showRequest } from '../adapter/request.js';
+import { formatClientRequest } from '../adapter/request.js';
 import { describeStep } from '../../report/text/run.js';
-import type { Cast } from './trace.js';
-import { acceptorId, nodeIn } from './trace.js';
-import type { Story } from './story.js';
+import type { ScenarioConfig } from './trace.js';
+import { acceptorId, activeNode } from './trace.js';
+import type { Scenario } from './story.js';
 import type { RoleInput, RoleOutcome } from './subject.js';
-import type { Proposed } from './values.js';
+import type { WireProposal } from './values.js';
 
 const formatBallot = (ballot: unknown): string =>
   Array.isArray(ballot) ? `[${ballot.join(',')}]` : String(ballot);
@@ -25,16 +25,16 @@ function formatReply(message: DriveReply): string {
 }
 
 /** Formats a value with its slot, if any: `x`, `x in slot 2`. */
-const formatProposal = ({ slot, value, any }: Proposed): string =>
-  `${any === true ? 'any' : showValue(value)}${slot === undefined ? '' : ` in slot ${slot}`}`;
+const formatProposal = ({ slot, value, any }: WireProposal): string =>
+  `${any === true ? 'any' : formatWireValue(value)}${slot === undefined ? '' : ` in slot ${slot}`}`;
 
 /**
  * Formats an input, for example `propose x`, `time-out` or `a1: promise(2) that reports no vote`.
  */
-export function showRoleInput(input: RoleInput): string {
+export function formatRoleInput(input: RoleInput): string {
   switch (input.kind) {
     case 'propose':
-      return showRequest(input, showValue);
+      return formatClientRequest(input, formatWireValue);
     case 'fire':
       return 'time-out';
     case 'restart':
@@ -67,10 +67,10 @@ const formatOutcome = ({ out, skipped }: RoleOutcome): string =>
     ? `not given to it (${skipped})`
     : out.map(formatOutput).join('; ') || 'no answer';
 
-const namesOf = ({ ballots, values }: Cast): Names => ({
+const namesOf = ({ ballots, values }: ScenarioConfig): Names => ({
   acceptor: acceptorId,
-  ballot: (ballot) => ballots.show(ballot),
-  value: (value) => values.show(value),
+  ballot: (ballot) => ballots.format(ballot),
+  value: (value) => values.format(value),
 });
 
 function formatFloor([reply]: readonly Reply[]): string {
@@ -80,26 +80,26 @@ function formatFloor([reply]: readonly Reply[]): string {
 }
 
 /** Formats a scenario as one line per step. */
-export const showStory = (config: Cast, scenario: Story): string[] =>
+export const formatScenario = (config: ScenarioConfig, scenario: Scenario): string[] =>
   scenario.map((step, index) => {
     if (step.kind === 'step')
       return `${describeStep(step.transition, namesOf(config))}${formatFloor(step.transition.replies)}`;
     return step.input.kind === 'another'
-      ? showRoleInput(step.input)
-      : `${showRoleInput(step.input)} -> ${nodeIn(config, scenario.slice(0, index))}: ${formatOutcome(step.outcome)}`;
+      ? formatRoleInput(step.input)
+      : `${formatRoleInput(step.input)} -> ${activeNode(config, scenario.slice(0, index))}: ${formatOutcome(step.outcome)}`;
   });
 
-export const showAnswers = (outcomes: readonly RoleOutcome[]): string[] =>
+export const formatOutcomes = (outcomes: readonly RoleOutcome[]): string[] =>
   outcomes.map(formatOutcome);
 
 /**
  * Rewrites the (counter, owner) ballots of the trace in a sentence as the implementation's wire
  * ballots.
  */
-export const asOnWire = ({ ballots }: Cast, sentence: string): string =>
+export const withWireBallots = ({ ballots }: ScenarioConfig, sentence: string): string =>
   sentence.replace(/\["?(\d+)"?,"?(p\d)"?\]/g, (pair, counter: string, owner: string) => {
     for (let ownerPosition = 1; ownerPosition <= 3; ownerPosition++)
       if (ballots.ownerOf(ownerPosition) === owner)
-        return ballots.show(ballots.rankWritten(Number(counter) * 3 + ownerPosition));
+        return ballots.format(ballots.rankAtPosition(Number(counter) * 3 + ownerPosition));
     return pair;
   });

@@ -16,23 +16,23 @@ import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { membersOf } from '../../../model/quorum.js';
 import { historyIn, slotOf, slotsOf, votesIn } from '../../../model/slots.js';
 import { highestVote, votedFor } from '../../../model/history.js';
-import { initialCluster, isEnabled, saidIn, synod, take } from '../../../model/synod.js';
-import type { Ballots } from './ballots.js';
-import { noneFast, withFastBallot } from './fast.js';
-import { textOf } from './story.js';
-import { ANY, CLIENTS_ASK, VALUES_IN_SLOT } from './values.js';
+import { initialCluster, isEnabled, messageHistoryOf, synod, take } from '../../../model/synod.js';
+import type { BallotNumbering } from './ballots.js';
+import { initialFastBallots, withFastBallot } from './fast.js';
+import { cachedJson } from './story.js';
+import { ANY_VALUE, FAST_CLIENT_VALUES, VALUES_IN_SLOT } from './values.js';
 
 /** The state of the simulated cluster. */
-export interface World {
+export interface SimulatedEnvironment {
   readonly protocol: Synod;
   readonly cluster: Cluster;
   /** The proposals of rival leaders, in the order in which they were made. */
-  readonly rivals: readonly Vote[];
+  readonly rivalProposals: readonly Vote[];
 }
 
 /** A new environment, with the model transitions that led to it. */
-export interface Moved {
-  readonly world: World;
+export interface EnvironmentUpdate {
+  readonly environment: SimulatedEnvironment;
   readonly steps: readonly Transition[];
 }
 
@@ -42,12 +42,12 @@ const registerRival: Leader = {
   mayAccept: acceptGuard(quorumOfPhase1, () => true),
 };
 
-export interface Kind {
+export interface EnvironmentOptions {
   /**
    * True if acceptors promise the same ballot again (variant H3). This matters only if a ballot has
    * two leaders.
    */
-  readonly again?: boolean;
+  readonly allowsRepeatedPromises?: boolean;
   readonly isRegister?: boolean;
   /** True for Fast Paxos, where clients may propose directly in some ballots. */
   readonly isFast?: boolean;
@@ -58,16 +58,16 @@ export interface Kind {
   readonly slots?: number | undefined;
 }
 
-export function newWorld(
+export function createEnvironment(
   acceptors: number,
-  { again = false, isRegister = false, isFast = false, slots }: Kind = {},
-): World {
-  const machine = again ? mutantNamed('H3')!.machine!(0, acceptors) : referenceAcceptor;
+  { allowsRepeatedPromises = false, isRegister = false, isFast = false, slots }: EnvironmentOptions = {},
+): SimulatedEnvironment {
+  const machine = allowsRepeatedPromises ? mutantNamed('H3')!.machine!(0, acceptors) : referenceAcceptor;
   if (isFast)
     return initialEnvironment(
-      fastPaxos(acceptors, 0, ANY, {
-        fast: noneFast(acceptors),
-        machines: repeatMachine(acceptors, { ...fastAcceptor(ANY), prepare: machine.prepare }),
+      fastPaxos(acceptors, 0, ANY_VALUE, {
+        fast: initialFastBallots(acceptors),
+        machines: repeatMachine(acceptors, { ...fastAcceptor(ANY_VALUE), prepare: machine.prepare }),
       }),
     );
   if (slots !== undefined)
@@ -89,19 +89,19 @@ export function newWorld(
 const repeatMachine = (acceptors: number, machine: AcceptorMachine): AcceptorMachine[] =>
   Array.from({ length: acceptors }, () => machine);
 
-const initialEnvironment = (protocol: Synod): World => ({
+const initialEnvironment = (protocol: Synod): SimulatedEnvironment => ({
   protocol,
   cluster: initialCluster(protocol),
-  rivals: [],
+  rivalProposals: [],
 });
 
 /** Returns the distinct ballots of rivals. In Multi-Paxos, each has one proposal per slot. */
-export const rivalBallots = ({ rivals }: World): Ballot[] => [
-  ...new Set(rivals.map(({ ballot }) => ballot)),
+export const rivalBallots = ({ rivalProposals }: SimulatedEnvironment): Ballot[] => [
+  ...new Set(rivalProposals.map(({ ballot }) => ballot)),
 ];
 
 /** Projects a Multi-Paxos environment onto one slot. */
-export function worldIn({ protocol, cluster, rivals }: World, slot: number): World {
+export function projectEnvironmentOntoSlot({ protocol, cluster, rivalProposals }: SimulatedEnvironment, slot: number): SimulatedEnvironment {
   const acceptors = cluster.acceptors.map(({ state, history }) => {
     const slotHistory = historyIn(protocol, history, slot);
     return {
@@ -111,115 +111,115 @@ export function worldIn({ protocol, cluster, rivals }: World, slot: number): Wor
   });
   return {
     protocol,
-    rivals: votesIn(protocol, rivals, slot),
+    rivalProposals: votesIn(protocol, rivalProposals, slot),
     cluster: { ...cluster, accepts: votesIn(protocol, cluster.accepts, slot), acceptors },
   };
 }
 
-export const stay = (environment: World): Moved => ({ world: environment, steps: [] });
+export const emptyUpdate = (environment: SimulatedEnvironment): EnvironmentUpdate => ({ environment, steps: [] });
 
-export const promisedBy = (environment: World, acceptor: number): Ballot =>
+export const promisedBy = (environment: SimulatedEnvironment, acceptor: number): Ballot =>
   (environment.cluster.acceptors[acceptor]!.state as AcceptorState).promised;
 
 /** Returns true if the acceptor has received nothing yet. All such acceptors are symmetric. */
-export const isUntouched = (environment: World, acceptor: number): boolean =>
+export const isUntouched = (environment: SimulatedEnvironment, acceptor: number): boolean =>
   promisedBy(environment, acceptor) === 0;
 
 /** Applies a model action and appends its transition. */
-export function act({ world, steps }: Moved, action: Action): Moved {
-  const transition = take(world.protocol, world.cluster, action);
-  return { world: { ...world, cluster: transition.next }, steps: [...steps, transition] };
+export function applyAction({ environment, steps }: EnvironmentUpdate, action: Action): EnvironmentUpdate {
+  const transition = take(environment.protocol, environment.cluster, action);
+  return { environment: { ...environment, cluster: transition.next }, steps: [...steps, transition] };
 }
 
 /**
  * Delivers a message from the leader under test and returns the acceptor's replies. An accept for a
  * trimmed slot gets no reply.
  */
-export function handle(
-  update: Moved,
+export function handleLeaderMessage(
+  update: EnvironmentUpdate,
   acceptor: number,
   message:
     | { readonly kind: 'prepare'; readonly ballot: Ballot }
     | { readonly kind: 'accept'; readonly ballot: Ballot; readonly value: Value },
-): { readonly moved: Moved; readonly replies: readonly Reply[] } {
+): { readonly update: EnvironmentUpdate; readonly replies: readonly Reply[] } {
   const action: Action =
     message.kind === 'prepare'
       ? { kind: 'promise', acceptor, ballot: message.ballot }
       : { kind: 'vote', acceptor, ballot: message.ballot, value: message.value };
-  const nextUpdate = act(update, action);
+  const nextUpdate = applyAction(update, action);
   const { replies } = nextUpdate.steps.at(-1)!;
   const isTrimmed =
-    update.world.protocol.slots !== undefined &&
+    update.environment.protocol.slots !== undefined &&
     message.kind === 'accept' &&
-    promisedBy(update.world, acceptor) <= message.ballot &&
+    promisedBy(update.environment, acceptor) <= message.ballot &&
     replies[0]?.kind === 'nack';
-  return { moved: nextUpdate, replies: isTrimmed ? [] : replies };
+  return { update: nextUpdate, replies: isTrimmed ? [] : replies };
 }
 
 /** The next rival leader and the value that its client requests. */
-export interface Rival {
+export interface RivalLeader {
   readonly leader: string;
   readonly value: Value;
   /** The lowest ballot rank that the rival may open. */
-  readonly from: Ballot;
+  readonly minBallot: Ballot;
   /** True if the rival opens a fast ballot when the reported votes allow it. */
-  readonly letsClients?: boolean;
+  readonly opensFastBallot?: boolean;
 }
 
 /**
  * Runs phase 1 of a rival's next ballot with this quorum, then proposes its own value or the one
  * that it must adopt. Returns null if it cannot propose in any slot.
  */
-export function openRival(
-  update: Moved,
-  ballots: Ballots,
-  { leader, value, from, letsClients = false }: Rival,
+export function openRivalBallot(
+  update: EnvironmentUpdate,
+  ballots: BallotNumbering,
+  { leader, value, minBallot, opensFastBallot = false }: RivalLeader,
   quorum: readonly number[],
-): Moved | null {
-  const { world } = update;
-  let ballot = Math.max(from, ...quorum.map((acceptor) => promisedBy(world, acceptor) + 1));
-  while (ballots.ownerOf(ballot) !== leader || world.cluster.prepares.includes(ballot)) ballot++;
+): EnvironmentUpdate | null {
+  const { environment } = update;
+  let ballot = Math.max(minBallot, ...quorum.map((acceptor) => promisedBy(environment, acceptor) + 1));
+  while (ballots.ownerOf(ballot) !== leader || environment.cluster.prepares.includes(ballot)) ballot++;
   const afterPhase1 = quorum.reduce(
-    (updateSoFar, acceptor) => act(updateSoFar, { kind: 'promise', acceptor, ballot }),
-    act(update, { kind: 'prepare', ballot }),
+    (updateSoFar, acceptor) => applyAction(updateSoFar, { kind: 'promise', acceptor, ballot }),
+    applyAction(update, { kind: 'prepare', ballot }),
   );
   if (
-    letsClients &&
-    isEnabled(withFastBallot(world.protocol, ballot), afterPhase1.world.cluster, {
+    opensFastBallot &&
+    isEnabled(withFastBallot(environment.protocol, ballot), afterPhase1.environment.cluster, {
       kind: 'accept',
       ballot,
-      value: ANY,
+      value: ANY_VALUE,
     })
   ) {
-    const nextUpdate = letClients(afterPhase1, ballot);
+    const nextUpdate = openFastBallot(afterPhase1, ballot);
     return {
       ...nextUpdate,
-      world: {
-        ...nextUpdate.world,
-        rivals: [
-          ...world.rivals,
-          ...CLIENTS_ASK.map((clientValue) => ({ ballot, value: clientValue })),
+      environment: {
+        ...nextUpdate.environment,
+        rivalProposals: [
+          ...environment.rivalProposals,
+          ...FAST_CLIENT_VALUES.map((clientValue) => ({ ballot, value: clientValue })),
         ],
       },
     };
   }
-  const proposals = slotsOf(world.protocol).flatMap(
+  const proposals = slotsOf(environment.protocol).flatMap(
     (slot) =>
-      proposalFor(afterPhase1.world, { ballot, value: slot * VALUES_IN_SLOT + value }) ?? [],
+      proposalFor(afterPhase1.environment, { ballot, value: slot * VALUES_IN_SLOT + value }) ?? [],
   );
   if (proposals.length === 0) return null;
   const nextUpdate = proposals.reduce(
-    (updateSoFar, proposal) => act(updateSoFar, { kind: 'accept', ...proposal }),
+    (updateSoFar, proposal) => applyAction(updateSoFar, { kind: 'accept', ...proposal }),
     afterPhase1,
   );
-  return { ...nextUpdate, world: { ...nextUpdate.world, rivals: [...world.rivals, ...proposals] } };
+  return { ...nextUpdate, environment: { ...nextUpdate.environment, rivalProposals: [...environment.rivalProposals, ...proposals] } };
 }
 
 /** Makes the ballot fast and sends its "any" proposal. */
-export const letClients = ({ world, steps }: Moved, ballot: Ballot): Moved =>
-  act(
-    { world: { ...world, protocol: withFastBallot(world.protocol, ballot) }, steps },
-    { kind: 'accept', ballot, value: ANY },
+export const openFastBallot = ({ environment, steps }: EnvironmentUpdate, ballot: Ballot): EnvironmentUpdate =>
+  applyAction(
+    { environment: { ...environment, protocol: withFastBallot(environment.protocol, ballot) }, steps },
+    { kind: 'accept', ballot, value: ANY_VALUE },
   );
 
 /**
@@ -227,10 +227,10 @@ export const letClients = ({ world, steps }: Moved, ballot: Ballot): Moved =>
  * value.
  */
 function proposalFor(
-  { protocol, cluster, rivals }: World,
+  { protocol, cluster, rivalProposals }: SimulatedEnvironment,
   { ballot, value }: Vote,
 ): Vote | undefined {
-  const proposalsInSlot = [...cluster.accepts, ...rivals].filter(
+  const proposalsInSlot = [...cluster.accepts, ...rivalProposals].filter(
     (other) => slotOf(protocol, other.value) === slotOf(protocol, value),
   );
   return [value, ...proposalsInSlot.map((other) => other.value)]
@@ -242,11 +242,11 @@ function proposalFor(
  * Makes the acceptor vote for a rival's or client's proposal. Returns null if it refuses or has
  * already voted for it.
  */
-export function voteFor(update: Moved, acceptor: number, { ballot, value }: Vote): Moved | null {
-  const { cluster } = update.world;
+export function voteFor(update: EnvironmentUpdate, acceptor: number, { ballot, value }: Vote): EnvironmentUpdate | null {
+  const { cluster } = update.environment;
   const { history } = cluster.acceptors[acceptor]!;
-  if (promisedBy(update.world, acceptor) > ballot || votedFor(history, ballot, value)) return null;
-  const nextUpdate = act(update, { kind: 'vote', acceptor, ballot, value });
+  if (promisedBy(update.environment, acceptor) > ballot || votedFor(history, ballot, value)) return null;
+  const nextUpdate = applyAction(update, { kind: 'vote', acceptor, ballot, value });
   return nextUpdate.steps.at(-1)!.replies.some(({ kind }) => kind === 'accepted')
     ? nextUpdate
     : null;
@@ -256,17 +256,17 @@ export function voteFor(update: Moved, acceptor: number, { ballot, value }: Vote
  * Makes the acceptor learn and trim all leading slots with a chosen value. Returns null if that
  * changes nothing.
  */
-export function trim(update: Moved, acceptor: number): Moved | null {
-  const { protocol, cluster } = update.world;
-  const chosen = chosenValues(saidIn(protocol, cluster));
+export function trimDecidedSlots(update: EnvironmentUpdate, acceptor: number): EnvironmentUpdate | null {
+  const { protocol, cluster } = update.environment;
+  const chosen = chosenValues(messageHistoryOf(protocol, cluster));
   const firstUndecidedSlot =
     slotsOf(protocol).find((slot) => !chosen.some((value) => slotOf(protocol, value) === slot)) ??
     Infinity;
   const nextUpdate = chosen
     .filter((value) => slotOf(protocol, value) < firstUndecidedSlot)
-    .reduce((updateSoFar, value) => act(updateSoFar, { kind: 'learn', acceptor, value }), update);
-  return textOf(nextUpdate.world.cluster.acceptors[acceptor]!) ===
-    textOf(cluster.acceptors[acceptor]!)
+    .reduce((updateSoFar, value) => applyAction(updateSoFar, { kind: 'learn', acceptor, value }), update);
+  return cachedJson(nextUpdate.environment.cluster.acceptors[acceptor]!) ===
+    cachedJson(cluster.acceptors[acceptor]!)
     ? null
     : nextUpdate;
 }
@@ -276,7 +276,7 @@ export function trim(update: Moved, acceptor: number): Moved | null {
  * `distinguished` ones, are used in index order.
  */
 export function quorumsToTry(
-  environment: World,
+  environment: SimulatedEnvironment,
   distinguished: readonly number[] = [],
 ): number[][] {
   const quorums = environment.protocol.quorums.phase1.map(membersOf);

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { labOf, mishearing } from '../../../conformance/subjects/nodes/lab.js';
+import { createThreeNodeHarness, withDistortedMessages } from '../../../conformance/subjects/nodes/lab.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
-import { memoryStore } from '../module/model-acceptor.js';
+import { createMemoryStore } from '../module/model-acceptor.js';
 import type { NodeModule } from '../module/node.js';
-import { aroundTen } from './around-ten.js';
+import { twoDigitBallotRuns } from './around-ten.js';
 
 interface PromiseFields {
   readonly kind: string;
@@ -11,7 +11,7 @@ interface PromiseFields {
 }
 
 /** Nodes that order vote ballots as text, simulated by comparing 0.7 with 0.14. */
-const textComparingNodes = mishearing((message) => {
+const textComparingNodes = withDistortedMessages((message) => {
   const promiseMessage = message as PromiseFields;
   return promiseMessage.kind === 'promise' && promiseMessage.vote
     ? {
@@ -24,9 +24,9 @@ const textComparingNodes = mishearing((message) => {
 async function violatedRules(module: NodeModule): Promise<(string | undefined)[]> {
   const rules = [];
   for await (const {
-    cluster: { journal },
-  } of aroundTen(await labOf(module)))
-    rules.push(journal.broken?.rule);
+    cluster: { recorder },
+  } of twoDigitBallotRuns(await createThreeNodeHarness(module)))
+    rules.push(recorder.firstViolation?.rule);
   return rules;
 }
 
@@ -35,7 +35,7 @@ test('catches nodes that compare ballots as text and adopt the lower vote', asyn
 });
 
 test('catches nodes that sort the votes on their disk as text and recover the lower one', async () => {
-  const disks = memoryStore();
+  const disks = createMemoryStore();
   const save = (dir: string, state: object): void => {
     const votes = [disks.load(dir), state].flatMap(
       (disk) => (disk as { vote?: { ballot: number } | null } | undefined)?.vote ?? [],

@@ -2,9 +2,9 @@
  * Scripted schedules with votes in a one-digit and a two-digit ballot, which expose nodes that
  * compare ballots as text. Other schedules open too few ballots for that.
  */
-import type { Cluster } from '../cluster/cluster.js';
-import type { Lab, Ran } from '../cluster/lab.js';
-import { begin, isPairQuorum, make } from './half-way.js';
+import type { DrivenCluster } from '../cluster/cluster.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
+import { startBallot, supportsPairScripts, runBallotScript } from './half-way.js';
 
 /**
  * The number of ballots to open if nodes do not report them: enough to get from 2 to two digits in
@@ -16,42 +16,42 @@ const BALLOTS_TO_REACH_TEN = 9;
  * Yields two runs for nodes that retry on a timer. In the second, a node recovers its votes from
  * disk.
  */
-export async function* aroundTen(harness: Lab): AsyncGenerator<Ran> {
+export async function* twoDigitBallotRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const {
     nodes: [firstNode = '', secondNode = '', thirdNode = ''],
     options,
     hosts,
   } = harness;
-  if (!isPairQuorum(harness) || options.schedules === 0) return;
-  let cluster = await harness.fresh();
+  if (!supportsPairScripts(harness) || options.schedules === 0) return;
+  let cluster = await harness.createCluster();
   // 1 sorts before 10 as text too, so skip a ballot before the first vote.
   await openIsolatedBallots(harness, cluster, firstNode, 1);
-  await make(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
+  await runBallotScript(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
   await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
-  await make(harness, cluster, { pair: [secondNode, thirdNode], voters: [secondNode] });
-  await make(harness, cluster, { pair: [secondNode, firstNode], voters: [secondNode, firstNode] });
-  yield harness.finish(cluster, null);
+  await runBallotScript(harness, cluster, { pair: [secondNode, thirdNode], voters: [secondNode] });
+  await runBallotScript(harness, cluster, { pair: [secondNode, firstNode], voters: [secondNode, firstNode] });
+  yield harness.finishRun(cluster, null);
   if (!hosts.canCrash || options.crashes === 0 || options.isLate()) return;
-  cluster = await harness.fresh();
+  cluster = await harness.createCluster();
   await openIsolatedBallots(harness, cluster, firstNode, 1);
-  await make(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
+  await runBallotScript(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
   await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
   // The first node votes without having promised, so its new vote is for a different value.
-  await make(harness, cluster, {
+  await runBallotScript(harness, cluster, {
     pair: [secondNode, thirdNode],
     voters: [secondNode, firstNode],
-    restarts: firstNode,
+    restartedNode: firstNode,
   });
-  await make(harness, cluster, { pair: [thirdNode, firstNode], voters: [thirdNode, firstNode] });
-  yield harness.finish(cluster, null);
+  await runBallotScript(harness, cluster, { pair: [thirdNode, firstNode], voters: [thirdNode, firstNode] });
+  yield harness.finishRun(cluster, null);
 }
 
 /**
  * Makes an isolated leader open up to `maxBallots` ballots, stopping at the first with two digits.
  */
 async function openIsolatedBallots(
-  harness: Lab,
-  cluster: Cluster,
+  harness: ClusterHarness,
+  cluster: DrivenCluster,
   leader: string,
   maxBallots: number,
 ): Promise<void> {
@@ -61,7 +61,7 @@ async function openIsolatedBallots(
   });
   const earlierMessages = new Set(cluster.inFlight);
   for (let ballot = 0; ballot < maxBallots && !hasTwoDigitBallot(cluster, leader); ballot++) {
-    await begin(harness, cluster, leader);
+    await startBallot(harness, cluster, leader);
     for (const { from, to, message } of cluster.inFlight.filter(
       (inFlightMessage) => !earlierMessages.has(inFlightMessage),
     ))
@@ -69,7 +69,7 @@ async function openIsolatedBallots(
   }
 }
 
-function hasTwoDigitBallot({ journal: { events } }: Cluster, leader: string): boolean {
+function hasTwoDigitBallot({ recorder: { events } }: DrivenCluster, leader: string): boolean {
   const latestPrepare = events
     .filter((event) => event.kind === 'prepare' && event.at === leader)
     .at(-1);

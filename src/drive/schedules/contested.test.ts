@@ -1,23 +1,23 @@
 import { expect, test } from 'vitest';
-import { labOf } from '../../../conformance/subjects/nodes/lab.js';
+import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/lab.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import type { NodeBug } from '../../../conformance/subjects/node.js';
-import { contested } from './contested.js';
-import { costNow } from './failures.js';
+import { contestedValueRuns } from './contested.js';
+import { searchImpactVerdict } from './failures.js';
 
 async function worstVerdict(bug: NodeBug): Promise<string> {
   const module = nodeModule(bug);
   // Suppress the report of recovered state, which would reveal the bug immediately.
-  const harness = await labOf({
+  const harness = await createThreeNodeHarness({
     ...module,
     createNode: async (init) => Object.assign(await module.createNode(init), { start: undefined }),
   });
   let verdict = 'conforms';
   for await (const {
-    cluster: { journal },
-  } of contested(harness))
-    if (journal.broken !== undefined && verdict !== 'unsafe')
-      verdict = costNow(journal, harness.options);
+    cluster: { recorder },
+  } of contestedValueRuns(harness))
+    if (recorder.firstViolation !== undefined && verdict !== 'unsafe')
+      verdict = searchImpactVerdict(recorder, harness.options);
   return verdict;
 }
 

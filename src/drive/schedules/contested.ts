@@ -4,32 +4,32 @@
  * old ballot for its repeated vote, lets the other value be chosen. In other schedules these bugs
  * violate a rule without any safety impact.
  */
-import type { Lab, Ran } from '../cluster/lab.js';
-import type { Attempt } from './half-way.js';
-import { begin, deliver, dropMatching, isPairQuorum, make, play } from './half-way.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
+import type { BallotScript } from './half-way.js';
+import { startBallot, deliverMatching, dropMatching, supportsPairScripts, runBallotScript, runBallotScripts } from './half-way.js';
 
-export async function* contested(harness: Lab): AsyncGenerator<Ran> {
+export async function* contestedValueRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const {
     nodes: [firstNode = '', secondNode = '', thirdNode = ''],
     options,
     hosts,
   } = harness;
-  if (!isPairQuorum(harness)) return;
+  if (!supportsPairScripts(harness)) return;
   const mayRestart = hosts.canCrash && options.crashes > 0;
   const allPlans = [
     ...contestedPlans(firstNode, secondNode, thirdNode),
     ...contestedPlans(firstNode, thirdNode, secondNode),
-  ].filter((attempts) => mayRestart || attempts.every(({ restarts }) => restarts === undefined));
+  ].filter((attempts) => mayRestart || attempts.every(({ restartedNode }) => restartedNode === undefined));
   for (const attempts of allPlans.slice(0, options.schedules))
-    if (!options.isLate()) yield play(harness, attempts);
+    if (!options.isLate()) yield runBallotScripts(harness, attempts);
 }
 
-function contestedPlans(olderVoter: string, rival: string, neutralNode: string): Attempt[][] {
-  const conflictingBallots: Attempt[] = [
+function contestedPlans(olderVoter: string, rival: string, neutralNode: string): BallotScript[][] {
+  const conflictingBallots: BallotScript[] = [
     { pair: [olderVoter, rival], voters: [olderVoter] },
     { pair: [rival, neutralNode], voters: [rival] },
   ];
-  const rivalRetry: Attempt = { pair: [rival, olderVoter], voters: [rival, olderVoter] };
+  const rivalRetry: BallotScript = { pair: [rival, olderVoter], voters: [rival, olderVoter] };
   return (
     [
       [olderVoter, neutralNode],
@@ -37,9 +37,9 @@ function contestedPlans(olderVoter: string, rival: string, neutralNode: string):
     ] as const
   ).flatMap((pair) => [
     [...conflictingBallots, { pair, voters: pair }, rivalRetry],
-    [...conflictingBallots, { pair, voters: pair, restarts: olderVoter }, rivalRetry],
+    [...conflictingBallots, { pair, voters: pair, restartedNode: olderVoter }, rivalRetry],
     // The rival's delayed proposal arrives after the restart.
-    ...pair.map((restarts) => [...conflictingBallots, { pair, voters: [], restarts }]),
+    ...pair.map((restartedNode) => [...conflictingBallots, { pair, voters: [], restartedNode }]),
   ]);
 }
 
@@ -47,19 +47,19 @@ function contestedPlans(olderVoter: string, rival: string, neutralNode: string):
  * Yields one run in which the replies to a leader's prepare arrive only after a rival's value is
  * chosen and the leader has opened its next ballot.
  */
-export async function* answeredLate(harness: Lab): AsyncGenerator<Ran> {
+export async function* latePromiseRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const {
     nodes: [leader = '', voter = '', rival = ''],
     options,
   } = harness;
-  if (!isPairQuorum(harness) || options.schedules === 0) return;
-  const cluster = await harness.fresh();
-  await begin(harness, cluster, leader);
-  await deliver(cluster, ({ to }) => to !== rival);
-  await make(harness, cluster, { pair: [rival, voter], voters: [rival, voter] });
+  if (!supportsPairScripts(harness) || options.schedules === 0) return;
+  const cluster = await harness.createCluster();
+  await startBallot(harness, cluster, leader);
+  await deliverMatching(cluster, ({ to }) => to !== rival);
+  await runBallotScript(harness, cluster, { pair: [rival, voter], voters: [rival, voter] });
   await dropMatching(cluster, ({ from }) => from === rival);
   await cluster.apply({ do: 'heal' });
-  await begin(harness, cluster, leader);
-  await cluster.deliver(options.actions);
-  yield harness.finish(cluster, null);
+  await startBallot(harness, cluster, leader);
+  await cluster.deliverOldest(options.actions);
+  yield harness.finishRun(cluster, null);
 }

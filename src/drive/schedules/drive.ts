@@ -3,26 +3,26 @@
  * clusters".
  */
 import type { Connection } from '../adapter/connection.js';
-import { Driver } from '../adapter/driver.js';
+import { AdapterProcess } from '../adapter/driver.js';
 import type { DriverOptions } from '../adapter/driver.js';
-import { disksFor, onDisks, recorderFor } from '../module/setup.js';
+import { createDisksFor, withDisks, createRecorder } from '../module/setup.js';
 import type { Disks } from '../adapter/temp-folder.js';
-import { temporaryDisks } from '../adapter/temp-folder.js';
+import { createTemporaryDisks } from '../adapter/temp-folder.js';
 import { DriverError } from '../adapter/error.js';
 import type { HelloAnswer } from '../../trace/wire/wire.js';
 import { driveProfileOf } from '../adapter/profiles.js';
-import type { Hosts } from '../cluster/hosts.js';
+import type { NodeHosts } from '../cluster/hosts.js';
 import { openHosts } from '../cluster/hosts.js';
-import { quorumsFor, refuseQuorums } from '../cluster/journal.js';
+import { quorumsFor, validateQuorums } from '../cluster/journal.js';
 import type { NodeModule } from '../module/node.js';
-import { LocalNodes } from '../module/node.js';
+import { LocalClusterConnection } from '../module/node.js';
 import type { ClusterOptions } from '../cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../cluster/options.js';
-import { unlessChanging } from './changing.js';
+import { retestClusterIfRegister } from './changing.js';
 import type { ClusterReport } from './report.js';
 import type { Schedule } from '../cluster/schedule.js';
 import { MAX_NODES, nodeIds } from '../cluster/schedule.js';
-import { clusterSuite, replaySchedule } from './search.js';
+import { runClusterSuite, replaySchedule } from './search.js';
 
 export interface DriveClusterOptions
   extends Partial<ClusterOptions>, Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'> {
@@ -47,7 +47,7 @@ export async function driveClusterCommand(
   command: readonly string[],
   options: DriveClusterOptions = {},
 ): Promise<ClusterReport> {
-  const disks = temporaryDisks();
+  const disks = createTemporaryDisks();
   const { timeout, startTimeout, maxBytes } = options;
   const adapterLimits = {
     ...(timeout !== undefined && { timeout }),
@@ -56,10 +56,10 @@ export async function driveClusterCommand(
   };
   return replayOrSearch(
     (node) =>
-      new Driver(command, {
+      new AdapterProcess(command, {
         ...adapterLimits,
         answering: 'node',
-        record: recorderFor(options, disks, node),
+        record: createRecorder(options, disks, node),
       }),
     disks,
     options,
@@ -72,9 +72,9 @@ export async function driveClusterModule(
   name: string,
   options: DriveClusterOptions = {},
 ): Promise<ClusterReport> {
-  const disks = disksFor(module);
+  const disks = createDisksFor(module);
   return replayOrSearch(
-    () => new LocalNodes(module, name, recorderFor(options, disks)),
+    () => new LocalClusterConnection(module, name, createRecorder(options, disks)),
     disks,
     options,
   );
@@ -90,7 +90,7 @@ function replayOrSearch(
 ): Promise<ClusterReport> {
   const { replay, maxSeconds = Infinity } = options;
   const deadline = performance.now() + 1000 * maxSeconds;
-  return onDisks(disks, () =>
+  return withDisks(disks, () =>
     replay === undefined
       ? searchClusterSizes(connect, disks, {
           isLate: () => performance.now() > deadline,
@@ -104,12 +104,12 @@ function replayOrSearch(
 async function withNodes<R>(
   connect: ConnectToNode,
   nodeCount: number,
-  action: (hosts: Hosts) => Promise<R>,
+  action: (hosts: NodeHosts) => Promise<R>,
 ): Promise<R> {
   const nodes = nodeIds(nodeCount);
   const hosts = await openHosts(nodes, connect);
   try {
-    refuseQuorums(hosts.hello, nodes);
+    validateQuorums(hosts.hello, nodes);
     return await action(hosts);
   } finally {
     await hosts.close();
@@ -123,9 +123,9 @@ async function searchClusterSizes(
   options: DriveClusterOptions & Pick<ClusterOptions, 'isLate'>,
 ): Promise<ClusterReport> {
   const nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
-  const runSuite = (hosts: Hosts, overrides?: Partial<ClusterOptions>): Promise<ClusterReport> =>
-    clusterSuite(hosts, disks, { ...options, ...overrides }, options.progress);
-  const runHalvesOnly = (hosts: Hosts, nodeCount: number): Promise<ClusterReport> =>
+  const runSuite = (hosts: NodeHosts, overrides?: Partial<ClusterOptions>): Promise<ClusterReport> =>
+    runClusterSuite(hosts, disks, { ...options, ...overrides }, options.progress);
+  const runHalvesOnly = (hosts: NodeHosts, nodeCount: number): Promise<ClusterReport> =>
     runSuite(hosts, { ...HALVES_ONLY_OPTIONS, nodes: nodeCount });
 
   // An even split takes only two short runs and finds quorum bugs that no other schedule does.
@@ -144,7 +144,7 @@ async function searchClusterSizes(
     return evenSplitReport;
 
   const { report, hello } = await withNodes(connect, nodes, async (hosts) => ({
-    report: await unlessChanging(await runSuite(hosts), hosts, disks, options, runSuite),
+    report: await retestClusterIfRegister(await runSuite(hosts), hosts, disks, options, runSuite),
     hello: hosts.hello,
   }));
   if (

@@ -1,50 +1,50 @@
 /** Classifies failing runs, estimates their safety impact and compares two runs of one schedule. */
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { CostLimits } from '../../check/diagnosis/cost.js';
+import type { ImpactSearchLimits } from '../../check/diagnosis/cost.js';
 import type { CheckResult } from '../../check/types/result.js';
-import { MAX_CONSEQUENCES } from '../../check/types/result.js';
+import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
-import { isSerious } from '../../check/rules/finding.js';
+import { isSafetyFinding } from '../../check/rules/finding.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { Journal } from '../cluster/journal.js';
-import type { Ran } from '../cluster/lab.js';
+import type { TraceRecorder } from '../cluster/journal.js';
+import type { ClusterRun } from '../cluster/lab.js';
 import type { SystematicResult } from './systematic.js';
 
 /**
  * The kinds of failure, most severe first. `consensus`: the run itself violates consensus.
  * `safety`: it violates a rule that agreement may depend on.
  */
-export type Failure = 'consensus' | 'safety' | 'stuck' | 'deviation';
+export type FailureKind = 'consensus' | 'safety' | 'stuck' | 'deviation';
 
 /** A failing run after it has been shrunk, checked and rerun. */
-export interface Shown {
-  readonly failure: Failure;
-  readonly ran: Ran;
+export interface ReportedFailure {
+  readonly failure: FailureKind;
+  readonly run: ClusterRun;
   readonly result: CheckResult;
   /** How a second run of the same schedule differed, or null if it did not. */
-  readonly differs: string | null;
+  readonly rerunDifference: string | null;
 }
 
-export interface Explored {
+export interface SearchCoverage {
   readonly systematic: SystematicResult | null;
   /** The number of runs with partial ballots, or null if that stage was skipped. */
-  readonly halfWay: number | null;
+  readonly partialBallotRuns: number | null;
   /** The number of random runs, or null if that stage was skipped. */
-  readonly random: number | null;
-  readonly values?: OddValues;
+  readonly randomRuns: number | null;
+  readonly values?: EdgeValueCoverage;
 }
 
 /** The edge-case values that were tested, and the one on which a node failed, if any. */
-export interface OddValues {
-  readonly asked: readonly unknown[];
-  readonly failed?: { readonly value: unknown; readonly why: string };
+export interface EdgeValueCoverage {
+  readonly testedValues: readonly unknown[];
+  readonly failure?: { readonly value: unknown; readonly reason: string };
 }
 
-export function failureOf({ cluster: { journal }, stuck }: Ran): Failure | null {
-  if (journal.split !== undefined) return 'consensus';
-  if (journal.broken !== undefined) return 'safety';
-  if (stuck !== null) return 'stuck';
-  return findDeviation(journal.quick().findings) === undefined ? null : 'deviation';
+export function classifyFailure({ cluster: { recorder }, stuckNode }: ClusterRun): FailureKind | null {
+  if (recorder.consensusViolation !== undefined) return 'consensus';
+  if (recorder.firstViolation !== undefined) return 'safety';
+  if (stuckNode !== null) return 'stuck';
+  return findDeviation(recorder.currentResult().findings) === undefined ? null : 'deviation';
 }
 
 const findDeviation = (findings: readonly Finding[]): Finding | undefined =>
@@ -53,41 +53,41 @@ const findDeviation = (findings: readonly Finding[]): Finding | undefined =>
 /**
  * Returns the finding that gives the run this kind of failure; undefined for a liveness failure.
  */
-export function wrongLineOf({ cluster: { journal } }: Ran, failure: Failure): Finding | undefined {
+export function findingFor({ cluster: { recorder } }: ClusterRun, failure: FailureKind): Finding | undefined {
   switch (failure) {
     case 'consensus':
-      return journal.split;
+      return recorder.consensusViolation;
     case 'safety':
-      return journal.broken;
+      return recorder.firstViolation;
     case 'stuck':
       return undefined;
     case 'deviation':
-      return findDeviation(journal.quick().findings);
+      return findDeviation(recorder.currentResult().findings);
   }
 }
 
 /** Returns true if `run` has the same kind of failure as `originalRun`, with the same rule. */
-export const isWrongAs = (originalRun: Ran, failure: Failure, run: Ran): boolean =>
+export const hasSameFailure = (originalRun: ClusterRun, failure: FailureKind, run: ClusterRun): boolean =>
   failure === 'consensus' || failure === 'safety'
-    ? wrongLineOf(run, failure)?.rule === wrongLineOf(originalRun, failure)!.rule
-    : failureOf(run) === failure &&
-      wrongLineOf(run, failure)?.rule === wrongLineOf(originalRun, failure)?.rule;
+    ? findingFor(run, failure)?.rule === findingFor(originalRun, failure)!.rule
+    : classifyFailure(run) === failure &&
+      findingFor(run, failure)?.rule === findingFor(originalRun, failure)?.rule;
 
 /** Truncates the run's actions after the step that logged the failing event. */
-export function upToFinding(run: Ran, failure: Failure): Ran {
-  const finding = wrongLineOf(run, failure);
+export function truncateAtFinding(run: ClusterRun, failure: FailureKind): ClusterRun {
+  const finding = findingFor(run, failure);
   return finding === undefined
     ? run
-    : { ...run, actions: run.cluster.performed.slice(0, run.cluster.journal.stepOf(finding) + 1) };
+    : { ...run, actions: run.cluster.performedActions.slice(0, run.cluster.recorder.stepOf(finding) + 1) };
 }
 
 /**
  * Describes the first difference between two runs of one schedule, or returns null if there is
  * none.
  */
-export function differenceOf(firstRun: Ran, secondRun: Ran): string | null {
-  if (secondRun.failed !== null)
-    return `action ${secondRun.failed + 1} could not be done the second time`;
+export function describeRunDifference(firstRun: ClusterRun, secondRun: ClusterRun): string | null {
+  if (secondRun.impossibleActionIndex !== null)
+    return `action ${secondRun.impossibleActionIndex + 1} could not be done the second time`;
   const [firstAnswers, secondAnswers] = [firstRun, secondRun].map(({ cluster }) =>
     cluster.answers.map(canonicalJson),
   ) as [string[], string[]];
@@ -103,8 +103,8 @@ const MAX_SEARCHES_PER_SIGNATURE = 2;
 const MAX_IMPACT_SEARCHES = 20;
 
 /** Returns the first finding for each violated safety or consensus rule. */
-function firstFindingPerRule(recorder: Journal): readonly Finding[] {
-  const seriousFindings = recorder.quick().findings.filter(isSerious);
+function firstFindingPerRule(recorder: TraceRecorder): readonly Finding[] {
+  const seriousFindings = recorder.currentResult().findings.filter(isSafetyFinding);
   return seriousFindings.filter(
     ({ rule }, index) => seriousFindings.findIndex((other) => other.rule === rule) === index,
   );
@@ -114,7 +114,7 @@ function firstFindingPerRule(recorder: Journal): readonly Finding[] {
  * Returns a signature of the violated rules and of what was at stake by then. The same bug is
  * harmless if a value is already decided or only one was ever proposed.
  */
-export function placeOf(recorder: Journal): string {
+export function violationSignature(recorder: TraceRecorder): string {
   const { events } = recorder;
   const violations = firstFindingPerRule(recorder);
   const eventsBefore = events.slice(0, violations.at(-1)?.line);
@@ -138,31 +138,31 @@ export function placeOf(recorder: Journal): string {
  * Searches for the safety impact, assuming that all nodes behave correctly from here on. If several
  * rules are violated, more than the first is examined, since the first may be harmless.
  */
-export const costNow = (recorder: Journal, limits: CostLimits): Verdict =>
-  recorder.judged(limits, firstFindingPerRule(recorder).length === 1 ? 1 : MAX_CONSEQUENCES)
+export const searchImpactVerdict = (recorder: TraceRecorder, limits: ImpactSearchLimits): Verdict =>
+  recorder.analyze(limits, firstFindingPerRule(recorder).length === 1 ? 1 : DEFAULT_MAX_IMPACT_SEARCHES)
     .verdict;
 
 /** Searches for the safety impact of failing runs within a budget, and caches the results. */
-export class Judge {
-  private left = MAX_IMPACT_SEARCHES;
-  private readonly alike = new Map<string, number>();
-  private readonly known = new WeakMap<Ran, Verdict>();
+export class ImpactEstimator {
+  private remainingSearches = MAX_IMPACT_SEARCHES;
+  private readonly searchesBySignature = new Map<string, number>();
+  private readonly verdictCache = new WeakMap<ClusterRun, Verdict>();
 
-  constructor(private readonly limits: CostLimits) {}
+  constructor(private readonly limits: ImpactSearchLimits) {}
 
   /** Returns the verdict on the run's impact; `inconclusive` if the budget is exhausted. */
-  costOf(run: Ran): Verdict {
-    const verdict = this.known.get(run) ?? this.explored(run);
-    this.known.set(run, verdict);
+  impactOf(run: ClusterRun): Verdict {
+    const verdict = this.verdictCache.get(run) ?? this.search(run);
+    this.verdictCache.set(run, verdict);
     return verdict;
   }
 
-  private explored({ cluster: { journal } }: Ran): Verdict {
-    const signature = placeOf(journal);
-    const searchCount = this.alike.get(signature) ?? 0;
-    if (searchCount >= MAX_SEARCHES_PER_SIGNATURE || this.left <= 0) return 'inconclusive';
-    this.alike.set(signature, searchCount + 1);
-    this.left--;
-    return costNow(journal, this.limits);
+  private search({ cluster: { recorder } }: ClusterRun): Verdict {
+    const signature = violationSignature(recorder);
+    const searchCount = this.searchesBySignature.get(signature) ?? 0;
+    if (searchCount >= MAX_SEARCHES_PER_SIGNATURE || this.remainingSearches <= 0) return 'inconclusive';
+    this.searchesBySignature.set(signature, searchCount + 1);
+    this.remainingSearches--;
+    return searchImpactVerdict(recorder, this.limits);
   }
 }

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { modelNode } from '../../../conformance/subjects/model-node.js';
-import { labOf } from '../../../conformance/subjects/nodes/lab.js';
+import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/lab.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import type { NodeModule } from '../module/node.js';
-import { ballotsHalfWay } from './half-way.js';
+import { partialBallotRuns } from './half-way.js';
 
 /**
  * Runs the partial-ballot schedules until consensus is violated. Returns the number of runs and
@@ -12,24 +12,24 @@ import { ballotsHalfWay } from './half-way.js';
 async function runPartialBallots(
   module: NodeModule,
   schedules: number,
-): Promise<{ runs: number; isSplit: boolean; isBroken: boolean }> {
-  const harness = await labOf(module, { schedules });
-  let [runs, isBroken] = [0, false];
+): Promise<{ runs: number; violatesConsensus: boolean; violatesRule: boolean }> {
+  const harness = await createThreeNodeHarness(module, { schedules });
+  let [runs, violatesRule] = [0, false];
   for await (const {
-    cluster: { journal },
-  } of ballotsHalfWay(harness)) {
+    cluster: { recorder },
+  } of partialBallotRuns(harness)) {
     runs++;
-    isBroken ||= journal.broken !== undefined;
-    if (journal.split !== undefined) return { runs, isSplit: true, isBroken };
+    violatesRule ||= recorder.firstViolation !== undefined;
+    if (recorder.consensusViolation !== undefined) return { runs, violatesConsensus: true, violatesRule };
   }
-  return { runs, isSplit: false, isBroken };
+  return { runs, violatesConsensus: false, violatesRule };
 }
 
 test('a correct node satisfies all rules in partial ballots (60 runs)', async () => {
   expect(await runPartialBallots(nodeModule('right'), 60)).toEqual({
     runs: 60,
-    isSplit: false,
-    isBroken: false,
+    violatesConsensus: false,
+    violatesRule: false,
   });
 });
 
@@ -41,7 +41,7 @@ const faultyNodes: readonly [string, () => NodeModule][] = [
 test.each(faultyNodes.filter((_, index) => process.env.PAXCHECK_SLOW !== undefined || index !== 1))(
   'a node that %s decides two values',
   async (_, module) => {
-    expect(await runPartialBallots(module(), 200)).toMatchObject({ isSplit: true });
+    expect(await runPartialBallots(module(), 200)).toMatchObject({ violatesConsensus: true });
   },
 );
 
@@ -51,12 +51,12 @@ test('catches a node that silently loses its promise in a restart within a few r
     ...module,
     createNode: async (init) => Object.assign(await module.createNode(init), { start: undefined }),
   };
-  expect(await runPartialBallots(moduleWithoutRestartReport, 12)).toMatchObject({ isBroken: true });
+  expect(await runPartialBallots(moduleWithoutRestartReport, 12)).toMatchObject({ violatesRule: true });
 });
 
 test('restarts no node if crashes are disabled', async () => {
-  const harness = await labOf(nodeModule('right'), { schedules: 12, crashes: 0 });
-  for await (const { cluster } of ballotsHalfWay(harness)) expect(cluster.crashes).toBe(0);
+  const harness = await createThreeNodeHarness(nodeModule('right'), { schedules: 12, crashes: 0 });
+  for await (const { cluster } of partialBallotRuns(harness)) expect(cluster.crashCount).toBe(0);
 });
 
 test('sends client requests even to nodes that set a timer at start-up', async () => {
@@ -71,5 +71,5 @@ test('sends client requests even to nodes that set a timer at start-up', async (
       },
       12,
     ),
-  ).toMatchObject({ isBroken: true });
+  ).toMatchObject({ violatesRule: true });
 });

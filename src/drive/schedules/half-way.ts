@@ -4,20 +4,20 @@
  * Paxos rules exist for. Random schedules rarely delay enough messages at the right points to get
  * there.
  */
-import type { Cluster, InFlight } from '../cluster/cluster.js';
+import type { DrivenCluster, InFlightMessage } from '../cluster/cluster.js';
 import { quorumsFor } from '../cluster/journal.js';
-import type { Lab, Ran } from '../cluster/lab.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
 import type { ClientRequest } from '../adapter/request.js';
 
 /**
  * The script of one ballot: the two nodes that communicate (leader first), and the nodes that vote.
  * A voter may be outside the pair and so vote without a promise.
  */
-export interface Attempt {
+export interface BallotScript {
   readonly pair: readonly [leader: string, partner: string];
   readonly voters: readonly string[];
   /** A node that crashes and restarts after the votes and before delayed messages arrive. */
-  readonly restarts?: string;
+  readonly restartedNode?: string;
   /** A client request that starts the ballot, even if the leader has a timer pending. */
   readonly request?: ClientRequest;
 }
@@ -29,11 +29,11 @@ const SCRIPTED_CLUSTER_SIZE = 3;
  * Returns true if the scripts apply: three nodes with majority quorums, at least two proposals and
  * no register operations. register-majorities.ts covers registers.
  */
-export const isPairQuorum = ({ nodes, options, hosts: { deeds, hello } }: Lab): boolean =>
+export const supportsPairScripts = ({ nodes, options, hosts: { operationTypes, hello } }: ClusterHarness): boolean =>
   nodes.length === SCRIPTED_CLUSTER_SIZE &&
   quorumsFor(hello).kind === 'majority' &&
   options.proposals >= 2 &&
-  deeds.size === 0;
+  operationTypes.size === 0;
 
 /**
  * The number of ballots that a leader may open per script, because its first may be rejected by a
@@ -44,19 +44,19 @@ const MAX_BALLOT_ATTEMPTS = 2;
 /** The number of delivery waves that phase 1 takes, for nodes that do not report when it ends. */
 const PHASE_1_WAVES = 2;
 
-export async function* ballotsHalfWay(harness: Lab): AsyncGenerator<Ran> {
+export async function* partialBallotRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const { nodes, options, hosts } = harness;
-  if (!isPairQuorum(harness)) return;
-  const completeBallots = pairsOf(nodes).map((pair): Attempt => ({ pair, voters: pair }));
+  if (!supportsPairScripts(harness)) return;
+  const completeBallots = pairsOf(nodes).map((pair): BallotScript => ({ pair, voters: pair }));
   const mayRestart = hosts.canCrash && options.crashes >= RESTARTS_PER_PLAN;
   let remainingRuns = options.schedules;
   for (const scripts of [...(mayRestart ? restartPlans(nodes) : []), ...threeBallotPlans(nodes)]) {
-    const run = await play(harness, scripts);
+    const run = await runBallotScripts(harness, scripts);
     yield run;
-    const { broken, split } = run.cluster.journal;
+    const { firstViolation, consensusViolation } = run.cluster.recorder;
     // After a rule violation, append a complete ballot by each pair to turn it into a disagreement.
-    for (const finalBallot of broken !== undefined && split === undefined ? completeBallots : [])
-      if (--remainingRuns > 0 && !options.isLate()) yield play(harness, [...scripts, finalBallot]);
+    for (const finalBallot of firstViolation !== undefined && consensusViolation === undefined ? completeBallots : [])
+      if (--remainingRuns > 0 && !options.isLate()) yield runBallotScripts(harness, [...scripts, finalBallot]);
     if (--remainingRuns <= 0 || options.isLate()) return;
   }
 }
@@ -65,24 +65,24 @@ export async function* ballotsHalfWay(harness: Lab): AsyncGenerator<Ran> {
  * Returns true if the nodes may omit accept or accepted events, so that a violation may show only
  * in their decisions.
  */
-export const isReticent = ({
+export const hasIncompletePhase2Log = ({
   hosts: {
     hello: { complete = [] },
   },
-}: Lab): boolean => !complete.includes('accept') || !complete.includes('accepted');
+}: ClusterHarness): boolean => !complete.includes('accept') || !complete.includes('accepted');
 
-export async function play(harness: Lab, scripts: readonly Attempt[]): Promise<Ran> {
-  const cluster = await harness.fresh();
+export async function runBallotScripts(harness: ClusterHarness, scripts: readonly BallotScript[]): Promise<ClusterRun> {
+  const cluster = await harness.createCluster();
   for (const script of scripts)
-    if (cluster.journal.split === undefined) await make(harness, cluster, script);
-  if (isReticent(harness) && cluster.journal.split === undefined) {
+    if (cluster.recorder.consensusViolation === undefined) await runBallotScript(harness, cluster, script);
+  if (hasIncompletePhase2Log(harness) && cluster.recorder.consensusViolation === undefined) {
     await cluster.apply({ do: 'heal' });
-    await cluster.deliver(harness.options.actions);
+    await cluster.deliverOldest(harness.options.actions);
   }
-  return harness.finish(cluster, null);
+  return harness.finishRun(cluster, null);
 }
 
-const pairsOf = (nodes: readonly string[]): Attempt['pair'][] =>
+const pairsOf = (nodes: readonly string[]): BallotScript['pair'][] =>
   nodes.flatMap((leader) =>
     nodes.filter((node) => node !== leader).map((partner) => [leader, partner] as const),
   );
@@ -98,20 +98,20 @@ function restartPlans([
   firstNode = '',
   commonNode = '',
   thirdNode = '',
-]: readonly string[]): Attempt[][] {
-  const firstBallots = [[], [commonNode], [firstNode, commonNode]].map((voters): Attempt => ({
+]: readonly string[]): BallotScript[][] {
+  const firstBallots = [[], [commonNode], [firstNode, commonNode]].map((voters): BallotScript => ({
     pair: [firstNode, commonNode],
     voters,
-    restarts: commonNode,
+    restartedNode: commonNode,
   }));
   const secondBallots = [
     [thirdNode, commonNode],
     [commonNode, thirdNode],
   ].flatMap(([leader = '', voter = '']) =>
-    [[leader], [thirdNode, commonNode]].map((voters): Attempt => ({
+    [[leader], [thirdNode, commonNode]].map((voters): BallotScript => ({
       pair: [leader, voter],
       voters,
-      restarts: commonNode,
+      restartedNode: commonNode,
     })),
   );
   return firstBallots.flatMap((firstBallot) =>
@@ -123,29 +123,29 @@ function restartPlans([
  * Returns plans of three ballots, since fewer reveal few bugs. Plans with more distinct voters come
  * first.
  */
-function threeBallotPlans(nodes: readonly string[]): Attempt[][] {
+function threeBallotPlans(nodes: readonly string[]): BallotScript[][] {
   const pairs = pairsOf(nodes);
   const pair = pairs[0]!;
   const allBallots = pairs.flatMap(([leader, partner]) =>
-    [[leader], [partner], [leader, partner]].map((voters): Attempt => ({
+    [[leader], [partner], [leader, partner]].map((voters): BallotScript => ({
       pair: [leader, partner],
       voters,
     })),
   );
   // Nodes are symmetric, so fix the first pair. It gets only one vote, because a chosen value would
   // rule out conflicts.
-  const firstBallots = pair.map((voter): Attempt => ({ pair, voters: [voter] }));
+  const firstBallots = pair.map((voter): BallotScript => ({ pair, voters: [voter] }));
   const finalBallots = allBallots.filter(({ pair: [, partner], voters }) =>
     voters.includes(partner),
   );
   // Alternatively, an acceptor votes in a ballot that it has not promised, and only then receives
   // an earlier proposal.
-  const ballotWithoutVotes: Attempt = { pair, voters: [] };
-  const ballotsWithOutsideVoter = pairs.map((promisers): Attempt => ({
+  const ballotWithoutVotes: BallotScript = { pair, voters: [] };
+  const ballotsWithOutsideVoter = pairs.map((promisers): BallotScript => ({
     pair: promisers,
     voters: [promisers[0], ...nodes.filter((node) => !promisers.includes(node))],
   }));
-  const countVoters = (scripts: readonly Attempt[]): number =>
+  const countVoters = (scripts: readonly BallotScript[]): number =>
     new Set(scripts.flatMap(({ voters }) => voters)).size;
   const prefixes = [
     ...firstBallots.flatMap((firstBallot) =>
@@ -161,57 +161,57 @@ function threeBallotPlans(nodes: readonly string[]): Attempt[][] {
 /**
  * Runs one scripted ballot. Messages left over from earlier ballots are delivered only at its end.
  */
-export async function make(
-  harness: Lab,
-  cluster: Cluster,
-  { pair, voters, restarts, request }: Attempt,
+export async function runBallotScript(
+  harness: ClusterHarness,
+  cluster: DrivenCluster,
+  { pair, voters, restartedNode, request }: BallotScript,
 ): Promise<void> {
-  const { journal } = cluster;
+  const { recorder } = cluster;
   const isolate = (group: readonly string[]): Promise<boolean> =>
     cluster.apply({
       do: 'partition',
       groups: [[...group], harness.nodes.filter((node) => !group.includes(node))],
     });
   await isolate(pair);
-  const [firstEventIndex, delayedMessages] = [journal.events.length, new Set(cluster.inFlight)];
+  const [firstEventIndex, delayedMessages] = [recorder.events.length, new Set(cluster.inFlight)];
   // The phase 1 messages. A node that has not received them by phase 2 votes without a promise.
   let phase1Messages = delayedMessages;
   const isPhase2 = (): boolean =>
-    journal.events.slice(firstEventIndex).some(({ kind }) => kind === 'accept');
+    recorder.events.slice(firstEventIndex).some(({ kind }) => kind === 'accept');
   for (let ballot = 0; ballot < MAX_BALLOT_ATTEMPTS && !isPhase2(); ballot++) {
-    await begin(harness, cluster, pair[0], ballot === 0 ? request : undefined);
+    await startBallot(harness, cluster, pair[0], ballot === 0 ? request : undefined);
     for (let wave = 0; wave < PHASE_1_WAVES && !isPhase2(); wave++) {
       phase1Messages = new Set(cluster.inFlight);
-      await deliver(cluster, (message) => !delayedMessages.has(message));
+      await deliverMatching(cluster, (message) => !delayedMessages.has(message));
     }
     // Without accept events, treat whatever the leader sends after the promises as its proposal.
     if (
-      isReticent(harness) &&
-      !journal.events.some(({ kind }) => kind === 'accept') &&
+      hasIncompletePhase2Log(harness) &&
+      !recorder.events.some(({ kind }) => kind === 'accept') &&
       cluster.inFlight.some((message) => !phase1Messages.has(message) && message.from === pair[0])
     )
       break;
   }
   if (voters.some((node) => !pair.includes(node))) await isolate(voters);
   const messagesBeforeVotes = new Set(cluster.inFlight);
-  await deliver(cluster, (message) => !phase1Messages.has(message) && voters.includes(message.to));
-  await deliver(cluster, (message) => !messagesBeforeVotes.has(message));
-  if (restarts !== undefined) {
+  await deliverMatching(cluster, (message) => !phase1Messages.has(message) && voters.includes(message.to));
+  await deliverMatching(cluster, (message) => !messagesBeforeVotes.has(message));
+  if (restartedNode !== undefined) {
     for (const action of ['crash', 'restart'] as const)
-      await cluster.apply({ do: action, node: restarts });
+      await cluster.apply({ do: action, node: restartedNode });
     // Heal, so that delayed messages from the isolated node arrive too.
     await cluster.apply({ do: 'heal' });
   }
-  await deliver(cluster, (message) => delayedMessages.has(message));
+  await deliverMatching(cluster, (message) => delayedMessages.has(message));
 }
 
 /**
  * Makes the leader open a ballot by firing its timer or sending a client request. If no client has
  * contacted it since it started, its timer may serve another purpose, so it gets a request as well.
  */
-export async function begin(
-  harness: Lab,
-  cluster: Cluster,
+export async function startBallot(
+  harness: ClusterHarness,
+  cluster: DrivenCluster,
   leader: string,
   request?: ClientRequest,
 ): Promise<void> {
@@ -219,13 +219,13 @@ export async function begin(
   if (leaderTimer !== undefined && request === undefined) {
     await cluster.apply({ do: 'fire', node: leader, timer: leaderTimer.timer });
     if (
-      cluster.journal.events
+      cluster.recorder.events
         .filter(({ at, kind }) => at === leader && (kind === 'propose' || kind === 'crash'))
         .at(-1)?.kind === 'propose'
     )
       return;
   }
-  if (cluster.proposals < harness.options.proposals)
+  if (cluster.proposalCount < harness.options.proposals)
     await cluster.apply({
       do: 'propose',
       node: leader,
@@ -234,9 +234,9 @@ export async function begin(
 }
 
 /** Delivers the messages now in flight that match the filter and can be delivered. */
-export async function deliver(
-  cluster: Cluster,
-  shouldDeliver: (message: InFlight) => boolean,
+export async function deliverMatching(
+  cluster: DrivenCluster,
+  shouldDeliver: (message: InFlightMessage) => boolean,
 ): Promise<void> {
   for (const { from, to, message } of cluster.inFlight.filter(shouldDeliver))
     await cluster.apply({ do: 'deliver', from, to, message });
@@ -244,8 +244,8 @@ export async function deliver(
 
 /** Drops the messages now in flight that match the filter. */
 export async function dropMatching(
-  cluster: Cluster,
-  shouldDrop: (message: InFlight) => boolean,
+  cluster: DrivenCluster,
+  shouldDrop: (message: InFlightMessage) => boolean,
 ): Promise<void> {
   for (const { from, to, message } of cluster.inFlight.filter(shouldDrop))
     await cluster.apply({ do: 'drop', from, to, message });

@@ -5,8 +5,8 @@
  * the right points.
  */
 import { membersOf, setsOfSize } from '../../../model/quorum.js';
-import type { Cluster } from '../cluster/cluster.js';
-import type { Lab, Ran } from '../cluster/lab.js';
+import type { DrivenCluster } from '../cluster/cluster.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
 
 /** Larger clusters have too many pairs of majorities. */
 const MAX_CLUSTER_SIZE = 3;
@@ -14,9 +14,9 @@ const MAX_CLUSTER_SIZE = 3;
 /** How often a waiting node's timer is fired before its request is abandoned. */
 const MAX_RETRIES = 3;
 
-export async function* majoritiesInTurn(harness: Lab): AsyncGenerator<Ran> {
+export async function* registerMajorityRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const { nodes, hosts } = harness;
-  if (!hosts.deeds.has('read') || !hosts.deeds.has('write') || nodes.length > MAX_CLUSTER_SIZE)
+  if (!hosts.operationTypes.has('read') || !hosts.operationTypes.has('write') || nodes.length > MAX_CLUSTER_SIZE)
     return;
   const majorities = setsOfSize(nodes.length, Math.floor(nodes.length / 2) + 1).map((memberMask) =>
     membersOf(memberMask).map((node) => nodes[node]!),
@@ -26,17 +26,17 @@ export async function* majoritiesInTurn(harness: Lab): AsyncGenerator<Ran> {
       for (const secondMajority of majorities)
         for (const operationType of ['read', 'write'] as const) {
           if (firstMajority === secondMajority) continue;
-          const cluster = await harness.fresh();
+          const cluster = await harness.createCluster();
           await cluster.apply({
             do: 'propose',
             node: nodes[0]!,
-            ...harness.request('write', cluster),
+            ...harness.registerRequest('write', cluster),
           });
-          isWriteComplete = !(await cluster.deliver(deliveredCount));
+          isWriteComplete = !(await cluster.deliverOldest(deliveredCount));
           await requestInIsolation(harness, cluster, firstMajority, 'read');
           await requestInIsolation(harness, cluster, secondMajority, operationType);
           await cluster.dropAll();
-          yield harness.finish(cluster, nodes[0]!);
+          yield harness.finishRun(cluster, nodes[0]!);
         }
   }
 }
@@ -46,8 +46,8 @@ export async function* majoritiesInTurn(harness: Lab): AsyncGenerator<Ran> {
  * original writer.
  */
 async function requestInIsolation(
-  harness: Lab,
-  cluster: Cluster,
+  harness: ClusterHarness,
+  cluster: DrivenCluster,
   group: readonly string[],
   operationType: 'read' | 'write',
 ): Promise<void> {
@@ -57,11 +57,11 @@ async function requestInIsolation(
     do: 'partition',
     groups: [group, harness.nodes.filter((candidate) => !group.includes(candidate))],
   });
-  await cluster.apply({ do: 'propose', node, ...harness.request(operationType, cluster) });
+  await cluster.apply({ do: 'propose', node, ...harness.registerRequest(operationType, cluster) });
   for (let remainingRetries = MAX_RETRIES; remainingRetries > 0; remainingRetries--) {
-    await cluster.deliver(harness.options.actions);
+    await cluster.deliverOldest(harness.options.actions);
     const timer = cluster.timers.find((candidate) => candidate.node === node);
-    if (timer === undefined || cluster.isAnswered) return;
+    if (timer === undefined || cluster.isLastRequestAnswered) return;
     await cluster.apply({ do: 'fire', node, timer: timer.timer });
   }
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { mishearing } from '../../../conformance/subjects/nodes/lab.js';
+import { withDistortedMessages } from '../../../conformance/subjects/nodes/lab.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
-import { memoryStore } from '../module/model-acceptor.js';
+import { createMemoryStore } from '../module/model-acceptor.js';
 import type { NodeModule } from '../module/node.js';
 import { driveClusterModule } from './drive.js';
 
@@ -19,7 +19,7 @@ test('nodes that treat an empty value as none are unsafe, unless they declare wo
 });
 
 test('nodes that truncate a stored value at a space are unsafe', async () => {
-  const disks = memoryStore();
+  const disks = createMemoryStore();
   const save = (dir: string, state: object): void =>
     disks.save(
       dir,
@@ -40,7 +40,7 @@ test('correct nodes adopt any JSON value', async () => {
 });
 
 test('nodes that throw on an edge-case value keep their verdict, and the report lists the value as not checked', async () => {
-  const throwingNodes = mishearing((message) => {
+  const throwingNodes = withDistortedMessages((message) => {
     if ((message as { value?: unknown }).value === '') throw new Error('an empty value');
     return message;
   });

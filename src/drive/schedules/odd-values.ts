@@ -4,9 +4,9 @@
  * values.
  */
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { Lab, Ran } from '../cluster/lab.js';
-import { valueNumbered } from '../cluster/options.js';
-import { isPairQuorum, play } from './half-way.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
+import { clientValueAt } from '../cluster/options.js';
+import { supportsPairScripts, runBallotScripts } from './half-way.js';
 
 const EDGE_STRINGS = ['', '0', 'a b,\nü'];
 const EDGE_VALUES_BY_KIND = {
@@ -16,9 +16,9 @@ const EDGE_VALUES_BY_KIND = {
 } as const;
 
 /** Returns the edge-case values that the nodes support, except their no-op. */
-export function oddValuesFor(harness: Lab): readonly unknown[] {
+export function edgeValuesFor(harness: ClusterHarness): readonly unknown[] {
   const { values, noop } = harness.hosts.hello;
-  if (!isPairQuorum(harness) || harness.options.schedules === 0) return [];
+  if (!supportsPairScripts(harness) || harness.options.schedules === 0) return [];
   return EDGE_VALUES_BY_KIND[values?.kind ?? 'string'].filter(
     (value) => noop === undefined || canonicalJson(value) !== canonicalJson(noop),
   );
@@ -28,7 +28,7 @@ export function oddValuesFor(harness: Lab): readonly unknown[] {
  * Yields two runs in which a second leader must adopt the value. In the second run, the vote is
  * recovered from disk.
  */
-export async function* takenOver(harness: Lab, value: unknown): AsyncGenerator<Ran> {
+export async function* valueAdoptionRuns(harness: ClusterHarness, value: unknown): AsyncGenerator<ClusterRun> {
   const {
     nodes: [firstNode = '', commonNode = '', lastNode = ''],
     options,
@@ -41,12 +41,12 @@ export async function* takenOver(harness: Lab, value: unknown): AsyncGenerator<R
   const rivalBallot = {
     pair: secondPair,
     voters: secondPair,
-    request: { value: valueNumbered(1) },
+    request: { value: clientValueAt(1) },
   };
-  yield play(harness, [{ pair: firstPair, voters: firstPair, request: { value } }, rivalBallot]);
+  yield runBallotScripts(harness, [{ pair: firstPair, voters: firstPair, request: { value } }, rivalBallot]);
   if (hosts.canCrash && options.crashes > 0)
-    yield play(harness, [
-      { pair: firstPair, voters: firstPair, request: { value }, restarts: commonNode },
+    yield runBallotScripts(harness, [
+      { pair: firstPair, voters: firstPair, request: { value }, restartedNode: commonNode },
       rivalBallot,
     ]);
 }

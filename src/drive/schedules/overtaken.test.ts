@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { labOf, mishearing } from '../../../conformance/subjects/nodes/lab.js';
+import { createThreeNodeHarness, withDistortedMessages } from '../../../conformance/subjects/nodes/lab.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import type { NodeModule } from '../module/node.js';
-import { overtaken } from './overtaken.js';
+import { nackAsPromiseRuns } from './overtaken.js';
 
 /** Nodes that treat a nack as a promise without a vote. */
-const nackCountingNodes = mishearing((message) => {
+const nackCountingNodes = withDistortedMessages((message) => {
   const { kind, ballot } = message as { readonly kind: string; readonly ballot: number };
   return kind === 'nack' ? { kind: 'promise', ballot, vote: null } : message;
 });
@@ -14,9 +14,9 @@ const nackCountingNodes = mishearing((message) => {
 async function violatedRules(module: NodeModule): Promise<(string | undefined)[][]> {
   const rules = [];
   for await (const {
-    cluster: { journal },
-  } of overtaken(await labOf(module)))
-    rules.push([journal.split?.rule, journal.broken?.rule]);
+    cluster: { recorder },
+  } of nackAsPromiseRuns(await createThreeNodeHarness(module)))
+    rules.push([recorder.consensusViolation?.rule, recorder.firstViolation?.rule]);
   return rules;
 }
 

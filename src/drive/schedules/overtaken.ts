@@ -4,18 +4,18 @@
  * rival that miscounts proposes its own value, and both are chosen. Random schedules rarely delay
  * the right messages.
  */
-import type { Cluster, InFlight } from '../cluster/cluster.js';
-import type { Lab, Ran } from '../cluster/lab.js';
-import { deliver, dropMatching, isPairQuorum } from './half-way.js';
+import type { DrivenCluster, InFlightMessage } from '../cluster/cluster.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
+import { deliverMatching, dropMatching, supportsPairScripts } from './half-way.js';
 
 /** Yields one run for nodes that retry on a timer. */
-export async function* overtaken(harness: Lab): AsyncGenerator<Ran> {
+export async function* nackAsPromiseRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const {
     nodes: [leader = '', voter = '', rival = ''],
     options,
   } = harness;
-  if (!isPairQuorum(harness) || options.schedules === 0) return;
-  const cluster = await harness.fresh();
+  if (!supportsPairScripts(harness) || options.schedules === 0) return;
+  const cluster = await harness.createCluster();
   const propose = (node: string): Promise<boolean> =>
     cluster.apply({ do: 'propose', node, ...harness.nextRequest(cluster) });
   await propose(leader);
@@ -23,40 +23,40 @@ export async function* overtaken(harness: Lab): AsyncGenerator<Ran> {
   await deliverWithinGroup(cluster, [], [leader]);
   const proposalMessages = new Set(cluster.inFlight);
   const timer = cluster.timers.find(({ node }) => node === leader);
-  if (timer !== undefined && cluster.journal.split === undefined) {
+  if (timer !== undefined && cluster.recorder.consensusViolation === undefined) {
     await cluster.apply({ do: 'fire', node: leader, timer: timer.timer });
     await deliverWithinGroup(cluster, proposalMessages, [leader]);
     await dropMatching(cluster, (message) => !proposalMessages.has(message));
     await propose(rival);
     await deliverUntilAccept(cluster, rival, [leader, rival], proposalMessages);
-    await cluster.deliver(options.actions);
+    await cluster.deliverOldest(options.actions);
   }
-  yield harness.finish(cluster, null);
+  yield harness.finishRun(cluster, null);
 }
 
 /**
  * Delivers messages within the group until the node proposes, for at most the two waves of phase 1.
  */
 async function deliverUntilAccept(
-  cluster: Cluster,
+  cluster: DrivenCluster,
   node: string,
   group: readonly string[],
-  delayedMessages: Iterable<InFlight> = [],
+  delayedMessages: Iterable<InFlightMessage> = [],
 ): Promise<void> {
   const hasProposed = (): boolean =>
-    cluster.journal.events.some(({ kind, at }) => kind === 'accept' && at === node);
+    cluster.recorder.events.some(({ kind, at }) => kind === 'accept' && at === node);
   for (let wave = 0; wave < 2 && !hasProposed(); wave++)
     await deliverWithinGroup(cluster, delayedMessages, group);
 }
 
 /** Delivers the messages now in flight within the group, except the delayed ones. */
 async function deliverWithinGroup(
-  cluster: Cluster,
-  delayedMessages: Iterable<InFlight>,
+  cluster: DrivenCluster,
+  delayedMessages: Iterable<InFlightMessage>,
   group: readonly string[],
 ): Promise<void> {
   const delayedSet = new Set(delayedMessages);
-  await deliver(
+  await deliverMatching(
     cluster,
     (message) =>
       !delayedSet.has(message) && group.includes(message.from) && group.includes(message.to),

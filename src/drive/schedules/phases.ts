@@ -6,17 +6,17 @@
  * as opaque text.
  */
 import type { Arbitrary } from 'fast-check';
-import type { Cluster, InFlight } from '../cluster/cluster.js';
-import type { Lab } from '../cluster/lab.js';
+import type { DrivenCluster, InFlightMessage } from '../cluster/cluster.js';
+import type { ClusterHarness } from '../cluster/lab.js';
 import type { Envelope, NodeAction } from '../cluster/schedule.js';
 
-export type Step = Exclude<NodeAction, { do: 'quiet' }>;
+export type SingleAction = Exclude<NodeAction, { do: 'quiet' }>;
 
 /**
  * A phase's weight for each kind of action (a delivery has `HIGH_WEIGHT`), and its choice of slow
  * messages.
  */
-export interface Likelihoods extends Readonly<Record<Exclude<Step['do'], 'deliver'>, number>> {
+export interface PhaseWeights extends Readonly<Record<Exclude<SingleAction['do'], 'deliver'>, number>> {
   /**
    * The delivery order: oldest first, newest first, uniformly random, or by a hash. The hash covers
    * the whole message (`ranked`), ignores the recipient (`sent`) or ignores numbers (`alike`).
@@ -46,11 +46,11 @@ export interface Likelihoods extends Readonly<Record<Exclude<Step['do'], 'delive
  * The random numbers for one step: the first, below `KIND_RANGE`, selects the kind of action, and
  * the second selects among actions of that kind.
  */
-export type Draw = readonly [kind: number, pick: number];
+export type RandomDraw = readonly [kind: number, pick: number];
 
 export interface Phase {
-  readonly weights: Likelihoods;
-  readonly steps: readonly Draw[];
+  readonly weights: PhaseWeights;
+  readonly steps: readonly RandomDraw[];
 }
 
 const KIND_RANGE = 1000;
@@ -63,7 +63,7 @@ const LOW_WEIGHT = 1;
  * Returns a generator of a run's phases. Small numbers select harmless choices, so shrinking leaves
  * only the faults that matter.
  */
-export async function phases(nodes: number, actions: number): Promise<Arbitrary<Phase[]>> {
+export async function phasesArbitrary(nodes: number, actions: number): Promise<Arbitrary<Phase[]>> {
   const { default: fc } = await import('fast-check');
   const weights = fc.record({
     propose: fc.constantFrom(2, MEDIUM_WEIGHT, HIGH_WEIGHT),
@@ -133,23 +133,23 @@ const pickFrom = <T>(list: readonly T[], pick: number): T => list[pick % list.le
  * The context of a running phase: its weights, the index of the node that gets the first request,
  * and the slow node.
  */
-export interface Course {
-  readonly weights: Likelihoods;
+export interface PhaseContext {
+  readonly weights: PhaseWeights;
   readonly firstRequestNode: number;
   readonly node: string;
 }
 
 /** Creates the context at the start of a phase. */
-export const courseOf = (
-  cluster: Cluster,
-  weights: Likelihoods,
+export const startPhase = (
+  cluster: DrivenCluster,
+  weights: PhaseWeights,
   firstRequestNode: number,
-): Course => ({
+): PhaseContext => ({
   weights,
   firstRequestNode,
   node: pickFrom(
     cluster.nodes,
-    firstRequestNode + cluster.proposals + cluster.nodes.length - 1 + weights.slowNodeOffset,
+    firstRequestNode + cluster.proposalCount + cluster.nodes.length - 1 + weights.slowNodeOffset,
   ),
 });
 
@@ -157,19 +157,19 @@ export const courseOf = (
 interface WeightedChoice {
   readonly weight: number;
   /** Returns the action of this kind that the random number selects. */
-  readonly actionFor: (pick: number) => Step;
+  readonly actionFor: (pick: number) => SingleAction;
 }
 
-const envelopeOf = ({ from, to, message }: InFlight): Envelope => ({ from, to, message });
+const envelopeOf = ({ from, to, message }: InFlightMessage): Envelope => ({ from, to, message });
 
 /** Returns the choices that are not faults: deliveries, client requests and timers. */
-function normalChoices(cluster: Cluster, harness: Lab, context: Course): WeightedChoice[] {
-  const { timers, nodes, down } = cluster;
+function normalChoices(cluster: DrivenCluster, harness: ClusterHarness, context: PhaseContext): WeightedChoice[] {
+  const { timers, nodes, crashedNodes } = cluster;
   const { weights, firstRequestNode } = context;
   const { proposals } = harness.options;
-  const runningNodes = nodes.filter((node) => !down.has(node));
+  const runningNodes = nodes.filter((node) => !crashedNodes.has(node));
   const [promptMessages, slowMessages] = splitDeliverable(cluster, context);
-  const canPropose = runningNodes.length > 0 && cluster.proposals < proposals;
+  const canPropose = runningNodes.length > 0 && cluster.proposalCount < proposals;
   const deliveryWeight =
     promptMessages.length > 0
       ? HIGH_WEIGHT
@@ -179,23 +179,23 @@ function normalChoices(cluster: Cluster, harness: Lab, context: Course): Weighte
   // Nine times out of ten, client requests go to the nodes in turn.
   const requestTarget = (pick: number): string =>
     pick % 10 < 9
-      ? pickFrom(runningNodes, firstRequestNode + cluster.proposals)
+      ? pickFrom(runningNodes, firstRequestNode + cluster.proposalCount)
       : pickFrom(runningNodes, Math.floor(pick / 10));
   return [
     {
       weight: deliveryWeight,
-      actionFor: (pick: number): Step => ({
+      actionFor: (pick: number): SingleAction => ({
         do: 'deliver',
         ...envelopeOf(pickMessage(promptMessages, slowMessages, weights, pick)),
       }),
     },
     {
       weight: canPropose
-        ? cluster.proposals === 0 || promptMessages.length === 0
+        ? cluster.proposalCount === 0 || promptMessages.length === 0
           ? HIGH_WEIGHT
           : weights.propose
         : 0,
-      actionFor: (pick: number): Step => ({
+      actionFor: (pick: number): SingleAction => ({
         do: 'propose',
         node: requestTarget(pick),
         ...harness.nextRequest(cluster, Math.floor(pick / 100)),
@@ -208,7 +208,7 @@ function normalChoices(cluster: Cluster, harness: Lab, context: Course): Weighte
             ? HIGH_WEIGHT
             : weights.fire
           : 0,
-      actionFor: (pick: number): Step => ({
+      actionFor: (pick: number): SingleAction => ({
         do: 'fire',
         node: pickFrom(timers, pick).node,
         timer: pickFrom(timers, pick).timer,
@@ -218,40 +218,40 @@ function normalChoices(cluster: Cluster, harness: Lab, context: Course): Weighte
 }
 
 /** Returns the choices that end a fault, followed by those that inject one. */
-function faultChoices(cluster: Cluster, harness: Lab, { weights }: Course): WeightedChoice[] {
-  const { inFlight, nodes, down } = cluster;
+function faultChoices(cluster: DrivenCluster, harness: ClusterHarness, { weights }: PhaseContext): WeightedChoice[] {
+  const { inFlight, nodes, crashedNodes } = cluster;
   const { crashes } = harness.options;
-  const runningNodes = nodes.filter((node) => !down.has(node));
+  const runningNodes = nodes.filter((node) => !crashedNodes.has(node));
   return [
     {
-      weight: down.size > 0 ? weights.restart : 0,
-      actionFor: (pick: number): Step => ({ do: 'restart', node: pickFrom([...down], pick) }),
+      weight: crashedNodes.size > 0 ? weights.restart : 0,
+      actionFor: (pick: number): SingleAction => ({ do: 'restart', node: pickFrom([...crashedNodes], pick) }),
     },
-    { weight: cluster.isDivided ? weights.heal : 0, actionFor: (): Step => ({ do: 'heal' }) },
+    { weight: cluster.isPartitioned ? weights.heal : 0, actionFor: (): SingleAction => ({ do: 'heal' }) },
     {
       weight: inFlight.length > 0 && cluster.links.once !== true ? weights.duplicate : 0,
-      actionFor: (pick: number): Step => ({
+      actionFor: (pick: number): SingleAction => ({
         do: 'duplicate',
         ...envelopeOf(pickFrom(inFlight, pick)),
       }),
     },
     {
       weight: inFlight.length > 0 ? weights.drop : 0,
-      actionFor: (pick: number): Step => ({ do: 'drop', ...envelopeOf(pickFrom(inFlight, pick)) }),
+      actionFor: (pick: number): SingleAction => ({ do: 'drop', ...envelopeOf(pickFrom(inFlight, pick)) }),
     },
     {
       weight:
         cluster.canCrash &&
         runningNodes.length > 0 &&
-        cluster.crashes < crashes &&
+        cluster.crashCount < crashes &&
         harness.mayKill()
           ? weights.crash
           : 0,
-      actionFor: (pick: number): Step => ({ do: 'crash', node: pickFrom(runningNodes, pick) }),
+      actionFor: (pick: number): SingleAction => ({ do: 'crash', node: pickFrom(runningNodes, pick) }),
     },
     {
-      weight: nodes.length > 1 && !cluster.isDivided ? weights.partition : 0,
-      actionFor: (pick: number): Step => ({
+      weight: nodes.length > 1 && !cluster.isPartitioned ? weights.partition : 0,
+      actionFor: (pick: number): SingleAction => ({
         do: 'partition',
         groups: partitionByMask(nodes, 1 + (pick % (2 ** nodes.length - 2))),
       }),
@@ -261,11 +261,11 @@ function faultChoices(cluster: Cluster, harness: Lab, { weights }: Course): Weig
 
 /** Picks the message to deliver: usually the first in order, unless the order is `any`. */
 function pickMessage(
-  promptMessages: readonly InFlight[],
-  slowMessages: readonly InFlight[],
-  { order }: Likelihoods,
+  promptMessages: readonly InFlightMessage[],
+  slowMessages: readonly InFlightMessage[],
+  { order }: PhaseWeights,
   pick: number,
-): InFlight {
+): InFlightMessage {
   const [takesFirst, messagePick] = [pick % 10 < 9, Math.floor(pick / 10)];
   if (promptMessages.length === 0) return pickFrom(slowMessages, messagePick);
   return takesFirst && order !== 'any' ? promptMessages[0]! : pickFrom(promptMessages, messagePick);
@@ -273,19 +273,19 @@ function pickMessage(
 
 /** Returns the deliverable messages in delivery order, split into prompt and slow ones. */
 function splitDeliverable(
-  cluster: Cluster,
-  { weights, node }: Course,
-): readonly [InFlight[], InFlight[]] {
+  cluster: DrivenCluster,
+  { weights, node }: PhaseContext,
+): readonly [InFlightMessage[], InFlightMessage[]] {
   const deliverable = sortForDelivery(
-    cluster.inFlight.filter((message) => cluster.canArrive(message)),
+    cluster.inFlight.filter((message) => cluster.canDeliver(message)),
     weights,
   );
-  const isSlow = ({ from, to, text }: InFlight): boolean => {
+  const isSlow = ({ from, to, key }: InFlightMessage): boolean => {
     const mayStall = from !== to || weights.maySlowSelfMessages;
     if (
       mayStall &&
-      (saltedHash(withoutRecipient(text), weights.salt) % 16 < weights.slowBroadcastRate ||
-        saltedHash(text, weights.salt + 1) % 16 < weights.slowMessageRate)
+      (saltedHash(withoutRecipient(key), weights.salt) % 16 < weights.slowBroadcastRate ||
+        saltedHash(key, weights.salt + 1) % 16 < weights.slowMessageRate)
     )
       return true;
     switch (weights.slowLinks) {
@@ -305,9 +305,9 @@ function splitDeliverable(
 }
 
 function sortForDelivery(
-  messages: readonly InFlight[],
-  { order, salt }: Likelihoods,
-): readonly InFlight[] {
+  messages: readonly InFlightMessage[],
+  { order, salt }: PhaseWeights,
+): readonly InFlightMessage[] {
   switch (order) {
     case 'oldest':
     case 'any':
@@ -317,13 +317,13 @@ function sortForDelivery(
     case 'ranked':
     case 'sent':
     case 'alike': {
-      const rank = ({ text, to }: InFlight): number =>
+      const rank = ({ key, to }: InFlightMessage): number =>
         saltedHash(
           order === 'ranked'
-            ? text
+            ? key
             : order === 'sent'
-              ? withoutRecipient(text)
-              : `${to} ${text.replace(/\d+/g, '#')}`,
+              ? withoutRecipient(key)
+              : `${to} ${key.replace(/\d+/g, '#')}`,
           salt,
         );
       return messages
@@ -348,12 +348,12 @@ function saltedHash(text: string, salt: number): number {
 }
 
 /** Returns the action that these random numbers select, or null if no action is possible. */
-export function chosen(
-  cluster: Cluster,
-  harness: Lab,
-  context: Course,
-  [kind, pick]: Draw,
-): Step | null {
+export function chooseAction(
+  cluster: DrivenCluster,
+  harness: ClusterHarness,
+  context: PhaseContext,
+  [kind, pick]: RandomDraw,
+): SingleAction | null {
   // Harmless kinds come first, so that shrinking towards small numbers removes faults.
   const choices = [
     ...normalChoices(cluster, harness, context),

@@ -68,7 +68,7 @@ async function runDriveCommand(...args: string[]): Promise<{
   readonly status: number | null;
   readonly stdout: string;
   readonly stderr: string;
-  readonly left: readonly string[];
+  readonly leftoverFolders: readonly string[];
 }> {
   const folder = mkdtempSync(join(tempDir, 'run-'));
   const driveProcess = spawn(
@@ -84,7 +84,7 @@ async function runDriveCommand(...args: string[]): Promise<{
     status,
     stdout,
     stderr,
-    left: readdirSync(folder).filter((name) => name.startsWith('paxcheck-')),
+    leftoverFolders: readdirSync(folder).filter((name) => name.startsWith('paxcheck-')),
   };
 }
 
@@ -167,7 +167,7 @@ describe('clusters of processes', () => {
         trace,
         ...adapterArguments,
       );
-      expect(searchResult).toMatchObject({ status: 1, left: [] });
+      expect(searchResult).toMatchObject({ status: 1, leftoverFolders: [] });
       const report = JSON.parse(searchResult.stdout);
       expect(report).toMatchObject({
         format: 'paxcheck-drive',
@@ -221,7 +221,7 @@ describe('clusters of processes', () => {
     '%s: exits with code 4 and leaves no process or folder of five nodes behind',
     async (name, faultCode, options, code) => {
       const file = writeFaultyAdapter(name, faultCode);
-      const { status, stderr, left } = await runDriveCommand(
+      const { status, stderr, leftoverFolders } = await runDriveCommand(
         '--nodes',
         '5',
         '--start-timeout',
@@ -231,7 +231,7 @@ describe('clusters of processes', () => {
         process.execPath,
         file,
       );
-      expect({ status, left }).toEqual({ status: 4, left: [] });
+      expect({ status, left: leftoverFolders }).toEqual({ status: 4, left: [] });
       expect(stderr).toContain(code);
       await waitUntil(() => processesWith(file).length === 0);
     },

@@ -1,9 +1,9 @@
 /** Runs seeded random schedules and shrinks failing ones with fast-check. */
 import type { Arbitrary } from 'fast-check';
-import type { Lab, Ran } from '../cluster/lab.js';
-import type { Step, Phase } from './phases.js';
-import { chosen, courseOf, phases } from './phases.js';
-import { Situations, Trail } from './situations.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
+import type { SingleAction, Phase } from './phases.js';
+import { chooseAction, startPhase, phasesArbitrary } from './phases.js';
+import { StateArchive, AbstractStateTracker } from './situations.js';
 
 interface RunPlan {
   /**
@@ -27,7 +27,7 @@ async function plansArbitrary(nodes: number, actions: number): Promise<Arbitrary
   return fc.noBias(
     fc.record({
       startSelector: fc.integer({ min: -START_SELECTOR_RANGE / 4, max: START_SELECTOR_RANGE - 1 }),
-      phases: await phases(nodes, actions),
+      phases: await phasesArbitrary(nodes, actions),
       firstRequestNode: fc.nat(nodes - 1),
       livenessNode: fc.nat(nodes - 1),
     }),
@@ -36,30 +36,30 @@ async function plansArbitrary(nodes: number, actions: number): Promise<Arbitrary
 
 const START_SELECTOR_RANGE = 2 ** 20;
 
-async function runPlan(harness: Lab, plan: RunPlan, archive: Situations): Promise<Ran> {
-  const cluster = await harness.fresh();
-  const [tracker, visitedKeys] = [new Trail(), new Set<string>()];
+async function runPlan(harness: ClusterHarness, plan: RunPlan, archive: StateArchive): Promise<ClusterRun> {
+  const cluster = await harness.createCluster();
+  const [tracker, visitedKeys] = [new AbstractStateTracker(), new Set<string>()];
   if (plan.startSelector >= 0)
-    for (const action of archive.wayTo(plan.startSelector / START_SELECTOR_RANGE))
-      await cluster.apply(action as Step);
+    for (const action of archive.selectSchedule(plan.startSelector / START_SELECTOR_RANGE))
+      await cluster.apply(action as SingleAction);
   const { firstRequestNode } = plan;
   for (const { weights, steps } of plan.phases) {
-    const phaseContext = courseOf(cluster, weights, firstRequestNode);
+    const phaseContext = startPhase(cluster, weights, firstRequestNode);
     for (const step of steps) {
       const action =
-        cluster.performed.length < harness.options.actions && cluster.journal.split === undefined
-          ? chosen(cluster, harness, phaseContext, step)
+        cluster.performedActions.length < harness.options.actions && cluster.recorder.consensusViolation === undefined
+          ? chooseAction(cluster, harness, phaseContext, step)
           : null;
       if (action === null) break;
       await cluster.apply(action);
-      archive.note(cluster, tracker, visitedKeys);
+      archive.record(cluster, tracker, visitedKeys);
     }
   }
-  return harness.finish(cluster, harness.nodes[plan.livenessNode] ?? null);
+  return harness.finishRun(cluster, harness.nodes[plan.livenessNode] ?? null);
 }
 
 /** The seed and the maximum number of runs of one batch of random runs. */
-export interface Round {
+export interface RandomBatch {
   readonly seed: number;
   readonly runs: number;
 }
@@ -68,43 +68,43 @@ export interface RandomResult {
   /** The number of runs up to and including the first failing one. */
   readonly runs: number;
   /** The first failing run. `shrunkRun` is the result of shrinking it. */
-  readonly first: Ran | null;
-  readonly wrong: Ran | null;
+  readonly firstFailingRun: ClusterRun | null;
+  readonly shrunkRun: ClusterRun | null;
 }
 
 /**
  * Callbacks that decide whether a run fails and whether a shrunk run still fails in the same way.
  */
-export interface Searching {
-  readonly isWrong: (run: Ran) => Promise<boolean>;
+export interface SearchCallbacks {
+  readonly isFailing: (run: ClusterRun) => Promise<boolean>;
   /**
    * Called before each run. Returns true if the search can stop because an unsafe run has been
    * found elsewhere.
    */
-  readonly isOver: () => boolean;
-  readonly isStillWrong: (firstFailingRun: Ran, run: Ran) => boolean;
+  readonly shouldStop: () => boolean;
+  readonly isStillFailing: (firstFailingRun: ClusterRun, run: ClusterRun) => boolean;
   readonly progress: (text: string) => void;
 }
 
 /** Runs random schedules until one fails, then shrinks it. Throws DriverError. */
-export async function runRandom(
-  harness: Lab,
-  { seed, runs }: Round,
-  { isWrong, isOver, isStillWrong, progress }: Searching,
+export async function runRandomSchedules(
+  harness: ClusterHarness,
+  { seed, runs }: RandomBatch,
+  { isFailing, shouldStop, isStillFailing, progress }: SearchCallbacks,
 ): Promise<RandomResult> {
   const { default: fc } = await import('fast-check');
   const { nodes, actions, shrinkRuns, isLate } = harness.options;
-  let [firstFailingRun, smallestRun]: [Ran | null, Ran | null] = [null, null];
+  let [firstFailingRun, smallestRun]: [ClusterRun | null, ClusterRun | null] = [null, null];
   let [runCount, shrinkRunCount] = [0, 0];
   let thrownError: unknown;
-  const archive = new Situations();
+  const archive = new StateArchive();
   const property = fc.asyncProperty(await plansArbitrary(nodes, actions), async (plan) => {
     // After an error, the deadline or the shrink budget, pass all remaining cases so that
     // fast-check finishes quickly.
     if (
       thrownError !== undefined ||
       isLate() ||
-      isOver() ||
+      shouldStop() ||
       (smallestRun !== null && shrinkRunCount >= shrinkRuns)
     )
       return true;
@@ -115,7 +115,7 @@ export async function runRandom(
           : `making a schedule smaller: ${++shrinkRunCount} runs`,
       );
       const run = await runPlan(harness, plan, archive);
-      if (!(firstFailingRun === null ? await isWrong(run) : isStillWrong(firstFailingRun, run)))
+      if (!(firstFailingRun === null ? await isFailing(run) : isStillFailing(firstFailingRun, run)))
         return true;
       firstFailingRun ??= run;
       archive.freeze();
@@ -128,5 +128,5 @@ export async function runRandom(
   });
   await fc.check(property, { numRuns: runs, seed });
   if (thrownError !== undefined) throw thrownError as Error;
-  return { runs: runCount, first: firstFailingRun, wrong: smallestRun };
+  return { runs: runCount, firstFailingRun, shrunkRun: smallestRun };
 }

@@ -5,9 +5,9 @@ import type { ClusterModule, ClusterReport, DriveClusterOptions } from '../drive
 import { driveClusterModule } from '../drive.js';
 import type { DriveCommand } from '../../trace/wire/wire.js';
 import { openHosts } from '../cluster/hosts.js';
-import { namedDisks } from '../adapter/temp-folder.js';
-import { LocalNodes } from '../module/node.js';
-import { clusterSuite } from './search.js';
+import { createNameOnlyDisks } from '../adapter/temp-folder.js';
+import { LocalClusterConnection } from '../module/node.js';
+import { runClusterSuite } from './search.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const SMALL_BOUNDS: DriveClusterOptions = { schedules: 40, runs: 20, shrinkRuns: 40 };
@@ -58,7 +58,7 @@ describe('register clusters', () => {
     ['reads and writes', ['write', 'read']],
     ['a value to propose', [undefined]],
   ])('uses only the supported operations on nodes that support %s', async (_, supportedTypes) => {
-    class RestrictedNodes extends LocalNodes {
+    class RestrictedNodes extends LocalClusterConnection {
       protected override answer(command: DriveCommand): Promise<unknown> {
         return command.command === 'propose' && !supportedTypes.includes(command.does)
           ? Promise.resolve({ id: command.id, unsupported: true })
@@ -69,7 +69,7 @@ describe('register clusters', () => {
       ['n1', 'n2', 'n3'],
       () => new RestrictedNodes(registerModule(), 'register'),
     );
-    expect(await clusterSuite(hosts, namedDisks(), SMALL_BOUNDS)).toMatchObject({
+    expect(await runClusterSuite(hosts, createNameOnlyDisks(), SMALL_BOUNDS)).toMatchObject({
       verdict: 'conforms',
       tested: true,
     });

@@ -4,10 +4,10 @@
  */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
-import { implementationText, indent, list } from '../../report/text/lines.js';
+import { formatImplementation, indent, titledList } from '../../report/text/lines.js';
 import { describeEvent } from '../../report/text/event.js';
 import type { ClusterFinding, ClusterReport } from './report.js';
-import { showAction } from '../cluster/schedule.js';
+import { formatNodeAction } from '../cluster/schedule.js';
 
 export interface ClusterTextOptions {
   readonly paint?: (verdict: Verdict) => string;
@@ -19,9 +19,9 @@ export function describeClusterReport(
 ): string[] {
   const { implementation } = report;
   return [
-    `${paint(report.verdict)}: ${implementationText(implementation)}: ${report.summary}`,
+    `${paint(report.verdict)}: ${formatImplementation(implementation)}: ${report.summary}`,
     ...report.findings.flatMap(describeFinding),
-    ...list('what to do next', report.next),
+    ...titledList('what to do next', report.next),
     '',
     'rules',
     ...indent(
@@ -33,8 +33,8 @@ export function describeClusterReport(
     '',
     'bounds',
     ...indent(formatBounds(report)),
-    ...list('taken for granted', report.assumptions),
-    ...list('not checked', report.notChecked),
+    ...titledList('taken for granted', report.assumptions),
+    ...titledList('not checked', report.notChecked),
   ].map(escapeControlCharacters);
 }
 
@@ -46,7 +46,7 @@ const escapeControlCharacters = (line: string): string =>
 export const describeSchedule = ({ actions, events, severity }: ClusterFinding): string[] =>
   actions
     .flatMap((action, index) => [
-      `${index + 1}. ${showAction(action)}`,
+      `${index + 1}. ${formatNodeAction(action)}`,
       ...events.flatMap((entry, eventIndex) =>
         entry.action === index && severity !== 'liveness' && entry.event.kind !== 'propose'
           ? [`     event ${eventIndex + 1}: ${describeEvent(entry.event)}`]

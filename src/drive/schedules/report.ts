@@ -3,26 +3,26 @@
  * `cluster` (spec/driver-protocol.md).
  */
 import type { Severity, Verdict } from '../../../model/rules/rules.js';
-import { isForStates } from '../../check/diagnosis/cost.js';
+import { isStateLimitReason } from '../../check/diagnosis/cost.js';
 import type { Finding } from '../../check/rules/finding.js';
-import { isSerious } from '../../check/rules/finding.js';
+import { isSafetyFinding } from '../../check/rules/finding.js';
 import type { HelloAnswer, TraceEvent } from '../../trace/wire/wire.js';
 import {
-  CLIENTS_AGREE,
+  LINEARIZABILITY_RULE,
   RULES,
   ruleNamed,
   VERDICTS,
-  gravestOf,
+  worstVerdict,
 } from '../../../model/rules/rules.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import { describeCheck } from '../../report/check/check.js';
 import { driveProfileOf } from '../adapter/profiles.js';
-import type { Lab, Ran } from '../cluster/lab.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
 import type { NodeAction, Schedule } from '../cluster/schedule.js';
-import type { Explored, Shown } from './failures.js';
-import { wrongLineOf } from './failures.js';
-import { isReticent } from './half-way.js';
-import { SHARE } from './systematic.js';
+import type { SearchCoverage, ReportedFailure } from './failures.js';
+import { findingFor } from './failures.js';
+import { hasIncompletePhase2Log } from './half-way.js';
+import { SYSTEMATIC_KILL_SHARE } from './systematic.js';
 
 /** A failing schedule with the checker's explanation. */
 export interface ClusterFinding {
@@ -107,26 +107,26 @@ export interface ClusterReport {
 }
 
 interface ClusterSuiteResults {
-  readonly lab: Lab;
-  readonly explored: Explored;
-  readonly shown: readonly Shown[];
-  readonly replayed?: { readonly schedule: Schedule; readonly ran: Ran };
+  readonly harness: ClusterHarness;
+  readonly coverage: SearchCoverage;
+  readonly failures: readonly ReportedFailure[];
+  readonly replayed?: { readonly schedule: Schedule; readonly run: ClusterRun };
 }
 
-export function composeReport(results: ClusterSuiteResults): ClusterReport {
-  const { lab, shown, replayed } = results;
-  const findings = shown
+export function composeClusterReport(results: ClusterSuiteResults): ClusterReport {
+  const { harness, failures, replayed } = results;
+  const findings = failures
     .map((a) => buildFinding(a))
     .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
   // A finding counts as a test result even if no node decided.
   const wasTested =
-    lab.tested ||
+    harness.hasDecided ||
     (replayed !== undefined && findings.length > 0) ||
     findings.some(({ severity }) => severity === 'consensus' || severity === 'safety');
-  const impossibleActionIndex = replayed?.ran.failed ?? null;
-  const verdict = gravestOf([
+  const impossibleActionIndex = replayed?.run.impossibleActionIndex ?? null;
+  const verdict = worstVerdict([
     ...findings.map((finding) => finding.verdict),
-    ...(wasTested && lab.lost === 0 && impossibleActionIndex === null
+    ...(wasTested && harness.lostLineCount === 0 && impossibleActionIndex === null
       ? []
       : (['inconclusive'] as const)),
   ]);
@@ -134,25 +134,25 @@ export function composeReport(results: ClusterSuiteResults): ClusterReport {
     format: 'paxcheck-drive',
     version: 1,
     role: 'cluster',
-    implementation: lab.hosts.hello.implementation,
+    implementation: harness.hosts.hello.implementation,
     verdict,
     tested: wasTested,
     summary: summarize(results, verdict, wasTested, findings),
     findings,
-    rules: summarizeRules(lab, shown),
+    rules: summarizeRules(harness, failures),
     bounds: describeBounds(results),
     assumptions: [
-      ...describeLinkGuarantees(lab).map(
+      ...describeLinkGuarantees(harness).map(
         (guarantee) =>
           `${guarantee}: the adapter says that its transport guarantees this, and no other runs were made`,
       ),
-      ...[...lab.skipped]
+      ...[...harness.skipReasons]
         .sort()
         .map((reason) => `what a node did not expect was not given to it: ${reason}`),
     ],
     notChecked: listUnchecked(results),
     next: [
-      ...(verdict === 'conforms' && isReticent(lab)
+      ...(verdict === 'conforms' && hasIncompletePhase2Log(harness)
         ? [
             'let nodes report every promise, accept and accepted, and say so (complete): without them a bug shows only in the few runs that end in two decisions',
           ]
@@ -168,25 +168,25 @@ const describeLinkGuarantees = ({
   hosts: {
     hello: { links },
   },
-}: Lab): string[] => [
+}: ClusterHarness): string[] => [
   ...(links?.fifo === true ? ['links keep their order'] : []),
   ...(links?.once === true ? ['nothing arrives twice'] : []),
 ];
 
-function buildFinding({ failure, ran, result, differs }: Shown): ClusterFinding {
-  const { journal, performed } = ran.cluster;
-  const events = journal.events.map((event, index) => ({
-    action: journal.stepOf({ line: index + 1 } as Finding),
+function buildFinding({ failure, run, result, rerunDifference }: ReportedFailure): ClusterFinding {
+  const { recorder, performedActions } = run.cluster;
+  const events = recorder.events.map((event, index) => ({
+    action: recorder.stepOf({ line: index + 1 } as Finding),
     event,
   }));
   const commonFields = {
-    actions: failure === 'stuck' ? ran.actions : performed,
+    actions: failure === 'stuck' ? run.actions : performedActions,
     events,
-    trace: journal.text(),
-    ...(differs !== null && { differs }),
+    trace: recorder.serialize(),
+    ...(rerunDifference !== null && { differs: rerunDifference }),
   };
   if (failure === 'stuck') {
-    const { node, steps, why } = ran.stuck!;
+    const { node, steps, reason } = run.stuckNode!;
     return {
       ...commonFields,
       rule: 'stuck',
@@ -198,10 +198,10 @@ function buildFinding({ failure, ran, result, differs }: Shown): ClusterFinding 
       sentence:
         'With everybody up and the network quiet, a node that is left alone with its client gets a value decided.',
       expected: 'a value decided',
-      got: `nothing in ${steps} steps: ${why}`,
+      got: `nothing in ${steps} steps: ${reason}`,
     };
   }
-  const triggeringFinding = wrongLineOf(ran, failure);
+  const triggeringFinding = findingFor(run, failure);
   const primaryFinding =
     result.findings.find(
       (finding) =>
@@ -226,30 +226,30 @@ function buildFinding({ failure, ran, result, differs }: Shown): ClusterFinding 
 }
 
 /** Names the rule violation that preceded the consensus violation, as a suffix for the summary. */
-function describeCause({ rule }: ClusterFinding, failures: readonly Shown[]): string {
-  const firstViolation = failures.find(({ failure }) => failure === 'consensus')?.ran.cluster
-    .journal.broken;
+function describeCause({ rule }: ClusterFinding, failures: readonly ReportedFailure[]): string {
+  const firstViolation = failures.find(({ failure }) => failure === 'consensus')?.run.cluster
+    .recorder.firstViolation;
   return firstViolation === undefined || firstViolation.rule === rule
     ? ''
     : `, after ${firstViolation.at ?? 'a node'} broke ${firstViolation.rule}`;
 }
 
 function summarize(
-  { lab, replayed, shown }: ClusterSuiteResults,
+  { harness, replayed, failures }: ClusterSuiteResults,
   verdict: Verdict,
   wasTested: boolean,
   findings: readonly ClusterFinding[],
 ): string {
-  const { nodes } = lab.options;
-  const { failureWording } = driveProfileOf(lab.hosts.hello);
-  const impossibleActionIndex = replayed?.ran.failed ?? null;
+  const { nodes } = harness.options;
+  const { failureWording } = driveProfileOf(harness.hosts.hello);
+  const impossibleActionIndex = replayed?.run.impossibleActionIndex ?? null;
   if (impossibleActionIndex !== null)
     return `action ${impossibleActionIndex + 1} of the schedule cannot be done: these nodes do not do what those did that it was saved from`;
   const [primaryFinding] = findings;
   switch (verdict) {
     case 'unsafe':
       return primaryFinding!.severity === 'consensus'
-        ? `a run of a cluster of ${nodes} nodes breaks ${primaryFinding!.rule}${describeCause(primaryFinding!, shown)}`
+        ? `a run of a cluster of ${nodes} nodes breaks ${primaryFinding!.rule}${describeCause(primaryFinding!, failures)}`
         : `a node of a cluster of ${nodes} breaks ${primaryFinding!.rule}, and this can ${failureWording.possible}`;
     case 'deviates':
       return primaryFinding!.severity === 'liveness'
@@ -258,28 +258,28 @@ function summarize(
     case 'inconclusive':
       if (!wasTested) return 'nothing was tested: no node reported that it decided anything';
       return primaryFinding === undefined
-        ? `nodes say that ${lab.lost} lines of their logs are missing`
-        : `a node breaks ${primaryFinding.rule}; whether that can ${failureWording.possible} is not known: ${inconclusiveReasons(shown)[0] ?? 'too many different runs break a rule'}`;
+        ? `nodes say that ${harness.lostLineCount} lines of their logs are missing`
+        : `a node breaks ${primaryFinding.rule}; whether that can ${failureWording.possible} is not known: ${inconclusiveReasons(failures)[0] ?? 'too many different runs break a rule'}`;
     case 'conforms':
       return replayed === undefined
-        ? `no schedule within the bounds below${describeLinkGuarantees(lab).length > 0 ? `, in which ${describeLinkGuarantees(lab).join(' and ')},` : ''} broke a rule; nothing is claimed of others`
+        ? `no schedule within the bounds below${describeLinkGuarantees(harness).length > 0 ? `, in which ${describeLinkGuarantees(harness).join(' and ')},` : ''} broke a rule; nothing is claimed of others`
         : 'the schedule breaks no rule; nothing is claimed of others';
   }
 }
 
 /** Returns the reasons why impact searches were inconclusive. */
-const inconclusiveReasons = (failures: readonly Shown[]): string[] =>
+const inconclusiveReasons = (failures: readonly ReportedFailure[]): string[] =>
   failures.flatMap(({ result: { consequence } }) =>
     consequence?.consequence.kind === 'unknown' ? [consequence.consequence.reason] : [],
   );
 
 /** Suggests the options that help when a limit was reached. */
-function suggestRaisingLimits({ lab: { options, lost }, shown }: ClusterSuiteResults): string[] {
+function suggestRaisingLimits({ harness: { options, lostLineCount }, failures }: ClusterSuiteResults): string[] {
   if (options.isLate()) return ['give it more time: --max-seconds'];
-  if (lost > 0) return ['let nodes report every event: what they leave out may be what is wrong'];
-  if (inconclusiveReasons(shown).length === 0) return [];
+  if (lostLineCount > 0) return ['let nodes report every event: what they leave out may be what is wrong'];
+  if (inconclusiveReasons(failures).length === 0) return [];
   return [
-    ...(inconclusiveReasons(shown).some(isForStates) ? ['look at more states: --max-states'] : []),
+    ...(inconclusiveReasons(failures).some(isStateLimitReason) ? ['look at more states: --max-states'] : []),
     `make the search for what the broken rule can cost smaller: ${options.nodes > MIN_FAULT_TOLERANT_NODES ? `--nodes ${MIN_FAULT_TOLERANT_NODES}, or ` : ''}shorter runs with fewer ballots and values (--actions below ${options.actions}, --proposals below ${options.proposals}); or mend it, and drive the nodes again`,
   ];
 }
@@ -287,15 +287,15 @@ function suggestRaisingLimits({ lab: { options, lost }, shown }: ClusterSuiteRes
 /** The smallest cluster in which a majority is less than all nodes. */
 const MIN_FAULT_TOLERANT_NODES = 3;
 
-function summarizeRules(harness: Lab, failures: readonly Shown[]): ClusterReport['rules'] {
+function summarizeRules(harness: ClusterHarness, failures: readonly ReportedFailure[]): ClusterReport['rules'] {
   const violatedRules = new Set(
-    failures.flatMap(({ failure, ran, result }) => [
-      wrongLineOf(ran, failure)?.rule,
-      ...result.findings.filter(isSerious).map(({ rule }) => rule),
+    failures.flatMap(({ failure, run, result }) => [
+      findingFor(run, failure)?.rule,
+      ...result.findings.filter(isSafetyFinding).map(({ rule }) => rule),
     ]),
   );
-  return [...RULES, CLIENTS_AGREE].flatMap(({ id, severity }) => {
-    const exercised = harness.exercised.get(id);
+  return [...RULES, LINEARIZABILITY_RULE].flatMap(({ id, severity }) => {
+    const exercised = harness.exercisedCounts.get(id);
     if (exercised === undefined) return [];
     return [
       {
@@ -313,11 +313,11 @@ function summarizeRules(harness: Lab, failures: readonly Shown[]): ClusterReport
 }
 
 function describeBounds({
-  lab,
-  explored: { systematic, halfWay, random },
+  harness,
+  coverage: { systematic, partialBallotRuns, randomRuns },
   replayed,
 }: ClusterSuiteResults): ClusterReport['bounds'] {
-  const { options, hosts, quietPhases, runs, steps } = lab;
+  const { options, hosts, livenessPhaseCount, runCount, stepCount } = harness;
   const { nodes, values, actions, proposals, crashes, seed, quietSteps } = options;
   return {
     nodes,
@@ -327,7 +327,7 @@ function describeBounds({
     crashes,
     seed,
     restarts: !hosts.canCrash ? 'none' : hosts.caps.crash === true ? 'crash' : 'kill',
-    ...(replayed === undefined && !lab.mayKill(SHARE) && { kills: lab.crashes }),
+    ...(replayed === undefined && !harness.mayKill(SYSTEMATIC_KILL_SHARE) && { kills: harness.crashCount }),
     systematic: systematic && {
       schedules: systematic.schedules,
       departures: options.departures,
@@ -335,12 +335,12 @@ function describeBounds({
       exhausted: systematic.exhausted,
       pruned: systematic.pruned,
     },
-    random: random === null ? null : { runs: random },
-    ...(halfWay !== null && halfWay > 0 && { halfWay }),
+    random: randomRuns === null ? null : { runs: randomRuns },
+    ...(partialBallotRuns !== null && partialBallotRuns > 0 && { halfWay: partialBallotRuns }),
     replayed: replayed === undefined ? null : replayed.schedule.actions.length,
-    quiet: { steps: quietSteps, phases: quietPhases },
-    runs,
-    steps,
+    quiet: { steps: quietSteps, phases: livenessPhaseCount },
+    runs: runCount,
+    steps: stepCount,
   };
 }
 
@@ -348,11 +348,11 @@ function describeBounds({
 const ESSENTIAL_EVENT_KINDS = ['promise', 'accept', 'accepted', 'decided'];
 
 function listUnchecked({
-  lab,
+  harness,
   replayed,
-  explored: { values: { asked, failed } = { asked: [] } },
+  coverage: { values: { testedValues, failure } = { testedValues: [] } },
 }: ClusterSuiteResults): string[] {
-  const { hello, canCrash } = lab.hosts;
+  const { hello, canCrash } = harness.hosts;
   const incompleteKinds = ESSENTIAL_EVENT_KINDS.filter(
     (kind) => hello.complete?.includes(kind) !== true,
   );
@@ -368,12 +368,12 @@ function listUnchecked({
       : []),
     ...(replayed === undefined
       ? [
-          `values other than ${['letters', ...asked.map((value) => JSON.stringify(value))].join(', ')}`,
+          `values other than ${['letters', ...testedValues.map((value) => JSON.stringify(value))].join(', ')}`,
         ]
       : []),
-    ...(failed === undefined ? [] : [`the value ${JSON.stringify(failed.value)}: ${failed.why}`]),
+    ...(failure === undefined ? [] : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
     'liveness beyond a node left alone in a quiet network',
-    ...(lab.options.isLate() ? ['what was to be run when the time was up (--max-seconds)'] : []),
+    ...(harness.options.isLate() ? ['what was to be run when the time was up (--max-seconds)'] : []),
   ];
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeBug } from '../../../conformance/subjects/node.js';
 import { modelNode } from '../../../conformance/subjects/model-node.js';
-import { NODE_HABITS } from '../../../conformance/subjects/node-habits.js';
+import { NODE_VARIANTS } from '../../../conformance/subjects/node-habits.js';
 import { NODE_BUGS, nodeModule } from '../../../conformance/subjects/node.js';
 import type { DriveClusterOptions } from './drive.js';
 import { driveClusterModule } from './drive.js';
@@ -238,7 +238,7 @@ describe('cluster suite: nodes with a bug', () => {
   test.runIf(RUN_SLOW_TESTS).each(['decision-on-disk', 'decision-told-on'])(
     'a node that persists its decision conforms without reporting it again after a restart (%s)',
     async (variantId) => {
-      const { module } = NODE_HABITS.find(({ id }) => id === variantId)!;
+      const { module } = NODE_VARIANTS.find(({ id }) => id === variantId)!;
       expect(await driveNodes(module(), { schedules: 100, runs: 30 })).toMatchObject({
         verdict: 'conforms',
         findings: [],

@@ -12,36 +12,36 @@ import { VERDICTS } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/types/result.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { DriverError } from '../adapter/error.js';
-import type { Hosts } from '../cluster/hosts.js';
-import type { Goal } from '../cluster/journal.js';
-import type { Ran } from '../cluster/lab.js';
-import { Lab } from '../cluster/lab.js';
+import type { NodeHosts } from '../cluster/hosts.js';
+import type { StopCondition } from '../cluster/journal.js';
+import type { ClusterRun } from '../cluster/lab.js';
+import { ClusterHarness } from '../cluster/lab.js';
 import type { ClusterOptions } from '../cluster/options.js';
 import { CLUSTER_DEFAULTS } from '../cluster/options.js';
-import { aroundTen } from './around-ten.js';
-import { answeredLate, contested } from './contested.js';
-import { ballotsHalfWay } from './half-way.js';
-import { halves } from './halves.js';
-import { majoritiesInTurn } from './majorities.js';
-import { oddValuesFor, takenOver } from './odd-values.js';
-import { overtaken } from './overtaken.js';
-import type { Searching } from './random.js';
-import { runRandom } from './random.js';
+import { twoDigitBallotRuns } from './around-ten.js';
+import { latePromiseRuns, contestedValueRuns } from './contested.js';
+import { partialBallotRuns } from './half-way.js';
+import { splitClusterRuns } from './halves.js';
+import { registerMajorityRuns } from './majorities.js';
+import { edgeValuesFor, valueAdoptionRuns } from './odd-values.js';
+import { nackAsPromiseRuns } from './overtaken.js';
+import type { SearchCallbacks } from './random.js';
+import { runRandomSchedules } from './random.js';
 import type { ClusterReport } from './report.js';
-import { composeReport } from './report.js';
+import { composeClusterReport } from './report.js';
 import type { NodeAction, Schedule } from '../cluster/schedule.js';
-import { shorten } from './shorten.js';
+import { shrinkSchedule } from './shorten.js';
 import type { SystematicResult } from './systematic.js';
-import { Systematic } from './systematic.js';
-import type { Failure, OddValues, Shown } from './failures.js';
+import { DelayBoundedSearch } from './systematic.js';
+import type { FailureKind, EdgeValueCoverage, ReportedFailure } from './failures.js';
 import {
-  Judge,
-  costNow,
-  differenceOf,
-  isWrongAs,
-  placeOf,
-  upToFinding,
-  failureOf,
+  ImpactEstimator,
+  searchImpactVerdict,
+  describeRunDifference,
+  hasSameFailure,
+  violationSignature,
+  truncateAtFinding,
+  classifyFailure,
 } from './failures.js';
 
 /** A failure of a node or its adapter, with the schedule that led to it. */
@@ -55,13 +55,13 @@ export class NodeFailure extends DriverError {
 }
 
 /** Runs the suite. Throws NodeFailure if a node or its adapter fails. Does not close the hosts. */
-export async function clusterSuite(
-  hosts: Hosts,
+export async function runClusterSuite(
+  hosts: NodeHosts,
   disks: Disks,
   options: Partial<ClusterOptions> = {},
   progress: (text: string) => void = () => undefined,
 ): Promise<ClusterReport> {
-  const harness = new Lab(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
+  const harness = new ClusterHarness(hosts, disks, { ...CLUSTER_DEFAULTS, ...options });
   try {
     return await new ClusterSuite(harness, progress).run();
   } catch (error) {
@@ -71,28 +71,28 @@ export async function clusterSuite(
 
 /** Replays one schedule without shrinking it. Throws DriverError. */
 export async function replaySchedule(
-  hosts: Hosts,
+  hosts: NodeHosts,
   disks: Disks,
   schedule: Schedule,
   options: Partial<ClusterOptions> = {},
 ): Promise<ClusterReport> {
-  const harness = new Lab(hosts, disks, {
+  const harness = new ClusterHarness(hosts, disks, {
     ...CLUSTER_DEFAULTS,
     ...options,
     nodes: schedule.nodes,
     seed: schedule.seed,
   });
   const run = await harness.run(schedule.actions, 'none');
-  const failure = failureOf(run);
-  const failures: Shown[] =
+  const failure = classifyFailure(run);
+  const failures: ReportedFailure[] =
     failure === null
       ? []
-      : [{ failure, ran: run, result: analyzeRun(harness, failure, run), differs: null }];
-  return composeReport({
-    lab: harness,
-    explored: { systematic: null, halfWay: null, random: null },
-    shown: failures,
-    replayed: { schedule, ran: run },
+      : [{ failure, run, result: analyzeRun(harness, failure, run), rerunDifference: null }];
+  return composeClusterReport({
+    harness,
+    coverage: { systematic: null, partialBallotRuns: null, randomRuns: null },
+    failures,
+    replayed: { schedule, run },
   });
 }
 
@@ -103,55 +103,55 @@ export async function replaySchedule(
 const MAX_SPECULATIVE_SHRINKS = 8;
 
 class ClusterSuite {
-  private readonly shown: Shown[] = [];
+  private readonly failures: ReportedFailure[] = [];
   /** The shortest run of each kind of failure that does not end the search. */
-  private stuck: Ran | null = null;
-  private deviating: Ran | null = null;
-  private harmless: Ran | null = null;
-  private unclear: Ran | null = null;
+  private stuckRun: ClusterRun | null = null;
+  private deviatingRun: ClusterRun | null = null;
+  private harmlessRun: ClusterRun | null = null;
+  private inconclusiveRun: ClusterRun | null = null;
 
-  private readonly judge: Judge;
+  private readonly impactEstimator: ImpactEstimator;
   /** The rules and violation signatures for which a run has been shrunk. */
-  private readonly shortened = new Set<string>();
+  private readonly shrunkSignatures = new Set<string>();
 
   constructor(
-    private readonly lab: Lab,
+    private readonly harness: ClusterHarness,
     private readonly progress: (text: string) => void,
   ) {
-    this.judge = new Judge(lab.options);
+    this.impactEstimator = new ImpactEstimator(harness.options);
   }
 
   async run(): Promise<ClusterReport> {
-    for (const runs of [halves, majoritiesInTurn]) await this.lookAtAll(runs(this.lab));
-    const systematic = this.isSettled ? null : await this.runSystematic();
-    const halfWay = this.isSettled ? null : await this.runHalfWay();
-    const random = this.isSettled ? null : await this.runRandom();
+    for (const runs of [splitClusterRuns, registerMajorityRuns]) await this.examineAll(runs(this.harness));
+    const systematic = this.hasFoundUnsafe ? null : await this.runSystematic();
+    const partialBallotRuns = this.hasFoundUnsafe ? null : await this.runPartialBallots();
+    const randomRuns = this.hasFoundUnsafe ? null : await this.runRandom();
     // These scripts come last because the other searches find shorter schedules.
-    for (const runs of [overtaken, aroundTen, contested, answeredLate])
-      await this.lookAtAll(runs(this.lab));
-    if (!this.isSettled) {
-      const violatingRun = this.unclear ?? this.harmless;
-      if (violatingRun !== null) await this.show(violatingRun);
-      if (this.stuck !== null) await this.show(this.stuck);
-      if (this.shown.length === 0 && this.deviating !== null) await this.show(this.deviating);
+    for (const runs of [nackAsPromiseRuns, twoDigitBallotRuns, contestedValueRuns, latePromiseRuns])
+      await this.examineAll(runs(this.harness));
+    if (!this.hasFoundUnsafe) {
+      const violatingRun = this.inconclusiveRun ?? this.harmlessRun;
+      if (violatingRun !== null) await this.reportFailure(violatingRun);
+      if (this.stuckRun !== null) await this.reportFailure(this.stuckRun);
+      if (this.failures.length === 0 && this.deviatingRun !== null) await this.reportFailure(this.deviatingRun);
     }
-    const values = await this.runOddValues();
-    return composeReport({
-      lab: this.lab,
-      explored: { systematic, halfWay, random, values },
-      shown: sortBySeverity(this.shown),
+    const values = await this.runEdgeValues();
+    return composeClusterReport({
+      harness: this.harness,
+      coverage: { systematic, partialBallotRuns, randomRuns, values },
+      failures: sortBySeverity(this.failures),
     });
   }
 
-  private get isSettled(): boolean {
-    return this.shown.some(({ result }) => result.verdict === 'unsafe');
+  private get hasFoundUnsafe(): boolean {
+    return this.failures.some(({ result }) => result.verdict === 'unsafe');
   }
 
-  private async lookAtAll(runs: AsyncGenerator<Ran>): Promise<void> {
-    while (!this.isSettled) {
+  private async examineAll(runs: AsyncGenerator<ClusterRun>): Promise<void> {
+    while (!this.hasFoundUnsafe) {
       const next = await runs.next();
       if (next.done === true) return;
-      await this.look(next.value);
+      await this.examine(next.value);
     }
   }
 
@@ -159,114 +159,114 @@ class ClusterSuite {
    * Tests the edge-case values. This runs last, because a node may fail on such a value and nothing
    * can run after that.
    */
-  private async runOddValues(): Promise<OddValues> {
-    const asked: unknown[] = [];
-    for (const value of oddValuesFor(this.lab)) {
-      if (this.isSettled || this.lab.options.isLate()) break;
+  private async runEdgeValues(): Promise<EdgeValueCoverage> {
+    const testedValues: unknown[] = [];
+    for (const value of edgeValuesFor(this.harness)) {
+      if (this.hasFoundUnsafe || this.harness.options.isLate()) break;
       try {
-        await this.lookAtAll(takenOver(this.lab, value));
-        const violatingRun = this.unclear ?? this.harmless;
-        if (this.shown.length === 0 && violatingRun !== null) await this.show(violatingRun);
+        await this.examineAll(valueAdoptionRuns(this.harness, value));
+        const violatingRun = this.inconclusiveRun ?? this.harmlessRun;
+        if (this.failures.length === 0 && violatingRun !== null) await this.reportFailure(violatingRun);
       } catch (error) {
         if (!(error instanceof DriverError)) throw error;
-        return { asked, failed: { value, why: error.message.split('\n')[0]! } };
+        return { testedValues, failure: { value, reason: error.message.split('\n')[0]! } };
       }
-      asked.push(value);
+      testedValues.push(value);
     }
-    return { asked };
+    return { testedValues };
   }
 
   private async runSystematic(): Promise<SystematicResult> {
-    const systematic = new Systematic(this.lab);
+    const systematic = new DelayBoundedSearch(this.harness);
     for await (const run of systematic.runs(this.progress)) {
-      await this.look(run);
-      if (this.isSettled) break;
+      await this.examine(run);
+      if (this.hasFoundUnsafe) break;
     }
     return systematic.result;
   }
 
-  private async runHalfWay(): Promise<number> {
+  private async runPartialBallots(): Promise<number> {
     let runCount = 0;
-    for await (const run of ballotsHalfWay(this.lab)) {
+    for await (const run of partialBallotRuns(this.harness)) {
       this.progress(`${++runCount} schedules of ballots that get half-way`);
-      await this.look(run);
-      if (this.isSettled) break;
+      await this.examine(run);
+      if (this.hasFoundUnsafe) break;
     }
     return runCount;
   }
 
   private async runRandom(): Promise<number> {
-    const { runs, seed, isLate } = this.lab.options;
+    const { runs, seed, isLate } = this.harness.options;
     let runCount = 0;
-    for (let round = 0; runCount < runs && !this.isSettled && !isLate(); round++) {
-      const isWrong = async (run: Ran): Promise<boolean> => {
-        if (this.isWrong(run)) return true;
-        await this.lookAtShorter(run);
+    for (let round = 0; runCount < runs && !this.hasFoundUnsafe && !isLate(); round++) {
+      const isFailing = async (run: ClusterRun): Promise<boolean> => {
+        if (this.triage(run)) return true;
+        await this.examineShrunk(run);
         return false;
       };
-      const callbacks: Searching = {
-        isWrong,
-        isOver: () => this.isSettled,
-        isStillWrong: (first: Ran, run: Ran) => isWrongAs(first, failureOf(first)!, run),
+      const callbacks: SearchCallbacks = {
+        isFailing,
+        shouldStop: () => this.hasFoundUnsafe,
+        isStillFailing: (first: ClusterRun, run: ClusterRun) => hasSameFailure(first, classifyFailure(first)!, run),
         progress: this.progress,
       };
       const {
         runs: batchRuns,
-        first,
-        wrong,
-      } = await runRandom(this.lab, { seed: seed + round, runs: runs - runCount }, callbacks);
+        firstFailingRun,
+        shrunkRun,
+      } = await runRandomSchedules(this.harness, { seed: seed + round, runs: runs - runCount }, callbacks);
       runCount += batchRuns;
-      if (first !== null) await this.show(first, wrong ?? first);
+      if (firstFailingRun !== null) await this.reportFailure(firstFailingRun, shrunkRun ?? firstFailingRun);
     }
     return runCount;
   }
 
   /** Reports the run if it is unsafe; otherwise checks whether a shrunk version is. */
-  private async look(run: Ran): Promise<void> {
-    await (this.isWrong(run) ? this.show(run) : this.lookAtShorter(run));
+  private async examine(run: ClusterRun): Promise<void> {
+    await (this.triage(run) ? this.reportFailure(run) : this.examineShrunk(run));
   }
 
   /**
    * Shrinks a run whose violation has no known impact. The shorter run may be unsafe, because less
    * has been decided by then.
    */
-  private async lookAtShorter(run: Ran): Promise<void> {
-    const { broken } = run.cluster.journal;
-    if (failureOf(run) !== 'safety' || broken === undefined) return;
-    const signature = placeOf(run.cluster.journal);
+  private async examineShrunk(run: ClusterRun): Promise<void> {
+    const { firstViolation } = run.cluster.recorder;
+    if (classifyFailure(run) !== 'safety' || firstViolation === undefined) return;
+    const signature = violationSignature(run.cluster.recorder);
     const shrinkTargets = new Map([
-      [broken.rule, (candidate: Ran) => isWrongAs(run, 'safety', candidate)],
+      [firstViolation.rule, (candidate: ClusterRun) => hasSameFailure(run, 'safety', candidate)],
       [
         signature,
-        ({ cluster: { journal } }: Ran) =>
-          journal.broken !== undefined && placeOf(journal) === signature,
+        ({ cluster: { recorder } }: ClusterRun) =>
+          recorder.firstViolation !== undefined && violationSignature(recorder) === signature,
       ],
     ]);
     for (const [name, isSame] of shrinkTargets) {
       if (
-        this.isSettled ||
-        this.shortened.has(name) ||
-        this.shortened.size >= MAX_SPECULATIVE_SHRINKS
+        this.hasFoundUnsafe ||
+        this.shrunkSignatures.has(name) ||
+        this.shrunkSignatures.size >= MAX_SPECULATIVE_SHRINKS
       )
         continue;
-      this.shortened.add(name);
-      const shrunkRun = await this.shorter(run, 'safety', isSame);
-      if (this.isUnsafe(shrunkRun)) await this.show(shrunkRun);
+      this.shrunkSignatures.add(name);
+      const shrunkRun = await this.shrink(run, 'safety', isSame);
+      if (this.isUnsafe(shrunkRun)) await this.reportFailure(shrunkRun);
     }
   }
 
   /** Returns true if the run is unsafe. Otherwise remembers it if it has a lesser failure. */
-  private isWrong(run: Ran): boolean {
-    const failure = failureOf(run);
+  private triage(run: ClusterRun): boolean {
+    const failure = classifyFailure(run);
     if (failure === 'consensus') return true;
     if (failure === 'safety') {
-      const impact = this.judge.costOf(run);
+      const impact = this.impactEstimator.impactOf(run);
       if (impact === 'unsafe') return true;
-      if (impact === 'inconclusive') this.unclear = shorterOf(this.unclear, run);
-      else this.harmless = shorterOf(this.harmless, run);
+      if (impact === 'inconclusive') this.inconclusiveRun = shorterOf(this.inconclusiveRun, run);
+      else this.harmlessRun = shorterOf(this.harmlessRun, run);
     }
-    if (failure === 'stuck') this.stuck = shorterOf(this.stuck, run);
-    if (failure === 'deviation') this.deviating = shorterOf(this.deviating, run);
+    if (failure === 'stuck') this.stuckRun = shorterOf(this.stuckRun, run);
+    if (failure === 'deviation') this.deviatingRun = shorterOf(this.deviatingRun, run);
     return false;
   }
 
@@ -274,25 +274,25 @@ class ClusterSuite {
    * Shrinks a failing run, reruns it twice and adds it to the report. `preShrunkRun` is a version
    * that fast-check has already shrunk.
    */
-  private async show(run: Ran, preShrunkRun = run): Promise<void> {
-    const { lab } = this;
-    const { failure, actions } = await this.short(run, preShrunkRun);
+  private async reportFailure(run: ClusterRun, preShrunkRun = run): Promise<void> {
+    const { harness } = this;
+    const { failure, actions } = await this.shrinkForReport(run, preShrunkRun);
     const stopCondition = stopConditionFor(failure);
     const [firstRerun, secondRerun] = [
-      await lab.run(actions, stopCondition),
-      await lab.run(actions, stopCondition),
+      await harness.run(actions, stopCondition),
+      await harness.run(actions, stopCondition),
     ];
-    const isReproduced = isWrongAs(run, failure, firstRerun) && firstRerun.failed === null;
-    const differs = isReproduced
-      ? differenceOf(firstRerun, secondRerun)
+    const isReproduced = hasSameFailure(run, failure, firstRerun) && firstRerun.impossibleActionIndex === null;
+    const rerunDifference = isReproduced
+      ? describeRunDifference(firstRerun, secondRerun)
       : 'the schedule was run again, and did not go wrong';
     // If the failure does not recur, report the original run.
     const reportedRun = isReproduced ? firstRerun : run;
-    this.shown.push({
+    this.failures.push({
       failure,
-      ran: reportedRun,
-      result: analyzeRun(lab, failure, reportedRun),
-      differs,
+      run: reportedRun,
+      result: analyzeRun(harness, failure, reportedRun),
+      rerunDifference,
     });
   }
 
@@ -300,15 +300,15 @@ class ClusterSuite {
    * Shrinks a failing run. If its first rule violation alone is unsafe, prefers that, since it is
    * shorter than a run to two decided values.
    */
-  private async short(
-    run: Ran,
-    preShrunkRun: Ran,
-  ): Promise<{ readonly failure: Failure; readonly actions: readonly NodeAction[] }> {
-    const failure = failureOf(run)!;
-    const { broken, split } = preShrunkRun.cluster.journal;
-    if (broken !== undefined && broken !== split) {
-      const shrunkRun = await this.shorter(preShrunkRun, 'safety');
-      if (this.isUnsafe(await this.lab.run(shrunkRun.actions, 'rule')))
+  private async shrinkForReport(
+    run: ClusterRun,
+    preShrunkRun: ClusterRun,
+  ): Promise<{ readonly failure: FailureKind; readonly actions: readonly NodeAction[] }> {
+    const failure = classifyFailure(run)!;
+    const { firstViolation, consensusViolation } = preShrunkRun.cluster.recorder;
+    if (firstViolation !== undefined && firstViolation !== consensusViolation) {
+      const shrunkRun = await this.shrink(preShrunkRun, 'safety');
+      if (this.isUnsafe(await this.harness.run(shrunkRun.actions, 'rule')))
         return { failure: 'safety', actions: shrunkRun.actions };
       // Searching for the impact at every shrink step is slow, so do it only if plain shrinking
       // lost the impact.
@@ -316,27 +316,27 @@ class ClusterSuite {
         return {
           failure,
           actions: (
-            await this.shorter(
+            await this.shrink(
               preShrunkRun,
               failure,
-              (candidate) => isWrongAs(run, failure, candidate) && this.isUnsafe(candidate),
+              (candidate) => hasSameFailure(run, failure, candidate) && this.isUnsafe(candidate),
             )
           ).actions,
         };
     }
-    return { failure, actions: (await this.shorter(preShrunkRun, failure)).actions };
+    return { failure, actions: (await this.shrink(preShrunkRun, failure)).actions };
   }
 
-  private shorter(
-    run: Ran,
-    failureKind: Failure,
-    isSame = (candidate: Ran): boolean => isWrongAs(run, failureKind, candidate),
-  ): Promise<Ran> {
-    return shorten(
-      this.lab,
-      upToFinding(run, failureKind),
-      { goal: stopConditionFor(failureKind), isSame, progress: this.progress },
-      this.lab.options.shrinkRuns,
+  private shrink(
+    run: ClusterRun,
+    failureKind: FailureKind,
+    isSame = (candidate: ClusterRun): boolean => hasSameFailure(run, failureKind, candidate),
+  ): Promise<ClusterRun> {
+    return shrinkSchedule(
+      this.harness,
+      truncateAtFinding(run, failureKind),
+      { stopCondition: stopConditionFor(failureKind), hasSameFailure: isSame, progress: this.progress },
+      this.harness.options.shrinkRuns,
     );
   }
 
@@ -344,24 +344,24 @@ class ClusterSuite {
    * Returns true if the run's violation can break agreement even if all nodes behave correctly
    * afterwards.
    */
-  private isUnsafe({ cluster: { journal } }: Ran): boolean {
-    return journal.broken !== undefined && costNow(journal, this.lab.options) === 'unsafe';
+  private isUnsafe({ cluster: { recorder } }: ClusterRun): boolean {
+    return recorder.firstViolation !== undefined && searchImpactVerdict(recorder, this.harness.options) === 'unsafe';
   }
 }
 
 /** Checks the run for the report. A consensus violation needs no impact search. */
 const analyzeRun = (
-  { options }: Lab,
-  failure: Failure,
-  { cluster: { journal } }: Ran,
-): CheckResult => journal.judged(options, failure === 'consensus' ? 0 : undefined);
+  { options }: ClusterHarness,
+  failure: FailureKind,
+  { cluster: { recorder } }: ClusterRun,
+): CheckResult => recorder.analyze(options, failure === 'consensus' ? 0 : undefined);
 
-const stopConditionFor = (failure: Failure): Goal => (failure === 'safety' ? 'rule' : 'consensus');
+const stopConditionFor = (failure: FailureKind): StopCondition => (failure === 'safety' ? 'rule' : 'consensus');
 
-const sortBySeverity = (failures: readonly Shown[]): Shown[] =>
+const sortBySeverity = (failures: readonly ReportedFailure[]): ReportedFailure[] =>
   [...failures].sort(
     (a, b) => VERDICTS.indexOf(a.result.verdict) - VERDICTS.indexOf(b.result.verdict),
   );
 
-const shorterOf = (current: Ran | null, candidate: Ran): Ran =>
+const shorterOf = (current: ClusterRun | null, candidate: ClusterRun): ClusterRun =>
   current === null || candidate.actions.length < current.actions.length ? candidate : current;

@@ -2,14 +2,14 @@
  * Shrinks a failing schedule by delta debugging. It does not use the minimizer in src/base, because
  * each attempt is asynchronous and the budget counts runs, not items.
  */
-import type { Goal } from '../cluster/journal.js';
-import type { Lab, Ran } from '../cluster/lab.js';
+import type { StopCondition } from '../cluster/journal.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
 import type { NodeAction } from '../cluster/schedule.js';
 
 /** The failure that a shrunk schedule must preserve, and when its runs stop. */
-export interface Aim {
-  readonly goal: Goal;
-  readonly isSame: (run: Ran) => boolean;
+export interface ShrinkTarget {
+  readonly stopCondition: StopCondition;
+  readonly hasSameFailure: (run: ClusterRun) => boolean;
   readonly progress: (text: string) => void;
 }
 
@@ -18,19 +18,19 @@ export interface Aim {
  * `hasSameFailure` holds. Actions that become impossible are removed too. Uses at most `maxRuns`
  * runs and returns the shortest failing one.
  */
-export async function shorten(
-  harness: Lab,
-  run: Ran,
-  { goal, isSame, progress }: Aim,
+export async function shrinkSchedule(
+  harness: ClusterHarness,
+  run: ClusterRun,
+  { stopCondition, hasSameFailure, progress }: ShrinkTarget,
   maxRuns: number,
-): Promise<Ran> {
+): Promise<ClusterRun> {
   let shortestRun = run;
   let remainingRuns = maxRuns;
   const tryActions = async (actions: readonly NodeAction[]): Promise<boolean> => {
     remainingRuns = harness.options.isLate() ? 0 : remainingRuns - 1;
     progress(`making the schedule short: ${maxRuns - remainingRuns} runs`);
-    const candidateRun = await harness.run(actions, goal, true);
-    if (!isSame(candidateRun) || candidateRun.actions.length >= shortestRun.actions.length)
+    const candidateRun = await harness.run(actions, stopCondition, true);
+    if (!hasSameFailure(candidateRun) || candidateRun.actions.length >= shortestRun.actions.length)
       return false;
     shortestRun = candidateRun;
     return true;

@@ -3,21 +3,21 @@
  * from rarely visited ones (Ecoffet et al., First return, then explore, Nature 2021). An abstract
  * state is each node's latest event of each kind, with ballots numbered in order of appearance.
  */
-import type { Cluster } from '../cluster/cluster.js';
+import type { DrivenCluster } from '../cluster/cluster.js';
 import type { NodeAction } from '../cluster/schedule.js';
 
 interface ArchivedState {
   /** The shortest known schedule that reaches the state. */
-  way: readonly NodeAction[];
+  schedule: readonly NodeAction[];
   /** The number of distinct ballots that nodes have mentioned. */
-  readonly ballots: number;
+  readonly ballotCount: number;
   /**
    * The number of distinct proposed values plus that of voted or decided values, each in the slot
    * with the most. Disagreement needs more than one value.
    */
-  readonly values: number;
+  readonly valueCount: number;
   /** True if a safety rule was violated on the way here, so a disagreement may be near. */
-  readonly isWrong: boolean;
+  readonly hasViolation: boolean;
   /** The number of runs that passed through the state. `starts` counts those that began there. */
   visits: number;
   starts: number;
@@ -26,40 +26,40 @@ interface ArchivedState {
 /** Event kinds that say nothing about progress and are left out of the abstract state. */
 const IGNORED_EVENT_KINDS = new Set(['propose', 'crash', 'restart', 'nack', 'prepare']);
 
-export class Situations {
-  private readonly known = new Map<string, ArchivedState>();
+export class StateArchive {
+  private readonly statesByKey = new Map<string, ArchivedState>();
   /** The schedule that each selector has chosen, so that shrinking can repeat the choice. */
-  private readonly taken = new Map<number, readonly NodeAction[]>();
-  private frozen = false;
+  private readonly schedulesBySelector = new Map<number, readonly NodeAction[]>();
+  private isFrozen = false;
 
   /** Stops all updates, so that a selector keeps choosing the same state while a run is shrunk. */
   freeze(): void {
-    this.frozen = true;
+    this.isFrozen = true;
   }
 
   /**
    * Records the cluster's current state. `visitedKeys` holds the states that this run has already
    * visited.
    */
-  note(cluster: Cluster, tracker: Trail, visitedKeys: Set<string>): void {
-    if (this.frozen || cluster.journal.split !== undefined) return;
-    const current = tracker.follow(cluster);
-    if (current === null || visitedKeys.has(current.text)) return;
-    const { text, ballots, values } = current;
-    visitedKeys.add(text);
-    const archived = this.known.get(text);
+  record(cluster: DrivenCluster, tracker: AbstractStateTracker, visitedKeys: Set<string>): void {
+    if (this.isFrozen || cluster.recorder.consensusViolation !== undefined) return;
+    const current = tracker.update(cluster);
+    if (current === null || visitedKeys.has(current.key)) return;
+    const { key, ballotCount, valueCount } = current;
+    visitedKeys.add(key);
+    const archived = this.statesByKey.get(key);
     if (archived === undefined)
-      this.known.set(text, {
-        way: [...cluster.performed],
-        ballots,
-        values,
-        isWrong: cluster.journal.broken !== undefined,
+      this.statesByKey.set(key, {
+        schedule: [...cluster.performedActions],
+        ballotCount,
+        valueCount,
+        hasViolation: cluster.recorder.firstViolation !== undefined,
         visits: 1,
         starts: 0,
       });
     else {
       archived.visits++;
-      if (cluster.performed.length < archived.way.length) archived.way = [...cluster.performed];
+      if (cluster.performedActions.length < archived.schedule.length) archived.schedule = [...cluster.performedActions];
     }
   }
 
@@ -67,18 +67,18 @@ export class Situations {
    * Returns the schedule to a state, favouring states that few runs have visited or started from.
    * `selector` is between 0 and 1.
    */
-  wayTo(selector: number): readonly NodeAction[] {
-    const schedule = this.taken.get(selector) ?? this.rare(selector)?.way ?? [];
-    if (!this.frozen) this.taken.set(selector, schedule);
+  selectSchedule(selector: number): readonly NodeAction[] {
+    const schedule = this.schedulesBySelector.get(selector) ?? this.selectRareState(selector)?.schedule ?? [];
+    if (!this.isFrozen) this.schedulesBySelector.set(selector, schedule);
     return schedule;
   }
 
-  private rare(selector: number): ArchivedState | undefined {
-    const states = [...this.known.values()];
+  private selectRareState(selector: number): ArchivedState | undefined {
+    const states = [...this.statesByKey.values()];
     const weights = states.map(weightOf);
     let remainingWeight = selector * weights.reduce((sum, weight) => sum + weight, 0);
     const selectedState = states[weights.findIndex((weight) => (remainingWeight -= weight) < 0)];
-    if (selectedState !== undefined && !this.frozen) selectedState.starts++;
+    if (selectedState !== undefined && !this.isFrozen) selectedState.starts++;
     return selectedState;
   }
 }
@@ -90,48 +90,48 @@ const VIOLATION_WEIGHT = 8;
  * Returns a state's selection weight. It grows with the number of values, and falls with visits,
  * path length and ballots beyond the third.
  */
-const weightOf = ({ visits, starts, ballots, values, isWrong, way }: ArchivedState): number =>
-  ((isWrong ? VIOLATION_WEIGHT : 1) * 8 ** Math.min(values, 4)) /
-  (Math.sqrt(visits) * (1 + starts) * 3 ** Math.max(0, ballots - 3) * (5 + way.length));
+const weightOf = ({ visits, starts, ballotCount, valueCount, hasViolation, schedule }: ArchivedState): number =>
+  ((hasViolation ? VIOLATION_WEIGHT : 1) * 8 ** Math.min(valueCount, 4)) /
+  (Math.sqrt(visits) * (1 + starts) * 3 ** Math.max(0, ballotCount - 3) * (5 + schedule.length));
 
 /** Computes the abstract state of one run incrementally from its events. */
-export class Trail {
-  private read = 0;
-  private readonly last = new Map<string, string>();
-  private readonly numbers = new Map<string, number>();
-  private readonly asked = new Map<unknown, Set<string>>();
-  private readonly voted = new Map<unknown, Set<string>>();
-  private text = '';
+export class AbstractStateTracker {
+  private processedEventCount = 0;
+  private readonly latestEvents = new Map<string, string>();
+  private readonly ballotNumbers = new Map<string, number>();
+  private readonly proposedValuesBySlot = new Map<unknown, Set<string>>();
+  private readonly votedValuesBySlot = new Map<unknown, Set<string>>();
+  private key = '';
 
   /** Returns the cluster's current abstract state, or null if it has not changed. */
-  follow({
-    journal: { events },
-  }: Cluster): (Pick<ArchivedState, 'ballots' | 'values'> & { readonly text: string }) | null {
-    const previousKey = this.text;
-    if (this.read < events.length) {
-      for (const event of events.slice(this.read))
+  update({
+    recorder: { events },
+  }: DrivenCluster): (Pick<ArchivedState, 'ballotCount' | 'valueCount'> & { readonly key: string }) | null {
+    const previousKey = this.key;
+    if (this.processedEventCount < events.length) {
+      for (const event of events.slice(this.processedEventCount))
         if (!IGNORED_EVENT_KINDS.has(event.kind)) this.add(event);
-      this.read = events.length;
-      this.text = [...this.last]
+      this.processedEventCount = events.length;
+      this.key = [...this.latestEvents]
         .map(([eventKey, eventContent]) => `${eventKey} ${eventContent}`)
         .sort()
         .join('\n');
     }
-    return this.text === previousKey
+    return this.key === previousKey
       ? null
       : {
-          text: this.text,
-          ballots: this.numbers.size,
-          values: largestSetSize(this.asked) + largestSetSize(this.voted),
+          key: this.key,
+          ballotCount: this.ballotNumbers.size,
+          valueCount: largestSetSize(this.proposedValuesBySlot) + largestSetSize(this.votedValuesBySlot),
         };
   }
 
   private add({ at, kind, slot = null, ballot, value }: EventFields): void {
     if (value !== undefined) {
-      const valuesBySlot = kind === 'accept' ? this.asked : this.voted;
+      const valuesBySlot = kind === 'accept' ? this.proposedValuesBySlot : this.votedValuesBySlot;
       valuesBySlot.set(slot, (valuesBySlot.get(slot) ?? new Set()).add(JSON.stringify(value)));
     }
-    this.last.set(
+    this.latestEvents.set(
       JSON.stringify([at, kind, slot]),
       JSON.stringify([ballot === undefined ? 0 : this.numberOf(ballot), value ?? null]),
     );
@@ -139,8 +139,8 @@ export class Trail {
 
   private numberOf(ballot: unknown): number {
     const ballotKey = JSON.stringify(ballot);
-    const ballotNumber = this.numbers.get(ballotKey) ?? this.numbers.size + 1;
-    this.numbers.set(ballotKey, ballotNumber);
+    const ballotNumber = this.ballotNumbers.get(ballotKey) ?? this.ballotNumbers.size + 1;
+    this.ballotNumbers.set(ballotKey, ballotNumber);
     return ballotNumber;
   }
 }

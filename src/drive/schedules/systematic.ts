@@ -10,9 +10,9 @@
  */
 import { createHash } from 'node:crypto';
 import type { RandomNumbers } from '../../base/random.js';
-import { below, randomSequence } from '../../base/random.js';
-import type { Cluster } from '../cluster/cluster.js';
-import type { Lab, Ran } from '../cluster/lab.js';
+import { randomBelow, randomSequence } from '../../base/random.js';
+import type { DrivenCluster } from '../cluster/cluster.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
 import type { NodeAction } from '../cluster/schedule.js';
 import { actingNode } from '../cluster/schedule.js';
 
@@ -30,19 +30,19 @@ const DEFAULT_MOVE: SchedulingMove = { move: 'next' };
 /**
  * The fraction of the kill limit that the systematic search may use. Random schedules get the rest.
  */
-export const SHARE = 0.7;
+export const SYSTEMATIC_KILL_SHARE = 0.7;
 
 /**
  * A pending run: a prefix of moves that ends in a deviation, after which the default order applies.
  */
 interface Branch {
   readonly moves: readonly SchedulingMove[];
-  readonly departures: number;
+  readonly deviationCount: number;
   /**
    * Delivers a node's messages to itself last. A node that reaches a quorum without its own reply
    * may not have persisted its ballot.
    */
-  readonly selfLast: boolean;
+  readonly deliversSelfLast: boolean;
   /**
    * True if the run is more likely to fail: a safety rule is already violated, or a node gets a
    * request right after its restart.
@@ -69,43 +69,43 @@ export interface SystematicResult {
  * The delay-bounded search. `runs` yields each finished run, calls `progress` before each one and
  * throws DriverError.
  */
-export class Systematic {
+export class DelayBoundedSearch {
   private readonly queues: Branch[][];
   private readonly random: RandomNumbers;
   private readonly visited: VisitedStates | null;
   /** Branches that are likely to fail. Every second run takes one of them. */
-  private readonly promising: Branch[] = [];
+  private readonly promisingBranches: Branch[] = [];
   /** The lowest number of deviations at which a schedule was skipped because of the kill limit. */
-  private leftOut = Infinity;
-  private done = 0;
+  private lowestSkippedLevel = Infinity;
+  private runCount = 0;
   private level = 0;
 
-  constructor(private readonly lab: Lab) {
-    const { options, hosts } = lab;
+  constructor(private readonly harness: ClusterHarness) {
+    const { options, hosts } = harness;
     this.queues = Array.from({ length: options.departures + 1 }, () => []);
-    this.queues[0]!.push({ moves: [], departures: 0, selfLast: false, isPromising: false });
+    this.queues[0]!.push({ moves: [], deviationCount: 0, deliversSelfLast: false, isPromising: false });
     this.random = randomSequence(options.seed);
     this.visited = hosts.caps.state === true ? new VisitedStates() : null;
   }
 
   get result(): SystematicResult {
-    const { done, visited, leftOut } = this;
-    const level = Math.min(this.level, leftOut);
+    const { runCount, visited, lowestSkippedLevel } = this;
+    const level = Math.min(this.level, lowestSkippedLevel);
     return {
-      schedules: done,
+      schedules: runCount,
       complete: level === 0 ? null : level - 1,
-      exhausted: level > this.lab.options.departures,
+      exhausted: level > this.harness.options.departures,
       pruned: visited?.pruned ?? null,
     };
   }
 
-  async *runs(progress: (text: string) => void): AsyncGenerator<Ran> {
-    const { departures, schedules, isLate } = this.lab.options;
-    while (this.done < schedules && !isLate()) {
+  async *runs(progress: (text: string) => void): AsyncGenerator<ClusterRun> {
+    const { departures, schedules, isLate } = this.harness.options;
+    while (this.runCount < schedules && !isLate()) {
       while (
         this.level <= departures &&
         this.queues[this.level]!.length === 0 &&
-        !this.promising.some((branch) => branch.departures <= this.level)
+        !this.promisingBranches.some((branch) => branch.deviationCount <= this.level)
       )
         this.level++;
       if (this.level > departures) return;
@@ -113,23 +113,23 @@ export class Systematic {
       // cover all of them.
       const levelQueue = this.queues[this.level]!;
       const queue =
-        this.promising.length > 0 && (this.done % 2 === 1 || levelQueue.length === 0)
-          ? this.promising
+        this.promisingBranches.length > 0 && (this.runCount % 2 === 1 || levelQueue.length === 0)
+          ? this.promisingBranches
           : levelQueue;
-      const branch = swapRemove(queue, below(this.random, queue.length));
+      const branch = swapRemove(queue, randomBelow(this.random, queue.length));
       if (
-        branch.departures > 1 &&
+        branch.deviationCount > 1 &&
         branch.moves.some(({ move }) => move === 'crash' || move === 'bounce') &&
-        !this.lab.mayKill(SHARE)
+        !this.harness.mayKill(SYSTEMATIC_KILL_SHARE)
       ) {
-        this.leftOut = Math.min(this.leftOut, branch.departures);
+        this.lowestSkippedLevel = Math.min(this.lowestSkippedLevel, branch.deviationCount);
         continue;
       }
       progress(
-        `${++this.done} schedules with up to ${this.level} ${this.level === 1 ? 'departure' : 'departures'} from order`,
+        `${++this.runCount} schedules with up to ${this.level} ${this.level === 1 ? 'departure' : 'departures'} from order`,
       );
-      const run = await runBranch(this.lab, branch, this.visited, (newBranch) =>
-        (newBranch.isPromising ? this.promising : this.queues[newBranch.departures]!).push(
+      const run = await runBranch(this.harness, branch, this.visited, (newBranch) =>
+        (newBranch.isPromising ? this.promisingBranches : this.queues[newBranch.deviationCount]!).push(
           newBranch,
         ),
       );
@@ -148,64 +148,64 @@ function swapRemove<T>(list: T[], index: number): T {
  * Runs a branch and queues the branches that deviate from it. Returns null if the run was pruned.
  */
 async function runBranch(
-  harness: Lab,
+  harness: ClusterHarness,
   branch: Branch,
   visited: VisitedStates | null,
   enqueue: (branch: Branch) => void,
-): Promise<Ran | null> {
-  const { moves, departures, selfLast } = branch;
-  const cluster = await harness.fresh();
+): Promise<ClusterRun | null> {
+  const { moves, deviationCount, deliversSelfLast } = branch;
+  const cluster = await harness.createCluster();
   const performedMoves: SchedulingMove[] = [];
   for (;;) {
     const isPastPrefix = performedMoves.length >= moves.length;
-    const { broken, split } = cluster.journal;
-    if (isPastPrefix && split === undefined && (await visited?.wasHere(cluster, branch)) === true)
+    const { firstViolation, consensusViolation } = cluster.recorder;
+    if (isPastPrefix && consensusViolation === undefined && (await visited?.checkAndRecord(cluster, branch)) === true)
       return null;
     const move = moves[performedMoves.length] ?? DEFAULT_MOVE;
-    if (split !== undefined || cluster.performed.length >= harness.options.actions) break;
-    if (isPastPrefix && departures < harness.options.departures)
-      for (const deviation of possibleDeviations(cluster, harness, selfLast)) {
+    if (consensusViolation !== undefined || cluster.performedActions.length >= harness.options.actions) break;
+    if (isPastPrefix && deviationCount < harness.options.departures)
+      for (const deviation of possibleDeviations(cluster, harness, deliversSelfLast)) {
         enqueue({
           moves: [...performedMoves, deviation],
-          departures: departures + 1,
-          selfLast,
-          isPromising: broken !== undefined || isRequestAfterRestart(cluster, deviation),
+          deviationCount: deviationCount + 1,
+          deliversSelfLast,
+          isPromising: firstViolation !== undefined || isRequestAfterRestart(cluster, deviation),
         });
       }
-    if (!(await performMove(cluster, harness, move, selfLast))) break;
+    if (!(await performMove(cluster, harness, move, deliversSelfLast))) break;
     performedMoves.push(move);
   }
   if (
     moves.length === 0 &&
-    !selfLast &&
-    cluster.performed.some((action) => action.do === 'deliver' && action.from === action.to)
+    !deliversSelfLast &&
+    cluster.performedActions.some((action) => action.do === 'deliver' && action.from === action.to)
   )
-    enqueue({ ...branch, selfLast: true });
-  return harness.finish(cluster, harness.nodes.at(-1) ?? null);
+    enqueue({ ...branch, deliversSelfLast: true });
+  return harness.finishRun(cluster, harness.nodes.at(-1) ?? null);
 }
 
 /**
  * Returns true for a request to a node that has just restarted, before any message can remind it of
  * lost state.
  */
-const isRequestAfterRestart = ({ performed }: Cluster, move: SchedulingMove): boolean =>
+const isRequestAfterRestart = ({ performedActions }: DrivenCluster, move: SchedulingMove): boolean =>
   move.move === 'propose' &&
-  performed.filter((action) => actingNode(action) === move.node).at(-1)?.do === 'restart';
+  performedActions.filter((action) => actingNode(action) === move.node).at(-1)?.do === 'restart';
 
 /** Returns the index of the next message in the default order, or -1 if none is deliverable. */
-function nextMessageIndex(cluster: Cluster, deliversSelfLast: boolean): number {
+function nextMessageIndex(cluster: DrivenCluster, deliversSelfLast: boolean): number {
   const firstToOtherNode = deliversSelfLast
     ? cluster.inFlight.findIndex(
-        (message) => message.from !== message.to && cluster.canArrive(message),
+        (message) => message.from !== message.to && cluster.canDeliver(message),
       )
     : -1;
   return firstToOtherNode < 0
-    ? cluster.inFlight.findIndex((message) => cluster.canArrive(message))
+    ? cluster.inFlight.findIndex((message) => cluster.canDeliver(message))
     : firstToOtherNode;
 }
 
 /** Returns true if the latest answer contained a message or an event. */
-function lastAnswerHadOutput({ answers }: Cluster): boolean {
+function lastAnswerHadOutput({ answers }: DrivenCluster): boolean {
   const { out = [], events = [] } = answers.at(-1) as {
     readonly out?: readonly unknown[];
     readonly events?: readonly unknown[];
@@ -215,17 +215,17 @@ function lastAnswerHadOutput({ answers }: Cluster): boolean {
 
 /** Returns the moves that deviate from the default order at this point. */
 function possibleDeviations(
-  cluster: Cluster,
-  harness: Lab,
+  cluster: DrivenCluster,
+  harness: ClusterHarness,
   deliversSelfLast: boolean,
 ): SchedulingMove[] {
-  const { nodes, down, timers, inFlight, links } = cluster;
+  const { nodes, crashedNodes, timers, inFlight, links } = cluster;
   const { proposals, crashes } = harness.options;
   const nextIndex = nextMessageIndex(cluster, deliversSelfLast);
-  const runningNodes = nodes.filter((node) => !down.has(node));
+  const runningNodes = nodes.filter((node) => !crashedNodes.has(node));
   // Crash only the node that just acted, and only if it produced output. Any other crash commutes
   // with the previous action, so another branch covers it.
-  const lastActingNode = cluster.performed
+  const lastActingNode = cluster.performedActions
     .map(actingNode)
     .filter((node) => node !== null)
     .at(-1);
@@ -240,7 +240,7 @@ function possibleDeviations(
     new Set(
       inFlight
         .slice(nextIndex)
-        .map(({ from, to, text }) => (links.fifo === true ? `${from}>${to}` : text)),
+        .map(({ from, to, key }) => (links.fifo === true ? `${from}>${to}` : key)),
     ).size < 2;
   return [
     ...(nextIndex < 0 ? [] : ([{ move: 'drop' }] satisfies SchedulingMove[])),
@@ -248,24 +248,24 @@ function possibleDeviations(
       ? []
       : ([{ move: 'duplicate' }] satisfies SchedulingMove[])),
     ...(hasNothingToOvertake ? [] : ([{ move: 'delay' }] satisfies SchedulingMove[])),
-    ...(cluster.proposals < proposals
+    ...(cluster.proposalCount < proposals
       ? runningNodes.map((node): SchedulingMove => ({ move: 'propose', node }))
       : []),
     ...timers.map(({ node, timer }): SchedulingMove => ({ move: 'fire', node, timer })),
-    ...(cluster.canCrash && cluster.crashes < crashes
+    ...(cluster.canCrash && cluster.crashCount < crashes
       ? crashCandidates.flatMap((node): SchedulingMove[] => [
           { move: 'crash', node },
           { move: 'bounce', node },
         ])
       : []),
-    ...(nextIndex < 0 ? [] : [...down].map((node): SchedulingMove => ({ move: 'restart', node }))),
+    ...(nextIndex < 0 ? [] : [...crashedNodes].map((node): SchedulingMove => ({ move: 'restart', node }))),
   ];
 }
 
 /** Performs the move. Returns false if nothing is left to do. */
 async function performMove(
-  cluster: Cluster,
-  harness: Lab,
+  cluster: DrivenCluster,
+  harness: ClusterHarness,
   move: SchedulingMove,
   deliversSelfLast: boolean,
 ): Promise<boolean> {
@@ -312,12 +312,12 @@ async function performMove(
 }
 
 /** Performs the default move when no message is deliverable. */
-async function performIdleMove(cluster: Cluster, harness: Lab): Promise<boolean> {
-  const [crashedNode] = cluster.down;
+async function performIdleMove(cluster: DrivenCluster, harness: ClusterHarness): Promise<boolean> {
+  const [crashedNode] = cluster.crashedNodes;
   if (crashedNode !== undefined) return cluster.apply({ do: 'restart', node: crashedNode });
   // Leave one request of the budget for deviations. The last node gets its request in the liveness
   // phase.
-  const requestCount = cluster.proposals;
+  const requestCount = cluster.proposalCount;
   if (requestCount >= Math.max(1, harness.options.proposals - 1)) return false;
   return cluster.apply({
     do: 'propose',
@@ -333,26 +333,26 @@ async function performIdleMove(cluster: Cluster, harness: Lab): Promise<boolean>
 class VisitedStates {
   pruned = 0;
   /** For each state digest, the deviation and action counts with which it was reached. */
-  private readonly seen = new Map<string, (readonly [number, number])[]>();
+  private readonly visitsByDigest = new Map<string, (readonly [number, number])[]>();
 
   /**
    * Returns true if another run reached this state with no more deviations and actions. Otherwise
    * records the visit.
    */
-  async wasHere(cluster: Cluster, { departures, selfLast }: Branch): Promise<boolean> {
-    const actions = cluster.performed.length;
-    const digest = await digestOf(cluster, selfLast);
-    const earlierVisits = this.seen.get(digest) ?? [];
+  async checkAndRecord(cluster: DrivenCluster, { deviationCount, deliversSelfLast }: Branch): Promise<boolean> {
+    const actions = cluster.performedActions.length;
+    const digest = await digestOf(cluster, deliversSelfLast);
+    const earlierVisits = this.visitsByDigest.get(digest) ?? [];
     if (
       earlierVisits.some(
         ([earlierDeviations, earlierActions]) =>
-          earlierDeviations <= departures && earlierActions <= actions,
+          earlierDeviations <= deviationCount && earlierActions <= actions,
       )
     ) {
       this.pruned++;
       return true;
     }
-    this.seen.set(digest, [...earlierVisits, [departures, actions]]);
+    this.visitsByDigest.set(digest, [...earlierVisits, [deviationCount, actions]]);
     return false;
   }
 }
@@ -361,16 +361,16 @@ class VisitedStates {
  * Hashes the nodes' states and histories, the messages in flight in order, the timers and the
  * budgets used.
  */
-async function digestOf(cluster: Cluster, deliversSelfLast: boolean): Promise<string> {
-  const { nodes, down, journal, inFlight, timers, proposals, crashes, now } = cluster;
+async function digestOf(cluster: DrivenCluster, deliversSelfLast: boolean): Promise<string> {
+  const { nodes, crashedNodes, recorder, inFlight, timers, proposalCount, crashCount, nowMs } = cluster;
   const states: unknown[] = [];
   for (const node of nodes)
-    states.push(down.has(node), await cluster.stateOf(node), journal.told.get(node) ?? '');
+    states.push(crashedNodes.has(node), await cluster.stateOf(node), recorder.historyByNode.get(node) ?? '');
   const networkState = [
-    inFlight.map(({ text }) => text),
-    timers.map(({ node, timer, due }) => [node, timer, Math.max(0, due - now)]),
-    proposals,
-    crashes,
+    inFlight.map(({ key }) => key),
+    timers.map(({ node, timer, dueAt }) => [node, timer, Math.max(0, dueAt - nowMs)]),
+    proposalCount,
+    crashCount,
   ];
   return createHash('sha256')
     .update(JSON.stringify([states, networkState, deliversSelfLast]))

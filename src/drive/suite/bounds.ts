@@ -3,7 +3,7 @@
  * learned machine.
  */
 import { count } from '../../base/base.js';
-import type { Study } from './study.js';
+import type { AcceptorStudy } from './study.js';
 
 export interface SuiteBounds {
   readonly sequences: number;
@@ -40,9 +40,9 @@ export function suiteBoundsOf({
   restarts,
   alphabet,
   observations,
-}: Study): SuiteBounds | null {
+}: AcceptorStudy): SuiteBounds | null {
   if (machine === null || suite === null) return null;
-  const { words, states, extraStates, complete, withoutRestarts } = suite;
+  const { words, states, extraStates, isComplete, withoutRestarts } = suite;
   return {
     sequences: words.length,
     states,
@@ -50,17 +50,17 @@ export function suiteBoundsOf({
     restarts: restarts !== 'none' && !withoutRestarts,
     ballots: alphabet.ballots,
     values: alphabet.values,
-    valuesAlike: observations.exchange,
-    complete,
+    valuesAlike: observations.useValueSymmetry,
+    complete: isComplete,
   };
 }
 
 /**
  * Describes the suite's guarantee in one sentence. `restartMode` is how the acceptor was restarted.
  */
-export function suiteSentence(
+export function describeSuiteGuarantee(
   { sequences, states, extraStates, restarts, ballots, values, valuesAlike, complete }: SuiteBounds,
-  restartMode: Study['restarts'],
+  restartMode: AcceptorStudy['restarts'],
 ): string {
   const introduction = `${count(sequences)} sequences compare the acceptor with its machine`;
   if (!complete)

@@ -4,23 +4,23 @@ import { driveModule } from '../drive.js';
 
 interface AcceptorVariant {
   /** Votes for a second value in a fast ballot. */
-  readonly again?: boolean;
+  readonly votesTwice?: boolean;
   /** Refuses a repeated accept that it has already voted for. */
-  readonly once?: boolean;
-  readonly silent?: boolean;
+  readonly refusesRepeats?: boolean;
+  readonly refusesSilently?: boolean;
   /** Omits votes of the fast ballot from its promises. */
-  readonly hides?: boolean;
+  readonly hidesFastVotes?: boolean;
   /** Votes for a client's value in a ballot below its promise. */
-  readonly late?: boolean;
+  readonly ignoresPromise?: boolean;
 }
 
 /** Returns a Fast Paxos acceptor, written independently of the model. */
 const createFastAcceptor = ({
-  again = false,
-  once = false,
-  silent = false,
-  hides = false,
-  late = false,
+  votesTwice = false,
+  refusesRepeats = false,
+  refusesSilently = false,
+  hidesFastVotes = false,
+  ignoresPromise = false,
 }: AcceptorVariant = {}): AcceptorModule => ({
   profiles: ['fast'],
   ballots: { kind: 'integer', max: 9 },
@@ -32,7 +32,7 @@ const createFastAcceptor = ({
     return {
       deliver(message) {
         const ballot = Number(message.ballot);
-        const refusal = silent ? [] : { kind: 'nack' as const, ballot, of: message.kind };
+        const refusal = refusesSilently ? [] : { kind: 'nack' as const, ballot, of: message.kind };
         if (message.kind === 'prepare') {
           if (ballot <= promised) return refusal;
           promised = ballot;
@@ -40,14 +40,14 @@ const createFastAcceptor = ({
             kind: 'promise',
             ballot,
             votes:
-              vote === undefined || (hides && vote.fast)
+              vote === undefined || (hidesFastVotes && vote.fast)
                 ? []
                 : [{ ballot: vote.ballot, value: vote.value }],
           };
         }
         const isFast = message.fast === true;
-        if (ballot < promised && !(late && isFast && vote === undefined)) return refusal;
-        if (isFast && vote?.ballot === ballot && !again && (once || vote.value !== message.value))
+        if (ballot < promised && !(ignoresPromise && isFast && vote === undefined)) return refusal;
+        if (isFast && vote?.ballot === ballot && !votesTwice && (refusesRepeats || vote.value !== message.value))
           return refusal;
         promised = Math.max(promised, ballot);
         vote = { ballot, value: message.value, fast: isFast };
@@ -60,8 +60,8 @@ const createFastAcceptor = ({
 describe('Fast Paxos acceptors, where clients propose in the lowest ballot', () => {
   const correctVariants: readonly [string, AcceptorVariant][] = [
     ['takes the first value', {}],
-    ['refuses by silence', { silent: true }],
-    ['votes once, whatever comes again', { once: true }],
+    ['refuses by silence', { refusesSilently: true }],
+    ['votes once, whatever comes again', { refusesRepeats: true }],
   ];
   it.each(correctVariants.slice(0, process.env.PAXCHECK_SLOW ? 3 : 1))(
     'reports a correct acceptor as conforming: %s',
@@ -77,9 +77,9 @@ describe('Fast Paxos acceptors, where clients propose in the lowest ballot', () 
   );
 
   it.each<[string, AcceptorVariant, string]>([
-    ['F3: votes again', { again: true }, 'one-vote-per-ballot'],
-    ['leaves votes of the fast ballot out', { hides: true }, 'promise-reports-highest-vote'],
-    ['votes for a client below its promise', { late: true }, 'promise-kept'],
+    ['F3: votes again', { votesTwice: true }, 'one-vote-per-ballot'],
+    ['leaves votes of the fast ballot out', { hidesFastVotes: true }, 'promise-reports-highest-vote'],
+    ['votes for a client below its promise', { ignoresPromise: true }, 'promise-kept'],
   ])(
     'reports a faulty acceptor as unsafe, with a confirmed replay: %s',
     async (description, variant, rule) => {

@@ -1,11 +1,11 @@
 /** Parses an input sequence written in the notation that reports use. */
 import type { BallotToken } from '../../trace/wire/wire.js';
 import type { Input } from '../acceptor/alphabet.js';
-import { byOrder, readToken, readValue, sameJson, showToken } from '../module/token-text.js';
-import type { Naming } from '../module/tokens.js';
+import { compareBallotTokens, parseBallotToken, parseWireValue, jsonValueKey, formatBallotToken } from '../module/token-text.js';
+import type { TokenNaming } from '../module/tokens.js';
 
 /** An input sequence with the tokens of its ballots and values. */
-export interface NamedInputs extends Naming {
+export interface NamedInputs extends TokenNaming {
   readonly inputs: readonly Input[];
   /** Multi-Paxos only: the highest slot mentioned. Every slot has the same set of values. */
   readonly slots?: number;
@@ -33,7 +33,7 @@ interface ParsedInput {
 }
 
 /** Parses the text into inputs, or returns the offset of the first part that cannot be parsed. */
-export function inputsIn(text: string): NamedInputs | { readonly errorOffset: number } {
+export function parseInputs(text: string): NamedInputs | { readonly errorOffset: number } {
   const steps: ParsedInput[] = [];
   for (let offset = 0; offset < text.length || steps.length === 0;) {
     const match = INPUT_PATTERNS.map((pattern) => pattern.exec(text.slice(offset))).find(
@@ -54,8 +54,8 @@ export function inputsIn(text: string): NamedInputs | { readonly errorOffset: nu
 }
 
 function inputFromGroups(groups: Readonly<Record<string, string | undefined>>): ParsedInput | null {
-  const ballot = groups.ballot === undefined ? undefined : readToken(groups.ballot);
-  const value = groups.value === undefined ? undefined : readValue(groups.value);
+  const ballot = groups.ballot === undefined ? undefined : parseBallotToken(groups.ballot);
+  const value = groups.value === undefined ? undefined : parseWireValue(groups.value);
   return ballot === null || (groups.value !== undefined && value === undefined)
     ? null
     : {
@@ -78,11 +78,11 @@ function toRankedInputs(steps: readonly ParsedInput[]): NamedInputs {
   const slots = Math.max(...steps.map(({ slot }) => slot)) + 1;
   const ballots = unique(
     steps.map(({ ballot }) => ballot),
-    showToken,
-  ).sort(byOrder);
+    formatBallotToken,
+  ).sort(compareBallotTokens);
   const mentionedValues = unique(
     steps.map(({ value }) => value),
-    sameJson,
+    jsonValueKey,
   );
   // A slot is encoded in the value index, so at least one value must exist.
   const values =
@@ -95,9 +95,9 @@ function toRankedInputs(steps: readonly ParsedInput[]): NamedInputs {
     if (kind === 'trim' || kind === 'install')
       return { kind: 'decided', value: slot * values.length, upto: kind };
     const value =
-      slot * values.length + (kind === 'prepare' ? 0 : indexOfToken(values, step.value, sameJson));
+      slot * values.length + (kind === 'prepare' ? 0 : indexOfToken(values, step.value, jsonValueKey));
     if (kind === 'decided') return { kind, value };
-    const ballot = indexOfToken(ballots, step.ballot!, showToken) + 1;
+    const ballot = indexOfToken(ballots, step.ballot!, formatBallotToken) + 1;
     return kind === 'prepare'
       ? { kind, ballot, ...(slot > 0 && { from: slot }) }
       : { kind, ballot, value };

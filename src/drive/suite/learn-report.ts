@@ -4,12 +4,12 @@
  */
 import type { MachineFile } from '../../trace/wire/wire.js';
 import type { AcceptorReport } from './acceptor-report.js';
-import type { Trait } from '../learn/dialect.js';
-import type { Difference } from '../learn/difference.js';
-import { differences } from '../learn/difference.js';
-import type { Findings } from './findings.js';
-import { machineDot } from '../learn/machine-dot.js';
-import { machineFile } from '../learn/machine-file.js';
+import type { DialectTrait } from '../learn/dialect.js';
+import type { ReferenceDifference } from '../learn/difference.js';
+import { findDifferences } from '../learn/difference.js';
+import type { SuiteFindings } from './findings.js';
+import { formatMachineDot } from '../learn/machine-dot.js';
+import { toMachineFile } from '../learn/machine-file.js';
 import type { ReportTextOptions } from './report-text.js';
 import { describeReport } from './report-text.js';
 
@@ -19,8 +19,8 @@ export interface LearnReport extends Omit<AcceptorReport, 'format'> {
    * The differences between the machine and the reference acceptor, shortest first; null if no
    * machine was learned.
    */
-  readonly differences: readonly Difference[] | null;
-  readonly dialect: readonly Trait[];
+  readonly differences: readonly ReferenceDifference[] | null;
+  readonly dialect: readonly DialectTrait[];
   readonly machine: MachineFile | null;
 }
 
@@ -31,9 +31,9 @@ export interface Learned {
   readonly dot: string | null;
 }
 
-export function composeLearned(
-  findings: Findings,
-  dialect: readonly Trait[],
+export function composeLearnResult(
+  findings: SuiteFindings,
+  dialect: readonly DialectTrait[],
   report: AcceptorReport,
 ): Learned {
   const { subject, study, options } = findings;
@@ -47,13 +47,13 @@ export function composeLearned(
       summary: isAgreementSafe
         ? `${subject.isRegister ? 'no lost update' : 'no disagreement'} within ${acceptors} acceptors, ${ballots} ballots, ${values} values; ${report.summary}`
         : report.summary,
-      differences: machine && differences(alphabet, machine, observations.exchange),
+      differences: machine && findDifferences(alphabet, machine, observations.useValueSymmetry),
       dialect,
-      machine: machine && machineFile(alphabet, machine, subject.implementation),
+      machine: machine && toMachineFile(alphabet, machine, subject.implementation),
     },
     dot:
       machine &&
-      machineDot(
+      formatMachineDot(
         alphabet,
         machine,
         `${subject.implementation.name}: ${machine.length} states (${ballots} ballots, ${values} values)`,

@@ -8,16 +8,16 @@ import { referenceAcceptor } from '../../../model/acceptor.js';
 import { chosenValues } from '../../../model/learner.js';
 import { namesIn, repliesIn, slotOf } from '../../../model/slots.js';
 import type { Action, Cluster, Transition } from '../../../model/synod.js';
-import { afterStep, initialCluster, isEnabled, saidIn, synod, take } from '../../../model/synod.js';
+import { afterStep, initialCluster, isEnabled, messageHistoryOf, synod, take } from '../../../model/synod.js';
 import type { Reply, Value } from '../../../model/words.js';
-import type { Answer, Subject } from '../acceptor/acceptor.js';
+import type { AcceptorAnswer, AcceptorSubject } from '../acceptor/acceptor.js';
 import type { Input } from '../acceptor/alphabet.js';
-import { ACCEPTORS } from '../acceptor/cost.js';
-import type { Broken } from '../acceptor/judge.js';
-import { brokenBy, unfounded } from '../acceptor/judge.js';
-import { isSafety } from '../acceptor/review.js';
-import type { Move } from './log-moves.js';
-import { BALLOTS, SUBJECT, VALUES } from './log-moves.js';
+import { CLUSTER_SIZE } from '../acceptor/cost.js';
+import type { AcceptorViolation } from '../acceptor/judge.js';
+import { findReplyViolations, checkDecisionIsChosen } from '../acceptor/judge.js';
+import { isSafetyRule } from '../acceptor/review.js';
+import type { LogMove } from './log-moves.js';
+import { LOG_TEST_BALLOTS, SUBJECT_INDEX, VALUES_PER_SLOT } from './log-moves.js';
 
 /**
  * A model acceptor that never replies. It stands in for the acceptor under test, so that only
@@ -30,119 +30,119 @@ const silentAcceptor: AcceptorMachine<null> = {
   restart: (state) => state,
 };
 
-export const ONE_SLOT = synod(ACCEPTORS, BALLOTS, VALUES, {
+export const SINGLE_SLOT_PROTOCOL = synod(CLUSTER_SIZE, LOG_TEST_BALLOTS, VALUES_PER_SLOT, {
   machines: [silentAcceptor, referenceAcceptor, referenceAcceptor],
 });
-const INITIAL_CLUSTER = initialCluster(ONE_SLOT);
+const INITIAL_CLUSTER = initialCluster(SINGLE_SLOT_PROTOCOL);
 
 /** The first answer in a schedule that violates a safety rule. */
-export interface LogBreach {
-  readonly broken: Broken;
+export interface LogViolation {
+  readonly ruleViolation: AcceptorViolation;
   readonly slot: number;
   /** The value that the acceptor wrongly reported as decided, if that is the violation. */
-  readonly believed?: Value;
+  readonly reportedDecision?: Value;
   /** The model transitions of the slot, up to the violation. */
   readonly transitions: readonly Transition[];
-  readonly steps: readonly { readonly input: Input; readonly answer: Answer }[];
+  readonly steps: readonly { readonly input: Input; readonly answer: AcceptorAnswer }[];
 }
 
 /**
  * Runs the schedule on a fresh acceptor and returns the first safety violation, if any. Throws
  * DriverError.
  */
-export async function breachIn(
-  subject: Subject,
-  moves: readonly Move[],
-): Promise<LogBreach | undefined> {
-  await subject.fresh();
+export async function runLogSchedule(
+  subject: AcceptorSubject,
+  moves: readonly LogMove[],
+): Promise<LogViolation | undefined> {
+  await subject.startFresh();
   const runner = new ScheduleRunner(subject);
-  for (const move of moves) if (runner.breach === undefined) await runner.make(move);
-  return runner.breach;
+  for (const move of moves) if (runner.violation === undefined) await runner.execute(move);
+  return runner.violation;
 }
 
 class ScheduleRunner {
-  breach: LogBreach | undefined;
-  private readonly runs: Transition[][];
-  private readonly steps: LogBreach['steps'][number][] = [];
+  violation: LogViolation | undefined;
+  private readonly transitionsBySlot: Transition[][];
+  private readonly steps: LogViolation['steps'][number][] = [];
   /** The slots that the acceptor under test has been told are decided. */
-  private readonly told = new Set<number>();
+  private readonly decidedSlots = new Set<number>();
 
-  constructor(private readonly subject: Subject) {
-    this.runs = Array.from({ length: subject.tokens.values / VALUES }, () => []);
+  constructor(private readonly subject: AcceptorSubject) {
+    this.transitionsBySlot = Array.from({ length: subject.tokens.values / VALUES_PER_SLOT }, () => []);
   }
 
-  make(move: Move): Promise<void> {
+  execute(move: LogMove): Promise<void> {
     if (move.kind === 'prepare') return this.prepare(move);
     if (move.kind === 'accept') return this.accept(move);
-    return move.kind === 'restart' ? this.give(move) : this.tell(move.kind, move.slot);
+    return move.kind === 'restart' ? this.sendInput(move) : this.sendDecision(move.kind, move.slot);
   }
 
-  private async prepare({ to, ballot, from }: Extract<Move, { kind: 'prepare' }>): Promise<void> {
-    for (let slot = from; slot < this.runs.length; slot++) {
-      if (!this.now(slot).prepares.includes(ballot)) this.take(slot, { kind: 'prepare', ballot });
-      if (to !== SUBJECT) this.take(slot, { kind: 'promise', acceptor: to, ballot });
+  private async prepare({ to, ballot, from }: Extract<LogMove, { kind: 'prepare' }>): Promise<void> {
+    for (let slot = from; slot < this.transitionsBySlot.length; slot++) {
+      if (!this.clusterAt(slot).prepares.includes(ballot)) this.applyAction(slot, { kind: 'prepare', ballot });
+      if (to !== SUBJECT_INDEX) this.applyAction(slot, { kind: 'promise', acceptor: to, ballot });
     }
-    if (to === SUBJECT) await this.give({ kind: 'prepare', ballot, ...(from > 0 && { from }) });
+    if (to === SUBJECT_INDEX) await this.sendInput({ kind: 'prepare', ballot, ...(from > 0 && { from }) });
   }
 
   private async accept({
     to,
     ballot,
     slot,
-    wanted,
-  }: Extract<Move, { kind: 'accept' }>): Promise<void> {
-    const proposedValue = this.now(slot).accepts.find(
+    preferredValue,
+  }: Extract<LogMove, { kind: 'accept' }>): Promise<void> {
+    const proposedValue = this.clusterAt(slot).accepts.find(
       (proposal) => proposal.ballot === ballot,
     )?.value;
     const value =
       proposedValue ??
-      [wanted, (wanted + 1) % VALUES].find((candidate) =>
-        isEnabled(ONE_SLOT, this.now(slot), { kind: 'accept', ballot, value: candidate }),
+      [preferredValue, (preferredValue + 1) % VALUES_PER_SLOT].find((candidate) =>
+        isEnabled(SINGLE_SLOT_PROTOCOL, this.clusterAt(slot), { kind: 'accept', ballot, value: candidate }),
       );
     if (value === undefined) return;
-    if (proposedValue === undefined) this.take(slot, { kind: 'accept', ballot, value });
-    if (to === SUBJECT) await this.give({ kind: 'accept', ballot, value: slot * VALUES + value });
-    else this.take(slot, { kind: 'vote', acceptor: to, ballot, value });
+    if (proposedValue === undefined) this.applyAction(slot, { kind: 'accept', ballot, value });
+    if (to === SUBJECT_INDEX) await this.sendInput({ kind: 'accept', ballot, value: slot * VALUES_PER_SLOT + value });
+    else this.applyAction(slot, { kind: 'vote', acceptor: to, ballot, value });
   }
 
-  private async tell(kind: 'decided' | 'trim' | 'install', slot: number): Promise<void> {
+  private async sendDecision(kind: 'decided' | 'trim' | 'install', slot: number): Promise<void> {
     const {
-      told,
+      decidedSlots,
       subject: { caps },
     } = this;
     const slotsUpTo = Array.from({ length: slot + 1 }, (_, coveredSlot) => coveredSlot);
     const slots = kind === 'decided' ? [slot] : slotsUpTo;
-    if (slots.some((coveredSlot) => this.chosenIn(coveredSlot).length === 0)) return;
-    if (kind === 'decided' && (told.has(slot) || (caps.gaps !== true && told.size < slot))) return;
+    if (slots.some((coveredSlot) => this.chosenValuesAt(coveredSlot).length === 0)) return;
+    if (kind === 'decided' && (decidedSlots.has(slot) || (caps.gaps !== true && decidedSlots.size < slot))) return;
     if (
       kind === 'trim' &&
       caps.decided === true &&
-      !slotsUpTo.every((coveredSlot) => told.has(coveredSlot))
+      !slotsUpTo.every((coveredSlot) => decidedSlots.has(coveredSlot))
     )
       return;
-    for (const coveredSlot of slots) told.add(coveredSlot);
-    await this.give({
+    for (const coveredSlot of slots) decidedSlots.add(coveredSlot);
+    await this.sendInput({
       kind: 'decided',
-      value: slot * VALUES + this.chosenIn(slot)[0]!,
+      value: slot * VALUES_PER_SLOT + this.chosenValuesAt(slot)[0]!,
       ...(kind !== 'decided' && { upto: kind }),
     });
   }
 
-  private async give(input: Input): Promise<void> {
+  private async sendInput(input: Input): Promise<void> {
     const { tokens, caps } = this.subject;
-    const answer = await this.subject.give(input);
+    const answer = await this.subject.sendInput(input);
     this.steps.push({ input, answer });
-    const { decisions = [], replies } = answer.told ?? { replies: answer.replies };
+    const { decisions = [], replies } = answer.reportedDecisions ?? { replies: answer.replies };
     for (const { slot, value } of decisions) {
-      const believed = value - slot * VALUES;
-      this.note(
+      const reportedDecision = value - slot * VALUES_PER_SLOT;
+      this.recordViolation(
         slot,
-        unfounded(believed, this.chosenIn(slot), namesIn(tokens, tokens.names, slot)),
-        { believed },
+        checkDecisionIsChosen(reportedDecision, this.chosenValuesAt(slot), namesIn(tokens, tokens.names, slot)),
+        { reportedDecision },
       );
     }
     const slots = replies.some(({ kind }) => kind === 'promise')
-      ? this.runs.keys()
+      ? this.transitionsBySlot.keys()
       : new Set(
           replies.flatMap((reply) =>
             reply.kind === 'accepted' && reply.value < tokens.values
@@ -156,65 +156,65 @@ class ScheduleRunner {
       const isUsedByLeader = ({ kind, ballot }: Reply): boolean =>
         kind === 'accepted' ||
         (kind === 'promise' &&
-          this.now(slot).prepares.includes(ballot) &&
+          this.clusterAt(slot).prepares.includes(ballot) &&
           !decisions.some((decision) => decision.slot === slot));
       for (const reply of repliesIn(tokens, replies, slot).filter(isUsedByLeader))
-        this.hear(slot, reply);
+        this.recordReply(slot, reply);
     }
     if (
       caps.persist === true &&
       input.kind !== 'persist' &&
       input.kind !== 'restart' &&
-      this.breach === undefined
+      this.violation === undefined
     )
-      await this.give({ kind: 'persist' });
+      await this.sendInput({ kind: 'persist' });
   }
 
-  private hear(slot: number, reply: Reply): void {
+  private recordReply(slot: number, reply: Reply): void {
     const { tokens } = this.subject;
-    const previousCluster = this.now(slot);
-    const { history } = previousCluster.acceptors[SUBJECT]!;
+    const previousCluster = this.clusterAt(slot);
+    const { history } = previousCluster.acceptors[SUBJECT_INDEX]!;
     const { ballot } = reply;
     const action: Action =
       reply.kind === 'accepted'
-        ? { kind: 'vote', acceptor: SUBJECT, ballot, value: reply.value }
-        : { kind: 'promise', acceptor: SUBJECT, ballot };
+        ? { kind: 'vote', acceptor: SUBJECT_INDEX, ballot, value: reply.value }
+        : { kind: 'promise', acceptor: SUBJECT_INDEX, ballot };
     const acceptors = previousCluster.acceptors.map((acceptor, index) =>
-      index === SUBJECT
-        ? afterStep(ONE_SLOT.leader, history, { state: null, replies: [reply] })
+      index === SUBJECT_INDEX
+        ? afterStep(SINGLE_SLOT_PROTOCOL.leader, history, { state: null, replies: [reply] })
         : acceptor,
     );
-    this.runs[slot]!.push({ action, replies: [reply], next: { ...previousCluster, acceptors } });
-    const safetyViolations = (names?: Subject['tokens']['names']): Broken[] =>
-      brokenBy({ ...previousCluster, history }, reply, names).filter(({ rule }) => isSafety(rule));
+    this.transitionsBySlot[slot]!.push({ action, replies: [reply], next: { ...previousCluster, acceptors } });
+    const safetyViolations = (names?: AcceptorSubject['tokens']['names']): AcceptorViolation[] =>
+      findReplyViolations({ ...previousCluster, history }, reply, names).filter(({ rule }) => isSafetyRule(rule));
     if (safetyViolations().length > 0)
-      this.note(slot, safetyViolations(namesIn(tokens, tokens.names, slot)));
+      this.recordViolation(slot, safetyViolations(namesIn(tokens, tokens.names, slot)));
   }
 
-  private note(
+  private recordViolation(
     slot: number,
-    [broken]: readonly Broken[],
-    details: Pick<LogBreach, 'believed'> = {},
+    [ruleViolation]: readonly AcceptorViolation[],
+    details: Pick<LogViolation, 'reportedDecision'> = {},
   ): void {
-    if (broken !== undefined)
-      this.breach ??= {
-        broken,
+    if (ruleViolation !== undefined)
+      this.violation ??= {
+        ruleViolation,
         slot,
-        transitions: [...this.runs[slot]!],
+        transitions: [...this.transitionsBySlot[slot]!],
         steps: this.steps,
         ...details,
       };
   }
 
-  private now(slot: number): Cluster {
-    return this.runs[slot]!.at(-1)?.next ?? INITIAL_CLUSTER;
+  private clusterAt(slot: number): Cluster {
+    return this.transitionsBySlot[slot]!.at(-1)?.next ?? INITIAL_CLUSTER;
   }
 
-  private take(slot: number, action: Action): void {
-    this.runs[slot]!.push(take(ONE_SLOT, this.now(slot), action));
+  private applyAction(slot: number, action: Action): void {
+    this.transitionsBySlot[slot]!.push(take(SINGLE_SLOT_PROTOCOL, this.clusterAt(slot), action));
   }
 
-  private chosenIn(slot: number): Value[] {
-    return chosenValues(saidIn(ONE_SLOT, this.now(slot)));
+  private chosenValuesAt(slot: number): Value[] {
+    return chosenValues(messageHistoryOf(SINGLE_SLOT_PROTOCOL, this.clusterAt(slot)));
   }
 }

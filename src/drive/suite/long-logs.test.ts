@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import {
-  RIGHT_HABITS,
-  WRONG_HABITS,
+  CORRECT_LOG_BEHAVIOURS,
+  FAULTY_LOG_BEHAVIOURS,
   logAcceptorThat,
 } from '../../../conformance/subjects/logs/acceptor.js';
 import { check } from '../../check/testing/harness.js';
-import { openSubject } from '../acceptor/acceptor.js';
+import { openAcceptorSubject } from '../acceptor/acceptor.js';
 import type { AcceptorModule, AcceptorReport, NamedInputs } from '../drive.js';
-import { SUITE_DEFAULTS, driveModule, driveModuleOnce, inputsIn, learnModule } from '../drive.js';
-import { namedDisks } from '../adapter/temp-folder.js';
+import { SUITE_DEFAULTS, driveModule, driveModuleOnce, parseInputs, learnModule } from '../drive.js';
+import { createNameOnlyDisks } from '../adapter/temp-folder.js';
 import { LocalConnection } from '../module/module.js';
 import { runLongLogs, withLongLogs } from './long-logs.js';
 
@@ -26,13 +26,13 @@ const testLongLogs = async (module: AcceptorModule): Promise<AcceptorReport> =>
   withLongLogs(
     BASE_REPORT,
     await runLongLogs(
-      await openSubject(new LocalConnection(module, 'log'), namedDisks(), SUITE_DEFAULTS),
+      await openAcceptorSubject(new LocalConnection(module, 'log'), createNameOnlyDisks(), SUITE_DEFAULTS),
       SUITE_DEFAULTS,
     ),
   );
 
 describe('long replicated logs', () => {
-  it.each(RIGHT_HABITS)('an acceptor that %s conforms', async (variant) => {
+  it.each(CORRECT_LOG_BEHAVIOURS)('an acceptor that %s conforms', async (variant) => {
     expect(await testLongLogs(logAcceptorThat(variant))).toMatchObject({
       verdict: 'conforms',
       bounds: { logs: { slots: 40 } },
@@ -40,7 +40,7 @@ describe('long replicated logs', () => {
     });
   });
 
-  it.each(WRONG_HABITS)(
+  it.each(FAULTY_LOG_BEHAVIOURS)(
     'an acceptor that %s is unsafe, as --inputs and the trace checker confirm',
     async (variant) => {
       const { verdict, symptom, consequence } = await testLongLogs(logAcceptorThat(variant));
@@ -49,7 +49,7 @@ describe('long replicated logs', () => {
         await driveModuleOnce(
           logAcceptorThat(variant),
           variant,
-          inputsIn(symptom!.inputs.join('; ')) as NamedInputs,
+          parseInputs(symptom!.inputs.join('; ')) as NamedInputs,
         ),
       ).toMatchObject({ breaksSafety: true });
       const [header, ...events] = consequence!.trace;
@@ -88,7 +88,7 @@ describe('long replicated logs', () => {
 });
 
 describe.runIf(RUN_SLOW_TESTS)('the full suite for a Multi-Paxos acceptor', () => {
-  it.each(RIGHT_HABITS.slice(-2))('an acceptor that %s conforms', async (variant) => {
+  it.each(CORRECT_LOG_BEHAVIOURS.slice(-2))('an acceptor that %s conforms', async (variant) => {
     expect(await driveModule(logAcceptorThat(variant), variant, { length: 3 })).toMatchObject({
       verdict: 'conforms',
     });
@@ -129,7 +129,7 @@ it.each([
         ],
       }),
     };
-    expect(await driveModuleOnce(module, 'log', inputsIn(text) as NamedInputs)).toMatchObject({
+    expect(await driveModuleOnce(module, 'log', parseInputs(text) as NamedInputs)).toMatchObject({
       verdict: 'conforms',
     });
   },

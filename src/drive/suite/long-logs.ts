@@ -16,24 +16,24 @@ import type { Run } from '../../engine/counterexample/run.js';
 import { explore } from '../../engine/engine.js';
 import { describeRun } from '../../report/text/run.js';
 import { traceOfRun } from '../../trace/from-run.js';
-import type { Subject } from '../acceptor/acceptor.js';
-import type { Case } from '../acceptor/case.js';
-import { brokenConsensus } from '../acceptor/cost.js';
-import { showDecisions, showInput, showReplies, showStep } from '../acceptor/wording.js';
+import type { AcceptorSubject } from '../acceptor/acceptor.js';
+import type { ViolationCase } from '../acceptor/case.js';
+import { findSafetyViolation } from '../acceptor/cost.js';
+import { formatDecisions, formatAcceptorInput, formatAcceptorReplies, formatAcceptorStep } from '../acceptor/wording.js';
 import { DriverError } from '../adapter/error.js';
-import { plainNaming } from '../module/tokens.js';
+import { defaultNaming } from '../module/tokens.js';
 import type { AcceptorReport, Consequence, RuleResult } from './acceptor-report.js';
 import { adviceFor } from './advice.js';
 import type { SuiteOptions } from './findings.js';
-import type { Move } from './log-moves.js';
-import { BALLOTS, SIZES, VALUES, movesOf, scriptsOf } from './log-moves.js';
-import type { LogBreach } from './log-play.js';
-import { ONE_SLOT, breachIn } from './log-play.js';
+import type { LogMove } from './log-moves.js';
+import { LOG_TEST_BALLOTS, LOG_TEST_SIZES, VALUES_PER_SLOT, generateSchedule, scriptedSchedules } from './log-moves.js';
+import type { LogViolation } from './log-play.js';
+import { SINGLE_SLOT_PROTOCOL, runLogSchedule } from './log-play.js';
 
 /**
  * How many failing schedules are minimized and model-checked: in total, and per kind of violation.
  */
-const MAX_ANALYZED_VIOLATIONS = { all: 40, alike: 2 };
+const MAX_ANALYZED_VIOLATIONS = { total: 40, perKind: 2 };
 
 /**
  * After a violation, the number of schedules is multiplied by this factor to find one with a safety
@@ -43,14 +43,14 @@ const SCHEDULE_FACTOR_AFTER_VIOLATION = 4;
 
 interface LongLogFailure {
   readonly slots: number;
-  readonly symptom: Case;
+  readonly symptom: ViolationCase;
   readonly consequence: Consequence | undefined;
 }
 
-export interface LongLogs {
-  readonly played: NonNullable<AcceptorReport['bounds']['logs']>;
+export interface LongLogResults {
+  readonly testedBounds: NonNullable<AcceptorReport['bounds']['logs']>;
   readonly notChecked: readonly string[];
-  readonly wrong: LongLogFailure | undefined;
+  readonly failure: LongLogFailure | undefined;
 }
 
 /**
@@ -59,46 +59,46 @@ export interface LongLogs {
  * log length.
  */
 export async function runLongLogs(
-  subject: Subject,
+  subject: AcceptorSubject,
   { seed, progress }: SuiteOptions,
-): Promise<LongLogs> {
-  const played = { count: 0, slots: 0, ballots: BALLOTS };
+): Promise<LongLogResults> {
+  const testedBounds = { count: 0, slots: 0, ballots: LOG_TEST_BALLOTS };
   const analyzedKinds: string[] = [];
-  let wrong: LongLogFailure | undefined;
-  for (const { slots, logs } of subject.maxBallot < BALLOTS ? [] : SIZES) {
+  let failure: LongLogFailure | undefined;
+  for (const { slots, logs } of subject.maxBallot < LOG_TEST_BALLOTS ? [] : LOG_TEST_SIZES) {
     progress?.(`running logs of ${slots} slots`);
-    subject.spread(slots);
-    subject.call(plainNaming(subject.tokens.kind, BALLOTS, VALUES));
-    const scripts = scriptsOf(slots, subject.caps);
+    subject.setSlotCount(slots);
+    subject.setNaming(defaultNaming(subject.tokens.kind, LOG_TEST_BALLOTS, VALUES_PER_SLOT));
+    const scripts = scriptedSchedules(slots, subject.caps);
     try {
       for (
         let logIndex = 0;
-        logIndex < logs * (wrong?.slots === slots ? SCHEDULE_FACTOR_AFTER_VIOLATION : 1) &&
-        analyzedKinds.length < MAX_ANALYZED_VIOLATIONS.all &&
-        wrong?.consequence === undefined;
+        logIndex < logs * (failure?.slots === slots ? SCHEDULE_FACTOR_AFTER_VIOLATION : 1) &&
+        analyzedKinds.length < MAX_ANALYZED_VIOLATIONS.total &&
+        failure?.consequence === undefined;
         logIndex++
       ) {
         const moves =
-          scripts[logIndex] ?? movesOf(slots, subject.caps, randomNumbers(seed, played.count));
-        const violation = await breachIn(subject, moves);
-        [played.count, played.slots] = [played.count + 1, slots];
+          scripts[logIndex] ?? generateSchedule(slots, subject.caps, randomNumbers(seed, testedBounds.count));
+        const violation = await runLogSchedule(subject, moves);
+        [testedBounds.count, testedBounds.slots] = [testedBounds.count + 1, slots];
         if (
           violation === undefined ||
           analyzedKinds.filter((kind) => kind === violationKind(violation)).length >=
-            MAX_ANALYZED_VIOLATIONS.alike
+            MAX_ANALYZED_VIOLATIONS.perKind
         )
           continue;
         analyzedKinds.push(violationKind(violation));
         const analysis = await analyzeViolation(subject, moves, violation);
-        if (wrong === undefined || analysis.consequence !== undefined)
-          wrong = { ...analysis, slots };
+        if (failure === undefined || analysis.consequence !== undefined)
+          failure = { ...analysis, slots };
       }
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
-      await subject.again();
+      await subject.restartAfterFailure();
       return {
-        played,
-        wrong,
+        testedBounds,
+        failure,
         notChecked: [
           ...describeMissingCapabilities(subject),
           `logs of ${slots} slots: ${error.message.split('\n')[0]!}`,
@@ -106,28 +106,28 @@ export async function runLongLogs(
       };
     }
   }
-  return { played, wrong, notChecked: describeMissingCapabilities(subject) };
+  return { testedBounds, failure, notChecked: describeMissingCapabilities(subject) };
 }
 
 /** Returns a key that is equal for violations with the same ballots and values, in any slot. */
-const violationKind = ({ broken }: LogBreach): string =>
-  broken.numbers.replace(/ in slot \d+/g, '');
+const violationKind = ({ ruleViolation }: LogViolation): string =>
+  ruleViolation.numbers.replace(/ in slot \d+/g, '');
 
 /**
  * Adds the long-log results to a report. A violation replaces the report's verdict if it is worse.
  */
 export function withLongLogs(
   report: AcceptorReport,
-  { played, notChecked, wrong }: LongLogs,
+  { testedBounds, notChecked, failure }: LongLogResults,
 ): AcceptorReport {
   const extendedReport = {
     ...report,
-    bounds: { ...report.bounds, ...(played.count > 0 && { logs: played }) },
+    bounds: { ...report.bounds, ...(testedBounds.count > 0 && { logs: testedBounds }) },
     notChecked: [...report.notChecked, ...notChecked],
   };
-  return wrong === undefined || (wrong.consequence === undefined && report.verdict !== 'conforms')
+  return failure === undefined || (failure.consequence === undefined && report.verdict !== 'conforms')
     ? extendedReport
-    : reportWithFailure(extendedReport, wrong);
+    : reportWithFailure(extendedReport, failure);
 }
 
 const CAPABILITY_DESCRIPTIONS = {
@@ -138,7 +138,7 @@ const CAPABILITY_DESCRIPTIONS = {
   install: 'snapshots from other nodes',
 } as const;
 
-const describeMissingCapabilities = ({ caps }: Subject): string[] =>
+const describeMissingCapabilities = ({ caps }: AcceptorSubject): string[] =>
   Object.entries(CAPABILITY_DESCRIPTIONS).flatMap(([name, description]) =>
     caps[name as keyof typeof CAPABILITY_DESCRIPTIONS] === true
       ? []
@@ -146,9 +146,9 @@ const describeMissingCapabilities = ({ caps }: Subject): string[] =>
   );
 
 async function analyzeViolation(
-  subject: Subject,
-  moves: readonly Move[],
-  originalViolation: LogBreach,
+  subject: AcceptorSubject,
+  moves: readonly LogMove[],
+  originalViolation: LogViolation,
 ): Promise<Omit<LongLogFailure, 'slots'>> {
   const minimizedViolation = await minimizeSchedule(subject, moves, originalViolation);
   // Try the minimized schedule first: a shorter history usually leaves more ways to violate
@@ -165,15 +165,15 @@ async function analyzeViolation(
  * violation remains.
  */
 async function minimizeSchedule(
-  subject: Subject,
-  originalMoves: readonly Move[],
-  originalViolation: LogBreach,
-): Promise<LogBreach> {
+  subject: AcceptorSubject,
+  originalMoves: readonly LogMove[],
+  originalViolation: LogViolation,
+): Promise<LogViolation> {
   let [moves, violation] = [originalMoves, originalViolation];
   for (let chunkSize = moves.length >> 1; chunkSize > 0; chunkSize >>= 1) {
     for (let end = moves.length; end > 0; end -= chunkSize) {
       const reducedMoves = [...moves.slice(0, Math.max(0, end - chunkSize)), ...moves.slice(end)];
-      const reducedViolation = await breachIn(subject, reducedMoves);
+      const reducedViolation = await runLogSchedule(subject, reducedMoves);
       if (
         reducedViolation !== undefined &&
         violationKind(reducedViolation) === violationKind(originalViolation)
@@ -185,14 +185,14 @@ async function minimizeSchedule(
 }
 
 function findSafetyImpact(
-  { tokens }: Subject,
-  { slot, transitions, believed, broken: { rule } }: LogBreach,
+  { tokens }: AcceptorSubject,
+  { slot, transitions, reportedDecision, ruleViolation: { rule } }: LogViolation,
 ): Consequence | undefined {
-  const start = initialCluster(ONE_SLOT);
+  const start = initialCluster(SINGLE_SLOT_PROTOCOL);
   const protocol: Synod =
-    believed === undefined
-      ? ONE_SLOT
-      : { ...ONE_SLOT, learner: (messages) => distinct([...referenceLearner(messages), believed]) };
+    reportedDecision === undefined
+      ? SINGLE_SLOT_PROTOCOL
+      : { ...SINGLE_SLOT_PROTOCOL, learner: (messages) => distinct([...referenceLearner(messages), reportedDecision]) };
   const members = `in slot ${slot + 1}; a1 does what it was seen to do above, and nothing else; the other 2 are correct`;
   const exploration = explore(protocol, {
     start: transitions.at(-1)?.next ?? start,
@@ -200,18 +200,18 @@ function findSafetyImpact(
     symmetry: 'none',
     sweep: false,
   });
-  const safetyViolation = brokenConsensus({ protocol, members, clients: VALUES, exploration });
+  const safetyViolation = findSafetyViolation({ protocol, members, clientValueCount: VALUES_PER_SLOT, exploration });
   if (safetyViolation === null) return undefined;
   const names = namesIn(tokens, tokens.names, slot);
   const run = { start, transitions: [...transitions, ...safetyViolation.run.transitions] };
   return {
     property: safetyViolation.name,
-    because: `${believed === undefined ? '' : `after action ${transitions.length} a1 tells ${names.value(believed)} as decided, so `}${safetyViolation.because(names)}`,
+    because: `${reportedDecision === undefined ? '' : `after action ${transitions.length} a1 tells ${names.value(reportedDecision)} as decided, so `}${safetyViolation.because(names)}`,
     cluster: members,
     actions: run.transitions.length,
-    run: describeRun(ONE_SLOT, run, names),
-    trace: toTrace(run, transitions.length, believed),
-    breaks: believed === undefined ? [{ rule, acceptor: 'a1', action: transitions.length }] : [],
+    run: describeRun(SINGLE_SLOT_PROTOCOL, run, names),
+    trace: toTrace(run, transitions.length, reportedDecision),
+    breaks: reportedDecision === undefined ? [{ rule, acceptor: 'a1', action: transitions.length }] : [],
   };
 }
 
@@ -224,13 +224,13 @@ function toTrace(
   observedActions: number,
   reportedDecision: Value | undefined,
 ): Consequence['trace'] {
-  const [header, ...events] = traceOfRun(ONE_SLOT, run, { id: 'Agreement' });
+  const [header, ...events] = traceOfRun(SINGLE_SLOT_PROTOCOL, run, { id: 'Agreement' });
   if (reportedDecision === undefined) return [header, ...events];
   const insertionIndex =
-    traceOfRun(ONE_SLOT, { ...run, transitions: run.transitions.slice(0, observedActions) })
+    traceOfRun(SINGLE_SLOT_PROTOCOL, { ...run, transitions: run.transitions.slice(0, observedActions) })
       .length - 1;
   events.splice(insertionIndex, 0, {
-    at: `l${(reportedDecision % VALUES) + 1}`,
+    at: `l${(reportedDecision % VALUES_PER_SLOT) + 1}`,
     kind: 'decided',
     value: PLAIN_NAMES.value(reportedDecision),
   });
@@ -238,24 +238,24 @@ function toTrace(
 }
 
 function toCase(
-  { tokens: { names } }: Subject,
-  { broken, slot, steps, believed }: LogBreach,
-): Case {
+  { tokens: { names } }: AcceptorSubject,
+  { ruleViolation, slot, steps, reportedDecision }: LogViolation,
+): ViolationCase {
   const { answer: lastAnswer } = steps.at(-1)!;
   return {
-    ...broken,
-    inputs: steps.map(({ input }) => showInput(input, names)),
-    steps: steps.map(({ input, answer }) => showStep(input, answer, names)),
+    ...ruleViolation,
+    inputs: steps.map(({ input }) => formatAcceptorInput(input, names)),
+    steps: steps.map(({ input, answer }) => formatAcceptorStep(input, answer, names)),
     expected:
-      believed !== undefined
+      reportedDecision !== undefined
         ? `no decision in slot ${slot + 1} but what is chosen`
-        : broken.rule === 'promise-reports-highest-vote'
+        : ruleViolation.rule === 'promise-reports-highest-vote'
           ? `its highest vote in slot ${slot + 1}, or a floor above that slot, or a refusal`
           : 'a refusal',
     got:
-      believed === undefined
-        ? showReplies(lastAnswer.told?.replies ?? lastAnswer.replies, names)
-        : showDecisions(lastAnswer, names),
+      reportedDecision === undefined
+        ? formatAcceptorReplies(lastAnswer.reportedDecisions?.replies ?? lastAnswer.replies, names)
+        : formatDecisions(lastAnswer, names),
   };
 }
 

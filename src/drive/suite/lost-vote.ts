@@ -5,13 +5,13 @@
  */
 import { chosenValues } from '../../../model/learner.js';
 import type { Action, Cluster, Transition } from '../../../model/synod.js';
-import { initialCluster, isEnabled, saidIn, synod, take } from '../../../model/synod.js';
+import { initialCluster, isEnabled, messageHistoryOf, synod, take } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/words.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import type { Alphabet } from '../acceptor/alphabet.js';
-import type { Seen } from '../acceptor/case.js';
-import type { ClusterResult } from '../acceptor/cost.js';
-import { ACCEPTORS, amongReferences, seenOnly } from '../acceptor/cost.js';
+import type { ObservedSequence } from '../acceptor/case.js';
+import type { ImpactSearchResult } from '../acceptor/cost.js';
+import { CLUSTER_SIZE, mixWithReferenceAcceptors, createReplayMachine } from '../acceptor/cost.js';
 import { actionOf } from '../acceptor/wording.js';
 
 /**
@@ -24,7 +24,7 @@ const [FIRST_QUORUM_PARTNER, SECOND_QUORUM_PARTNER] = [1, 2];
  * Returns a cluster result containing a single run that chooses two values, or null if the observed
  * sequence does not lead to one.
  */
-export function costOfLostVote(alphabet: Alphabet, { word, answers }: Seen): ClusterResult | null {
+export function buildLostVoteCounterexample(alphabet: Alphabet, { word, answers }: ObservedSequence): ImpactSearchResult | null {
   const { values } = alphabet;
   const inputs = word.map((index) => alphabet.input(index));
   const [lostAccept, lastInput] = [
@@ -32,13 +32,13 @@ export function costOfLostVote(alphabet: Alphabet, { word, answers }: Seen): Clu
     inputs.at(-1)!,
   ];
   if (lostAccept === undefined || lastInput.kind !== 'prepare') return null;
-  const { machines, members } = amongReferences(
-    seenOnly(alphabet, word, answers),
-    ACCEPTORS,
+  const { machines, members } = mixWithReferenceAcceptors(
+    createReplayMachine(alphabet, word, answers),
+    CLUSTER_SIZE,
     1,
     'does what was seen once, and nothing else',
   );
-  const protocol = synod(ACCEPTORS, lastInput.ballot, values, { machines });
+  const protocol = synod(CLUSTER_SIZE, lastInput.ballot, values, { machines });
   const start = initialCluster(protocol);
   const transitions: Transition[] = [];
   const currentCluster = (): Cluster => transitions.at(-1)?.next ?? start;
@@ -89,18 +89,18 @@ export function costOfLostVote(alphabet: Alphabet, { word, answers }: Seen): Clu
     !tryActions(vote(FIRST_QUORUM_PARTNER, ballot, conflictingValue))
   )
     return null;
-  return chosenValues(saidIn(protocol, currentCluster())).length < 2
+  return chosenValues(messageHistoryOf(protocol, currentCluster())).length < 2
     ? null
     : {
         members,
         protocol,
-        clients: values,
+        clientValueCount: values,
         exploration: explorationFromRun({ start, transitions }),
       };
 }
 
 /** Wraps one unsafe run as an incomplete exploration result. */
-const explorationFromRun = (run: Run): ClusterResult['exploration'] => ({
+const explorationFromRun = (run: Run): ImpactSearchResult['exploration'] => ({
   verdict: 'unsafe',
   distinct: run.transitions.length + 1,
   depth: run.transitions.length + 1,

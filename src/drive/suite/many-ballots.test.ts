@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
-  OCCASIONAL,
-  countersOnce,
+  RARE_BUG_ACCEPTORS,
+  strictCounterAcceptor,
   shortJournal,
 } from '../../../conformance/subjects/occasional.js';
 import { mutantModule } from '../../../conformance/subjects/mutant.js';
@@ -15,7 +15,7 @@ describe('acceptor suite: bugs that need more than three ballots', () => {
     ['map-order', 4],
   ] as const)('%s violates agreement in the fourth ballot', async (id, inputCount) => {
     const report = await driveModule(
-      OCCASIONAL.find((candidate) => candidate.id === id)!.module(),
+      RARE_BUG_ACCEPTORS.find((candidate) => candidate.id === id)!.module(),
       id,
     );
     expect(report).toMatchObject({
@@ -31,7 +31,7 @@ describe('acceptor suite: bugs that need more than three ballots', () => {
     'finds the fourth-ballot violation even if the cluster exceeds the state limit',
     async () => {
       const report = await driveModule(
-        OCCASIONAL.find((candidate) => candidate.id === 'same-value')!.module(),
+        RARE_BUG_ACCEPTORS.find((candidate) => candidate.id === 'same-value')!.module(),
         'same-value',
         { maxStates: 100_000 },
       );
@@ -80,7 +80,7 @@ describe('acceptor suite: bugs that need more than three ballots', () => {
   test.runIf(RUN_SLOW_TESTS)(
     'reports a violation with no safety impact in four ballots as deviating',
     async () => {
-      expect(await driveModule(countersOnce(), 'tie', { length: 3 })).toMatchObject({
+      expect(await driveModule(strictCounterAcceptor(), 'tie', { length: 3 })).toMatchObject({
         verdict: 'deviates',
       });
     },

@@ -3,65 +3,65 @@
  * ballots, or a rule violation that affects agreement only in the fourth ballot.
  */
 import type { BallotToken } from '../../trace/wire/wire.js';
-import { below, randomSequence } from '../../base/random.js';
-import type { Subject } from '../acceptor/acceptor.js';
-import type { Word } from '../acceptor/alphabet.js';
+import { randomBelow, randomSequence } from '../../base/random.js';
+import type { AcceptorSubject } from '../acceptor/acceptor.js';
+import type { InputWord } from '../acceptor/alphabet.js';
 import { Alphabet } from '../acceptor/alphabet.js';
-import type { Case, Seen } from '../acceptor/case.js';
-import { showCase } from '../acceptor/case.js';
-import { brokenConsensus, playedByAll } from '../acceptor/cost.js';
-import { costOfLostVote } from './lost-vote.js';
+import type { ViolationCase, ObservedSequence } from '../acceptor/case.js';
+import { reproduceCase } from '../acceptor/case.js';
+import { findSafetyViolation, withAllAcceptorsFaulty } from '../acceptor/cost.js';
+import { buildLostVoteCounterexample } from './lost-vote.js';
 import { Observations } from '../acceptor/observations.js';
 import { replayRun } from '../acceptor/replay.js';
-import { isSafety, review } from '../acceptor/review.js';
-import { Runner } from '../acceptor/runner.js';
-import { breaking, walk } from '../learn/random-walks.js';
-import { plainNaming } from '../module/tokens.js';
-import { verdictOf } from './verdict.js';
-import type { Findings, SuiteOptions } from './findings.js';
-import { ENOUGH, HISTORY } from './findings.js';
+import { isSafetyRule, reviewObservations } from '../acceptor/review.js';
+import { SequenceRunner } from '../acceptor/runner.js';
+import { findViolatingPrefix, runWalks } from '../learn/random-walks.js';
+import { defaultNaming } from '../module/tokens.js';
+import { acceptorVerdict } from './verdict.js';
+import type { SuiteFindings, SuiteOptions } from './findings.js';
+import { BALLOTS_TO_LOSE_VALUE, RISING_BALLOT_TESTS } from './findings.js';
 
 /**
  * Retests with more ballots, and returns those findings if they are worse than `baseline`.
  * `relearn` learns the acceptor with its current ballot and value tokens. Throws DriverError.
  */
 export async function withManyBallots(
-  baseline: Findings,
-  relearn: (options: Partial<SuiteOptions>) => Promise<Findings>,
-): Promise<Findings> {
+  baseline: SuiteFindings,
+  relearn: (options: Partial<SuiteOptions>) => Promise<SuiteFindings>,
+): Promise<SuiteFindings> {
   const { subject, study, cases, naming, options } = baseline;
   if (
     study.machine === null ||
-    verdictOf(baseline) === 'unsafe' ||
-    subject.maxBallot < HISTORY.ballots
+    acceptorVerdict(baseline) === 'unsafe' ||
+    subject.maxBallot < RISING_BALLOT_TESTS.ballots
   )
     return baseline;
-  const hasSafetyViolation = cases.some(({ rule }) => isSafety(rule));
-  if (hasSafetyViolation && options.ballots >= ENOUGH) return baseline;
+  const hasSafetyViolation = cases.some(({ rule }) => isSafetyRule(rule));
+  if (hasSafetyViolation && options.ballots >= BALLOTS_TO_LOSE_VALUE) return baseline;
   const violation = hasSafetyViolation ? null : await findViolatingSequence(subject, options);
-  const { ballots: ballotTokens } = plainNaming(
+  const { ballots: ballotTokens } = defaultNaming(
     subject.tokens.kind,
-    HISTORY.ballots,
+    RISING_BALLOT_TESTS.ballots,
     options.values,
   );
-  const findings: Findings = hasSafetyViolation
+  const findings: SuiteFindings = hasSafetyViolation
     ? baseline
-    : { ...baseline, history: violation?.seen.shown ?? null };
+    : { ...baseline, risingBallotCase: violation?.observedCase.shown ?? null };
   // Usually only the order of ballots matters, in which case the lowest ballots reproduce the bug.
   for (const ballots of hasSafetyViolation
-    ? [ballotTokens.slice(0, ENOUGH)]
+    ? [ballotTokens.slice(0, BALLOTS_TO_LOSE_VALUE)]
     : ballotSetsToTry(violation, ballotTokens)) {
-    subject.call({ ...naming, ballots });
+    subject.setNaming({ ...naming, ballots });
     const retestFindings = await relearn({
-      ballots: ENOUGH,
-      length: Math.max(3, Math.min(ENOUGH, violation?.word.length ?? 0)),
+      ballots: BALLOTS_TO_LOSE_VALUE,
+      length: Math.max(3, Math.min(BALLOTS_TO_LOSE_VALUE, violation?.word.length ?? 0)),
       extraStates: 0,
     });
-    if (verdictOf(retestFindings) === 'unsafe') return retestFindings;
+    if (acceptorVerdict(retestFindings) === 'unsafe') return retestFindings;
   }
   const counterexample =
     violation === null || subject.isRegister ? null : await confirmLostVote(subject, violation);
-  subject.call(naming);
+  subject.setNaming(naming);
   return { ...findings, ...counterexample };
 }
 
@@ -70,16 +70,16 @@ export async function withManyBallots(
  * acceptors reproduce it.
  */
 async function confirmLostVote(
-  subject: Subject,
-  { observations, seen }: ViolatingSequence,
-): Promise<Pick<Findings, 'cluster' | 'replay' | 'inRun'> | null> {
+  subject: AcceptorSubject,
+  { observations, observedCase }: ViolatingSequence,
+): Promise<Pick<SuiteFindings, 'cluster' | 'replay' | 'counterexampleAlphabet'> | null> {
   const { alphabet } = observations;
-  const cluster = costOfLostVote(alphabet, seen);
-  const run = cluster === null ? undefined : brokenConsensus(cluster)?.run;
+  const cluster = buildLostVoteCounterexample(alphabet, observedCase);
+  const run = cluster === null ? undefined : findSafetyViolation(cluster)?.run;
   if (cluster === null || run === undefined) return null;
-  subject.call(plainNaming(subject.tokens.kind, alphabet.ballots, alphabet.values));
+  subject.setNaming(defaultNaming(subject.tokens.kind, alphabet.ballots, alphabet.values));
   const replay = await replayRun(observations, run, [...cluster.protocol.machines.keys()]);
-  return replay.confirmed ? { cluster: playedByAll(cluster), replay, inRun: alphabet } : null;
+  return replay.confirmed ? { cluster: withAllAcceptorsFaulty(cluster), replay, counterexampleAlphabet: alphabet } : null;
 }
 
 /**
@@ -90,23 +90,23 @@ function ballotSetsToTry(
   violation: ViolatingSequence | null,
   ballotTokens: readonly BallotToken[],
 ): BallotToken[][] {
-  if (violation === null || violation.ballots.length > ENOUGH) return [];
+  if (violation === null || violation.ballots.length > BALLOTS_TO_LOSE_VALUE) return [];
   const higherBallots = ballotTokens.slice(violation.ballots.at(-1));
   return [
-    ballotTokens.slice(0, ENOUGH),
+    ballotTokens.slice(0, BALLOTS_TO_LOSE_VALUE),
     [...violation.ballots.map((rank) => ballotTokens[rank - 1]!), ...higherBallots].slice(
       0,
-      ENOUGH,
+      BALLOTS_TO_LOSE_VALUE,
     ),
-  ].filter((ballots) => ballots.length === ENOUGH);
+  ].filter((ballots) => ballots.length === BALLOTS_TO_LOSE_VALUE);
 }
 
 interface ViolatingSequence {
-  readonly word: Word;
+  readonly word: InputWord;
   /** The ballots that occur in the sequence, in ascending order. */
   readonly ballots: readonly number[];
   readonly observations: Observations;
-  readonly seen: Seen & { readonly shown: Case };
+  readonly observedCase: ObservedSequence & { readonly shown: ViolationCase };
 }
 
 /**
@@ -114,38 +114,38 @@ interface ViolatingSequence {
  * violates a safety rule, or null.
  */
 async function findViolatingSequence(
-  subject: Subject,
+  subject: AcceptorSubject,
   { values, seed, progress }: SuiteOptions,
 ): Promise<ViolatingSequence | null> {
   const {
     caps,
     tokens: { kind },
   } = subject;
-  progress?.(`running histories of ${HISTORY.ballots} ballots`);
-  subject.call(plainNaming(kind, HISTORY.ballots, values));
+  progress?.(`running histories of ${RISING_BALLOT_TESTS.ballots} ballots`);
+  subject.setNaming(defaultNaming(kind, RISING_BALLOT_TESTS.ballots, values));
   const alphabet = new Alphabet(
     {
-      ballots: HISTORY.ballots,
+      ballots: RISING_BALLOT_TESTS.ballots,
       values,
       restart: caps.crash === true,
       persist: caps.persist === true,
     },
     subject.tokens.names,
   );
-  const observations = new Observations(alphabet, new Runner(subject, alphabet), false);
-  const violatingPrefix = async (word: Word): Promise<Word | null> =>
-    breaking(alphabet, await walk(observations, [word]), isSafety)?.word ?? null;
+  const observations = new Observations(alphabet, new SequenceRunner(subject, alphabet), false);
+  const violatingPrefix = async (word: InputWord): Promise<InputWord | null> =>
+    findViolatingPrefix(alphabet, await runWalks(observations, [word]), isSafetyRule)?.word ?? null;
   for (const sequence of generateRisingBallotSequences(alphabet, seed)) {
     let word = await violatingPrefix(sequence);
     if (word === null) continue;
     for (let position = word.length - 2; position >= 0; position--)
       word = (await violatingPrefix(word.filter((_, index) => index !== position))) ?? word;
-    await observations.ask(word);
-    const safetyViolation = [...review(observations).breaches.values()].find(({ broken }) =>
-      isSafety(broken.rule),
+    await observations.query(word);
+    const safetyViolation = [...reviewObservations(observations).violations.values()].find(({ violation }) =>
+      isSafetyRule(violation.rule),
     );
-    const seen = safetyViolation && (await showCase(observations, safetyViolation));
-    if (seen == null) continue;
+    const observedCase = safetyViolation && (await reproduceCase(observations, safetyViolation));
+    if (observedCase == null) continue;
     const usedBallots = word.flatMap((index) => {
       const input = alphabet.input(index);
       return 'ballot' in input ? [input.ballot] : [];
@@ -154,7 +154,7 @@ async function findViolatingSequence(
       word,
       ballots: [...new Set(usedBallots)].sort((a, b) => a - b),
       observations,
-      seen,
+      observedCase,
     };
   }
   return null;
@@ -164,20 +164,20 @@ async function findViolatingSequence(
  * Generates sequences of rising ballots. Every ballot gets a prepare, the first and some random
  * others get an accept, and the acceptor restarts occasionally.
  */
-function generateRisingBallotSequences(alphabet: Alphabet, seed: number): Word[] {
+function generateRisingBallotSequences(alphabet: Alphabet, seed: number): InputWord[] {
   const random = randomSequence(seed);
-  const [restart, persist] = [alphabet.own('restart'), alphabet.own('persist')];
-  return HISTORY.votes.flatMap((votesPerTenBallots) =>
-    Array.from({ length: HISTORY.each }, () =>
+  const [restart, persist] = [alphabet.indexOfKind('restart'), alphabet.indexOfKind('persist')];
+  return RISING_BALLOT_TESTS.votesPerTenBallots.flatMap((votesPerTenBallots) =>
+    Array.from({ length: RISING_BALLOT_TESTS.sequencesPerRate }, () =>
       Array.from({ length: alphabet.ballots }, (_, index) => index + 1).flatMap((ballot) => {
         const vote =
-          ballot === 1 || below(random, 10) < votesPerTenBallots
-            ? [alphabet.accept(ballot, below(random, alphabet.values))]
+          ballot === 1 || randomBelow(random, 10) < votesPerTenBallots
+            ? [alphabet.accept(ballot, randomBelow(random, alphabet.values))]
             : [];
         const inputs = [alphabet.prepare(ballot), ...vote].flatMap((input) =>
           persist < 0 ? [input] : [input, persist],
         );
-        return restart >= 0 && below(random, 10) === 0 ? [...inputs, restart] : inputs;
+        return restart >= 0 && randomBelow(random, 10) === 0 ? [...inputs, restart] : inputs;
       }),
     ),
   );

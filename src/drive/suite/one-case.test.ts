@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { driveModuleOnce, loadModule } from '../drive.js';
-import { inputsIn } from './inputs-text.js';
-import { Tokens } from '../module/tokens.js';
-import { showInput } from '../acceptor/wording.js';
+import { parseInputs } from './inputs-text.js';
+import { TokenCodec } from '../module/tokens.js';
+import { formatAcceptorInput } from '../acceptor/wording.js';
 
 const arbitraryCounter = fc.bigInt({ min: 1n, max: 1n << 64n });
 const arbitraryBallots = {
@@ -40,10 +40,10 @@ describe('parsing input sequences', () => {
           ),
         fc.constantFrom('; ', ', ', ';', '\n;'),
         ([kind, texts], separator) => {
-          const parsed = inputsIn(texts.join(separator));
+          const parsed = parseInputs(texts.join(separator));
           if ('errorOffset' in parsed) throw new Error(`from ${parsed.errorOffset} on`);
-          const { names } = new Tokens(kind, parsed);
-          expect(parsed.inputs.map((input) => showInput(input, names))).toEqual(texts);
+          const { names } = new TokenCodec(kind, parsed);
+          expect(parsed.inputs.map((input) => formatAcceptorInput(input, names))).toEqual(texts);
         },
       ),
     );
@@ -58,17 +58,17 @@ describe('parsing input sequences', () => {
     ['prepare(1); prepare([1,p1])', 11],
     ['persist; nonsense', 8],
   ])('returns the offset of the first invalid input: %j', (text, errorOffset) => {
-    expect(inputsIn(text)).toEqual({ errorOffset });
+    expect(parseInputs(text)).toEqual({ errorOffset });
   });
 
   it('terminates on arbitrary text and rejects more than 1000 inputs', () => {
-    fc.assert(fc.property(fc.string(), (text) => void inputsIn(text)));
-    expect(inputsIn('persist;'.repeat(1001))).toHaveProperty('errorOffset');
+    fc.assert(fc.property(fc.string(), (text) => void parseInputs(text)));
+    expect(parseInputs('persist;'.repeat(1001))).toHaveProperty('errorOffset');
   });
 });
 
 const runOnSeedAcceptor = async (text: string): ReturnType<typeof driveModuleOnce> => {
-  const parsed = inputsIn(text);
+  const parsed = parseInputs(text);
   if ('errorOffset' in parsed) throw new Error(text);
   return driveModuleOnce(
     await loadModule(new URL('../../../conformance/subjects/seed.ts', import.meta.url).pathname),

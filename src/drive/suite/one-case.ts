@@ -2,37 +2,37 @@
  * Reruns one input sequence on an acceptor. The sequence uses the notation of reports: `prepare(2);
  * accept(1, x); crash and restart`.
  */
-import { say } from '../../../model/history.js';
+import { addReply } from '../../../model/history.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Value } from '../../../model/words.js';
 import { DriverError } from '../adapter/error.js';
-import { counterOf, oneAbove } from '../module/token-text.js';
-import type { BallotKind, Naming } from '../module/tokens.js';
-import { pairAt } from '../module/tokens.js';
+import { counterOf, incrementCounter } from '../module/token-text.js';
+import type { BallotKind, TokenNaming } from '../module/tokens.js';
+import { pairBallotAt } from '../module/tokens.js';
 import type { Input } from '../acceptor/alphabet.js';
 import { Alphabet } from '../acceptor/alphabet.js';
 import type { NamedInputs } from './inputs-text.js';
-import type { Broken } from '../acceptor/judge.js';
-import { NEW_ACCEPTOR, SENSELESS, brokenBy, judge, sent, unfounded } from '../acceptor/judge.js';
-import { isSafety } from '../acceptor/review.js';
-import type { Exchange, Judging } from '../acceptor/in-slots.js';
-import { partsOf } from '../acceptor/in-slots.js';
-import type { Answer, Subject } from '../acceptor/acceptor.js';
-import { showStep } from '../acceptor/wording.js';
+import type { AcceptorViolation } from '../acceptor/judge.js';
+import { INITIAL_ACCEPTOR_CONTEXT, TYPE_OK_RULE, findReplyViolations, checkAnswer, recordInput, checkDecisionIsChosen } from '../acceptor/judge.js';
+import { isSafetyRule } from '../acceptor/review.js';
+import type { AcceptorHistory, CheckingBounds } from '../acceptor/in-slots.js';
+import { projectOntoSlots } from '../acceptor/in-slots.js';
+import type { AcceptorAnswer, AcceptorSubject } from '../acceptor/acceptor.js';
+import { formatAcceptorStep } from '../acceptor/wording.js';
 
 /** The outcome of one input. */
 export interface CaseStep {
   /** The input and its answer, formatted as text. */
   readonly step: string;
-  readonly broken: readonly Pick<Broken, 'rule' | 'formula' | 'numbers'>[];
+  readonly broken: readonly Pick<AcceptorViolation, 'rule' | 'formula' | 'numbers'>[];
 }
 
 /** The result of running one input sequence (format `paxcheck-drive-case`, version 1). */
 export interface CaseReport {
   readonly format: 'paxcheck-drive-case';
   readonly version: 1;
-  readonly implementation: Subject['implementation'];
+  readonly implementation: AcceptorSubject['implementation'];
   /**
    * The verdict for this sequence only. `unsafe` needs a cluster counterexample, so a rule
    * violation gives `deviates`, even if the acceptor is in fact unsafe.
@@ -55,20 +55,20 @@ const MAX_FOLLOW_UP_INPUTS = 50;
  * Converts ballot tokens to the acceptor's ballot kind. An integer denotes the pair of that rank.
  * Returns null if pairs were given for an acceptor with integer ballots.
  */
-function convertNaming(kind: BallotKind, { ballots, values }: Naming): Naming | null {
+function convertNaming(kind: BallotKind, { ballots, values }: TokenNaming): TokenNaming | null {
   if (ballots.every((ballot) => Array.isArray(ballot) === (kind === 'pair')))
     return { ballots, values };
   return kind === 'integer'
     ? null
-    : { ballots: ballots.map((ballot) => pairAt(Number(ballot))), values };
+    : { ballots: ballots.map((ballot) => pairBallotAt(Number(ballot))), values };
 }
 
 /** Returns the capabilities that the inputs need and the adapter lacks. */
-export const notOffered = (
-  { caps, isLog }: Subject,
+export const missingCapabilities = (
+  { caps, isMultiPaxos }: AcceptorSubject,
   { inputs, slots = 1 }: NamedInputs,
 ): string[] => [
-  ...(slots > 1 && !isLog ? ['slots'] : []),
+  ...(slots > 1 && !isMultiPaxos ? ['slots'] : []),
   ...inputs
     .flatMap((input) =>
       input.kind === 'decided'
@@ -86,7 +86,7 @@ export const notOffered = (
 
 /** Sends the inputs to a fresh acceptor and checks every answer. Throws DriverError. */
 export async function runInputs(
-  subject: Subject,
+  subject: AcceptorSubject,
   { inputs, slots = 1, ...inputNaming }: NamedInputs,
 ): Promise<CaseReport> {
   const convertedNaming = convertNaming(subject.tokens.kind, inputNaming);
@@ -97,18 +97,18 @@ export async function runInputs(
       {},
       'write prepare(2), or let hello ask for pairs',
     );
-  if (slots > 1) subject.spread(slots);
-  subject.call(withHigherBallot(subject, convertedNaming));
-  const { steps, isTold } = await runAndCheck(subject, inputs);
+  if (slots > 1) subject.setSlotCount(slots);
+  subject.setNaming(withHigherBallot(subject, convertedNaming));
+  const { steps, wasDelivered } = await runAndCheck(subject, inputs);
   const rules = violatedRules(steps);
   const followUp =
-    rules.length > 0 && !rules.some(isSafety)
+    rules.length > 0 && !rules.some(isSafetyRule)
       ? await findFollowUpViolation(subject, inputs)
       : undefined;
   return {
     ...{ format: 'paxcheck-drive-case', version: 1, implementation: subject.implementation },
-    verdict: rules.length > 0 ? 'deviates' : isTold ? 'conforms' : 'inconclusive',
-    breaksSafety: followUp !== undefined || rules.some(isSafety),
+    verdict: rules.length > 0 ? 'deviates' : wasDelivered ? 'conforms' : 'inconclusive',
+    breaksSafety: followUp !== undefined || rules.some(isSafetyRule),
     steps,
     ...(followUp && { next: followUp }),
   };
@@ -118,8 +118,8 @@ const violatedRules = (steps: readonly CaseStep[]): string[] =>
   steps.flatMap(({ broken: violations }) => violations.map(({ rule }) => rule));
 
 /** Adds one ballot above the highest named ballot, if the acceptor supports it. */
-function withHigherBallot({ maxBallot }: Subject, { ballots, values }: Naming): Naming {
-  const higherBallot = ballots.length === 0 ? null : oneAbove(ballots.at(-1)!);
+function withHigherBallot({ maxBallot }: AcceptorSubject, { ballots, values }: TokenNaming): TokenNaming {
+  const higherBallot = ballots.length === 0 ? null : incrementCounter(ballots.at(-1)!);
   return {
     ballots:
       higherBallot === null || counterOf(higherBallot) > maxBallot
@@ -131,36 +131,36 @@ function withHigherBallot({ maxBallot }: Subject, { ballots, values }: Naming): 
 
 /** Sends the inputs to a fresh acceptor and returns the rule violations of each step. */
 async function runAndCheck(
-  subject: Subject,
+  subject: AcceptorSubject,
   inputs: readonly Input[],
-): Promise<{ readonly steps: CaseStep[]; readonly isTold: boolean }> {
+): Promise<{ readonly steps: CaseStep[]; readonly wasDelivered: boolean }> {
   const { names, values, naming } = subject.tokens;
   const slots = values / naming.values.length || 1;
   const chosenValues: Value[] = [];
-  await subject.fresh(inputs);
-  let context = NEW_ACCEPTOR;
+  await subject.startFresh(inputs);
+  let context = INITIAL_ACCEPTOR_CONTEXT;
   const steps: CaseStep[] = [];
-  let isTold = false;
+  let wasDelivered = false;
   for (const input of inputs) {
-    const answer = await subject.give(input);
-    const stepResult = judge(context, input, answer, { values, names, slots });
+    const answer = await subject.sendInput(input);
+    const stepResult = checkAnswer(context, input, answer, { values, names, slots });
     if (input.kind === 'decided' && input.upto === undefined) chosenValues.push(input.value);
     const violations = [
-      ...(answer.told === undefined
-        ? stepResult.broken
-        : checkRepliesWithDecisions(sent(context, input), answer.told, { values, names, slots })),
-      ...(answer.told?.decisions ?? []).flatMap(({ value }) =>
-        unfounded(value, chosenValues, names),
+      ...(answer.reportedDecisions === undefined
+        ? stepResult.violations
+        : checkRepliesWithDecisions(recordInput(context, input), answer.reportedDecisions, { values, names, slots })),
+      ...(answer.reportedDecisions?.decisions ?? []).flatMap(({ value }) =>
+        checkDecisionIsChosen(value, chosenValues, names),
       ),
     ];
     ({ context } = stepResult);
-    isTold ||= answer.skipped === undefined;
+    wasDelivered ||= answer.skipped === undefined;
     steps.push({
-      step: showStep(input, answer, names),
+      step: formatAcceptorStep(input, answer, names),
       broken: violations.map(({ rule, formula, numbers }) => ({ rule, formula, numbers })),
     });
   }
-  return { steps, isTold };
+  return { steps, wasDelivered };
 }
 
 /**
@@ -168,16 +168,16 @@ async function runAndCheck(
  * whose decision is not included.
  */
 const checkRepliesWithDecisions = (
-  exchange: Exchange,
-  { decisions, replies: allReplies }: NonNullable<Answer['told']>,
-  checkOptions: Judging,
-): Broken[] =>
-  partsOf(checkOptions, exchange, allReplies).flatMap(({ slot, context, replies, names }) =>
+  exchange: AcceptorHistory,
+  { decisions, replies: allReplies }: NonNullable<AcceptorAnswer['reportedDecisions']>,
+  checkOptions: CheckingBounds,
+): AcceptorViolation[] =>
+  projectOntoSlots(checkOptions, exchange, allReplies).flatMap(({ slot, context, replies, names }) =>
     replies.flatMap((reply, index) =>
       reply.kind === 'promise' && decisions.some((decision) => decision.slot === slot)
         ? []
-        : brokenBy(
-            { ...context, history: replies.slice(0, index).reduce(say, context.history) },
+        : findReplyViolations(
+            { ...context, history: replies.slice(0, index).reduce(addReply, context.history) },
             reply,
             names,
           ),
@@ -189,7 +189,7 @@ const checkRepliesWithDecisions = (
  * half of a safety violation.
  */
 async function findFollowUpViolation(
-  subject: Subject,
+  subject: AcceptorSubject,
   inputs: readonly Input[],
 ): Promise<CaseStep | undefined> {
   const { ballots, values } = subject.tokens;
@@ -212,7 +212,7 @@ async function findFollowUpViolation(
     const { steps } = await runAndCheck(subject, [...inputs, ...followUpInputs]);
     const violatingStep = steps
       .slice(inputs.length)
-      .find((step) => violatedRules([step]).some(isSafety));
+      .find((step) => violatedRules([step]).some(isSafetyRule));
     if (violatingStep !== undefined) return violatingStep;
   }
   return undefined;
@@ -229,7 +229,7 @@ export function describeCaseReport({
   const formatStep = ({ step, broken: violations }: CaseStep, stepNumber: number): string[] => [
     `${String(stepNumber).padStart(3)}. ${step}`,
     ...violations.flatMap(({ rule, formula, numbers }) => [
-      `     breaks ${rule}${rule === SENSELESS ? '' : `: ${ruleNamed(rule).sentence}`}`,
+      `     breaks ${rule}${rule === TYPE_OK_RULE ? '' : `: ${ruleNamed(rule).sentence}`}`,
       `       must hold ${formula}`,
       `       here      ${numbers}`,
     ]),

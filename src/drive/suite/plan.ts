@@ -4,16 +4,16 @@
  */
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import { count } from '../../base/base.js';
-import type { Carried, Word } from '../acceptor/alphabet.js';
-import { Alphabet, NOTHING_CARRIED } from '../acceptor/alphabet.js';
-import { completeSuite } from '../learn/complete-suite.js';
-import { canonical } from '../acceptor/exchange.js';
-import { tempted } from '../acceptor/tempted.js';
+import type { ProposalCode, InputWord } from '../acceptor/alphabet.js';
+import { Alphabet, NO_PROPOSALS } from '../acceptor/alphabet.js';
+import { generateCompleteSuite } from '../learn/complete-suite.js';
+import { canonicalizeWord } from '../acceptor/exchange.js';
+import { findExercisedRules } from '../acceptor/tempted.js';
 import type { Hypothesis } from '../learn/hypothesis.js';
-import { follow } from '../learn/hypothesis.js';
-import { NEW_ACCEPTOR, judge } from '../acceptor/judge.js';
-import { sequences } from '../acceptor/sequences.js';
-import { tabulate } from '../learn/tabulate.js';
+import { runMachine } from '../learn/hypothesis.js';
+import { INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from '../acceptor/judge.js';
+import { enumerateSequences } from '../acceptor/sequences.js';
+import { computeMinimalMachine } from '../learn/tabulate.js';
 
 export interface PlanOptions {
   readonly ballots: number;
@@ -27,7 +27,7 @@ export interface PlanOptions {
  * The size and coverage of a set of sequences. Sequences that differ only by renaming values count
  * once.
  */
-export interface Coverage {
+export interface SuiteCoverage {
   readonly sequences: number;
   /** The number of sequences of each length, starting at length 1. */
   readonly byLength: readonly number[];
@@ -47,19 +47,19 @@ export interface SuitePlan extends PlanOptions {
   /** The size of the reference acceptor's machine within the bounds. */
   readonly reference: { readonly states: number; readonly transitions: number };
   /** The coverage of all sequences of the configured length. */
-  readonly all: Coverage;
+  readonly all: SuiteCoverage;
   /** The coverage of the suite that is complete for the reference's states plus `extraStates`. */
-  readonly complete: Coverage & { readonly cover: number };
+  readonly complete: SuiteCoverage & { readonly cover: number };
 }
 
 export function planSuite(options: PlanOptions): SuitePlan {
   const { ballots, values, length, extraStates, restarts } = options;
   const alphabet = new Alphabet({ ballots, values, restart: restarts, persist: false });
-  const machine = tabulate(referenceAcceptor, alphabet);
-  const suite = completeSuite(alphabet, machine, { extraStates, withoutRestarts: false });
+  const machine = computeMinimalMachine(referenceAcceptor, alphabet);
+  const suite = generateCompleteSuite(alphabet, machine, { extraStates, withoutRestarts: false });
   const words = [
     ...new Map(
-      suite.words.map((word) => canonical(alphabet, word, true)).map((word) => [word.join(), word]),
+      suite.words.map((word) => canonicalizeWord(alphabet, word, true)).map((word) => [word.join(), word]),
     ).values(),
   ];
   return {
@@ -77,7 +77,7 @@ export function planSuite(options: PlanOptions): SuitePlan {
       states: machine.length,
       transitions: countReachableTransitions(alphabet, machine),
     },
-    all: measureCoverage(alphabet, machine, [...sequences(alphabet, { length, exchange: true })]),
+    all: measureCoverage(alphabet, machine, [...enumerateSequences(alphabet, { length, useValueSymmetry: true })]),
     complete: { ...measureCoverage(alphabet, machine, words), cover: suite.cover.length },
   };
 }
@@ -90,7 +90,7 @@ const permutations = (values: readonly number[]): number[][] =>
         permutations(values.filter((value) => value !== first)).map((rest) => [first, ...rest]),
       );
 
-const renameValues = (alphabet: Alphabet, word: Word, values: readonly number[]): Word =>
+const renameValues = (alphabet: Alphabet, word: InputWord, values: readonly number[]): InputWord =>
   word.map((index) => {
     const input = alphabet.input(index);
     return input.kind === 'accept' ? alphabet.accept(input.ballot, values[input.value]!) : index;
@@ -98,19 +98,19 @@ const renameValues = (alphabet: Alphabet, word: Word, values: readonly number[])
 
 /** Counts the transitions that inputs from a correct cluster can trigger. */
 function countReachableTransitions(alphabet: Alphabet, machine: Hypothesis): number {
-  const queue: { readonly state: number; readonly carried: Carried }[] = [
-    { state: 0, carried: NOTHING_CARRIED },
+  const queue: { readonly state: number; readonly proposals: ProposalCode }[] = [
+    { state: 0, proposals: NO_PROPOSALS },
   ];
   const visited = new Set(['0/0']);
   const reachedTransitions = new Set<string>();
-  for (const { state, carried } of queue) {
+  for (const { state, proposals } of queue) {
     for (const [index, { to }] of machine[state]!.moves) {
-      const nextProposals = alphabet.carry(carried, index);
+      const nextProposals = alphabet.addProposal(proposals, index);
       if (nextProposals === null) continue;
       reachedTransitions.add(`${state}/${index}`);
       if (visited.has(`${to}/${nextProposals}`)) continue;
       visited.add(`${to}/${nextProposals}`);
-      queue.push({ state: to, carried: nextProposals });
+      queue.push({ state: to, proposals: nextProposals });
     }
   }
   return reachedTransitions.size;
@@ -119,8 +119,8 @@ function countReachableTransitions(alphabet: Alphabet, machine: Hypothesis): num
 function measureCoverage(
   alphabet: Alphabet,
   machine: Hypothesis,
-  words: readonly Word[],
-): Coverage {
+  words: readonly InputWord[],
+): SuiteCoverage {
   const byLength: number[] = [];
   const states = new Set([0]);
   const transitions = new Set<string>();
@@ -133,7 +133,7 @@ function measureCoverage(
     for (const renamedWord of valuePermutations.map((values) =>
       renameValues(alphabet, word, values),
     )) {
-      const path = follow(machine, renamedWord)!;
+      const path = runMachine(machine, renamedWord)!;
       for (const [position, index] of renamedWord.entries()) {
         transitions.add(`${path.states[position]!}/${index}`);
         states.add(path.states[position + 1]!);
@@ -153,21 +153,21 @@ function measureCoverage(
 function countExercisedRules(
   alphabet: Alphabet,
   machine: Hypothesis,
-  words: readonly Word[],
+  words: readonly InputWord[],
 ): Record<string, number> {
   const counts = new Map<string, number>();
   const visited = new Set<string>();
   for (const word of words) {
-    const { answers } = follow(machine, word)!;
-    let context = NEW_ACCEPTOR;
+    const { answers } = runMachine(machine, word)!;
+    let context = INITIAL_ACCEPTOR_CONTEXT;
     for (const [position, index] of word.entries()) {
       const key = word.slice(0, position + 1).join();
       const input = alphabet.input(index);
       if (!visited.has(key))
-        for (const rule of tempted(alphabet, context, input))
+        for (const rule of findExercisedRules(alphabet, context, input))
           counts.set(rule, (counts.get(rule) ?? 0) + 1);
       visited.add(key);
-      ({ context } = judge(context, input, answers[position]!, alphabet));
+      ({ context } = checkAnswer(context, input, answers[position]!, alphabet));
     }
   }
   return Object.fromEntries([...counts].sort(([a], [b]) => (a < b ? -1 : 1)));
@@ -186,7 +186,7 @@ export function describePlan({
 }: SuitePlan): string[] {
   const formatCoverage = (
     title: string,
-    { sequences, byLength, withRestart, states, transitions, tempted: rules }: Coverage,
+    { sequences, byLength, withRestart, states, transitions, tempted: rules }: SuiteCoverage,
   ): string[] => [
     '',
     title,

@@ -1,19 +1,19 @@
 /** Lists the assumptions behind an acceptor's verdict, and the aspects that were not tested. */
 import { count } from '../../base/base.js';
-import type { Findings, SuiteOptions } from './findings.js';
-import type { Study } from './study.js';
+import type { SuiteFindings, SuiteOptions } from './findings.js';
+import type { AcceptorStudy } from './study.js';
 
 /** Returns true if the acceptor was observed to promise the same ballot twice. */
-function repeatsPromises({ observations, alphabet }: Findings['study']): boolean {
+function repeatsPromises({ observations, alphabet }: SuiteFindings['study']): boolean {
   const prepare = alphabet.prepare(1);
   return (
     observations
-      .known([prepare, prepare])
+      .cachedAnswers([prepare, prepare])
       ?.every(({ replies }) => replies.some(({ kind }) => kind === 'promise')) === true
   );
 }
 
-export function listAssumptions({ study, subject, renamed, isPatient }: Findings): string[] {
+export function listAssumptions({ study, subject, renaming, needsHigherBallots }: SuiteFindings): string[] {
   const {
     alphabet: { ballots, names },
   } = study;
@@ -36,25 +36,25 @@ export function listAssumptions({ study, subject, renamed, isPatient }: Findings
           'two leaders never share a ballot: it promises an equal ballot again, which is safe then, and unsafe if they do',
         ]
       : []),
-    study.observations.exchange
+    study.observations.useValueSymmetry
       ? 'values are opaque: of sequences that differ in their names only one was run (the walks use both)'
       : 'values are not treated alike by their names, so every sequence was run with each of them',
     'the acceptor is deterministic, and what it does beyond the sequences and walks follows the machine that was learned from them',
-    ...(isPatient
+    ...(needsHigherBallots
       ? [
           'leaders that are refused go on to higher ballots, and ask again: for a while it refuses all ballots within these bounds, and takes later ones',
         ]
       : []),
     ...pairBallotNotes,
-    ...((renamed?.otherwise ?? []).length > 0
-      ? [`it answers otherwise, and breaks no more rules, with ${renamed!.otherwise.join('; ')}`]
+    ...((renaming?.namingsWithOtherAnswers ?? []).length > 0
+      ? [`it answers otherwise, and breaks no more rules, with ${renaming!.namingsWithOtherAnswers.join('; ')}`]
       : []),
     ...skippedInputNotes,
   ];
 }
 
 function describeDelayedReplyLimit(
-  { alphabet, sequences, walks }: Study,
+  { alphabet, sequences, walks }: AcceptorStudy,
   { length }: SuiteOptions,
 ): string {
   const exceptClause = `but in ${count(sequences)} sequences of up to ${length} inputs and ${walks} walks`;
@@ -66,11 +66,11 @@ function describeDelayedReplyLimit(
 export function listUncheckedAspects({
   study,
   subject,
-  renamed,
-  late,
+  renaming,
+  delayedReplyStudy,
   options,
   cluster,
-}: Findings): string[] {
+}: SuiteFindings): string[] {
   return [
     ...(cluster?.exploration.reduced
       ? [
@@ -85,14 +85,14 @@ export function listUncheckedAspects({
         ]
       : []),
     ...(study.restarts === 'kill' ? ['restarts in longer sequences: each is a new process'] : []),
-    ...(renamed?.tooFew ?? []),
-    ...(renamed?.notTaken ?? []),
-    ...(renamed === null
+    ...(renaming?.unsupportedSmallBallots ?? []),
+    ...(renaming?.unsupportedTokens ?? []),
+    ...(renaming === null
       ? []
       : [
           `ballots above ${subject.maxBallot}: "ballots": {"kind": "${subject.tokens.kind}", "max": ...} in the answer to hello asks for them`,
         ]),
-    ...(renamed === null ? ['ballots and values that are called otherwise'] : []),
+    ...(renaming === null ? ['ballots and values that are called otherwise'] : []),
     ...(subject.tokens.kind === 'integer'
       ? ['ballots that tie in the counter: its ballots are integers']
       : []),
@@ -103,13 +103,13 @@ export function listUncheckedAspects({
         ]),
     'races: commands come one at a time, the next after the answer to the last',
     'time: what changes when nothing comes for a while, such as a promise that lapses, which would be unsafe',
-    ...(late === undefined ? [] : [describeDelayedReplyLimit(late, options)]),
-    ...(subject.caps.persist === true || late?.alphabet.options.persist === true
+    ...(delayedReplyStudy === undefined ? [] : [describeDelayedReplyLimit(delayedReplyStudy, options)]),
+    ...(subject.caps.persist === true || delayedReplyStudy?.alphabet.options.persist === true
       ? []
       : [
           'a crash between an answer and its write: the adapter does not offer persist as a step of its own',
         ]),
-    subject.isLog
+    subject.isMultiPaxos
       ? 'leaders, learners, reconfiguration; of more than two slots all that was not drawn by lot'
       : 'leaders, learners, several slots, reconfiguration',
   ];

@@ -14,113 +14,113 @@ interface Level {
 }
 
 /** The data needed to read the queue on another thread. */
-export interface LevelsImage {
+export interface LevelQueueSnapshot {
   readonly words: number;
   readonly levels: readonly { readonly chunks: readonly Uint32Array[]; readonly count: number }[];
 }
 
-export class Levels {
+export class LevelQueue {
   bytes = 0;
   /** The last level is being filled, and the one before it is being expanded. */
   private levels: Level[] = [{ chunks: [], count: 0 }];
   /** The read position in the level that is being expanded. */
   private chunk = 0;
-  private at = 0;
-  private left = 0;
+  private readIndex = 0;
+  private unreadCount = 0;
   /** The number of states that still fit into the last chunk of the level being filled. */
-  private room = 0;
+  private freeCapacity = 0;
 
   constructor(
     private readonly words: number,
-    readonly keeps: boolean,
+    readonly retainsLevels: boolean,
     private readonly allocate: Allocate = (bytes) => new ArrayBuffer(bytes),
   ) {}
 
-  static of({ words, levels }: LevelsImage, retainsLevels: boolean): Levels {
-    const result = new Levels(words, retainsLevels);
+  static fromSnapshot({ words, levels }: LevelQueueSnapshot, retainsLevels: boolean): LevelQueue {
+    const result = new LevelQueue(words, retainsLevels);
     result.levels = levels.map(({ chunks, count }) => ({ chunks: [...chunks], count }));
     return result;
   }
 
-  get image(): LevelsImage {
+  get snapshot(): LevelQueueSnapshot {
     return { words: this.words, levels: this.levels };
   }
 
   /** The number of states in the current level that have not been dequeued. */
-  get open(): number {
-    return this.left;
+  get unexpandedCount(): number {
+    return this.unreadCount;
   }
 
   /** The number of states queued for the next level. */
-  get waiting(): number {
+  get nextLevelCount(): number {
     return this.levels[this.levels.length - 1]!.count;
   }
 
   push(keys: Uint32Array, sourceOffset: number): void {
     const level = this.levels[this.levels.length - 1]!;
-    if (this.room === 0) this.add(level);
+    if (this.freeCapacity === 0) this.addChunk(level);
     const chunk = level.chunks[level.chunks.length - 1]!;
-    const targetOffset = chunk.length - this.room * this.words;
+    const targetOffset = chunk.length - this.freeCapacity * this.words;
     for (let word = 0; word < this.words; word++)
       chunk[targetOffset + word] = keys[sourceOffset + word]!;
-    this.room--;
+    this.freeCapacity--;
     level.count++;
   }
 
-  private add(level: Level): void {
+  private addChunk(level: Level): void {
     const lastChunk = level.chunks[level.chunks.length - 1];
-    this.room =
+    this.freeCapacity =
       lastChunk === undefined
         ? MIN_CHUNK_STATES
         : Math.min(MAX_CHUNK_STATES, (lastChunk.length / this.words) * 2);
-    level.chunks.push(new Uint32Array(this.allocate(this.room * this.words * 4)));
-    this.bytes += this.room * this.words * 4;
+    level.chunks.push(new Uint32Array(this.allocate(this.freeCapacity * this.words * 4)));
+    this.bytes += this.freeCapacity * this.words * 4;
   }
 
   /** Starts expanding the level that was being filled. */
-  next(): void {
+  advanceLevel(): void {
     const expandedLevel = this.levels[this.levels.length - 2];
-    if (expandedLevel !== undefined && !this.keeps)
-      expandedLevel.chunks.forEach((_, index) => this.letGo(expandedLevel, index));
-    this.left = this.waiting;
-    [this.chunk, this.at, this.room] = [0, 0, 0];
+    if (expandedLevel !== undefined && !this.retainsLevels)
+      expandedLevel.chunks.forEach((_, index) => this.releaseChunk(expandedLevel, index));
+    this.unreadCount = this.nextLevelCount;
+    [this.chunk, this.readIndex, this.freeCapacity] = [0, 0, 0];
     this.levels.push({ chunks: [], count: 0 });
   }
 
-  private letGo(level: Level, index: number): void {
+  private releaseChunk(level: Level, index: number): void {
     this.bytes -= level.chunks[index]!.byteLength;
     level.chunks[index] = EMPTY_CHUNK;
   }
 
   /** Dequeues up to `maxCount` consecutive states, which start at state index `from` of `chunk`. */
-  take(maxCount: number): {
+  dequeue(maxCount: number): {
     readonly chunk: Uint32Array;
     readonly from: number;
     readonly count: number;
   } {
     const level = this.levels[this.levels.length - 2];
-    if (level === undefined || this.left === 0) return { chunk: EMPTY_CHUNK, from: 0, count: 0 };
-    if (this.at * this.words === level.chunks[this.chunk]!.length) {
-      if (!this.keeps) this.letGo(level, this.chunk);
+    if (level === undefined || this.unreadCount === 0) return { chunk: EMPTY_CHUNK, from: 0, count: 0 };
+    if (this.readIndex * this.words === level.chunks[this.chunk]!.length) {
+      if (!this.retainsLevels) this.releaseChunk(level, this.chunk);
       this.chunk++;
-      this.at = 0;
+      this.readIndex = 0;
     }
     const chunk = level.chunks[this.chunk]!;
-    const from = this.at;
-    const count = Math.min(maxCount, this.left, chunk.length / this.words - from);
-    this.at += count;
-    this.left -= count;
+    const from = this.readIndex;
+    const count = Math.min(maxCount, this.unreadCount, chunk.length / this.words - from);
+    this.readIndex += count;
+    this.unreadCount -= count;
     return { chunk, from, count };
   }
 
   /** Calls `visit` with every retained state and its level. */
   forEach(visit: (keys: Uint32Array, offset: number, level: number) => void): void {
     for (const index of this.levels.keys())
-      this.forEachOf(index, (keys, offset) => visit(keys, offset, index));
+      this.forEachInLevel(index, (keys, offset) => visit(keys, offset, index));
   }
 
   /** Calls `visit` with every state of one level. */
-  forEachOf(index: number, visit: (keys: Uint32Array, offset: number) => void): void {
+  forEachInLevel(index: number, visit: (keys: Uint32Array, offset: number) => void): void {
     const { chunks, count } = this.levels[index] ?? { chunks: [], count: 0 };
     let remaining = count;
     for (const chunk of chunks) {
@@ -137,21 +137,21 @@ export class Levels {
 const EMPTY_CHUNK = new Uint32Array(0);
 
 /** Returns those of `keys` that were found in `level`. Counterexample reconstruction uses it. */
-export type Among = (keys: readonly Uint32Array[], level: number) => Uint32Array[];
+export type LevelFilter = (keys: readonly Uint32Array[], level: number) => Uint32Array[];
 
 /** Returns those of `keys` that one partition found in `level`. */
-export function statesAmong(
+export function filterStatesInLevel(
   table: StateTable,
-  levels: Levels,
+  levels: LevelQueue,
   keys: readonly Uint32Array[],
   level: number,
 ): Uint32Array[] {
-  if (!levels.keeps) return keys.filter((key) => table.tagOf(key) === level + 1);
+  if (!levels.retainsLevels) return keys.filter((key) => table.tagOf(key) === level + 1);
   const keySet = new StateTable(table.words, false);
   const newIndices = new Int32Array(1);
   for (const key of keys) keySet.addAll(key, 1, 1, newIndices);
   const matches: Uint32Array[] = [];
-  levels.forEachOf(level, (states, offset) => {
+  levels.forEachInLevel(level, (states, offset) => {
     if (keySet.tagOf(states, offset) !== 0)
       matches.push(states.slice(offset, offset + table.words));
   });

@@ -6,27 +6,27 @@
  * its predecessor's packed words. space/successors.ts is the simple version; search.test.ts
  * compares the search with the reference implementation.
  */
-import { blockOf, entriesOf, placeOf } from '../space/blocks.js';
-import { arriving, lowestBit } from '../space/inputs.js';
-import { whatCanBeLearned } from '../space/learning.js';
-import { LEVEL_SHIFT, STATE_MASK, pack, unpack } from '../space/layout.js';
-import { Levels, statesAmong } from './levels.js';
-import { Lifts } from '../space/lifts.js';
-import { Recent } from './recent.js';
-import type { Share } from './share.js';
-import { ownerOf, owningBits } from './share.js';
-import type { Space } from '../space/space.js';
+import { blockOf, offsetsToEntries, rowOffsetInBlock } from '../space/blocks.js';
+import { deliverableInputs, lowestBit } from '../space/inputs.js';
+import { enabledLearnInputs } from '../space/learning.js';
+import { LEVEL_SHIFT, STATE_MASK, packState, unpackState } from '../space/layout.js';
+import { LevelQueue, filterStatesInLevel } from './levels.js';
+import { BlockTransitions } from '../space/lifts.js';
+import { RecentStateCache } from './recent.js';
+import type { PartitionConfig } from './share.js';
+import { ownerOf, ownershipMaskOf } from './share.js';
+import type { StateSpace } from '../space/space.js';
 import { StateTable } from './visited.js';
-import type { Seen, Watch } from '../invariants/watch.js';
+import type { CurrentState, PropertyMonitor } from '../invariants/watch.js';
 
 /** The number of states inserted into the visited set at once. */
 const BATCH_STATES = 512;
 /** The last bucket of the out-degree histogram, which also counts all higher degrees. */
 export const MAX_DEGREE = 255;
 
-export class Part {
+export class Partition {
   readonly table: StateTable;
-  readonly levels: Levels;
+  readonly levels: LevelQueue;
   /**
    * The number of state-changing steps per input. The last two entries count prepares and accepts.
    */
@@ -35,58 +35,58 @@ export class Part {
   readonly degrees: Float64Array = new Float64Array(MAX_DEGREE + 1);
   /** The level that is being expanded. */
   private level = -1;
-  private posted = 0;
-  private restored = 0;
+  private postedCount = 0;
+  private restoredCount = 0;
   readonly words: number;
-  private readonly places: Int32Array;
-  private readonly moved: Int32Array;
+  private readonly rowOffsets: Int32Array;
+  private readonly successorOffsets: Int32Array;
   private readonly entries: Int32Array;
   private readonly rows: Int32Array;
   /** Separate buffers for checking a new state, because a flush can happen during an expansion. */
-  private readonly seenPlaces: Int32Array;
-  private readonly seenEntries: Int32Array;
-  private readonly recent: Recent;
-  private readonly lifts: Lifts;
-  private readonly before: Int32Array;
-  private readonly after: Int32Array;
-  private readonly sorts: boolean;
-  private readonly one: Uint32Array;
+  private readonly checkedOffsets: Int32Array;
+  private readonly checkedEntries: Int32Array;
+  private readonly recentCache: RecentStateCache;
+  private readonly blockTransitions: BlockTransitions;
+  private readonly previousPeer: Int32Array;
+  private readonly nextPeer: Int32Array;
+  private readonly hasAcceptorSymmetry: boolean;
+  private readonly scratchKey: Uint32Array;
   private readonly batch: Uint32Array;
-  private readonly fresh = new Int32Array(BATCH_STATES);
-  private readonly owning: number;
-  private batched = 0;
-  private seenAt = 0;
+  private readonly newIndices = new Int32Array(BATCH_STATES);
+  private readonly ownershipMask: number;
+  private batchSize = 0;
+  private checkedKeyOffset = 0;
   /** Gives the monitor access to the key of the batched state that is being checked. */
-  private readonly seen: Seen = {
-    key: () => this.batch.slice(this.seenAt, this.seenAt + this.words),
+  private readonly checkedState: CurrentState = {
+    key: () => this.batch.slice(this.checkedKeyOffset, this.checkedKeyOffset + this.words),
   };
 
   constructor(
-    private readonly space: Space,
-    private readonly watch: Watch,
-    private readonly share: Share = { id: 0, of: 1 },
+    private readonly space: StateSpace,
+    private readonly monitor: PropertyMonitor,
+    private readonly partitionConfig: PartitionConfig = { id: 0, partitionCount: 1 },
   ) {
     const acceptorCount = space.tables.length;
     this.words = space.layout.words;
-    this.owning = owningBits(space.layout, share.of);
-    this.table = new StateTable(this.words, space.graded, share.allocate);
-    this.levels = new Levels(this.words, space.graded, share.allocate);
+    this.ownershipMask = ownershipMaskOf(space.layout, partitionConfig.partitionCount);
+    this.table = new StateTable(this.words, space.isGraded, partitionConfig.allocate);
+    this.levels = new LevelQueue(this.words, space.isGraded, partitionConfig.allocate);
     this.counts = new Float64Array(space.inputs.actions.length + 2);
-    [this.places, this.moved, this.entries, this.rows] = [
+    [this.rowOffsets, this.successorOffsets, this.entries, this.rows] = [
       new Int32Array(acceptorCount),
       new Int32Array(acceptorCount),
       new Int32Array(acceptorCount),
       new Int32Array(acceptorCount),
     ];
-    [this.seenPlaces, this.seenEntries] = [
+    [this.checkedOffsets, this.checkedEntries] = [
       new Int32Array(acceptorCount),
       new Int32Array(acceptorCount),
     ];
-    this.recent = new Recent(this.words);
-    this.lifts = new Lifts(space.blocks, space.inputs, space.canonical);
-    ({ before: this.before, after: this.after } = space.canonical.neighbours());
-    this.sorts = this.before.some((acceptor) => acceptor >= 0);
-    this.one = new Uint32Array(this.words);
+    this.recentCache = new RecentStateCache(this.words);
+    this.blockTransitions = new BlockTransitions(space.blocks, space.inputs, space.canonical);
+    ({ previousPeer: this.previousPeer, nextPeer: this.nextPeer } = space.canonical.peerLinks());
+    this.hasAcceptorSymmetry = this.previousPeer.some((acceptor) => acceptor >= 0);
+    this.scratchKey = new Uint32Array(this.words);
     this.batch = new Uint32Array(this.words * BATCH_STATES);
   }
 
@@ -96,22 +96,22 @@ export class Part {
 
   /** Queues the start state if this partition owns it. */
   begin(key: Uint32Array): void {
-    if (ownerOf(key[0]! & this.owning, this.share.of) === this.share.id) this.receive(key, 0);
+    if (ownerOf(key[0]! & this.ownershipMask, this.partitionConfig.partitionCount) === this.partitionConfig.id) this.receive(key, 0);
     this.flush();
   }
 
   /** The number of states found so far. */
-  get stored(): number {
-    return this.table.size + this.restored;
+  get storedCount(): number {
+    return this.table.size + this.restoredCount;
   }
 
   get isFirst(): boolean {
-    return this.share.id === 0;
+    return this.partitionConfig.id === 0;
   }
 
   /** Calls `visit` with every retained state and its tag, which is its level plus one. */
-  forEachKept(visit: (keys: Uint32Array, offset: number, tag: number) => void): void {
-    if (this.levels.keeps)
+  forEachRetained(visit: (keys: Uint32Array, offset: number, tag: number) => void): void {
+    if (this.levels.retainsLevels)
       this.levels.forEach((keys, offset, level) => visit(keys, offset, level + 1));
     else
       this.table.forEach((keys, offset) =>
@@ -123,55 +123,55 @@ export class Part {
    * Reserves table space before a restore. `levels` has the state counts of all partitions
    * together.
    */
-  makeRoom(levels: readonly number[]): void {
-    if (!this.levels.keeps)
-      this.table.reserve(levels.reduce((sum, states) => sum + states, 0) / this.share.of);
+  reserve(levels: readonly number[]): void {
+    if (!this.levels.retainsLevels)
+      this.table.reserve(levels.reduce((sum, states) => sum + states, 0) / this.partitionConfig.partitionCount);
   }
 
   /**
    * Restores a saved state if this partition owns it. `resumeLevel` is the level to expand next. If
    * the queue retains levels, states must be restored in level order.
    */
-  takeBack(keys: Uint32Array, offset: number, resumeLevel: number): void {
-    if (ownerOf(keys[offset]! & this.owning, this.share.of) !== this.share.id) return;
+  restoreState(keys: Uint32Array, offset: number, resumeLevel: number): void {
+    if (ownerOf(keys[offset]! & this.ownershipMask, this.partitionConfig.partitionCount) !== this.partitionConfig.id) return;
     const level = (keys[offset + this.words - 1]! >>> LEVEL_SHIFT) - 1;
-    for (let word = 0; word < this.words; word++) this.one[word] = keys[offset + word]!;
-    this.one[this.words - 1]! &= STATE_MASK;
-    if (this.levels.keeps) this.restored++;
-    else this.table.addAll(this.one, 1, level + 1, this.fresh);
-    if (this.levels.keeps || level === resumeLevel) this.levels.push(this.one, 0);
+    for (let word = 0; word < this.words; word++) this.scratchKey[word] = keys[offset + word]!;
+    this.scratchKey[this.words - 1]! &= STATE_MASK;
+    if (this.levels.retainsLevels) this.restoredCount++;
+    else this.table.addAll(this.scratchKey, 1, level + 1, this.newIndices);
+    if (this.levels.retainsLevels || level === resumeLevel) this.levels.push(this.scratchKey, 0);
   }
 
   /** Returns those of `keys` that this partition found in `level`. */
-  among(keys: readonly Uint32Array[], level: number): Uint32Array[] {
-    return statesAmong(this.table, this.levels, keys, level);
+  filterInLevel(keys: readonly Uint32Array[], level: number): Uint32Array[] {
+    return filterStatesInLevel(this.table, this.levels, keys, level);
   }
 
   /** Starts expanding the states that were queued or restored, which belong to `level`. */
   nextLevel(level = this.level + 1): void {
     this.level = level;
-    this.levels.next();
+    this.levels.advanceLevel();
   }
 
   /**
    * Expands up to `maxStates` states. Returns the number of successors posted to other partitions.
    */
   expandSome(maxStates: number): number {
-    const { chunk, from, count } = this.levels.take(maxStates);
-    this.posted = 0;
+    const { chunk, from, count } = this.levels.dequeue(maxStates);
+    this.postedCount = 0;
     for (let i = 0; i < count; i++) this.expand(chunk, (from + i) * this.words);
     this.flush();
-    return this.posted;
+    return this.postedCount;
   }
 
   private expand(keys: Uint32Array, offset: number): void {
-    const { space, places, entries, before, after, counts } = this;
+    const { space, rowOffsets, entries, previousPeer, nextPeer, counts } = this;
     const { blocks, inputs, leader } = space;
     const { ballots, values, spontaneous, learn } = inputs;
-    const { next, changes, broken } = blocks;
+    const { next, changes, violatingInputs } = blocks;
     const inputCount = inputs.actions.length;
-    const sentMessages = unpack(space.layout, keys, offset, places);
-    entriesOf(blocks, blockOf(blocks, sentMessages >>> ballots), places, entries);
+    const sentMessages = unpackState(space.layout, keys, offset, rowOffsets);
+    offsetsToEntries(blocks, blockOf(blocks, sentMessages >>> ballots), rowOffsets, entries);
     let degree = 0;
     for (
       let unsentPrepares = ~sentMessages & inputs.prepares;
@@ -180,43 +180,43 @@ export class Part {
     ) {
       degree++;
       counts[inputCount]!++;
-      this.putPrepare(keys, offset, unsentPrepares & -unsentPrepares);
+      this.emitPrepare(keys, offset, unsentPrepares & -unsentPrepares);
     }
     for (let ballot = 1; ballot <= ballots; ballot++) {
       for (
-        let enabledValues = leader.fresh(ballot, sentMessages, entries);
+        let enabledValues = leader.newProposableValues(ballot, sentMessages, entries);
         enabledValues !== 0;
         enabledValues &= enabledValues - 1
       ) {
         degree++;
         counts[inputCount + 1]!++;
-        this.putProposal(sentMessages, (ballot - 1) * values + lowestBit(enabledValues));
+        this.emitProposal(sentMessages, (ballot - 1) * values + lowestBit(enabledValues));
       }
     }
     const availableInputs =
-      (inputs.open === 0 ? sentMessages : arriving(inputs, sentMessages)) | spontaneous;
+      (inputs.anyProposalBits === 0 ? sentMessages : deliverableInputs(inputs, sentMessages)) | spontaneous;
     const learnInputs =
       learn === 0
         ? null
-        : whatCanBeLearned(
+        : enabledLearnInputs(
             inputs,
             space.protocol,
             Array.from(entries, (entry) => blocks.votes[entry]!),
           );
-    const keepsValueNames = space.canonical.keepsValues(sentMessages >>> ballots);
+    const keepsValueNames = space.canonical.keepsValueNames(sentMessages >>> ballots);
     for (let acceptor = 0; acceptor < entries.length; acceptor++) {
       const entry = entries[acceptor]!;
-      if (before[acceptor]! >= 0 && entries[before[acceptor]!] === entry) continue;
+      if (previousPeer[acceptor]! >= 0 && entries[previousPeer[acceptor]!] === entry) continue;
       // Interchangeable acceptors in the same row have symmetric steps, so only the first is
       // expanded.
       let multiplicity = 1;
-      for (let peer = after[acceptor]!; peer >= 0 && entries[peer] === entry; peer = after[peer]!)
+      for (let peer = nextPeer[acceptor]!; peer >= 0 && entries[peer] === entry; peer = nextPeer[peer]!)
         multiplicity++;
-      if ((broken[entry]! & availableInputs) !== 0)
-        this.watch.lookAtSteps(
+      if ((violatingInputs[entry]! & availableInputs) !== 0)
+        this.monitor.checkSteps(
           acceptor,
           blocks.row[entry]!,
-          broken[entry]! & availableInputs,
+          violatingInputs[entry]! & availableInputs,
           this.level + 1,
           {
             key: () => keys.slice(offset, offset + this.words),
@@ -236,146 +236,146 @@ export class Part {
         degree += multiplicity;
         counts[input]! += multiplicity;
         if (!keepsValueNames)
-          this.putRenamed(
+          this.emitCanonicalized(
             sentMessages,
             acceptor,
-            blocks.row[entry - places[acceptor]! + rowOffset]!,
+            blocks.row[entry - rowOffsets[acceptor]! + rowOffset]!,
           );
-        else if (this.sorts) this.putSorted(sentMessages, acceptor, rowOffset);
-        else this.putPlace(keys, offset, acceptor, rowOffset);
+        else if (this.hasAcceptorSymmetry) this.emitSortedStep(sentMessages, acceptor, rowOffset);
+        else this.emitAcceptorStep(keys, offset, acceptor, rowOffset);
       }
     }
     this.degrees[Math.min(degree, MAX_DEGREE)]!++;
   }
 
   /** Emits the successor in which one more prepare has been sent. */
-  private putPrepare(keys: Uint32Array, offset: number, bit: number): void {
+  private emitPrepare(keys: Uint32Array, offset: number, bit: number): void {
     const { batch, words } = this;
-    const target = this.batched * words;
+    const target = this.batchSize * words;
     batch[target] = keys[offset]! | (bit << 1);
     for (let word = 1; word < words; word++) batch[target + word] = keys[offset + word]!;
-    this.put();
+    this.commitSuccessor();
   }
 
   /** Emits the successor in which one acceptor has moved to another row of the block. */
-  private putPlace(keys: Uint32Array, offset: number, acceptor: number, rowOffset: number): void {
+  private emitAcceptorStep(keys: Uint32Array, offset: number, acceptor: number, rowOffset: number): void {
     const { batch, words } = this;
     const { word, shift } = this.space.layout;
-    const target = this.batched * words;
+    const target = this.batchSize * words;
     for (let wordIndex = 0; wordIndex < words; wordIndex++)
       batch[target + wordIndex] = keys[offset + wordIndex]!;
-    batch[target + word[acceptor]!]! ^= (rowOffset ^ this.places[acceptor]!) << shift[acceptor]!;
-    this.put();
+    batch[target + word[acceptor]!]! ^= (rowOffset ^ this.rowOffsets[acceptor]!) << shift[acceptor]!;
+    this.commitSuccessor();
   }
 
   /**
    * Emits the successor in which one acceptor has moved, and re-sorts interchangeable acceptors.
    */
-  private putSorted(sentMessages: number, acceptor: number, rowOffset: number): void {
-    const { places, moved, before, after } = this;
-    for (let acceptorIndex = 0; acceptorIndex < places.length; acceptorIndex++)
-      moved[acceptorIndex] = places[acceptorIndex]!;
+  private emitSortedStep(sentMessages: number, acceptor: number, rowOffset: number): void {
+    const { rowOffsets, successorOffsets, previousPeer, nextPeer } = this;
+    for (let acceptorIndex = 0; acceptorIndex < rowOffsets.length; acceptorIndex++)
+      successorOffsets[acceptorIndex] = rowOffsets[acceptorIndex]!;
     let target = acceptor;
-    for (let peer = after[target]!; peer >= 0 && places[peer]! < rowOffset; peer = after[target]!) {
-      moved[target] = places[peer]!;
+    for (let peer = nextPeer[target]!; peer >= 0 && rowOffsets[peer]! < rowOffset; peer = nextPeer[target]!) {
+      successorOffsets[target] = rowOffsets[peer]!;
       target = peer;
     }
     for (
-      let peer = before[target]!;
-      peer >= 0 && places[peer]! > rowOffset;
-      peer = before[target]!
+      let peer = previousPeer[target]!;
+      peer >= 0 && rowOffsets[peer]! > rowOffset;
+      peer = previousPeer[target]!
     ) {
-      moved[target] = places[peer]!;
+      successorOffsets[target] = rowOffsets[peer]!;
       target = peer;
     }
-    moved[target] = rowOffset;
-    pack(this.space.layout, sentMessages, moved, this.batch, this.batched * this.words);
-    this.put();
+    successorOffsets[target] = rowOffset;
+    packState(this.space.layout, sentMessages, successorOffsets, this.batch, this.batchSize * this.words);
+    this.commitSuccessor();
   }
 
   /** Emits the successor in which one more value has been proposed. */
-  private putProposal(sentMessages: number, bit: number): void {
+  private emitProposal(sentMessages: number, bit: number): void {
     const { ballots, prepares } = this.space.inputs;
-    const transition = this.lifts.of(sentMessages >>> ballots, bit);
+    const transition = this.blockTransitions.get(sentMessages >>> ballots, bit);
     if (transition === null) {
-      this.putRenamed(sentMessages | (1 << (ballots + bit)), -1, 0);
+      this.emitCanonicalized(sentMessages | (1 << (ballots + bit)), -1, 0);
       return;
     }
-    const { places, moved, before } = this;
-    for (let acceptor = 0; acceptor < places.length; acceptor++) {
-      const rowOffset = transition.places[acceptor]![places[acceptor]!]!;
+    const { rowOffsets, successorOffsets, previousPeer } = this;
+    for (let acceptor = 0; acceptor < rowOffsets.length; acceptor++) {
+      const rowOffset = transition.rowOffsets[acceptor]![rowOffsets[acceptor]!]!;
       let target = acceptor;
       for (
-        let peer = before[acceptor]!;
-        peer >= 0 && moved[peer]! > rowOffset;
-        peer = before[peer]!
+        let peer = previousPeer[acceptor]!;
+        peer >= 0 && successorOffsets[peer]! > rowOffset;
+        peer = previousPeer[peer]!
       ) {
-        moved[target] = moved[peer]!;
+        successorOffsets[target] = successorOffsets[peer]!;
         target = peer;
       }
-      moved[target] = rowOffset;
+      successorOffsets[target] = rowOffset;
     }
-    pack(
+    packState(
       this.space.layout,
-      (sentMessages & prepares) | (transition.image << ballots),
-      moved,
+      (sentMessages & prepares) | (transition.canonicalProposals << ballots),
+      successorOffsets,
       this.batch,
-      this.batched * this.words,
+      this.batchSize * this.words,
     );
-    this.put();
+    this.commitSuccessor();
   }
 
   /**
    * Emits a successor through full canonicalization, which is slow but always valid. A negative
    * `acceptor` means that no row changes.
    */
-  private putRenamed(sentMessages: number, acceptor: number, row: number): void {
-    const { space, entries, rows, moved } = this;
+  private emitCanonicalized(sentMessages: number, acceptor: number, row: number): void {
+    const { space, entries, rows, successorOffsets } = this;
     const { blocks, canonical, inputs, layout } = space;
     for (let acceptorIndex = 0; acceptorIndex < rows.length; acceptorIndex++)
       rows[acceptorIndex] = blocks.row[entries[acceptorIndex]!]!;
     if (acceptor >= 0) rows[acceptor] = row;
-    const canonicalMessages = canonical.apply(sentMessages, rows);
+    const canonicalMessages = canonical.canonicalize(sentMessages, rows);
     const block = blockOf(blocks, canonicalMessages >>> inputs.ballots);
     for (let acceptorIndex = 0; acceptorIndex < rows.length; acceptorIndex++)
-      moved[acceptorIndex] = placeOf(blocks, acceptorIndex, block, rows[acceptorIndex]!);
-    pack(layout, canonicalMessages, moved, this.batch, this.batched * this.words);
-    this.put();
+      successorOffsets[acceptorIndex] = rowOffsetInBlock(blocks, acceptorIndex, block, rows[acceptorIndex]!);
+    packState(layout, canonicalMessages, successorOffsets, this.batch, this.batchSize * this.words);
+    this.commitSuccessor();
   }
 
   /** Commits the successor at the end of the batch, or posts it to the partition that owns it. */
-  private put(): void {
-    const offset = this.batched * this.words;
+  private commitSuccessor(): void {
+    const offset = this.batchSize * this.words;
     // A cached state is already in the table, in the batch, or with its owner.
-    if (this.recent.has(this.batch, offset)) return;
-    const { id, of, post } = this.share;
-    const owner = of === 1 ? id : ownerOf(this.batch[offset]! & this.owning, of);
+    if (this.recentCache.testAndSet(this.batch, offset)) return;
+    const { id, partitionCount, post } = this.partitionConfig;
+    const owner = partitionCount === 1 ? id : ownerOf(this.batch[offset]! & this.ownershipMask, partitionCount);
     if (owner !== id) {
       post!(owner, this.batch, offset);
-      this.posted++;
-    } else if (++this.batched === BATCH_STATES) this.flush();
+      this.postedCount++;
+    } else if (++this.batchSize === BATCH_STATES) this.flush();
   }
 
   /** Adds a state that another partition found to the batch. */
   receive(keys: Uint32Array, offset: number): void {
-    const target = this.batched * this.words;
+    const target = this.batchSize * this.words;
     for (let word = 0; word < this.words; word++) this.batch[target + word] = keys[offset + word]!;
-    if (++this.batched === BATCH_STATES) this.flush();
+    if (++this.batchSize === BATCH_STATES) this.flush();
   }
 
   /** Inserts the batch into the visited set, then checks and queues the new states. */
   flush(): void {
-    const { table, batch, fresh, words, seenPlaces, seenEntries } = this;
+    const { table, batch, newIndices, words, checkedOffsets, checkedEntries } = this;
     const { layout, blocks, inputs } = this.space;
-    const addedCount = table.addAll(batch, this.batched, this.level + 2, fresh);
-    this.batched = 0;
+    const addedCount = table.addAll(batch, this.batchSize, this.level + 2, newIndices);
+    this.batchSize = 0;
     for (let i = 0; i < addedCount; i++) {
-      const offset = fresh[i]! * words;
+      const offset = newIndices[i]! * words;
       this.levels.push(batch, offset);
-      const sentMessages = unpack(layout, batch, offset, seenPlaces);
-      entriesOf(blocks, blockOf(blocks, sentMessages >>> inputs.ballots), seenPlaces, seenEntries);
-      this.seenAt = offset;
-      this.watch.look(sentMessages, seenEntries, this.level + 1, this.seen);
+      const sentMessages = unpackState(layout, batch, offset, checkedOffsets);
+      offsetsToEntries(blocks, blockOf(blocks, sentMessages >>> inputs.ballots), checkedOffsets, checkedEntries);
+      this.checkedKeyOffset = offset;
+      this.monitor.checkState(sentMessages, checkedEntries, this.level + 1, this.checkedState);
     }
   }
 }

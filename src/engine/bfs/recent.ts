@@ -6,7 +6,7 @@
 
 const INDEX_BITS = 12;
 
-export class Recent {
+export class RecentStateCache {
   private readonly states: Uint32Array;
 
   constructor(private readonly words: number) {
@@ -17,7 +17,7 @@ export class Recent {
    * Returns whether the state at `offset` was cached, and caches it. Word 0 of a state is never
    * zero, so an empty slot never matches.
    */
-  has(keys: Uint32Array, offset: number): boolean {
+  testAndSet(keys: Uint32Array, offset: number): boolean {
     const { states, words } = this;
     const firstWord = keys[offset]!;
     const secondWord = keys[offset + 1]!;

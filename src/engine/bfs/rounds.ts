@@ -5,27 +5,27 @@
  */
 
 /** The status that a partition publishes at the end of a round. */
-export interface Standing {
+export interface PartitionStatus {
   /** The number of states of this level that are unexpanded or in transit to another partition. */
-  readonly open: number;
+  readonly unexpandedCount: number;
   /** The number of states queued for the next level. */
-  readonly waiting: number;
-  readonly stored: number;
+  readonly nextLevelCount: number;
+  readonly storedCount: number;
   readonly bytes: number;
   /** The reason to stop, as a 1-based index into `LIMITS` in search.ts, or 0 to continue. */
-  readonly stop: number;
+  readonly stopCode: number;
   /** Whether the partition requests a checkpoint at the end of the level. */
-  readonly save: boolean;
+  readonly wantsCheckpoint: boolean;
   /** By property index, the largest state of this level that produced a finding. */
-  readonly found: ReadonlyMap<number, Uint32Array>;
+  readonly findingKeys: ReadonlyMap<number, Uint32Array>;
 }
 
-export interface Crew {
+export interface PartitionGroup {
   /**
    * True if outgoing states are backlogged, so that expanding more would only add to the backlog.
    */
-  readonly isBehind?: boolean;
-  readonly parts: number;
+  readonly hasBacklog?: boolean;
+  readonly partitionCount: number;
   readonly id: number;
   /** Passes the states that other partitions have posted to `receive`. */
   collect(receive: (keys: Uint32Array, offset: number) => void): void;
@@ -33,27 +33,27 @@ export interface Crew {
    * Publishes the status. Returns true once all partitions have arrived and `statuses` may be
    * called; otherwise the caller must call it again.
    */
-  meet(status: Standing): boolean;
+  arriveAtBarrier(status: PartitionStatus): boolean;
   /** Returns every partition's status for the round that just ended. */
-  all(): readonly Standing[];
+  statuses(): readonly PartitionStatus[];
 }
 
 /** The group of a single-threaded search, which has one partition. */
-export class Alone implements Crew {
-  readonly parts = 1;
+export class SinglePartitionGroup implements PartitionGroup {
+  readonly partitionCount = 1;
   readonly id = 0;
-  private standing: readonly Standing[] = [];
+  private lastStatuses: readonly PartitionStatus[] = [];
 
   collect(): void {
     // A single partition never receives states.
   }
 
-  meet(status: Standing): boolean {
-    this.standing = [status];
+  arriveAtBarrier(status: PartitionStatus): boolean {
+    this.lastStatuses = [status];
     return true;
   }
 
-  all(): readonly Standing[] {
-    return this.standing;
+  statuses(): readonly PartitionStatus[] {
+    return this.lastStatuses;
   }
 }

@@ -165,11 +165,11 @@ describe('the packed search agrees with the reference implementation', () => {
     });
     for (const { name, kind, holds, run } of engineResult.properties) {
       if (kind === 'possibility')
-        expect({ name, holds }).toEqual({ name, holds: referenceResult.shortest.has(name) });
+        expect({ name, holds }).toEqual({ name, holds: referenceResult.shortestLengths.has(name) });
       else
         expect({ name, length: run?.transitions.length }).toEqual({
           name,
-          length: referenceResult.shortest.get(name),
+          length: referenceResult.shortestLengths.get(name),
         });
     }
   }

@@ -9,18 +9,18 @@
  */
 import type { Property } from '../../../model/properties/properties.js';
 import type { Action } from '../../../model/synod.js';
-import type { Crew, Standing } from './rounds.js';
-import { Alone } from './rounds.js';
+import type { PartitionGroup, PartitionStatus } from './rounds.js';
+import { SinglePartitionGroup } from './rounds.js';
 import { MAX_TAG } from '../space/layout.js';
-import { Part } from './part.js';
-import type { Share } from './share.js';
-import type { Space } from '../space/space.js';
-import { keyOf } from '../space/space.js';
-import { Watch, isAfter } from '../invariants/watch.js';
-import type { Among } from './levels.js';
+import { Partition } from './part.js';
+import type { PartitionConfig } from './share.js';
+import type { StateSpace } from '../space/space.js';
+import { canonicalKeyOf } from '../space/space.js';
+import { PropertyMonitor, isKeyGreater } from '../invariants/watch.js';
+import type { LevelFilter } from './levels.js';
 
 /** The state in which an invariant was first violated, or a possibility first held. */
-export interface Finding {
+export interface SearchFinding {
   readonly property: string;
   /** The number of actions from the start state to the finding. */
   readonly length: number;
@@ -29,15 +29,15 @@ export interface Finding {
 }
 
 /** The reason why a search ended before it had explored every state. */
-export type Limit = 'states' | 'memory' | 'time' | 'interrupt' | 'levels';
-const LIMITS: readonly Limit[] = ['states', 'memory', 'time', 'interrupt', 'levels'];
+export type StopReason = 'states' | 'memory' | 'time' | 'interrupt' | 'levels';
+const LIMITS: readonly StopReason[] = ['states', 'memory', 'time', 'interrupt', 'levels'];
 
 export interface SearchLimits {
   readonly maxStates?: number;
   /** The memory limit for states, summed over all partitions. */
   readonly maxBytes?: number;
   /** Polled in every round. Returns the reason to stop, or null to continue. */
-  readonly interrupted?: () => Limit | null;
+  readonly interrupted?: () => StopReason | null;
   /** Called in every round with the totals so far. */
   readonly progress?: (progress: Progress) => void;
 }
@@ -56,13 +56,13 @@ export interface Progress {
 export interface SearchGoal {
   readonly properties: readonly Property[];
   /** Returns whether a finding for this property ends the search after the current level. */
-  readonly stopAt?: (property: string) => boolean;
+  readonly shouldStopAt?: (property: string) => boolean;
 }
 
 export type ActionCounts = Record<Exclude<Action['kind'], 'learn'>, number> & { learn?: number };
 
 /** One partition's step counts per input, and its histogram of out-degrees. */
-export interface Tally {
+export interface StepTally {
   readonly counts: Float64Array;
   readonly degrees: Float64Array;
 }
@@ -71,10 +71,10 @@ export interface SearchResult {
   readonly distinct: number;
   /** The number of new states in each level. */
   readonly levels: readonly number[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly SearchFinding[];
   /** True if every reachable state was explored. */
   readonly complete: boolean;
-  readonly limit: Limit | null;
+  readonly limit: StopReason | null;
   /** All runs of at most this many actions were explored. */
   readonly exploredLength: number;
   /** The number of states that were found but not expanded when the search ended. */
@@ -83,60 +83,60 @@ export interface SearchResult {
 }
 
 /** The raw outcome of a search, sweep or count. */
-export interface Explored {
+export interface StrategyOutcome {
   readonly result: SearchResult;
-  readonly tallies: readonly Tally[];
+  readonly tallies: readonly StepTally[];
   /** Looks states up by level, for counterexample reconstruction. */
-  readonly among: Among;
+  readonly filterInLevel: LevelFilter;
   /** The number of states that an interrupted sweep visited in addition to the search. */
-  readonly glimpsed?: number;
+  readonly partialSweepStates?: number;
 }
 
 /** The findings of an interrupted sweep, and the number of states that it visited. */
-export interface Glimpse extends Pick<SearchResult, 'findings'>, Pick<Explored, 'among'> {
-  readonly met: number;
+export interface PartialSweep extends Pick<SearchResult, 'findings'>, Pick<StrategyOutcome, 'filterInLevel'> {
+  readonly visitedCount: number;
 }
 
 /** The maximum number of states that a partition expands between two barriers. */
-export const ROUND = 2048;
+export const STATES_PER_ROUND = 2048;
 
 /** The level sizes and findings from which a saved search resumes. */
-export interface Resumed {
+export interface ResumePoint {
   readonly levels: readonly number[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly SearchFinding[];
 }
 
 export interface SearchOptions {
-  readonly space: Space;
+  readonly space: StateSpace;
   readonly goal: SearchGoal;
   readonly limits?: SearchLimits;
-  readonly crew?: Crew;
-  readonly share?: Omit<Share, 'id' | 'of'>;
+  readonly group?: PartitionGroup;
+  readonly partitionConfig?: Omit<PartitionConfig, 'id' | 'partitionCount'>;
   /** Saves the partition at the end of a level, if any partition has requested a checkpoint. */
   readonly save?: (search: Search) => void;
   readonly wantsToSave?: () => boolean;
 }
 
 export class Search {
-  readonly part: Part;
-  readonly findings: Finding[] = [];
+  readonly partition: Partition;
+  readonly findings: SearchFinding[] = [];
   levels: number[] = [];
-  private readonly space: Space;
-  private readonly crew: Crew;
-  private readonly watch: Watch;
+  private readonly space: StateSpace;
+  private readonly group: PartitionGroup;
+  private readonly monitor: PropertyMonitor;
   private readonly limits: SearchLimits;
-  private limit: Limit | null = null;
-  private ended = false;
+  private limit: StopReason | null = null;
+  private hasStoppingFinding = false;
 
   constructor(private readonly options: SearchOptions) {
     this.space = options.space;
-    this.crew = options.crew ?? new Alone();
+    this.group = options.group ?? new SinglePartitionGroup();
     this.limits = options.limits ?? {};
-    this.watch = new Watch(this.space, options.goal.properties);
-    this.part = new Part(this.space, this.watch, {
-      ...options.share,
-      id: this.crew.id,
-      of: this.crew.parts,
+    this.monitor = new PropertyMonitor(this.space, options.goal.properties);
+    this.partition = new Partition(this.space, this.monitor, {
+      ...options.partitionConfig,
+      id: this.group.id,
+      partitionCount: this.group.partitionCount,
     });
   }
 
@@ -144,85 +144,85 @@ export class Search {
    * Runs the search, yielding after every round and while waiting for other partitions. To resume,
    * restore the partition's states first.
    */
-  *run(resumePoint?: Resumed): Generator<undefined, SearchResult> {
-    if (resumePoint === undefined) this.part.begin(keyOf(this.space, this.space.searchStart)!);
-    else this.goOn(resumePoint);
+  *run(resumePoint?: ResumePoint): Generator<undefined, SearchResult> {
+    if (resumePoint === undefined) this.partition.begin(canonicalKeyOf(this.space, this.space.searchStart)!);
+    else this.resume(resumePoint);
     for (;;) {
-      const statuses = yield* this.level();
-      this.settle(statuses);
+      const statuses = yield* this.expandLevel();
+      this.recordFindings(statuses);
       if (this.limit !== null) return this.result(statuses);
-      const nextLevelCount = sum(statuses, ({ waiting: states }) => states);
+      const nextLevelCount = sum(statuses, ({ nextLevelCount: states }) => states);
       if (nextLevelCount > 0) this.levels.push(nextLevelCount);
       if (this.levels.length >= MAX_TAG) this.limit = 'levels';
-      if (nextLevelCount === 0 || this.ended || this.limit !== null) return this.result(statuses);
-      this.part.nextLevel();
-      if (statuses.some(({ save }) => save)) this.options.save?.(this);
+      if (nextLevelCount === 0 || this.hasStoppingFinding || this.limit !== null) return this.result(statuses);
+      this.partition.nextLevel();
+      if (statuses.some(({ wantsCheckpoint }) => wantsCheckpoint)) this.options.save?.(this);
       yield;
     }
   }
 
-  private goOn({ levels, findings }: Resumed): void {
+  private resume({ levels, findings }: ResumePoint): void {
     this.levels = [...levels];
     this.findings.push(...findings);
     const { properties } = this.options.goal;
-    this.watch.settle(
+    this.monitor.retire(
       findings.map(({ property }) => properties.findIndex(({ name }) => name === property)),
     );
   }
 
   /** Expands the current level in rounds, and returns the statuses of the last round. */
-  private *level(): Generator<undefined, readonly Standing[]> {
+  private *expandLevel(): Generator<undefined, readonly PartitionStatus[]> {
     for (;;) {
       let isOutOfSpace = false;
       let postedCount = 0;
       try {
-        this.crew.collect((keys, offset) => this.part.receive(keys, offset));
-        this.part.flush();
-        if (this.crew.isBehind !== true) postedCount = this.part.expandSome(ROUND);
+        this.group.collect((keys, offset) => this.partition.receive(keys, offset));
+        this.partition.flush();
+        if (this.group.hasBacklog !== true) postedCount = this.partition.expandSome(STATES_PER_ROUND);
       } catch (error) {
         if (!isOutOfMemory(error)) throw error;
         isOutOfSpace = true;
       }
-      const status = this.standing(postedCount, isOutOfSpace);
-      while (!this.crew.meet(status)) yield;
-      const statuses = this.crew.all();
+      const status = this.currentStatus(postedCount, isOutOfSpace);
+      while (!this.group.arriveAtBarrier(status)) yield;
+      const statuses = this.group.statuses();
       this.limit = this.limitOf(statuses);
-      if (this.crew.id === 0) this.tell(statuses);
-      if (this.limit !== null || sum(statuses, ({ open }) => open) === 0) return statuses;
+      if (this.group.id === 0) this.reportProgress(statuses);
+      if (this.limit !== null || sum(statuses, ({ unexpandedCount }) => unexpandedCount) === 0) return statuses;
       yield;
     }
   }
 
-  private standing(postedCount: number, isOutOfSpace: boolean): Standing {
-    const { part, watch } = this;
+  private currentStatus(postedCount: number, isOutOfSpace: boolean): PartitionStatus {
+    const { partition, monitor } = this;
     const interruption = this.limits.interrupted?.() ?? null;
     const stopReason = isOutOfSpace ? 'memory' : interruption;
     return {
-      open: part.levels.open + postedCount,
-      waiting: part.levels.waiting,
-      stored: part.stored,
-      bytes: part.bytes,
-      stop: stopReason === null ? 0 : LIMITS.indexOf(stopReason) + 1,
-      save: this.options.wantsToSave?.() === true,
-      found: watch.found,
+      unexpandedCount: partition.levels.unexpandedCount + postedCount,
+      nextLevelCount: partition.levels.nextLevelCount,
+      storedCount: partition.storedCount,
+      bytes: partition.bytes,
+      stopCode: stopReason === null ? 0 : LIMITS.indexOf(stopReason) + 1,
+      wantsCheckpoint: this.options.wantsToSave?.() === true,
+      findingKeys: monitor.findingKeys,
     };
   }
 
-  private limitOf(statuses: readonly Standing[]): Limit | null {
-    const stopReason = statuses.find((status) => status.stop !== 0)?.stop;
+  private limitOf(statuses: readonly PartitionStatus[]): StopReason | null {
+    const stopReason = statuses.find((status) => status.stopCode !== 0)?.stopCode;
     if (stopReason !== undefined) return LIMITS[stopReason - 1]!;
-    if (sum(statuses, ({ stored }) => stored) > (this.limits.maxStates ?? Infinity))
+    if (sum(statuses, ({ storedCount }) => storedCount) > (this.limits.maxStates ?? Infinity))
       return 'states';
     return sum(statuses, ({ bytes }) => bytes) > (this.limits.maxBytes ?? Infinity)
       ? 'memory'
       : null;
   }
 
-  private tell(statuses: readonly Standing[]): void {
+  private reportProgress(statuses: readonly PartitionStatus[]): void {
     this.limits.progress?.({
-      states: sum(statuses, ({ stored }) => stored),
+      states: sum(statuses, ({ storedCount }) => storedCount),
       length: this.length,
-      queue: sum(statuses, ({ open, waiting: nextLevelCount }) => open + nextLevelCount),
+      queue: sum(statuses, ({ unexpandedCount, nextLevelCount }) => unexpandedCount + nextLevelCount),
       bytes: sum(statuses, ({ bytes }) => bytes),
     });
   }
@@ -236,30 +236,30 @@ export class Search {
    * Records the findings of all partitions in this level. The largest state wins for each property,
    * which makes the result deterministic.
    */
-  private settle(statuses: readonly Standing[]): void {
+  private recordFindings(statuses: readonly PartitionStatus[]): void {
     const largestKeys = new Map<number, Uint32Array>();
-    for (const { found } of statuses) {
-      for (const [index, key] of found) {
+    for (const { findingKeys } of statuses) {
+      for (const [index, key] of findingKeys) {
         const current = largestKeys.get(index);
-        if (current === undefined || isAfter(key, 0, current)) largestKeys.set(index, key);
+        if (current === undefined || isKeyGreater(key, 0, current)) largestKeys.set(index, key);
       }
     }
     for (const [index, key] of [...largestKeys].sort(([a], [b]) => a - b)) {
       const property = this.options.goal.properties[index]!.name;
       this.findings.push({ property, length: this.levels.length, key });
-      if (this.options.goal.stopAt?.(property)) this.ended = true;
+      if (this.options.goal.shouldStopAt?.(property)) this.hasStoppingFinding = true;
     }
-    this.watch.settle(largestKeys.keys());
+    this.monitor.retire(largestKeys.keys());
   }
 
-  private result(statuses: readonly Standing[]): SearchResult {
-    const { levels, findings, limit, ended } = this;
-    const frontier = sum(statuses, ({ open, waiting: nextLevelCount }) => open + nextLevelCount);
+  private result(statuses: readonly PartitionStatus[]): SearchResult {
+    const { levels, findings, limit, hasStoppingFinding } = this;
+    const frontier = sum(statuses, ({ unexpandedCount, nextLevelCount }) => unexpandedCount + nextLevelCount);
     return {
-      distinct: sum(statuses, ({ stored }) => stored),
+      distinct: sum(statuses, ({ storedCount }) => storedCount),
       levels,
       findings,
-      complete: limit === null && !ended,
+      complete: limit === null && !hasStoppingFinding,
       limit,
       exploredLength: this.length,
       frontier,
@@ -272,7 +272,7 @@ const sum = <T>(items: readonly T[], valueOf: (item: T) => number): number =>
   items.reduce((total, item) => total + valueOf(item), 0);
 
 /** Runs a generator to completion and returns its result. */
-export function toItsEnd<T>(generator: Generator<unknown, T>): T {
+export function runToCompletion<T>(generator: Generator<unknown, T>): T {
   for (;;) {
     const next = generator.next();
     if (next.done === true) return next.value;
@@ -280,7 +280,7 @@ export function toItsEnd<T>(generator: Generator<unknown, T>): T {
 }
 
 /** Returns the element-wise sum of arrays of equal length. */
-export const added = ([first, ...otherArrays]: readonly Float64Array[]): Float64Array =>
+export const sumArrays = ([first, ...otherArrays]: readonly Float64Array[]): Float64Array =>
   otherArrays.reduce(
     (sum, array) => sum.map((value, index) => value + array[index]!),
     Float64Array.from(first!),

@@ -1,11 +1,11 @@
 /** Assigns each state to the partition that owns it, by hashing. */
-import type { Layout } from '../space/layout.js';
+import type { StateLayout } from '../space/layout.js';
 import { hashPair } from './visited-segment.js';
 import type { Allocate } from './visited.js';
 
-export interface Share {
+export interface PartitionConfig {
   readonly id: number;
-  readonly of: number;
+  readonly partitionCount: number;
   readonly allocate?: Allocate;
   /** Sends a state to the partition that owns it. */
   readonly post?: (owner: number, keys: Uint32Array, offset: number) => void;
@@ -17,7 +17,7 @@ export interface Share {
  * partition and its recent-state cache. With more than four partitions, all bits are used to
  * balance the load.
  */
-export const owningBits = ({ word, shift }: Layout, partitionCount: number): number =>
+export const ownershipMaskOf = ({ word, shift }: StateLayout, partitionCount: number): number =>
   partitionCount <= 4 && word[1] === 0 ? (1 << shift[1]!) - 1 : -1;
 
 export const ownerOf = (ownershipBits: number, partitionCount: number): number =>

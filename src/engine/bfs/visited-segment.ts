@@ -2,7 +2,7 @@
 import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
 
 /** A 32-bit hash is read as a fraction of this range. */
-export const UNIT = 2 ** 32;
+export const HASH_RANGE = 2 ** 32;
 
 /** A segment holds the states whose hashes start with the `depth`-bit `prefix`. */
 export interface Segment {
@@ -19,12 +19,12 @@ export interface Segment {
  * Returns their number, or -1 if they do not fit. The source is in hash order, so the copy is one
  * sequential pass.
  */
-export function movePairs(
+export function rehashTwoWordStates(
   source: Uint32Array,
   { data, slots, depth, prefix }: Segment,
   tag: number,
 ): number {
-  const scale = (slots * 2 ** depth) / UNIT;
+  const scale = (slots * 2 ** depth) / HASH_RANGE;
   const firstSlot = prefix * slots;
   const shift = 31 - depth;
   let count = 0;
@@ -44,13 +44,13 @@ export function movePairs(
   return count;
 }
 
-export function moveWide(
+export function rehashWideStates(
   source: Uint32Array,
   { data, slots, depth, prefix }: Segment,
   tag: number,
   words: number,
 ): number {
-  const scale = (slots * 2 ** depth) / UNIT;
+  const scale = (slots * 2 ** depth) / HASH_RANGE;
   let count = 0;
   for (let offset = 0; offset < source.length; offset += words) {
     const storedTag = source[offset + words - 1]! >>> LEVEL_SHIFT;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { layoutOf, pack, unpack } from '../space/layout.js';
+import { buildStateLayout, packState, unpackState } from '../space/layout.js';
 import { StateTable } from './visited.js';
 
 const MAX_BATCH = 20;
@@ -119,7 +119,7 @@ describe('StateTable is a set', () => {
       expect(addedCount).toEqual([3_000_000, 0]);
       expect(table.size).toBe(3_000_000);
       expect(
-        StateTable.of(table.image).tagOf(Uint32Array.from([999, 2999, 0].slice(0, words))),
+        StateTable.fromSnapshot(table.snapshot).tagOf(Uint32Array.from([999, 2999, 0].slice(0, words))),
       ).toBe(1);
       expect(table.tagOf(Uint32Array.from([999, 3000, 0].slice(0, words)))).toBe(0);
     },
@@ -134,16 +134,16 @@ describe('layout', () => {
         fc.array(fc.integer({ min: 1, max: 1 << 22 }), { minLength: 1, maxLength: 9 }),
         fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })),
         (bits, counts, random) => {
-          const layout = layoutOf(bits, counts);
+          const layout = buildStateLayout(bits, counts);
           const randomBelow = (limit: number): number => Math.floor(random.next().value! * limit);
           const sentMessages = randomBelow(2 ** bits);
           const rowOffsets = Int32Array.from(counts, randomBelow);
           const key = new Uint32Array(layout.words);
-          pack(layout, sentMessages, rowOffsets, key);
+          packState(layout, sentMessages, rowOffsets, key);
           expect(key.at(-1)! >>> 24).toBe(0);
           key[layout.words - 1]! |= 0xff000000;
           const unpackedOffsets = new Int32Array(rowOffsets.length);
-          expect(unpack(layout, key, 0, unpackedOffsets)).toBe(sentMessages);
+          expect(unpackState(layout, key, 0, unpackedOffsets)).toBe(sentMessages);
           expect(unpackedOffsets).toEqual(rowOffsets);
         },
       ),

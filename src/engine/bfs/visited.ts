@@ -13,7 +13,7 @@
  */
 import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
 import type { Segment } from './visited-segment.js';
-import { UNIT, hashOf, hashPair, movePairs, moveWide } from './visited-segment.js';
+import { HASH_RANGE, hashOf, hashPair, rehashTwoWordStates, rehashWideStates } from './visited-segment.js';
 
 /** The initial size of a segment. A segment that would exceed MAX_SEGMENT_SLOTS is split. */
 const INITIAL_SEGMENT_SLOTS = 1 << 10;
@@ -28,7 +28,7 @@ const GROWTH_FACTOR = 1.4;
 export type Allocate = (bytes: number) => ArrayBufferLike;
 
 /** The data needed to read the table on another thread. */
-export interface TableImage {
+export interface StateTableSnapshot {
   readonly words: number;
   readonly segments: readonly Readonly<Segment>[];
 }
@@ -42,7 +42,7 @@ export class StateTable {
    */
   private data: Uint32Array[] = [];
   private scale = new Float64Array(64);
-  private first = new Float64Array(64);
+  private firstSlot = new Float64Array(64);
   /** Maps each `depth`-bit hash prefix to its segment. */
   private directory = Int32Array.of(0);
   private depth = 0;
@@ -52,7 +52,7 @@ export class StateTable {
   private segmentOf = new Int32Array(0);
   private slotOf = new Int32Array(0);
   /** The sum of the words prefetched last, stored so that the compiler cannot remove the reads. */
-  touched = 0;
+  prefetchSum = 0;
 
   /**
    * A state has `words` 32-bit words (at least two), and the top eight bits of the last word must
@@ -60,23 +60,23 @@ export class StateTable {
    */
   constructor(
     readonly words: number,
-    private readonly forgets: boolean,
+    private readonly forgetsOldLevels: boolean,
     private readonly allocate: Allocate = (bytes) => new ArrayBuffer(bytes),
   ) {
-    this.set(0, this.empty(INITIAL_SEGMENT_SLOTS, 0, 0));
+    this.setSegment(0, this.createSegment(INITIAL_SEGMENT_SLOTS, 0, 0));
   }
 
   /** Wraps a snapshot as a table for lookups. */
-  static of({ words, segments }: TableImage): StateTable {
+  static fromSnapshot({ words, segments }: StateTableSnapshot): StateTable {
     const table = new StateTable(words, false);
-    segments.forEach((segment, segmentId) => table.set(segmentId, { ...segment }));
+    segments.forEach((segment, segmentId) => table.setSegment(segmentId, { ...segment }));
     table.size = segments.reduce((sum, { count }) => sum + count, 0);
     table.depth = Math.max(...segments.map(({ depth }) => depth));
-    table.direct();
+    table.rebuildDirectory();
     return table;
   }
 
-  get image(): TableImage {
+  get snapshot(): StateTableSnapshot {
     return { words: this.words, segments: this.segments };
   }
 
@@ -100,7 +100,7 @@ export class StateTable {
    */
   addAll(keys: Uint32Array, count: number, tag: number, newIndices: Int32Array): number {
     if (this.words !== 2) return this.addAnyWidth(keys, count, tag, newIndices);
-    this.prepare(keys, count, tag);
+    this.prepareBatch(keys, count, tag);
     return this.addPairs(keys, count, newIndices);
   }
 
@@ -109,16 +109,16 @@ export class StateTable {
    * it.
    */
   addAnyWidth(keys: Uint32Array, count: number, tag: number, newIndices: Int32Array): number {
-    this.prepare(keys, count, tag);
+    this.prepareBatch(keys, count, tag);
     return this.addWide(keys, count, newIndices);
   }
 
-  private prepare(keys: Uint32Array, count: number, tag: number): void {
-    if (this.forgets && tag !== this.tag) for (const segment of this.segments) segment.count = 0;
+  private prepareBatch(keys: Uint32Array, count: number, tag: number): void {
+    if (this.forgetsOldLevels && tag !== this.tag) for (const segment of this.segments) segment.count = 0;
     this.tag = tag;
     if (this.slotOf.length < count)
       [this.slotOf, this.segmentOf] = [new Int32Array(count), new Int32Array(count)];
-    this.touch(keys, count);
+    this.prefetch(keys, count);
   }
 
   /** Returns the state's tag, or 0 if the state is not in the table. */
@@ -140,7 +140,7 @@ export class StateTable {
 
   /** Returns whether the slot with this last word is empty or holds a forgotten state. */
   private isFree(lastWord: number): boolean {
-    return this.forgets ? lastWord >>> LEVEL_SHIFT !== this.tag : lastWord >>> LEVEL_SHIFT === 0;
+    return this.forgetsOldLevels ? lastWord >>> LEVEL_SHIFT !== this.tag : lastWord >>> LEVEL_SHIFT === 0;
   }
 
   private segmentAt(hash: number): number {
@@ -148,29 +148,29 @@ export class StateTable {
   }
 
   private slotAt(segmentId: number, hash: number): number {
-    return ((hash >>> 0) * this.scale[segmentId]! - this.first[segmentId]!) | 0;
+    return ((hash >>> 0) * this.scale[segmentId]! - this.firstSlot[segmentId]!) | 0;
   }
 
-  private touch(keys: Uint32Array, count: number): void {
-    const { data, segmentOf, slotOf, words, directory, scale, first } = this;
+  private prefetch(keys: Uint32Array, count: number): void {
+    const { data, segmentOf, slotOf, words, directory, scale, firstSlot } = this;
     const shift = 31 - this.depth;
     let sum = 0;
     for (let i = 0; i < count; i++) {
       const hash =
         words === 2 ? hashPair(keys[i * 2]!, keys[i * 2 + 1]!) : hashOf(keys, i * words, words);
       const segmentId = directory[(hash >>> 1) >>> shift]!;
-      const slot = ((hash >>> 0) * scale[segmentId]! - first[segmentId]!) | 0;
+      const slot = ((hash >>> 0) * scale[segmentId]! - firstSlot[segmentId]!) | 0;
       segmentOf[i] = segmentId;
       slotOf[i] = slot * words;
     }
     // The reads have their own loop: the shorter it is, the more cache misses overlap.
     for (let i = 0; i < count; i++) sum = (sum + data[segmentOf[i]!]![slotOf[i]!]!) | 0;
-    this.touched = sum;
+    this.prefetchSum = sum;
   }
 
   /** The fast path for two-word states. visited.test.ts compares it with `addWide`. */
   private addPairs(keys: Uint32Array, count: number, newIndices: Int32Array): number {
-    const { segmentOf, slotOf, epoch, data, forgets, tag } = this;
+    const { segmentOf, slotOf, epoch, data, forgetsOldLevels, tag } = this;
     const tagBits = tag << LEVEL_SHIFT;
     let addedCount = 0;
     for (let i = 0; i < count; i++) {
@@ -188,11 +188,11 @@ export class StateTable {
         }
         const lastWord = slots[offset + 1]!;
         const storedTag = lastWord >>> LEVEL_SHIFT;
-        if (storedTag === 0 || (forgets && storedTag !== tag)) {
+        if (storedTag === 0 || (forgetsOldLevels && storedTag !== tag)) {
           slots[offset] = firstWord;
           slots[offset + 1] = secondWord | tagBits;
           newIndices[addedCount++] = i;
-          this.countOne(segmentOf[i]!);
+          this.recordInsertion(segmentOf[i]!);
           break;
         }
         if (slots[offset] === firstWord && (lastWord & STATE_MASK) === secondWord) break;
@@ -203,7 +203,7 @@ export class StateTable {
     return addedCount;
   }
 
-  private countOne(segmentId: number): void {
+  private recordInsertion(segmentId: number): void {
     const segment = this.segments[segmentId]!;
     if (++segment.count > segment.slots * MAX_LOAD_FACTOR) this.grow(segmentId);
   }
@@ -224,7 +224,7 @@ export class StateTable {
       for (let word = 0; word < words; word++) slots[offset + word] = keys[i * words + word]!;
       slots[offset + words - 1]! |= this.tag << LEVEL_SHIFT;
       newIndices[addedCount++] = i;
-      this.countOne(segmentOf[i]!);
+      this.recordInsertion(segmentOf[i]!);
     }
     this.size += addedCount;
     return addedCount;
@@ -255,19 +255,19 @@ export class StateTable {
     return -1;
   }
 
-  private empty(slots: number, depth: number, prefix: number): Segment {
+  private createSegment(slots: number, depth: number, prefix: number): Segment {
     const data = new Uint32Array(this.allocate((slots + OVERFLOW_SLOTS) * this.words * 4));
     this.bytes += data.byteLength;
     return { data, slots, depth, prefix, count: 0 };
   }
 
-  private set(segmentId: number, segment: Segment): void {
+  private setSegment(segmentId: number, segment: Segment): void {
     this.segments[segmentId] = segment;
     this.data[segmentId] = segment.data;
     if (segmentId >= this.scale.length)
-      [this.scale, this.first] = [withDoubledCapacity(this.scale), withDoubledCapacity(this.first)];
-    this.scale[segmentId] = (segment.slots * 2 ** segment.depth) / UNIT;
-    this.first[segmentId] = segment.prefix * segment.slots;
+      [this.scale, this.firstSlot] = [withDoubledCapacity(this.scale), withDoubledCapacity(this.firstSlot)];
+    this.scale[segmentId] = (segment.slots * 2 ** segment.depth) / HASH_RANGE;
+    this.firstSlot[segmentId] = segment.prefix * segment.slots;
   }
 
   /** Enlarges the segment, or splits it in two. */
@@ -278,7 +278,7 @@ export class StateTable {
       oldSegment.slots * (this.bytes < SMALL_TABLE_BYTES ? 2 : GROWTH_FACTOR),
     );
     if (slots > MAX_SEGMENT_SLOTS) this.split(segmentId, slots);
-    else this.set(segmentId, this.copy(oldSegment, slots, oldSegment.depth, oldSegment.prefix));
+    else this.setSegment(segmentId, this.copySegment(oldSegment, slots, oldSegment.depth, oldSegment.prefix));
     this.bytes -= oldSegment.data.byteLength;
   }
 
@@ -286,30 +286,30 @@ export class StateTable {
     const oldSegment = this.segments[segmentId]!;
     const depth = oldSegment.depth + 1;
     const halfSlots = slots >>> 1;
-    this.set(segmentId, this.copy(oldSegment, halfSlots, depth, oldSegment.prefix * 2));
-    this.set(
+    this.setSegment(segmentId, this.copySegment(oldSegment, halfSlots, depth, oldSegment.prefix * 2));
+    this.setSegment(
       this.segments.length,
-      this.copy(oldSegment, halfSlots, depth, oldSegment.prefix * 2 + 1),
+      this.copySegment(oldSegment, halfSlots, depth, oldSegment.prefix * 2 + 1),
     );
     this.depth = Math.max(this.depth, depth);
-    this.direct();
+    this.rebuildDirectory();
   }
 
   /** Returns a new segment with the states of `oldSegment` whose hashes start with `prefix`. */
-  private copy(oldSegment: Segment, slots: number, depth: number, prefix: number): Segment {
+  private copySegment(oldSegment: Segment, slots: number, depth: number, prefix: number): Segment {
     for (;;) {
-      const segment = this.empty(slots, depth, prefix);
+      const segment = this.createSegment(slots, depth, prefix);
       segment.count =
         this.words === 2
-          ? movePairs(oldSegment.data, segment, this.forgets ? this.tag : 0)
-          : moveWide(oldSegment.data, segment, this.forgets ? this.tag : 0, this.words);
+          ? rehashTwoWordStates(oldSegment.data, segment, this.forgetsOldLevels ? this.tag : 0)
+          : rehashWideStates(oldSegment.data, segment, this.forgetsOldLevels ? this.tag : 0, this.words);
       if (segment.count >= 0) return segment;
       this.bytes -= segment.data.byteLength;
       slots = Math.ceil(slots * GROWTH_FACTOR);
     }
   }
 
-  private direct(): void {
+  private rebuildDirectory(): void {
     this.directory = new Int32Array(2 ** this.depth);
     for (const [segmentId, { depth, prefix }] of this.segments.entries()) {
       const copies = 2 ** (this.depth - depth);

@@ -5,20 +5,20 @@
  */
 
 /** The number of acceptors that each list element stands for. Equal lengths are adjacent. */
-export type Weights = readonly number[];
+export type CycleLengths = readonly number[];
 
 /**
  * Receives one outcome of a stage: the source slot, the new classes, the number of messages added,
  * and the number of symmetric ways to get there.
  */
-export type Visit = (
+export type OutcomeVisitor = (
   slot: number,
   classes: Int32Array,
   addedMessages: number,
   multiplicity: number,
 ) => void;
 
-export class Bags {
+export class MultisetCounts {
   private readonly slots = new Map<number, number>();
   /** For each slot, the state counts by number of messages. */
   private sums = new Float64Array(0);
@@ -26,16 +26,16 @@ export class Bags {
 
   /** `classCount` is the number of classes. Every message count is less than `lengthCount`. */
   constructor(
-    private readonly weights: Weights,
-    private readonly classes: number,
-    readonly lengths: number,
+    private readonly cycleLengths: CycleLengths,
+    private readonly classCount: number,
+    readonly lengthCount: number,
   ) {
-    this.sorted = new Int32Array(weights.length);
+    this.sorted = new Int32Array(cycleLengths.length);
   }
 
   /** Returns the offset in `sums` of this list's counts, and allocates it if needed. */
   private slotOf(classList: Int32Array): number {
-    const { weights: cycleLengths, classes: classCount, lengths, slots, sorted } = this;
+    const { cycleLengths, classCount, lengthCount, slots, sorted } = this;
     for (let position = 0; position < classList.length; position++) {
       const classId = classList[position]!;
       let index = position;
@@ -54,9 +54,9 @@ export class Bags {
       key = key * classCount + sorted[position]!;
     let slot = slots.get(key);
     if (slot === undefined) {
-      slots.set(key, (slot = slots.size * lengths));
+      slots.set(key, (slot = slots.size * lengthCount));
       if (slot >= this.sums.length) {
-        const enlarged = new Float64Array(Math.max(16 * lengths, 2 * this.sums.length));
+        const enlarged = new Float64Array(Math.max(16 * lengthCount, 2 * this.sums.length));
         enlarged.set(this.sums);
         this.sums = enlarged;
       }
@@ -74,7 +74,7 @@ export class Bags {
    * `multiplicity`.
    */
   addFrom(
-    source: Bags,
+    source: MultisetCounts,
     sourceSlot: number,
     classList: Int32Array,
     addedMessages: number,
@@ -82,19 +82,19 @@ export class Bags {
   ): void {
     const target = this.slotOf(classList) + addedMessages;
     const { sums } = this;
-    const { sums: states, lengths } = source;
-    for (let length = 0; length < lengths; length++)
+    const { sums: states, lengthCount } = source;
+    for (let length = 0; length < lengthCount; length++)
       sums[target + length]! += states[sourceSlot + length]! * multiplicity;
   }
 
   /** Calls `visit` with each list of classes and the slot of its counts. */
   forEach(visit: (classList: Int32Array, slot: number) => void): void {
-    const classList = new Int32Array(this.weights.length);
+    const classList = new Int32Array(this.cycleLengths.length);
     this.slots.forEach((slot, key) => {
       let remainingDigits = key;
       for (let position = classList.length - 1; position >= 0; position--) {
-        classList[position] = remainingDigits % this.classes;
-        remainingDigits = Math.floor(remainingDigits / this.classes);
+        classList[position] = remainingDigits % this.classCount;
+        remainingDigits = Math.floor(remainingDigits / this.classCount);
       }
       visit(classList, slot);
     });
@@ -105,9 +105,9 @@ export class Bags {
    * total.
    */
   addTo(states: Float64Array, slot: number, extraMessages: number): number {
-    const { sums, lengths } = this;
+    const { sums, lengthCount } = this;
     let slotTotal = 0;
-    for (let messageCount = 0; messageCount < lengths; messageCount++) {
+    for (let messageCount = 0; messageCount < lengthCount; messageCount++) {
       states[extraMessages + messageCount]! += sums[slot + messageCount]!;
       slotTotal += sums[slot + messageCount]!;
     }
@@ -121,7 +121,7 @@ export class Bags {
 
   get total(): number {
     let total = 0;
-    for (let index = 0; index < this.slots.size * this.lengths; index++) total += this.sums[index]!;
+    for (let index = 0; index < this.slots.size * this.lengthCount; index++) total += this.sums[index]!;
     return total;
   }
 }
@@ -130,11 +130,11 @@ export class Bags {
  * Returns a function that visits, for a list of classes, every way in which some acceptors take a
  * step and the others do not.
  */
-export function branching(
-  cycleLengths: Weights,
+export function createStageBrancher(
+  cycleLengths: CycleLengths,
   classIfSkipped: readonly number[],
   classIfTaken: readonly number[],
-  visit: Visit,
+  visit: OutcomeVisitor,
 ): (classList: Int32Array, slot: number) => void {
   const nextClasses = new Int32Array(cycleLengths.length);
   /**

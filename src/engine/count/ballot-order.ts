@@ -5,12 +5,12 @@
  * future.
  */
 import type { MachineTable } from '../space/acceptor-table.js';
-import type { Inputs } from '../space/inputs.js';
+import type { InputAlphabet } from '../space/inputs.js';
 import { lowestBit } from '../space/inputs.js';
 import type { LeaderTable } from '../space/leader-table.js';
 
 /** The classes of rows before one stage, which is a ballot's prepare or its accept. */
-export interface Cut {
+export interface StagePartition {
   /** A representative row for each class. */
   readonly rows: readonly number[];
   /** For each class, the class after the stage if the acceptor receives nothing. */
@@ -24,14 +24,14 @@ export interface Cut {
 
 export interface BallotOrder {
   /** Two partitions per ballot, and a final one. */
-  readonly cuts: readonly Cut[];
+  readonly stages: readonly StagePartition[];
   /** The class of the initial row. */
   readonly start: number;
 }
 
 /** Returns the inputs of a stage. */
-export function inputsAt(
-  { ballots, values }: Pick<Inputs, 'ballots' | 'values'>,
+export function inputsOfStage(
+  { ballots, values }: Pick<InputAlphabet, 'ballots' | 'values'>,
   stage: number,
 ): number[] {
   const ballot = stage >> 1;
@@ -44,9 +44,9 @@ export function inputsAt(
  * Builds the stage partitions. Returns null if some row is not reachable in ballot order, or has a
  * step that counting cannot handle.
  */
-export function ballotOrderOf(
+export function buildBallotOrder(
   table: MachineTable,
-  inputs: Inputs,
+  inputs: InputAlphabet,
   leader: LeaderTable,
   startRow: number,
 ): BallotOrder | null {
@@ -56,7 +56,7 @@ export function ballotOrderOf(
     !table.rows.every((_, row) => isRowCountable(table, inputs, leader, row))
   )
     return null;
-  const stages: Cut[] = [];
+  const stages: StagePartition[] = [];
   let classOf = new Map<number, number>();
   for (let stage = rowsByStage.length - 1; stage >= 0; stage--) {
     const partition = {
@@ -72,7 +72,7 @@ export function ballotOrderOf(
       const classIfSkipped = isEnd ? -1 : nextClassOf.get(row)!;
       const classIfTaken = isEnd
         ? []
-        : inputsAt(inputs, stage).map((input) =>
+        : inputsOfStage(inputs, stage).map((input) =>
             (table.changes[row]! >>> input) & 1
               ? nextClassOf.get(table.next[row * inputs.actions.length + input]!)!
               : -1,
@@ -82,7 +82,7 @@ export function ballotOrderOf(
       const observation = isEnd
         ? table.changes[row]!
         : stage % 2 === 1
-          ? leader.heard((stage >> 1) + 1, 0, row)
+          ? leader.promiseClassOf((stage >> 1) + 1, 0, row)
           : 0;
       const key = [observation, classIfSkipped, ...classIfTaken].join();
       if (!ids.has(key)) {
@@ -95,7 +95,7 @@ export function ballotOrderOf(
     }
     stages.unshift(partition);
   }
-  return { cuts: stages, start: classOf.get(startRow)! };
+  return { stages, start: classOf.get(startRow)! };
 }
 
 /**
@@ -105,7 +105,7 @@ export function ballotOrderOf(
  */
 function findRowsByStage(
   { rows, next, changes }: MachineTable,
-  inputs: Inputs,
+  inputs: InputAlphabet,
   startRow: number,
 ): number[][] | null {
   const inputCount = inputs.actions.length;
@@ -117,7 +117,7 @@ function findRowsByStage(
   for (let stage = 0; stage < 2 * inputs.ballots; stage++) {
     const stageRows = [...rowsByStage[stage]!];
     for (const row of rowsByStage[stage]!) {
-      for (const input of inputsAt(inputs, stage)) {
+      for (const input of inputsOfStage(inputs, stage)) {
         if (((changes[row]! >>> input) & 1) === 0) continue;
         const nextRow = next[row * inputCount + input]!;
         if (inputSets[nextRow] !== unreached) return null;
@@ -146,13 +146,13 @@ function findRowsByStage(
  * - in a ballot with a vote, exactly the voted proposals are settled.
  */
 function isRowCountable(
-  { next, changes, votes, settled, broken }: MachineTable,
-  inputs: Inputs,
+  { next, changes, votes, settled, violatingInputs }: MachineTable,
+  inputs: InputAlphabet,
   leader: LeaderTable,
   row: number,
 ): boolean {
   const { ballots, values, spontaneous, actions } = inputs;
-  if ((changes[row]! & spontaneous) !== 0 || broken[row] !== 0) return false;
+  if ((changes[row]! & spontaneous) !== 0 || violatingInputs[row] !== 0) return false;
   for (let ballot = 0; ballot < ballots; ballot++) {
     const ballotMask = ((1 << values) - 1) << (ballot * values);
     const ballotVotes = votes[row]! & ballotMask;
@@ -164,7 +164,7 @@ function isRowCountable(
     const isSeenByOtherLeader = leader.ballots.some(
       (_, ballot) =>
         ballot !== input &&
-        leader.heard(ballot + 1, 0, nextRow) !== leader.heard(ballot + 1, 0, row),
+        leader.promiseClassOf(ballot + 1, 0, nextRow) !== leader.promiseClassOf(ballot + 1, 0, row),
     );
     return (
       votes[nextRow] === (votes[row]! | vote) &&

@@ -10,24 +10,24 @@ import { register } from '../../../model/register.js';
 import type { Synod } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import type { Exploration, ExploreOptions } from '../engine.js';
-import { explorationOf, explore, planOf } from '../engine.js';
-import { toItsEnd } from '../bfs/search.js';
-import { sheetsOf } from '../sweep/sheets.js';
+import { buildExploration, explore, planExploration } from '../engine.js';
+import { runToCompletion } from '../bfs/search.js';
+import { planSweepLayout } from '../sweep/sheets.js';
 import { Sweep } from '../sweep/sweep.js';
-import { counting } from './count.js';
+import { countStates } from './count.js';
 import { cycleTypes } from './cycles.js';
 
 /** Explores by counting, or returns null if the space cannot be counted. */
 function exploreByCounting(protocol: Synod, options: ExploreOptions = {}): Exploration | null {
-  const plan = planOf(protocol, options);
-  const countResult = toItsEnd(counting(plan.space, plan.goal, Infinity));
-  return countResult && explorationOf(plan, countResult);
+  const plan = planExploration(protocol, options);
+  const countResult = runToCompletion(countStates(plan.space, plan.goal, Infinity));
+  return countResult && buildExploration(plan, countResult);
 }
 
 function exploreBySweeping(protocol: Synod, options: ExploreOptions = {}): Exploration {
-  const plan = planOf(protocol, options);
-  const sweeper = new Sweep(plan.space, plan.goal, sheetsOf(plan.space, Infinity)!);
-  return explorationOf(plan, sweeper.sum([toItsEnd(sweeper.run())]));
+  const plan = planExploration(protocol, options);
+  const sweeper = new Sweep(plan.space, plan.goal, planSweepLayout(plan.space, Infinity)!);
+  return buildExploration(plan, sweeper.combine([runToCompletion(sweeper.run())]));
 }
 
 /** Drops the memory use, which differs between strategies. */
@@ -194,8 +194,8 @@ describe('counting gives up', () => {
   });
 
   it('if there is too little memory', () => {
-    const { space, goal } = planOf(synod(3, 3, 2), {});
-    expect(toItsEnd(counting(space, goal, 1000))).toBeNull();
+    const { space, goal } = planExploration(synod(3, 3, 2), {});
+    expect(runToCompletion(countStates(space, goal, 1000))).toBeNull();
   });
 
   it('if the start state is not the initial state', () => {
@@ -216,10 +216,10 @@ describe('counting gives up', () => {
 describe('cycle types', () => {
   it('partition all permutations of the acceptors', () => {
     expect(cycleTypes(3)).toEqual([
-      { lengths: [1, 1, 1], ways: 1n },
-      { lengths: [2, 1], ways: 3n },
-      { lengths: [3], ways: 2n },
+      { cycleLengths: [1, 1, 1], permutationCount: 1n },
+      { cycleLengths: [2, 1], permutationCount: 3n },
+      { cycleLengths: [3], permutationCount: 2n },
     ]);
-    expect(cycleTypes(7).reduce((sum, { ways }) => sum + ways, 0n)).toBe(5040n);
+    expect(cycleTypes(7).reduce((sum, { permutationCount }) => sum + permutationCount, 0n)).toBe(5040n);
   });
 });

@@ -15,57 +15,57 @@
  */
 import { disjointQuorums } from '../../../model/quorum.js';
 import type { Property } from '../../../model/properties/properties.js';
-import type { Check } from '../invariants/invariants.js';
-import { ALWAYS, checkOf, isAnsweredTogether } from '../invariants/invariants.js';
+import type { StateCheck } from '../invariants/invariants.js';
+import { ALWAYS_HOLDS, createStateCheck, isInCombinedCheck } from '../invariants/invariants.js';
 import { MAX_DEGREE } from '../bfs/part.js';
-import type { Explored, Finding, Progress, SearchGoal } from '../bfs/search.js';
-import { added } from '../bfs/search.js';
-import type { Space } from '../space/space.js';
-import { keyOf } from '../space/space.js';
+import type { StrategyOutcome, SearchFinding, Progress, SearchGoal } from '../bfs/search.js';
+import { sumArrays } from '../bfs/search.js';
+import type { StateSpace } from '../space/space.js';
+import { canonicalKeyOf } from '../space/space.js';
 import type { BallotOrder } from './ballot-order.js';
-import { ballotOrderOf } from './ballot-order.js';
+import { buildBallotOrder } from './ballot-order.js';
 import type { CycleType } from './cycles.js';
 import { cycleTypes } from './cycles.js';
-import { Offers, Uncountable } from './offers.js';
-import type { Takes, Totals } from './sheets.js';
-import { SheetCounter } from './sheets.js';
+import { ProposalOracle, UncountableError } from './offers.js';
+import type { ClaimWork, CountTotals } from './sheets.js';
+import { BallotCounter } from './sheets.js';
 
 /**
  * Counts the space, yielding periodically. Returns null if it cannot be counted within `maxBytes`,
  * or if a property might be violated.
  */
-export function* counting(
-  space: Space,
+export function* countStates(
+  space: StateSpace,
   goal: SearchGoal,
   maxBytes: number,
-): Generator<Progress, Explored | null> {
-  const partialCount = yield* countingPart(space, goal, maxBytes, () => true);
-  return partialCount === null ? null : addedUp(space, [partialCount]);
+): Generator<Progress, StrategyOutcome | null> {
+  const partialCount = yield* countShare(space, goal, maxBytes, () => true);
+  return partialCount === null ? null : combinePartialCounts(space, [partialCount]);
 }
 
-export interface CountedPart {
+export interface PartialCount {
   /** The totals for each cycle type of the acceptor permutations. */
-  readonly totals: readonly Totals[];
+  readonly totals: readonly CountTotals[];
   readonly bytes: number;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly SearchFinding[];
 }
 
 /** Like `countStates`, but counts only the work items that `claimWork` grants. */
-export function* countingPart(
-  space: Space,
+export function* countShare(
+  space: StateSpace,
   { properties }: SearchGoal,
   maxBytes: number,
-  claimWork: Takes,
-): Generator<Progress, CountedPart | null> {
+  claimWork: ClaimWork,
+): Generator<Progress, PartialCount | null> {
   try {
     const checks = properties
-      .filter((property) => property.kind === 'state' && !isAnsweredTogether(space, property))
+      .filter((property) => property.kind === 'state' && !isInCombinedCheck(space, property))
       .map((property) => freshBallotCheck(space, property));
     const order = findBallotOrder(space);
     if (order === null || disjointQuorums(space.protocol.quorums) !== null) return null;
     const proposalOracles = Array.from(
       { length: space.inputs.ballots },
-      (_, index) => new Offers(space, index + 1),
+      (_, index) => new ProposalOracle(space, index + 1),
     );
     const findings = properties
       .filter(({ kind }) => kind === 'possibility')
@@ -74,15 +74,15 @@ export function* countingPart(
       space,
       {
         order,
-        offers: proposalOracles,
-        checks: checks.filter((check) => check !== ALWAYS),
+        proposalOracles,
+        checks: checks.filter((check) => check !== ALWAYS_HOLDS),
         maxBytes,
-        takes: claimWork,
+        claimWork,
       },
       findings,
     );
   } catch (error) {
-    if (error instanceof Uncountable) return null;
+    if (error instanceof UncountableError) return null;
     throw error;
   }
 }
@@ -96,22 +96,22 @@ function findBallotOrder({
   inputs,
   tables,
   leader,
-  graded,
+  isGraded,
   reduced,
   start,
-}: Space): BallotOrder | null {
+}: StateSpace): BallotOrder | null {
   const [table] = tables;
   const isSupported =
-    graded &&
+    isGraded &&
     reduced === null &&
     inputs.slots === 1 &&
-    inputs.open === 0 &&
+    inputs.anyProposalBits === 0 &&
     inputs.learn === 0 &&
     protocol.quorums.symmetric &&
     protocol.quorums.inForce === undefined;
   if (
     !isSupported ||
-    start.sent !== 0 ||
+    start.sentMessages !== 0 ||
     tables.some((otherTable) => otherTable !== table) ||
     start.rows.some((row) => row !== start.rows[0])
   )
@@ -123,20 +123,20 @@ function findBallotOrder({
       (_, value) => 1 << (inputs.ballots + index * inputs.values + value),
     );
     return (
-      leader.openIn(index + 1, 0) === 0 &&
-      proposalBits.every((bit) => leader.openIn(index + 1, prepare | bit) === 0)
+      leader.candidateValuesIn(index + 1, 0) === 0 &&
+      proposalBits.every((bit) => leader.candidateValuesIn(index + 1, prepare | bit) === 0)
     );
   });
-  return proposesOnce ? ballotOrderOf(table!, inputs, leader, start.rows[0]!) : null;
+  return proposesOnce ? buildBallotOrder(table!, inputs, leader, start.rows[0]!) : null;
 }
 
 /**
  * Returns the check to run while the highest ballot is unused. Throws UncountableError unless the
  * property is FreshBallotDecides or always holds.
  */
-function freshBallotCheck(space: Space, property: Property): Check {
-  const check = checkOf(space, property);
-  if (check !== ALWAYS && property.name !== 'FreshBallotDecides') throw new Uncountable();
+function freshBallotCheck(space: StateSpace, property: Property): StateCheck {
+  const check = createStateCheck(space, property);
+  if (check !== ALWAYS_HOLDS && property.name !== 'FreshBallotDecides') throw new UncountableError();
   return check;
 }
 
@@ -145,12 +145,12 @@ function freshBallotCheck(space: Space, property: Property): Check {
  * ballot.
  */
 function findWitness(
-  space: Space,
-  proposalOracles: readonly Offers[],
+  space: StateSpace,
+  proposalOracles: readonly ProposalOracle[],
   property: Property,
-): Finding {
+): SearchFinding {
   const { inputs, tables, start } = space;
-  const check = checkOf(space, property);
+  const check = createStateCheck(space, property);
   const rows = start.rows.slice();
   let [sentMessages, length] = [0, 0];
   const send = (bit: number): boolean => {
@@ -163,50 +163,50 @@ function findWitness(
     }
     return check(sentMessages, rows);
   };
-  for (const [index, { heardFrom, things }] of proposalOracles.entries()) {
+  for (const [index, { promiseClassByRow, classCount }] of proposalOracles.entries()) {
     if (send(index)) break;
-    const promiseCounts = new Int32Array(things);
-    for (const row of rows) promiseCounts[heardFrom[row]!]!++;
-    const values = proposalOracles[index]!.at(promiseCounts);
+    const promiseCounts = new Int32Array(classCount);
+    for (const row of rows) promiseCounts[promiseClassByRow[row]!]!++;
+    const values = proposalOracles[index]!.allowedValues(promiseCounts);
     if (
       values !== 0 &&
       send(inputs.ballots + index * inputs.values + (31 - Math.clz32(values & -values)))
     )
       break;
   }
-  if (!check(sentMessages, rows)) throw new Uncountable();
-  return { property: property.name, length, key: keyOf(space, { sent: sentMessages, rows })! };
+  if (!check(sentMessages, rows)) throw new UncountableError();
+  return { property: property.name, length, key: canonicalKeyOf(space, { sentMessages, rows })! };
 }
 
 interface CountPlan {
   readonly order: BallotOrder;
-  readonly offers: readonly Offers[];
-  readonly checks: readonly Check[];
+  readonly proposalOracles: readonly ProposalOracle[];
+  readonly checks: readonly StateCheck[];
   readonly maxBytes: number;
-  readonly takes: Takes;
+  readonly claimWork: ClaimWork;
 }
 
-const cycleTypesOf = ({ tables, canonical }: Space) =>
-  cycleTypes(tables.length).slice(0, canonical.applied.acceptors ? undefined : 1);
+const cycleTypesOf = ({ tables, canonical }: StateSpace) =>
+  cycleTypes(tables.length).slice(0, canonical.appliedSymmetries.acceptors ? undefined : 1);
 const totalPermutations = (types: readonly CycleType[]): bigint =>
-  types.reduce((sum, { ways }) => sum + ways, 0n);
+  types.reduce((sum, { permutationCount }) => sum + permutationCount, 0n);
 
 function* countByCycleType(
-  space: Space,
-  { order, offers: proposalOracles, checks, maxBytes, takes: claimWork }: CountPlan,
-  findings: readonly Finding[],
-): Generator<Progress, CountedPart> {
+  space: StateSpace,
+  { order, proposalOracles, checks, maxBytes, claimWork }: CountPlan,
+  findings: readonly SearchFinding[],
+): Generator<Progress, PartialCount> {
   const types = cycleTypesOf(space);
   const permutationTotal = totalPermutations(types);
-  const totalsByType: Totals[] = [];
+  const totalsByType: CountTotals[] = [];
   let [peakBytes, weightedStates] = [0, 0n];
-  for (const [index, { lengths, ways }] of types.entries()) {
-    const counter = new SheetCounter(
+  for (const [index, { cycleLengths, permutationCount }] of types.entries()) {
+    const counter = new BallotCounter(
       space,
       order,
       proposalOracles,
       index === 0 ? checks : [],
-      lengths,
+      cycleLengths,
       claimWork,
     );
     const totals = counter.totals();
@@ -217,14 +217,14 @@ function* countByCycleType(
       }
       const { done, bytes } = next.value;
       peakBytes = Math.max(peakBytes, bytes);
-      if (peakBytes > maxBytes) throw new Uncountable();
+      if (peakBytes > maxBytes) throw new UncountableError();
       yield {
-        states: Number((weightedStates + ways * BigInt(counter.met)) / permutationTotal),
+        states: Number((weightedStates + permutationCount * BigInt(counter.statesSoFar)) / permutationTotal),
         bytes,
         done: (index + done) / types.length,
       };
     }
-    weightedStates += ways * BigInt(counter.met);
+    weightedStates += permutationCount * BigInt(counter.statesSoFar);
   }
   return { totals: totalsByType, bytes: peakBytes, findings };
 }
@@ -233,12 +233,12 @@ function* countByCycleType(
  * Combines partial counts that together cover each work item once. Returns null if a count is too
  * large to be exact.
  */
-export function addedUp(space: Space, partialCounts: readonly CountedPart[]): Explored | null {
+export function combinePartialCounts(space: StateSpace, partialCounts: readonly PartialCount[]): StrategyOutcome | null {
   const types = cycleTypesOf(space);
   const permutationTotal = totalPermutations(types);
-  const totalsByType = types.map((_, type): Totals => {
-    const sumOf = (name: keyof Totals): Float64Array =>
-      added(partialCounts.map(({ totals }) => totals[type]![name]));
+  const totalsByType = types.map((_, type): CountTotals => {
+    const sumOf = (name: keyof CountTotals): Float64Array =>
+      sumArrays(partialCounts.map(({ totals }) => totals[type]![name]));
     return { states: sumOf('states'), counts: sumOf('counts'), degrees: sumOf('degrees') };
   });
   if (
@@ -251,11 +251,11 @@ export function addedUp(space: Space, partialCounts: readonly CountedPart[]): Ex
     )
   )
     return null;
-  const burnsideMean = (select: (totals: Totals) => Float64Array): Float64Array =>
+  const burnsideMean = (select: (totals: CountTotals) => Float64Array): Float64Array =>
     select(totalsByType[0]!).map((_, bucket) => {
       const sum = totalsByType.reduce(
         (total, typeTotals, index) =>
-          total + types[index]!.ways * BigInt(select(typeTotals)[bucket]!),
+          total + types[index]!.permutationCount * BigInt(select(typeTotals)[bucket]!),
         0n,
       );
       if (sum % permutationTotal !== 0n)
@@ -274,10 +274,10 @@ export function addedUp(space: Space, partialCounts: readonly CountedPart[]): Ex
 }
 
 function toOutcome(
-  { states, counts, degrees }: Totals,
+  { states, counts, degrees }: CountTotals,
   bytes: number,
-  findings: readonly Finding[],
-): Explored {
+  findings: readonly SearchFinding[],
+): StrategyOutcome {
   const levels = [...states].filter((count) => count > 0);
   const cappedDegrees = new Float64Array(MAX_DEGREE + 1);
   degrees.forEach((count, degree) => (cappedDegrees[Math.min(degree, MAX_DEGREE)]! += count));
@@ -293,6 +293,6 @@ function toOutcome(
       bytes,
     },
     tallies: [{ counts, degrees: cappedDegrees }],
-    among: () => [],
+    filterInLevel: () => [],
   };
 }

@@ -8,8 +8,8 @@
  * in the same row.
  */
 export interface CycleType {
-  readonly lengths: readonly number[];
-  readonly ways: bigint;
+  readonly cycleLengths: readonly number[];
+  readonly permutationCount: bigint;
 }
 
 const factorial = (size: number): bigint => (size < 2 ? 1n : BigInt(size) * factorial(size - 1));
@@ -23,11 +23,11 @@ const integerPartitions = (size: number, maxPart = size): number[][] =>
 
 /** Returns all cycle types of permutations of the acceptors. The first is the identity. */
 export function cycleTypes(acceptorCount: number): CycleType[] {
-  return integerPartitions(acceptorCount).map((lengths): CycleType => {
-    const centralizerSize = [...new Set(lengths)].reduce((product, length) => {
-      const count = lengths.filter((other) => other === length).length;
+  return integerPartitions(acceptorCount).map((cycleLengths): CycleType => {
+    const centralizerSize = [...new Set(cycleLengths)].reduce((product, length) => {
+      const count = cycleLengths.filter((other) => other === length).length;
       return product * BigInt(length) ** BigInt(count) * factorial(count);
     }, 1n);
-    return { lengths, ways: factorial(acceptorCount) / centralizerSize };
+    return { cycleLengths, permutationCount: factorial(acceptorCount) / centralizerSize };
   });
 }

@@ -2,7 +2,7 @@
 import type { StateInvariant, StepInvariant } from '../../../model/properties/properties.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { blockers, take } from '../../../model/synod.js';
-import { minimal } from '../../base/minimal.js';
+import { minimizeList } from '../../base/minimal.js';
 
 type Invariant = StateInvariant | StepInvariant;
 
@@ -13,7 +13,7 @@ const MAX_REPLAYED_ACTIONS = 200_000;
  * Returns the actions needed for the last one to violate the property. A very long run may keep
  * some unneeded actions.
  */
-export function shortened(
+export function shortenCounterexample(
   protocol: Synod,
   start: Cluster,
   actions: readonly Action[],
@@ -26,7 +26,7 @@ export function shortened(
     const length = lengthToViolation(protocol, start, candidate, property);
     return length === null ? null : candidate.slice(0, length);
   };
-  return minimal(actions.slice(0, violationLength), violatingPrefix, MAX_REPLAYED_ACTIONS);
+  return minimizeList(actions.slice(0, violationLength), violatingPrefix, MAX_REPLAYED_ACTIONS);
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { Action, Synod } from '../../../model/synod.js';
 import { blockers } from '../../../model/synod.js';
 import type { Run } from './run.js';
-import { replay } from './run.js';
+import { replayActions } from './run.js';
 
 /** Returns whether the later action must stay after the earlier one. */
 function dependsOn(later: Action, earlier: Action): boolean {
@@ -51,14 +51,14 @@ function groupByBallot(actions: readonly Action[]): Action[] {
 }
 
 /** Returns the reordered run, or the original if the new order would not end in the same state. */
-export function tidy(protocol: Synod, run: Run): Run {
+export function reorderForReading(protocol: Synod, run: Run): Run {
   const actions = groupByBallot(run.transitions.map((transition) => transition.action));
   let cluster = run.start;
   for (const action of actions) {
     if (blockers(protocol, cluster, action).length > 0) return run;
-    cluster = replay({ protocol }, cluster, [action]).transitions[0]!.next;
+    cluster = replayActions({ protocol }, cluster, [action]).transitions[0]!.next;
   }
   const hasSameEndState =
     JSON.stringify(cluster) === JSON.stringify(run.transitions.at(-1)?.next ?? run.start);
-  return hasSameEndState ? replay({ protocol }, run.start, actions) : run;
+  return hasSameEndState ? replayActions({ protocol }, run.start, actions) : run;
 }

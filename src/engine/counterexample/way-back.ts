@@ -4,21 +4,21 @@
  * level lower and do lead to the state. The smallest is chosen, so the path does not depend on the
  * search order.
  */
-import { blockOf, placeOf, rowEntries, standingFor } from '../space/blocks.js';
-import { arriving, lowestBit } from '../space/inputs.js';
+import { blockOf, rowOffsetInBlock, entryRange, representativeRow } from '../space/blocks.js';
+import { deliverableInputs, lowestBit } from '../space/inputs.js';
 import { successorsOf } from '../space/successors.js';
-import type { Place, Space } from '../space/space.js';
-import { keyOf, placeAt } from '../space/space.js';
-import { isAfter } from '../invariants/watch.js';
-import type { Among } from '../bfs/levels.js';
+import type { TabulatedState, StateSpace } from '../space/space.js';
+import { canonicalKeyOf, stateFromKey } from '../space/space.js';
+import { isKeyGreater } from '../invariants/watch.js';
+import type { LevelFilter } from '../bfs/levels.js';
 
 /**
  * Returns the packed states on a shortest path to `key`, which is in `level`. The start state is
  * omitted.
  */
-export function wayTo(
-  space: Space,
-  filterInLevel: Among,
+export function reconstructPath(
+  space: StateSpace,
+  filterInLevel: LevelFilter,
   key: Uint32Array,
   level: number,
 ): Uint32Array[] {
@@ -31,21 +31,21 @@ export function wayTo(
 }
 
 function findPredecessor(
-  space: Space,
-  filterInLevel: Among,
+  space: StateSpace,
+  filterInLevel: LevelFilter,
   key: Uint32Array,
   level: number,
 ): Uint32Array {
-  const candidateKeys = [...candidatePredecessors(space, placeAt(space, key))].flatMap(
-    (candidate) => keyOf(space, candidate) ?? [],
+  const candidateKeys = [...candidatePredecessors(space, stateFromKey(space, key))].flatMap(
+    (candidate) => canonicalKeyOf(space, candidate) ?? [],
   );
   const targetKey = key.join();
   const smallest = filterInLevel(candidateKeys, level)
-    .sort((left, right) => (isAfter(left, 0, right) ? 1 : -1))
+    .sort((left, right) => (isKeyGreater(left, 0, right) ? 1 : -1))
     .find((state) => {
-      const { sent: sentMessages, rows } = placeAt(space, state);
+      const { sentMessages, rows } = stateFromKey(space, state);
       return successorsOf(space, sentMessages, rows).some(
-        (next) => keyOf(space, next)?.join() === targetKey,
+        (next) => canonicalKeyOf(space, next)?.join() === targetKey,
       );
     });
   if (smallest === undefined) throw new Error(`no state of level ${level} leads to ${targetKey}`);
@@ -54,21 +54,21 @@ function findPredecessor(
 
 /** Yields a superset of the state's predecessors. */
 function* candidatePredecessors(
-  space: Space,
-  { sent: sentMessages, rows }: Place,
-): Generator<Place> {
+  space: StateSpace,
+  { sentMessages, rows }: TabulatedState,
+): Generator<TabulatedState> {
   const { inputs, tables, blocks } = space;
   for (let bit = 0; bit < inputs.ballots + inputs.proposals.length; bit++) {
     if ((sentMessages >>> bit) & 1)
       for (const unmergedRows of unmergeRows(space, sentMessages, rows, sentMessages & ~(1 << bit)))
-        yield { sent: sentMessages & ~(1 << bit), rows: unmergedRows };
+        yield { sentMessages: sentMessages & ~(1 << bit), rows: unmergedRows };
   }
   const inputCount = inputs.actions.length;
-  const availableInputs = arriving(inputs, sentMessages) | inputs.spontaneous;
+  const availableInputs = deliverableInputs(inputs, sentMessages) | inputs.spontaneous;
   const block = blockOf(blocks, sentMessages >>> inputs.ballots);
   for (const [acceptor, row] of rows.entries()) {
     const table = tables[acceptor]!;
-    const { first, end } = rowEntries(blocks, acceptor, block);
+    const { first, end } = entryRange(blocks, acceptor, block);
     for (let entry = first; entry < end; entry++) {
       const previousRow = blocks.row[entry]!;
       if (previousRow === row) continue;
@@ -78,7 +78,7 @@ function* candidatePredecessors(
         pendingInputs &= pendingInputs - 1
       ) {
         if (
-          standingFor(
+          representativeRow(
             blocks,
             acceptor,
             block,
@@ -87,7 +87,7 @@ function* candidatePredecessors(
         )
           continue;
         yield {
-          sent: sentMessages,
+          sentMessages,
           rows: rows.map((oldRow, index) => (index === acceptor ? previousRow : oldRow)),
         };
         break;
@@ -101,25 +101,25 @@ function* candidatePredecessors(
  * distinct before the proposal, and returns all combinations.
  */
 function unmergeRows(
-  { blocks, inputs, canonical }: Space,
+  { blocks, inputs, canonical }: StateSpace,
   sentMessages: number,
   rows: Int32Array,
   previousMessages: number,
 ): Int32Array[] {
-  const renaming = canonical.onlyRenaming(previousMessages >>> inputs.ballots);
-  if (blocks.merged === null || renaming === null) return [rows];
+  const renaming = canonical.uniqueRenaming(previousMessages >>> inputs.ballots);
+  if (blocks.representatives === null || renaming === null) return [rows];
   const [block, previousBlock] = [
     blockOf(blocks, sentMessages >>> inputs.ballots),
     blockOf(blocks, renaming.image),
   ];
   const choices = Array.from(rows, (row, acceptor) => {
-    const representatives = blocks.merged![blocks.kindOf[acceptor]! * blocks.count + block]!;
+    const representatives = blocks.representatives![blocks.machineIdOf[acceptor]! * blocks.count + block]!;
     const memberByOffset = new Map<number, number>();
     representatives.forEach(
       (representative, member) =>
         representative === row &&
         memberByOffset.set(
-          placeOf(blocks, acceptor, previousBlock, renaming.rowMaps[acceptor]![member]!),
+          rowOffsetInBlock(blocks, acceptor, previousBlock, renaming.rowMaps[acceptor]![member]!),
           member,
         ),
     );

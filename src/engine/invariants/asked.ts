@@ -2,7 +2,7 @@
  * Selects the properties to check: the protocol's own, plus any draft or custom properties that the
  * caller requests.
  */
-import { PROPERTIES, promisesOf, propertiesOf } from '../../../model/properties/invariants.js';
+import { PROPERTIES, safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Synod } from '../../../model/synod.js';
@@ -15,7 +15,7 @@ type ProtocolProfile = Pick<Synod, 'profile'> & Partial<Slots>;
  * In a replicated log, replaces each single-decree property with the version that checks every
  * slot.
  */
-export const asAsked = (protocol: ProtocolProfile, properties: readonly Property[]): Property[] =>
+export const adaptToProtocol = (protocol: ProtocolProfile, properties: readonly Property[]): Property[] =>
   properties.map((property) =>
     modelProfileOf(protocol).hasSlots && PROPERTIES.includes(property)
       ? propertiesOf(protocol).find(({ name }) => name === property.name)!
@@ -26,7 +26,7 @@ export const asAsked = (protocol: ProtocolProfile, properties: readonly Property
  * Returns the protocol's properties followed by the additional requested ones. Throws if two share
  * a name, because findings are reported by name.
  */
-export function withOwn(protocol: ProtocolProfile, requested: readonly Property[]): Property[] {
+export function withBuiltInProperties(protocol: ProtocolProfile, requested: readonly Property[]): Property[] {
   const allProperties = [...new Set([...propertiesOf(protocol), ...requested])];
   const duplicate = allProperties.find(
     ({ name }, index) => allProperties.findIndex((other) => other.name === name) !== index,
@@ -37,9 +37,9 @@ export function withOwn(protocol: ProtocolProfile, requested: readonly Property[
 }
 
 /** Returns the requested properties and the safety properties, in a fixed order. */
-export const lookedAt = (protocol: ProtocolProfile, requested: readonly Property[]): Property[] => {
-  const safetyNames = promisesOf(protocol);
-  return withOwn(protocol, requested).filter(
+export const propertiesToCheck = (protocol: ProtocolProfile, requested: readonly Property[]): Property[] => {
+  const safetyNames = safetyPropertyNames(protocol);
+  return withBuiltInProperties(protocol, requested).filter(
     (property) => safetyNames.includes(property.name) || requested.includes(property),
   );
 };
@@ -48,7 +48,7 @@ const declaredSymmetry = (property: Property): Property['symmetric'] =>
   property.symmetric ?? PROPERTIES.includes(property);
 
 /** Returns the part of the requested symmetry that all the properties respect. */
-export function symmetryFor(
+export function soundSymmetryFor(
   requestedSymmetry: Symmetry,
   properties: readonly Property[],
 ): Symmetry {

@@ -6,13 +6,13 @@
 import { liveSets } from '../../../model/properties/possibility.js';
 import { includesQuorum, membersOf } from '../../../model/quorum.js';
 import { slotsOf } from '../../../model/slots.js';
-import type { Inputs } from '../space/inputs.js';
+import type { InputAlphabet } from '../space/inputs.js';
 import { slotMask } from '../space/inputs.js';
-import type { Space } from '../space/space.js';
-import { valuesChosen } from './masks.js';
+import type { StateSpace } from '../space/space.js';
+import { chosenValuesReader } from './masks.js';
 
 /** Returns whether no message has been sent in the highest ballot. */
-export const isFresh = ({ ballots, values }: Inputs, sentMessages: number): boolean =>
+export const isHighestBallotUnused = ({ ballots, values }: InputAlphabet, sentMessages: number): boolean =>
   (sentMessages &
     ((1 << (ballots - 1)) | (((1 << values) - 1) << (ballots + (ballots - 1) * values)))) ===
   0;
@@ -21,8 +21,8 @@ export const isFresh = ({ ballots, values }: Inputs, sentMessages: number): bool
  * Returns a check that passes if the highest ballot is already used, or chooses a value with every
  * live set.
  */
-export function freshBallotDecides(
-  space: Space,
+export function createFreshBallotCheck(
+  space: StateSpace,
 ): (sentMessages: number, rows: Int32Array) => boolean {
   const { protocol, inputs, tables, leader } = space;
   const { ballots, values } = inputs;
@@ -51,12 +51,12 @@ export function freshBallotDecides(
    * Values chosen earlier count as decided in a replicated log, where acceptors may have trimmed
    * them.
    */
-  const alreadyChosen = protocol.slots === undefined ? () => 0 : valuesChosen(space);
+  const alreadyChosen = protocol.slots === undefined ? () => 0 : chosenValuesReader(space);
   const decides = (rows: Int32Array, liveAcceptors: Int32Array): boolean => {
     rowsAfterPrepare.set(rows);
     for (const acceptor of liveAcceptors)
       rowsAfterPrepare[acceptor] = step(acceptor, rows[acceptor]!, ballots - 1);
-    const allowedValues = leader.allowed(ballots, prepareBit, rowsAfterPrepare);
+    const allowedValues = leader.allowedValues(ballots, prepareBit, rowsAfterPrepare);
     let chosenMask = alreadyChosen(rows);
     for (let value = 0; value < values; value++) {
       if (!((allowedValues >> value) & 1)) continue;
@@ -76,8 +76,8 @@ export function freshBallotDecides(
   const classify = (acceptor: number, row: number): number => {
     const nextRow = step(acceptor, row, ballots - 1);
     const signature = [
-      leader.heard(ballots, acceptor, row),
-      leader.heard(ballots, acceptor, nextRow),
+      leader.promiseClassOf(ballots, acceptor, row),
+      leader.promiseClassOf(ballots, acceptor, nextRow),
       protocol.slots === undefined ? 0 : tables[acceptor]!.votes[row]!,
       ...Array.from({ length: values }, (_, value) => wouldVote(acceptor, nextRow, value)),
     ].join();
@@ -90,7 +90,7 @@ export function freshBallotDecides(
   const decidesWithEveryLiveSet = (rows: Int32Array): boolean =>
     liveAcceptorSets.every((liveAcceptors) => decides(rows, liveAcceptors));
   return (sentMessages, rows) => {
-    if (!isFresh(inputs, sentMessages)) return true;
+    if (!isHighestBallotUnused(inputs, sentMessages)) return true;
     let key = 0;
     for (let acceptor = 0; acceptor < rows.length; acceptor++) {
       let classId = classByRow[acceptor]![rows[acceptor]!]!;

@@ -11,11 +11,11 @@ import { flexible, grid, setsOfSize } from '../../../model/quorum.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { initialCluster, successors, synod } from '../../../model/synod.js';
 import type { Reply } from '../../../model/words.js';
-import { allHold, checkOf, isAnsweredTogether, mark, noMarks } from './invariants.js';
-import { inAtLeast, inSomeQuorum } from './masks.js';
-import { blockOf, firstEntry, placeOf } from '../space/blocks.js';
-import type { Place, Space } from '../space/space.js';
-import { decode, encode, spaceOf } from '../space/space.js';
+import { createCombinedCheck, createStateCheck, isInCombinedCheck, loadAcceptorMasks, createAcceptorMasks } from './invariants.js';
+import { bitsInAtLeast, bitsInListedQuorum } from './masks.js';
+import { blockOf, firstEntry, rowOffsetInBlock } from '../space/blocks.js';
+import type { TabulatedState, StateSpace } from '../space/space.js';
+import { decodeCluster, encodeCluster, buildStateSpace } from '../space/space.js';
 
 function* allStates(protocol: Synod): Generator<Cluster> {
   const visitedKeys = new Set([JSON.stringify(initialCluster(protocol))]);
@@ -32,10 +32,10 @@ function* allStates(protocol: Synod): Generator<Cluster> {
   }
 }
 
-function entriesOf({ blocks, inputs }: Space, { sent: sentMessages, rows }: Place): Int32Array {
+function entriesOf({ blocks, inputs }: StateSpace, { sentMessages, rows }: TabulatedState): Int32Array {
   const block = blockOf(blocks, sentMessages >>> inputs.ballots);
   return rows.map(
-    (row, acceptor) => firstEntry(blocks, acceptor, block) + placeOf(blocks, acceptor, block, row),
+    (row, acceptor) => firstEntry(blocks, acceptor, block) + rowOffsetInBlock(blocks, acceptor, block, row),
   );
 }
 
@@ -43,37 +43,37 @@ function entriesOf({ blocks, inputs }: Space, { sent: sentMessages, rows }: Plac
  * Compares every check with its definition in all reachable states. Returns the mismatches, and the
  * names of the properties that are false in some state.
  */
-function compareWithDefinitions(protocol: Synod): { different: string[]; broken: Set<string> } {
-  const space = spaceOf(protocol, 'none', []);
+function compareWithDefinitions(protocol: Synod): { mismatches: string[]; falseProperties: Set<string> } {
+  const space = buildStateSpace(protocol, 'none', []);
   const properties = propertiesOf(protocol).filter((property) => property.kind !== 'step');
-  const checks = properties.map((property) => ({ property, check: checkOf(space, property) }));
-  const combinedCheck = allHold(space);
-  const different: string[] = [];
-  const broken = new Set<string>();
+  const checks = properties.map((property) => ({ property, check: createStateCheck(space, property) }));
+  const combinedCheck = createCombinedCheck(space);
+  const mismatches: string[] = [];
+  const falseProperties = new Set<string>();
   for (const cluster of allStates(protocol)) {
-    const packed = encode(space, cluster)!;
-    if (JSON.stringify(decode(space, packed.sent, packed.rows)) !== JSON.stringify(cluster))
-      different.push(`decoding of ${JSON.stringify(cluster)}`);
-    const combinedProperties = properties.filter((property) => isAnsweredTogether(space, property));
+    const packed = encodeCluster(space, cluster)!;
+    if (JSON.stringify(decodeCluster(space, packed.sentMessages, packed.rows)) !== JSON.stringify(cluster))
+      mismatches.push(`decoding of ${JSON.stringify(cluster)}`);
+    const combinedProperties = properties.filter((property) => isInCombinedCheck(space, property));
     const allHoldByDefinition = combinedProperties.every((property) =>
       property.holds(protocol, cluster),
     );
     // With a custom learner, the combined check does not cover Agreement and Validity, although the
     // votes may violate them.
     if (
-      combinedCheck(packed.sent, mark(space, entriesOf(space, packed), noMarks(space))) !==
+      combinedCheck(packed.sentMessages, loadAcceptorMasks(space, entriesOf(space, packed), createAcceptorMasks(space))) !==
         allHoldByDefinition &&
       combinedProperties.length === 6
     )
-      different.push(`all at once at ${JSON.stringify(cluster)}`);
+      mismatches.push(`all at once at ${JSON.stringify(cluster)}`);
     for (const { property, check } of checks) {
       const holds = property.holds(protocol, cluster);
-      if (!holds) broken.add(property.name);
-      if (check(packed.sent, packed.rows) !== holds)
-        different.push(`${property.name} at ${JSON.stringify(cluster)}`);
+      if (!holds) falseProperties.add(property.name);
+      if (check(packed.sentMessages, packed.rows) !== holds)
+        mismatches.push(`${property.name} at ${JSON.stringify(cluster)}`);
     }
   }
-  return { different, broken };
+  return { mismatches, falseProperties };
 }
 
 /**
@@ -98,11 +98,11 @@ describe('checks on packed states match their definitions in every state', () =>
         (process.env.PAXCHECK_SLOW !== undefined || index % 2 === 0),
     ).map(({ id }) => id),
   )('for mutant %s (A=2 B=2 V=2)', (id) => {
-    expect(compareWithDefinitions(synodWith(mutantNamed(id)!, 2, 2, 2)).different).toEqual([]);
+    expect(compareWithDefinitions(synodWith(mutantNamed(id)!, 2, 2, 2)).mismatches).toEqual([]);
   });
 
   it.each(LARGE_MUTANT_IDS)('for mutant %s (A=1 B=2 V=2)', (id) => {
-    expect(compareWithDefinitions(synodWith(mutantNamed(id)!, 1, 2, 2)).different).toEqual([]);
+    expect(compareWithDefinitions(synodWith(mutantNamed(id)!, 1, 2, 2)).mismatches).toEqual([]);
   });
 
   it.each([
@@ -116,37 +116,37 @@ describe('checks on packed states match their definitions in every state', () =>
     (id, acceptors, ballots, slots, values) => {
       expect(
         compareWithDefinitions(logWith(logMutantNamed(id)!, acceptors, ballots, slots, values))
-          .different,
+          .mismatches,
       ).toEqual([]);
     },
   );
 
   it('for an acceptor that defers each reply, where a fresh ballot still decides (A=1 B=2 V=2)', () => {
-    type DeferringState = { readonly promised: number; readonly held: Reply | null };
+    type DeferringState = { readonly promised: number; readonly pendingReply: Reply | null };
     const receive = (
       state: DeferringState,
       ballot: number,
       reply: Reply,
     ): Step<DeferringState> => ({
       state:
-        state.held !== null || ballot < state.promised ? state : { promised: ballot, held: reply },
+        state.pendingReply !== null || ballot < state.promised ? state : { promised: ballot, pendingReply: reply },
       replies: [],
     });
     const deferringAcceptor: AcceptorMachine<DeferringState> = {
-      initial: { promised: 0, held: null },
+      initial: { promised: 0, pendingReply: null },
       prepare: (state, ballot) => receive(state, ballot, { kind: 'promise', ballot, vote: null }),
       accept: (state, ballot, value) => receive(state, ballot, { kind: 'accepted', ballot, value }),
-      restart: (state) => ({ ...state, held: null }),
-      act: ({ promised, held }) => ({
-        state: { promised, held: null },
-        replies: held === null ? [] : [held],
+      restart: (state) => ({ ...state, pendingReply: null }),
+      act: ({ promised, pendingReply }) => ({
+        state: { promised, pendingReply: null },
+        replies: pendingReply === null ? [] : [pendingReply],
       }),
     };
-    const { different, broken } = compareWithDefinitions(
+    const { mismatches, falseProperties } = compareWithDefinitions(
       synod(1, 2, 2, { machines: [deferringAcceptor] }),
     );
-    expect(different).toEqual([]);
-    expect([...broken]).not.toContain('FreshBallotDecides');
+    expect(mismatches).toEqual([]);
+    expect([...falseProperties]).not.toContain('FreshBallotDecides');
   });
 
   it('for a leader that gives up on a reported vote, where a fresh ballot may not decide (A=2 B=2 V=2)', () => {
@@ -157,7 +157,7 @@ describe('checks on packed states match their definitions in every state', () =>
         context.opened &&
         context.heard.every((promises) => promises.every(({ vote }) => vote === null)),
     };
-    const { different, broken } = compareWithDefinitions(
+    const { mismatches, falseProperties } = compareWithDefinitions(
       synod(2, 2, 2, {
         leader: {
           ...referenceLeader,
@@ -165,8 +165,8 @@ describe('checks on packed states match their definitions in every state', () =>
         },
       }),
     );
-    expect(different).toEqual([]);
-    expect([...broken]).toContain('FreshBallotDecides');
+    expect(mismatches).toEqual([]);
+    expect([...falseProperties]).toContain('FreshBallotDecides');
   });
 
   it.runIf(process.env.PAXCHECK_SLOW)(
@@ -182,8 +182,8 @@ describe('checks on packed states match their definitions in every state', () =>
       const broken = new Set<string>();
       for (const protocol of protocols) {
         const comparison = compareWithDefinitions(protocol);
-        expect(comparison.different).toEqual([]);
-        for (const name of comparison.broken) broken.add(name);
+        expect(comparison.mismatches).toEqual([]);
+        for (const name of comparison.falseProperties) broken.add(name);
       }
       expect([...broken].sort()).toEqual([
         'Agreement',
@@ -209,8 +209,8 @@ describe('the combined check', () => {
   it.each(cases)(
     'still passes with fewer votes and more settled proposals (case %#, random masks)',
     (protocol) => {
-      const space = spaceOf(protocol, 'none', []);
-      const combinedCheck = allHold(space);
+      const space = buildStateSpace(protocol, 'none', []);
+      const combinedCheck = createCombinedCheck(space);
       const acceptors = protocol.machines.length;
       const arbitraryMask = fc.nat(2 ** space.inputs.proposals.length - 1);
       const perAcceptor = fc.array(fc.tuple(arbitraryMask, arbitraryMask, arbitraryMask), {
@@ -259,8 +259,8 @@ describe('the bit-sliced threshold counter', () => {
             ),
           ),
         ([quorumSize, masks]) => {
-          expect(inAtLeast(quorumSize)(Int32Array.from(masks))).toBe(
-            inSomeQuorum(setsOfSize(masks.length, quorumSize))(Int32Array.from(masks)),
+          expect(bitsInAtLeast(quorumSize)(Int32Array.from(masks))).toBe(
+            bitsInListedQuorum(setsOfSize(masks.length, quorumSize))(Int32Array.from(masks)),
           );
         },
       ),

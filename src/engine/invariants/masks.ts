@@ -4,24 +4,24 @@
  */
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { membersOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
-import type { Space } from '../space/space.js';
+import type { StateSpace } from '../space/space.js';
 
 /** Each acceptor's `votes` and `settled` masks, as defined in `MachineTable`. */
-export interface Marks {
+export interface AcceptorMasks {
   readonly votes: Int32Array;
   readonly settled: Int32Array;
 }
 
-export type MarksCheck = (sentMessages: number, masks: Marks) => boolean;
+export type MaskCheck = (sentMessages: number, masks: AcceptorMasks) => boolean;
 
 /** Combines one mask per acceptor into a single mask. */
-export type Common = (masks: Int32Array) => number;
+export type MaskCombiner = (masks: Int32Array) => number;
 
 /**
  * Returns a combiner for threshold quorums: it finds the bits that at least `threshold` acceptors
  * have, with a bit-sliced counter.
  */
-export function inAtLeast(threshold: number): Common {
+export function bitsInAtLeast(threshold: number): MaskCombiner {
   const [thresholdOnes, thresholdTwos, thresholdFours, thresholdEights] = [1, 2, 4, 8].map((bit) =>
     threshold & bit ? -1 : 0,
   ) as [number, number, number, number];
@@ -51,7 +51,7 @@ export function inAtLeast(threshold: number): Common {
 }
 
 /** Returns the fastest combiner that finds the bits shared by all members of some quorum. */
-export function inQuorum(quorums: readonly AcceptorSet[], acceptors: number): Common {
+export function bitsInQuorum(quorums: readonly AcceptorSet[], acceptors: number): MaskCombiner {
   const sizes = new Set(quorums.map(sizeOf));
   const [size = 0] = sizes;
   const isThresholdSystem =
@@ -59,14 +59,14 @@ export function inQuorum(quorums: readonly AcceptorSet[], acceptors: number): Co
     size > 0 &&
     acceptors < 16 &&
     setsOfSize(acceptors, size).every((set) => quorums.includes(set));
-  return isThresholdSystem ? inAtLeast(size) : inSomeQuorum(quorums);
+  return isThresholdSystem ? bitsInAtLeast(size) : bitsInListedQuorum(quorums);
 }
 
 /** Terminates the list of a quorum's members. */
 const END_OF_QUORUM = -1;
 
 /** Returns a general combiner that finds the bits shared by all members of some quorum. */
-export function inSomeQuorum(quorums: readonly AcceptorSet[]): Common {
+export function bitsInListedQuorum(quorums: readonly AcceptorSet[]): MaskCombiner {
   const members = Int32Array.from(
     quorums.flatMap((quorum) => [...membersOf(quorum), END_OF_QUORUM]),
   );
@@ -85,17 +85,17 @@ export function inSomeQuorum(quorums: readonly AcceptorSet[]): Common {
   };
 }
 
-export const inAnybody: Common = (masks) => {
+export const bitsInAnyAcceptor: MaskCombiner = (masks) => {
   let union = 0;
   for (let acceptor = 0; acceptor < masks.length; acceptor++) union |= masks[acceptor]!;
   return union;
 };
 
 /** Adapts a mask combiner to take rows, by looking up each row's mask in the tables. */
-export function ofRows(
-  { tables }: Space,
+export function combineByRows(
+  { tables }: StateSpace,
   maskName: 'votes' | 'settled',
-  combine: Common,
+  combine: MaskCombiner,
 ): (rows: Int32Array) => number {
   const masks = new Int32Array(tables.length);
   return (rows) => {
@@ -108,7 +108,7 @@ export function ofRows(
 /**
  * Memoizes a function of a `bitCount`-bit mask in an array. Masks above 20 bits are not memoized.
  */
-export function memo(
+export function memoizeByMask(
   bitCount: number,
   compute: (mask: number) => number,
 ): (mask: number) => number {
@@ -121,11 +121,11 @@ export function memo(
 }
 
 /** Returns a combiner that finds the chosen proposals, using fast quorums in fast ballots. */
-export function chosenIn({ protocol: { quorums }, tables, inputs }: Space): Common {
+export function createChosenCombiner({ protocol: { quorums }, tables, inputs }: StateSpace): MaskCombiner {
   const { phase2, fast } = quorums;
-  const inClassicQuorum = inQuorum(phase2, tables.length);
+  const inClassicQuorum = bitsInQuorum(phase2, tables.length);
   if (fast === undefined) return inClassicQuorum;
-  const inFastQuorum = inQuorum(fast.sets, tables.length);
+  const inFastQuorum = bitsInQuorum(fast.sets, tables.length);
   const fastBallotMask = inputs.proposals.reduce(
     (bits, { ballot }, bit) => (fast.ballots.includes(ballot) ? bits | (1 << bit) : bits),
     0,
@@ -138,16 +138,16 @@ export function chosenIn({ protocol: { quorums }, tables, inputs }: Space): Comm
  * These three return functions from rows to the proposals that have any vote, that are chosen, and
  * that a phase 1 quorum has settled.
  */
-export const castBy = (space: Space): ((rows: Int32Array) => number) =>
-  ofRows(space, 'votes', inAnybody);
-export const chosenBy = (space: Space): ((rows: Int32Array) => number) =>
-  ofRows(space, 'votes', chosenIn(space));
-export const settledBy = (space: Space): ((rows: Int32Array) => number) =>
-  ofRows(space, 'settled', inQuorum(space.protocol.quorums.phase1, space.tables.length));
+export const castVotesReader = (space: StateSpace): ((rows: Int32Array) => number) =>
+  combineByRows(space, 'votes', bitsInAnyAcceptor);
+export const chosenProposalsReader = (space: StateSpace): ((rows: Int32Array) => number) =>
+  combineByRows(space, 'votes', createChosenCombiner(space));
+export const settledProposalsReader = (space: StateSpace): ((rows: Int32Array) => number) =>
+  combineByRows(space, 'settled', bitsInQuorum(space.protocol.quorums.phase1, space.tables.length));
 
 /** Returns a function that maps a mask of votes to the mask of their values. */
-export const valuesIn = ({ inputs }: Space): ((votes: number) => number) =>
-  memo(inputs.proposals.length, (votes) =>
+export const createVotesToValues = ({ inputs }: StateSpace): ((votes: number) => number) =>
+  memoizeByMask(inputs.proposals.length, (votes) =>
     inputs.proposals.reduce(
       (values, { value }, bit) => ((votes >> bit) & 1 ? values | (1 << value) : values),
       0,
@@ -155,7 +155,7 @@ export const valuesIn = ({ inputs }: Space): ((votes: number) => number) =>
   );
 
 /** Returns a function that maps rows to the mask of the chosen values. */
-export function valuesChosen(space: Space): (rows: Int32Array) => number {
-  const [chosenOf, values] = [chosenBy(space), valuesIn(space)];
+export function chosenValuesReader(space: StateSpace): (rows: Int32Array) => number {
+  const [chosenOf, values] = [chosenProposalsReader(space), createVotesToValues(space)];
   return (rows) => values(chosenOf(rows));
 }

@@ -4,20 +4,20 @@
  * more settled proposals, so the sweep can check many states at once.
  */
 import {
-  appliedIn,
+  ballotsApplyingChange,
   ballotsBetween,
-  clearedAgain,
+  findClearedBit,
   lostUpdate,
 } from '../../../model/properties/register.js';
 import { distinct } from '../../../model/learner.js';
 import type { Ballot, Vote } from '../../../model/words.js';
 import { NO_BALLOT } from '../../../model/words.js';
-import { once } from '../../base/once.js';
-import type { Space } from '../space/space.js';
-import type { MarksCheck } from './masks.js';
-import { chosenIn, inQuorum } from './masks.js';
+import { memoizeByKey } from '../../base/once.js';
+import type { StateSpace } from '../space/space.js';
+import type { MaskCheck } from './masks.js';
+import { createChosenCombiner, bitsInQuorum } from './masks.js';
 
-const votesInMask = ({ inputs }: Space, mask: number): Vote[] =>
+const votesInMask = ({ inputs }: StateSpace, mask: number): Vote[] =>
   inputs.proposals.filter((_, bit) => (mask >>> bit) & 1);
 const ballotsIn = (votes: readonly Vote[]): Ballot[] => distinct(votes.map(({ ballot }) => ballot));
 
@@ -25,18 +25,18 @@ const ballotsIn = (votes: readonly Vote[]): Ballot[] => distinct(votes.map(({ ba
 function memoizePair<T>(
   compute: (firstMask: number, secondMask: number) => T,
 ): (firstMask: number, secondMask: number) => T {
-  const curried = once((firstMask: number) =>
-    once((secondMask: number) => compute(firstMask, secondMask)),
+  const curried = memoizeByKey((firstMask: number) =>
+    memoizeByKey((secondMask: number) => compute(firstMask, secondMask)),
   );
   return (firstMask, secondMask) => curried(firstMask)(secondMask);
 }
 
 /** Returns a check that no chosen update is lost by the proposals that `selectLater` returns. */
 function createNoLostUpdateCheck(
-  space: Space,
+  space: StateSpace,
   selectLater: (proposed: readonly Vote[], chosenOf: readonly Vote[]) => readonly Vote[],
-): MarksCheck {
-  const chosenOf = chosenIn(space);
+): MaskCheck {
+  const chosenOf = createChosenCombiner(space);
   const isPreserved = memoizePair((proposals, votes) => {
     const [proposed, chosenVotes] = [votesInMask(space, proposals), votesInMask(space, votes)];
     return (
@@ -53,7 +53,7 @@ function createNoLostUpdateCheck(
   };
 }
 
-export const OF_REGISTERS: Readonly<Record<string, (space: Space) => MarksCheck>> = {
+export const REGISTER_MASK_CHECKS: Readonly<Record<string, (space: StateSpace) => MaskCheck>> = {
   MadeFromProposal: (space) => {
     const hasKnownOrigins = memoizePair((proposals) => {
       const proposed = votesInMask(space, proposals);
@@ -66,7 +66,7 @@ export const OF_REGISTERS: Readonly<Record<string, (space: Space) => MarksCheck>
   },
   SafeOrigin: (space) => {
     const { protocol, tables, inputs } = space;
-    const inPhase1Quorum = inQuorum(protocol.quorums.phase1, tables.length);
+    const inPhase1Quorum = bitsInQuorum(protocol.quorums.phase1, tables.length);
     const masks = new Int32Array(tables.length);
     const requiredMaskOf = memoizePair((proposals) => {
       const skippedBallots = votesInMask(space, proposals).flatMap(ballotsBetween);
@@ -88,10 +88,10 @@ export const OF_REGISTERS: Readonly<Record<string, (space: Space) => MarksCheck>
   ReadIsChosen: () => () => true,
   AppliedOnce: (space) => {
     if (space.protocol.leader.appliesAgain !== true) return () => true;
-    const chosenOf = chosenIn(space);
+    const chosenOf = createChosenCombiner(space);
     const isAppliedOnce = memoizePair((proposals, votes) =>
       ballotsIn(votesInMask(space, votes)).every(
-        (ballot) => appliedIn(space.protocol, votesInMask(space, proposals), ballot).length <= 1,
+        (ballot) => ballotsApplyingChange(space.protocol, votesInMask(space, proposals), ballot).length <= 1,
       ),
     );
     return (sentMessages, acceptorMasks) =>
@@ -99,8 +99,8 @@ export const OF_REGISTERS: Readonly<Record<string, (space: Space) => MarksCheck>
   },
   NoLostUpdate: (space) => createNoLostUpdateCheck(space, (_proposed, chosenVotes) => chosenVotes),
   SetIsKept: (space) => {
-    const chosenOf = chosenIn(space);
-    const isPreserved = memoizePair((votes) => clearedAgain(votesInMask(space, votes)) === null);
+    const chosenOf = createChosenCombiner(space);
+    const isPreserved = memoizePair((votes) => findClearedBit(votesInMask(space, votes)) === null);
     return (_sentMessages, acceptorMasks) => isPreserved(chosenOf(acceptorMasks.votes), 0);
   },
 };

@@ -3,76 +3,76 @@
  * was first violated or, for a possibility, reached.
  */
 import type { Property } from '../../../model/properties/properties.js';
-import type { Check } from './invariants.js';
+import type { StateCheck } from './invariants.js';
 import {
-  ALWAYS,
-  allHold,
-  isAnsweredTogether,
-  mark,
-  noMarks,
+  ALWAYS_HOLDS,
+  createCombinedCheck,
+  isInCombinedCheck,
+  loadAcceptorMasks,
+  createAcceptorMasks,
   monitorChecksOf,
 } from './invariants.js';
-import type { Marks, MarksCheck } from './masks.js';
+import type { AcceptorMasks, MaskCheck } from './masks.js';
 import { lowestBit } from '../space/inputs.js';
-import type { Space } from '../space/space.js';
+import type { StateSpace } from '../space/space.js';
 
 interface MonitoredProperty {
   readonly index: number;
   readonly property: Property;
-  readonly check: Check;
-  readonly canSkip: MarksCheck;
+  readonly check: StateCheck;
+  readonly canSkip: MaskCheck;
 }
 
 /** Gives lazy access to the packed form of the state that is being checked. */
-export interface Seen {
+export interface CurrentState {
   /** Returns a copy of the packed state. */
   readonly key: () => Uint32Array;
 }
 
-export class Watch {
+export class PropertyMonitor {
   /**
    * By property index, the finding closest to the start since the last call of `retire`. Ties go to
    * the largest state, so every strategy finds the same one, and its run is more often in ballot
    * order.
    */
-  readonly found: Map<number, Uint32Array> = new Map<number, Uint32Array>();
+  readonly findingKeys: Map<number, Uint32Array> = new Map<number, Uint32Array>();
   /** By property index, the number of actions from the start to its finding, or Infinity. */
-  readonly lengths: Float64Array;
+  readonly findingLengths: Float64Array;
   /** The properties that the combined check covers. The others are in `individualProperties`. */
-  private joint: MonitoredProperty[];
-  private single: MonitoredProperty[];
+  private combinedProperties: MonitoredProperty[];
+  private individualProperties: MonitoredProperty[];
   /** The largest run length at which a finding for the group can still matter. */
-  private jointUpTo = Infinity;
-  private singleUpTo = Infinity;
-  private readonly together: MarksCheck;
-  private readonly marks: Marks;
+  private combinedMaxLength = Infinity;
+  private individualMaxLength = Infinity;
+  private readonly combinedCheck: MaskCheck;
+  private readonly masks: AcceptorMasks;
   private readonly rows: Int32Array;
   /** Maps the index of each pending step invariant in the space to its property index. */
-  private readonly openSteps: Map<number, number>;
+  private readonly pendingStepInvariants: Map<number, number>;
 
   constructor(
-    private readonly space: Space,
+    private readonly space: StateSpace,
     readonly properties: readonly Property[],
   ) {
     const monitored = properties.flatMap((property, index) =>
       property.kind === 'step' ? [] : [{ index, property, ...monitorChecksOf(space, property) }],
     );
-    this.lengths = new Float64Array(properties.length).fill(Infinity);
-    this.joint = monitored.filter(({ property }) => isAnsweredTogether(space, property));
-    this.single = monitored.filter(
-      (candidate) => !this.joint.includes(candidate) && candidate.check !== ALWAYS,
+    this.findingLengths = new Float64Array(properties.length).fill(Infinity);
+    this.combinedProperties = monitored.filter(({ property }) => isInCombinedCheck(space, property));
+    this.individualProperties = monitored.filter(
+      (candidate) => !this.combinedProperties.includes(candidate) && candidate.check !== ALWAYS_HOLDS,
     );
-    this.together = allHold(space);
-    this.marks = noMarks(space);
+    this.combinedCheck = createCombinedCheck(space);
+    this.masks = createAcceptorMasks(space);
     this.rows = new Int32Array(space.tables.length);
-    this.openSteps = new Map(
-      space.steps.flatMap(({ name }, invariantIndex) =>
+    this.pendingStepInvariants = new Map(
+      space.stepInvariants.flatMap(({ name }, invariantIndex) =>
         properties.flatMap((property, index) =>
           property.name === name ? [[invariantIndex, index] as const] : [],
         ),
       ),
     );
-    this.limit();
+    this.updateMaxLengths();
   }
 
   /**
@@ -80,7 +80,7 @@ export class Watch {
    * `acceptor`: `votes` is the union of its votes in them, and `settled` the intersection of its
    * settled masks. `length` is the shortest distance to any of them.
    */
-  isFine(
+  canSkipGroup(
     sentMessages: number,
     entries: Int32Array,
     acceptor: number,
@@ -88,39 +88,39 @@ export class Watch {
     settled: number,
     length: number,
   ): boolean {
-    mark(this.space, entries, this.marks);
-    this.marks.votes[acceptor] = votes;
-    this.marks.settled[acceptor] = settled;
-    for (const candidate of this.single)
-      if (length <= this.lengths[candidate.index]! && !candidate.canSkip(sentMessages, this.marks))
+    loadAcceptorMasks(this.space, entries, this.masks);
+    this.masks.votes[acceptor] = votes;
+    this.masks.settled[acceptor] = settled;
+    for (const candidate of this.individualProperties)
+      if (length <= this.findingLengths[candidate.index]! && !candidate.canSkip(sentMessages, this.masks))
         return false;
-    return length > this.jointUpTo || this.together(sentMessages, this.marks);
+    return length > this.combinedMaxLength || this.combinedCheck(sentMessages, this.masks);
   }
 
   /** Checks a new state that is `length` actions from the start. */
-  look(sentMessages: number, entries: Int32Array, length: number, currentState: Seen): void {
+  checkState(sentMessages: number, entries: Int32Array, length: number, currentState: CurrentState): void {
     const passesCombinedCheck =
-      length > this.jointUpTo || this.together(sentMessages, mark(this.space, entries, this.marks));
-    if (passesCombinedCheck && length > this.singleUpTo) return;
+      length > this.combinedMaxLength || this.combinedCheck(sentMessages, loadAcceptorMasks(this.space, entries, this.masks));
+    if (passesCombinedCheck && length > this.individualMaxLength) return;
     const { row } = this.space.blocks;
     for (let acceptor = 0; acceptor < entries.length; acceptor++)
       this.rows[acceptor] = row[entries[acceptor]!]!;
-    if (!passesCombinedCheck) this.ask(this.joint, sentMessages, length, currentState);
-    this.ask(this.single, sentMessages, length, currentState);
+    if (!passesCombinedCheck) this.runChecks(this.combinedProperties, sentMessages, length, currentState);
+    this.runChecks(this.individualProperties, sentMessages, length, currentState);
   }
 
-  private ask(
+  private runChecks(
     monitored: readonly MonitoredProperty[],
     sentMessages: number,
     length: number,
-    currentState: Seen,
+    currentState: CurrentState,
   ): void {
     for (const { index, property, check } of monitored) {
       if (
-        length <= this.lengths[index]! &&
+        length <= this.findingLengths[index]! &&
         check(sentMessages, this.rows) === (property.kind === 'possibility')
       )
-        this.note(index, length, currentState);
+        this.recordFinding(index, length, currentState);
     }
   }
 
@@ -128,63 +128,63 @@ export class Watch {
    * Records the violations of step invariants by these inputs. `length` includes the violating
    * step.
    */
-  lookAtSteps(
+  checkSteps(
     acceptor: number,
     row: number,
     inputs: number,
     length: number,
-    currentState: Seen,
+    currentState: CurrentState,
   ): void {
     const {
       tables,
       inputs: { actions },
     } = this.space;
     for (; inputs !== 0; inputs &= inputs - 1) {
-      const violatedMask = tables[acceptor]!.breaks[row * actions.length + lowestBit(inputs)]!;
-      for (const [invariantIndex, index] of this.openSteps)
-        if (((violatedMask >>> invariantIndex) & 1) === 1) this.note(index, length, currentState);
+      const violatedMask = tables[acceptor]!.stepViolations[row * actions.length + lowestBit(inputs)]!;
+      for (const [invariantIndex, index] of this.pendingStepInvariants)
+        if (((violatedMask >>> invariantIndex) & 1) === 1) this.recordFinding(index, length, currentState);
     }
   }
 
-  private note(index: number, length: number, currentState: Seen): void {
-    if (length > this.lengths[index]!) return;
-    const previousKey = this.found.get(index);
+  private recordFinding(index: number, length: number, currentState: CurrentState): void {
+    if (length > this.findingLengths[index]!) return;
+    const previousKey = this.findingKeys.get(index);
     const key = currentState.key();
     if (
       previousKey !== undefined &&
-      length === this.lengths[index] &&
-      !isAfter(key, 0, previousKey)
+      length === this.findingLengths[index] &&
+      !isKeyGreater(key, 0, previousKey)
     )
       return;
-    this.found.set(index, key);
-    this.lengths[index] = length;
-    this.limit();
+    this.findingKeys.set(index, key);
+    this.findingLengths[index] = length;
+    this.updateMaxLengths();
   }
 
-  private limit(): void {
-    this.jointUpTo = this.longest(this.joint);
-    this.singleUpTo = this.longest(this.single);
+  private updateMaxLengths(): void {
+    this.combinedMaxLength = this.maxFindingLength(this.combinedProperties);
+    this.individualMaxLength = this.maxFindingLength(this.individualProperties);
   }
 
-  private longest(monitored: readonly MonitoredProperty[]): number {
-    return monitored.reduce((length, { index }) => Math.max(length, this.lengths[index]!), -1);
+  private maxFindingLength(monitored: readonly MonitoredProperty[]): number {
+    return monitored.reduce((length, { index }) => Math.max(length, this.findingLengths[index]!), -1);
   }
 
   /** Stops monitoring these properties, and clears the current findings. */
-  settle(indices: Iterable<number>): void {
+  retire(indices: Iterable<number>): void {
     const retired = new Set(indices);
-    this.joint = this.joint.filter(({ index }) => !retired.has(index));
-    this.single = this.single.filter(({ index }) => !retired.has(index));
-    for (const [invariantIndex, index] of this.openSteps)
-      if (retired.has(index)) this.openSteps.delete(invariantIndex);
-    this.found.clear();
-    this.lengths.fill(Infinity);
-    this.limit();
+    this.combinedProperties = this.combinedProperties.filter(({ index }) => !retired.has(index));
+    this.individualProperties = this.individualProperties.filter(({ index }) => !retired.has(index));
+    for (const [invariantIndex, index] of this.pendingStepInvariants)
+      if (retired.has(index)) this.pendingStepInvariants.delete(invariantIndex);
+    this.findingKeys.clear();
+    this.findingLengths.fill(Infinity);
+    this.updateMaxLengths();
   }
 }
 
 /** Returns whether the packed state at `offset` is lexicographically greater than `other`. */
-export function isAfter(keys: Uint32Array, offset: number, other: Uint32Array): boolean {
+export function isKeyGreater(keys: Uint32Array, offset: number, other: Uint32Array): boolean {
   for (let word = 0; word < other.length; word++)
     if (keys[offset + word] !== other[word]) return keys[offset + word]! > other[word]!;
   return false;

@@ -3,32 +3,32 @@
  * no further message loss. It explores the reachable states and propagates backwards from the
  * decided ones.
  */
-import type { Duel, DuelState, Surroundings } from '../../../model/duel.js';
-import { duelSteps, renumbered } from '../../../model/duel.js';
+import type { Duel, DuelState, DuelEnvironment } from '../../../model/duel.js';
+import { duelSteps, renumberBallots } from '../../../model/duel.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { setOf } from '../../../model/quorum.js';
-import { keyOf } from './duel-graph.js';
+import { duelStateKey } from './duel-graph.js';
 
 /** Whether all runs from a state decide, some do, or none does. */
-export type Outcome = 'always' | 'sometimes' | 'never';
+export type DecisionOutcome = 'always' | 'sometimes' | 'never';
 
 /** Computes and caches the outcome for any state, leader and set of live acceptors. */
-export class Alone {
-  private readonly known = new Map<string, Outcome>();
+export class SoloLeaderAnalysis {
+  private readonly outcomeCache = new Map<string, DecisionOutcome>();
 
   constructor(private readonly duel: Duel) {}
 
   /** The number of distinct situations explored. */
   get size(): number {
-    return this.known.size;
+    return this.outcomeCache.size;
   }
 
-  outcome(state: DuelState, leader: number, alive: AcceptorSet): Outcome {
+  outcome(state: DuelState, leader: number, alive: AcceptorSet): DecisionOutcome {
     if (state.decided) return 'always';
     const start = normalizeSituation(state, leader, alive);
     const key = keyOfSituation(start);
-    if (!this.known.has(key)) this.explore(start, key);
-    return this.known.get(key)!;
+    if (!this.outcomeCache.has(key)) this.explore(start, key);
+    return this.outcomeCache.get(key)!;
   }
 
   /**
@@ -37,39 +37,39 @@ export class Alone {
   private explore(start: Situation, startKey: string): void {
     const nodes = new Map([[startKey, createNode(start)]]);
     for (const [key, node] of nodes) {
-      for (const { next } of duelSteps(this.duel, node.at.state, node.at.around)) {
-        node.steps++;
-        const target: Situation = { state: next, around: node.at.around };
+      for (const { next } of duelSteps(this.duel, node.situation.state, node.situation.environment)) {
+        node.stepCount++;
+        const target: Situation = { state: next, environment: node.situation.environment };
         const targetKey = keyOfSituation(target);
-        const cachedOutcome = next.decided ? 'always' : this.known.get(targetKey);
-        if (cachedOutcome !== undefined) node.ends.push(cachedOutcome);
+        const cachedOutcome = next.decided ? 'always' : this.outcomeCache.get(targetKey);
+        if (cachedOutcome !== undefined) node.knownOutcomes.push(cachedOutcome);
         else {
           const targetNode = nodes.get(targetKey) ?? createNode(target);
           nodes.set(targetKey, targetNode);
-          targetNode.before.push(key);
+          targetNode.predecessors.push(key);
         }
       }
     }
     const allKeys = [...nodes.keys()];
     const mayDecide = propagateBackwards(
       nodes,
-      allKeys.filter((key) => nodes.get(key)!.ends.some((outcome) => outcome !== 'never')),
+      allKeys.filter((key) => nodes.get(key)!.knownOutcomes.some((outcome) => outcome !== 'never')),
       () => true,
     );
     const alwaysDecides = (node: SituationNode): boolean =>
-      node.steps > 0 && node.certain === node.steps;
+      node.stepCount > 0 && node.decidingStepCount === node.stepCount;
     for (const node of nodes.values())
-      node.certain = node.ends.filter((outcome) => outcome === 'always').length;
+      node.decidingStepCount = node.knownOutcomes.filter((outcome) => outcome === 'always').length;
     const mustDecide = propagateBackwards(
       nodes,
       allKeys.filter((key) => alwaysDecides(nodes.get(key)!)),
       (node) => {
-        node.certain++;
+        node.decidingStepCount++;
         return alwaysDecides(node);
       },
     );
     for (const key of allKeys)
-      this.known.set(
+      this.outcomeCache.set(
         key,
         mustDecide.has(key) ? 'always' : mayDecide.has(key) ? 'sometimes' : 'never',
       );
@@ -78,26 +78,26 @@ export class Alone {
 
 interface Situation {
   readonly state: DuelState;
-  readonly around: Surroundings;
+  readonly environment: DuelEnvironment;
 }
 
 interface SituationNode {
-  readonly at: Situation;
+  readonly situation: Situation;
   /** The keys of this node's predecessors, once per step. */
-  readonly before: string[];
+  readonly predecessors: string[];
   /** The outcomes of the steps whose targets are decided or already cached. */
-  readonly ends: Outcome[];
-  steps: number;
+  readonly knownOutcomes: DecisionOutcome[];
+  stepCount: number;
   /** The number of this node's steps that lead to a situation in which every run decides. */
-  certain: number;
+  decidingStepCount: number;
 }
 
 const createNode = (nodeSituation: Situation): SituationNode => ({
-  at: nodeSituation,
-  before: [],
-  ends: [],
-  steps: 0,
-  certain: 0,
+  situation: nodeSituation,
+  predecessors: [],
+  knownOutcomes: [],
+  stepCount: 0,
+  decidingStepCount: 0,
 });
 
 /**
@@ -111,7 +111,7 @@ function propagateBackwards(
 ): Set<string> {
   const reached = new Set(seeds);
   for (const key of reached)
-    for (const predecessor of nodes.get(key)!.before)
+    for (const predecessor of nodes.get(key)!.predecessors)
       if (!reached.has(predecessor) && shouldInclude(nodes.get(predecessor)!))
         reached.add(predecessor);
   return reached;
@@ -122,17 +122,17 @@ function propagateBackwards(
  * the replies of dead acceptors are kept. Live acceptors come first.
  */
 function normalizeSituation(
-  { acceptors, campaigns }: DuelState,
+  { acceptors, attempts }: DuelState,
   leader: number,
   alive: AcceptorSet,
 ): Situation {
   const isAlive = (index: number): boolean => ((alive >> index) & 1) === 1;
   const order = [...acceptors.keys()].sort((a, b) => Number(isAlive(b)) - Number(isAlive(a)));
-  const state = renumbered({
+  const state = renumberBallots({
     acceptors: order.map((index) =>
       isAlive(index) ? acceptors[index]! : { promised: 0, vote: null },
     ),
-    campaigns: campaigns.map((attempt, index) =>
+    attempts: attempts.map((attempt, index) =>
       index === leader
         ? { ...attempt, answers: order.map((acceptor) => attempt.answers[acceptor]!) }
         : { ballot: 0, value: null, answers: order.map(() => null) },
@@ -140,8 +140,8 @@ function normalizeSituation(
     decided: false,
   });
   const liveSet = setOf([...acceptors.keys()].filter(isAlive).map((_, index) => index));
-  return { state, around: { leaders: [leader], alive: liveSet, patient: true, crashes: false } };
+  return { state, environment: { leaders: [leader], alive: liveSet, patient: true, crashes: false } };
 }
 
-const keyOfSituation = ({ state, around: environment }: Situation): string =>
-  `${environment.leaders[0]!} ${environment.alive} ${keyOf(state, false)}`;
+const keyOfSituation = ({ state, environment }: Situation): string =>
+  `${environment.leaders[0]!} ${environment.alive} ${duelStateKey(state, false)}`;

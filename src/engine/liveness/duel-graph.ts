@@ -3,14 +3,14 @@
  * state.
  */
 import type {
-  Answer,
-  Campaign,
+  DuelReply,
+  LeaderAttempt,
   Duel,
   DuelAction,
   DuelState,
-  Surroundings,
+  DuelEnvironment,
 } from '../../../model/duel.js';
-import { duelSteps, initialDuel, withoutDead } from '../../../model/duel.js';
+import { duelSteps, initialDuel, dropDeadAttempts } from '../../../model/duel.js';
 import { LimitError } from '../../base/base.js';
 
 export interface DuelEdge {
@@ -26,7 +26,7 @@ export interface DuelEdge {
 export interface DuelGraph {
   readonly states: readonly DuelState[];
   readonly edges: readonly DuelEdge[];
-  readonly leadsTo: readonly number[];
+  readonly parentEdge: readonly number[];
 }
 
 const MAX_STATES = 2_000_000;
@@ -35,17 +35,17 @@ const MAX_STATES = 2_000_000;
  * Builds the graph. With `mergesStates`, states that differ only in the order of acceptors or in
  * dead leader attempts count as one. Throws LimitError if there are too many states.
  */
-export function duelGraph(duel: Duel, environment: Surroundings, mergesStates: boolean): DuelGraph {
+export function buildDuelGraph(duel: Duel, environment: DuelEnvironment, mergesStates: boolean): DuelGraph {
   const simplify = (state: DuelState): DuelState =>
-    mergesStates ? withoutDead(duel, state) : state;
+    mergesStates ? dropDeadAttempts(duel, state) : state;
   const states = [initialDuel(duel)];
-  const ids = new Map([[keyOf(states[0]!, mergesStates), 0]]);
+  const ids = new Map([[duelStateKey(states[0]!, mergesStates), 0]]);
   const edges: DuelEdge[] = [];
-  const leadsTo = [-1];
+  const parentEdge = [-1];
   for (let from = 0; from < states.length; from++) {
     for (const { action, next } of duelSteps(duel, states[from]!, environment)) {
       const state = simplify(next);
-      const key = keyOf(state, mergesStates);
+      const key = duelStateKey(state, mergesStates);
       const existingId = ids.get(key);
       if (existingId === undefined) {
         if (states.length === MAX_STATES)
@@ -55,23 +55,23 @@ export function duelGraph(duel: Duel, environment: Surroundings, mergesStates: b
             'use fewer acceptors or leaders',
           );
         ids.set(key, states.push(state) - 1);
-        leadsTo.push(edges.length);
+        parentEdge.push(edges.length);
       }
       if (existingId !== from) edges.push({ from, to: existingId ?? states.length - 1, action });
     }
   }
-  return { states, edges, leadsTo };
+  return { states, edges, parentEdge };
 }
 
 /** Returns the steps of a shortest run to this state. */
-export function wayTo({ edges, leadsTo }: DuelGraph, state: number): DuelEdge[] {
+export function shortestPathTo({ edges, parentEdge }: DuelGraph, state: number): DuelEdge[] {
   const path: DuelEdge[] = [];
-  for (let edge = edges[leadsTo[state]!]; edge !== undefined; edge = edges[leadsTo[edge.from]!])
+  for (let edge = edges[parentEdge[state]!]; edge !== undefined; edge = edges[parentEdge[edge.from]!])
     path.unshift(edge);
   return path;
 }
 
-const replyKey = (reply: Answer): string =>
+const replyKey = (reply: DuelReply): string =>
   reply === null
     ? ''
     : typeof reply === 'string'
@@ -84,17 +84,17 @@ const voteKey = (vote: { readonly ballot: number; readonly value: number } | nul
  * Returns a key that identifies the state, up to the order of acceptors if `mergesStates` is set.
  * All decided states share one key.
  */
-export function keyOf({ acceptors, campaigns, decided }: DuelState, mergesStates: boolean): string {
+export function duelStateKey({ acceptors, attempts, decided }: DuelState, mergesStates: boolean): string {
   if (decided) return 'decided';
   const columns = acceptors.map(
     ({ promised, vote }, index) =>
-      `${promised} ${voteKey(vote)} ${campaigns.map(({ answers }: Campaign) => replyKey(answers[index]!)).join(' ')}`,
+      `${promised} ${voteKey(vote)} ${attempts.map(({ answers }: LeaderAttempt) => replyKey(answers[index]!)).join(' ')}`,
   );
-  return `${(mergesStates ? columns.sort() : columns).join('; ')}; ${campaigns.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')}`;
+  return `${(mergesStates ? columns.sort() : columns).join('; ')}; ${attempts.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')}`;
 }
 
 /** Returns the first state from which no run decides, or undefined if there is none. */
-export function firstHopeless({ states, edges }: DuelGraph): number | undefined {
+export function findUndecidableState({ states, edges }: DuelGraph): number | undefined {
   const predecessors: number[][] = states.map(() => []);
   for (const { from, to } of edges) predecessors[to]!.push(from);
   const canDecide = new Uint8Array(states.length);

@@ -3,14 +3,14 @@
  * represents a real infinite run.
  */
 import type { Duel, DuelState } from '../../../model/duel.js';
-import { initialDuel, renamed } from '../../../model/duel.js';
+import { initialDuel, mapBallots } from '../../../model/duel.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { initialCluster, isEnabled, synod, take } from '../../../model/synod.js';
 import type { Ballot } from '../../../model/words.js';
 import type { DuelEdge, DuelGraph } from './duel-graph.js';
 import type { Lasso } from './lasso.js';
 
-export interface Replay {
+export interface LassoReplay {
   readonly protocol: Synod;
   readonly actions: readonly Action[];
   /** The state before the first action and after each action. */
@@ -21,12 +21,12 @@ export interface Replay {
  * Replays the stem and `rounds` repetitions of the cycle. Throws if an action is not enabled or
  * leads to a different state, which would mean that renumbering ballots was unsound.
  */
-export function replay(
+export function replayLasso(
   duel: Duel,
   { states }: Pick<DuelGraph, 'states'>,
   { stem, cycle }: Lasso,
   rounds: number,
-): Replay {
+): LassoReplay {
   const edges = [...stem, ...Array.from({ length: rounds }, () => cycle).flat()];
   const ballots = edges.filter(({ action }) => action.kind === 'prepare').length;
   const protocol = synod(duel.quorums.acceptors, ballots, duel.values, {
@@ -60,7 +60,7 @@ function mapToConcreteBallots(state: DuelState, concreteState: DuelState): Map<B
 
 function ballotsOf(state: DuelState): Ballot[] {
   const ballots: Ballot[] = [];
-  renamed(state, (ballot) => (ballots.push(ballot), ballot));
+  mapBallots(state, (ballot) => (ballots.push(ballot), ballot));
   return ballots;
 }
 
@@ -96,8 +96,8 @@ function concretizeState(
   newBallot: Ballot,
 ): DuelState {
   const acceptors = cluster.acceptors.map(({ state }) => state as DuelState['acceptors'][number]);
-  const campaigns = graphState.campaigns.map((attempt, leader) => {
-    const previousAttempt = previousState.campaigns[leader]!;
+  const campaigns = graphState.attempts.map((attempt, leader) => {
+    const previousAttempt = previousState.attempts[leader]!;
     const ballot =
       action.kind === 'prepare' && action.leader === leader ? newBallot : previousAttempt.ballot;
     const answers = attempt.answers.map((reply, index) => {
@@ -111,7 +111,7 @@ function concretizeState(
   const concreteState = { acceptors, campaigns, decided: graphState.decided };
   const ballotMap = mapToConcreteBallots(graphState, concreteState);
   if (
-    JSON.stringify(renamed(graphState, (ballot) => ballotMap.get(ballot)!)) !==
+    JSON.stringify(mapBallots(graphState, (ballot) => ballotMap.get(ballot)!)) !==
     JSON.stringify(concreteState)
   )
     throw new Error('the run does not come to the state that the lasso names');

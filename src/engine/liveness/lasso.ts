@@ -1,6 +1,6 @@
 /** Finds infinite runs as lassos: a path to a state, followed by a cycle through it. */
 import type { DuelEdge, DuelGraph } from './duel-graph.js';
-import { wayTo } from './duel-graph.js';
+import { shortestPathTo } from './duel-graph.js';
 
 /** The stem leads to the cycle, which returns to the same state up to renumbering of ballots. */
 export interface Lasso {
@@ -12,13 +12,13 @@ export interface Lasso {
  * Returns a shortest path to a state on a cycle, with a shortest cycle through that state, or null
  * if every run ends. The graph must not have merged states.
  */
-export function lassoOf(graph: DuelGraph): Lasso | null {
+export function findLasso(graph: DuelGraph): Lasso | null {
   const outgoingEdges = outgoingEdgesOf(graph);
   const isOnCycle = statesOnCycles(graph, outgoingEdges);
   const start = isOnCycle.indexOf(1);
   if (start < 0) return null;
   return {
-    stem: wayTo(graph, start),
+    stem: shortestPathTo(graph, start),
     cycle: shortestCycle(graph, outgoingEdges, start, isOnCycle),
   };
 }
@@ -37,7 +37,7 @@ function statesOnCycles(
   { states, edges }: DuelGraph,
   outgoingEdges: readonly number[][],
 ): Uint8Array {
-  const component = components(states.length, (state) =>
+  const component = stronglyConnectedComponents(states.length, (state) =>
     outgoingEdges[state]!.map((edge) => edges[edge]!.to),
   );
   const sizes = new Map<number, number>();
@@ -49,7 +49,7 @@ function statesOnCycles(
  * Returns each node's strongly connected component, by an iterative version of Tarjan's algorithm
  * (1972).
  */
-export function components(
+export function stronglyConnectedComponents(
   count: number,
   successorsOf: (node: number) => readonly number[],
 ): Int32Array {
@@ -62,16 +62,16 @@ export function components(
   let [componentCount, nextIndex] = [0, 0];
   for (let root = 0; root < count; root++) {
     if (index[root]! >= 0) continue;
-    const calls: { readonly node: number; readonly rest: number[] }[] = [];
+    const calls: { readonly node: number; readonly pendingSuccessors: number[] }[] = [];
     const enter = (node: number): void => {
       index[node] = lowLink[node] = nextIndex++;
       stack.push(node);
-      calls.push({ node, rest: [...successorsOf(node)] });
+      calls.push({ node, pendingSuccessors: [...successorsOf(node)] });
     };
     enter(root);
     for (let call = calls.at(-1); call !== undefined; call = calls.at(-1)) {
-      const { node, rest } = call;
-      const successor = rest.pop();
+      const { node, pendingSuccessors } = call;
+      const successor = pendingSuccessors.pop();
       if (successor !== undefined) {
         if (index[successor]! < 0) enter(successor);
         else if (component[successor]! < 0)

@@ -2,21 +2,21 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
-import type { Duel, DuelState, Surroundings } from '../../../model/duel.js';
-import { duelSteps, initialDuel, renamed, renumbered, withoutDead } from '../../../model/duel.js';
+import type { Duel, DuelState, DuelEnvironment } from '../../../model/duel.js';
+import { duelSteps, initialDuel, mapBallots, renumberBallots, dropDeadAttempts } from '../../../model/duel.js';
 import { referenceLeader } from '../../../model/leader.js';
 import { chosenValues } from '../../../model/learner.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../../model/mutants/mutants.js';
 import { flexible, majorities } from '../../../model/quorum.js';
-import { saidIn, synod } from '../../../model/synod.js';
-import { Alone } from './duel-alone.js';
-import { duelGraph, firstHopeless } from './duel-graph.js';
-import { replay } from './duel-replay.js';
-import { notForDuels } from './duel-rules.js';
+import { messageHistoryOf, synod } from '../../../model/synod.js';
+import { SoloLeaderAnalysis } from './duel-alone.js';
+import { buildDuelGraph, findUndecidableState } from './duel-graph.js';
+import { replayLasso } from './duel-replay.js';
+import { whyUnsupportedForLiveness } from './duel-rules.js';
 import { explore } from '../engine.js';
-import { components, lassoOf } from './lasso.js';
-import { liveness } from './liveness.js';
+import { stronglyConnectedComponents, findLasso } from './lasso.js';
+import { checkLiveness } from './liveness.js';
 
 const RETRY_HIGHER = { again: true, above: 'all' } as const;
 const createDuel = (acceptors: number, leaders: number, overrides: Partial<Duel> = {}): Duel => ({
@@ -34,7 +34,7 @@ const WITH_FAULTS = { leaders: [0, 1], alive: 0b111, patient: false, crashes: tr
 const FAULT_FREE = { leaders: [0, 1], alive: 0b111, patient: true, crashes: false };
 
 /** Returns the state reached by taking the steps that `choices` selects. */
-function stateAfter(duel: Duel, environment: Surroundings, choices: readonly number[]): DuelState {
+function stateAfter(duel: Duel, environment: DuelEnvironment, choices: readonly number[]): DuelState {
   return choices.reduce((state, choice) => {
     const steps = duelSteps(duel, state, environment);
     return steps.length === 0 ? state : steps[choice % steps.length]!.next;
@@ -57,7 +57,7 @@ describe('ballot renumbering', () => {
         (machine, choices, gaps) => {
           const duel = createDuel(3, 2, { machine });
           const state = stateAfter(duel, WITH_FAULTS, choices);
-          const spreadState = renamed(state, (ballot) =>
+          const spreadState = mapBallots(state, (ballot) =>
             gaps.slice(0, ballot).reduce((sum, gap) => sum + gap, 0),
           );
           const [originalSteps, spreadSteps] = [
@@ -80,7 +80,7 @@ describe('ballot renumbering', () => {
     fc.assert(
       fc.property(arbitraryChoices, (choices) => {
         const state = stateAfter(createDuel(3, 2), WITH_FAULTS, choices);
-        expect(renumbered(state)).toEqual(state);
+        expect(renumberBallots(state)).toEqual(state);
       }),
       { numRuns: 100 },
     );
@@ -91,16 +91,16 @@ describe('ballot renumbering', () => {
     () => {
       const duel = createDuel(2, 2);
       const environment = { leaders: [0, 1], alive: 0b11, patient: false, crashes: false };
-      const fullGraph = duelGraph(duel, environment, false);
-      const mergedGraph = duelGraph(duel, environment, true);
-      expect(firstHopeless(fullGraph)).toBe(firstHopeless(mergedGraph));
+      const fullGraph = buildDuelGraph(duel, environment, false);
+      const mergedGraph = buildDuelGraph(duel, environment, true);
+      expect(findUndecidableState(fullGraph)).toBe(findUndecidableState(mergedGraph));
       expect(mergedGraph.states.length).toBeLessThan(fullGraph.states.length / 2);
       for (const state of fullGraph.states.filter(({ decided }) => !decided).slice(0, 500)) {
         const countAccepts = (duelState: DuelState): number =>
           duelSteps(duel, duelState, environment).filter(
             ({ action: { kind } }) => kind === 'accept',
           ).length;
-        expect(countAccepts(withoutDead(duel, state))).toBeLessThanOrEqual(countAccepts(state));
+        expect(countAccepts(dropDeadAttempts(duel, state))).toBeLessThanOrEqual(countAccepts(state));
       }
     },
   );
@@ -110,8 +110,8 @@ describe('liveness with unbounded ballots', () => {
   it.runIf(process.env.PAXCHECK_SLOW)(
     'the reference can always decide, a lone leader does, and two may compete forever (A=3)',
     () => {
-      const result = liveness(createDuel(3, 2));
-      expect([result.hopeless, result.stuck, result.neededAtFirst]).toEqual([null, null, 2]);
+      const result = checkLiveness(createDuel(3, 2));
+      expect([result.undecidableRun, result.stuck, result.minAcceptorsFromStart]).toEqual([null, null, 2]);
       // One quorum member has voted and the other has promised, so its vote alone decides. A leader
       // must have proposed first, so no shorter run exists.
       expect([result.fewest!.alive, result.fewest!.steps.length]).toEqual([0b010, 5]);
@@ -124,8 +124,8 @@ describe('liveness with unbounded ballots', () => {
   );
 
   it('the reference with two acceptors needs both, and two leaders can livelock (A=2)', () => {
-    const result = liveness(createDuel(2, 2));
-    expect([result.hopeless, result.stuck, result.neededAtFirst, result.endless!.leaders]).toEqual([
+    const result = checkLiveness(createDuel(2, 2));
+    expect([result.undecidableRun, result.stuck, result.minAcceptorsFromStart, result.endless!.leaders]).toEqual([
       null,
       null,
       2,
@@ -143,7 +143,7 @@ describe('liveness with unbounded ballots', () => {
   )(
     '%s (%s, A=%i, %i leaders) gets stuck although it satisfies every safety invariant',
     (id, _, acceptors, leaders) => {
-      const result = liveness(createDuel(acceptors, leaders, { machine: machineOf(id) }));
+      const result = checkLiveness(createDuel(acceptors, leaders, { machine: machineOf(id) }));
       expect(result.stuck).not.toBeNull();
       const properties = explore(synodWith(mutantNamed(id)!, 3, 2, 2)).properties.filter(
         ({ name }) => name !== 'FreshBallotDecides' && name !== 'CanChoose',
@@ -158,18 +158,18 @@ describe('liveness with unbounded ballots', () => {
   ] as const)(
     'leaders with retry policy %s get stuck although a decision stays possible',
     (_, retry) => {
-      const result = liveness(createDuel(2, 2, { retry }));
-      expect(result.hopeless).toBeNull();
+      const result = checkLiveness(createDuel(2, 2, { retry }));
+      expect(result.undecidableRun).toBeNull();
       expect(result.stuck).toMatchObject({ outcome: 'never' });
     },
   );
 
   it('a phase 1 quorum of all acceptors makes every acceptor necessary (A=3, 3 and 1)', () => {
-    expect(liveness(createDuel(3, 1, { quorums: flexible(3, 3, 1) })).neededAtFirst).toBe(3);
+    expect(checkLiveness(createDuel(3, 1, { quorums: flexible(3, 3, 1) })).minAcceptorsFromStart).toBe(3);
   });
 
   it('a single leader cannot livelock (A=3)', () => {
-    expect(liveness(createDuel(3, 1)).endless).toBeNull();
+    expect(checkLiveness(createDuel(3, 1)).endless).toBeNull();
   });
 });
 
@@ -182,7 +182,7 @@ describe('a single remaining leader', () => {
       accept: (state, ballot, value) =>
         value === 0 ? referenceAcceptor.accept(state, ballot, value) : { state, replies: [] },
     };
-    const soloAnalysis = new Alone(
+    const soloAnalysis = new SoloLeaderAnalysis(
       createDuel(1, 2, { machine: singleValueAcceptor, quorums: majorities(1) }),
     );
     const start = initialDuel(createDuel(1, 2));
@@ -210,7 +210,7 @@ describe('a single remaining leader', () => {
         },
       },
     };
-    const soloAnalysis = new Alone({
+    const soloAnalysis = new SoloLeaderAnalysis({
       ...createDuel(1, 1, { machine: singleValueAcceptor, quorums: majorities(1), leader }),
       values: 3,
     });
@@ -226,12 +226,12 @@ describe('a livelock', () => {
     'replays in the model for 100 rounds without a decision, in ever higher ballots (%s, A=3)',
     (_, machine, leaders) => {
       const duel = createDuel(3, 2, { machine });
-      const graph = duelGraph(duel, { ...FAULT_FREE, leaders: [0, 1].slice(0, leaders) }, false);
-      const lasso = lassoOf(graph)!;
-      const { protocol, actions, clusters } = replay(duel, graph, lasso, 100);
+      const graph = buildDuelGraph(duel, { ...FAULT_FREE, leaders: [0, 1].slice(0, leaders) }, false);
+      const lasso = findLasso(graph)!;
+      const { protocol, actions, clusters } = replayLasso(duel, graph, lasso, 100);
       expect(actions).toHaveLength(lasso.stem.length + 100 * lasso.cycle.length);
       expect(
-        clusters.filter((cluster) => chosenValues(saidIn(protocol, cluster)).length > 0),
+        clusters.filter((cluster) => chosenValues(messageHistoryOf(protocol, cluster)).length > 0),
       ).toEqual([]);
       const openedBallots = actions.flatMap((action) =>
         action.kind === 'prepare' ? [action.ballot] : [],
@@ -244,11 +244,11 @@ describe('a livelock', () => {
 
 describe('the check that rules only compare ballots', () => {
   it('accepts the reference, and rejects mutants that use ballot numbers or keep more state', () => {
-    expect(notForDuels(synod(3, 1, 2))).toBeUndefined();
+    expect(whyUnsupportedForLiveness(synod(3, 1, 2))).toBeUndefined();
     const unsupportedIds = MUTANTS.filter(
       ({ role }) => role === 'acceptor' || role === 'durability' || role === 'leader',
     )
-      .filter((mutant) => notForDuels(synodWith(mutant, 3, 1, 2)) !== undefined)
+      .filter((mutant) => whyUnsupportedForLiveness(synodWith(mutant, 3, 1, 2)) !== undefined)
       .map(({ id }) => id);
     expect(unsupportedIds.sort()).toEqual([
       'A19',
@@ -276,7 +276,7 @@ describe('strongly connected components', () => {
           for (const node of visited) for (const to of next(node)) visited.add(to);
           return visited;
         };
-        const result = components(8, next);
+        const result = stronglyConnectedComponents(8, next);
         for (let a = 0; a < 8; a++)
           for (let b = 0; b < 8; b++)
             expect(result[a] === result[b]).toBe(

@@ -13,25 +13,25 @@ import type { Duel, DuelState } from '../../../model/duel.js';
 import { liveSets } from '../../../model/properties/possibility.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { setsOfSize } from '../../../model/quorum.js';
-import { Alone } from './duel-alone.js';
+import { SoloLeaderAnalysis } from './duel-alone.js';
 import type { DuelEdge, DuelGraph } from './duel-graph.js';
-import { duelGraph, firstHopeless, wayTo } from './duel-graph.js';
+import { buildDuelGraph, findUndecidableState, shortestPathTo } from './duel-graph.js';
 import type { Lasso } from './lasso.js';
-import { lassoOf } from './lasso.js';
+import { findLasso } from './lasso.js';
 
 /** A run and the state in which it ends. */
-export interface Way {
+export interface DuelRun {
   readonly steps: readonly DuelEdge[];
   readonly state: DuelState;
 }
 
 /** A run after which only this leader and these acceptors remain. */
-export interface Remainder extends Way {
+export interface SoloLeaderRun extends DuelRun {
   readonly leader: number;
   readonly alive: AcceptorSet;
 }
 
-export interface Liveness {
+export interface LivenessResult {
   readonly duel: Duel;
   /** The number of states, up to renumbering ballots and permuting acceptors. */
   readonly states: number;
@@ -39,48 +39,48 @@ export interface Liveness {
   /** The number of distinct situations explored with a single remaining leader. */
   readonly situations: number;
   /** A run after which no decision is possible, or null if one stays possible in every state. */
-  readonly hopeless: Way | null;
+  readonly undecidableRun: DuelRun | null;
   /**
    * A run after which a lone leader with live quorums for both phases does not always decide, or
    * null if there is none.
    */
-  readonly stuck: (Remainder & { readonly outcome: 'sometimes' | 'never' }) | null;
+  readonly stuck: (SoloLeaderRun & { readonly outcome: 'sometimes' | 'never' }) | null;
   /**
    * The smallest number of live acceptors with which a decision is possible from the initial state.
    */
-  readonly neededAtFirst: number;
+  readonly minAcceptorsFromStart: number;
   /** An undecided state in which the fewest live acceptors are enough for a decision. */
-  readonly fewest: Remainder | null;
+  readonly fewest: SoloLeaderRun | null;
   /**
    * An infinite run without a decision, although no message is lost and leaders retry only when
    * rejected. Null if there is none.
    */
-  readonly endless: Endless | null;
+  readonly endless: Livelock | null;
 }
 
 /** An infinite undecided run, and the number of leaders that take part in it. */
-export interface Endless {
+export interface Livelock {
   readonly leaders: number;
   readonly graph: DuelGraph;
   readonly lasso: Lasso;
 }
 
 /** Runs all liveness checks. The rules of `duel` must only compare ballots. */
-export function liveness(duel: Duel): Liveness {
-  const graph = duelGraph(
+export function checkLiveness(duel: Duel): LivenessResult {
+  const graph = buildDuelGraph(
     duel,
     { ...allAlive(duel, duel.leaders), patient: false, crashes: true },
     true,
   );
-  const undecidableState = firstHopeless(graph);
-  const soloAnalysis = new Alone(duel);
+  const undecidableState = findUndecidableState(graph);
+  const soloAnalysis = new SoloLeaderAnalysis(duel);
   return {
     duel,
     states: graph.states.length,
     steps: graph.edges.length,
-    hopeless: undecidableState === undefined ? null : runToState(graph, undecidableState),
+    undecidableRun: undecidableState === undefined ? null : runToState(graph, undecidableState),
     stuck: findStuckLeader(duel, graph, soloAnalysis),
-    neededAtFirst: findMinAcceptorsFromStart(duel, graph, soloAnalysis),
+    minAcceptorsFromStart: findMinAcceptorsFromStart(duel, graph, soloAnalysis),
     fewest: findSmallestDecidingSet(duel, graph, soloAnalysis),
     endless: findLivelock(duel),
     situations: soloAnalysis.size,
@@ -94,25 +94,25 @@ const allAlive = ({ quorums }: Duel, leaders: number) => ({
 });
 
 /** Finds a livelock with as few leaders as possible. */
-function findLivelock(duel: Duel): Endless | null {
+function findLivelock(duel: Duel): Livelock | null {
   for (let leaders = 1; leaders <= duel.leaders; leaders++) {
-    const graph = duelGraph(
+    const graph = buildDuelGraph(
       duel,
       { ...allAlive(duel, leaders), patient: true, crashes: false },
       false,
     );
-    const lasso = lassoOf(graph);
+    const lasso = findLasso(graph);
     if (lasso !== null) return { leaders, graph, lasso };
   }
   return null;
 }
 
-const runToState = (graph: DuelGraph, state: number): Way => ({
-  steps: wayTo(graph, state),
+const runToState = (graph: DuelGraph, state: number): DuelRun => ({
+  steps: shortestPathTo(graph, state),
   state: graph.states[state]!,
 });
 
-function findStuckLeader(duel: Duel, graph: DuelGraph, soloAnalysis: Alone): Liveness['stuck'] {
+function findStuckLeader(duel: Duel, graph: DuelGraph, soloAnalysis: SoloLeaderAnalysis): LivenessResult['stuck'] {
   const acceptorSets = liveSets(duel);
   for (const [index, state] of graph.states.entries()) {
     for (let leader = 0; leader < duel.leaders; leader++) {
@@ -128,7 +128,7 @@ function findStuckLeader(duel: Duel, graph: DuelGraph, soloAnalysis: Alone): Liv
 const findMinAcceptorsFromStart = (
   { quorums: { acceptors } }: Duel,
   { states }: DuelGraph,
-  soloAnalysis: Alone,
+  soloAnalysis: SoloLeaderAnalysis,
 ): number => {
   for (let size = 0; size <= acceptors; size++)
     if (
@@ -147,8 +147,8 @@ const findMinAcceptorsFromStart = (
 function findSmallestDecidingSet(
   duel: Duel,
   graph: DuelGraph,
-  soloAnalysis: Alone,
-): Remainder | null {
+  soloAnalysis: SoloLeaderAnalysis,
+): SoloLeaderRun | null {
   for (let size = 1; size <= duel.quorums.acceptors; size++) {
     const acceptorSets = setsOfSize(duel.quorums.acceptors, size);
     for (const [index, state] of graph.states.entries()) {

@@ -7,7 +7,7 @@ import type { Synod } from '../../../model/synod.js';
 import type { Value } from '../../../model/words.js';
 
 /** Whether a value may be proposed: never, always, or depending on the promises. */
-export type Answer = 'never' | 'always' | 'depends';
+export type GuardOutcome = 'never' | 'always' | 'depends';
 
 /** Thrown when a conjunct of the guard reads the promises. */
 class PromisesAccessed extends Error {}
@@ -15,13 +15,13 @@ class PromisesAccessed extends Error {}
 /**
  * Evaluates the guard without promises. `proposed` lists the values already proposed in the ballot.
  */
-export function answerOf(
+export function evaluateWithoutPromises(
   protocol: Synod,
   ballot: number,
   value: Value,
   proposed: readonly Value[],
   isOpened: boolean,
-): Answer {
+): GuardOutcome {
   const context = inSlot(protocol, {
     ballot,
     value,
@@ -32,7 +32,7 @@ export function answerOf(
       throw new PromisesAccessed();
     },
   });
-  let outcome: Answer = 'always';
+  let outcome: GuardOutcome = 'always';
   for (const conjunct of Object.values(protocol.leader.mayAccept)) {
     try {
       if (!conjunct.holds(context)) return 'never';
@@ -45,5 +45,5 @@ export function answerOf(
 }
 
 /** Returns the values whose bits are set in the mask. */
-export const valuesOf = (mask: number, valueCount: number): Value[] =>
+export const valuesInMask = (mask: number, valueCount: number): Value[] =>
   Array.from({ length: valueCount }, (_, value) => value).filter((value) => (mask >>> value) & 1);

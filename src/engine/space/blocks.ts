@@ -5,9 +5,9 @@
  * two bits per ballot, however many values there are. If there would be too many blocks, a single
  * block holds all rows.
  */
-import type { Canonical } from './symmetry.js';
-import type { Inputs } from './inputs.js';
-import { arriving, lowestBit, oneValuePerBallot } from './inputs.js';
+import type { Canonicalizer } from './symmetry.js';
+import type { InputAlphabet } from './inputs.js';
+import { deliverableInputs, lowestBit, hasOneValuePerBallot } from './inputs.js';
 import type { MachineTable } from './acceptor-table.js';
 
 /**
@@ -19,10 +19,10 @@ export interface Blocks {
   /**
    * Maps a set of proposals, after masking with `mask`, to its block, or to -1 if it never occurs.
    */
-  readonly of: Int32Array;
+  readonly blockByProposals: Int32Array;
   readonly mask: number;
   /** The index of each acceptor's machine. */
-  readonly kindOf: Int32Array;
+  readonly machineIdOf: Int32Array;
   readonly base: Int32Array;
   readonly size: Int32Array;
   /** The row of each entry. If equivalent rows were merged, it is the smallest of them. */
@@ -32,12 +32,12 @@ export interface Blocks {
   /** Per entry, bit i is set if input i changes the row. */
   readonly changes: Uint32Array;
   /** Per entry, bit i is set if input i violates a step invariant. */
-  readonly broken: Uint32Array;
+  readonly violatingInputs: Uint32Array;
   /**
    * Maps each row to its representative, for machine k and block b at index k * count + b. Null if
    * no rows were merged.
    */
-  readonly merged: readonly Int32Array[] | null;
+  readonly representatives: readonly Int32Array[] | null;
   /** Per entry, the masks of the same name in `MachineTable`. */
   readonly votes: Uint32Array;
   readonly settled: Uint32Array;
@@ -49,38 +49,38 @@ const MAX_ENTRIES = 1 << 19;
 
 /** The rows of one machine in one block. */
 interface MachineBlock {
-  readonly kind: number;
+  readonly machineId: number;
   readonly block: number;
   /** The block's set of proposals, or null for the single block that covers all sets. */
   readonly proposals: number | null;
   readonly rows: Int32Array;
   /** Maps each row to its representative. */
-  readonly merged: Int32Array | null;
+  readonly representatives: Int32Array | null;
 }
 
 export interface Reduction {
   /** Returns the mask of the inputs that can be skipped in this row, given the proposals. */
-  needless(table: MachineTable, row: number, proposals: number): number;
+  redundantInputs(table: MachineTable, row: number, proposals: number): number;
   /**
    * Maps each row to the smallest row that is equivalent to it under these proposals, or to -1 if
    * it is not reachable from `rows`.
    */
-  merged(table: MachineTable, rows: Int32Array, proposals: number): Int32Array;
+  mergeRows(table: MachineTable, rows: Int32Array, proposals: number): Int32Array;
 }
 
 export interface BlockSources {
   readonly tables: readonly MachineTable[];
-  readonly inputs: Inputs;
-  readonly canonical: Canonical;
+  readonly inputs: InputAlphabet;
+  readonly canonical: Canonicalizer;
   /** The possible start rows of each acceptor. */
-  readonly starts: readonly (readonly number[])[];
+  readonly startRows: readonly (readonly number[])[];
   /** Whether leaders propose at most one value per ballot. */
   readonly oneValuePerBallot: boolean;
   /** The reduction to apply, if any. It is ignored when there is a single block. */
   readonly reduction?: Reduction;
 }
 
-export function blocksOf(sources: BlockSources): Blocks {
+export function buildBlocks(sources: BlockSources): Blocks {
   return (
     (sources.inputs.proposals.length <= MAX_PROPOSAL_BITS
       ? buildBlocksByProposals(sources)
@@ -92,16 +92,16 @@ const distinctMachines = (tables: readonly MachineTable[]): MachineTable[] => [.
 
 const allRowsInOneBlock = (tables: readonly MachineTable[]): MachineBlock[] =>
   distinctMachines(tables).map((table, machineId): MachineBlock => ({
-    kind: machineId,
+    machineId,
     block: 0,
     proposals: null,
     rows: Int32Array.from(table.rows, (_, row) => row),
-    merged: null,
+    representatives: null,
   }));
 
 /** Builds one block per set of proposals, or returns null if that would take too many entries. */
 function buildBlocksByProposals(sources: BlockSources): Blocks | null {
-  const { tables, inputs, canonical, starts } = sources;
+  const { tables, inputs, canonical, startRows } = sources;
   const proposalSetCount = 1 << inputs.proposals.length;
   const blockByProposals = new Int32Array(proposalSetCount).fill(-1);
   const machines = distinctMachines(tables);
@@ -109,7 +109,7 @@ function buildBlocksByProposals(sources: BlockSources): Blocks | null {
   let [blockCount, entryCount] = [0, 0];
   for (let proposals = 0; proposals < proposalSetCount; proposals++) {
     if (
-      (sources.oneValuePerBallot && !oneValuePerBallot(proposals, inputs)) ||
+      (sources.oneValuePerBallot && !hasOneValuePerBallot(proposals, inputs)) ||
       !canonical.isCanonical(proposals)
     )
       continue;
@@ -117,18 +117,18 @@ function buildBlocksByProposals(sources: BlockSources): Blocks | null {
     blockByProposals[proposals] = block;
     for (const [machineId, table] of machines.entries()) {
       const roots = new Set(
-        starts.flatMap((rows, acceptor) => (tables[acceptor] === table ? rows : [])),
+        startRows.flatMap((rows, acceptor) => (tables[acceptor] === table ? rows : [])),
       );
       const rows = reachableRows(
         table,
         roots,
-        arriving(inputs, inputs.prepares | (proposals << inputs.ballots)) | inputs.spontaneous,
+        deliverableInputs(inputs, inputs.prepares | (proposals << inputs.ballots)) | inputs.spontaneous,
         inputs.actions.length,
       );
       // Rows are not merged if a ballot can carry two values, because the proposals then do not
       // determine the canonical value names.
       const representatives = sources.oneValuePerBallot
-        ? (sources.reduction?.merged(table, rows, proposals) ?? null)
+        ? (sources.reduction?.mergeRows(table, rows, proposals) ?? null)
         : null;
       const keptRows = rows.filter(
         (row) => representatives === null || representatives[row] === row,
@@ -136,11 +136,11 @@ function buildBlocksByProposals(sources: BlockSources): Blocks | null {
       entryCount += keptRows.length;
       if (entryCount > MAX_ENTRIES) return null;
       machineBlocks.push({
-        kind: machineId,
+        machineId,
         block,
         proposals,
         rows: keptRows,
-        merged: representatives,
+        representatives,
       });
     }
   }
@@ -179,9 +179,9 @@ function assembleBlocks(
   const representativesByBlock: Int32Array[] = [];
   const blocks: Blocks = {
     count,
-    of: blockByProposals,
+    blockByProposals,
     mask,
-    kindOf: Int32Array.from(tables, (table) => machines.indexOf(table)),
+    machineIdOf: Int32Array.from(tables, (table) => machines.indexOf(table)),
     base: new Int32Array(machines.length * count),
     size: new Int32Array(machines.length * count),
     row: new Int32Array(entryCount),
@@ -189,11 +189,11 @@ function assembleBlocks(
     next: machineBlocks.some(({ rows }) => rows.length > 0xffff)
       ? new Int32Array(entryCount * inputCount)
       : new Uint16Array(entryCount * inputCount),
-    merged: machineBlocks.some(({ merged: representatives }) => representatives !== null)
+    representatives: machineBlocks.some(({ representatives }) => representatives !== null)
       ? representativesByBlock
       : null,
     changes: new Uint32Array(entryCount),
-    broken: new Uint32Array(entryCount),
+    violatingInputs: new Uint32Array(entryCount),
     votes: new Uint32Array(entryCount),
     settled: new Uint32Array(entryCount),
   };
@@ -203,11 +203,11 @@ function assembleBlocks(
   const rowOffsets = new Int32Array(Math.max(...machines.map(({ rows }) => rows.length)) + 1);
   let base = 0;
   for (const {
-    kind: machineId,
+    machineId,
     block,
     proposals,
     rows,
-    merged: representatives,
+    representatives,
   } of machineBlocks) {
     const table = machines[machineId]!;
     blocks.base[machineId * count + block] = base;
@@ -220,8 +220,8 @@ function assembleBlocks(
       blocks.row[entry] = row;
       blocks.changes[entry] =
         table.changes[row]! &
-        ~(proposals === null ? 0 : (reduction?.needless(table, row, proposals) ?? 0));
-      blocks.broken[entry] = table.broken[row]!;
+        ~(proposals === null ? 0 : (reduction?.redundantInputs(table, row, proposals) ?? 0));
+      blocks.violatingInputs[entry] = table.violatingInputs[row]!;
       blocks.votes[entry] = table.votes[row]!;
       blocks.settled[entry] = table.settled[row]!;
       // Inputs that need other proposals lead out of the block, but they are never taken.
@@ -241,18 +241,18 @@ function assembleBlocks(
 }
 
 /** Returns the block for a set of proposals. */
-export const blockOf = ({ of: blockByProposals, mask }: Blocks, proposals: number): number =>
+export const blockOf = ({ blockByProposals, mask }: Blocks, proposals: number): number =>
   blockByProposals[proposals & mask]!;
 
 /** Returns the first entry of the acceptor's machine in the block. */
 export const firstEntry = (
-  { base, kindOf, count }: Blocks,
+  { base, machineIdOf, count }: Blocks,
   acceptor: number,
   block: number,
-): number => base[kindOf[acceptor]! * count + block]!;
+): number => base[machineIdOf[acceptor]! * count + block]!;
 
 /** Converts each acceptor's offset in the block to an entry, and writes the entries to `target`. */
-export function entriesOf(
+export function offsetsToEntries(
   blocks: Blocks,
   block: number,
   rowOffsets: Int32Array,
@@ -263,34 +263,34 @@ export function entriesOf(
 }
 
 /** Returns the range of entries of the acceptor's machine in the block. */
-export function rowEntries(
+export function entryRange(
   blocks: Blocks,
   acceptor: number,
   block: number,
 ): { readonly first: number; readonly end: number } {
   const first = firstEntry(blocks, acceptor, block);
-  return { first, end: first + blocks.size[blocks.kindOf[acceptor]! * blocks.count + block]! };
+  return { first, end: first + blocks.size[blocks.machineIdOf[acceptor]! * blocks.count + block]! };
 }
 
 /** Returns the representative of the acceptor's row in the block. */
-export const standingFor = (
-  { merged: representatives, kindOf, count }: Blocks,
+export const representativeRow = (
+  { representatives, machineIdOf, count }: Blocks,
   acceptor: number,
   block: number,
   row: number,
 ): number =>
-  representatives === null ? row : representatives[kindOf[acceptor]! * count + block]![row]!;
+  representatives === null ? row : representatives[machineIdOf[acceptor]! * count + block]![row]!;
 
 /** Returns the offset of the acceptor's row in the block, or -1 if it is absent (binary search). */
-export function placeOf(
+export function rowOffsetInBlock(
   blocks: Blocks,
   acceptor: number,
   block: number,
   originalRow: number,
 ): number {
   const { row: rows } = blocks;
-  const row = standingFor(blocks, acceptor, block, originalRow);
-  const { first, end } = rowEntries(blocks, acceptor, block);
+  const row = representativeRow(blocks, acceptor, block, originalRow);
+  const { first, end } = entryRange(blocks, acceptor, block);
   let low = first;
   let high = end - 1;
   while (low <= high) {
@@ -304,8 +304,8 @@ export function placeOf(
 }
 
 /** Returns each acceptor's largest block size, which a packed state must have room for. */
-export const placesOf = ({ kindOf, size, count }: Blocks): number[] =>
-  Array.from(kindOf, (machineId) =>
+export const maxBlockSizes = ({ machineIdOf, size, count }: Blocks): number[] =>
+  Array.from(machineIdOf, (machineId) =>
     size
       .subarray(machineId * count, (machineId + 1) * count)
       .reduce((largest, rows) => Math.max(largest, rows), 1),

@@ -5,7 +5,7 @@
  * state's level there.
  */
 
-export interface Layout {
+export interface StateLayout {
   /** The number of words per state, at least two. */
   readonly words: number;
   readonly sentMask: number;
@@ -25,7 +25,7 @@ export const LEVEL_SHIFT = 32 - LEVEL_BITS;
 export const STATE_MASK = 2 ** LEVEL_SHIFT - 1;
 
 /** Lays out `sentBitCount` (at most 31) message bits and one field per acceptor. */
-export function layoutOf(sentBitCount: number, rowCounts: readonly number[]): Layout {
+export function buildStateLayout(sentBitCount: number, rowCounts: readonly number[]): StateLayout {
   const layout = {
     word: new Int32Array(rowCounts.length),
     shift: new Int32Array(rowCounts.length),
@@ -45,8 +45,8 @@ export function layoutOf(sentBitCount: number, rowCounts: readonly number[]): La
 }
 
 /** Packs a state into `target`, starting at word `offset`. */
-export function pack(
-  layout: Layout,
+export function packState(
+  layout: StateLayout,
   sentMessages: number,
   rowOffsets: Int32Array,
   target: Uint32Array,
@@ -60,8 +60,8 @@ export function pack(
 }
 
 /** Unpacks the state at `offset` into `rowOffsets`, and returns its mask of sent messages. */
-export function unpack(
-  layout: Layout,
+export function unpackState(
+  layout: StateLayout,
   source: Uint32Array,
   offset: number,
   rowOffsets: Int32Array,

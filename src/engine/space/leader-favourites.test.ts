@@ -3,9 +3,9 @@ import type { Leader, ProposalContext } from '../../../model/leader.js';
 import { referenceLeader } from '../../../model/leader.js';
 import { clusterOf, explore } from '../../index.js';
 import { explore as exploreAll } from '../engine.js';
-import { mutantsOf, protocolOf } from '../recipe.js';
+import { mutantsOf, buildProtocol } from '../recipe.js';
 import { explore as exploreReference } from '../toy.js';
-import { doubted } from './leader-favourites.js';
+import { withSymmetryCheck } from './leader-favourites.js';
 
 const { mayAccept } = referenceLeader;
 const quorumConjunct = mayAccept['accept-has-quorum']!;
@@ -66,12 +66,12 @@ describe('leaders that distinguish acceptors', () => {
       const configByLeader = new Map(
         [baseConfig, ...mutantsOf(protocol).map(({ id }) => ({ ...baseConfig, mutant: id }))]
           .reverse()
-          .map((config) => [protocolOf(config).leader, config]),
+          .map((config) => [buildProtocol(config).leader, config]),
       );
       for (const config of configByLeader.values())
         expect(
           () =>
-            exploreAll(doubted(protocolOf(config)), {
+            exploreAll(withSymmetryCheck(buildProtocol(config)), {
               properties: [],
               exhaust: true,
               maxStates: 20_000,

@@ -9,16 +9,16 @@ import { modelProfileOf } from '../../../model/profiles.js';
 import { registerLeader } from '../../../model/register.js';
 import { inSlot } from '../../../model/slots.js';
 import type { Synod } from '../../../model/synod.js';
-import type { Doubted, Question } from './leader-table.js';
-import { SEEN_TO, renameHeard } from './leader-names.js';
-import { renamingsOf } from './symmetry.js';
+import type { ObservedProtocol, GuardQuery } from './leader-table.js';
+import { VALUE_SYMMETRIC_LEADERS, renamePromises } from './leader-names.js';
+import { valuePermutations } from './symmetry.js';
 
 /**
  * The conjuncts known to be symmetric in acceptors, which leader-acceptor-symmetry.test.ts
  * verifies.
  */
 const SYMMETRIC_CONJUNCTS = new Set(
-  [...SEEN_TO, registerLeader].flatMap(({ mayAccept }) => Object.values(mayAccept)),
+  [...VALUE_SYMMETRIC_LEADERS, registerLeader].flatMap(({ mayAccept }) => Object.values(mayAccept)),
 );
 
 class AsymmetricLeaderError extends Error {}
@@ -27,7 +27,7 @@ class AsymmetricLeaderError extends Error {}
  * Runs `explore`, and runs it again without acceptor symmetry if the leader distinguishes
  * acceptors.
  */
-export function mindingFavourites<T>(protocol: Synod, explore: (protocol: Synod) => T): T {
+export function exploreWithSymmetryCheck<T>(protocol: Synod, explore: (protocol: Synod) => T): T {
   const { leader, quorums } = protocol;
   if (
     !quorums.symmetric ||
@@ -35,7 +35,7 @@ export function mindingFavourites<T>(protocol: Synod, explore: (protocol: Synod)
   )
     return explore(protocol);
   try {
-    return explore(doubted(protocol));
+    return explore(withSymmetryCheck(protocol));
   } catch (error) {
     if (!(error instanceof AsymmetricLeaderError)) throw error;
     return explore({ ...protocol, quorums: { ...quorums, symmetric: false } });
@@ -46,20 +46,20 @@ export function mindingFavourites<T>(protocol: Synod, explore: (protocol: Synod)
  * Returns a protocol whose exploration throws if the leader's guard depends on which acceptor sent
  * which promise.
  */
-export function doubted(protocol: Synod): Doubted {
+export function withSymmetryCheck(protocol: Synod): ObservedProtocol {
   // A state also represents its value permutations, so those are checked too. The values of a
   // register are ballots and cannot be permuted.
-  const renamings = renamingsOf(protocol).slice(
+  const renamings = valuePermutations(protocol).slice(
     0,
     modelProfileOf(protocol).hasDerivedValues ? 1 : undefined,
   );
   const checkedQueries = new Set<string>();
-  const beforeAsking = (query: Question): void => {
+  const onGuardQuery = (query: GuardQuery): void => {
     for (const permutation of renamings) {
       const promisesByAcceptor =
         permutation === renamings[0]
           ? query.heard
-          : query.heard.map((promises) => renameHeard(promises, permutation));
+          : query.heard.map((promises) => renamePromises(promises, permutation));
       const proposed = query.proposed.map((value) => permutation[value]!).sort((a, b) => a - b);
       const promiseKeys = promisesByAcceptor.map((promises) => JSON.stringify(promises));
       const key = JSON.stringify([query.ballot, query.opened, proposed, [...promiseKeys].sort()]);
@@ -74,15 +74,15 @@ export function doubted(protocol: Synod): Doubted {
       });
     }
   };
-  return { ...protocol, beforeAsking };
+  return { ...protocol, onGuardQuery };
 }
 
 function assertOrderIndependent(
   protocol: Synod,
-  { ballot, opened, proposed, quorums, heard: originalPromises }: Question,
+  { ballot, opened, proposed, quorums, heard: originalPromises }: GuardQuery,
 ): void {
   const values = Array.from({ length: protocol.values }, (_, value) => value);
-  const allowedValuesFor = (promisesByAcceptor: Question['heard']): string =>
+  const allowedValuesFor = (promisesByAcceptor: GuardQuery['heard']): string =>
     values
       .map((value) =>
         allows(

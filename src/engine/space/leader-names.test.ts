@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { Leader } from '../../../model/leader.js';
-import { hearsOwnBallot, referenceLeader } from '../../../model/leader.js';
+import { promisesForBallot, referenceLeader } from '../../../model/leader.js';
 import { registerLeader } from '../../../model/register.js';
 import type { Synod } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import { explore } from '../engine.js';
 import { explore as exploreReference } from '../toy.js';
-import { SEEN_TO, isAlike } from './leader-names.js';
-import { spaceOf } from './space.js';
+import { VALUE_SYMMETRIC_LEADERS, verifyValueSymmetry } from './leader-names.js';
+import { buildStateSpace } from './space.js';
 
 const isValueSymmetric = (protocol: Synod): boolean =>
-  isAlike(protocol, spaceOf(protocol, 'none', []).tables);
+  verifyValueSymmetry(protocol, buildStateSpace(protocol, 'none', []).tables);
 const { mayAccept } = referenceLeader;
 /** A leader that proposes value 0 only in ballot 1. */
 const valueBiasedLeader: Leader = {
@@ -28,11 +28,11 @@ const valueBiasedLeader: Leader = {
 const voteIgnoringLeader: Leader = {
   ...referenceLeader,
   hears: (history, ballot) =>
-    hearsOwnBallot(history, ballot).filter(({ vote }) => vote?.value !== 0),
+    promisesForBallot(history, ballot).filter(({ vote }) => vote?.value !== 0),
 };
 
 describe('value symmetry of leaders', () => {
-  it.each([...SEEN_TO].map((leader, index) => [index, leader] as const))(
+  it.each([...VALUE_SYMMETRIC_LEADERS].map((leader, index) => [index, leader] as const))(
     'holds for catalogue leader %i (A=2 B=2 V=2)',
     (_index, leader) => {
       expect(isValueSymmetric(synod(2, 2, 2, { leader }))).toBe(true);
@@ -60,10 +60,10 @@ describe('value symmetry of leaders', () => {
           run === undefined ? [] : [[name, run.transitions.length] as const],
         ),
       );
-      const { shortest } = exploreReference(protocol);
+      const { shortestLengths } = exploreReference(protocol);
       expect([merged.values, counterexampleLengths]).toEqual([
         false,
-        new Map([...shortest].filter(([name]) => name !== 'CanChoose')),
+        new Map([...shortestLengths].filter(([name]) => name !== 'CanChoose')),
       ]);
     },
   );

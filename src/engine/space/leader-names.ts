@@ -5,17 +5,17 @@
  */
 import { allows } from '../../../model/guard.js';
 import type { Leader, ProposalContext } from '../../../model/leader.js';
-import { hearsOwnBallot, lenientLeader, referenceLeader } from '../../../model/leader.js';
+import { promisesForBallot, lenientLeader, referenceLeader } from '../../../model/leader.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { inSlot, slotOf } from '../../../model/slots.js';
 import type { Synod } from '../../../model/synod.js';
 import type { PromiseMessage, Value } from '../../../model/words.js';
-import { valuesOf } from './blind-guard.js';
+import { valuesInMask } from './blind-guard.js';
 import type { MachineTable } from './acceptor-table.js';
 import { renameHistory } from './rename.js';
 
 /** The leaders known to be symmetric in values, which leader-value-symmetry.test.ts verifies. */
-export const SEEN_TO: ReadonlySet<Leader> = new Set([
+export const VALUE_SYMMETRIC_LEADERS: ReadonlySet<Leader> = new Set([
   referenceLeader,
   lenientLeader,
   ...MUTANTS.flatMap(({ leader }) => leader ?? []),
@@ -40,14 +40,14 @@ const valueTranspositions = (protocol: Synod): Value[][] =>
  * Returns true if the leader is known to treat values symmetrically. Returns false if it does not,
  * or if checking would take too many queries.
  */
-export function treatsValuesAlike(protocol: Synod, tables: readonly MachineTable[]): boolean {
-  return SEEN_TO.has(protocol.leader) || isAlike(protocol, tables);
+export function hasValueSymmetricLeader(protocol: Synod, tables: readonly MachineTable[]): boolean {
+  return VALUE_SYMMETRIC_LEADERS.has(protocol.leader) || verifyValueSymmetry(protocol, tables);
 }
 
 /**
  * Checks value symmetry on a superset of the promise combinations that these acceptors can produce.
  */
-export function isAlike(protocol: Synod, tables: readonly MachineTable[]): boolean {
+export function verifyValueSymmetry(protocol: Synod, tables: readonly MachineTable[]): boolean {
   const transpositions = valueTranspositions(protocol);
   let remainingQueries = MAX_GUARD_QUERIES;
   for (let ballot = 1; ballot <= protocol.ballots; ballot++) {
@@ -85,12 +85,12 @@ function possiblePromiseLists(
   )) {
     const received = leader.hears(history, ballot);
     listsByKey.set(JSON.stringify(received), received);
-    if (leader.hears === hearsOwnBallot) continue;
+    if (leader.hears === promisesForBallot) continue;
     if (
       transpositions.some(
         (permutation) =>
           promiseSetKey(leader.hears(renameHistory(history, permutation), ballot)) !==
-          promiseSetKey(renameHeard(received, permutation)),
+          promiseSetKey(renamePromises(received, permutation)),
       )
     )
       return null;
@@ -105,7 +105,7 @@ const promiseSetKey = (received: readonly PromiseMessage[]): string =>
     .sort()
     .join();
 
-export const renameHeard = (
+export const renamePromises = (
   received: readonly PromiseMessage[],
   permutation: readonly Value[],
 ): readonly PromiseMessage[] =>
@@ -143,12 +143,12 @@ function isGuardInvariantUnder(
   const mayPropose = (context: ProposalContext): boolean =>
     allows(leader.mayAccept, inSlot(protocol, context));
   const renamedLists = new Map(
-    options.map((promiseLists) => [promiseLists, renameHeard(promiseLists, permutation)]),
+    options.map((promiseLists) => [promiseLists, renamePromises(promiseLists, permutation)]),
   );
   for (const promiseLists of combinations(options, machines.length, quorums.symmetric)) {
     const renamedPromises = promiseLists.map((promises) => renamedLists.get(promises)!);
     for (let situation = 0; situation < 2 << values; situation++) {
-      const [opened, proposed] = [(situation & 1) === 1, valuesOf(situation >>> 1, values)];
+      const [opened, proposed] = [(situation & 1) === 1, valuesInMask(situation >>> 1, values)];
       const renamedProposed = proposed.map((value) => permutation[value]!).sort((a, b) => a - b);
       for (let value = 0; value < values; value++) {
         if (

@@ -5,7 +5,7 @@
 import type { Quorums } from '../../../model/quorum.js';
 import { membersOf } from '../../../model/quorum.js';
 import type { Synod } from '../../../model/synod.js';
-import type { Inputs } from './inputs.js';
+import type { InputAlphabet } from './inputs.js';
 import { lowestBit } from './inputs.js';
 
 /** Returns the mask of the proposals that all members of some quorum voted for. */
@@ -21,8 +21,8 @@ const highestBallotVotes = (votes: number, values: number): number =>
   votes === 0 ? 0 : votes & (-1 << (31 - Math.clz32(votes) - ((31 - Math.clz32(votes)) % values)));
 
 /** Returns the mask of enabled learn inputs for each acceptor, given every acceptor's vote mask. */
-export function whatCanBeLearned(
-  { values, learn }: Inputs,
+export function enabledLearnInputs(
+  { values, learn }: InputAlphabet,
   { quorums, slots }: Pick<Synod, 'quorums' | 'slots'>,
   votes: ArrayLike<number>,
 ): number[] {

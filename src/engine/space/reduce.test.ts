@@ -17,11 +17,11 @@ import { initialCluster, synod, take, blockers } from '../../../model/synod.js';
 import type { Synod } from '../../../model/synod.js';
 import type { Exploration, PropertyResult } from '../engine.js';
 import { explore } from '../engine.js';
-import { NOT_REDUCIBLE, prepareTakesNothing } from './reduce.js';
+import { IRREDUCIBLE_PROPERTIES, canSendPreparesFirst } from './reduce.js';
 import type { Reply, Vote } from '../../../model/words.js';
-import { spaceOf } from './space.js';
+import { buildStateSpace } from './space.js';
 
-const REDUCIBLE_PROPERTIES = PROPERTIES.filter(({ name }) => !NOT_REDUCIBLE.has(name));
+const REDUCIBLE_PROPERTIES = PROPERTIES.filter(({ name }) => !IRREDUCIBLE_PROPERTIES.has(name));
 
 const outcomesOf = ({ verdict, properties }: Exploration): unknown => ({
   verdict,
@@ -60,7 +60,7 @@ const lengthWithoutPrepares = ({ run }: PropertyResult): number =>
  * Asserts that the reduction changes no result, and lengthens counterexamples only by prepares.
  * Returns both state counts.
  */
-function expectSameOutcomes(protocol: Synod): { all: number; left: number } {
+function expectSameOutcomes(protocol: Synod): { fullStates: number; reducedStates: number } {
   const full = explore(protocol, { exhaust: true, properties: REDUCIBLE_PROPERTIES });
   const reduced = explore(protocol, {
     exhaust: true,
@@ -75,7 +75,7 @@ function expectSameOutcomes(protocol: Synod): { all: number; left: number } {
       lengthWithoutPrepares(full.properties[i]!),
     );
   }
-  return { all: full.distinct, left: reduced.distinct };
+  return { fullStates: full.distinct, reducedStates: reduced.distinct };
 }
 
 describe('a reduced exploration agrees with the full one', () => {
@@ -131,8 +131,8 @@ describe('a reduced exploration agrees with the full one', () => {
   ])(
     'for the reference protocol (A=%i B=%i V=%i), with fewer states',
     (acceptors, ballots, values) => {
-      const { all, left } = expectSameOutcomes(synod(acceptors, ballots, values));
-      expect(left).toBeLessThan(all);
+      const { fullStates, reducedStates } = expectSameOutcomes(synod(acceptors, ballots, values));
+      expect(reducedStates).toBeLessThan(fullStates);
     },
   );
 });
@@ -213,7 +213,7 @@ describe('the applied reductions', () => {
       'ballot-opened': onlyBeforePrepare,
     };
     const protocol = synod(2, 2, 2, { leader: { ...referenceLeader, mayAccept } });
-    expect(prepareTakesNothing(protocol)).toBe(false);
+    expect(canSendPreparesFirst(protocol)).toBe(false);
     expect(explore(protocol, { reduce: true }).reduced).toEqual({ prepares: false, steps: true });
     expectSameOutcomes(protocol);
   });
@@ -221,15 +221,15 @@ describe('the applied reductions', () => {
   it('send prepares first for every catalogue leader', () => {
     expect(
       MUTANTS.filter(
-        ({ leader }) => leader !== undefined && !prepareTakesNothing(synod(2, 2, 2, { leader })),
+        ({ leader }) => leader !== undefined && !canSendPreparesFirst(synod(2, 2, 2, { leader })),
       ).map(({ id }) => id),
     ).toEqual([]);
   });
 
   it('skip promises in ballots that already have a proposal, and keep the others (A=3 B=2 V=2)', () => {
-    const { tables, blocks, inputs } = spaceOf(synod(3, 2, 2), 'none', [], undefined, true);
+    const { tables, blocks, inputs } = buildStateSpace(synod(3, 2, 2), 'none', [], undefined, true);
     const enabledPrepares = (proposals: number): number =>
-      blocks.changes[blocks.base[blocks.of[proposals]!]!]! & inputs.prepares;
+      blocks.changes[blocks.base[blocks.blockByProposals[proposals]!]!]! & inputs.prepares;
     expect(tables[0]!.changes[0]! & inputs.prepares).toBe(0b11);
     expect([0b0000, 0b0001, 0b0100, 0b0101].map(enabledPrepares)).toEqual([0b11, 0b10, 0b01, 0b00]);
   });

@@ -35,15 +35,15 @@
 import { referenceLearner } from '../../../model/learner.js';
 import { registerLearner } from '../../../model/register.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
-import { answerOf, valuesOf } from './blind-guard.js';
+import { evaluateWithoutPromises, valuesInMask } from './blind-guard.js';
 import type { Reduction } from './blocks.js';
-import type { Inputs } from './inputs.js';
+import type { InputAlphabet } from './inputs.js';
 import { lowestBit } from './inputs.js';
 import type { MachineTable } from './acceptor-table.js';
-import { classes } from './symmetry.js';
+import { classifyByJson } from './symmetry.js';
 
 /** The reductions that were applied. */
-export interface Reduced {
+export interface AppliedReductions {
   /** Whether all prepares were sent before the exploration started. */
   readonly prepares: boolean;
   /** Whether redundant steps were skipped and equivalent rows merged. */
@@ -51,21 +51,21 @@ export interface Reduced {
 }
 
 /** The properties that a reduced exploration cannot check. */
-export const NOT_REDUCIBLE: ReadonlySet<string> = new Set(['FreshBallotDecides']);
+export const IRREDUCIBLE_PROPERTIES: ReadonlySet<string> = new Set(['FreshBallotDecides']);
 
 /**
  * Returns whether sending a prepare never disables a proposal: each value is either forbidden
  * before the prepare or always allowed after it.
  */
-export function prepareTakesNothing(protocol: Synod): boolean {
+export function canSendPreparesFirst(protocol: Synod): boolean {
   const { ballots, values } = protocol;
   for (let ballot = 1; ballot <= ballots; ballot++) {
     for (let mask = 0; mask < 1 << values; mask++) {
       for (let value = 0; value < values; value++) {
-        const proposed = valuesOf(mask, values);
+        const proposed = valuesInMask(mask, values);
         if (
-          answerOf(protocol, ballot, value, proposed, false) !== 'never' &&
-          answerOf(protocol, ballot, value, proposed, true) !== 'always'
+          evaluateWithoutPromises(protocol, ballot, value, proposed, false) !== 'never' &&
+          evaluateWithoutPromises(protocol, ballot, value, proposed, true) !== 'always'
         )
           return false;
       }
@@ -78,11 +78,11 @@ export function prepareTakesNothing(protocol: Synod): boolean {
  * Returns whether the learner is a reference learner, which reads only votes. Others may read any
  * message.
  */
-export const knowsLearner = ({ learner }: Synod): boolean =>
+export const hasReferenceLearner = ({ learner }: Synod): boolean =>
   learner === referenceLearner || learner === registerLearner;
 
 /** Returns the same state with all prepares sent. */
-export const allPrepared = ({ ballots }: Synod, cluster: Cluster): Cluster => ({
+export const withAllPrepares = ({ ballots }: Synod, cluster: Cluster): Cluster => ({
   ...cluster,
   prepares: Array.from({ length: ballots }, (_, index) => index + 1),
 });
@@ -90,71 +90,71 @@ export const allPrepared = ({ ballots }: Synod, cluster: Cluster): Cluster => ({
 /** What can still happen under one set of proposals, with the dominance results for that set. */
 interface ProposalEnvironment {
   /** The mask of the inputs that an acceptor can receive. */
-  readonly available: number;
+  readonly availableInputs: number;
   /** The proposals that may still be made, each as a one-bit mask. */
-  readonly moves: readonly number[];
+  readonly futureProposals: readonly number[];
   /** The 0-based ballots whose next proposal depends on promises. */
-  readonly listening: readonly number[];
+  readonly promiseDependentBallots: readonly number[];
   /** For each encoded pair of rows, whether the second row dominates the first. */
-  readonly known: Map<number, boolean>;
+  readonly dominanceCache: Map<number, boolean>;
 }
 
 /** Computes dominance and equivalence between the rows of one machine. */
 class Dominance {
-  private readonly outlooks = new Map<number, ProposalEnvironment>();
+  private readonly environments = new Map<number, ProposalEnvironment>();
   /** By set of proposals, the map from each row to its representative. */
-  private readonly alike = new Map<number, Int32Array>();
-  private readonly votes: Int32Array;
-  private readonly hears: readonly Int32Array[];
+  private readonly representativeCache = new Map<number, Int32Array>();
+  private readonly voteClasses: Int32Array;
+  private readonly promiseClasses: readonly Int32Array[];
   /** Per row, 1 if TypeOK holds. */
-  private readonly typed: Uint8Array;
-  private readonly width: number;
+  private readonly typeOkByRow: Uint8Array;
+  private readonly inputCount: number;
 
   constructor(
     private readonly table: MachineTable,
-    private readonly inputs: Inputs,
+    private readonly inputs: InputAlphabet,
     private readonly protocol: Synod,
-    private readonly opened: readonly boolean[],
+    private readonly openedStatuses: readonly boolean[],
   ) {
     const { rows } = table;
-    this.width = inputs.actions.length;
-    this.votes = classes(rows.map(({ history }) => history.votes));
-    this.hears = Array.from({ length: inputs.ballots }, (_, ballotIndex) =>
-      classes(rows.map(({ history }) => protocol.leader.hears(history, ballotIndex + 1))),
+    this.inputCount = inputs.actions.length;
+    this.voteClasses = classifyByJson(rows.map(({ history }) => history.votes));
+    this.promiseClasses = Array.from({ length: inputs.ballots }, (_, ballotIndex) =>
+      classifyByJson(rows.map(({ history }) => protocol.leader.hears(history, ballotIndex + 1))),
     );
-    this.typed = table.typed();
+    this.typeOkByRow = table.typeOkByRow();
   }
 
   /** Returns the mask of the inputs that lead from this row to a row that it dominates. */
-  needless(row: number, proposals: number): number {
+  redundantInputs(row: number, proposals: number): number {
     let redundantMask = 0;
     for (
-      let pendingInputs = this.table.changes[row]! & this.outlook(proposals).available;
+      let pendingInputs = this.table.changes[row]! & this.environmentFor(proposals).availableInputs;
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {
       const input = pendingInputs & -pendingInputs;
-      if (this.dominates(proposals, this.after(row, input), row)) redundantMask |= input;
+      if (this.dominates(proposals, this.nextRow(row, input), row)) redundantMask |= input;
     }
     return redundantMask;
   }
 
   /** Maps each row reachable from `rows` to the smallest equivalent row, and all others to -1. */
-  merged(rows: Iterable<number>, proposals: number): Int32Array {
-    const cached = this.alike.get(proposals);
+  mergeRows(rows: Iterable<number>, proposals: number): Int32Array {
+    const cached = this.representativeCache.get(proposals);
     if (cached !== undefined) return cached;
-    const { available: availableInputs, moves: futureProposals } = this.outlook(proposals);
+    const { availableInputs, futureProposals } = this.environmentFor(proposals);
     const inputs = this.inputs.actions
       .map((_, input) => 1 << input)
       .filter((input) => (availableInputs & input) !== 0);
-    const members = this.closure(rows, inputs);
+    const members = this.reachableRows(rows, inputs);
     const futureRepresentatives = futureProposals.map((proposalBit) =>
-      this.merged(members, proposals | proposalBit),
+      this.mergeRows(members, proposals | proposalBit),
     );
     // Partition by direct observations, then refine by successor classes until nothing changes.
-    let classIds = this.numbered(members, (row) =>
+    let classIds = this.classifyRows(members, (row) =>
       [
-        this.shows(row, proposals, inputs),
+        this.observationKey(row, proposals, inputs),
         ...futureRepresentatives.map((representatives) => representatives[row]!),
       ].join(),
     );
@@ -165,10 +165,10 @@ class Dominance {
     ) {
       const previousIds = classIds;
       const previousClassOf = (row: number): number => previousIds[row] ?? -row;
-      classIds = this.numbered(members, (row) =>
+      classIds = this.classifyRows(members, (row) =>
         [
           previousIds[row]!,
-          ...inputs.map((input) => previousClassOf(this.after(row, input))),
+          ...inputs.map((input) => previousClassOf(this.nextRow(row, input))),
         ].join(),
       );
     }
@@ -176,34 +176,34 @@ class Dominance {
     for (const row of members)
       if (!smallestRowByClass.has(classIds[row]!)) smallestRowByClass.set(classIds[row]!, row);
     const representatives = classIds.map((classId) => smallestRowByClass.get(classId) ?? -1);
-    this.alike.set(proposals, representatives);
+    this.representativeCache.set(proposals, representatives);
     return representatives;
   }
 
-  private shows(row: number, proposals: number, inputs: readonly number[]): string {
-    const { settled, breaks } = this.table;
-    const violations = inputs.map((input) => breaks[row * this.width + lowestBit(input)]!);
+  private observationKey(row: number, proposals: number, inputs: readonly number[]): string {
+    const { settled, stepViolations } = this.table;
+    const violations = inputs.map((input) => stepViolations[row * this.inputCount + lowestBit(input)]!);
     return [
-      this.votes[row]!,
+      this.voteClasses[row]!,
       settled[row]!,
-      this.typed[row]!,
-      ...this.outlook(proposals).listening.map((ballotIndex) => this.hears[ballotIndex]![row]!),
+      this.typeOkByRow[row]!,
+      ...this.environmentFor(proposals).promiseDependentBallots.map((ballotIndex) => this.promiseClasses[ballotIndex]![row]!),
       ...violations,
     ].join();
   }
 
   /** Returns all rows reachable from `rows`, in ascending order. */
-  private closure(rows: Iterable<number>, inputs: readonly number[]): Int32Array {
+  private reachableRows(rows: Iterable<number>, inputs: readonly number[]): Int32Array {
     const reachedRows = new Set(rows);
     for (const row of reachedRows) {
       for (const input of inputs)
-        if (this.after(row, input) < this.table.rows.length)
-          reachedRows.add(this.after(row, input));
+        if (this.nextRow(row, input) < this.table.rows.length)
+          reachedRows.add(this.nextRow(row, input));
     }
     return Int32Array.from(reachedRows).sort();
   }
 
-  private numbered(members: Int32Array, keyOf: (row: number) => string): Int32Array {
+  private classifyRows(members: Int32Array, keyOf: (row: number) => string): Int32Array {
     const ids = new Map<string, number>();
     const classIds = new Int32Array(this.table.rows.length).fill(-1);
     for (const row of members) {
@@ -214,20 +214,20 @@ class Dominance {
     return classIds;
   }
 
-  private after = (row: number, input: number): number =>
-    this.table.next[row * this.width + lowestBit(input)]!;
+  private nextRow = (row: number, input: number): number =>
+    this.table.next[row * this.inputCount + lowestBit(input)]!;
 
-  private outlook(proposals: number): ProposalEnvironment {
-    const cached = this.outlooks.get(proposals);
+  private environmentFor(proposals: number): ProposalEnvironment {
+    const cached = this.environments.get(proposals);
     if (cached !== undefined) return cached;
     const { ballots, values, prepares, spontaneous } = this.inputs;
     const [futureProposals, promiseDependentBallots]: [number[], number[]] = [[], []];
     for (let ballotIndex = 0; ballotIndex < ballots; ballotIndex++) {
       const mask = (proposals >>> (ballotIndex * values)) & ((1 << values) - 1);
-      const unproposedValues = valuesOf(~mask, values);
+      const unproposedValues = valuesInMask(~mask, values);
       const outcomes = unproposedValues.map((value) =>
-        this.opened.map((opened) =>
-          answerOf(this.protocol, ballotIndex + 1, value, valuesOf(mask, values), opened),
+        this.openedStatuses.map((opened) =>
+          evaluateWithoutPromises(this.protocol, ballotIndex + 1, value, valuesInMask(mask, values), opened),
         ),
       );
       if (outcomes.flat().includes('depends')) promiseDependentBallots.push(ballotIndex);
@@ -238,12 +238,12 @@ class Dominance {
       );
     }
     const environment: ProposalEnvironment = {
-      available: prepares | (proposals << ballots) | spontaneous,
-      moves: futureProposals,
-      listening: promiseDependentBallots,
-      known: new Map(),
+      availableInputs: prepares | (proposals << ballots) | spontaneous,
+      futureProposals,
+      promiseDependentBallots,
+      dominanceCache: new Map(),
     };
-    this.outlooks.set(proposals, environment);
+    this.environments.set(proposals, environment);
     return environment;
   }
 
@@ -253,7 +253,7 @@ class Dominance {
    */
   private dominates(proposals: number, dominated: number, dominant: number): boolean {
     if (dominated === dominant) return true;
-    const { known: dominanceCache } = this.outlook(proposals);
+    const { dominanceCache } = this.environmentFor(proposals);
     const rowCount = this.table.rows.length;
     const queriedPair = dominated * rowCount + dominant;
     if (dominanceCache.has(queriedPair)) return dominanceCache.get(queriedPair)!;
@@ -262,10 +262,10 @@ class Dominance {
     for (let pair = pendingPairs.pop(); pair !== undefined; pair = pendingPairs.pop()) {
       if (dominanceCache.has(pair) || assumedPairs.has(pair)) continue;
       const [weakerRow, strongerRow] = [Math.floor(pair / rowCount), pair % rowCount];
-      if (!this.agree(proposals, weakerRow, strongerRow)) dominanceCache.set(pair, false);
+      if (!this.dominatesLocally(proposals, weakerRow, strongerRow)) dominanceCache.set(pair, false);
       else {
         assumedPairs.add(pair);
-        for (const alternatives of this.answers(proposals, weakerRow, strongerRow))
+        for (const alternatives of this.simulationObligations(proposals, weakerRow, strongerRow))
           pendingPairs.push(...alternatives);
       }
     }
@@ -274,7 +274,7 @@ class Dominance {
       assumedPairs.has(pair) ||
       dominanceCache.get(pair) === true;
     const meetsObligations = (pair: number): boolean =>
-      this.answers(proposals, Math.floor(pair / rowCount), pair % rowCount).every((alternatives) =>
+      this.simulationObligations(proposals, Math.floor(pair / rowCount), pair % rowCount).every((alternatives) =>
         alternatives.some(holds),
       );
     let failedPairs: number[];
@@ -290,18 +290,18 @@ class Dominance {
   }
 
   /** For each input that changes `dominated`, returns the pairs of which at least one must hold. */
-  private answers(proposals: number, dominated: number, dominant: number): number[][] {
+  private simulationObligations(proposals: number, dominated: number, dominant: number): number[][] {
     const rowCount = this.table.rows.length;
     const obligations: number[][] = [];
     for (
-      let pendingInputs = this.table.changes[dominated]! & this.outlook(proposals).available;
+      let pendingInputs = this.table.changes[dominated]! & this.environmentFor(proposals).availableInputs;
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {
       const input = pendingInputs & -pendingInputs;
       const [dominatedNext, dominantNext] = [
-        this.after(dominated, input),
-        this.after(dominant, input),
+        this.nextRow(dominated, input),
+        this.nextRow(dominant, input),
       ];
       if (dominatedNext === dominantNext) continue;
       // A step leaves the table only if a ballot carries two values. Nothing is known about its
@@ -321,32 +321,32 @@ class Dominance {
    * Checks the dominance conditions that need no acceptor step: direct observations, and dominance
    * after one more proposal.
    */
-  private agree(proposals: number, dominated: number, dominant: number): boolean {
-    const { settled, broken, breaks } = this.table;
+  private dominatesLocally(proposals: number, dominated: number, dominant: number): boolean {
+    const { settled, violatingInputs, stepViolations } = this.table;
     if (
-      this.votes[dominated] !== this.votes[dominant] ||
+      this.voteClasses[dominated] !== this.voteClasses[dominant] ||
       (settled[dominant]! & ~settled[dominated]!) !== 0 ||
-      this.typed[dominated]! < this.typed[dominant]!
+      this.typeOkByRow[dominated]! < this.typeOkByRow[dominant]!
     )
       return false;
     const {
-      available: availableInputs,
-      moves: futureProposals,
-      listening: promiseDependentBallots,
-    } = this.outlook(proposals);
+      availableInputs,
+      futureProposals,
+      promiseDependentBallots,
+    } = this.environmentFor(proposals);
     if (
       promiseDependentBallots.some(
-        (ballotIndex) => this.hears[ballotIndex]![dominated] !== this.hears[ballotIndex]![dominant],
+        (ballotIndex) => this.promiseClasses[ballotIndex]![dominated] !== this.promiseClasses[ballotIndex]![dominant],
       )
     )
       return false;
     for (
-      let pendingInputs = broken[dominated]! & availableInputs;
+      let pendingInputs = violatingInputs[dominated]! & availableInputs;
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {
       const input = lowestBit(pendingInputs);
-      if ((breaks[dominated * this.width + input]! & ~breaks[dominant * this.width + input]!) !== 0)
+      if ((stepViolations[dominated * this.inputCount + input]! & ~stepViolations[dominant * this.inputCount + input]!) !== 0)
         return false;
     }
     return futureProposals.every((proposalBit) =>
@@ -359,9 +359,9 @@ const maxClassId = (classIds: Int32Array): number =>
   classIds.reduce((max, classId) => Math.max(max, classId), -1);
 
 /** Returns the step and row reductions for the protocol's blocks. */
-export function reductionOf(
+export function createReduction(
   protocol: Synod,
-  inputs: Inputs,
+  inputs: InputAlphabet,
   sendsPreparesFirst: boolean,
 ): Reduction {
   const byTable = new Map<MachineTable, Dominance>();
@@ -373,7 +373,7 @@ export function reductionOf(
     return cached;
   };
   return {
-    needless: (table, row, proposals) => dominanceFor(table).needless(row, proposals),
-    merged: (table, rows, proposals) => dominanceFor(table).merged(rows, proposals),
+    redundantInputs: (table, row, proposals) => dominanceFor(table).redundantInputs(row, proposals),
+    mergeRows: (table, rows, proposals) => dominanceFor(table).mergeRows(rows, proposals),
   };
 }

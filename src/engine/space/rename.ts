@@ -1,6 +1,6 @@
 /** Applies a permutation of values to votes, histories and acceptor states. */
 import type { History } from '../../../model/history.js';
-import { inOrder } from '../../../model/history.js';
+import { sortHistory } from '../../../model/history.js';
 import type { Acceptor } from '../../../model/synod.js';
 import type { Value, Vote } from '../../../model/words.js';
 
@@ -26,7 +26,7 @@ export const renameHistory = (
   { promises, votes, nacks }: History,
   permutation: readonly Value[],
 ): History =>
-  inOrder({
+  sortHistory({
     promises: promises.map((promise) =>
       promise.vote === null ? promise : { ...promise, vote: renameVote(promise.vote, permutation) },
     ),

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import type { Recipe } from '../recipe.js';
-import { protocolOf } from '../recipe.js';
+import type { ModelConfig } from '../recipe.js';
+import { buildProtocol } from '../recipe.js';
 import { renameAcceptor } from './rename.js';
-import { spaceOf } from './space.js';
+import { buildStateSpace } from './space.js';
 
-it.each<[Partial<Recipe>, number[]]>([
+it.each<[Partial<ModelConfig>, number[]]>([
   [{ values: 3 }, [1, 2, 0]],
   [{ mutant: 'A1', ballots: 3 }, [1, 0]],
   [{ mutant: 'P10' }, [1, 0]],
@@ -13,12 +13,12 @@ it.each<[Partial<Recipe>, number[]]>([
 ])(
   'permuting values message by message matches renaming each whole row: %j',
   (config, permutation) => {
-    const { rows, find, renamed } = spaceOf(
-      protocolOf({ acceptors: 3, ballots: 2, values: 2, ...config }),
+    const { rows, find, permuteValues } = buildStateSpace(
+      buildProtocol({ acceptors: 3, ballots: 2, values: 2, ...config }),
       'none',
       [],
     ).tables[0]!;
-    expect([...renamed(permutation)]).toEqual(
+    expect([...permuteValues(permutation)]).toEqual(
       rows.map((row) => find(renameAcceptor(row, permutation))),
     );
   },

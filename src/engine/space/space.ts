@@ -6,48 +6,48 @@ import type { StepInvariant } from '../../../model/properties/properties.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { initialCluster } from '../../../model/synod.js';
 import type { Blocks } from './blocks.js';
-import { blockOf, blocksOf, firstEntry, placeOf, placesOf } from './blocks.js';
+import { blockOf, buildBlocks, firstEntry, rowOffsetInBlock, maxBlockSizes } from './blocks.js';
 import { LeaderTable } from './leader-table.js';
-import type { Inputs } from './inputs.js';
-import { inputsOf, keepsToOneValue } from './inputs.js';
-import type { Layout } from './layout.js';
-import { layoutOf, pack, unpack } from './layout.js';
+import type { InputAlphabet } from './inputs.js';
+import { buildInputAlphabet, hasSingleValueBallots } from './inputs.js';
+import type { StateLayout } from './layout.js';
+import { buildStateLayout, packState, unpackState } from './layout.js';
 import { LimitError } from '../../base/base.js';
 import type { Symmetry } from './symmetry.js';
-import { Canonical } from './symmetry.js';
-import type { Reduced } from './reduce.js';
-import { allPrepared, knowsLearner, prepareTakesNothing, reductionOf } from './reduce.js';
+import { Canonicalizer } from './symmetry.js';
+import type { AppliedReductions } from './reduce.js';
+import { withAllPrepares, hasReferenceLearner, canSendPreparesFirst, createReduction } from './reduce.js';
 import type { MachineTable } from './acceptor-table.js';
-import { addsOneMessage, tabulate } from './acceptor-table.js';
+import { addsOneMessage, tabulateMachine } from './acceptor-table.js';
 
-export interface Space {
+export interface StateSpace {
   readonly protocol: Synod;
-  readonly inputs: Inputs;
+  readonly inputs: InputAlphabet;
   readonly tables: readonly MachineTable[];
-  readonly canonical: Canonical;
+  readonly canonical: Canonicalizer;
   readonly blocks: Blocks;
-  readonly layout: Layout;
+  readonly layout: StateLayout;
   readonly leader: LeaderTable;
-  readonly steps: readonly StepInvariant[];
+  readonly stepInvariants: readonly StepInvariant[];
   /**
    * Whether every state-changing step adds exactly one message. Then all paths to a state have the
    * same length, so a state can recur only within its own level.
    */
-  readonly graded: boolean;
+  readonly isGraded: boolean;
   /** The state in which counterexamples start. */
-  readonly start: Place;
+  readonly start: TabulatedState;
   /**
    * The state in which the exploration starts: `start`, with all prepares sent if that reduction
    * applies.
    */
-  readonly searchStart: Place;
+  readonly searchStart: TabulatedState;
   /** The reductions that were applied, or null if none was requested. */
-  readonly reduced: Reduced | null;
+  readonly reduced: AppliedReductions | null;
 }
 
 /** A cluster state as a mask of sent leader messages and one table row per acceptor. */
-export interface Place {
-  readonly sent: number;
+export interface TabulatedState {
+  readonly sentMessages: number;
   readonly rows: Int32Array;
 }
 
@@ -55,75 +55,75 @@ export interface Place {
  * Builds the state space. Each distinct machine is tabulated once, from `startCluster` on. Throws
  * LimitError if the bounds are too large.
  */
-export function spaceOf(
+export function buildStateSpace(
   protocol: Synod,
   symmetry: Symmetry,
   stepInvariants: readonly StepInvariant[],
   startCluster: Cluster = initialCluster(protocol),
   shouldReduce = false,
-): Space {
-  const inputs = inputsOf(protocol);
+): StateSpace {
+  const inputs = buildInputAlphabet(protocol);
   const tableByMachine = new Map(
     protocol.machines.map((machine) => [machine, null as MachineTable | null]),
   );
   for (const machine of tableByMachine.keys())
-    tableByMachine.set(machine, tabulate(machine, protocol, inputs, stepInvariants, startCluster));
+    tableByMachine.set(machine, tabulateMachine(machine, protocol, inputs, stepInvariants, startCluster));
   const tables = protocol.machines.map((machine) => tableByMachine.get(machine)!);
-  const start = encode({ inputs, tables }, startCluster);
+  const start = encodeCluster({ inputs, tables }, startCluster);
   if (start === null)
     throw new LimitError(
       'START_NOT_REACHABLE',
       'the state to start from cannot be reached by these acceptors within these bounds',
       'raise the number of ballots or values',
     );
-  const canonical = new Canonical(protocol, inputs, tables, symmetry);
+  const canonical = new Canonicalizer(protocol, inputs, tables, symmetry);
   const startRows = Array.from(start.rows, (row, acceptor) => canonical.imagesOf(acceptor, row));
   const isReducible =
     shouldReduce && protocol.quorums.fast === undefined && protocol.quorums.inForce === undefined;
-  const sendsPreparesFirst = isReducible && prepareTakesNothing(protocol);
+  const sendsPreparesFirst = isReducible && canSendPreparesFirst(protocol);
   const reduction =
     isReducible &&
     inputs.learn === 0 &&
-    knowsLearner(protocol) &&
-    !tables.some(({ strays }) => strays)
-      ? reductionOf(protocol, inputs, sendsPreparesFirst)
+    hasReferenceLearner(protocol) &&
+    !tables.some(({ hasOutOfBoundsVotes }) => hasOutOfBoundsVotes)
+      ? createReduction(protocol, inputs, sendsPreparesFirst)
       : null;
-  const blocks = blocksOf({
+  const blocks = buildBlocks({
     tables,
     inputs,
     canonical,
-    starts: startRows,
-    oneValuePerBallot: keepsToOneValue(protocol, startCluster.accepts),
+    startRows,
+    oneValuePerBallot: hasSingleValueBallots(protocol, startCluster.accepts),
     ...(reduction && { reduction }),
   });
   const reduced = shouldReduce
     ? { prepares: sendsPreparesFirst, steps: reduction !== null && blocks.mask !== 0 }
     : null;
   const searchStart = sendsPreparesFirst
-    ? encode({ inputs, tables }, allPrepared(protocol, startCluster))!
+    ? encodeCluster({ inputs, tables }, withAllPrepares(protocol, startCluster))!
     : start;
-  const layout = layoutOf(inputs.ballots + inputs.proposals.length, placesOf(blocks));
-  const graded =
-    blocks.merged === null && [...new Set(tables)].every((table) => addsOneMessage(table, inputs));
+  const layout = buildStateLayout(inputs.ballots + inputs.proposals.length, maxBlockSizes(blocks));
+  const isGraded =
+    blocks.representatives === null && [...new Set(tables)].every((table) => addsOneMessage(table, inputs));
   return {
     protocol,
     inputs,
     tables,
-    steps: stepInvariants,
+    stepInvariants,
     start,
     searchStart,
     reduced,
     canonical,
     blocks,
     layout,
-    graded,
+    isGraded,
     leader: new LeaderTable(protocol, tables, blocks),
   };
 }
 
 /** Converts a mask of sent messages and the acceptors' rows to a cluster. */
-export function decode(
-  { inputs, tables }: Pick<Space, 'inputs' | 'tables'>,
+export function decodeCluster(
+  { inputs, tables }: Pick<StateSpace, 'inputs' | 'tables'>,
   sentMessages: number,
   rows: Int32Array,
 ): Cluster {
@@ -137,10 +137,10 @@ export function decode(
 }
 
 /** Converts a cluster to its tabulated form, or returns null if an acceptor is not in its table. */
-export function encode(
-  { inputs, tables }: Pick<Space, 'inputs' | 'tables'>,
+export function encodeCluster(
+  { inputs, tables }: Pick<StateSpace, 'inputs' | 'tables'>,
   cluster: Cluster,
-): Place | null {
+): TabulatedState | null {
   const prepares = cluster.prepares.reduce((mask, ballot) => mask | (1 << (ballot - 1)), 0);
   const sentMessages = cluster.accepts.reduce(
     (mask, { ballot, value }) =>
@@ -150,38 +150,38 @@ export function encode(
   const rows = Int32Array.from(cluster.acceptors, (acceptor, index) =>
     tables[index]!.find(acceptor),
   );
-  return rows.every((row) => row >= 0) ? { sent: sentMessages, rows } : null;
+  return rows.every((row) => row >= 0) ? { sentMessages, rows } : null;
 }
 
 /**
  * Returns the canonical packed form of the state, or null if its rows cannot occur with its
  * proposals.
  */
-export function keyOf(
-  { layout, canonical, blocks, inputs }: Space,
-  { sent: sentMessages, rows }: Place,
+export function canonicalKeyOf(
+  { layout, canonical, blocks, inputs }: StateSpace,
+  { sentMessages, rows }: TabulatedState,
 ): Uint32Array | null {
   const canonicalRows = rows.slice();
-  const canonicalMessages = canonical.apply(sentMessages, canonicalRows);
+  const canonicalMessages = canonical.canonicalize(sentMessages, canonicalRows);
   const block = blockOf(blocks, canonicalMessages >>> inputs.ballots);
   const rowOffsets = canonicalRows.map((row, acceptor) =>
-    block < 0 ? -1 : placeOf(blocks, acceptor, block, row),
+    block < 0 ? -1 : rowOffsetInBlock(blocks, acceptor, block, row),
   );
   if (rowOffsets.includes(-1)) return null;
   // Sorted rows can have representatives that are not sorted.
-  if (blocks.merged !== null) canonical.sort(rowOffsets);
+  if (blocks.representatives !== null) canonical.sort(rowOffsets);
   const key = new Uint32Array(layout.words);
-  pack(layout, canonicalMessages, rowOffsets, key);
+  packState(layout, canonicalMessages, rowOffsets, key);
   return key;
 }
 
 /** Converts the packed state at `offset` to its tabulated form. */
-export function placeAt({ layout, blocks, inputs }: Space, words: Uint32Array, offset = 0): Place {
-  const rowOffsets = new Int32Array(blocks.kindOf.length);
-  const sentMessages = unpack(layout, words, offset, rowOffsets);
+export function stateFromKey({ layout, blocks, inputs }: StateSpace, words: Uint32Array, offset = 0): TabulatedState {
+  const rowOffsets = new Int32Array(blocks.machineIdOf.length);
+  const sentMessages = unpackState(layout, words, offset, rowOffsets);
   const block = blockOf(blocks, sentMessages >>> inputs.ballots);
   return {
-    sent: sentMessages,
+    sentMessages,
     rows: rowOffsets.map(
       (rowOffset, acceptor) => blocks.row[firstEntry(blocks, acceptor, block) + rowOffset]!,
     ),
@@ -189,5 +189,5 @@ export function placeAt({ layout, blocks, inputs }: Space, words: Uint32Array, o
 }
 
 /** Returns the action in which this acceptor receives this input. */
-export const actionOf = ({ inputs }: Space, acceptor: number, input: number): Action =>
+export const inputAction = ({ inputs }: StateSpace, acceptor: number, input: number): Action =>
   ({ ...inputs.actions[input]!, acceptor }) as Action;

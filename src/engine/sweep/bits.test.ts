@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { numbersIn, readBits, setBits, setBitsTogether } from './bits.js';
+import { setBitIndices, readBits, setBits, setBitsAtomically } from './bits.js';
 
 const WORDS = 8;
 const arbitraryWords = fc.uint32Array({ minLength: WORDS, maxLength: WORDS });
-const hasBit = (bits: Uint32Array, bitIndex: number): boolean => numbersIn(bits).includes(bitIndex);
+const hasBit = (bits: Uint32Array, bitIndex: number): boolean => setBitIndices(bits).includes(bitIndex);
 
 it('readBits at any offset matches reading bit by bit', () => {
   fc.assert(
@@ -16,7 +16,7 @@ it('readBits at any offset matches reading bit by bit', () => {
         const count = Math.min(requestedCount, WORDS * 32 - from);
         const to = new Uint32Array(WORDS + 1);
         readBits(Uint32Array.of(...bits, 0), from, count, to);
-        expect(numbersIn(to)).toEqual(
+        expect(setBitIndices(to)).toEqual(
           Array.from({ length: count }, (_, index) => index).filter((index) =>
             hasBit(bits, from + index),
           ),
@@ -35,14 +35,14 @@ it('setBits and its atomic version add bits at any offset and keep the existing 
       (initialBits, source, to) => {
         const expected = [
           ...new Set([
-            ...numbersIn(initialBits),
-            ...numbersIn(source).map((bitIndex) => to + bitIndex),
+            ...setBitIndices(initialBits),
+            ...setBitIndices(source).map((bitIndex) => to + bitIndex),
           ]),
         ].sort((a, b) => a - b);
-        for (const setFunction of [setBits, setBitsTogether]) {
+        for (const setFunction of [setBits, setBitsAtomically]) {
           const bits = Uint32Array.of(...initialBits, 0);
           setFunction(bits, to, source, source.length);
-          expect(numbersIn(bits)).toEqual(expected);
+          expect(setBitIndices(bits)).toEqual(expected);
         }
       },
     ),

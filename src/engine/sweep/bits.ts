@@ -5,10 +5,10 @@
 import { lowestBit } from '../space/inputs.js';
 
 /** A bitset with only bit 0 set. */
-export const ONE: Uint32Array = Uint32Array.of(1);
+export const SINGLE_BIT: Uint32Array = Uint32Array.of(1);
 
 /** Returns the indices of the set bits, in ascending order. */
-export function numbersIn(bits: Uint32Array): number[] {
+export function setBitIndices(bits: Uint32Array): number[] {
   const indices: number[] = [];
   for (let word = 0; word < bits.length; word++)
     for (let remainingBits = bits[word]!; remainingBits !== 0; remainingBits &= remainingBits - 1)
@@ -54,7 +54,7 @@ export function setBits(
 }
 
 /** Like `setBits`, but safe while other threads write to the same bitset. */
-export function setBitsTogether(
+export function setBitsAtomically(
   bits: Uint32Array,
   firstBit: number,
   source: Uint32Array,

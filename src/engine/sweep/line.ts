@@ -3,11 +3,11 @@
  * only in the row of the acceptor at the first position. This file has what the other positions
  * determine about a line; line-patterns.ts has what its reached states determine.
  */
-import type { Offers } from './offers.js';
-import type { RowFacts } from './pass-tables.js';
-import type { Seats, Sheet } from './sheet.js';
+import type { EnabledProposalCache } from './offers.js';
+import type { RowTable } from './pass-tables.js';
+import type { AcceptorPositions, StateBitset } from './sheet.js';
 
-export class Line {
+export class LineCursor {
   /** The range of the line's state indices. */
   start = 0;
   end = 0;
@@ -21,80 +21,80 @@ export class Line {
    * Totals over all positions but the first: messages sent, enabled steps, the key of their
    * promises (see `EnabledProposalCache`), and whether a step violates a step invariant.
    */
-  said = 0;
-  steps = 0;
-  heard = 0;
-  isBroken = false;
+  messageCount = 0;
+  stepCount = 0;
+  promiseKey = 0;
+  hasViolatingStep = false;
 
   constructor(
-    private readonly sheet: Sheet,
-    private readonly seats: Seats,
-    private readonly facts: readonly RowFacts[],
-    private readonly offers: Offers | null,
+    private readonly bitset: StateBitset,
+    private readonly positions: AcceptorPositions,
+    private readonly rowTables: readonly RowTable[],
+    private readonly proposalCache: EnabledProposalCache | null,
   ) {
-    [this.row, this.entries] = [new Int32Array(facts.length), new Int32Array(facts.length)];
+    [this.row, this.entries] = [new Int32Array(rowTables.length), new Int32Array(rowTables.length)];
   }
 
   /** Moves the cursor to the line that contains this state. */
-  goTo(state: number): void {
+  moveTo(state: number): void {
     const {
       row,
-      facts: rowTables,
-      seats: positions,
-      offers: proposalCache,
+      rowTables,
+      positions,
+      proposalCache,
       entries,
-      sheet: { terms, widest },
+      bitset: { rankTerms, maxRows },
     } = this;
-    this.said = 0;
-    this.steps = 0;
-    this.heard = 0;
-    this.isBroken = false;
+    this.messageCount = 0;
+    this.stepCount = 0;
+    this.promiseKey = 0;
+    this.hasViolatingStep = false;
     let remainder = state;
     for (let position = row.length - 1; position > 0; position--) {
-      const { entry, said, from, broken } = rowTables[position]!;
+      const { entry, messageCounts, firstStep, violatingInputs } = rowTables[position]!;
       const positionRow = findRowByTerm(
         remainder,
-        terms,
-        position * widest,
+        rankTerms,
+        position * maxRows,
         entry.length,
         row[position]!,
       );
-      remainder -= terms[position * widest + positionRow]!;
+      remainder -= rankTerms[position * maxRows + positionRow]!;
       row[position] = positionRow;
       entries[positions.acceptor[position]!] = entry[positionRow]!;
-      this.said += said[positionRow]!;
-      this.steps += from[positionRow + 1]! - from[positionRow]!;
-      if (proposalCache !== null) this.heard += proposalCache.heard[position]![positionRow]!;
-      this.isBroken ||= broken[positionRow] !== 0;
+      this.messageCount += messageCounts[positionRow]!;
+      this.stepCount += firstStep[positionRow + 1]! - firstStep[positionRow]!;
+      if (proposalCache !== null) this.promiseKey += proposalCache.promiseWeights[position]![positionRow]!;
+      this.hasViolatingStep ||= violatingInputs[positionRow] !== 0;
     }
     this.start = state - remainder;
-    this.end = this.start + (positions.last[0] === 1 ? rowTables[0]!.entry.length : row[1]! + 1);
+    this.end = this.start + (positions.isLastInGroup[0] === 1 ? rowTables[0]!.entry.length : row[1]! + 1);
   }
 
   /**
    * Returns the first state index of the line reached when `position` steps to `nextRow`. For
    * position 0, returns the index of the single state reached.
    */
-  after(position: number, nextRow: number): number {
+  successorIndex(position: number, nextRow: number): number {
     const {
       row,
-      seats: positions,
-      sheet: { terms, widest },
+      positions,
+      bitset: { rankTerms, maxRows },
     } = this;
     let stateIndex =
-      position === 0 ? this.start : this.start - terms[position * widest + row[position]!]!;
+      position === 0 ? this.start : this.start - rankTerms[position * maxRows + row[position]!]!;
     // Interchangeable acceptors stay sorted, so the rows in between move down by one position.
-    for (; positions.last[position] === 0 && row[position + 1]! < nextRow; position++)
+    for (; positions.isLastInGroup[position] === 0 && row[position + 1]! < nextRow; position++)
       stateIndex +=
-        terms[position * widest + row[position + 1]!]! -
-        terms[(position + 1) * widest + row[position + 1]!]!;
-    return stateIndex + terms[position * widest + nextRow]!;
+        rankTerms[position * maxRows + row[position + 1]!]! -
+        rankTerms[(position + 1) * maxRows + row[position + 1]!]!;
+    return stateIndex + rankTerms[position * maxRows + nextRow]!;
   }
 
   /** Selects the state of the line in which the first position has this row. */
-  look(row: number): void {
+  selectRow(row: number): void {
     this.row[0] = row;
-    this.entries[this.seats.acceptor[0]!] = this.facts[0]!.entry[row]!;
+    this.entries[this.positions.acceptor[0]!] = this.rowTables[0]!.entry[row]!;
   }
 }
 

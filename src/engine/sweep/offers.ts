@@ -5,81 +5,81 @@
  */
 import { setBits } from './bits.js';
 import { lowestBit } from '../space/inputs.js';
-import type { Proposals, RowFacts, Leap } from './pass-tables.js';
-import type { Seats, Sheet } from './sheet.js';
-import type { Space } from '../space/space.js';
-import { classes } from '../space/symmetry.js';
+import type { BallotMoves, RowTable, LeaderMove } from './pass-tables.js';
+import type { AcceptorPositions, StateBitset } from './sheet.js';
+import type { StateSpace } from '../space/space.js';
+import { classifyByJson } from '../space/symmetry.js';
 
-export interface Offer {
+export interface EnabledProposals {
   /** The bitset of the first-position rows in which any proposal is enabled. */
   readonly rows: Uint32Array;
   /** For each proposal, the bitset of the first-position rows in which it is enabled. */
-  readonly leaps: readonly { readonly move: Leap; readonly rows: Uint32Array }[];
+  readonly moves: readonly { readonly move: LeaderMove; readonly rows: Uint32Array }[];
   /** The number of enabled proposals, by the first position's promise class. */
   readonly proposals: Uint8Array;
 }
 
-export class Offers {
+export class EnabledProposalCache {
   /** The results by the other positions' promise key. Null means that no proposal is enabled. */
-  private readonly known = new Map<number, Offer | null>();
+  private readonly cache = new Map<number, EnabledProposals | null>();
   /** The promise class of each row at the first position. */
-  readonly fromFirst: Int32Array;
+  readonly firstPromiseClass: Int32Array;
   /**
    * The promise class of each position and row, weighted so that the sum over the other positions
    * is a unique key.
    */
-  readonly heard: readonly Float64Array[];
+  readonly promiseWeights: readonly Float64Array[];
   /**
    * The bitset of first-position rows in each promise class. `representativeRows` has one row of
    * each.
    */
-  private readonly rows: Uint32Array[] = [];
-  private readonly examples: number[] = [];
-  private readonly first: number;
+  private readonly rowsByClass: Uint32Array[] = [];
+  private readonly representativeRows: number[] = [];
+  private readonly firstAcceptor: number;
   /** False if there are so many acceptors that the keys lose precision. Nothing is cached then. */
   private readonly isExact: boolean;
 
   constructor(
-    private readonly space: Space,
-    positions: Seats,
-    private readonly sheet: Sheet,
-    private readonly facts: readonly RowFacts[],
-    private readonly proposals: readonly Proposals[],
+    private readonly space: StateSpace,
+    positions: AcceptorPositions,
+    private readonly bitset: StateBitset,
+    private readonly rowTables: readonly RowTable[],
+    private readonly proposals: readonly BallotMoves[],
   ) {
-    const classesByTable = new Map<RowFacts, Int32Array>();
-    const promiseClasses = facts.map((rows, position) => {
+    const classesByTable = new Map<RowTable, Int32Array>();
+    const promiseClasses = rowTables.map((rows, position) => {
       if (!classesByTable.has(rows))
-        classesByTable.set(rows, this.heardFrom(positions.acceptor[position]!, rows));
+        classesByTable.set(rows, this.classifyRows(positions.acceptor[position]!, rows));
       return classesByTable.get(rows)!;
     });
-    this.fromFirst = promiseClasses[0]!;
+    this.firstPromiseClass = promiseClasses[0]!;
     let weight = 1;
-    this.heard = promiseClasses.map((rowClasses, position) => {
+    this.promiseWeights = promiseClasses.map((rowClasses, position) => {
       const weighted = Float64Array.from(rowClasses, (classId) => classId * weight);
       if (position > 0) weight *= Math.max(...rowClasses) + 1;
       return weighted;
     });
     this.isExact = weight <= Number.MAX_SAFE_INTEGER;
-    this.first = positions.acceptor[0]!;
-    for (const [row, classId] of this.fromFirst.entries()) {
-      if (classId === this.rows.length) {
-        this.rows.push(this.noRows());
-        this.examples.push(row);
+    this.firstAcceptor = positions.acceptor[0]!;
+    for (const [row, classId] of this.firstPromiseClass.entries()) {
+      if (classId === this.rowsByClass.length) {
+        this.rowsByClass.push(this.emptyRowSet());
+        this.representativeRows.push(row);
       }
-      this.rows[classId]![row >>> 5]! |= 1 << (row & 31);
+      this.rowsByClass[classId]![row >>> 5]! |= 1 << (row & 31);
     }
   }
 
-  private noRows(): Uint32Array {
-    return new Uint32Array((this.facts[0]!.entry.length + 31) >>> 5);
+  private emptyRowSet(): Uint32Array {
+    return new Uint32Array((this.rowTables[0]!.entry.length + 31) >>> 5);
   }
 
   /** Numbers the acceptor's rows from 0, so that rows with the same promises share a number. */
-  private heardFrom(acceptor: number, { entry }: RowFacts): Int32Array {
+  private classifyRows(acceptor: number, { entry }: RowTable): Int32Array {
     const { leader, blocks } = this.space;
-    return classes(
+    return classifyByJson(
       Array.from(entry, (blockEntry) =>
-        this.proposals.map(({ ballot }) => leader.heard(ballot, acceptor, blocks.row[blockEntry]!)),
+        this.proposals.map(({ ballot }) => leader.promiseClassOf(ballot, acceptor, blocks.row[blockEntry]!)),
       ),
     );
   }
@@ -87,31 +87,31 @@ export class Offers {
   /**
    * Returns the enabled proposals, given the promise key and the entries of the other positions.
    */
-  at(promiseKey: number, entries: Int32Array): Offer | null {
-    const cached = this.known.get(promiseKey);
+  enabledFor(promiseKey: number, entries: Int32Array): EnabledProposals | null {
+    const cached = this.cache.get(promiseKey);
     if (cached !== undefined) return cached;
-    const enabled = this.ask(entries);
-    if (this.isExact) this.known.set(promiseKey, enabled);
+    const enabled = this.evaluateGuards(entries);
+    if (this.isExact) this.cache.set(promiseKey, enabled);
     return enabled;
   }
 
-  private ask(entries: Int32Array): Offer | null {
-    const rowsByMove = new Map<Leap, Uint32Array>();
-    const proposals = new Uint8Array(this.examples.length);
-    const anyEnabledRows = this.noRows();
+  private evaluateGuards(entries: Int32Array): EnabledProposals | null {
+    const rowsByMove = new Map<LeaderMove, Uint32Array>();
+    const proposals = new Uint8Array(this.representativeRows.length);
+    const anyEnabledRows = this.emptyRowSet();
     for (let classId = 0; classId < proposals.length; classId++) {
-      entries[this.first] = this.facts[0]!.entry[this.examples[classId]!]!;
-      for (const { ballot, ways } of this.proposals) {
+      entries[this.firstAcceptor] = this.rowTables[0]!.entry[this.representativeRows[classId]!]!;
+      for (const { ballot, moveByValue } of this.proposals) {
         for (
-          let values = this.space.leader.fresh(ballot, this.sheet.sent, entries);
+          let values = this.space.leader.newProposableValues(ballot, this.bitset.sentMessages, entries);
           values !== 0;
           values &= values - 1
         ) {
-          const move = ways[lowestBit(values)]!;
-          if (!rowsByMove.has(move)) rowsByMove.set(move, this.noRows());
-          setBits(rowsByMove.get(move)!, 0, this.rows[classId]!, anyEnabledRows.length);
+          const move = moveByValue[lowestBit(values)]!;
+          if (!rowsByMove.has(move)) rowsByMove.set(move, this.emptyRowSet());
+          setBits(rowsByMove.get(move)!, 0, this.rowsByClass[classId]!, anyEnabledRows.length);
           if (proposals[classId]!++ === 0)
-            setBits(anyEnabledRows, 0, this.rows[classId]!, anyEnabledRows.length);
+            setBits(anyEnabledRows, 0, this.rowsByClass[classId]!, anyEnabledRows.length);
         }
       }
     }
@@ -119,7 +119,7 @@ export class Offers {
       ? null
       : {
           rows: anyEnabledRows,
-          leaps: [...rowsByMove].map(([move, rows]) => ({ move, rows })),
+          moves: [...rowsByMove].map(([move, rows]) => ({ move, rows })),
           proposals,
         };
   }

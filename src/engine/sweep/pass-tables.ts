@@ -4,22 +4,22 @@
  */
 import { firstEntry } from '../space/blocks.js';
 import { lowestBit } from '../space/inputs.js';
-import type { Lifts } from '../space/lifts.js';
-import type { Sheet } from './sheet.js';
-import type { Sheets } from './sheets.js';
-import { leapsFrom } from './sheets.js';
-import type { Space } from '../space/space.js';
-import type { Watch } from '../invariants/watch.js';
+import type { BlockTransitions } from '../space/lifts.js';
+import type { StateBitset } from './sheet.js';
+import type { SweepLayout } from './sheets.js';
+import { possibleLeaderMessages } from './sheets.js';
+import type { StateSpace } from '../space/space.js';
+import type { PropertyMonitor } from '../invariants/watch.js';
 
 /** The data that all passes of a sweep share. */
-export interface PassSources {
-  readonly space: Space;
-  readonly sheets: Sheets;
-  readonly lifts: Lifts;
+export interface SweepTables {
+  readonly space: StateSpace;
+  readonly sweepLayout: SweepLayout;
+  readonly blockTransitions: BlockTransitions;
   /** For each machine, the number of messages sent in each table row. */
-  readonly said: readonly Int32Array[];
+  readonly messageCounts: readonly Int32Array[];
   /** For each machine, the storage for `RowTable.visitCounts`. */
-  readonly met: readonly Float64Array[];
+  readonly visitCounts: readonly Float64Array[];
 }
 
 /** The state counts, step counts and out-degree histograms, each indexed by run length. */
@@ -31,19 +31,19 @@ export interface LevelTally {
 }
 
 /** Everything that a pass needs from its sweep. */
-export interface PassMeans extends PassSources {
-  readonly watch: Watch;
+export interface PassContext extends SweepTables {
+  readonly monitor: PropertyMonitor;
   readonly tally: LevelTally;
   /**
    * Marks states as reached, by ORing the first `words` words of `states` into the bitset at
    * `firstState`.
    */
-  readonly reach: (bitset: Sheet, firstState: number, states: Uint32Array, words: number) => void;
+  readonly markReached: (bitset: StateBitset, firstState: number, states: Uint32Array, words: number) => void;
 }
 
 /** The effect of one leader message: the target bitset, and how rows map into it. */
-export interface Leap {
-  readonly sheet: Sheet;
+export interface LeaderMove {
+  readonly bitset: StateBitset;
   /** For each position, maps a source row to its row in the target bitset. */
   readonly rows: readonly Int32Array[];
   /**
@@ -53,56 +53,56 @@ export interface Leap {
   readonly terms: Int32Array | null;
 }
 
-export interface Proposals {
+export interface BallotMoves {
   readonly ballot: number;
   /** The move for each value, or null if the value cannot be proposed. */
-  readonly ways: readonly (Leap | null)[];
+  readonly moveByValue: readonly (LeaderMove | null)[];
 }
 
 /** The properties of one machine's rows in one bitset, as arrays indexed by row. */
-export interface RowFacts {
+export interface RowTable {
   readonly entry: Int32Array;
-  readonly said: Int32Array;
+  readonly messageCounts: Int32Array;
   /** The masks of the same name in `Blocks`. */
   readonly votes: Int32Array;
   readonly settled: Int32Array;
   /** The mask of the available inputs that violate a step invariant. */
-  readonly broken: Int32Array;
+  readonly violatingInputs: Int32Array;
   /** The index of the row's first step. Its steps end where those of the next row begin. */
-  readonly from: Int32Array;
+  readonly firstStep: Int32Array;
   /** The target row of each step. */
-  readonly to: Int32Array;
+  readonly stepTarget: Int32Array;
   /** The input of each step. */
-  readonly input: Int32Array;
+  readonly stepInput: Int32Array;
   /**
    * How often an acceptor was seen in each row, by run length. Passes reuse this memory, so it is
    * zero before and after each pass.
    */
-  readonly met: Float64Array;
+  readonly visitCounts: Float64Array;
 }
 
 /** Builds the row table of each machine. `lengthCount` is the number of possible run lengths. */
-export const factsOf = (sources: PassSources, bitset: Sheet, lengthCount: number): RowFacts[] =>
-  bitset.places.map((_, machineId) => buildRowTable(sources, bitset, machineId, lengthCount));
+export const buildRowTables = (sources: SweepTables, bitset: StateBitset, lengthCount: number): RowTable[] =>
+  bitset.rowOffsets.map((_, machineId) => buildRowTable(sources, bitset, machineId, lengthCount));
 
 function buildRowTable(
-  { space, said, met }: PassSources,
-  { places: rowOffsets, numbers, sent: sentMessages, block }: Sheet,
+  { space, messageCounts, visitCounts }: SweepTables,
+  { rowOffsets, rowByOffset, sentMessages, block }: StateBitset,
   machineId: number,
   lengthCount: number,
-): RowFacts {
+): RowTable {
   const { blocks, inputs } = space;
   const availableInputs = sentMessages | inputs.spontaneous;
   const inputCount = inputs.actions.length;
-  const baseEntry = firstEntry(blocks, blocks.kindOf.indexOf(machineId), block);
+  const baseEntry = firstEntry(blocks, blocks.machineIdOf.indexOf(machineId), block);
   const entry = rowOffsets[machineId]!.map((rowOffset) => baseEntry + rowOffset);
-  const [from, stepTargets, input] = [
+  const [firstStep, stepTargets, input] = [
     new Int32Array(entry.length + 1),
     [] as number[],
     [] as number[],
   ];
   for (const [row, blockEntry] of entry.entries()) {
-    from[row] = input.length;
+    firstStep[row] = input.length;
     for (
       let pendingInputs = blocks.changes[blockEntry]! & availableInputs;
       pendingInputs !== 0;
@@ -110,63 +110,63 @@ function buildRowTable(
     ) {
       input.push(lowestBit(pendingInputs));
       stepTargets.push(
-        numbers[machineId]![blocks.next[blockEntry * inputCount + lowestBit(pendingInputs)]!]!,
+        rowByOffset[machineId]![blocks.next[blockEntry * inputCount + lowestBit(pendingInputs)]!]!,
       );
     }
   }
-  from[entry.length] = input.length;
+  firstStep[entry.length] = input.length;
   return {
     entry,
-    said: entry.map((blockEntry) => said[machineId]![blocks.row[blockEntry]!]!),
+    messageCounts: entry.map((blockEntry) => messageCounts[machineId]![blocks.row[blockEntry]!]!),
     votes: entry.map((blockEntry) => blocks.votes[blockEntry]!),
     settled: entry.map((blockEntry) => blocks.settled[blockEntry]!),
-    broken: entry.map((blockEntry) => blocks.broken[blockEntry]! & availableInputs),
-    from,
-    to: Int32Array.from(stepTargets),
-    input: Int32Array.from(input),
-    met: met[machineId]!.subarray(0, lengthCount * entry.length),
+    violatingInputs: entry.map((blockEntry) => blocks.violatingInputs[blockEntry]! & availableInputs),
+    firstStep,
+    stepTarget: Int32Array.from(stepTargets),
+    stepInput: Int32Array.from(input),
+    visitCounts: visitCounts[machineId]!.subarray(0, lengthCount * entry.length),
   };
 }
 
 /** Builds the moves for all leader messages that can be sent from this bitset. */
-export function waysFrom(
-  { space, lifts: blockTransitions, sheets: sweepLayout }: PassSources,
-  source: Sheet,
-): { readonly prepares: Leap[]; readonly proposals: Proposals[] } {
+export function buildLeaderMoves(
+  { space, blockTransitions, sweepLayout }: SweepTables,
+  source: StateBitset,
+): { readonly prepares: LeaderMove[]; readonly proposals: BallotMoves[] } {
   const { ballots, values } = space.inputs;
-  const messages = leapsFrom(space, blockTransitions, source.sent)!;
-  const moves = messages.map(({ sent: sentMessages, places: rowOffsets }): Leap => {
-    const bitset = sweepLayout.bySent.get(sentMessages)!;
-    const rows = Array.from(sweepLayout.seats.acceptor, (acceptor, position) => {
-      const machineId = sweepLayout.seats.kind[position]!;
-      return source.places[machineId]!.map(
+  const messages = possibleLeaderMessages(space, blockTransitions, source.sentMessages)!;
+  const moves = messages.map(({ sentMessages, rowOffsets }): LeaderMove => {
+    const bitset = sweepLayout.bitsetByMessages.get(sentMessages)!;
+    const rows = Array.from(sweepLayout.positions.acceptor, (acceptor, position) => {
+      const machineId = sweepLayout.positions.machineId[position]!;
+      return source.rowOffsets[machineId]!.map(
         (rowOffset) =>
-          bitset.numbers[machineId]![
+          bitset.rowByOffset[machineId]![
             rowOffsets === null ? rowOffset : rowOffsets[acceptor]![rowOffset]!
           ] ?? -1,
       );
     });
     return {
-      sheet: bitset,
+      bitset,
       rows,
       terms: rows.every(preservesOrder) ? buildTargetTerms(source, bitset, rows) : null,
     };
   });
-  const moveFor = (proposal: number): Leap | null =>
+  const moveFor = (proposal: number): LeaderMove | null =>
     moves[messages.findIndex(({ bit }) => bit === ballots + proposal)] ?? null;
-  const proposals = Array.from({ length: ballots }, (_, index): Proposals => ({
+  const proposals = Array.from({ length: ballots }, (_, index): BallotMoves => ({
     ballot: index + 1,
-    ways: Array.from({ length: values }, (_, value) => moveFor(index * values + value)),
+    moveByValue: Array.from({ length: values }, (_, value) => moveFor(index * values + value)),
   }));
   return {
     prepares: moves.filter((_, moveIndex) => messages[moveIndex]!.bit < ballots),
-    proposals: proposals.filter((ballotMoves) => ballotMoves.ways.some((move) => move !== null)),
+    proposals: proposals.filter((ballotMoves) => ballotMoves.moveByValue.some((move) => move !== null)),
   };
 }
 
 function buildTargetTerms(
-  { widest: sourceMaxRows }: Sheet,
-  { terms, widest }: Sheet,
+  { maxRows: sourceMaxRows }: StateBitset,
+  { rankTerms, maxRows }: StateBitset,
   rows: readonly Int32Array[],
 ): Int32Array {
   const result = new Int32Array(rows.length * sourceMaxRows);
@@ -174,7 +174,7 @@ function buildTargetTerms(
     rowMap.forEach(
       (targetRow, row) =>
         (result[position * sourceMaxRows + row] =
-          targetRow < 0 ? -1 : terms[position * widest + targetRow]!),
+          targetRow < 0 ? -1 : rankTerms[position * maxRows + targetRow]!),
     );
   return result;
 }

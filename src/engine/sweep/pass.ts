@@ -4,19 +4,19 @@
  * offset in another line, so one OR moves 32 states. Leader messages likewise map the line into a
  * later bitset.
  */
-import { ONE, numbersIn, setBits } from './bits.js';
-import { Counter } from './run-counter.js';
-import { isSorted, rowsBefore } from './stripes.js';
-import { bitsIn, lowestBit } from '../space/inputs.js';
-import { pack } from '../space/layout.js';
-import { Line } from './line.js';
-import { Offers } from './offers.js';
-import type { PassMeans, RowFacts, Leap } from './pass-tables.js';
-import { factsOf, waysFrom } from './pass-tables.js';
-import type { Shape } from './line-shapes.js';
-import { Shapes } from './line-shapes.js';
-import type { Sheet } from './sheet.js';
-import type { Seen } from '../invariants/watch.js';
+import { SINGLE_BIT, setBitIndices, setBits } from './bits.js';
+import { LevelCounter } from './run-counter.js';
+import { areLastTwoInterchangeable, predecessorRows } from './stripes.js';
+import { popCount, lowestBit } from '../space/inputs.js';
+import { packState } from '../space/layout.js';
+import { LineCursor } from './line.js';
+import { EnabledProposalCache } from './offers.js';
+import type { PassContext, RowTable, LeaderMove } from './pass-tables.js';
+import { buildRowTables, buildLeaderMoves } from './pass-tables.js';
+import type { LinePattern } from './line-shapes.js';
+import { LinePatterns } from './line-shapes.js';
+import type { StateBitset } from './sheet.js';
+import type { CurrentState } from '../invariants/watch.js';
 
 /** The most words, and states, to process between two checks for interruption. */
 const SLICE_WORDS = 1 << 18;
@@ -25,102 +25,102 @@ const SLICE_STATES = 1 << 14;
 /** The base-2 logarithm of the number of bits in a 4 KiB memory page. */
 const PAGE_SHIFT = 15;
 
-export class Pass {
+export class BitsetPass {
   /** The row table of each position. */
-  private readonly facts: readonly RowFacts[];
-  private readonly prepares: readonly Leap[];
-  private readonly offers: Offers | null;
-  private readonly shapes: Shapes;
-  private readonly line: Line;
-  private readonly counter: Counter;
+  private readonly rowTables: readonly RowTable[];
+  private readonly prepareMoves: readonly LeaderMove[];
+  private readonly proposalCache: EnabledProposalCache | null;
+  private readonly patterns: LinePatterns;
+  private readonly line: LineCursor;
+  private readonly counter: LevelCounter;
   /** The number of leader messages, minus the number of messages in the start state. */
-  private readonly sent: number;
+  private readonly baseLength: number;
   /** The range of state indices that remains to be processed. */
-  private at = 0;
+  private cursor = 0;
   private end = 0;
   /** No other thread writes to the words strictly between these two. */
-  private own = { after: -1, before: 0 };
+  private exclusiveWords = { after: -1, before: 0 };
   /**
    * A scratch bitset of first-position rows after a leader message. `targetRows` has one row per
    * position.
    */
-  private readonly moved: Uint32Array;
-  private readonly there: Int32Array;
-  private page = -1;
-  private pages = 0;
-  private readonly seen: Seen = { key: () => this.key() };
+  private readonly movedRows: Uint32Array;
+  private readonly targetRows: Int32Array;
+  private lastPage = -1;
+  private pageCount = 0;
+  private readonly currentState: CurrentState = { key: () => this.key() };
 
   constructor(
-    private readonly means: PassMeans,
-    private readonly sheet: Sheet,
+    private readonly context: PassContext,
+    private readonly bitset: StateBitset,
     startLength: number,
   ) {
     const {
       space,
-      sheets: sweepLayout,
+      sweepLayout,
       tally: {
         states: { length },
       },
-    } = means;
-    const tableByMachine = factsOf(means, sheet, length);
-    this.facts = Array.from(sweepLayout.seats.kind, (machineId) => tableByMachine[machineId]!);
-    const { prepares, proposals } = waysFrom(means, sheet);
-    this.prepares = prepares;
-    this.offers =
+    } = context;
+    const tableByMachine = buildRowTables(context, bitset, length);
+    this.rowTables = Array.from(sweepLayout.positions.machineId, (machineId) => tableByMachine[machineId]!);
+    const { prepares, proposals } = buildLeaderMoves(context, bitset);
+    this.prepareMoves = prepares;
+    this.proposalCache =
       proposals.length === 0
         ? null
-        : new Offers(space, sweepLayout.seats, sheet, this.facts, proposals);
-    this.shapes = new Shapes(this.facts[0]!, length);
-    this.line = new Line(sheet, sweepLayout.seats, this.facts, this.offers);
-    this.sent = bitsIn(sheet.sent) - startLength;
-    this.counter = new Counter(means, this.facts, this.offers, prepares.length, this.sent);
-    this.moved = new Uint32Array((sweepLayout.widest >>> 5) + 1);
-    this.there = new Int32Array(this.facts.length);
+        : new EnabledProposalCache(space, sweepLayout.positions, bitset, this.rowTables, proposals);
+    this.patterns = new LinePatterns(this.rowTables[0]!, length);
+    this.line = new LineCursor(bitset, sweepLayout.positions, this.rowTables, this.proposalCache);
+    this.baseLength = popCount(bitset.sentMessages) - startLength;
+    this.counter = new LevelCounter(context, this.rowTables, this.proposalCache, prepares.length, this.baseLength);
+    this.movedRows = new Uint32Array((sweepLayout.maxRows >>> 5) + 1);
+    this.targetRows = new Int32Array(this.rowTables.length);
   }
 
   /** Starts a pass over the whole bitset, which no other thread processes. */
   enterAll(): void {
-    [this.at, this.end] = [0, this.sheet.size];
-    this.own = { after: -1, before: this.sheet.words };
+    [this.cursor, this.end] = [0, this.bitset.size];
+    this.exclusiveWords = { after: -1, before: this.bitset.words };
   }
 
   /**
    * Returns the stripes that each stripe depends on. A stripe is the set of states with the same
    * row at the last position.
    */
-  stripesBefore(): number[][] {
-    return rowsBefore(this.facts.at(-1)!);
+  stripeDependencies(): number[][] {
+    return predecessorRows(this.rowTables.at(-1)!);
   }
 
   /** Returns the number of rows that the second-to-last position can have in this stripe. */
   widthOf(stripe: number): number {
-    return isSorted(this.means.sheets.seats) ? stripe + 1 : this.facts.at(-2)!.entry.length;
+    return areLastTwoInterchangeable(this.context.sweepLayout.positions) ? stripe + 1 : this.rowTables.at(-2)!.entry.length;
   }
 
   /** Starts on the states of the stripe whose second-to-last row is in [`firstRow`, `endRow`). */
-  enter(stripe: number, firstRow: number, endRow: number): void {
-    const { terms, widest, size } = this.sheet;
-    const lastPosition = this.facts.length - 1;
+  enterStripe(stripe: number, firstRow: number, endRow: number): void {
+    const { rankTerms, maxRows, size } = this.bitset;
+    const lastPosition = this.rowTables.length - 1;
     const startOf = (lastRow: number, secondLastRow: number): number =>
-      terms[lastPosition * widest + lastRow]! + terms[(lastPosition - 1) * widest + secondLastRow]!;
+      rankTerms[lastPosition * maxRows + lastRow]! + rankTerms[(lastPosition - 1) * maxRows + secondLastRow]!;
     const stripeEnd =
-      stripe + 1 === this.facts[lastPosition]!.entry.length ? size : startOf(stripe + 1, 0);
-    [this.at, this.end] = [
+      stripe + 1 === this.rowTables[lastPosition]!.entry.length ? size : startOf(stripe + 1, 0);
+    [this.cursor, this.end] = [
       startOf(stripe, firstRow),
       endRow === this.widthOf(stripe) ? stripeEnd : startOf(stripe, endRow),
     ];
     // Other threads may write to the boundary words.
-    this.own = { after: this.at >>> 5, before: (this.end - 1) >>> 5 };
+    this.exclusiveWords = { after: this.cursor >>> 5, before: (this.end - 1) >>> 5 };
   }
 
   /** The fraction of the bitset that has been processed, from 0 to 1. */
-  get done(): number {
-    return this.at / this.sheet.size;
+  get doneFraction(): number {
+    return this.cursor / this.bitset.size;
   }
 
   /** Whether the current range is finished. */
-  get isThrough(): boolean {
-    return this.at >= this.end;
+  get isFinished(): boolean {
+    return this.cursor >= this.end;
   }
 
   /**
@@ -128,31 +128,31 @@ export class Pass {
    * that are never written.
    */
   get bytes(): number {
-    return this.pages << (PAGE_SHIFT - 3);
+    return this.pageCount << (PAGE_SHIFT - 3);
   }
 
   /**
    * Processes one slice of the range, skipping lines beyond run length `maxLength`. Returns the
    * number of states visited.
    */
-  goOn(maxLength: number): number {
-    const { line, sheet: bitset } = this;
+  processSlice(maxLength: number): number {
+    const { line, bitset } = this;
     const bits = bitset.bits!;
-    const lastWord = Math.min((this.end - 1) >>> 5, (this.at >>> 5) + SLICE_WORDS);
+    const lastWord = Math.min((this.end - 1) >>> 5, (this.cursor >>> 5) + SLICE_WORDS);
     let states = 0;
-    while (this.at < this.end && states < SLICE_STATES) {
-      let word = this.at >>> 5;
-      let wordBits = bits[word]! & (-1 << (this.at & 31));
+    while (this.cursor < this.end && states < SLICE_STATES) {
+      let word = this.cursor >>> 5;
+      let wordBits = bits[word]! & (-1 << (this.cursor & 31));
       while (wordBits === 0 && word < lastWord) wordBits = bits[++word]!;
-      this.at = wordBits === 0 ? (word + 1) * 32 : word * 32 + lowestBit(wordBits);
-      if (wordBits === 0 || this.at >= this.end) break;
-      line.goTo(this.at);
+      this.cursor = wordBits === 0 ? (word + 1) * 32 : word * 32 + lowestBit(wordBits);
+      if (wordBits === 0 || this.cursor >= this.end) break;
+      line.moveTo(this.cursor);
       this.countPages();
-      states += this.goOver(
-        this.shapes.at(bits, line.start, line.end - line.start, (this.at - line.start) & -32),
+      states += this.processLine(
+        this.patterns.patternAt(bits, line.start, line.end - line.start, (this.cursor - line.start) & -32),
         maxLength,
       );
-      this.at = line.end;
+      this.cursor = line.end;
     }
     return states;
   }
@@ -161,148 +161,148 @@ export class Pass {
    * Checks and counts the states of the current line and marks their successors. Returns the number
    * of states.
    */
-  private goOver(pattern: Shape, maxLength: number): number {
-    const { line, offers: proposalCache, prepares } = this;
-    const { rows, first, beyond } = pattern;
-    if (this.sent + line.said + pattern.said > maxLength) return 0;
+  private processLine(pattern: LinePattern, maxLength: number): number {
+    const { line, proposalCache, prepareMoves } = this;
+    const { rows, firstRow, overflowRows } = pattern;
+    if (this.baseLength + line.messageCount + pattern.minMessages > maxLength) return 0;
     const enabledProposals =
-      proposalCache === null ? null : proposalCache.at(line.heard, line.entries);
-    this.look(pattern);
+      proposalCache === null ? null : proposalCache.enabledFor(line.promiseKey, line.entries);
+    this.checkLine(pattern);
     this.counter.count(line, pattern, enabledProposals);
-    if (rows !== pattern.found) this.reach(line.start + first, rows);
-    this.stepOthers(pattern);
-    for (let i = 0; i < beyond.length; i++) this.reach(line.after(0, beyond[i]!), ONE);
-    for (let moveIndex = 0; moveIndex < prepares.length; moveIndex++)
-      this.leap(prepares[moveIndex]!, pattern, null);
+    if (rows !== pattern.reachedRows) this.markReached(line.start + firstRow, rows);
+    this.stepOtherPositions(pattern);
+    for (let i = 0; i < overflowRows.length; i++) this.markReached(line.successorIndex(0, overflowRows[i]!), SINGLE_BIT);
+    for (let moveIndex = 0; moveIndex < prepareMoves.length; moveIndex++)
+      this.applyMove(prepareMoves[moveIndex]!, pattern, null);
     if (enabledProposals !== null)
-      for (let i = 0; i < enabledProposals.leaps.length; i++)
-        this.leap(enabledProposals.leaps[i]!.move, pattern, enabledProposals.leaps[i]!.rows);
+      for (let i = 0; i < enabledProposals.moves.length; i++)
+        this.applyMove(enabledProposals.moves[i]!.move, pattern, enabledProposals.moves[i]!.rows);
     return pattern.size;
   }
 
   /**
    * Checks the properties for the whole line at once, or state by state if that is not conclusive.
    */
-  private look(pattern: Shape): void {
+  private checkLine(pattern: LinePattern): void {
     const {
       line,
-      sheet: bitset,
-      means: { watch: monitor, sheets: sweepLayout },
+      bitset,
+      context: { monitor, sweepLayout },
     } = this;
-    const otherMessages = this.sent + line.said;
-    const hasViolatingStep = line.isBroken || pattern.isBroken;
-    const canSkip = monitor.isFine(
-      bitset.sent,
+    const otherMessages = this.baseLength + line.messageCount;
+    const hasViolatingStep = line.hasViolatingStep || pattern.hasViolatingStep;
+    const canSkip = monitor.canSkipGroup(
+      bitset.sentMessages,
       line.entries,
-      sweepLayout.seats.acceptor[0]!,
+      sweepLayout.positions.acceptor[0]!,
       pattern.votes,
       pattern.settled,
-      otherMessages + pattern.said,
+      otherMessages + pattern.minMessages,
     );
     if (canSkip && !hasViolatingStep) return;
-    for (const bit of numbersIn(pattern.rows)) {
-      line.look(pattern.first + bit);
-      const length = otherMessages + this.facts[0]!.said[pattern.first + bit]!;
-      if (!canSkip) monitor.look(bitset.sent, line.entries, length, this.seen);
-      if (hasViolatingStep) this.lookAtSteps(length + 1);
+    for (const bit of setBitIndices(pattern.rows)) {
+      line.selectRow(pattern.firstRow + bit);
+      const length = otherMessages + this.rowTables[0]!.messageCounts[pattern.firstRow + bit]!;
+      if (!canSkip) monitor.checkState(bitset.sentMessages, line.entries, length, this.currentState);
+      if (hasViolatingStep) this.checkSteps(length + 1);
     }
   }
 
   /** Records the step invariant violations out of the current state. `length` includes the step. */
-  private lookAtSteps(length: number): void {
+  private checkSteps(length: number): void {
     const {
       line,
-      facts: rowTables,
-      means: { space, sheets: sweepLayout, watch: monitor },
+      rowTables,
+      context: { space, sweepLayout, monitor },
     } = this;
-    for (const [position, { broken, entry }] of rowTables.entries()) {
+    for (const [position, { violatingInputs, entry }] of rowTables.entries()) {
       const row = line.row[position]!;
-      if (broken[row] !== 0)
-        monitor.lookAtSteps(
-          sweepLayout.seats.acceptor[position]!,
+      if (violatingInputs[row] !== 0)
+        monitor.checkSteps(
+          sweepLayout.positions.acceptor[position]!,
           space.blocks.row[entry[row]!]!,
-          broken[row]!,
+          violatingInputs[row]!,
           length,
-          this.seen,
+          this.currentState,
         );
     }
   }
 
   /** Takes the steps of all positions but the first. Each maps the whole line to another line. */
-  private stepOthers({ rows, first }: Shape): void {
-    const { line, facts: rowTables } = this;
-    const { last } = this.means.sheets.seats;
+  private stepOtherPositions({ rows, firstRow }: LinePattern): void {
+    const { line, rowTables } = this;
+    const { isLastInGroup } = this.context.sweepLayout.positions;
     for (let position = 1; position < rowTables.length; position++) {
       const row = line.row[position]!;
       // Of interchangeable acceptors in the same row, only the last one steps.
-      if (last[position] === 0 && line.row[position + 1] === row) continue;
-      const { from, to } = rowTables[position]!;
-      for (let step = from[row]!; step < from[row + 1]!; step++)
-        this.reach(line.after(position, to[step]!) + first, rows);
+      if (isLastInGroup[position] === 0 && line.row[position + 1] === row) continue;
+      const { firstStep, stepTarget } = rowTables[position]!;
+      for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++)
+        this.markReached(line.successorIndex(position, stepTarget[step]!) + firstRow, rows);
     }
   }
 
   /**
    * Marks states of this bitset as reached, without atomics if no other thread can write to them.
    */
-  private reach(firstState: number, states: Uint32Array): void {
-    const { sheet: bitset, own, means: context } = this;
+  private markReached(firstState: number, states: Uint32Array): void {
+    const { bitset, exclusiveWords, context } = this;
     const word = firstState >>> 5;
-    if (word > own.after && word + states.length < own.before)
+    if (word > exclusiveWords.after && word + states.length < exclusiveWords.before)
       setBits(bitset.bits!, firstState, states, states.length);
-    else context.reach(bitset, firstState, states, states.length);
+    else context.markReached(bitset, firstState, states, states.length);
   }
 
   /**
    * Marks the states that a leader message leads to from this line, limited to `enabledRows` if
    * given.
    */
-  private leap(move: Leap, { rows, first }: Shape, enabledRows: Uint32Array | null): void {
+  private applyMove(move: LeaderMove, { rows, firstRow }: LinePattern, enabledRows: Uint32Array | null): void {
     const {
       line: { row },
-      moved,
-      sheet: { widest },
+      movedRows,
+      bitset: { maxRows },
     } = this;
     const rowMap = move.rows[0]!;
     let lastTargetRow = -1;
     for (let word = 0; word < rows.length; word++) {
       for (
         let remainingBits =
-          enabledRows === null ? rows[word]! : rows[word]! & enabledRows[(first >>> 5) + word]!;
+          enabledRows === null ? rows[word]! : rows[word]! & enabledRows[(firstRow >>> 5) + word]!;
         remainingBits !== 0;
         remainingBits &= remainingBits - 1
       ) {
-        const sourceRow = first + word * 32 + lowestBit(remainingBits);
-        if (rowMap[sourceRow]! < 0) throw unmappedRowError(sourceRow, move.sheet);
-        if (move.terms === null) this.leapInOrder(move, sourceRow);
+        const sourceRow = firstRow + word * 32 + lowestBit(remainingBits);
+        if (rowMap[sourceRow]! < 0) throw unmappedRowError(sourceRow, move.bitset);
+        if (move.terms === null) this.applyMoveAndSort(move, sourceRow);
         else {
           lastTargetRow = rowMap[sourceRow]!;
-          moved[lastTargetRow >>> 5]! |= 1 << (lastTargetRow & 31);
+          movedRows[lastTargetRow >>> 5]! |= 1 << (lastTargetRow & 31);
         }
       }
     }
     if (lastTargetRow < 0) return;
     let base = 0;
     for (let position = 1; position < row.length; position++) {
-      const term = move.terms![position * widest + row[position]!]!;
-      if (term < 0) throw unmappedRowError(row[position]!, move.sheet);
+      const term = move.terms![position * maxRows + row[position]!]!;
+      if (term < 0) throw unmappedRowError(row[position]!, move.bitset);
       base += term;
     }
-    this.means.reach(move.sheet, base, moved, (lastTargetRow >>> 5) + 1);
-    moved.fill(0, 0, (lastTargetRow >>> 5) + 1);
+    this.context.markReached(move.bitset, base, movedRows, (lastTargetRow >>> 5) + 1);
+    movedRows.fill(0, 0, (lastTargetRow >>> 5) + 1);
   }
 
   /**
    * Marks the single state that the message leads to from first-position row `firstRow`, re-sorting
    * the rows.
    */
-  private leapInOrder({ sheet: bitset, rows }: Leap, firstRow: number): void {
+  private applyMoveAndSort({ bitset, rows }: LeaderMove, firstRow: number): void {
     const {
       line: { row },
-      there,
-      means: context,
+      targetRows,
+      context,
     } = this;
-    const { rank } = context.sheets.seats;
+    const { rank } = context.sweepLayout.positions;
     row[0] = firstRow;
     for (let position = 0; position < row.length; position++) {
       const targetRow = rows[position]![row[position]!]!;
@@ -310,47 +310,47 @@ export class Pass {
       let insertAt = position;
       for (
         let remainingPeers = rank[position]!;
-        remainingPeers > 1 && there[insertAt - 1]! > targetRow;
+        remainingPeers > 1 && targetRows[insertAt - 1]! > targetRow;
         remainingPeers--, insertAt--
       )
-        there[insertAt] = there[insertAt - 1]!;
-      there[insertAt] = targetRow;
+        targetRows[insertAt] = targetRows[insertAt - 1]!;
+      targetRows[insertAt] = targetRow;
     }
     let stateIndex = 0;
-    for (let position = 0; position < there.length; position++)
-      stateIndex += bitset.terms[position * bitset.widest + there[position]!]!;
-    context.reach(bitset, stateIndex, ONE, 1);
+    for (let position = 0; position < targetRows.length; position++)
+      stateIndex += bitset.rankTerms[position * bitset.maxRows + targetRows[position]!]!;
+    context.markReached(bitset, stateIndex, SINGLE_BIT, 1);
   }
 
   private countPages(): void {
     const { start, end } = this.line;
     const endPage = (end - 1) >>> PAGE_SHIFT;
-    this.pages += endPage - Math.max(this.page, (start >>> PAGE_SHIFT) - 1);
-    this.page = endPage;
+    this.pageCount += endPage - Math.max(this.lastPage, (start >>> PAGE_SHIFT) - 1);
+    this.lastPage = endPage;
   }
 
   /** Adds the pass's counts to the sweep's tally. Call it once, at the end. */
   finish(): void {
-    this.counter.end(this.shapes.all());
+    this.counter.finish(this.patterns.all());
   }
 
   /** Returns the current state, packed as in the breadth-first search. */
   private key(): Uint32Array {
     const {
       space,
-      sheets: { seats: positions },
-    } = this.means;
-    const rowOffsets = new Int32Array(this.facts.length);
+      sweepLayout: { positions },
+    } = this.context;
+    const rowOffsets = new Int32Array(this.rowTables.length);
     for (let position = 0; position < rowOffsets.length; position++)
       rowOffsets[positions.acceptor[position]!] =
-        this.sheet.places[positions.kind[position]!]![this.line.row[position]!]!;
+        this.bitset.rowOffsets[positions.machineId[position]!]![this.line.row[position]!]!;
     space.canonical.sort(rowOffsets);
     const key = new Uint32Array(space.layout.words);
-    pack(space.layout, this.sheet.sent, rowOffsets, key);
+    packState(space.layout, this.bitset.sentMessages, rowOffsets, key);
     return key;
   }
 }
 
 /** Creates the internal error for a row that the layout planner missed. */
-const unmappedRowError = (row: number, { sent: sentMessages }: Sheet): Error =>
+const unmappedRowError = (row: number, { sentMessages }: StateBitset): Error =>
   new Error(`row ${row} leads to no state in which ${sentMessages} was sent`);

@@ -7,8 +7,8 @@
  * step to this one. If it is, rows are kept sorted, and a state with second-to-last row p can also
  * come from stripe p, when an acceptor overtakes the last one.
  */
-import type { RowFacts } from './pass-tables.js';
-import type { Seats, Sheet } from './sheet.js';
+import type { RowTable } from './pass-tables.js';
+import type { AcceptorPositions, StateBitset } from './sheet.js';
 
 /** Smaller bitsets are finished before other threads could join. */
 const MIN_STRIPED_STATES = 2 ** 20;
@@ -21,48 +21,48 @@ const SHARE_FACTOR = 2;
 const SPIN_COUNT = 2000;
 
 /** Returns whether the last two positions are interchangeable. */
-export const isSorted = ({ last }: Seats): boolean => last.at(-2) === 0;
+export const areLastTwoInterchangeable = ({ isLastInGroup }: AcceptorPositions): boolean => isLastInGroup.at(-2) === 0;
 
 /**
  * Returns, for each row of the last position, the rows with a step to it. Its stripe depends on
  * theirs.
  */
-export function rowsBefore({ entry, from, to }: RowFacts): number[][] {
+export function predecessorRows({ entry, firstStep, stepTarget }: RowTable): number[][] {
   const dependencies = Array.from(entry, (): number[] => []);
   for (let row = 0; row < entry.length; row++)
-    for (let step = from[row]!; step < from[row + 1]!; step++) dependencies[to[step]!]!.push(row);
+    for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++) dependencies[stepTarget[step]!]!.push(row);
   return dependencies;
 }
 
-export interface Front {
+export interface StripeScheduler {
   /** Claims the next free stripe, or returns -1 if none is left. */
-  readonly take: () => number;
+  readonly claim: () => number;
   /**
    * Returns the bound on the second-to-last row below which the stripe's states are ready, given
    * the stripes that it depends on. Waits briefly if the bound does not exceed `previousBound`.
    */
-  readonly openTo: (
+  readonly readyBound: (
     stripe: number,
     dependencies: readonly number[],
     previousBound: number,
   ) => number;
   /** Marks the stripe as finished. */
-  readonly close: (stripe: number) => void;
+  readonly finish: (stripe: number) => void;
 }
 
 /** Returns the number of stripes in the bitset. */
-export const stripesOf = ({ places: rowOffsets }: Sheet, { kind: machineId }: Seats): number =>
+export const countStripes = ({ rowOffsets }: StateBitset, { machineId }: AcceptorPositions): number =>
   rowOffsets[machineId.at(-1)!]!.length;
 
 /** Returns whether the bitset is large enough, and has enough acceptors, for several threads. */
-export const isWide = ({ size }: Sheet, { rank }: Seats, minStates = MIN_STRIPED_STATES): boolean =>
+export const canStripe = ({ size }: StateBitset, { rank }: AcceptorPositions, minStates = MIN_STRIPED_STATES): boolean =>
   rank.length > 2 && size >= minStates;
 
 /**
  * Returns the bitsets of a layer that could keep other threads waiting: the largest and the last
  * ones.
  */
-export function waitedFor(reachedBitsets: readonly Sheet[], threads: number): Sheet[] {
+export function findBottlenecks(reachedBitsets: readonly StateBitset[], threads: number): StateBitset[] {
   const totalSize = reachedBitsets.reduce((sum, { size }) => sum + size, 0);
   return reachedBitsets.filter(
     ({ size }, index) =>
@@ -71,19 +71,19 @@ export function waitedFor(reachedBitsets: readonly Sheet[], threads: number): Sh
 }
 
 /** Allocates the shared counter of claimed stripes, followed by a finished flag per stripe. */
-export const frontMemory = (stripes: number): SharedArrayBuffer =>
+export const allocateStripeMemory = (stripes: number): SharedArrayBuffer =>
   new SharedArrayBuffer((1 + stripes) * 4);
 
 /**
  * Creates a thread's view of the stripe scheduler. `maxWaitMs` limits each wait for other threads,
  * and `throwIfFailed` throws if one of them has failed.
  */
-export function frontIn(
+export function createStripeScheduler(
   memory: SharedArrayBuffer,
   isInterchangeable: boolean,
   maxWaitMs: number,
   throwIfFailed: () => void,
-): Front {
+): StripeScheduler {
   const view = new Int32Array(memory);
   const isDone = (stripe: number): boolean => Atomics.load(view, 1 + stripe) === 1;
   /** All stripes before this one are finished. */
@@ -96,11 +96,11 @@ export function frontIn(
     return isInterchangeable ? firstUnfinished : Infinity;
   };
   return {
-    take: () => {
+    claim: () => {
       const stripe = Atomics.add(view, 0, 1);
       return stripe < view.length - 1 ? stripe : -1;
     },
-    openTo: (stripe, dependencies, previousBound) => {
+    readyBound: (stripe, dependencies, previousBound) => {
       throwIfFailed();
       for (let spin = 0; spin < SPIN_COUNT; spin++) {
         const bound = currentBound(stripe, dependencies);
@@ -110,7 +110,7 @@ export function frontIn(
       Atomics.wait(view, 1 + firstUnfinished, 0, maxWaitMs);
       return currentBound(stripe, dependencies);
     },
-    close: (stripe) => {
+    finish: (stripe) => {
       Atomics.store(view, 1 + stripe, 1);
       Atomics.notify(view, 1 + stripe);
     },
@@ -118,5 +118,5 @@ export function frontIn(
 }
 
 /** Returns whether any stripe is still unclaimed. */
-export const hasStripes = (memory: SharedArrayBuffer): boolean =>
+export const hasUnclaimedStripes = (memory: SharedArrayBuffer): boolean =>
   Atomics.load(new Int32Array(memory), 0) < memory.byteLength / 4 - 1;

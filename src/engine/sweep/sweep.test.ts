@@ -13,22 +13,22 @@ import { flexible, grid, majorities } from '../../../model/quorum.js';
 import type { Synod } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import type { Exploration, ExploreOptions } from '../engine.js';
-import { explorationOf, explore, planOf } from '../engine.js';
+import { buildExploration, explore, planExploration } from '../engine.js';
 import type { SearchLimits } from '../bfs/search.js';
-import { toItsEnd } from '../bfs/search.js';
-import { exploreRecipe } from '../threads/threads-node.js';
-import { arenaFor, join } from '../threads/shared-sweep.js';
-import { sheetsOf } from './sheets.js';
-import type { SweepPart } from './sweep.js';
+import { runToCompletion } from '../bfs/search.js';
+import { exploreConfig } from '../threads/threads-node.js';
+import { allocateSweepMemory, joinSweep } from '../threads/shared-sweep.js';
+import { planSweepLayout } from './sheets.js';
+import type { ThreadSweepResult } from './sweep.js';
 import { Sweep } from './sweep.js';
 
 /** Explores by sweeping, or returns null if the space cannot be swept. */
 function exploreBySweeping(protocol: Synod, options: ExploreOptions): Exploration | null {
-  const plan = planOf(protocol, options);
-  const sweepLayout = sheetsOf(plan.space, Infinity);
+  const plan = planExploration(protocol, options);
+  const sweepLayout = planSweepLayout(plan.space, Infinity);
   if (sweepLayout === null) return null;
   const sweeper = new Sweep(plan.space, plan.goal, sweepLayout);
-  return explorationOf(plan, sweeper.sum([toItsEnd(sweeper.run())]));
+  return buildExploration(plan, sweeper.combine([runToCompletion(sweeper.run())]));
 }
 
 /** Drops the memory use and thread count, which differ between strategies. */
@@ -49,7 +49,7 @@ const OPTION_SETS = SYMMETRIES.flatMap((symmetry) =>
 ).filter(({ symmetry, exhaust }) => RUN_SLOW_TESTS || symmetry === (exhaust ? 'none' : 'full'));
 
 const canBeSwept = (id: string): boolean =>
-  sheetsOf(planOf(synodWith(mutantNamed(id)!, 2, 2, 2), {}).space, Infinity) !== null;
+  planSweepLayout(planExploration(synodWith(mutantNamed(id)!, 2, 2, 2), {}).space, Infinity) !== null;
 const SWEEPABLE_IDS = MUTANTS.map(({ id }) => id).filter(canBeSwept);
 /** The mutants and bounds with a known shortest agreement violation. */
 const UNSAFE_CASES = KNOWN_LENGTHS.filter(
@@ -183,7 +183,7 @@ describe('the sweep agrees with the search on random clusters', () => {
     flexible(3, 1, 1),
   ];
   const clusters = fc.record({
-    each: fc.array(fc.constantFrom(...machines), { minLength: 3, maxLength: 3 }),
+    acceptorMachines: fc.array(fc.constantFrom(...machines), { minLength: 3, maxLength: 3 }),
     leader: fc.constantFrom(...leaders),
     quorums: fc.constantFrom(...quorums),
   });
@@ -195,8 +195,8 @@ describe('the sweep agrees with the search on random clusters', () => {
         clusters,
         fc.constantFrom(...OPTION_SETS),
         fc.boolean(),
-        ({ each, ...overrides }, optionSet, usesStripes) => {
-          const protocol = synod(3, 2, 2, { machines: each, ...overrides });
+        ({ acceptorMachines, ...overrides }, optionSet, usesStripes) => {
+          const protocol = synod(3, 2, 2, { machines: acceptorMachines, ...overrides });
           const sweepResult = usesStripes
             ? sweepInStripes(protocol, optionSet)?.exploration
             : exploreBySweeping(protocol, optionSet);
@@ -271,9 +271,9 @@ describe('strategy selection and interruption', () => {
         progress: (progress: { readonly done?: number }) => void (done = progress.done ?? 0),
         interrupted: () => (done > 0.5 ? ('interrupt' as const) : null),
       };
-      const { verdict, limit, properties } = await exploreRecipe(
+      const { verdict, limit, properties } = await exploreConfig(
         { acceptors: 3, ballots: 3, values: 2, symmetry: 'none', exhaust: true, mutant: 'P1' },
-        { threads, alone: 0, ...interruptHalfway },
+        { threads, soloStates: 0, ...interruptHalfway },
       );
       expect({ verdict, limit }).toEqual({ verdict: 'unsafe', limit: 'interrupt' });
       const { run } = properties.find(({ name }) => name === 'Agreement')!;
@@ -287,7 +287,7 @@ describe('strategy selection and interruption', () => {
   );
 
   it('a space whose bitsets are too large is left to the search (A=13)', () => {
-    expect(sheetsOf(planOf(synod(13, 3, 2), {}).space, Infinity)).toBeNull();
+    expect(planSweepLayout(planExploration(synod(13, 3, 2), {}).space, Infinity)).toBeNull();
   });
 });
 
@@ -295,16 +295,16 @@ describe('strategy selection and interruption', () => {
 function sweepInStripes(
   protocol: Synod,
   options: ExploreOptions,
-): { exploration: Exploration; striped: number } | null {
-  const plan = planOf(protocol, options);
-  const sweepLayout = sheetsOf(plan.space, Infinity);
+): { exploration: Exploration; stripedCount: number } | null {
+  const plan = planExploration(protocol, options);
+  const sweepLayout = planSweepLayout(plan.space, Infinity);
   if (sweepLayout === null) return null;
-  const sharedMemory = arenaFor(2, sweepLayout, 1);
+  const sharedMemory = allocateSweepMemory(2, sweepLayout, 1);
   const sweeps = [0, 1].map((id) => {
     const sweeper = new Sweep(plan.space, plan.goal, sweepLayout);
-    return { whole: sweeper, rounds: sweeper.run(join(sharedMemory, sweepLayout, id, 0)) };
+    return { whole: sweeper, rounds: sweeper.run(joinSweep(sharedMemory, sweepLayout, id, 0)) };
   });
-  const threadResults = new Map<number, SweepPart>();
+  const threadResults = new Map<number, ThreadSweepResult>();
   for (let round = 0; threadResults.size < 2; round++) {
     // Alternate which participant is faster, so that each sometimes has to wait for the other.
     const turns = round % 30 < 15 ? [0, 1, 1, 1, 1] : [1, 0, 0, 0, 0];
@@ -315,8 +315,8 @@ function sweepInStripes(
     }
   }
   return {
-    exploration: explorationOf(plan, sweeps[0]!.whole.sum([...threadResults.values()])),
-    striped: sharedMemory.fronts.filter(
+    exploration: buildExploration(plan, sweeps[0]!.whole.combine([...threadResults.values()])),
+    stripedCount: sharedMemory.stripeMemory.filter(
       (stripeMemory) => stripeMemory !== null && new Int32Array(stripeMemory)[0]! > 0,
     ).length,
   };
@@ -328,8 +328,8 @@ describe('a striped sweep agrees with the search', () => {
     (id) => {
       const protocol = id === 'reference' ? synod(3, 2, 2) : synodWith(mutantNamed(id)!, 3, 2, 2);
       for (const optionSet of OPTION_SETS) {
-        const { exploration, striped } = sweepInStripes(protocol, optionSet)!;
-        expect(striped).toBeGreaterThan(0);
+        const { exploration, stripedCount } = sweepInStripes(protocol, optionSet)!;
+        expect(stripedCount).toBeGreaterThan(0);
         expect(comparableFields(exploration)).toEqual(
           comparableFields(explore(protocol, { ...optionSet, sweep: false })),
         );
@@ -360,9 +360,9 @@ describe('a multi-threaded sweep', () => {
     'gives the same result as the search (A=3 B=3 V=2, %i threads)',
     async (threads) => {
       let hasSwept = false;
-      const threadedResult = await exploreRecipe(config, {
+      const threadedResult = await exploreConfig(config, {
         threads,
-        alone: 0,
+        soloStates: 0,
         progress: ({ done }) => (hasSwept ||= done !== undefined),
       });
       expect(hasSwept).toBe(true);
@@ -381,9 +381,9 @@ describe('a multi-threaded sweep', () => {
   it.runIf(RUN_SLOW_TESTS)(
     'finds the same violations and counterexamples (P11, A=3 B=3 V=2, 2 threads)',
     async () => {
-      const threadedResult = await exploreRecipe(
+      const threadedResult = await exploreConfig(
         { ...config, symmetry: 'full', exhaust: false, mutant: 'P11' },
-        { threads: 2, alone: 0 },
+        { threads: 2, soloStates: 0 },
       );
       expect(comparableFields(threadedResult)).toEqual(
         comparableFields(
@@ -395,9 +395,9 @@ describe('a multi-threaded sweep', () => {
 
   it('stops when interrupted', async () => {
     let hasSwept = false;
-    const { limit } = await exploreRecipe(config, {
+    const { limit } = await exploreConfig(config, {
       threads: 2,
-      alone: 0,
+      soloStates: 0,
       progress: ({ done }) => (hasSwept ||= done !== undefined),
       interrupted: () => (hasSwept ? 'interrupt' : null),
     });

@@ -9,98 +9,98 @@
  * space, where a state's level follows from its number of messages. sweep.test.ts requires the same
  * states, steps, levels and findings as the breadth-first search.
  */
-import { ONE, setBits } from './bits.js';
+import { SINGLE_BIT, setBits } from './bits.js';
 import { firstEntry } from '../space/blocks.js';
-import { bitsIn } from '../space/inputs.js';
-import { unpack } from '../space/layout.js';
-import type { Front } from './stripes.js';
-import { Lifts } from '../space/lifts.js';
-import type { LevelTally, PassMeans } from './pass-tables.js';
-import { Pass } from './pass.js';
+import { popCount } from '../space/inputs.js';
+import { unpackState } from '../space/layout.js';
+import type { StripeScheduler } from './stripes.js';
+import { BlockTransitions } from '../space/lifts.js';
+import type { LevelTally, PassContext } from './pass-tables.js';
+import { BitsetPass } from './pass.js';
 import { MAX_DEGREE } from '../bfs/part.js';
-import type { Explored, Finding, Glimpse, Progress, SearchGoal } from '../bfs/search.js';
-import { added } from '../bfs/search.js';
-import type { Sheet } from './sheet.js';
-import { messagesOf } from './sheet.js';
-import type { Sheets } from './sheets.js';
-import type { Space } from '../space/space.js';
-import { Watch, isAfter } from '../invariants/watch.js';
+import type { StrategyOutcome, SearchFinding, PartialSweep, Progress, SearchGoal } from '../bfs/search.js';
+import { sumArrays } from '../bfs/search.js';
+import type { StateBitset } from './sheet.js';
+import { messageCountsByRow } from './sheet.js';
+import type { SweepLayout } from './sheets.js';
+import type { StateSpace } from '../space/space.js';
+import { PropertyMonitor, isKeyGreater } from '../invariants/watch.js';
 
 /**
  * Distributes a sweep among threads. Each bitset is claimed once, or shared in stripes, and a layer
  * starts when the previous one is finished.
  */
-export interface Team {
+export interface SweepScheduler {
   /**
    * Claims the next free bitset of the layer, or one with unclaimed stripes. Returns null if there
    * is none.
    */
-  readonly take: (layer: number) => Sheet | null;
+  readonly claim: (layer: number) => StateBitset | null;
   /** Returns the bitset's stripe scheduler, or null if one thread processes it whole. */
-  readonly frontOf: (layer: number, bitset: Sheet) => Front | null;
+  readonly stripeSchedulerOf: (layer: number, bitset: StateBitset) => StripeScheduler | null;
   /** Reports that a whole bitset or a stripe of the layer is finished. */
   readonly finish: (layer: number) => void;
   /** Returns whether the layer is finished, after waiting briefly if it is not. */
   readonly isDone: (layer: number) => boolean;
   /** Publishes this thread's state count and memory use, and returns the totals of all threads. */
-  readonly total: (states: number, bytes: number) => Met;
+  readonly shareProgress: (states: number, bytes: number) => SweepTotals;
   /**
    * Publishes the length of this thread's shortest stopping finding (Infinity for none), and
    * returns the minimum over all threads.
    */
-  readonly bound: (length: number) => number;
+  readonly shareStopLength: (length: number) => number;
   /** Returns whether the bitset has any reached state. An empty bitset is never striped. */
-  readonly isReached: (bitset: Sheet) => boolean;
+  readonly isReached: (bitset: StateBitset) => boolean;
   /** Marks states as reached in a bitset that other threads may also write to. */
-  readonly reach: PassMeans['reach'];
+  readonly markReached: PassContext['markReached'];
 }
 
-export type Met = Pick<Progress, 'states' | 'bytes'>;
+export type SweepTotals = Pick<Progress, 'states' | 'bytes'>;
 
-function singleThreadScheduler({ layers }: Sheets): Team {
+function singleThreadScheduler({ layers }: SweepLayout): SweepScheduler {
   const iterators = layers.map((layer) => layer.values());
   return {
-    take: (layer) => iterators[layer]!.next().value ?? null,
-    frontOf: () => null,
+    claim: (layer) => iterators[layer]!.next().value ?? null,
+    stripeSchedulerOf: () => null,
     finish: () => undefined,
     isDone: () => true,
-    total: (states, bytes) => ({ states, bytes }),
-    bound: (length) => length,
+    shareProgress: (states, bytes) => ({ states, bytes }),
+    shareStopLength: (length) => length,
     isReached: ({ bits }) => bits !== null,
-    reach: markReached,
+    markReached,
   };
 }
 
 /** One thread's counts and findings. */
-export interface SweepPart extends LevelTally {
-  readonly found: ReadonlyMap<number, { readonly length: number; readonly key: Uint32Array }>;
+export interface ThreadSweepResult extends LevelTally {
+  readonly findings: ReadonlyMap<number, { readonly length: number; readonly key: Uint32Array }>;
   readonly bytes: number;
   /** The number of states visited. */
-  readonly met: number;
+  readonly visitedCount: number;
 }
 
 /**
  * Estimates the cost of a pass. The larger a bitset is, the smaller the share of its states that is
  * reached.
  */
-const estimateWork = ({ size }: Sheet): number => Math.sqrt(size);
+const estimateWork = ({ size }: StateBitset): number => Math.sqrt(size);
 
 /** Estimates the work that precedes each bitset, and the total. */
-function estimateSchedule({ layers }: Sheets): {
-  readonly before: ReadonlyMap<Sheet, number>;
-  readonly work: number;
+function estimateSchedule({ layers }: SweepLayout): {
+  readonly workBefore: ReadonlyMap<StateBitset, number>;
+  readonly totalWork: number;
 } {
-  const before = new Map<Sheet, number>();
-  let work = 0;
+  const workBefore = new Map<StateBitset, number>();
+  let totalWork = 0;
   for (const bitset of layers.flat()) {
-    before.set(bitset, work);
-    work += estimateWork(bitset);
+    workBefore.set(bitset, totalWork);
+    totalWork += estimateWork(bitset);
   }
-  return { before, work };
+  return { workBefore, totalWork };
 }
 
 /** Marks states as reached, and allocates the bitset on first use. */
-function markReached(bitset: Sheet, firstState: number, states: Uint32Array, words: number): void {
+function markReached(bitset: StateBitset, firstState: number, states: Uint32Array, words: number): void {
   bitset.bits ??= new Uint32Array(bitset.words);
   setBits(bitset.bits, firstState, states, words);
 }
@@ -108,64 +108,64 @@ function markReached(bitset: Sheet, firstState: number, states: Uint32Array, wor
 export class Sweep {
   private bytes = 0;
   private states = 0;
-  private readonly watch: Watch;
-  private readonly said: readonly Int32Array[];
+  private readonly monitor: PropertyMonitor;
+  private readonly messageCounts: readonly Int32Array[];
   private readonly tally: LevelTally;
   private readonly startLength: number;
 
   constructor(
-    private readonly space: Space,
+    private readonly space: StateSpace,
     private readonly goal: SearchGoal,
-    private readonly sheets: Sheets,
+    private readonly sweepLayout: SweepLayout,
   ) {
-    this.watch = new Watch(space, goal.properties);
-    this.said = messagesOf(space);
-    this.startLength = this.lengthOf(sheets.first, sheets.start);
-    const levels = sheets.longest - this.startLength + 2;
+    this.monitor = new PropertyMonitor(space, goal.properties);
+    this.messageCounts = messageCountsByRow(space);
+    this.startLength = this.lengthOf(sweepLayout.startBitset, sweepLayout.startRows);
+    const levels = sweepLayout.maxMessages - this.startLength + 2;
     this.tally = {
       states: new Float64Array(levels),
-      counts: new Float64Array(levels * this.width),
+      counts: new Float64Array(levels * this.countersPerLevel),
       degrees: new Float64Array(levels * (MAX_DEGREE + 1)),
     };
   }
 
-  private get width(): number {
+  private get countersPerLevel(): number {
     return this.space.inputs.actions.length + 2;
   }
 
   /** Processes the bitsets that this thread claims, yielding progress periodically. */
-  *run(scheduler: Team = singleThreadScheduler(this.sheets)): Generator<Progress, SweepPart> {
-    const { space, sheets: sweepLayout, said, watch: monitor, tally } = this;
-    const visitCounts = said.map(() => new Float64Array(tally.states.length * sweepLayout.widest));
-    const context: PassMeans = {
+  *run(scheduler: SweepScheduler = singleThreadScheduler(this.sweepLayout)): Generator<Progress, ThreadSweepResult> {
+    const { space, sweepLayout, messageCounts, monitor, tally } = this;
+    const visitCounts = messageCounts.map(() => new Float64Array(tally.states.length * sweepLayout.maxRows));
+    const context: PassContext = {
       space,
-      sheets: sweepLayout,
-      said,
-      met: visitCounts,
-      watch: monitor,
+      sweepLayout,
+      messageCounts,
+      visitCounts,
+      monitor,
       tally,
-      reach: scheduler.reach,
-      lifts: new Lifts(space.blocks, space.inputs, space.canonical),
+      markReached: scheduler.markReached,
+      blockTransitions: new BlockTransitions(space.blocks, space.inputs, space.canonical),
     };
-    scheduler.reach(sweepLayout.first, this.indexOf(sweepLayout.first, sweepLayout.start), ONE, 1);
-    const { before, work } = estimateSchedule(sweepLayout);
+    scheduler.markReached(sweepLayout.startBitset, this.indexOf(sweepLayout.startBitset, sweepLayout.startRows), SINGLE_BIT, 1);
+    const { workBefore, totalWork } = estimateSchedule(sweepLayout);
     for (const layerIndex of sweepLayout.layers.keys()) {
       for (
-        let bitset = scheduler.take(layerIndex);
+        let bitset = scheduler.claim(layerIndex);
         bitset !== null;
-        bitset = scheduler.take(layerIndex)
+        bitset = scheduler.claim(layerIndex)
       ) {
-        const stripeScheduler = scheduler.frontOf(layerIndex, bitset);
+        const stripeScheduler = scheduler.stripeSchedulerOf(layerIndex, bitset);
         if (scheduler.isReached(bitset)) {
-          const pass = new Pass(context, bitset, this.startLength);
-          const precedingWork = before.get(bitset)!;
+          const pass = new BitsetPass(context, bitset, this.startLength);
+          const precedingWork = workBefore.get(bitset)!;
           const currentProgress = (): Progress => ({
-            ...scheduler.total(this.states, this.bytes + pass.bytes),
-            done: (precedingWork + pass.done * estimateWork(bitset)) / work,
+            ...scheduler.shareProgress(this.states, this.bytes + pass.bytes),
+            done: (precedingWork + pass.doneFraction * estimateWork(bitset)) / totalWork,
           });
           for (const _ of stripeScheduler === null
-            ? this.whole(pass, scheduler)
-            : this.striped(pass, scheduler, stripeScheduler, layerIndex))
+            ? this.processWhole(pass, scheduler)
+            : this.processStripes(pass, scheduler, stripeScheduler, layerIndex))
             yield currentProgress();
           pass.finish();
           this.bytes += pass.bytes;
@@ -175,63 +175,63 @@ export class Sweep {
       const nextBitset = sweepLayout.layers[layerIndex + 1]?.[0];
       while (!scheduler.isDone(layerIndex))
         yield {
-          ...scheduler.total(this.states, this.bytes),
-          done: nextBitset === undefined ? 1 : before.get(nextBitset)! / work,
+          ...scheduler.shareProgress(this.states, this.bytes),
+          done: nextBitset === undefined ? 1 : workBefore.get(nextBitset)! / totalWork,
         };
     }
-    return this.part;
+    return this.threadResult;
   }
 
   /** This thread's counts and findings so far. */
-  get part(): SweepPart {
-    const { watch: monitor, tally, bytes, states: met } = this;
+  get threadResult(): ThreadSweepResult {
+    const { monitor, tally, bytes, states: visitedCount } = this;
     return {
       ...tally,
-      found: new Map(
-        [...monitor.found].map(([index, key]) => [index, { length: monitor.lengths[index]!, key }]),
+      findings: new Map(
+        [...monitor.findingKeys].map(([index, key]) => [index, { length: monitor.findingLengths[index]!, key }]),
       ),
       bytes,
-      met,
+      visitedCount,
     };
   }
 
-  private *whole(pass: Pass, scheduler: Team): Generator<undefined, void> {
+  private *processWhole(pass: BitsetPass, scheduler: SweepScheduler): Generator<undefined, void> {
     pass.enterAll();
-    yield* this.through(pass, scheduler);
+    yield* this.finishRange(pass, scheduler);
   }
 
   /** Claims and processes stripes of the bitset until none is left. */
-  private *striped(
-    pass: Pass,
-    scheduler: Team,
-    stripeScheduler: Front,
+  private *processStripes(
+    pass: BitsetPass,
+    scheduler: SweepScheduler,
+    stripeScheduler: StripeScheduler,
     layer: number,
   ): Generator<undefined, void> {
-    const dependencies = pass.stripesBefore();
-    for (let stripe = stripeScheduler.take(); stripe >= 0; stripe = stripeScheduler.take()) {
+    const dependencies = pass.stripeDependencies();
+    for (let stripe = stripeScheduler.claim(); stripe >= 0; stripe = stripeScheduler.claim()) {
       const width = pass.widthOf(stripe);
       for (let row = 0; row < width;) {
         const readyRows = Math.min(
           width,
-          stripeScheduler.openTo(stripe, dependencies[stripe]!, row),
+          stripeScheduler.readyBound(stripe, dependencies[stripe]!, row),
         );
         // Yield here, so that tests that interleave threads can expose a bound that is too high.
         yield;
         if (readyRows <= row) continue;
-        pass.enter(stripe, row, readyRows);
-        yield* this.through(pass, scheduler);
+        pass.enterStripe(stripe, row, readyRows);
+        yield* this.finishRange(pass, scheduler);
         row = readyRows;
       }
-      stripeScheduler.close(stripe);
+      stripeScheduler.finish(stripe);
       scheduler.finish(layer);
     }
   }
 
   /** Processes the pass's current range, yielding between slices. */
-  private *through(pass: Pass, scheduler: Team): Generator<undefined, void> {
+  private *finishRange(pass: BitsetPass, scheduler: SweepScheduler): Generator<undefined, void> {
     for (;;) {
-      this.states += pass.goOn(scheduler.bound(this.stopAt));
-      if (pass.isThrough) return;
+      this.states += pass.processSlice(scheduler.shareStopLength(this.stopLength));
+      if (pass.isFinished) return;
       yield;
     }
   }
@@ -240,9 +240,9 @@ export class Sweep {
    * Returns the findings of an interrupted sweep. They are real, but shorter counterexamples may
    * exist.
    */
-  glimpse(threadResults: readonly SweepPart[]): Glimpse {
+  partialResult(threadResults: readonly ThreadSweepResult[]): PartialSweep {
     const findings = [...pickShortestFindings(threadResults)].map(
-      ([index, { length, key }]): Finding => ({
+      ([index, { length, key }]): SearchFinding => ({
         property: this.goal.properties[index]!.name,
         length,
         key,
@@ -250,8 +250,8 @@ export class Sweep {
     );
     return {
       findings,
-      met: threadResults.reduce((sum, { met }) => sum + met, 0),
-      among: (keys, level) => this.among(keys, level),
+      visitedCount: threadResults.reduce((sum, { visitedCount }) => sum + visitedCount, 0),
+      filterInLevel: (keys, level) => this.filterInLevel(keys, level),
     };
   }
 
@@ -259,12 +259,12 @@ export class Sweep {
    * Combines the results of all threads. After a stopping finding, it reports only the levels that
    * a breadth-first search would have covered.
    */
-  sum(threadResults: readonly SweepPart[]): Explored {
+  combine(threadResults: readonly ThreadSweepResult[]): StrategyOutcome {
     const shortestFindings = pickShortestFindings(threadResults);
-    const { properties, stopAt } = this.goal;
+    const { properties, shouldStopAt } = this.goal;
     const lastLevel = Math.min(
       ...[...shortestFindings].map(([index, { length }]) =>
-        stopAt?.(properties[index]!.name) ? length : Infinity,
+        shouldStopAt?.(properties[index]!.name) ? length : Infinity,
       ),
     );
     const totals = sumTallies(threadResults);
@@ -278,7 +278,7 @@ export class Sweep {
         ([indexA, { length }], [indexB, { length: otherLength }]) =>
           length - otherLength || indexA - indexB,
       )
-      .map(([index, { length, key }]): Finding => ({
+      .map(([index, { length, key }]): SearchFinding => ({
         property: properties[index]!.name,
         length,
         key,
@@ -299,59 +299,59 @@ export class Sweep {
       },
       tallies: [
         {
-          counts: sumUpToLastLevel(totals.counts, this.width),
+          counts: sumUpToLastLevel(totals.counts, this.countersPerLevel),
           degrees: sumUpToLastLevel(totals.degrees, MAX_DEGREE + 1),
         },
       ],
-      among: (keys, level) => this.among(keys, level),
+      filterInLevel: (keys, level) => this.filterInLevel(keys, level),
     };
   }
 
   /** The length of this thread's shortest finding that ends the exploration, or Infinity. */
-  private get stopAt(): number {
-    const { properties, stopAt } = this.goal;
+  private get stopLength(): number {
+    const { properties, shouldStopAt } = this.goal;
     return properties.reduce(
       (shortestLength, { name }, index) =>
-        stopAt?.(name) ? Math.min(shortestLength, this.watch.lengths[index]!) : shortestLength,
+        shouldStopAt?.(name) ? Math.min(shortestLength, this.monitor.findingLengths[index]!) : shortestLength,
       Infinity,
     );
   }
 
   /** Returns the index of the state in which each acceptor has the given row. */
-  private indexOf({ terms, widest }: Sheet, rows: Int32Array): number {
+  private indexOf({ rankTerms, maxRows }: StateBitset, rows: Int32Array): number {
     const sorted = rows.slice();
     this.space.canonical.sort(sorted);
     return Array.from(
-      this.sheets.seats.acceptor,
-      (acceptor, position) => terms[position * widest + sorted[acceptor]!]!,
+      this.sweepLayout.positions.acceptor,
+      (acceptor, position) => rankTerms[position * maxRows + sorted[acceptor]!]!,
     ).reduce((sum, term) => sum + term, 0);
   }
 
   /** Returns the total number of messages in the state in which each acceptor has the given row. */
   private lengthOf(
-    { sent: sentMessages, block, places: rowOffsets }: Sheet,
+    { sentMessages, block, rowOffsets }: StateBitset,
     rows: Int32Array,
   ): number {
     const { blocks } = this.space;
     return rows.reduce((sum, row, acceptor) => {
-      const machineId = blocks.kindOf[acceptor]!;
+      const machineId = blocks.machineIdOf[acceptor]!;
       return (
         sum +
-        this.said[machineId]![
+        this.messageCounts[machineId]![
           blocks.row[firstEntry(blocks, acceptor, block) + rowOffsets[machineId]![row]!]!
         ]!
       );
-    }, bitsIn(sentMessages));
+    }, popCount(sentMessages));
   }
 
-  private among(keys: readonly Uint32Array[], level: number): Uint32Array[] {
+  private filterInLevel(keys: readonly Uint32Array[], level: number): Uint32Array[] {
     const { blocks, layout } = this.space;
-    const rowOffsets = new Int32Array(blocks.kindOf.length);
+    const rowOffsets = new Int32Array(blocks.machineIdOf.length);
     return keys.filter((key) => {
-      const bitset = this.sheets.bySent.get(unpack(layout, key, 0, rowOffsets));
+      const bitset = this.sweepLayout.bitsetByMessages.get(unpackState(layout, key, 0, rowOffsets));
       if (bitset === undefined) return false;
       const rows = rowOffsets.map(
-        (rowOffset, acceptor) => bitset.numbers[blocks.kindOf[acceptor]!]![rowOffset]!,
+        (rowOffset, acceptor) => bitset.rowByOffset[blocks.machineIdOf[acceptor]!]![rowOffset]!,
       );
       return (
         !rows.includes(-1) &&
@@ -363,14 +363,14 @@ export class Sweep {
 }
 
 /** Picks each property's shortest finding. Ties go to the largest state. */
-function pickShortestFindings(threadResults: readonly SweepPart[]): SweepPart['found'] {
+function pickShortestFindings(threadResults: readonly ThreadSweepResult[]): ThreadSweepResult['findings'] {
   const best = new Map<number, { readonly length: number; readonly key: Uint32Array }>();
-  for (const [index, finding] of threadResults.flatMap(({ found }) => [...found])) {
+  for (const [index, finding] of threadResults.flatMap(({ findings }) => [...findings])) {
     const current = best.get(index);
     if (
       current === undefined ||
       finding.length < current.length ||
-      (finding.length === current.length && isAfter(finding.key, 0, current.key))
+      (finding.length === current.length && isKeyGreater(finding.key, 0, current.key))
     )
       best.set(index, finding);
   }
@@ -379,7 +379,7 @@ function pickShortestFindings(threadResults: readonly SweepPart[]): SweepPart['f
 
 function sumTallies(threadResults: readonly LevelTally[]): LevelTally {
   const sumOf = (select: (tally: LevelTally) => Float64Array): Float64Array =>
-    added(threadResults.map(select));
+    sumArrays(threadResults.map(select));
   return {
     states: sumOf(({ states }) => states),
     counts: sumOf(({ counts }) => counts),

@@ -26,9 +26,9 @@ import { endianness } from 'node:os';
 import { join } from 'node:path';
 import { CheckpointError } from './errors.js';
 import { copyWithTag } from '../space/layout.js';
-import type { Part } from '../bfs/part.js';
-import type { Recipe } from '../recipe.js';
-import type { Finding, Search } from '../bfs/search.js';
+import type { Partition } from '../bfs/part.js';
+import type { ModelConfig } from '../recipe.js';
+import type { SearchFinding, Search } from '../bfs/search.js';
 
 const FORMAT = 'paxcheck-checkpoint';
 const VERSION = 1;
@@ -36,7 +36,7 @@ const MANIFEST = 'checkpoint.json';
 const CHUNK_BYTES = 1 << 20;
 
 /** Describes the file that one partition wrote. The manifest stores these property names. */
-export interface SavedPart {
+export interface SavedPartition {
   readonly kind: 'saved';
   readonly serial: number;
   readonly file: string;
@@ -50,7 +50,7 @@ export interface SavedPart {
 
 export interface Checkpoint {
   /** The model configuration that the search ran with. */
-  readonly recipe: Recipe;
+  readonly recipe: ModelConfig;
   readonly serial: number;
   readonly words: number;
   readonly byteOrder: string;
@@ -61,7 +61,7 @@ export interface Checkpoint {
     readonly length: number;
     readonly key: readonly number[];
   }[];
-  readonly files: readonly Omit<SavedPart, 'kind' | 'serial'>[];
+  readonly files: readonly Omit<SavedPartition, 'kind' | 'serial'>[];
 }
 
 const damagedError = (dir: string, problem: string): CheckpointError =>
@@ -75,7 +75,7 @@ const damagedError = (dir: string, problem: string): CheckpointError =>
  * Creates the checkpoint folder and checks that it is writable, so that a long search does not fail
  * to save later. Throws CheckpointError.
  */
-export function makeFolder(dir: string): void {
+export function prepareCheckpointFolder(dir: string): void {
   try {
     // Not recursive, because a recursive mkdir under /proc never returns in Node 20.
     if (!existsSync(dir)) mkdirSync(dir);
@@ -91,7 +91,7 @@ export function makeFolder(dir: string): void {
 }
 
 /** Writes a partition's states, each tagged with its level. File system errors propagate. */
-export function writePart(dir: string, serial: number, id: number, partition: Part): SavedPart {
+export function writePartition(dir: string, serial: number, id: number, partition: Partition): SavedPartition {
   const file = `states-${serial}-${id}.bin`;
   const descriptor = openSync(join(dir, file), 'w');
   const hash = createHash('sha256');
@@ -105,7 +105,7 @@ export function writePart(dir: string, serial: number, id: number, partition: Pa
     usedWords = 0;
   };
   try {
-    partition.forEachKept((keys, offset, tag) => {
+    partition.forEachRetained((keys, offset, tag) => {
       if (usedWords + partition.words > buffer.length) flush();
       copyWithTag(keys, offset, buffer, usedWords, partition.words, tag);
       usedWords += partition.words;
@@ -132,9 +132,9 @@ export function writePart(dir: string, serial: number, id: number, partition: Pa
 /** Atomically replaces the manifest, then deletes the state files that it no longer needs. */
 export function writeManifest(
   dir: string,
-  config: Recipe,
+  config: ModelConfig,
   { levels, findings }: Pick<Search, 'levels' | 'findings'>,
-  savedPartitions: readonly SavedPart[],
+  savedPartitions: readonly SavedPartition[],
   words: number,
 ): void {
   const checkpoint: Checkpoint = {
@@ -253,11 +253,11 @@ function forEachChunk(
 }
 
 /** Loads the saved states that the partition owns. */
-export function restore(dir: string, { files, words, levels }: Checkpoint, partition: Part): void {
+export function restorePartition(dir: string, { files, words, levels }: Checkpoint, partition: Partition): void {
   const lastLevel = levels.length - 1;
   const stateBytes = words * 4;
-  partition.makeRoom(levels);
-  if (!partition.levels.keeps)
+  partition.reserve(levels);
+  if (!partition.levels.retainsLevels)
     for (const { file } of files) restoreRange(join(dir, file), 0, Infinity, partition, lastLevel);
   else {
     const fileOffsets = files.map(() => 0);
@@ -279,7 +279,7 @@ function restoreRange(
   path: string,
   start: number,
   length: number,
-  partition: Part,
+  partition: Partition,
   lastLevel: number,
 ): void {
   const { words } = partition;
@@ -291,13 +291,13 @@ function restoreRange(
     const completeBytes = bytes.length - (bytes.length % (words * 4));
     const states = new Uint32Array(bytes.buffer, 0, completeBytes / 4);
     for (let offset = 0; offset < states.length; offset += words)
-      partition.takeBack(states, offset, lastLevel);
+      partition.restoreState(states, offset, lastLevel);
     leftover = bytes.slice(completeBytes);
   };
   forEachChunk(path, restoreChunk, start, length);
 }
 
-function addTallies(partition: Part, files: Checkpoint['files']): void {
+function addTallies(partition: Partition, files: Checkpoint['files']): void {
   for (const { counts, degrees } of files) {
     counts.forEach((count, index) => (partition.counts[index]! += count));
     degrees.forEach((count, index) => (partition.degrees[index]! += count));
@@ -305,5 +305,5 @@ function addTallies(partition: Part, files: Checkpoint['files']): void {
 }
 
 /** Converts the checkpoint's findings to the form that the search uses. */
-export const findingsOf = ({ findings }: Checkpoint): Finding[] =>
+export const checkpointFindings = ({ findings }: Checkpoint): SearchFinding[] =>
   findings.map(({ property, length, key }) => ({ property, length, key: Uint32Array.from(key) }));

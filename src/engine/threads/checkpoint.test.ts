@@ -12,8 +12,8 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { bundled } from '../../../.ci/bundled.mjs';
-import type { Recipe } from '../recipe.js';
-import { exploreRecipe } from './threads-node.js';
+import type { ModelConfig } from '../recipe.js';
+import { exploreConfig } from './threads-node.js';
 
 let dir: string;
 beforeEach(() => {
@@ -26,18 +26,18 @@ afterEach(() => {
 const checkpointOptions = (
   threads: number,
   resume = true,
-): Parameters<typeof exploreRecipe>[1] => ({
+): Parameters<typeof exploreConfig>[1] => ({
   threads,
-  checkpoint: { dir, every: 0, resume },
+  checkpoint: { dir, intervalMs: 0, resume },
 });
 
 /** Runs a checkpointed search and stops it after `maxStates` states, as if it had been killed. */
-const searchUntil = (config: Recipe, threads: number, maxStates: number): Promise<unknown> =>
-  exploreRecipe(config, { ...checkpointOptions(threads), maxStates });
+const searchUntil = (config: ModelConfig, threads: number, maxStates: number): Promise<unknown> =>
+  exploreConfig(config, { ...checkpointOptions(threads), maxStates });
 
 describe('a checkpointed search', () => {
   // D2 is not graded, so its states are compared with those of all earlier levels.
-  const configs: Recipe[] = [
+  const configs: ModelConfig[] = [
     { acceptors: 3, ballots: 3, values: 2 },
     { mutant: 'D2', acceptors: 3, ballots: 2, values: 2, exhaust: true },
     { mutant: 'A1', acceptors: 3, ballots: 3, values: 2, exhaust: true },
@@ -49,7 +49,7 @@ describe('a checkpointed search', () => {
     )(
     'resumes with a different number of threads and gives the same result (mutant $mutant)',
     async (config) => {
-      const { bytes: _, threads: _t, ...expected } = await exploreRecipe(config, { threads: 1 });
+      const { bytes: _, threads: _t, ...expected } = await exploreConfig(config, { threads: 1 });
       await searchUntil(config, 1, 500);
       await searchUntil(config, 3, 3000);
       for (const threads of [2, 1]) {
@@ -57,7 +57,7 @@ describe('a checkpointed search', () => {
           bytes: __,
           threads: __t,
           ...resumedResult
-        } = await exploreRecipe(config, { threads, checkpoint: { dir, every: 1e9, resume: true } });
+        } = await exploreConfig(config, { threads, checkpoint: { dir, intervalMs: 1e9, resume: true } });
         expect(resumedResult).toEqual(expected);
       }
     },
@@ -75,7 +75,7 @@ describe('a checkpointed search', () => {
   it('cannot be resumed with different bounds', async () => {
     await searchUntil({ acceptors: 3, ballots: 3, values: 2 }, 1, 5000);
     await expect(
-      exploreRecipe({ acceptors: 3, ballots: 2, values: 2 }, checkpointOptions(1)),
+      exploreConfig({ acceptors: 3, ballots: 2, values: 2 }, checkpointOptions(1)),
     ).rejects.toMatchObject({
       name: 'CheckpointError',
       code: 'OTHER_SEARCH',
@@ -105,7 +105,7 @@ describe('a checkpointed search', () => {
     await searchUntil({ acceptors: 3, ballots: 3, values: 2 }, 1, 5000);
     damage();
     await expect(
-      exploreRecipe({ acceptors: 3, ballots: 3, values: 2 }, checkpointOptions(1)),
+      exploreConfig({ acceptors: 3, ballots: 3, values: 2 }, checkpointOptions(1)),
     ).rejects.toMatchObject({ name: 'CheckpointError', code: 'DAMAGED' });
   });
 });

@@ -11,7 +11,7 @@ export class CheckpointError extends Error {
 }
 
 /** Thrown in a thread because another thread of the exploration has failed. */
-export class CrewError extends Error {
+export class PeerThreadError extends Error {
   override readonly name = 'CrewError';
 
   constructor() {

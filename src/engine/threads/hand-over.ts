@@ -1,19 +1,19 @@
 /** An in-memory checkpoint, with which a single-threaded search continues on several threads. */
-import type { Part } from '../bfs/part.js';
-import type { Resumed, Search, Tally } from '../bfs/search.js';
+import type { Partition } from '../bfs/part.js';
+import type { ResumePoint, Search, StepTally } from '../bfs/search.js';
 import { copyWithTag } from '../space/layout.js';
 
-export interface HandOver extends Resumed, Tally {
+export interface SearchSnapshot extends ResumePoint, StepTally {
   /** The packed states with their level tags, in level order if the search retains levels. */
   readonly states: Uint32Array;
 }
 
 /** Copies the search's states into shared memory. Call it at the end of a level. */
-export function handOver({ part: partition, levels, findings }: Search): HandOver {
+export function snapshotSearch({ partition, levels, findings }: Search): SearchSnapshot {
   const { words } = partition;
-  const states = new Uint32Array(new SharedArrayBuffer(partition.stored * words * 4));
+  const states = new Uint32Array(new SharedArrayBuffer(partition.storedCount * words * 4));
   let target = 0;
-  partition.forEachKept((keys, offset, tag) => {
+  partition.forEachRetained((keys, offset, tag) => {
     copyWithTag(keys, offset, states, target, words, tag);
     target += words;
   });
@@ -27,14 +27,14 @@ export function handOver({ part: partition, levels, findings }: Search): HandOve
 }
 
 /** Loads the snapshot's states that the partition owns. */
-export function takeOver({ states, levels, counts, degrees }: HandOver, partition: Part): void {
+export function restoreFromSnapshot({ states, levels, counts, degrees }: SearchSnapshot, partition: Partition): void {
   const lastLevel = levels.length - 1;
-  partition.makeRoom(levels);
+  partition.reserve(levels);
   let offset = 0;
   levels.forEach((count, level) => {
     for (const end = offset + count * partition.words; offset < end; offset += partition.words)
-      partition.takeBack(states, offset, lastLevel);
-    if (partition.levels.keeps || level === lastLevel) partition.nextLevel(level);
+      partition.restoreState(states, offset, lastLevel);
+    if (partition.levels.retainsLevels || level === lastLevel) partition.nextLevel(level);
   });
   if (!partition.isFirst) return;
   partition.counts.set(counts);

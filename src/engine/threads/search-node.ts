@@ -1,47 +1,47 @@
 /** Runs a breadth-first search across threads, one partition each, and writes its checkpoints. */
-import type { HandOver } from './hand-over.js';
-import { takeOver } from './hand-over.js';
+import type { SearchSnapshot } from './hand-over.js';
+import { restoreFromSnapshot } from './hand-over.js';
 import { CheckpointError } from './errors.js';
 import type { Checkpoint } from './checkpoint-node.js';
 import {
-  findingsOf,
-  makeFolder,
+  checkpointFindings,
+  prepareCheckpointFolder,
   readCheckpoint,
-  restore,
+  restorePartition,
   writeManifest,
-  writePart,
+  writePartition,
 } from './checkpoint-node.js';
-import { Alone } from '../bfs/rounds.js';
-import type { Plan } from '../engine.js';
-import type { Among } from '../bfs/levels.js';
-import { Levels, statesAmong } from '../bfs/levels.js';
-import type { Part } from '../bfs/part.js';
-import type { Recipe } from '../recipe.js';
-import type { Explored, SearchResult } from '../bfs/search.js';
+import { SinglePartitionGroup } from '../bfs/rounds.js';
+import type { ExplorationPlan } from '../engine.js';
+import type { LevelFilter } from '../bfs/levels.js';
+import { LevelQueue, filterStatesInLevel } from '../bfs/levels.js';
+import type { Partition } from '../bfs/part.js';
+import type { ModelConfig } from '../recipe.js';
+import type { StrategyOutcome, SearchResult } from '../bfs/search.js';
 import { Search } from '../bfs/search.js';
-import type { Meeting } from './shared-search.js';
-import { SharedCrew, giveUp, meetingFor } from './shared-search.js';
-import type { Attempt, FromWorker, PartReport, SearchTask } from './tasks-node.js';
-import { Workers, inSlices } from './workers-node.js';
+import type { SharedSearchMemory } from './shared-search.js';
+import { SharedPartitionGroup, abortSearch, allocateSearchMemory } from './shared-search.js';
+import type { SaveResult, WorkerMessage, PartitionReport, SearchTask } from './tasks-node.js';
+import { WorkerPool, runInTimeSlices } from './workers-node.js';
 import { StateTable } from '../bfs/visited.js';
 import type { ThreadOptions } from './thread-options.js';
 import { MAIN_WAIT_MS } from './thread-options.js';
 
-export interface PartSearch {
+export interface PartitionSearch {
   readonly search: Search;
   readonly rounds: Generator<undefined, SearchResult>;
-  readonly report: () => PartReport;
+  readonly report: () => PartitionReport;
 }
 
 /** Sets up the search of one partition. `maxWaitMs` limits each wait for the other threads. */
-export function searchPart(
-  plan: Plan,
+export function createPartitionSearch(
+  plan: ExplorationPlan,
   task: SearchTask,
   maxWaitMs: number,
-  onSaved: (saveResult: Attempt) => void,
+  onSaved: (saveResult: SaveResult) => void,
   hooks: Pick<ThreadOptions, 'interrupted' | 'progress'> & { wantsToSave?: () => boolean } = {},
-): PartSearch {
-  const group = task.meeting === null ? null : new SharedCrew(task.meeting, task.id, maxWaitMs);
+): PartitionSearch {
+  const group = task.sharedMemory === null ? null : new SharedPartitionGroup(task.sharedMemory, task.id, maxWaitMs);
   let { serial } = task;
   const search: Search = new Search({
     space: plan.space,
@@ -51,33 +51,33 @@ export function searchPart(
       ...(hooks.interrupted && { interrupted: hooks.interrupted }),
       ...(hooks.progress && { progress: hooks.progress }),
     },
-    crew: group ?? new Alone(),
-    share:
+    group: group ?? new SinglePartitionGroup(),
+    partitionConfig:
       group === null ? {} : { post: group.post, allocate: (bytes) => new SharedArrayBuffer(bytes) },
-    save: ({ part }) => {
-      if (task.dir !== undefined) onSaved(trySavePartition(task.dir, serial++, task.id, part));
+    save: ({ partition }) => {
+      if (task.dir !== undefined) onSaved(trySavePartition(task.dir, serial++, task.id, partition));
     },
     ...(hooks.wantsToSave && { wantsToSave: hooks.wantsToSave }),
   });
   const { checkpoint: resumedCheckpoint, snapshot, dir } = task;
   if (resumedCheckpoint !== undefined && dir !== undefined)
-    restore(dir, resumedCheckpoint, search.part);
-  if (snapshot !== undefined) takeOver(snapshot, search.part);
+    restorePartition(dir, resumedCheckpoint, search.partition);
+  if (snapshot !== undefined) restoreFromSnapshot(snapshot, search.partition);
   const rounds = search.run(
     resumedCheckpoint
-      ? { levels: resumedCheckpoint.levels, findings: findingsOf(resumedCheckpoint) }
+      ? { levels: resumedCheckpoint.levels, findings: checkpointFindings(resumedCheckpoint) }
       : snapshot,
   );
-  const report = (): PartReport => {
-    const { counts, degrees, table, levels } = search.part;
-    return { kind: 'end', counts, degrees, table: table.image, levels: levels.image };
+  const report = (): PartitionReport => {
+    const { counts, degrees, table, levels } = search.partition;
+    return { kind: 'end', counts, degrees, table: table.snapshot, levels: levels.snapshot };
   };
   return { search, rounds, report };
 }
 
-function trySavePartition(dir: string, serial: number, id: number, partition: Part): Attempt {
+function trySavePartition(dir: string, serial: number, id: number, partition: Partition): SaveResult {
   try {
-    return writePart(dir, serial, id, partition);
+    return writePartition(dir, serial, id, partition);
   } catch (error) {
     return { kind: 'unsaved', reason: (error as Error).message };
   }
@@ -85,28 +85,28 @@ function trySavePartition(dir: string, serial: number, id: number, partition: Pa
 
 /** Coordinates a search that runs on several threads or writes checkpoints. */
 export class SearchCoordinator {
-  private readonly reports = new Map<number, PartReport>();
-  private lastSave = performance.now();
-  private saved: Attempt[] = [];
-  private snapshot: Pick<Search, 'levels' | 'findings'> = { levels: [], findings: [] };
+  private readonly reports = new Map<number, PartitionReport>();
+  private lastSaveTime = performance.now();
+  private saveResults: SaveResult[] = [];
+  private savedProgress: Pick<Search, 'levels' | 'findings'> = { levels: [], findings: [] };
 
   constructor(
-    private readonly workers: Workers,
-    private readonly recipe: Recipe,
-    private readonly plan: Plan,
+    private readonly workers: WorkerPool,
+    private readonly config: ModelConfig,
+    private readonly plan: ExplorationPlan,
     private readonly options: ThreadOptions,
   ) {}
 
-  async run(snapshot?: HandOver): Promise<Explored> {
+  async run(snapshot?: SearchSnapshot): Promise<StrategyOutcome> {
     const { threads, checkpoint, maxStates, maxBytes } = this.options;
-    if (checkpoint !== undefined) makeFolder(checkpoint.dir);
+    if (checkpoint !== undefined) prepareCheckpointFolder(checkpoint.dir);
     const resumedCheckpoint = checkpoint?.resume ? this.checkpointToResume(checkpoint.dir) : null;
     const { layout } = this.plan.space;
     const sharedMemory =
-      threads > 1 ? meetingFor(threads, layout.words, this.plan.goal.properties.length) : null;
+      threads > 1 ? allocateSearchMemory(threads, layout.words, this.plan.goal.properties.length) : null;
     const task: Omit<SearchTask, 'id'> = {
       kind: 'search',
-      meeting: sharedMemory,
+      sharedMemory,
       limits: {
         ...(maxStates !== undefined && { maxStates }),
         ...(maxBytes !== undefined && { maxBytes }),
@@ -117,45 +117,45 @@ export class SearchCoordinator {
       ...(snapshot && { snapshot }),
     };
     for (let id = 1; id < threads; id++)
-      this.workers.give(id, { ...task, id }, (message) => this.hear(id, message));
-    const { search, rounds, report } = searchPart(
+      this.workers.assign(id, { ...task, id }, (message) => this.handleMessage(id, message));
+    const { search, rounds, report } = createPartitionSearch(
       this.plan,
       { ...task, id: 0 },
       MAIN_WAIT_MS,
       (saveResult) => this.onSavedHere(search, saveResult),
-      this.extras(checkpoint?.every),
+      this.searchHooks(checkpoint?.intervalMs),
     );
     const result = await this.finish(rounds, sharedMemory);
     this.reports.set(0, report());
-    await this.workers.until(() => this.reports.size === threads);
-    return { result, tallies: [...this.reports.values()], among: this.among() };
+    await this.workers.waitUntil(() => this.reports.size === threads);
+    return { result, tallies: [...this.reports.values()], filterInLevel: this.createLevelFilter() };
   }
 
   private checkpointToResume(dir: string): Checkpoint | null {
     const checkpoint = readCheckpoint(dir);
-    if (checkpoint !== null && JSON.stringify(checkpoint.recipe) !== JSON.stringify(this.recipe)) {
+    if (checkpoint !== null && JSON.stringify(checkpoint.recipe) !== JSON.stringify(this.config)) {
       throw new CheckpointError(
         'OTHER_SEARCH',
-        `the checkpoint in ${dir} is of another search: ${describeDifferences(checkpoint.recipe, this.recipe)}`,
+        `the checkpoint in ${dir} is of another search: ${describeDifferences(checkpoint.recipe, this.config)}`,
         'resume with the same bounds and options that it was started with, or name another folder',
       );
     }
     return checkpoint;
   }
 
-  private extras(intervalMs: number | undefined): Parameters<typeof searchPart>[4] {
+  private searchHooks(intervalMs: number | undefined): Parameters<typeof createPartitionSearch>[4] {
     const { interrupted, progress } = this.options;
     return {
       ...(interrupted && { interrupted }),
       ...(progress && { progress }),
       ...(intervalMs !== undefined && {
         wantsToSave: () =>
-          this.saved.length === 0 && performance.now() - this.lastSave >= intervalMs,
+          this.saveResults.length === 0 && performance.now() - this.lastSaveTime >= intervalMs,
       }),
     };
   }
 
-  private hear(id: number, message: FromWorker): boolean {
+  private handleMessage(id: number, message: WorkerMessage): boolean {
     if (message.kind === 'end') this.reports.set(id, message);
     else if (message.kind === 'saved' || message.kind === 'unsaved') this.onSaved(message);
     return message.kind === 'end';
@@ -163,35 +163,35 @@ export class SearchCoordinator {
 
   private async finish(
     rounds: Generator<undefined, SearchResult>,
-    sharedMemory: Meeting | null,
+    sharedMemory: SharedSearchMemory | null,
   ): Promise<SearchResult> {
     try {
-      return await inSlices(rounds, this.workers);
+      return await runInTimeSlices(rounds, this.workers);
     } catch (error) {
-      if (sharedMemory !== null) giveUp(sharedMemory);
+      if (sharedMemory !== null) abortSearch(sharedMemory);
       throw await this.workers.causeOf(error);
     }
   }
 
-  private onSavedHere({ levels, findings }: Search, saveResult: Attempt): void {
-    this.snapshot = { levels: [...levels], findings: [...findings] };
-    this.lastSave = performance.now();
+  private onSavedHere({ levels, findings }: Search, saveResult: SaveResult): void {
+    this.savedProgress = { levels: [...levels], findings: [...findings] };
+    this.lastSaveTime = performance.now();
     this.onSaved(saveResult);
   }
 
   /** Collects the partitions' save results, and writes the manifest once all have arrived. */
-  private onSaved(saveResult: Attempt): void {
-    this.saved.push(saveResult);
-    if (this.saved.length < this.options.threads) return;
-    const savedPartitions = this.saved.flatMap((part) => (part.kind === 'saved' ? [part] : []));
-    const failure = this.saved.find((part) => part.kind === 'unsaved');
-    this.saved = [];
+  private onSaved(saveResult: SaveResult): void {
+    this.saveResults.push(saveResult);
+    if (this.saveResults.length < this.options.threads) return;
+    const savedPartitions = this.saveResults.flatMap((part) => (part.kind === 'saved' ? [part] : []));
+    const failure = this.saveResults.find((part) => part.kind === 'unsaved');
+    this.saveResults = [];
     try {
       if (failure !== undefined) throw new Error(failure.reason);
       writeManifest(
         this.options.checkpoint!.dir,
-        this.recipe,
-        this.snapshot,
+        this.config,
+        this.savedProgress,
         savedPartitions,
         this.plan.space.layout.words,
       );
@@ -200,21 +200,21 @@ export class SearchCoordinator {
     }
   }
 
-  private among(): Among {
+  private createLevelFilter(): LevelFilter {
     const partitions = [...this.reports.values()].map(({ table, levels }) => ({
-      table: StateTable.of(table),
-      levels: Levels.of(levels, this.plan.space.graded),
+      table: StateTable.fromSnapshot(table),
+      levels: LevelQueue.fromSnapshot(levels, this.plan.space.isGraded),
     }));
     return (keys, level) =>
-      partitions.flatMap(({ table, levels }) => statesAmong(table, levels, keys, level));
+      partitions.flatMap(({ table, levels }) => filterStatesInLevel(table, levels, keys, level));
   }
 }
 
 /** Describes the fields in which two model configurations differ. */
-function describeDifferences(savedConfig: Recipe, requestedConfig: Recipe): string {
+function describeDifferences(savedConfig: ModelConfig, requestedConfig: ModelConfig): string {
   const names = [
     ...new Set([...Object.keys(savedConfig), ...Object.keys(requestedConfig)]),
-  ] as (keyof Recipe)[];
+  ] as (keyof ModelConfig)[];
   const format = (value: unknown): string => (value === undefined ? 'none' : JSON.stringify(value));
   return names
     .filter((name) => format(savedConfig[name]) !== format(requestedConfig[name]))

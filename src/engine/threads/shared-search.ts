@@ -9,8 +9,8 @@
  * foreign successor and one barrier per round. threads.test.ts requires the same counts and
  * counterexamples as a single thread.
  */
-import type { Crew, Standing } from '../bfs/rounds.js';
-import { CrewError } from './errors.js';
+import type { PartitionGroup, PartitionStatus } from '../bfs/rounds.js';
+import { PeerThreadError } from './errors.js';
 
 /** The capacity of a mailbox. Further states wait for the next round. */
 const MAILBOX_STATES = 1 << 14;
@@ -24,70 +24,70 @@ const STATUS_FIELDS = 6;
 const SPIN_COUNT = 4000;
 
 /** The memory that all threads of a search share. */
-export interface Meeting {
-  readonly parts: number;
+export interface SharedSearchMemory {
+  readonly partitionCount: number;
   readonly words: number;
-  readonly properties: number;
+  readonly propertyCount: number;
   /** Three counters: the threads that have arrived, the completed rounds, and a failure flag. */
-  readonly gate: SharedArrayBuffer;
-  readonly standings: SharedArrayBuffer;
-  readonly found: SharedArrayBuffer;
-  readonly boxes: SharedArrayBuffer;
-  readonly filled: SharedArrayBuffer;
+  readonly barrier: SharedArrayBuffer;
+  readonly statusFields: SharedArrayBuffer;
+  readonly findingKeys: SharedArrayBuffer;
+  readonly mailboxes: SharedArrayBuffer;
+  readonly mailboxCounts: SharedArrayBuffer;
 }
 
-export function meetingFor(partitionCount: number, words: number, properties: number): Meeting {
+export function allocateSearchMemory(partitionCount: number, words: number, propertyCount: number): SharedSearchMemory {
   return {
-    parts: partitionCount,
+    partitionCount,
     words,
-    properties,
-    gate: new SharedArrayBuffer(12),
-    standings: new SharedArrayBuffer(2 * partitionCount * STATUS_FIELDS * 8),
-    found: new SharedArrayBuffer(2 * partitionCount * properties * (1 + words) * 4),
-    boxes: new SharedArrayBuffer(2 * partitionCount * partitionCount * MAILBOX_STATES * words * 4),
-    filled: new SharedArrayBuffer(2 * partitionCount * partitionCount * COUNTER_STRIDE_WORDS * 4),
+    propertyCount,
+    barrier: new SharedArrayBuffer(12),
+    statusFields: new SharedArrayBuffer(2 * partitionCount * STATUS_FIELDS * 8),
+    findingKeys: new SharedArrayBuffer(2 * partitionCount * propertyCount * (1 + words) * 4),
+    mailboxes: new SharedArrayBuffer(2 * partitionCount * partitionCount * MAILBOX_STATES * words * 4),
+    mailboxCounts: new SharedArrayBuffer(2 * partitionCount * partitionCount * COUNTER_STRIDE_WORDS * 4),
   };
 }
 
 const [ARRIVED, ROUNDS, FAILED] = [0, 1, 2] as const;
 
 /** Tells all threads that the search has failed. */
-export function giveUp({ gate }: Meeting): void {
-  const view = new Int32Array(gate);
+export function abortSearch({ barrier }: SharedSearchMemory): void {
+  const view = new Int32Array(barrier);
   Atomics.store(view, FAILED, 1);
   Atomics.add(view, ROUNDS, 1);
   Atomics.notify(view, ROUNDS);
 }
 
-export class SharedCrew implements Crew {
-  readonly parts: number;
-  private readonly gate: Int32Array;
-  private readonly standings: Float64Array;
-  private readonly found: Uint32Array;
-  private readonly boxes: Uint32Array;
-  private readonly filled: Int32Array;
+export class SharedPartitionGroup implements PartitionGroup {
+  readonly partitionCount: number;
+  private readonly barrier: Int32Array;
+  private readonly statusFields: Float64Array;
+  private readonly findingKeys: Uint32Array;
+  private readonly mailboxes: Uint32Array;
+  private readonly mailboxCounts: Int32Array;
   private round = 0;
   /**
    * The number of completed rounds when this thread arrived at the barrier, or -1 while it works.
    */
   private arrivedAt = -1;
   /** For each partition, the words of the states that did not fit into its mailbox. */
-  private readonly late: number[][];
-  private caughtUp = 0;
+  private readonly overflow: number[][];
+  private resentCount = 0;
 
   /** `maxWaitMs` limits each wait for the other threads before control returns to the caller. */
   constructor(
-    private readonly meeting: Meeting,
+    private readonly sharedMemory: SharedSearchMemory,
     readonly id: number,
-    private readonly patience: number,
+    private readonly maxWaitMs: number,
   ) {
-    this.parts = meeting.parts;
-    this.gate = new Int32Array(meeting.gate);
-    this.standings = new Float64Array(meeting.standings);
-    this.found = new Uint32Array(meeting.found);
-    this.boxes = new Uint32Array(meeting.boxes);
-    this.filled = new Int32Array(meeting.filled);
-    this.late = Array.from({ length: meeting.parts }, () => []);
+    this.partitionCount = sharedMemory.partitionCount;
+    this.barrier = new Int32Array(sharedMemory.barrier);
+    this.statusFields = new Float64Array(sharedMemory.statusFields);
+    this.findingKeys = new Uint32Array(sharedMemory.findingKeys);
+    this.mailboxes = new Uint32Array(sharedMemory.mailboxes);
+    this.mailboxCounts = new Int32Array(sharedMemory.mailboxCounts);
+    this.overflow = Array.from({ length: sharedMemory.partitionCount }, () => []);
   }
 
   /**
@@ -96,114 +96,114 @@ export class SharedCrew implements Crew {
    */
   private get backlog(): number {
     return (
-      this.late.reduce((sum, words) => sum + words.length, 0) / this.meeting.words + this.caughtUp
+      this.overflow.reduce((sum, words) => sum + words.length, 0) / this.sharedMemory.words + this.resentCount
     );
   }
 
-  get isBehind(): boolean {
-    return this.late.some((words) => words.length > 0);
+  get hasBacklog(): boolean {
+    return this.overflow.some((words) => words.length > 0);
   }
 
-  private box(round: number, from: number, target: number): number {
-    return ((round & 1) * this.parts + from) * this.parts + target;
+  private mailboxIndex(round: number, from: number, target: number): number {
+    return ((round & 1) * this.partitionCount + from) * this.partitionCount + target;
   }
 
   readonly post = (owner: number, keys: Uint32Array, offset: number): void => {
-    const { words } = this.meeting;
-    const mailbox = this.box(this.round, this.id, owner);
-    const count = this.filled[mailbox * COUNTER_STRIDE_WORDS]!;
+    const { words } = this.sharedMemory;
+    const mailbox = this.mailboxIndex(this.round, this.id, owner);
+    const count = this.mailboxCounts[mailbox * COUNTER_STRIDE_WORDS]!;
     if (count === MAILBOX_STATES) {
-      for (let word = 0; word < words; word++) this.late[owner]!.push(keys[offset + word]!);
+      for (let word = 0; word < words; word++) this.overflow[owner]!.push(keys[offset + word]!);
       return;
     }
     const target = (mailbox * MAILBOX_STATES + count) * words;
-    for (let word = 0; word < words; word++) this.boxes[target + word] = keys[offset + word]!;
-    this.filled[mailbox * COUNTER_STRIDE_WORDS] = count + 1;
+    for (let word = 0; word < words; word++) this.mailboxes[target + word] = keys[offset + word]!;
+    this.mailboxCounts[mailbox * COUNTER_STRIDE_WORDS] = count + 1;
   };
 
   collect(receive: (keys: Uint32Array, offset: number) => void): void {
-    const { words } = this.meeting;
-    this.caughtUp = 0;
-    for (let peer = 0; peer < this.parts; peer++) {
+    const { words } = this.sharedMemory;
+    this.resentCount = 0;
+    for (let peer = 0; peer < this.partitionCount; peer++) {
       if (peer === this.id) continue;
-      this.filled[this.box(this.round, this.id, peer) * COUNTER_STRIDE_WORDS] = 0;
-      this.sendLate(peer);
-      const mailbox = this.box(this.round + 1, peer, this.id);
-      for (let i = 0, count = this.filled[mailbox * COUNTER_STRIDE_WORDS]!; i < count; i++)
-        receive(this.boxes, (mailbox * MAILBOX_STATES + i) * words);
+      this.mailboxCounts[this.mailboxIndex(this.round, this.id, peer) * COUNTER_STRIDE_WORDS] = 0;
+      this.sendOverflow(peer);
+      const mailbox = this.mailboxIndex(this.round + 1, peer, this.id);
+      for (let i = 0, count = this.mailboxCounts[mailbox * COUNTER_STRIDE_WORDS]!; i < count; i++)
+        receive(this.mailboxes, (mailbox * MAILBOX_STATES + i) * words);
     }
   }
 
-  private sendLate(peer: number): void {
-    if (this.late[peer]!.length === 0) return;
-    const overflowWords = Uint32Array.from(this.late[peer]!);
-    this.late[peer] = [];
-    this.caughtUp += overflowWords.length / this.meeting.words;
-    for (let offset = 0; offset < overflowWords.length; offset += this.meeting.words)
+  private sendOverflow(peer: number): void {
+    if (this.overflow[peer]!.length === 0) return;
+    const overflowWords = Uint32Array.from(this.overflow[peer]!);
+    this.overflow[peer] = [];
+    this.resentCount += overflowWords.length / this.sharedMemory.words;
+    for (let offset = 0; offset < overflowWords.length; offset += this.sharedMemory.words)
       this.post(peer, overflowWords, offset);
   }
 
-  meet(status: Standing): boolean {
+  arriveAtBarrier(status: PartitionStatus): boolean {
     if (this.arrivedAt < 0) this.arrive(status);
-    if (!this.isOver()) return false;
-    if (Atomics.load(this.gate, FAILED) !== 0) throw new CrewError();
+    if (!this.isRoundOver()) return false;
+    if (Atomics.load(this.barrier, FAILED) !== 0) throw new PeerThreadError();
     this.arrivedAt = -1;
     this.round++;
     return true;
   }
 
-  private arrive(status: Standing): void {
-    this.write(status);
-    this.arrivedAt = Atomics.load(this.gate, ROUNDS);
-    if (Atomics.add(this.gate, ARRIVED, 1) + 1 < this.parts) return;
-    Atomics.store(this.gate, ARRIVED, 0);
-    Atomics.add(this.gate, ROUNDS, 1);
-    Atomics.notify(this.gate, ROUNDS);
+  private arrive(status: PartitionStatus): void {
+    this.writeStatus(status);
+    this.arrivedAt = Atomics.load(this.barrier, ROUNDS);
+    if (Atomics.add(this.barrier, ARRIVED, 1) + 1 < this.partitionCount) return;
+    Atomics.store(this.barrier, ARRIVED, 0);
+    Atomics.add(this.barrier, ROUNDS, 1);
+    Atomics.notify(this.barrier, ROUNDS);
   }
 
-  private isOver(): boolean {
+  private isRoundOver(): boolean {
     for (let spin = 0; spin < SPIN_COUNT; spin++)
-      if (Atomics.load(this.gate, ROUNDS) !== this.arrivedAt) return true;
-    Atomics.wait(this.gate, ROUNDS, this.arrivedAt, this.patience);
+      if (Atomics.load(this.barrier, ROUNDS) !== this.arrivedAt) return true;
+    Atomics.wait(this.barrier, ROUNDS, this.arrivedAt, this.maxWaitMs);
     // Check again after waking: a delayed thread's notification may be meant for the previous
     // round.
-    return Atomics.load(this.gate, ROUNDS) !== this.arrivedAt;
+    return Atomics.load(this.barrier, ROUNDS) !== this.arrivedAt;
   }
 
-  private write({ open, waiting, stored, bytes, stop, save, found }: Standing): void {
-    const statusIndex = (this.round & 1) * this.parts + this.id;
-    this.standings.set(
-      [open + this.backlog, waiting, stored, bytes, stop, save ? 1 : 0],
+  private writeStatus({ unexpandedCount, nextLevelCount, storedCount, bytes, stopCode, wantsCheckpoint, findingKeys }: PartitionStatus): void {
+    const statusIndex = (this.round & 1) * this.partitionCount + this.id;
+    this.statusFields.set(
+      [unexpandedCount + this.backlog, nextLevelCount, storedCount, bytes, stopCode, wantsCheckpoint ? 1 : 0],
       statusIndex * STATUS_FIELDS,
     );
-    const width = 1 + this.meeting.words;
-    for (let index = 0; index < this.meeting.properties; index++) {
-      const offset = (statusIndex * this.meeting.properties + index) * width;
-      const key = found.get(index);
-      this.found[offset] = key === undefined ? 0 : 1;
-      if (key !== undefined) this.found.set(key, offset + 1);
+    const width = 1 + this.sharedMemory.words;
+    for (let index = 0; index < this.sharedMemory.propertyCount; index++) {
+      const offset = (statusIndex * this.sharedMemory.propertyCount + index) * width;
+      const key = findingKeys.get(index);
+      this.findingKeys[offset] = key === undefined ? 0 : 1;
+      if (key !== undefined) this.findingKeys.set(key, offset + 1);
     }
   }
 
   /** Returns the statuses of the round that just ended. */
-  all(): readonly Standing[] {
-    return Array.from({ length: this.parts }, (_, partition) =>
-      this.read(((this.round + 1) & 1) * this.parts + partition),
+  statuses(): readonly PartitionStatus[] {
+    return Array.from({ length: this.partitionCount }, (_, partition) =>
+      this.readStatus(((this.round + 1) & 1) * this.partitionCount + partition),
     );
   }
 
-  private read(statusIndex: number): Standing {
-    const [open, waiting, stored, bytes, stop, save] = this.standings.subarray(
+  private readStatus(statusIndex: number): PartitionStatus {
+    const [unexpandedCount, nextLevelCount, storedCount, bytes, stopCode, save] = this.statusFields.subarray(
       statusIndex * STATUS_FIELDS,
       (statusIndex + 1) * STATUS_FIELDS,
     ) as unknown as [number, number, number, number, number, number];
-    const found = new Map<number, Uint32Array>();
-    const { properties, words } = this.meeting;
-    for (let index = 0; index < properties; index++) {
-      const offset = (statusIndex * properties + index) * (1 + words);
-      if (this.found[offset] === 1)
-        found.set(index, this.found.slice(offset + 1, offset + 1 + words));
+    const findingKeys = new Map<number, Uint32Array>();
+    const { propertyCount, words } = this.sharedMemory;
+    for (let index = 0; index < propertyCount; index++) {
+      const offset = (statusIndex * propertyCount + index) * (1 + words);
+      if (this.findingKeys[offset] === 1)
+        findingKeys.set(index, this.findingKeys.slice(offset + 1, offset + 1 + words));
     }
-    return { open, waiting, stored, bytes, stop, save: save === 1, found };
+    return { unexpandedCount, nextLevelCount, storedCount, bytes, stopCode, wantsCheckpoint: save === 1, findingKeys };
   }
 }

@@ -4,61 +4,61 @@
  * bitsets of later layers, with atomic ORs. Nobody waits for a thread that is still starting; it
  * joins at the current layer.
  */
-import { once } from '../../base/once.js';
-import { setBits, setBitsTogether } from '../sweep/bits.js';
+import { memoizeByKey } from '../../base/once.js';
+import { setBits, setBitsAtomically } from '../sweep/bits.js';
 import {
-  frontIn,
-  frontMemory,
-  hasStripes,
-  isSorted,
-  isWide,
-  waitedFor,
-  stripesOf,
+  createStripeScheduler,
+  allocateStripeMemory,
+  hasUnclaimedStripes,
+  areLastTwoInterchangeable,
+  canStripe,
+  findBottlenecks,
+  countStripes,
 } from '../sweep/stripes.js';
-import type { Sheet } from '../sweep/sheet.js';
-import type { Sheets } from '../sweep/sheets.js';
-import type { Met, Team } from '../sweep/sweep.js';
-import { CrewError } from './errors.js';
+import type { StateBitset } from '../sweep/sheet.js';
+import type { SweepLayout } from '../sweep/sheets.js';
+import type { SweepTotals, SweepScheduler } from '../sweep/sweep.js';
+import { PeerThreadError } from './errors.js';
 
 /** The memory that all threads of a sweep share. */
-export interface Arena {
-  readonly parts: number;
+export interface SharedSweepMemory {
+  readonly threadCount: number;
   /**
    * A failure flag, the length of the shortest stopping finding, and two counters per layer: the
    * bitsets claimed, and the bitsets and stripes finished.
    */
-  readonly gate: SharedArrayBuffer;
+  readonly control: SharedArrayBuffer;
   /** For each thread, 1 once it has claimed a bitset. */
-  readonly busy: SharedArrayBuffer;
+  readonly hasWorked: SharedArrayBuffer;
   /** Each thread's number of visited states and their memory use. */
-  readonly met: SharedArrayBuffer;
+  readonly progress: SharedArrayBuffer;
   /**
    * The words of every bitset in layer order, each followed by a flag that is set once it has a
    * reached state.
    */
   readonly bits: readonly SharedArrayBuffer[];
   /** Each bitset's stripe scheduler memory, or null if it cannot be striped. */
-  readonly fronts: readonly (SharedArrayBuffer | null)[];
+  readonly stripeMemory: readonly (SharedArrayBuffer | null)[];
 }
 
 /**
  * Allocates the shared memory. `minStripedStates` is the size of the smallest bitset that can be
  * striped.
  */
-export const arenaFor = (
+export const allocateSweepMemory = (
   threadCount: number,
-  { layers, seats }: Sheets,
+  { layers, positions }: SweepLayout,
   minStripedStates?: number,
-): Arena => ({
-  parts: threadCount,
-  gate: allocateControl(layers.length),
-  busy: new SharedArrayBuffer(threadCount * 4),
-  met: new SharedArrayBuffer(threadCount * 16),
+): SharedSweepMemory => ({
+  threadCount,
+  control: allocateControl(layers.length),
+  hasWorked: new SharedArrayBuffer(threadCount * 4),
+  progress: new SharedArrayBuffer(threadCount * 16),
   bits: layers.flat().map(({ words }) => new SharedArrayBuffer((words + 1) * 4)),
-  fronts: layers
+  stripeMemory: layers
     .flat()
     .map((bitset) =>
-      isWide(bitset, seats, minStripedStates) ? frontMemory(stripesOf(bitset, seats)) : null,
+      canStripe(bitset, positions, minStripedStates) ? allocateStripeMemory(countStripes(bitset, positions)) : null,
     ),
 });
 
@@ -74,7 +74,7 @@ function allocateControl(layers: number): SharedArrayBuffer {
 }
 
 /** Tells all threads that the sweep has been aborted. */
-export function abandon({ gate: control }: Arena): void {
+export function abortSweep({ control }: SharedSweepMemory): void {
   const view = new Int32Array(control);
   Atomics.store(view, FAILED, 1);
   for (let index = 1; index < view.length; index++) Atomics.notify(view, index);
@@ -83,30 +83,30 @@ export function abandon({ gate: control }: Arena): void {
 /**
  * Returns whether the thread has done any work. The answer is final once all bitsets are finished.
  */
-export const hasPart = ({ busy }: Arena, id: number): boolean =>
-  Atomics.load(new Int32Array(busy), id) === 1;
+export const hasThreadWorked = ({ hasWorked }: SharedSweepMemory, id: number): boolean =>
+  Atomics.load(new Int32Array(hasWorked), id) === 1;
 
-const isReached = ({ bits }: Sheet): boolean => bits!.at(-1) === 1;
+const isReached = ({ bits }: StateBitset): boolean => bits!.at(-1) === 1;
 
 /**
  * Selects the bitsets to stripe, and counts the layer's work items. All threads get the same result
  * once the previous layer is finished.
  */
 function planLayer(
-  layer: readonly Sheet[],
+  layer: readonly StateBitset[],
   threads: number,
-  stripeMemory: ReadonlyMap<Sheet, SharedArrayBuffer | null>,
-): { readonly striped: ReadonlyMap<Sheet, SharedArrayBuffer>; readonly pieces: number } {
-  const striped = new Map(
-    waitedFor(layer.filter(isReached), threads)
+  stripeMemory: ReadonlyMap<StateBitset, SharedArrayBuffer | null>,
+): { readonly stripedBitsets: ReadonlyMap<StateBitset, SharedArrayBuffer>; readonly workItems: number } {
+  const stripedBitsets = new Map(
+    findBottlenecks(layer.filter(isReached), threads)
       .filter((bitset) => stripeMemory.get(bitset) !== null)
       .map((bitset) => [bitset, stripeMemory.get(bitset)!]),
   );
   return {
-    striped,
-    pieces: [...striped.values()].reduce(
+    stripedBitsets,
+    workItems: [...stripedBitsets.values()].reduce(
       (sum, memory) => sum + memory.byteLength / 4 - 1,
-      layer.length - striped.size,
+      layer.length - stripedBitsets.size,
     ),
   };
 }
@@ -116,41 +116,41 @@ function planLayer(
  * each wait for other threads. `isAlone` returns true while no other thread has the memory, which
  * avoids atomics.
  */
-export function join(
-  { parts: threadCount, gate: control, busy, met, bits, fronts: stripeMemory }: Arena,
-  { layers, seats }: Sheets,
+export function joinSweep(
+  { threadCount, control, hasWorked, progress, bits, stripeMemory }: SharedSweepMemory,
+  { layers, positions }: SweepLayout,
   id: number,
   maxWaitMs: number,
   isAlone = (): boolean => false,
-): Team {
-  const totals = new Float64Array(met);
+): SweepScheduler {
+  const totals = new Float64Array(progress);
   const view = new Int32Array(control);
   for (const [index, bitset] of layers.flat().entries())
     bitset.bits = new Uint32Array(bits[index]!);
   const stripeMemoryByBitset = new Map(
     layers.flat().map((bitset, index) => [bitset, stripeMemory[index] ?? null]),
   );
-  const layerPlan = once((layer: number) =>
+  const layerPlan = memoizeByKey((layer: number) =>
     planLayer(layers[layer]!, threadCount, stripeMemoryByBitset),
   );
   const throwIfFailed = (): void => {
-    if (Atomics.load(view, FAILED) === 1) throw new CrewError();
+    if (Atomics.load(view, FAILED) === 1) throw new PeerThreadError();
   };
   return {
-    take: (layer) => {
+    claim: (layer) => {
       throwIfFailed();
-      const { striped } = layerPlan(layer);
+      const { stripedBitsets } = layerPlan(layer);
       // Prefer an unclaimed bitset to a stripe, so that threads write to the same places less
       // often.
       const unclaimedBitset = layers[layer]![Atomics.add(view, claimedIndex(layer), 1)];
       const bitset =
-        unclaimedBitset ?? [...striped].find(([, memory]) => hasStripes(memory))?.[0] ?? null;
-      if (bitset !== null) Atomics.store(new Int32Array(busy), id, 1);
+        unclaimedBitset ?? [...stripedBitsets].find(([, memory]) => hasUnclaimedStripes(memory))?.[0] ?? null;
+      if (bitset !== null) Atomics.store(new Int32Array(hasWorked), id, 1);
       return bitset;
     },
-    frontOf: (layer, bitset) => {
-      const memory = layerPlan(layer).striped.get(bitset) ?? null;
-      return memory && frontIn(memory, isSorted(seats), maxWaitMs, throwIfFailed);
+    stripeSchedulerOf: (layer, bitset) => {
+      const memory = layerPlan(layer).stripedBitsets.get(bitset) ?? null;
+      return memory && createStripeScheduler(memory, areLastTwoInterchangeable(positions), maxWaitMs, throwIfFailed);
     },
     finish: (layer) => {
       Atomics.add(view, finishedIndex(layer), 1);
@@ -159,12 +159,12 @@ export function join(
     isDone: (layer) => {
       throwIfFailed();
       const done = Atomics.load(view, finishedIndex(layer));
-      if (done < layerPlan(layer).pieces) Atomics.wait(view, finishedIndex(layer), done, maxWaitMs);
-      return Atomics.load(view, finishedIndex(layer)) === layerPlan(layer).pieces;
+      if (done < layerPlan(layer).workItems) Atomics.wait(view, finishedIndex(layer), done, maxWaitMs);
+      return Atomics.load(view, finishedIndex(layer)) === layerPlan(layer).workItems;
     },
-    total: (states, bytes) => {
+    shareProgress: (states, bytes) => {
       totals.set([states, bytes], id * 2);
-      const sums: Met = { states: 0, bytes: 0 };
+      const sums: SweepTotals = { states: 0, bytes: 0 };
       return totals.reduce(
         ({ states: stateSum, bytes: byteSum }, value, index) =>
           index % 2 === 0
@@ -173,7 +173,7 @@ export function join(
         sums,
       );
     },
-    bound: (length) => {
+    shareStopLength: (length) => {
       throwIfFailed();
       for (
         let sharedLength = Atomics.load(view, STOP_LENGTH);
@@ -185,10 +185,10 @@ export function join(
       return sharedLength === UNBOUNDED ? Infinity : sharedLength;
     },
     isReached,
-    reach: ({ bits }, firstState, states, words) => {
+    markReached: ({ bits }, firstState, states, words) => {
       if (bits![bits!.length - 1] === 0) bits![bits!.length - 1] = 1;
       if (isAlone()) setBits(bits!, firstState, states, words);
-      else setBitsTogether(bits!, firstState, states, words);
+      else setBitsAtomically(bits!, firstState, states, words);
     },
   };
 }

@@ -9,7 +9,7 @@ export interface ThreadOptions extends SearchLimits, Pick<ExploreOptions, 'sweep
    * ready. Setting it also starts the other threads at once for counting. By default they join when
    * that pays off.
    */
-  readonly alone?: number;
+  readonly soloStates?: number;
   readonly checkpoint?: CheckpointOptions;
   /** Called with problems that do not end the search. */
   readonly warn?: (message: string) => void;
@@ -20,7 +20,7 @@ export interface CheckpointOptions {
   /**
    * The minimum time between checkpoints, in milliseconds. They are written at the end of a level.
    */
-  readonly every: number;
+  readonly intervalMs: number;
   readonly resume: boolean;
 }
 

@@ -3,17 +3,17 @@
  * by state hash and can write checkpoints; the sweep is divided by bitset, and counting by work
  * item.
  */
-import { counting } from '../count/count.js';
-import { countingWith } from './count-node.js';
-import type { HandOver } from './hand-over.js';
-import { handOver } from './hand-over.js';
-import type { Exploration, Plan, Sweeping } from '../engine.js';
-import { exploring, explorationOf, maySweep, orOutOfMemory, planOf } from '../engine.js';
-import type { Recipe } from '../recipe.js';
-import { optionsOf, protocolOf } from '../recipe.js';
-import type { Explored } from '../bfs/search.js';
-import { Workers, inSlices } from './workers-node.js';
-import { isLong } from './worth.js';
+import { countStates } from '../count/count.js';
+import { createThreadedCount } from './count-node.js';
+import type { SearchSnapshot } from './hand-over.js';
+import { snapshotSearch } from './hand-over.js';
+import type { Exploration, ExplorationPlan, SweepStrategy } from '../engine.js';
+import { runStrategies, buildExploration, canSweep, nullIfOutOfMemory, planExploration } from '../engine.js';
+import type { ModelConfig } from '../recipe.js';
+import { exploreOptionsOf, buildProtocol } from '../recipe.js';
+import type { StrategyOutcome } from '../bfs/search.js';
+import { WorkerPool, runInTimeSlices } from './workers-node.js';
+import { isExpectedToBeSlow } from './worth.js';
 import type { ThreadOptions } from './thread-options.js';
 import { DEFAULT_SOLO_STATES } from './thread-options.js';
 import { SearchCoordinator } from './search-node.js';
@@ -23,42 +23,42 @@ import { sweepWithWorkers } from './sweep-node.js';
  * Explores the configured model. Throws LimitError if the bounds are too large, and CheckpointError
  * if a checkpoint cannot be used.
  */
-export async function exploreRecipe(
-  config: Recipe,
+export async function exploreConfig(
+  config: ModelConfig,
   options: ThreadOptions,
 ): Promise<Exploration & { readonly threads: number }> {
-  const workers = new Workers(config);
+  const workers = new WorkerPool(config);
   try {
-    if (isLong(config) && maySweep(options)) workers.start(options.threads - 1);
-    const plan = planOf(protocolOf(config), optionsOf(config));
+    if (isExpectedToBeSlow(config) && canSweep(options)) workers.start(options.threads - 1);
+    const plan = planExploration(buildProtocol(config), exploreOptionsOf(config));
     return {
-      ...explorationOf(plan, await exploreWithWorkers(workers, config, plan, options)),
+      ...buildExploration(plan, await exploreWithWorkers(workers, config, plan, options)),
       threads: workers.threads,
     };
   } finally {
-    await workers.end();
+    await workers.terminate();
   }
 }
 
 async function exploreWithWorkers(
-  workers: Workers,
-  config: Recipe,
-  plan: Plan,
+  workers: WorkerPool,
+  config: ModelConfig,
+  plan: ExplorationPlan,
   options: ThreadOptions,
-): Promise<Explored> {
+): Promise<StrategyOutcome> {
   const {
     threads,
     checkpoint,
     interrupted,
     progress,
-    alone: soloStates = DEFAULT_SOLO_STATES,
+    soloStates = DEFAULT_SOLO_STATES,
   } = options;
   const coordinator = new SearchCoordinator(workers, config, plan, options);
   if (checkpoint !== undefined) return coordinator.run();
-  if (threads === 1) return inSlices(exploring(plan, options, { count: counting }), workers);
-  const isEager = options.alone !== undefined;
-  let [isSwept, isLarge] = [maySweep(options), false];
-  let snapshot: HandOver | undefined;
+  if (threads === 1) return runInTimeSlices(runStrategies(plan, options, { count: countStates }), workers);
+  const isEager = options.soloStates !== undefined;
+  let [isSwept, isLarge] = [canSweep(options), false];
+  let snapshot: SearchSnapshot | undefined;
   const soloOptions: ThreadOptions = {
     ...options,
     interrupted: () => interrupted?.() ?? (snapshot === undefined ? null : 'states'),
@@ -68,22 +68,22 @@ async function exploreWithWorkers(
       progress?.(current);
     },
   };
-  function* trySweep(): ReturnType<Sweeping> {
+  function* trySweep(): ReturnType<SweepStrategy> {
     const sweepResult = yield* sweepWithWorkers(workers, plan, soloOptions);
     isSwept = sweepResult !== null;
     return sweepResult;
   }
-  const rounds = exploring(plan, soloOptions, {
-    count: countingWith(workers, threads, isEager),
-    sweeping: trySweep,
+  const rounds = runStrategies(plan, soloOptions, {
+    count: createThreadedCount(workers, threads, isEager),
+    sweep: trySweep,
     wantsToSave: () => isLarge && (isEager || workers.areReady),
     save: (search) => {
       if (isEager || isGrowing(search.levels))
-        snapshot = orOutOfMemory(() => handOver(search)) ?? undefined;
+        snapshot = nullIfOutOfMemory(() => snapshotSearch(search)) ?? undefined;
     },
   });
   try {
-    const outcome = await inSlices(rounds, workers);
+    const outcome = await runInTimeSlices(rounds, workers);
     return snapshot !== undefined && outcome.result.limit === 'states'
       ? await coordinator.run(snapshot)
       : outcome;

@@ -1,14 +1,14 @@
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it } from 'vitest';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
-import { addedUp, countingPart } from '../count/count.js';
-import { explorationOf, explore, planOf } from '../engine.js';
-import { toItsEnd } from '../bfs/search.js';
+import { combinePartialCounts, countShare } from '../count/count.js';
+import { buildExploration, explore, planExploration } from '../engine.js';
+import { runToCompletion } from '../bfs/search.js';
 import type { Exploration } from '../engine.js';
-import { optionsOf, protocolOf } from '../recipe.js';
-import type { Recipe } from '../recipe.js';
-import { SharedCrew, meetingFor } from './shared-search.js';
-import { exploreRecipe } from './threads-node.js';
+import { exploreOptionsOf, buildProtocol } from '../recipe.js';
+import type { ModelConfig } from '../recipe.js';
+import { SharedPartitionGroup, allocateSearchMemory } from './shared-search.js';
+import { exploreConfig } from './threads-node.js';
 
 /**
  * Drops the memory use and thread count. All other fields must not depend on the number of threads.
@@ -20,7 +20,7 @@ const comparableFields = ({
 }: Exploration & { threads?: number }): unknown => exploration;
 
 describe('a multi-threaded search has the same counts, findings and runs as one thread', () => {
-  const configs: (Recipe & { mutant?: string })[] = [
+  const configs: (ModelConfig & { mutant?: string })[] = [
     { acceptors: 3, ballots: 3, values: 2, reduce: true },
     { acceptors: 3, ballots: 3, values: 2, symmetry: 'none', exhaust: true },
     { acceptors: 3, ballots: 3, values: 2 },
@@ -40,11 +40,11 @@ describe('a multi-threaded search has the same counts, findings and runs as one 
     '$mutant (A=$acceptors B=$ballots V=$values), on 2 threads, and on 3 in the slow tests',
     async (config) => {
       const singleThreadResult = comparableFields(
-        explore(protocolOf(config), { ...optionsOf(config), sweep: false }),
+        explore(buildProtocol(config), { ...exploreOptionsOf(config), sweep: false }),
       );
       for (const threads of process.env.PAXCHECK_SLOW ? [2, 3] : [2])
         expect(
-          comparableFields(await exploreRecipe(config, { threads, alone: 1000, sweep: false })),
+          comparableFields(await exploreConfig(config, { threads, soloStates: 1000, sweep: false })),
         ).toEqual(singleThreadResult);
     },
   );
@@ -56,9 +56,9 @@ describe('a multi-threaded search has the same counts, findings and runs as one 
         ({ id: mutantId, property }) =>
           ['A1', 'A2', 'L7'].includes(mutantId) && property === undefined,
       )) {
-        const { properties } = await exploreRecipe(
+        const { properties } = await exploreConfig(
           { mutant: id, acceptors, ballots, values, properties: ['Agreement'] },
-          { threads: 2, alone: 1000, sweep: false },
+          { threads: 2, soloStates: 1000, sweep: false },
         );
         expect([
           id,
@@ -77,9 +77,9 @@ describe('worker threads', () => {
     'continue from the level that the main thread reached: $mutant (A=$acceptors B=$ballots)',
     async (config) => {
       const lengths: number[] = [];
-      const { threads } = await exploreRecipe(config, {
+      const { threads } = await exploreConfig(config, {
         threads: 2,
-        alone: 200,
+        soloStates: 200,
         sweep: false,
         progress: ({ length }) => lengths.push(length!),
       });
@@ -89,12 +89,12 @@ describe('worker threads', () => {
   );
 
   it('can split a count in three and still match the sweep (A=4 B=3 V=2)', () => {
-    const protocol = protocolOf({ acceptors: 4, ballots: 3, values: 2 });
-    const plan = planOf(protocol, {});
+    const protocol = buildProtocol({ acceptors: 4, ballots: 3, values: 2 });
+    const plan = planExploration(protocol, {});
     const partialCounts = [0, 1, 2].map((workItem) =>
-      toItsEnd(countingPart(plan.space, plan.goal, Infinity, () => workItem++ % 3 === 0))!,
+      runToCompletion(countShare(plan.space, plan.goal, Infinity, () => workItem++ % 3 === 0))!,
     );
-    expect(comparableFields(explorationOf(plan, addedUp(plan.space, partialCounts)!))).toEqual(
+    expect(comparableFields(buildExploration(plan, combinePartialCounts(plan.space, partialCounts)!))).toEqual(
       comparableFields(explore(protocol)),
     );
   });
@@ -105,26 +105,26 @@ describe('worker threads', () => {
   ])(
     'match one thread, whether or not the space can be counted: $mutant (A=$acceptors B=$ballots)',
     async (config) => {
-      const threadedResult = await exploreRecipe(config, { threads: 2, alone: 0 });
+      const threadedResult = await exploreConfig(config, { threads: 2, soloStates: 0 });
       expect(threadedResult.threads).toBe(2);
       expect(comparableFields(threadedResult)).toEqual(
-        comparableFields(await exploreRecipe(config, { threads: 1 })),
+        comparableFields(await exploreConfig(config, { threads: 1 })),
       );
     },
   );
 });
 
 describe('a limit gives an inconclusive result with its coverage', () => {
-  const config: Recipe = { acceptors: 3, ballots: 3, values: 2, symmetry: 'none' };
+  const config: ModelConfig = { acceptors: 3, ballots: 3, values: 2, symmetry: 'none' };
   it.each([1, 2])('for the state, memory and time limits (%i threads)', async (threads) => {
     for (const [limit, options] of [
       ['states', { maxStates: 10_000 }],
       ['memory', { maxBytes: 1_000_000 }],
       ['time', { interrupted: () => 'time' as const }],
     ] as const) {
-      const result = await exploreRecipe(config, {
+      const result = await exploreConfig(config, {
         threads,
-        alone: 1000,
+        soloStates: 1000,
         sweep: false,
         ...options,
       });
@@ -143,19 +143,19 @@ describe('a limit gives an inconclusive result with its coverage', () => {
 
 describe('the shared partition group', () => {
   it('delivers every state once, even if a mailbox overflows (2 partitions, 60,000 states in one round)', () => {
-    const sharedMemory = meetingFor(2, 2, 0);
+    const sharedMemory = allocateSearchMemory(2, 2, 0);
     const [first, second] = [
-      new SharedCrew(sharedMemory, 0, 0),
-      new SharedCrew(sharedMemory, 1, 0),
+      new SharedPartitionGroup(sharedMemory, 0, 0),
+      new SharedPartitionGroup(sharedMemory, 1, 0),
     ];
     const status = {
-      open: 0,
-      waiting: 0,
-      stored: 0,
+      unexpandedCount: 0,
+      nextLevelCount: 0,
+      storedCount: 0,
       bytes: 0,
-      stop: 0,
-      save: false,
-      found: new Map(),
+      stopCode: 0,
+      wantsCheckpoint: false,
+      findingKeys: new Map(),
     };
     const received: number[] = [];
     let rounds = 0;
@@ -165,36 +165,36 @@ describe('the shared partition group', () => {
       let posted = 0;
       if (rounds === 0)
         for (; posted < 60_000; posted++) first.post(1, Uint32Array.of(posted + 1, 7), 0);
-      expect(first.isBehind).toBe(rounds < 3);
-      expect(first.meet({ ...status, open: posted })).toBe(false);
-      expect(second.meet(status)).toBe(true);
-      expect(first.meet(status)).toBe(true);
-      open = first.all().reduce((sum, partitionStatus) => sum + partitionStatus.open, 0);
-      expect(second.all()).toEqual(first.all());
+      expect(first.hasBacklog).toBe(rounds < 3);
+      expect(first.arriveAtBarrier({ ...status, unexpandedCount: posted })).toBe(false);
+      expect(second.arriveAtBarrier(status)).toBe(true);
+      expect(first.arriveAtBarrier(status)).toBe(true);
+      open = first.statuses().reduce((sum, partitionStatus) => sum + partitionStatus.unexpandedCount, 0);
+      expect(second.statuses()).toEqual(first.statuses());
     }
     expect(rounds).toBeGreaterThan(3);
     expect(received).toEqual(Array.from({ length: 60_000 }, (_, index) => index + 1));
   });
 
   it('does not pass the barrier on a late notification from an earlier round', async () => {
-    const sharedMemory = meetingFor(2, 2, 0);
+    const sharedMemory = allocateSearchMemory(2, 2, 0);
     const notifier = new Worker(
       'const { workerData: gate, parentPort } = require("node:worker_threads"); parentPort.postMessage(0); for (;;) Atomics.notify(new Int32Array(gate), 1);',
-      { eval: true, workerData: sharedMemory.gate },
+      { eval: true, workerData: sharedMemory.barrier },
     );
     try {
       await new Promise((resolve) => notifier.once('message', resolve));
-      const group = new SharedCrew(sharedMemory, 0, 50);
+      const group = new SharedPartitionGroup(sharedMemory, 0, 50);
       const status = {
-        open: 0,
-        waiting: 0,
-        stored: 0,
+        unexpandedCount: 0,
+        nextLevelCount: 0,
+        storedCount: 0,
         bytes: 0,
-        stop: 0,
-        save: false,
-        found: new Map(),
+        stopCode: 0,
+        wantsCheckpoint: false,
+        findingKeys: new Map(),
       };
-      for (let attempt = 0; attempt < 5; attempt++) expect(group.meet(status)).toBe(false);
+      for (let attempt = 0; attempt < 5; attempt++) expect(group.arriveAtBarrier(status)).toBe(false);
     } finally {
       await notifier.terminate();
     }

@@ -3,41 +3,41 @@
  * then runs the tasks that it receives.
  */
 import { parentPort, workerData } from 'node:worker_threads';
-import { planOf } from '../engine.js';
-import type { Plan } from '../engine.js';
+import { planExploration } from '../engine.js';
+import type { ExplorationPlan } from '../engine.js';
 import type {
   CountReport,
-  Ready,
+  WorkerReady,
   SearchTask,
   SweepReport,
   SweepTask,
   WorkerTask,
 } from './tasks-node.js';
-import { countPart } from './count-node.js';
-import { searchPart } from './search-node.js';
-import { sweepPart } from './sweep-node.js';
-import { optionsOf, protocolOf } from '../recipe.js';
-import type { Recipe } from '../recipe.js';
-import { toItsEnd } from '../bfs/search.js';
-import { giveUp } from './shared-search.js';
-import { abandon } from './shared-sweep.js';
+import { countOnWorker } from './count-node.js';
+import { createPartitionSearch } from './search-node.js';
+import { sweepOnWorker } from './sweep-node.js';
+import { exploreOptionsOf, buildProtocol } from '../recipe.js';
+import type { ModelConfig } from '../recipe.js';
+import { runToCompletion } from '../bfs/search.js';
+import { abortSearch } from './shared-search.js';
+import { abortSweep } from './shared-sweep.js';
 
-function runSearchTask(plan: Plan, task: SearchTask): void {
-  const { rounds, report } = searchPart(plan, task, Infinity, (message) =>
+function runSearchTask(plan: ExplorationPlan, task: SearchTask): void {
+  const { rounds, report } = createPartitionSearch(plan, task, Infinity, (message) =>
     parentPort!.postMessage(message),
   );
-  toItsEnd(rounds);
+  runToCompletion(rounds);
   parentPort!.postMessage(report());
 }
 
-function runSweepTask(plan: Plan, task: SweepTask): void {
-  const report: SweepReport = { kind: 'swept', part: sweepPart(plan, task) };
+function runSweepTask(plan: ExplorationPlan, task: SweepTask): void {
+  const report: SweepReport = { kind: 'swept', result: sweepOnWorker(plan, task) };
   parentPort!.postMessage(report);
 }
 
-const config = workerData as Recipe;
-const plan = planOf(protocolOf(config), optionsOf(config));
-parentPort!.postMessage({ kind: 'ready' } satisfies Ready);
+const config = workerData as ModelConfig;
+const plan = planExploration(buildProtocol(config), exploreOptionsOf(config));
+parentPort!.postMessage({ kind: 'ready' } satisfies WorkerReady);
 parentPort!.on('message', (task: WorkerTask) => {
   try {
     if (task.kind === 'search') runSearchTask(plan, task);
@@ -45,11 +45,11 @@ parentPort!.on('message', (task: WorkerTask) => {
     else
       parentPort!.postMessage({
         kind: 'counted',
-        part: countPart(plan, task),
+        result: countOnWorker(plan, task),
       } satisfies CountReport);
   } catch (error) {
-    if (task.kind === 'sweep') abandon(task.arena);
-    else if (task.kind === 'search' && task.meeting !== null) giveUp(task.meeting);
+    if (task.kind === 'sweep') abortSweep(task.sharedMemory);
+    else if (task.kind === 'search' && task.sharedMemory !== null) abortSearch(task.sharedMemory);
     throw error;
   }
 });

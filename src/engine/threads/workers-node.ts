@@ -1,10 +1,10 @@
 /** Manages the worker threads, and keeps the main thread responsive while it explores. */
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import type { Recipe } from '../recipe.js';
-import { CrewError } from './errors.js';
-import type { FromWorker, WorkerTask } from './tasks-node.js';
-import { worthSharing } from './worth.js';
+import type { ModelConfig } from '../recipe.js';
+import { PeerThreadError } from './errors.js';
+import type { WorkerMessage, WorkerTask } from './tasks-node.js';
+import { createPayoffEstimator } from './worth.js';
 
 /** How long the main thread works before it handles signals and messages. */
 const SLICE_MS = 50;
@@ -13,9 +13,9 @@ const SLICE_MS = 50;
  * Runs a generator to completion, yielding to the event loop between time slices. Rethrows a
  * worker's error.
  */
-export async function inSlices<T>(
+export async function runInTimeSlices<T>(
   generator: Generator<undefined, T>,
-  workers: Workers,
+  workers: WorkerPool,
 ): Promise<T> {
   let sliceStart = performance.now();
   for (;;) {
@@ -23,19 +23,19 @@ export async function inSlices<T>(
     if (done) return value;
     if (performance.now() - sliceStart < SLICE_MS) continue;
     await setImmediate();
-    workers.check();
+    workers.throwIfFailed();
     sliceStart = performance.now();
   }
 }
 
 /** The worker threads of one exploration. */
-export class Workers {
+export class WorkerPool {
   private readonly workers: Worker[] = [];
   private failure: Error | null = null;
-  private ready = 0;
-  private readonly since = performance.now();
+  private readyCount = 0;
+  private readonly createdAt = performance.now();
 
-  constructor(private readonly recipe: Recipe) {}
+  constructor(private readonly config: ModelConfig) {}
 
   /**
    * Starts workers until there are `count`. Each builds its state space, which takes time, and then
@@ -44,10 +44,10 @@ export class Workers {
   start(count: number): void {
     while (this.workers.length < count) {
       const worker = new Worker(new URL('./worker.js', import.meta.url), {
-        workerData: this.recipe,
+        workerData: this.config,
       });
       worker.on('error', (error) => (this.failure ??= error));
-      worker.once('message', () => this.ready++);
+      worker.once('message', () => this.readyCount++);
       this.workers.push(worker);
     }
   }
@@ -56,8 +56,8 @@ export class Workers {
    * Returns a function to call with the fraction done of work that starts now. It starts `count`
    * workers once that pays off, and returns whether they can be given tasks.
    */
-  calling(count: number, isEager: boolean): (doneFraction: number) => boolean {
-    const isWorthStarting = worthSharing(performance.now() - this.since);
+  createStartTrigger(count: number, isEager: boolean): (doneFraction: number) => boolean {
+    const isWorthStarting = createPayoffEstimator(performance.now() - this.createdAt);
     return (doneFraction) => {
       if (isWorthStarting(doneFraction)) this.start(count);
       return isEager || this.areReady;
@@ -66,7 +66,7 @@ export class Workers {
 
   /** Whether there are workers and all have built their state space. */
   get areReady(): boolean {
-    return this.ready > 0 && this.ready === this.workers.length;
+    return this.readyCount > 0 && this.readyCount === this.workers.length;
   }
 
   /** The number of threads, including the main thread. */
@@ -78,40 +78,40 @@ export class Workers {
    * Sends a task to the worker with this 1-based id. `onMessage` returns true for the task's last
    * message.
    */
-  give(id: number, task: WorkerTask, onMessage: (message: FromWorker) => boolean): void {
+  assign(id: number, task: WorkerTask, onMessage: (message: WorkerMessage) => boolean): void {
     this.start(id);
     const worker = this.workers[id - 1]!;
     let isDone = false;
-    worker.on('message', (message: FromWorker) => {
+    worker.on('message', (message: WorkerMessage) => {
       if (onMessage(message)) isDone = true;
     });
     worker.on('exit', () => {
-      if (!isDone) this.failure ??= new CrewError();
+      if (!isDone) this.failure ??= new PeerThreadError();
     });
     worker.postMessage(task);
   }
 
   /** Throws the first error of any worker. */
-  check(): void {
+  throwIfFailed(): void {
     if (this.failure !== null) throw this.failure;
   }
 
   /** Waits until the condition holds. Rethrows a worker's error. */
-  async until(condition: () => boolean): Promise<void> {
+  async waitUntil(condition: () => boolean): Promise<void> {
     while (!condition()) {
-      this.check();
+      this.throwIfFailed();
       await setImmediate();
     }
   }
 
   /** Replaces a PeerThreadError with the error that the failed worker actually threw. */
   async causeOf(error: unknown): Promise<unknown> {
-    return error instanceof CrewError
-      ? this.until(() => false).catch((cause: unknown) => cause)
+    return error instanceof PeerThreadError
+      ? this.waitUntil(() => false).catch((cause: unknown) => cause)
       : error;
   }
 
-  async end(): Promise<void> {
+  async terminate(): Promise<void> {
     await Promise.all(this.workers.map((worker) => worker.terminate()));
   }
 }

@@ -2,7 +2,7 @@
  * Decides when worker threads pay off. Each must first build the same tables and compile the same
  * code, on a core that the main thread's JIT compiler would otherwise use.
  */
-import type { Recipe } from '../recipe.js';
+import type { ModelConfig } from '../recipe.js';
 
 /**
  * The size from which a protocol takes seconds, measured as (acceptors - 1) * (ballots - 1) *
@@ -14,7 +14,7 @@ const MIN_SLOW_SIZE: Readonly<Record<string, number>> = { synod: 16, register: 9
  * Returns whether the bounds alone predict a run of seconds. Mutants are excluded because they may
  * fail at once.
  */
-export const isLong = ({
+export const isExpectedToBeSlow = ({
   protocol,
   mutant,
   acceptors,
@@ -22,7 +22,7 @@ export const isLong = ({
   slots = 1,
   values,
   reduce,
-}: Recipe): boolean =>
+}: ModelConfig): boolean =>
   mutant === undefined &&
   reduce !== true &&
   values > 1 &&
@@ -37,7 +37,7 @@ const SAFETY_FACTOR = 4;
  * Returns a function that tells, from the fraction done of work that starts now, whether to start
  * workers. `setupMs` is the time that building the tables took.
  */
-export function worthSharing(setupMs: number): (doneFraction: number) => boolean {
+export function createPayoffEstimator(setupMs: number): (doneFraction: number) => boolean {
   const startTime = performance.now();
   return (doneFraction) => {
     const elapsedMs = performance.now() - startTime;

@@ -4,9 +4,9 @@
  */
 import type { TraceError } from '../../trace/parse/errors.js';
 import { traceError } from '../../trace/parse/errors.js';
-import { show, showText } from '../../trace/parse/show.js';
-import { Cut, EdnReader, NoEdn } from './edn.js';
-import type { Step } from './step.js';
+import { showJson, showText } from '../../trace/parse/show.js';
+import { EdnTruncatedError, EdnReader, EdnSyntaxError } from './edn.js';
+import type { HistoryStep } from './step.js';
 
 const STEP_TYPES: ReadonlySet<unknown> = new Set([':invoke', ':ok', ':fail', ':info']);
 const CLOSING_BRACKETS: Readonly<Record<string, string>> = { '[': ']', '(': ')' };
@@ -18,20 +18,20 @@ type EdnMap = Readonly<Record<string, unknown>>;
 export const isStep = (value: unknown): value is EdnMap =>
   typeof value === 'object' && value !== null && STEP_TYPES.has((value as EdnMap)[':type']);
 
-export class EdnSteps {
+export class EdnStepReader {
   /** The text that has not been parsed yet. `line` is the line on which it starts. */
-  private rest = '';
+  private unparsedText = '';
   private line = 1;
   /** The bracket that closes the collection of steps, or `''` outside of one. */
-  private closing = '';
+  private closingBracket = '';
 
   constructor(private readonly file: string) {}
 
   /** Adds text and returns the steps that it completes. */
-  push(text: string): readonly Step[] {
-    const bufferedText = this.rest + text;
+  push(text: string): readonly HistoryStep[] {
+    const bufferedText = this.unparsedText + text;
     const reader = new EdnReader(bufferedText);
-    const steps: Step[] = [];
+    const steps: HistoryStep[] = [];
     let consumedOffset = 0;
     const consumeUpTo = (offset: number): void => {
       for (
@@ -44,23 +44,23 @@ export class EdnSteps {
     };
     try {
       for (let nextCharacter = reader.peek(); nextCharacter !== ''; nextCharacter = reader.peek()) {
-        consumeUpTo(reader.at);
+        consumeUpTo(reader.offset);
         const isBracket =
-          nextCharacter === this.closing ||
-          (this.closing === '' && nextCharacter in CLOSING_BRACKETS);
+          nextCharacter === this.closingBracket ||
+          (this.closingBracket === '' && nextCharacter in CLOSING_BRACKETS);
         if (isBracket) {
-          this.closing = CLOSING_BRACKETS[nextCharacter] ?? '';
-          reader.at++;
-        } else steps.push(...this.step(reader.value()));
-        consumeUpTo(reader.at);
+          this.closingBracket = CLOSING_BRACKETS[nextCharacter] ?? '';
+          reader.offset++;
+        } else steps.push(...this.toSteps(reader.readValue()));
+        consumeUpTo(reader.offset);
       }
     } catch (error) {
-      if (error instanceof NoEdn) throw this.refusal(showText(error.message));
-      if (!(error instanceof Cut)) throw error;
+      if (error instanceof EdnSyntaxError) throw this.invalidStepError(showText(error.message));
+      if (!(error instanceof EdnTruncatedError)) throw error;
     }
-    this.rest = bufferedText.slice(consumedOffset);
-    if (this.rest.length > MAX_STEP_LENGTH)
-      throw this.refusal(`something of more than ${MAX_STEP_LENGTH} characters`);
+    this.unparsedText = bufferedText.slice(consumedOffset);
+    if (this.unparsedText.length > MAX_STEP_LENGTH)
+      throw this.invalidStepError(`something of more than ${MAX_STEP_LENGTH} characters`);
     return steps;
   }
 
@@ -68,9 +68,9 @@ export class EdnSteps {
    * Adds the final text and returns the remaining steps. Throws TRACE_CUT if the history is
    * truncated.
    */
-  end(text: string): readonly Step[] {
+  end(text: string): readonly HistoryStep[] {
     const steps = this.push(`${text}\n`);
-    const isTruncated = this.closing !== '' || !new EdnReader(this.rest).isAtEnd();
+    const isTruncated = this.closingBracket !== '' || !new EdnReader(this.unparsedText).isAtEnd();
     if (isTruncated)
       throw traceError(
         'TRACE_CUT',
@@ -88,17 +88,17 @@ export class EdnSteps {
    * Converts an EDN map to a step. A process without a number, such as `:nemesis`, injects faults
    * and is ignored.
    */
-  private step(value: unknown): readonly Step[] {
-    if (!isStep(value)) throw this.refusal(show(value));
+  private toSteps(value: unknown): readonly HistoryStep[] {
+    if (!isStep(value)) throw this.invalidStepError(showJson(value));
     const { ':process': process, ':type': type, ':f': f, ':value': stepValue = null } = value;
     if (typeof process !== 'number' && typeof process !== 'string')
-      throw this.refusal('one without :process');
+      throw this.invalidStepError('one without :process');
     return typeof process === 'number'
-      ? [{ line: this.line, process, type: type as Step['type'], f: String(f), value: stepValue }]
+      ? [{ line: this.line, process, type: type as HistoryStep['type'], f: String(f), value: stepValue }]
       : [];
   }
 
-  private refusal(got: string): TraceError {
+  private invalidStepError(got: string): TraceError {
     return traceError(
       'BAD_VALUE',
       { file: this.file, line: this.line },

@@ -5,17 +5,17 @@
  */
 
 /** Thrown when the text ends in the middle of a value. */
-export class Cut extends Error {
+export class EdnTruncatedError extends Error {
   override readonly name = 'Cut';
 }
 
 /** Thrown for invalid EDN. `offset` is the position in the text. */
-export class NoEdn extends Error {
+export class EdnSyntaxError extends Error {
   override readonly name = 'NoEdn';
 
   constructor(
     message: string,
-    readonly at: number,
+    readonly offset: number,
   ) {
     super(message);
   }
@@ -36,7 +36,7 @@ export class EdnReader {
   /** `offset` is the position in the text at which to start reading. */
   constructor(
     readonly text: string,
-    public at = 0,
+    public offset = 0,
   ) {}
 
   /**
@@ -45,11 +45,11 @@ export class EdnReader {
    */
   peek(): string {
     for (;;) {
-      SPACE_AND_COMMENTS.lastIndex = this.at;
-      this.at += SPACE_AND_COMMENTS.exec(this.text)![0].length;
-      if (!this.text.startsWith('#_', this.at)) return this.text.charAt(this.at);
-      this.at += 2;
-      this.value();
+      SPACE_AND_COMMENTS.lastIndex = this.offset;
+      this.offset += SPACE_AND_COMMENTS.exec(this.text)![0].length;
+      if (!this.text.startsWith('#_', this.offset)) return this.text.charAt(this.offset);
+      this.offset += 2;
+      this.readValue();
     }
   }
 
@@ -63,31 +63,31 @@ export class EdnReader {
   }
 
   /** Reads the next value. Throws EdnTruncatedError or EdnSyntaxError. */
-  value(depth = 0): unknown {
+  readValue(depth = 0): unknown {
     const nextCharacter = this.peek();
-    if (nextCharacter === '') throw new Cut();
+    if (nextCharacter === '') throw new EdnTruncatedError();
     if (depth > MAX_DEPTH)
-      throw new NoEdn(`collections in each other, more than ${MAX_DEPTH}`, this.at);
-    if (nextCharacter === '"') return this.string();
-    if (nextCharacter === '#') return this.tagged(depth);
-    if (nextCharacter === '{') return itemsToObject(this.items('}', depth), this.at);
+      throw new EdnSyntaxError(`collections in each other, more than ${MAX_DEPTH}`, this.offset);
+    if (nextCharacter === '"') return this.readString();
+    if (nextCharacter === '#') return this.readTagged(depth);
+    if (nextCharacter === '{') return itemsToObject(this.readItems('}', depth), this.offset);
     if (nextCharacter in CLOSING_BRACKETS)
-      return this.items(CLOSING_BRACKETS[nextCharacter]!, depth);
+      return this.readItems(CLOSING_BRACKETS[nextCharacter]!, depth);
     if (nextCharacter === ')' || nextCharacter === ']' || nextCharacter === '}')
-      throw new NoEdn(`a ${nextCharacter} that closes nothing`, this.at);
-    return parseAtom(this.match(TOKEN));
+      throw new EdnSyntaxError(`a ${nextCharacter} that closes nothing`, this.offset);
+    return parseAtom(this.readMatch(TOKEN));
   }
 
-  private match(pattern: RegExp): string {
-    pattern.lastIndex = this.at;
+  private readMatch(pattern: RegExp): string {
+    pattern.lastIndex = this.offset;
     const matchedText = pattern.exec(this.text)?.[0];
-    if (matchedText === undefined) throw new Cut();
-    this.at += matchedText.length;
+    if (matchedText === undefined) throw new EdnTruncatedError();
+    this.offset += matchedText.length;
     return matchedText;
   }
 
-  private string(): string {
-    const raw = this.match(STRING_LITERAL).slice(1, -1);
+  private readString(): string {
+    const raw = this.readMatch(STRING_LITERAL).slice(1, -1);
     return raw.includes('\\')
       ? raw.replace(
           /\\(?:u([0-9a-fA-F]{4})|([^]))/g,
@@ -102,36 +102,36 @@ export class EdnReader {
   /**
    * Reads a value that starts with `#`, such as `#{1 2}`, `#"a pattern"` or `#inst "2020-01-01"`.
    */
-  private tagged(depth: number): unknown {
-    const nextCharacter = this.text.charAt(++this.at);
-    if (nextCharacter === '') throw new Cut();
+  private readTagged(depth: number): unknown {
+    const nextCharacter = this.text.charAt(++this.offset);
+    if (nextCharacter === '') throw new EdnTruncatedError();
     // Sets are unordered, so sort their items to make equal sets equal.
     if (nextCharacter === '{')
       return {
-        '#': this.items('}', depth)
+        '#': this.readItems('}', depth)
           .map((item) => JSON.stringify(item))
           .sort(),
       };
-    if (nextCharacter !== '"') this.match(TOKEN);
-    return this.value(depth + 1);
+    if (nextCharacter !== '"') this.readMatch(TOKEN);
+    return this.readValue(depth + 1);
   }
 
-  private items(closingBracket: string, depth: number): unknown[] {
+  private readItems(closingBracket: string, depth: number): unknown[] {
     const items: unknown[] = [];
-    this.at++;
+    this.offset++;
     for (
       let nextCharacter = this.peek();
       nextCharacter !== closingBracket;
       nextCharacter = this.peek()
     )
-      items.push(this.value(depth + 1));
-    this.at++;
+      items.push(this.readValue(depth + 1));
+    this.offset++;
     return items;
   }
 }
 
 function itemsToObject(items: readonly unknown[], offset: number): object {
-  if (items.length % 2 === 1) throw new NoEdn('a map with a key that has no value', offset);
+  if (items.length % 2 === 1) throw new EdnSyntaxError('a map with a key that has no value', offset);
   const entries: [string, unknown][] = [];
   for (let index = 0; index < items.length; index += 2) {
     const key = items[index];

@@ -5,8 +5,8 @@ import { traceIn } from '../../corpus/stored-node.js';
 import type { Trace } from '../../trace/trace.js';
 import { writeTrace } from '../../trace/write.js';
 import { EdnReader } from './edn.js';
-import { registersIn } from './history.js';
-import { isHistory, stepsIn } from './steps.js';
+import { readJepsenHistory } from './history.js';
+import { isJepsenHistory, readSteps } from './steps.js';
 
 async function* inChunks(text: string, ...ends: readonly number[]): AsyncGenerator<Uint8Array> {
   const bytes = Buffer.from(text);
@@ -16,7 +16,7 @@ async function* inChunks(text: string, ...ends: readonly number[]): AsyncGenerat
 }
 
 const readRegisters = (text: string): Promise<readonly Trace[]> =>
-  registersIn('history.edn', inChunks(text));
+  readJepsenHistory('history.edn', inChunks(text));
 
 /** Returns, for each register, its key, its verdict and the location of its first violation. */
 const checkHistory = async (text: string): Promise<string[]> =>
@@ -62,7 +62,7 @@ describe('histories of one register', () => {
       8,
     ],
   ])('finds a stale read in this format: %s', async (_, text, line) => {
-    expect(isHistory(text)).toBe(true);
+    expect(isJepsenHistory(text)).toBe(true);
     expect(await checkHistory(text)).toEqual([`unsafe history.edn:${line}`]);
     expect(
       await checkHistory(text.replace(/(:ok(?:, :f)?\s+:read(?:, :value)?\s+)1/, '$12')),
@@ -148,7 +148,7 @@ describe('invalid histories', () => {
     ['INFO listening on :8080'],
     ['[2026-01-01 10:00:00] INFO :ok'],
     [''],
-  ])('%s is not detected as a history', (text) => expect(isHistory(text)).toBe(false));
+  ])('%s is not detected as a history', (text) => expect(isJepsenHistory(text)).toBe(false));
 
   test.each([
     ['BAD_VALUE', 1, '0 :invoke :append 3\n'],
@@ -178,7 +178,7 @@ describe('invalid histories', () => {
 });
 
 it('parses equal EDN values to equal JSON', () => {
-  const parseEdn = (text: string): unknown => new EdnReader(text).value();
+  const parseEdn = (text: string): unknown => new EdnReader(text).readValue();
   expect(
     parseEdn(
       '[nil true -7 +7 1.5 9007199254740993 "a\\n\\u0041" :k/x sym \\( #_ 3 #inst "2020" (1, 2)]',
@@ -208,7 +208,7 @@ it('parses equal EDN values to equal JSON', () => {
 it('reads a long history identically for any chunk boundaries (60 splits)', async () => {
   const stepsOf = async (input: AsyncIterable<Uint8Array>): Promise<object[]> => {
     const steps: object[] = [];
-    for await (const batch of stepsIn(input, 'history.edn')) steps.push(...batch);
+    for await (const batch of readSteps(input, 'history.edn')) steps.push(...batch);
     return steps;
   };
   for (const text of [`; é\n[${STALE_READ_EDN.repeat(250)}]`, STALE_READ_TEXT.repeat(400)]) {

@@ -7,9 +7,9 @@ import { traceError } from '../../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { Operation } from './operations.js';
-import { areKeyed, foundBy, operationOf } from './operations.js';
-import type { Step } from './step.js';
-import { stepsIn } from './steps.js';
+import { isKeyedHistory, readResultOf, operationOf } from './operations.js';
+import type { HistoryStep } from './step.js';
+import { readSteps } from './steps.js';
 
 /** The maximum number of steps in a file, across all registers. */
 const MAX_STEPS = 4_000_000;
@@ -18,13 +18,13 @@ const MAX_STEPS = 4_000_000;
 interface RegisterHistory {
   readonly clients: Set<string>;
   /** True if a successful read or compare-and-set found the register empty. */
-  isFoundEmpty: boolean;
+  wasSeenEmpty: boolean;
   readonly events: TracedEvent[];
 }
 
 const newRegister = (): RegisterHistory => ({
   clients: new Set(),
-  isFoundEmpty: false,
+  wasSeenEmpty: false,
   events: [],
 });
 
@@ -32,12 +32,12 @@ const newRegister = (): RegisterHistory => ({
  * Returns one trace for each register in a history. Throws a TraceError if it is not a valid
  * register history.
  */
-export async function registersIn(
+export async function readJepsenHistory(
   file: string,
   input: AsyncIterable<Uint8Array>,
 ): Promise<readonly Trace[]> {
-  const steps: Step[] = [];
-  for await (const batch of stepsIn(input, file)) {
+  const steps: HistoryStep[] = [];
+  for await (const batch of readSteps(input, file)) {
     for (const step of batch) steps.push(step);
     if (steps.length > MAX_STEPS)
       throw traceError(
@@ -63,10 +63,10 @@ export async function registersIn(
 }
 
 /** Groups the steps into events by register key. */
-function groupByRegister(steps: readonly Step[], file: string): Map<string, RegisterHistory> {
+function groupByRegister(steps: readonly HistoryStep[], file: string): Map<string, RegisterHistory> {
   const registers = new Map<string, RegisterHistory>();
   const pendingByProcess = new Map<number, Operation | null>();
-  const isKeyed = areKeyed(steps);
+  const isKeyed = isKeyedHistory(steps);
   for (const [index, step] of steps.entries()) {
     const { process, type, line } = step;
     const operation =
@@ -88,8 +88,8 @@ function groupByRegister(steps: readonly Step[], file: string): Map<string, Regi
     if (register === undefined) registers.set(operation.key, (register = newRegister()));
     const at = String(process);
     register.clients.add(at);
-    register.isFoundEmpty ||= type === ':ok' && findsRegisterEmpty(operation, step);
-    const eventFields = type === ':invoke' ? operation.wanted : completionFields(operation, step);
+    register.wasSeenEmpty ||= type === ':ok' && findsRegisterEmpty(operation, step);
+    const eventFields = type === ':invoke' ? operation.request : completionFields(operation, step);
     register.events.push({
       line: index + 2,
       event: { at, ...eventFields, loc: `${file}:${line}` } as TraceEvent,
@@ -98,24 +98,24 @@ function groupByRegister(steps: readonly Step[], file: string): Map<string, Regi
   return registers;
 }
 
-const findsRegisterEmpty = (operation: Operation, step: Step): boolean =>
-  operation.wanted.does === 'read'
-    ? foundBy(operation, step) === null
-    : operation.wanted.expected === null;
+const findsRegisterEmpty = (operation: Operation, step: HistoryStep): boolean =>
+  operation.request.does === 'read'
+    ? readResultOf(operation, step) === null
+    : operation.request.expected === null;
 
-function completionFields(operation: Operation, step: Step): object {
+function completionFields(operation: Operation, step: HistoryStep): object {
   if (step.type === ':fail') return { kind: 'failed' };
   if (step.type === ':info') return { kind: 'unknown' };
   return {
     kind: 'returned',
-    ...(operation.wanted.does === 'read' && { value: foundBy(operation, step) }),
+    ...(operation.request.does === 'read' && { value: readResultOf(operation, step) }),
   };
 }
 
 /** Builds a register's trace header. The register itself is a node that logs nothing. */
 const headerOf = (
   key: string,
-  { clients, isFoundEmpty }: RegisterHistory,
+  { clients, wasSeenEmpty }: RegisterHistory,
 ): TraceHeader & { readonly 'x-mapped': true } => ({
   format: 'paxos-trace',
   version: '1.1',
@@ -132,7 +132,7 @@ const headerOf = (
   durable: 'before-send',
   source: { implementation: 'clients of a Jepsen test' },
   // Some systems read an unwritten register as 0, so assume that unless a client found it empty.
-  initial: isFoundEmpty ? null : 0,
+  initial: wasSeenEmpty ? null : 0,
   // Makes reports cite the history's lines instead of the generated ones.
   'x-mapped': true,
 });

@@ -1,13 +1,13 @@
 /** Interprets the steps of a Jepsen history as register operations. */
 import type { TraceError } from '../../trace/parse/errors.js';
 import { traceError } from '../../trace/parse/errors.js';
-import { show } from '../../trace/parse/show.js';
-import type { Step } from './step.js';
+import { showJson } from '../../trace/parse/show.js';
+import type { HistoryStep } from './step.js';
 
 export interface Operation {
   /** The register's key, or '' if the history has only one register. */
   readonly key: string;
-  readonly wanted: {
+  readonly request: {
     readonly kind: 'propose';
     readonly does: OperationType;
     readonly value: unknown;
@@ -37,7 +37,7 @@ const isPair = (value: unknown): value is readonly [unknown, unknown] =>
  * Returns true if the history has many registers, with values of the form `[key value]`. Reads are
  * then invoked with `[key nil]`.
  */
-export function areKeyed(steps: readonly Step[]): boolean {
+export function isKeyedHistory(steps: readonly HistoryStep[]): boolean {
   const invocations = steps.filter(({ type }) => type === ':invoke');
   const reads = invocations.filter(({ f }) => f === ':read');
   if (reads.length > 0) return reads.every(({ value }) => isPair(value) && value[1] === null);
@@ -52,12 +52,12 @@ export function areKeyed(steps: readonly Step[]): boolean {
  * Returns the operation that a step invokes, or null for an empty transaction. Throws a TraceError
  * if it is not a register operation.
  */
-export function operationOf(step: Step, isKeyed: boolean, file: string): Operation | null {
+export function operationOf(step: HistoryStep, isKeyed: boolean, file: string): Operation | null {
   const createError = (expected: string, hint: string): TraceError =>
     traceError(
       'BAD_VALUE',
       { file, line: step.line },
-      { expected, got: `${show(step.f)} of ${show(step.value)}`, hint },
+      { expected, got: `${showJson(step.f)} of ${showJson(step.value)}`, hint },
     );
   if (step.f === ':txn') {
     const microOperations = Array.isArray(step.value) ? (step.value as unknown[]) : [];
@@ -72,7 +72,7 @@ export function operationOf(step: Step, isKeyed: boolean, file: string): Operati
       );
     return {
       key: formatKey(key),
-      wanted: createRequest(TRANSACTION_OPERATION_TYPES.get(operationType)!, value),
+      request: createRequest(TRANSACTION_OPERATION_TYPES.get(operationType)!, value),
       form: 'transaction',
     };
   }
@@ -92,12 +92,12 @@ export function operationOf(step: Step, isKeyed: boolean, file: string): Operati
     throw createError('[expected new]', 'a :cas puts the second value in place of the first');
   return {
     key: isKeyed ? formatKey((step.value as readonly unknown[])[0]) : '',
-    wanted: createRequest(operationType, value),
+    request: createRequest(operationType, value),
     form: isKeyed ? 'keyed' : 'plain',
   };
 }
 
-function createRequest(operationType: OperationType, value: unknown): Operation['wanted'] {
+function createRequest(operationType: OperationType, value: unknown): Operation['request'] {
   if (operationType === 'read') return { kind: 'propose', does: operationType, value: null };
   if (operationType === 'write') return { kind: 'propose', does: operationType, value };
   const [expected, newValue] = value as readonly [unknown, unknown];
@@ -107,7 +107,7 @@ function createRequest(operationType: OperationType, value: unknown): Operation[
 const formatKey = (key: unknown): string => (typeof key === 'string' ? key : JSON.stringify(key));
 
 /** Returns the value that a read observed, given its completion step. */
-export function foundBy({ form }: Operation, { value }: Step): unknown {
+export function readResultOf({ form }: Operation, { value }: HistoryStep): unknown {
   if (form === 'plain') return value;
   const keyedValue =
     form === 'transaction' && Array.isArray(value) ? (value as unknown[])[0] : value;

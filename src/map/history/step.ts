@@ -1,5 +1,5 @@
 /** One entry of a Jepsen history: a client invokes an operation or learns its outcome. */
-export interface Step {
+export interface HistoryStep {
   readonly line: number;
   readonly process: number;
   readonly type: ':invoke' | ':ok' | ':fail' | ':info';

@@ -3,20 +3,20 @@
  * (`history.txt`, `jepsen.log`).
  */
 import { EdnReader } from './edn.js';
-import { EdnSteps, isStep } from './edn-steps.js';
-import type { Step } from './step.js';
+import { EdnStepReader, isStep } from './edn-steps.js';
+import type { HistoryStep } from './step.js';
 
 /** Matches a step in text form: process, type, function, and the value with anything after it. */
 const TEXT_STEP = /(?:^|\s)([0-9]+)\s+(:invoke|:ok|:fail|:info)\s+(:[^\s]+)\s+([^]*)$/;
 const EDN_START = /^(?:[\s,\ufeff]|;[^\n]*\n)*[[(]?(?:[\s,]|;[^\n]*\n)*(?:#[\w.]+\s*)?\{/;
 
 /** Returns true if a file that starts with this text is a Jepsen history. */
-export function isHistory(beginning: string): boolean {
+export function isJepsenHistory(beginning: string): boolean {
   if (!EDN_START.test(beginning)) return beginning.split('\n').some((line) => TEXT_STEP.test(line));
   const reader = new EdnReader(beginning);
   try {
-    if (reader.peek() === '[' || reader.peek() === '(') reader.at++;
-    return isStep(reader.value());
+    if (reader.peek() === '[' || reader.peek() === '(') reader.offset++;
+    return isStep(reader.readValue());
   } catch {
     return false;
   }
@@ -26,14 +26,14 @@ export function isHistory(beginning: string): boolean {
  * Yields the clients' steps in batches. Throws a TraceError with the line if the history is
  * invalid.
  */
-export async function* stepsIn(
+export async function* readSteps(
   input: AsyncIterable<Uint8Array>,
   file: string,
-): AsyncGenerator<readonly Step[]> {
+): AsyncGenerator<readonly HistoryStep[]> {
   const decoder = new TextDecoder();
-  const createStepReader = (text: string): EdnSteps | TextStepReader =>
-    EDN_START.test(text) ? new EdnSteps(file) : new TextStepReader();
-  let stepReader: EdnSteps | TextStepReader | undefined;
+  const createStepReader = (text: string): EdnStepReader | TextStepReader =>
+    EDN_START.test(text) ? new EdnStepReader(file) : new TextStepReader();
+  let stepReader: EdnStepReader | TextStepReader | undefined;
   let text = '';
   for await (const chunk of input) {
     text += decoder.decode(chunk, { stream: true });
@@ -49,20 +49,20 @@ export async function* stepsIn(
 const FORMAT_SAMPLE_LENGTH = 2 ** 16;
 
 class TextStepReader {
-  private rest = '';
+  private partialLine = '';
   private line = 0;
 
-  push(text: string): readonly Step[] {
-    const lines = (this.rest + text).split('\n');
-    this.rest = lines.pop()!;
-    return lines.flatMap((line) => this.step(line));
+  push(text: string): readonly HistoryStep[] {
+    const lines = (this.partialLine + text).split('\n');
+    this.partialLine = lines.pop()!;
+    return lines.flatMap((line) => this.parseLine(line));
   }
 
-  end(text: string): readonly Step[] {
+  end(text: string): readonly HistoryStep[] {
     return this.push(`${text}\n`);
   }
 
-  private step(text: string): readonly Step[] {
+  private parseLine(text: string): readonly HistoryStep[] {
     this.line++;
     const [, process, type, f, value] = TEXT_STEP.exec(text) ?? [];
     return process === undefined
@@ -71,7 +71,7 @@ class TextStepReader {
           {
             line: this.line,
             process: Number(process),
-            type: type as Step['type'],
+            type: type as HistoryStep['type'],
             f: f!,
             value: parseStepValue(value!),
           },
@@ -84,7 +84,7 @@ class TextStepReader {
  */
 function parseStepValue(text: string): unknown {
   try {
-    return new EdnReader(text).value();
+    return new EdnReader(text).readValue();
   } catch {
     return text.trim();
   }

@@ -7,7 +7,7 @@ import type { LogRecord } from '../records.js';
 type Fields = LogRecord['fields'];
 
 /** The guessed roles of a structured log file's fields. */
-export interface FieldsOfLog {
+export interface LogFieldRoles {
   /** The field that holds the message. */
   readonly text: string;
   /** The field that names the node. */
@@ -24,12 +24,12 @@ interface ColumnStatistics {
   /** The distinct values, collected only up to MAX_DISTINCT_VALUES. */
   readonly values: Set<string>;
   /** For each value, the sets of field names that occurred with it. */
-  readonly company: Map<string, Set<string>>;
+  readonly fieldSetsByValue: Map<string, Set<string>>;
   isNumber: boolean;
 }
 
 /** Guesses the input format of a log file from its first lines. */
-export function inputOf([first = '', second = '', ...laterLines]: readonly string[]):
+export function guessInputFormat([first = '', second = '', ...laterLines]: readonly string[]):
   'lines' | 'json' | 'csv' {
   const lines = [first, second, ...laterLines].filter((line) => line.trim() !== '');
   if (
@@ -59,7 +59,7 @@ function isJson(text: string): boolean {
 }
 
 /** Returns a pattern for the first line of a record if many lines are indented continuations. */
-export const beginOf = (lines: readonly string[]): string | undefined =>
+export const guessRecordStart = (lines: readonly string[]): string | undefined =>
   lines.filter((line) => /^\s+\S/.test(line)).length > lines.length / 4 &&
   lines.some((line) => /^\S/.test(line))
     ? '^\\S'
@@ -80,7 +80,7 @@ const lastSegment = (field: string): string => field.slice(field.lastIndexOf('.'
 const withoutNumbers = (text: string): string => text.replace(/[0-9]+/g, '0');
 
 /** Guesses the roles of the records' fields. Returns null for a plain-text log file. */
-export function formOf(records: readonly LogRecord[]): FieldsOfLog | null {
+export function guessFieldRoles(records: readonly LogRecord[]): LogFieldRoles | null {
   const rows = records
     .map(({ fields }) => withoutEmptyCells(fields))
     .filter((fields) => Object.keys(fields).length > 0);
@@ -110,7 +110,7 @@ export function formOf(records: readonly LogRecord[]): FieldsOfLog | null {
     fieldsOf: (message) =>
       [
         ...new Set(
-          [...(columns.get(text)?.company.get(withoutNumbers(message)) ?? [])].flatMap((fields) =>
+          [...(columns.get(text)?.fieldSetsByValue.get(withoutNumbers(message)) ?? [])].flatMap((fields) =>
             fields.split('\n'),
           ),
         ),
@@ -140,9 +140,9 @@ const isEventField = (field: string, { values, isNumber }: ColumnStatistics): bo
  * Scores how likely a column is to hold the message: by its name, and by whether each of its values
  * comes with one fixed set of fields.
  */
-function messageColumnScore([field, { company }]: readonly [string, ColumnStatistics]): number {
+function messageColumnScore([field, { fieldSetsByValue }]: readonly [string, ColumnStatistics]): number {
   const fixedFieldsShare =
-    [...company.values()].filter((fieldSets) => fieldSets.size === 1).length / company.size;
+    [...fieldSetsByValue.values()].filter((fieldSets) => fieldSets.size === 1).length / fieldSetsByValue.size;
   return fixedFieldsShare + (MESSAGE_FIELD_NAME.test(lastSegment(field)) ? 1 : 0);
 }
 
@@ -159,14 +159,14 @@ function columnsOf(rows: readonly Fields[]): Map<string, ColumnStatistics> {
       if (column === undefined)
         columns.set(
           field,
-          (column = { count: 0, values: new Set(), company: new Map(), isNumber: true }),
+          (column = { count: 0, values: new Set(), fieldSetsByValue: new Map(), isNumber: true }),
         );
       column.count++;
       column.isNumber &&= /^[0-9]+$/.test(row[field]!);
       if (column.values.size >= MAX_DISTINCT_VALUES) continue;
       column.values.add(value);
-      const fieldSets = column.company.get(text);
-      if (fieldSets === undefined) column.company.set(text, new Set([fieldSet]));
+      const fieldSets = column.fieldSetsByValue.get(text);
+      if (fieldSets === undefined) column.fieldSetsByValue.set(text, new Set([fieldSet]));
       else fieldSets.add(fieldSet);
     }
   }

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { readMap } from '../map-file.js';
-import { beginOf, formOf, inputOf } from './fields.js';
-import { proposedMap, Shapes, speakersIn } from './propose.js';
+import { guessRecordStart, guessFieldRoles, guessInputFormat } from './fields.js';
+import { draftMap, MessagePatternCounter, guessNodeNames } from './propose.js';
 import type { LogRecord } from '../records.js';
 
 const draftFor = (records: readonly LogRecord[]): string => {
-  const fieldRoles = formOf(records);
-  const counter = new Shapes();
+  const fieldRoles = guessFieldRoles(records);
+  const counter = new MessagePatternCounter();
   for (const record of records)
     counter.add(
       fieldRoles === null ? record : { ...record, text: record.fields[fieldRoles.text] ?? '' },
     );
-  return proposedMap(counter.list, {
+  return draftMap(counter.sortedPatterns, {
     fields: fieldRoles,
     input: fieldRoles === null ? 'lines' : 'json',
   });
@@ -98,9 +98,9 @@ describe('drafting a map', () => {
       "2026-01-01 10:00:00,124 paxos b: accepted slot 1 'x' in 1.a",
       '2026-01-01 10:00:00,125 paxos b: promised 2.b',
     ];
-    const counter = new Shapes(speakersIn(lines));
+    const counter = new MessagePatternCounter(guessNodeNames(lines));
     for (const [line, text] of lines.entries()) counter.add({ line, text, fields: {} }, 'server');
-    const text = proposedMap(counter.list, { fields: null, input: 'lines' });
+    const text = draftMap(counter.sortedPatterns, { fields: null, input: 'lines' });
     expect(readMap(text, 'proposed').source.file).toBeUndefined();
     expect(text).toContain('paxos %{name:at}: accepted');
     expect(eventsIn(text)).toEqual([
@@ -110,7 +110,7 @@ describe('drafting a map', () => {
   });
 
   it('does not take leading words for nodes unless two of them log the same message', () => {
-    expect(speakersIn(['server: started', 'http: GET /health', 'store: opened'])).toEqual([]);
+    expect(guessNodeNames(['server: started', 'http: GET /health', 'store: opened'])).toEqual([]);
   });
 
   it('drafts one single-decree trace per key', () => {
@@ -130,12 +130,12 @@ describe('drafting a map', () => {
   });
 
   it('guesses the input format and the start of multi-line records', () => {
-    expect(inputOf(['12:00 {"a":1}', '{"b":{"c":2}}'])).toBe('json');
-    expect(inputOf(['when;who;what', '12:00;n1;vote', '12:00;n2;"a;b"'])).toBe('csv');
-    expect(inputOf(['started, n1, fine at 12:00', 'vote 1, 2, 3'])).toBe('lines');
+    expect(guessInputFormat(['12:00 {"a":1}', '{"b":{"c":2}}'])).toBe('json');
+    expect(guessInputFormat(['when;who;what', '12:00;n1;vote', '12:00;n2;"a;b"'])).toBe('csv');
+    expect(guessInputFormat(['started, n1, fine at 12:00', 'vote 1, 2, 3'])).toBe('lines');
     expect([
-      beginOf(['[1] vote', '  ballot: 1', '[2] vote', '  ballot: 2']),
-      beginOf(['vote 1', 'vote 2']),
+      guessRecordStart(['[1] vote', '  ballot: 1', '[2] vote', '  ballot: 2']),
+      guessRecordStart(['vote 1', 'vote 2']),
     ]).toEqual(['^\\S', undefined]);
   });
 

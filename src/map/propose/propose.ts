@@ -3,11 +3,11 @@
  * those with consensus vocabulary first.
  */
 import { stringify } from 'yaml';
-import type { FieldsOfLog } from './fields.js';
+import type { LogFieldRoles } from './fields.js';
 import type { LogRecord } from '../records.js';
 
 /** A group of messages that differ only in their variable parts. */
-export interface Shape {
+export interface MessagePattern {
   readonly pattern: string;
   readonly sample: string;
   readonly count: number;
@@ -65,7 +65,7 @@ const MAX_NODES = 9;
  * Returns the node names in a log file that several nodes share. Leading names count as nodes only
  * if at least two of them log the same message.
  */
-export function speakersIn(lines: readonly string[]): string[] {
+export function guessNodeNames(lines: readonly string[]): string[] {
   const nodesByMessage = new Map<string, Set<string>>();
   for (const message of lines.map(messageOf)) {
     const nodeName = leadingNodeName(message);
@@ -88,8 +88,8 @@ export function speakersIn(lines: readonly string[]): string[] {
 const MAX_PATTERNS = 100_000;
 
 /** Counts messages by pattern. */
-export class Shapes {
-  private readonly found = new Map<string, { sample: string; count: number }>();
+export class MessagePatternCounter {
+  private readonly countsByPattern = new Map<string, { sample: string; count: number }>();
 
   /** `nodes` are node names, which are treated as variable parts. */
   constructor(private readonly nodes: readonly string[] = []) {}
@@ -104,14 +104,14 @@ export class Shapes {
       this.nodes,
       nodeName !== undefined && this.nodes.includes(nodeName) ? nodeName : fileNode,
     );
-    const messagePattern = this.found.get(pattern);
+    const messagePattern = this.countsByPattern.get(pattern);
     if (messagePattern !== undefined) messagePattern.count++;
-    else if (this.found.size < MAX_PATTERNS) this.found.set(pattern, { sample: message, count: 1 });
+    else if (this.countsByPattern.size < MAX_PATTERNS) this.countsByPattern.set(pattern, { sample: message, count: 1 });
   }
 
   /** The message patterns, with likely protocol steps first and then by descending frequency. */
-  get list(): Shape[] {
-    const messagePatterns = [...this.found].map(([pattern, { sample, count }]) => ({
+  get sortedPatterns(): MessagePattern[] {
+    const messagePatterns = [...this.countsByPattern].map(([pattern, { sample, count }]) => ({
       pattern,
       sample,
       count,
@@ -231,7 +231,7 @@ function guessBallotTemplate(
 function draftEvent(
   kind: string,
   names: readonly string[],
-  fieldRoles: FieldsOfLog | null,
+  fieldRoles: LogFieldRoles | null,
 ): object {
   const at = fieldRoles?.at;
   const isNumber = (name: string): boolean => fieldRoles?.isNumber(name) === true;
@@ -291,9 +291,9 @@ function ownedBallot(pattern: string, names: readonly string[]): { readonly ball
 
 /** Drafts the rule for a message: one event, or one event for each item of a list of slots. */
 function draftRule(
-  { pattern, sample, kind }: Shape,
+  { pattern, sample, kind }: MessagePattern,
   names: readonly string[],
-  fieldRoles: FieldsOfLog | null,
+  fieldRoles: LogFieldRoles | null,
 ): {
   readonly match: string;
   readonly sample: string;
@@ -327,18 +327,18 @@ const withoutSlot = (event: object): object =>
   );
 
 /** The guessed format of a log file. */
-export interface LogForm {
-  readonly fields: FieldsOfLog | null;
+export interface LogFormat {
+  readonly fields: LogFieldRoles | null;
   readonly input: 'lines' | 'json' | 'csv';
   readonly begin?: string | undefined;
 }
 
 /** Returns a draft map in YAML. Its events are guesses that a person must review. */
-export function proposedMap(
-  messagePatterns: readonly Shape[],
-  { fields: fieldRoles, input, begin }: LogForm,
+export function draftMap(
+  messagePatterns: readonly MessagePattern[],
+  { fields: fieldRoles, input, begin }: LogFormat,
 ): string {
-  const namesOf = ({ pattern, sample }: Shape): string[] => [
+  const namesOf = ({ pattern, sample }: MessagePattern): string[] => [
     ...capturesIn(pattern),
     ...(fieldRoles?.fieldsOf(sample) ?? []),
   ];
@@ -390,11 +390,11 @@ function guessTraceKey(namesByMessage: readonly (readonly string[])[]): string |
 /** Serializes a draft map as YAML, with comments that tell the user how to complete it. */
 function formatDraft(
   map: object,
-  protocolPatterns: readonly Shape[],
-  otherPatterns: readonly Shape[],
-  fieldRoles: FieldsOfLog | null,
+  protocolPatterns: readonly MessagePattern[],
+  otherPatterns: readonly MessagePattern[],
+  fieldRoles: LogFieldRoles | null,
 ): string {
-  const formatFields = (messagePattern: Shape): string =>
+  const formatFields = (messagePattern: MessagePattern): string =>
     fieldRoles === null ? '' : `: ${fieldRoles.fieldsOf(messagePattern.sample).join(', ')}`;
   return [
     ...(protocolPatterns.length > 0

@@ -90,13 +90,13 @@ export function mapFormula(formula: Formula, transform: (formula: Formula) => Fo
  * Returns the weakest precondition: the formula over the old state that is true if `formula` holds
  * after the updates.
  */
-export const after = (formula: Formula, updates: Readonly<Record<string, Update>>): Formula =>
+export const applyUpdates = (formula: Formula, updates: Readonly<Record<string, Update>>): Formula =>
   mapFormula(formula, (part) =>
     part.op === 'atom' ? (updates[part.relation]?.(...part.args) ?? part) : part,
   );
 
 /** Substitutes the terms in `to` for the free variables in `from`. */
-export function renamed(formula: Formula, from: readonly Term[], to: readonly Term[]): Formula {
+export function substitute(formula: Formula, from: readonly Term[], to: readonly Term[]): Formula {
   const otherBallot = (variable: Term): Term =>
     to[from.findIndex(({ name }) => name === variable.name)] ?? variable;
   return mapFormula(formula, (part) => {

@@ -2,28 +2,28 @@ import { describe, expect, test } from 'vitest';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import { acceptor, all, and, atom, ballot, not, some } from './formula.js';
-import { alternations, boundTwice, cycleIn } from './fragment.js';
+import { alternations, findShadowedVariable, findCyclicSort } from './fragment.js';
 import { obligationsOf, sortNamesFor, undecidableSort } from '../obligations.js';
-import { ONE_KIND, TWO_KINDS } from './smt.js';
-import { registerNamed, ruleFor, systemNamed } from '../system/variants.js';
+import { SHARED_QUORUM_SORT, SEPARATE_QUORUM_SORTS } from './smt.js';
+import { registerSystemNamed, quorumRuleFor, systemNamed } from '../system/variants.js';
 
 const [A, B] = [acceptor('A'), ballot('B')];
 
 describe('the decidable fragment', () => {
   const cases = [
     ...MUTANTS.map(({ id }) => [id, 'synod', systemNamed] as const),
-    ...REGISTER_MUTANTS.map(({ id }) => [id, 'register', registerNamed] as const),
+    ...REGISTER_MUTANTS.map(({ id }) => [id, 'register', registerSystemNamed] as const),
   ];
 
   test.each(cases.filter((_, index) => process.env.PAXCHECK_SLOW !== undefined || index % 4 === 0))(
     '%s, %s: the Skolem functions form no cycle, and no variable is shadowed',
     (id, _protocol, createSystem) => {
-      const rule = ruleFor(id);
+      const rule = quorumRuleFor(id);
       const system = createSystem(id, rule);
       const obligations = obligationsOf(system);
       expect(obligations.length).toBeGreaterThan(100);
       for (const { id: name, assertions } of obligations)
-        for (const { formula } of assertions) expect(boundTwice(formula), name).toBeNull();
+        for (const { formula } of assertions) expect(findShadowedVariable(formula), name).toBeNull();
       expect(
         obligations
           .map((obligation) => undecidableSort(obligation, sortNamesFor(rule, system)))
@@ -35,7 +35,7 @@ describe('the decidable fragment', () => {
   test.each(['majority', 'flexible', 'any'] as const)(
     '%s: every quantifier alternation leads to the acceptor sort',
     (rule) => {
-      for (const system of [systemNamed(undefined, rule), registerNamed(undefined, rule)]) {
+      for (const system of [systemNamed(undefined, rule), registerSystemNamed(undefined, rule)]) {
         const edges = new Set(
           obligationsOf(system).flatMap(({ assertions }) => [
             ...alternations(
@@ -54,19 +54,19 @@ describe('the decidable fragment', () => {
       all([A], some([B], atom('r', A, B))),
       all([B], some([A], atom('r', A, B))),
     ];
-    expect(cycleIn(alternations(cyclicFormulas, TWO_KINDS))).toBe('Acceptor');
-    expect(cycleIn(alternations(cyclicFormulas.slice(0, 1), TWO_KINDS))).toBeNull();
+    expect(findCyclicSort(alternations(cyclicFormulas, SEPARATE_QUORUM_SORTS))).toBe('Acceptor');
+    expect(findCyclicSort(alternations(cyclicFormulas.slice(0, 1), SEPARATE_QUORUM_SORTS))).toBeNull();
   });
 
   test('finds a variable that is bound again within its own scope', () => {
-    expect(boundTwice(all([A], and(atom('p', A), some([B, A], atom('p', A)))))).toBe('A');
-    expect(boundTwice(and(all([A], atom('p', A)), some([A], atom('p', A))))).toBeNull();
+    expect(findShadowedVariable(all([A], and(atom('p', A), some([B, A], atom('p', A)))))).toBe('A');
+    expect(findShadowedVariable(and(all([A], atom('p', A)), some([A], atom('p', A))))).toBeNull();
   });
 
   test('negation swaps universal and existential quantifiers', () => {
-    expect([...alternations([not(some([A], all([B], atom('r', A, B))))], ONE_KIND)]).toEqual([
+    expect([...alternations([not(some([A], all([B], atom('r', A, B))))], SHARED_QUORUM_SORT)]).toEqual([
       'Acceptor -> Ballot',
     ]);
-    expect([...alternations([and(some([A], all([B], atom('r', A, B))))], ONE_KIND)]).toEqual([]);
+    expect([...alternations([and(some([A], all([B], atom('r', A, B))))], SHARED_QUORUM_SORT)]).toEqual([]);
   });
 });

@@ -42,7 +42,7 @@ export function alternations(assertions: readonly Formula[], names: SortNames): 
 }
 
 /** Returns a sort that lies on a cycle of the graph, or null if the graph is acyclic. */
-export function cycleIn(edges: ReadonlySet<string>): string | null {
+export function findCyclicSort(edges: ReadonlySet<string>): string | null {
   const successorsBySort = new Map<string, string[]>();
   for (const edge of edges) {
     const [from, to] = edge.split(' -> ') as [string, string];
@@ -59,21 +59,21 @@ export function cycleIn(edges: ReadonlySet<string>): string | null {
  * Returns a variable that is bound again within its own scope, or null. Substitution could capture
  * such a variable.
  */
-export function boundTwice(
+export function findShadowedVariable(
   formula: Formula,
   bound: ReadonlySet<string> = new Set(),
 ): string | null {
   switch (formula.op) {
     case 'not':
-      return boundTwice(formula.of, bound);
+      return findShadowedVariable(formula.of, bound);
     case 'and':
     case 'or':
-      return firstNonNull(formula.of, (part) => boundTwice(part, bound));
+      return firstNonNull(formula.of, (part) => findShadowedVariable(part, bound));
     case 'all':
     case 'some':
       return (
         formula.variables.find(({ name }) => bound.has(name))?.name ??
-        boundTwice(formula.of, new Set([...bound, ...formula.variables.map(({ name }) => name)]))
+        findShadowedVariable(formula.of, new Set([...bound, ...formula.variables.map(({ name }) => name)]))
       );
     default:
       return null;

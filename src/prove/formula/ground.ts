@@ -15,14 +15,14 @@ export interface Scope {
 }
 
 /** A propositional formula. Strings are propositions that stand for atoms of unknown value. */
-export type Ground =
+export type GroundFormula =
   | boolean
   | string
-  | { readonly op: 'and' | 'or'; readonly of: readonly Ground[] }
-  | { readonly op: 'not'; readonly of: Ground };
+  | { readonly op: 'and' | 'or'; readonly of: readonly GroundFormula[] }
+  | { readonly op: 'not'; readonly of: GroundFormula };
 
 /** Interprets an atom, given its relation and the indices of its arguments. */
-export type Atoms = (relation: string, args: readonly number[]) => Ground;
+export type Atoms = (relation: string, args: readonly number[]) => GroundFormula;
 
 export const elementsOf = (scope: Scope, sort: Sort): number[] => {
   const sizes: Readonly<Record<Sort, number>> = {
@@ -49,16 +49,16 @@ export function* assignments(
     for (const rest of assignments(scope, others)) yield { [first.name]: element, ...rest };
 }
 
-export const groundNot = (operand: Ground): Ground =>
+export const groundNot = (operand: GroundFormula): GroundFormula =>
   typeof operand === 'boolean'
     ? !operand
     : typeof operand === 'object' && operand.op === 'not'
       ? operand.of
       : { op: 'not', of: operand };
 
-function join(op: 'and' | 'or', parts: Iterable<Ground>): Ground {
+function join(op: 'and' | 'or', parts: Iterable<GroundFormula>): GroundFormula {
   const absorbingValue = op === 'or';
-  const undecidedParts: Ground[] = [];
+  const undecidedParts: GroundFormula[] = [];
   for (const part of parts) {
     if (part === absorbingValue) return absorbingValue;
     if (typeof part !== 'boolean') undecidedParts.push(part);
@@ -70,8 +70,8 @@ function join(op: 'and' | 'or', parts: Iterable<Ground>): Ground {
       : { op, of: undecidedParts };
 }
 
-export const groundAnd = (parts: Iterable<Ground>): Ground => join('and', parts);
-export const groundOr = (parts: Iterable<Ground>): Ground => join('or', parts);
+export const groundAnd = (parts: Iterable<GroundFormula>): GroundFormula => join('and', parts);
+export const groundOr = (parts: Iterable<GroundFormula>): GroundFormula => join('or', parts);
 
 /** Grounds a formula in the scope, with `bindings` for its free variables. */
 export function ground(
@@ -79,7 +79,7 @@ export function ground(
   scope: Scope,
   atoms: Atoms,
   bindings: Readonly<Record<string, number>>,
-): Ground {
+): GroundFormula {
   const elementOf = ({ name }: Term): number => (name === 'none' ? 0 : bindings[name]!);
   switch (formula.op) {
     case 'atom':
@@ -115,7 +115,7 @@ export function ground(
   }
 }
 
-function* mapLazily<T>(items: Iterable<T>, groundItem: (item: T) => Ground): Generator<Ground> {
+function* mapLazily<T>(items: Iterable<T>, groundItem: (item: T) => GroundFormula): Generator<GroundFormula> {
   for (const item of items) yield groundItem(item);
 }
 
@@ -140,7 +140,7 @@ export function holds(
 }
 
 /** The propositional formula as SMT-LIB. */
-export function groundToSmt(formula: Ground): string {
+export function groundToSmt(formula: GroundFormula): string {
   if (typeof formula !== 'object') return String(formula);
   return formula.op === 'not'
     ? `(not ${groundToSmt(formula.of)})`
@@ -148,7 +148,7 @@ export function groundToSmt(formula: Ground): string {
 }
 
 /** Collects the names of the propositions in a formula. */
-export function propositionsIn(formula: Ground, propositions = new Set<string>()): Set<string> {
+export function propositionsIn(formula: GroundFormula, propositions = new Set<string>()): Set<string> {
   if (typeof formula === 'string') propositions.add(formula);
   else if (typeof formula === 'object') {
     if (formula.op === 'not') propositionsIn(formula.of, propositions);

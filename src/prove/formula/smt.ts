@@ -8,14 +8,14 @@ import { NONE } from './formula.js';
  */
 export type SortNames = Readonly<Record<Sort, string>>;
 
-export const TWO_KINDS: SortNames = {
+export const SEPARATE_QUORUM_SORTS: SortNames = {
   acceptor: 'Acceptor',
   ballot: 'Ballot',
   value: 'Value',
   quorum1: 'Quorum1',
   quorum2: 'Quorum2',
 };
-export const ONE_KIND: SortNames = { ...TWO_KINDS, quorum1: 'Quorum', quorum2: 'Quorum' };
+export const SHARED_QUORUM_SORT: SortNames = { ...SEPARATE_QUORUM_SORTS, quorum1: 'Quorum', quorum2: 'Quorum' };
 
 /** Merges the value sort into the ballot sort, as the register model requires. */
 export const valuesAreBallots = (names: SortNames): SortNames => ({

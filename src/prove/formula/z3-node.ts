@@ -3,8 +3,8 @@
  * needs it.
  */
 import type { init as InitZ3 } from 'z3-solver';
-import type { Answer, Solved, Solver } from './solver.js';
-import { assertionsIn } from './solver.js';
+import type { SolverAnswer, SolverResult, Solver } from './solver.js';
+import { countAssertions } from './solver.js';
 
 /** Thrown if `z3-solver` is not installed. */
 export class SolverMissing extends Error {
@@ -45,7 +45,7 @@ export async function z3Solver(): Promise<Solver> {
  * Solves one problem. It avoids `eval_smtlib2_string`, which can free the text while another thread
  * is still reading it. Instead it parses synchronously and verifies the number of assertions.
  */
-async function solve(Z3: Z3Api, text: string, timeoutMs: number): Promise<Solved> {
+async function solve(Z3: Z3Api, text: string, timeoutMs: number): Promise<SolverResult> {
   const config = Z3.mk_config();
   const context = Z3.mk_context(config);
   Z3.del_config(config);
@@ -60,16 +60,16 @@ async function solve(Z3: Z3Api, text: string, timeoutMs: number): Promise<Solved
     const error = Z3.get_error_code(context);
     const isParsed: boolean = (error as number) === 0;
     const parsedCount = Z3.ast_vector_size(context, Z3.solver_get_assertions(context, solver));
-    if (!isParsed || parsedCount !== assertionsIn(text))
+    if (!isParsed || parsedCount !== countAssertions(text))
       throw new Error(
-        `Z3 read ${parsedCount} of ${assertionsIn(text)} assertions: ${Z3.get_error_msg(context, error)}`,
+        `Z3 read ${parsedCount} of ${countAssertions(text)} assertions: ${Z3.get_error_msg(context, error)}`,
       );
     const answer = answerOf(await Z3.solver_check(context, solver));
     if (answer === 'unknown')
-      return { answer, reason: Z3.solver_get_reason_unknown(context, solver), truths: new Set() };
+      return { answer, reason: Z3.solver_get_reason_unknown(context, solver), truePropositions: new Set() };
     return {
       answer,
-      truths:
+      truePropositions:
         answer === 'sat'
           ? parseTruePropositions(Z3.model_to_string(context, Z3.solver_get_model(context, solver)))
           : new Set(),
@@ -80,7 +80,7 @@ async function solve(Z3: Z3Api, text: string, timeoutMs: number): Promise<Solved
 }
 
 /** Converts a Z3_lbool to an answer. */
-const answerOf = (code: number): Answer => (code === 1 ? 'sat' : code === -1 ? 'unsat' : 'unknown');
+const answerOf = (code: number): SolverAnswer => (code === 1 ? 'sat' : code === -1 ? 'unsat' : 'unknown');
 
 /** Extracts the true propositions from model lines such as `voted!0!1!0 -> true`. */
 const parseTruePropositions = (model: string): Set<string> =>

@@ -5,7 +5,7 @@ import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS, registerWith } from '../../../model/mutants/register-mutants.js';
 import { register } from '../../../model/register.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
-import { initialCluster, saidIn, successors, synod } from '../../../model/synod.js';
+import { initialCluster, messageHistoryOf, successors, synod } from '../../../model/synod.js';
 import { acceptGuard, oneQuorumAdopts, quorumOfPhase1 } from '../../../model/leader.js';
 import { mayPromise, mayVote } from '../../../model/acceptor.js';
 import { randomNumbers } from '../../base/random.js';
@@ -13,9 +13,9 @@ import { ballot, value } from '../formula/formula.js';
 import { holds } from '../formula/ground.js';
 import { chosen, safeAt } from './invariant.js';
 import { REFERENCE } from './parts.js';
-import { scopeOf, truthOf } from './structure.js';
-import { registerNamed, systemNamed } from './variants.js';
-import { LEARNERS } from './variants-leader.js';
+import { scopeOf, interpretationOf } from './structure.js';
+import { registerSystemNamed, systemNamed } from './variants.js';
+import { LEARNER_FORMULAS } from './variants-leader.js';
 
 const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 /** Selects every second mutant, or all of them when slow tests are enabled. */
@@ -64,7 +64,7 @@ describe('the invariant of the prover', () => {
     expect(states.length).toBeGreaterThan(60);
     for (const state of states) {
       for (const { name, formula } of [...system.clauses, ...system.goals])
-        expect(holds(formula, scopeOf(protocol), truthOf(system, protocol, state)), name).toBe(
+        expect(holds(formula, scopeOf(protocol), interpretationOf(system, protocol, state)), name).toBe(
           true,
         );
       for (const name of ['SafeAt', 'VotesSafe', 'Agreement'])
@@ -87,7 +87,7 @@ describe('the invariant of the prover', () => {
         for (const { name, formula } of system.goals.filter((goal) =>
           ['Agreement', 'Validity', 'DecidedIsChosen', 'OneValuePerBallot'].includes(goal.name),
         )) {
-          const isTrue = holds(formula, scopeOf(protocol), truthOf(system, protocol, state));
+          const isTrue = holds(formula, scopeOf(protocol), interpretationOf(system, protocol, state));
           expect(isTrue, `${name} ${JSON.stringify(state)}`).toBe(
             property(name).holds(protocol, state),
           );
@@ -98,7 +98,7 @@ describe('the invariant of the prover', () => {
     },
   );
 
-  test.each(Object.keys(LEARNERS).filter(isSampled))(
+  test.each(Object.keys(LEARNER_FORMULAS).filter(isSampled))(
     "%s: the formula decides the same values as the model's learner (A=3 B=2 V=2)",
     (id) => {
       const protocol = synodWith(
@@ -110,13 +110,13 @@ describe('the invariant of the prover', () => {
       const system = systemNamed(id, 'majority');
       let decisions = 0;
       for (const state of randomWalkStates(protocol, RUNS_ALL_SLOW_TESTS ? 60 : 10, 40, 5)) {
-        const truth = truthOf(system, protocol, state);
+        const truth = interpretationOf(system, protocol, state);
         for (const v of [0, 1]) {
-          const decides = [LEARNERS[id]!(decidedValue), chosen(decidedValue)].some((formula) =>
+          const decides = [LEARNER_FORMULAS[id]!(decidedValue), chosen(decidedValue)].some((formula) =>
             holds(formula, scopeOf(protocol), truth, { one: v }),
           );
           expect(decides, `${v} in ${JSON.stringify(state)}`).toBe(
-            [...protocol.learner(saidIn(protocol, state))].includes(v) ||
+            [...protocol.learner(messageHistoryOf(protocol, state))].includes(v) ||
               holds(chosen(decidedValue), scopeOf(protocol), truth, { one: v }),
           );
           if (decides) decisions++;
@@ -142,7 +142,7 @@ describe('the invariant of the prover', () => {
         holds(
           safeAt(ballot('b'), proposedValue),
           scopeOf(protocol),
-          truthOf(system, protocol, state),
+          interpretationOf(system, protocol, state),
           {
             b: 2,
             other: v,
@@ -162,12 +162,12 @@ describe('the invariant of the prover', () => {
 describe('the invariant of registers', () => {
   test('every clause and goal holds in the states of the reference (A=3 B=3)', () => {
     const protocol = { ...register(3, 3), values: 4 };
-    const system = registerNamed(undefined, 'majority');
+    const system = registerSystemNamed(undefined, 'majority');
     const states = randomWalkStates(protocol, RUNS_ALL_SLOW_TESTS ? 200 : 8, 30, 1);
     expect(states.length).toBeGreaterThan(60);
     for (const state of states)
       for (const { name, formula } of [...system.clauses, ...system.goals])
-        expect(holds(formula, scopeOf(protocol), truthOf(system, protocol, state)), name).toBe(
+        expect(holds(formula, scopeOf(protocol), interpretationOf(system, protocol, state)), name).toBe(
           true,
         );
   });
@@ -180,13 +180,13 @@ describe('the invariant of registers', () => {
         3,
         id === 'A9' ? 3 : 2,
       );
-      const system = registerNamed(id, 'majority');
+      const system = registerSystemNamed(id, 'majority');
       const violatedGoals = new Set<string>();
       for (const state of randomWalkStates(protocol, RUNS_ALL_SLOW_TESTS ? 200 : 20, 40, 3)) {
         for (const { name, formula } of system.goals.filter(
           (goal) => goal.name === goal.property,
         )) {
-          const isTrue = holds(formula, scopeOf(protocol), truthOf(system, protocol, state));
+          const isTrue = holds(formula, scopeOf(protocol), interpretationOf(system, protocol, state));
           expect(isTrue, `${name} ${JSON.stringify(state)}`).toBe(
             property(name).holds(protocol, state),
           );

@@ -54,7 +54,7 @@ export const safeAt = (b: Term, v: Term): Formula =>
     ),
   );
 
-export const CORE: readonly Clause[] = [
+export const MESSAGE_CLAUSES: readonly Clause[] = [
   {
     name: 'ProposalHasBallot',
     property: 'TypeOK',
@@ -110,7 +110,7 @@ export const CORE: readonly Clause[] = [
 ];
 
 /** The clauses that relate the reference acceptor's variables to the messages it sent. */
-export const LOCAL: readonly Clause[] = [
+export const ACCEPTOR_CLAUSES: readonly Clause[] = [
   {
     name: 'PromiseStored',
     property: 'PromiseKept',
@@ -150,7 +150,7 @@ export const LOCAL: readonly Clause[] = [
   },
 ];
 
-export const INVARIANT: readonly Clause[] = [...CORE, ...LOCAL];
+export const INVARIANT: readonly Clause[] = [...MESSAGE_CLAUSES, ...ACCEPTOR_CLAUSES];
 
 /** ChosenAt(b, v): a quorum of phase 2 voted for v in b. */
 export const chosenAt = (b: Term, v: Term): Formula =>

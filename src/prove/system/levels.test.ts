@@ -9,9 +9,9 @@ import { initialVoting, votingSuccessors } from '../../../model/refinement/votin
 import { assignments, holds } from '../formula/ground.js';
 import { refinesVoting, votingWith } from './levels.js';
 import { obligationsOf, smtOf } from '../obligations.js';
-import { ONE_KIND } from '../formula/smt.js';
+import { SHARED_QUORUM_SORT } from '../formula/smt.js';
 import type { Solver } from '../formula/solver.js';
-import { atomsOf, isPossible, keyOfTruth, scopeOf, truthAfter, truthOf } from './structure.js';
+import { atomsOf, isMoveEnabled, interpretationKey, scopeOf, interpretationAfter, interpretationOf } from './structure.js';
 import { systemNamed } from './variants.js';
 import { z3Solver } from '../formula/z3-node.js';
 
@@ -56,19 +56,19 @@ describe('Voting as formulas', () => {
       const system = votingWith('majority');
       const scope = scopeOf(protocol);
       const keyOf = (state: VotingState): string =>
-        keyOfTruth(system, scope, truthOf(system, protocol, clusterOf(state)));
+        interpretationKey(system, scope, interpretationOf(system, protocol, clusterOf(state)));
       for (const state of reachable(initialVoting(voting), (from) =>
         votingSuccessors(voting, from).map(({ next }) => next),
       )) {
-        const interpretation = truthOf(system, protocol, clusterOf(state));
+        const interpretation = interpretationOf(system, protocol, clusterOf(state));
         for (const { name, formula } of [...system.clauses, ...system.goals])
           expect(holds(formula, scope, interpretation), name).toBe(true);
         const formulaSteps = system.moves.flatMap((move) =>
           [...assignments(scope, move.parameters)]
-            .filter((bindings) => isPossible(move, scope, interpretation, bindings))
+            .filter((bindings) => isMoveEnabled(move, scope, interpretation, bindings))
             .map(
               (bindings) =>
-                `${move.name} ${keyOfTruth(system, scope, truthAfter(system, move, scope, interpretation, bindings))}`,
+                `${move.name} ${interpretationKey(system, scope, interpretationAfter(system, move, scope, interpretation, bindings))}`,
             ),
         );
         const modelSteps = votingSuccessors(voting, state).map(
@@ -92,8 +92,8 @@ describe('the refinement mapping from Synod to Voting', () => {
   test("matches the model's mapping in all states (A=2 B=2 V=2)", () => {
     expect(states).toHaveLength(145);
     for (const state of states) {
-      const interpretation = truthOf(system, protocol, state);
-      const upperInterpretation = truthOf(upper, protocol, clusterOf(asVoting(state)));
+      const interpretation = interpretationOf(system, protocol, state);
+      const upperInterpretation = interpretationOf(upper, protocol, clusterOf(asVoting(state)));
       for (const { relation, args } of atomsOf(upper, scope)) {
         const terms = args.map((_, index) => ({
           name: `x${index}`,
@@ -120,7 +120,7 @@ describe('the refinement mapping from Synod to Voting', () => {
 
   test('has a witness for every proposal in all states (A=2 B=2 V=2)', () => {
     for (const state of states) {
-      const interpretation = truthOf(system, protocol, state);
+      const interpretation = interpretationOf(system, protocol, state);
       const witnesses = [...assignments(scope, witness!.parameters)].filter((bindings) =>
         holds(witness!.formula, scope, interpretation, bindings),
       );
@@ -146,6 +146,6 @@ describe.runIf(RUNS_SLOW_TESTS)('mutants that do not refine Voting', () => {
     const obligation = obligationsOf({ ...mutant, refines: refinesVoting('majority') }).find(
       (candidate) => candidate.id === `refinement: ${name}`,
     )!;
-    expect((await solver.solve(smtOf(obligation, ONE_KIND), 60_000)).answer).toBe('sat');
+    expect((await solver.solve(smtOf(obligation, SHARED_QUORUM_SORT), 60_000)).answer).toBe('sat');
   });
 });

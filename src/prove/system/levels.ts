@@ -4,10 +4,10 @@
  */
 import { hasVote, maxBal } from '../../../model/history.js';
 import { chosenValues } from '../../../model/learner.js';
-import { saidIn } from '../../../model/synod.js';
+import { messageHistoryOf } from '../../../model/synod.js';
 import {
   acceptor,
-  after,
+  applyUpdates,
   all,
   and,
   ballot,
@@ -54,7 +54,7 @@ const CONSENSUS: System = {
     isChosen: {
       sorts: ['value'],
       initially: false,
-      of: (cluster, [x], protocol) => chosenValues(saidIn(protocol, cluster)).includes(x!),
+      holdsIn: (cluster, [x], protocol) => chosenValues(messageHistoryOf(protocol, cluster)).includes(x!),
     },
   },
   axioms: [],
@@ -139,7 +139,7 @@ const VOTING_CLAUSES: readonly Clause[] = [
   {
     name: 'VotesSafe',
     sentence: 'Every vote is for a safe value.',
-    formula: all([B, V], implies(someVoted(B, V), after(safeAt(B, V), { left: passed }))),
+    formula: all([B, V], implies(someVoted(B, V), applyUpdates(safeAt(B, V), { left: passed }))),
   },
 ];
 
@@ -156,12 +156,12 @@ export const votingWith = (rule: QuorumRule): System => ({
     passed: {
       sorts: ['acceptor', 'ballot'],
       initially: false,
-      of: (cluster, [x, y]) => maxBal(cluster.acceptors[x!]!.history) > y!,
+      holdsIn: (cluster, [x, y]) => maxBal(cluster.acceptors[x!]!.history) > y!,
     },
     someVoted: {
       sorts: ['ballot', 'value'],
       initially: false,
-      of: ({ acceptors }, [x, y]) =>
+      holdsIn: ({ acceptors }, [x, y]) =>
         acceptors.some(({ history }) => hasVote(history, { ballot: x!, value: y! })),
     },
   },

@@ -32,8 +32,8 @@ import {
   quiet,
   RELATIONS,
   reported,
-  saysPromise,
-  saysVote,
+  sendsPromise,
+  sendsVote,
   stored,
   storesVote,
 } from './relations.js';
@@ -58,25 +58,25 @@ export const s = acceptor('s');
 const [A, E, W] = [acceptor('A'), ballot('E'), value('W')];
 
 /** One branch of an action, taken when `when` holds. `with` lists its additional parameters. */
-export interface Case {
+export interface ActionCase {
   readonly label: string;
   readonly with: readonly Term[];
   readonly when: Formula;
 }
 
-export interface ReportCase extends Case {
+export interface ReportCase extends ActionCase {
   readonly report: StoredVote | null;
   /** Overrides how the promise is stored. */
   readonly promise?: Updates;
 }
 
-export interface StepCase extends Case {
+export interface StepCase extends ActionCase {
   /** The updates to the acceptor's variables. */
   readonly updates: Updates;
   readonly announces: StoredVote | null;
 }
 
-export interface Parts {
+export interface SystemParts {
   readonly mayPromise: Conditions;
   readonly promise: Updates;
   readonly reports: readonly ReportCase[];
@@ -86,7 +86,7 @@ export interface Parts {
   readonly acts: readonly StepCase[];
   /** The conjuncts of `acceptGuard` that are common to all cases in `adopts`. */
   readonly mayAccept: Conditions;
-  readonly adopts: readonly Case[];
+  readonly adopts: readonly ActionCase[];
   /** Additional updates made by a proposal. */
   readonly proposes: Updates;
   /** States that a learner may decide v. */
@@ -97,7 +97,7 @@ export interface Parts {
   readonly axioms: readonly Clause[];
   readonly clauses: readonly Clause[];
   /** Returns the goals that the clauses must imply, given the learner. */
-  readonly goals: (decides: Parts['decides']) => readonly Clause[];
+  readonly goals: (decides: SystemParts['decides']) => readonly Clause[];
 }
 
 const isBallot: Conditions = { 'is-ballot': not(equal(b, NONE)) };
@@ -123,18 +123,18 @@ export const reportsStored: readonly ReportCase[] = [
   },
 ];
 
-export const nothingReported: Case = {
+export const nothingReported: ActionCase = {
   label: 'nothing reported',
   with: [],
   when: quorumQuietAbove(NONE),
 };
-export const highestAdopted: Case = {
+export const highestAdopted: ActionCase = {
   label: 'the highest vote reported',
   with: [c, r],
   when: and(member1(r, q), reported(r, b, c, v), quorumQuietAbove(c)),
 };
 
-export const REFERENCE: Parts = {
+export const REFERENCE: SystemParts = {
   mayPromise: { 'ballot-above-promise': abovePromise },
   promise: promisesBallot(a, b),
   reports: reportsStored,
@@ -165,10 +165,10 @@ export const REFERENCE: Parts = {
   goals: goalsFor,
 };
 
-const moveName = (name: string, { label }: Case): string =>
+const moveName = (name: string, { label }: ActionCase): string =>
   label === '' ? name : `${name}, ${label}`;
 
-const caseGuard = ({ when }: Case, name = 'case'): Conditions =>
+const caseGuard = ({ when }: ActionCase, name = 'case'): Conditions =>
   when === TRUE ? {} : { [name]: when };
 
 const prepareMove: Move = {
@@ -191,11 +191,11 @@ export const promiseMove = (
   kind: 'promise',
   parameters: [a, b, ...report.with],
   guard: { ...wasPrepared, ...mayPromise, ...caseGuard(report) },
-  updates: { ...saysPromise(a, b, report.report, NONE), ...(report.promise ?? promise) },
+  updates: { ...sendsPromise(a, b, report.report, NONE), ...(report.promise ?? promise) },
 });
 
 const announcementUpdates = ({ announces }: StepCase): Updates =>
-  announces === null ? {} : saysVote(a, announces);
+  announces === null ? {} : sendsVote(a, announces);
 
 export const voteMove = (mayVote: Conditions, step: StepCase): Move => ({
   name: moveName('vote', step),
@@ -213,7 +213,7 @@ export const localMove = (kind: 'crash' | 'act' | 'learn', step: StepCase): Move
   updates: { ...announcementUpdates(step), ...step.updates },
 });
 
-const acceptMove = ({ mayAccept, proposes }: Parts, adoptionCase: Case): Move => ({
+const acceptMove = ({ mayAccept, proposes }: SystemParts, adoptionCase: ActionCase): Move => ({
   name: moveName('accept', adoptionCase),
   kind: 'accept',
   parameters: [b, v, q, ...adoptionCase.with],
@@ -226,11 +226,11 @@ const acceptMove = ({ mayAccept, proposes }: Parts, adoptionCase: Case): Move =>
 
 export function systemOf(
   id: string,
-  overrides: Partial<Parts> = {},
+  overrides: Partial<SystemParts> = {},
   rule: QuorumRule = 'majority',
   partial?: string,
 ): System {
-  const parts: Parts = { ...REFERENCE, ...overrides };
+  const parts: SystemParts = { ...REFERENCE, ...overrides };
   return {
     id,
     relations: { ...RELATIONS, ...parts.relations },

@@ -3,12 +3,12 @@
  * stutters. Moves of the two levels share parameters by name.
  */
 import type { Formula, Term } from '../formula/formula.js';
-import { after, all, and, iff, NONE, not, renamed, term } from '../formula/formula.js';
+import { applyUpdates, all, and, iff, NONE, not, substitute, term } from '../formula/formula.js';
 import type { Move, Refinement, System, Witness } from './system.js';
 import { afterMove } from './system.js';
 
 /** A formula that must follow from the invariant, the move's guard and the `assumed` formulas. */
-export interface Claim {
+export interface RefinementClaim {
   readonly name: string;
   readonly move: Move | null;
   readonly constants: readonly Term[];
@@ -23,7 +23,7 @@ const upperAtoms = ({ upper }: Refinement): { name: string; args: Term[] }[] =>
     args: sorts.map((sort, index) => term(`X${index}`, sort)),
   }));
 
-export function claimsOf(system: System, refinement: Refinement): Claim[] {
+export function refinementClaims(system: System, refinement: Refinement): RefinementClaim[] {
   const { upper, as, witness } = refinement;
   const initialConditions = upperAtoms(refinement).map(({ name, args }) =>
     all(args, upper.relations[name]!.initially ? as[name]!(...args) : not(as[name]!(...args))),
@@ -41,7 +41,7 @@ export function claimsOf(system: System, refinement: Refinement): Claim[] {
   ];
 }
 
-function stepClaims(move: Move, refinement: Refinement): Claim[] {
+function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
   const { as, steps, witness } = refinement;
   const atoms = upperAtoms(refinement).map(({ name, args }) => ({
     name,
@@ -84,14 +84,14 @@ function stepClaims(move: Move, refinement: Refinement): Claim[] {
           now,
           step.updates[name] === undefined
             ? as[name]!(...args)
-            : after(step.updates[name](...args), as),
+            : applyUpdates(step.updates[name](...args), as),
         ),
       ),
     ),
   );
   const claims = {
     ...Object.fromEntries(
-      Object.entries(step.guard).map(([name, formula]) => [name, after(formula, as)]),
+      Object.entries(step.guard).map(([name, formula]) => [name, applyUpdates(formula, as)]),
     ),
     effect,
   };
@@ -108,10 +108,10 @@ function stepClaims(move: Move, refinement: Refinement): Claim[] {
  * Returns the claims that the `madeBy` move establishes the witness and that every move preserves
  * it.
  */
-function witnessClaims(move: Move, { parameters, madeBy, formula }: Witness): Claim[] {
+function witnessClaims(move: Move, { parameters, madeBy, formula }: Witness): RefinementClaim[] {
   const freshParameters = parameters.map(({ name, sort }) => term(`${name}0`, sort));
-  const earlierWitness = renamed(formula, parameters, freshParameters);
-  const preservationClaim: Claim = {
+  const earlierWitness = substitute(formula, parameters, freshParameters);
+  const preservationClaim: RefinementClaim = {
     name: `${move.name} keeps what was shown safe`,
     move,
     constants: [...move.parameters, ...freshParameters],
@@ -136,7 +136,7 @@ function witnessClaims(move: Move, { parameters, madeBy, formula }: Witness): Cl
       move,
       constants,
       assumed: {},
-      formula: afterMove(renamed(formula, parameters, witnessArguments), move),
+      formula: afterMove(substitute(formula, parameters, witnessArguments), move),
     },
     preservationClaim,
   ];

@@ -3,8 +3,8 @@
  * single-decree Paxos. A value is its origin ballot (see `model/register.ts`), and `contains`
  * tracks which updates it includes.
  */
-import { appliedIn } from '../../../model/properties/register.js';
-import { lineOf } from '../../../model/register.js';
+import { ballotsApplyingChange } from '../../../model/properties/register.js';
+import { lineageOf } from '../../../model/register.js';
 import {
   acceptor,
   all,
@@ -16,7 +16,7 @@ import {
   NONE,
   not,
   or,
-  renamed,
+  substitute,
   some,
   term,
   value,
@@ -24,7 +24,7 @@ import {
 import type { Formula, Term } from '../formula/formula.js';
 import { chosenAt, goalsFor, INVARIANT } from './invariant.js';
 import type { QuorumRule } from './invariant.js';
-import type { Case, Parts } from './parts.js';
+import type { ActionCase, SystemParts } from './parts.js';
 import { b, c, REFERENCE, systemOf, v, w } from './parts.js';
 import { left, member2, proposed, voted } from './relations.js';
 import type { Clause, Relation, System } from './system.js';
@@ -43,17 +43,17 @@ const contains = relation('contains');
 const CONTAINS: Relation = {
   sorts: ['ballot', 'ballot'],
   initially: false,
-  of: ({ accepts }, [x, y]) =>
+  holdsIn: ({ accepts }, [x, y]) =>
     y !== 0 &&
     accepts.some((proposal) => proposal.ballot === x) &&
-    lineOf(accepts, x!).includes(y!),
+    lineageOf(accepts, x!).includes(y!),
 };
 
 /**
  * After a proposal in b, every value that contains b also contains b's origin and its updates. With
  * correct leaders, only b itself is affected.
  */
-const lineageUpdates: Parts['proposes'] = {
+const lineageUpdates: SystemParts['proposes'] = {
   contains: (x, y) =>
     or(
       contains(x, y),
@@ -72,18 +72,18 @@ const twice = relation('twice');
 const TWICE: Relation = {
   sorts: ['ballot'],
   initially: false,
-  of: ({ accepts }, [x], protocol) =>
+  holdsIn: ({ accepts }, [x], protocol) =>
     accepts.some(({ ballot: target }) => target === x) &&
-    appliedIn(protocol, accepts, x!).length > 1,
+    ballotsApplyingChange(protocol, accepts, x!).length > 1,
 };
-const inheritsDoubleApplication: Parts['proposes'] = {
+const inheritsDoubleApplication: SystemParts['proposes'] = {
   twice: (x) => or(twice(x), and(equal(x, b), twice(v))),
 };
 /**
  * C1: reapplies the change to any origin other than the initial value, which then includes it
  * twice.
  */
-export const appliesAgain: Parts['proposes'] = {
+export const appliesAgain: SystemParts['proposes'] = {
   twice: (x) => or(twice(x), and(equal(x, b), not(equal(v, NONE)))),
 };
 
@@ -141,10 +141,10 @@ const withLineageClauses = (clauses: readonly Clause[]): readonly Clause[] =>
  * Adapts an adoption case to registers: the origin is the reported ballot c, or the initial value
  * if nothing is reported.
  */
-function toRegisterCase({ label, with: parameters, when }: Case): Case {
+function toRegisterCase({ label, with: parameters, when }: ActionCase): ActionCase {
   const isReported = parameters.some(({ name }) => name === c.name);
   return isReported
-    ? { label, with: [...parameters, w], when: and(equal(v, c), renamed(when, [v], [w])) }
+    ? { label, with: [...parameters, w], when: and(equal(v, c), substitute(when, [v], [w])) }
     : { label, with: parameters, when: and(equal(v, NONE), when) };
 }
 
@@ -205,7 +205,7 @@ function registerGoals(decides: (b: Term) => Formula): readonly Clause[] {
 /** Creates the register system with some parts replaced. */
 export const registerOf = (
   id: string,
-  overrides: Partial<Parts>,
+  overrides: Partial<SystemParts>,
   rule: QuorumRule,
   partial?: string,
 ): System => ({

@@ -37,19 +37,19 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
   prepared: {
     sorts: ['ballot'],
     initially: false,
-    of: ({ prepares }, [b]) => prepares.includes(b!),
+    holdsIn: ({ prepares }, [b]) => prepares.includes(b!),
   },
   /** promised(a, b): acceptor a promised ballot b. */
   promised: {
     sorts: ['acceptor', 'ballot'],
     initially: false,
-    of: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot === b),
+    holdsIn: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot === b),
   },
   /** quiet(a, b, c): acceptor a promised b and reported no vote above c. */
   quiet: {
     sorts: ['acceptor', 'ballot', 'ballot'],
     initially: false,
-    of: (cluster, [a, b, c]) =>
+    holdsIn: (cluster, [a, b, c]) =>
       promisesOf(cluster, a!).some(
         ({ ballot, vote }) => ballot === b && (vote?.ballot ?? NO_BALLOT) <= c!,
       ),
@@ -58,7 +58,7 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
   reported: {
     sorts: ['acceptor', 'ballot', 'ballot', 'value'],
     initially: false,
-    of: (cluster, [a, b, c, v]) =>
+    holdsIn: (cluster, [a, b, c, v]) =>
       promisesOf(cluster, a!).some(
         ({ ballot, vote }) => ballot === b && vote?.ballot === c && vote?.value === v,
       ),
@@ -67,37 +67,37 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
   proposed: {
     sorts: ['ballot', 'value'],
     initially: false,
-    of: ({ accepts }, [b, v]) => accepts.some(({ ballot, value }) => ballot === b && value === v),
+    holdsIn: ({ accepts }, [b, v]) => accepts.some(({ ballot, value }) => ballot === b && value === v),
   },
   /** voted(a, b, v): acceptor a announced a vote for v in b. */
   voted: {
     sorts: ['acceptor', 'ballot', 'value'],
     initially: false,
-    of: (cluster, [a, b, v]) => hasVote(cluster.acceptors[a!]!.history, { ballot: b!, value: v! }),
+    holdsIn: (cluster, [a, b, v]) => hasVote(cluster.acceptors[a!]!.history, { ballot: b!, value: v! }),
   },
   /** left(a, b): acceptor a promised a ballot above b. */
   left: {
     sorts: ['acceptor', 'ballot'],
     initially: false,
-    of: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot > b!),
+    holdsIn: (cluster, [a, b]) => promisesOf(cluster, a!).some(({ ballot }) => ballot > b!),
   },
   /** barred(a, b): b is below the promise that acceptor a stores. */
   barred: {
     sorts: ['acceptor', 'ballot'],
     initially: false,
-    of: (cluster, [a, b]) => variablesOf(cluster, a!).promised > b!,
+    holdsIn: (cluster, [a, b]) => variablesOf(cluster, a!).promised > b!,
   },
   /** never(a): acceptor a stores no vote. */
   never: {
     sorts: ['acceptor'],
     initially: true,
-    of: (cluster, [a]) => variablesOf(cluster, a!).vote === null,
+    holdsIn: (cluster, [a]) => variablesOf(cluster, a!).vote === null,
   },
   /** stored(a, b, v): acceptor a stores a vote for v in b. */
   stored: {
     sorts: ['acceptor', 'ballot', 'value'],
     initially: false,
-    of: (cluster, [a, b, v]) => {
+    holdsIn: (cluster, [a, b, v]) => {
       const { vote } = variablesOf(cluster, a!);
       return vote?.ballot === b && vote?.value === v;
     },
@@ -116,7 +116,7 @@ const matchesPair =
     and(equal(x, a), equal(y, b));
 
 /** Returns the updates for sending a's promise of b. `report` is null if no vote is reported. */
-export const saysPromise = (a: Term, b: Term, report: StoredVote | null, none: Term): Updates => ({
+export const sendsPromise = (a: Term, b: Term, report: StoredVote | null, none: Term): Updates => ({
   promised: (x, y) => or(promised(x, y), matchesPair(a, b)(x, y)),
   quiet: (x, y, z) =>
     or(quiet(x, y, z), and(matchesPair(a, b)(x, y), notAbove(report?.ballot ?? none, z))),
@@ -130,7 +130,7 @@ export const saysPromise = (a: Term, b: Term, report: StoredVote | null, none: T
   left: (x, y) => or(left(x, y), and(equal(x, a), below(y, b))),
 });
 
-export const saysVote = (a: Term, { ballot, value }: StoredVote): Updates => ({
+export const sendsVote = (a: Term, { ballot, value }: StoredVote): Updates => ({
   voted: (x, y, z) => or(voted(x, y, z), and(matchesPair(a, ballot)(x, y), equal(z, value))),
 });
 

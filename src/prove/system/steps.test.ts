@@ -11,10 +11,10 @@ import { initialCluster, successors, synod } from '../../../model/synod.js';
 import { flexible } from '../../../model/quorum.js';
 import { explore } from '../../engine/toy.js';
 import { assignments } from '../formula/ground.js';
-import { isPossible, keyOfTruth, scopeOf, truthAfter, truthOf } from './structure.js';
+import { isMoveEnabled, interpretationKey, scopeOf, interpretationAfter, interpretationOf } from './structure.js';
 import { logSystem } from './log.js';
 import type { Move, System } from './system.js';
-import { registerNamed, systemNamed } from './variants.js';
+import { registerSystemNamed, systemNamed } from './variants.js';
 
 const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 /** Selects every third mutant, or all of them when slow tests are enabled. */
@@ -61,11 +61,11 @@ function stepsOf(
   cluster: Cluster,
 ): { model: Set<string>; formulas: Set<string> } {
   const scope = scopeOf(protocol);
-  const interpretation = truthOf(system, protocol, cluster);
-  const currentKey = keyOfTruth(system, scope, interpretation);
+  const interpretation = interpretationOf(system, protocol, cluster);
+  const currentKey = interpretationKey(system, scope, interpretation);
   const model = new Set<string>();
   for (const { action, next } of successors(protocol, cluster)) {
-    const nextKey = keyOfTruth(system, scope, truthOf(system, protocol, next));
+    const nextKey = interpretationKey(system, scope, interpretationOf(system, protocol, next));
     if (nextKey !== currentKey) model.add(`${keyOfAction(action)} ${nextKey}`);
     else
       expect(JSON.stringify(next), `${keyOfAction(action)} changes what no relation shows`).toBe(
@@ -75,11 +75,11 @@ function stepsOf(
   const formulas = new Set<string>();
   for (const move of system.moves) {
     for (const bindings of assignments(scope, move.parameters)) {
-      if (!isPossible(move, scope, interpretation, bindings)) continue;
-      const nextKey = keyOfTruth(
+      if (!isMoveEnabled(move, scope, interpretation, bindings)) continue;
+      const nextKey = interpretationKey(
         system,
         scope,
-        truthAfter(system, move, scope, interpretation, bindings),
+        interpretationAfter(system, move, scope, interpretation, bindings),
       );
       if (nextKey !== currentKey) formulas.add(`${keyOfMove(move, bindings)} ${nextKey}`);
     }
@@ -211,30 +211,30 @@ describe('Multi-Paxos projected onto one slot', () => {
       const observedSteps = new Set<string>();
       for (const cluster of reachable(protocol, Infinity)) {
         for (const slot of [0, 1]) {
-          const interpretation = truthOf(system, singleDecree, projectOntoSlot(slot, cluster));
-          const currentKey = keyOfTruth(system, scope, interpretation);
+          const interpretation = interpretationOf(system, singleDecree, projectOntoSlot(slot, cluster));
+          const currentKey = interpretationKey(system, scope, interpretation);
           const next =
             allowedByState.get(currentKey) ??
             new Set([
               currentKey,
               ...system.moves.flatMap((move) =>
                 [...assignments(scope, move.parameters)]
-                  .filter((bindings) => isPossible(move, scope, interpretation, bindings))
+                  .filter((bindings) => isMoveEnabled(move, scope, interpretation, bindings))
                   .map((bindings) =>
-                    keyOfTruth(
+                    interpretationKey(
                       system,
                       scope,
-                      truthAfter(system, move, scope, interpretation, bindings),
+                      interpretationAfter(system, move, scope, interpretation, bindings),
                     ),
                   ),
               ),
             ]);
           allowedByState.set(currentKey, next);
           for (const step of successors(protocol, cluster)) {
-            const nextKey = keyOfTruth(
+            const nextKey = interpretationKey(
               system,
               scope,
-              truthOf(system, singleDecree, projectOntoSlot(slot, step.next)),
+              interpretationOf(system, singleDecree, projectOntoSlot(slot, step.next)),
             );
             expect(next.has(nextKey), `${keyOfAction(step.action)} seen from slot ${slot}`).toBe(
               true,
@@ -259,7 +259,7 @@ describe('the formulas of a register allow exactly the steps of the model', () =
 
   test('reference: same steps from all states (A=2 B=2)', { timeout: 600_000 }, () => {
     const { distinct, transitions } = explore(withNone(2, 2), []);
-    expect(compareSteps(registerNamed(undefined, 'majority'), withNone(2, 2), Infinity)).toEqual({
+    expect(compareSteps(registerSystemNamed(undefined, 'majority'), withNone(2, 2), Infinity)).toEqual({
       states: distinct,
       steps: transitions,
     });
@@ -270,7 +270,7 @@ describe('the formulas of a register allow exactly the steps of the model', () =
     { timeout: 600_000 },
     () => {
       expect(
-        compareSteps(registerNamed(undefined, 'majority'), withNone(3, 3), 20_000, 400).steps,
+        compareSteps(registerSystemNamed(undefined, 'majority'), withNone(3, 3), 20_000, 400).steps,
       ).toBeGreaterThan(1000);
     },
   );
@@ -280,7 +280,7 @@ describe('the formulas of a register allow exactly the steps of the model', () =
     { timeout: 600_000 },
     (id, mutant) => {
       const { steps } = compareSteps(
-        registerNamed(id, 'majority'),
+        registerSystemNamed(id, 'majority'),
         registerWith(mutant, 2, 2),
         RUNS_ALL_SLOW_TESTS ? 2000 : 200,
         RUNS_ALL_SLOW_TESTS ? 2000 : 6,
@@ -296,7 +296,7 @@ describe('the formulas of a register allow exactly the steps of the model', () =
     { timeout: 600_000 },
     (id, mutant) => {
       expect(
-        compareSteps(registerNamed(id, 'majority'), registerWith(mutant, 3, 3), 4000, 40).steps,
+        compareSteps(registerSystemNamed(id, 'majority'), registerWith(mutant, 3, 3), 4000, 40).steps,
       ).toBeGreaterThan(40);
     },
   );

@@ -4,7 +4,7 @@
 import type { Cluster, Synod } from '../../../model/synod.js';
 import type { PromiseMessage, Vote } from '../../../model/words.js';
 import type { AcceptorState } from '../../../model/acceptor.js';
-import { EMPTY_HISTORY, inOrder } from '../../../model/history.js';
+import { EMPTY_HISTORY, sortHistory } from '../../../model/history.js';
 import type { Formula, Sort, Term } from '../formula/formula.js';
 import { term } from '../formula/formula.js';
 import type { Scope } from '../formula/ground.js';
@@ -13,7 +13,7 @@ import type { Move, System } from './system.js';
 import { guardOf } from './system.js';
 
 /** An interpretation: returns whether a relation holds for the given elements. */
-export type Truth = (relation: string, args: readonly number[]) => boolean;
+export type Interpretation = (relation: string, args: readonly number[]) => boolean;
 
 export const scopeOf = ({ machines, ballots, values, quorums }: Synod): Scope => ({
   acceptors: machines.length,
@@ -24,26 +24,26 @@ export const scopeOf = ({ machines, ballots, values, quorums }: Synod): Scope =>
 });
 
 /** Returns the interpretation of the system's relations in a model state. */
-export const truthOf =
-  (system: System, protocol: Synod, cluster: Cluster): Truth =>
+export const interpretationOf =
+  (system: System, protocol: Synod, cluster: Cluster): Interpretation =>
   (name, args) =>
-    system.relations[name]!.of(cluster, args, protocol);
+    system.relations[name]!.holdsIn(cluster, args, protocol);
 
-export const isPossible = (
+export const isMoveEnabled = (
   move: Move,
   scope: Scope,
-  interpretation: Truth,
+  interpretation: Interpretation,
   bindings: Readonly<Record<string, number>>,
 ): boolean => holds(guardOf(move), scope, interpretation, bindings);
 
 /** Returns the interpretation after the move, with `bindings` for its parameters. */
-export function truthAfter(
+export function interpretationAfter(
   system: System,
   move: Move,
   scope: Scope,
-  interpretation: Truth,
+  interpretation: Interpretation,
   bindings: Readonly<Record<string, number>>,
-): Truth {
+): Interpretation {
   return (name, args) => {
     const update = move.updates[name];
     if (update === undefined) return interpretation(name, args);
@@ -73,7 +73,7 @@ function* tuples(scope: Scope, sorts: readonly Sort[]): Generator<number[]> {
 }
 
 /** Encodes an interpretation as a bit string, for comparison. */
-export const keyOfTruth = (system: System, scope: Scope, interpretation: Truth): string =>
+export const interpretationKey = (system: System, scope: Scope, interpretation: Interpretation): string =>
   [...atomsOf(system, scope)]
     .map(({ relation, args }) => (interpretation(relation, args) ? '1' : '0'))
     .join('');
@@ -85,7 +85,7 @@ const range = (from: number, to: number): number[] =>
  * Converts an interpretation to a model state with the reference's variables. A mutant's extra
  * variables are omitted.
  */
-export function clusterOf(scope: Scope, interpretation: Truth): Cluster {
+export function clusterOf(scope: Scope, interpretation: Interpretation): Cluster {
   const ballots = range(1, scope.ballots);
   const votes = ballots.flatMap((ballot) =>
     range(0, scope.values - 1).map((value): Vote => ({ ballot, value })),
@@ -101,7 +101,7 @@ export function clusterOf(scope: Scope, interpretation: Truth): Cluster {
           range(0, scope.ballots).find((ballot) => !interpretation('barred', [a, ballot])) ?? 0,
         vote: votesOf('stored', a)[0] ?? null,
       } satisfies AcceptorState,
-      history: inOrder({
+      history: sortHistory({
         ...EMPTY_HISTORY,
         promises: ballots.flatMap((ballot) =>
           [
@@ -120,17 +120,17 @@ export function clusterOf(scope: Scope, interpretation: Truth): Cluster {
  * Splits a formula into its leading universal variables and its body, including the quantifiers on
  * the right of an implication.
  */
-export function inFront(formula: Formula): {
+export function splitUniversalPrefix(formula: Formula): {
   readonly variables: readonly Term[];
   readonly of: Formula;
 } {
   if (formula.op === 'all') {
-    const inner = inFront(formula.of);
+    const inner = splitUniversalPrefix(formula.of);
     return { variables: [...formula.variables, ...inner.variables], of: inner.of };
   }
   const last = formula.op === 'or' ? formula.of.at(-1) : undefined;
   if (formula.op !== 'or' || last?.op !== 'all') return { variables: [], of: formula };
-  const inner = inFront(last);
+  const inner = splitUniversalPrefix(last);
   return {
     variables: inner.variables,
     of: { op: 'or', of: [...formula.of.slice(0, -1), inner.of] },
@@ -138,12 +138,12 @@ export function inFront(formula: Formula): {
 }
 
 /** Returns an assignment of the leading universal variables that falsifies the formula, or null. */
-export function brokenInstance(
+export function findFalsifyingAssignment(
   formula: Formula,
   scope: Scope,
-  interpretation: Truth,
+  interpretation: Interpretation,
 ): Readonly<Record<string, number>> | null {
-  const { variables, of: body } = inFront(formula);
+  const { variables, of: body } = splitUniversalPrefix(formula);
   for (const bindings of assignments(scope, variables))
     if (!holds(body, scope, interpretation, bindings)) return bindings;
   return null;

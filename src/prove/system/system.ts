@@ -4,7 +4,7 @@
  */
 import type { Cluster, Synod } from '../../../model/synod.js';
 import type { Formula, Signature, Term, Update } from '../formula/formula.js';
-import { after, and, atom, FALSE, TRUE } from '../formula/formula.js';
+import { applyUpdates, and, atom, FALSE, TRUE } from '../formula/formula.js';
 
 export type Updates = Readonly<Record<string, Update>>;
 /** The conjuncts of a guard, named as in `model/` where they have a counterpart. */
@@ -47,7 +47,7 @@ export interface Clause {
 export interface Relation {
   readonly sorts: Signature[string];
   readonly initially: boolean;
-  readonly of: (cluster: Cluster, args: readonly number[], protocol: Synod) => boolean;
+  readonly holdsIn: (cluster: Cluster, args: readonly number[], protocol: Synod) => boolean;
   /** Set if the relation is a constant of the cluster that no move changes. */
   readonly fixed?: true;
 }
@@ -107,7 +107,7 @@ export const signatureOf = ({ relations }: System): Signature => ({
 
 /** Returns the formula evaluated in the initial state. Fixed relations stay symbolic. */
 export const initially = (formula: Formula, { relations }: System): Formula =>
-  after(
+  applyUpdates(
     formula,
     Object.fromEntries(
       Object.entries(relations).flatMap(([name, relation]) =>
@@ -117,7 +117,7 @@ export const initially = (formula: Formula, { relations }: System): Formula =>
   );
 
 /** Returns the weakest precondition of the formula for the move. */
-export const afterMove = (formula: Formula, { updates }: Move): Formula => after(formula, updates);
+export const afterMove = (formula: Formula, { updates }: Move): Formula => applyUpdates(formula, updates);
 
 /** Returns a function that builds atoms of the named relation. */
 export const relation =

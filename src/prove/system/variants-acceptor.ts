@@ -22,8 +22,8 @@ import {
   value,
 } from '../formula/formula.js';
 import type { Term } from '../formula/formula.js';
-import { CORE, INVARIANT, LOCAL } from './invariant.js';
-import type { Parts, ReportCase, StepCase } from './parts.js';
+import { MESSAGE_CLAUSES, INVARIANT, ACCEPTOR_CLAUSES } from './invariant.js';
+import type { SystemParts, ReportCase, StepCase } from './parts.js';
 import {
   a,
   abovePromise,
@@ -80,13 +80,13 @@ const oldValue = { ballot: b, value: w };
 
 /** For A19 and A20: the leader of ballot b runs on the same node as acceptor a. */
 const ownsBallot = relation('own');
-const BALLOT_OWNERSHIP: Partial<Parts> = {
+const BALLOT_OWNERSHIP: Partial<SystemParts> = {
   relations: {
     own: {
       sorts: ['acceptor', 'ballot'],
       initially: false,
       fixed: true,
-      of: (cluster, [x, y]) => y! > 0 && isOwnBallot(x!, cluster.acceptors.length, y!),
+      holdsIn: (cluster, [x, y]) => y! > 0 && isOwnBallot(x!, cluster.acceptors.length, y!),
     },
   },
   axioms: [
@@ -106,7 +106,7 @@ const pendingVote = relation('checked');
 const PENDING_VOTE: Relation = {
   sorts: ['acceptor', 'ballot', 'value'],
   initially: false,
-  of: (cluster, [x, y, z]) =>
+  holdsIn: (cluster, [x, y, z]) =>
     isVote((stateOf(cluster, x!) as { checked: Vote | null }).checked, y!, z!),
 };
 const stateOf = (cluster: Cluster, x: number): unknown => cluster.acceptors[x]!.state;
@@ -130,7 +130,7 @@ const lowestReport = (label: string): readonly ReportCase[] => [
 ];
 const votesAsStored = REFERENCE.votes[0]!;
 
-export const ACCEPTORS: Readonly<Record<string, Partial<Parts>>> = {
+export const ACCEPTOR_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   A1: { votes: [voteCase(storesVote(a, requestedVote))] },
   A2: { mayVote: {} },
   A3: { mayVote: { 'ballot-above-vote': aboveVote } },
@@ -261,17 +261,17 @@ const DISK: Readonly<Record<string, Relation>> = {
   diskBarred: {
     sorts: ['acceptor', 'ballot'],
     initially: false,
-    of: (cluster, [x, y]) => diskStateOf(cluster, x!).promised > y!,
+    holdsIn: (cluster, [x, y]) => diskStateOf(cluster, x!).promised > y!,
   },
   diskNever: {
     sorts: ['acceptor'],
     initially: true,
-    of: (cluster, [x]) => diskStateOf(cluster, x!).vote === null,
+    holdsIn: (cluster, [x]) => diskStateOf(cluster, x!).vote === null,
   },
   diskStored: {
     sorts: ['acceptor', 'ballot', 'value'],
     initially: false,
-    of: (cluster, [x, y, z]) => isVote(diskStateOf(cluster, x!).vote, y!, z!),
+    holdsIn: (cluster, [x, y, z]) => isVote(diskStateOf(cluster, x!).vote, y!, z!),
   },
 };
 type AtomBuilder = ReturnType<typeof relation>;
@@ -285,7 +285,7 @@ const previousVoteBallot = relation('before');
 const PREVIOUS_VOTE_BALLOT: Relation = {
   sorts: ['acceptor', 'ballot'],
   initially: false,
-  of: (cluster, [x, y]) => y! > 0 && (stateOf(cluster, x!) as { before: number }).before === y,
+  holdsIn: (cluster, [x, y]) => y! > 0 && (stateOf(cluster, x!) as { before: number }).before === y,
 };
 const storesPreviousBallot: Updates = {
   before: (x, y) =>
@@ -295,7 +295,7 @@ const clearsPreviousBallot: Updates = {
   before: (x, y) => and(not(equal(x, a)), previousVoteBallot(x, y)),
 };
 
-export const DURABILITY: Readonly<Record<string, Partial<Parts>>> = {
+export const DURABILITY_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   D1: {
     crashes: [
       localCase(promisesBallot(a, c), {
@@ -396,14 +396,14 @@ const belowStoredVote = relation('under');
 const BELOW_STORED_VOTE: Relation = {
   sorts: ['acceptor', 'ballot'],
   initially: false,
-  of: (cluster, [x, y]) => (variablesOf(cluster, x!).vote?.ballot ?? 0) > y!,
+  holdsIn: (cluster, [x, y]) => (variablesOf(cluster, x!).vote?.ballot ?? 0) > y!,
 };
 const raisesStoredVote: Updates = {
   under: (x, y) => or(and(equal(x, a), below(y, b)), and(not(equal(x, a)), belowStoredVote(x, y))),
 };
 const STORED_VOTE_CLAUSES: readonly Clause[] = [
-  ...CORE,
-  ...LOCAL.filter(({ name }) => name !== 'VoteRaisesPromise' && name !== 'StoredIsHighest'),
+  ...MESSAGE_CLAUSES,
+  ...ACCEPTOR_CLAUSES.filter(({ name }) => name !== 'VoteRaisesPromise' && name !== 'StoredIsHighest'),
   {
     name: 'StoredNotBelowVotes',
     property: 'PromiseReportsHighestVote',
@@ -417,7 +417,7 @@ const STORED_VOTE_CLAUSES: readonly Clause[] = [
   },
 ];
 
-export const LEGITIMATE: Readonly<Record<string, Partial<Parts>>> = {
+export const SAFE_VARIANT_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   H1: {
     relations: { under: BELOW_STORED_VOTE },
     mayVote: { ...REFERENCE.mayVote, 'ballot-not-below-vote': not(belowStoredVote(a, b)) },

@@ -22,7 +22,7 @@ import {
 } from '../formula/formula.js';
 import type { Formula, Term } from '../formula/formula.js';
 import { chosen, INVARIANT } from './invariant.js';
-import type { Case, Parts } from './parts.js';
+import type { ActionCase, SystemParts } from './parts.js';
 import {
   a,
   b,
@@ -57,7 +57,7 @@ import { relation } from './system.js';
 
 const [A, B, C, E] = [acceptor('A'), ballot('B'), ballot('C'), ballot('E')];
 
-const adoptionCase = (label: string, parameters: readonly Term[], when: Formula): Case => ({
+const adoptionCase = (label: string, parameters: readonly Term[], when: Formula): ActionCase => ({
   label,
   with: parameters,
   when,
@@ -66,7 +66,7 @@ const forAllMembers = (condition: (member: Term) => Formula): Formula =>
   all([A], implies(member1(A, q), condition(A)));
 const { 'accept-has-quorum': hasQuorum, ...guardWithoutQuorum } = REFERENCE.mayAccept;
 const oneValue: Conditions = { 'one-value-per-ballot': otherProposalsAgree };
-const anyValue: readonly Case[] = [{ label: '', with: [], when: TRUE }];
+const anyValue: readonly ActionCase[] = [{ label: '', with: [], when: TRUE }];
 
 /**
  * For P6: `quiet` under string comparison, where ballots 1, 2, 3 are written "9", "10", "11" and
@@ -76,7 +76,7 @@ const quietAsString = relation('quietAsString');
 const QUIET_AS_STRING: Relation = {
   sorts: ['acceptor', 'ballot', 'ballot'],
   initially: false,
-  of: (cluster, [x, y, z]) =>
+  holdsIn: (cluster, [x, y, z]) =>
     cluster.acceptors[x!]!.history.promises.some(
       ({ ballot: promisedBallot, vote }) =>
         promisedBallot === y &&
@@ -94,7 +94,7 @@ const refused = relation('refused');
 const REFUSED: Relation = {
   sorts: ['acceptor', 'ballot'],
   initially: false,
-  of: (cluster, [x, y]) => cluster.acceptors[x!]!.history.nacks.includes(y!),
+  holdsIn: (cluster, [x, y]) => cluster.acceptors[x!]!.history.nacks.includes(y!),
 };
 const refusal = (
   kind: 'promise' | 'vote',
@@ -110,7 +110,7 @@ const refusal = (
 const orRefused = (formula: (member: Term) => Formula): Formula =>
   forAllMembers((member) => or(refused(member, b), formula(member)));
 
-export const LEADERS: Readonly<Record<string, Partial<Parts>>> = {
+export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   P1: { adopts: anyValue },
   P2: {
     adopts: [
@@ -284,7 +284,7 @@ const RL = term('RL', 'quorum2');
 const votersInQuorum = (condition: (member: Term) => Formula): Formula =>
   some([RL], all([AL], implies(member2(AL, RL), condition(AL))));
 
-export const LEARNERS: Readonly<Record<string, (v: Term) => Formula>> = {
+export const LEARNER_FORMULAS: Readonly<Record<string, (v: Term) => Formula>> = {
   L1: (x) => some([AL, BL], voted(AL, BL, x)),
   L2: (x) =>
     some(

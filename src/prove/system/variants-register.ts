@@ -19,7 +19,7 @@ import {
   value,
 } from '../formula/formula.js';
 import type { Formula, Term } from '../formula/formula.js';
-import type { Parts, StepCase } from './parts.js';
+import type { SystemParts, StepCase } from './parts.js';
 import { a, b, c, d, localMove, reportsStored, v, w } from './parts.js';
 import {
   barred,
@@ -38,7 +38,7 @@ import {
 import { appliesAgain } from './register.js';
 import type { Move, Relation, Updates } from './system.js';
 import { relation } from './system.js';
-import { LEADERS } from './variants-leader.js';
+import { LEADER_FORMULAS } from './variants-leader.js';
 
 const [A, C, E, W] = [acceptor('A'), ballot('C'), ballot('E'), value('W')];
 const t = term('t', 'quorum2');
@@ -77,7 +77,7 @@ const committed = relation('committed');
 const COMMITTED: Relation = {
   sorts: ['acceptor'],
   initially: false,
-  of: (cluster: Cluster, [x]) =>
+  holdsIn: (cluster: Cluster, [x]) =>
     (cluster.acceptors[x!]!.state as { isCommitted: boolean }).isCommitted,
 };
 const notCommitted: Updates = { committed: (x) => and(not(equal(x, a)), committed(x)) };
@@ -94,7 +94,7 @@ const [AL, ML, BL, WL, QL] = [
   term('QL', 'quorum1'),
 ];
 
-export const IN_REGISTERS: Readonly<Record<string, Partial<Parts>>> = {
+export const REGISTER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   A9: {
     reports: [
       reportsStored[0]!,
@@ -131,7 +131,7 @@ export const IN_REGISTERS: Readonly<Record<string, Partial<Parts>>> = {
     ],
     moves: [learnMove(forgetsPromise(a))],
   },
-  C4: { adopts: LEADERS.P3!.adopts! },
+  C4: { adopts: LEADER_FORMULAS.P3!.adopts! },
   C5: {
     relations: { committed: COMMITTED },
     votes: [

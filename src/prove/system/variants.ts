@@ -3,12 +3,12 @@ import type { QuorumRule } from './invariant.js';
 import { INVARIANT } from './invariant.js';
 import { refinesVoting, REPORT_IS_LOWER } from './levels.js';
 import { systemOf } from './parts.js';
-import type { Parts } from './parts.js';
+import type { SystemParts } from './parts.js';
 import { registerOf } from './register.js';
 import type { System } from './system.js';
-import { ACCEPTORS, DURABILITY, LEGITIMATE } from './variants-acceptor.js';
-import { LEADERS, LEARNERS } from './variants-leader.js';
-import { IN_REGISTERS } from './variants-register.js';
+import { ACCEPTOR_FORMULAS, DURABILITY_FORMULAS, SAFE_VARIANT_FORMULAS } from './variants-acceptor.js';
+import { LEADER_FORMULAS, LEARNER_FORMULAS } from './variants-leader.js';
+import { REGISTER_FORMULAS } from './variants-register.js';
 
 /**
  * The mutants that this logic cannot express fully, each with a description of the steps that are
@@ -23,25 +23,25 @@ const PARTIAL_MODEL_NOTES: Readonly<Record<string, string>> = {
   L5: 'acknowledgements of two ballots at a time',
 };
 
-const PARTS_BY_MUTANT: Readonly<Record<string, Partial<Parts>>> = {
-  ...ACCEPTORS,
-  ...DURABILITY,
-  ...LEGITIMATE,
-  ...LEADERS,
+const PARTS_BY_MUTANT: Readonly<Record<string, Partial<SystemParts>>> = {
+  ...ACCEPTOR_FORMULAS,
+  ...DURABILITY_FORMULAS,
+  ...SAFE_VARIANT_FORMULAS,
+  ...LEADER_FORMULAS,
 };
 
 /** The quorum mutants, for which quorum intersection is not assumed. */
 const QUORUM_MUTANT_IDS = new Set(['Q1', 'Q3']);
 
 /** Returns the requested quorum rule, or `any` for a quorum mutant. */
-export const ruleFor = (
+export const quorumRuleFor = (
   id: string | undefined,
   requestedRule: QuorumRule = 'majority',
 ): QuorumRule => (id !== undefined && QUORUM_MUTANT_IDS.has(id) ? 'any' : requestedRule);
 
 /** Returns true if the mutant has formulas. Only a draft may lack them. */
 export const hasFormulas = (id: string): boolean =>
-  QUORUM_MUTANT_IDS.has(id) || id in LEARNERS || id in PARTS_BY_MUTANT;
+  QUORUM_MUTANT_IDS.has(id) || id in LEARNER_FORMULAS || id in PARTS_BY_MUTANT;
 
 /**
  * Returns the system for a mutant, or for the reference if `id` is undefined. Throws if the mutant
@@ -54,7 +54,7 @@ export function systemNamed(id: string | undefined, rule: QuorumRule): System {
       refines: refinesVoting(rule),
     };
   if (QUORUM_MUTANT_IDS.has(id)) return systemOf(id, {}, 'any');
-  const decides = LEARNERS[id];
+  const decides = LEARNER_FORMULAS[id];
   const parts = decides === undefined ? PARTS_BY_MUTANT[id] : { decides };
   if (parts === undefined)
     throw new Error(
@@ -67,10 +67,10 @@ export function systemNamed(id: string | undefined, rule: QuorumRule): System {
  * Returns the register system for an id in `REGISTER_MUTANTS`, or for the reference if `id` is
  * undefined.
  */
-export function registerNamed(id: string | undefined, rule: QuorumRule): System {
+export function registerSystemNamed(id: string | undefined, rule: QuorumRule): System {
   if (id === undefined || QUORUM_MUTANT_IDS.has(id))
     return registerOf(id ?? 'reference', {}, id === undefined ? rule : 'any');
-  const parts = IN_REGISTERS[id] ?? PARTS_BY_MUTANT[id];
+  const parts = REGISTER_FORMULAS[id] ?? PARTS_BY_MUTANT[id];
   if (parts === undefined)
     throw new Error(
       `${id} has no formulas for registers: write what it changes into src/prove/system/variants-register.ts`,

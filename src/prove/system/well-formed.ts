@@ -153,7 +153,7 @@ export const wellFormed = ({ relations }: System): Formula =>
  * Extra facts about the reference that make counterexamples easier to read. The search tries them
  * first, because not every failure has such a counterexample.
  */
-export const TIDY: Formula = and(
+export const READABLE_STATE: Formula = and(
   all([A, B, C, V], implies(reported(A, B, C, V), below(C, B))),
   all([B, V], implies(proposed(B, V), prepared(B))),
   all([A, B], implies(barred(A, B), some([C], or(promised(A, C), some([V], voted(A, C, V)))))),

@@ -2,16 +2,16 @@
  * Lists the problems that annotation formats attach to source lines: findings, reasons for an
  * inconclusive verdict, and warnings that `--strict` turns into errors.
  */
-import type { Gravity } from '../../../model/rules/rules.js';
-import { gravityOf } from '../../../model/rules/rules.js';
+import type { SeverityRank } from '../../../model/rules/rules.js';
+import { severityRankOf } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { EvidenceGap } from '../../check/evidence/types.js';
-import type { Place } from '../../trace/parse/errors.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
-import { explanationOf, labelOf, statementOf } from './check.js';
+import { describeFindingDetails, findingLabel, describeVerdict } from './check.js';
 import { describeGap } from './evidence.js';
-import { MAX_ROWS, noteText } from './evidence-rows.js';
-import { linesOf } from './neighbours.js';
+import { MAX_EVIDENCE_ROWS, formatNote } from './evidence-rows.js';
+import { traceOfFinding } from './neighbours.js';
 import { headerPlace, inputPlace } from './places.js';
 
 export interface Problem {
@@ -20,11 +20,11 @@ export interface Problem {
    * `inconclusive`).
    */
   readonly id: string;
-  readonly gravity: Gravity;
+  readonly gravity: SeverityRank;
   readonly line: number;
   readonly text: string;
   /** The earlier trace lines that the problem's line contradicts. */
-  readonly because: readonly number[];
+  readonly relatedLines: readonly number[];
   /** The trace that contains `line` and the lines in `because`. */
   readonly trace: Trace;
 }
@@ -33,20 +33,20 @@ export interface Problem {
  * Returns all problems of a trace, sorted by line. An inconclusive trace always has at least one,
  * so tools that show only problems do not present it as a pass.
  */
-export function problemsOf(result: CheckResult): Problem[] {
+export function listProblems(result: CheckResult): Problem[] {
   const findingProblems = result.findings.map((finding): Problem => ({
     id: finding.rule,
-    gravity: finding.unresolved === true ? 1 : gravityOf(finding.severity),
+    gravity: finding.unresolved === true ? 1 : severityRankOf(finding.severity),
     line: finding.line,
-    text: `${finding.unresolved === true ? `${labelOf(finding)}\n` : ''}${finding.slot === undefined ? '' : `slot      ${finding.slot}\n`}${explanationOf(result, finding)}`,
-    because: finding.because,
-    trace: linesOf(result, finding),
+    text: `${finding.unresolved === true ? `${findingLabel(finding)}\n` : ''}${finding.slot === undefined ? '' : `slot      ${finding.slot}\n`}${describeFindingDetails(result, finding)}`,
+    relatedLines: finding.because,
+    trace: traceOfFinding(result, finding),
   }));
   return [...findingProblems, ...inconclusiveProblems(result)].sort((a, b) => a.line - b.line);
 }
 
 /** Returns the place in the user's files at which to show the problem. */
-export const placeOfProblem = (result: CheckResult, { trace, line }: Problem): Required<Place> =>
+export const placeOfProblem = (result: CheckResult, { trace, line }: Problem): Required<SourcePosition> =>
   line === result.trace.headerLine ? headerPlace(result) : inputPlace(trace, line);
 
 const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
@@ -54,7 +54,7 @@ const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
   gravity: 1,
   line: trace.headerLine,
   text,
-  because: [],
+  relatedLines: [],
   trace,
 });
 
@@ -64,11 +64,11 @@ const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
  */
 function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
   const { explanation, unexplained, clocks } = result;
-  const text = noteText(describeGap(gap, result));
+  const text = formatNote(describeGap(gap, result));
   const problem = headerProblem(result, text);
   if (gap.kind === 'unresolved') {
     const detail = `${text}\nexpected  ${gap.expected}\ngot       ${gap.got}`;
-    return { ...problem, line: gap.line, text: detail, trace: linesOf(result, gap) };
+    return { ...problem, line: gap.line, text: detail, trace: traceOfFinding(result, gap) };
   }
   if (gap.kind === 'no-valid-order') {
     const [line = problem.line] = unexplained.keys();
@@ -83,19 +83,19 @@ function inconclusiveProblems(result: CheckResult): Problem[] {
   const { verdict, first, evidence } = result;
   if (verdict !== 'inconclusive') return [];
   const gaps = evidence?.gaps ?? [];
-  if (gaps.length === 0 && first === undefined) return [headerProblem(result, statementOf(result))];
-  return gaps.slice(0, MAX_ROWS).map((gap) => gapProblem(gap, result));
+  if (gaps.length === 0 && first === undefined) return [headerProblem(result, describeVerdict(result))];
+  return gaps.slice(0, MAX_EVIDENCE_ROWS).map((gap) => gapProblem(gap, result));
 }
 
 /** A trace warning that `--strict` has turned into an error. */
-export interface Refusal {
-  readonly place: Required<Place>;
+export interface StrictError {
+  readonly place: Required<SourcePosition>;
   readonly code: string;
   readonly message: string;
 }
 
 /** Returns one `--strict` error for each warning of the trace. */
-export const refusalsOf = ({ file, warnings }: Trace): Refusal[] =>
+export const listStrictErrors = ({ file, warnings }: Trace): StrictError[] =>
   warnings.map((warning) => ({
     place: { file: warning.file ?? file, line: warning.line },
     code: warning.code,
@@ -103,8 +103,8 @@ export const refusalsOf = ({ file, warnings }: Trace): Refusal[] =>
   }));
 
 /** Returns the JSON verdict for a trace that `--strict` rejects, located at its first warning. */
-export function refusalJson(trace: Trace): object {
-  const [{ place, code, message }] = refusalsOf(trace) as [Refusal, ...Refusal[]];
+export function strictErrorJson(trace: Trace): object {
+  const [{ place, code, message }] = listStrictErrors(trace) as [StrictError, ...StrictError[]];
   return {
     format: 'paxcheck-verdict',
     version: 1,

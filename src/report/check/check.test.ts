@@ -107,7 +107,7 @@ describe('JSON report of a finding', () => {
     const { trace } = forgottenVoteResult;
     const eventsWithoutLoc = trace.events.map(({ line, event: { loc: _, ...event } }) => ({
       line,
-      event: event,
+      event,
     }));
     expect(JSON.stringify(checkJson(check({ ...trace, events: eventsWithoutLoc })))).not.toContain(
       '"loc"',

@@ -1,41 +1,41 @@
 /**
  * Formats the result of checking a trace, as text and in the stable JSON format of spec/json.md.
  */
-import { gravityOf, ruleNamed } from '../../../model/rules/rules.js';
+import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { Finding } from '../../check/rules/finding.js';
 import type { Explanation } from '../../check/types/result.js';
 import { plural } from '../../base/base.js';
-import { placeIn } from '../../trace/trace.js';
-import { printable, showText } from '../../trace/parse/show.js';
-import { describeEvent, describeLogged, lineOfLog } from '../text/event.js';
-import { contextOf, eventAt, linesOf } from './neighbours.js';
-import { costJson, costlyIn, describeCost } from './cost.js';
-import { costText, lossText, registerJson } from './register.js';
-import { coverageText, describeGap } from './evidence.js';
+import { positionInTrace } from '../../trace/trace.js';
+import { toPrintable, showText } from '../../trace/parse/show.js';
+import { describeEvent, describeEventWithSource, originalLogLine } from '../text/event.js';
+import { contextEvents, eventAt, traceOfFinding } from './neighbours.js';
+import { impactJson, findingWithImpact, describeImpact } from './cost.js';
+import { describePossibleFailure, describeObservedFailure, registerJson } from './register.js';
+import { describeCoverage, describeGap } from './evidence.js';
 import { evidenceJson } from './evidence-json.js';
 import { describeEvidence } from './evidence-text.js';
-import { lineText, shownPlace, waitText } from './places.js';
-import { defuseCommands, wrap } from '../text/text.js';
+import { formatLineReference, formatPlace, describeWaitChain } from './places.js';
+import { escapeWorkflowCommands, wrapLine } from '../text/text.js';
 
 /** Returns the title of a trace's report: its location, the number of further files, and its ID. */
-export function titleOf({ trace, evidence }: CheckResult): string {
+export function formatTraceTitle({ trace, evidence }: CheckResult): string {
   const otherFileCount = Math.max(countFiles(trace), evidence?.files.length ?? 0) - 1;
   const files = otherFileCount > 0 ? ` and ${plural(otherFileCount, 'more file')}` : '';
   const id = trace.header.id === undefined ? '' : ` (${trace.header.id})`;
-  return `${shownPlace(trace, trace.headerLine)}${files}${id}`;
+  return `${formatPlace(trace, trace.headerLine)}${files}${id}`;
 }
 
 const countFiles = ({ places = [] }: CheckResult['trace']): number =>
   new Set(places.map(({ file }) => file)).size;
 
 /** Returns the sentence that follows the verdict on a report's first line. */
-export function statementOf(result: CheckResult): string {
+export function describeVerdict(result: CheckResult): string {
   const { verdict, first, log } = result;
   if (verdict === 'conforms') {
     const unsearched = log?.unsearched ?? 0;
     const caveat = `; in ${plural(unsearched, 'slot')}, unlogged events were inferred line by line, without a search for a complete run`;
-    return `no violations; ${coverageText(result)}${unsearched === 0 ? '' : caveat}`;
+    return `no violations; ${describeCoverage(result)}${unsearched === 0 ? '' : caveat}`;
   }
   if (first === undefined) {
     const gap = result.evidence?.gaps[0];
@@ -44,15 +44,15 @@ export function statementOf(result: CheckResult): string {
       : describeGap(gap, result).text;
   }
   const firstViolation = describeViolation(result, first);
-  const impactFinding = costlyIn(result);
+  const impactFinding = findingWithImpact(result);
   switch (verdict) {
     case 'unsafe':
       if (result.changes === true)
         return `${hasConsensusFinding(result) ? describeConsensusViolation(result) : firstViolation}. ${REGISTER_HINT}`;
       if (hasConsensusFinding(result)) return describeConsensusViolation(result);
       return impactFinding === undefined || impactFinding.line === first.line
-        ? `${firstViolation}, and ${costText(result)}`
-        : `${firstViolation}; ${lineText(linesOf(result, impactFinding), impactFinding.line)} breaks ${impactFinding.rule}, and ${costText(result)}`;
+        ? `${firstViolation}, and ${describePossibleFailure(result)}`
+        : `${firstViolation}; ${formatLineReference(traceOfFinding(result, impactFinding), impactFinding.line)} breaks ${impactFinding.rule}, and ${describePossibleFailure(result)}`;
     case 'deviates':
       if (result.whole !== undefined)
         return `${firstViolation}; no run breaks agreement because of it`;
@@ -73,7 +73,7 @@ const isImpactUnknown = ({ consequence, whole }: CheckResult): boolean =>
 function describeViolation(result: CheckResult, finding: Finding): string {
   const { line, rule, slot, unresolved } = finding;
   const verb = unresolved === true ? 'probably breaks' : 'breaks';
-  return `${lineText(linesOf(result, finding), line)} ${verb} ${rule}${slot === undefined ? '' : ` in slot ${slot}`}`;
+  return `${formatLineReference(traceOfFinding(result, finding), line)} ${verb} ${rule}${slot === undefined ? '' : ` in slot ${slot}`}`;
 }
 
 /**
@@ -86,7 +86,7 @@ function describeConsensusViolation(result: CheckResult): string {
   const mainFinding =
     consensusFindings.find(({ rule }) => rule === 'agreement') ?? consensusFindings[0]!;
   const isFirst = first === undefined || first.line === mainFinding.line;
-  return `${describeViolation(result, mainFinding)}; ${lossText(result, mainFinding.rule)} in this very log${isFirst ? '' : `, and ${describeViolation(result, first)} before`}`;
+  return `${describeViolation(result, mainFinding)}; ${describeObservedFailure(result, mainFinding.rule)} in this very log${isFirst ? '' : `, and ${describeViolation(result, first)} before`}`;
 }
 
 const hasConsensusFinding = ({ findings }: CheckResult): boolean =>
@@ -95,14 +95,14 @@ const hasConsensusFinding = ({ findings }: CheckResult): boolean =>
 const SEVERITY_LABELS = ['wrong', 'deviation', 'warning'] as const;
 
 /** Returns the severity label that introduces a finding, such as "deviation". */
-export const labelOf = ({ severity, unresolved }: Finding): string =>
-  unresolved === true ? 'probable cause' : SEVERITY_LABELS[gravityOf(severity)];
+export const findingLabel = ({ severity, unresolved }: Finding): string =>
+  unresolved === true ? 'probable cause' : SEVERITY_LABELS[severityRankOf(severity)];
 
-export const UNRESOLVED =
+export const UNRESOLVED_FINDING_NOTE =
   'the events that it needs may be in a part of the run that was not logged';
 
 /** Names the violated rule with its node and slot, as in "promise-kept at a1 in slot 3". */
-export const subjectOf = ({ rule, at, slot }: Finding): string =>
+export const formatFindingSubject = ({ rule, at, slot }: Finding): string =>
   `${rule}${at === undefined ? '' : ` at ${at}`}${slot === undefined ? '' : ` in slot ${slot}`}`;
 
 /**
@@ -110,13 +110,13 @@ export const subjectOf = ({ rule, at, slot }: Finding): string =>
  * behaviour, and the related trace lines.
  */
 export function describeFinding(result: CheckResult, finding: Finding): string[] {
-  const trace = linesOf(result, finding);
+  const trace = traceOfFinding(result, finding);
   const { line, blocked, expected, got, because, later = [] } = finding;
   const waitChain = result.unexplained.get(line);
   const event = eventAt(trace, line);
-  const logLine = lineOfLog(event) ?? (event?.loc === undefined ? undefined : showText(event.loc));
+  const logLine = originalLogLine(event) ?? (event?.loc === undefined ? undefined : showText(event.loc));
   return [
-    `${shownPlace(trace, line)}: ${labelOf(finding)}: ${subjectOf(finding)}`,
+    `${formatPlace(trace, line)}: ${findingLabel(finding)}: ${formatFindingSubject(finding)}`,
     `    rule      ${ruleNamed(finding.rule).sentence}`,
     ...blocked.map(({ formula, numbers }) => `    false     ${formula}   [${numbers}]`),
     `    expected  ${expected}`,
@@ -127,25 +127,25 @@ export function describeFinding(result: CheckResult, finding: Finding): string[]
       .map((earlierLine) => `    see       ${describeTraceLine(trace, earlierLine)}`),
     ...(because.length > MAX_RELATED_LINES
       ? [
-          `    see       ${plural(because.length - MAX_RELATED_LINES, 'more line')}, up to ${lineText(trace, because.at(-1)!)}`,
+          `    see       ${plural(because.length - MAX_RELATED_LINES, 'more line')}, up to ${formatLineReference(trace, because.at(-1)!)}`,
         ]
       : []),
     ...later
       .slice(0, MAX_RELATED_LINES)
       .map((laterLine) => `    too late  ${describeTraceLine(trace, laterLine)}`),
-    ...contextOf(trace, finding, MAX_CONTEXT_EVENTS).map(
+    ...contextEvents(trace, finding, MAX_CONTEXT_EVENTS).map(
       (earlierEntry) => `    before    ${describeTraceLine(trace, earlierEntry.line)}`,
     ),
-    ...(waitChain === undefined ? [] : [`    order     ${waitText(waitChain)}`]),
-    ...(finding.unresolved === true ? [`    unproven  ${UNRESOLVED}`] : []),
-  ].map(printable);
+    ...(waitChain === undefined ? [] : [`    order     ${describeWaitChain(waitChain)}`]),
+    ...(finding.unresolved === true ? [`    unproven  ${UNRESOLVED_FINDING_NOTE}`] : []),
+  ].map(toPrintable);
 }
 
 /**
  * Returns a finding's details without the heading line, for formats that show the location
  * separately.
  */
-export const explanationOf = (result: CheckResult, finding: Finding): string =>
+export const describeFindingDetails = (result: CheckResult, finding: Finding): string =>
   describeFinding(result, finding)
     .slice(1)
     .map((line) => line.trim())
@@ -159,8 +159,8 @@ const MAX_CONTEXT_EVENTS = 3;
 /** Returns the location of a trace line, followed by its event if the event was retained. */
 function describeTraceLine(trace: CheckResult['trace'], line: number): string {
   const event = eventAt(trace, line);
-  const logLine = lineOfLog(event);
-  return `${lineText(trace, line)}${event === undefined ? '' : `: ${logLine === undefined ? describeLogged(event) : `${describeEvent(event)}, from: ${logLine}`}`}`;
+  const logLine = originalLogLine(event);
+  return `${formatLineReference(trace, line)}${event === undefined ? '' : `: ${logLine === undefined ? describeEventWithSource(event) : `${describeEvent(event)}, from: ${logLine}`}`}`;
 }
 
 export interface CheckTextOptions {
@@ -180,19 +180,19 @@ export function describeCheck(result: CheckResult, options: CheckTextOptions = {
   const paint = options.paint ?? ((text: string): string => text);
   const details = findings.flatMap((finding) => [
     ...describeFinding(result, finding),
-    ...describeCost(result, finding).map(printable),
+    ...describeImpact(result, finding).map(toPrintable),
   ]);
   const { width = Infinity, verbose = false } = options;
-  const statement = statementOf(result);
+  const statement = describeVerdict(result);
   return [
-    `${printable(titleOf(result))}: ${paint(verdict)}: ${printable(statement)}`,
+    `${toPrintable(formatTraceTitle(result))}: ${paint(verdict)}: ${toPrintable(statement)}`,
     ...result.trace.warnings.map(({ file = result.trace.file, line, message }) =>
-      printable(`${file}:${line}: warning: ${message}`),
+      toPrintable(`${file}:${line}: warning: ${message}`),
     ),
     ...[...details, ...describeEvidence(result, statement, verbose)].flatMap((line) =>
-      line.startsWith(' ') ? wrap(line, width) : line,
+      line.startsWith(' ') ? wrapLine(line, width) : line,
     ),
-  ].map(defuseCommands);
+  ].map(escapeWorkflowCommands);
 }
 
 /**
@@ -200,7 +200,7 @@ export function describeCheck(result: CheckResult, options: CheckTextOptions = {
  * locations.
  */
 const lineJson = (trace: CheckResult['trace'], line: number): { line: number; file?: string } =>
-  trace.places === undefined ? { line } : placeIn(trace, line);
+  trace.places === undefined ? { line } : positionInTrace(trace, line);
 
 /**
  * Returns a trace line for JSON output: its location, its event, and the source location that
@@ -216,7 +216,7 @@ function traceLineJson(trace: CheckResult['trace'], line: number): object {
 }
 
 function findingJson(result: CheckResult, finding: Finding): object {
-  const trace = linesOf(result, finding);
+  const trace = traceOfFinding(result, finding);
   const waitChain = result.unexplained.get(finding.line);
   const loc = eventAt(trace, finding.line)?.loc;
   return {
@@ -224,11 +224,11 @@ function findingJson(result: CheckResult, finding: Finding): object {
     ...lineJson(trace, finding.line),
     ...(loc !== undefined && { loc }),
     because: finding.because.map((line) =>
-      trace.places === undefined ? line : placeIn(trace, line),
+      trace.places === undefined ? line : positionInTrace(trace, line),
     ),
     ...(finding.later !== undefined && {
       later: finding.later.map((line) =>
-        trace.places === undefined ? line : placeIn(trace, line),
+        trace.places === undefined ? line : positionInTrace(trace, line),
       ),
     }),
     see: finding.because.map((line) => traceLineJson(trace, line)),
@@ -239,7 +239,7 @@ function findingJson(result: CheckResult, finding: Finding): object {
 /**
  * Identifies a checked trace by content hash, together with the checker that produced the verdict.
  */
-export interface Identity {
+export interface TraceIdentity {
   readonly checker: string;
   readonly sha256: string;
   /** The per-node traces that were merged into this trace, each with its hash. */
@@ -250,20 +250,20 @@ export interface Identity {
   }[];
 }
 
-export function checkJson(result: CheckResult, identity?: Identity): object {
+export function checkJson(result: CheckResult, identity?: TraceIdentity): object {
   const { trace, verdict, first, findings, exercised, notTested, lost } = result;
-  const impactFinding = costlyIn(result);
+  const impactFinding = findingWithImpact(result);
   return {
     format: 'paxcheck-verdict',
     version: 1,
     ...identity,
-    ...placeIn(trace, trace.headerLine),
+    ...positionInTrace(trace, trace.headerLine),
     ...(countFiles(trace) > 1 && {
       files: [...new Set(trace.places!.map(({ file }) => file))].sort(),
     }),
     ...(trace.header.id !== undefined && { id: trace.header.id }),
     verdict,
-    statement: statementOf(result),
+    statement: describeVerdict(result),
     tested: result.tested,
     events: result.events,
     ...(first !== undefined && { first: { ...lineJson(trace, first.line), rule: first.rule } }),
@@ -272,7 +272,7 @@ export function checkJson(result: CheckResult, identity?: Identity): object {
       consequence: {
         ...lineJson(trace, impactFinding.line),
         rule: impactFinding.rule,
-        ...costJson(result),
+        ...impactJson(result),
       },
     }),
     exercised,

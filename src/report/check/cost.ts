@@ -4,9 +4,9 @@ import type { Consequence } from '../../check/diagnosis/cost.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';
 import { describeRun } from '../text/run.js';
-import { describeWholeCost, wholeCostJson } from './whole.js';
+import { describeWholeLogImpact, wholeLogImpactJson } from './whole.js';
 
-export const boundsOf = ({
+export const formatImpactBounds = ({
   acceptors,
   ballots,
   values,
@@ -18,23 +18,23 @@ export const boundsOf = ({
   `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, ${plural(values, 'value')}`;
 
 /** Returns the finding whose safety impact was analysed, if any. */
-export const costlyIn = ({ consequence, whole }: CheckResult): Finding | undefined =>
+export const findingWithImpact = ({ consequence, whole }: CheckResult): Finding | undefined =>
   (consequence ?? whole)?.finding;
 
 /**
  * Returns the safety impact lines to print below a finding, or none if the impact belongs to
  * another finding.
  */
-export function describeCost({ consequence, whole }: CheckResult, finding: Finding): string[] {
+export function describeImpact({ consequence, whole }: CheckResult, finding: Finding): string[] {
   if (finding === consequence?.finding) return describeSingleDecreeImpact(consequence.consequence);
-  return finding === whole?.finding ? describeWholeCost(whole.cost) : [];
+  return finding === whole?.finding ? describeWholeLogImpact(whole.cost) : [];
 }
 
 function describeSingleDecreeImpact(consequence: Consequence): string[] {
   switch (consequence.kind) {
     case 'none':
       return [
-        `    cost      none: from here, with everybody correct, no run chooses two values (${boundsOf(consequence.bounds)})`,
+        `    cost      none: from here, with everybody correct, no run chooses two values (${formatImpactBounds(consequence.bounds)})`,
       ];
     case 'unknown':
       return [`    cost      not known: ${consequence.reason}`];
@@ -44,19 +44,19 @@ function describeSingleDecreeImpact(consequence: Consequence): string[] {
       if (run.transitions.length === 0)
         return ['    cost      two values are chosen or decided already'];
       return [
-        `    cost      ${breaks}: with everybody correct from here on, ${plural(run.transitions.length, 'more action')} ${run.transitions.length === 1 ? 'chooses' : 'choose'} ${outcome} (${boundsOf(bounds)}):`,
+        `    cost      ${breaks}: with everybody correct from here on, ${plural(run.transitions.length, 'more action')} ${run.transitions.length === 1 ? 'chooses' : 'choose'} ${outcome} (${formatImpactBounds(bounds)}):`,
         ...describeRun(protocol, run, names).map((line) => `      ${line}`),
       ];
     }
   }
 }
 
-export const costJson = ({ consequence, whole }: CheckResult): object =>
+export const impactJson = ({ consequence, whole }: CheckResult): object =>
   consequence !== undefined
     ? singleDecreeImpactJson(consequence.consequence)
     : whole === undefined
       ? {}
-      : wholeCostJson(whole.cost);
+      : wholeLogImpactJson(whole.cost);
 
 function singleDecreeImpactJson(consequence: Consequence): object {
   if (consequence.kind !== 'disagreement') return consequence;

@@ -1,8 +1,8 @@
 /** The `evidence` field of a verdict in JSON output; see spec/json.md. */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { BlindSpot, Evidence, EvidenceGap } from '../../check/evidence/types.js';
-import { coverageText, describeAssumption, describeBlindSpots, describeGap } from './evidence.js';
-import { linesOf } from './neighbours.js';
+import { describeCoverage, describeAssumption, describeBlindSpots, describeGap } from './evidence.js';
+import { traceOfFinding } from './neighbours.js';
 import { inputPlace } from './places.js';
 
 const blindSpotJson = (blindSpot: BlindSpot, result: CheckResult): object => ({
@@ -13,7 +13,7 @@ const blindSpotJson = (blindSpot: BlindSpot, result: CheckResult): object => ({
 const gapJson = (gap: EvidenceGap, result: CheckResult): object => ({
   ...gap,
   ...(gap.kind === 'unresolved' && {
-    ...inputPlace(linesOf(result, gap), gap.line),
+    ...inputPlace(traceOfFinding(result, gap), gap.line),
     blindSpots: gap.blindSpots.map((blindSpot) => blindSpotJson(blindSpot, result)),
   }),
   ...describeGap(gap, result),
@@ -21,7 +21,7 @@ const gapJson = (gap: EvidenceGap, result: CheckResult): object => ({
 
 export const evidenceJson = (evidence: Evidence, result: CheckResult): object => ({
   ...evidence,
-  checked: coverageText(result),
+  checked: describeCoverage(result),
   blindSpots: evidence.blindSpots.map((blindSpot) => blindSpotJson(blindSpot, result)),
   assumptions: evidence.assumptions.map((assumption) => ({
     ...assumption,

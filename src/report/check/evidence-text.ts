@@ -1,14 +1,14 @@
 /** Lays out the evidence behind a verdict for a terminal. */
 import type { CheckResult } from '../../check/pipeline.js';
-import { printable } from '../../trace/parse/show.js';
-import { untestedRuleText } from './evidence.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { describeUntestedRule } from './evidence.js';
 import type { EvidenceRow } from './evidence-rows.js';
-import { limitRows, scopeRows } from './evidence-rows.js';
+import { limitationRows, scopeRows } from './evidence-rows.js';
 
 const formatLabelledLine = (label: string, text: string): string =>
-  printable(`    ${label.padEnd(10)}${text}`);
+  toPrintable(`    ${label.padEnd(10)}${text}`);
 
-export const rowLines = ({ label, text, remedy }: EvidenceRow): string[] => [
+export const evidenceRowLines = ({ label, text, remedy }: EvidenceRow): string[] => [
   formatLabelledLine(label, text),
   ...(remedy === undefined ? [] : [formatLabelledLine('fix', remedy)]),
 ];
@@ -31,7 +31,7 @@ function visibleScopeRows(result: CheckResult, verbose: boolean): EvidenceRow[] 
  * rows that qualify the verdict.
  */
 function visibleLimitationRows(result: CheckResult): EvidenceRow[] {
-  const rows = limitRows(result);
+  const rows = limitationRows(result);
   if (result.evidence?.trust !== 'harness') return rows;
   if (result.verdict === 'conforms') return rows.filter(({ label }) => label === 'assumed');
   return result.verdict === 'inconclusive' ? rows.filter(({ label }) => label === 'gap') : [];
@@ -45,7 +45,7 @@ function untestedLines(result: CheckResult, verbose: boolean): string[] {
   const { verdict, notTested, lacking } = result;
   const rules = verbose ? notTested : verdict === 'conforms' ? lacking.map(({ rule }) => rule) : [];
   if (rules.length === 0) return [];
-  return [`    not tested: ${rules.map((rule) => untestedRuleText(rule, result)).join(', ')}`];
+  return [`    not tested: ${rules.map((rule) => describeUntestedRule(rule, result)).join(', ')}`];
 }
 
 /** Returns the lines that end a trace's report. `statement` is its first line, which is not repeated. */
@@ -56,9 +56,9 @@ export function describeEvidence(
 ): string[] {
   const lines = [
     ...visibleLimitationRows(result).flatMap((row) =>
-      rowLines(row).slice(row.text === statement ? 1 : 0),
+      evidenceRowLines(row).slice(row.text === statement ? 1 : 0),
     ),
-    ...visibleScopeRows(result, verbose).flatMap(rowLines),
+    ...visibleScopeRows(result, verbose).flatMap(evidenceRowLines),
   ];
   // Without a heading, the lines would appear to belong to the last finding.
   const needsHeading =

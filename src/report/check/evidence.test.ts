@@ -8,10 +8,10 @@ import { htmlReporter } from '../formats/check-html.js';
 import { junitReporter } from '../formats/check-junit.js';
 import { textReporter } from '../formats/check-lines.js';
 import { sarifReporter } from '../formats/check-sarif.js';
-import { elements } from '../formats/elements.js';
+import { parseXmlElements } from '../formats/elements.js';
 import type { CheckReporter } from '../formats/formats.js';
 import type { InputSummary } from '../formats/inputs.js';
-import { checkJson, describeCheck, statementOf } from './check.js';
+import { checkJson, describeCheck, describeVerdict } from './check.js';
 import { describeAssumption, describeBlindSpots, describeGap } from './evidence.js';
 
 function checkExample(id: string): CheckResult {
@@ -183,7 +183,7 @@ describe('the text report', () => {
       gaps: [unresolvedGap(absentMember)],
       blindSpots: [absentMember],
     });
-    expect(statementOf(result)).toBe(
+    expect(describeVerdict(result)).toBe(
       'cannot check vote-has-proposal at line 7 (and 2 more like it), because the accept events that it needs may be missing: the input has no events from n1',
     );
     expect(describeCheck(result).slice(1)).toEqual([
@@ -291,7 +291,7 @@ describe('evidence in every report format', () => {
     expect(reports.annotations.split('\n')).toHaveLength(3);
     expect(reports.summary).not.toMatch(/<b>|[^\\]\[x\]|[^\\]&amp;|^::/m);
     expect(reports.html).not.toContain('<b>&');
-    expect(elements(reports.junit).map(({ name }) => name)).not.toContain('b');
+    expect(parseXmlElements(reports.junit).map(({ name }) => name)).not.toContain('b');
   });
 });
 
@@ -309,7 +309,7 @@ describe('evidence in JSON output', () => {
     expect(evidence.gaps[0]).toMatchObject({
       file: 'run.ndjson',
       line: 7,
-      text: statementOf(resultWithAllEvidence),
+      text: describeVerdict(resultWithAllEvidence),
       remedy: 'supply the log of n1',
     });
   });

@@ -12,15 +12,15 @@ import type {
   UnresolvedPrerequisite,
 } from '../../check/evidence/types.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
-import { isWhole } from '../../trace/wire/whole.js';
-import { linesOf } from './neighbours.js';
-import { lineText, waitText } from './places.js';
+import { isWholeLog } from '../../trace/wire/profiles.js';
+import { traceOfFinding } from './neighbours.js';
+import { formatLineReference, describeWaitChain } from './places.js';
 
 /**
  * Describes one limitation of the evidence. Both fields are lower-case clauses without a final
  * period.
  */
-export interface Note {
+export interface EvidenceNote {
   readonly text: string;
   /** Tells the user what to log or supply to remove the limitation. */
   readonly remedy?: string;
@@ -28,18 +28,18 @@ export interface Note {
 
 /** One wording function for each kind, so that a new kind fails compilation until it has one. */
 type WordingByKind<Item extends { readonly kind: string }, Context> = {
-  readonly [Kind in Item['kind']]: (item: Item & { readonly kind: Kind }, context: Context) => Note;
+  readonly [Kind in Item['kind']]: (item: Item & { readonly kind: Kind }, context: Context) => EvidenceNote;
 };
 
 const dispatchByKind =
   <Item extends { readonly kind: string }, Context>(table: WordingByKind<Item, Context>) =>
-  (item: Item, context: Context): Note =>
+  (item: Item, context: Context): EvidenceNote =>
     table[item.kind as Item['kind']](item, context);
 
 const MAX_LISTED_ITEMS = 8;
 
 /** Joins items as in "a, b and c". Items beyond `limit` are only counted. */
-export function listText(items: readonly string[], limit = MAX_LISTED_ITEMS): string {
+export function formatList(items: readonly string[], limit = MAX_LISTED_ITEMS): string {
   const shownItems =
     items.length > limit
       ? [...items.slice(0, limit), `${count(items.length - limit)} more`]
@@ -50,14 +50,14 @@ export function listText(items: readonly string[], limit = MAX_LISTED_ITEMS): st
 }
 
 const formatNodeLogs = (nodes: readonly string[]): string =>
-  `the ${nodes.length === 1 ? 'log' : 'logs'} of ${listText(nodes)}`;
+  `the ${nodes.length === 1 ? 'log' : 'logs'} of ${formatList(nodes)}`;
 
 const slotSuffix = (slot: number | undefined): string =>
   slot === undefined ? '' : ` in slot ${slot}`;
 
 /** Returns the unit in which the start of a trace is measured: slot, ballot or log position. */
 function positionUnit({ register, trace }: CheckResult): string {
-  if (isWhole(trace.header)) return 'log position';
+  if (isWholeLog(trace.header)) return 'log position';
   return register === true ? 'ballot' : 'slot';
 }
 
@@ -73,18 +73,18 @@ const absentMembers = ({ evidence }: CheckResult): string[] =>
 function missingEventsRemedy(kinds: readonly string[], result: CheckResult): string {
   const absentNodes = absentMembers(result);
   if (absentNodes.length > 0) return `supply ${formatNodeLogs(absentNodes)}`;
-  const advice = `log every ${kinds.length === 0 ? '' : `${listText(kinds)} `}event`;
-  return isWhole(result.trace.header) ? advice : `${advice} and declare that in "complete"`;
+  const advice = `log every ${kinds.length === 0 ? '' : `${formatList(kinds)} `}event`;
+  return isWholeLog(result.trace.header) ? advice : `${advice} and declare that in "complete"`;
 }
 
-function neverLoggedNote(kinds: readonly string[], result: CheckResult): Note {
+function neverLoggedNote(kinds: readonly string[], result: CheckResult): EvidenceNote {
   const absentNodes = absentMembers(result);
   return {
-    text: `the input has no ${listText(kinds)} events, although they are declared complete`,
+    text: `the input has no ${formatList(kinds)} events, although they are declared complete`,
     remedy:
       absentNodes.length > 0
         ? `supply ${formatNodeLogs(absentNodes)}`
-        : `supply every node's log, at a log level that records ${listText(kinds)} events${result.evidence?.map === undefined ? '' : ', and check that the map matches those lines'}`,
+        : `supply every node's log, at a log level that records ${formatList(kinds)} events${result.evidence?.map === undefined ? '' : ', and check that the map matches those lines'}`,
   };
 }
 
@@ -95,7 +95,7 @@ const REMEDY_DECLARE_MEMBERS = 'list all members under "nodes" in the header';
 const REMEDY_DECLARE_PER_NODE = 'declare "order": "per-node", which needs no common clock';
 const REMEDY_SHORTEN_TRACE = 'check a shorter part of the run';
 
-const INTERRUPTION_NOTES: Readonly<Record<GapCause, Required<Note>>> = {
+const INTERRUPTION_NOTES: Readonly<Record<GapCause, Required<EvidenceNote>>> = {
   lost: {
     text: 'lost lines',
     remedy: 'supply the missing lines or rotated files, and keep the logger from dropping lines',
@@ -114,12 +114,12 @@ interface BlindSpotGroup {
   readonly result: CheckResult;
   /** The nodes that have this kind of blind spot. */
   readonly nodes: readonly string[];
-  readonly spots: readonly BlindSpot[];
+  readonly blindSpots: readonly BlindSpot[];
 }
 
 const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
-  'open-start': (_, { result, spots }) => {
-    const starts = spots.flatMap((blindSpot) =>
+  'open-start': (_, { result, blindSpots }) => {
+    const starts = blindSpots.flatMap((blindSpot) =>
       blindSpot.kind === 'open-start'
         ? `${blindSpot.node}${blindSpot.beginning === undefined ? '' : ` (${positionUnit(result)} ${blindSpot.beginning})`}`
         : [],
@@ -134,8 +134,8 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
     text: `${formatNodeLogs(nodes)} may end early`,
     remedy: `copy the logs after the cluster is quiet, then ${result.evidence?.map === undefined ? 'give "events" in each header or ' : ''}pass --strict`,
   }),
-  gap: ({ cause }, { nodes, spots }) => {
-    const total = spots.reduce(
+  gap: ({ cause }, { nodes, blindSpots }) => {
+    const total = blindSpots.reduce(
       (sum, blindSpot) => sum + (blindSpot.kind === 'gap' ? blindSpot.count : 0),
       0,
     );
@@ -146,16 +146,16 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
     };
   },
   'absent-member': (_, { nodes }) => ({
-    text: `the input has no events from ${listText(nodes)}`,
+    text: `the input has no events from ${formatList(nodes)}`,
     remedy: `supply ${formatNodeLogs(nodes)}`,
   }),
   'unknown-member': () => ({
     text: 'the cluster may have a member that no log mentions',
     remedy: REMEDY_DECLARE_MEMBERS,
   }),
-  'never-logged': (_, { result, spots }) =>
+  'never-logged': (_, { result, blindSpots }) =>
     neverLoggedNote(
-      spots.flatMap((blindSpot) => (blindSpot.kind === 'never-logged' ? blindSpot.eventKind : [])),
+      blindSpots.flatMap((blindSpot) => (blindSpot.kind === 'never-logged' ? blindSpot.eventKind : [])),
       result,
     ),
   lossy: () => ({
@@ -163,19 +163,19 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
     remedy: 'turn off sampling and rate limits, then remove "lossy" from the map',
   }),
   'inferred-events': ({ eventKinds }, { result }) => ({
-    text: `${listText(eventKinds)} events may be unlogged, so they were inferred`,
+    text: `${formatList(eventKinds)} events may be unlogged, so they were inferred`,
     ...(absentMembers(result).length === 0 && { remedy: missingEventsRemedy(eventKinds, result) }),
   }),
 });
 
 /** Describes a group of blind spots that have the same kind and cause. */
-export function describeBlindSpots(spots: readonly BlindSpot[], result: CheckResult): Note {
-  const nodes = spots.flatMap((blindSpot) => ('node' in blindSpot ? blindSpot.node : []));
-  return blindSpotNote(spots[0]!, { result, nodes, spots });
+export function describeBlindSpots(blindSpots: readonly BlindSpot[], result: CheckResult): EvidenceNote {
+  const nodes = blindSpots.flatMap((blindSpot) => ('node' in blindSpot ? blindSpot.node : []));
+  return blindSpotNote(blindSpots[0]!, { result, nodes, blindSpots });
 }
 
 /** Returns one note for each kind of blind spot, naming all the nodes that have it. */
-export function blindSpotNotes(spots: readonly BlindSpot[], result: CheckResult): Note[] {
+export function blindSpotNotes(spots: readonly BlindSpot[], result: CheckResult): EvidenceNote[] {
   const groups = new Map<string, BlindSpot[]>();
   for (const blindSpot of spots) {
     const key = blindSpot.kind === 'gap' ? blindSpot.cause : blindSpot.kind;
@@ -195,7 +195,7 @@ export const describeAssumption = dispatchByKind<Assumption, CheckResult>({
     remedy: 'log "value" in every proposal and "votes" in every promise',
   }),
   'inferred-members': ({ nodes }) => ({
-    text: `the cluster consists of the nodes that the logs mention: ${listText(nodes)}`,
+    text: `the cluster consists of the nodes that the logs mention: ${formatList(nodes)}`,
     remedy:
       nodes.length === 1
         ? `a single node is its own majority, so supply the other nodes' logs or ${REMEDY_DECLARE_MEMBERS}`
@@ -207,7 +207,7 @@ export const describeAssumption = dispatchByKind<Assumption, CheckResult>({
       ...(since === undefined ? [] : [`the missing events below ${positionUnit(result)} ${since}`]),
     ];
     return {
-      text: `${listText(missingParts) || 'the missing events'} happened before the logs start`,
+      text: `${formatList(missingParts) || 'the missing events'} happened before the logs start`,
       remedy: `${REMEDY_SUPPLY_START}; if nothing precedes these logs, pass --strict`,
     };
   },
@@ -216,17 +216,17 @@ export const describeAssumption = dispatchByKind<Assumption, CheckResult>({
     remedy: 'supply the older rotated files and lower "since"',
   }),
   reordered: ({ nodes }) => ({
-    text: `clock skew${nodes.length === 0 ? '' : ` at ${listText(nodes)}`} put the lines out of causal order, so they were reordered, keeping each node's own order`,
+    text: `clock skew${nodes.length === 0 ? '' : ` at ${formatList(nodes)}`} put the lines out of causal order, so they were reordered, keeping each node's own order`,
     remedy: REMEDY_DECLARE_PER_NODE,
   }),
   'map-limit': ({ text }) => ({ text: `limit of the map: ${text}` }),
 });
 
-function unresolvedNote(gap: UnresolvedPrerequisite, result: CheckResult): Note {
+function unresolvedNote(gap: UnresolvedPrerequisite, result: CheckResult): EvidenceNote {
   const causes = blindSpotNotes(gap.blindSpots, result);
   const remedies = new Set(causes.flatMap(({ remedy }) => remedy ?? []));
-  const location = lineText(linesOf(result, gap), gap.line);
-  const neededKinds = gap.needs.length === 0 ? 'earlier' : listText(gap.needs);
+  const location = formatLineReference(traceOfFinding(result, gap), gap.line);
+  const neededKinds = gap.needs.length === 0 ? 'earlier' : formatList(gap.needs);
   const repeatSuffix = gap.count > 1 ? ` (and ${count(gap.count - 1)} more like it)` : '';
   const causeSuffix = causes.length === 0 ? '' : `: ${causes.map(({ text }) => text).join('; ')}`;
   return {
@@ -235,10 +235,10 @@ function unresolvedNote(gap: UnresolvedPrerequisite, result: CheckResult): Note 
   };
 }
 
-function searchLimitNote(result: CheckResult): Note {
+function searchLimitNote(result: CheckResult): EvidenceNote {
   const { steps = 0, line, hidden = [], slot } = result.explanation ?? {};
   const progress =
-    line === undefined ? '' : `; the events up to ${lineText(result.trace, line)} are explained`;
+    line === undefined ? '' : `; the events up to ${formatLineReference(result.trace, line)} are explained`;
   return {
     text:
       steps === 0
@@ -249,7 +249,7 @@ function searchLimitNote(result: CheckResult): Note {
   };
 }
 
-function noValidOrderNote({ trace, unexplained }: CheckResult): Note {
+function noValidOrderNote({ trace, unexplained }: CheckResult): EvidenceNote {
   const [firstUnexplained] = unexplained;
   if (firstUnexplained === undefined)
     return {
@@ -257,16 +257,16 @@ function noValidOrderNote({ trace, unexplained }: CheckResult): Note {
       remedy: 'log "slot" instead of "upto" in votes, and do not change the files during the check',
     };
   return {
-    text: `${lineText(trace, firstUnexplained[0])}: ${waitText(firstUnexplained[1])}`,
+    text: `${formatLineReference(trace, firstUnexplained[0])}: ${describeWaitChain(firstUnexplained[1])}`,
     remedy: "check that the files come from one run and keep each node's events in order",
   };
 }
 
-function clockSkewNote({ trace, clocks }: CheckResult): Note {
+function clockSkewNote({ trace, clocks }: CheckResult): EvidenceNote {
   const example =
     clocks === undefined
       ? ''
-      : `: ${lineText(trace, clocks.line)} uses a message that is sent ${plural(clocks.lines, 'line')} later, which suggests clock skew at ${listText(clocks.nodes)}`;
+      : `: ${formatLineReference(trace, clocks.line)} uses a message that is sent ${plural(clocks.lines, 'line')} later, which suggests clock skew at ${formatList(clocks.nodes)}`;
   return { text: `the lines are not in causal order${example}`, remedy: REMEDY_DECLARE_PER_NODE };
 }
 
@@ -291,7 +291,7 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
       'supply the older rotated files or longer logs; if nothing precedes them, pass --strict',
   }),
   'decisions-only': ({ eventKinds }, result) => ({
-    text: `only decisions were compared, because ${listText(eventKinds)} events may be missing and cannot be inferred in fast ballots`,
+    text: `only decisions were compared, because ${formatList(eventKinds)} events may be missing and cannot be inferred in fast ballots`,
     remedy:
       result.lost > 0 ? INTERRUPTION_NOTES.lost.remedy : missingEventsRemedy(eventKinds, result),
   }),
@@ -317,17 +317,17 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
 });
 
 /** Names an untested rule and, if known, the events that would exercise it. */
-export function untestedRuleText(rule: string, result: CheckResult): string {
+export function describeUntestedRule(rule: string, result: CheckResult): string {
   const kinds = result.lacking.find((entry) => entry.rule === rule)?.kinds.join(' and ') ?? '';
   if (kinds === '') return rule;
-  if (isWhole(result.trace.header)) return `${rule} (needs lines of the kind ${kinds})`;
+  if (isWholeLog(result.trace.header)) return `${rule} (needs lines of the kind ${kinds})`;
   return absentMembers(result).length > 0
     ? `${rule} (needs every ${kinds} event)`
     : `${rule} (needs ${kinds} in "complete")`;
 }
 
 /** Summarises coverage, as in "16 of 25 rules exercised (23 events, 7 slots)". */
-export function coverageText({ events, log, exercised, notTested }: CheckResult): string {
+export function describeCoverage({ events, log, exercised, notTested }: CheckResult): string {
   const ruleCount = Object.keys(exercised).length;
   const slots = log === undefined ? '' : `, ${plural(log.slots, 'slot')}`;
   return `${ruleCount - notTested.length} of ${ruleCount} rules exercised (${plural(events, 'event')}${slots})`;

@@ -2,45 +2,45 @@
  * Replays a trace through the checker to capture the node states before and after selected lines.
  */
 import { showVote } from '../../../model/words.js';
-import type { Bench } from '../../check/rules/context.js';
-import { benchFor } from '../../check/rules/context.js';
-import { compile } from '../../check/rules/compile.js';
-import { judge } from '../../check/rules/judge.js';
+import type { CheckerContext } from '../../check/rules/context.js';
+import { createCheckerContext } from '../../check/rules/context.js';
+import { compileTrace } from '../../check/rules/compile.js';
+import { checkEvent } from '../../check/rules/judge.js';
 import type { Trace } from '../../trace/trace.js';
-import { isWhole } from '../../trace/wire/whole.js';
+import { isWholeLog } from '../../trace/wire/profiles.js';
 import { eventAt } from './neighbours.js';
 
 /** A snapshot of the cluster as display text: the state of each node, and the chosen values. */
-export interface Moment {
+export interface StateSnapshot {
   readonly nodes: ReadonlyMap<string, string>;
   readonly chosen: string;
 }
 
-export interface Change {
-  readonly before: Moment;
-  readonly after: Moment;
+export interface StateChange {
+  readonly before: StateSnapshot;
+  readonly after: StateSnapshot;
 }
 
 /**
  * Returns the state change caused by each of the given lines. Lines without a retained event are
  * omitted.
  */
-export function changesAt(trace: Trace, lines: readonly number[]): ReadonlyMap<number, Change> {
+export function stateChangesAt(trace: Trace, lines: readonly number[]): ReadonlyMap<number, StateChange> {
   const eventLines = new Set(lines.filter((line) => eventAt(trace, line) !== undefined));
-  const changes = new Map<number, Change>();
+  const changes = new Map<number, StateChange>();
   // The single-decree checker cannot replay whole-log traces.
-  if (eventLines.size === 0 || isWhole(trace.header)) return changes;
-  const context = benchFor(compile(trace));
+  if (eventLines.size === 0 || isWholeLog(trace.header)) return changes;
+  const context = createCheckerContext(compileTrace(trace));
   for (const { event, line } of trace.events) {
     const before = eventLines.has(line) ? takeSnapshot(context) : null;
-    judge(context, event, line);
+    checkEvent(context, event, line);
     if (before !== null) changes.set(line, { before, after: takeSnapshot(context) });
     if (changes.size === eventLines.size) break;
   }
   return changes;
 }
 
-function takeSnapshot({ compiled, state }: Bench): Moment {
+function takeSnapshot({ compiled, state }: CheckerContext): StateSnapshot {
   const { names, acceptors, header } = compiled;
   const describeNode = (node: string): string[] => {
     const acceptor = state.acceptors[acceptors.indexOf(node)];

@@ -10,7 +10,7 @@ import type { Trace, TracedEvent } from '../../trace/trace.js';
  * Returns the trace that contains a finding's lines: the trace of its slot, or else the whole
  * trace.
  */
-export const linesOf = (
+export const traceOfFinding = (
   { trace, slots }: Pick<CheckResult, 'trace' | 'slots'>,
   { slot }: Pick<Finding, 'slot'>,
 ): Trace => (slot === undefined ? trace : (slots?.get(slot) ?? trace));
@@ -49,7 +49,7 @@ export function tracedEventAt(trace: Pick<Trace, 'events'>, line: number): Trace
 const MAX_SCANNED_EVENTS = 20_000;
 
 /** Returns up to `limit` of the node's latest events before `line`, in trace order. */
-export function lastOf(
+export function latestEventsOfNode(
   trace: Pick<Trace, 'events'>,
   node: string,
   line: number,
@@ -70,11 +70,11 @@ export function lastOf(
 /**
  * Returns the latest events of the finding's node, without those that the finding already cites.
  */
-export const contextOf = (
+export const contextEvents = (
   trace: Pick<Trace, 'events'>,
   { at, line, because }: Finding,
   limit: number,
 ): TracedEvent[] =>
   at === undefined
     ? []
-    : lastOf(trace, at, line, limit).filter((event) => !because.includes(event.line));
+    : latestEventsOfNode(trace, at, line, limit).filter((event) => !because.includes(event.line));

@@ -8,7 +8,7 @@ import type { CheckResult } from '../../check/pipeline.js';
 export const LOOKS_LIKE_REGISTER = 'this looks like a register: its value changed after a decision';
 
 /** Describes the safety failure that a rule violation can lead to. */
-export function costText({ consequence, update }: CheckResult): string {
+export function describePossibleFailure({ consequence, update }: CheckResult): string {
   if (update !== undefined) return `the update of ballot ${update} can be lost`;
   return consequence?.consequence.kind === 'disagreement' &&
     consequence.consequence.breaks === 'validity'
@@ -17,7 +17,7 @@ export function costText({ consequence, update }: CheckResult): string {
 }
 
 /** Describes a safety failure that the trace itself contains. */
-export const lossText = ({ register, update }: CheckResult, rule: string): string =>
+export const describeObservedFailure = ({ register, update }: CheckResult, rule: string): string =>
   rule === 'linearizable'
     ? 'clients saw what no register does'
     : register !== true

@@ -3,7 +3,7 @@ import type { Finding } from '../../check/rules/finding.js';
 import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { sceneOf } from './scene.js';
+import { buildFindingChart } from './scene.js';
 
 const [header] = ruleEntries()[0]!.lines;
 const traceOf = (
@@ -29,8 +29,8 @@ const findingAt = (line: number, because: readonly number[] = []): Finding => ({
 
 /** Returns each line of the finding's chart with the lines that it answers. */
 function answeredLines(trace: Trace, finding: Finding): [line: number, answers: number[]][] {
-  const { rows } = sceneOf(trace, finding)!;
-  return rows.map(({ line, answers }) => [line, answers.map((rowIndex) => rows[rowIndex]!.line)]);
+  const { rows } = buildFindingChart(trace, finding)!;
+  return rows.map(({ line, answeredRows }) => [line, answeredRows.map((rowIndex) => rows[rowIndex]!.line)]);
 }
 
 describe('the chart of a finding', () => {
@@ -97,7 +97,7 @@ describe('the chart of a finding', () => {
 
   it('limits the number of rows and counts the contradicted lines that it omits', () => {
     const votes = Array.from({ length: 500 }, () => eventOf('a1 accepted 1 x'));
-    const { rows, leftOut } = sceneOf(
+    const { rows, omittedRelatedLines } = buildFindingChart(
       traceOf(votes),
       findingAt(
         501,
@@ -105,11 +105,11 @@ describe('the chart of a finding', () => {
       ),
     )!;
     expect(rows.length).toBeLessThanOrEqual(40);
-    expect(leftOut).toBe(499 - rows.filter(({ part }) => part === 'core').length);
+    expect(omittedRelatedLines).toBe(499 - rows.filter(({ role }) => role === 'core').length);
   });
 
   it('is null for a line that holds no event', () => {
-    expect(sceneOf(traceOf([eventOf('p1 prepare 1')]), findingAt(1))).toBeNull();
-    expect(sceneOf(traceOf([]), findingAt(2))).toBeNull();
+    expect(buildFindingChart(traceOf([eventOf('p1 prepare 1')]), findingAt(1))).toBeNull();
+    expect(buildFindingChart(traceOf([]), findingAt(2))).toBeNull();
   });
 });

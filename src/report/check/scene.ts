@@ -7,22 +7,22 @@ import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, Index, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { indexOfLine, lastOf, tracedEventAt } from './neighbours.js';
+import { indexOfLine, latestEventsOfNode, tracedEventAt } from './neighbours.js';
 
-export interface SceneRow extends TracedEvent {
+export interface ChartRow extends TracedEvent {
   /** `wrong` is the violating event, `core` an event that it contradicts, and `context` any other. */
-  readonly part: 'wrong' | 'core' | 'context';
+  readonly role: 'wrong' | 'core' | 'context';
   /** The number of events omitted between the previous row and this one. */
-  readonly hidden: number;
+  readonly omittedBefore: number;
   /** The indexes of the earlier rows whose messages this event answers. */
-  readonly answers: readonly number[];
+  readonly answeredRows: readonly number[];
 }
 
-export interface Scene {
+export interface FindingChart {
   readonly lanes: readonly string[];
-  readonly rows: readonly SceneRow[];
+  readonly rows: readonly ChartRow[];
   /** The number of contradicted lines that the chart does not show. */
-  readonly leftOut: number;
+  readonly omittedRelatedLines: number;
 }
 
 const MAX_RELATED_LINES = 24;
@@ -33,12 +33,12 @@ const MAX_CONTEXT_EVENTS = 2;
 const MAX_SCANNED_EVENTS = 20_000;
 
 /** Returns the chart of a finding, or null if its line is not an event or was not retained. */
-export function sceneOf(trace: Trace, { line, because }: Finding): Scene | null {
+export function buildFindingChart(trace: Trace, { line, because }: Finding): FindingChart | null {
   const [violatingEvent, ...relatedEvents] = [line, ...because.slice(-MAX_RELATED_LINES)].flatMap(
     (eventLine) => tracedEventAt(trace, eventLine) ?? [],
   );
   if (violatingEvent?.line !== line) return null;
-  const roleByLine = new Map<number, SceneRow['part']>([
+  const roleByLine = new Map<number, ChartRow['role']>([
     ...relatedEvents.map((entry) => [entry.line, 'core'] as const),
     [line, 'wrong'],
   ]);
@@ -50,7 +50,7 @@ export function sceneOf(trace: Trace, { line, because }: Finding): Scene | null 
     findAnsweredMessages(trace, entry, isAnswerTo),
   );
   const recentEvents = involvedNodes.flatMap((node) =>
-    lastOf(trace, node, line, MAX_CONTEXT_EVENTS),
+    latestEventsOfNode(trace, node, line, MAX_CONTEXT_EVENTS),
   );
   const eventsByLine = new Map(
     [violatingEvent, ...relatedEvents, ...answeredMessages, ...recentEvents]
@@ -58,17 +58,17 @@ export function sceneOf(trace: Trace, { line, because }: Finding): Scene | null 
       .map((entry) => [entry.line, entry]),
   );
   const rows = [...eventsByLine.values()].sort((a, b) => a.line - b.line);
-  const chartRows = rows.map((row, index): SceneRow => ({
+  const chartRows = rows.map((row, index): ChartRow => ({
     ...row,
-    part: roleByLine.get(row.line) ?? 'context',
-    hidden: countOmittedBefore(trace, rows, index),
-    answers: findAnsweredRows(rows, index, isAnswerTo),
+    role: roleByLine.get(row.line) ?? 'context',
+    omittedBefore: countOmittedBefore(trace, rows, index),
+    answeredRows: findAnsweredRows(rows, index, isAnswerTo),
   }));
   const nodes = new Set(rows.map(({ event }) => event.at));
   return {
     lanes: trace.header.nodes.map(({ id }) => id).filter((id) => nodes.has(id)),
     rows: chartRows,
-    leftOut: because.length - relatedEvents.length,
+    omittedRelatedLines: because.length - relatedEvents.length,
   };
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { DERIVATION, RULES_BEHIND } from '../../../model/properties/derivation.js';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
-import { describeExplained, explainable, explained, explainedJson } from './explain-report.js';
+import { describeTopicExplanation, listExplainTopics, explainTopic, topicExplanationJson } from './explain-report.js';
 
 describe('explain', () => {
   test('every property lists its supporting rules, and each of them exists', () => {
@@ -28,23 +28,23 @@ describe('explain', () => {
         expect(PROPERTIES.map((property) => property.name)).toContain(name);
   });
 
-  test.each(explainable().map(({ name }) => name))(
+  test.each(listExplainTopics().map(({ name }) => name))(
     '%s has an explanation with supporting checks',
     (name) => {
-      const explanation = explained(name)!;
+      const explanation = explainTopic(name)!;
       expect(explanation.name).toBe(name);
       expect(
         explanation.obligations.length +
-          explanation.explored.length +
+          explanation.checkedProperties.length +
           explanation.invariants.length,
       ).toBeGreaterThan(0);
-      expect(describeExplained(explanation)[0]).toBe(`${name}: ${explanation.sentence}`);
-      expect(explainedJson(explanation)).toMatchObject({ format: 'paxcheck-explanation', name });
+      expect(describeTopicExplanation(explanation)[0]).toBe(`${name}: ${explanation.sentence}`);
+      expect(topicExplanationJson(explanation)).toMatchObject({ format: 'paxcheck-explanation', name });
     },
   );
 
   test('P2, P2a and P2b are supported by implication obligations', () => {
-    expect(['P2', 'P2a', 'P2b'].map((name) => explained(name)!.obligations)).toEqual([
+    expect(['P2', 'P2a', 'P2b'].map((name) => explainTopic(name)!.obligations)).toEqual([
       ['implication: P2'],
       ['implication: P2a'],
       ['implication: P2b'],
@@ -53,29 +53,29 @@ describe('explain', () => {
 
   test('each level is supported by the obligations that it refines the level above', () => {
     const obligationKinds = (name: string): string[] => [
-      ...new Set(explained(name)!.obligations.map((id) => id.split(': ').slice(0, -1).join(': '))),
+      ...new Set(explainTopic(name)!.obligations.map((id) => id.split(': ').slice(0, -1).join(': '))),
     ];
-    expect(explained('Synod')!.obligations).toContain(
+    expect(explainTopic('Synod')!.obligations).toContain(
       'refinement: vote is voteFor: some-quorum-shows-it-safe',
     );
-    expect(explained('Voting')!.obligations).toContain(
+    expect(explainTopic('Voting')!.obligations).toContain(
       'Voting: refinement: voteFor is choose: nothing-chosen-yet',
     );
     expect(obligationKinds('Consensus')).toEqual(['Consensus: consecution: choose']);
   });
 
   test('a rule is shown with the shortest counterexample of a mutant that drops it', () => {
-    const supportingRule = explained('PromiseKept')!.rules.find(({ id }) => id === 'promise-kept')!;
-    expect([supportingRule.without?.mutant.id, supportingRule.without?.run.length]).toEqual([
+    const supportingRule = explainTopic('PromiseKept')!.rules.find(({ id }) => id === 'promise-kept')!;
+    expect([supportingRule.shortestMutant?.mutant.id, supportingRule.shortestMutant?.run.length]).toEqual([
       'A2',
       8,
     ]);
-    expect(describeExplained(explained('promisekept')!).join('\n')).toContain(
+    expect(describeTopicExplanation(explainTopic('promisekept')!).join('\n')).toContain(
       'Agreement is lost after 8 actions, in 1 acceptor and 2 ballots',
     );
   });
 
   test('an unknown topic has no explanation', () => {
-    expect(explained('Paxos')).toBeUndefined();
+    expect(explainTopic('Paxos')).toBeUndefined();
   });
 });

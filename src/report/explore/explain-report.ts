@@ -4,13 +4,13 @@
  */
 import { CONSENSUS_INVARIANTS } from '../../../model/refinement/consensus.js';
 import { DERIVATION, LEVELS, RULES_BEHIND } from '../../../model/properties/derivation.js';
-import type { Step } from '../../../model/properties/derivation.js';
+import type { DerivationStep } from '../../../model/properties/derivation.js';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
-import { KNOWN_LENGTHS, knownRun } from '../../../model/mutants/known-lengths.js';
+import { KNOWN_LENGTHS, knownCounterexample } from '../../../model/mutants/known-lengths.js';
 import type { KnownLength } from '../../../model/mutants/known-lengths.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
-import type { Described } from '../../../model/properties/properties.js';
+import type { PropertyDescription } from '../../../model/properties/properties.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
 import { VOTING_INVARIANTS } from '../../../model/refinement/voting.js';
 import { plural } from '../../base/base.js';
@@ -18,29 +18,29 @@ import { obligationsOf } from '../../prove/obligations.js';
 import { systemNamed } from '../../prove/system/variants.js';
 
 /** A rule that an invariant depends on. */
-export interface RuleBehind {
+export interface SupportingRule {
   readonly id: string;
   readonly sentence: string;
   /**
    * The mutant that drops this rule and has the shortest known agreement or validity
    * counterexample.
    */
-  readonly without?: { readonly mutant: Mutant; readonly run: KnownLength };
+  readonly shortestMutant?: { readonly mutant: Mutant; readonly run: KnownLength };
 }
 
-export interface Explained extends Described {
+export interface TopicExplanation extends PropertyDescription {
   readonly kind: 'step' | 'property' | 'level';
   readonly implies?: string;
-  readonly rules: readonly RuleBehind[];
+  readonly rules: readonly SupportingRule[];
   /** The IDs of the supporting proof obligations of `paxcheck prove`. */
   readonly obligations: readonly string[];
   /** The names of the supporting properties that `paxcheck explore` checks. */
-  readonly explored: readonly string[];
+  readonly checkedProperties: readonly string[];
   /** The invariants of a refinement level; empty for steps and properties. */
-  readonly invariants: readonly Described[];
+  readonly invariants: readonly PropertyDescription[];
 }
 
-const INVARIANTS_OF_LEVEL: Readonly<Record<string, readonly Described[]>> = {
+const INVARIANTS_OF_LEVEL: Readonly<Record<string, readonly PropertyDescription[]>> = {
   Consensus: CONSENSUS_INVARIANTS,
   Voting: VOTING_INVARIANTS,
 };
@@ -48,16 +48,16 @@ const INVARIANTS_OF_LEVEL: Readonly<Record<string, readonly Described[]>> = {
 /** The bounds within which the model checker verified all properties of the reference protocol. */
 const VERIFIED_BOUNDS = KNOWN_LENGTHS.find(({ id }) => id === 'H9');
 
-function supportingRule(id: string): RuleBehind {
+function supportingRule(id: string): SupportingRule {
   const runs = MUTANTS.filter(({ rule }) => rule === id).flatMap((mutant) => {
-    const run = knownRun(mutant.id);
+    const run = knownCounterexample(mutant.id);
     return run === undefined ? [] : [{ mutant, run }];
   });
   const [shortestMutant] = runs.sort((a, b) => a.run.length! - b.run.length!);
   return {
     id,
     sentence: ruleNamed(id).sentence,
-    ...(shortestMutant !== undefined && { without: shortestMutant }),
+    ...(shortestMutant !== undefined && { shortestMutant }),
   };
 }
 
@@ -77,16 +77,16 @@ function obligationsFor(properties: readonly string[], name: string): string[] {
     .map(({ id }) => id);
 }
 
-const explainStep = (step: Step): Explained => ({
+const explainStep = (step: DerivationStep): TopicExplanation => ({
   ...step,
   kind: 'step',
   rules: step.needs.map(supportingRule),
   obligations: obligationsFor([step.name], step.name),
-  explored: step.properties,
+  checkedProperties: step.properties,
   invariants: [],
 });
 
-const explainProperty = (property: Described): Explained => ({
+const explainProperty = (property: PropertyDescription): TopicExplanation => ({
   name: property.name,
   formula: property.formula,
   sentence: property.sentence,
@@ -94,7 +94,7 @@ const explainProperty = (property: Described): Explained => ({
   kind: 'property',
   rules: RULES_BEHIND[property.name]!.map(supportingRule),
   obligations: obligationsFor([property.name], property.name),
-  explored: [property.name],
+  checkedProperties: [property.name],
   invariants: [],
 });
 
@@ -111,12 +111,12 @@ const obligationsOfLevel = (level: string): string[] =>
     )
     .map(({ id }) => id);
 
-const explainLevel = (level: Described): Explained => ({
+const explainLevel = (level: PropertyDescription): TopicExplanation => ({
   ...level,
   kind: 'level',
   rules: [],
   obligations: obligationsOfLevel(level.name),
-  explored: [],
+  checkedProperties: [],
   invariants: INVARIANTS_OF_LEVEL[level.name] ?? PROPERTIES,
 });
 
@@ -124,15 +124,15 @@ const explainLevel = (level: Described): Explained => ({
  * Lists all topics of `paxcheck explain`: the refinement levels, the derivation steps of "Paxos
  * Made Simple", and the properties.
  */
-export const explainable = (): readonly (Described & { readonly kind: Explained['kind'] })[] => [
+export const listExplainTopics = (): readonly (PropertyDescription & { readonly kind: TopicExplanation['kind'] })[] => [
   ...LEVELS.map((level) => ({ ...level, kind: 'level' as const })),
   ...DERIVATION.map((step) => ({ ...step, kind: 'step' as const })),
   ...PROPERTIES.map((property) => ({ ...property, kind: 'property' as const })),
 ];
 
 /** Returns the explanation of a topic, ignoring case, or undefined for an unknown name. */
-export function explained(name: string): Explained | undefined {
-  const hasName = (candidate: Described): boolean =>
+export function explainTopic(name: string): TopicExplanation | undefined {
+  const hasName = (candidate: PropertyDescription): boolean =>
     candidate.name.toLowerCase() === name.toLowerCase();
   const [step, property, level] = [
     DERIVATION.find(hasName),
@@ -148,15 +148,15 @@ export function explained(name: string): Explained | undefined {
         : undefined;
 }
 
-function ruleLines({ id, sentence, without }: RuleBehind): string[] {
+function ruleLines({ id, sentence, shortestMutant }: SupportingRule): string[] {
   const impact =
-    without === undefined
+    shortestMutant === undefined
       ? 'no mutant of the catalogue breaks agreement for want of it alone'
-      : `without it (${without.mutant.id}: ${without.mutant.title}) ${without.run.property ?? 'Agreement'} is lost after ${plural(without.run.length!, 'action')}, in ${plural(without.run.acceptors, 'acceptor')} and ${plural(without.run.ballots, 'ballot')}`;
+      : `without it (${shortestMutant.mutant.id}: ${shortestMutant.mutant.title}) ${shortestMutant.run.property ?? 'Agreement'} is lost after ${plural(shortestMutant.run.length!, 'action')}, in ${plural(shortestMutant.run.acceptors, 'acceptor')} and ${plural(shortestMutant.run.ballots, 'ballot')}`;
   return [`  ${id}: ${sentence}`, `    ${impact}`];
 }
 
-function supportLines({ obligations, explored: properties, name, kind }: Explained): string[] {
+function supportLines({ obligations, checkedProperties: properties, name, kind }: TopicExplanation): string[] {
   const isInvariant = properties.some(
     (property) =>
       PROPERTIES.find((candidate) => candidate.name === property)?.kind !== 'possibility',
@@ -190,7 +190,7 @@ const truncateList = (ids: readonly string[]): string[] =>
       ];
 
 /** Formats an explanation as lines of text. */
-export function describeExplained(explanation: Explained): string[] {
+export function describeTopicExplanation(explanation: TopicExplanation): string[] {
   return [
     `${explanation.name}: ${explanation.sentence}`,
     '',
@@ -207,14 +207,14 @@ export function describeExplained(explanation: Explained): string[] {
     ...(explanation.rules.length === 0
       ? []
       : ['', 'Rests on:', ...explanation.rules.flatMap(ruleLines)]),
-    ...(explanation.obligations.length + explanation.explored.length === 0
+    ...(explanation.obligations.length + explanation.checkedProperties.length === 0
       ? []
       : ['', 'Supported by:', ...supportLines(explanation)]),
   ];
 }
 
 /** Returns an explanation in the `paxcheck-explanation` JSON format. */
-export const explainedJson = (explanation: Explained): object => ({
+export const topicExplanationJson = (explanation: TopicExplanation): object => ({
   format: 'paxcheck-explanation',
   version: 1,
   name: explanation.name,
@@ -223,18 +223,18 @@ export const explainedJson = (explanation: Explained): object => ({
   sentence: explanation.sentence,
   source: explanation.source,
   ...(explanation.implies !== undefined && { implies: explanation.implies }),
-  rules: explanation.rules.map(({ id, sentence, without }) => ({
+  rules: explanation.rules.map(({ id, sentence, shortestMutant }) => ({
     id,
     sentence,
-    ...(without && {
-      mutant: without.mutant.id,
-      length: without.run.length,
-      acceptors: without.run.acceptors,
-      ballots: without.run.ballots,
-      values: without.run.values,
+    ...(shortestMutant && {
+      mutant: shortestMutant.mutant.id,
+      length: shortestMutant.run.length,
+      acceptors: shortestMutant.run.acceptors,
+      ballots: shortestMutant.run.ballots,
+      values: shortestMutant.run.values,
     }),
   })),
   obligations: explanation.obligations,
-  explored: explanation.explored,
+  explored: explanation.checkedProperties,
   invariants: explanation.invariants.map(({ name }) => name),
 });

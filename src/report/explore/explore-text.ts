@@ -2,25 +2,25 @@
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { Exploration, PropertyResult } from '../../engine/engine.js';
-import type { Reduced } from '../../engine/space/reduce.js';
-import { NOT_REDUCIBLE } from '../../engine/space/reduce.js';
+import type { AppliedReductions } from '../../engine/space/reduce.js';
+import { IRREDUCIBLE_PROPERTIES } from '../../engine/space/reduce.js';
 import type { ActionCounts } from '../../engine/bfs/search.js';
 import { count, plural } from '../../base/base.js';
 import type { ExploreReport } from './explore.js';
-import { describeSetup, neverTaken, outDegree, statementOf, violationOf } from './explore.js';
+import { describeSetup, untakenActionKinds, outDegreeStatistics, describeExplorationVerdict, mainViolationOf } from './explore.js';
 import { describeRun } from '../text/run.js';
 
 export interface ExploreTextOptions {
   readonly paint?: (verdict: Verdict) => string;
   /** The invariants that the user selected, or undefined for all. */
-  readonly wanted?: readonly string[];
+  readonly selectedInvariants?: readonly string[];
 }
 
 function describePropertyResult(
   { name, holds, run, kind }: PropertyResult,
   { exploredLength, reduced, complete }: Exploration,
 ): string {
-  if (holds === null && reduced !== null && NOT_REDUCIBLE.has(name))
+  if (holds === null && reduced !== null && IRREDUCIBLE_PROPERTIES.has(name))
     return 'not checked: it cannot be with --reduce';
   if (holds === null && complete) return 'not shown';
   if (holds === null)
@@ -37,7 +37,7 @@ const formatActionCounts = (actions: ActionCounts): string =>
     .map(([kind, actionCount]) => `${kind} ${count(actionCount)}`)
     .join(', ') || 'none';
 
-function describeReductions({ prepares, steps }: Reduced): string {
+function describeReductions({ prepares, steps }: AppliedReductions): string {
   const reductions = [
     ...(prepares ? ['all prepares are sent first'] : []),
     ...(steps
@@ -65,12 +65,12 @@ export function describeExploration(
 ): string[] {
   const { exploration, seconds } = report;
   const paint = options.paint ?? ((verdict: Verdict): string => verdict);
-  const violation = violationOf(exploration, options.wanted);
-  const untakenActions = neverTaken(exploration);
-  const degree = outDegree(exploration);
+  const violation = mainViolationOf(exploration, options.selectedInvariants);
+  const untakenActions = untakenActionKinds(exploration);
+  const degree = outDegreeStatistics(exploration);
   const width = Math.max(...exploration.properties.map(({ name }) => name.length));
   return [
-    `${paint(exploration.verdict)}: ${statementOf(report)}`,
+    `${paint(exploration.verdict)}: ${describeExplorationVerdict(report)}`,
     '',
     ...describeSetup(report),
     `  states   ${count(exploration.distinct)} distinct, depth ${exploration.depth}, ${count(exploration.transitions)} transitions, ${seconds.toFixed(2)} s; ${describeSymmetry(report)}`,

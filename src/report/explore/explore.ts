@@ -3,13 +3,13 @@
  * format is in explore-text.ts.
  */
 import type { Exploration, PropertyResult } from '../../engine/engine.js';
-import type { Limit } from '../../engine/bfs/search.js';
+import type { StopReason } from '../../engine/bfs/search.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import { CONSENSUS, promisesOf } from '../../../model/properties/invariants.js';
+import { CONSENSUS, safetyPropertyNames } from '../../../model/properties/invariants.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Synod } from '../../../model/synod.js';
 import { plural } from '../../base/base.js';
-import { traceOfExplored } from '../../trace/from-explored.js';
+import { traceOfExploredRun } from '../../trace/from-explored.js';
 import { wordingOf } from '../text/profiles.js';
 
 export interface ExploreReport {
@@ -27,7 +27,7 @@ function countClientValues(protocol: Synod): number {
   return modelProfileOf(protocol).hasFastBallots ? values - 1 : values / slots;
 }
 
-export function boundsText(protocol: Synod): string {
+export function formatBounds(protocol: Synod): string {
   const { machines, ballots, slots } = protocol;
   const values = plural(countClientValues(protocol), 'value');
   const valueBounds = modelProfileOf(protocol).hasDerivedValues
@@ -52,7 +52,7 @@ export function describeSetup({
   const { valueLegend } = wordingOf(protocol);
   return [
     `  subject  ${describeVariant(mutant)}`,
-    `  cluster  ${boundsText(protocol)}; quorums: ${protocol.quorums.name}`,
+    `  cluster  ${formatBounds(protocol)}; quorums: ${protocol.quorums.name}`,
     ...(valueLegend === undefined ? [] : [`  values   ${valueLegend}`]),
   ];
 }
@@ -77,9 +77,9 @@ export function protocolJson(protocol: Synod): object {
 }
 
 /** Returns the sentence that follows the verdict, stating the claim and its bounds. */
-export function statementOf({ exploration, protocol }: ExploreReport): string {
-  const bounds = boundsText(protocol);
-  const violation = violationOf(exploration);
+export function describeExplorationVerdict({ exploration, protocol }: ExploreReport): string {
+  const bounds = formatBounds(protocol);
+  const violation = mainViolationOf(exploration);
   switch (exploration.verdict) {
     case 'conforms':
       return `safe within those bounds: ${bounds}; every reachable state was seen, nothing is claimed beyond them`;
@@ -92,7 +92,7 @@ export function statementOf({ exploration, protocol }: ExploreReport): string {
   }
 }
 
-const LIMIT_DESCRIPTIONS: Readonly<Record<Limit, string>> = {
+const LIMIT_DESCRIPTIONS: Readonly<Record<StopReason, string>> = {
   states: 'the limit on states ended the search',
   memory: 'the limit on memory ended the search',
   time: 'the limit on time ended the search',
@@ -104,7 +104,7 @@ const LIMIT_DESCRIPTIONS: Readonly<Record<Limit, string>> = {
  * Returns statistics on the number of transitions that leave a state. `least` and `most` are the
  * minimum and maximum.
  */
-export function outDegree({ degrees, transitions }: Exploration): {
+export function outDegreeStatistics({ degrees, transitions }: Exploration): {
   least: number;
   mean: number;
   most: number;
@@ -127,14 +127,14 @@ export function outDegree({ degrees, transitions }: Exploration): {
 
 const CORE_SAFETY_PROPERTIES: readonly string[] = [
   ...CONSENSUS,
-  ...promisesOf({ profile: 'register' }),
+  ...safetyPropertyNames({ profile: 'register' }),
 ];
 
 /**
  * Selects the violation to report among the selected invariants: the shortest violation of a core
  * safety property, or else the shortest of all.
  */
-export function violationAmong<P extends PropertyResult>(
+export function selectViolation<P extends PropertyResult>(
   properties: readonly P[],
   selectedInvariants?: readonly string[],
 ): P | undefined {
@@ -150,16 +150,16 @@ export function violationAmong<P extends PropertyResult>(
   return byLength.find(({ name }) => CORE_SAFETY_PROPERTIES.includes(name)) ?? byLength[0];
 }
 
-export const violationOf = (
+export const mainViolationOf = (
   { properties }: Exploration,
   selectedInvariants?: readonly string[],
-): PropertyResult | undefined => violationAmong(properties, selectedInvariants);
+): PropertyResult | undefined => selectViolation(properties, selectedInvariants);
 
 /**
  * Returns the action kinds that no run took, because the result says nothing about them. Optional
  * actions and prepares removed by reduction do not count.
  */
-export const neverTaken = ({ actions, reduced }: Exploration): string[] =>
+export const untakenActionKinds = ({ actions, reduced }: Exploration): string[] =>
   Object.entries(actions).flatMap(([kind, actionCount]) =>
     actionCount === 0 &&
     kind !== 'crash' &&
@@ -172,12 +172,12 @@ export const neverTaken = ({ actions, reduced }: Exploration): string[] =>
 
 export function exploreJson(report: ExploreReport, selectedInvariants?: readonly string[]): object {
   const { exploration, protocol, mutant, seconds } = report;
-  const violation = violationOf(exploration, selectedInvariants);
+  const violation = mainViolationOf(exploration, selectedInvariants);
   return {
     format: 'paxcheck-exploration',
     version: 1,
     verdict: exploration.verdict,
-    statement: statementOf(report),
+    statement: describeExplorationVerdict(report),
     ...protocolJson(protocol),
     bounds: boundsJson(protocol),
     ...(mutant && { mutant: mutant.id }),
@@ -190,13 +190,13 @@ export function exploreJson(report: ExploreReport, selectedInvariants?: readonly
     limit: exploration.limit,
     frontier: exploration.frontier,
     ...(exploration.glimpsed > 0 && { glimpsed: exploration.glimpsed }),
-    outDegree: outDegree(exploration),
+    outDegree: outDegreeStatistics(exploration),
     exploredLength: exploration.exploredLength,
     seconds,
     threads: report.threads ?? 1,
     bytes: exploration.bytes,
     actions: exploration.actions,
-    never: neverTaken(exploration),
+    never: untakenActionKinds(exploration),
     invariants: exploration.properties.map(({ name, kind, holds, run, because }) => ({
       name,
       kind,
@@ -209,7 +209,7 @@ export function exploreJson(report: ExploreReport, selectedInvariants?: readonly
         invariant: violation.name,
         length: violation.run.transitions.length,
         because: violation.because,
-        trace: traceOfExplored(protocol, violation.run, { id: violationId(report, violation) }),
+        trace: traceOfExploredRun(protocol, violation.run, { id: violationId(report, violation) }),
       },
     }),
   };

@@ -3,12 +3,12 @@ import { synodWith } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { synod } from '../../../model/synod.js';
 import type { Synod } from '../../../model/synod.js';
-import type { Graph } from '../../engine/state-graph.js';
-import { graphOf } from '../../engine/state-graph.js';
-import { spaceOf } from '../../engine/space/space.js';
-import { actionText, graphDot, quoted } from './graph-dot.js';
+import type { StateGraph } from '../../engine/state-graph.js';
+import { buildStateGraph } from '../../engine/state-graph.js';
+import { buildStateSpace } from '../../engine/space/space.js';
+import { formatActionLabel, graphDot, quoteDotString } from './graph-dot.js';
 
-const graphFor = (protocol: Synod): Graph => graphOf(spaceOf(protocol, 'none', []));
+const graphFor = (protocol: Synod): StateGraph => buildStateGraph(buildStateSpace(protocol, 'none', []));
 const countMatches = (text: string, pattern: RegExp): number => [...text.matchAll(pattern)].length;
 
 /** Removes the comments and empties the strings of a DOT text. */
@@ -17,7 +17,7 @@ const stripStringsAndComments = (dot: string): string =>
 
 describe('Graphviz export', () => {
   it('escapes control characters, entities and backslashes in labels', () => {
-    expect(quoted('a\\N "b" &amp; \u0001\nend\\')).toBe(
+    expect(quoteDotString('a\\N "b" &amp; \u0001\nend\\')).toBe(
       String.raw`"a\\N \"b\" &amp;amp; \\u0001\nend\\"`,
     );
   });
@@ -69,12 +69,12 @@ describe('Graphviz export', () => {
 
   it('labels every kind of action', () => {
     expect([
-      actionText({ kind: 'prepare', ballot: 2 }),
-      actionText({ kind: 'accept', ballot: 2, value: 1 }),
-      actionText({ kind: 'promise', acceptor: 0, ballot: 2 }),
-      actionText({ kind: 'vote', acceptor: 2, ballot: 1, value: 0 }),
-      actionText({ kind: 'crash', acceptor: 1 }),
-      actionText({ kind: 'act', acceptor: 1 }),
+      formatActionLabel({ kind: 'prepare', ballot: 2 }),
+      formatActionLabel({ kind: 'accept', ballot: 2, value: 1 }),
+      formatActionLabel({ kind: 'promise', acceptor: 0, ballot: 2 }),
+      formatActionLabel({ kind: 'vote', acceptor: 2, ballot: 1, value: 0 }),
+      formatActionLabel({ kind: 'crash', acceptor: 1 }),
+      formatActionLabel({ kind: 'act', acceptor: 1 }),
     ]).toEqual([
       'prepare 2',
       'accept 2 y',

@@ -3,19 +3,19 @@
  * acceptor's latest promise and vote.
  */
 import { highestPromise, highestVote } from '../../../model/history.js';
-import { promisesOf } from '../../../model/properties/invariants.js';
+import { safetyPropertyNames } from '../../../model/properties/invariants.js';
 import { chosenValues } from '../../../model/learner.js';
 import { namesOf } from '../../../model/names.js';
 import type { Acceptor, Action, Cluster, Synod } from '../../../model/synod.js';
-import { saidIn } from '../../../model/synod.js';
+import { messageHistoryOf } from '../../../model/synod.js';
 import type { Names, Vote } from '../../../model/words.js';
 import { NO_BALLOT, PLAIN_NAMES } from '../../../model/words.js';
-import type { Graph, GraphState } from '../../engine/state-graph.js';
-import { boundsText } from './explore.js';
+import type { StateGraph, GraphState } from '../../engine/state-graph.js';
+import { formatBounds } from './explore.js';
 import { wordingOf } from '../text/profiles.js';
-import type { GraphAbout } from './graph-ndjson.js';
+import type { GraphMetadata } from './graph-ndjson.js';
 import { graphNote } from './graph-ndjson.js';
-import { printable } from '../../trace/parse/show.js';
+import { toPrintable } from '../../trace/parse/show.js';
 
 const { acceptor: acceptorName } = PLAIN_NAMES;
 
@@ -26,7 +26,7 @@ const formatVote = ({ ballot, value }: Vote, names: Names): string =>
  * Returns a short label for an action, such as `prepare 2` or `vote 2 x at a1`. `promise 2 at a1`
  * means that the prepare was delivered, even if it was refused.
  */
-export function actionText(action: Action, names: Names = PLAIN_NAMES): string {
+export function formatActionLabel(action: Action, names: Names = PLAIN_NAMES): string {
   switch (action.kind) {
     case 'prepare':
       return `prepare ${action.ballot}`;
@@ -67,16 +67,16 @@ function formatState({ prepares, accepts, acceptors }: Cluster, names: Names): s
  * Quotes text as a DOT string. Labels interpret backslashes and HTML entities, so both are escaped.
  * Control characters are escaped because they are invalid in the resulting SVG.
  */
-export const quoted = (text: string): string =>
+export const quoteDotString = (text: string): string =>
   `"${text
     .split('\n')
     .map((line) =>
-      printable(line).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('&', '&amp;'),
+      toPrintable(line).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('&', '&amp;'),
     )
     .join('\\n')}"`;
 
 const isUnsafe = (protocol: Synod, { broken }: GraphState): boolean =>
-  broken.some((name) => promisesOf(protocol).includes(name));
+  broken.some((name) => safetyPropertyNames(protocol).includes(name));
 
 const RED = '#f4a6a6';
 const YELLOW = '#fbe8a6';
@@ -85,14 +85,14 @@ const GREEN = '#cdeccd';
 function colourAttributes(protocol: Synod, state: GraphState): string {
   if (isUnsafe(protocol, state)) return `, fillcolor="${RED}", penwidth=3`;
   if (state.broken.length > 0) return `, fillcolor="${YELLOW}"`;
-  return chosenValues(saidIn(protocol, state.cluster)).length > 0 ? `, fillcolor="${GREEN}"` : '';
+  return chosenValues(messageHistoryOf(protocol, state.cluster)).length > 0 ? `, fillcolor="${GREEN}"` : '';
 }
 
 function stateLine(protocol: Synod, state: GraphState): string {
   const violationSuffix = state.broken.length > 0 ? `; broken: ${state.broken.join(', ')}` : '';
   // The tooltip holds the full state, including the acceptor variables that the label omits.
   const tooltip = `state ${state.id}, level ${state.level}${violationSuffix}; ${JSON.stringify(state.cluster)}`;
-  return `  s${state.id} [label=${quoted(formatState(state.cluster, namesOf(protocol)))}${colourAttributes(protocol, state)}, tooltip=${quoted(tooltip)}];\n`;
+  return `  s${state.id} [label=${quoteDotString(formatState(state.cluster, namesOf(protocol)))}${colourAttributes(protocol, state)}, tooltip=${quoteDotString(tooltip)}];\n`;
 }
 
 /** Yields DOT statements that put states of the same depth in the same rank. */
@@ -110,17 +110,17 @@ function* rankStatements(states: readonly GraphState[]): Generator<string> {
  * Yields the graph as DOT text. States are red if they violate safety, yellow if they violate
  * another invariant, and green if a value is chosen.
  */
-export function* graphDot(graph: Graph, { mutant }: GraphAbout = {}): Generator<string> {
+export function* graphDot(graph: StateGraph, { mutant }: GraphMetadata = {}): Generator<string> {
   const { protocol, states, edges } = graph;
-  const title = `${mutant ?? 'the reference'}: ${boundsText(protocol)}; quorums: ${protocol.quorums.name}; ${states.length} states, ${edges.length} steps`;
+  const title = `${mutant ?? 'the reference'}: ${formatBounds(protocol)}; quorums: ${protocol.quorums.name}; ${states.length} states, ${edges.length} steps`;
   yield `// ${title}\n// labels call acceptors a1, a2, ... and values x, y, ...; in the JSON of the tooltips ${graphNote(graph)}\n`;
   const { valueLegend, unsafeStateLegend } = wordingOf(protocol);
   if (valueLegend !== undefined) yield `// ${valueLegend}\n`;
   yield `// red: ${unsafeStateLegend}; yellow: another invariant is; green: a value is chosen\n`;
-  yield `digraph paxcheck {\n  label=${quoted(title)};\n  rankdir=TB;\n  node [shape=box, style="rounded,filled", fillcolor=white, fontname="monospace", fontsize=10];\n  edge [fontname="sans-serif", fontsize=9];\n`;
+  yield `digraph paxcheck {\n  label=${quoteDotString(title)};\n  rankdir=TB;\n  node [shape=box, style="rounded,filled", fillcolor=white, fontname="monospace", fontsize=10];\n  edge [fontname="sans-serif", fontsize=9];\n`;
   for (const state of states) yield stateLine(protocol, state);
   yield* rankStatements(states);
   for (const { from, to, action } of edges)
-    yield `  s${from} -> s${to} [label=${quoted(actionText(action, namesOf(protocol)))}];\n`;
+    yield `  s${from} -> s${to} [label=${quoteDotString(formatActionLabel(action, namesOf(protocol)))}];\n`;
   yield '}\n';
 }

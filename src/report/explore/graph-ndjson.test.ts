@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { synod } from '../../../model/synod.js';
-import { graphOf } from '../../engine/state-graph.js';
-import { spaceOf } from '../../engine/space/space.js';
+import { buildStateGraph } from '../../engine/state-graph.js';
+import { buildStateSpace } from '../../engine/space/space.js';
 import { graphNdjson } from './graph-ndjson.js';
 
 const parseLines = (lines: Iterable<string>): Record<string, unknown>[] =>
@@ -11,7 +11,7 @@ const parseLines = (lines: Iterable<string>): Record<string, unknown>[] =>
 
 describe('NDJSON graph export', () => {
   it('emits a header and one JSON line per state and edge, matching the header counts (A=2 B=2 V=2)', () => {
-    const graph = graphOf(spaceOf(synod(2, 2, 2), 'none', []));
+    const graph = buildStateGraph(buildStateSpace(synod(2, 2, 2), 'none', []));
     const lines = [...graphNdjson(graph)];
     expect(lines.every((line) => line.indexOf('\n') === line.length - 1)).toBe(true);
     const [header, ...records] = parseLines(lines);
@@ -33,7 +33,7 @@ describe('NDJSON graph export', () => {
 
   it('names the mutant, the symmetry reduction and the violated invariants (A7 A=1 B=2 V=2)', () => {
     const [header, ...records] = parseLines(
-      graphNdjson(graphOf(spaceOf(synodWith(mutantNamed('A7')!, 1, 2, 2), 'full', [])), {
+      graphNdjson(buildStateGraph(buildStateSpace(synodWith(mutantNamed('A7')!, 1, 2, 2), 'full', [])), {
         mutant: 'A7',
       }),
     );

@@ -2,11 +2,11 @@
  * Exports a state graph as NDJSON: a header with the format version, one line per state, and one
  * line per edge.
  */
-import type { Graph } from '../../engine/state-graph.js';
+import type { StateGraph } from '../../engine/state-graph.js';
 import { boundsJson, protocolJson } from './explore.js';
 
 /** Describes the protocol whose graph is exported. */
-export interface GraphAbout {
+export interface GraphMetadata {
   /** The mutant's ID, or undefined for the reference protocol. */
   readonly mutant?: string | undefined;
 }
@@ -19,14 +19,14 @@ const SYMMETRY_NOTE =
 /**
  * Returns the note that explains the numbering and any symmetry reduction to readers of the export.
  */
-export const graphNote = ({ merged }: Pick<Graph, 'merged'>): string =>
+export const graphNote = ({ merged }: Pick<StateGraph, 'merged'>): string =>
   merged.acceptors || merged.values ? `${NUMBERING_NOTE}; ${SYMMETRY_NOTE}` : NUMBERING_NOTE;
 
 /**
  * Yields the newline-terminated lines of the export. A state has a `broken` field only if it
  * violates an invariant.
  */
-export function* graphNdjson(graph: Graph, { mutant }: GraphAbout = {}): Generator<string> {
+export function* graphNdjson(graph: StateGraph, { mutant }: GraphMetadata = {}): Generator<string> {
   const { protocol, merged, states, edges } = graph;
   yield jsonLine({
     format: 'paxcheck-graph',

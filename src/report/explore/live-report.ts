@@ -3,25 +3,25 @@ import type { Duel, DuelAction } from '../../../model/duel.js';
 import { membersOf } from '../../../model/quorum.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
 import type { DuelEdge } from '../../engine/liveness/duel-graph.js';
-import type { Liveness } from '../../engine/liveness/liveness.js';
+import type { LivenessResult } from '../../engine/liveness/liveness.js';
 import { count, plural } from '../../base/base.js';
-import { wrap } from '../text/text.js';
+import { wrapLine } from '../text/text.js';
 
 export interface LiveReport {
-  readonly liveness: Liveness;
+  readonly liveness: LivenessResult;
   /** The mutant's ID, or undefined for the reference protocol. */
   readonly mutant: string | undefined;
 }
 
-export const isLive = ({ hopeless, stuck }: Liveness): boolean =>
-  hopeless === null && stuck === null;
+export const isLive = ({ undecidableRun, stuck }: LivenessResult): boolean =>
+  undecidableRun === null && stuck === null;
 
 const leaderName = (leader: number): string => `p${leader + 1}`;
 const formatAcceptorSet = (acceptorSet: number): string =>
   `{${membersOf(acceptorSet).map(PLAIN_NAMES.acceptor).join(', ')}}`;
 
 /** Describes one step of the liveness model in one line. */
-export function stepText(
+export function describeLivenessStep(
   action: DuelAction,
   { value }: Pick<typeof PLAIN_NAMES, 'value'> = PLAIN_NAMES,
 ): string {
@@ -41,7 +41,7 @@ export function stepText(
 
 const numberSteps = (steps: readonly DuelEdge[], firstNumber = 1): string[] =>
   steps.map(
-    ({ action }, index) => `      ${String(index + firstNumber).padStart(3)}. ${stepText(action)}`,
+    ({ action }, index) => `      ${String(index + firstNumber).padStart(3)}. ${describeLivenessStep(action)}`,
   );
 
 /** The formatting functions that the sections of the text report share. */
@@ -53,10 +53,10 @@ interface SectionStyle {
 
 /** Reports whether a decision remains reachable from every state. */
 function describeDecidability(
-  { hopeless }: Liveness,
+  { undecidableRun }: LivenessResult,
   { paint, labelledLines }: SectionStyle,
 ): string[] {
-  return hopeless === null
+  return undecidableRun === null
     ? labelledLines(
         paint('holds', true),
         `A decision stays possible: from every state, messages lost and acceptors crashed and back, some run decides.`,
@@ -64,15 +64,15 @@ function describeDecidability(
     : [
         ...labelledLines(
           paint('broken', false),
-          `A decision does not stay possible: ${hopeless.steps.length === 0 ? 'from the start no run decides.' : 'after these steps no run decides.'}`,
+          `A decision does not stay possible: ${undecidableRun.steps.length === 0 ? 'from the start no run decides.' : 'after these steps no run decides.'}`,
         ),
-        ...numberSteps(hopeless.steps),
+        ...numberSteps(undecidableRun.steps),
       ];
 }
 
 /** Reports whether a leader without competitors always decides if its quorums answer. */
 function describeSoleLeader(
-  { stuck, situations }: Liveness,
+  { stuck, situations }: LivenessResult,
   { paint, labelledLines }: SectionStyle,
 ): string[] {
   return stuck === null
@@ -91,18 +91,18 @@ function describeSoleLeader(
 
 /** Reports how many acceptors must answer for a decision, initially and in later states. */
 function describeNeededAcceptors(
-  { duel, neededAtFirst, fewest }: Liveness,
+  { duel, minAcceptorsFromStart, fewest }: LivenessResult,
   { labelledLines }: SectionStyle,
 ): string[] {
   const acceptorCount = duel.quorums.acceptors;
   return [
     ...labelledLines(
       'needed',
-      Number.isFinite(neededAtFirst)
-        ? `From the start, nothing is decided while fewer than ${neededAtFirst} of ${acceptorCount} acceptors answer.`
+      Number.isFinite(minAcceptorsFromStart)
+        ? `From the start, nothing is decided while fewer than ${minAcceptorsFromStart} of ${acceptorCount} acceptors answer.`
         : 'No number of acceptors is enough to decide anything.',
     ),
-    ...(fewest === null || membersOf(fewest.alive).length >= neededAtFirst
+    ...(fewest === null || membersOf(fewest.alive).length >= minAcceptorsFromStart
       ? []
       : [
           ...labelledLines(
@@ -115,7 +115,7 @@ function describeNeededAcceptors(
 }
 
 /** Reports a cycle in which leaders open ever higher ballots without deciding, if there is one. */
-function describeLivelock({ endless }: Liveness, { labelledLines }: SectionStyle): string[] {
+function describeLivelock({ endless }: LivenessResult, { labelledLines }: SectionStyle): string[] {
   return endless === null
     ? labelledLines(
         'endless',
@@ -142,12 +142,12 @@ export function describeLiveness(
 ): string[] {
   const { duel, states } = liveness;
   const labelledLines = (label: string, text: string): string[] =>
-    wrap(text, width - 8).map(
+    wrapLine(text, width - 8).map(
       (line, index) => `${index === 0 ? label.padEnd(8) : ' '.repeat(8)}${line}`,
     );
   const style = { paint, labelledLines };
   return [
-    ...wrap(
+    ...wrapLine(
       `${duel.quorums.acceptors} acceptors, ${duel.leaders} leaders, ${duel.quorums.name}${mutant === undefined ? '' : `, mutant ${mutant}`}; ballots without end, of which only the order matters: ${count(states)} states up to renaming`,
       width,
     ),
@@ -157,7 +157,7 @@ export function describeLiveness(
     ...describeNeededAcceptors(liveness, style),
     ...describeLivelock(liveness, style),
     '',
-    ...wrap(
+    ...wrapLine(
       isLive(liveness)
         ? `${paint('live', true)}: what a cluster can promise. With no more than one leader at work in the end, and a quorum that answers, a value is decided; without these, it need not be.`
         : `${paint('stuck', false)}: this cluster may be safe, and it gets nowhere.`,
@@ -170,7 +170,7 @@ const stepsJson = (steps: readonly DuelEdge[]): object[] => steps.map(({ action 
 
 /** Returns the liveness result in the versioned `paxcheck-live` JSON format. */
 export function liveJson({ liveness, mutant }: LiveReport): object {
-  const { duel, states, steps, situations, hopeless, stuck, neededAtFirst, fewest, endless } =
+  const { duel, states, steps, situations, undecidableRun, stuck, minAcceptorsFromStart, fewest, endless } =
     liveness;
   const leaderSettings: Pick<Duel, 'retry' | 'leaders' | 'values'> = {
     leaders: duel.leaders,
@@ -186,7 +186,7 @@ export function liveJson({ liveness, mutant }: LiveReport): object {
     states,
     steps,
     situations,
-    possible: { holds: hopeless === null, ...(hopeless && { after: stepsJson(hopeless.steps) }) },
+    possible: { holds: undecidableRun === null, ...(undecidableRun && { after: stepsJson(undecidableRun.steps) }) },
     alone: {
       holds: stuck === null,
       ...(stuck && {
@@ -197,7 +197,7 @@ export function liveJson({ liveness, mutant }: LiveReport): object {
       }),
     },
     needed: {
-      first: Number.isFinite(neededAtFirst) ? neededAtFirst : null,
+      first: Number.isFinite(minAcceptorsFromStart) ? minAcceptorsFromStart : null,
       ...(fewest && {
         fewest: membersOf(fewest.alive).length,
         alive: membersOf(fewest.alive),

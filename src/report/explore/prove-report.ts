@@ -1,23 +1,23 @@
 /** Formats the result of `paxcheck prove`, as text and as JSON. */
-import { knownRun } from '../../../model/mutants/known-lengths.js';
+import { knownCounterexample } from '../../../model/mutants/known-lengths.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
-import { ballotsFor } from '../../../model/mutants/register-mutants.js';
+import { ballotsForRegisterMutant } from '../../../model/mutants/register-mutants.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import { count } from '../../base/base.js';
-import type { Judged, Proof } from '../../prove/prove.js';
+import type { ObligationResult, Proof } from '../../prove/prove.js';
 import type { QuorumRule } from '../../prove/system/invariant.js';
 import { clusterOf } from '../../prove/system/structure.js';
 import type { System } from '../../prove/system/system.js';
 import { proofWordingOf } from '../text/profiles.js';
 import { describeVariant } from './explore.js';
-import { describeCounterexample, describeMove } from './prove-state.js';
+import { describeProofCounterexample, describeMove } from './prove-state.js';
 
 export interface ProveTextOptions {
   readonly paint?: (verdict: Proof['verdict']) => string;
 }
 
-export const QUORUMS_OF_RULE: Readonly<Record<QuorumRule, string>> = {
+export const QUORUM_RULE_DESCRIPTIONS: Readonly<Record<QuorumRule, string>> = {
   majority: 'any two meet (majorities)',
   flexible: 'every one of phase 1 meets every one of phase 2 (flexible)',
   any: 'any sets of acceptors that are not empty',
@@ -30,49 +30,49 @@ const mutantOf = (system: System): Mutant | undefined =>
 const describeSubject = ({ system }: Proof): string =>
   `${proofWordingOf(system).subjectPrefix}${describeVariant(mutantOf(system))}`;
 
-const failedObligations = ({ judged }: Proof): Judged[] =>
-  judged.filter(({ outcome }) => outcome === 'fails');
+const failedObligations = ({ results }: Proof): ObligationResult[] =>
+  results.filter(({ outcome }) => outcome === 'fails');
 
 function describeVerdict(proof: Proof): string {
-  const { system, judged, verdict } = proof;
+  const { system, results, verdict } = proof;
   if (verdict === 'proved') return proofWordingOf(system).theorem;
   if (verdict === 'fails')
-    return `${failedObligations(proof).length} of ${judged.length} obligations fail`;
-  const unknownCount = judged.filter(({ outcome }) => outcome === 'unknown').length;
+    return `${failedObligations(proof).length} of ${results.length} obligations fail`;
+  const unknownCount = results.filter(({ outcome }) => outcome === 'unknown').length;
   return unknownCount > 0
-    ? `${unknownCount} of ${judged.length} obligations are not decided`
+    ? `${unknownCount} of ${results.length} obligations are not decided`
     : `all obligations hold, of some of its steps: ${system.partial ?? ''}`;
 }
 
 const OUTCOME_LABELS = { holds: 'holds', fails: 'FAILS', unknown: 'unknown' } as const;
 
-export const judgedLine = ({ obligation, answer, outcome, milliseconds, reason }: Judged): string =>
+export const formatObligationResult = ({ obligation, answer, outcome, milliseconds, reason }: ObligationResult): string =>
   `${OUTCOME_LABELS[outcome].padEnd(7)} ${answer.padEnd(7)} ${milliseconds.toFixed(0).padStart(6)} ms  ${obligation.id}${reason === undefined ? '' : ` (${reason})`}`;
 
 /**
  * Returns the text report of a proof: the verdict, every obligation, and then the counterexamples.
  */
 export function describeProof(proof: Proof, options: ProveTextOptions = {}): string[] {
-  const { judged, rule, solver, system, verdict } = proof;
+  const { results, rule, solver, system, verdict } = proof;
   const paint = options.paint ?? ((word: Proof['verdict']): string => word);
-  const totalMs = judged.reduce((sum, { milliseconds }) => sum + milliseconds, 0);
+  const totalMs = results.reduce((sum, { milliseconds }) => sum + milliseconds, 0);
   return [
     `${paint(verdict)}: ${describeVerdict(proof)}`,
     '',
     `  subject      ${describeSubject(proof)}`,
-    `  quorums      ${QUORUMS_OF_RULE[rule]}`,
-    `  obligations  ${count(judged.length)}: ${system.clauses.length} clauses, ${system.moves.length} moves${system.refines === undefined ? '' : ', and the levels above'}; ${(totalMs / 1000).toFixed(1)} s, ${solver}`,
+    `  quorums      ${QUORUM_RULE_DESCRIPTIONS[rule]}`,
+    `  obligations  ${count(results.length)}: ${system.clauses.length} clauses, ${system.moves.length} moves${system.refines === undefined ? '' : ', and the levels above'}; ${(totalMs / 1000).toFixed(1)} s, ${solver}`,
     ...(system.partial === undefined
       ? []
       : [`  left out     ${system.partial}: what fails is real, what holds proves nothing`]),
     '',
-    ...judged.map((result) => `  ${judgedLine(result)}`),
+    ...results.map((result) => `  ${formatObligationResult(result)}`),
     ...failedObligations(proof).flatMap((result) => [
       '',
       `${result.obligation.id} fails`,
       ...(result.counterexample === undefined
         ? []
-        : describeCounterexample(system, result).map((line) => `  ${line}`)),
+        : describeProofCounterexample(system, result).map((line) => `  ${line}`)),
     ]),
     ...counterexampleHint(proof),
   ];
@@ -88,9 +88,9 @@ function counterexampleHint({ system, verdict }: Proof): string[] {
   if (modelProfileOf(system).hasDerivedValues && mutant !== undefined)
     return [
       '',
-      `The shortest run that does harm: paxcheck explore --protocol register --mutant ${mutant.id} -b ${ballotsFor(mutant)}`,
+      `The shortest run that does harm: paxcheck explore --protocol register --mutant ${mutant.id} -b ${ballotsForRegisterMutant(mutant)}`,
     ];
-  const run = knownRun(system.id);
+  const run = knownCounterexample(system.id);
   return [
     '',
     run === undefined
@@ -104,7 +104,7 @@ function counterexampleHint({ system, verdict }: Proof): string[] {
  * representation.
  */
 export function proofJson(proof: Proof): object {
-  const { judged, rule, solver, system, verdict } = proof;
+  const { results, rule, solver, system, verdict } = proof;
   return {
     format: 'paxcheck-proof',
     version: 1,
@@ -114,7 +114,7 @@ export function proofJson(proof: Proof): object {
     quorums: rule,
     solver,
     ...(system.partial !== undefined && { partial: system.partial }),
-    obligations: judged.map(
+    obligations: results.map(
       ({
         obligation: { id, kind, move, clause },
         answer,

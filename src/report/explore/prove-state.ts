@@ -14,8 +14,8 @@ import type { Counterexample } from '../../prove/counterexample.js';
 import type { Sort } from '../../prove/formula/formula.js';
 import { show } from '../../prove/formula/formula.js';
 import { elementsOf } from '../../prove/formula/ground.js';
-import type { Judged } from '../../prove/prove.js';
-import { atomsOf, clusterOf, inFront } from '../../prove/system/structure.js';
+import type { ObligationResult } from '../../prove/prove.js';
+import { atomsOf, clusterOf, splitUniversalPrefix } from '../../prove/system/structure.js';
 import type { Move, System } from '../../prove/system/system.js';
 
 const { acceptor: acceptorName, value: valueName } = PLAIN_NAMES;
@@ -91,7 +91,7 @@ export const describeMove = (
   { name, parameters }: Move,
   counterexample: Counterexample,
 ): string =>
-  `${name}: ${parameters.map((parameter) => `${parameter.name} = ${nameOfElement(parameter.sort, counterexample.given[parameter.name]!, counterexample, system)}`).join(', ')}`;
+  `${name}: ${parameters.map((parameter) => `${parameter.name} = ${nameOfElement(parameter.sort, counterexample.moveArguments[parameter.name]!, counterexample, system)}`).join(', ')}`;
 
 const clusterLines = (cluster: Cluster, names: Names): string[] => [
   `sent  ${formatSentMessages(cluster, names)}`,
@@ -109,26 +109,26 @@ function changedLines(before: Cluster, after: Cluster, names: Names): string[] {
 }
 
 /** Describes the counterexample to an obligation as unindented lines. */
-export function describeCounterexample(
+export function describeProofCounterexample(
   system: System,
-  { obligation: { clause, move }, counterexample }: Judged,
+  { obligation: { clause, move }, counterexample }: ObligationResult,
 ): string[] {
   if (!counterexample)
     return [
       'no state of a cluster of up to 3 acceptors, 4 ballots and 2 values shows it: the one that Z3 has is larger, or its relations fit together in no cluster',
     ];
-  const { scope, quorums, before, after, broken } = counterexample;
+  const { scope, quorums, before, after, falsifyingAssignment } = counterexample;
   const [clusterBefore, clusterAfter] = [clusterOf(scope, before), clusterOf(scope, after)];
   const names = namesOf(system);
   const extras = extraRelations(system, counterexample);
-  const quantifiedClause = clause && inFront(clause.formula);
+  const quantifiedClause = clause && splitUniversalPrefix(clause.formula);
   const witness =
-    broken === null
+    falsifyingAssignment === null
       ? ''
       : (quantifiedClause?.variables ?? [])
           .map(
             (variable) =>
-              `${variable.name} = ${nameOfElement(variable.sort, broken[variable.name]!, counterexample, system)}`,
+              `${variable.name} = ${nameOfElement(variable.sort, falsifyingAssignment[variable.name]!, counterexample, system)}`,
           )
           .join(', ');
   return [

@@ -8,9 +8,9 @@ import type { ReplicaAction, Replicas } from '../../../model/replica/replica.js'
 import type { Verdict } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
 import type { ProtocolExploration } from '../../engine/protocol.js';
-import { indent, numbered } from '../text/lines.js';
+import { indent, numberLines } from '../text/lines.js';
 import { describeVariant } from './explore.js';
-import { countsJson } from './whole-report.js';
+import { explorationCountsJson } from './whole-report.js';
 
 export interface ReplicaReport {
   readonly bounds: { readonly nodes: number; readonly slots: number };
@@ -73,7 +73,7 @@ export function replicaJson(report: ReplicaReport): object {
     bounds,
     ...(mutant && { mutant: mutant.id }),
     merged: { acceptors: false, values: false },
-    ...countsJson(exploration, seconds),
+    ...explorationCountsJson(exploration, seconds),
     ...(steps && { violation: { invariant: ORDER_INVARIANT, length: steps.length, steps } }),
   };
 }
@@ -95,6 +95,6 @@ export function describeReplicas(
     `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} transitions, ${seconds.toFixed(2)} s`,
     ...(steps === undefined
       ? []
-      : ['', `${ORDER_INVARIANT} is broken. A shortest run:`, ...indent(numbered(steps))]),
+      : ['', `${ORDER_INVARIANT} is broken. A shortest run:`, ...indent(numberLines(steps))]),
   ];
 }

@@ -4,7 +4,7 @@ import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { synod } from '../../../model/synod.js';
 import { walk } from '../../engine/random-walk.js';
 import type { WalkReport } from './walk-report.js';
-import { againText, describeWalk, walkJson } from './walk-report.js';
+import { formatReproduceCommand, describeWalk, walkJson } from './walk-report.js';
 
 function reportOf(id: string | undefined, options: WalkReport['options']): WalkReport {
   const mutant = id === undefined ? undefined : mutantNamed(id)!;
@@ -73,13 +73,13 @@ describe('reports of random walks', () => {
 
   it('shows the selected invariant and lists the actions that were never taken', () => {
     const report = reportOf('A7', { ...OPTIONS, exhaust: true });
-    expect(describeWalk(report, { wanted: ['VotesSafe'] }).join('\n')).toContain(
+    expect(describeWalk(report, { selectedInvariants: ['VotesSafe'] }).join('\n')).toContain(
       'VotesSafe is broken: ',
     );
     expect(describeWalk(reportOf(undefined, { runs: 1, depth: 1, seed: 1 })).join('\n')).toMatch(
       /never taken: 23 of 24 actions \(.*\.\.\.\); what was never exercised proves nothing/,
     );
-    expect(againText({ ...report, quorums: '3,1' })).toContain(
+    expect(formatReproduceCommand({ ...report, quorums: '3,1' })).toContain(
       '--quorums 3,1 --random 500 --depth 30 --seed 9 --exhaust',
     );
   });

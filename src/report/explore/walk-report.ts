@@ -9,18 +9,18 @@ import { namesOf } from '../../../model/names.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import { valuesInSlot } from '../../../model/slots.js';
 import type { Synod } from '../../../model/synod.js';
-import type { WalkOptions, WalkProperty, WalkResult } from '../../engine/random-walk.js';
+import type { WalkOptions, WalkPropertyResult, WalkResult } from '../../engine/random-walk.js';
 import { traceOfRun } from '../../trace/from-run.js';
 import { count, plural } from '../../base/base.js';
 import {
   boundsJson,
-  boundsText,
+  formatBounds,
   describeSetup,
   protocolJson,
-  violationAmong,
+  selectViolation,
   violationId,
 } from './explore.js';
-import { actionText } from './graph-dot.js';
+import { formatActionLabel } from './graph-dot.js';
 import { wordingOf } from '../text/profiles.js';
 import { describeRun } from '../text/run.js';
 
@@ -38,7 +38,7 @@ export interface WalkReport {
 }
 
 /** Returns the command line that reproduces the same random walks. */
-export function againText({
+export function formatReproduceCommand({
   protocol,
   mutant,
   options: { runs, depth, seed, exhaust },
@@ -71,8 +71,8 @@ export function againText({
  * Returns the sentence that follows the verdict, with the number of walks and a reminder that the
  * search was not exhaustive.
  */
-export function walkStatement({ protocol, options, result }: WalkReport): string {
-  const scope = `${plural(result.walks, 'random run')} of at most ${plural(options.depth, 'action')}, ${boundsText(protocol)}`;
+export function describeWalkVerdict({ protocol, options, result }: WalkReport): string {
+  const scope = `${plural(result.walks, 'random run')} of at most ${plural(options.depth, 'action')}, ${formatBounds(protocol)}`;
   const violation = walkViolationOf(result);
   if (result.verdict === 'unsafe') {
     return `random run ${violation?.walk ?? '?'} ${wordingOf(protocol).describeFailure(violation?.name)}; shortened, it has ${plural(violation?.run?.transitions.length ?? 0, 'action')} (${scope}; not exhaustive)`;
@@ -86,7 +86,7 @@ export function walkStatement({ protocol, options, result }: WalkReport): string
 export const walkViolationOf = (
   { properties }: WalkResult,
   selectedInvariants?: readonly string[],
-): WalkProperty | undefined => violationAmong(properties, selectedInvariants);
+): WalkPropertyResult | undefined => selectViolation(properties, selectedInvariants);
 
 /**
  * Returns the JSON report of random walks. The same seed gives the same report, except for
@@ -99,13 +99,13 @@ export function walkJson(report: WalkReport, selectedInvariants?: readonly strin
     format: 'paxcheck-random',
     version: 1,
     verdict: result.verdict,
-    statement: walkStatement(report),
+    statement: describeWalkVerdict(report),
     exhaustive: false,
     ...protocolJson(protocol),
     bounds: boundsJson(protocol),
     ...(mutant && { mutant: mutant.id }),
     random: { runs: options.runs, depth: options.depth, seed: options.seed },
-    again: againText(report),
+    again: formatReproduceCommand(report),
     runs: result.walks,
     steps: result.steps,
     longest: result.longest,
@@ -115,7 +115,7 @@ export function walkJson(report: WalkReport, selectedInvariants?: readonly strin
     seconds,
     actions: result.actions,
     kinds: result.kinds,
-    never: result.never.map((action) => actionText(action, namesOf(protocol))),
+    never: result.never.map((action) => formatActionLabel(action, namesOf(protocol))),
     invariants: result.properties.map(propertyJson),
     ...(violation?.run && {
       violation: {
@@ -127,7 +127,7 @@ export function walkJson(report: WalkReport, selectedInvariants?: readonly strin
   };
 }
 
-const propertyJson = (property: WalkProperty): object => ({
+const propertyJson = (property: WalkPropertyResult): object => ({
   name: property.name,
   kind: property.kind,
   holds: property.holds,
@@ -138,7 +138,7 @@ const propertyJson = (property: WalkProperty): object => ({
  * Returns the number of the walk that found a violation, and the counterexample's length before and
  * after shrinking.
  */
-const findingJson = ({ run, walk, foundLength, because }: WalkProperty): object => ({
+const findingJson = ({ run, walk, foundLength, because }: WalkPropertyResult): object => ({
   ...(run && { length: run.transitions.length }),
   ...(walk !== undefined && { run: walk, foundLength }),
   ...(because && { because }),
@@ -147,10 +147,10 @@ const findingJson = ({ run, walk, foundLength, because }: WalkProperty): object 
 export interface WalkTextOptions {
   readonly paint?: (verdict: Verdict) => string;
   /** The invariants that the user selected, or undefined for all. */
-  readonly wanted?: readonly string[];
+  readonly selectedInvariants?: readonly string[];
 }
 
-function describePropertyResult({ holds, kind, run, walk, foundLength }: WalkProperty): string {
+function describePropertyResult({ holds, kind, run, walk, foundLength }: WalkPropertyResult): string {
   if (holds === null)
     return kind === 'possibility' ? 'not seen in these runs' : 'not broken in these runs';
   if (holds) return `possible: seen in run ${walk ?? '?'}`;
@@ -162,7 +162,7 @@ const MAX_LISTED_ACTIONS = 5;
 function warningLines({ protocol, result: { never, kinds, limit } }: WalkReport): string[] {
   const names = never
     .slice(0, MAX_LISTED_ACTIONS)
-    .map((action) => actionText(action, namesOf(protocol)))
+    .map((action) => formatActionLabel(action, namesOf(protocol)))
     .join(', ');
   return [
     ...(limit === null ? [] : [`  warning  ended early: ${limit}`]),
@@ -177,21 +177,21 @@ function warningLines({ protocol, result: { never, kinds, limit } }: WalkReport)
 /** Returns the text report of random walks, as lines. */
 export function describeWalk(
   report: WalkReport,
-  { paint = (verdict) => verdict, wanted }: WalkTextOptions = {},
+  { paint = (verdict) => verdict, selectedInvariants }: WalkTextOptions = {},
 ): string[] {
   const { protocol, options, result, seconds } = report;
   const width = Math.max(...result.properties.map(({ name }) => name.length));
   const takenActions = Object.entries(result.actions).filter(([, actionCount]) => actionCount > 0);
-  const violation = walkViolationOf(result, wanted);
+  const violation = walkViolationOf(result, selectedInvariants);
   return [
-    `${paint(result.verdict)}: ${walkStatement(report)}`,
+    `${paint(result.verdict)}: ${describeWalkVerdict(report)}`,
     '',
     ...describeSetup(report),
     `  runs     ${count(result.walks)} of ${count(options.runs)}, at most ${plural(options.depth, 'action')} each, seed ${options.seed}; ${seconds.toFixed(2)} s; not exhaustive`,
     `  states   ${result.distinct.exact ? '' : 'at least '}${count(result.distinct.count)} distinct, ${plural(result.steps, 'step')}, longest run ${plural(result.longest, 'action')}`,
     `  actions  ${takenActions.map(([kind, actionCount]) => `${kind} ${count(actionCount)}`).join(', ') || 'none'}`,
     ...warningLines(report),
-    `  again    ${againText(report)}`,
+    `  again    ${formatReproduceCommand(report)}`,
     '',
     ...result.properties.map(
       (property) => `  ${property.name.padEnd(width)}  ${describePropertyResult(property)}`,
@@ -202,7 +202,7 @@ export function describeWalk(
 
 function describeViolation(
   protocol: Synod,
-  { name, because, run, walk, foundLength }: WalkProperty,
+  { name, because, run, walk, foundLength }: WalkPropertyResult,
 ): string[] {
   const length = run!.transitions.length;
   return [

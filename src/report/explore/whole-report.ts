@@ -3,31 +3,31 @@
  */
 import { majorities } from '../../../model/quorum.js';
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { WholeMutant } from '../../../model/whole-log/mutants.js';
+import type { WholeLogMutant } from '../../../model/whole-log/mutants.js';
 import type { WholeAction, WholeBounds, WholeState } from '../../../model/whole-log/cluster.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
 import { count, plural } from '../../base/base.js';
 import type { ProtocolExploration, ProtocolRun } from '../../engine/protocol.js';
-import { traceOfWholeRun } from '../../trace/from-whole-run.js';
-import { numberedSteps } from '../text/run.js';
-import { entries, stepsOfCost } from '../text/whole-run.js';
+import { traceOfWholeLogRun } from '../../trace/from-whole-run.js';
+import { formatNumberedSteps } from '../text/run.js';
+import { formatEntryCount, describeWholeLogSteps } from '../text/whole-run.js';
 
-export interface WholeReport {
+export interface WholeLogReport {
   readonly bounds: WholeBounds;
-  readonly mutant: WholeMutant | undefined;
+  readonly mutant: WholeLogMutant | undefined;
   readonly exploration: ProtocolExploration<WholeState, WholeAction>;
   readonly seconds: number;
 }
 
 const formatBounds = ({ acceptors, ballots, length }: WholeBounds): string =>
-  `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, logs of ${entries(length)}`;
+  `${plural(acceptors, 'acceptor')}, ${plural(ballots, 'ballot')}, logs of ${formatEntryCount(length)}`;
 
 const agreementCounterexample = ({
   exploration,
-}: WholeReport): ProtocolRun<WholeState, WholeAction> | undefined =>
+}: WholeLogReport): ProtocolRun<WholeState, WholeAction> | undefined =>
   exploration.properties.find(({ name }) => name === 'Agreement')!.run;
 
-function describeVerdict(report: WholeReport): string {
+function describeVerdict(report: WholeLogReport): string {
   const {
     exploration: { complete, distinct },
     bounds,
@@ -41,7 +41,7 @@ function describeVerdict(report: WholeReport): string {
 }
 
 /** Returns the agreement counterexample as trace lines, or undefined if there is none. */
-export function wholeTraceOf(report: WholeReport): readonly object[] | undefined {
+export function wholeLogCounterexampleTrace(report: WholeLogReport): readonly object[] | undefined {
   const counterexample = agreementCounterexample(report);
   const {
     bounds: { stamp, acceptors },
@@ -49,7 +49,7 @@ export function wholeTraceOf(report: WholeReport): readonly object[] | undefined
   } = report;
   return (
     counterexample &&
-    traceOfWholeRun(counterexample, {
+    traceOfWholeLogRun(counterexample, {
       stamp,
       quorums: majorities(acceptors),
       id: `whole-log-${mutant?.id ?? 'reference'}`,
@@ -58,7 +58,7 @@ export function wholeTraceOf(report: WholeReport): readonly object[] | undefined
 }
 
 /** Returns the JSON fields that the reports of all generic protocol explorations share. */
-export const countsJson = (
+export const explorationCountsJson = (
   { distinct, depth, transitions, complete, properties }: ProtocolExploration<unknown, unknown>,
   seconds: number,
 ): object => ({
@@ -76,7 +76,7 @@ export const countsJson = (
   })),
 });
 
-export function wholeJson(report: WholeReport): object {
+export function wholeLogJson(report: WholeLogReport): object {
   const {
     bounds: { acceptors, ballots, length, stamp },
     mutant,
@@ -93,19 +93,19 @@ export function wholeJson(report: WholeReport): object {
     bounds: { acceptors, ballots, entries: length, stamp, quorums: 'majorities' },
     ...(mutant && { mutant: mutant.id }),
     merged: { acceptors: true, values: false },
-    ...countsJson(exploration, seconds),
+    ...explorationCountsJson(exploration, seconds),
     ...(counterexample && {
       violation: {
         invariant: 'Agreement',
         length: counterexample.transitions.length,
-        trace: wholeTraceOf(report),
+        trace: wholeLogCounterexampleTrace(report),
       },
     }),
   };
 }
 
-export function describeWhole(
-  report: WholeReport,
+export function describeWholeLogExploration(
+  report: WholeLogReport,
   paint: (verdict: Verdict) => string = (verdict) => verdict,
 ): string[] {
   const { bounds, mutant, exploration, seconds } = report;
@@ -124,8 +124,8 @@ export function describeWhole(
   const steps =
     counterexample === undefined
       ? []
-      : numberedSteps(
-          stepsOfCost({
+      : formatNumberedSteps(
+          describeWholeLogSteps({
             run: counterexample,
             rules: { ...bounds, quorums: majorities(bounds.acceptors) },
             names: PLAIN_NAMES,

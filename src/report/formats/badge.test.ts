@@ -7,11 +7,11 @@ const reportOf = (overrides: Partial<SubjectReport>): SubjectReport => ({
   role: 'acceptor',
   verdict: 'conforms',
   tested: true,
-  within: '3 ballots, 2 values',
+  boundsText: '3 ballots, 2 values',
   summary: '',
   findings: [],
   rules: [],
-  whole: [],
+  textLines: [],
   ...overrides,
 });
 const badgeJson = (overrides: Partial<SubjectReport>): unknown =>
@@ -68,7 +68,7 @@ describe('badge', () => {
   });
 
   it('escapes markup in its text', () => {
-    expect(badgeFormat('badge').report(reportOf({ within: '<script>&' }))).toContain(
+    expect(badgeFormat('badge').report(reportOf({ boundsText: '<script>&' }))).toContain(
       '&lt;script&gt;&amp;',
     );
   });

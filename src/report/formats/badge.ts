@@ -2,7 +2,7 @@
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { SubjectFormat } from './subject-formats.js';
 import type { SubjectReport } from './subject-report.js';
-import { xmlText } from './xml.js';
+import { escapeXmlText } from './xml.js';
 
 /**
  * Badge colours, all dark enough for white text (WCAG AA). Only a tested, conforming implementation
@@ -26,11 +26,11 @@ function badgeOf({
   role,
   verdict,
   tested,
-  within,
-}: Pick<SubjectReport, 'role' | 'verdict' | 'tested' | 'within'>): Badge {
+  boundsText,
+}: Pick<SubjectReport, 'role' | 'verdict' | 'tested' | 'boundsText'>): Badge {
   const label = `Paxos ${role}`;
   return tested || verdict === 'unsafe'
-    ? { label, message: `${verdict}: ${within}`, colour: COLOURS[verdict] }
+    ? { label, message: `${verdict}: ${boundsText}`, colour: COLOURS[verdict] }
     : { label, message: 'nothing was tested', colour: GREY };
 }
 
@@ -47,8 +47,8 @@ function renderSvg({ label, message, colour }: Badge): string {
     (text) => Math.ceil(text.length * CHARACTER_WIDTH_PX) + 2 * PADDING_PX,
   ) as [number, number];
   const renderSegment = (text: string, x: number, width: number, fill: string): string =>
-    `<rect x="${x}" width="${width}" height="${HEIGHT_PX}" fill="${fill}"/><text x="${x + PADDING_PX}" y="14" textLength="${width - 2 * PADDING_PX}">${xmlText(text)}</text>`;
-  const title = xmlText(`${label}: ${message}`);
+    `<rect x="${x}" width="${width}" height="${HEIGHT_PX}" fill="${fill}"/><text x="${x + PADDING_PX}" y="14" textLength="${width - 2 * PADDING_PX}">${escapeXmlText(text)}</text>`;
+  const title = escapeXmlText(`${label}: ${message}`);
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${labelWidth + messageWidth}" height="${HEIGHT_PX}" role="img"><title>${title}</title><g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11">${renderSegment(label, 0, labelWidth, '#3c4043')}${renderSegment(message, labelWidth, messageWidth, colour)}</g></svg>`;
 }
 

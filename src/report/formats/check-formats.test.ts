@@ -6,7 +6,7 @@ import { githubReporter } from './check-github.js';
 import { junitReporter } from './check-junit.js';
 import { describeCheck } from '../check/check.js';
 import type { CheckReporter } from './formats.js';
-import { elements, unescaped } from './elements.js';
+import { parseXmlElements, unescapeXml } from './elements.js';
 import { sarifReporter } from './check-sarif.js';
 
 const violatingTraces = storedCorpus()
@@ -22,14 +22,14 @@ const parseError = traceError(
 );
 
 function renderReport(reporter: CheckReporter): string {
-  for (const result of results) reporter.pieces!.add(structuredClone(reporter.pieces!.of(result)));
+  for (const result of results) reporter.fragments!.add(structuredClone(reporter.fragments!.render(result)));
   reporter.result({ ...results[0]!, trace: { ...results[0]!.trace, file: hostileFileName } });
   reporter.error(parseError);
   return reporter.end();
 }
 
 describe('JUnit reporter', () => {
-  const xmlElements = elements(renderReport(junitReporter(true)));
+  const xmlElements = parseXmlElements(renderReport(junitReporter(true)));
 
   it('emits and counts a test case for each trace and each unparsable file', () => {
     const [suite] = xmlElements.filter(({ name }) => name === 'testsuite');
@@ -44,7 +44,7 @@ describe('JUnit reporter', () => {
   });
 
   it('includes the full diagnosis in a failure', () => {
-    expect(unescaped(xmlElements.find(({ name }) => name === 'failure')!.text)).toBe(
+    expect(unescapeXml(xmlElements.find(({ name }) => name === 'failure')!.text)).toBe(
       describeCheck(results[0]!, { verbose: true }).join('\n'),
     );
   });
@@ -53,7 +53,7 @@ describe('JUnit reporter', () => {
     const deviationCount = results.filter(({ verdict }) => verdict === 'deviates').length;
     expect(deviationCount).toBeGreaterThan(0);
     expect(
-      elements(renderReport(junitReporter(false))).filter(({ name }) => name === 'failure').length,
+      parseXmlElements(renderReport(junitReporter(false))).filter(({ name }) => name === 'failure').length,
     ).toBe(xmlElements.filter(({ name }) => name === 'failure').length - deviationCount);
   });
 });

@@ -3,20 +3,20 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import { VERDICTS } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
-import { printable } from '../../trace/parse/show.js';
-import { placeOfProblem, problemsOf, refusalsOf } from '../check/check-problems.js';
-import type { CheckReporter, Pieces } from './formats.js';
-import { inPieces } from './formats.js';
-import { statementOf, titleOf } from '../check/check.js';
-import { evidenceRows, noteText, rowText } from '../check/evidence-rows.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import { placeOfProblem, listProblems, listStrictErrors } from '../check/check-problems.js';
+import type { CheckReporter, FragmentReporter } from './formats.js';
+import { reportInFragments } from './formats.js';
+import { describeVerdict, formatTraceTitle } from '../check/check.js';
+import { evidenceRows, formatNote, formatEvidenceRow } from '../check/evidence-rows.js';
 import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { headerPlace } from '../check/places.js';
-import type { Annotation, Row } from './workflow.js';
-import { annotation, cell, shownAnnotations, summaryTable } from './workflow.js';
+import type { Annotation, SummaryRow } from './workflow.js';
+import { createAnnotation, escapeMarkdownCell, selectAnnotations, summaryTable } from './workflow.js';
 
 interface TraceFragment {
   readonly annotations: readonly Annotation[];
-  readonly row: Row;
+  readonly row: SummaryRow;
   /** The trace's verdict and evidence, for the closing notice. */
   readonly evidence: string;
 }
@@ -25,9 +25,9 @@ const summaryRow = (
   file: string,
   verdict: Verdict | 'not understood',
   ...lines: string[]
-): Row => ({
+): SummaryRow => ({
   weight: (VERDICTS as readonly string[]).indexOf(verdict),
-  text: `| ${cell(printable(file))} | ${verdict} | ${lines.map((line) => cell(printable(line))).join('<br>')} |`,
+  text: `| ${escapeMarkdownCell(toPrintable(file))} | ${verdict} | ${lines.map((line) => escapeMarkdownCell(toPrintable(line))).join('<br>')} |`,
 });
 
 /**
@@ -43,28 +43,28 @@ export interface GithubReporter extends CheckReporter {
 
 export function githubReporter(): GithubReporter {
   const annotations: Annotation[] = [];
-  const rows: Row[] = [];
+  const rows: SummaryRow[] = [];
   const mostSevereTraces: TraceFragment[] = [];
   let traceCount = 0;
   let inputLines: readonly string[] = [];
   const addErrorRow = (file: string, statement: string): void =>
     void rows.push(summaryRow(file, 'not understood', statement));
-  const fragments: Pieces<TraceFragment> = {
-    of: (result) => {
+  const fragments: FragmentReporter<TraceFragment> = {
+    render: (result) => {
       const { verdict } = result;
       const { file, line } = headerPlace(result);
-      const evidence = evidenceRows(result).map(rowText);
+      const evidence = evidenceRows(result).map(formatEvidenceRow);
       return {
-        annotations: problemsOf(result).map((problem) =>
-          annotation(
+        annotations: listProblems(result).map((problem) =>
+          createAnnotation(
             problem.gravity,
             placeOfProblem(result, problem),
             problem.id,
-            problem.text.split('\n').map(printable).join('\n'),
+            problem.text.split('\n').map(toPrintable).join('\n'),
           ),
         ),
-        row: summaryRow(`${file}:${line}`, verdict, statementOf(result), ...evidence),
-        evidence: [`${titleOf(result)}: ${verdict}`, ...evidence].map(printable).join('\n  '),
+        row: summaryRow(`${file}:${line}`, verdict, describeVerdict(result), ...evidence),
+        evidence: [`${formatTraceTitle(result)}: ${verdict}`, ...evidence].map(toPrintable).join('\n  '),
       };
     },
     add: (fragment) => {
@@ -76,35 +76,35 @@ export function githubReporter(): GithubReporter {
     },
   };
   return {
-    ...inPieces(fragments),
+    ...reportInFragments(fragments),
     error: (error: TraceError) => {
       annotations.push(
-        annotation(0, error.location, error.code, `${error.message}\n${error.hint}`),
+        createAnnotation(0, error.location, error.code, `${error.message}\n${error.hint}`),
       );
       addErrorRow(error.location.file, error.message);
     },
-    refused: (trace) => {
-      for (const { place, code, message } of refusalsOf(trace))
-        annotations.push(annotation(0, place, code, message));
+    strictError: (trace) => {
+      for (const { place, code, message } of listStrictErrors(trace))
+        annotations.push(createAnnotation(0, place, code, message));
       addErrorRow(
         `${trace.file}:${trace.headerLine}`,
-        refusalsOf(trace)
+        listStrictErrors(trace)
           .map(({ message }) => message)
           .join('; '),
       );
     },
     inputs: (summary) => {
-      inputLines = inputRows(summary).map(rowText).map(printable);
+      inputLines = inputRows(summary).map(formatEvidenceRow).map(toPrintable);
       if (inputLines.length > 0)
-        rows.push({ weight: -1, text: `| input files | | ${inputLines.map(cell).join('<br>')} |` });
+        rows.push({ weight: -1, text: `| input files | | ${inputLines.map(escapeMarkdownCell).join('<br>')} |` });
       for (const skippedFile of skippedWithEvents(summary)) {
-        const message = printable(`skipped ${noteText(skippedNote(skippedFile))}`);
-        annotations.push(annotation(1, skippedFile, 'inconclusive', message));
+        const message = toPrintable(`skipped ${formatNote(skippedNote(skippedFile))}`);
+        annotations.push(createAnnotation(1, skippedFile, 'inconclusive', message));
       }
     },
     end: () => {
       const omittedCount = traceCount - mostSevereTraces.length;
-      return shownAnnotations(annotations, [
+      return selectAnnotations(annotations, [
         ...mostSevereTraces.map(({ evidence }) => evidence),
         ...(omittedCount > 0
           ? [`The summary has the evidence of ${plural(omittedCount, 'more trace')}.`]

@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/pipeline.js';
-import { check, checkParts } from '../../check/testing/harness.js';
-import { checkLog } from '../../check/testing/harness.js';
+import { check, checkNodeTraces } from '../../check/testing/harness.js';
+import { checkMultiPaxos } from '../../check/testing/harness.js';
 import { storedCorpus } from '../../corpus/stored-node.js';
 import { ruleEntries } from '../../corpus/rule-entries.js';
 import { traceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { htmlReporter } from './check-html.js';
-import { describeCheck, statementOf } from '../check/check.js';
+import { describeCheck, describeVerdict } from '../check/check.js';
 
 interface Element {
   readonly name: string;
@@ -99,7 +99,7 @@ describe('HTML report', () => {
         { expected: 'JSON', got: '<nothing> & more', hint: 'look at it' },
       ),
     );
-    reporter.refused({
+    reporter.strictError({
       ...forgottenVoteResult.trace,
       file: 'new.ndjson',
       warnings: [{ line: 5, code: 'UNKNOWN_KIND', message: 'ignored: "vote"' }],
@@ -144,7 +144,7 @@ describe('HTML report', () => {
   it('has a row with the verdict and statement for each trace and each unparsable file', () => {
     const cells = elementsNamed(pageElements, 'td').map(({ text }) => text);
     for (const result of results)
-      expect(cells.some((text) => text.startsWith(statementOf(result)))).toBe(true);
+      expect(cells.some((text) => text.startsWith(describeVerdict(result)))).toBe(true);
     const verdicts = cells.filter((text) =>
       /^(unsafe|deviates|inconclusive|conforms|not understood)$/.test(text),
     );
@@ -278,7 +278,7 @@ it('a finding in a replicated log shows the chart and node states of its slot', 
     header: { ...header, profile: 'multi' },
     events: [...earlierSlotEvents, ...eventsInSlot(4, 7)],
   };
-  const result = checkLog(multiTrace);
+  const result = checkMultiPaxos(multiTrace);
   expect(result).toMatchObject({
     verdict: 'unsafe',
     trace: { events: [] },
@@ -312,7 +312,7 @@ it('a trace from several files identifies each line by file and line number', ()
       events: nodeEvents.map(({ event }, i) => ({ line: i + 2, event: { ...event, i } })),
     };
   });
-  const pageElements = parseElements(pageOfResults(checkParts(parts)));
+  const pageElements = parseElements(pageOfResults(checkNodeTraces(parts)));
   expect(elementsNamed(pageElements, 'h3').map(({ text }) => text)).toContain(
     'a2.ndjson:4: wrong: promise-reports-highest-vote at a2',
   );
@@ -355,7 +355,7 @@ describe('hostile input', () => {
     expect(result.first?.rule).toBe('promise-reports-highest-vote');
     const page = renderPage((reporter) => {
       reporter.result(result);
-      reporter.refused(result.trace);
+      reporter.strictError(result.trace);
       reporter.error(
         traceError(
           'INVALID_JSON',

@@ -4,17 +4,17 @@
  */
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import { placeIn } from '../../trace/trace.js';
+import { positionInTrace } from '../../trace/trace.js';
 import type { CheckReporter } from './formats.js';
-import { refusalsOf } from '../check/check-problems.js';
-import { statementOf, titleOf } from '../check/check.js';
+import { listStrictErrors } from '../check/check-problems.js';
+import { describeVerdict, formatTraceTitle } from '../check/check.js';
 import { evidenceRows } from '../check/evidence-rows.js';
 import { inputRows } from './input-rows.js';
 import { evidenceList } from '../html/html-evidence.js';
-import { pageOf } from '../html/html-page.js';
-import { errorSection, refusalSection, traceSection } from '../html/html-trace.js';
+import { renderHtmlPage } from '../html/html-page.js';
+import { errorSection, strictErrorSection, traceSection } from '../html/html-trace.js';
 import type { Html } from '../html/html.js';
-import { html, NOTHING } from '../html/html.js';
+import { html, EMPTY_HTML } from '../html/html.js';
 
 const MAX_DETAILED_TRACES = 40;
 /** The row limit of the summary table, applied separately to conforming and to other traces. */
@@ -31,7 +31,7 @@ type TraceStatus = (typeof STATUSES_BY_SEVERITY)[number];
 
 interface Row {
   readonly id: string;
-  readonly word: TraceStatus;
+  readonly status: TraceStatus;
   readonly title: string;
   readonly statement: string;
   /** Shown in the row if the trace has no section of its own. */
@@ -42,15 +42,15 @@ interface Row {
 export function htmlReporter(version: string): CheckReporter {
   const rows: Row[] = [];
   const counts = new Map<TraceStatus, number>();
-  const details = new Map<string, { readonly word: TraceStatus; readonly section: Html }>();
+  const details = new Map<string, { readonly status: TraceStatus; readonly section: Html }>();
   let traceCount = 0;
-  let inputs = NOTHING;
+  let inputs = EMPTY_HTML;
   const add = (
     status: TraceStatus,
     title: string,
     statement: string,
     renderSection: (id: string) => Html,
-    renderEvidence = (): Html => NOTHING,
+    renderEvidence = (): Html => EMPTY_HTML,
   ): void => {
     const id = `t${++traceCount}`;
     const earlierRowCount =
@@ -59,17 +59,17 @@ export function htmlReporter(version: string): CheckReporter {
         : traceCount - 1 - (counts.get('conforms') ?? 0);
     counts.set(status, (counts.get(status) ?? 0) + 1);
     const isDetailed = status !== 'conforms' && reserveSection(details, status);
-    if (isDetailed) details.set(id, { word: status, section: renderSection(id) });
+    if (isDetailed) details.set(id, { status, section: renderSection(id) });
     if (isDetailed || earlierRowCount < MAX_ROWS)
-      rows.push({ id, word: status, title, statement, evidence: renderEvidence() });
+      rows.push({ id, status, title, statement, evidence: renderEvidence() });
   };
   return {
-    pieces: null,
+    fragments: null,
     result: (result) =>
       add(
         result.verdict,
-        titleOf(result),
-        statementOf(result),
+        formatTraceTitle(result),
+        describeVerdict(result),
         (id) => traceSection(result, id),
         () => collapsedEvidence(result),
       ),
@@ -80,12 +80,12 @@ export function htmlReporter(version: string): CheckReporter {
         error.message,
         (id) => errorSection(error, id),
       ),
-    refused: (trace) =>
+    strictError: (trace) =>
       add(
         'not understood',
-        `${trace.file}:${placeIn(trace, trace.headerLine).line}`,
-        refusalsOf(trace)[0]!.message,
-        (id) => refusalSection(trace, id),
+        `${trace.file}:${positionInTrace(trace, trace.headerLine).line}`,
+        listStrictErrors(trace)[0]!.message,
+        (id) => strictErrorSection(trace, id),
       ),
     inputs: (summary) => {
       const fileRows = inputRows(summary);
@@ -118,14 +118,14 @@ function collapsedEvidence(result: CheckResult): Html {
  * if the limit is reached.
  */
 function reserveSection(
-  details: Map<string, { readonly word: TraceStatus }>,
+  details: Map<string, { readonly status: TraceStatus }>,
   status: TraceStatus,
 ): boolean {
   if (details.size < MAX_DETAILED_TRACES) return true;
   const [id, leastSevere] = [...details].reduce((a, b) =>
-    STATUSES_BY_SEVERITY.indexOf(b[1].word) >= STATUSES_BY_SEVERITY.indexOf(a[1].word) ? b : a,
+    STATUSES_BY_SEVERITY.indexOf(b[1].status) >= STATUSES_BY_SEVERITY.indexOf(a[1].status) ? b : a,
   );
-  if (STATUSES_BY_SEVERITY.indexOf(leastSevere.word) <= STATUSES_BY_SEVERITY.indexOf(status))
+  if (STATUSES_BY_SEVERITY.indexOf(leastSevere.status) <= STATUSES_BY_SEVERITY.indexOf(status))
     return false;
   return details.delete(id);
 }
@@ -144,15 +144,15 @@ function renderPage(
     counts.has(status) ? [`${counts.get(status)!} ${status}`] : [],
   );
   const problemCount = traces - (counts.get('conforms') ?? 0);
-  return pageOf({
+  return renderHtmlPage({
     version,
     title: `paxcheck: ${statusCounts.join(', ') || 'no trace'}`,
     heading: 'paxcheck: what the logs show',
-    about: `${plural(traces, 'trace')}: ${statusCounts.join(', ') || 'nothing was checked'}. A log proves something about its own run, and nothing about others.`,
+    summary: `${plural(traces, 'trace')}: ${statusCounts.join(', ') || 'nothing was checked'}. A log proves something about its own run, and nothing about others.`,
     main: html`${summaryTable(rows, traces, details)}
 ${inputs}
 ${[...details.values()].map(({ section }) => section)}
-${problemCount > details.size ? html`<p class="left-out">Of ${plural(problemCount, 'trace')} that do not conform, ${details.size} are told in full, the gravest; check the others by themselves, or use --format json.</p>` : NOTHING}`,
+${problemCount > details.size ? html`<p class="left-out">Of ${plural(problemCount, 'trace')} that do not conform, ${details.size} are told in full, the gravest; check the others by themselves, or use --format json.</p>` : EMPTY_HTML}`,
   });
 }
 
@@ -163,15 +163,15 @@ function summaryTable(
 ): Html {
   const row = ({
     id,
-    word: status,
+    status,
     title,
     statement,
     evidence,
-  }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${cssClassOf(status)}">${status}</td><td>${statement}${details.has(id) ? NOTHING : evidence}</td></tr>
+  }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${cssClassOf(status)}">${status}</td><td>${statement}${details.has(id) ? EMPTY_HTML : evidence}</td></tr>
 `;
   return html`<table><caption>What was checked, in the order of the files</caption>
 <thead><tr><th scope="col">trace</th><th scope="col">verdict</th><th scope="col">because</th></tr></thead>
 <tbody>
 ${rows.map(row)}</tbody></table>
-${traces > rows.length ? html`<p class="left-out">${plural(traces - rows.length, 'more trace')} have no room here; --format json has all.</p>` : NOTHING}`;
+${traces > rows.length ? html`<p class="left-out">${plural(traces - rows.length, 'more trace')} have no room here; --format json has all.</p>` : EMPTY_HTML}`;
 }

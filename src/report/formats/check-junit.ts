@@ -4,19 +4,19 @@
  */
 import type { TraceError } from '../../trace/parse/errors.js';
 import { describeError } from '../../trace/parse/errors.js';
-import { printable } from '../../trace/parse/show.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import type { Trace } from '../../trace/trace.js';
-import { placeIn } from '../../trace/trace.js';
-import { refusalsOf } from '../check/check-problems.js';
-import type { CheckReporter, Pieces } from './formats.js';
-import { inPieces } from './formats.js';
-import { describeCheck, statementOf } from '../check/check.js';
-import { noteText, rowText } from '../check/evidence-rows.js';
+import { positionInTrace } from '../../trace/trace.js';
+import { listStrictErrors } from '../check/check-problems.js';
+import type { CheckReporter, FragmentReporter } from './formats.js';
+import { reportInFragments } from './formats.js';
+import { describeCheck, describeVerdict } from '../check/check.js';
+import { formatNote, formatEvidenceRow } from '../check/evidence-rows.js';
 import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
-import { secondsText, xmlAttribute, xmlText } from './xml.js';
+import { formatJunitTime, escapeXmlAttribute, escapeXmlText } from './xml.js';
 
 const testCaseName = (trace: Trace): string =>
-  `${trace.header.id ?? 'trace'} (line ${placeIn(trace, trace.headerLine).line})`;
+  `${trace.header.id ?? 'trace'} (line ${positionInTrace(trace, trace.headerLine).line})`;
 
 interface TestCase {
   readonly milliseconds: number;
@@ -25,7 +25,7 @@ interface TestCase {
 }
 
 const testCaseXml = (file: string, name: string, milliseconds: number, content: string): string =>
-  `  <testcase classname="${xmlAttribute(file)}" name="${xmlAttribute(name)}" time="${secondsText(milliseconds)}">${content}</testcase>`;
+  `  <testcase classname="${escapeXmlAttribute(file)}" name="${escapeXmlAttribute(name)}" time="${formatJunitTime(milliseconds)}">${content}</testcase>`;
 
 /** Creates the JUnit reporter. With `strict`, deviations count as failures. */
 export function junitReporter(strict: boolean): CheckReporter {
@@ -48,11 +48,11 @@ export function junitReporter(strict: boolean): CheckReporter {
     totalMs += milliseconds;
     cases.push(testCaseXml(file, name, milliseconds, content));
   };
-  const fragments: Pieces<TestCase> = {
-    of: (result) => {
+  const fragments: FragmentReporter<TestCase> = {
+    render: (result) => {
       const { verdict, trace } = result;
-      const fullText = xmlText(describeCheck(result, { verbose: true }).join('\n'));
-      const message = `message="${xmlAttribute(`${verdict}: ${statementOf(result)}`)}"`;
+      const fullText = escapeXmlText(describeCheck(result, { verbose: true }).join('\n'));
+      const message = `message="${escapeXmlAttribute(`${verdict}: ${describeVerdict(result)}`)}"`;
       const isFailure = verdict === 'unsafe' || (verdict === 'deviates' && strict);
       const content = isFailure
         ? `<failure type="${verdict}" ${message}>${fullText}</failure>`
@@ -64,7 +64,7 @@ export function junitReporter(strict: boolean): CheckReporter {
         milliseconds,
         outcome: isFailure ? 'failures' : verdict === 'inconclusive' ? 'skipped' : 'passed',
         xml: testCaseXml(
-          placeIn(trace, trace.headerLine).file,
+          positionInTrace(trace, trace.headerLine).file,
           testCaseName(trace),
           milliseconds,
           content,
@@ -78,41 +78,41 @@ export function junitReporter(strict: boolean): CheckReporter {
     },
   };
   return {
-    ...inPieces(fragments),
+    ...reportInFragments(fragments),
     error: (error: TraceError) => {
       counts.errors++;
       addTestCase(
         error.location.file,
         'file',
-        `<error type="${error.name} ${error.code}" message="${xmlAttribute(error.message)}">${xmlText(describeError(error))}</error>`,
+        `<error type="${error.name} ${error.code}" message="${escapeXmlAttribute(error.message)}">${escapeXmlText(describeError(error))}</error>`,
       );
     },
-    refused: (trace) => {
+    strictError: (trace) => {
       counts.errors++;
-      const strictErrors = refusalsOf(trace);
+      const strictErrors = listStrictErrors(trace);
       const fullText = strictErrors
         .map(({ place, code, message }) => `${place.file}:${place.line}: ${code}: ${message}`)
         .join('\n');
       addTestCase(
         trace.file,
         testCaseName(trace),
-        `<error type="${strictErrors[0]!.code}" message="${xmlAttribute(strictErrors[0]!.message)}">${xmlText(fullText)}</error>`,
+        `<error type="${strictErrors[0]!.code}" message="${escapeXmlAttribute(strictErrors[0]!.message)}">${escapeXmlText(fullText)}</error>`,
       );
     },
     inputs: (summary) => {
-      inputs = inputRows(summary).map(rowText).map(printable).join('\n');
+      inputs = inputRows(summary).map(formatEvidenceRow).map(toPrintable).join('\n');
       for (const skippedFile of skippedWithEvents(summary)) {
         counts.skipped++;
-        const message = printable(`inconclusive: skipped ${noteText(skippedNote(skippedFile))}`);
-        addTestCase(skippedFile.file, 'file', `<skipped message="${xmlAttribute(message)}"/>`);
+        const message = toPrintable(`inconclusive: skipped ${formatNote(skippedNote(skippedFile))}`);
+        addTestCase(skippedFile.file, 'file', `<skipped message="${escapeXmlAttribute(message)}"/>`);
       }
     },
     end: () =>
       [
         '<?xml version="1.0" encoding="UTF-8"?>',
-        `<testsuite name="paxcheck" tests="${cases.length}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${secondsText(totalMs)}">`,
+        `<testsuite name="paxcheck" tests="${cases.length}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${formatJunitTime(totalMs)}">`,
         ...cases,
-        ...(inputs === '' ? [] : [`  <system-out>${xmlText(inputs)}</system-out>`]),
+        ...(inputs === '' ? [] : [`  <system-out>${escapeXmlText(inputs)}</system-out>`]),
         '</testsuite>',
       ].join('\n'),
   };

@@ -3,26 +3,26 @@
  * JSON line.
  */
 import type { TraceError } from '../../trace/parse/errors.js';
-import { refusalJson } from '../check/check-problems.js';
+import { strictErrorJson } from '../check/check-problems.js';
 import type { CheckTextOptions } from '../check/check.js';
 import { checkJson, describeCheck } from '../check/check.js';
-import { rowLines } from '../check/evidence-text.js';
+import { evidenceRowLines } from '../check/evidence-text.js';
 import { inputRows, omissionRows } from './input-rows.js';
-import { defuseCommands, wrap } from '../text/text.js';
+import { escapeWorkflowCommands, wrapLine } from '../text/text.js';
 import type { CheckReporter } from './formats.js';
-import { inPieces } from './formats.js';
+import { reportInFragments } from './formats.js';
 
 export type Print = (text: string) => void;
 
-export interface LineOptions extends CheckTextOptions {
+export interface TextReporterOptions extends CheckTextOptions {
   /** Omits the reports of conforming traces. */
   readonly quiet: boolean;
 }
 
 /** Creates the text reporter. It ignores errors, because the caller prints them. */
-export const textReporter = (options: LineOptions, print: Print): CheckReporter => ({
-  ...inPieces<string | null>({
-    of: (result) =>
+export const textReporter = (options: TextReporterOptions, print: Print): CheckReporter => ({
+  ...reportInFragments<string | null>({
+    render: (result) =>
       options.quiet && result.verdict === 'conforms'
         ? null
         : describeCheck(result, options).join('\n'),
@@ -31,20 +31,20 @@ export const textReporter = (options: LineOptions, print: Print): CheckReporter 
     },
   }),
   error: () => undefined,
-  refused: () => undefined,
+  strictError: () => undefined,
   // Each trace's report names its own files, so the files that were read are repeated only on request.
   inputs: (summary) => {
     const lines = (options.verbose === true ? inputRows : omissionRows)(summary)
-      .flatMap(rowLines)
-      .flatMap((line) => wrap(line, options.width ?? Infinity));
-    if (lines.length > 0) print(['input:', ...lines.map(defuseCommands)].join('\n'));
+      .flatMap(evidenceRowLines)
+      .flatMap((line) => wrapLine(line, options.width ?? Infinity));
+    if (lines.length > 0) print(['input:', ...lines.map(escapeWorkflowCommands)].join('\n'));
   },
   end: () => '',
 });
 
 export const jsonReporter = (print: Print): CheckReporter => ({
-  ...inPieces<string>({
-    of: (result, identity) => JSON.stringify(checkJson(result, identity)),
+  ...reportInFragments<string>({
+    render: (result, identity) => JSON.stringify(checkJson(result, identity)),
     add: print,
   }),
   error: ({ location, name, code, message, hint }: TraceError) =>
@@ -56,6 +56,6 @@ export const jsonReporter = (print: Print): CheckReporter => ({
         error: { name, code, message, hint },
       }),
     ),
-  refused: (trace) => print(JSON.stringify(refusalJson(trace))),
+  strictError: (trace) => print(JSON.stringify(strictErrorJson(trace))),
   end: () => '',
 });

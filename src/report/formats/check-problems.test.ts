@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckResult } from '../../check/pipeline.js';
-import { check, checkParts } from '../../check/testing/harness.js';
+import { check, checkNodeTraces } from '../../check/testing/harness.js';
 import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { githubReporter } from './check-github.js';
 import { junitReporter } from './check-junit.js';
-import { refusalJson } from '../check/check-problems.js';
+import { strictErrorJson } from '../check/check-problems.js';
 import { sarifReporter } from './check-sarif.js';
 
 const [header] = ruleEntries()[0]!.lines;
@@ -66,7 +66,7 @@ function checkCyclicCauses(): CheckResult {
     p1: [{ kind: 'prepare', ballot: 1 }],
     p2: [{ kind: 'prepare', ballot: 2 }],
   };
-  return checkParts(
+  return checkNodeTraces(
     Object.entries(eventsByNode).map(([node, events]) =>
       traceOf(
         events.map((event, i) => ({ at: node, i, ...event })),
@@ -137,7 +137,7 @@ describe('warnings under --strict are errors in every format', () => {
   };
 
   it('SARIF and GitHub report one error at the location of each warning', () => {
-    expect(sarifResults((reporter) => reporter.refused(trace))).toMatchObject([
+    expect(sarifResults((reporter) => reporter.strictError(trace))).toMatchObject([
       {
         ruleId: 'UNKNOWN_KIND',
         level: 'error',
@@ -146,7 +146,7 @@ describe('warnings under --strict are errors in every format', () => {
       },
       { ruleId: 'UNKNOWN_KIND', level: 'error', locations: [locatedAt('other.ndjson', 4)] },
     ]);
-    const [lines, summary] = githubOutput((reporter) => reporter.refused(trace));
+    const [lines, summary] = githubOutput((reporter) => reporter.strictError(trace));
     expect(lines).toEqual([
       expect.stringMatching(/^::error file=test\.ndjson,line=3,title=UNKNOWN_KIND::ignored/),
       expect.stringMatching(/^::error file=other\.ndjson,line=4,/),
@@ -156,7 +156,7 @@ describe('warnings under --strict are errors in every format', () => {
 
   it('JUnit reports and counts one test case with an error', () => {
     const reporter = junitReporter(true);
-    reporter.refused(trace);
+    reporter.strictError(trace);
     const xml = reporter.end().replace(/ time="\d+\.\d{3}"/g, '');
     expect(xml).toContain('tests="1" failures="0" errors="1" skipped="0"');
     expect(xml).toContain(
@@ -166,7 +166,7 @@ describe('warnings under --strict are errors in every format', () => {
   });
 
   it('JSON reports one object, located at the first warning, that lists all warnings', () => {
-    expect(refusalJson(trace)).toMatchObject({
+    expect(strictErrorJson(trace)).toMatchObject({
       format: 'paxcheck-verdict',
       file: 'test.ndjson',
       line: 3,

@@ -1,35 +1,35 @@
 /** Reports `check` findings as SARIF 2.1.0, for code scanning tools. */
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import type { Place, TraceError } from '../../trace/parse/errors.js';
+import type { SourcePosition, TraceError } from '../../trace/parse/errors.js';
 import type { Problem } from '../check/check-problems.js';
-import { placeOfProblem, problemsOf, refusalsOf } from '../check/check-problems.js';
+import { placeOfProblem, listProblems, listStrictErrors } from '../check/check-problems.js';
 import type { CheckReporter } from './formats.js';
-import { inPieces } from './formats.js';
+import { reportInFragments } from './formats.js';
 import { describeEvent } from '../text/event.js';
 import { eventAt } from '../check/neighbours.js';
-import { evidenceRows, noteText, rowText } from '../check/evidence-rows.js';
+import { evidenceRows, formatNote, formatEvidenceRow } from '../check/evidence-rows.js';
 import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { headerPlace, inputPlace } from '../check/places.js';
 import type { SarifNotification, SarifResult } from './sarif.js';
-import { LEVELS, locationOf, MAX_PLACES, sarifText, sourcePlace } from './sarif.js';
+import { SARIF_LEVELS, sarifLocation, MAX_LOCATIONS, formatSarif, parseSourceLocation } from './sarif.js';
 
 /**
  * Returns a problem's related locations: the contradicted lines and the source lines that logged
  * the events. A `loc` that is not `file:line` is skipped.
  */
-function relatedLocations({ trace, line, because }: Problem): object[] {
-  const relatedLocation = (place: Place, text: string): object => ({
-    ...locationOf(place),
+function relatedLocations({ trace, line, relatedLines }: Problem): object[] {
+  const relatedLocation = (place: SourcePosition, text: string): object => ({
+    ...sarifLocation(place),
     message: { text },
   });
   const sourceLocations = (traceLine: number, text: string): object[] => {
-    const place = sourcePlace(eventAt(trace, traceLine)?.loc ?? '');
+    const place = parseSourceLocation(eventAt(trace, traceLine)?.loc ?? '');
     return place === undefined ? [] : [relatedLocation(place, text)];
   };
   return [
     ...sourceLocations(line, 'logged here'),
-    ...because.flatMap((earlierLine) => {
+    ...relatedLines.flatMap((earlierLine) => {
       const event = eventAt(trace, earlierLine);
       const eventSuffix = event === undefined ? '' : `: ${describeEvent(event)}`;
       return [
@@ -46,25 +46,25 @@ function problemResult(
 ): SarifResult & { readonly relatedLocations: readonly object[]; readonly properties: object } {
   return {
     ruleId: problem.id,
-    level: LEVELS[problem.gravity],
+    level: SARIF_LEVELS[problem.gravity],
     message: { text: problem.text },
-    locations: [locationOf(placeOfProblem(result, problem))],
-    relatedLocations: relatedLocations(problem).slice(0, MAX_PLACES),
+    locations: [sarifLocation(placeOfProblem(result, problem))],
+    relatedLocations: relatedLocations(problem).slice(0, MAX_LOCATIONS),
     properties: { verdict: result.verdict },
   };
 }
 
-const errorResult = (place: Place, ruleId: string, text: string): SarifResult => ({
+const errorResult = (place: SourcePosition, ruleId: string, text: string): SarifResult => ({
   ruleId,
-  level: LEVELS[0],
+  level: SARIF_LEVELS[0],
   message: { text },
-  locations: [locationOf(place)],
+  locations: [sarifLocation(place)],
 });
 
 const evidenceNotification = (result: CheckResult): SarifNotification => ({
-  level: LEVELS[2],
-  message: { text: [result.verdict, ...evidenceRows(result).map(rowText)].join('\n') },
-  locations: [locationOf(headerPlace(result))],
+  level: SARIF_LEVELS[2],
+  message: { text: [result.verdict, ...evidenceRows(result).map(formatEvidenceRow)].join('\n') },
+  locations: [sarifLocation(headerPlace(result))],
 });
 
 /**
@@ -86,9 +86,9 @@ export function sarifReporter(version: string): CheckReporter {
   const traceCounts = { passed: 0, other: 0 };
   let omittedCount = 0;
   return {
-    ...inPieces<TraceFragment>({
-      of: (result) => ({
-        results: problemsOf(result).map((problem) => problemResult(result, problem)),
+    ...reportInFragments<TraceFragment>({
+      render: (result) => ({
+        results: listProblems(result).map((problem) => problemResult(result, problem)),
         evidence: evidenceNotification(result),
         outcome: result.verdict === 'conforms' ? 'passed' : 'other',
       }),
@@ -101,27 +101,27 @@ export function sarifReporter(version: string): CheckReporter {
     }),
     error: (error: TraceError) =>
       void results.push(errorResult(error.location, error.code, `${error.message}\n${error.hint}`)),
-    refused: (trace) =>
+    strictError: (trace) =>
       void results.push(
-        ...refusalsOf(trace).map(({ place, code, message }) => errorResult(place, code, message)),
+        ...listStrictErrors(trace).map(({ place, code, message }) => errorResult(place, code, message)),
       ),
     inputs: (summary) => {
-      const text = inputRows(summary).map(rowText).join('\n');
-      if (text !== '') notifications.unshift({ level: LEVELS[2], message: { text } });
+      const text = inputRows(summary).map(formatEvidenceRow).join('\n');
+      if (text !== '') notifications.unshift({ level: SARIF_LEVELS[2], message: { text } });
       for (const skippedFile of skippedWithEvents(summary))
         results.push({
           ...errorResult(
             skippedFile,
             'inconclusive',
-            `skipped ${noteText(skippedNote(skippedFile))}`,
+            `skipped ${formatNote(skippedNote(skippedFile))}`,
           ),
-          level: LEVELS[1],
+          level: SARIF_LEVELS[1],
         });
     },
     end: () => {
       const text = `The evidence of ${plural(omittedCount, 'more trace')} is omitted; --format json has all.`;
-      const omissionNotices = omittedCount === 0 ? [] : [{ level: LEVELS[2], message: { text } }];
-      return sarifText(version, results, [...notifications, ...omissionNotices]);
+      const omissionNotices = omittedCount === 0 ? [] : [{ level: SARIF_LEVELS[2], message: { text } }];
+      return formatSarif(version, results, [...notifications, ...omissionNotices]);
     },
   };
 }

@@ -1,6 +1,6 @@
 /** An XML element, as parsed by the strict test-only reader below. */
 
-export interface Element {
+export interface XmlElement {
   readonly name: string;
   readonly attributes: string;
   text: string;
@@ -10,9 +10,9 @@ export interface Element {
  * Returns the elements of an XML text in the order in which they close. Throws if tags do not match
  * or a character is not escaped.
  */
-export function elements(xml: string): Element[] {
-  const closedElements: Element[] = [];
-  const openElements: Element[] = [];
+export function parseXmlElements(xml: string): XmlElement[] {
+  const closedElements: XmlElement[] = [];
+  const openElements: XmlElement[] = [];
   for (const [, closingSlash, name, attributes, selfClosingSlash, text] of xml
     .replace(/^<\?xml [^>]*\?>/, '')
     .matchAll(/<(\/?)([a-z-]+)((?: [a-z]+="[^"<]*")*)(\/?)>|([^<]+)/g)) {
@@ -33,7 +33,7 @@ export function elements(xml: string): Element[] {
   return closedElements;
 }
 
-export const unescaped = (text: string): string =>
+export const unescapeXml = (text: string): string =>
   text
     .replace(/&#(\d+);/g, (_, code: string) => String.fromCharCode(Number(code)))
     .replaceAll('&lt;', '<')

@@ -4,10 +4,10 @@ import { traceError } from '../../trace/parse/errors.js';
 import { githubReporter } from './check-github.js';
 import { junitReporter } from './check-junit.js';
 import { sarifReporter } from './check-sarif.js';
-import { LEVELS, MAX_RESULTS, sarifText } from './sarif.js';
+import { SARIF_LEVELS, MAX_RESULTS, formatSarif } from './sarif.js';
 import type { SarifResult } from './sarif.js';
-import { uriOf } from './uri.js';
-import { MAX_SUMMARY, summaryTable } from './workflow.js';
+import { pathToUri } from './uri.js';
+import { MAX_SUMMARY_BYTES, summaryTable } from './workflow.js';
 
 const emptyFileError = (file: string, line?: number) =>
   traceError(
@@ -51,7 +51,7 @@ describe('converting a path to a URI', () => {
     ['../caf\u00e9.ndjson', '../caf%C3%A9.ndjson'],
     ['half\ud83d.ndjson', 'half%EF%BF%BD.ndjson'],
   ])('converts %j', (path, uri) => {
-    expect(uriOf(path)).toBe(uri);
+    expect(pathToUri(path)).toBe(uri);
     // The URI must resolve to a plain file path, with no other scheme, query or fragment.
     expect(new URL(uri, 'file:///checkout/of/it/').protocol).toBe('file:');
     expect(new URL(uri, 'file:///checkout/of/it/')).toMatchObject({ search: '', hash: '' });
@@ -85,21 +85,21 @@ describe('SARIF requirements of GitHub code scanning', () => {
       locations: [],
     });
     const tooManyResults = [
-      ...Array.from({ length: MAX_RESULTS }, () => resultWithLevel(LEVELS[1])),
-      resultWithLevel(LEVELS[0]),
+      ...Array.from({ length: MAX_RESULTS }, () => resultWithLevel(SARIF_LEVELS[1])),
+      resultWithLevel(SARIF_LEVELS[0]),
     ];
-    const { results, invocations } = parseSarifRun(sarifText('1', tooManyResults));
+    const { results, invocations } = parseSarifRun(formatSarif('1', tooManyResults));
     expect([results.length, results[0]!.level]).toEqual([25_000, 'error']);
     expect(invocations![0]!.toolExecutionNotifications[0]!.message.text).toContain(
       '1 more results',
     );
-    expect(parseSarifRun(sarifText('1', tooManyResults.slice(1)))).not.toHaveProperty(
+    expect(parseSarifRun(formatSarif('1', tooManyResults.slice(1)))).not.toHaveProperty(
       'invocations',
     );
   });
 
   it('replaces lone surrogates', () => {
-    const text = sarifText('1', [
+    const text = formatSarif('1', [
       {
         ruleId: 'promise-kept',
         level: 'error',
@@ -118,8 +118,8 @@ describe('GitHub step summary', () => {
       text: `| ${index} ${'é'.repeat(50)} |`,
     }));
     const text = summaryTable('trace', rows);
-    expect(Buffer.byteLength(text)).toBeLessThanOrEqual(MAX_SUMMARY);
-    expect(Buffer.byteLength(text)).toBeGreaterThan(MAX_SUMMARY * 0.99);
+    expect(Buffer.byteLength(text)).toBeLessThanOrEqual(MAX_SUMMARY_BYTES);
+    expect(Buffer.byteLength(text)).toBeGreaterThan(MAX_SUMMARY_BYTES * 0.99);
     const shownRows = text.split('\n').filter((line) => /^\| \d/.test(line));
     expect(shownRows.at(-1)).toBe(rows.at(-1)!.text);
     expect(text).toContain(`${(20_000 - shownRows.length).toLocaleString('en')} more rows`);

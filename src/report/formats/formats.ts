@@ -6,30 +6,30 @@
 import type { CheckResult } from '../../check/pipeline.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Identity } from '../check/check.js';
+import type { TraceIdentity } from '../check/check.js';
 import type { InputSummary } from './inputs.js';
 
 /**
  * Splits reporting into two steps, so that a worker thread can render a trace's fragment as plain
  * data and the main thread can add it.
  */
-export interface Pieces<Fragment = unknown> {
+export interface FragmentReporter<Fragment = unknown> {
   /** Renders the fragment for one trace. It must not depend on the fragments added so far. */
-  of(result: CheckResult, identity?: Identity): Fragment;
+  render(result: CheckResult, identity?: TraceIdentity): Fragment;
   add(fragment: Fragment): void;
 }
 
 export interface CheckReporter {
-  readonly result: (result: CheckResult, identity?: Identity) => void;
+  readonly result: (result: CheckResult, identity?: TraceIdentity) => void;
   /**
    * The two-step form of `result`. It is null if a trace's output depends on earlier traces, which
    * forces single-threaded checking.
    */
-  readonly pieces: Pieces | null;
+  readonly fragments: FragmentReporter | null;
   /** Reports a file that could not be parsed. */
   readonly error: (error: TraceError) => void;
   /** Reports a trace whose warnings `--strict` treats as errors. */
-  readonly refused: (trace: Trace) => void;
+  readonly strictError: (trace: Trace) => void;
   /** Reports which files were read or skipped. Called once, before `end`. */
   readonly inputs?: (summary: InputSummary) => void;
   /**
@@ -39,9 +39,9 @@ export interface CheckReporter {
   readonly end: () => string;
 }
 
-export const inPieces = <Fragment>(
-  pieces: Pieces<Fragment>,
-): Pick<CheckReporter, 'result' | 'pieces'> => ({
-  result: (result, identity) => pieces.add(pieces.of(result, identity)),
-  pieces,
+export const reportInFragments = <Fragment>(
+  fragments: FragmentReporter<Fragment>,
+): Pick<CheckReporter, 'result' | 'fragments'> => ({
+  result: (result, identity) => fragments.add(fragments.render(result, identity)),
+  fragments,
 });

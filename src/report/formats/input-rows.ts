@@ -1,9 +1,9 @@
 /** Describes the files that a `check` run read or skipped, as evidence rows. */
 import { plural } from '../../base/base.js';
 import type { InputSummary, ReadFile, SkippedFile } from './inputs.js';
-import type { Note } from '../check/evidence.js';
+import type { EvidenceNote } from '../check/evidence.js';
 import type { EvidenceRow } from '../check/evidence-rows.js';
-import { filesText, labelled } from '../check/evidence-rows.js';
+import { formatFileList, labelNotes } from '../check/evidence-rows.js';
 
 function describeReadMode(file: ReadFile): string {
   switch (file.as) {
@@ -28,13 +28,13 @@ export function readRows({ read }: InputSummary): EvidenceRow[] {
     if (!groups.has(readMode)) groups.set(readMode, []);
     groups.get(readMode)!.push(`${readFile.file}${continuationSuffix}`);
   }
-  return labelled(
+  return labelNotes(
     'read',
-    [...groups].map(([readMode, files]) => ({ text: `${readMode}, ${filesText(files)}` })),
+    [...groups].map(([readMode, files]) => ({ text: `${readMode}, ${formatFileList(files)}` })),
   );
 }
 
-export const skippedNote = ({ file, reason, hasEvents }: SkippedFile): Note =>
+export const skippedNote = ({ file, reason, hasEvents }: SkippedFile): EvidenceNote =>
   hasEvents
     ? {
         text: `${file}: ${reason}; it contains events, so the check cannot pass`,
@@ -61,7 +61,7 @@ export function omissionRows(summary: InputSummary): EvidenceRow[] {
     text: `${file}${line === undefined ? '' : `:${line}`}: ${message}`,
     ...(hint !== undefined && { remedy: hint }),
   }));
-  return [...labelled('skipped', [...files, ...lines]), ...labelled('note', notes)];
+  return [...labelNotes('skipped', [...files, ...lines]), ...labelNotes('note', notes)];
 }
 
 export const inputRows = (summary: InputSummary): EvidenceRow[] => [

@@ -4,7 +4,7 @@
  */
 
 /** How a file was interpreted. */
-export type Reading =
+export type ReadMode =
   | { readonly as: 'trace' }
   /** A trace within a program's log. `passedOver` counts the lines that hold no event. */
   | { readonly as: 'wrapped-trace'; readonly passedOver: number }
@@ -12,7 +12,7 @@ export type Reading =
   /** A history of client operations, as Jepsen writes it. */
   | { readonly as: 'history' };
 
-export type ReadFile = Reading & {
+export type ReadFile = ReadMode & {
   readonly file: string;
   /** The older file of the same rotated log, if this file continues its run. */
   readonly continues?: string;

@@ -3,26 +3,26 @@
  * code scanning.
  */
 import { PROPERTIES } from '../../../model/properties/invariants.js';
-import { CLIENTS_AGREE, gravityOf, RULES } from '../../../model/rules/rules.js';
-import type { Gravity, Severity } from '../../../model/rules/rules.js';
-import type { Place } from '../../trace/parse/errors.js';
+import { LINEARIZABILITY_RULE, severityRankOf, RULES } from '../../../model/rules/rules.js';
+import type { SeverityRank, Severity } from '../../../model/rules/rules.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
 import { count } from '../../base/base.js';
-import { uriOf } from './uri.js';
+import { pathToUri } from './uri.js';
 
-export const LEVELS: Readonly<Record<Gravity, string>> = ['error', 'warning', 'note'];
+export const SARIF_LEVELS: Readonly<Record<SeverityRank, string>> = ['error', 'warning', 'note'];
 
 /**
  * Returns a SARIF location. GitHub code scanning requires a region, so a whole file is located at
  * line 1.
  */
-export const locationOf = ({ file, line = 1 }: Place): object => ({
-  physicalLocation: { artifactLocation: { uri: uriOf(file) }, region: { startLine: line } },
+export const sarifLocation = ({ file, line = 1 }: SourcePosition): object => ({
+  physicalLocation: { artifactLocation: { uri: pathToUri(file) }, region: { startLine: line } },
 });
 
 /** GitHub code scanning rejects a run with more results than this. */
 export const MAX_RESULTS = 25_000;
 /** GitHub code scanning rejects a result with more locations than this. */
-export const MAX_PLACES = 1000;
+export const MAX_LOCATIONS = 1000;
 
 export interface SarifResult {
   readonly ruleId: string;
@@ -54,7 +54,7 @@ const RULE_DESCRIPTORS = new Map(
       id,
       sentence,
       `${sentence} ${IMPACT_BY_SEVERITY[severity]} spec/synod.md, which comes with paxcheck, has the rule in full.`,
-      LEVELS[gravityOf(severity)],
+      SARIF_LEVELS[severityRankOf(severity)],
     ),
   ]),
 );
@@ -65,7 +65,7 @@ const RULE_DESCRIPTORS = new Map(
  */
 function fallbackDescriptor({ ruleId, level }: SarifResult): object {
   const sentence =
-    (ruleId === CLIENTS_AGREE.id ? CLIENTS_AGREE : PROPERTIES.find(({ name }) => name === ruleId))
+    (ruleId === LINEARIZABILITY_RULE.id ? LINEARIZABILITY_RULE : PROPERTIES.find(({ name }) => name === ruleId))
       ?.sentence ?? `${ruleId}: nothing can be said of the subject before this is mended.`;
   return ruleDescriptor(
     ruleId,
@@ -85,7 +85,7 @@ function truncateResults<Result extends SarifResult>(
   ).slice(0, MAX_RESULTS);
 }
 
-const LEVELS_IN_ORDER = Object.values(LEVELS);
+const LEVELS_IN_ORDER = Object.values(SARIF_LEVELS);
 
 /**
  * A message about the paxcheck run itself. Unlike a result, it raises no alert in code scanning.
@@ -111,7 +111,7 @@ const replaceEscapedSurrogates = (json: string): string =>
   json.replace(/(?<!\\)((?:\\\\)*)\\ud[89a-f][0-9a-f]{2}/g, '$1\ufffd');
 
 /** Serializes a SARIF report. `version` is the paxcheck version that the report names. */
-export function sarifText(
+export function formatSarif(
   version: string,
   results: readonly SarifResult[],
   notes: readonly SarifNotification[] = [],
@@ -148,7 +148,7 @@ const FILE_AND_LINE = /^((?:[A-Za-z]:)?[^\s:]+):([1-9]\d{0,8})(?::\d+)?$/;
  * Parses a source location such as `acceptor.go:88` or `acceptor.go:88:5`. Returns undefined for
  * any other form.
  */
-export function sourcePlace(loc: string): Required<Place> | undefined {
+export function parseSourceLocation(loc: string): Required<SourcePosition> | undefined {
   const match = FILE_AND_LINE.exec(loc);
   return match === null ? undefined : { file: match[1]!, line: Number(match[2]) };
 }

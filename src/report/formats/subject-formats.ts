@@ -1,15 +1,15 @@
 /** Formats the result of `paxcheck drive` as JUnit XML, SARIF, GitHub annotations or HTML. */
-import type { Gravity } from '../../../model/rules/rules.js';
-import { pageOf } from '../html/html-page.js';
+import type { SeverityRank } from '../../../model/rules/rules.js';
+import { renderHtmlPage } from '../html/html-page.js';
 import type { Html } from '../html/html.js';
-import { html, NOTHING } from '../html/html.js';
+import { html, EMPTY_HTML } from '../html/html.js';
 import type { SubjectFailure, SubjectFinding, SubjectReport } from './subject-report.js';
-import { findingText } from './subject-report.js';
+import { formatSubjectFinding } from './subject-report.js';
 import type { SarifResult } from './sarif.js';
-import { LEVELS, locationOf, sarifText } from './sarif.js';
-import type { Row } from './workflow.js';
-import { annotation, cell, shownAnnotations, summaryTable } from './workflow.js';
-import { secondsText, xmlAttribute, xmlText } from './xml.js';
+import { SARIF_LEVELS, sarifLocation, formatSarif } from './sarif.js';
+import type { SummaryRow } from './workflow.js';
+import { createAnnotation, escapeMarkdownCell, selectAnnotations, summaryTable } from './workflow.js';
+import { formatJunitTime, escapeXmlAttribute, escapeXmlText } from './xml.js';
 
 /**
  * An output format of `paxcheck drive`, which renders either a completed run or an adapter failure.
@@ -37,7 +37,7 @@ const testCaseXml = (
   milliseconds: number,
   content: string,
 ): string =>
-  `  <testcase classname="${xmlAttribute(`${subject} (${role})`)}" name="${xmlAttribute(name)}" time="${secondsText(milliseconds)}">${content}</testcase>`;
+  `  <testcase classname="${escapeXmlAttribute(`${subject} (${role})`)}" name="${escapeXmlAttribute(name)}" time="${formatJunitTime(milliseconds)}">${content}</testcase>`;
 
 const testSuiteXml = (
   name: string,
@@ -48,7 +48,7 @@ const testSuiteXml = (
 ): string =>
   [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuite name="${xmlAttribute(`paxcheck drive: ${name} (${role})`)}" tests="${testCount}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${secondsText(performance.now())}">`,
+    `<testsuite name="${escapeXmlAttribute(`paxcheck drive: ${name} (${role})`)}" tests="${testCount}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${formatJunitTime(performance.now())}">`,
     ...cases,
     '</testsuite>',
   ].join('\n');
@@ -59,33 +59,33 @@ const testSuiteXml = (
  */
 export function junitFormat(strict: boolean): SubjectFormat {
   return {
-    report({ name, role, verdict, summary, findings, rules, whole }) {
+    report({ name, role, verdict, summary, findings, rules, textLines }) {
       const namedCase = (id: string, content: string, milliseconds = 0): string =>
         testCaseXml(name, role, id, milliseconds, content);
       const failureXml = (type: string, message: string, text: string): string =>
-        `<failure type="${xmlAttribute(type)}" message="${xmlAttribute(message)}">${xmlText(text)}</failure>`;
+        `<failure type="${escapeXmlAttribute(type)}" message="${escapeXmlAttribute(message)}">${escapeXmlText(text)}</failure>`;
       const counts = { failures: 0, errors: 0, skipped: 0 };
       const findingsXml = (id: string): string | undefined => {
         const matchingFindings = findings.filter((finding) => finding.id === id);
         if (matchingFindings.length === 0) return undefined;
-        const text = matchingFindings.map(findingText).join('\n');
+        const text = matchingFindings.map(formatSubjectFinding).join('\n');
         if (!matchingFindings.some((finding) => isFailingFinding(finding, strict)))
-          return `<system-out>${xmlText(text)}</system-out>`;
+          return `<system-out>${escapeXmlText(text)}</system-out>`;
         counts.failures++;
         return failureXml(id, matchingFindings[0]!.title, text);
       };
       const skippedXml = (message: string): string => {
         counts.skipped++;
-        return `<skipped message="${xmlAttribute(message)}"/>`;
+        return `<skipped message="${escapeXmlAttribute(message)}"/>`;
       };
       const hasOnlyToleratedFindings =
         findings.length > 0 && !findings.some((finding) => isFailingFinding(finding, true));
       const isFailure =
         !hasOnlyToleratedFindings && (verdict === 'unsafe' || (verdict === 'deviates' && strict));
       if (isFailure) counts.failures++;
-      const outputXml = `<system-out>${xmlText(whole.join('\n'))}</system-out>`;
+      const outputXml = `<system-out>${escapeXmlText(textLines.join('\n'))}</system-out>`;
       const verdictXml = isFailure
-        ? failureXml(verdict, `${verdict}: ${summary}`, whole.join('\n'))
+        ? failureXml(verdict, `${verdict}: ${summary}`, textLines.join('\n'))
         : verdict === 'inconclusive'
           ? skippedXml(`${verdict}: ${summary}`) + outputXml
           : outputXml;
@@ -109,7 +109,7 @@ export function junitFormat(strict: boolean): SubjectFormat {
           role,
           'adapter',
           performance.now(),
-          `<error type="${xmlAttribute(code)}" message="${xmlAttribute(message)}">${xmlText(lines.join('\n'))}</error>`,
+          `<error type="${escapeXmlAttribute(code)}" message="${escapeXmlAttribute(message)}">${escapeXmlText(lines.join('\n'))}</error>`,
         ),
       ]),
   };
@@ -122,28 +122,28 @@ export function junitFormat(strict: boolean): SubjectFormat {
 export function sarifFormat(version: string, file: string): SubjectFormat {
   const sarifResult = (
     ruleId: string,
-    gravity: Gravity,
+    gravity: SeverityRank,
     text: string,
     name: string,
     extraFields: object,
   ): SarifResult => ({
     ruleId,
-    level: LEVELS[gravity],
+    level: SARIF_LEVELS[gravity],
     message: { text },
-    locations: [{ ...locationOf({ file, line: 1 }), logicalLocations: [{ name, kind: 'module' }] }],
+    locations: [{ ...sarifLocation({ file, line: 1 }), logicalLocations: [{ name, kind: 'module' }] }],
     ...extraFields,
   });
   return {
     report: ({ name, role, verdict, summary, findings }) => {
       const findingResults = findings.map((finding) =>
-        sarifResult(finding.id, finding.gravity, findingText(finding), name, {
+        sarifResult(finding.id, finding.gravity, formatSubjectFinding(finding), name, {
           properties: { verdict, role },
           ...(finding.issue !== undefined && {
             suppressions: [{ kind: 'external', justification: finding.issue }],
           }),
         }),
       );
-      return sarifText(
+      return formatSarif(
         version,
         findingResults.length > 0 || verdict === 'conforms'
           ? findingResults
@@ -151,61 +151,61 @@ export function sarifFormat(version: string, file: string): SubjectFormat {
       );
     },
     failure: ({ name, role, code, message, lines }) =>
-      sarifText(version, [
+      formatSarif(version, [
         sarifResult(code, 0, [message, ...lines].join('\n'), name, { properties: { role } }),
       ]),
   };
 }
 
-export interface SubjectGithub extends SubjectFormat {
+export interface SubjectGithubFormat extends SubjectFormat {
   /** Returns the Markdown step summary for the workflow run's page. */
   readonly summary: (maxBytes?: number) => string;
 }
 
-export function githubFormat(): SubjectGithub {
-  const rows: Row[] = [];
+export function githubFormat(): SubjectGithubFormat {
+  const rows: SummaryRow[] = [];
   return {
     report({ name, role, verdict, summary, findings }) {
       const rowTexts = [
-        `| ${cell(name)} (${role}) | ${verdict} | ${cell(summary)} |`,
+        `| ${escapeMarkdownCell(name)} (${role}) | ${verdict} | ${escapeMarkdownCell(summary)} |`,
         ...findings.map(
           ({ id, title, issue }) =>
-            `| | ${cell(id)} | ${cell(title)}${issue === undefined ? '' : `; known: ${cell(issue)}`} |`,
+            `| | ${escapeMarkdownCell(id)} | ${escapeMarkdownCell(title)}${issue === undefined ? '' : `; known: ${escapeMarkdownCell(issue)}`} |`,
         ),
       ];
       for (const text of rowTexts) rows.push({ weight: 0, text });
       const findingAnnotations = findings.map((finding) =>
-        annotation(
+        createAnnotation(
           finding.issue === undefined ? finding.gravity : 2,
           null,
           `${finding.id}: ${name}`,
-          findingText(finding),
+          formatSubjectFinding(finding),
         ),
       );
       const annotations =
         findingAnnotations.length > 0 || verdict === 'conforms'
           ? findingAnnotations
-          : [annotation(1, null, `${verdict}: ${name}`, summary)];
-      return shownAnnotations(annotations).join('\n');
+          : [createAnnotation(1, null, `${verdict}: ${name}`, summary)];
+      return selectAnnotations(annotations).join('\n');
     },
     failure({ name, role, code, message, lines }) {
       rows.push({
         weight: 0,
-        text: `| ${cell(name)} (${role}) | the adapter failed | ${cell(`${code}: ${message}`)} |`,
+        text: `| ${escapeMarkdownCell(name)} (${role}) | the adapter failed | ${escapeMarkdownCell(`${code}: ${message}`)} |`,
       });
-      return annotation(0, null, code, [message, ...lines].join('\n')).text;
+      return createAnnotation(0, null, code, [message, ...lines].join('\n')).text;
     },
     summary: (maxBytes) => summaryTable('driven', rows, maxBytes),
   };
 }
 
 export function htmlFormat(version: string): SubjectFormat {
-  const renderPage = (name: string, role: string, about: string, main: Html): string =>
-    pageOf({
+  const renderPage = (name: string, role: string, summary: string, main: Html): string =>
+    renderHtmlPage({
       version,
-      title: `paxcheck: ${name}: ${about}`,
+      title: `paxcheck: ${name}: ${summary}`,
       heading: `paxcheck: ${name} as ${role}`,
-      about,
+      summary,
       main,
     }).text.trimEnd();
   return {
@@ -216,7 +216,7 @@ export function htmlFormat(version: string): SubjectFormat {
         `${report.verdict}: ${report.summary}`,
         html`${rulesTable(report)}
 ${report.findings.map((finding, index) => findingSection(finding, `f${index + 1}`))}
-<section aria-labelledby="whole"><h2 id="whole">Everything</h2><pre class="scroll" tabindex="0">${report.whole.map(
+<section aria-labelledby="whole"><h2 id="whole">Everything</h2><pre class="scroll" tabindex="0">${report.textLines.map(
           (line) => html`${line}
 `,
         )}</pre></section>`,
@@ -250,7 +250,7 @@ ${rules.map(
     id,
     sentence,
     result,
-  }) => html`<tr><th scope="row">${ruleLink(id)}</th><td${result === 'broken' ? html` class="wrong-word"` : NOTHING}>${result}</td><td>${sentence}</td></tr>
+  }) => html`<tr><th scope="row">${ruleLink(id)}</th><td${result === 'broken' ? html` class="wrong-word"` : EMPTY_HTML}>${result}</td><td>${sentence}</td></tr>
 `,
 )}</tbody></table>`;
 }
@@ -264,7 +264,7 @@ function findingSection(
     (line) => html`${line}
 `,
   )}</pre>
-<dl>${facts.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}${issue === undefined ? NOTHING : html`<dt>known</dt><dd>${issue}</dd>`}</dl>
+<dl>${facts.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}${issue === undefined ? EMPTY_HTML : html`<dt>known</dt><dd>${issue}</dd>`}</dl>
 </section>
 `;
 }

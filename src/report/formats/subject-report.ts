@@ -1,11 +1,11 @@
 /** The format-independent report on an implementation under test, for any role. */
-import type { Gravity, Verdict } from '../../../model/rules/rules.js';
+import type { SeverityRank, Verdict } from '../../../model/rules/rules.js';
 
 /** An observed violation of a rule or property by the implementation. */
 export interface SubjectFinding {
   /** The ID of the violated rule or property. */
   readonly id: string;
-  readonly gravity: Gravity;
+  readonly gravity: SeverityRank;
   readonly title: string;
   /** The steps that led to the violation, one per line. */
   readonly lines: readonly string[];
@@ -27,13 +27,13 @@ export interface SubjectReport {
   /** True if the run exercised the implementation at all. */
   readonly tested: boolean;
   /** The bounds of the verdict as short text, such as `3 ballots, 2 values`. */
-  readonly within: string;
+  readonly boundsText: string;
   readonly summary: string;
   /** The findings, most severe first. */
   readonly findings: readonly SubjectFinding[];
   readonly rules: readonly SubjectRule[];
   /** The complete text report, as lines. */
-  readonly whole: readonly string[];
+  readonly textLines: readonly string[];
 }
 
 /** An adapter failure, which allows no conclusion about the implementation behind the adapter. */
@@ -45,7 +45,7 @@ export interface SubjectFailure {
   readonly lines: readonly string[];
 }
 
-export const findingText = ({ title, lines, facts, issue }: SubjectFinding): string =>
+export const formatSubjectFinding = ({ title, lines, facts, issue }: SubjectFinding): string =>
   [
     title,
     ...lines,

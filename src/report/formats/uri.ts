@@ -6,7 +6,7 @@ const encodePath = (path: string): string =>
   encodeURI(replaceLoneSurrogates(path)).replaceAll('?', '%3F').replaceAll('#', '%23');
 
 /** Returns a relative URI reference for a relative path, and a `file:` URI for an absolute path. */
-export function uriOf(file: string): string {
+export function pathToUri(file: string): string {
   const path = file.replaceAll('\\', '/');
   if (/^[A-Za-z]:\//.test(path)) return `file:///${encodePath(path)}`;
   if (path.startsWith('//')) return `file:${encodePath(path)}`;

@@ -1,7 +1,7 @@
 /** Builds GitHub Actions annotations and the Markdown step summary. */
-import type { Gravity } from '../../../model/rules/rules.js';
+import type { SeverityRank } from '../../../model/rules/rules.js';
 import { count } from '../../base/base.js';
-import type { Place } from '../../trace/parse/errors.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
 
 /** GitHub shows ten annotations per step, and one is reserved for the closing notice. */
 export const MAX_ANNOTATIONS = 9;
@@ -14,14 +14,14 @@ const escapeProperty = (raw: string): string =>
   escapeData(raw).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 export interface Annotation {
-  readonly gravity: Gravity;
+  readonly gravity: SeverityRank;
   readonly text: string;
 }
 
 /** Builds an annotation command. `place` is null if the annotation concerns no file. */
-export function annotation(
-  gravity: Gravity,
-  place: Place | null,
+export function createAnnotation(
+  gravity: SeverityRank,
+  place: SourcePosition | null,
   title: string,
   message: string,
 ): Annotation {
@@ -42,7 +42,7 @@ export function annotation(
  * Returns the most severe annotations, then one notice that counts the others and holds the
  * `closing` lines.
  */
-export function shownAnnotations(
+export function selectAnnotations(
   annotations: readonly Annotation[],
   closing: readonly string[] = [],
 ): string[] {
@@ -56,25 +56,25 @@ export function shownAnnotations(
   ];
   return [
     ...sorted.slice(0, MAX_ANNOTATIONS).map((item) => item.text),
-    ...(notice.length > 0 ? [annotation(2, null, 'paxcheck', notice.join('\n')).text] : []),
+    ...(notice.length > 0 ? [createAnnotation(2, null, 'paxcheck', notice.join('\n')).text] : []),
   ];
 }
 
 /** Escapes text for a Markdown table cell, so that it cannot become a link, an image or markup. */
-export const cell = (raw: string): string =>
+export const escapeMarkdownCell = (raw: string): string =>
   raw
     .replace(/[\\|`*~[]|(?<![a-z\d])_|&(?=#?\w+;)/gi, '\\$&')
     .replaceAll('<', '&lt;')
     .replace(/[\r\n]/g, ' ');
 
 /** The GitHub Actions runner drops a step summary that exceeds this size. */
-export const MAX_SUMMARY = 2 ** 20;
+export const MAX_SUMMARY_BYTES = 2 ** 20;
 
 /**
  * A Markdown row of the step summary. Rows with a lower `weight` are kept first when the summary is
  * too large.
  */
-export interface Row {
+export interface SummaryRow {
   readonly weight: number;
   readonly text: string;
 }
@@ -85,15 +85,15 @@ export interface Row {
  */
 export function summaryTable(
   firstColumn: string,
-  rows: readonly Row[],
-  maxBytes = MAX_SUMMARY,
+  rows: readonly SummaryRow[],
+  maxBytes = MAX_SUMMARY_BYTES,
 ): string {
   const headingLines = ['## paxcheck', '', `| ${firstColumn} | verdict | |`, '|---|---|---|'];
   const fullTable = [...headingLines, ...rows.map(({ text }) => text), ''].join('\n');
   if (byteLength(fullTable) <= maxBytes) return fullTable;
   let remainingBytes = maxBytes - byteLength(headingLines.join('\n')) - FOOTER_RESERVE_BYTES;
   if (remainingBytes < 0) return '';
-  const keptRows = new Set<Row>();
+  const keptRows = new Set<SummaryRow>();
   for (const row of [...rows].sort((a, b) => a.weight - b.weight)) {
     remainingBytes -= byteLength(row.text) + 1;
     if (remainingBytes < 0) break;

@@ -3,7 +3,7 @@
  * so they become U+FFFD.
  */
 
-export const xmlText = (raw: string): string =>
+export const escapeXmlText = (raw: string): string =>
   raw
     .replace(
       // eslint-disable-next-line no-control-regex
@@ -18,11 +18,11 @@ export const xmlText = (raw: string): string =>
  * Formats a duration for the JUnit `time` attribute, which test result viewers need to show correct
  * totals.
  */
-export const secondsText = (milliseconds: number): string => (milliseconds / 1000).toFixed(3);
+export const formatJunitTime = (milliseconds: number): string => (milliseconds / 1000).toFixed(3);
 
 /** Escapes text for a double-quoted XML attribute. */
-export const xmlAttribute = (raw: string): string =>
-  xmlText(raw)
+export const escapeXmlAttribute = (raw: string): string =>
+  escapeXmlText(raw)
     .replaceAll('"', '&quot;')
     .replaceAll('\n', '&#10;')
     .replaceAll('\t', '&#9;')

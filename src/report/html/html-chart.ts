@@ -4,13 +4,13 @@
  */
 import { plural } from '../../base/base.js';
 import type { Trace } from '../../trace/trace.js';
-import { placeIn } from '../../trace/trace.js';
+import { positionInTrace } from '../../trace/trace.js';
 import { arrowPath } from './arrow.js';
 import { describeEvent } from '../text/event.js';
-import { shortened } from '../text/lines.js';
+import { truncateText } from '../text/lines.js';
 import type { Html } from './html.js';
-import { html, NOTHING } from './html.js';
-import type { Scene, SceneRow } from '../check/scene.js';
+import { html, EMPTY_HTML } from './html.js';
+import type { FindingChart, ChartRow } from '../check/scene.js';
 
 const ROW_HEIGHT_PX = 30;
 const LANE_WIDTH_PX = 72;
@@ -25,12 +25,12 @@ const MAX_FILE_CHARS = 20;
 const truncateStart = (text: string, maxLength: number): string =>
   text.length <= maxLength ? text : `…${text.slice(1 - maxLength)}`;
 
-const ROLE_SYMBOLS: Readonly<Record<SceneRow['part'], string>> = {
+const ROLE_SYMBOLS: Readonly<Record<ChartRow['role'], string>> = {
   wrong: '✗',
   core: '●',
   context: '·',
 };
-const ROLE_DESCRIPTIONS: Readonly<Record<SceneRow['part'], string>> = {
+const ROLE_DESCRIPTIONS: Readonly<Record<ChartRow['role'], string>> = {
   wrong: 'the wrong line',
   core: 'contradicted by the wrong line',
   context: 'context',
@@ -41,7 +41,7 @@ const ROLE_DESCRIPTIONS: Readonly<Record<SceneRow['part'], string>> = {
  * several.
  */
 const lineLabel = (trace: Trace, line: number): string => {
-  const place = placeIn(trace, line);
+  const place = positionInTrace(trace, line);
   return trace.places === undefined
     ? String(place.line)
     : `${truncateStart(place.file, MAX_FILE_CHARS)}:${place.line}`;
@@ -55,7 +55,7 @@ interface Layout {
   readonly height: number;
 }
 
-function computeLayout({ lanes, rows }: Scene, texts: readonly string[]): Layout {
+function computeLayout({ lanes, rows }: FindingChart, texts: readonly string[]): Layout {
   const textWidth =
     Math.ceil(Math.max(...texts.map((text) => text.length)) * CHARACTER_WIDTH_PX) + TEXT_MARGIN_PX;
   const xOf = (node: string): number =>
@@ -74,46 +74,46 @@ function computeLayout({ lanes, rows }: Scene, texts: readonly string[]): Layout
  * Renders a chart. The row of line 9 gets the element ID `<id>-l9`, and the violating and
  * contradicted rows link to `<id>-rule`.
  */
-export function chartOf(trace: Trace, chart: Scene, id: string): Html {
+export function renderChart(trace: Trace, chart: FindingChart, id: string): Html {
   const { lanes, rows } = chart;
   const labels = rows.map(({ line }) => lineLabel(trace, line));
   const width = Math.max(...labels.map((label) => label.length));
   const texts = rows.map(
-    ({ event, part }, rowIndex) =>
-      `${ROLE_SYMBOLS[part]} ${labels[rowIndex]!.padStart(width)}  ${shortened(describeEvent(event), MAX_EVENT_CHARS)}`,
+    ({ event, role }, rowIndex) =>
+      `${ROLE_SYMBOLS[role]} ${labels[rowIndex]!.padStart(width)}  ${truncateText(describeEvent(event), MAX_EVENT_CHARS)}`,
   );
   const layout = computeLayout(chart, texts);
-  const violatingRow = rows.find(({ part }) => part === 'wrong')!;
+  const violatingRow = rows.find(({ role }) => role === 'wrong')!;
   return html`<figure><div class="scroll" role="region" tabindex="0" aria-label="chart of line ${lineLabel(trace, violatingRow.line)}">
 <svg xmlns="http://www.w3.org/2000/svg" role="graphics-document document" aria-labelledby="${id}-title ${id}-desc" width="${layout.width}" height="${layout.height}" viewBox="0 0 ${layout.width} ${layout.height}">
 <title id="${id}-title">What led to line ${lineLabel(trace, violatingRow.line)}: ${describeEvent(violatingRow.event)}</title>
 <desc id="${id}-desc">${rows.length} lines of ${lanes.join(', ')}, the earliest at the top. ${rows.map((row) => `${describeRow(trace, rows, row)} `)}</desc>
 ${lanes.map((node) => renderLane(node, layout))}
 ${rows.map((row, rowIndex) => renderRow(row, texts[rowIndex]!, rowIndex, layout, id))}
-${rows.flatMap((row, rowIndex) => row.answers.map((answeredIndex) => renderArrow(rows[answeredIndex]!, answeredIndex, row, rowIndex, layout)))}
+${rows.flatMap((row, rowIndex) => row.answeredRows.map((answeredIndex) => renderArrow(rows[answeredIndex]!, answeredIndex, row, rowIndex, layout)))}
 </svg></div>
-<figcaption>${ROLE_SYMBOLS.wrong} the wrong line, ${ROLE_SYMBOLS.core} lines that it contradicts, ${ROLE_SYMBOLS.context} what else these nodes did, and what they answer. Arrows lead from a message to its answer; dashes mean that lines are left out.${chart.leftOut > 0 ? ` Of the lines that it contradicts, ${chart.leftOut} more are not shown.` : ''}</figcaption></figure>`;
+<figcaption>${ROLE_SYMBOLS.wrong} the wrong line, ${ROLE_SYMBOLS.core} lines that it contradicts, ${ROLE_SYMBOLS.context} what else these nodes did, and what they answer. Arrows lead from a message to its answer; dashes mean that lines are left out.${chart.omittedRelatedLines > 0 ? ` Of the lines that it contradicts, ${chart.omittedRelatedLines} more are not shown.` : ''}</figcaption></figure>`;
 }
 
 function describeRow(
   trace: Trace,
-  rows: readonly SceneRow[],
-  { line, event, part, answers }: SceneRow,
+  rows: readonly ChartRow[],
+  { line, event, role, answeredRows }: ChartRow,
 ): string {
   const answerSuffix =
-    answers.length === 0
+    answeredRows.length === 0
       ? ''
-      : `, an answer to line ${answers.map((answeredIndex) => lineLabel(trace, rows[answeredIndex]!.line)).join(', ')}`;
-  return `Line ${lineLabel(trace, line)} (${ROLE_DESCRIPTIONS[part]}): ${describeEvent(event)}${answerSuffix}.`;
+      : `, an answer to line ${answeredRows.map((answeredIndex) => lineLabel(trace, rows[answeredIndex]!.line)).join(', ')}`;
+  return `Line ${lineLabel(trace, line)} (${ROLE_DESCRIPTIONS[role]}): ${describeEvent(event)}${answerSuffix}.`;
 }
 
 function renderLane(node: string, { xOf, height }: Layout): Html {
-  return html`<g class="lane"><title>${node}</title><line x1="${xOf(node)}" y1="${HEADER_HEIGHT_PX - 8}" x2="${xOf(node)}" y2="${height}"/><text x="${xOf(node)}" y="${HEADER_HEIGHT_PX - 16}" text-anchor="middle">${shortened(node, MAX_NODE_CHARS)}</text></g>
+  return html`<g class="lane"><title>${node}</title><line x1="${xOf(node)}" y1="${HEADER_HEIGHT_PX - 8}" x2="${xOf(node)}" y2="${height}"/><text x="${xOf(node)}" y="${HEADER_HEIGHT_PX - 16}" text-anchor="middle">${truncateText(node, MAX_NODE_CHARS)}</text></g>
 `;
 }
 
 function renderRow(
-  { event, line, part, hidden }: SceneRow,
+  { event, line, role, omittedBefore }: ChartRow,
   text: string,
   rowIndex: number,
   { xOf, yOf, width }: Layout,
@@ -121,23 +121,23 @@ function renderRow(
 ): Html {
   const y = yOf(rowIndex);
   const omissionLine =
-    hidden > 0 && rowIndex > 0
-      ? html`<line class="gap" x1="0" y1="${y - ROW_HEIGHT_PX / 2}" x2="${width}" y2="${y - ROW_HEIGHT_PX / 2}"><title>${plural(hidden, 'line')} left out</title></line>`
-      : NOTHING;
+    omittedBefore > 0 && rowIndex > 0
+      ? html`<line class="gap" x1="0" y1="${y - ROW_HEIGHT_PX / 2}" x2="${width}" y2="${y - ROW_HEIGHT_PX / 2}"><title>${plural(omittedBefore, 'line')} left out</title></line>`
+      : EMPTY_HTML;
   const label = html`<text x="4" y="${y + 4}" xml:space="preserve">${text}</text>`;
-  return html`<g id="${id}-l${line}" class="${part}"><rect x="0" y="${y - ROW_HEIGHT_PX / 2}" width="${width}" height="${ROW_HEIGHT_PX}"/>${omissionLine}${part === 'context' ? label : html`<a href="#${id}-rule">${label}</a>`}<circle cx="${xOf(event.at)}" cy="${y}" r="${part === 'context' ? 4 : 7}"/>${part === 'wrong' ? html`<path class="cross" d="M${xOf(event.at) - 3} ${y - 3}l6 6m0-6l-6 6"/>` : NOTHING}</g>
+  return html`<g id="${id}-l${line}" class="${role}"><rect x="0" y="${y - ROW_HEIGHT_PX / 2}" width="${width}" height="${ROW_HEIGHT_PX}"/>${omissionLine}${role === 'context' ? label : html`<a href="#${id}-rule">${label}</a>`}<circle cx="${xOf(event.at)}" cy="${y}" r="${role === 'context' ? 4 : 7}"/>${role === 'wrong' ? html`<path class="cross" d="M${xOf(event.at) - 3} ${y - 3}l6 6m0-6l-6 6"/>` : EMPTY_HTML}</g>
 `;
 }
 
 /** Renders the arrow from a message to its reply, or nothing if both are in the same lane. */
 function renderArrow(
-  from: SceneRow,
+  from: ChartRow,
   fromRow: number,
-  to: SceneRow,
+  to: ChartRow,
   toRow: number,
   { xOf, yOf }: Layout,
 ): Html {
-  if (from.event.at === to.event.at) return NOTHING;
+  if (from.event.at === to.event.at) return EMPTY_HTML;
   return html`<path class="arrow" d="${arrowPath({ x: xOf(from.event.at), y: yOf(fromRow) }, { x: xOf(to.event.at), y: yOf(toRow) })}"/>
 `;
 }

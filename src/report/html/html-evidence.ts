@@ -1,10 +1,10 @@
 /** Lays out the evidence behind a verdict for the HTML report. */
 import type { EvidenceRow } from '../check/evidence-rows.js';
 import type { Html } from './html.js';
-import { html, NOTHING } from './html.js';
+import { html, EMPTY_HTML } from './html.js';
 
 export const evidenceList = (rows: readonly EvidenceRow[]): Html =>
   html`<dl>${rows.map(
     ({ label, text, remedy }) =>
-      html`<dt>${label}</dt><dd>${text}${remedy === undefined ? NOTHING : html`<br/><b>To fix:</b> ${remedy}`}</dd>`,
+      html`<dt>${label}</dt><dd>${text}${remedy === undefined ? EMPTY_HTML : html`<br/><b>To fix:</b> ${remedy}`}</dd>`,
   )}</dl>`;

@@ -1,20 +1,20 @@
 /** Renders a self-contained HTML page that has no scripts and makes no network requests. */
 import { createHash } from 'node:crypto';
-import { STYLE } from './html-style.js';
-import type { Content, Html } from './html.js';
+import { REPORT_STYLE } from './html-style.js';
+import type { HtmlContent, Html } from './html.js';
 import { html, verbatim } from './html.js';
 
-export interface Page {
+export interface HtmlPage {
   /** The paxcheck version that generated the page. */
   readonly version: string;
   readonly title: string;
   readonly heading: string;
-  readonly about: Content;
-  readonly main: Content;
+  readonly summary: HtmlContent;
+  readonly main: HtmlContent;
 }
 
-export function pageOf({ version, title, heading, about, main }: Page): Html {
-  const styleHash = createHash('sha256').update(STYLE).digest('base64');
+export function renderHtmlPage({ version, title, heading, summary, main }: HtmlPage): Html {
+  const styleHash = createHash('sha256').update(REPORT_STYLE).digest('base64');
   return html`<!DOCTYPE html>
 <html lang="en">
 <head>
@@ -23,11 +23,11 @@ export function pageOf({ version, title, heading, about, main }: Page): Html {
 <meta name="viewport" content="width=device-width, initial-scale=1"/>
 <meta name="generator" content="paxcheck ${version}"/>
 <title>${title}</title>
-<style>${verbatim(STYLE)}</style>
+<style>${verbatim(REPORT_STYLE)}</style>
 </head>
 <body>
 <header><h1>${heading}</h1>
-<p>${about}</p></header>
+<p>${summary}</p></header>
 <main>
 ${main}
 </main>

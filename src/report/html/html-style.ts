@@ -2,7 +2,7 @@
 import { PALETTE } from './palette.js';
 
 /** The styles of the trace sections, which the teaching page also uses. */
-export const PARTS = `.changed td { font-weight: bold; }
+export const TRACE_SECTION_STYLE = `.changed td { font-weight: bold; }
 .unsafe, .wrong-word, .not-understood { color: var(--bad); font-weight: bold; }
 .deviates, .inconclusive { color: var(--odd); font-weight: bold; }
 .conforms { color: var(--good); font-weight: bold; }
@@ -35,7 +35,7 @@ dt:target, dd:target { outline: 3px solid var(--link); }
 .news { font-weight: bold; }
 `;
 
-export const STYLE = `${PALETTE}
+export const REPORT_STYLE = `${PALETTE}
 @media print { figure, tr, li { break-inside: avoid; } h2, h3, h4 { break-after: avoid; } .scroll { overflow: visible; } svg { max-width: 100%; height: auto; } }
 * { box-sizing: border-box; }
 body { margin: 0 auto; padding: 1rem; max-width: 70rem; background: var(--paper); color: var(--ink); font: 1rem/1.5 system-ui, sans-serif; overflow-wrap: anywhere; }
@@ -49,5 +49,5 @@ caption { text-align: left; color: var(--dim); padding: .25rem 0; }
 th, td { text-align: left; vertical-align: top; padding: .3rem .6rem .3rem 0; border-bottom: 1px solid var(--line); font-weight: normal; }
 thead th { font-weight: bold; }
 td[class] { white-space: nowrap; }
-${PARTS}@media (max-width: 40rem) { dl { grid-template-columns: 1fr; gap: 0; } dd { margin: 0 0 .6rem; } body { padding: .6rem; } }
+${TRACE_SECTION_STYLE}@media (max-width: 40rem) { dl { grid-template-columns: 1fr; gap: 0; } dd { margin: 0 0 .6rem; } body { padding: .6rem; } }
 `;

@@ -4,26 +4,26 @@ import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
-import { refusalsOf } from '../check/check-problems.js';
-import { statementOf, titleOf } from '../check/check.js';
+import { listStrictErrors } from '../check/check-problems.js';
+import { describeVerdict, formatTraceTitle } from '../check/check.js';
 import { evidenceRows } from '../check/evidence-rows.js';
-import { lineText, waitText } from '../check/places.js';
+import { formatLineReference, describeWaitChain } from '../check/places.js';
 import { evidenceList } from './html-evidence.js';
 import { findingSection } from './html-finding.js';
-import type { Content, Html } from './html.js';
-import { html, NOTHING } from './html.js';
-import type { Change } from '../check/moments.js';
-import { costlyIn } from '../check/cost.js';
-import { changesAt } from '../check/moments.js';
-import { linesOf } from '../check/neighbours.js';
+import type { HtmlContent, Html } from './html.js';
+import { html, EMPTY_HTML } from './html.js';
+import type { StateChange } from '../check/moments.js';
+import { findingWithImpact } from '../check/cost.js';
+import { stateChangesAt } from '../check/moments.js';
+import { traceOfFinding } from '../check/neighbours.js';
 
 const MAX_FINDINGS = 6;
 const MAX_LISTED_ITEMS = 10;
 
 const section = (
   id: string,
-  title: Content,
-  content: Content,
+  title: HtmlContent,
+  content: HtmlContent,
 ): Html => html`<section aria-labelledby="${id}"><h2 id="${id}">${title}</h2>
 ${content}
 </section>
@@ -32,12 +32,12 @@ ${content}
 const omissionNote = (omittedCount: number, noun: string): Html =>
   omittedCount > 0
     ? html`<p class="left-out">${plural(omittedCount, noun)} left out here; --format json has all.</p>`
-    : NOTHING;
+    : EMPTY_HTML;
 
 /** Renders the section of one checked trace. `id` is the prefix of all element IDs in it. */
 export function traceSection(result: CheckResult, id: string): Html {
   const { trace, verdict, findings } = result;
-  const impactFinding = costlyIn(result);
+  const impactFinding = findingWithImpact(result);
   // The findings that determine the verdict are always shown.
   const isDecisive = (finding: Finding): boolean =>
     finding === result.first || finding === impactFinding;
@@ -49,9 +49,9 @@ export function traceSection(result: CheckResult, id: string): Html {
   const changes = stateChangesByFinding(result, shownFindings);
   return section(
     id,
-    html`<span class="${verdict}">${verdict}</span>: ${titleOf(result)}`,
-    html`<p>${statementOf(result)}.</p>
-${trace.header.title === undefined ? NOTHING : html`<p>${trace.header.title}</p>`}
+    html`<span class="${verdict}">${verdict}</span>: ${formatTraceTitle(result)}`,
+    html`<p>${describeVerdict(result)}.</p>
+${trace.header.title === undefined ? EMPTY_HTML : html`<p>${trace.header.title}</p>`}
 ${renderWarnings(trace)}
 ${renderUnexplainedEvents(result)}
 ${shownFindings.map((finding, index) => findingSection(result, finding, changes.get(finding), `${id}-f${index + 1}`))}
@@ -67,11 +67,11 @@ ${omissionNote(findings.length - shownFindings.length, 'more finding')}
 function stateChangesByFinding(
   result: CheckResult,
   findings: readonly Finding[],
-): ReadonlyMap<Finding, Change> {
-  const traces = new Set(findings.map((finding) => linesOf(result, finding)));
+): ReadonlyMap<Finding, StateChange> {
+  const traces = new Set(findings.map((finding) => traceOfFinding(result, finding)));
   const changes = [...traces].flatMap((trace) => {
-    const traceFindings = findings.filter((finding) => linesOf(result, finding) === trace);
-    const changesByLine = changesAt(
+    const traceFindings = findings.filter((finding) => traceOfFinding(result, finding) === trace);
+    const changesByLine = stateChangesAt(
       trace,
       traceFindings.map(({ line }) => line),
     );
@@ -83,7 +83,7 @@ function stateChangesByFinding(
 }
 
 function renderWarnings({ file, warnings }: Trace): Html {
-  if (warnings.length === 0) return NOTHING;
+  if (warnings.length === 0) return EMPTY_HTML;
   return html`<h3>Warnings</h3><ul>${warnings.slice(0, MAX_LISTED_ITEMS).map((warning) => html`<li>${warning.file ?? file}:${warning.line}: ${warning.message}</li>`)}</ul>${omissionNote(warnings.length - MAX_LISTED_ITEMS, 'more warning')}`;
 }
 
@@ -94,8 +94,8 @@ function renderUnexplainedEvents({ trace, unexplained, findings }: CheckResult):
   const lines = [...unexplained].filter(
     ([line]) => !findings.some((finding) => finding.line === line),
   );
-  if (lines.length === 0) return NOTHING;
-  return html`<h3>Lines without a place</h3><ul>${lines.slice(0, MAX_LISTED_ITEMS).map(([line, wait]) => html`<li>${lineText(trace, line)}: ${waitText(wait)}</li>`)}</ul>${omissionNote(lines.length - MAX_LISTED_ITEMS, 'more line')}`;
+  if (lines.length === 0) return EMPTY_HTML;
+  return html`<h3>Lines without a place</h3><ul>${lines.slice(0, MAX_LISTED_ITEMS).map(([line, wait]) => html`<li>${formatLineReference(trace, line)}: ${describeWaitChain(wait)}</li>`)}</ul>${omissionNote(lines.length - MAX_LISTED_ITEMS, 'more line')}`;
 }
 
 /** Renders the section for a file that could not be parsed as a trace. */
@@ -111,11 +111,11 @@ export const errorSection = (
   );
 
 /** Renders the section for a trace that `--strict` rejects. */
-export const refusalSection = (trace: Trace, id: string): Html =>
+export const strictErrorSection = (trace: Trace, id: string): Html =>
   section(
     id,
     html`<span class="not-understood">not understood</span>: ${trace.file}:${trace.headerLine}`,
-    html`<ul>${refusalsOf(trace)
+    html`<ul>${listStrictErrors(trace)
       .slice(0, MAX_LISTED_ITEMS)
       .map(
         ({ place, code, message }) =>

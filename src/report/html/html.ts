@@ -2,7 +2,7 @@
  * A template tag that builds HTML safely: every interpolated value is escaped unless it came from
  * the tag itself.
  */
-import { printable } from '../../trace/parse/show.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import { replaceLoneSurrogates } from '../text/lines.js';
 
 class Markup {
@@ -10,7 +10,7 @@ class Markup {
 }
 
 export type Html = Markup;
-export type Content = string | number | Html | readonly Content[];
+export type HtmlContent = string | number | Html | readonly HtmlContent[];
 
 const ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',
@@ -29,12 +29,12 @@ const truncate = (text: string): string =>
     : `${text.slice(0, MAX_TEXT_CHARS)}… (${text.length - MAX_TEXT_CHARS} more characters)`;
 
 const escape = (text: string): string =>
-  replaceLoneSurrogates(printable(truncate(text))).replace(
+  replaceLoneSurrogates(toPrintable(truncate(text))).replace(
     /[&<>"']/g,
     (character) => ENTITIES[character]!,
   );
 
-function renderContent(content: Content): string {
+function renderContent(content: HtmlContent): string {
   if (content instanceof Markup) return content.text;
   if (typeof content === 'object') return content.map(renderContent).join('');
   return escape(String(content));
@@ -44,7 +44,7 @@ function renderContent(content: Content): string {
  * Builds HTML from a template, escaping and truncating its values and joining arrays. Attribute
  * values must be in double quotes.
  */
-export const html = (strings: TemplateStringsArray, ...parts: readonly Content[]): Html =>
+export const html = (strings: TemplateStringsArray, ...parts: readonly HtmlContent[]): Html =>
   new Markup(
     strings
       .map((text, index) => text + (index < parts.length ? renderContent(parts[index]!) : ''))
@@ -54,4 +54,4 @@ export const html = (strings: TemplateStringsArray, ...parts: readonly Content[]
 /** Marks trusted text as HTML without escaping it. */
 export const verbatim = (text: string): Html => new Markup(text);
 
-export const NOTHING = html``;
+export const EMPTY_HTML = html``;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EVENT_KINDS } from '../../trace/wire/fields.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
-import { describeEvent, describeLogged } from './event.js';
+import { describeEvent, describeEventWithSource } from './event.js';
 
 describe('describing an event', () => {
   it.each<[string, TraceEvent]>([
@@ -92,10 +92,10 @@ describe('describing an event', () => {
   });
 
   it('appends the source location if it was logged', () => {
-    expect(describeLogged({ at: 'p1', kind: 'prepare', ballot: 2, loc: 'leader.go:7' })).toBe(
+    expect(describeEventWithSource({ at: 'p1', kind: 'prepare', ballot: 2, loc: 'leader.go:7' })).toBe(
       'p1 prepare 2 (leader.go:7)',
     );
-    expect(describeLogged({ at: 'p1', kind: 'prepare', ballot: 2 })).toBe('p1 prepare 2');
+    expect(describeEventWithSource({ at: 'p1', kind: 'prepare', ballot: 2 })).toBe('p1 prepare 2');
   });
 
   it('stays short for long values and many votes', () => {
@@ -104,7 +104,7 @@ describe('describing an event', () => {
       value: 'v'.repeat(1000),
       slot,
     }));
-    const text = describeLogged({
+    const text = describeEventWithSource({
       at: 'a1',
       kind: 'promise',
       ballot: 2,

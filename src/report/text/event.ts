@@ -1,5 +1,5 @@
 /** Describes a trace event in a few words, as in `a1 promise 2, no vote`. */
-import { shorten, showText } from '../../trace/parse/show.js';
+import { shortenWithDigest, showText } from '../../trace/parse/show.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type {
   BallotToken,
@@ -17,7 +17,7 @@ const MAX_LISTED_ITEMS = 5;
 const formatBallot = (token: BallotToken | []): string =>
   Array.isArray(token) ? JSON.stringify(token) : String(token);
 
-const formatValue = (value: unknown): string => shorten(canonicalJson(value));
+const formatValue = (value: unknown): string => shortenWithDigest(canonicalJson(value));
 
 function formatList<T>(items: readonly T[], formatItem: (item: T) => string): string {
   const omittedCount = items.length - MAX_LISTED_ITEMS;
@@ -129,9 +129,9 @@ export const describeEvent = (event: TraceEvent): string =>
  * Returns the original log line from which a map produced the event, or undefined for a native
  * trace event.
  */
-export const lineOfLog = (event: TraceEvent | undefined): string | undefined =>
+export const originalLogLine = (event: TraceEvent | undefined): string | undefined =>
   (event as { readonly 'x-line'?: string } | undefined)?.['x-line'];
 
 /** Describes an event, followed by the source location that logged it, if known. */
-export const describeLogged = (event: TraceEvent): string =>
+export const describeEventWithSource = (event: TraceEvent): string =>
   `${describeEvent(event)}${event.loc === undefined ? '' : ` (${showText(event.loc)})`}`;

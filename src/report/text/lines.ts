@@ -3,15 +3,15 @@ import type { HelloAnswer } from '../../trace/wire/wire.js';
 
 export const indent = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
 
-export const numbered = (steps: readonly string[]): string[] =>
+export const numberLines = (steps: readonly string[]): string[] =>
   steps.map((step, index) => `${index + 1}. ${step}`);
 
 /** Returns a blank line, the title and one bullet per line, or nothing if there are no lines. */
-export const list = (title: string, lines: readonly string[]): string[] =>
+export const titledList = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : ['', title, ...indent(lines.map((line) => `- ${line}`))];
 
 /** Formats an implementation's name, version and language, as in `my-paxos 1.2 (Rust)`. */
-export const implementationText = ({
+export const formatImplementation = ({
   name,
   version,
   language,
@@ -23,7 +23,7 @@ export const implementationText = ({
   ].join(' ');
 
 /** Truncates text to `maxLength` characters, including a final ellipsis. */
-export const shortened = (text: string, maxLength: number): string =>
+export const truncateText = (text: string, maxLength: number): string =>
   text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 
 /** Replaces each lone surrogate with U+FFFD, because UTF-8 cannot encode one. */

@@ -4,7 +4,7 @@ import { chosenValues, chosenVotes } from '../../../model/learner.js';
 import { namesOf } from '../../../model/names.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Transition, Synod, Cluster } from '../../../model/synod.js';
-import { saidIn } from '../../../model/synod.js';
+import { messageHistoryOf } from '../../../model/synod.js';
 import type { Names, Reply } from '../../../model/words.js';
 import { PLAIN_NAMES, showVote } from '../../../model/words.js';
 import { wordingOf } from './profiles.js';
@@ -61,18 +61,18 @@ export function describeStep({ action, replies }: Transition, names: Names = PLA
  * The description of a step, with the values that became chosen or were wrongly decided as a
  * result.
  */
-export interface StepText {
+export interface StepDescription {
   readonly text: string;
-  readonly news: readonly string[];
+  readonly outcomes: readonly string[];
 }
 
 /** Describes each step of a run. */
-export function stepsOf(protocol: Synod, run: Run, names: Names = namesOf(protocol)): StepText[] {
+export function describeRunSteps(protocol: Synod, run: Run, names: Names = namesOf(protocol)): StepDescription[] {
   let before: Cluster = run.start;
-  return run.transitions.map((transition): StepText => {
-    const news = describeOutcomes(protocol, before, transition.next, names);
+  return run.transitions.map((transition): StepDescription => {
+    const outcomes = describeOutcomes(protocol, before, transition.next, names);
     before = transition.next;
-    return { text: describeStep(transition, names), news };
+    return { text: describeStep(transition, names), outcomes };
   });
 }
 
@@ -81,14 +81,14 @@ export const describeRun = (
   protocol: Synod,
   run: Run,
   names: Names = namesOf(protocol),
-): string[] => numberedSteps(stepsOf(protocol, run, names));
+): string[] => formatNumberedSteps(describeRunSteps(protocol, run, names));
 
-export function numberedSteps(steps: readonly StepText[]): string[] {
+export function formatNumberedSteps(steps: readonly StepDescription[]): string[] {
   const width = String(steps.length).length;
   const indent = ' '.repeat(width + 2);
-  return steps.flatMap(({ text, news }, index) => [
+  return steps.flatMap(({ text, outcomes }, index) => [
     `${String(index + 1).padStart(width)}. ${text}`,
-    ...news.map((line) => `${indent}=> ${line}`),
+    ...outcomes.map((line) => `${indent}=> ${line}`),
   ]);
 }
 
@@ -98,7 +98,7 @@ function describeOutcomes(
   after: Cluster,
   names: Names,
 ): string[] {
-  const [historyBefore, historyAfter] = [saidIn(protocol, before), saidIn(protocol, after)];
+  const [historyBefore, historyAfter] = [messageHistoryOf(protocol, before), messageHistoryOf(protocol, after)];
   const chosenBefore = new Set(chosenVotes(historyBefore).map((vote) => showVote(vote)));
   const newlyChosen = chosenVotes(historyAfter).filter((vote) => !chosenBefore.has(showVote(vote)));
   const validDecisions = modelProfileOf(protocol).hasDerivedValues

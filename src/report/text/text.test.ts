@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { wrap } from './text.js';
+import { wrapLine } from './text.js';
 
 describe('wrapping a line', () => {
   it('leaves a line that fits unchanged, including repeated spaces', () => {
-    expect(wrap('    false     a  b   [1 >= 2]', 29)).toEqual(['    false     a  b   [1 >= 2]']);
-    expect(wrap('x '.repeat(500), Infinity)).toHaveLength(1);
+    expect(wrapLine('    false     a  b   [1 >= 2]', 29)).toEqual(['    false     a  b   [1 >= 2]']);
+    expect(wrapLine('x '.repeat(500), Infinity)).toHaveLength(1);
   });
 
   it.each([
@@ -35,15 +35,15 @@ describe('wrapping a line', () => {
       ['    unfortunately  one two', '              three four'],
     ],
   ])('indents continuation lines after a prefix of %s', (_, line, wrappedLines) => {
-    expect(wrap(line, 28)).toEqual(wrappedLines);
+    expect(wrapLine(line, 28)).toEqual(wrappedLines);
   });
 
   it('does not split a word that is too long', () => {
-    expect(wrap(`    got       ${'w'.repeat(60)} after`, 40)).toEqual([
+    expect(wrapLine(`    got       ${'w'.repeat(60)} after`, 40)).toEqual([
       `    got       ${'w'.repeat(60)}`,
       '              after',
     ]);
-    expect(wrap('w'.repeat(60), 40)).toEqual(['w'.repeat(60)]);
+    expect(wrapLine('w'.repeat(60), 40)).toEqual(['w'.repeat(60)]);
   });
 
   it('preserves every word and keeps every line within the width', () => {
@@ -54,7 +54,7 @@ describe('wrapping a line', () => {
         fc.integer({ min: 40, max: 100 }),
         fc.constantFrom('', '    rule      ', '      3. '),
         (wordList, width, prefix) => {
-          const wrappedLines = wrap(prefix + wordList.join(' '), width);
+          const wrappedLines = wrapLine(prefix + wordList.join(' '), width);
           expect(wrappedLines.join(' ').split(/ +/).filter(Boolean)).toEqual(
             (prefix + wordList.join(' ')).split(/ +/).filter(Boolean),
           );

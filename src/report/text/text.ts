@@ -9,7 +9,7 @@ const LINE_PREFIX = /^ *(?:[a-z]+ {2,}|\d+\. |=> )?/;
  * Wraps a line at spaces to at most `width` columns, indenting continuation lines past the line's
  * prefix. Longer words are not split.
  */
-export function wrap(line: string, width: number): string[] {
+export function wrapLine(line: string, width: number): string[] {
   const prefix = LINE_PREFIX.exec(line)![0];
   const hangingIndent = Math.min(
     prefix.trim() === '' ? prefix.length + 2 : prefix.length,
@@ -37,5 +37,5 @@ export function wrap(line: string, width: number): string[] {
  * Escapes what a GitHub Actions runner would execute as a workflow command: `::` at the start of a
  * line, even an indented one, and `##[` anywhere. Reports quote logs and often run in CI.
  */
-export const defuseCommands = (line: string): string =>
+export const escapeWorkflowCommands = (line: string): string =>
   line.replace(/^(\s*)::/, '$1\\u003a:').replaceAll('##[', '##\\u005b');

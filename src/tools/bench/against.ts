@@ -2,10 +2,10 @@
  * Compares two benchmark results by row name: paxcheck's tasks and the microbenchmarks. New rows
  * without an old counterpart are omitted and counted in a note.
  */
-import { OURS } from './peers/ours.js';
+import { PAXCHECK_NAME } from './peers/ours.js';
 import type { BenchResults } from './results.js';
 import { median } from './statistics.js';
-import { tableText } from './results-text.js';
+import { formatTable } from './results-text.js';
 
 interface Timing {
   readonly value: number;
@@ -18,7 +18,7 @@ function timingsByName({
 }: Pick<BenchResults, 'tasks' | 'micro'>): Map<string, Timing> {
   const paxcheckTimings = tasks.flatMap(({ id, results }) =>
     results.flatMap(({ who, mode, status, times }) =>
-      who === OURS && status === 'measured'
+      who === PAXCHECK_NAME && status === 'measured'
         ? [[`${id}, ${mode}`, { value: median(times), unit: 's' }] as const]
         : [],
     ),
@@ -52,7 +52,7 @@ export function describeChange(baseline: BenchResults, current: BenchResults): s
     unmatchedCount === 0 ? [] : [`  ${unmatchedCount} rows have no counterpart in the old results`];
   return [
     `Against ${baseline.startedAt} (above 1: faster now)`,
-    ...tableText([['what', 'old', 'new', 'old/new'], ...rows], 1),
+    ...formatTable([['what', 'old', 'new', 'old/new'], ...rows], 1),
     ...machineWarning,
     ...unmatchedNote,
     '',

@@ -11,40 +11,40 @@
  *   checking.
  */
 import { join } from 'node:path';
-import { driving, starting } from './commands.js';
+import { driveTasks, startupTasks } from './commands.js';
 import type { PaxcheckBuild } from './peers/ours.js';
-import { EARLIER, OURS } from './peers/ours.js';
-import type { Peer, Text } from './peers/peers.js';
-import { MAIN, ROOT, builtCopy } from './peers/dist.js';
-import type { Workshop } from './peers/files.js';
-import { limit } from './peers/limit.js';
-import { describeMachine, loadWarning, thisMachine } from './machine.js';
-import { microTimes } from './loops/loops.js';
-import type { Options } from './options.js';
+import { OTHER_CHECKOUT_NAME, PAXCHECK_NAME } from './peers/ours.js';
+import type { Peer, ModelEncoding } from './peers/peers.js';
+import { CLI_ENTRY, REPO_ROOT, createBuiltCopy } from './peers/dist.js';
+import type { TempDirs } from './peers/files.js';
+import { handWrittenC } from './peers/limit.js';
+import { describeMachine, loadWarning, currentHostInfo } from './machine.js';
+import { runMicroBenchmarks } from './loops/loops.js';
+import type { BenchOptions } from './options.js';
 import type { BenchResults, TaskResults } from './results.js';
-import type { Means } from './rounds.js';
-import { takeTurns } from './rounds.js';
+import type { BenchHarness } from './rounds.js';
+import { measureInRounds } from './rounds.js';
 import { rumur } from './peers/rumur.js';
 import { spin } from './peers/spin.js';
 import { stateright } from './peers/stateright.js';
 import type { Stopwatch } from './stopwatch.js';
-import type { Task } from './task.js';
-import { breakingA1, exploring } from './task.js';
-import { tlc } from './peers/tlc.js';
-import { FAR, LONG, QUICK, YARDSTICK } from './peers/yardstick.js';
+import type { BenchTask } from './task.js';
+import { a1ViolationTask, explorationTask } from './task.js';
+import { createTlcPeer } from './peers/tlc.js';
+import { LARGE_WORKLOADS, THREADING_WORKLOAD, QUICK_WORKLOADS, STANDARD_WORKLOADS } from './peers/yardstick.js';
 
 /** A contender whose first run takes longer than this is not run again. */
 const MAX_REPEAT_SECONDS = 120;
 const QUICK_SAMPLES = 3;
 
-export interface Roll {
+export interface PeerAvailability {
   readonly present: readonly Peer[];
   /** By peer name, what is missing and the command that installs it. */
   readonly skipped: Readonly<Record<string, string>>;
 }
 
-export function rollCall(peers: readonly Peer[]): Roll {
-  const peerProblems = peers.map((peer) => [peer, peer.missing()] as const);
+export function findInstalledPeers(peers: readonly Peer[]): PeerAvailability {
+  const peerProblems = peers.map((peer) => [peer, peer.findMissingTools()] as const);
   return {
     present: peerProblems.flatMap(([peer, problem]) => (problem === undefined ? [peer] : [])),
     skipped: Object.fromEntries(
@@ -55,51 +55,51 @@ export function rollCall(peers: readonly Peer[]): Roll {
   };
 }
 
-export const describeSkipped = ({ skipped }: Roll): string[] =>
+export const describeSkipped = ({ skipped }: PeerAvailability): string[] =>
   Object.entries(skipped).map(([name, problem]) => `skipped ${name}: ${problem}`);
 
-const ENCODINGS: Readonly<Record<Options['text'], readonly Text[]>> = {
+const ENCODINGS: Readonly<Record<BenchOptions['text'], readonly ModelEncoding[]>> = {
   packed: ['packed'],
   faithful: ['faithful'],
   both: ['packed', 'faithful'],
 };
 
 function tasksFor(
-  { quick, text, only, beside }: Options,
+  { quick, text, only, beside }: BenchOptions,
   peers: readonly Peer[],
-  harness: Means,
-): Task[] {
+  harness: BenchHarness,
+): BenchTask[] {
   const currentBuild: PaxcheckBuild = {
-    who: OURS,
-    main: builtCopy(harness.newFolder(), harness.say),
-    root: ROOT,
+    name: PAXCHECK_NAME,
+    main: createBuiltCopy(harness.newFolder(), harness.log),
+    root: REPO_ROOT,
   };
   const builds: PaxcheckBuild[] =
     beside === undefined
       ? [currentBuild]
-      : [currentBuild, { who: EARLIER, main: join(beside, MAIN), root: beside }];
+      : [currentBuild, { name: OTHER_CHECKOUT_NAME, main: join(beside, CLI_ENTRY), root: beside }];
   const paxcheckOnlyTasks = quick
     ? []
-    : [...FAR, LONG].map((bounds) => exploring(bounds, [], [], [currentBuild]));
+    : [...LARGE_WORKLOADS, THREADING_WORKLOAD].map((bounds) => explorationTask(bounds, [], [], [currentBuild]));
   const explorations = [
-    ...(quick ? QUICK : YARDSTICK).map((bounds) =>
-      exploring(bounds, peers, ENCODINGS[text], builds),
+    ...(quick ? QUICK_WORKLOADS : STANDARD_WORKLOADS).map((bounds) =>
+      explorationTask(bounds, peers, ENCODINGS[text], builds),
     ),
     ...paxcheckOnlyTasks,
-    breakingA1(builds),
+    a1ViolationTask(builds),
   ];
-  const commands = [...starting(builds), ...(quick ? [] : driving(builds))];
+  const commands = [...startupTasks(builds), ...(quick ? [] : driveTasks(builds))];
   return [...(only === 'commands' ? [] : explorations), ...(only === 'peers' ? [] : commands)];
 }
 
 async function runTasks(
-  tasks: readonly Task[],
+  tasks: readonly BenchTask[],
   runs: number,
-  harness: Means,
+  harness: BenchHarness,
 ): Promise<TaskResults[]> {
   const taskResults: TaskResults[] = [];
   for (const task of tasks) {
-    harness.say(`${task.id}: ${task.title}`);
+    harness.log(`${task.id}: ${task.title}`);
     const { id, title, unit, right, goal } = task;
     taskResults.push({
       id,
@@ -107,7 +107,7 @@ async function runTasks(
       unit,
       right,
       ...(goal && { goal }),
-      results: await takeTurns(task, { runs, patience: MAX_REPEAT_SECONDS }, harness),
+      results: await measureInRounds(task, { runs, maxRepeatSeconds: MAX_REPEAT_SECONDS }, harness),
     });
   }
   return taskResults;
@@ -116,28 +116,28 @@ async function runTasks(
 /**
  * Runs the benchmark and logs its progress. Throws ToolError if paxcheck's sources do not compile.
  */
-export async function bench(
-  options: Options,
-  tempDirs: Workshop,
+export async function runBenchmark(
+  options: BenchOptions,
+  tempDirs: TempDirs,
   stopwatch: Stopwatch,
   log: (line: string) => void,
 ): Promise<BenchResults> {
   const { only, runs, quick } = options;
   const startedAt = new Date().toISOString();
-  const machine = thisMachine();
+  const machine = currentHostInfo();
   log(describeMachine(machine));
   const warning = loadWarning(machine);
   if (warning !== undefined) log(warning);
-  const availability = rollCall(
+  const availability = findInstalledPeers(
     only === 'micro' || only === 'commands'
       ? []
-      : [stateright, rumur, spin, tlc(options.tlc), limit],
+      : [stateright, rumur, spin, createTlcPeer(options.tlc), handWrittenC],
   );
   for (const line of describeSkipped(availability)) log(line);
-  const harness: Means = {
+  const harness: BenchHarness = {
     newFolder: tempDirs.newFolder,
     run: (program) => stopwatch.run(program),
-    say: log,
+    log,
   };
   const tasks =
     only === 'micro'
@@ -146,7 +146,7 @@ export async function bench(
   const microResults =
     only === 'peers' || only === 'commands'
       ? []
-      : microTimes(quick ? QUICK_SAMPLES : Math.max(runs, QUICK_SAMPLES), log);
+      : runMicroBenchmarks(quick ? QUICK_SAMPLES : Math.max(runs, QUICK_SAMPLES), log);
   const peers = Object.fromEntries(availability.present.map((peer) => [peer.name, peer.version()]));
   return {
     format: 'paxcheck-bench',

@@ -4,9 +4,9 @@
  */
 import { join } from 'node:path';
 import type { PaxcheckBuild } from './peers/ours.js';
-import { UNSAFE } from './peers/ours.js';
+import { UNSAFE_EXIT_CODE } from './peers/ours.js';
 import type { Contender } from './peers/peers.js';
-import type { Task } from './task.js';
+import type { BenchTask } from './task.js';
 
 /**
  * Creates a task for one CLI command. `args` receives the checkout's root, and the first output
@@ -19,25 +19,25 @@ const commandTask = (
   args: (root: string) => string[],
   expectedWord: string,
   exitCode = 0,
-): Task => ({
+): BenchTask => ({
   id,
   title,
   unit: 'answers',
   right: { count: 1 },
-  contenders: builds.map(({ who, main, root }): Contender => ({
-    who,
+  contenders: builds.map(({ name, main, root }): Contender => ({
+    who: name,
     mode: 'as it comes',
     prepare: async () => ({
       command: process.execPath,
       args: [main, ...args(root)],
       exitCode,
-      read: (output) =>
+      parseOutput: (output) =>
         output.split('\n')[0]!.includes(`${expectedWord}: `) ? { count: 1 } : undefined,
     }),
   })),
 });
 
-export const starting = (builds: readonly PaxcheckBuild[]): Task[] => [
+export const startupTasks = (builds: readonly PaxcheckBuild[]): BenchTask[] => [
   commandTask(builds, 'help', 'the list of commands', () => ['--help'], 'Usage'),
   commandTask(
     builds,
@@ -45,7 +45,7 @@ export const starting = (builds: readonly PaxcheckBuild[]): Task[] => [
     'a short log, and what its broken rule can cost',
     (root) => ['check', join(root, 'spec/examples/run.ndjson')],
     'unsafe',
-    UNSAFE,
+    UNSAFE_EXIT_CODE,
   ),
 ];
 
@@ -56,7 +56,7 @@ const ADAPTERS = {
   cluster: 'node.mjs',
 };
 
-export const driving = (builds: readonly PaxcheckBuild[]): Task[] =>
+export const driveTasks = (builds: readonly PaxcheckBuild[]): BenchTask[] =>
   Object.entries(ADAPTERS).map(([role, file]) =>
     commandTask(
       builds,

@@ -1,10 +1,10 @@
 /** The benchmark's exit codes. A wrong answer takes precedence over a timeout. */
 import type { TaskResults } from './results.js';
 
-export const EXIT = { done: 0, wrong: 1, gaveUp: 2, badInput: 3, usage: 64 } as const;
+export const EXIT_CODES = { done: 0, wrongAnswer: 1, timedOut: 2, badInput: 3, usage: 64 } as const;
 
 export function exitCodeOf(tasks: readonly TaskResults[]): number {
   const statuses = new Set(tasks.flatMap(({ results }) => results.map(({ status }) => status)));
-  if (statuses.has('wrong') || statuses.has('failed')) return EXIT.wrong;
-  return statuses.has('gave up') ? EXIT.gaveUp : EXIT.done;
+  if (statuses.has('wrong') || statuses.has('failed')) return EXIT_CODES.wrongAnswer;
+  return statuses.has('gave up') ? EXIT_CODES.timedOut : EXIT_CODES.done;
 }

@@ -14,7 +14,7 @@ const WINDOW_SLOTS = 8;
  * The number of slots between leader changes. SHORT_TERM_SLOTS is for traces with many elections.
  */
 const TERM_SLOTS = 20_000;
-export const SHORT_REIGN = WINDOW_SLOTS;
+export const SHORT_TERM_SLOTS = WINDOW_SLOTS;
 
 const header = (order: TraceHeader['order']): TraceHeader => ({
   format: 'paxos-trace',
@@ -118,12 +118,12 @@ function formatPlainTextLines(
 
 export interface LogFiles {
   readonly map: string;
-  readonly mapped: readonly string[];
+  readonly plainTextLogs: readonly string[];
   readonly totalOrderTrace: string;
   readonly invalidTrace: string;
   /** The line number of the invalid event in `invalidTrace`. */
-  readonly wrongLine: number;
-  readonly byNode: readonly string[];
+  readonly invalidLine: number;
+  readonly perNodeTraces: readonly string[];
   readonly events: number;
 }
 
@@ -152,14 +152,14 @@ export function writeLogs(folder: string, events: number, termSlots = TERM_SLOTS
     ]),
   );
   let count = 0;
-  let wrongLine = 0;
+  let invalidLine = 0;
   const addEvent = (nodeId: string, fieldsJson: string, value?: string): void => {
     const line = `{"at":"${nodeId}",${fieldsJson}${value === undefined ? '' : `,"value":"${value}"`}`;
     count++;
     validWriter.add(`${line}}`);
     const isInvalid =
-      wrongLine === 0 && count > events * 0.99 && fieldsJson.startsWith('"kind":"accepted"');
-    if (isInvalid) wrongLine = count + 1;
+      invalidLine === 0 && count > events * 0.99 && fieldsJson.startsWith('"kind":"accepted"');
+    if (isInvalid) invalidLine = count + 1;
     invalidWriter.add(
       isInvalid ? `{"at":"${nodeId}",${fieldsJson},"value":"not proposed"}` : `${line}}`,
     );
@@ -179,9 +179,9 @@ export function writeLogs(folder: string, events: number, termSlots = TERM_SLOTS
     file.close();
   return {
     ...paths,
-    wrongLine,
-    byNode: [...nodes.values()].map(({ path }) => path),
-    mapped: [...nodes.values()].map(({ mapped }) => mapped),
+    invalidLine,
+    perNodeTraces: [...nodes.values()].map(({ path }) => path),
+    plainTextLogs: [...nodes.values()].map(({ mapped }) => mapped),
     events: count,
   };
 }

@@ -1,10 +1,10 @@
 /** `npm run bench:logs`: measures checking long traces against JSON.parse of the same lines. */
 import { Command, CommanderError, InvalidArgumentError } from '@commander-js/extra-typings';
-import { builtCopy } from './peers/dist.js';
-import { Workshop } from './peers/files.js';
+import { createBuiltCopy } from './peers/dist.js';
+import { TempDirs } from './peers/files.js';
 import type { LogFiles } from './log-files.js';
-import { SHORT_REIGN, writeLogs } from './log-files.js';
-import { describeMachine, loadWarning, thisMachine } from './machine.js';
+import { SHORT_TERM_SLOTS, writeLogs } from './log-files.js';
+import { describeMachine, loadWarning, currentHostInfo } from './machine.js';
 import { median } from './statistics.js';
 import { Stopwatch } from './stopwatch.js';
 
@@ -38,7 +38,7 @@ interface LogBenchCase {
   readonly args: readonly string[];
   readonly exitCode: number;
   /** Text that the output must contain. */
-  readonly says: string;
+  readonly expectedOutput: string;
 }
 
 const parsePositiveInteger = (text: string): number => {
@@ -50,7 +50,7 @@ const parsePositiveInteger = (text: string): number => {
 /** Lists the commands to measure. `electionHeavy` holds the traces with many elections. */
 function benchCases(
   main: string,
-  { totalOrderTrace: log, invalidTrace, wrongLine, byNode, map, mapped }: LogFiles,
+  { totalOrderTrace: log, invalidTrace, invalidLine, perNodeTraces, map, plainTextLogs }: LogFiles,
   electionHeavy: LogFiles,
 ): LogBenchCase[] {
   return [
@@ -58,44 +58,44 @@ function benchCases(
       name: 'JSON.parse',
       args: ['--input-type=module', '-e', PARSE_SCRIPT, log],
       exitCode: 0,
-      says: '',
+      expectedOutput: '',
     },
-    { name: 'check, real order', args: [main, 'check', log], exitCode: 0, says: 'conforms' },
+    { name: 'check, real order', args: [main, 'check', log], exitCode: 0, expectedOutput: 'conforms' },
     {
       name: 'check, one line wrong',
       args: [main, 'check', invalidTrace],
       exitCode: 1,
-      says: `line ${wrongLine} breaks vote-has-proposal`,
+      expectedOutput: `line ${invalidLine} breaks vote-has-proposal`,
     },
     {
       name: 'check, node by node',
-      args: [main, 'check', ...byNode],
+      args: [main, 'check', ...perNodeTraces],
       exitCode: 0,
-      says: 'conforms',
+      expectedOutput: 'conforms',
     },
     {
       name: 'check, by a map',
-      args: [main, 'check', '--map', map, ...mapped],
+      args: [main, 'check', '--map', map, ...plainTextLogs],
       exitCode: 0,
-      says: 'conforms',
+      expectedOutput: 'conforms',
     },
     {
       name: 'check, many elections',
       args: [main, 'check', electionHeavy.totalOrderTrace],
       exitCode: 0,
-      says: 'conforms',
+      expectedOutput: 'conforms',
     },
     {
       name: '  one line wrong',
       args: [main, 'check', electionHeavy.invalidTrace],
       exitCode: 1,
-      says: `line ${electionHeavy.wrongLine} breaks vote-has-proposal`,
+      expectedOutput: `line ${electionHeavy.invalidLine} breaks vote-has-proposal`,
     },
     {
       name: '  node by node',
-      args: [main, 'check', ...electionHeavy.byNode],
+      args: [main, 'check', ...electionHeavy.perNodeTraces],
       exitCode: 0,
-      says: 'conforms',
+      expectedOutput: 'conforms',
     },
   ];
 }
@@ -104,11 +104,11 @@ async function measure(stopwatch: Stopwatch, benchCase: LogBenchCase): Promise<M
   const run = await stopwatch.run({
     command: process.execPath,
     args: benchCase.args,
-    read: () => undefined,
+    parseOutput: () => undefined,
   });
-  if (run.exitCode !== benchCase.exitCode || !run.output.includes(benchCase.says))
+  if (run.exitCode !== benchCase.exitCode || !run.output.includes(benchCase.expectedOutput))
     throw new Error(
-      `${benchCase.name}: expected exit code ${benchCase.exitCode} and "${benchCase.says}", got ${run.exitCode}: ${run.output.slice(0, 200)}${run.complaint}`,
+      `${benchCase.name}: expected exit code ${benchCase.exitCode} and "${benchCase.expectedOutput}", got ${run.exitCode}: ${run.output.slice(0, 200)}${run.stderrTail}`,
     );
   return run;
 }
@@ -121,19 +121,19 @@ async function runComparison(
   runs: number,
   maxSeconds: number,
 ): Promise<Map<string, number>> {
-  const tempDirs = new Workshop();
+  const tempDirs = new TempDirs();
   const stopwatch = new Stopwatch(tempDirs.folder, maxSeconds);
   process.once('SIGINT', () => {
     stopwatch.stop();
-    tempDirs.clear();
+    tempDirs.removeAll();
     process.exit(130);
   });
   try {
     const files = writeLogs(tempDirs.newFolder(), events);
     const cases = benchCases(
-      builtCopy(tempDirs.newFolder(), (line) => void process.stderr.write(`${line}\n`)),
+      createBuiltCopy(tempDirs.newFolder(), (line) => void process.stderr.write(`${line}\n`)),
       files,
-      writeLogs(tempDirs.newFolder(), events, SHORT_REIGN),
+      writeLogs(tempDirs.newFolder(), events, SHORT_TERM_SLOTS),
     );
     const measurements = new Map(cases.map(({ name }): [string, Measurement[]] => [name, []]));
     // Interleave the cases, so that background load affects all of them equally.
@@ -158,7 +158,7 @@ async function runComparison(
     );
     return seconds;
   } finally {
-    tempDirs.clear();
+    tempDirs.removeAll();
   }
 }
 
@@ -178,7 +178,7 @@ try {
     .exitOverride()
     .parse(process.argv)
     .opts();
-  const machine = thisMachine();
+  const machine = currentHostInfo();
   print(
     [describeMachine(machine), loadWarning(machine)]
       .filter((line) => line !== undefined)

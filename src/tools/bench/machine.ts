@@ -1,7 +1,7 @@
 /** Describes the host that timings were taken on, and warns if it is busy. */
 import { arch, cpus, loadavg, platform, release, totalmem } from 'node:os';
 
-export interface Machine {
+export interface HostInfo {
   readonly cpu: string;
   readonly cores: number;
   readonly memoryBytes: number;
@@ -11,7 +11,7 @@ export interface Machine {
   readonly load: number;
 }
 
-export function thisMachine(): Machine {
+export function currentHostInfo(): HostInfo {
   const processors = cpus();
   return {
     cpu: processors[0]?.model.trim() ?? 'unknown',
@@ -24,15 +24,15 @@ export function thisMachine(): Machine {
 }
 
 /** Where and when a recorded timing was taken. */
-export interface Taken {
+export interface TimingOrigin {
   /** An ISO date, such as 2026-12-24. */
   readonly date: string;
   /** The CPU model, core count and Node version. */
   readonly machine: string;
 }
 
-export function takenNow(): Taken {
-  const { cpu, cores, node } = thisMachine();
+export function currentTimingOrigin(): TimingOrigin {
+  const { cpu, cores, node } = currentHostInfo();
   return {
     date: new Date().toISOString().slice(0, 10),
     machine: `${cpu}, ${cores} cores, Node ${node}`,
@@ -42,10 +42,10 @@ export function takenNow(): Taken {
 const MAX_QUIET_LOAD = 0.5;
 
 /** Returns a warning if the load is too high for reliable timings, else undefined. */
-export const loadWarning = ({ load, cores }: Machine): string | undefined =>
+export const loadWarning = ({ load, cores }: HostInfo): string | undefined =>
   load > MAX_QUIET_LOAD
     ? `warning: load average ${load.toFixed(2)} on ${cores} cores: others are at work here, and times will be too long, those of 2 threads most of all`
     : undefined;
 
-export const describeMachine = ({ cpu, cores, memoryBytes, system, node, load }: Machine): string =>
+export const describeMachine = ({ cpu, cores, memoryBytes, system, node, load }: HostInfo): string =>
   `${cpu}, ${cores} cores, ${(memoryBytes / 2 ** 30).toFixed(1)} GB; ${system}; Node ${node}; load average ${load.toFixed(2)}`;

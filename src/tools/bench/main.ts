@@ -2,14 +2,14 @@
 import { CommanderError } from '@commander-js/extra-typings';
 import { describeChange } from './against.js';
 import { describeMicro, describeTask } from './results-text.js';
-import { EXIT, exitCodeOf } from './exit.js';
-import { Workshop } from './peers/files.js';
+import { EXIT_CODES, exitCodeOf } from './exit.js';
+import { TempDirs } from './peers/files.js';
 import { describeMachine, loadWarning } from './machine.js';
-import type { Options } from './options.js';
-import { optionsFrom } from './options.js';
+import type { BenchOptions } from './options.js';
+import { parseBenchOptions } from './options.js';
 import type { BenchResults } from './results.js';
 import { ResultsError, readResults, writeResults } from './results.js';
-import { bench, describeSkipped } from './bench.js';
+import { runBenchmark, describeSkipped } from './bench.js';
 import { Stopwatch } from './stopwatch.js';
 import { ToolError } from './peers/tools.js';
 
@@ -31,35 +31,35 @@ function describeResults(results: BenchResults, baseline: BenchResults | undefin
   ];
 }
 
-async function measure(options: Options): Promise<number> {
+async function measure(options: BenchOptions): Promise<number> {
   const baseline = options.against === undefined ? undefined : readResults(options.against);
-  const tempDirs = new Workshop();
+  const tempDirs = new TempDirs();
   const stopwatch = new Stopwatch(tempDirs.folder, options.maxSeconds);
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
       stopwatch.stop();
-      tempDirs.clear();
+      tempDirs.removeAll();
       process.exit(INTERRUPTED_EXIT_CODE);
     });
   }
   try {
-    const results = await bench(options, tempDirs, stopwatch, log);
+    const results = await runBenchmark(options, tempDirs, stopwatch, log);
     if (options.json !== undefined) writeResults(options.json, results);
     process.stdout.write(describeResults(results, baseline).join('\n'));
     return exitCodeOf(results.tasks);
   } finally {
-    tempDirs.clear();
+    tempDirs.removeAll();
   }
 }
 
 try {
-  process.exitCode = await measure(optionsFrom(process.argv.slice(2)));
+  process.exitCode = await measure(parseBenchOptions(process.argv.slice(2)));
 } catch (error) {
   // Commander has already printed the error or the help.
   if (error instanceof CommanderError)
-    process.exitCode = error.exitCode === 0 ? EXIT.done : EXIT.usage;
+    process.exitCode = error.exitCode === 0 ? EXIT_CODES.done : EXIT_CODES.usage;
   else if (error instanceof ResultsError || error instanceof ToolError) {
     log(`bench: ${error.message}`);
-    process.exitCode = error instanceof ResultsError ? EXIT.badInput : EXIT.wrong;
+    process.exitCode = error instanceof ResultsError ? EXIT_CODES.badInput : EXIT_CODES.wrongAnswer;
   } else throw error;
 }

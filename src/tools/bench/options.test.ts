@@ -1,21 +1,21 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { Workshop } from './peers/files.js';
-import { optionsFrom } from './options.js';
+import { TempDirs } from './peers/files.js';
+import { parseBenchOptions } from './options.js';
 import { readResults } from './results.js';
 
-const tempDirs = new Workshop();
+const tempDirs = new TempDirs();
 beforeAll(() => void vi.spyOn(process.stderr, 'write').mockReturnValue(true));
 afterAll(() => {
   vi.restoreAllMocks();
-  tempDirs.clear();
+  tempDirs.removeAll();
 });
 
 describe('benchmark options', () => {
   it('default to three runs, or one with --quick', () => {
     expect(
-      [[], ['--quick'], ['--quick', '--runs', '5']].map((args) => optionsFrom(args).runs),
+      [[], ['--quick'], ['--quick', '--runs', '5']].map((args) => parseBenchOptions(args).runs),
     ).toEqual([3, 1, 5]);
   });
 
@@ -28,7 +28,7 @@ describe('benchmark options', () => {
     ['--no-such-option'],
     ['what'],
   ])('%s %s is rejected', (...args) => {
-    expect(() => optionsFrom(args)).toThrow(expect.objectContaining({ exitCode: 1 }));
+    expect(() => parseBenchOptions(args)).toThrow(expect.objectContaining({ exitCode: 1 }));
   });
 
   it.each([

@@ -2,10 +2,10 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { MAIN } from './peers/dist.js';
-import { userFile } from './peers/files.js';
+import { CLI_ENTRY } from './peers/dist.js';
+import { resolveUserPath } from './peers/files.js';
 
-export interface Options {
+export interface BenchOptions {
   readonly quick: boolean;
   readonly runs: number;
   readonly maxSeconds: number;
@@ -29,28 +29,28 @@ Examples:
 Counts come before times: who counts other states than the right ones is reported as wrong, and not compared.
 Exit codes: 0 done, 1 somebody counts wrong or fails, 2 somebody ran out of time, 3 bad input, 64 wrong usage`;
 
-export const wholeNumber = (text: string): number => {
+export const parsePositiveInteger = (text: string): number => {
   if (!/^[1-9]\d{0,5}$/.test(text))
     throw new InvalidArgumentError('Expected a whole number above 0.');
   return Number(text);
 };
 
 const existingFile = (text: string): string => {
-  const file = userFile(text);
+  const file = resolveUserPath(text);
   if (!existsSync(file)) throw new InvalidArgumentError('There is no such file.');
   return file;
 };
 
 const builtCheckout = (text: string): string => {
-  const folder = userFile(text);
-  if (!existsSync(join(folder, MAIN)))
-    throw new InvalidArgumentError(`It has no ${MAIN}: run "npm ci && npm run build" there.`);
+  const folder = resolveUserPath(text);
+  if (!existsSync(join(folder, CLI_ENTRY)))
+    throw new InvalidArgumentError(`It has no ${CLI_ENTRY}: run "npm ci && npm run build" there.`);
   return folder;
 };
 
 /** Checks that the output file is writable now, instead of failing after hours of measuring. */
 const writableFile = (text: string): string => {
-  const file = userFile(text);
+  const file = resolveUserPath(text);
   try {
     accessSync(existsSync(file) ? file : dirname(file), constants.W_OK);
   } catch {
@@ -65,7 +65,7 @@ const DEFAULT_RUNS = 3;
  * Parses the arguments. Throws CommanderError, with exit code 0 for --help and non-zero for wrong
  * usage.
  */
-export function optionsFrom(args: readonly string[]): Options {
+export function parseBenchOptions(args: readonly string[]): BenchOptions {
   const command = new Command('npm run bench --')
     .description(
       'Measure the explorer beside Stateright, rumur, spin, TLC and a search by hand in C, on the same model, and its inner loops.',
@@ -74,7 +74,7 @@ export function optionsFrom(args: readonly string[]): Options {
     .option(
       '--runs <n>',
       'runs of each program, in turn; the median counts (default: 3, with --quick 1)',
-      wholeNumber,
+      parsePositiveInteger,
     )
     .addOption(
       new Option('--only <part>', 'one part only').choices(['peers', 'commands', 'micro'] as const),
@@ -87,7 +87,7 @@ export function optionsFrom(args: readonly string[]): Options {
         .choices(['packed', 'faithful', 'both'] as const)
         .default('packed' as const),
     )
-    .option('--max-seconds <s>', 'end a run that takes longer', wholeNumber, 900)
+    .option('--max-seconds <s>', 'end a run that takes longer', parsePositiveInteger, 900)
     .option(
       '--tlc <file>',
       'tla2tools.jar (default: TLA2TOOLS_JAR, or tla2tools.jar in the current folder)',

@@ -1,15 +1,15 @@
 /** Formats benchmark results for the terminal. */
-import { OURS, THREADS } from './peers/ours.js';
+import { PAXCHECK_NAME, THREAD_MODES } from './peers/ours.js';
 import type { MicroResult } from './loops/loops.js';
 import type { TaskResults } from './results.js';
-import type { Result } from './rounds.js';
-import { median, rangeText } from './statistics.js';
+import type { ContenderResult } from './rounds.js';
+import { median, formatRange } from './statistics.js';
 
 /**
  * Formats a table with two spaces between columns. The first `textColumns` columns are left-aligned
  * and the others right-aligned.
  */
-export function tableText(rows: readonly (readonly string[])[], textColumns: number): string[] {
+export function formatTable(rows: readonly (readonly string[])[], textColumns: number): string[] {
   const widths = rows[0]!.map((_, column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0)),
   );
@@ -25,7 +25,7 @@ const formatCount = (count: number): string => count.toLocaleString('en');
  */
 const baselineSeconds = ({ results }: TaskResults): number | undefined => {
   const [first] = results;
-  return first?.who === OURS && first.status === 'measured' ? median(first.times) : undefined;
+  return first?.who === PAXCHECK_NAME && first.status === 'measured' ? median(first.times) : undefined;
 };
 
 export function describeTask(task: TaskResults): string[] {
@@ -48,7 +48,7 @@ export function describeTask(task: TaskResults): string[] {
   );
   return [
     `${task.id}: ${task.title}`,
-    ...tableText([header, ...rows], 2),
+    ...formatTable([header, ...rows], 2),
     ...problemLines,
     ...describeGoal(task, baseline),
     ...describeThreads(task),
@@ -82,16 +82,16 @@ function describeGoal({ goal, results }: TaskResults, baseline: number | undefin
 /**
  * The goal for two threads, as a fraction of one thread's time. It applies from `minSeconds` on.
  */
-const TWO_THREAD_GOAL = { most: 0.6, from: 2 };
+const TWO_THREAD_GOAL = { maxRatio: 0.6, minSeconds: 2 };
 
 function describeThreads({ results }: TaskResults): string[] {
-  const [oneThread, twoThreads] = THREADS.map((threadMode) =>
+  const [oneThread, twoThreads] = THREAD_MODES.map((threadMode) =>
     results.find(
-      ({ who, mode, status }) => who === OURS && mode === threadMode && status === 'measured',
+      ({ who, mode, status }) => who === PAXCHECK_NAME && mode === threadMode && status === 'measured',
     ),
   );
   if (oneThread === undefined || twoThreads === undefined) return [];
-  const limit = median(oneThread.times) < TWO_THREAD_GOAL.from ? 1 : TWO_THREAD_GOAL.most;
+  const limit = median(oneThread.times) < TWO_THREAD_GOAL.minSeconds ? 1 : TWO_THREAD_GOAL.maxRatio;
   const achieved = median(twoThreads.times) / median(oneThread.times);
   const goal = `  goal: two threads in at most ${limit} of the time of one`;
   if (achieved <= limit) return [`${goal}; met with ${achieved.toFixed(2)}`];
@@ -107,7 +107,7 @@ function describeThreads({ results }: TaskResults): string[] {
 }
 
 function resultRow(
-  { who, mode, status, answer, times, peakBytes }: Result,
+  { who, mode, status, answer, times, peakBytes }: ContenderResult,
   baseline: number | undefined,
   countsStates: boolean,
 ): string[] {
@@ -126,7 +126,7 @@ function resultRow(
     mode,
     count,
     time.toFixed(2),
-    rangeText(times, 2),
+    formatRange(times, 2),
     baseline === undefined ? '-' : (time / baseline).toFixed(2),
     ...memory,
   ];
@@ -137,11 +137,11 @@ export function describeMicro(micro: readonly MicroResult[]): string[] {
     id,
     per,
     median(samples).toFixed(1),
-    rangeText(samples, 1),
+    formatRange(samples, 1),
   ]);
   return [
     'Inner loops, ns each',
-    ...tableText([['what', 'per', 'median ns', 'min–max ns'], ...rows], 2),
+    ...formatTable([['what', 'per', 'median ns', 'min–max ns'], ...rows], 2),
     '',
   ];
 }

@@ -3,23 +3,23 @@
  * times are in seconds and microbenchmark times in nanoseconds.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { Answer } from './peers/peers.js';
-import type { Machine } from './machine.js';
+import type { BenchAnswer } from './peers/peers.js';
+import type { HostInfo } from './machine.js';
 import type { MicroResult } from './loops/loops.js';
-import type { Result } from './rounds.js';
-import type { Task } from './task.js';
+import type { ContenderResult } from './rounds.js';
+import type { BenchTask } from './task.js';
 
-export interface TaskResults extends Pick<Task, 'id' | 'title' | 'unit' | 'goal'> {
+export interface TaskResults extends Pick<BenchTask, 'id' | 'title' | 'unit' | 'goal'> {
   /** The expected answer. */
-  readonly right: Answer;
-  readonly results: readonly Result[];
+  readonly right: BenchAnswer;
+  readonly results: readonly ContenderResult[];
 }
 
 export interface BenchResults {
   readonly format: 'paxcheck-bench';
   readonly version: 1;
   readonly startedAt: string;
-  readonly machine: Machine;
+  readonly machine: HostInfo;
   readonly runs: number;
   /** Each peer's version string, by name. */
   readonly peers: Readonly<Record<string, string>>;

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { describeTask } from './results-text.js';
 import type { Contender, Peer } from './peers/peers.js';
 import { exitCodeOf } from './exit.js';
-import { takeTurns } from './rounds.js';
-import { describeSkipped, rollCall } from './bench.js';
-import type { Run } from './stopwatch.js';
-import type { Task } from './task.js';
+import { measureInRounds } from './rounds.js';
+import { describeSkipped, findInstalledPeers } from './bench.js';
+import type { ProcessRun } from './stopwatch.js';
+import type { BenchTask } from './task.js';
 
 const EXPECTED = { count: 17, depth: 3 };
 
@@ -13,10 +13,10 @@ const EXPECTED = { count: 17, depth: 3 };
 const fakeContender = (name: string, count: number, depth = EXPECTED.depth): Contender => ({
   who: name,
   mode: 'fake',
-  prepare: async () => ({ command: name, args: [], read: () => ({ count, depth }) }),
+  prepare: async () => ({ command: name, args: [], parseOutput: () => ({ count, depth }) }),
 });
 
-const taskWith = (...contenders: Contender[]): Task => ({
+const taskWith = (...contenders: Contender[]): BenchTask => ({
   id: 'fake',
   title: 'a fake task',
   unit: 'states',
@@ -24,23 +24,23 @@ const taskWith = (...contenders: Contender[]): Task => ({
   contenders,
 });
 
-async function runRounds(task: Task, runs = 1, seconds: Readonly<Record<string, number>> = {}) {
+async function runRounds(task: BenchTask, runs = 1, seconds: Readonly<Record<string, number>> = {}) {
   const order: string[] = [];
-  const run = async ({ command }: { command: string }): Promise<Run> => {
+  const run = async ({ command }: { command: string }): Promise<ProcessRun> => {
     order.push(command);
     return {
       seconds: seconds[command] ?? 1,
       peakBytes: undefined,
       output: '',
-      complaint: '',
+      stderrTail: '',
       exitCode: 0,
-      tooSlow: false,
+      hasTimedOut: false,
     };
   };
-  const results = await takeTurns(
+  const results = await measureInRounds(
     task,
-    { runs, patience: 100 },
-    { newFolder: () => '', run, say: () => {} },
+    { runs, maxRepeatSeconds: 100 },
+    { newFolder: () => '', run, log: () => {} },
   );
   return { order, results, tasks: [{ ...task, results }] };
 }
@@ -122,7 +122,7 @@ describe('benchmark rounds', () => {
 
   it('report a goal as met or missed, with the reason if it is missed', async () => {
     const goalLine = async (seconds: number): Promise<string | undefined> => {
-      const task: Task = {
+      const task: BenchTask = {
         ...taskWith(fakeContender('paxcheck', 17), fakeContender('peer', 17)),
         goal: { most: 0.5, of: { who: 'peer', mode: 'fake' }, reason: 'because' },
       };
@@ -151,11 +151,11 @@ describe('peer detection', () => {
   it('reports a missing peer as skipped, with the command that installs it', () => {
     const fakePeer = (name: string, missing?: string): Peer => ({
       name,
-      missing: () => missing,
+      findMissingTools: () => missing,
       version: () => '1',
       contenders: () => [],
     });
-    const availability = rollCall([
+    const availability = findInstalledPeers([
       fakePeer('here'),
       fakePeer('away', 'no away here; on Debian: apt-get install away'),
     ]);

@@ -3,24 +3,24 @@
  * slowdown affects all of them equally. A contender with a wrong answer is dropped, and its times
  * are not compared.
  */
-import type { Answer, Contender, Program } from './peers/peers.js';
-import type { Run } from './stopwatch.js';
-import type { Task } from './task.js';
+import type { BenchAnswer, Contender, Program } from './peers/peers.js';
+import type { ProcessRun } from './stopwatch.js';
+import type { BenchTask } from './task.js';
 
 /**
  * `gave up`: the run hit the time limit. `failed`: the program did not compile or did not finish
  * normally.
  */
-export type Status = 'measured' | 'wrong' | 'failed' | 'gave up';
+export type ContenderStatus = 'measured' | 'wrong' | 'failed' | 'gave up';
 
-export interface Result {
+export interface ContenderResult {
   /** The name of the program. Results files contain this property name. */
   readonly who: string;
   readonly mode: string;
-  status: Status;
+  status: ContenderStatus;
   /** The reason why the status is not `measured`. */
   detail?: string;
-  answer?: Answer;
+  answer?: BenchAnswer;
   /** The wall-clock seconds of each run. */
   readonly times: number[];
   peakBytes?: number;
@@ -28,30 +28,30 @@ export interface Result {
   cores?: number[];
 }
 
-export interface Rules {
+export interface RoundOptions {
   readonly runs: number;
   /** A contender whose first run takes longer than this is not run again. */
-  readonly patience: number;
+  readonly maxRepeatSeconds: number;
 }
 
-export interface Means {
+export interface BenchHarness {
   /** Creates a new, empty folder for exclusive use. */
   readonly newFolder: () => string;
-  readonly run: (program: Program) => Promise<Run>;
-  readonly say: (line: string) => void;
+  readonly run: (program: Program) => Promise<ProcessRun>;
+  readonly log: (line: string) => void;
 }
 
 interface Participant {
   readonly program: Program;
-  readonly result: Result;
+  readonly result: ContenderResult;
 }
 
 /** Measures all contenders of the task, and returns their results in the task's order. */
-export async function takeTurns(task: Task, options: Rules, harness: Means): Promise<Result[]> {
-  const results: Result[] = [];
+export async function measureInRounds(task: BenchTask, options: RoundOptions, harness: BenchHarness): Promise<ContenderResult[]> {
+  const results: ContenderResult[] = [];
   const participants: Participant[] = [];
   for (const contender of task.contenders) {
-    const result: Result = {
+    const result: ContenderResult = {
       who: contender.who,
       mode: contender.mode,
       status: 'measured',
@@ -65,11 +65,11 @@ export async function takeTurns(task: Task, options: Rules, harness: Means): Pro
     for (const participant of round % 2 === 1 ? participants : [...participants].reverse()) {
       if (
         participant.result.status !== 'measured' ||
-        participant.result.times[0]! > options.patience
+        participant.result.times[0]! > options.maxRepeatSeconds
       )
         continue;
       recordRun(task, participant, await harness.run(participant.program));
-      harness.say(`  round ${round} of ${options.runs}: ${describeResult(participant.result)}`);
+      harness.log(`  round ${round} of ${options.runs}: ${describeResult(participant.result)}`);
     }
   }
   return results;
@@ -77,31 +77,31 @@ export async function takeTurns(task: Task, options: Rules, harness: Means): Pro
 
 async function tryPrepare(
   contender: Contender,
-  result: Result,
-  harness: Means,
+  result: ContenderResult,
+  harness: BenchHarness,
 ): Promise<Program | undefined> {
   try {
     return await contender.prepare(harness.newFolder());
   } catch (error) {
     result.status = 'failed';
     result.detail = error instanceof Error ? error.message : String(error);
-    harness.say(`  ${describeResult(result)}`);
+    harness.log(`  ${describeResult(result)}`);
     return undefined;
   }
 }
 
 function recordRun(
-  { right: expected, unit }: Task,
+  { right: expected, unit }: BenchTask,
   { program, result }: Participant,
-  run: Run,
+  run: ProcessRun,
 ): void {
-  const answer = run.exitCode === (program.exitCode ?? 0) ? program.read(run.output) : undefined;
-  if (run.tooSlow) fail(result, 'gave up', `no answer after ${run.seconds.toFixed(0)} s`);
+  const answer = run.exitCode === (program.exitCode ?? 0) ? program.parseOutput(run.output) : undefined;
+  if (run.hasTimedOut) fail(result, 'gave up', `no answer after ${run.seconds.toFixed(0)} s`);
   else if (answer === undefined)
     fail(
       result,
       'failed',
-      `exit code ${run.exitCode ?? 'none'}: ${run.complaint || run.output.trim().slice(-300)}`,
+      `exit code ${run.exitCode ?? 'none'}: ${run.stderrTail || run.output.trim().slice(-300)}`,
     );
   else if (answer.count !== expected.count)
     fail(result, 'wrong', `${answer.count} ${unit}, but ${expected.count} is right`);
@@ -115,11 +115,11 @@ function recordRun(
     result.peakBytes = Math.max(result.peakBytes ?? 0, run.peakBytes);
 }
 
-function fail(result: Result, status: Status, detail: string): void {
+function fail(result: ContenderResult, status: ContenderStatus, detail: string): void {
   result.status = status;
   result.detail = detail;
   result.times.length = 0;
 }
 
-const describeResult = ({ who, mode, status, detail, times }: Result): string =>
+const describeResult = ({ who, mode, status, detail, times }: ContenderResult): string =>
   `${who}, ${mode}: ${status === 'measured' ? `${times.at(-1)!.toFixed(2)} s` : `${status}: ${detail ?? ''}`}`;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { median, rangeText } from './statistics.js';
-import { tableText } from './results-text.js';
+import { median, formatRange } from './statistics.js';
+import { formatTable } from './results-text.js';
 
 describe('statistics', () => {
   it.each([
@@ -13,13 +13,13 @@ describe('statistics', () => {
   });
 
   it('a single run has no range', () => {
-    expect(rangeText([1.234], 2)).toBe('one run');
-    expect(rangeText([2, 1.234], 2)).toBe('1.23–2.00');
+    expect(formatRange([1.234], 2)).toBe('one run');
+    expect(formatRange([2, 1.234], 2)).toBe('1.23–2.00');
   });
 
   it('tables align text left and numbers right', () => {
     expect(
-      tableText(
+      formatTable(
         [
           ['who', 's'],
           ['us', '10.5'],

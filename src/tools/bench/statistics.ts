@@ -7,11 +7,11 @@ export function median(numbers: readonly number[]): number {
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }
 
-export const least = (numbers: readonly number[]): number => Math.min(...numbers);
-export const most = (numbers: readonly number[]): number => Math.max(...numbers);
+export const minimum = (numbers: readonly number[]): number => Math.min(...numbers);
+export const maximum = (numbers: readonly number[]): number => Math.max(...numbers);
 
 /** Formats the range as `1.20–1.31`, or as `one run` for a single measurement. */
-export const rangeText = (numbers: readonly number[], digits: number): string =>
+export const formatRange = (numbers: readonly number[], digits: number): string =>
   numbers.length < 2
     ? 'one run'
-    : `${least(numbers).toFixed(digits)}–${most(numbers).toFixed(digits)}`;
+    : `${minimum(numbers).toFixed(digits)}–${maximum(numbers).toFixed(digits)}`;

@@ -8,17 +8,17 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Program } from './peers/peers.js';
 
-export interface Run {
+export interface ProcessRun {
   readonly seconds: number;
   /** The CPU time of all its threads. On a busy machine it is more reliable than `seconds`. */
   readonly cpuSeconds?: number;
   readonly peakBytes: number | undefined;
   readonly output: string;
   /** The last part of the process's stderr. */
-  readonly complaint: string;
+  readonly stderrTail: string;
   /** Null if a signal ended the process. */
   readonly exitCode: number | null;
-  readonly tooSlow: boolean;
+  readonly hasTimedOut: boolean;
 }
 
 const GNU_TIME = '/usr/bin/time';
@@ -50,7 +50,7 @@ export class Stopwatch {
   /**
    * Runs and measures the program. Never rejects: a failure to start is reported in `stderrTail`.
    */
-  async run({ command, args }: Program): Promise<Run> {
+  async run({ command, args }: Program): Promise<ProcessRun> {
     const usageFile = join(this.folder, 'usage');
     // GNU time reads the usage from the kernel after the process ends. It adds a millisecond to
     // every contender.
@@ -89,9 +89,9 @@ export class Stopwatch {
       seconds,
       ...(this.measuresMemory ? readUsageFile(usageFile) : { peakBytes: undefined }),
       output,
-      complaint: stderrTail.trim(),
+      stderrTail: stderrTail.trim(),
       exitCode,
-      tooSlow: hasTimedOut,
+      hasTimedOut,
     };
   }
 
@@ -110,7 +110,7 @@ export class Stopwatch {
  * Parses GNU time's output: kilobytes and seconds, preceded by a line about the exit code if that
  * is not 0.
  */
-function readUsageFile(file: string): Pick<Run, 'cpuSeconds' | 'peakBytes'> {
+function readUsageFile(file: string): Pick<ProcessRun, 'cpuSeconds' | 'peakBytes'> {
   try {
     const [kilobytes, user, system] = readFileSync(file, 'utf8')
       .trim()

@@ -1,37 +1,37 @@
 /** Defines benchmark tasks. A task has one expected answer and a list of contenders. */
-import type { Answer, Contender, Peer, Text } from './peers/peers.js';
+import type { BenchAnswer, Contender, Peer, ModelEncoding } from './peers/peers.js';
 import type { PaxcheckBuild } from './peers/ours.js';
-import { oursAtA1, oursExploring } from './peers/ours.js';
-import type { Bounds } from './peers/yardstick.js';
-import { FASTEST } from './peers/stateright.js';
-import { A1_ACTIONS, boundsId, depthOf } from './peers/yardstick.js';
+import { paxcheckA1Contender, paxcheckContenders } from './peers/ours.js';
+import type { Workload } from './peers/yardstick.js';
+import { FASTEST_PEER } from './peers/stateright.js';
+import { A1_ACTIONS, workloadId, expectedDepth } from './peers/yardstick.js';
 
 /**
  * The speed goal for the first contender: at most `most` seconds, or that fraction of the time of
  * the peer in `of`.
  */
-export interface Goal {
+export interface SpeedGoal {
   readonly most: number;
   readonly of: { readonly who: string; readonly mode: string } | 'seconds';
   /** Why the goal has not been met so far, if known. */
   readonly reason?: string;
 }
 
-export interface Task {
+export interface BenchTask {
   /** A unique id that is stable across versions, because results are compared by it. */
   readonly id: string;
   readonly title: string;
   readonly unit: 'states' | 'actions' | 'answers';
   /** The expected answer. Results files contain this property name. */
-  readonly right: Answer;
-  readonly goal?: Goal;
+  readonly right: BenchAnswer;
+  readonly goal?: SpeedGoal;
   /** Ratios refer to the first contender. */
   readonly contenders: readonly Contender[];
 }
 
 const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
-const titleOf = ({ acceptors, ballots, slots, isRegister, values, symmetry }: Bounds): string =>
+const titleOf = ({ acceptors, ballots, slots, isRegister, values, symmetry }: Workload): string =>
   [
     plural(acceptors, 'acceptor'),
     plural(ballots, 'ballot'),
@@ -47,39 +47,39 @@ const STARTUP_BOUND_STATES = 1_000_000;
 const COLD_START_REASON =
   'the time is the start of Node, and code that runs once, before anything is compiled for speed';
 
-export const exploring = (
-  bounds: Bounds,
+export const explorationTask = (
+  bounds: Workload,
   peers: readonly Peer[],
-  encodings: readonly Text[],
+  encodings: readonly ModelEncoding[],
   builds: readonly PaxcheckBuild[],
-): Task => ({
-  id: boundsId(bounds),
+): BenchTask => ({
+  id: workloadId(bounds),
   title: titleOf(bounds),
   unit: 'states',
-  right: { count: bounds.states, depth: depthOf(bounds) },
+  right: { count: bounds.states, depth: expectedDepth(bounds) },
   ...(bounds.goal !== undefined && {
     goal: {
       most: bounds.goal,
-      of: FASTEST,
+      of: FASTEST_PEER,
       ...(bounds.states < STARTUP_BOUND_STATES && { reason: COLD_START_REASON }),
     },
   }),
   contenders: [
-    ...builds.flatMap((build) => oursExploring(bounds, build)),
+    ...builds.flatMap((build) => paxcheckContenders(bounds, build)),
     ...peers
       .filter(
-        ({ knowsAll }) =>
-          knowsAll === true || (bounds.slots === undefined && bounds.isRegister !== true),
+        ({ supportsAllProtocols }) =>
+          supportsAllProtocols === true || (bounds.slots === undefined && bounds.isRegister !== true),
       )
       .flatMap((peer) => encodings.flatMap((encoding) => peer.contenders(bounds, encoding))),
   ],
 });
 
-export const breakingA1 = (builds: readonly PaxcheckBuild[]): Task => ({
+export const a1ViolationTask = (builds: readonly PaxcheckBuild[]): BenchTask => ({
   id: 'A1',
   title: 'the acceptor of the blog post (mutant A1) to its shortest violation',
   unit: 'actions',
   right: { count: A1_ACTIONS },
   goal: { most: A1_GOAL_SECONDS, of: 'seconds', reason: COLD_START_REASON },
-  contenders: builds.map(oursAtA1),
+  contenders: builds.map(paxcheckA1Contender),
 });

@@ -1,10 +1,10 @@
 /** Formats the cells and tables of spec/results.md. */
 import { count } from '../../base/base.js';
 import type { Comparison } from '../tla/comparison.js';
-import type { Ours } from '../tla/ours.js';
-import type { Answer } from '../tla/tlc.js';
+import type { EngineOutcome } from '../tla/ours.js';
+import type { TlcOutcome } from '../tla/tlc.js';
 
-export const answer = (outcome: Ours | Answer | undefined): string => {
+export const formatOutcome = (outcome: EngineOutcome | TlcOutcome | undefined): string => {
   if (outcome?.kind === 'holds') return `${count(outcome.distinct)} / ${outcome.depth}`;
   return outcome?.kind === 'broken' ? `${outcome.invariant} ${outcome.length}` : '';
 };
@@ -12,13 +12,13 @@ export const answer = (outcome: Ours | Answer | undefined): string => {
 /**
  * Formats TLC's result relative to the engine's. Its time is shown only if the machine is recorded.
  */
-export function theirs({ agrees, tlc, why: skipReason, taken }: Comparison): string {
+export function formatTlcCell({ agrees, tlc, why: skipReason, taken }: Comparison): string {
   if (tlc === undefined || tlc.kind === 'not finished') return skipReason ?? '';
   const seconds = taken !== undefined && 'seconds' in tlc ? [`${tlc.seconds.toFixed(0)} s`] : [];
-  return [agrees === true ? 'the same' : `DIFFERS: ${answer(tlc)}`, ...seconds].join(', ');
+  return [agrees === true ? 'the same' : `DIFFERS: ${formatOutcome(tlc)}`, ...seconds].join(', ');
 }
 
-export const table = (
+export const markdownTable = (
   header: readonly string[],
   rows: readonly (readonly string[])[],
 ): string[] => [
@@ -27,4 +27,4 @@ export const table = (
   ...rows.map((cells) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`),
 ];
 
-export const idOf = ({ name }: Comparison): string => name.slice(0, name.indexOf(' '));
+export const leadingIdOf = ({ name }: Comparison): string => name.slice(0, name.indexOf(' '));

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
-import type { Recorded } from '../tla/comparison.js';
+import type { RecordedComparisons } from '../tla/comparison.js';
 import type { RecordedSearch } from './explored.js';
-import { askExplore, SEARCHES } from './explored.js';
+import { runSearch, SEARCHES } from './explored.js';
 
 const readSpecJson = (name: string): unknown =>
   JSON.parse(readFileSync(new URL(`../../../spec/${name}`, import.meta.url), 'utf8'));
 const { searches } = readSpecJson('results.json') as { searches: RecordedSearch[] };
-const { rows } = readSpecJson('tla/results.json') as Recorded;
+const { rows } = readSpecJson('tla/results.json') as RecordedComparisons;
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 /** Selects every search for the slow tests, except that the longest needs PAXCHECK_SLOW=all. */
@@ -39,7 +39,7 @@ describe('the recorded searches (spec/results.json)', () => {
     'match the current engine: $protocol $id $bounds',
     (search) => {
       const { protocol, id, bounds } = search;
-      expect(askExplore({ protocol, ...(id !== undefined && { id }), bounds })).toEqual(search);
+      expect(runSearch({ protocol, ...(id !== undefined && { id }), bounds })).toEqual(search);
     },
   );
 

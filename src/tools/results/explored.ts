@@ -14,21 +14,21 @@ import {
   BOUNDS_OF_RECONFIGURATION,
   RECONFIGURATION_MUTANTS,
 } from '../../../model/mutants/reconfiguration-mutants.js';
-import { ballotsFor, REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
-import type { WholeMutantId } from '../../../model/whole-log/mutants.js';
-import { WHOLE_MUTANTS } from '../../../model/whole-log/mutants.js';
+import { ballotsForRegisterMutant, REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
+import type { WholeLogMutantId } from '../../../model/whole-log/mutants.js';
+import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
 import { replicas } from '../../../model/replica/replica.js';
 import { synod } from '../../../model/synod.js';
 import { wholeCluster } from '../../../model/whole-log/cluster.js';
 import type { Exploration } from '../../engine/engine.js';
 import { explore } from '../../engine/engine.js';
-import type { Relative } from '../../engine/recipe.js';
-import { protocolOf } from '../../engine/recipe.js';
+import type { ProtocolFamily } from '../../engine/recipe.js';
+import { buildProtocol } from '../../engine/recipe.js';
 import { exploreProtocol } from '../../engine/protocol.js';
 
 /** The bounds of a search. Each family's `boundsLegend` says what the numbers mean. */
-export type Bounds = readonly number[];
+export type SearchBounds = readonly number[];
 
 /** The fields that the mutants of all protocol families share. */
 type MutantSummary = Pick<Mutant, 'id' | 'title' | 'breaks'>;
@@ -45,11 +45,11 @@ interface Family {
   /** The family's heading in spec/results.md. */
   readonly title: string;
   /** The meaning of the numbers in the family's bounds. */
-  readonly boundsAre: string;
-  readonly bugs: readonly MutantSummary[];
+  readonly boundsLegend: string;
+  readonly mutants: readonly MutantSummary[];
   /** Returns the bounds at which a mutant is explored. */
-  readonly bounds: (id: string) => readonly Bounds[];
-  readonly find: (id: string, bounds: Bounds) => SearchOutcome;
+  readonly bounds: (id: string) => readonly SearchBounds[];
+  readonly explore: (id: string, bounds: SearchBounds) => SearchOutcome;
 }
 
 const findMutant = <M extends MutantSummary>(mutants: readonly M[], id: string): M =>
@@ -59,14 +59,14 @@ const findMutant = <M extends MutantSummary>(mutants: readonly M[], id: string):
  * Extra bounds: A24 violates nothing in two ballots, A25 violates more in three, and H8 has few
  * states.
  */
-const EXTRA_BOUNDS: Readonly<Record<string, readonly Bounds[]>> = {
+const EXTRA_BOUNDS: Readonly<Record<string, readonly SearchBounds[]>> = {
   A24: [[3, 2, 2]],
   A25: [[3, 3, 2]],
   H8: [[3, 4, 2]],
 };
 
 /** Returns the three-acceptor bounds that have a known result for this mutant. */
-const threeAcceptorBounds = (id: string): readonly Bounds[] => {
+const threeAcceptorBounds = (id: string): readonly SearchBounds[] => {
   const knownBounds = KNOWN_LENGTHS.filter((row) => row.id === id && row.acceptors === 3).map(
     ({ acceptors, ballots, values }) => [acceptors, ballots, values],
   );
@@ -90,10 +90,10 @@ const LEASE_TITLES = Object.keys(LEASE_MUTANTS) as (keyof typeof LEASE_MUTANTS)[
  * then slots and values where they apply.
  */
 const exploreWithEngine =
-  (protocol?: Relative): Family['find'] =>
+  (protocol?: ProtocolFamily): Family['explore'] =>
   (mutant, [acceptors = 0, ballots = 0, ...otherBounds]) =>
     explore(
-      protocolOf({
+      buildProtocol({
         ...(protocol !== undefined && { protocol }),
         mutant,
         acceptors,
@@ -106,57 +106,57 @@ const exploreWithEngine =
 export const FAMILIES = {
   synod: {
     title: 'One decision',
-    boundsAre: 'acceptors, ballots, values',
-    bugs: MUTANTS,
+    boundsLegend: 'acceptors, ballots, values',
+    mutants: MUTANTS,
     bounds: threeAcceptorBounds,
-    find: exploreWithEngine(),
+    explore: exploreWithEngine(),
   },
   register: {
     title: 'Registers',
-    boundsAre: 'acceptors, ballots',
-    bugs: REGISTER_MUTANTS,
-    bounds: (id) => [[3, ballotsFor(findMutant(REGISTER_MUTANTS, id))]],
-    find: exploreWithEngine('register'),
+    boundsLegend: 'acceptors, ballots',
+    mutants: REGISTER_MUTANTS,
+    bounds: (id) => [[3, ballotsForRegisterMutant(findMutant(REGISTER_MUTANTS, id))]],
+    explore: exploreWithEngine('register'),
   },
   multi: {
     title: 'Logs of many decisions',
-    boundsAre: 'acceptors, ballots, slots, values of each slot',
-    bugs: LOG_MUTANTS,
+    boundsLegend: 'acceptors, ballots, slots, values of each slot',
+    mutants: LOG_MUTANTS,
     bounds: () => [[3, BALLOTS_OF_LOG_MUTANTS, 2, 2]],
-    find: exploreWithEngine('multi'),
+    explore: exploreWithEngine('multi'),
   },
   execution: {
     title: 'Nodes that execute a log',
-    boundsAre: 'nodes, slots',
-    bugs: REPLICA_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
+    boundsLegend: 'nodes, slots',
+    mutants: REPLICA_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
     bounds: () => [[2, 2]],
-    find: (id, [nodes, slots]) =>
+    explore: (id, [nodes, slots]) =>
       exploreProtocol(
         replicas(nodes!, slots!, REPLICA_MUTANTS.find((mutant) => mutant.id === id)!.parts),
       ),
   },
   reconfiguration: {
     title: 'Logs that decide about their members',
-    boundsAre: 'acceptors, ballots, slots, values of each slot',
-    bugs: RECONFIGURATION_MUTANTS,
+    boundsLegend: 'acceptors, ballots, slots, values of each slot',
+    mutants: RECONFIGURATION_MUTANTS,
     // With five acceptors, {a1, a2, a3} is replaced by {a3, a4, a5}.
     bounds: (id) => [RECONFIGURATION_BOUNDS, ...(id === 'R1' ? [[5, 2, 1, 2]] : [])],
-    find: exploreWithEngine('reconfiguration'),
+    explore: exploreWithEngine('reconfiguration'),
   },
   fast: {
     title: 'Fast ballots',
-    boundsAre: 'acceptors, ballots, values',
-    bugs: FAST_MUTANTS,
+    boundsLegend: 'acceptors, ballots, values',
+    mutants: FAST_MUTANTS,
     bounds: (id) => [[findMutant(FAST_MUTANTS, id).acceptors, BALLOTS_OF_FAST_MUTANTS, 2]],
-    find: exploreWithEngine('fast'),
+    explore: exploreWithEngine('fast'),
   },
   lease: {
     title: 'Reads under a lease',
-    boundsAre: 'ticks of the term and of the drift',
+    boundsLegend: 'ticks of the term and of the drift',
     // Lease mutants have no ids, so their titles are used.
-    bugs: LEASE_TITLES.map((title) => ({ id: title, title, breaks: 'agreement' })),
+    mutants: LEASE_TITLES.map((title) => ({ id: title, title, breaks: 'agreement' })),
     bounds: () => [[3, 1]],
-    find: (id, [term, drift]) =>
+    explore: (id, [term, drift]) =>
       exploreProtocol(
         leaseProtocol(
           { term: term!, drift: drift!, bounds: { time: 3, slots: 1 } },
@@ -166,22 +166,22 @@ export const FAMILIES = {
   },
   whole: {
     title: 'Logs that are adopted as a whole',
-    boundsAre: 'acceptors, ballots, entries',
-    bugs: WHOLE_MUTANTS.map(({ id }) => ({ id, title: id, breaks: 'agreement' })),
+    boundsLegend: 'acceptors, ballots, entries',
+    mutants: WHOLE_LOG_MUTANTS.map(({ id }) => ({ id, title: id, breaks: 'agreement' })),
     bounds: (id) =>
-      WHOLE_MUTANTS.filter((mutant) => mutant.id === id).map(({ ballots, length }) => [
+      WHOLE_LOG_MUTANTS.filter((mutant) => mutant.id === id).map(({ ballots, length }) => [
         3,
         ballots,
         length,
       ]),
-    find: (id, [acceptors, ballots, length]) =>
+    explore: (id, [acceptors, ballots, length]) =>
       exploreProtocol(
         wholeCluster({
           stamp: 'entry',
           acceptors: acceptors!,
           ballots: ballots!,
           length: length!,
-          without: id as WholeMutantId,
+          without: id as WholeLogMutantId,
         }),
         { maxStates: Infinity },
       ),
@@ -190,14 +190,14 @@ export const FAMILIES = {
 
 export type FamilyName = keyof typeof FAMILIES;
 
-export interface Search {
+export interface SearchSpec {
   readonly protocol: FamilyName;
   /** The mutant's id. If absent, the reference protocol is explored with `--reduce`. */
   readonly id?: string;
-  readonly bounds: Bounds;
+  readonly bounds: SearchBounds;
 }
 
-export interface RecordedSearch extends Search {
+export interface RecordedSearch extends SearchSpec {
   /**
    * The counterexample length of each violated property, shortest first. Null marks an unreachable
    * possibility.
@@ -209,7 +209,7 @@ export interface RecordedSearch extends Search {
   readonly depth?: number;
 }
 
-const REDUCED_BOUNDS: readonly Bounds[] = [
+const REDUCED_BOUNDS: readonly SearchBounds[] = [
   [3, 3, 2],
   [3, 4, 2],
   [5, 3, 2],
@@ -221,9 +221,9 @@ const isFaulty = ({ breaks }: MutantSummary): boolean => breaks !== 'nothing';
 
 /** Returns the family's mutants. Safe variants are included only for single-decree Paxos. */
 const mutantsToExplore = (protocol: FamilyName): readonly MutantSummary[] =>
-  FAMILIES[protocol].bugs.filter((mutant) => isFaulty(mutant) || protocol === 'synod');
+  FAMILIES[protocol].mutants.filter((mutant) => isFaulty(mutant) || protocol === 'synod');
 
-export const SEARCHES: readonly Search[] = [
+export const SEARCHES: readonly SearchSpec[] = [
   ...(Object.keys(FAMILIES) as FamilyName[]).flatMap((protocol) =>
     mutantsToExplore(protocol).flatMap(({ id }) =>
       FAMILIES[protocol].bounds(id).map((bounds) => ({ protocol, id, bounds })),
@@ -232,12 +232,12 @@ export const SEARCHES: readonly Search[] = [
   ...REDUCED_BOUNDS.map((bounds) => ({ protocol: 'synod' as const, bounds })),
 ];
 
-export const isSameSearch = (left: Search, right: Search): boolean =>
+export const isSameSearch = (left: SearchSpec, right: SearchSpec): boolean =>
   left.protocol === right.protocol &&
   left.id === right.id &&
   left.bounds.join() === right.bounds.join();
 
-export function askExplore(search: Search): RecordedSearch {
+export function runSearch(search: SearchSpec): RecordedSearch {
   const { protocol, id, bounds } = search;
   const [acceptors, ballots, values] = bounds as [number, number, number];
   if (id === undefined)
@@ -250,7 +250,7 @@ export function askExplore(search: Search): RecordedSearch {
         reduce: true,
       }).distinct,
     };
-  const { properties, distinct, depth } = FAMILIES[protocol].find(id, bounds);
+  const { properties, distinct, depth } = FAMILIES[protocol].explore(id, bounds);
   const violations = properties
     .filter(({ holds }) => holds === false)
     .map(({ name, run }) => [name, run?.transitions.length ?? null] as const);

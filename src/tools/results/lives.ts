@@ -4,21 +4,21 @@
  */
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import type { Duel } from '../../../model/duel.js';
-import { RETRIES } from '../../../model/duel.js';
+import { RETRY_POLICIES } from '../../../model/duel.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { synod } from '../../../model/synod.js';
-import { liveness } from '../../engine/liveness/liveness.js';
+import { checkLiveness } from '../../engine/liveness/liveness.js';
 import { plural } from '../../base/base.js';
 
 /** A mutant and a retry policy, named as in the options of `paxcheck live`. */
-export interface Asked {
+export interface LivenessCase {
   readonly acceptors: number;
   readonly mutant?: string;
   readonly retry?: 'never' | 'own';
 }
 
-export interface RecordedLife extends Asked {
+export interface RecordedLiveness extends LivenessCase {
   readonly states: number;
   /**
    * The number of steps after which a lone leader with a live quorum may fail to decide, or null if
@@ -33,7 +33,7 @@ export interface RecordedLife extends Asked {
  * Each case uses the smallest cluster that shows its result. A test compares the list with the
  * mutant catalogue.
  */
-export const ASKED: readonly Asked[] = [
+export const LIVENESS_CASES: readonly LivenessCase[] = [
   { acceptors: 2, mutant: 'A23' },
   { acceptors: 2, retry: 'never' },
   { acceptors: 2, retry: 'own' },
@@ -41,11 +41,11 @@ export const ASKED: readonly Asked[] = [
   { acceptors: 3, mutant: 'A24' },
 ];
 
-export const isSameLife = (left: Asked, right: Asked): boolean =>
+export const isSameLivenessCase = (left: LivenessCase, right: LivenessCase): boolean =>
   left.acceptors === right.acceptors && left.mutant === right.mutant && left.retry === right.retry;
 
 /** Runs the liveness check with two leaders. */
-export function askLive(livenessCase: Asked): RecordedLife {
+export function runLivenessCase(livenessCase: LivenessCase): RecordedLiveness {
   const { acceptors, mutant, retry = 'higher' } = livenessCase;
   const { machines, quorums, leader } =
     mutant === undefined
@@ -57,9 +57,9 @@ export function askLive(livenessCase: Asked): RecordedLife {
     quorums,
     machine: machines[0] as AcceptorMachine<AcceptorState>,
     leader,
-    retry: RETRIES[retry],
+    retry: RETRY_POLICIES[retry],
   };
-  const { states, stuck, endless } = liveness(duel);
+  const { states, stuck, endless } = checkLiveness(duel);
   return {
     ...livenessCase,
     states,
@@ -68,7 +68,7 @@ export function askLive(livenessCase: Asked): RecordedLife {
   };
 }
 
-export const lifeText = ({ acceptors, stuckAfter, endless }: RecordedLife): string =>
+export const describeLiveness = ({ acceptors, stuckAfter, endless }: RecordedLiveness): string =>
   [
     stuckAfter === null
       ? 'live'

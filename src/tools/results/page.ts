@@ -3,34 +3,34 @@
  * them.
  */
 import { MUTANTS } from '../../../model/mutants/mutants.js';
-import type { Taken } from '../bench/machine.js';
-import type { Recorded } from '../tla/comparison.js';
-import { answer, idOf, table, theirs } from './cells.js';
+import type { TimingOrigin } from '../bench/machine.js';
+import type { RecordedComparisons } from '../tla/comparison.js';
+import { formatOutcome, leadingIdOf, markdownTable, formatTlcCell } from './cells.js';
 import type { RecordedSearch } from './explored.js';
-import type { RecordedLife } from './lives.js';
-import { lifeText } from './lives.js';
-import { failing, obligationRows } from './proof-tables.js';
+import type { RecordedLiveness } from './lives.js';
+import { describeLiveness } from './lives.js';
+import { formatFailedObligations, obligationRows } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
-import { isOfRegister, registerLines } from './registers.js';
-import { reducedCounts, safeVariants, shortestRuns } from './shortest-runs.js';
+import { isRegisterRow, registerLines } from './registers.js';
+import { reducedCountsTable, safeVariantsSection, shortestRunsSection } from './shortest-runs.js';
 
 /** The recorded results of each tool. The page is rendered from these, without running any tool. */
-export interface Findings {
+export interface RecordedResults {
   readonly searches: readonly RecordedSearch[];
-  readonly tlc: Recorded;
+  readonly tlc: RecordedComparisons;
   readonly proofs: readonly RecordedProof[];
-  readonly lives: readonly RecordedLife[];
+  readonly lives: readonly RecordedLiveness[];
 }
 
 /** Describes the machines and dates of the recorded timings. */
-function describeTimingOrigins(allOrigins: readonly (Taken | undefined)[]): string {
+function describeTimingOrigins(allOrigins: readonly (TimingOrigin | undefined)[]): string {
   const origins = allOrigins.filter((candidate) => candidate !== undefined);
   const dates = origins.map(({ date }) => date).sort();
   const [first, last] = [dates[0], dates.at(-1)];
   return `${[...new Set(origins.map(({ machine }) => machine))].join('; ')}; ${first === last ? first : `${first} to ${last}`}`;
 }
 
-function modelLines({ searches, tlc: { tlc, rows, graphs } }: Findings): string[] {
+function modelLines({ searches, tlc: { tlc, rows, graphs } }: RecordedResults): string[] {
   const ids = new Set(MUTANTS.map(({ id }) => id));
   const isOfModel = (name: string): boolean => !name.startsWith('Log M');
   return [
@@ -38,11 +38,11 @@ function modelLines({ searches, tlc: { tlc, rows, graphs } }: Findings): string[
     '',
     `States and depth, as \`paxcheck explore --symmetry none\` and TLC count them. TLC is ${tlc}, with one worker. It was not asked about flexible quorums, grids and weights in the reference.`,
     '',
-    ...table(
+    ...markdownTable(
       ['what', 'paxcheck', 'TLC'],
       rows
-        .filter((row) => !ids.has(idOf(row)) && !isOfRegister(row) && isOfModel(row.name))
-        .map((row) => [row.name, answer(row.ours), theirs(row)]),
+        .filter((row) => !ids.has(leadingIdOf(row)) && !isRegisterRow(row) && isOfModel(row.name))
+        .map((row) => [row.name, formatOutcome(row.ours), formatTlcCell(row)]),
     ),
     '',
     ...graphs.map(
@@ -52,7 +52,7 @@ function modelLines({ searches, tlc: { tlc, rows, graphs } }: Findings): string[
     '',
     'With [`--reduce`](exploration.md#reduction) fewer are left:',
     '',
-    ...reducedCounts(searches),
+    ...reducedCountsTable(searches),
   ];
 }
 
@@ -66,7 +66,7 @@ function proofLines(proofs: readonly RecordedProof[]): string[] {
     '',
     `\`paxcheck prove\`, for any number of acceptors, ballots and values, by ${[...new Set(proofs.map(({ solver }) => solver))].join(', ')}. What the obligations are: [proof.md](proof.md); each with its time: [results.json](results.json).`,
     '',
-    ...table(
+    ...markdownTable(
       ['obligations', 'majorities', 'flexible quorums'],
       obligationRows([...referenceProofs('majority'), ...referenceProofs('flexible')]),
     ),
@@ -77,8 +77,8 @@ function proofLines(proofs: readonly RecordedProof[]): string[] {
   ];
 }
 
-function mutantRows({ tlc: { rows }, proofs }: Findings): string[][] {
-  const rowById = new Map(rows.map((row) => [idOf(row), row]));
+function mutantRows({ tlc: { rows }, proofs }: RecordedResults): string[][] {
+  const rowById = new Map(rows.map((row) => [leadingIdOf(row), row]));
   return MUTANTS.map(({ id, breaks }) => {
     const row = rowById.get(id);
     const proof = proofs.find(
@@ -89,9 +89,9 @@ function mutantRows({ tlc: { rows }, proofs }: Findings): string[][] {
       row === undefined
         ? 'the reference itself'
         : row.tlc === undefined
-          ? theirs(row)
-          : `${bounds}: ${breaks === 'nothing' ? `${answer(row.ours)}, ` : ''}${theirs(row)}`;
-    return [id, proof === undefined ? '' : failing(proof), tlcCell];
+          ? formatTlcCell(row)
+          : `${bounds}: ${breaks === 'nothing' ? `${formatOutcome(row.ours)}, ` : ''}${formatTlcCell(row)}`;
+    return [id, proof === undefined ? '' : formatFailedObligations(proof), tlcCell];
   });
 }
 
@@ -102,7 +102,7 @@ const RETRY_DESCRIPTIONS = {
 } as const;
 
 /** Renders the whole page as Markdown. */
-export const resultsPage = (results: Findings): string =>
+export const renderResultsPage = (results: RecordedResults): string =>
   `${[
     '# Results',
     '',
@@ -119,21 +119,21 @@ export const resultsPage = (results: Findings): string =>
     '',
     ...modelLines(results),
     '',
-    ...shortestRuns(results.searches, results.tlc.rows),
-    ...safeVariants(results.searches),
+    ...shortestRunsSection(results.searches, results.tlc.rows),
+    ...safeVariantsSection(results.searches),
     '',
     '## Who else catches them',
     '',
     '- *prove*: the obligations that fail, as "move: clauses". A failing obligation is a hole in the proof; a run that comes of it is for the explorer to find.',
     '- *TLC*: the same run, or of safe variants the same states up to renaming.',
     '',
-    ...table(['mutant', 'prove', 'TLC'], mutantRows(results)),
+    ...markdownTable(['mutant', 'prove', 'TLC'], mutantRows(results)),
     '',
     '`paxcheck live` says of the reference, and of what no invariant of safety catches ([liveness.md](liveness.md)):',
     '',
     ...results.lives.map(
       (livenessResult) =>
-        `- ${livenessResult.mutant ?? RETRY_DESCRIPTIONS[livenessResult.retry ?? 'higher']}: ${lifeText(livenessResult)}.`,
+        `- ${livenessResult.mutant ?? RETRY_DESCRIPTIONS[livenessResult.retry ?? 'higher']}: ${describeLiveness(livenessResult)}.`,
     ),
     '',
     ...proofLines(results.proofs),

@@ -51,7 +51,7 @@ export function obligationRows(proofs: readonly RecordedProof[]): string[][] {
 }
 
 /** Formats the obligations that a mutant fails, grouped by action. */
-export function failing({ fails, verdict }: RecordedProof): string {
+export function formatFailedObligations({ fails, verdict }: RecordedProof): string {
   const clausesByAction = new Map<string, string[]>();
   for (const id of fails) {
     const parts = id.replace(/^consecution: /, '').split(': ');

@@ -6,25 +6,25 @@ import { createHash } from 'node:crypto';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
-import type { Taken } from '../bench/machine.js';
-import { takenNow } from '../bench/machine.js';
+import type { TimingOrigin } from '../bench/machine.js';
+import { currentTimingOrigin } from '../bench/machine.js';
 import { obligationsOf, smtOf, sortNamesFor } from '../../prove/obligations.js';
 import type { QuorumRule } from '../../prove/system/invariant.js';
 import type { Proof } from '../../prove/prove.js';
-import { prove, remembering } from '../../prove/prove.js';
+import { prove, cachingSolver as remembering } from '../../prove/prove.js';
 import type { Solver } from '../../prove/formula/solver.js';
 import type { System } from '../../prove/system/system.js';
-import { registerNamed, ruleFor, systemNamed } from '../../prove/system/variants.js';
+import { registerSystemNamed, quorumRuleFor, systemNamed } from '../../prove/system/variants.js';
 
 /** What to prove: the reference protocol, or the mutant with this id. */
-export interface Subject {
+export interface ProofTarget {
   /** Absent for single-decree Paxos. */
   readonly protocol?: 'register';
   readonly id?: string;
   readonly quorums: QuorumRule;
 }
 
-export interface RecordedProof extends Subject {
+export interface RecordedProof extends ProofTarget {
   /** The hash of the SMT queries, which shows whether the record is still current. */
   readonly sha256: string;
   readonly solver: string;
@@ -35,18 +35,18 @@ export interface RecordedProof extends Subject {
   /** For the reference protocol only, the CPU milliseconds of each obligation. */
   readonly obligations?: Readonly<Record<string, number>>;
   /** Where and when those times were measured. */
-  readonly taken?: Taken;
+  readonly taken?: TimingOrigin;
 }
 
-const REFERENCE_TARGETS: readonly Subject[] = [
+const REFERENCE_TARGETS: readonly ProofTarget[] = [
   { quorums: 'majority' },
   { quorums: 'flexible' },
   { quorums: 'any' },
 ];
-const mutantTargets = (mutants: readonly Mutant[]): Subject[] =>
-  mutants.map(({ id }) => ({ id, quorums: ruleFor(id) }));
+const mutantTargets = (mutants: readonly Mutant[]): ProofTarget[] =>
+  mutants.map(({ id }) => ({ id, quorums: quorumRuleFor(id) }));
 
-export const SUBJECTS: readonly Subject[] = [
+export const PROOF_TARGETS: readonly ProofTarget[] = [
   ...[...REFERENCE_TARGETS, ...mutantTargets(MUTANTS)],
   ...[...REFERENCE_TARGETS, ...mutantTargets(REGISTER_MUTANTS)].map((target) => ({
     protocol: 'register' as const,
@@ -54,13 +54,13 @@ export const SUBJECTS: readonly Subject[] = [
   })),
 ];
 
-export const isSameSubject = (left: Subject, right: Subject): boolean =>
+export const isSameProofTarget = (left: ProofTarget, right: ProofTarget): boolean =>
   left.protocol === right.protocol && left.id === right.id && left.quorums === right.quorums;
 
-export const systemFor = ({ protocol, id, quorums }: Subject): System =>
-  protocol === 'register' ? registerNamed(id, quorums) : systemNamed(id, quorums);
+export const systemFor = ({ protocol, id, quorums }: ProofTarget): System =>
+  protocol === 'register' ? registerSystemNamed(id, quorums) : systemNamed(id, quorums);
 
-export function fingerprint(target: Subject): string {
+export function fingerprint(target: ProofTarget): string {
   const system = systemFor(target);
   const hash = createHash('sha256');
   for (const obligation of obligationsOf(system))
@@ -85,11 +85,11 @@ export async function proveMissing(
 ): Promise<void> {
   const cachingSolver = remembering(solver);
   let records = existingRecords.filter((proof) =>
-    SUBJECTS.some((target) => isSameSubject(target, proof)),
+    PROOF_TARGETS.some((target) => isSameProofTarget(target, proof)),
   );
-  for (const target of SUBJECTS) {
+  for (const target of PROOF_TARGETS) {
     const sha256 = fingerprint(target);
-    if (records.some((proof) => isSameSubject(target, proof) && proof.sha256 === sha256)) continue;
+    if (records.some((proof) => isSameProofTarget(target, proof) && proof.sha256 === sha256)) continue;
     // Only the reference protocol is timed, so it must bypass the cache.
     const proof = await prove(
       systemFor(target),
@@ -98,22 +98,22 @@ export async function proveMissing(
       { counterexamples: 1, now: cpuMilliseconds },
     );
     const newRecord = toRecord(target, sha256, proof);
-    records = SUBJECTS.flatMap((candidate) =>
+    records = PROOF_TARGETS.flatMap((candidate) =>
       candidate === target
         ? [newRecord]
-        : records.filter((record) => isSameSubject(candidate, record)),
+        : records.filter((record) => isSameProofTarget(candidate, record)),
     );
     onProof(records, newRecord);
   }
 }
 
 function toRecord(
-  target: Subject,
+  target: ProofTarget,
   sha256: string,
-  { judged, solver, verdict }: Proof,
+  { results, solver, verdict }: Proof,
 ): RecordedProof {
   const idsOf = (wantedOutcome: string): string[] =>
-    judged
+    results
       .filter(({ outcome }) => outcome === wantedOutcome)
       .map(({ obligation }) => obligation.id);
   return {
@@ -125,9 +125,9 @@ function toRecord(
     unknown: idsOf('unknown'),
     ...(target.id === undefined && {
       obligations: Object.fromEntries(
-        judged.map(({ obligation, milliseconds }) => [obligation.id, Math.round(milliseconds)]),
+        results.map(({ obligation, milliseconds }) => [obligation.id, Math.round(milliseconds)]),
       ),
-      taken: takenNow(),
+      taken: currentTimingOrigin(),
     }),
   };
 }

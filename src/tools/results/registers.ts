@@ -1,15 +1,15 @@
 /** Renders the section of spec/results.md on registers. */
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
-import type { Comparison, Recorded } from '../tla/comparison.js';
-import { answer, table, theirs } from './cells.js';
-import { failing, obligationRows } from './proof-tables.js';
+import type { Comparison, RecordedComparisons } from '../tla/comparison.js';
+import { formatOutcome, markdownTable, formatTlcCell } from './cells.js';
+import { formatFailedObligations, obligationRows } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
 import type { RecordedSearch } from './explored.js';
-import { breaksText } from './shortest-runs.js';
+import { formatViolations } from './shortest-runs.js';
 
 const ROW_NAME_PREFIX = 'Register ';
 
-export const isOfRegister = ({ name }: Comparison): boolean => name.startsWith(ROW_NAME_PREFIX);
+export const isRegisterRow = ({ name }: Comparison): boolean => name.startsWith(ROW_NAME_PREFIX);
 
 /**
  * Extracts the mutant id from a row name such as "Register A1 (3,3)". Returns undefined for the
@@ -24,10 +24,10 @@ export function registerLines({
   proofs,
 }: {
   readonly searches: readonly RecordedSearch[];
-  readonly tlc: Recorded;
+  readonly tlc: RecordedComparisons;
   readonly proofs: readonly RecordedProof[];
 }): string[] {
-  const rows = tlc.rows.filter(isOfRegister);
+  const rows = tlc.rows.filter(isRegisterRow);
   const registerProofs = proofs.filter(({ protocol }) => protocol === 'register');
   const references = registerProofs.filter(({ id }) => id === undefined);
   const mutants = REGISTER_MUTANTS.map(({ id, title }) => {
@@ -40,12 +40,12 @@ export function registerLines({
       row?.name.slice(ROW_NAME_PREFIX.length) ?? id,
       title,
       recordedSearch !== undefined
-        ? breaksText(recordedSearch)
+        ? formatViolations(recordedSearch)
         : row === undefined
           ? 'all invariants hold'
-          : answer(row.ours),
-      proof === undefined ? '' : failing(proof),
-      row === undefined ? 'the reference itself' : theirs(row),
+          : formatOutcome(row.ours),
+      proof === undefined ? '' : formatFailedObligations(proof),
+      row === undefined ? 'the reference itself' : formatTlcCell(row),
     ];
   });
   return [
@@ -53,14 +53,14 @@ export function registerLines({
     '',
     'Bounds are (acceptors, ballots), with the fewest ballots that show the bug. What must hold: [registers.md](registers.md).',
     '',
-    ...table(
+    ...markdownTable(
       ['what', 'paxcheck', 'TLC'],
       rows
         .filter((row) => mutantIdOf(row) === undefined)
-        .map((row) => [row.name, answer(row.ours), theirs(row)]),
+        .map((row) => [row.name, formatOutcome(row.ours), formatTlcCell(row)]),
     ),
     '',
-    ...table(
+    ...markdownTable(
       ['obligations', 'majorities', 'flexible quorums'],
       obligationRows(references.filter(({ quorums }) => quorums !== 'any')),
     ),
@@ -69,6 +69,6 @@ export function registerLines({
       .filter(({ quorums }) => quorums === 'any')
       .map(({ fails }) => `With quorums that need not meet, these fail: ${fails.join('; ')}.`),
     '',
-    ...table(['mutant', 'what it does', 'explore', 'prove', 'TLC'], mutants),
+    ...markdownTable(['mutant', 'what it does', 'explore', 'prove', 'TLC'], mutants),
   ];
 }

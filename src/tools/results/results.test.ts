@@ -4,14 +4,14 @@ import type { Mutant } from '../../../model/mutants/mutant.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import { obligationsOf } from '../../prove/obligations.js';
-import type { Recorded } from '../tla/comparison.js';
+import type { RecordedComparisons } from '../tla/comparison.js';
 import type { RecordedSearch } from './explored.js';
-import type { RecordedLife } from './lives.js';
-import { ASKED, askLive } from './lives.js';
-import { resultsPage } from './page.js';
-import { failing, obligationRows } from './proof-tables.js';
+import type { RecordedLiveness } from './lives.js';
+import { LIVENESS_CASES, runLivenessCase } from './lives.js';
+import { renderResultsPage } from './page.js';
+import { formatFailedObligations, obligationRows } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
-import { fingerprint, SUBJECTS, systemFor } from './proofs.js';
+import { fingerprint, PROOF_TARGETS, systemFor } from './proofs.js';
 
 const readSpecFile = (name: string): string =>
   readFileSync(new URL(`../../../spec/${name}`, import.meta.url), 'utf8');
@@ -22,14 +22,14 @@ const {
 } = JSON.parse(readSpecFile('results.json')) as {
   searches: RecordedSearch[];
   proofs: RecordedProof[];
-  lives: RecordedLife[];
+  lives: RecordedLiveness[];
 };
 
 describe('the recorded results (spec/results.json)', () => {
   it('match spec/results.md (npm run results writes it)', () => {
     expect(readSpecFile('results.md')).toBe(
-      resultsPage({
-        tlc: JSON.parse(readSpecFile('tla/results.json')) as Recorded,
+      renderResultsPage({
+        tlc: JSON.parse(readSpecFile('tla/results.json')) as RecordedComparisons,
         searches,
         proofs,
         lives: livenessResults,
@@ -41,7 +41,7 @@ describe('the recorded results (spec/results.json)', () => {
     expect(
       proofs.map(({ protocol, id, quorums, sha256 }) => ({ protocol, id, quorums, sha256 })),
     ).toEqual(
-      SUBJECTS.map((target) => ({
+      PROOF_TARGETS.map((target) => ({
         protocol: undefined,
         id: undefined,
         ...target,
@@ -74,7 +74,7 @@ describe('the recorded results (spec/results.json)', () => {
     expect(
       livenessResults.map(({ acceptors, mutant, retry }) => ({ acceptors, mutant, retry })),
     ).toEqual(
-      ASKED.map((livenessCase) => ({ mutant: undefined, retry: undefined, ...livenessCase })),
+      LIVENESS_CASES.map((livenessCase) => ({ mutant: undefined, retry: undefined, ...livenessCase })),
     );
     expect(livenessResults.flatMap(({ mutant }) => mutant ?? []).sort()).toEqual(
       MUTANTS.filter(({ breaks }) => breaks === 'progress')
@@ -96,7 +96,7 @@ describe('the recorded results (spec/results.json)', () => {
     'match the current liveness checker: $mutant $retry (A=$acceptors, two leaders)',
     (livenessResult) => {
       const { acceptors, mutant, retry } = livenessResult;
-      expect(askLive({ acceptors, ...(mutant && { mutant }), ...(retry && { retry }) })).toEqual(
+      expect(runLivenessCase({ acceptors, ...(mutant && { mutant }), ...(retry && { retry }) })).toEqual(
         livenessResult,
       );
     },
@@ -133,7 +133,7 @@ describe('proof tables', () => {
   });
 
   it('name each action once', () => {
-    expect(failing(proof)).toBe('promise, reports no vote: SafeAt, PromiseStored');
-    expect(failing({ ...proof, fails: [], verdict: 'proved' })).toBe('proved');
+    expect(formatFailedObligations(proof)).toBe('promise, reports no vote: SafeAt, PromiseStored');
+    expect(formatFailedObligations({ ...proof, fails: [], verdict: 'proved' })).toBe('proved');
   });
 });

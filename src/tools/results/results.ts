@@ -5,12 +5,12 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { z3Solver } from '../../prove/formula/z3-node.js';
-import type { Recorded } from '../tla/comparison.js';
+import type { RecordedComparisons } from '../tla/comparison.js';
 import type { RecordedSearch } from './explored.js';
-import { askExplore, isSameSearch, SEARCHES } from './explored.js';
-import type { RecordedLife } from './lives.js';
-import { ASKED, askLive, isSameLife, lifeText } from './lives.js';
-import { resultsPage } from './page.js';
+import { runSearch, isSameSearch, SEARCHES } from './explored.js';
+import type { RecordedLiveness } from './lives.js';
+import { LIVENESS_CASES, runLivenessCase, isSameLivenessCase, describeLiveness } from './lives.js';
+import { renderResultsPage } from './page.js';
 import type { RecordedProof } from './proofs.js';
 import { proveMissing } from './proofs.js';
 
@@ -25,7 +25,7 @@ let {
 } = readSpecJson('results.json') as {
   readonly searches: readonly RecordedSearch[];
   readonly proofs: readonly RecordedProof[];
-  readonly lives: readonly RecordedLife[];
+  readonly lives: readonly RecordedLiveness[];
 };
 
 /**
@@ -45,7 +45,7 @@ function recordSearches(): void {
   for (const pending of SEARCHES.filter(
     (candidate) => !searches.some((recordedEntry) => isSameSearch(candidate, recordedEntry)),
   )) {
-    const searchResult = askExplore(pending);
+    const searchResult = runSearch(pending);
     searches = SEARCHES.flatMap((candidate) =>
       candidate === pending
         ? [searchResult]
@@ -72,18 +72,18 @@ async function record(): Promise<void> {
   } finally {
     solver.close();
   }
-  for (const pending of ASKED.filter(
-    (candidate) => !livenessResults.some((livenessResult) => isSameLife(candidate, livenessResult)),
+  for (const pending of LIVENESS_CASES.filter(
+    (candidate) => !livenessResults.some((livenessResult) => isSameLivenessCase(candidate, livenessResult)),
   )) {
-    const livenessResult = askLive(pending);
-    livenessResults = ASKED.flatMap((candidate) =>
+    const livenessResult = runLivenessCase(pending);
+    livenessResults = LIVENESS_CASES.flatMap((candidate) =>
       candidate === pending
         ? [livenessResult]
-        : livenessResults.filter((recordedEntry) => isSameLife(candidate, recordedEntry)),
+        : livenessResults.filter((recordedEntry) => isSameLivenessCase(candidate, recordedEntry)),
     );
     save();
     print(
-      `live ${pending.mutant ?? pending.retry ?? 'the reference'}: ${lifeText(livenessResult)}`,
+      `live ${pending.mutant ?? pending.retry ?? 'the reference'}: ${describeLiveness(livenessResult)}`,
     );
   }
 }
@@ -91,8 +91,8 @@ async function record(): Promise<void> {
 if (process.argv.includes('--record')) await record();
 writeFileSync(
   specFile('results.md'),
-  resultsPage({
-    tlc: readSpecJson('tla/results.json') as Recorded,
+  renderResultsPage({
+    tlc: readSpecJson('tla/results.json') as RecordedComparisons,
     searches,
     proofs,
     lives: livenessResults,

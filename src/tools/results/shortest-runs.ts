@@ -5,14 +5,14 @@
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { count } from '../../base/base.js';
 import type { Comparison } from '../tla/comparison.js';
-import { table, theirs } from './cells.js';
-import type { Bounds, FamilyName, RecordedSearch } from './explored.js';
+import { markdownTable, formatTlcCell } from './cells.js';
+import type { SearchBounds, FamilyName, RecordedSearch } from './explored.js';
 import { FAMILIES } from './explored.js';
 
-const formatBounds = (bounds: Bounds): string => `(${bounds.join()})`;
+const formatBounds = (bounds: SearchBounds): string => `(${bounds.join()})`;
 
 /** Formats the violations and their lengths, such as "SafeAt 14, Agreement 17". */
-export const breaksText = ({ breaks }: RecordedSearch): string =>
+export const formatViolations = ({ breaks }: RecordedSearch): string =>
   Object.entries(breaks)
     .map(([name, length]) => `${name} ${length ?? 'never'}`)
     .join(', ') || 'nothing';
@@ -38,7 +38,7 @@ const searchesFor = (
 
 /** Returns a table row for each faulty mutant: its id, title and violations. */
 const mutantRows = (searches: readonly RecordedSearch[], protocol: FamilyName): string[][] =>
-  FAMILIES[protocol].bugs.flatMap(({ id, title, breaks }) =>
+  FAMILIES[protocol].mutants.flatMap(({ id, title, breaks }) =>
     breaks === 'nothing'
       ? []
       : [
@@ -46,7 +46,7 @@ const mutantRows = (searches: readonly RecordedSearch[], protocol: FamilyName): 
             id,
             title,
             searchesFor(searches, protocol, id)
-              .map((search) => `${formatBounds(search.bounds)}: ${breaksText(search)}`)
+              .map((search) => `${formatBounds(search.bounds)}: ${formatViolations(search)}`)
               .join('; '),
           ],
         ],
@@ -59,10 +59,10 @@ const mutantRows = (searches: readonly RecordedSearch[], protocol: FamilyName): 
 const formatLogTlcCell = (rows: readonly Comparison[], id: string): string =>
   rows
     .filter(({ name }) => name.startsWith(`Log ${id} `))
-    .map(theirs)
+    .map(formatTlcCell)
     .join('');
 
-export const shortestRuns = (
+export const shortestRunsSection = (
   searches: readonly RecordedSearch[],
   rows: readonly Comparison[],
 ): string[] => [
@@ -74,7 +74,7 @@ export const shortestRuns = (
   '',
   'Bounds are (acceptors, ballots, values): three acceptors, and the fewest ballots that show the bug. If it loses agreement with fewer acceptors, the smallest such cluster is given, too. In a cluster smaller than that it keeps agreement: with fewer acceptors in up to four ballots, with fewer ballots in up to three acceptors.',
   '',
-  ...table(
+  ...markdownTable(
     ['bug', 'what it does', 'breaks', 'with other numbers of acceptors'],
     mutantRows(searches, 'synod').map((cells) => [...cells, formatOtherClusterSizes(cells[0]!)]),
   ),
@@ -83,10 +83,10 @@ export const shortestRuns = (
     (protocol) => [
       `### ${FAMILIES[protocol].title}`,
       '',
-      `Bounds are (${FAMILIES[protocol].boundsAre}).`,
+      `Bounds are (${FAMILIES[protocol].boundsLegend}).`,
       '',
       ...(protocol === 'multi'
-        ? table(
+        ? markdownTable(
             ['bug', 'what it does', 'breaks', 'TLC'],
             mutantRows(searches, protocol).map((cells) => [
               ...cells,
@@ -94,24 +94,24 @@ export const shortestRuns = (
             ]),
           )
         : protocol === 'lease' || protocol === 'whole'
-          ? table(
+          ? markdownTable(
               [protocol === 'whole' ? 'without the rule' : 'bug', 'breaks'],
               mutantRows(searches, protocol).map((cells) => cells.slice(1)),
             )
-          : table(['bug', 'what it does', 'breaks'], mutantRows(searches, protocol))),
+          : markdownTable(['bug', 'what it does', 'breaks'], mutantRows(searches, protocol))),
       '',
     ],
   ),
 ];
 
-export const safeVariants = (searches: readonly RecordedSearch[]): string[] => [
+export const safeVariantsSection = (searches: readonly RecordedSearch[]): string[] => [
   '## Safe variants',
   '',
   'Every property holds in all states. H4 has too many in (3,3,2) to see them all: no run of up to 28 actions breaks anything there.',
   '',
-  ...table(
+  ...markdownTable(
     ['variant', 'what it does', 'bounds', 'states', 'up to renaming', 'depth'],
-    FAMILIES.synod.bugs.flatMap(({ id, title, breaks }) =>
+    FAMILIES.synod.mutants.flatMap(({ id, title, breaks }) =>
       breaks === 'nothing'
         ? searchesFor(searches, 'synod', id).map(({ bounds, states, renamed, depth }) => [
             id,
@@ -126,8 +126,8 @@ export const safeVariants = (searches: readonly RecordedSearch[]): string[] => [
   ),
 ];
 
-export const reducedCounts = (searches: readonly RecordedSearch[]): string[] =>
-  table(
+export const reducedCountsTable = (searches: readonly RecordedSearch[]): string[] =>
+  markdownTable(
     ['what', 'states that are left'],
     searches.flatMap(({ id, bounds, renamed }) =>
       id === undefined ? [[`Synod ${formatBounds(bounds)}`, count(renamed!)]] : [],

@@ -6,17 +6,17 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
-import { clusterSubject } from '../../cli/drive/cluster.js';
+import { clusterOutput } from '../../cli/drive/cluster.js';
 import { subjectReport } from '../../cli/drive/formats.js';
-import { roleSubject } from '../../cli/drive/role.js';
+import { roleOutput } from '../../cli/drive/role.js';
 import type { AcceptorReport, ClusterReport, RoleReport } from '../../drive/drive.js';
 import { badgeFormat } from '../../report/formats/badge.js';
 import type { SubjectReport } from '../../report/formats/subject-report.js';
 import type { Html } from '../../report/html/html.js';
 import { html } from '../../report/html/html.js';
-import { sitePage } from './pages.js';
+import { renderSitePage } from './pages.js';
 import type { RunsReport } from './runs.js';
-import { loopOver, reportOfRuns, runsSubject } from './runs.js';
+import { seedLoopCommand, checkSeededRuns, runsSubjectReport } from './runs.js';
 
 interface DrivenImplementation {
   /** The adapter's folder, in which the commands run. */
@@ -108,7 +108,7 @@ type RecordedImplementation = ImplementationEntry & { readonly report: Report };
 
 /** Returns the command that reproduces the report in the adapter's folder. */
 const commandOf = (entry: ImplementationEntry): string =>
-  'drive' in entry ? `npx paxcheck drive ${entry.drive}` : loopOver(entry.check);
+  'drive' in entry ? `npx paxcheck drive ${entry.drive}` : seedLoopCommand(entry.check);
 
 const reportsPath = (root: string): string => join(root, 'conformance/adapters/reports.json');
 const readRecordedReports = (root: string): readonly RecordedImplementation[] =>
@@ -170,7 +170,7 @@ function testImplementation(
     .map((word) => `'${word}'`)
     .join(' ');
   if ('check' in entry)
-    return reportOfRuns(
+    return checkSeededRuns(
       entry.check,
       entry.implementation,
       cwd,
@@ -188,9 +188,9 @@ function testImplementation(
 }
 
 function toSubjectReport(report: Report): SubjectReport {
-  if (report.role === 'log') return runsSubject(report);
-  if (report.role === 'cluster') return clusterSubject(report).subject;
-  return report.role === 'acceptor' ? subjectReport(report) : roleSubject(report).subject;
+  if (report.role === 'log') return runsSubjectReport(report);
+  if (report.role === 'cluster') return clusterOutput(report).subject;
+  return report.role === 'acceptor' ? subjectReport(report) : roleOutput(report).subject;
 }
 
 const nameOf = ({
@@ -216,7 +216,7 @@ export function implementationPages(root: string): Map<string, string> {
         ...badges,
         [
           pagePath,
-          sitePage(root, pagePath, nameOf(records[0]!), html`${records.map(renderSection)}`),
+          renderSitePage(root, pagePath, nameOf(records[0]!), html`${records.map(renderSection)}`),
         ] as [string, string],
       ];
     }),
@@ -224,12 +224,12 @@ export function implementationPages(root: string): Map<string, string> {
   const rows = [...folders.values()].flat().map(
     (
       entry,
-    ) => html`<tr><th scope="row"><a href="implementations/${entry.folder}.html#${entry.report.role}">${nameOf(entry)}</a></th><td>${entry.report.role}</td><td><span class="${entry.report.verdict}">${entry.report.verdict}</span></td><td>${toSubjectReport(entry.report).within}</td></tr>
+    ) => html`<tr><th scope="row"><a href="implementations/${entry.folder}.html#${entry.report.role}">${nameOf(entry)}</a></th><td>${entry.report.role}</td><td><span class="${entry.report.verdict}">${entry.report.verdict}</span></td><td>${toSubjectReport(entry.report).boundsText}</td></tr>
 `,
   );
   pages.set(
     'implementations.html',
-    sitePage(
+    renderSitePage(
       root,
       'implementations.html',
       'Implementations and their verdicts',
@@ -244,7 +244,7 @@ export function implementationPages(root: string): Map<string, string> {
 function renderSection(recorded: RecordedImplementation): Html {
   const { folder, install, report } = recorded;
   return html`<section aria-labelledby="${report.role}"><h2 id="${report.role}">As ${report.role}</h2>
-<p><img src="${folder}-${report.role}.svg" alt="${report.verdict}: ${toSubjectReport(report).within}"/></p>
+<p><img src="${folder}-${report.role}.svg" alt="${report.verdict}: ${toSubjectReport(report).boundsText}"/></p>
 <p>To see it again, in <code>conformance/adapters/${folder}</code>:</p>
 <pre class="scroll" tabindex="0">${
     install === ''
@@ -252,7 +252,7 @@ function renderSection(recorded: RecordedImplementation): Html {
       : html`${install}
 `
   }${commandOf(recorded)}</pre>
-<pre class="scroll" tabindex="0">${toSubjectReport(report).whole.map(
+<pre class="scroll" tabindex="0">${toSubjectReport(report).textLines.map(
     (line) => html`${line}
 `,
   )}</pre></section>

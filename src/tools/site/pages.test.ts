@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { implementationPages } from './implementations.js';
-import { deadLinks, documentPages } from './pages.js';
+import { findDeadLinks, documentPages } from './pages.js';
 
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 
@@ -11,7 +11,7 @@ it('the site has every page and heading that it links to', () => {
     ...implementationPages(root),
     ['learn.html', ''],
   ]);
-  expect(deadLinks(pages)).toEqual([]);
+  expect(findDeadLinks(pages)).toEqual([]);
   for (const pagePath of [
     'index.html',
     'spec/guide.html',
@@ -29,7 +29,7 @@ it('a link to a missing page or heading is reported with its source page', () =>
     ],
     ['spec/a.html', '<h2 id="here">x</h2><a href="../index.html">up</a>'],
   ]);
-  expect(deadLinks(pages)).toEqual([
+  expect(findDeadLinks(pages)).toEqual([
     'index.html links to spec/a.html#gone, which is not there',
     'index.html links to b.html, which is not there',
   ]);

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import type { Tokens } from 'marked';
 import { Marked } from 'marked';
-import { pageOf } from '../../report/html/html-page.js';
+import { renderHtmlPage } from '../../report/html/html-page.js';
 import type { Html } from '../../report/html/html.js';
 import { html, verbatim } from '../../report/html/html.js';
 
@@ -43,19 +43,19 @@ const anchorOf = (text: string): string =>
     .replaceAll(/\s/g, '-');
 
 /** Wraps `main` in the common title and navigation. `pagePath` is the page's path on the site. */
-export function sitePage(root: string, pagePath: string, title: string, main: Html): string {
+export function renderSitePage(root: string, pagePath: string, title: string, main: Html): string {
   const { version } = JSON.parse(readFileSync(join(root, VERSION_FILE), 'utf8')) as {
     readonly version: string;
   };
-  const about = NAVIGATION_PAGES.map(
+  const summary = NAVIGATION_PAGES.map(
     ([path, name], index) =>
       html`${index > 0 ? ' · ' : ''}<a href="${pathToRoot(pagePath)}${path}">${name}</a>`,
   );
-  return pageOf({
+  return renderHtmlPage({
     version,
     title: title === 'paxcheck' ? title : `${title} - paxcheck`,
     heading: title,
-    about,
+    summary,
     main,
   }).text;
 }
@@ -104,7 +104,7 @@ function renderFile(
   if (isPicture(path)) return readFileSync(file);
   if (path.endsWith('/')) {
     const names = readdirSync(file).sort();
-    return sitePage(
+    return renderSitePage(
       root,
       pagePath,
       path,
@@ -113,14 +113,14 @@ function renderFile(
   }
   const text = readFileSync(file, 'utf8');
   if (!path.endsWith('.md'))
-    return sitePage(
+    return renderSitePage(
       root,
       pagePath,
       path,
       html`<pre class="scroll" tabindex="0">${verbatim(escapeHtml(text))}</pre>`,
     );
   const [, title = path, body = text] = /^# ([^\n]+)\n([^]*)$/.exec(text) ?? [];
-  return sitePage(
+  return renderSitePage(
     root,
     pagePath,
     title.replaceAll('`', ''),
@@ -164,7 +164,7 @@ function renderMarkdown(markdown: string, rewriteLink: (link: string) => string)
 }
 
 /** Returns a message for each link whose page or heading does not exist. */
-export function deadLinks(pages: ReadonlyMap<string, string | Uint8Array>): string[] {
+export function findDeadLinks(pages: ReadonlyMap<string, string | Uint8Array>): string[] {
   const textOf = (pagePath: string): string | undefined => {
     const content = pages.get(pagePath);
     return typeof content === 'string' ? content : content === undefined ? undefined : '';

@@ -26,7 +26,7 @@ export interface RunsReport {
  * Returns a shell loop that runs `check`, a command that uses `$seed`, until a run does not
  * conform.
  */
-export const loopOver = (check: string): string =>
+export const seedLoopCommand = (check: string): string =>
   `for seed in $(seq ${SEED_COUNT}); do ${check} || break; done`;
 
 interface CheckSummary {
@@ -39,7 +39,7 @@ interface CheckSummary {
  * Checks the seeded runs. Returns the report, or the reason why there is none. `paxcheck` is the
  * shell command that starts the CLI.
  */
-export function reportOfRuns(
+export function checkSeededRuns(
   check: string,
   implementation: RunsReport['implementation'],
   cwd: string,
@@ -77,7 +77,7 @@ export function reportOfRuns(
   }
 }
 
-export function runsSubject({
+export function runsSubjectReport({
   implementation: { name, version },
   role,
   verdict,
@@ -98,9 +98,9 @@ export function runsSubject({
     tested: events > 0,
     findings: [],
     rules,
-    within: `${plural(runs, 'run')} of 3 nodes, ${plural(events, 'event')}`,
+    boundsText: `${plural(runs, 'run')} of 3 nodes, ${plural(events, 'event')}`,
     summary: reportLines[0] ?? '',
-    whole: [
+    textLines: [
       `${plural(runs, 'run')}, ${plural(events, 'event')}; how often each rule was put to the test:`,
       ...Object.entries(exercised).map(([id, times]) => `  ${id.padEnd(24)}${times}`),
       `the last run: ${reportLines[0] ?? ''}`,

@@ -10,7 +10,7 @@ import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { fileURLToPath } from 'node:url';
 import { implementationPages, recordImplementations } from './implementations.js';
-import { deadLinks, documentPages } from './pages.js';
+import { findDeadLinks, documentPages } from './pages.js';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const isRecordFlag = (arg: string): boolean => /^--record(=|$)/.test(arg);
@@ -34,7 +34,7 @@ const { stderr } = spawnSync(process.execPath, [join(ROOT, '.ci/page.mjs'), teac
   encoding: 'utf8',
 });
 if (!existsSync(teachingPagePath)) throw new Error(stderr);
-const brokenLinks = deadLinks(new Map([...pages, ['learn.html', '']]));
+const brokenLinks = findDeadLinks(new Map([...pages, ['learn.html', '']]));
 for (const link of brokenLinks) process.stderr.write(`${link}\n`);
 process.stdout.write(
   `${pages.size + 1} files in ${folder}; put them on any web server, under any path\n`,

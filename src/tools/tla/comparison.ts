@@ -1,23 +1,23 @@
 /** Compares the engine's result with TLC's for the same query. */
-import type { Taken } from '../bench/machine.js';
-import type { Ours } from './ours.js';
-import type { Answer } from './tlc.js';
+import type { TimingOrigin } from '../bench/machine.js';
+import type { EngineOutcome } from './ours.js';
+import type { TlcOutcome } from './tlc.js';
 
 export interface Comparison {
   readonly name: string;
   /** Whether the results agree, or null if they could not be compared. */
   readonly agrees: boolean | null;
   /** The engine's result. */
-  readonly ours?: Ours;
-  readonly tlc?: Answer;
+  readonly ours?: EngineOutcome;
+  readonly tlc?: TlcOutcome;
   /** The reason why the results were not compared. */
   readonly why?: string;
   /** Where and when TLC's result was measured. */
-  readonly taken?: Taken;
+  readonly taken?: TimingOrigin;
 }
 
 /** The contents of spec/tla/results.json. */
-export interface Recorded {
+export interface RecordedComparisons {
   readonly tlc: string;
   readonly seconds: number;
   readonly rows: readonly Comparison[];
@@ -28,7 +28,7 @@ export interface Recorded {
  * Compares states and depth, or the violated invariant and counterexample length. Generated-state
  * totals are not compared, because the tools count steps differently.
  */
-export function compare(name: string, engineOutcome: Ours, tlc: Answer): Comparison {
+export function compareOutcomes(name: string, engineOutcome: EngineOutcome, tlc: TlcOutcome): Comparison {
   if (tlc.kind === 'not finished')
     return {
       name,
@@ -40,7 +40,7 @@ export function compare(name: string, engineOutcome: Ours, tlc: Answer): Compari
   return { name, agrees: outcomesAgree(engineOutcome, tlc), ours: engineOutcome, tlc };
 }
 
-function outcomesAgree(engineOutcome: Ours, tlc: Answer): boolean {
+function outcomesAgree(engineOutcome: EngineOutcome, tlc: TlcOutcome): boolean {
   if (engineOutcome.kind === 'holds')
     return (
       tlc.kind === 'holds' &&
@@ -54,7 +54,7 @@ function outcomesAgree(engineOutcome: Ours, tlc: Answer): boolean {
   );
 }
 
-export function lineOf({
+export function describeComparison({
   name,
   agrees,
   ours: engineOutcome,
@@ -67,7 +67,7 @@ export function lineOf({
     : `${name}: DIFFERS: ours: ${describeOutcome(engineOutcome!)}; TLC: ${describeOutcome(tlc!)}`;
 }
 
-function describeOutcome(outcome: Ours | Answer): string {
+function describeOutcome(outcome: EngineOutcome | TlcOutcome): string {
   switch (outcome.kind) {
     case 'holds':
       return `${outcome.distinct} states, depth ${outcome.depth}`;

@@ -2,12 +2,12 @@
 import type { Cluster } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import type { Vote } from '../../../model/words.js';
-import { graphOf } from '../../engine/state-graph.js';
-import { spaceOf } from '../../engine/space/space.js';
-import { EMPTY_HISTORY, say } from '../../../model/history.js';
-import type { Bounds } from './model.js';
-import type { Tlc } from './tlc.js';
-import { dumpedGraph } from './tlc.js';
+import { buildStateGraph } from '../../engine/state-graph.js';
+import { buildStateSpace } from '../../engine/space/space.js';
+import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
+import type { TlcBounds } from './model.js';
+import type { TlcSetup } from './tlc.js';
+import { dumpStateGraph } from './tlc.js';
 import type { TlaValue } from './values.js';
 import { parseTla } from './values.js';
 
@@ -18,14 +18,14 @@ export interface TextGraph {
 }
 
 /** Returns the states and edges that only one of the two graphs has. */
-export async function graphsDiffer(tlc: Tlc, bounds: Bounds): Promise<string[]> {
-  const tlcGraph = readDump(
-    await dumpedGraph(tlc, { module: 'Synod', ...bounds, invariants: ['Agreement'] }),
+export async function diffGraphsWithTlc(tlc: TlcSetup, bounds: TlcBounds): Promise<string[]> {
+  const tlcGraph = parseDotDump(
+    await dumpStateGraph(tlc, { module: 'Synod', ...bounds, invariants: ['Agreement'] }),
   );
-  return differences(ourGraph(bounds), tlcGraph);
+  return diffGraphs(buildEngineGraph(bounds), tlcGraph);
 }
 
-export function differences(engineGraph: TextGraph, tlcGraph: TextGraph): string[] {
+export function diffGraphs(engineGraph: TextGraph, tlcGraph: TextGraph): string[] {
   const onlyIn = (owner: string, left: ReadonlySet<string>, right: ReadonlySet<string>): string[] =>
     [...left].filter((text) => !right.has(text)).map((text) => `only ${owner}: ${text}`);
   return [
@@ -36,8 +36,8 @@ export function differences(engineGraph: TextGraph, tlcGraph: TextGraph): string
   ];
 }
 
-export function ourGraph({ acceptors, ballots, values }: Bounds): TextGraph {
-  const graph = graphOf(spaceOf(synod(acceptors, ballots, values), 'none', []));
+export function buildEngineGraph({ acceptors, ballots, values }: TlcBounds): TextGraph {
+  const graph = buildStateGraph(buildStateSpace(synod(acceptors, ballots, values), 'none', []));
   const stateKeys = graph.states.map(({ cluster }) => JSON.stringify(cluster));
   return {
     states: new Set(stateKeys),
@@ -55,7 +55,7 @@ const formatEdge = (from: string, to: string): string => `${from} -> ${to}`;
  * Parses TLC's DOT dump, in which each node is labelled with its variables and edges refer to node
  * numbers.
  */
-export function readDump(dot: string): TextGraph {
+export function parseDotDump(dot: string): TextGraph {
   const stateKeys = new Map<string, string>();
   for (const [, id, label] of dot.matchAll(/^(-?\d+) \[label="((?:[^"\\]|\\.)*)"/gm))
     stateKeys.set(id!, JSON.stringify(clusterOf(parseVariables(label!))));
@@ -113,7 +113,7 @@ export function clusterOf(variables: Record<string, TlaValue>): Cluster {
       .map((message) => ({ kind: 'accepted' as const, ...voteOf(message.vote)! }));
     return {
       state: { promised, vote: voteOf(vote) },
-      history: [...sentPromises, ...castVotes].reduce(say, EMPTY_HISTORY),
+      history: [...sentPromises, ...castVotes].reduce(addReply, EMPTY_HISTORY),
     };
   });
   return {

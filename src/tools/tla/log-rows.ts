@@ -3,8 +3,8 @@
  * bounds that expose it.
  */
 import { BALLOTS_OF_LOG_MUTANTS, LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
-import type { Question, Row } from './model.js';
-import { replacedInLogs } from './mutants.js';
+import type { TlcQuery, NamedQuery } from './model.js';
+import { logOverrides } from './mutants.js';
 
 type LogBounds = readonly [acceptors: number, ballots: number, slots: number, values: number];
 
@@ -19,8 +19,8 @@ const SYMMETRIC_BOUNDS: readonly LogBounds[] = [[3, 2, 2, 2]];
 /** Builds a query. `values` is the number of values per slot. */
 const logQuery = (
   [acceptors, ballots, slots, values]: LogBounds,
-  overrides: Partial<Question> = {},
-): Question => ({
+  overrides: Partial<TlcQuery> = {},
+): TlcQuery => ({
   module: 'Log',
   acceptors,
   ballots,
@@ -30,26 +30,26 @@ const logQuery = (
   ...overrides,
 });
 
-export function logRows(): Row[] {
-  const overridesByMutant = replacedInLogs();
+export function logRows(): NamedQuery[] {
+  const overridesByMutant = logOverrides();
   const mutantBounds: LogBounds = [3, BALLOTS_OF_LOG_MUTANTS, 2, 2];
   return [
-    ...REFERENCE_BOUNDS.map((bounds): Row => ({
+    ...REFERENCE_BOUNDS.map((bounds): NamedQuery => ({
       name: `Log (${bounds.join()})`,
-      question: logQuery(bounds),
+      query: logQuery(bounds),
     })),
-    ...SYMMETRIC_BOUNDS.map((bounds): Row => ({
+    ...SYMMETRIC_BOUNDS.map((bounds): NamedQuery => ({
       name: `Log (${bounds.join()}) up to renaming`,
-      question: logQuery(bounds, { symmetric: true }),
+      query: logQuery(bounds, { symmetric: true }),
     })),
-    ...LOG_MUTANTS.flatMap(({ id }): Row[] => {
+    ...LOG_MUTANTS.flatMap(({ id }): NamedQuery[] => {
       const operators = overridesByMutant.get(id);
       return operators === undefined
         ? []
         : [
             {
               name: `Log ${id} (${mutantBounds.join()})`,
-              question: logQuery(mutantBounds, {
+              query: logQuery(mutantBounds, {
                 module: operators.module,
                 symmetric: true,
                 mutant: { id, overrides: operators },

@@ -5,15 +5,15 @@
 import { sizeOf } from '../../../model/quorum.js';
 import { mutantNamed } from '../../../model/mutants/mutants.js';
 import { majorities } from '../../../model/quorum.js';
-import type { Replaced } from './mutants.js';
+import type { OperatorOverrides } from './mutants.js';
 
-export interface Bounds {
+export interface TlcBounds {
   readonly acceptors: number;
   readonly ballots: number;
   readonly values: number;
 }
 
-export interface Question extends Bounds {
+export interface TlcQuery extends TlcBounds {
   readonly module: string;
   /** Set for a register, whose values are ballots, so that `values` is ignored. */
   readonly isRegister?: boolean;
@@ -29,15 +29,15 @@ export interface Question extends Bounds {
   /** The name of a temporal property that states a refinement. */
   readonly refines?: string;
   /** The mutant, which determines the quorums, and its operator overrides. */
-  readonly mutant?: { readonly id: string; readonly overrides?: Replaced };
+  readonly mutant?: { readonly id: string; readonly overrides?: OperatorOverrides };
 }
 
 /** A named query, which is one row of spec/tla/results.json. */
-export interface Row {
+export interface NamedQuery {
   readonly name: string;
-  readonly question: Question;
+  readonly query: TlcQuery;
   /** The reason why TLC is not run on this query. */
-  readonly notAsked?: string;
+  readonly skipReason?: string;
 }
 
 const inclusiveRange = (from: number, to: number): number[] =>
@@ -51,7 +51,7 @@ const numberedNames = (prefix: string, count: number): string =>
  * Returns the smallest quorum sizes of the mutant, or of majorities. Every larger set is also a
  * quorum.
  */
-function quorumSizes({ acceptors, mutant }: Question): readonly [phase1: number, phase2: number] {
+function quorumSizes({ acceptors, mutant }: TlcQuery): readonly [phase1: number, phase2: number] {
   const { phase1, phase2 } =
     mutantNamed(mutant?.id ?? '')?.quorums?.(acceptors) ?? majorities(acceptors);
   const smallest = (quorums: readonly number[]): number => Math.min(...quorums.map(sizeOf));
@@ -62,7 +62,7 @@ function quorumSizes({ acceptors, mutant }: Question): readonly [phase1: number,
  * Generates TLC's configuration. Acceptors are model values under symmetry, and otherwise numbers,
  * which some mutants need.
  */
-export function configText(query: Question): string {
+export function formatTlcConfig(query: TlcQuery): string {
   const {
     module,
     isRegister = false,

@@ -17,7 +17,7 @@ const REGISTER_MODULE = 'RegisterMutants';
 const LOG_MODULE = 'LogMutants';
 
 /** A mutant's module, and the map from each overridden operator to its replacement. */
-export interface Replaced {
+export interface OperatorOverrides {
   readonly module: string;
   readonly operators: Readonly<Record<string, string>>;
 }
@@ -37,8 +37,8 @@ export const MODULE_FILES: readonly string[] = [
  * Scans the modules for overrides, by mutant id. A definition must start at the beginning of a
  * line, and none may be inside a comment.
  */
-function scanOverrides(modules: readonly string[]): Map<string, Replaced> {
-  const mutants = new Map<string, Replaced>();
+function scanOverrides(modules: readonly string[]): Map<string, OperatorOverrides> {
+  const mutants = new Map<string, OperatorOverrides>();
   for (const module of modules) {
     for (const [, name, id, operator] of readFileSync(moduleFile(module), 'utf8').matchAll(
       /^((?:Register_)?([A-Z]\d+)_(\w+))(?:\([^)]*\))? ==/gm,
@@ -52,16 +52,16 @@ function scanOverrides(modules: readonly string[]): Map<string, Replaced> {
   return mutants;
 }
 
-export const replacedOperators = (): Map<string, Replaced> => scanOverrides(MUTANT_MODULES);
+export const synodOverrides = (): Map<string, OperatorOverrides> => scanOverrides(MUTANT_MODULES);
 
-export const replacedInLogs = (): Map<string, Replaced> => scanOverrides([LOG_MODULE]);
+export const logOverrides = (): Map<string, OperatorOverrides> => scanOverrides([LOG_MODULE]);
 
 /**
  * Returns the overrides of register mutants: their own, or else those of the single-decree mutant
  * with the same id.
  */
-export function replacedInRegisters(): Map<string, Replaced> {
-  const [registerSpecific, singleDecree] = [scanOverrides([REGISTER_MODULE]), replacedOperators()];
+export function registerOverrides(): Map<string, OperatorOverrides> {
+  const [registerSpecific, singleDecree] = [scanOverrides([REGISTER_MODULE]), synodOverrides()];
   return new Map(
     REGISTER_MUTANTS.flatMap(({ id }) => {
       const overrides = registerSpecific.get(id) ?? singleDecree.get(id);

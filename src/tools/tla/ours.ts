@@ -13,15 +13,15 @@ import { votingProtocol } from '../../../model/refinement/voting.js';
 import { majorities } from '../../../model/quorum.js';
 import { explore } from '../../engine/engine.js';
 import { exploreProtocol } from '../../engine/protocol.js';
-import type { Answer } from './tlc.js';
-import type { Question } from './model.js';
+import type { TlcOutcome } from './tlc.js';
+import type { TlcQuery } from './model.js';
 
 /** The part of TLC's result that the engine also produces. */
-export type Ours =
-  | Omit<Extract<Answer, { kind: 'holds' }>, 'generated' | 'seconds'>
-  | Omit<Extract<Answer, { kind: 'broken' }>, 'seconds'>;
+export type EngineOutcome =
+  | Omit<Extract<TlcOutcome, { kind: 'holds' }>, 'generated' | 'seconds'>
+  | Omit<Extract<TlcOutcome, { kind: 'broken' }>, 'seconds'>;
 
-export function answerOurs(query: Question): Ours {
+export function runEngineQuery(query: TlcQuery): EngineOutcome {
   const { module, slots, acceptors, ballots, values, symmetric = false, invariants } = query;
   if (module === 'Voting')
     return exploreVoting({ ballots, values, quorums: majorities(acceptors) });
@@ -42,7 +42,7 @@ function protocolForQuery({
   ballots,
   values,
   mutant,
-}: Question): Synod {
+}: TlcQuery): Synod {
   if (slots !== undefined)
     return mutant === undefined
       ? log(acceptors, ballots, slots, values)
@@ -58,7 +58,7 @@ function protocolForQuery({
   return synodWith(mutantNamed(mutant.id)!, acceptors, ballots, values);
 }
 
-function exploreVoting(protocol: Voting): Ours {
+function exploreVoting(protocol: Voting): EngineOutcome {
   const { distinct, depth, properties } = exploreProtocol(votingProtocol(protocol), {
     maxStates: Infinity,
   });

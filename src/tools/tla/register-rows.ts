@@ -2,11 +2,11 @@
  * The TLC queries for registers: the reference protocol, and every mutant with the fewest ballots
  * that expose it.
  */
-import { OF_REGISTERS } from '../../../model/properties/register.js';
+import { REGISTER_INVARIANTS } from '../../../model/properties/register.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import { ballotsFor, REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
-import type { Question, Row } from './model.js';
-import { replacedInRegisters } from './mutants.js';
+import { ballotsForRegisterMutant, REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
+import type { TlcQuery, NamedQuery } from './model.js';
+import { registerOverrides } from './mutants.js';
 
 type RegisterBounds = readonly [acceptors: number, ballots: number];
 
@@ -22,12 +22,12 @@ const SYMMETRIC_BOUNDS: readonly RegisterBounds[] = [
   [5, 2],
 ];
 
-const INVARIANTS = OF_REGISTERS.map(({ name }) => name);
+const INVARIANTS = REGISTER_INVARIANTS.map(({ name }) => name);
 
 const registerQuery = (
   [acceptors, ballots]: RegisterBounds,
-  queryFields: Partial<Question> = {},
-): Question => ({
+  queryFields: Partial<TlcQuery> = {},
+): TlcQuery => ({
   module: 'Register',
   isRegister: true,
   acceptors,
@@ -37,16 +37,16 @@ const registerQuery = (
   ...queryFields,
 });
 
-const referenceRow = (bounds: RegisterBounds, symmetric: boolean): Row => ({
+const referenceRow = (bounds: RegisterBounds, symmetric: boolean): NamedQuery => ({
   name: `Register (${bounds.join()})${symmetric ? ' up to renaming' : ''}`,
-  question: registerQuery(bounds, symmetric ? { symmetric } : {}),
+  query: registerQuery(bounds, symmetric ? { symmetric } : {}),
 });
 
 function mutantRow(
   { id, breaks }: Mutant,
   ballots: number,
-  overridesByMutant: ReturnType<typeof replacedInRegisters>,
-): Row {
+  overridesByMutant: ReturnType<typeof registerOverrides>,
+): NamedQuery {
   const operators = overridesByMutant.get(id);
   const queryFields = {
     module: operators?.module ?? 'Register',
@@ -58,17 +58,17 @@ function mutantRow(
   };
   return {
     name: `Register ${id} (3,${ballots})`,
-    question: registerQuery([3, ballots], queryFields),
+    query: registerQuery([3, ballots], queryFields),
   };
 }
 
-export function registerRows(): Row[] {
-  const overridesByMutant = replacedInRegisters();
+export function registerRows(): NamedQuery[] {
+  const overridesByMutant = registerOverrides();
   return [
     ...REFERENCE_BOUNDS.map((bounds) => referenceRow(bounds, false)),
     ...SYMMETRIC_BOUNDS.map((bounds) => referenceRow(bounds, true)),
     ...REGISTER_MUTANTS.filter(({ id }) => id !== 'H9').map((mutant) =>
-      mutantRow(mutant, ballotsFor(mutant), overridesByMutant),
+      mutantRow(mutant, ballotsForRegisterMutant(mutant), overridesByMutant),
     ),
   ];
 }

@@ -4,8 +4,8 @@
  */
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
-import type { Row } from './model.js';
-import { replacedOperators } from './mutants.js';
+import type { NamedQuery } from './model.js';
+import { synodOverrides } from './mutants.js';
 import { logRows } from './log-rows.js';
 import { registerRows } from './register-rows.js';
 
@@ -80,32 +80,32 @@ const SYNOD_INVARIANTS = [
   'Agreement',
 ] as const;
 
-const synodRow = (size: SynodBounds, symmetric: boolean): Row => ({
+const synodRow = (size: SynodBounds, symmetric: boolean): NamedQuery => ({
   name: `Synod ${formatBounds(size)}${symmetric ? ' up to renaming' : ''}`,
-  question: { module: 'Synod', ...toBounds(size), symmetric, invariants: ['Agreement'] },
+  query: { module: 'Synod', ...toBounds(size), symmetric, invariants: ['Agreement'] },
 });
-const skipAsTooLarge = (row: Row): Row => ({ ...row, notAsked: TOO_LARGE_REASON });
+const skipAsTooLarge = (row: NamedQuery): NamedQuery => ({ ...row, skipReason: TOO_LARGE_REASON });
 
-const referenceRows: readonly Row[] = [
+const referenceRows: readonly NamedQuery[] = [
   ...SYNOD_BOUNDS.map((size) => synodRow(size, false)),
   ...LARGE_BOUNDS.map((size) => skipAsTooLarge(synodRow(size, false))),
   ...SYMMETRIC_BOUNDS.map((size) => synodRow(size, true)),
   ...LARGE_SYMMETRIC_BOUNDS.map((size) => skipAsTooLarge(synodRow(size, true))),
   {
     name: 'Synod (3,2,2), every invariant',
-    question: {
+    query: {
       module: 'Synod',
       ...toBounds([3, 2, 2]),
       invariants: [...SYNOD_INVARIANTS, 'QuorumsIntersect'],
     },
   },
-  ...REFINEMENT_BOUNDS.map((size): Row => ({
+  ...REFINEMENT_BOUNDS.map((size): NamedQuery => ({
     name: `Synod ${formatBounds(size)} refines Voting`,
-    question: { module: 'Synod', ...toBounds(size), invariants: [], refines: 'RefinesVoting' },
+    query: { module: 'Synod', ...toBounds(size), invariants: [], refines: 'RefinesVoting' },
   })),
-  ...VOTING_BOUNDS.map((size): Row => ({
+  ...VOTING_BOUNDS.map((size): NamedQuery => ({
     name: `Voting ${formatBounds(size)}`,
-    question: {
+    query: {
       module: 'Voting',
       ...toBounds(size),
       invariants: ['OneValuePerBallot', 'VotesSafe', 'AtMostOneChosen'],
@@ -113,7 +113,7 @@ const referenceRows: readonly Row[] = [
   })),
   {
     name: 'Voting (3,2,2) refines Consensus',
-    question: {
+    query: {
       module: 'Voting',
       ...toBounds([3, 2, 2]),
       invariants: [],
@@ -122,9 +122,9 @@ const referenceRows: readonly Row[] = [
   },
 ];
 
-function mutantRows(): Row[] {
-  const overridesByMutant = replacedOperators();
-  return MUTANTS.filter(({ id }) => id !== 'H9').map(({ id, role }): Row => {
+function mutantRows(): NamedQuery[] {
+  const overridesByMutant = synodOverrides();
+  return MUTANTS.filter(({ id }) => id !== 'H9').map(({ id, role }): NamedQuery => {
     const knownBounds = smallestBounds(id);
     if (knownBounds === undefined)
       throw new Error(
@@ -138,7 +138,7 @@ function mutantRows(): Row[] {
     // Use symmetry unless the mutant depends on an acceptor's identity. Without it TLC takes
     // minutes.
     const symmetric = acceptors > 2 && id !== 'A19' && id !== 'A20';
-    const question = {
+    const query = {
       module: operators?.module ?? 'Synod',
       acceptors,
       ballots,
@@ -149,15 +149,15 @@ function mutantRows(): Row[] {
     };
     return {
       name: `${id} ${formatBounds([acceptors, ballots, 2])}`,
-      question,
+      query,
       ...(property === 'FreshBallotDecides' && {
-        notAsked: 'what may still happen is no invariant: see paxcheck explore',
+        skipReason: 'what may still happen is no invariant: see paxcheck explore',
       }),
     };
   });
 }
 
-export const rows = (): Row[] => [
+export const allQueries = (): NamedQuery[] => [
   ...referenceRows,
   ...mutantRows(),
   ...registerRows(),

@@ -3,22 +3,22 @@ import { describe, expect, it } from 'vitest';
 import { LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
-import { compare } from './comparison.js';
-import { differences, ourGraph, readDump } from './graphs.js';
-import { configText } from './model.js';
+import { compareOutcomes } from './comparison.js';
+import { diffGraphs, buildEngineGraph, parseDotDump } from './graphs.js';
+import { formatTlcConfig } from './model.js';
 import {
   MODULE_FILES,
   moduleFile,
-  replacedInLogs,
-  replacedInRegisters,
-  replacedOperators,
+  logOverrides,
+  registerOverrides,
+  synodOverrides,
 } from './mutants.js';
-import { answerOurs } from './ours.js';
-import { rows } from './rows.js';
-import { read } from './tlc.js';
+import { runEngineQuery } from './ours.js';
+import { allQueries } from './rows.js';
+import { parseTlcOutput } from './tlc.js';
 import { parseTla } from './values.js';
 
-const overridesByMutant = replacedOperators();
+const overridesByMutant = synodOverrides();
 
 describe('the mutants of spec/tla', () => {
   it('match the catalogue, except for quorum mutants and H9, which need no override', () => {
@@ -32,14 +32,14 @@ describe('the mutants of spec/tla', () => {
     const expectedIds = REGISTER_MUTANTS.filter(
       ({ id, role }) => role !== 'quorum' && id !== 'H9',
     ).map(({ id }) => id);
-    expect([...replacedInRegisters().keys()].sort()).toEqual([...expectedIds].sort());
-    expect(replacedInRegisters().get('A9')!.operators).toEqual({
+    expect([...registerOverrides().keys()].sort()).toEqual([...expectedIds].sort());
+    expect(registerOverrides().get('A9')!.operators).toEqual({
       Reported: 'Register_A9_Reported',
     });
   });
 
   it('cover every faulty replicated log mutant', () => {
-    expect([...replacedInLogs().keys()]).toEqual(
+    expect([...logOverrides().keys()]).toEqual(
       LOG_MUTANTS.filter(({ breaks }) => breaks !== 'nothing').map(({ id }) => id),
     );
   });
@@ -55,8 +55,8 @@ describe('the mutants of spec/tla', () => {
     const text = MODULE_FILES.map((file) => readFileSync(file, 'utf8')).join('\n');
     for (const { operators } of [
       ...overridesByMutant.values(),
-      ...replacedInRegisters().values(),
-      ...replacedInLogs().values(),
+      ...registerOverrides().values(),
+      ...logOverrides().values(),
     ]) {
       for (const [operator, replacement] of Object.entries(operators))
         expect([replacement, arity(text, replacement)]).toEqual([
@@ -68,8 +68,8 @@ describe('the mutants of spec/tla', () => {
 
   it('get their overrides and quorum sizes in the TLC configuration', () => {
     const text = (name: string): string =>
-      configText(
-        rows().find((row) => row.name === name || row.name.startsWith(`${name} (`))!.question,
+      formatTlcConfig(
+        allQueries().find((row) => row.name === name || row.name.startsWith(`${name} (`))!.query,
       );
     expect(text('A21')).toContain('\n  AfterAct <- A21_AfterAct\n');
     expect(text('A21')).toContain('Acceptor = {1}');
@@ -105,27 +105,27 @@ describe("TLC's output", () => {
 
   it('parses as a success, a violation or a failure', () => {
     expect(
-      read(
+      parseTlcOutput(
         'Model checking completed. No error has been found.\n23,563 states generated, 3,921 distinct states found, 0 states left on queue.\nThe depth of the complete state graph search is 17.\n',
         '',
         2,
       ),
     ).toEqual({ kind: 'holds', generated: 23563, distinct: 3921, depth: 17, seconds: 2 });
     expect(
-      read(
+      parseTlcOutput(
         'Error: Invariant Agreement is violated.\nState 1: <Initial predicate>\n...\nState 2: <Prepare ...>\nState 3: <Promise ...>\n',
         '',
         2,
       ),
     ).toEqual({ kind: 'broken', invariant: 'Agreement', length: 2, seconds: 2 });
-    expect(read('Error: something else\n', '', 2)).toEqual({
+    expect(parseTlcOutput('Error: something else\n', '', 2)).toEqual({
       kind: 'failed',
       why: 'Error: something else',
     });
-    expect(read('', 'no java', 2)).toEqual({ kind: 'failed', why: 'no java' });
+    expect(parseTlcOutput('', 'no java', 2)).toEqual({ kind: 'failed', why: 'no java' });
     // The search is incomplete, because states are left on the queue.
     expect(
-      read(
+      parseTlcOutput(
         'No error has been found.\n9 states generated, 8 distinct states found, 1 states left on queue.\nThe depth of the complete state graph search is 3.\n',
         '',
         2,
@@ -144,15 +144,15 @@ describe('comparing results', () => {
     [{ kind: 'failed', why: 'no memory' }, false],
     [{ kind: 'not finished', seconds: 120 }, null],
   ] as const)('requires the same states and depth, given TLC result %j', (tlc, agrees) => {
-    expect(compare('x', engineResult, tlc).agrees).toBe(agrees);
+    expect(compareOutcomes('x', engineResult, tlc).agrees).toBe(agrees);
   });
 
   it('requires the same invariant and length for counterexamples', () => {
     const violation = { kind: 'broken', invariant: 'Agreement', length: 8 } as const;
-    expect(compare('x', violation, { ...violation, seconds: 1 }).agrees).toBe(true);
-    expect(compare('x', violation, { ...violation, length: 9, seconds: 1 }).agrees).toBe(false);
+    expect(compareOutcomes('x', violation, { ...violation, seconds: 1 }).agrees).toBe(true);
+    expect(compareOutcomes('x', violation, { ...violation, length: 9, seconds: 1 }).agrees).toBe(false);
     expect(
-      compare('x', violation, { ...violation, invariant: 'Validity', seconds: 1 }).agrees,
+      compareOutcomes('x', violation, { ...violation, invariant: 'Validity', seconds: 1 }).agrees,
     ).toBe(false);
   });
 });
@@ -163,9 +163,9 @@ describe('state graphs (A=1 B=1 V=1)', () => {
   const dump = `strict digraph DiskGraph {\n1 [label="${idleAcceptorLabel}{}",style = filled]\n1 -> 1 [label="Crash"];\n1 -> -2 [label="Prepare"];\n-2 [label="${idleAcceptorLabel}{1}"];\n}`;
 
   it('are parsed from a dump, without self-loops', () => {
-    const { states, edges } = readDump(dump);
+    const { states, edges } = parseDotDump(dump);
     expect([states.size, edges.size]).toEqual([2, 1]);
-    const engineResult = ourGraph({ acceptors: 1, ballots: 1, values: 1 });
+    const engineResult = buildEngineGraph({ acceptors: 1, ballots: 1, values: 1 });
     expect(
       [...states].every((state) => engineResult.states.has(state)) &&
         [...edges].every((edge) => engineResult.edges.has(edge)),
@@ -173,18 +173,18 @@ describe('state graphs (A=1 B=1 V=1)', () => {
   });
 
   it('differ if one lacks a state or an edge', () => {
-    const engineResult = ourGraph({ acceptors: 1, ballots: 1, values: 1 });
-    expect(differences(engineResult, engineResult)).toEqual([]);
+    const engineResult = buildEngineGraph({ acceptors: 1, ballots: 1, values: 1 });
+    expect(diffGraphs(engineResult, engineResult)).toEqual([]);
     const [state] = [...engineResult.states];
     const [edge] = [...engineResult.edges];
     expect(
-      differences(engineResult, {
+      diffGraphs(engineResult, {
         ...engineResult,
         states: new Set([...engineResult.states].slice(1)),
       }),
     ).toEqual([`only ours: ${state}`]);
     expect(
-      differences(
+      diffGraphs(
         { ...engineResult, edges: new Set([...engineResult.edges].slice(1)) },
         engineResult,
       ),
@@ -208,7 +208,7 @@ describe('the recorded comparisons (spec/tla/results.json)', () => {
       };
     }[];
   };
-  const byName = new Map(rows().map((row) => [row.name, row]));
+  const byName = new Map(allQueries().map((row) => [row.name, row]));
 
   it('cover every query and show no difference', () => {
     expect(recorded.rows.map(({ name }) => name)).toEqual([...byName.keys()]);
@@ -227,6 +227,6 @@ describe('the recorded comparisons (spec/tla/results.json)', () => {
       )
       .map((row) => [row.name, row] as const),
   )('match the current engine: %s', (name, { tlc }) => {
-    expect(tlc).toMatchObject(answerOurs(byName.get(name)!.question));
+    expect(tlc).toMatchObject(runEngineQuery(byName.get(name)!.query));
   });
 });

@@ -6,18 +6,18 @@
 import { Command, CommanderError } from '@commander-js/extra-typings';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { EXIT } from '../bench/exit.js';
-import { Workshop } from '../bench/peers/files.js';
-import { wholeNumber } from '../bench/options.js';
-import { takenNow } from '../bench/machine.js';
-import { jarFile, missingTlc, tlcVersion } from '../bench/peers/tlc.js';
-import { answerOurs } from './ours.js';
-import type { Comparison, Recorded } from './comparison.js';
-import { compare, lineOf } from './comparison.js';
-import { graphsDiffer } from './graphs.js';
-import type { Row } from './model.js';
-import { rows } from './rows.js';
-import { ask } from './tlc.js';
+import { EXIT_CODES } from '../bench/exit.js';
+import { TempDirs } from '../bench/peers/files.js';
+import { parsePositiveInteger } from '../bench/options.js';
+import { currentTimingOrigin } from '../bench/machine.js';
+import { resolveJarPath, findMissingTlcTools, tlcVersion } from '../bench/peers/tlc.js';
+import { runEngineQuery } from './ours.js';
+import type { Comparison, RecordedComparisons } from './comparison.js';
+import { compareOutcomes, describeComparison } from './comparison.js';
+import { diffGraphsWithTlc } from './graphs.js';
+import type { NamedQuery } from './model.js';
+import { allQueries } from './rows.js';
+import { runTlc } from './tlc.js';
 
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const RESULTS_FILE = fileURLToPath(new URL('../../../spec/tla/results.json', import.meta.url));
@@ -28,7 +28,7 @@ const command = new Command('npm run tla --')
     '--tlc <file>',
     'tla2tools.jar; default: TLA2TOOLS_JAR, or tla2tools.jar in the current folder',
   )
-  .option('--seconds <n>', 'how long TLC may take for one question', wholeNumber, 120)
+  .option('--seconds <n>', 'how long TLC may take for one question', parsePositiveInteger, 120)
   .option('--only <text>', 'only questions whose name begins so: "Synod", "A1"')
   .option(
     '--unfinished',
@@ -46,27 +46,27 @@ const command = new Command('npm run tla --')
 
 async function main(): Promise<number> {
   const options = command.parse().opts();
-  const jar = jarFile(options.tlc);
-  const missingTools = missingTlc(jar);
+  const jar = resolveJarPath(options.tlc);
+  const missingTools = findMissingTlcTools(jar);
   if (missingTools !== undefined) {
     process.stderr.write(`TLC: ${missingTools}\nWhat it said elsewhere: spec/tla/results.json\n`);
-    return EXIT.badInput;
+    return EXIT_CODES.badInput;
   }
-  const tempDirs = new Workshop();
+  const tempDirs = new TempDirs();
   try {
-    const recorded = JSON.parse(readFileSync(RESULTS_FILE, 'utf8')) as Recorded;
+    const recorded = JSON.parse(readFileSync(RESULTS_FILE, 'utf8')) as RecordedComparisons;
     const recordedByName = new Map(recorded.rows.map((row) => [row.name, row]));
     const isUnfinished = (name: string): boolean =>
       recordedByName.get(name)?.tlc === undefined ||
       recordedByName.get(name)!.tlc!.kind === 'not finished';
-    const selectedQueries = rows().filter(
+    const selectedQueries = allQueries().filter(
       ({ name }) =>
         name.startsWith(options.only ?? '') && (options.unfinished !== true || isUnfinished(name)),
     );
     const comparisons = [];
     for (const row of selectedQueries) {
       const comparison = await compareRow(row, jar, tempDirs.newFolder(), options.seconds);
-      print(lineOf(comparison));
+      print(describeComparison(comparison));
       comparisons.push(comparison);
     }
     const graphs =
@@ -75,7 +75,7 @@ async function main(): Promise<number> {
         : [];
     if (options.record === true) {
       for (const row of comparisons) recordedByName.set(row.name, row);
-      const allRows = rows().flatMap(({ name }) => recordedByName.get(name) ?? []);
+      const allRows = allQueries().flatMap(({ name }) => recordedByName.get(name) ?? []);
       writeFileSync(
         RESULTS_FILE,
         `${JSON.stringify({ tlc: tlcVersion(jar), seconds: options.seconds, rows: allRows, graphs: graphs.length > 0 ? graphs : recorded.graphs }, null, 1)}\n`,
@@ -87,34 +87,34 @@ async function main(): Promise<number> {
     print(
       `${comparisons.filter(({ agrees }) => agrees === true).length} agree, ${mismatchCount} differ, ${comparisons.filter(({ agrees }) => agrees === null).length} not compared`,
     );
-    return mismatchCount === 0 ? EXIT.done : EXIT.wrong;
+    return mismatchCount === 0 ? EXIT_CODES.done : EXIT_CODES.wrongAnswer;
   } finally {
-    tempDirs.clear();
+    tempDirs.removeAll();
   }
 }
 
 async function compareRow(
-  { name, question, notAsked }: Row,
+  { name, query, skipReason }: NamedQuery,
   jar: string,
   folder: string,
   maxSeconds: number,
 ): Promise<Comparison> {
-  if (notAsked !== undefined)
+  if (skipReason !== undefined)
     return {
       name,
       agrees: null,
-      why: notAsked,
-      ...(question.mutant === undefined && { ours: answerOurs(question) }),
+      why: skipReason,
+      ...(query.mutant === undefined && { ours: runEngineQuery(query) }),
     };
   return {
-    ...compare(name, answerOurs(question), await ask({ jar, folder, maxSeconds }, question)),
-    taken: takenNow(),
+    ...compareOutcomes(name, runEngineQuery(query), await runTlc({ jar, folder, maxSeconds }, query)),
+    taken: currentTimingOrigin(),
   };
 }
 
 async function compareGraphs(
   jar: string,
-  tempDirs: Workshop,
+  tempDirs: TempDirs,
   maxSeconds: number,
 ): Promise<{ readonly name: string; readonly same: boolean }[]> {
   const comparisons = [];
@@ -124,7 +124,7 @@ async function compareGraphs(
     [3, 2, 2],
   ] as const) {
     const name = `Synod (${acceptors},${ballots},${values})`;
-    const differences = await graphsDiffer(
+    const differences = await diffGraphsWithTlc(
       { jar, folder: tempDirs.newFolder(), maxSeconds },
       { acceptors, ballots, values },
     );
@@ -140,5 +140,5 @@ try {
   process.exitCode = await main();
 } catch (error) {
   if (!(error instanceof CommanderError)) throw error;
-  process.exitCode = error.exitCode === 0 ? EXIT.done : EXIT.usage;
+  process.exitCode = error.exitCode === 0 ? EXIT_CODES.done : EXIT_CODES.usage;
 }

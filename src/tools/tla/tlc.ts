@@ -3,16 +3,16 @@ import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Stopwatch } from '../bench/stopwatch.js';
 import { tlcArguments } from '../bench/peers/tlc.js';
-import { numberIn } from '../bench/peers/tools.js';
-import type { Question } from './model.js';
-import { configText } from './model.js';
+import { matchNumber } from '../bench/peers/tools.js';
+import type { TlcQuery } from './model.js';
+import { formatTlcConfig } from './model.js';
 import { MODULE_FILES } from './mutants.js';
 
 /**
  * TLC's result. `seconds` is CPU time, which does not grow on a busy machine, and is absent if it
  * could not be measured. For an unfinished run it is wall-clock time.
  */
-export type Answer =
+export type TlcOutcome =
   | {
       readonly kind: 'holds';
       readonly distinct: number;
@@ -33,7 +33,7 @@ export type Answer =
   | { readonly kind: 'not finished'; readonly seconds: number }
   | { readonly kind: 'failed'; readonly why: string };
 
-export interface Tlc {
+export interface TlcSetup {
   readonly jar: string;
   /** An empty folder for TLC's input and output. */
   readonly folder: string;
@@ -41,13 +41,13 @@ export interface Tlc {
 }
 
 /** Runs the query. A TLC failure or timeout is returned as a result, not thrown. */
-export async function ask(
-  { jar, folder, maxSeconds }: Tlc,
-  query: Question,
+export async function runTlc(
+  { jar, folder, maxSeconds }: TlcSetup,
+  query: TlcQuery,
   extraArgs: readonly string[] = [],
-): Promise<Answer> {
+): Promise<TlcOutcome> {
   await Promise.all(MODULE_FILES.map((file) => copyFile(file, join(folder, basename(file)))));
-  await writeFile(join(folder, 'question.cfg'), configText(query));
+  await writeFile(join(folder, 'question.cfg'), formatTlcConfig(query));
   const args = tlcArguments(
     jar,
     folder,
@@ -57,17 +57,17 @@ export async function ask(
   );
   const {
     output,
-    complaint: stderrTail,
-    tooSlow,
+    stderrTail,
+    hasTimedOut,
     seconds,
     cpuSeconds,
-  } = await new Stopwatch(folder, maxSeconds).run({ command: 'java', args, read: () => undefined });
-  return tooSlow ? { kind: 'not finished', seconds } : read(output, stderrTail, cpuSeconds);
+  } = await new Stopwatch(folder, maxSeconds).run({ command: 'java', args, parseOutput: () => undefined });
+  return hasTimedOut ? { kind: 'not finished', seconds } : parseTlcOutput(output, stderrTail, cpuSeconds);
 }
 
 /** Returns the state graph in the DOT format that TLC dumps. */
-export async function dumpedGraph(tlc: Tlc, query: Question): Promise<string> {
-  const outcome = await ask(tlc, query, [
+export async function dumpStateGraph(tlc: TlcSetup, query: TlcQuery): Promise<string> {
+  const outcome = await runTlc(tlc, query, [
     '-dump',
     'dot,actionlabels',
     join(tlc.folder, 'graph.dot'),
@@ -76,7 +76,7 @@ export async function dumpedGraph(tlc: Tlc, query: Question): Promise<string> {
   return readFile(join(tlc.folder, 'graph.dot'), 'utf8');
 }
 
-export function read(output: string, stderrTail: string, cpuSeconds?: number): Answer {
+export function parseTlcOutput(output: string, stderrTail: string, cpuSeconds?: number): TlcOutcome {
   const seconds = cpuSeconds === undefined ? {} : { seconds: cpuSeconds };
   const invariant = /^Error: Invariant (\w+) is violated/m.exec(output)?.[1];
   if (invariant !== undefined)
@@ -89,7 +89,7 @@ export function read(output: string, stderrTail: string, cpuSeconds?: number): A
   const counts = /^([\d,]+) states generated, ([\d,]+) distinct states found, 0 states left/m.exec(
     output,
   );
-  const depth = numberIn(output, /depth of the complete state graph search is (\d+)/);
+  const depth = matchNumber(output, /depth of the complete state graph search is (\d+)/);
   if (!output.includes('No error has been found') || counts === null || depth === undefined)
     return {
       kind: 'failed',

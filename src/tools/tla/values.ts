@@ -9,80 +9,80 @@ export type TlaValue =
  */
 export function parseTla(text: string): TlaValue {
   const parser = new TlaValueParser(text);
-  const value = parser.value();
-  parser.end();
+  const value = parser.parseValue();
+  parser.expectEnd();
   return value;
 }
 
 const TOKEN = /\s*(<<|>>|\|->|:>|@@|[{}[\](),]|-?\d+|\w+|"[^"]*")/y;
 
 class TlaValueParser {
-  private at = 0;
+  private position = 0;
 
   constructor(private readonly text: string) {}
 
-  value(): TlaValue {
-    const token = this.next();
+  parseValue(): TlaValue {
+    const token = this.nextToken();
     switch (token) {
       case '{':
-        return this.list('}');
+        return this.parseList('}');
       case '<<':
-        return this.list('>>');
+        return this.parseList('>>');
       case '[':
-        return this.fields('|->', ',', ']');
+        return this.parseFields('|->', ',', ']');
       case '(':
-        return this.fields(':>', '@@', ')');
+        return this.parseFields(':>', '@@', ')');
       default:
         if (!/^[\w"-]/.test(token)) throw new SyntaxError(`a value expected, got "${token}"`);
         return /^-?\d+$/.test(token) ? Number(token) : token.replaceAll('"', '');
     }
   }
 
-  end(): void {
-    if (this.text.slice(this.at).trim() !== '')
-      throw new SyntaxError(`the end expected, got "${this.text.slice(this.at, this.at + 20)}"`);
+  expectEnd(): void {
+    if (this.text.slice(this.position).trim() !== '')
+      throw new SyntaxError(`the end expected, got "${this.text.slice(this.position, this.position + 20)}"`);
   }
 
-  private list(closingToken: string): TlaValue[] {
+  private parseList(closingToken: string): TlaValue[] {
     const members: TlaValue[] = [];
     while (this.peek() !== closingToken) {
       if (members.length > 0) this.expect(',');
-      members.push(this.value());
+      members.push(this.parseValue());
     }
     this.expect(closingToken);
     return members;
   }
 
-  private fields(arrow: string, separator: string, closingToken: string): Record<string, TlaValue> {
+  private parseFields(arrow: string, separator: string, closingToken: string): Record<string, TlaValue> {
     const fields: [string, TlaValue][] = [];
     while (this.peek() !== closingToken) {
       if (fields.length > 0) this.expect(separator);
-      const name = this.next();
+      const name = this.nextToken();
       this.expect(arrow);
-      fields.push([name, this.value()]);
+      fields.push([name, this.parseValue()]);
     }
     this.expect(closingToken);
     return Object.fromEntries(fields);
   }
 
   private peek(): string {
-    const savedPosition = this.at;
-    const token = this.next();
-    this.at = savedPosition;
+    const savedPosition = this.position;
+    const token = this.nextToken();
+    this.position = savedPosition;
     return token;
   }
 
-  private next(): string {
-    TOKEN.lastIndex = this.at;
+  private nextToken(): string {
+    TOKEN.lastIndex = this.position;
     const token = TOKEN.exec(this.text)?.[1];
     if (token === undefined)
-      throw new SyntaxError(`nothing known at "${this.text.slice(this.at, this.at + 20)}"`);
-    this.at = TOKEN.lastIndex;
+      throw new SyntaxError(`nothing known at "${this.text.slice(this.position, this.position + 20)}"`);
+    this.position = TOKEN.lastIndex;
     return token;
   }
 
   private expect(expectedToken: string): void {
-    const token = this.next();
+    const token = this.nextToken();
     if (token !== expectedToken)
       throw new SyntaxError(`"${expectedToken}" expected, got "${token}"`);
   }

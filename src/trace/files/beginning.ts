@@ -1,20 +1,20 @@
 /** Peeks at the first bytes of a stream without consuming them. */
 
-export interface Begun {
+export interface PeekedInput {
   /** At least the requested number of bytes, unless the input is shorter. */
-  readonly beginning: Uint8Array;
-  readonly whole: AsyncGenerator<Uint8Array>;
+  readonly head: Uint8Array;
+  readonly fullInput: AsyncGenerator<Uint8Array>;
 }
 
-export async function begun(input: AsyncIterable<Uint8Array>, minBytes: number): Promise<Begun> {
+export async function peekInput(input: AsyncIterable<Uint8Array>, minBytes: number): Promise<PeekedInput> {
   const chunks = input[Symbol.asyncIterator]();
-  let beginning: Uint8Array = new Uint8Array(0);
-  while (beginning.length < minBytes) {
+  let head: Uint8Array = new Uint8Array(0);
+  while (head.length < minBytes) {
     const next = await chunks.next();
     if (next.done === true) break;
-    beginning = beginning.length === 0 ? next.value : concatBytes(beginning, next.value);
+    head = head.length === 0 ? next.value : concatBytes(head, next.value);
   }
-  return { beginning, whole: prepend(beginning, { [Symbol.asyncIterator]: () => chunks }) };
+  return { head, fullInput: prepend(head, { [Symbol.asyncIterator]: () => chunks }) };
 }
 
 function concatBytes(first: Uint8Array, second: Uint8Array): Uint8Array {

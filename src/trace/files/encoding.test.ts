@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { asUtf8, readText } from './encoding.js';
+import { asUtf8, readTextFile } from './encoding.js';
 import { openTrace } from './files.js';
 
 const TEXT = '{"value":"Müller \u{1f600}"}\r\n{"value":"次"}\n';
@@ -48,8 +48,8 @@ describe.each(Object.entries(ENCODED_TEXTS))('%s', (_, bytes) => {
   it('is decoded by readTextFile, which enforces its size limit', () => {
     const file = join(folder, 'file.json');
     writeFileSync(file, bytes);
-    expect(readText(file, bytes.length)).toBe(TEXT);
-    expect(() => readText(file, bytes.length - 1)).toThrow(
+    expect(readTextFile(file, bytes.length)).toBe(TEXT);
+    expect(() => readTextFile(file, bytes.length - 1)).toThrow(
       `it has more than ${bytes.length - 1} bytes`,
     );
   });
@@ -70,7 +70,7 @@ it.each(['2026-12-18 listening\n', '\n{}', 'x', 'format: paxcheck-map\n'])(
 it('rejects text that is neither valid UTF-8 nor valid UTF-16', async () => {
   const file = join(folder, 'latin1.json');
   writeFileSync(file, Buffer.from('{"value":"Müller"}', 'latin1'));
-  expect(() => readText(file, 1000)).toThrow('neither UTF-8 nor UTF-16');
+  expect(() => readTextFile(file, 1000)).toThrow('neither UTF-8 nor UTF-16');
   await expect(
     textOf(asUtf8(inChunks(utf16le('\ufeff{}').subarray(0, -1), 100), 'log')),
   ).rejects.toMatchObject({ code: 'INVALID_UTF8' });

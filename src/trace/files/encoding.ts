@@ -1,7 +1,7 @@
 /** Detects and decodes UTF-8 and UTF-16, which Windows tools often write. Requires Node. */
 import { readFileSync, statSync } from 'node:fs';
 import { traceError } from '../parse/errors.js';
-import { begun } from './beginning.js';
+import { peekInput } from './beginning.js';
 
 /**
  * Recognizes UTF-16 by its byte order mark or by leading ASCII characters, since logs and maps
@@ -16,7 +16,7 @@ const UTF16_SIGNATURES = [
 const SIGNATURE_BYTES = 4;
 
 /** Returns the encoding of a file that starts with these bytes. */
-export function encodingOf(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+export function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
   const beginning = Buffer.from(bytes.subarray(0, SIGNATURE_BYTES)).toString('latin1');
   return UTF16_SIGNATURES.find(([signature]) => signature.test(beginning))?.[1] ?? 'utf-8';
 }
@@ -30,10 +30,10 @@ export async function* asUtf8(
   input: AsyncIterable<Uint8Array>,
   file: string,
 ): AsyncGenerator<Uint8Array> {
-  const { beginning, whole } = await begun(input, SIGNATURE_BYTES);
-  const encoding = encodingOf(beginning);
+  const { head, fullInput } = await peekInput(input, SIGNATURE_BYTES);
+  const encoding = detectEncoding(head);
   if (encoding === 'utf-8') {
-    yield* whole;
+    yield* fullInput;
     return;
   }
   const decoder = new TextDecoder(encoding, { fatal: true });
@@ -52,7 +52,7 @@ export async function* asUtf8(
       );
     }
   };
-  for await (const chunk of whole) yield decode(chunk);
+  for await (const chunk of fullInput) yield decode(chunk);
   yield decode();
 }
 
@@ -61,11 +61,11 @@ export async function* asUtf8(
  * the file exceeds `maxBytes`, and TypeError if it is neither UTF-8 nor UTF-16. The messages are
  * meant for users.
  */
-export function readText(file: string, maxBytes: number): string {
+export function readTextFile(file: string, maxBytes: number): string {
   if (statSync(file).size > maxBytes) throw new RangeError(`it has more than ${maxBytes} bytes`);
   const bytes = readFileSync(file);
   try {
-    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes);
+    return new TextDecoder(detectEncoding(bytes), { fatal: true }).decode(bytes);
   } catch {
     throw new TypeError('it is neither UTF-8 nor UTF-16: save it as UTF-8');
   }

@@ -14,10 +14,10 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { LeftOut } from './folder.js';
+import type { SkippedFile } from './folder.js';
 import { openTraces } from './files.js';
-import { textAt } from './folder.js';
-import { FOREIGN_RUNS } from './folder.js';
+import { peekText } from './folder.js';
+import { MODEL_CHECKER_RUN_FILES } from './folder.js';
 
 let folder = '';
 
@@ -72,7 +72,7 @@ describe('opening input files', () => {
       Buffer.from(`\ufeff${text}`, 'utf16le').swap16(),
     ]) {
       writeFileSync(file, encodedText);
-      expect(textAt(file)).toBe(text);
+      expect(peekText(file)).toBe(text);
     }
   });
 
@@ -81,11 +81,11 @@ describe('opening input files', () => {
       '{"#meta":{"paxos-trace":{"format":"paxos-trace","version":"1.0"}},\n"states":[{"event":{"at":"a1","kind":"crash"}}]}\n';
     writeFileSync(join(folder, 'run.itf.json'), run);
     for (const [path, stdin] of [[join(folder, 'run.itf.json')], ['-', bytesOf(run)]] as const) {
-      for await (const { input, again } of openTraces(path, {
-        wanted: FOREIGN_RUNS,
+      for await (const { input, reopen } of openTraces(path, {
+        fileKind: MODEL_CHECKER_RUN_FILES,
         ...(stdin && { stdin }),
       }))
-        expect([await textOf(input), await textOf(again())]).toEqual([run, run]);
+        expect([await textOf(input), await textOf(reopen())]).toEqual([run, run]);
     }
   });
 
@@ -125,16 +125,16 @@ describe('opening input files', () => {
     symlinkSync(join(folder, 'elsewhere/d.ndjson'), join(otherFolder, 'n.ndjson'));
     symlinkSync(join(traceFolder, 'b.jsonl'), join(otherFolder, 'o.jsonl'));
     const files: string[] = [];
-    const skippedFiles: LeftOut[] = [];
+    const skippedFiles: SkippedFile[] = [];
     for await (const { file } of openTraces(join(folder, 'names'), {
-      leftOut: (entries) => skippedFiles.push(...entries),
+      onSkippedFiles: (entries) => skippedFiles.push(...entries),
     }))
       files.push(file);
     expect(files).toEqual(Object.keys(traceFiles).map((name) => join(traceFolder, name)));
     expect(skippedFiles.map(({ file }) => file)).toEqual(
       [...Object.keys(otherFiles), 'n.ndjson'].map((name) => join(otherFolder, name)),
     );
-    expect(new Set(skippedFiles.map(({ why }) => why))).toEqual(
+    expect(new Set(skippedFiles.map(({ reason }) => reason))).toEqual(
       new Set([
         'it does not begin like a trace',
         'a link to another folder: name it to have it read',
@@ -160,8 +160,8 @@ describe('opening input files', () => {
     execFileSync('sh', ['-c', 'mkfifo "$0"', pipe]);
     const writer = writeFile(pipe, 'from a pipe');
     const texts: string[] = [];
-    for await (const { input, again } of openTraces(pipe))
-      texts.push(await textOf(input), await textOf(again()), await textOf(again()));
+    for await (const { input, reopen } of openTraces(pipe))
+      texts.push(await textOf(input), await textOf(reopen()), await textOf(reopen()));
     await writer;
     expect(texts).toEqual(['from a pipe', 'from a pipe', 'from a pipe']);
   });
@@ -172,10 +172,10 @@ describe('opening input files', () => {
       const originalTmpdir = process.env.TMPDIR;
       process.env.TMPDIR = mkdtempSync(join(folder, 'tmp-'));
       try {
-        for await (const { input, again } of openTraces('-', { stdin: bytesOf('from stdin') })) {
+        for await (const { input, reopen } of openTraces('-', { stdin: bytesOf('from stdin') })) {
           await textOf(input);
           expect(readdirSync(tmpdir())).toEqual([]);
-          expect(await textOf(again())).toBe('from stdin');
+          expect(await textOf(reopen())).toBe('from stdin');
         }
       } finally {
         if (originalTmpdir === undefined) delete process.env.TMPDIR;

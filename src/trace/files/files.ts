@@ -7,30 +7,30 @@ import { stat } from 'node:fs/promises';
 import { TraceError, traceError } from '../parse/errors.js';
 import { showText } from '../parse/show.js';
 import { asUtf8 } from './encoding.js';
-import type { LeftOut, Wanted } from './folder.js';
-import { filesIn, TRACES } from './folder.js';
+import type { SkippedFile, InputFileKind } from './folder.js';
+import { findFilesOfKind, TRACE_FILES } from './folder.js';
 import { Spool } from './spool.js';
-import { unpack } from './unpack.js';
-import { unwrapped } from './wrapped.js';
+import { decompressInput } from './unpack.js';
+import { extractEmbeddedTrace } from './wrapped.js';
 
 export interface TraceSourceFile {
   /** The name to use in messages; `-` for standard input. */
   readonly file: string;
   readonly input: AsyncIterable<Uint8Array>;
   /** Reads the input again from the start. For a pipe, it replays only the bytes read so far. */
-  readonly again: () => AsyncIterable<Uint8Array>;
+  readonly reopen: () => AsyncIterable<Uint8Array>;
   /**
    * For a trace embedded in a log file, returns the number of non-trace lines. Valid once `input`
    * has ended.
    */
-  readonly passedOver?: () => number;
+  readonly countSkippedLines?: () => number;
   /** Set if the source cannot be reopened by its file name, for example by a worker thread. */
   readonly isPipe?: true;
   /**
    * Set if `reopen` returns the whole input at any time although `isPipe` is set, even after other
    * inputs have been read.
    */
-  readonly isKept?: true;
+  readonly canAlwaysReopen?: true;
 }
 
 /** Chunks this large need a third fewer awaits than the default of 64 KiB. */
@@ -49,9 +49,9 @@ const chunkSizeFor = (file: string): number => {
 export interface OpenOptions {
   readonly stdin?: AsyncIterable<Uint8Array>;
   /** The kind of file to look for in a folder. Defaults to traces. */
-  readonly wanted?: Wanted;
+  readonly fileKind?: InputFileKind;
   /** Receives the files of a folder that are skipped. It is not called if there are none. */
-  readonly leftOut?: (files: readonly LeftOut[]) => void;
+  readonly onSkippedFiles?: (files: readonly SkippedFile[]) => void;
 }
 
 /**
@@ -61,7 +61,7 @@ export interface OpenOptions {
  */
 export async function* openTraces(
   path: string,
-  { stdin = process.stdin, wanted = TRACES, leftOut }: OpenOptions = {},
+  { stdin = process.stdin, fileKind = TRACE_FILES, onSkippedFiles }: OpenOptions = {},
 ): AsyncGenerator<TraceSourceFile> {
   const open = path === '-' ? () => stdin : isPipe(path) ? () => createReadStream(path) : null;
   if (open !== null) {
@@ -69,12 +69,12 @@ export async function* openTraces(
     try {
       let skippedLines = 0;
       const onSkippedLines =
-        wanted.isWithin === true ? (count: number) => void (skippedLines = count) : null;
+        fileKind.canBeEmbedded === true ? (count: number) => void (skippedLines = count) : null;
       yield {
         file: path,
-        input: spool.through(openDecoded(open, path, onSkippedLines)),
-        passedOver: () => skippedLines,
-        again: () => openDecoded(() => spool.read(), path, onSkippedLines),
+        input: spool.tee(openDecoded(open, path, onSkippedLines)),
+        countSkippedLines: () => skippedLines,
+        reopen: () => openDecoded(() => spool.read(), path, onSkippedLines),
         isPipe: true,
       };
     } finally {
@@ -82,8 +82,8 @@ export async function* openTraces(
     }
     return;
   }
-  for (const file of await resolveFiles(path, wanted, leftOut))
-    yield wanted.isWithin === true ? openTrace(file) : openLog(file);
+  for (const file of await resolveFiles(path, fileKind, onSkippedFiles))
+    yield fileKind.canBeEmbedded === true ? openTrace(file) : openLogFile(file);
 }
 
 /** Returns true if the path can be read only once, like a named pipe or a shell's `<(command)`. */
@@ -105,36 +105,36 @@ export function openTrace(file: string, header?: string): TraceSourceFile {
   return {
     file,
     input: openDecoded(open, file, (count) => void (skippedLines = count), header),
-    again: () => openDecoded(open, file, undefined, header),
-    passedOver: () => skippedLines,
+    reopen: () => openDecoded(open, file, undefined, header),
+    countSkippedLines: () => skippedLines,
   };
 }
 
 /** Opens a log file lazily as plain text, without extracting an embedded trace. */
-export function openLog(file: string): TraceSourceFile {
+export function openLogFile(file: string): TraceSourceFile {
   const open = (): AsyncIterable<Uint8Array> => openDecoded(fileOpener(file), file, null);
-  return { file, input: open(), again: open };
+  return { file, input: open(), reopen: open };
 }
 
 async function resolveFiles(
   path: string,
-  fileKind: Wanted,
-  onSkippedFiles: OpenOptions['leftOut'],
+  fileKind: InputFileKind,
+  onSkippedFiles: OpenOptions['onSkippedFiles'],
 ): Promise<readonly string[]> {
-  let listing: Awaited<ReturnType<typeof filesIn>>;
+  let listing: Awaited<ReturnType<typeof findFilesOfKind>>;
   try {
     if (!(await stat(path)).isDirectory()) return [path];
-    listing = await filesIn(path, fileKind, (file) => openTrace(file).input);
+    listing = await findFilesOfKind(path, fileKind, (file) => openTrace(file).input);
   } catch (error) {
-    throw notReadable(path, error);
+    throw notReadableError(path, error);
   }
-  const { files, leftOut } = listing;
-  if (leftOut.length > 0) onSkippedFiles?.(leftOut);
+  const { files, skippedFiles } = listing;
+  if (skippedFiles.length > 0) onSkippedFiles?.(skippedFiles);
   if (files.length > 0) return files;
-  throw noFiles(path, leftOut.length);
+  throw noFilesError(path, skippedFiles.length);
 }
 
-export const noFiles = (folder: string, skippedFileCount: number): TraceError =>
+export const noFilesError = (folder: string, skippedFileCount: number): TraceError =>
   traceError(
     'NO_FILES',
     { file: folder },
@@ -157,10 +157,10 @@ async function* openDecoded(
   header?: string,
 ): AsyncGenerator<Uint8Array> {
   try {
-    const text = asUtf8(unpack(open(), file), file);
-    yield* onSkippedLines === null ? text : unwrapped(text, file, onSkippedLines, false, header);
+    const text = asUtf8(decompressInput(open(), file), file);
+    yield* onSkippedLines === null ? text : extractEmbeddedTrace(text, file, onSkippedLines, false, header);
   } catch (error) {
-    throw error instanceof TraceError ? error : notReadable(file, error);
+    throw error instanceof TraceError ? error : notReadableError(file, error);
   }
 }
 
@@ -170,7 +170,7 @@ const HINTS_BY_ERROR_CODE: Readonly<Record<string, string>> = {
   EPERM: 'give yourself the right to read it',
 };
 
-export function notReadable(file: string, error: unknown): TraceError {
+export function notReadableError(file: string, error: unknown): TraceError {
   const { code = '', message } = error as NodeJS.ErrnoException;
   const hint =
     HINTS_BY_ERROR_CODE[code] ?? 'check that it is a file or a folder on a disk that works';

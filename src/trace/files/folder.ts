@@ -2,20 +2,20 @@
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, join, sep } from 'node:path';
-import { encodingOf } from './encoding.js';
+import { detectEncoding } from './encoding.js';
 
 /** A kind of input file, with a test that recognizes it from its first characters. */
-export interface Wanted {
-  readonly what: string;
-  readonly begins: (text: string) => boolean;
+export interface InputFileKind {
+  readonly description: string;
+  readonly matchesStart: (text: string) => boolean;
   /** Set if the content may be embedded among the lines of an ordinary log file. */
-  readonly isWithin?: true;
+  readonly canBeEmbedded?: true;
 }
 
 /** A skipped file and the reason for skipping it. */
-export interface LeftOut {
+export interface SkippedFile {
   readonly file: string;
-  readonly why: string;
+  readonly reason: string;
 }
 
 /** Files with such names are always read, so that wrong content produces an error. */
@@ -35,10 +35,10 @@ export const isNamedAsLog = (file: string): boolean => LOG_FILE_NAME.test(basena
 /** The files to read and the skipped files of a folder, each sorted by path. */
 interface FolderListing {
   readonly files: string[];
-  readonly leftOut: LeftOut[];
+  readonly skippedFiles: SkippedFile[];
 }
 
-const byPath = (a: LeftOut, b: LeftOut): number => (a.file < b.file ? -1 : 1);
+const byPath = (a: SkippedFile, b: SkippedFile): number => (a.file < b.file ? -1 : 1);
 
 /**
  * Lists the regular files below a folder. Symbolic links are not followed: a target within the
@@ -46,47 +46,47 @@ const byPath = (a: LeftOut, b: LeftOut): number => (a.file < b.file ? -1 : 1);
  */
 export async function listFolder(folder: string): Promise<FolderListing> {
   const files: string[] = [];
-  const leftOut: LeftOut[] = [];
+  const leftOut: SkippedFile[] = [];
   const root = `${await realpath(folder)}${sep}`;
   const walk = async (parent: string): Promise<void> => {
     for (const entry of await readdir(parent, { withFileTypes: true })) {
       const file = join(parent, entry.name);
       if (entry.isDirectory()) await walk(file);
       else if (entry.isFile()) files.push(file);
-      else if (!entry.isSymbolicLink()) leftOut.push({ file, why: 'no file' });
+      else if (!entry.isSymbolicLink()) leftOut.push({ file, reason: 'no file' });
       else {
         const target = await realpath(file).catch(() => null);
-        if (target === null) leftOut.push({ file, why: 'a link to nothing' });
+        if (target === null) leftOut.push({ file, reason: 'a link to nothing' });
         else if (!`${target}${sep}`.startsWith(root))
-          leftOut.push({ file, why: 'a link to another folder: name it to have it read' });
+          leftOut.push({ file, reason: 'a link to another folder: name it to have it read' });
       }
     }
   };
   await walk(folder);
-  return { files: files.sort(), leftOut: leftOut.sort(byPath) };
+  return { files: files.sort(), skippedFiles: leftOut.sort(byPath) };
 }
 
 /** Returns the files of the given kind below a folder. `openText` opens and decompresses a file. */
-export async function filesIn(
+export async function findFilesOfKind(
   folder: string,
-  fileKind: Wanted,
+  fileKind: InputFileKind,
   openText: (file: string) => AsyncIterable<Uint8Array>,
 ): Promise<FolderListing> {
-  const { files: allFiles, leftOut } = await listFolder(folder);
+  const { files: allFiles, skippedFiles } = await listFolder(folder);
   const files: string[] = [];
   for (const file of allFiles) {
     try {
       const isMatch =
         isNamedAsTrace(file) ||
         ((isNamedAsLog(file) || mayBeJson(file)) &&
-          fileKind.begins(await readSample(openText(file))));
+          fileKind.matchesStart(await readSample(openText(file))));
       if (isMatch) files.push(file);
-      else leftOut.push({ file, why: `it does not begin like ${fileKind.what}` });
+      else skippedFiles.push({ file, reason: `it does not begin like ${fileKind.description}` });
     } catch (error) {
-      leftOut.push({ file, why: (error as Error).message });
+      skippedFiles.push({ file, reason: (error as Error).message });
     }
   }
-  return { files, leftOut: leftOut.sort(byPath) };
+  return { files, skippedFiles: skippedFiles.sort(byPath) };
 }
 
 const peekBuffer = Buffer.alloc(2 ** 16);
@@ -99,7 +99,7 @@ function peek(file: string, bytes: number, decoding: 'latin1' | 'text'): string 
   try {
     const beginning = peekBuffer.subarray(0, readSync(descriptor, peekBuffer, 0, bytes, 0));
     return decoding === 'text'
-      ? new TextDecoder(encodingOf(beginning)).decode(beginning)
+      ? new TextDecoder(detectEncoding(beginning)).decode(beginning)
       : beginning.toString(decoding);
   } finally {
     closeSync(descriptor);
@@ -124,12 +124,12 @@ function mayBeJson(file: string): boolean {
 export const mayBeTrace = (file: string): boolean =>
   TRACE_FILE_NAME.test(file) ||
   COMPRESSED_MAGIC.test(peek(file, 4, 'latin1')) ||
-  TRACES.begins(peek(file, peekBuffer.length, 'text').trimStart());
+  TRACE_FILES.matchesStart(peek(file, peekBuffer.length, 'text').trimStart());
 
 /**
  * Returns the start of a file's text, or an empty string if it is compressed or not a regular file.
  */
-export const textAt = (file: string, bytes = peekBuffer.length): string =>
+export const peekText = (file: string, bytes = peekBuffer.length): string =>
   statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
   !COMPRESSED_MAGIC.test(peek(file, 4, 'latin1'))
     ? peek(file, bytes, 'text').trimStart()
@@ -176,10 +176,10 @@ function startsWithDocument(
  * Matches a trace, and also events without a header, so that a continuation file is not silently
  * skipped.
  */
-export const TRACES: Wanted = {
-  what: 'a trace',
-  isWithin: true,
-  begins: (text) =>
+export const TRACE_FILES: InputFileKind = {
+  description: 'a trace',
+  canBeEmbedded: true,
+  matchesStart: (text) =>
     startsWithDocument(
       text,
       ['paxos-trace'],
@@ -191,13 +191,13 @@ export const TRACES: Wanted = {
 
 const VERDICT_FORMATS = ['paxcheck-verdict', 'paxcheck-summary'];
 
-export const VERDICTS: Wanted = {
-  what: 'what "paxcheck check --json" writes',
-  begins: (text) =>
+export const VERDICT_FILES: InputFileKind = {
+  description: 'what "paxcheck check --json" writes',
+  matchesStart: (text) =>
     startsWithDocument(text, VERDICT_FORMATS, ({ format }) =>
       VERDICT_FORMATS.includes(format as string),
     ),
 };
 
 /** The output of another model checker. It may quote a trace, which must not be extracted. */
-export const FOREIGN_RUNS: Wanted = { what: 'a run of a model checker', begins: () => false };
+export const MODEL_CHECKER_RUN_FILES: InputFileKind = { description: 'a run of a model checker', matchesStart: () => false };

@@ -1,27 +1,27 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Content } from './hashes.js';
-import { Contents, hashOfParts } from './hashes.js';
+import type { TraceFingerprint } from './hashes.js';
+import { TraceHasher, hashOfParts } from './hashes.js';
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 async function hashChunks(
   ...chunks: readonly Uint8Array[]
-): Promise<{ ended: readonly Content[]; passed: Buffer }> {
-  const hasher = new Contents();
+): Promise<{ fingerprints: readonly TraceFingerprint[]; passedBytes: Buffer }> {
+  const hasher = new TraceHasher();
   const passedChunks: Uint8Array[] = [];
-  for await (const chunk of hasher.through(
+  for await (const chunk of hasher.hashStream(
     (async function* () {
       yield* chunks;
     })(),
   ))
     passedChunks.push(chunk);
-  return { ended: hasher.ended, passed: Buffer.concat(passedChunks) };
+  return { fingerprints: hasher.fingerprints, passedBytes: Buffer.concat(passedChunks) };
 }
 
-const fingerprintsOf = async (text: string): Promise<readonly Content[]> =>
-  (await hashChunks(Buffer.from(text))).ended;
+const fingerprintsOf = async (text: string): Promise<readonly TraceFingerprint[]> =>
+  (await hashChunks(Buffer.from(text))).fingerprints;
 
 const HEADER = '{"format":"paxos-trace","order":"total","id":"one"}\n';
 const PER_NODE_HEADER = '{"order":"per-node","format":"paxos-trace"}\r\n';
@@ -51,7 +51,7 @@ describe('trace fingerprints', () => {
         sha256: sha256(traces[0]!),
         isPart: false,
         id: 'one',
-        until: traces[0]!.length + PER_NODE_HEADER.length,
+        bytesUntilEndKnown: traces[0]!.length + PER_NODE_HEADER.length,
       },
       {
         header: PER_NODE_HEADER.trim(),
@@ -59,7 +59,7 @@ describe('trace fingerprints', () => {
         sha256: sha256(traces[1]!),
         isPart: true,
         id: undefined,
-        until: fileText.length,
+        bytesUntilEndKnown: fileText.length,
       },
       {
         header: HEADER.trim(),
@@ -67,7 +67,7 @@ describe('trace fingerprints', () => {
         sha256: sha256(traces[2]!),
         isPart: false,
         id: 'one',
-        until: fileText.length,
+        bytesUntilEndKnown: fileText.length,
       },
     ]);
   });
@@ -97,9 +97,9 @@ describe('trace fingerprints', () => {
             bytes.length,
           ];
           const chunks = ends.map((end, index) => bytes.subarray(ends[index - 1] ?? 0, end));
-          const { ended, passed: passedChunks } = await hashChunks(...chunks);
+          const { fingerprints, passedBytes: passedChunks } = await hashChunks(...chunks);
           expect(passedChunks.equals(bytes)).toBe(true);
-          expect(ended).toEqual((await hashChunks(bytes)).ended);
+          expect(fingerprints).toEqual((await hashChunks(bytes)).fingerprints);
         },
       ),
     );

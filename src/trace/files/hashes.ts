@@ -3,13 +3,13 @@
  * Requires Node.
  */
 import { createHash } from 'node:crypto';
-import { Marks, newlinesIn } from './marks.js';
+import { MarkerFinder, countNewlines } from './marks.js';
 
 /**
  * The fingerprint of one trace. The first trace starts at the start of the input and each later one
  * at its header, so every byte belongs to exactly one trace.
  */
-export interface Content {
+export interface TraceFingerprint {
   /** The line number of the header. */
   readonly line: number;
   /** The hash in hexadecimal. */
@@ -29,7 +29,7 @@ export interface Content {
    * The number of input bytes after which a reader knows that the trace has ended. It includes the
    * next header.
    */
-  readonly until: number;
+  readonly bytesUntilEndKnown: number;
 }
 
 const NEWLINE = 0x0a;
@@ -39,54 +39,54 @@ const NEWLINE = 0x0a;
  */
 const HEADER_MARKERS = ['"format"', '\\u'];
 
-type HeaderSummary = Pick<Content, 'isPart' | 'id' | 'repeats'>;
+type HeaderSummary = Pick<TraceFingerprint, 'isPart' | 'id' | 'repeats'>;
 
 /**
  * Hashes the traces of an input that streams through it. Headers are not validated, so the input
  * must be one that `readTraces` accepts.
  */
-export class Contents {
+export class TraceHasher {
   /** The fingerprints of the finished traces, in input order. Callers may remove entries. */
-  readonly ended: Content[] = [];
+  readonly fingerprints: TraceFingerprint[] = [];
   private hash = createHash('sha256');
-  private open: (HeaderSummary & { readonly line: number }) | undefined;
+  private currentTrace: (HeaderSummary & { readonly line: number }) | undefined;
   /** The header line of the current trace, verbatim. */
   private header = '';
   /** The start of a line that continues in the next chunk. */
-  private carry: Uint8Array[] = [];
+  private partialLine: Uint8Array[] = [];
   private line = 1;
   private lineStart = 0;
-  private readonly marks = new Marks(HEADER_MARKERS);
+  private readonly markers = new MarkerFinder(HEADER_MARKERS);
 
   /** Yields the input unchanged. When it ends, every trace has a fingerprint. */
-  async *through(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  async *hashStream(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of input) {
-      this.add(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length));
+      this.addChunk(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length));
       yield chunk;
     }
-    this.takeLine(Buffer.concat(this.carry));
-    this.end(this.lineStart);
+    this.addLine(Buffer.concat(this.partialLine));
+    this.finishTrace(this.lineStart);
   }
 
-  private add(chunk: Buffer): void {
+  private addChunk(chunk: Buffer): void {
     const firstNewline = chunk.indexOf(NEWLINE);
     let start = 0;
-    if (this.carry.length > 0 && firstNewline >= 0) {
+    if (this.partialLine.length > 0 && firstNewline >= 0) {
       start = firstNewline + 1;
-      this.takeLine(Buffer.concat([...this.carry, chunk.subarray(0, start)]));
+      this.addLine(Buffer.concat([...this.partialLine, chunk.subarray(0, start)]));
       this.line += 1;
-      this.carry = [];
+      this.partialLine = [];
     }
     const end = firstNewline < 0 ? 0 : chunk.lastIndexOf(NEWLINE) + 1;
     const lines = chunk.subarray(start, end);
-    if (this.isMarked(lines, 0, lines.length)) this.addLines(lines);
+    if (this.hasMarker(lines, 0, lines.length)) this.addLines(lines);
     else {
       this.hash.update(lines);
-      this.line += newlinesIn(lines);
+      this.line += countNewlines(lines);
       this.lineStart += lines.length;
     }
     // Copy the tail, so that it does not keep the whole chunk in memory.
-    if (end < chunk.length) this.carry.push(Uint8Array.from(chunk.subarray(end)));
+    if (end < chunk.length) this.partialLine.push(Uint8Array.from(chunk.subarray(end)));
   }
 
   /** Hashes complete lines that may include a header. */
@@ -95,10 +95,10 @@ export class Contents {
     let hashedUpTo = 0;
     for (let end = chunk.indexOf(NEWLINE); end >= 0; end = chunk.indexOf(NEWLINE, start)) {
       const nextLineStart = end + 1;
-      if (this.isMarked(chunk, start, end)) {
+      if (this.hasMarker(chunk, start, end)) {
         this.hash.update(chunk.subarray(hashedUpTo, start));
         hashedUpTo = start;
-        this.takeHeader(chunk.subarray(start, nextLineStart));
+        this.startTraceIfHeader(chunk.subarray(start, nextLineStart));
       }
       this.lineStart += nextLineStart - start;
       this.line += 1;
@@ -107,40 +107,40 @@ export class Contents {
     this.hash.update(chunk.subarray(hashedUpTo, start));
   }
 
-  private isMarked(bytes: Buffer, start: number, end: number): boolean {
-    return this.marks.next(bytes, start) < end;
+  private hasMarker(bytes: Buffer, start: number, end: number): boolean {
+    return this.markers.findNext(bytes, start) < end;
   }
 
-  private takeLine(line: Buffer): void {
-    if (this.isMarked(line, 0, line.length)) this.takeHeader(line);
+  private addLine(line: Buffer): void {
+    if (this.hasMarker(line, 0, line.length)) this.startTraceIfHeader(line);
     this.hash.update(line);
     this.lineStart += line.length;
   }
 
   /** Starts a new trace if the line is a header. */
-  private takeHeader(line: Buffer): void {
+  private startTraceIfHeader(line: Buffer): void {
     const text = (
       this.line === 1 ? line.toString().replace(/^\ufeff/, '') : line.toString()
     ).trimEnd();
     const header = parseHeaderSummary(text);
     if (header === null) return;
-    const previous = this.open;
+    const previous = this.currentTrace;
     const isRepeat =
       previous !== undefined &&
       !header.isPart &&
       !previous.isPart &&
       header.id === previous.id &&
       (header.id !== undefined || text === this.header);
-    this.end(this.lineStart + line.length);
-    this.open = { ...header, line: this.line, ...(isRepeat && { repeats: previous.line }) };
+    this.finishTrace(this.lineStart + line.length);
+    this.currentTrace = { ...header, line: this.line, ...(isRepeat && { repeats: previous.line }) };
     this.header = text;
   }
 
-  private end(until: number): void {
-    if (this.open === undefined) return;
-    this.ended.push({ ...this.open, header: this.header, sha256: this.hash.digest('hex'), until });
+  private finishTrace(bytesUntilEndKnown: number): void {
+    if (this.currentTrace === undefined) return;
+    this.fingerprints.push({ ...this.currentTrace, header: this.header, sha256: this.hash.digest('hex'), bytesUntilEndKnown });
     this.hash = createHash('sha256');
-    this.open = undefined;
+    this.currentTrace = undefined;
   }
 }
 
@@ -156,7 +156,7 @@ function parseHeaderSummary(line: string): HeaderSummary | null {
 }
 
 /** Returns the hash of the parts' sorted hashes, one per line. A single part keeps its own hash. */
-export function hashOfParts(parts: readonly Pick<Content, 'sha256'>[]): string {
+export function hashOfParts(parts: readonly Pick<TraceFingerprint, 'sha256'>[]): string {
   const hashes = parts.map(({ sha256 }) => sha256).sort();
   return hashes.length === 1
     ? hashes[0]!

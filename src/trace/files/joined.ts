@@ -7,14 +7,14 @@ import { createHash } from 'node:crypto';
 import { TraceError } from '../parse/errors.js';
 import { LineSplitter, MAX_LINE_BYTES } from '../parse/lines.js';
 import type { Segment } from '../trace.js';
-import { OWN_FIELDS } from '../parts.js';
+import { PER_PART_HEADER_FIELDS } from '../parts.js';
 import { canonicalJson } from '../wire/values.js';
-import { begun } from './beginning.js';
+import { peekInput } from './beginning.js';
 import type { TraceSourceFile } from './files.js';
 import { openTrace } from './files.js';
-import { newlinesIn } from './marks.js';
+import { countNewlines } from './marks.js';
 import type { RotatedFile } from './rotation.js';
-import { skipLines } from './skip.js';
+import { createLineSkipper } from './skip.js';
 
 /**
  * Several rotated files as one source, named after the oldest file. Line numbers run through all
@@ -23,7 +23,7 @@ import { skipLines } from './skip.js';
 export interface JoinedSource extends TraceSourceFile {
   readonly segments: readonly Segment[];
   /** The files, oldest first. `skippedLines` counts the lines that hold no event. */
-  readonly files: readonly { readonly file: string; readonly passedOver: number }[];
+  readonly files: readonly { readonly file: string; readonly skippedLines: number }[];
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -48,19 +48,19 @@ interface Section {
  */
 interface FileScan extends RotatedFile {
   /** The header in force at the end of the previous file. */
-  readonly carried: Header | undefined;
+  readonly inheritedHeader: Header | undefined;
   /** The file's sections, of which there is at least one. */
   readonly sections: readonly Section[];
   readonly newlines: number;
   readonly endsWithNewline: boolean;
-  readonly passedOver: number;
+  readonly skippedLines: number;
   readonly sha256: string;
 }
 
 /** A file in a joined stream. */
 interface ChainedFile extends FileScan {
   /** Whether its first section continues the trace of the previous file. */
-  readonly continues: boolean;
+  readonly continuesTrace: boolean;
 }
 
 /**
@@ -82,11 +82,11 @@ export async function joinRotated(
     const relation = isCopy
       ? 'unrelated'
       : relationOf(header, eventCount, fileScan.sections[0]!.header);
-    const continues = relation === 'continues';
-    if (relation === 'unrelated') chains.push([{ ...fileScan, carried: undefined, continues }]);
-    else chain!.push({ ...fileScan, continues });
+    const continuesTrace = relation === 'continues';
+    if (relation === 'unrelated') chains.push([{ ...fileScan, inheritedHeader: undefined, continuesTrace }]);
+    else chain!.push({ ...fileScan, continuesTrace });
     const lastSection = fileScan.sections.at(-1)!;
-    if (continues && fileScan.sections.length === 1) eventCount += lastSection.events;
+    if (continuesTrace && fileScan.sections.length === 1) eventCount += lastSection.events;
     else [header, eventCount] = [lastSection.header, lastSection.events];
   }
   return chains.map((chain) =>
@@ -118,23 +118,23 @@ function relationOf(
 const identityOf = ({ fields }: Header): string =>
   canonicalJson(
     Object.fromEntries(
-      Object.entries(fields).filter(([name]) => !OWN_FIELDS.has(name) && !name.startsWith('x-')),
+      Object.entries(fields).filter(([name]) => !PER_PART_HEADER_FIELDS.has(name) && !name.startsWith('x-')),
     ),
   );
 
 const NEWLINE = 0x0a;
 
-async function scanFile(rotated: RotatedFile, carried: Header | undefined): Promise<FileScan> {
-  const { input, passedOver } = openTrace(rotated.file, carried?.text);
+async function scanFile(rotated: RotatedFile, inheritedHeader: Header | undefined): Promise<FileScan> {
+  const { input, countSkippedLines } = openTrace(rotated.file, inheritedHeader?.text);
   const sections: Section[] = [];
-  const skipUnindexed = skipLines(['"i"']);
+  const skipUnindexed = createLineSkipper(['"i"']);
   const splitter = new LineSplitter(
     {
-      quick: () => 0,
+      tryFastPath: () => 0,
       line: ({ text, number }) => scanLine(text, number, sections),
       skip: (...line) => {
         const section = sections.at(-1);
-        const isCounted = (section?.header ?? carried)?.fields.events !== undefined;
+        const isCounted = (section?.header ?? inheritedHeader)?.fields.events !== undefined;
         return section === undefined || isCounted ? null : skipUnindexed(...line);
       },
     },
@@ -147,7 +147,7 @@ async function scanFile(rotated: RotatedFile, carried: Header | undefined): Prom
   try {
     for await (const chunk of input) {
       hash.update(chunk);
-      newlines += newlinesIn(chunk);
+      newlines += countNewlines(chunk);
       if (chunk.length > 0) endsWithNewline = chunk.at(-1) === NEWLINE;
       splitter.push(chunk);
     }
@@ -157,11 +157,11 @@ async function scanFile(rotated: RotatedFile, carried: Header | undefined): Prom
   }
   return {
     ...rotated,
-    carried,
+    inheritedHeader,
     sections: sections.length > 0 ? sections : [emptySection(undefined)],
     newlines,
     endsWithNewline,
-    passedOver: passedOver?.() ?? 0,
+    skippedLines: countSkippedLines?.() ?? 0,
     sha256: hash.digest('hex'),
   };
 }
@@ -210,12 +210,12 @@ const MAX_FILLERS = 10_000_000;
 function findGaps(chain: readonly ChainedFile[]): Gap[][] {
   let expected = new Map<string, number>();
   return chain.map((chainedFile, position) => {
-    const gaps = chainedFile.continues
+    const gaps = chainedFile.continuesTrace
       ? gapsBefore(chainedFile, nextIndexes(chain, position), expected)
       : [];
     for (const { event, fillers } of gaps)
       if (event.i !== undefined) expected.set(event.at, event.i + fillers + 1);
-    if (!chainedFile.continues || chainedFile.sections.length > 1) expected = new Map();
+    if (!chainedFile.continuesTrace || chainedFile.sections.length > 1) expected = new Map();
     for (const [node, range] of chainedFile.sections.at(-1)!.indexes)
       expected.set(node, range.last + 1);
     return gaps;
@@ -225,8 +225,8 @@ function findGaps(chain: readonly ChainedFile[]): Gap[][] {
 /** Returns the first `i` that each node logs in the same trace, from this file on. */
 function nextIndexes(chain: readonly ChainedFile[], position: number): Map<string, number> {
   const next = new Map<string, number>();
-  for (const { continues, sections } of chain.slice(position)) {
-    if (!continues) break;
+  for (const { continuesTrace, sections } of chain.slice(position)) {
+    if (!continuesTrace) break;
     for (const [node, { first }] of sections[0]!.indexes)
       if (!next.has(node)) next.set(node, first);
     if (sections.length > 1) break;
@@ -239,11 +239,11 @@ function nextIndexes(chain: readonly ChainedFile[], position: number): Map<strin
  * that should come next.
  */
 function gapsBefore(
-  { carried, followsMissingFile }: ChainedFile,
+  { inheritedHeader, followsMissingFile }: ChainedFile,
   next: ReadonlyMap<string, number>,
   expected: ReadonlyMap<string, number>,
 ): Gap[] {
-  const { events, order, nodes } = carried!.fields;
+  const { events, order, nodes } = inheritedHeader!.fields;
   // The reader verifies an announced number of events, which rules out a gap.
   if (events !== undefined) return [];
   if (order === 'per-node') {
@@ -277,8 +277,8 @@ const idsOf = (nodes: unknown): string[] =>
 /**
  * Returns the number of leading lines to drop from a file, up to and including its repeated header.
  */
-const droppedLineCount = ({ continues, sections }: ChainedFile): number =>
-  continues ? (sections[0]!.header?.line ?? 0) : 0;
+const droppedLineCount = ({ continuesTrace, sections }: ChainedFile): number =>
+  continuesTrace ? (sections[0]!.header?.line ?? 0) : 0;
 
 function createJoinedSource(chain: readonly ChainedFile[]): JoinedSource {
   const gaps = findGaps(chain);
@@ -295,7 +295,7 @@ function createJoinedSource(chain: readonly ChainedFile[]): JoinedSource {
   async function* read(): AsyncGenerator<Uint8Array> {
     for (const [position, chainedFile] of chain.entries()) {
       for (const gap of gaps[position]!) yield* gapLines(gap);
-      const { input } = openTrace(chainedFile.file, chainedFile.carried?.text);
+      const { input } = openTrace(chainedFile.file, chainedFile.inheritedHeader?.text);
       yield* withoutFirstLines(withoutByteOrderMark(input), droppedLineCount(chainedFile));
       const isHeaderOnly = droppedLineCount(chainedFile) > chainedFile.newlines;
       if (!chainedFile.endsWithNewline && !isHeaderOnly && position < chain.length - 1)
@@ -305,12 +305,12 @@ function createJoinedSource(chain: readonly ChainedFile[]): JoinedSource {
   return {
     file: chain[0]!.file,
     input: read(),
-    again: read,
-    passedOver: () => chain.reduce((sum, { passedOver }) => sum + passedOver, 0),
+    reopen: read,
+    countSkippedLines: () => chain.reduce((sum, { skippedLines }) => sum + skippedLines, 0),
     isPipe: true,
-    isKept: true,
+    canAlwaysReopen: true,
     segments,
-    files: chain.map(({ file, passedOver }) => ({ file, passedOver })),
+    files: chain.map(({ file, skippedLines }) => ({ file, passedOver: skippedLines })),
   };
 }
 
@@ -330,12 +330,12 @@ function* gapLines({ event, fillers }: Gap): Generator<Uint8Array> {
 const BYTE_ORDER_MARK = Buffer.from('\ufeff');
 
 async function* withoutByteOrderMark(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const { beginning, whole } = await begun(input, BYTE_ORDER_MARK.length);
-  if (BYTE_ORDER_MARK.equals(beginning.subarray(0, BYTE_ORDER_MARK.length))) {
-    await whole.next();
-    yield beginning.subarray(BYTE_ORDER_MARK.length);
+  const { head, fullInput } = await peekInput(input, BYTE_ORDER_MARK.length);
+  if (BYTE_ORDER_MARK.equals(head.subarray(0, BYTE_ORDER_MARK.length))) {
+    await fullInput.next();
+    yield head.subarray(BYTE_ORDER_MARK.length);
   }
-  yield* whole;
+  yield* fullInput;
 }
 
 async function* withoutFirstLines(

@@ -9,7 +9,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { readLive } from './live-file.js';
+import { followFile } from './live-file.js';
 
 let folder = '';
 beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'live-file-test-'))));
@@ -31,7 +31,7 @@ async function followWithChange(changeFile: (file: string) => void): Promise<str
     return Promise.resolve();
   };
   let text = '';
-  for await (const chunk of readLive(file, stop.signal, onIdle, 1))
+  for await (const chunk of followFile(file, stop.signal, onIdle, 1))
     text += Buffer.from(chunk).toString();
   return text;
 }

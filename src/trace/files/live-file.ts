@@ -12,7 +12,7 @@ const CHUNK_BYTES = 256 * 1024;
  * whenever it reaches the end, then waits `pollIntervalMs`. Throws TraceError FILE_NOT_READABLE,
  * including when the file is truncated, replaced or removed.
  */
-export async function* readLive(
+export async function* followFile(
   file: string,
   stop: AbortSignal,
   onIdle: () => Promise<void>,

@@ -3,8 +3,8 @@ import { Buffer } from 'node:buffer';
 import { traceError } from '../parse/errors.js';
 import { LineSplitter, MAX_LINE_BYTES } from '../parse/lines.js';
 import type { Line } from '../parse/lines.js';
-import { OwnLines } from './own-line.js';
-import { Pieces } from './pieces.js';
+import { TraceLineExtractor } from './own-line.js';
+import { LineReassembler } from './pieces.js';
 
 /**
  * The line limit for log files. Nested escaping makes a log line longer than the trace line in it.
@@ -42,14 +42,14 @@ const ANY_DROPPED_RECORD = new RegExp(
  * Replaces each log line with the trace line it contains, or with a blank line. Throws
  * TraceSyntaxError for lines that are too long, are not UTF-8, or stand for dropped records.
  */
-export class LogLines {
-  passedOver = 0;
-  private readonly own = new OwnLines();
-  private readonly pieces = new Pieces(MAX_WRAPPED_BYTES);
+export class EmbeddedTraceFilter {
+  skippedLines = 0;
+  private readonly extractor = new TraceLineExtractor();
+  private readonly reassembler = new LineReassembler(MAX_WRAPPED_BYTES);
   private readonly splitter: LineSplitter;
-  private text = '';
+  private output = '';
   /** The number of the last line read. */
-  private last: number;
+  private lastLineNumber: number;
 
   /**
    * `line` is the number of the first input line, and later that of the next output line. `header`
@@ -62,13 +62,13 @@ export class LogLines {
     header = '',
     isPlain = true,
   ) {
-    this.last = line;
-    this.own.continueAfter(header, isPlain);
+    this.lastLineNumber = line;
+    this.extractor.continueAfter(header, isPlain);
     this.splitter = new LineSplitter(
       {
-        quick: () => 0,
-        line: (logLine) => this.add(logLine),
-        passes: (bytes) => this.passes(bytes),
+        tryFastPath: () => 0,
+        line: (logLine) => this.addLine(logLine),
+        canSkipUndecodable: (bytes) => this.skipIfForeign(bytes),
       },
       file,
       MAX_WRAPPED_BYTES,
@@ -77,45 +77,45 @@ export class LogLines {
   }
 
   get hasHeader(): boolean {
-    return this.own.hasHeader;
+    return this.extractor.hasHeader;
   }
 
   push(chunk: Uint8Array): Uint8Array {
     this.splitter.push(chunk);
-    return this.take();
+    return this.flush();
   }
 
   end(): Uint8Array {
     this.splitter.end();
-    for (const text of this.pieces.rest())
-      this.write({ number: this.last, text, terminated: false });
-    return this.take();
+    for (const text of this.reassembler.unfinishedLines())
+      this.write({ number: this.lastLineNumber, text, isTerminated: false });
+    return this.flush();
   }
 
   /** Returns and clears the output produced so far. */
-  take(): Uint8Array {
-    const { text } = this;
-    this.text = '';
-    return Buffer.from(text);
+  flush(): Uint8Array {
+    const { output } = this;
+    this.output = '';
+    return Buffer.from(output);
   }
 
-  private add({ number, text, terminated }: Line): void {
-    this.last = number;
-    const fullLine = this.pieces.join(text);
-    if (fullLine !== null) this.write({ number, text: fullLine, terminated });
+  private addLine({ number, text, isTerminated }: Line): void {
+    this.lastLineNumber = number;
+    const fullLine = this.reassembler.join(text);
+    if (fullLine !== null) this.write({ number, text: fullLine, isTerminated });
   }
 
   /**
    * Returns true if a line that is not UTF-8 can be skipped, which is the case unless it contains a
    * trace line.
    */
-  private passes(bytes: Uint8Array): boolean {
-    if (this.own.of(Buffer.from(bytes).toString('latin1')) !== null) return false;
-    this.passedOver++;
+  private skipIfForeign(bytes: Uint8Array): boolean {
+    if (this.extractor.extract(Buffer.from(bytes).toString('latin1')) !== null) return false;
+    this.skippedLines++;
     return true;
   }
 
-  private refuseDropped(text: string, line: number): never {
+  private throwDroppedRecord(text: string, line: number): never {
     const { got, hint } = DROPPED_RECORDS.find(({ pattern }) => pattern.test(text))!;
     throw traceError(
       'RECORD_DROPPED',
@@ -124,14 +124,14 @@ export class LogLines {
     );
   }
 
-  private write({ number, text, terminated }: Line): void {
-    const traceLine = this.own.of(text);
+  private write({ number, text, isTerminated }: Line): void {
+    const traceLine = this.extractor.extract(text);
     if (traceLine === null) {
-      if (this.hasHeader && ANY_DROPPED_RECORD.test(text)) this.refuseDropped(text, number);
-      this.passedOver++;
+      if (this.hasHeader && ANY_DROPPED_RECORD.test(text)) this.throwDroppedRecord(text, number);
+      this.skippedLines++;
       return;
     }
-    this.text += '\n'.repeat(number - this.line) + traceLine + (terminated ? '\n' : '');
-    this.line = terminated ? number + 1 : number;
+    this.output += '\n'.repeat(number - this.line) + traceLine + (isTerminated ? '\n' : '');
+    this.line = isTerminated ? number + 1 : number;
   }
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Marks, newlinesIn } from './marks.js';
+import { MarkerFinder, countNewlines } from './marks.js';
 
 /**
  * Bytes that a word-wise count could get wrong: newlines, and bytes that differ from a newline by
@@ -22,7 +22,7 @@ it('counts newlines at any alignment and in any range', () => {
           Math.min(a, b, byteValues.length),
           Math.min(Math.max(a, b), byteValues.length),
         ];
-        expect(newlinesIn(bytes, start, end)).toBe(
+        expect(countNewlines(bytes, start, end)).toBe(
           byteValues.slice(start, end).filter((byteValue) => byteValue === 0x0a).length,
         );
       },
@@ -40,7 +40,7 @@ it('finds the next marker for queries at ascending offsets', () => {
       }),
       fc.array(fc.nat(30)),
       (chunks, offsets) => {
-        const finder = new Marks(markers);
+        const finder = new MarkerFinder(markers);
         for (const chunk of chunks) {
           const bytes = Buffer.from(chunk);
           for (const start of offsets
@@ -49,7 +49,7 @@ it('finds the next marker for queries at ascending offsets', () => {
             const matchOffsets = markers
               .map((text) => chunk.indexOf(text, start))
               .filter((matchOffset) => matchOffset >= 0);
-            expect(finder.next(bytes, start)).toBe(Math.min(chunk.length, ...matchOffsets));
+            expect(finder.findNext(bytes, start)).toBe(Math.min(chunk.length, ...matchOffsets));
           }
         }
       },

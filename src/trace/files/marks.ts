@@ -7,31 +7,31 @@ const NEWLINE = 0x0a;
  * Finds the next occurrence of any of several strings. It remembers each string's next position, so
  * queries at ascending offsets take linear time in total.
  */
-export class Marks {
-  private readonly texts: readonly Buffer[];
+export class MarkerFinder {
+  private readonly markers: readonly Buffer[];
   private bytes: Uint8Array | undefined;
   private buffer: Buffer = Buffer.alloc(0);
-  private places: number[] = [];
+  private nextOffsets: number[] = [];
 
   constructor(texts: readonly string[]) {
-    this.texts = texts.map((text) => Buffer.from(text));
+    this.markers = texts.map((text) => Buffer.from(text));
   }
 
   /**
    * Returns the offset of the first marker at or after `start`, or `bytes.length` if there is none.
    */
-  next(bytes: Uint8Array, start: number): number {
+  findNext(bytes: Uint8Array, start: number): number {
     if (bytes !== this.bytes) {
       this.bytes = bytes;
       this.buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-      this.places = this.texts.map(() => -1);
+      this.nextOffsets = this.markers.map(() => -1);
     }
-    for (let index = 0; index < this.texts.length; index++) {
-      if (this.places[index]! >= start) continue;
-      const offset = this.buffer.indexOf(this.texts[index]!, start);
-      this.places[index] = offset < 0 ? bytes.length : offset;
+    for (let index = 0; index < this.markers.length; index++) {
+      if (this.nextOffsets[index]! >= start) continue;
+      const offset = this.buffer.indexOf(this.markers[index]!, start);
+      this.nextOffsets[index] = offset < 0 ? bytes.length : offset;
     }
-    return Math.min(...this.places);
+    return Math.min(...this.nextOffsets);
   }
 }
 
@@ -40,7 +40,7 @@ const [NEWLINE_IN_EACH_BYTE, ONE_IN_EACH_BYTE, HIGH_BIT_IN_EACH_BYTE] = [
 ];
 
 /** Counts the newlines from `start` up to but excluding `end`, testing four bytes at a time. */
-export function newlinesIn(bytes: Uint8Array, start = 0, end = bytes.length): number {
+export function countNewlines(bytes: Uint8Array, start = 0, end = bytes.length): number {
   const alignedStart = Math.min(end, start + ((4 - ((bytes.byteOffset + start) & 3)) & 3));
   const words = new Int32Array(
     bytes.buffer,

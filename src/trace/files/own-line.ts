@@ -2,12 +2,12 @@
  * Extracts a trace line from a log line. The trace line may follow a prefix, be merged with the
  * logger's fields, be nested in one of them, or be escaped inside a string.
  */
-import { FORMAT } from '../wire/validate.js';
+import { TRACE_FORMAT } from '../wire/validate.js';
 import { EVENT_FIELDS, HEADER_FIELDS, REQUIRED_FIELDS } from '../wire/fields.js';
-import { isExtension, isLikeKind } from '../wire/kinds.js';
-import type { Member } from '../parse/members.js';
-import { membersAt, stringEnd, textOf } from '../parse/members.js';
-import { nearest } from '../parse/nearest.js';
+import { isExtensionKind, resemblesEventKind } from '../wire/kinds.js';
+import type { RawMember } from '../parse/members.js';
+import { splitObjectAt, stringEnd, decodeJsonString } from '../parse/members.js';
+import { findClosestWord } from '../parse/nearest.js';
 
 /**
  * The fields that loggers add. An object with none of them is passed on unchanged, including any
@@ -54,7 +54,7 @@ const LOGGER_FIELDS = new Set([
   '__REALTIME_TIMESTAMP',
 ]);
 
-export const isOfLogger = ({ name }: Member): boolean => LOGGER_FIELDS.has(name);
+export const isLoggerField = ({ name }: RawMember): boolean => LOGGER_FIELDS.has(name);
 
 const ALL_EVENT_FIELDS = new Set([...EVENT_FIELDS.values()].flat());
 /**
@@ -79,7 +79,7 @@ const MAX_FAILED_BRACES = 8;
 
 /** Matches a fragment of a trace line that is not a complete object. */
 const TRACE_LINE_FRAGMENT = new RegExp(
-  `"(?:at|ballot|votes|promised)\\\\*"\\s*:|"kind\\\\*"\\s*:\\s*\\\\*"[a-z]|"format\\\\*"\\s*:\\s*\\\\*"${FORMAT}`,
+  `"(?:at|ballot|votes|promised)\\\\*"\\s*:|"kind\\\\*"\\s*:\\s*\\\\*"[a-z]|"format\\\\*"\\s*:\\s*\\\\*"${TRACE_FORMAT}`,
 );
 
 /** Data that a disk lost reads back as zeros. A single zero may just be a string terminator. */
@@ -88,7 +88,7 @@ const ZEROED_BYTES = '\0'.repeat(4);
 /** Matches the end of an object whose start is missing. */
 const OBJECT_TAIL = /^[^{]*["\]\d]\}$/;
 
-export class OwnLines {
+export class TraceLineExtractor {
   /** True once a header has been seen. */
   hasHeader = false;
   private nodes: ReadonlySet<string> = new Set();
@@ -100,7 +100,7 @@ export class OwnLines {
    * of their own.
    */
   continueAfter(header: string, isPlain: boolean): void {
-    this.of(header);
+    this.extract(header);
     this.isPlain &&= isPlain;
   }
 
@@ -108,16 +108,16 @@ export class OwnLines {
    * Returns the trace line in a log line, or null if there is none. A damaged trace line is
    * returned unchanged so that the reader rejects it.
    */
-  of(line: string): string | null {
+  extract(line: string): string | null {
     const hadHeader = this.hasHeader;
     const traceLines =
-      line.includes(ZEROED_BYTES) || OBJECT_TAIL.test(line) ? [line] : this.inText(line, 0);
+      line.includes(ZEROED_BYTES) || OBJECT_TAIL.test(line) ? [line] : this.findInText(line, 0);
     if (!hadHeader && this.hasHeader) this.isPlain = traceLines[0] === line;
     if (
       traceLines.length === 0 &&
       this.isPlain &&
       line.startsWith('{') &&
-      this.isInOtherWords(line)
+      this.isNonstandardEvent(line)
     )
       return line;
     // Two events on one line are invalid. A lone carriage return is kept so that the reader's hint
@@ -127,7 +127,7 @@ export class OwnLines {
       : [...new Set(traceLines)].join(/\r[^\r]/.test(line) ? '\r' : ' ').replace(/\n/g, ' ');
   }
 
-  private inText(text: string, depth: number): string[] {
+  private findInText(text: string, depth: number): string[] {
     const traceLines: string[] = [];
     let textOutsideObjects = '';
     let offset = 0;
@@ -138,13 +138,13 @@ export class OwnLines {
     ) {
       const quotedEnd =
         text[start - 1] === '"' && text[start + 1] === '\\' ? stringEnd(text, start - 1) : -1;
-      const object = quotedEnd < 0 ? membersAt(text, start) : null;
+      const object = quotedEnd < 0 ? splitObjectAt(text, start) : null;
       const end = object?.end ?? quotedEnd;
       textOutsideObjects += text.slice(offset, end < 0 ? start + 1 : start);
       offset = end < 0 ? start + 1 : end;
       if (object !== null)
-        traceLines.push(...this.inObject(text.slice(start, end), object.members, depth));
-      else if (quotedEnd >= 0) traceLines.push(...this.inValue(text.slice(start - 1, end), depth));
+        traceLines.push(...this.findInObject(text.slice(start, end), object.members, depth));
+      else if (quotedEnd >= 0) traceLines.push(...this.findInValue(text.slice(start - 1, end), depth));
       else failedBraces++;
     }
     return traceLines.length === 0 &&
@@ -153,32 +153,32 @@ export class OwnLines {
       : traceLines;
   }
 
-  private inObject(text: string, members: readonly Member[], depth: number): string[] {
+  private findInObject(text: string, members: readonly RawMember[], depth: number): string[] {
     const fields = new Map(members.map(({ name, raw }) => [name, raw]));
-    const format = textOf(fields.get('format'));
-    if (format !== undefined && nearest(format, [FORMAT]) !== undefined) {
+    const format = decodeJsonString(fields.get('format'));
+    if (format !== undefined && findClosestWord(format, [TRACE_FORMAT]) !== undefined) {
       this.hasHeader = true;
       this.nodes = parseNodeIds(fields.get('nodes'));
-      return [members.some(isOfLogger) ? serializeMembers(headerMembers(members)) : text];
+      return [members.some(isLoggerField) ? serializeMembers(headerMembers(members)) : text];
     }
     // Other paxcheck documents may quote traces and are ignored.
     if (format?.startsWith('paxcheck-') === true) return [];
     if (this.isEvent(fields, members))
       return [
-        members.some(isOfLogger)
-          ? serializeMembers(eventMembers(members, textOf(fields.get('kind'))))
+        members.some(isLoggerField)
+          ? serializeMembers(eventMembers(members, decodeJsonString(fields.get('kind'))))
           : text,
       ];
     return depth === MAX_DEPTH
       ? []
-      : members.flatMap((member) => this.inValue(rawValueOf(member), depth));
+      : members.flatMap((member) => this.findInValue(rawValueOf(member), depth));
   }
 
-  private inValue(raw: string, depth: number): string[] {
+  private findInValue(raw: string, depth: number): string[] {
     if (depth === MAX_DEPTH) return [];
-    if (raw.startsWith('{')) return this.inObject(raw, membersAt(raw, 0)?.members ?? [], depth + 1);
+    if (raw.startsWith('{')) return this.findInObject(raw, splitObjectAt(raw, 0)?.members ?? [], depth + 1);
     return raw.startsWith('"') && raw.includes('{')
-      ? this.inText(textOf(raw) ?? '', depth + 1)
+      ? this.findInText(decodeJsonString(raw) ?? '', depth + 1)
       : [];
   }
 
@@ -186,19 +186,19 @@ export class OwnLines {
    * Returns true if the object looks like an event, even an invalid one, which the reader then
    * reports.
    */
-  private isEvent(fields: ReadonlyMap<string, string>, members: readonly Member[]): boolean {
-    const [at, kind] = [textOf(fields.get('at')), textOf(fields.get('kind'))];
+  private isEvent(fields: ReadonlyMap<string, string>, members: readonly RawMember[]): boolean {
+    const [at, kind] = [decodeJsonString(fields.get('at')), decodeJsonString(fields.get('kind'))];
     const isTraceNode = at !== undefined && this.nodes.has(at);
     const hasPaxosField = PAXOS_FIELDS.some((name) => fields.has(name));
     if (kind !== undefined)
       return (
         isTraceNode ||
-        ((isLikeKind(kind) || isExtension(kind)) && (at !== undefined || hasPaxosField))
+        ((resemblesEventKind(kind) || isExtensionKind(kind)) && (at !== undefined || hasPaxosField))
       );
     return (
       isTraceNode &&
-      (members.some(({ name }) => nearest(name, ['kind'], 1) !== undefined) ||
-        (hasPaxosField && !members.some(isOfLogger)))
+      (members.some(({ name }) => findClosestWord(name, ['kind'], 1) !== undefined) ||
+        (hasPaxosField && !members.some(isLoggerField)))
     );
   }
 
@@ -206,10 +206,10 @@ export class OwnLines {
    * Returns true for an object without logger fields that names a node of the trace. Skipping it
    * could leave that node's action unchecked.
    */
-  private isInOtherWords(line: string): boolean {
-    const members = membersAt(line, 0)?.members ?? [];
+  private isNonstandardEvent(line: string): boolean {
+    const members = splitObjectAt(line, 0)?.members ?? [];
     return (
-      !members.some(isOfLogger) && members.some(({ raw }) => this.nodes.has(textOf(raw) ?? ''))
+      !members.some(isLoggerField) && members.some(({ raw }) => this.nodes.has(decodeJsonString(raw) ?? ''))
     );
   }
 }
@@ -218,12 +218,12 @@ export class OwnLines {
  * Returns a member's raw value. journald writes a message with control characters, such as colour
  * codes, as a byte array, which is converted to a string.
  */
-const rawValueOf = ({ name, raw }: Member): string =>
+const rawValueOf = ({ name, raw }: RawMember): string =>
   name === 'MESSAGE' && /^\[[\d\s,]+\]$/.test(raw)
     ? JSON.stringify(new TextDecoder().decode(Uint8Array.from(raw.slice(1, -1).split(','), Number)))
     : raw;
 
-const serializeMembers = (members: readonly Member[]): string =>
+const serializeMembers = (members: readonly RawMember[]): string =>
   `{${members.map(({ name, raw }) => `${JSON.stringify(name)}:${raw}`).join(',')}}`;
 
 function parseNodeIds(raw = ''): ReadonlySet<string> {
@@ -238,9 +238,9 @@ function parseNodeIds(raw = ''): ReadonlySet<string> {
  * Returns the members that belong to the header. Go's slog adds its own `source` field, a code
  * location, which is dropped.
  */
-function headerMembers(members: readonly Member[]): Member[] {
+function headerMembers(members: readonly RawMember[]): RawMember[] {
   const sources = members.filter(({ name }) => name === 'source');
-  const isCodeLocation = ({ name, raw }: Member): boolean =>
+  const isCodeLocation = ({ name, raw }: RawMember): boolean =>
     name === 'source' && sources.length > 1 && !raw.includes('"implementation"');
   return keepTraceMembers(members, (name) => HEADER_FIELDS.includes(name), [
     'linearized',
@@ -249,7 +249,7 @@ function headerMembers(members: readonly Member[]): Member[] {
   ]).filter((member) => !isCodeLocation(member));
 }
 
-function eventMembers(members: readonly Member[], kind = ''): Member[] {
+function eventMembers(members: readonly RawMember[], kind = ''): RawMember[] {
   const fields = EVENT_FIELDS.get(kind) ?? [...ALL_EVENT_FIELDS];
   const required = REQUIRED_FIELDS.get(kind) ?? [];
   return keepTraceMembers(
@@ -264,16 +264,16 @@ function eventMembers(members: readonly Member[], kind = ''): Member[] {
  * field is kept, so that the reader reports it.
  */
 function keepTraceMembers(
-  members: readonly Member[],
+  members: readonly RawMember[],
   isTraceField: (name: string) => boolean,
   optionalFields: readonly string[],
-): Member[] {
+): RawMember[] {
   const absentFields = optionalFields.filter(
     (field) => !members.some(({ name }) => name === field),
   );
   return members.filter(
     (member) =>
       isTraceField(member.name) ||
-      (!isOfLogger(member) && nearest(member.name, absentFields, 1) !== undefined),
+      (!isLoggerField(member) && findClosestWord(member.name, absentFields, 1) !== undefined),
   );
 }

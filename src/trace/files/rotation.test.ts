@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { firstTimestamp, rotatedLogs } from './rotation.js';
+import { firstTimestamp, groupRotatedLogs } from './rotation.js';
 
 /**
  * Groups files, each given as a name or as a name and its first line. In the result, `!` marks a
  * file after a missing one.
  */
 const logsOf = (...files: (string | [string, string])[]): string[][] =>
-  rotatedLogs(
+  groupRotatedLogs(
     files.map((entry) =>
       typeof entry === 'string'
         ? { file: entry }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { skipLines } from './skip.js';
+import { createLineSkipper } from './skip.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 const word = fc.constantFrom('a', 'lost', 'los', 'format', '\\u', '{}', '', 'é');
@@ -15,7 +15,7 @@ describe('line skipper', () => {
         (words, endsWithNewline) => {
           const lines = words.map((lineWords) => lineWords.join(' '));
           const bytes = utf8(lines.join('\n') + (endsWithNewline ? '\n' : ''));
-          const skip = skipLines(['lost']);
+          const skip = createLineSkipper(['lost']);
           for (let firstLine = 0; firstLine < lines.length; firstLine++) {
             const terminatedLines = endsWithNewline ? lines.length : lines.length - 1;
             const firstMarkedLine = lines.findIndex(

@@ -23,15 +23,15 @@ export class Spool {
   private size = 0;
 
   /** Yields the input unchanged while copying it to the file. */
-  async *through(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  async *tee(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of input) {
-      this.add(chunk);
+      this.append(chunk);
       yield chunk;
     }
   }
 
   /** Appends bytes and returns the offset at which they start. */
-  add(bytes: Uint8Array): number {
+  append(bytes: Uint8Array): number {
     const descriptor = (this.descriptor ??= this.open());
     writingBelow(tmpdir(), () => {
       for (let doneBytes = 0; doneBytes < bytes.length;)
@@ -42,7 +42,7 @@ export class Spool {
   }
 
   /** Reads `length` bytes starting at `offset`. */
-  piece(offset: number, length: number): Buffer {
+  readRange(offset: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
     let doneBytes = 0;
     while (doneBytes < length) {
@@ -72,11 +72,11 @@ export class Spool {
     );
     // Unlink the open file so that it disappears however the process ends. If the platform forbids
     // that, `remove` deletes it.
-    this.erase();
+    this.deleteFolder();
     return descriptor;
   }
 
-  private erase(): void {
+  private deleteFolder(): void {
     try {
       rmSync(this.folder, { recursive: true, force: true });
     } catch {
@@ -88,7 +88,7 @@ export class Spool {
   remove(): void {
     if (this.descriptor === undefined) return;
     closeSync(this.descriptor);
-    this.erase();
+    this.deleteFolder();
     this.descriptor = undefined;
   }
 }

@@ -2,8 +2,8 @@ import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TraceError } from '../parse/errors.js';
-import { unpack } from './unpack.js';
-import { isZstdRead } from './zstd-command.js';
+import { decompressInput } from './unpack.js';
+import { canReadZstd } from './zstd-command.js';
 
 const IS_SLOW = process.env.PAXCHECK_SLOW !== undefined;
 const TEXT = Array.from({ length: 500 }, (_, index) => `{"line":${index}}\n`).join('');
@@ -45,7 +45,7 @@ async function* chunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Arr
 
 async function textOf(bytes: Uint8Array, size = 1000): Promise<string> {
   const outputChunks: Uint8Array[] = [];
-  for await (const chunk of unpack(chunks(bytes, size), 'log')) outputChunks.push(chunk);
+  for await (const chunk of decompressInput(chunks(bytes, size), 'log')) outputChunks.push(chunk);
   return Buffer.concat(outputChunks).toString();
 }
 
@@ -55,7 +55,7 @@ async function readUntilItFails(bytes: Uint8Array): Promise<void> {
     yield await Promise.resolve(bytes.subarray(0, 100));
     throw new Error('the disk is gone');
   }
-  for await (const chunk of unpack(failingInput(), 'log')) expect(chunk.length).toBeGreaterThan(0);
+  for await (const chunk of decompressInput(failingInput(), 'log')) expect(chunk.length).toBeGreaterThan(0);
 }
 
 describe('compressed input', () => {
@@ -145,7 +145,7 @@ describe('compressed input', () => {
   });
 });
 
-describe.skipIf(!isZstdRead)('zstd input (needs the zstd program or Node 22.15)', () => {
+describe.skipIf(!canReadZstd)('zstd input (needs the zstd program or Node 22.15)', () => {
   it('is decompressed in chunks of any size', async () => {
     for (const size of [1, 3, 4, 100, 1e6]) {
       expect(await textOf(ZSTD_LEVEL_3, size)).toBe(TEXT);
@@ -240,7 +240,7 @@ describe.skipIf(!isZstdRead)('zstd input (needs the zstd program or Node 22.15)'
     async function* endlessInput(): AsyncGenerator<Uint8Array> {
       for (;;) yield await Promise.resolve(ZSTD_LEVEL_3);
     }
-    for await (const chunk of unpack(endlessInput(), 'log')) {
+    for await (const chunk of decompressInput(endlessInput(), 'log')) {
       expect(chunk.length).toBeGreaterThan(0);
       break;
     }

@@ -11,8 +11,8 @@ import * as zlib from 'node:zlib';
 import type { TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
 import { showText } from '../parse/show.js';
-import { begun } from './beginning.js';
-import { isZstd, wholeFrames } from './zstd-frames.js';
+import { peekInput } from './beginning.js';
+import { isZstd, splitAtFrameEnds } from './zstd-frames.js';
 
 const GZIP_MAGIC = [0x1f, 0x8b];
 const MAGIC_BYTES = 4;
@@ -25,14 +25,14 @@ const { createZstdDecompress } = zlib as { createZstdDecompress?: () => Transfor
  * Node lacks zstd support. Throws TraceSyntaxError DAMAGED_ARCHIVE for truncated or corrupt data
  * and INVALID_UTF8 if no zstd decoder is available, and rethrows errors of the input.
  */
-export async function* unpack(
+export async function* decompressInput(
   input: AsyncIterable<Uint8Array>,
   file: string,
 ): AsyncGenerator<Uint8Array> {
-  const { beginning, whole } = await begun(input, MAGIC_BYTES);
-  if (GZIP_MAGIC.every((byte, index) => beginning[index] === byte)) yield* gunzip(whole, file);
-  else if (isZstd(beginning)) yield* unzstd(whole, file);
-  else yield* whole;
+  const { head, fullInput } = await peekInput(input, MAGIC_BYTES);
+  if (GZIP_MAGIC.every((byte, index) => head[index] === byte)) yield* gunzip(fullInput, file);
+  else if (isZstd(head)) yield* unzstd(fullInput, file);
+  else yield* fullInput;
 }
 
 /**
@@ -110,7 +110,7 @@ async function* gunzip(input: AsyncIterable<Uint8Array>, file: string): AsyncGen
 }
 
 async function* unzstd(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
-  const frames = wholeFrames(input, (reason) => damagedArchiveError('zstd', file, reason));
+  const frames = splitAtFrameEnds(input, (reason) => damagedArchiveError('zstd', file, reason));
   if (createZstdDecompress !== undefined) {
     yield* decompressWith(createZstdDecompress(), 'zstd', frames, file);
     return;

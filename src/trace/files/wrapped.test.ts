@@ -3,7 +3,7 @@ import { ruleEntries } from '../../corpus/rule-entries.js';
 import { check } from '../../check/testing/harness.js';
 import type { Trace } from '../trace.js';
 import { readTraces } from '../trace.js';
-import { unwrapped } from './wrapped.js';
+import { extractEmbeddedTrace } from './wrapped.js';
 
 type LineWrapper = (line: string) => string;
 const mergeFields = (before: object, line: string, after: object = {}): string =>
@@ -107,11 +107,11 @@ async function readEmbedded(
     isLive = false,
     encoding,
   }: { size?: number; isLive?: boolean; encoding?: BufferEncoding } = {},
-): Promise<{ traces: Trace[]; passed: number }> {
+): Promise<{ traces: Trace[]; skippedLines: number }> {
   const traces: Trace[] = [];
   let skippedLines = 0;
   for await (const trace of readTraces(
-    unwrapped(
+    extractEmbeddedTrace(
       inChunks(text, size, encoding),
       'log',
       (lines) => void (skippedLines = lines),
@@ -120,7 +120,7 @@ async function readEmbedded(
     'log',
   ))
     traces.push(trace);
-  return { traces, passed: skippedLines };
+  return { traces, skippedLines };
 }
 
 const linesOf = (id: string): string[] =>
@@ -148,7 +148,7 @@ describe.each(Object.entries(LOGGERS))('%s', (_, wrap) => {
       } = await readEmbedded(lines.join('\n'));
       const {
         traces: [extractedTrace],
-        passed: skippedLines,
+        skippedLines,
       } = await readEmbedded(`${lines.map(wrap).join('\n')}\n`);
       expect(extractedTrace).toEqual(plainTrace);
       expect(skippedLines).toBe(0);
@@ -168,7 +168,7 @@ describe.each(Object.entries(LOGGERS))('%s', (_, wrap) => {
       (__, position) => UNRELATED_LINES[position % UNRELATED_LINES.length] === '',
     ).length;
     for (const readOptions of [{ size: 7 }, { size: 1e6 }, { size: 50, isLive: true }]) {
-      const { traces, passed: skippedLines } = await readEmbedded(text, readOptions);
+      const { traces, skippedLines } = await readEmbedded(text, readOptions);
       expect(
         traces.map(({ headerLine, events }) => [headerLine, events.map(({ line }) => line)]),
       ).toEqual([[2, violatingLines.slice(1).map((__, position) => 2 * position + 4)]]);
@@ -297,7 +297,7 @@ it('switches from plain trace to log file at the first stray line, at any positi
         { size: 1e6 },
         { size: 41, isLive: true },
       ]) {
-        const { traces, passed: skippedLines } = await readEmbedded(text, readOptions);
+        const { traces, skippedLines } = await readEmbedded(text, readOptions);
         expect(traces[0]!.events.map(({ line }) => line)).toEqual(
           events.map((_, index) => index + (index < position ? 2 : 4)),
         );
@@ -314,7 +314,7 @@ it('requires UTF-8 in trace lines but not in other lines', async () => {
     ...violatingLines.slice(4),
   ].join('\n');
   for (const before of ['', 'M\xfcller\n'])
-    expect((await readEmbedded(before + bytes, { encoding: 'latin1' })).passed).toBe(
+    expect((await readEmbedded(before + bytes, { encoding: 'latin1' })).skippedLines).toBe(
       before === '' ? 1 : 2,
     );
   await expect(
@@ -346,7 +346,7 @@ it('reports a nonstandard event of a known node in a plain trace instead of skip
               'connected {"peer":"a1"}',
             ].join('\n'),
         )
-      ).passed,
+      ).skippedLines,
     ).toBe(before === '' ? 2 : 3);
   }
 });
@@ -373,7 +373,7 @@ it('passes through plain traces and input that contains no trace', async () => {
     '',
   ]) {
     let output = '';
-    for await (const chunk of unwrapped(inChunks(text, 10), 'log', () =>
+    for await (const chunk of extractEmbeddedTrace(inChunks(text, 10), 'log', () =>
       expect.fail('it was taken for a log with a trace'),
     ))
       output += Buffer.from(chunk).toString('latin1');

@@ -5,13 +5,13 @@
  */
 import { Buffer } from 'node:buffer';
 import { TraceError } from '../parse/errors.js';
-import type { Member } from '../parse/members.js';
-import { membersAt, textOf } from '../parse/members.js';
-import { FORMAT } from '../wire/validate.js';
-import { begun } from './beginning.js';
-import { LogLines } from './log-lines.js';
-import { isOfLogger } from './own-line.js';
-import { TraceLines } from './stray.js';
+import type { RawMember } from '../parse/members.js';
+import { splitObjectAt, decodeJsonString } from '../parse/members.js';
+import { TRACE_FORMAT } from '../wire/validate.js';
+import { peekInput } from './beginning.js';
+import { EmbeddedTraceFilter } from './log-lines.js';
+import { isLoggerField } from './own-line.js';
+import { StrayLineDetector } from './stray.js';
 
 /**
  * The number of bytes used to tell a trace from a log file. The reader waits for all of them, so
@@ -30,44 +30,44 @@ const MAX_BYTES_BEFORE_HEADER = 2 ** 24;
  * available bytes are processed without waiting for more. `header` is the header of an older
  * rotated file whose trace this file may continue.
  */
-export async function* unwrapped(
+export async function* extractEmbeddedTrace(
   input: AsyncIterable<Uint8Array>,
   file: string,
   onSkippedLines: (lines: number) => void,
   isLive = false,
   header?: string,
 ): AsyncGenerator<Uint8Array> {
-  const { beginning, whole } = await begun(input, isLive ? 1 : SAMPLE_BYTES);
+  const { head, fullInput } = await peekInput(input, isLive ? 1 : SAMPLE_BYTES);
   const lines = firstLines(
-    Buffer.from(beginning.buffer, beginning.byteOffset, Math.min(beginning.length, SAMPLE_BYTES)),
+    Buffer.from(head.buffer, head.byteOffset, Math.min(head.length, SAMPLE_BYTES)),
   );
   const inputKind = classifyInput(lines);
   if (header !== undefined && inputKind === 'log') {
-    yield* filterLog(new LogLines(file, 1, header, false), whole, onSkippedLines);
+    yield* filterLog(new EmbeddedTraceFilter(file, 1, header, false), fullInput, onSkippedLines);
     return;
   }
   if (inputKind === 'other')
     yield* header === undefined
-      ? whole
+      ? fullInput
       : passUntilStrayLine(
-          whole,
-          (firstLineNumber) => new LogLines(file, firstLineNumber, header),
+          fullInput,
+          (firstLineNumber) => new EmbeddedTraceFilter(file, firstLineNumber, header),
           onSkippedLines,
         );
   if (inputKind === 'trace')
     yield* passUntilStrayLine(
-      whole,
-      (firstLineNumber) => new LogLines(file, firstLineNumber, lines[0]),
+      fullInput,
+      (firstLineNumber) => new EmbeddedTraceFilter(file, firstLineNumber, lines[0]),
       onSkippedLines,
     );
   if (inputKind !== 'log') return;
-  const { chunks, hasHeader } = await readUntilHeader(whole, file);
+  const { chunks, hasHeader } = await readUntilHeader(fullInput, file);
   if (!hasHeader) {
     yield* chunks;
-    yield* whole;
+    yield* fullInput;
     return;
   }
-  yield* filterLog(new LogLines(file), concatChunks(chunks, whole), onSkippedLines);
+  yield* filterLog(new EmbeddedTraceFilter(file), concatChunks(chunks, fullInput), onSkippedLines);
 }
 
 async function* concatChunks(
@@ -79,7 +79,7 @@ async function* concatChunks(
 }
 
 async function* filterLog(
-  filter: LogLines,
+  filter: EmbeddedTraceFilter,
   input: AsyncIterable<Uint8Array>,
   onSkippedLines: (lines: number) => void,
 ): AsyncGenerator<Uint8Array> {
@@ -88,32 +88,32 @@ async function* filterLog(
     yield filter.end();
   } catch (error) {
     // The lines before the error still form a trace.
-    yield filter.take();
+    yield filter.flush();
     throw error;
   } finally {
-    onSkippedLines(filter.passedOver);
+    onSkippedLines(filter.skippedLines);
   }
 }
 
 /** Passes a plain trace through until its first stray line, and filters the rest as a log file. */
 async function* passUntilStrayLine(
   input: AsyncGenerator<Uint8Array>,
-  createFilter: (line: number) => LogLines,
+  createFilter: (line: number) => EmbeddedTraceFilter,
   onSkippedLines: (detector: number) => void,
 ): AsyncGenerator<Uint8Array> {
-  const detector = new TraceLines();
+  const detector = new StrayLineDetector();
   for (let isLast = false; !isLast;) {
     const next = await input.next();
     isLast = next.done === true;
-    const chunk = detector.add(next.done === true ? new Uint8Array(0) : next.value);
-    const strayOffset = detector.strayIn(chunk, isLast);
+    const chunk = detector.prependHeldBack(next.done === true ? new Uint8Array(0) : next.value);
+    const strayOffset = detector.findStrayLine(chunk, isLast);
     if (strayOffset < 0) {
-      yield isLast ? chunk : detector.whole(chunk);
+      yield isLast ? chunk : detector.withoutHeldBack(chunk);
       continue;
     }
     if (strayOffset > 0) yield chunk.subarray(0, strayOffset);
     yield* filterLog(
-      createFilter(detector.number),
+      createFilter(detector.lineNumber),
       concatChunks([chunk.subarray(strayOffset)], input),
       onSkippedLines,
     );
@@ -144,11 +144,11 @@ function firstLines(beginning: Buffer): string[] {
  * paxcheck documents and events without a header count as `other` and are left to their readers.
  */
 function classifyInput(lines: readonly string[]): 'trace' | 'log' | 'other' {
-  const [members = [], secondLineMembers = []] = lines.map((line): readonly Member[] =>
-    line.startsWith('{') ? (membersAt(line, 0)?.members ?? []) : [],
+  const [members = [], secondLineMembers = []] = lines.map((line): readonly RawMember[] =>
+    line.startsWith('{') ? (splitObjectAt(line, 0)?.members ?? []) : [],
   );
-  if (members.some(isOfLogger) || secondLineMembers.some(isOfLogger)) return 'log';
-  const format = textOf(members.find(({ name }) => name === 'format')?.raw);
+  if (members.some(isLoggerField) || secondLineMembers.some(isLoggerField)) return 'log';
+  const format = decodeJsonString(members.find(({ name }) => name === 'format')?.raw);
   if (format?.startsWith('pax') === true) return format.startsWith('paxcheck-') ? 'other' : 'trace';
   return ['at', 'kind'].every((field) => members.some(({ name }) => name === field))
     ? 'other'
@@ -163,7 +163,7 @@ async function readUntilHeader(
   file: string,
 ): Promise<{ readonly chunks: readonly Uint8Array[]; readonly hasHeader: boolean }> {
   const chunks: Uint8Array[] = [];
-  const filter = new LogLines(file);
+  const filter = new EmbeddedTraceFilter(file);
   let parsedChunks = 0;
   let hasFormatName = false;
   try {
@@ -179,8 +179,8 @@ async function readUntilHeader(
       chunks.push(next.value);
       bytes += next.value.length;
       // Most log files have no trace, so lines are parsed only once the format name has appeared.
-      hasFormatName ||= Buffer.concat([previousTail, next.value]).includes(FORMAT);
-      previousTail = Buffer.from(next.value.subarray(-FORMAT.length));
+      hasFormatName ||= Buffer.concat([previousTail, next.value]).includes(TRACE_FORMAT);
+      previousTail = Buffer.from(next.value.subarray(-TRACE_FORMAT.length));
       while (hasFormatName && parsedChunks < chunks.length) filter.push(chunks[parsedChunks++]!);
     }
   } catch (error) {

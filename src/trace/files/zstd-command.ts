@@ -5,9 +5,9 @@ import * as zlib from 'node:zlib';
 export const hasZstdCommand = spawnSync('zstd', ['--version']).status === 0;
 
 /** True if either Node or the `zstd` program can decompress zstd. */
-export const isZstdRead = hasZstdCommand || 'createZstdDecompress' in zlib;
+export const canReadZstd = hasZstdCommand || 'createZstdDecompress' in zlib;
 
 /** Compresses data with the `zstd` program, which adds a checksum by default. */
-export const zstd = (data: Uint8Array, ...options: readonly string[]): Uint8Array =>
+export const compressWithZstd = (data: Uint8Array, ...options: readonly string[]): Uint8Array =>
   spawnSync('zstd', ['--quiet', '--stdout', ...options], { input: data, maxBuffer: 2 ** 30 })
     .stdout;

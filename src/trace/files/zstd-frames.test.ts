@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isZstd, wholeFrames } from './zstd-frames.js';
+import { isZstd, splitAtFrameEnds } from './zstd-frames.js';
 
 const MAGIC = [0x28, 0xb5, 0x2f, 0xfd];
 const bytes = (...parts: readonly (readonly number[])[]): Uint8Array =>
@@ -52,7 +52,7 @@ async function* chunks(input: Uint8Array, size: number): AsyncGenerator<Uint8Arr
 
 async function split(input: Uint8Array, size: number): Promise<Uint8Array[]> {
   const outputChunks: Uint8Array[] = [];
-  for await (const chunk of wholeFrames(chunks(input, size), (reason) => new Error(reason)))
+  for await (const chunk of splitAtFrameEnds(chunks(input, size), (reason) => new Error(reason)))
     outputChunks.push(chunk);
   return outputChunks;
 }

@@ -26,21 +26,21 @@ export const isZstd = (beginning: Uint8Array): boolean =>
 /** Reads across chunk boundaries. Its generator methods yield when they need the next chunk. */
 class ChunkReader {
   chunk: Uint8Array = new Uint8Array(0);
-  at = 0;
+  offset = 0;
 
-  *number(bytes: number): Generator<undefined, number> {
+  *readLittleEndian(bytes: number): Generator<undefined, number> {
     let value = 0;
     for (let index = 0; index < bytes; index++) {
-      while (this.at === this.chunk.length) yield;
-      value += this.chunk[this.at++]! * 2 ** (8 * index);
+      while (this.offset === this.chunk.length) yield;
+      value += this.chunk[this.offset++]! * 2 ** (8 * index);
     }
     return value;
   }
 
-  *pass(bytes: number): Generator<undefined, void> {
+  *skip(bytes: number): Generator<undefined, void> {
     for (let remaining = bytes; ;) {
-      const available = Math.min(remaining, this.chunk.length - this.at);
-      this.at += available;
+      const available = Math.min(remaining, this.chunk.length - this.offset);
+      this.offset += available;
       remaining -= available;
       if (remaining === 0) return;
       yield;
@@ -50,29 +50,29 @@ class ChunkReader {
 
 /** Reads one frame to its end. Returns false if the bytes do not start a frame. */
 function* readFrame(reader: ChunkReader): Generator<undefined, boolean> {
-  const magic = yield* reader.number(MAGIC_BYTES);
+  const magic = yield* reader.readLittleEndian(MAGIC_BYTES);
   if (magic === FRAME_MAGIC) yield* skipFrameBody(reader);
-  else if (isFrameMagic(magic)) yield* reader.pass(yield* reader.number(4));
+  else if (isFrameMagic(magic)) yield* reader.skip(yield* reader.readLittleEndian(4));
   else return false;
   return true;
 }
 
 function* skipFrameBody(reader: ChunkReader): Generator<undefined, void> {
-  const flags = yield* reader.number(1);
+  const flags = yield* reader.readLittleEndian(1);
   const sizeBytes = SIZE_BYTES[flags >> 6]!;
   const isSingleSegment = (flags & 0x20) !== 0;
   // A single-segment frame has at least one size byte. Any other frame has a window descriptor
   // byte.
-  yield* reader.pass(
+  yield* reader.skip(
     (isSingleSegment ? Math.max(1, sizeBytes) : 1 + sizeBytes) + DICTIONARY_BYTES[flags & 3]!,
   );
   for (let isLast = false; !isLast;) {
-    const blockHeader = yield* reader.number(3);
+    const blockHeader = yield* reader.readLittleEndian(3);
     isLast = (blockHeader & 1) !== 0;
-    yield* reader.pass(((blockHeader >> 1) & 3) === RLE_BLOCK_TYPE ? 1 : blockHeader >> 3);
+    yield* reader.skip(((blockHeader >> 1) & 3) === RLE_BLOCK_TYPE ? 1 : blockHeader >> 3);
   }
   const checksumBytes = flags & 4;
-  yield* reader.pass(checksumBytes);
+  yield* reader.skip(checksumBytes);
 }
 
 /**
@@ -80,7 +80,7 @@ function* skipFrameBody(reader: ChunkReader): Generator<undefined, void> {
  * bytes that follow a frame in the same chunk, and ignore truncated frames. Throws the result of
  * `createError` unless the input consists of complete frames.
  */
-export async function* wholeFrames(
+export async function* splitAtFrameEnds(
   input: AsyncIterable<Uint8Array>,
   createError: (reason: string) => Error,
 ): AsyncGenerator<Uint8Array> {
@@ -89,15 +89,15 @@ export async function* wholeFrames(
   let [chunkOffset, frameStart] = [0, 0];
   for await (const chunk of input) {
     reader.chunk = chunk;
-    reader.at = 0;
-    while (reader.at < chunk.length) {
-      const start = reader.at;
+    reader.offset = 0;
+    while (reader.offset < chunk.length) {
+      const start = reader.offset;
       if (currentFrame === null) frameStart = chunkOffset + start;
       currentFrame ??= readFrame(reader);
       const { done, value } = currentFrame.next();
       if (value === false)
         throw createError(`bytes that belong to no frame, from byte ${frameStart} on`);
-      yield chunk.subarray(start, reader.at);
+      yield chunk.subarray(start, reader.offset);
       if (done === true) currentFrame = null;
     }
     chunkOffset += chunk.length;

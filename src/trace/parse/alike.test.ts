@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { printable, shorten } from './show.js';
+import { toPrintable, shortenWithDigest } from './show.js';
 
 test.each([
   ['a blank that is no space', 'set x', 'set\u00a0x', 'set\u3000x', 'set\u2009x'],
@@ -9,7 +9,7 @@ test.each([
   ['hyphens', 'a-b', 'a\u2011b', 'a\u2013b', 'a\u2212b'],
   ['a ligature', 'file', '\ufb01le'],
 ])('prints confusable texts differently: %s', (_, ...texts) => {
-  const [baseline, ...lookalikes] = texts.map((text) => printable(`got ${JSON.stringify(text)}`));
+  const [baseline, ...lookalikes] = texts.map((text) => toPrintable(`got ${JSON.stringify(text)}`));
   expect(baseline).toBe(`got "${texts[0]}"`);
   for (const otherText of lookalikes)
     expect(otherText).toMatch(/^got "[\w\u00e9 ]*(\\u[0-9a-f]{4})+[\w\\]*"$/);
@@ -17,10 +17,10 @@ test.each([
 });
 
 test('shortens long values with the same start to different strings', () => {
-  const [first, otherText] = ['a', 'b'].map((end) => shorten('k'.repeat(100) + end));
+  const [first, otherText] = ['a', 'b'].map((end) => shortenWithDigest('k'.repeat(100) + end));
   expect(first).toMatch(/^k{32}…#[0-9a-f]{6}$/);
   expect(first).not.toBe(otherText);
-  expect(shorten('k'.repeat(40))).toBe('k'.repeat(40));
+  expect(shortenWithDigest('k'.repeat(40))).toBe('k'.repeat(40));
 });
 
 test.each([
@@ -36,5 +36,5 @@ test.each([
   '\u{1f600}',
   '… ⇒',
 ])('leaves ordinary non-ASCII text unchanged: %s', (text) => {
-  expect(printable(text.normalize('NFC'))).toBe(text);
+  expect(toPrintable(text.normalize('NFC'))).toBe(text);
 });

@@ -1,7 +1,7 @@
 /** Escapes confusable characters, so that two different values never look the same in a report. */
 
 /** Escapes every UTF-16 code unit as \uXXXX, as JSON does. */
-export const escaped = (text: string): string =>
+export const escapeCodeUnits = (text: string): string =>
   text.replace(/[^]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /**
@@ -36,15 +36,15 @@ const DISTINCTLY_NON_LATIN = new RegExp(
 const PRINTABLE_ASCII = /^[\x20-\x7e]*$/;
 
 /** Returns the text with confusable characters written as \uXXXX. */
-export function apart(text: string): string {
+export function escapeConfusables(text: string): string {
   if (PRINTABLE_ASCII.test(text)) return text;
   const isNonLatinText = DISTINCTLY_NON_LATIN.test(text);
   return text
     .replace(COMBINING_SEQUENCE, (sequence, letter: string, marks: string) =>
-      sequence.normalize('NFC') === sequence ? sequence : letter + escaped(marks),
+      sequence.normalize('NFC') === sequence ? sequence : letter + escapeCodeUnits(marks),
     )
-    .replace(CONFUSABLE_CHARACTER, escaped)
+    .replace(CONFUSABLE_CHARACTER, escapeCodeUnits)
     .replace(PSEUDO_LATIN_WORD, (word) =>
-      isNonLatinText && !/[A-Za-z]/.test(word) ? word : word.replace(LOOKALIKE_LETTER, escaped),
+      isNonLatinText && !/[A-Za-z]/.test(word) ? word : word.replace(LOOKALIKE_LETTER, escapeCodeUnits),
     );
 }

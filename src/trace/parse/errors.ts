@@ -53,19 +53,19 @@ export type TraceErrorCode = (typeof TRACE_ERROR_CODES)[ErrorName][number];
  * A position in the input. Lines and columns count from 1, and columns are in UTF-16 code units.
  * Without a line, it means the whole file.
  */
-export interface Place {
+export interface SourcePosition {
   readonly file: string;
   readonly line?: number;
 }
 
-export interface TraceLocation extends Place {
+export interface TraceLocation extends SourcePosition {
   readonly column?: number;
   /** The path to the field, such as `votes[0].ballot`. */
   readonly field?: string;
 }
 
 /** The parts of an error message. Any text from the input must have been sanitized by show.ts. */
-export interface Finding {
+export interface ErrorDetails {
   readonly expected: string;
   readonly got: string;
   /** Tells the user how to fix the error. */
@@ -82,7 +82,7 @@ export class TraceError extends Error {
   constructor(
     readonly code: TraceErrorCode,
     readonly location: TraceLocation,
-    { expected, got, hint }: Finding,
+    { expected, got, hint }: ErrorDetails,
   ) {
     super(
       `${location.field === undefined ? '' : `field "${location.field}": `}expected ${expected}, got ${got}`,
@@ -119,7 +119,7 @@ const ERROR_CLASSES = {
 export function traceError(
   code: TraceErrorCode,
   location: TraceLocation,
-  details: Finding,
+  details: ErrorDetails,
 ): TraceError {
   const name = (Object.keys(ERROR_CLASSES) as ErrorName[]).find((candidate) =>
     (TRACE_ERROR_CODES[candidate] as readonly string[]).includes(code),

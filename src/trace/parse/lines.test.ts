@@ -15,7 +15,7 @@ async function linesOf(
 ): Promise<Line[]> {
   const lines: Line[] = [];
   const splitter = new LineSplitter(
-    { quick: () => 0, line: (line) => lines.push(line) },
+    { tryFastPath: () => 0, line: (line) => lines.push(line) },
     'log.ndjson',
     maxBytes,
   );
@@ -30,9 +30,9 @@ const textsOf = async (input: AsyncIterable<Uint8Array>): Promise<string[]> =>
 describe('line splitter', () => {
   test('skips but counts blank lines, and accepts a last line without a newline', async () => {
     expect(await linesOf(stream('a\n\n \t\r\nb\r\nc'))).toEqual([
-      { number: 1, text: 'a', terminated: true },
-      { number: 4, text: 'b\r', terminated: true },
-      { number: 5, text: 'c', terminated: false },
+      { number: 1, text: 'a', isTerminated: true },
+      { number: 4, text: 'b\r', isTerminated: true },
+      { number: 5, text: 'c', isTerminated: false },
     ]);
   });
 

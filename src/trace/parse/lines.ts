@@ -1,14 +1,14 @@
 /** Splits a byte stream into lines of text, holding at most one chunk and one line in memory. */
-import type { Place, TraceError } from './errors.js';
+import type { SourcePosition, TraceError } from './errors.js';
 import { traceError } from './errors.js';
-import { decodeLine, refuseForeign } from './utf8.js';
+import { decodeLine, rejectUnsupportedFormat } from './utf8.js';
 
 export interface Line {
   /** The line number, counted from 1 and including blank lines. */
   readonly number: number;
   readonly text: string;
   /** False for a last line without a newline, which may have been truncated. */
-  readonly terminated: boolean;
+  readonly isTerminated: boolean;
 }
 
 /** The maximum line length: 1 MiB, excluding the newline. */
@@ -20,7 +20,7 @@ const NEWLINE = 0x0a;
  * Skips complete lines from `start`. Returns their number and the offset of the next line, or null
  * if it skips none.
  */
-export type Skip = (
+export type LineSkipper = (
   bytes: Uint8Array,
   start: number,
   number: number,
@@ -30,21 +30,21 @@ export type Skip = (
  * Receives the lines of a `LineSplitter`. Byte arrays end with a complete line and are valid only
  * during the call.
  */
-export interface LineTaker {
+export interface LineConsumer {
   /**
    * Tries to consume the line at `start` without decoding it. Returns the offset of the next line,
    * or 0 if it declines.
    */
-  readonly quick: (bytes: Uint8Array, start: number, number: number) => number;
-  readonly skip?: (...line: Parameters<Skip>) => ReturnType<Skip> | undefined;
+  readonly tryFastPath: (bytes: Uint8Array, start: number, number: number) => number;
+  readonly skip?: (...line: Parameters<LineSkipper>) => ReturnType<LineSkipper> | undefined;
   /** Receives every non-blank line that was neither skipped nor consumed by the fast path. */
   readonly line: (line: Line) => void;
   /** Returns true to pause splitting after the current line. */
-  readonly hasEnough?: () => boolean;
+  readonly shouldPause?: () => boolean;
   /**
    * Returns true if a line that is not UTF-8 may be skipped. By default, such a line is an error.
    */
-  readonly passes?: (bytes: Uint8Array) => boolean;
+  readonly canSkipUndecodable?: (bytes: Uint8Array) => boolean;
 }
 
 /**
@@ -53,17 +53,17 @@ export interface LineTaker {
  * it as white space.
  */
 export class LineSplitter {
-  private readonly carry: PartialLine = { buffer: new Uint8Array(0), length: 0 };
+  private readonly partialLine: PartialLine = { buffer: new Uint8Array(0), length: 0 };
 
   /**
    * The last parameter is the number of the first line, for input that starts in the middle of a
    * file.
    */
   constructor(
-    private readonly taker: LineTaker,
+    private readonly consumer: LineConsumer,
     private readonly file: string,
     private readonly maxBytes: number,
-    private number = 1,
+    private lineNumber = 1,
   ) {}
 
   /**
@@ -74,33 +74,33 @@ export class LineSplitter {
     let start = 0;
     const lines = chunk.subarray(0, chunk.lastIndexOf(NEWLINE) + 1);
     while (start < lines.length) {
-      if (this.taker.hasEnough?.() === true) return start;
+      if (this.consumer.shouldPause?.() === true) return start;
       // Skip blank lines quickly: a few compressed kilobytes can expand to billions of them.
-      if (lines[start] === NEWLINE && this.carry.length === 0) {
+      if (lines[start] === NEWLINE && this.partialLine.length === 0) {
         start += 1;
-        this.number += 1;
+        this.lineNumber += 1;
         continue;
       }
-      const isWholeLineInChunk = this.carry.length === 0 && this.number > 1;
-      const skipped = isWholeLineInChunk && this.taker.skip?.(lines, start, this.number);
+      const isWholeLineInChunk = this.partialLine.length === 0 && this.lineNumber > 1;
+      const skipped = isWholeLineInChunk && this.consumer.skip?.(lines, start, this.lineNumber);
       if (skipped) {
-        this.number += skipped.lines;
+        this.lineNumber += skipped.lines;
         start = skipped.next;
         continue;
       }
-      const nextLineStart = isWholeLineInChunk && this.taker.quick(lines, start, this.number);
+      const nextLineStart = isWholeLineInChunk && this.consumer.tryFastPath(lines, start, this.lineNumber);
       if (nextLineStart) {
-        this.number += 1;
+        this.lineNumber += 1;
         start = nextLineStart;
         continue;
       }
       const end = lines.indexOf(NEWLINE, start);
-      const bytes = completeLine(this.carry, lines.subarray(start, end), this.maxBytes, this.place);
-      this.decoded(bytes, true);
-      this.number += 1;
+      const bytes = completeLine(this.partialLine, lines.subarray(start, end), this.maxBytes, this.position);
+      this.decodeAndEmit(bytes, true);
+      this.lineNumber += 1;
       start = end + 1;
     }
-    appendToLine(this.carry, chunk.subarray(start), this.maxBytes, this.place);
+    appendToLine(this.partialLine, chunk.subarray(start), this.maxBytes, this.position);
     return chunk.length;
   }
 
@@ -108,22 +108,22 @@ export class LineSplitter {
    * Signals the end of the input. Throws TraceSyntaxError TRACE_CUT if it ends inside a character.
    */
   end(): void {
-    this.decoded(bytesOf(this.carry), false);
+    this.decodeAndEmit(bytesOf(this.partialLine), false);
   }
 
-  private get place(): Required<Place> {
-    return { file: this.file, line: this.number };
+  private get position(): Required<SourcePosition> {
+    return { file: this.file, line: this.lineNumber };
   }
 
-  private decoded(bytes: Uint8Array, terminated: boolean): void {
+  private decodeAndEmit(bytes: Uint8Array, isTerminated: boolean): void {
     let text: string;
     try {
-      text = decodeLine(bytes, terminated, this.place);
+      text = decodeLine(bytes, isTerminated, this.position);
     } catch (error) {
-      if (this.taker.passes?.(bytes) === true) return;
+      if (this.consumer.canSkipUndecodable?.(bytes) === true) return;
       throw error;
     }
-    if (!isBlank(text)) this.taker.line({ number: this.number, text, terminated });
+    if (!isBlank(text)) this.consumer.line({ number: this.lineNumber, text, isTerminated });
   }
 }
 
@@ -142,7 +142,7 @@ function appendToLine(
   partialLine: PartialLine,
   bytes: Uint8Array,
   maxBytes: number,
-  position: Required<Place>,
+  position: Required<SourcePosition>,
 ): void {
   const length = partialLine.length + bytes.length;
   if (length > maxBytes) throw lineTooLongError(partialLine, bytes, maxBytes, position);
@@ -163,7 +163,7 @@ function completeLine(
   partialLine: PartialLine,
   bytes: Uint8Array,
   maxBytes: number,
-  position: Required<Place>,
+  position: Required<SourcePosition>,
 ): Uint8Array {
   if (partialLine.length === 0 && bytes.length <= maxBytes) return bytes;
   appendToLine(partialLine, bytes, maxBytes, position);
@@ -176,11 +176,11 @@ function lineTooLongError(
   partialLine: PartialLine,
   bytes: Uint8Array,
   maxBytes: number,
-  position: Required<Place>,
+  position: Required<SourcePosition>,
 ): TraceError {
   // A compressed file also tends to lack an early newline, so report that cause first.
   if (position.line === 1)
-    refuseForeign(
+    rejectUnsupportedFormat(
       Uint8Array.from([...bytesOf(partialLine).subarray(0, 4), ...bytes.subarray(0, 4)]),
       position,
     );

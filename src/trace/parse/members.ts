@@ -1,6 +1,6 @@
 /** One member of a JSON object, split out of the text without validating its value. */
 
-export interface Member {
+export interface RawMember {
   readonly name: string;
   /**
    * The undecoded value. Decoding it could hide errors such as duplicate keys or rounded numbers.
@@ -8,8 +8,8 @@ export interface Member {
   readonly raw: string;
 }
 
-export interface Written {
-  readonly members: readonly Member[];
+export interface RawObject {
+  readonly members: readonly RawMember[];
   /** The offset just after the object's closing brace. */
   readonly end: number;
 }
@@ -18,8 +18,8 @@ export interface Written {
  * Splits the object whose opening brace is at `start` into members, in linear time. Returns null if
  * it is malformed or unterminated.
  */
-export function membersAt(text: string, start: number): Written | null {
-  const members: Member[] = [];
+export function splitObjectAt(text: string, start: number): RawObject | null {
+  const members: RawMember[] = [];
   let offset = skipWhiteSpace(text, start + 1);
   if (text[offset] === '}') return { members, end: offset + 1 };
   for (;;) {
@@ -30,7 +30,7 @@ export function membersAt(text: string, start: number): Written | null {
     const end = valueEnd(text, valueStart);
     if (end <= valueStart) return null;
     members.push({
-      name: textOf(text.slice(offset, nameEnd)) ?? '',
+      name: decodeJsonString(text.slice(offset, nameEnd)) ?? '',
       raw: text.slice(valueStart, end),
     });
     offset = skipWhiteSpace(text, end);
@@ -41,7 +41,7 @@ export function membersAt(text: string, start: number): Written | null {
 }
 
 /** Decodes a JSON string literal. Returns undefined for anything else. */
-export function textOf(raw: string | undefined): string | undefined {
+export function decodeJsonString(raw: string | undefined): string | undefined {
   if (raw?.[0] !== '"') return undefined;
   if (!raw.includes('\\')) return raw.slice(1, -1);
   try {

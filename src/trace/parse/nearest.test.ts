@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { didYouMean, nearest } from './nearest.js';
+import { didYouMean, findClosestWord } from './nearest.js';
 
 test.each([
   ['balot', 'ballot'],
@@ -12,10 +12,10 @@ test.each([
   ['xyz', undefined],
   ['', undefined],
 ])('the closest word to %j is %j', (word, suggestion) => {
-  expect(nearest(word, ['at', 'ballot', 'value'])).toBe(suggestion);
+  expect(findClosestWord(word, ['at', 'ballot', 'value'])).toBe(suggestion);
 });
 
 test('handles a 1 MB word and a non-string without suggesting anything', () => {
-  expect(nearest('x'.repeat(1e6), ['at', 'ballot'])).toBeUndefined();
+  expect(findClosestWord('x'.repeat(1e6), ['at', 'ballot'])).toBeUndefined();
   expect(didYouMean(7, ['at'], 'otherwise')).toBe('otherwise');
 });

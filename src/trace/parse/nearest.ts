@@ -4,7 +4,7 @@
  * Returns the closest candidate within `maxDistance` edits, or undefined. The default is a third of
  * the word's length, between 1 and 3.
  */
-export function nearest(
+export function findClosestWord(
   word: string,
   candidates: Iterable<string>,
   maxDistance = Math.max(1, Math.min(3, Math.floor(word.length / 3))),
@@ -23,7 +23,7 @@ export function nearest(
 
 /** Returns a hint such as `did you mean "ballot"?`, or `fallback` if no candidate is close. */
 export function didYouMean(word: unknown, candidates: Iterable<string>, fallback: string): string {
-  const suggestion = typeof word === 'string' ? nearest(word, candidates) : undefined;
+  const suggestion = typeof word === 'string' ? findClosestWord(word, candidates) : undefined;
   return suggestion === undefined ? fallback : `did you mean ${JSON.stringify(suggestion)}?`;
 }
 

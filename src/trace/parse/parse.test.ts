@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import { TraceError } from './errors.js';
 import { parseLine } from './parse.js';
-import { MAX_DEPTH } from './scan.js';
+import { MAX_JSON_DEPTH } from './scan.js';
 
-const parse = (text: string, terminated = true): unknown =>
-  parseLine({ number: 7, text, terminated }, 'log.ndjson');
+const parse = (text: string, isTerminated = true): unknown =>
+  parseLine({ number: 7, text, isTerminated }, 'log.ndjson');
 
 function parseErrorOf(text: string, terminated = true): TraceError {
   try {
@@ -90,7 +90,7 @@ describe('parseLine', () => {
 
   it('suggests a map when the first line is plain text', () => {
     expect(() =>
-      parseLine({ number: 1, text: '12:00 accepted 5 in 3', terminated: true }, 'node.log'),
+      parseLine({ number: 1, text: '12:00 accepted 5 in 3', isTerminated: true }, 'node.log'),
     ).toThrow(expect.objectContaining({ hint: expect.stringContaining('paxcheck map new FILE') }));
   });
 
@@ -130,12 +130,12 @@ describe('parseLine', () => {
     expect(parseErrorOf('some text', false).code).toBe('INVALID_JSON');
   });
 
-  test(`accepts nesting depth ${MAX_DEPTH} and rejects ${MAX_DEPTH + 1} and 10,000`, () => {
-    expect(parse(`{"v":${nestedBrackets(MAX_DEPTH - 1)}}`)).toEqual({
-      v: JSON.parse(nestedBrackets(MAX_DEPTH - 1)),
+  test(`accepts nesting depth ${MAX_JSON_DEPTH} and rejects ${MAX_JSON_DEPTH + 1} and 10,000`, () => {
+    expect(parse(`{"v":${nestedBrackets(MAX_JSON_DEPTH - 1)}}`)).toEqual({
+      v: JSON.parse(nestedBrackets(MAX_JSON_DEPTH - 1)),
     });
     for (const text of [
-      `{"v":${nestedBrackets(MAX_DEPTH)}}`,
+      `{"v":${nestedBrackets(MAX_JSON_DEPTH)}}`,
       `{"v":${nestedBrackets(10_000)}}`,
       '{"a":'.repeat(10_000),
       '['.repeat(10_000),

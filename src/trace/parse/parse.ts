@@ -1,11 +1,11 @@
 /** Parses one line of a trace into a JSON object. */
-import type { Finding } from './errors.js';
+import type { ErrorDetails } from './errors.js';
 import { traceError } from './errors.js';
 import type { Line } from './lines.js';
 import type { ScanCode } from './scan.js';
-import { scan } from './scan.js';
-import { show, showText } from './show.js';
-import { CUT_HINT } from './utf8.js';
+import { scanJson } from './scan.js';
+import { showJson, showText } from './show.js';
+import { TRUNCATED_FILE_HINT } from './utf8.js';
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -45,14 +45,14 @@ function hintFor({ number, text }: Line, code: ScanCode): string {
  * TraceSyntaxError with a code of scan.ts, TRACE_CUT for a truncated last line, or NOT_AN_OBJECT.
  */
 export function parseLine(line: Line, file: string): JsonObject {
-  const { number, text, terminated } = line;
+  const { number, text, isTerminated } = line;
   const isMultilineJson = number === 1 && /^\s*[{[]\s*$/.test(text);
-  scan(text, (code, offset, expected, end) => {
-    const isTruncated = code === 'INVALID_JSON' && offset === text.length && !terminated;
-    const details: Finding = {
+  scanJson(text, (code, offset, expected, end) => {
+    const isTruncated = code === 'INVALID_JSON' && offset === text.length && !isTerminated;
+    const details: ErrorDetails = {
       expected,
       got: offset === text.length ? 'the end of the line' : showText(text.slice(offset, end)),
-      hint: isMultilineJson ? MULTILINE_JSON_HINT : isTruncated ? CUT_HINT : hintFor(line, code),
+      hint: isMultilineJson ? MULTILINE_JSON_HINT : isTruncated ? TRUNCATED_FILE_HINT : hintFor(line, code),
     };
     return traceError(
       isTruncated ? 'TRACE_CUT' : code,
@@ -67,7 +67,7 @@ export function parseLine(line: Line, file: string): JsonObject {
     { file, line: number },
     {
       expected: 'a JSON object',
-      got: show(data),
+      got: showJson(data),
       hint: 'write each event as an object on a line of its own; text that is not JSON does not belong into a trace',
     },
   );

@@ -12,38 +12,38 @@ export type ScanCode =
  * Creates the error for the text from `offset` up to `end`, or to the end of the line. `offset`
  * equals the text's length if the text ends too early.
  */
-export type Problem = (code: ScanCode, offset: number, expected: string, end?: number) => Error;
+export type ScanErrorFactory = (code: ScanCode, offset: number, expected: string, end?: number) => Error;
 
 /** The maximum nesting depth of objects and arrays. */
-export const MAX_DEPTH = 64;
+export const MAX_JSON_DEPTH = 64;
 
 const FORBIDDEN_KEYS = new Set(['__proto__', 'constructor', 'prototype']);
 
 interface Cursor {
   readonly text: string;
-  readonly problem: Problem;
-  at: number;
+  readonly createError: ScanErrorFactory;
+  offset: number;
 }
 
 /**
  * Validates a line of JSON in linear time, and throws the result of `createError` at the first
  * error.
  */
-export function scan(text: string, createError: Problem): void {
-  const cursor: Cursor = { text, problem: createError, at: 0 };
+export function scanJson(text: string, createError: ScanErrorFactory): void {
+  const cursor: Cursor = { text, createError, offset: 0 };
   scanValue(cursor, 0);
   if (skipSpace(cursor) !== undefined)
-    throw createError('INVALID_JSON', cursor.at, 'the end of the line');
+    throw createError('INVALID_JSON', cursor.offset, 'the end of the line');
 }
 
 function scanValue(cursor: Cursor, depth: number): void {
   const nextCharacter = skipSpace(cursor);
   if (nextCharacter === '{' || nextCharacter === '[') {
-    if (depth === MAX_DEPTH)
-      throw cursor.problem(
+    if (depth === MAX_JSON_DEPTH)
+      throw cursor.createError(
         'TOO_DEEP',
-        cursor.at,
-        `at most ${MAX_DEPTH} objects and arrays within each other`,
+        cursor.offset,
+        `at most ${MAX_JSON_DEPTH} objects and arrays within each other`,
       );
     if (nextCharacter === '{') scanObject(cursor, depth + 1);
     else scanArray(cursor, depth + 1);
@@ -72,9 +72,9 @@ function scanArray(cursor: Cursor, depth: number): void {
  * directly.
  */
 function scanEmptyBrackets(cursor: Cursor, closingBracket: string): boolean {
-  cursor.at += 1;
+  cursor.offset += 1;
   const isEmpty = skipSpace(cursor) === closingBracket;
-  if (isEmpty) cursor.at += 1;
+  if (isEmpty) cursor.offset += 1;
   return isEmpty;
 }
 
@@ -84,26 +84,26 @@ function scanSeparator(cursor: Cursor, closingBracket: string): boolean {
     expectCharacter(cursor, closingBracket, `"," or "${closingBracket}"`);
     return false;
   }
-  cursor.at += 1;
+  cursor.offset += 1;
   return true;
 }
 
 function scanKey(cursor: Cursor, keys: Set<string>): void {
   if (skipSpace(cursor) !== '"')
-    throw cursor.problem('INVALID_JSON', cursor.at, 'a key in double quotes');
-  const start = cursor.at;
+    throw cursor.createError('INVALID_JSON', cursor.offset, 'a key in double quotes');
+  const start = cursor.offset;
   scanString(cursor);
-  const raw = cursor.text.slice(start, cursor.at);
+  const raw = cursor.text.slice(start, cursor.offset);
   const name = raw.includes('\\') ? (JSON.parse(raw) as string) : raw.slice(1, -1);
   if (FORBIDDEN_KEYS.has(name))
-    throw cursor.problem(
+    throw cursor.createError(
       'FORBIDDEN_KEY',
       start,
       `a key other than ${[...FORBIDDEN_KEYS].join(', ')}`,
-      cursor.at,
+      cursor.offset,
     );
   if (keys.has(name))
-    throw cursor.problem('DUPLICATE_KEY', start, 'each key once in an object', cursor.at);
+    throw cursor.createError('DUPLICATE_KEY', start, 'each key once in an object', cursor.offset);
   keys.add(name);
 }
 
@@ -112,35 +112,35 @@ const TRUNCATED_ESCAPE = /^\\(?:u[0-9a-fA-F]{0,3})?$/;
 
 function scanString(cursor: Cursor): void {
   const { text } = cursor;
-  for (cursor.at += 1; cursor.at < text.length; cursor.at += 1) {
-    const character = text[cursor.at]!;
+  for (cursor.offset += 1; cursor.offset < text.length; cursor.offset += 1) {
+    const character = text[cursor.offset]!;
     if (character === '"') {
-      cursor.at += 1;
+      cursor.offset += 1;
       return;
     }
     if (character < ' ')
-      throw cursor.problem(
+      throw cursor.createError(
         'INVALID_JSON',
-        cursor.at,
+        cursor.offset,
         'control characters in a string as \\u and four digits',
       );
     if (character === '\\') scanEscape(cursor);
   }
-  throw cursor.problem('INVALID_JSON', text.length, 'the closing quote of a string');
+  throw cursor.createError('INVALID_JSON', text.length, 'the closing quote of a string');
 }
 
 /** Validates an escape sequence and moves the cursor to its last character. */
 function scanEscape(cursor: Cursor): void {
-  ESCAPE.lastIndex = cursor.at;
+  ESCAPE.lastIndex = cursor.offset;
   if (!ESCAPE.test(cursor.text)) {
-    const isTruncated = TRUNCATED_ESCAPE.test(cursor.text.slice(cursor.at, cursor.at + 6));
-    throw cursor.problem(
+    const isTruncated = TRUNCATED_ESCAPE.test(cursor.text.slice(cursor.offset, cursor.offset + 6));
+    throw cursor.createError(
       'INVALID_JSON',
-      isTruncated ? cursor.text.length : cursor.at,
+      isTruncated ? cursor.text.length : cursor.offset,
       'after a backslash one of "\\/bfnrt or u and four digits',
     );
   }
-  cursor.at = ESCAPE.lastIndex - 1;
+  cursor.offset = ESCAPE.lastIndex - 1;
 }
 
 const SCALAR_TOKEN = /[-+.\w]*/y;
@@ -151,7 +151,7 @@ const TRUNCATED_NUMBER =
 
 /** Scans a number, `true`, `false` or `null`. */
 function scanScalar(cursor: Cursor): void {
-  const start = cursor.at;
+  const start = cursor.offset;
   SCALAR_TOKEN.lastIndex = start;
   SCALAR_TOKEN.test(cursor.text);
   const end = SCALAR_TOKEN.lastIndex;
@@ -159,7 +159,7 @@ function scanScalar(cursor: Cursor): void {
   if (NUMBER.test(token)) {
     const isSafe = Math.abs(Number(token)) <= Number.MAX_SAFE_INTEGER;
     if (!isSafe)
-      throw cursor.problem(
+      throw cursor.createError(
         'NUMBER_TOO_LARGE',
         start,
         'a number of at most 9007199254740991 (2^53 - 1)',
@@ -169,22 +169,22 @@ function scanScalar(cursor: Cursor): void {
     const isTruncated =
       end === cursor.text.length &&
       (TRUNCATED_NUMBER.test(token) || LITERALS.some((literal) => literal.startsWith(token)));
-    throw cursor.problem(
+    throw cursor.createError(
       'INVALID_JSON',
       isTruncated ? end : start,
       'a value: an object, an array, a string, a number, true, false or null',
     );
   }
-  cursor.at = end;
+  cursor.offset = end;
 }
 
 function expectCharacter(cursor: Cursor, character: string, expected: string): void {
-  if (skipSpace(cursor) !== character) throw cursor.problem('INVALID_JSON', cursor.at, expected);
-  cursor.at += 1;
+  if (skipSpace(cursor) !== character) throw cursor.createError('INVALID_JSON', cursor.offset, expected);
+  cursor.offset += 1;
 }
 
 /** Skips white space and returns the next character, or undefined at the end of the text. */
 function skipSpace(cursor: Cursor): string | undefined {
-  while (' \t\r\n'.includes(cursor.text[cursor.at] ?? '.')) cursor.at += 1;
-  return cursor.text[cursor.at];
+  while (' \t\r\n'.includes(cursor.text[cursor.offset] ?? '.')) cursor.offset += 1;
+  return cursor.text[cursor.offset];
 }

@@ -2,7 +2,7 @@
  * Sanitizes untrusted text for messages: short, on one line, and free of terminal control
  * characters.
  */
-import { apart, escaped } from './alike.js';
+import { escapeConfusables, escapeCodeUnits } from './alike.js';
 
 const MAX_SHOWN_LENGTH = 80;
 
@@ -16,17 +16,17 @@ const UNSAFE_CHARACTER =
 export function showText(text: string): string {
   const start = text.slice(0, MAX_SHOWN_LENGTH);
   const wholeCharacters = /[\ud800-\udbff]$/.test(start) ? start.slice(0, -1) : start;
-  return printable(wholeCharacters) + (text.length > wholeCharacters.length ? '...' : '');
+  return toPrintable(wholeCharacters) + (text.length > wholeCharacters.length ? '...' : '');
 }
 
 /** Returns the full text with unsafe and confusable characters written as \uXXXX. */
-export const printable = (text: string): string => apart(text.replace(UNSAFE_CHARACTER, escaped));
+export const toPrintable = (text: string): string => escapeConfusables(text.replace(UNSAFE_CHARACTER, escapeCodeUnits));
 
 /**
  * Truncates a long value and appends a digest, so that values with the same start remain
  * distinguishable.
  */
-export const shorten = (text: string, maxLength = 40): string =>
+export const shortenWithDigest = (text: string, maxLength = 40): string =>
   text.length <= maxLength ? text : `${text.slice(0, maxLength - 8)}…#${digest(text)}`;
 
 /**
@@ -41,7 +41,7 @@ function digest(text: string): string {
 }
 
 /** Formats a value as sanitized, truncated JSON. */
-export const show = (value: unknown): string =>
+export const showJson = (value: unknown): string =>
   value === undefined ? 'nothing' : showText(JSON.stringify(value));
 
 /**
@@ -49,7 +49,7 @@ export const show = (value: unknown): string =>
  * remaining ones.
  */
 export function showChoice(choices: readonly unknown[]): string {
-  const formattedChoices = choices.slice(0, 8).map(show);
+  const formattedChoices = choices.slice(0, 8).map(showJson);
   if (choices.length > formattedChoices.length)
     return `${formattedChoices.join(', ')} or ${choices.length - formattedChoices.length} more`;
   return formattedChoices.length < 2
@@ -58,12 +58,12 @@ export function showChoice(choices: readonly unknown[]): string {
 }
 
 /** The keys and array indices that lead from a line's object to one of its fields. */
-export type Path = readonly (string | number)[];
+export type FieldPath = readonly (string | number)[];
 
 /** Formats a path: ['votes', 0, 'ballot'] becomes `votes[0].ballot`. */
-export function showPath(path: Path): string {
+export function showPath(path: FieldPath): string {
   const steps = path.map((step) =>
-    typeof step === 'number' ? `[${step}]` : /^[\w-]+$/.test(step) ? `.${step}` : `[${show(step)}]`,
+    typeof step === 'number' ? `[${step}]` : /^[\w-]+$/.test(step) ? `.${step}` : `[${showJson(step)}]`,
   );
   return showText(steps.join('').replace(/^\./, ''));
 }

@@ -1,11 +1,11 @@
 /** Decodes a line as UTF-8, with precise errors for invalid bytes. */
-import type { Finding, Place, TraceError } from './errors.js';
+import type { ErrorDetails, SourcePosition, TraceError } from './errors.js';
 import { traceError } from './errors.js';
 
 // One decoder can be shared, because it keeps no state between complete inputs.
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-export const CUT_HINT =
+export const TRUNCATED_FILE_HINT =
   'the file seems to be cut in the middle of a line: copy it again, or remove its last line';
 
 /**
@@ -15,9 +15,9 @@ export const CUT_HINT =
 export function decodeLine(
   bytes: Uint8Array,
   isTerminated: boolean,
-  position: Required<Place>,
+  position: Required<SourcePosition>,
 ): string {
-  if (position.line === 1) refuseForeign(bytes, position);
+  if (position.line === 1) rejectUnsupportedFormat(bytes, position);
   try {
     const text = decoder.decode(bytes);
     return position.line === 1 && text.startsWith('\ufeff') ? text.slice(1) : text;
@@ -26,7 +26,7 @@ export function decodeLine(
   }
 }
 
-function invalidUtf8Error(bytes: Uint8Array, isTerminated: boolean, position: Place): TraceError {
+function invalidUtf8Error(bytes: Uint8Array, isTerminated: boolean, position: SourcePosition): TraceError {
   const validLength = validPrefixLength(bytes);
   const got =
     validLength === bytes.length
@@ -36,7 +36,7 @@ function invalidUtf8Error(bytes: Uint8Array, isTerminated: boolean, position: Pl
     return traceError('TRACE_CUT', position, {
       expected: 'a complete last line',
       got,
-      hint: CUT_HINT,
+      hint: TRUNCATED_FILE_HINT,
     });
   }
   const hint =
@@ -105,11 +105,11 @@ const UNSUPPORTED_FORMATS: readonly {
  * Throws TraceSyntaxError INVALID_UTF8 if a file's first bytes (four suffice) show a format that
  * must be converted first.
  */
-export function refuseForeign(firstBytes: Uint8Array, position: Place): void {
+export function rejectUnsupportedFormat(firstBytes: Uint8Array, position: SourcePosition): void {
   const format = UNSUPPORTED_FORMATS.find(({ magic }) =>
     magic.every((byte, index) => firstBytes[index] === byte),
   );
   if (format === undefined) return;
-  const details: Finding = { expected: 'UTF-8 text', got: format.got, hint: format.hint };
+  const details: ErrorDetails = { expected: 'UTF-8 text', got: format.got, hint: format.hint };
   throw traceError('INVALID_UTF8', position, details);
 }

@@ -3,7 +3,7 @@
  * knows how ballots are written in a trace.
  */
 import type { BallotToken, Index, TraceHeader } from './wire.js';
-import { once } from '../../base/once.js';
+import { memoizeByKey } from '../../base/once.js';
 import { showChoice } from '../parse/show.js';
 
 /**
@@ -12,7 +12,7 @@ import { showChoice } from '../parse/show.js';
  */
 export interface BallotOrder {
   /** Returns null if the header allows the token, and otherwise the expected form and a hint. */
-  readonly refusal: (
+  readonly rejection: (
     token: BallotToken,
   ) => { readonly expected: string; readonly hint: string } | null;
   /** Returns a string that is equal exactly for tokens of the same ballot, such as 7 and "7". */
@@ -23,8 +23,8 @@ export interface BallotOrder {
    * Returns an order-preserving number from 1 to `maxOrdinal` that does not depend on which other
    * ballots occur, or null if the ballot is too large.
    */
-  readonly small: (token: BallotToken) => number | null;
-  readonly most: number;
+  readonly ordinal: (token: BallotToken) => number | null;
+  readonly maxOrdinal: number;
 }
 
 export function ballotOrder({
@@ -79,29 +79,29 @@ const PAIR_HINT =
   'for ballots of a counter and the id of a node, write "ballots":{"kind":"pair"} in the header';
 
 const INTEGER_ORDER: BallotOrder = {
-  refusal: (token) =>
+  rejection: (token) =>
     isInteger(token)
       ? null
       : { expected: EXPECTED_INTEGER, hint: Array.isArray(token) ? PAIR_HINT : INTEGER_HINT },
   key: String,
   compare: (a, b) => compareDecimals(String(a), String(b)),
-  small(token) {
+  ordinal(token) {
     if (typeof token === 'number') return token + 1;
     const counter = counterAsNumber(token as string);
     return counter === null ? null : counter + 1;
   },
-  most: COUNTER_LIMIT,
+  maxOrdinal: COUNTER_LIMIT,
 };
 
 function pairOrder(owners: readonly string[]): BallotOrder {
   const positions = new Map(owners.map((owner, position) => [owner, position]));
-  const quoteOwner = once((owner: string) => JSON.stringify(owner));
+  const quoteOwner = memoizeByKey((owner: string) => JSON.stringify(owner));
   const splitPair = (token: BallotToken): readonly [string, string] => {
     const [counter, owner] = token as [Index, string];
     return [String(counter), owner];
   };
   return {
-    refusal(token) {
+    rejection(token) {
       if (!Array.isArray(token))
         return {
           expected: '[counter, owner]',
@@ -124,12 +124,12 @@ function pairOrder(owners: readonly string[]): BallotOrder {
         compareDecimals(counter, otherCounter) || positions.get(owner)! - positions.get(otherOwner)!
       );
     },
-    small(token) {
+    ordinal(token) {
       const [rawCounter, owner] = token as [Index, string];
       const counter = counterAsNumber(rawCounter);
       return counter === null ? null : counter * owners.length + positions.get(owner)! + 1;
     },
-    most: COUNTER_LIMIT * owners.length,
+    maxOrdinal: COUNTER_LIMIT * owners.length,
   };
 }
 
@@ -137,7 +137,7 @@ function listOrder(order: readonly string[]): BallotOrder {
   const positions = new Map(order.map((name, position) => [name, position]));
   const positionOf = (token: BallotToken): number => positions.get(token as string)!;
   return {
-    refusal: (token) =>
+    rejection: (token) =>
       typeof token === 'string' && positions.has(token)
         ? null
         : {
@@ -146,7 +146,7 @@ function listOrder(order: readonly string[]): BallotOrder {
           },
     key: (token) => token as string,
     compare: (a, b) => positionOf(a) - positionOf(b),
-    small: (token) => positionOf(token) + 1,
-    most: order.length,
+    ordinal: (token) => positionOf(token) + 1,
+    maxOrdinal: order.length,
   };
 }

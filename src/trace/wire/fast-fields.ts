@@ -1,7 +1,7 @@
 /** Validates the fields that are specific to Fast Paxos traces (spec/fast-ballots.md). */
-import type { Place, TraceError } from '../parse/errors.js';
+import type { SourcePosition, TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
-import { show } from '../parse/show.js';
+import { showJson } from '../parse/show.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 
 /**
@@ -11,7 +11,7 @@ import type { TraceEvent, TraceHeader } from './wire.js';
 export function checkFastQuorums(
   { profile, fastQuorums }: TraceHeader,
   isRequired: boolean,
-  position: Place,
+  position: SourcePosition,
 ): void {
   if (isRequired === (fastQuorums !== undefined)) return;
   if (fastQuorums !== undefined) throw fastOnlyFieldError('fastQuorums', profile, position);
@@ -24,19 +24,19 @@ export function checkFastQuorums(
   );
 }
 
-const fastOnlyFieldError = (field: string, profile: string, position: Place): TraceError =>
+const fastOnlyFieldError = (field: string, profile: string, position: SourcePosition): TraceError =>
   traceError(
     'NOT_IN_PROFILE',
     { ...position, field },
     {
-      expected: `no such field in the profile ${show(profile)}`,
+      expected: `no such field in the profile ${showJson(profile)}`,
       got: 'one',
       hint: 'it is for ballots in which clients propose: "profile": "fast"',
     },
   );
 
 /** Throws TraceSchemaError NOT_IN_PROFILE if the event has the Fast Paxos field `any`. */
-export function refuseAny(event: TraceEvent, position: Place, profile: string): void {
+export function rejectFastFields(event: TraceEvent, position: SourcePosition, profile: string): void {
   if ('any' in event) throw fastOnlyFieldError('any', profile, position);
 }
 
@@ -44,7 +44,7 @@ export function refuseAny(event: TraceEvent, position: Place, profile: string): 
  * Checks that an event states its values explicitly. A fast ballot can have several values, so an
  * omitted one cannot be inferred. Throws TraceSchemaError MISSING_FIELD or BAD_VALUE.
  */
-export function checkTold(event: TraceEvent, position: Place): void {
+export function checkFastEvent(event: TraceEvent, position: SourcePosition): void {
   const missingFieldError = (field: string, hint: string): TraceError =>
     traceError(
       'MISSING_FIELD',

@@ -5,7 +5,7 @@ import type { TraceEvent, TraceHeader } from './wire.js';
 export type EventKind = TraceEvent['kind'];
 
 /** One definition in the JSON Schema. */
-export interface Definition {
+export interface SchemaDefinition {
   readonly description?: string;
   readonly properties?: Readonly<Record<string, { readonly const?: string }>>;
   readonly required?: readonly string[];
@@ -15,17 +15,17 @@ export interface Definition {
   readonly type?: string;
 }
 
-const definitions = schema.$defs as unknown as Readonly<Record<string, Definition>>;
-const definitionOf = (reference: string): Definition =>
+const definitions = schema.$defs as unknown as Readonly<Record<string, SchemaDefinition>>;
+const definitionOf = (reference: string): SchemaDefinition =>
   definitions[reference.slice('#/$defs/'.length)]!;
-const kindOf = (definition: Definition): string => definition.properties!.kind!.const!;
-export const kindsOf = (union: Definition): string[] =>
+const kindOf = (definition: SchemaDefinition): string => definition.properties!.kind!.const!;
+export const kindsOf = (union: SchemaDefinition): string[] =>
   union.oneOf!.map(({ $ref }) => kindOf(definitionOf($ref)));
 
 /** All event kinds of this format version, across all profiles. */
 export const EVENT_KINDS = kindsOf(definitions.event!) as readonly EventKind[];
 
-export const fieldsOf = (definition: Definition): string[] =>
+export const fieldsOf = (definition: SchemaDefinition): string[] =>
   Object.keys(definition.properties ?? {});
 export const HEADER_FIELDS: readonly string[] = fieldsOf(definitions.header!);
 /** The fields of each event kind, in the order in which they are written. */
@@ -58,7 +58,7 @@ const NODE_EVENT_KINDS: readonly TraceEvent['kind'][] = [
 /**
  * Returns a copy of the header that declares every non-client event kind to be completely logged.
  */
-export const asComplete = (header: TraceHeader): TraceHeader => ({
+export const withCompleteLogging = (header: TraceHeader): TraceHeader => ({
   ...header,
   complete: [...new Set([...header.complete, ...NODE_EVENT_KINDS])],
 });

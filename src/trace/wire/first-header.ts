@@ -24,7 +24,7 @@ const MINIMAL_HEADER = {
  * Fills in the fields that the header lacks. A node given only by its name gets the acceptor,
  * leader and learner roles.
  */
-export function completed(partialHeader: JsonObject): JsonObject {
+export function completeHeader(partialHeader: JsonObject): JsonObject {
   const { nodes = MINIMAL_HEADER.nodes } = partialHeader;
   return {
     ...MINIMAL_HEADER,
@@ -38,9 +38,9 @@ export function completed(partialHeader: JsonObject): JsonObject {
 }
 
 /** Returns a hint that names the header's missing fields and shows a completed header. */
-export function headerHint(partialHeader: JsonObject): string {
+export function incompleteHeaderHint(partialHeader: JsonObject): string {
   const missingFields = Object.keys(MINIMAL_HEADER).filter((field) => !(field in partialHeader));
-  const text = JSON.stringify(completed(partialHeader));
+  const text = JSON.stringify(completeHeader(partialHeader));
   return `it lacks ${missingFields.join(', ')}. ${text.length > MAX_SUGGESTED_HEADER_LENGTH ? 'spec/trace-format.md has a table of the fields' : `This one works:\n${printableJson(text)}`}`;
 }
 

@@ -2,21 +2,21 @@
  * Classifies event kinds that the format does not define: extensions and unknown kinds are ignored,
  * and misspellings are errors.
  */
-import type { Place } from '../parse/errors.js';
+import type { SourcePosition } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
-import { didYouMean, nearest } from '../parse/nearest.js';
-import { show } from '../parse/show.js';
+import { didYouMean, findClosestWord } from '../parse/nearest.js';
+import { showJson } from '../parse/show.js';
 import type { EventKind } from './fields.js';
 import { EVENT_KINDS } from './fields.js';
 
-export const isExtension = (kind: unknown): boolean =>
+export const isExtensionKind = (kind: unknown): boolean =>
   typeof kind === 'string' && kind.startsWith('x-');
 
-export const isUnknown = (kind: string): boolean =>
-  !isExtension(kind) && !(EVENT_KINDS as readonly string[]).includes(kind);
+export const isUnknownKind = (kind: string): boolean =>
+  !isExtensionKind(kind) && !(EVENT_KINDS as readonly string[]).includes(kind);
 
-export const unknownKind = (kind: string): string =>
-  `${show(kind)}, which is no kind of event (${didYouMean(kind, EVENT_KINDS, `the kinds are ${EVENT_KINDS.join(', ')}`)})`;
+export const describeUnknownKind = (kind: string): string =>
+  `${showJson(kind)}, which is no kind of event (${didYouMean(kind, EVENT_KINDS, `the kinds are ${EVENT_KINDS.join(', ')}`)})`;
 
 /** Reduces a kind to its letters, in lower case and normalized form. */
 const lettersOf = (kind: string): string =>
@@ -33,28 +33,28 @@ function findIntendedKind(kind: string, isKnownVersion: boolean): EventKind | un
   const letters = lettersOf(kind);
   return (
     EVENT_KINDS.find((knownKind) => knownKind === letters) ??
-    (isKnownVersion ? (nearest(kind, EVENT_KINDS) as EventKind | undefined) : undefined)
+    (isKnownVersion ? (findClosestWord(kind, EVENT_KINDS) as EventKind | undefined) : undefined)
   );
 }
 
 /** Returns true for a known kind, an extension kind or a misspelling of a known kind. */
-export const isLikeKind = (kind: string): boolean =>
-  !isUnknown(kind) || findIntendedKind(kind, true) !== undefined;
+export const resemblesEventKind = (kind: string): boolean =>
+  !isUnknownKind(kind) || findIntendedKind(kind, true) !== undefined;
 
 /**
  * Throws TraceSchemaError BAD_VALUE if an unknown kind is a misspelling of a known one, because
  * ignoring it would leave, say, a vote unchecked.
  */
-export function refuseMisspelled(
+export function rejectMisspelledKind(
   kind: string,
   isKnownVersion: boolean,
-  location: Place & { readonly field: string },
+  location: SourcePosition & { readonly field: string },
 ): void {
   const knownKind = findIntendedKind(kind, isKnownVersion);
   if (knownKind === undefined) return;
   throw traceError('BAD_VALUE', location, {
     expected: 'a kind of event as the format writes it',
-    got: show(kind),
-    hint: `did you mean ${show(knownKind)}? a kind of your own begins with "x-", and is ignored`,
+    got: showJson(kind),
+    hint: `did you mean ${showJson(knownKind)}? a kind of your own begins with "x-", and is ignored`,
   });
 }

@@ -1,9 +1,9 @@
 /** Validates the nodes of a header and references to them. */
-import type { Place, TraceLocation } from '../parse/errors.js';
+import type { SourcePosition, TraceLocation } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
 import { didYouMean } from '../parse/nearest.js';
-import type { Path } from '../parse/show.js';
-import { show, showChoice, showPath } from '../parse/show.js';
+import type { FieldPath } from '../parse/show.js';
+import { showJson, showChoice, showPath } from '../parse/show.js';
 import type { Role, TraceHeader } from './wire.js';
 
 /**
@@ -11,7 +11,7 @@ import type { Role, TraceHeader } from './wire.js';
  */
 export const MAX_ACCEPTORS = 13;
 
-export interface Nodes {
+export interface DeclaredNodes {
   /** The roles of each node by ID, in header order. */
   readonly roles: ReadonlyMap<string, ReadonlySet<Role>>;
   /** The IDs of the acceptors, in header order. */
@@ -22,13 +22,13 @@ export interface Nodes {
  * Validates and indexes the header's nodes. Throws TraceSchemaError DUPLICATE_NODE, NO_ACCEPTOR or
  * LIMIT.
  */
-export function nodesOf({ nodes }: Pick<TraceHeader, 'nodes'>, position: Place): Nodes {
+export function nodesOf({ nodes }: Pick<TraceHeader, 'nodes'>, position: SourcePosition): DeclaredNodes {
   const roles = new Map<string, ReadonlySet<Role>>();
   for (const [index, node] of nodes.entries()) {
     if (roles.has(node.id)) {
       const details = {
         expected: 'an id of its own',
-        got: show(node.id),
+        got: showJson(node.id),
         hint: 'write each node once, with all of its roles',
       };
       throw traceError('DUPLICATE_NODE', { ...position, field: `nodes[${index}].id` }, details);
@@ -58,23 +58,23 @@ function checkAcceptorCount(acceptors: number, location: TraceLocation): void {
 }
 
 /** Throws TraceSchemaError UNKNOWN_NODE unless the header names the node. */
-export function checkNode(id: string, { roles }: Nodes, location: TraceLocation): void {
+export function checkNode(id: string, { roles }: DeclaredNodes, location: TraceLocation): void {
   if (roles.has(id)) return;
   const details = {
     expected: `a node of the header: ${showChoice([...roles.keys()])}`,
-    got: show(id),
+    got: showJson(id),
   };
   const hint = didYouMean(id, roles.keys(), 'add the node to "nodes" in the header');
   throw traceError('UNKNOWN_NODE', location, { ...details, hint });
 }
 
 /** Throws TraceSchemaError UNKNOWN_NODE, or WRONG_ROLE if the node is not an acceptor. */
-export function checkAcceptor(id: string, nodes: Nodes, location: TraceLocation): void {
+export function checkAcceptor(id: string, nodes: DeclaredNodes, location: TraceLocation): void {
   checkNode(id, nodes, location);
   if (nodes.acceptors.includes(id)) return;
   const details = {
     expected: `an acceptor: ${showChoice(nodes.acceptors)}`,
-    got: show(id),
+    got: showJson(id),
     hint: 'give the node the role "acceptor" in the header, or leave it out',
   };
   throw traceError('WRONG_ROLE', location, details);
@@ -84,9 +84,9 @@ export function checkAcceptor(id: string, nodes: Nodes, location: TraceLocation)
 export function checkMembers(
   ids: readonly string[],
   checkMember: typeof checkNode,
-  nodes: Nodes,
-  path: Path,
-  position: Place,
+  nodes: DeclaredNodes,
+  path: FieldPath,
+  position: SourcePosition,
 ): void {
   const seenIds = new Set<string>();
   for (const [index, id] of ids.entries()) {
@@ -95,7 +95,7 @@ export function checkMembers(
     if (seenIds.has(id))
       throw traceError('DUPLICATE_MEMBER', location, {
         expected: 'each node once',
-        got: show(id),
+        got: showJson(id),
         hint: 'remove one of them: nobody counts twice',
       });
     seenIds.add(id);

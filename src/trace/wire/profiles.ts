@@ -2,18 +2,18 @@
  * The trace layer's table of protocol families: how the traces of each family are validated, and
  * the capabilities that other layers test instead of comparing profile names.
  */
-import type { Place } from '../parse/errors.js';
+import type { SourcePosition } from '../parse/errors.js';
 import type { JsonObject } from '../parse/parse.js';
-import { checkTold, refuseAny } from './fast-fields.js';
+import { checkFastEvent, rejectFastFields } from './fast-fields.js';
 import { rejectRegisterFields } from './register-fields.js';
-import { checkSingle, checkSlots } from './slots.js';
-import { checkWhole, refuseWhole } from './whole-fields.js';
+import { checkSlotlessEvent, checkSlottedEvent } from './slots.js';
+import { checkWholeLogEvent, rejectWholeLogFields } from './whole-fields.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 
 export type ProfileId = TraceHeader['profile'];
 
 /** Throws a TraceSchemaError if an event that matches the schema is invalid in the profile. */
-type EventCheck = (event: TraceEvent, position: Place, profile: ProfileId) => void;
+type EventCheck = (event: TraceEvent, position: SourcePosition, profile: ProfileId) => void;
 
 export interface TraceProfile {
   /** The values of the header fields that a trace may omit. */
@@ -42,7 +42,7 @@ export interface TraceProfile {
 
 const SYNOD: TraceProfile = {
   headerDefaults: {},
-  eventChecks: [rejectRegisterFields, refuseWhole, refuseAny, checkSingle],
+  eventChecks: [rejectRegisterFields, rejectWholeLogFields, rejectFastFields, checkSlotlessEvent],
   isSingleDecree: true,
   hasSlots: false,
   hasFastBallots: false,
@@ -58,7 +58,7 @@ export const TRACE_PROFILES: Readonly<Record<ProfileId, TraceProfile>> = {
   synod: SYNOD,
   multi: {
     ...SYNOD,
-    eventChecks: [rejectRegisterFields, refuseWhole, refuseAny, checkSlots],
+    eventChecks: [rejectRegisterFields, rejectWholeLogFields, rejectFastFields, checkSlottedEvent],
     isSingleDecree: false,
     hasSlots: true,
     canJoinInMemory: false,
@@ -66,14 +66,14 @@ export const TRACE_PROFILES: Readonly<Record<ProfileId, TraceProfile>> = {
   },
   fast: {
     ...SYNOD,
-    eventChecks: [rejectRegisterFields, refuseWhole, checkTold, checkSingle],
+    eventChecks: [rejectRegisterFields, rejectWholeLogFields, checkFastEvent, checkSlotlessEvent],
     hasFastBallots: true,
     hasFastPathReader: false,
     canSplitMappedTrace: true,
   },
   register: {
     ...SYNOD,
-    eventChecks: [refuseWhole, refuseAny, checkSingle],
+    eventChecks: [rejectWholeLogFields, rejectFastFields, checkSlotlessEvent],
     isSingleDecree: false,
     hasMutableValue: true,
     comparesValues: false,
@@ -87,7 +87,7 @@ export const TRACE_PROFILES: Readonly<Record<ProfileId, TraceProfile>> = {
       durable: 'before-send',
       source: { implementation: 'not named' },
     },
-    eventChecks: [rejectRegisterFields, checkWhole],
+    eventChecks: [rejectRegisterFields, checkWholeLogEvent],
     isSingleDecree: false,
     adoptsWholeLogs: true,
     comparesValues: false,
@@ -108,10 +108,10 @@ export function withHeaderDefaults(header: JsonObject): JsonObject {
   return { ...structuredClone(TRACE_PROFILES[profile as ProfileId].headerDefaults), ...header };
 }
 
-export const isLog = (header: WithProfile): boolean => traceProfileOf(header).hasSlots;
+export const isMultiPaxos = (header: WithProfile): boolean => traceProfileOf(header).hasSlots;
 
 export const isRegister = (header: WithProfile): boolean => traceProfileOf(header).hasMutableValue;
 
-export const isFast = (header: WithProfile): boolean => traceProfileOf(header).hasFastBallots;
+export const isFastPaxos = (header: WithProfile): boolean => traceProfileOf(header).hasFastBallots;
 
-export const isWhole = (header: WithProfile): boolean => traceProfileOf(header).adoptsWholeLogs;
+export const isWholeLog = (header: WithProfile): boolean => traceProfileOf(header).adoptsWholeLogs;

@@ -2,12 +2,12 @@
  * Checks that a header's quorums consist of its acceptors. Quorum intersection is a protocol rule
  * and is not checked here.
  */
-import type { Place, TraceError } from '../parse/errors.js';
+import type { SourcePosition, TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
-import type { Nodes } from './nodes.js';
+import type { DeclaredNodes } from './nodes.js';
 import { checkAcceptor, checkMembers } from './nodes.js';
-import type { Path } from '../parse/show.js';
-import { show, showChoice, showPath } from '../parse/show.js';
+import type { FieldPath } from '../parse/show.js';
+import { showJson, showChoice, showPath } from '../parse/show.js';
 import type {
   ConfigureEvent,
   ExplicitQuorums,
@@ -24,8 +24,8 @@ const PHASES = ['phase1', 'phase2'] as const;
  */
 export function checkConfiguration(
   { members, quorums }: Pick<ConfigureEvent, 'members' | 'quorums'>,
-  nodes: Nodes,
-  position: Place,
+  nodes: DeclaredNodes,
+  position: SourcePosition,
 ): void {
   if (members.length === 0) throw emptyListError(['members'], 'at least one acceptor', position);
   checkMembers(members, checkAcceptor, nodes, ['members'], position);
@@ -34,7 +34,7 @@ export function checkConfiguration(
     if (members.includes(id)) return;
     throw traceError('WRONG_ROLE', location, {
       expected: `a member: ${showChoice(members)}`,
-      got: show(id),
+      got: showJson(id),
       hint: 'add it to "members", or leave it out: only members count in a configuration',
     });
   });
@@ -46,8 +46,8 @@ export function checkConfiguration(
  */
 export function checkQuorums(
   quorums: QuorumRule,
-  nodes: Nodes,
-  position: Place,
+  nodes: DeclaredNodes,
+  position: SourcePosition,
   checkMember = checkAcceptor,
   field = 'quorums',
 ): void {
@@ -69,7 +69,7 @@ function checkSizes(
   quorums: FlexibleQuorums | WeightedQuorums,
   maxSize: number,
   maxSizeDescription: string,
-  position: Place,
+  position: SourcePosition,
   field: string,
 ): void {
   for (const phase of PHASES) {
@@ -85,8 +85,8 @@ function checkSizes(
 
 function checkWeights(
   quorums: WeightedQuorums,
-  nodes: Nodes,
-  position: Place,
+  nodes: DeclaredNodes,
+  position: SourcePosition,
   checkMember: typeof checkAcceptor,
   field: string,
 ): void {
@@ -117,8 +117,8 @@ function checkWeights(
 
 function checkSets(
   quorums: ExplicitQuorums,
-  nodes: Nodes,
-  position: Place,
+  nodes: DeclaredNodes,
+  position: SourcePosition,
   checkMember: typeof checkAcceptor,
   field: string,
 ): void {
@@ -133,7 +133,7 @@ function checkSets(
   }
 }
 
-const emptyListError = (path: Path, expected: string, position: Place): TraceError =>
+const emptyListError = (path: FieldPath, expected: string, position: SourcePosition): TraceError =>
   traceError(
     'QUORUM_SIZE',
     { ...position, field: showPath(path) },

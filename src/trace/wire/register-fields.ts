@@ -1,20 +1,20 @@
 /** Validates the event fields that are specific to registers (spec/registers.md). */
-import type { Place } from '../parse/errors.js';
+import type { SourcePosition } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
-import { show } from '../parse/show.js';
+import { showJson } from '../parse/show.js';
 import type { TraceEvent } from './wire.js';
 
 const REGISTER_FIELDS = ['does', 'expected', 'applied'] as const;
 
 /** Throws TraceSchemaError NOT_IN_PROFILE if the event has a field of a register operation. */
-export function rejectRegisterFields(event: TraceEvent, position: Place, profile: string): void {
+export function rejectRegisterFields(event: TraceEvent, position: SourcePosition, profile: string): void {
   const field = REGISTER_FIELDS.find((name) => Object.hasOwn(event, name));
   if (field === undefined) return;
   throw traceError(
     'NOT_IN_PROFILE',
     { ...position, field },
     {
-      expected: `no such field in the profile ${show(profile)}`,
+      expected: `no such field in the profile ${showJson(profile)}`,
       got: 'one',
       hint: 'operations other than writes are for the profile "register"',
     },

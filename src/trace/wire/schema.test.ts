@@ -3,7 +3,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import schema from '../../../spec/schema/trace.schema.json' with { type: 'json' };
-import { Checks } from './schema.js';
+import { SchemaCompiler } from './schema.js';
 
 const SUPPORTED_KEYWORDS = [
   'title',
@@ -156,7 +156,7 @@ describe('schema validator', () => {
       const id = `${schema.$id}#/$defs/${definition}`;
       const [ajvValidate, validate] = [
         new Ajv2020({ schemas: [schema], discriminator: true, verbose: true }).getSchema(id)!,
-        new Checks(schema.$defs).named(definition),
+        new SchemaCompiler(schema.$defs).validatorFor(definition),
       ];
       const keywordCounts = new Map<string, number>();
       const compare = (data: unknown): void => {

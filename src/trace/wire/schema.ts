@@ -28,7 +28,7 @@ interface Schema {
 }
 
 /** The outermost validation error, in the shape that ajv reports. */
-export interface Complaint {
+export interface SchemaViolation {
   readonly keyword: string;
   instancePath: string;
   readonly params: Readonly<Record<string, unknown>>;
@@ -39,7 +39,7 @@ export interface Complaint {
 type JsonRecord = Readonly<Record<string, unknown>>;
 
 /** Returns the validation error for `data`, or null if it is valid. */
-export type Check = (data: unknown) => Complaint | null;
+export type SchemaValidator = (data: unknown) => SchemaViolation | null;
 
 const isObject = (data: unknown): data is JsonRecord =>
   typeof data === 'object' && data !== null && !Array.isArray(data);
@@ -55,21 +55,21 @@ const TYPE_TESTS: Readonly<Record<string, (data: unknown) => boolean>> = {
 const codePointLength = (text: string): number => Array.from(text).length;
 
 /** Prefixes the error's path with the enclosing property name or array index. */
-function prefixPath(name: string | number, violation: Complaint | null): Complaint | null {
+function prefixPath(name: string | number, violation: SchemaViolation | null): SchemaViolation | null {
   if (violation !== null)
     violation.instancePath = `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}${violation.instancePath}`;
   return violation;
 }
 
-export class Checks {
-  private readonly known = new Map<string, Check>();
+export class SchemaCompiler {
+  private readonly validators = new Map<string, SchemaValidator>();
 
   constructor(private readonly definitions: object) {}
 
   /** Returns the validator for the schema definition with this name. */
-  named(name: string): Check {
-    let validate = this.known.get(name);
-    if (validate === undefined) this.known.set(name, (validate = this.of(this.definition(name))));
+  validatorFor(name: string): SchemaValidator {
+    let validate = this.validators.get(name);
+    if (validate === undefined) this.validators.set(name, (validate = this.compile(this.definition(name))));
     return validate;
   }
 
@@ -80,16 +80,16 @@ export class Checks {
    * Compiles a schema into a validator. Keywords are tested in ajv's order: the type, then generic
    * keywords, then type-specific ones.
    */
-  private of(schema: Schema): Check {
+  private compile(schema: Schema): SchemaValidator {
     const { type, minimum = -Infinity, maximum = Infinity, enum: choices } = schema;
     const isOfType = type === undefined ? null : TYPE_TESTS[type]!;
     const validateReference =
-      schema.$ref === undefined ? null : this.named(definitionNameOf(schema.$ref));
-    const alternatives = schema.anyOf?.map((alternative) => this.of(alternative));
+      schema.$ref === undefined ? null : this.validatorFor(definitionNameOf(schema.$ref));
+    const alternatives = schema.anyOf?.map((alternative) => this.compile(alternative));
     const [validateString, validateArray, validateObject] = [
       compileStringSchema(schema),
-      this.arrayCheck(schema),
-      this.objectCheck(schema),
+      this.compileArraySchema(schema),
+      this.compileObjectSchema(schema),
     ];
     return (data) => {
       if (isOfType?.(data) === false) return createViolation(schema, data, 'type');
@@ -108,10 +108,10 @@ export class Checks {
     };
   }
 
-  private arrayCheck(schema: Schema): (data: readonly unknown[]) => Complaint | null {
+  private compileArraySchema(schema: Schema): (data: readonly unknown[]) => SchemaViolation | null {
     const { minItems = 0, maxItems = Infinity, items } = schema;
-    const prefixValidators = (schema.prefixItems ?? []).map((item) => this.of(item));
-    const validateItem = typeof items === 'object' ? this.of(items) : undefined;
+    const prefixValidators = (schema.prefixItems ?? []).map((item) => this.compile(item));
+    const validateItem = typeof items === 'object' ? this.compile(items) : undefined;
     return (data) => {
       if (data.length > maxItems) return createViolation(schema, data, 'maxItems');
       if (data.length < minItems) return createViolation(schema, data, 'minItems');
@@ -126,23 +126,23 @@ export class Checks {
     };
   }
 
-  private objectCheck(schema: Schema): (data: JsonRecord) => Complaint | null {
+  private compileObjectSchema(schema: Schema): (data: JsonRecord) => SchemaViolation | null {
     const { required = [], properties = {}, additionalProperties = true, discriminator } = schema;
     const declaredProperties = new Map(
       Object.entries(properties).map(([name, property], schemaOrder) => [
         name,
-        { place: schemaOrder, check: this.of(property) },
+        { place: schemaOrder, check: this.compile(property) },
       ]),
     );
     const validateAdditional =
-      typeof additionalProperties === 'object' ? this.of(additionalProperties) : undefined;
+      typeof additionalProperties === 'object' ? this.compile(additionalProperties) : undefined;
     return (data) => {
       for (const missingProperty of required)
         if (data[missingProperty] === undefined)
           return createViolation(schema, data, 'required', { missingProperty });
       // Like ajv, report an undeclared property first, and otherwise the invalid property that the
       // schema lists first.
-      let firstViolation: { readonly place: number; readonly complaint: Complaint } | null = null;
+      let firstViolation: { readonly schemaOrder: number; readonly violation: SchemaViolation } | null = null;
       for (const name of Object.keys(data)) {
         const property = declaredProperties.get(name);
         if (property === undefined) {
@@ -155,29 +155,29 @@ export class Checks {
           if (violation !== null) return violation;
         } else if (data[name] !== undefined) {
           const violation = property.check(data[name]);
-          if (violation !== null && property.place < (firstViolation?.place ?? Infinity))
-            firstViolation = { place: property.place, complaint: prefixPath(name, violation)! };
+          if (violation !== null && property.place < (firstViolation?.schemaOrder ?? Infinity))
+            firstViolation = { schemaOrder: property.place, violation: prefixPath(name, violation)! };
         }
       }
       return (
-        firstViolation?.complaint ??
-        (discriminator === undefined ? null : this.ofKind(schema, data))
+        firstViolation?.violation ??
+        (discriminator === undefined ? null : this.validateByKind(schema, data))
       );
     };
   }
 
   /** Validates `data` against the `oneOf` alternative that has the same `kind`. */
-  private ofKind(schema: Schema, data: JsonRecord): Complaint | null {
+  private validateByKind(schema: Schema, data: JsonRecord): SchemaViolation | null {
     const alternative = (schema.oneOf ?? [])
       .map(({ $ref }) => definitionNameOf($ref))
       .find((name) => this.definition(name).properties!.kind!.const === data.kind);
     return alternative === undefined
       ? createViolation(schema, data, 'discriminator')
-      : this.named(alternative)(data);
+      : this.validatorFor(alternative)(data);
   }
 }
 
-const NO_PARAMS: Complaint['params'] = {};
+const NO_PARAMS: SchemaViolation['params'] = {};
 const definitionNameOf = (reference: string): string => reference.slice('#/$defs/'.length);
 
 const createViolation = (
@@ -185,9 +185,9 @@ const createViolation = (
   data: unknown,
   keyword: string,
   params = NO_PARAMS,
-): Complaint => ({ keyword, instancePath: '', params, parentSchema, data });
+): SchemaViolation => ({ keyword, instancePath: '', params, parentSchema, data });
 
-function compileStringSchema(schema: Schema): (data: string) => Complaint | null {
+function compileStringSchema(schema: Schema): (data: string) => SchemaViolation | null {
   const { minLength = 0, maxLength = Infinity } = schema;
   const pattern = schema.pattern === undefined ? null : new RegExp(schema.pattern, 'u');
   return (data) => {

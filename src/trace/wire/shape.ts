@@ -3,53 +3,53 @@
  * TraceError.
  */
 import schema from '../../../spec/schema/trace.schema.json' with { type: 'json' };
-import type { Finding, Place, TraceError } from '../parse/errors.js';
+import type { ErrorDetails, SourcePosition, TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
-import type { Definition } from './fields.js';
+import type { SchemaDefinition } from './fields.js';
 import { EVENT_FIELDS, fieldsOf, kindsOf } from './fields.js';
-import { headerHint } from './first-header.js';
+import { incompleteHeaderHint } from './first-header.js';
 import { didYouMean } from '../parse/nearest.js';
 import type { JsonObject } from '../parse/parse.js';
-import type { Path } from '../parse/show.js';
-import { show, showChoice, showPath } from '../parse/show.js';
-import type { Complaint } from './schema.js';
-import { Checks } from './schema.js';
+import type { FieldPath } from '../parse/show.js';
+import { showJson, showChoice, showPath } from '../parse/show.js';
+import type { SchemaViolation } from './schema.js';
+import { SchemaCompiler } from './schema.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 
-const schemaCompiler = new Checks(schema.$defs);
+const schemaCompiler = new SchemaCompiler(schema.$defs);
 
 /**
  * Validates `data` as a header. Throws TraceSchemaError MISSING_FIELD, UNKNOWN_FIELD or BAD_VALUE.
  */
-export const headerShape = (data: JsonObject, position: Place): TraceHeader =>
+export const validateHeaderShape = (data: JsonObject, position: SourcePosition): TraceHeader =>
   validateShape('header', data, position) as unknown as TraceHeader;
 
 /**
  * Validates `data` as an event. Throws TraceSchemaError MISSING_FIELD, UNKNOWN_FIELD or BAD_VALUE.
  */
-export const eventShape = (data: JsonObject, position: Place): TraceEvent =>
+export const validateEventShape = (data: JsonObject, position: SourcePosition): TraceEvent =>
   validateShape(
     EVENT_FIELDS.has(data.kind as string) ? `${data.kind as string}Event` : 'event',
     data,
     position,
   ) as unknown as TraceEvent;
 
-function validateShape(definition: string, data: JsonObject, position: Place): JsonObject {
-  const violation = schemaCompiler.named(definition)(data);
+function validateShape(definition: string, data: JsonObject, position: SourcePosition): JsonObject {
+  const violation = schemaCompiler.validatorFor(definition)(data);
   if (violation !== null) throw toTraceError(violation, position);
   return data;
 }
 
 function toTraceError(
-  { keyword, instancePath, params, parentSchema, data }: Complaint,
-  position: Place,
+  { keyword, instancePath, params, parentSchema, data }: SchemaViolation,
+  position: SourcePosition,
 ): TraceError {
   const path = pathOf(instancePath);
-  const locationOf = (...subpath: string[]): Place & { field: string } => ({
+  const locationOf = (...subpath: string[]): SourcePosition & { field: string } => ({
     ...position,
     field: showPath([...path, ...subpath]),
   });
-  const definition = parentSchema as Definition;
+  const definition = parentSchema as SchemaDefinition;
   if (keyword === 'required') {
     const { missingProperty } = params as { missingProperty: string };
     return traceError('MISSING_FIELD', locationOf(missingProperty), {
@@ -57,7 +57,7 @@ function toTraceError(
       got: 'no such field',
       hint:
         path.length === 0 && 'format' in (data as JsonObject)
-          ? headerHint(data as JsonObject)
+          ? incompleteHeaderHint(data as JsonObject)
           : MISSING_HINT,
     });
   }
@@ -66,7 +66,7 @@ function toTraceError(
     const fields = fieldsOf(definition);
     return traceError('UNKNOWN_FIELD', locationOf(additionalProperty), {
       expected: `one of the fields ${fields.join(', ')}`,
-      got: show(additionalProperty),
+      got: showJson(additionalProperty),
       hint: didYouMean(
         additionalProperty,
         fields,
@@ -86,7 +86,7 @@ function toTraceError(
     return traceError('BAD_VALUE', locationOf(), invalidChoiceDetails(definition.enum, data));
   return traceError('BAD_VALUE', locationOf(), {
     expected: describeExpectedValue(definition),
-    got: show(data),
+    got: showJson(data),
     hint: hintFor(data, definition),
   });
 }
@@ -94,7 +94,7 @@ function toTraceError(
 /**
  * Converts a JSON pointer to a path. A member name that consists of digits becomes an array index.
  */
-const pathOf = (pointer: string): Path =>
+const pathOf = (pointer: string): FieldPath =>
   pointer
     .split('/')
     .slice(1)
@@ -104,9 +104,9 @@ const pathOf = (pointer: string): Path =>
 
 const MISSING_HINT = 'add it; spec/trace-format.md has a table of the fields';
 
-const invalidChoiceDetails = (choices: readonly string[], actual: unknown): Finding => ({
+const invalidChoiceDetails = (choices: readonly string[], actual: unknown): ErrorDetails => ({
   expected: showChoice(choices),
-  got: show(actual),
+  got: showJson(actual),
   hint: didYouMean(actual, choices, 'write one of these'),
 });
 
@@ -115,14 +115,14 @@ function describeExpectedValue({
   const: constant,
   type,
   ...rest
-}: Definition & { pattern?: string }): string {
-  if (constant !== undefined) return show(constant);
+}: SchemaDefinition & { pattern?: string }): string {
+  if (constant !== undefined) return showJson(constant);
   if (description !== undefined && type !== 'object') return description;
   if (rest.pattern !== undefined) return `a string that matches ${rest.pattern}`;
   return type === undefined ? 'another value' : `${/^[aeiou]/.test(type) ? 'an' : 'a'} ${type}`;
 }
 
-function hintFor(actual: unknown, { description = '' }: Definition): string {
+function hintFor(actual: unknown, { description = '' }: SchemaDefinition): string {
   if (actual === null)
     return 'leave the field out if it was not logged, write [] for none: null is not used';
   if (typeof actual === 'number' && actual > 0x7fffffff && description.includes('decimal string'))

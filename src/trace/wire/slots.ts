@@ -2,10 +2,10 @@
  * Validates the slot fields of events. A "multi" trace has one consensus instance per slot; the
  * other profiles have no slots.
  */
-import type { Place, TraceError } from '../parse/errors.js';
+import type { SourcePosition, TraceError } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
-import type { Path } from '../parse/show.js';
-import { show, showPath } from '../parse/show.js';
+import type { FieldPath } from '../parse/show.js';
+import { showJson, showPath } from '../parse/show.js';
 import type { Index, ReportedDecision, ReportedVote, TraceEvent } from './wire.js';
 
 /** The event kinds that are valid only in a trace with slots. */
@@ -46,14 +46,14 @@ interface NestedLists {
  * Validates an event of a trace without slots. Throws TraceSchemaError NOT_IN_PROFILE for slot
  * fields and slot-only kinds, and MISSING_FIELD for a decision with neither value nor ballot.
  */
-export function checkSingle(event: TraceEvent & SlotFields, position: Place): void {
+export function checkSlotlessEvent(event: TraceEvent & SlotFields, position: SourcePosition): void {
   const hint =
     'the profile "synod" is about a single decision: leave this out, or declare the profile "multi"';
   if (SLOT_ONLY_KINDS.has(event.kind)) {
     throw traceError(
       'NOT_IN_PROFILE',
       { ...position, field: 'kind' },
-      { expected: 'a kind of event of the profile "synod"', got: show(event.kind), hint },
+      { expected: 'a kind of event of the profile "synod"', got: showJson(event.kind), hint },
     );
   }
   for (const [part, path] of partsOf(event)) {
@@ -72,11 +72,11 @@ export function checkSingle(event: TraceEvent & SlotFields, position: Place): vo
  * Validates an event of a trace with slots. Throws TraceSchemaError MISSING_FIELD, BAD_VALUE or
  * LIMIT if its slots are missing, ambiguous or too large.
  */
-export function checkSlots(event: TraceEvent & SlotFields, position: Place): void {
-  if (event.kind === 'configure') checkSize(event.epoch, ['epoch'], position);
+export function checkSlottedEvent(event: TraceEvent & SlotFields, position: SourcePosition): void {
+  if (event.kind === 'configure') checkSafeInteger(event.epoch, ['epoch'], position);
   const parts = partsOf(event);
   for (const [part, path] of parts)
-    for (const name of SLOT_FIELDS) checkSize(part[name], [...path, name], position);
+    for (const name of SLOT_FIELDS) checkSafeInteger(part[name], [...path, name], position);
   const hasSlot = event.slot !== undefined;
   if (!hasSlot && SLOT_KINDS.has(event.kind) && event.upto === undefined)
     throw missingFieldError(
@@ -113,16 +113,16 @@ export function checkSlots(event: TraceEvent & SlotFields, position: Place): voi
 }
 
 /** Returns the event and its nested votes and decisions, each with its path. */
-function partsOf(event: SlotFields): [SlotFields, Path][] {
+function partsOf(event: SlotFields): [SlotFields, FieldPath][] {
   const { votes = [], decided = [] } = event as NestedLists;
-  const parts: [SlotFields, Path][] = [[event, []]];
+  const parts: [SlotFields, FieldPath][] = [[event, []]];
   for (const [index, vote] of votes.entries()) parts.push([vote, ['votes', index]]);
   for (const [index, decision] of decided.entries()) parts.push([decision, ['decided', index]]);
   return parts;
 }
 
 /** Checks that a decision is identified by its value or by the ballot that proposed it. */
-function checkDecisionValue(event: TraceEvent & SlotFields, position: Place): void {
+function checkDecisionValue(event: TraceEvent & SlotFields, position: SourcePosition): void {
   if (
     (event.kind === 'chosen' || event.kind === 'decided') &&
     event.ballot === undefined &&
@@ -136,7 +136,7 @@ function checkDecisionValue(event: TraceEvent & SlotFields, position: Place): vo
 }
 
 /** Throws TraceSchemaError LIMIT unless a slot or epoch can be represented exactly as a number. */
-export function checkSize(index: Index | undefined, path: Path, position: Place): void {
+export function checkSafeInteger(index: Index | undefined, path: FieldPath, position: SourcePosition): void {
   if (index === undefined || typeof index === 'number' || Number(index) <= Number.MAX_SAFE_INTEGER)
     return;
   throw traceError(
@@ -144,7 +144,7 @@ export function checkSize(index: Index | undefined, path: Path, position: Place)
     { ...position, field: showPath(path) },
     {
       expected: 'a number of at most 9007199254740991 (2^53 - 1)',
-      got: show(index),
+      got: showJson(index),
       hint: 'number slots and epochs from a lower one on',
     },
   );
@@ -153,20 +153,20 @@ export function checkSize(index: Index | undefined, path: Path, position: Place)
 function rejectFields(
   part: SlotFields,
   names: readonly (keyof SlotFields)[],
-  path: Path,
+  path: FieldPath,
   expected: string,
-  position: Place,
+  position: SourcePosition,
 ): void {
   const forbiddenField = names.find((name) => Object.hasOwn(part, name));
   if (forbiddenField !== undefined)
     throw traceError(
       'BAD_VALUE',
       { ...position, field: showPath([...path, forbiddenField]) },
-      { expected, got: show(part[forbiddenField]), hint: 'leave one of the two out' },
+      { expected, got: showJson(part[forbiddenField]), hint: 'leave one of the two out' },
     );
 }
 
-const missingFieldError = (path: Path, hint: string, position: Place): TraceError =>
+const missingFieldError = (path: FieldPath, hint: string, position: SourcePosition): TraceError =>
   traceError(
     'MISSING_FIELD',
     { ...position, field: showPath(path) },

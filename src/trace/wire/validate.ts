@@ -4,21 +4,21 @@
  */
 import type { BallotOrder } from './ballots.js';
 import { ballotOrder } from './ballots.js';
-import type { Place } from '../parse/errors.js';
+import type { SourcePosition } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
 import { didYouMean } from '../parse/nearest.js';
-import type { Nodes } from './nodes.js';
+import type { DeclaredNodes } from './nodes.js';
 import { checkAcceptor, checkMembers, checkNode, nodesOf } from './nodes.js';
 import type { JsonObject } from '../parse/parse.js';
 import { checkConfiguration, checkQuorums } from './quorums.js';
 import type { EventKind } from './fields.js';
 import { checkFastQuorums } from './fast-fields.js';
 import { traceProfileOf, withHeaderDefaults } from './profiles.js';
-import { eventShape, headerShape } from './shape.js';
-import type { Path } from '../parse/show.js';
-import { checkSize } from './slots.js';
+import { validateEventShape, validateHeaderShape } from './shape.js';
+import type { FieldPath } from '../parse/show.js';
+import { checkSafeInteger } from './slots.js';
 import { checkStamp } from './whole-fields.js';
-import { show, showChoice, showPath } from '../parse/show.js';
+import { showJson, showChoice, showPath } from '../parse/show.js';
 import type {
   BallotRule,
   BallotToken,
@@ -30,15 +30,15 @@ import type {
   TraceHeader,
 } from './wire.js';
 
-export const FORMAT = 'paxos-trace';
-export const VERSION = '1.0';
+export const TRACE_FORMAT = 'paxos-trace';
+export const TRACE_VERSION = '1.0';
 
 /** Returns true if this reader supports every feature of the format version. */
 export const isKnownVersion = (version: string): boolean =>
-  [VERSION, '1.1', '1.2', '1.3'].includes(version);
+  [TRACE_VERSION, '1.1', '1.2', '1.3'].includes(version);
 
 /** A validated header with the derived data that is needed to validate events. */
-export interface TraceContext extends Nodes {
+export interface TraceContext extends DeclaredNodes {
   readonly header: TraceHeader;
   readonly ballots: BallotOrder;
 }
@@ -48,10 +48,10 @@ export interface TraceContext extends Nodes {
  * TraceSchemaError UNKNOWN_FORMAT, MISSING_FIELD, UNKNOWN_FIELD, BAD_VALUE, NOT_IN_PROFILE,
  * NO_ACCEPTOR, LIMIT, DUPLICATE_NODE, DUPLICATE_MEMBER, QUORUM_SIZE, UNKNOWN_NODE or WRONG_ROLE.
  */
-export function validateHeader(data: JsonObject, position: Place): TraceContext {
+export function validateHeader(data: JsonObject, position: SourcePosition): TraceContext {
   checkFormat(data, position);
   checkVersion(data, position);
-  const header = headerShape(withHeaderDefaults(data), position);
+  const header = validateHeaderShape(withHeaderDefaults(data), position);
   const profile = traceProfileOf(header);
   checkStamp(header, profile.adoptsWholeLogs, position);
   checkFastQuorums(header, profile.hasFastBallots, position);
@@ -65,13 +65,13 @@ export function validateHeader(data: JsonObject, position: Place): TraceContext 
   return { header, ...nodes, ballots: ballotOrder(header) };
 }
 
-function checkFormat({ format }: JsonObject, position: Place): void {
-  if (format === FORMAT) return;
-  const hint = didYouMean(format, [FORMAT], 'only the header of a trace has a field "format"');
+function checkFormat({ format }: JsonObject, position: SourcePosition): void {
+  if (format === TRACE_FORMAT) return;
+  const hint = didYouMean(format, [TRACE_FORMAT], 'only the header of a trace has a field "format"');
   throw traceError(
     'UNKNOWN_FORMAT',
     { ...position, field: 'format' },
-    { expected: show(FORMAT), got: show(format), hint },
+    { expected: showJson(TRACE_FORMAT), got: showJson(format), hint },
   );
 }
 
@@ -79,17 +79,17 @@ function checkFormat({ format }: JsonObject, position: Place): void {
  * Checks the version before the schema is applied, because the schema describes version 1 only. The
  * schema reports a missing version.
  */
-function checkVersion({ version }: JsonObject, position: Place): void {
+function checkVersion({ version }: JsonObject, position: SourcePosition): void {
   if (version === undefined || (typeof version === 'string' && /^1\.[0-9]+$/.test(version))) return;
-  const hint = `write "version": "${VERSION}" if that is what it is, or use a version of paxcheck that knows this one`;
+  const hint = `write "version": "${TRACE_VERSION}" if that is what it is, or use a version of paxcheck that knows this one`;
   throw traceError(
     'UNKNOWN_VERSION',
     { ...position, field: 'version' },
-    { expected: '"1.0", or a later minor version of 1', got: show(version), hint },
+    { expected: '"1.0", or a later minor version of 1', got: showJson(version), hint },
   );
 }
 
-function checkOrder({ order, linearized }: TraceHeader, position: Place): void {
+function checkOrder({ order, linearized }: TraceHeader, position: SourcePosition): void {
   if (order === 'total' || linearized !== true) return;
   const hint =
     'an order was found or it was not: leave "linearized" out, or write the lines in that order, with "order": "total"';
@@ -100,22 +100,22 @@ function checkOrder({ order, linearized }: TraceHeader, position: Place): void {
   );
 }
 
-function checkSince({ profile, since }: TraceHeader, position: Place): void {
+function checkSince({ profile, since }: TraceHeader, position: SourcePosition): void {
   if (since === undefined) return;
   if (!traceProfileOf({ profile }).hasSlots)
     throw traceError(
       'NOT_IN_PROFILE',
       { ...position, field: 'since' },
       {
-        expected: `no such field in the profile ${show(profile)}`,
+        expected: `no such field in the profile ${showJson(profile)}`,
         got: 'one',
         hint: 'a single decision has no slots: if lines are missing, write an event of the kind "lost"',
       },
     );
-  checkSize(since, ['since'], position);
+  checkSafeInteger(since, ['since'], position);
 }
 
-function checkBallotRule(rule: BallotRule, nodes: Nodes, position: Place): void {
+function checkBallotRule(rule: BallotRule, nodes: DeclaredNodes, position: SourcePosition): void {
   if (rule.kind === 'pair' && rule.owners !== undefined)
     checkMembers(rule.owners, checkNode, nodes, ['ballots', 'owners'], position);
   if (rule.kind !== 'list') return;
@@ -124,7 +124,7 @@ function checkBallotRule(rule: BallotRule, nodes: Nodes, position: Place): void 
     if (seenNames.has(name)) {
       const details = {
         expected: 'each ballot once',
-        got: show(name),
+        got: showJson(name),
         hint: 'remove one of them: a ballot has one place in the order',
       };
       throw traceError(
@@ -154,7 +154,7 @@ const ROLES_BY_KIND: Readonly<Partial<Record<EventKind, readonly Role[]>>> = {
 };
 
 /** Returns true if a node with these roles may log this event kind. */
-export const mayLog = (kind: EventKind, nodeRoles: ReadonlySet<Role>): boolean =>
+export const canLogKind = (kind: EventKind, nodeRoles: ReadonlySet<Role>): boolean =>
   ROLES_BY_KIND[kind]?.some((role) => nodeRoles.has(role)) ?? true;
 
 /** The event fields whose allowed contents depend on the header. */
@@ -174,9 +174,9 @@ interface RestrictedFields {
 export function validateEvent(
   data: JsonObject,
   context: TraceContext,
-  position: Place,
+  position: SourcePosition,
 ): TraceEvent {
-  const event = eventShape(data, position);
+  const event = validateEventShape(data, position);
   const fields = event as RestrictedFields;
   for (const check of traceProfileOf(context.header).eventChecks)
     check(event, position, context.header.profile);
@@ -193,7 +193,7 @@ export function validateEvent(
 }
 
 /** Checks that an event of a per-node trace has the index `i`, which orders the node's events. */
-function checkIndex({ i }: TraceEvent, { header }: TraceContext, position: Place): void {
+function checkIndex({ i }: TraceEvent, { header }: TraceContext, position: SourcePosition): void {
   if (header.order === 'total' || i !== undefined) return;
   throw traceError(
     'MISSING_FIELD',
@@ -209,8 +209,8 @@ function checkIndex({ i }: TraceEvent, { header }: TraceContext, position: Place
 function checkRole(
   { at, kind }: TraceEvent,
   { promised, votes }: RestrictedFields,
-  { roles }: Nodes,
-  position: Place,
+  { roles }: DeclaredNodes,
+  position: SourcePosition,
 ): void {
   // Only an acceptor has a promise or votes to recover after a restart.
   const allowedRoles =
@@ -220,14 +220,14 @@ function checkRole(
   if (allowedRoles === undefined || allowedRoles.some((role) => actualRoles.has(role))) return;
   const details = {
     expected: `${kind} at a node with the role ${showChoice(allowedRoles)}`,
-    got: `${show(at)} with ${actualRoles.size === 0 ? 'none' : [...actualRoles].map(show).join(', ')}`,
+    got: `${showJson(at)} with ${actualRoles.size === 0 ? 'none' : [...actualRoles].map(showJson).join(', ')}`,
     hint: 'add the role to the node in the header, or correct "at": it is the node that did this, not the one that it was sent to',
   };
   throw traceError('WRONG_ROLE', { ...position, field: 'at' }, details);
 }
 
-function ballotsOf({ ballot, promised, votes = [] }: RestrictedFields): [BallotToken, Path][] {
-  const ballotsWithPaths: [BallotToken, Path][] = votes.map((vote, index) => [
+function ballotsOf({ ballot, promised, votes = [] }: RestrictedFields): [BallotToken, FieldPath][] {
+  const ballotsWithPaths: [BallotToken, FieldPath][] = votes.map((vote, index) => [
     vote.ballot,
     ['votes', index, 'ballot'],
   ]);
@@ -242,15 +242,15 @@ const isEmptyPromise = (promised: PromisedBallot): promised is [] =>
 
 function checkBallot(
   token: BallotToken,
-  path: Path,
+  path: FieldPath,
   { ballots }: TraceContext,
-  position: Place,
+  position: SourcePosition,
 ): void {
-  const rejection = ballots.refusal(token);
+  const rejection = ballots.rejection(token);
   if (rejection !== null)
     throw traceError(
       'BALLOT_NOT_ALLOWED',
       { ...position, field: showPath(path) },
-      { ...rejection, got: show(token) },
+      { ...rejection, got: showJson(token) },
     );
 }

@@ -1,15 +1,15 @@
 /**
  * Validates the header and event fields that are specific to whole-log traces (spec/whole-logs.md).
  */
-import type { Place } from '../parse/errors.js';
+import type { SourcePosition } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
-import { show } from '../parse/show.js';
+import { showJson } from '../parse/show.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 
 const WHOLE_LOG_PROFILE = 'whole-log';
 
 /** The event kinds that must state a log length in `upto`. */
-export const NEEDS_LENGTH: ReadonlySet<string> = new Set([
+export const KINDS_WITH_LOG_LENGTH: ReadonlySet<string> = new Set([
   'accept',
   'accepted',
   'chosen',
@@ -19,10 +19,10 @@ export const NEEDS_LENGTH: ReadonlySet<string> = new Set([
 /**
  * Throws TraceSchemaError NOT_IN_PROFILE if the event has a field that only whole-log traces allow.
  */
-export function refuseWhole(event: TraceEvent, position: Place, profile: string): void {
+export function rejectWholeLogFields(event: TraceEvent, position: SourcePosition, profile: string): void {
   const wholeLogField =
     (['last', 'to', 'log'] as const).find((name) => Object.hasOwn(event, name)) ??
-    (event.kind !== 'accepted' && NEEDS_LENGTH.has(event.kind) && Object.hasOwn(event, 'upto')
+    (event.kind !== 'accepted' && KINDS_WITH_LOG_LENGTH.has(event.kind) && Object.hasOwn(event, 'upto')
       ? 'upto'
       : undefined);
   if (wholeLogField === undefined) return;
@@ -30,7 +30,7 @@ export function refuseWhole(event: TraceEvent, position: Place, profile: string)
   throw traceError(
     'NOT_IN_PROFILE',
     { ...position, field: wholeLogField },
-    { expected: `no such field in the profile ${show(profile)}`, got: 'one', hint },
+    { expected: `no such field in the profile ${showJson(profile)}`, got: 'one', hint },
   );
 }
 
@@ -41,7 +41,7 @@ export function refuseWhole(event: TraceEvent, position: Place, profile: string)
 export function checkStamp(
   { profile, stamp }: TraceHeader,
   isRequired: boolean,
-  position: Place,
+  position: SourcePosition,
 ): void {
   if (isRequired === (stamp !== undefined)) return;
   if (stamp !== undefined)
@@ -49,7 +49,7 @@ export function checkStamp(
       'NOT_IN_PROFILE',
       { ...position, field: 'stamp' },
       {
-        expected: `no such field in the profile ${show(profile)}`,
+        expected: `no such field in the profile ${showJson(profile)}`,
         got: 'one',
         hint: `it is for logs that are adopted as a whole: "profile": "${WHOLE_LOG_PROFILE}"`,
       },
@@ -74,21 +74,21 @@ const WHOLE_LOG_KINDS: ReadonlySet<string> = new Set([
   'propose',
   'nack',
   'applied',
-  ...NEEDS_LENGTH,
+  ...KINDS_WITH_LOG_LENGTH,
 ]);
 const FORBIDDEN_FIELDS = ['slot', 'from', 'floor', 'votes'] as const;
 
 /**
  * Validates an event of a whole-log trace. Throws TraceSchemaError NOT_IN_PROFILE or MISSING_FIELD.
  */
-export function checkWhole(event: TraceEvent, position: Place): void {
+export function checkWholeLogEvent(event: TraceEvent, position: SourcePosition): void {
   if (!WHOLE_LOG_KINDS.has(event.kind))
     throw traceError(
       'NOT_IN_PROFILE',
       { ...position, field: 'kind' },
       {
         expected: `a kind of event of the profile "${WHOLE_LOG_PROFILE}"`,
-        got: show(event.kind),
+        got: showJson(event.kind),
         hint: 'leave it out',
       },
     );
@@ -103,7 +103,7 @@ export function checkWhole(event: TraceEvent, position: Place): void {
         hint: 'say how long the log is: "upto", and in a promise "last": [ballot, length]; if each slot is decided by itself, as in Multi-Paxos, write "profile": "multi" into the header',
       },
     );
-  if (NEEDS_LENGTH.has(event.kind) && !Object.hasOwn(event, 'upto'))
+  if (KINDS_WITH_LOG_LENGTH.has(event.kind) && !Object.hasOwn(event, 'upto'))
     throw traceError(
       'MISSING_FIELD',
       { ...position, field: 'upto' },

@@ -4,9 +4,9 @@
  */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Glyph } from './glyph.js';
-import { ROW, arrowsIn, diagramOf, fencesIn } from './geometry.js';
-import type { Story } from '../playback/story.js';
-import { scrollTo, shownOf } from './visible-rows.js';
+import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
+import type { Playback } from '../playback/story.js';
+import { scrollOffsetForRow, visibleRowRange } from './visible-rows.js';
 
 /**
  * The diagram's scale. `row` is the row height in rem, and `lane` is the lane width in diagram
@@ -32,14 +32,14 @@ const LANE_HEADER_HEIGHT_REM = 2;
 const MIN_TEXT_WIDTH_REM = 9;
 
 export interface TimelineProps {
-  readonly story: Story;
+  readonly playback: Playback;
   readonly cursor: number;
-  readonly go: (targetStep: number) => void;
+  readonly goToStep: (targetStep: number) => void;
 }
 
 const pixelsPerRem = (): number =>
   Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
-const toRem = (units: number, { row }: Scale): string => `${(units / ROW) * row}rem`;
+const toRem = (units: number, { row }: Scale): string => `${(units / ROW_HEIGHT) * row}rem`;
 const isNarrowScreen = (): boolean => matchMedia('(max-width: 47.99rem)').matches;
 /** Returns the scale for a number of lanes, narrowing the lanes to leave room for the text. */
 function scaleFor(laneCount: number, isNarrow: boolean): Scale {
@@ -53,11 +53,11 @@ function scaleFor(laneCount: number, isNarrow: boolean): Scale {
   };
 }
 
-export function Timeline({ story, cursor, go }: TimelineProps) {
+export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
   const container = useRef<HTMLDivElement>(null);
   const [viewport, setViewport] = useState({ top: 0, height: 600, isNarrow: isNarrowScreen() });
-  const scale = scaleFor(story.lanes.length, viewport.isNarrow);
-  const rowCount = story.rows.length + 1;
+  const scale = scaleFor(playback.lanes.length, viewport.isNarrow);
+  const rowCount = playback.rows.length + 1;
   const measure = (): void => {
     const { scrollTop, clientHeight } = container.current!;
     const measured = { top: scrollTop, height: clientHeight, isNarrow: isNarrowScreen() };
@@ -81,17 +81,17 @@ export function Timeline({ story, cursor, go }: TimelineProps) {
   }, []);
   useLayoutEffect(() => {
     const { scrollTop, clientHeight } = container.current!;
-    container.current!.scrollTop = scrollTo(
+    container.current!.scrollTop = scrollOffsetForRow(
       cursor,
       scale.row * pixelsPerRem(),
       scrollTop,
       clientHeight - LANE_HEADER_HEIGHT_REM * pixelsPerRem(),
     );
     measure();
-  }, [cursor, story, scale.row, viewport.height]);
+  }, [cursor, playback, scale.row, viewport.height]);
   const { lane } = scale;
-  const minWidth = `calc(${toRem(lane * story.lanes.length, scale)} + ${MIN_TEXT_WIDTH_REM}rem)`;
-  const visibleRange = shownOf(rowCount, scale.row * pixelsPerRem(), viewport.top, viewport.height);
+  const minWidth = `calc(${toRem(lane * playback.lanes.length, scale)} + ${MIN_TEXT_WIDTH_REM}rem)`;
+  const visibleRange = visibleRowRange(rowCount, scale.row * pixelsPerRem(), viewport.top, viewport.height);
   return (
     <div
       class="timeline scroll"
@@ -103,7 +103,7 @@ export function Timeline({ story, cursor, go }: TimelineProps) {
     >
       <div class="lanes" aria-hidden="true" style={{ minWidth }}>
         <span class="lanes-label">step</span>
-        {story.lanes.map(({ id, role }) => (
+        {playback.lanes.map(({ id, role }) => (
           <span
             class={`lane-name ${role}${id.length > 4 ? ' long' : ''}`}
             style={{ width: toRem(lane, scale) }}
@@ -114,21 +114,21 @@ export function Timeline({ story, cursor, go }: TimelineProps) {
         ))}
       </div>
       <div class="rows" style={{ height: `${rowCount * scale.row}rem`, minWidth }}>
-        <ol class="steps" style={{ right: toRem(lane * story.lanes.length, scale) }}>
+        <ol class="steps" style={{ right: toRem(lane * playback.lanes.length, scale) }}>
           {Array.from({ length: visibleRange.end - visibleRange.first }, (_, index) => (
             <StepRow
               key={visibleRange.first + index}
-              story={story}
-              at={visibleRange.first + index}
+              playback={playback}
+              rowIndex={visibleRange.first + index}
               cursor={cursor}
-              count={rowCount}
-              go={go}
+              rowCount={rowCount}
+              goToStep={goToStep}
               scale={scale}
             />
           ))}
         </ol>
         <SpaceTimeDiagram
-          story={story}
+          playback={playback}
           cursor={cursor}
           first={visibleRange.first}
           end={visibleRange.end}
@@ -140,39 +140,39 @@ export function Timeline({ story, cursor, go }: TimelineProps) {
 }
 
 function StepRow({
-  story,
-  at,
+  playback,
+  rowIndex,
   cursor,
-  count,
-  go,
+  rowCount,
+  goToStep,
   scale,
-}: TimelineProps & { readonly at: number; readonly count: number; readonly scale: Scale }) {
-  const row = at === 0 ? null : story.rows[at - 1]!;
-  const tense = at === cursor ? 'now' : at < cursor ? 'past' : 'future';
-  const hasViolation = row !== null && row.breaks.length > 0;
+}: TimelineProps & { readonly rowIndex: number; readonly rowCount: number; readonly scale: Scale }) {
+  const row = rowIndex === 0 ? null : playback.rows[rowIndex - 1]!;
+  const tense = rowIndex === cursor ? 'now' : rowIndex < cursor ? 'past' : 'future';
+  const hasViolation = row !== null && row.violations.length > 0;
   return (
     <li
       class={`step ${tense}${hasViolation ? ' wrong' : ''}`}
-      style={{ top: `${at * scale.row}rem`, height: `${scale.row}rem` }}
-      aria-setsize={count}
-      aria-posinset={at + 1}
+      style={{ top: `${rowIndex * scale.row}rem`, height: `${scale.row}rem` }}
+      aria-setsize={rowCount}
+      aria-posinset={rowIndex + 1}
     >
       <button
         type="button"
-        tabIndex={at === cursor ? 0 : -1}
-        onClick={() => go(at)}
-        {...(at === cursor && { 'aria-current': 'step' as const })}
+        tabIndex={rowIndex === cursor ? 0 : -1}
+        onClick={() => goToStep(rowIndex)}
+        {...(rowIndex === cursor && { 'aria-current': 'step' as const })}
       >
-        <span class="number">{at}</span>
+        <span class="number">{rowIndex}</span>
         <span class="what">
-          <span class="head">{row === null ? 'start' : row.head}</span>
-          <span class="detail">{row === null ? story.start : row.detail}</span>
+          <span class="head">{row === null ? 'start' : row.actionText}</span>
+          <span class="detail">{row === null ? playback.startText : row.resultText}</span>
         </span>
-        {row !== null && (row.news.length > 0 || hasViolation) && (
+        {row !== null && (row.outcomes.length > 0 || hasViolation) && (
           <span class="flag">
             {hasViolation ? '✗' : '✓'}
             <span class="hidden">
-              {[...row.news, ...row.breaks.map((name) => `breaks ${name}`)].join(', ')}
+              {[...row.outcomes, ...row.violations.map((name) => `breaks ${name}`)].join(', ')}
             </span>
           </span>
         )}
@@ -182,24 +182,24 @@ function StepRow({
 }
 
 interface SpaceTimeDiagramProps {
-  readonly story: Story;
+  readonly playback: Playback;
   readonly cursor: number;
   readonly first: number;
   readonly end: number;
   readonly scale: Scale;
 }
 
-function SpaceTimeDiagram({ story, cursor, first, end, scale }: SpaceTimeDiagramProps) {
+function SpaceTimeDiagram({ playback, cursor, first, end, scale }: SpaceTimeDiagramProps) {
   const { lane } = scale;
-  const { rows, lanes, names } = story;
-  const layout = diagramOf(lane);
-  const [width, height] = [lanes.length * lane, (end - first) * ROW];
-  const arrows = arrowsIn(rows, first, end - 1, layout);
+  const { rows, lanes, names } = playback;
+  const layout = createDiagramLayout(lane);
+  const [width, height] = [lanes.length * lane, (end - first) * ROW_HEIGHT];
+  const arrows = visibleArrows(rows, first, end - 1, layout);
   return (
     <svg
       class="diagram"
       aria-hidden="true"
-      viewBox={`0 ${first * ROW} ${width} ${height}`}
+      viewBox={`0 ${first * ROW_HEIGHT} ${width} ${height}`}
       style={{
         top: `${first * scale.row}rem`,
         width: toRem(width, scale),
@@ -207,21 +207,21 @@ function SpaceTimeDiagram({ story, cursor, first, end, scale }: SpaceTimeDiagram
       }}
     >
       {cursor >= first && cursor < end && (
-        <rect class="now" x={0} y={cursor * ROW} width={width} height={ROW} />
+        <rect class="now" x={0} y={cursor * ROW_HEIGHT} width={width} height={ROW_HEIGHT} />
       )}
       {lanes.map(({ role }, index) => (
         <line
           class={`lane ${role}`}
           x1={layout.x(index)}
           x2={layout.x(index)}
-          y1={first * ROW}
-          y2={end * ROW}
+          y1={first * ROW_HEIGHT}
+          y2={end * ROW_HEIGHT}
         />
       ))}
-      {fencesIn(rows, first, end - 1, layout).map(({ at: rowIndex, wrong, path }) => (
+      {visiblePromiseBars(rows, first, end - 1, layout).map(({ promiseRow: rowIndex, violatingRow, path }) => (
         <path
-          key={`fence ${rowIndex} ${wrong}`}
-          class={`fence${rowIndex < cursor ? '' : ' future'}${wrong !== null && wrong < cursor ? ' wrong' : ''}`}
+          key={`fence ${rowIndex} ${violatingRow}`}
+          class={`fence${rowIndex < cursor ? '' : ' future'}${violatingRow !== null && violatingRow < cursor ? ' wrong' : ''}`}
           d={path}
         />
       ))}

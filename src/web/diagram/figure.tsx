@@ -1,12 +1,12 @@
 /** Exports a run as a self-contained SVG figure for a paper or slide, using the page's glyphs. */
 import { render } from 'preact';
 import { PALETTE } from '../../report/html/palette.js';
-import { shortened } from '../../report/text/lines.js';
-import { ROW, arrowsIn, diagramOf, fencesIn } from './geometry.js';
+import { truncateText } from '../../report/text/lines.js';
+import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
 import { Glyph } from './glyph.js';
-import { outcomeOf } from '../playback/paper.js';
-import type { Story } from '../playback/story.js';
-import { COLOURS } from './style-figure.js';
+import { runOutcomeAt } from '../playback/paper.js';
+import type { Playback } from '../playback/story.js';
+import { DIAGRAM_COLOURS } from './style-figure.js';
 
 const LANE_WIDTH = 44;
 /** The width of the column that holds the step text. */
@@ -24,13 +24,13 @@ const TEXT_STYLE_PROPERTIES = ['fill', 'font-size', 'font-weight', 'text-anchor'
  * Returns the steps up to the cursor as SVG text. It always uses the light theme, with all colours
  * inlined.
  */
-export function figureText(playback: Story, cursor: number): string {
+export function renderFigureSvg(playback: Playback, cursor: number): string {
   const offscreenContainer = document.createElement('div');
   offscreenContainer.className = 'aside';
   for (const [name, value] of lightThemeVariables())
     offscreenContainer.style.setProperty(name, value);
   document.body.append(offscreenContainer);
-  render(<Figure story={playback} cursor={cursor} />, offscreenContainer);
+  render(<Figure playback={playback} cursor={cursor} />, offscreenContainer);
   const svg = offscreenContainer.firstElementChild!;
   // Inline all styles before removing any class, because an element's style depends on its
   // ancestors' classes.
@@ -54,23 +54,23 @@ function inlineComputedStyle(element: Element): void {
 
 /** Returns the CSS variables of the light theme, which is the first block of each style sheet. */
 const lightThemeVariables = (): (readonly [name: string, value: string])[] =>
-  [PALETTE, COLOURS].flatMap((text) =>
+  [PALETTE, DIAGRAM_COLOURS].flatMap((text) =>
     [...text.slice(0, text.indexOf('}')).matchAll(/(--[\w-]+): ?([^;}]+)/g)].map(
       ([, name, value]) => [name!, value!.trim()] as const,
     ),
   );
 
-function Figure({ story, cursor }: { readonly story: Story; readonly cursor: number }) {
-  const { lanes, rows, names } = story;
-  const layout = diagramOf(LANE_WIDTH);
+function Figure({ playback, cursor }: { readonly playback: Playback; readonly cursor: number }) {
+  const { lanes, rows, names } = playback;
+  const layout = createDiagramLayout(LANE_WIDTH);
   const shownRows = rows.slice(0, cursor);
   const [width, height] = [
     TEXT_WIDTH + lanes.length * LANE_WIDTH + 2 * MARGIN,
-    (cursor + 2) * ROW + 2 * MARGIN,
+    (cursor + 2) * ROW_HEIGHT + 2 * MARGIN,
   ];
-  const arrows = arrowsIn(shownRows, 0, cursor, layout);
-  const outcome = outcomeOf(story, cursor);
-  const bottom = (cursor + 1) * ROW;
+  const arrows = visibleArrows(shownRows, 0, cursor, layout);
+  const outcome = runOutcomeAt(playback, cursor);
+  const bottom = (cursor + 1) * ROW_HEIGHT;
   return (
     <svg
       xmlns="http://www.w3.org/2000/svg"
@@ -85,19 +85,19 @@ function Figure({ story, cursor }: { readonly story: Story; readonly cursor: num
       <rect class="paper" x={-MARGIN} y={-MARGIN} width={width} height={height} />
       <g transform={`translate(${TEXT_WIDTH} 0)`}>
         {lanes.map(({ id, role }, index) => [
-          <text x={layout.x(index)} y={ROW / 2}>
-            {shortened(id, 6)}
+          <text x={layout.x(index)} y={ROW_HEIGHT / 2}>
+            {truncateText(id, 6)}
           </text>,
           <line
             class={`lane ${role}`}
             x1={layout.x(index)}
             x2={layout.x(index)}
-            y1={ROW * 0.75}
+            y1={ROW_HEIGHT * 0.75}
             y2={bottom}
           />,
         ])}
-        {fencesIn(shownRows, 0, cursor, layout).map(({ wrong, path }) => (
-          <path class={wrong === null ? 'fence' : 'fence wrong'} d={path} />
+        {visiblePromiseBars(shownRows, 0, cursor, layout).map(({ violatingRow, path }) => (
+          <path class={violatingRow === null ? 'fence' : 'fence wrong'} d={path} />
         ))}
         {arrows.map(({ path }) => (
           <path class="arrow" d={path} />
@@ -106,23 +106,23 @@ function Figure({ story, cursor }: { readonly story: Story; readonly cursor: num
           <Glyph row={row} x={layout.x(row.lane)} y={layout.y(rowIndex + 1)} names={names} />
         ))}
       </g>
-      {shownRows.map(({ head, detail, news, breaks }, rowIndex) => [
+      {shownRows.map(({ actionText, resultText, outcomes, violations }, rowIndex) => [
         <text class="label" x={0} y={layout.y(rowIndex + 1) - 2}>
-          {rowIndex + 1}. {shortened(head, 40)}
+          {rowIndex + 1}. {truncateText(actionText, 40)}
         </text>,
         <text
-          class={breaks.length > 0 ? 'label small wrong' : 'label small'}
+          class={violations.length > 0 ? 'label small wrong' : 'label small'}
           x={22}
           y={layout.y(rowIndex + 1) + 13}
         >
-          {breaks.length > 0 ? '✗ ' : ''}
-          {shortened(news.length > 0 ? `${detail}: ${news.join(', ')}` : detail, 50)}
+          {violations.length > 0 ? '✗ ' : ''}
+          {truncateText(outcomes.length > 0 ? `${resultText}: ${outcomes.join(', ')}` : resultText, 50)}
         </text>,
       ])}
       <text
-        class={outcome.isBad ? 'label outcome wrong' : 'label outcome'}
+        class={outcome.isUnsafe ? 'label outcome wrong' : 'label outcome'}
         x={0}
-        y={bottom + ROW * 0.75}
+        y={bottom + ROW_HEIGHT * 0.75}
       >
         {outcome.text}
       </text>

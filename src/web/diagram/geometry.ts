@@ -4,23 +4,23 @@
  */
 import { arrowPath } from '../../report/html/arrow.js';
 import { followersOf } from '../playback/story.js';
-import type { Row } from '../playback/story.js';
+import type { PlaybackRow } from '../playback/story.js';
 
-export const ROW = 40;
+export const ROW_HEIGHT = 40;
 /** The clearance between a glyph's centre and the end of an arrow. */
 const GLYPH_CLEARANCE = 12;
 
-export interface Diagram {
+export interface DiagramLayout {
   readonly lane: number;
   readonly x: (lane: number) => number;
   /** Returns the vertical centre of a diagram row. Row 0 is the initial state. */
   readonly y: (row: number) => number;
 }
 
-export const diagramOf = (laneWidth: number): Diagram => ({
+export const createDiagramLayout = (laneWidth: number): DiagramLayout => ({
   lane: laneWidth,
   x: (laneIndex) => laneIndex * laneWidth + laneWidth / 2,
-  y: (row) => row * ROW + ROW / 2,
+  y: (row) => row * ROW_HEIGHT + ROW_HEIGHT / 2,
 });
 
 export interface Arrow {
@@ -34,11 +34,11 @@ export interface Arrow {
  * Returns the arrows that start or end in diagram rows `first` to `last`. Diagram row 1 is the
  * first step.
  */
-export function arrowsIn(
-  rows: readonly Row[],
+export function visibleArrows(
+  rows: readonly PlaybackRow[],
   firstRow: number,
   lastRow: number,
-  { x, y }: Diagram,
+  { x, y }: DiagramLayout,
 ): Arrow[] {
   const endpoints = new Map<string, readonly [number, number]>();
   const followersByRow = cachedFollowers(rows);
@@ -47,7 +47,7 @@ export function arrowsIn(
     rowIndex < Math.min(rows.length, lastRow);
     rowIndex++
   ) {
-    for (const from of rows[rowIndex]!.from) endpoints.set(`${from} ${rowIndex}`, [from, rowIndex]);
+    for (const from of rows[rowIndex]!.causes) endpoints.set(`${from} ${rowIndex}`, [from, rowIndex]);
     for (const to of followersByRow[rowIndex]!) endpoints.set(`${rowIndex} ${to}`, [rowIndex, to]);
   }
   return [...endpoints.values()]
@@ -61,13 +61,13 @@ export function arrowsIn(
     });
 }
 
-export interface Fence {
+export interface PromiseBar {
   /** The index of the promise in the playback's rows. */
-  readonly at: number;
+  readonly promiseRow: number;
   /**
    * The index of a vote that violates the promise, or null. Each violating vote gets its own bar.
    */
-  readonly wrong: number | null;
+  readonly violatingRow: number | null;
   readonly path: string;
 }
 
@@ -80,17 +80,17 @@ const PROMISE_KEPT_NAMES = ['PromiseKept', 'promise-kept'];
  * Returns the bars drawn below promises. A bar marks that the acceptor must reject lower ballots,
  * and a line leads from it to any vote that violates the promise.
  */
-export function fencesIn(
-  rows: readonly Row[],
+export function visiblePromiseBars(
+  rows: readonly PlaybackRow[],
   firstRow: number,
   lastRow: number,
-  { x, y }: Diagram,
-): Fence[] {
-  const createBar = (rowIndex: number, violatingRow: number | null): Fence => {
+  { x, y }: DiagramLayout,
+): PromiseBar[] {
+  const createBar = (rowIndex: number, violatingRow: number | null): PromiseBar => {
     const [lane, top] = [x(rows[rowIndex]!.lane), y(rowIndex + 1) + BAR_OFFSET];
     return {
-      at: rowIndex,
-      wrong: violatingRow,
+      promiseRow: rowIndex,
+      violatingRow,
       path: `M${lane - BAR_HALF_WIDTH} ${top}h${2 * BAR_HALF_WIDTH}${violatingRow === null ? '' : `M${lane} ${top}V${y(violatingRow + 1) - GLYPH_CLEARANCE}`}`,
     };
   };
@@ -99,7 +99,7 @@ export function fencesIn(
     .map((row, index) => ({ row, at: Math.max(0, firstRow - 1) + index }));
   const violatedPromises = visibleRows
     .flatMap(({ row, at: rowIndex }) =>
-      row.breaks.some((name) => PROMISE_KEPT_NAMES.includes(name))
+      row.violations.some((name) => PROMISE_KEPT_NAMES.includes(name))
         ? [[findViolatedPromise(rows, rowIndex), rowIndex] as const]
         : [],
     )
@@ -117,7 +117,7 @@ export function fencesIn(
 /**
  * Returns the index of the acceptor's latest earlier promise with a ballot above the vote's, or -1.
  */
-function findViolatedPromise(rows: readonly Row[], rowIndex: number): number {
+function findViolatedPromise(rows: readonly PlaybackRow[], rowIndex: number): number {
   const vote = rows[rowIndex]!;
   let candidateRow = rowIndex - 1;
   while (
@@ -132,9 +132,9 @@ function findViolatedPromise(rows: readonly Row[], rowIndex: number): number {
   return candidateRow;
 }
 
-const followersCache = new WeakMap<readonly Row[], number[][]>();
+const followersCache = new WeakMap<readonly PlaybackRow[], number[][]>();
 
-function cachedFollowers(rows: readonly Row[]): number[][] {
+function cachedFollowers(rows: readonly PlaybackRow[]): number[][] {
   const result = followersCache.get(rows) ?? followersOf(rows);
   followersCache.set(rows, result);
   return result;

@@ -6,7 +6,7 @@ import type { JSX } from 'preact';
 import { REGISTER_NAMES } from '../../../model/register.js';
 import type { Ballot, Names, Value } from '../../../model/words.js';
 import { LOG_NAMES } from '../run/config.js';
-import type { Row } from '../playback/story.js';
+import type { PlaybackRow } from '../playback/story.js';
 
 const VALUE_SYMBOLS = ['◆', '★', '▲', '✚'];
 
@@ -43,7 +43,7 @@ export function Glyph({
   y,
   names,
 }: {
-  readonly row: Pick<Row, 'shape' | 'ballot' | 'value'>;
+  readonly row: Pick<PlaybackRow, 'shape' | 'ballot' | 'value'>;
   readonly x: number;
   readonly y: number;
   readonly names: Names;

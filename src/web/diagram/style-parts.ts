@@ -4,7 +4,7 @@
  */
 import { DIAGRAM_STYLE } from './style-figure.js';
 
-export const PARTS_STYLE = `
+export const COMPONENT_STYLE = `
 .config { padding-top: .35rem; padding-bottom: .35rem; }
 .config summary { cursor: pointer; }
 .config summary .bad-text { font-weight: 400; }

@@ -3,7 +3,7 @@
  * window, so all windows show the same layout. Only the timeline scrolls, unless the font would
  * become too small to read.
  */
-export const STAGE_STYLE = `
+export const LAYOUT_STYLE = `
 html { font-size: clamp(10px, min(1.25vw, 2.22vh), 42px); }
 html.present { font-size: clamp(10px, min(1.6vw, 2.85vh), 54px); }
 #page { height: max(100dvh, 44rem); padding: .5rem .9rem .6rem; display: grid; grid-template-rows: auto minmax(0, 1fr); gap: .4rem; }

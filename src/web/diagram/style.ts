@@ -3,13 +3,13 @@
  * phones to projectors.
  */
 import { PALETTE } from '../../report/html/palette.js';
-import { PARTS } from '../../report/html/html-style.js';
-import { COLOURS } from './style-figure.js';
-import { PARTS_STYLE } from './style-parts.js';
-import { STAGE_STYLE } from './style-stage.js';
+import { TRACE_SECTION_STYLE } from '../../report/html/html-style.js';
+import { DIAGRAM_COLOURS } from './style-figure.js';
+import { COMPONENT_STYLE } from './style-parts.js';
+import { LAYOUT_STYLE } from './style-stage.js';
 
-export const STYLE = `${PALETTE}
-${COLOURS}
+export const PAGE_STYLE = `${PALETTE}
+${DIAGRAM_COLOURS}
 * { box-sizing: border-box; }
 body { margin: 0; background: var(--paper); color: var(--ink); font: 1rem/1.45 system-ui, sans-serif; }
 h1 { margin: 0; }
@@ -38,9 +38,9 @@ a { color: var(--link); }
 .hidden { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); white-space: nowrap; }
 .notice { display: flex; gap: 1rem; align-items: center; justify-content: space-between; border: 2px solid var(--odd); background: var(--odd-soft); border-radius: .6rem; padding: .4rem .8rem; }
 .halves { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 0 1.6rem; }
-${PARTS_STYLE}
+${COMPONENT_STYLE}
 .report { overflow-wrap: anywhere;
-${PARTS}
+${TRACE_SECTION_STYLE}
 svg text, .said { font-family: ui-monospace, monospace; }
 table { border-collapse: collapse; width: 100%; }
 caption, th, td { text-align: left; vertical-align: top; padding: .25rem .6rem .25rem 0; font-weight: normal; border-bottom: 1px solid var(--line); }
@@ -58,7 +58,7 @@ caption, th, td { text-align: left; vertical-align: top; padding: .25rem .6rem .
   .cell .mark { font-size: .625rem; line-height: 1.1; white-space: normal; }
   .value { padding: 0 .25em; }
 }
-${STAGE_STYLE}
+${LAYOUT_STYLE}
 @media print {
   html, body, #page, .stage, .scene, .figure { display: block; height: auto; overflow: visible; }
   button, header, .controls, .next-panel, .signs-line, .drawer, .notice { display: none; }

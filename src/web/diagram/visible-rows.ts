@@ -1,6 +1,6 @@
 /** The range of rows to render in a virtualized list. */
 
-export interface Shown {
+export interface RowRange {
   readonly first: number;
   /** The index after the last rendered row. */
   readonly end: number;
@@ -12,12 +12,12 @@ export interface Shown {
  */
 const OVERSCAN_ROWS = 8;
 
-export function shownOf(
+export function visibleRowRange(
   rowCount: number,
   rowHeight: number,
   scrollTop: number,
   viewportHeight: number,
-): Shown {
+): RowRange {
   const first = Math.max(0, Math.floor(scrollTop / rowHeight) - OVERSCAN_ROWS);
   return {
     first: Math.min(first, rowCount),
@@ -29,7 +29,7 @@ export function shownOf(
  * Returns the scroll offset that shows a row and its two neighbours, aligned to a row boundary.
  * Returns `scrollTop` if they are already visible.
  */
-export function scrollTo(
+export function scrollOffsetForRow(
   row: number,
   rowHeight: number,
   scrollTop: number,

@@ -7,7 +7,7 @@ import type { Lesson } from './lesson.js';
 export const BASIC_LESSONS: readonly Lesson[] = [
   {
     title: 'When is a value chosen?',
-    scene:
+    introduction:
       'p1 is a proposer, or leader. It asks the acceptors a1 to a3 for x, in ballot 1 (others say: round 1).',
     question: 'p1 has sent accept(1, x), and it is on its way to the acceptors. When is x chosen?',
     answer:
@@ -20,28 +20,28 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { ballots: 2 },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2',
-        ask: 4,
-        tries: [
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2',
+        questionStep: 4,
+        answerOptions: [
           {
-            says: 'now',
-            acts: 'prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
-            comes: 'Not by being proposed: nobody had voted for x, and so ballot 2 could choose y.',
+            label: 'now',
+            actions: 'prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
+            explanation: 'Not by being proposed: nobody had voted for x, and so ballot 2 could choose y.',
           },
           {
-            says: 'with one vote',
-            acts: 'accept1x~a1 prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
-            comes: 'One vote did not hold it: y is chosen, and x never will be.',
+            label: 'with one vote',
+            actions: 'accept1x~a1 prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
+            explanation: 'One vote did not hold it: y is chosen, and x never will be.',
           },
-          { says: 'with two' },
+          { label: 'with two' },
         ],
-        reveal: { step: 6, acceptor: 1, ballot: 1 },
+        answerCell: { step: 6, acceptor: 1, ballot: 1 },
       },
     ],
   },
   {
     title: 'Must quorums overlap?',
-    scene: 'In this cluster one acceptor is enough, for a promise and for a vote.',
+    introduction: 'In this cluster one acceptor is enough, for a promise and for a vote.',
     question:
       'x is chosen, by a1 alone. Now p2 opens ballot 2, and asks a2 and nobody else. What will it hear?',
     answer:
@@ -54,23 +54,23 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { ballots: 2, quorums: [1, 1] },
-        acts: 'prepare1 prepare1~a1 accept1x accept1x~a1 prepare2 prepare2~a2 accept2y accept2y~a2',
-        ask: 4,
-        tries: [
+        actions: 'prepare1 prepare1~a1 accept1x accept1x~a1 prepare2 prepare2~a2 accept2y accept2y~a2',
+        questionStep: 4,
+        answerOptions: [
           {
-            says: 'that x is chosen',
-            acts: 'prepare2 prepare2~a1 accept2x accept2x~a2',
-            comes: 'Only a1 could say so. Had p2 asked a1, it would have proposed x.',
+            label: 'that x is chosen',
+            actions: 'prepare2 prepare2~a1 accept2x accept2x~a2',
+            explanation: 'Only a1 could say so. Had p2 asked a1, it would have proposed x.',
           },
-          { says: 'nothing of x' },
+          { label: 'nothing of x' },
         ],
-        reveal: { step: 6, acceptor: 1, ballot: 1 },
+        answerCell: { step: 6, acceptor: 1, ballot: 1 },
       },
     ],
   },
   {
     title: 'May a leader change its mind?',
-    scene: 'p1 leads ballot 1, and proposes x. It does not write down that it did.',
+    introduction: 'p1 leads ballot 1, and proposes x. It does not write down that it did.',
     question:
       'p1 has forgotten its x, and now wants y. Every acceptor keeps its rules. May p1 propose y in ballot 1?',
     answer:
@@ -83,24 +83,24 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { leaders: 1, ballots: 2, mutants: ['P10'] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1y accept1x~a1 accept1y~a2 accept1y~a1 accept1x~a2',
-        ask: 4,
-        tries: [
-          { says: 'yes' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1y accept1x~a1 accept1y~a2 accept1y~a1 accept1x~a2',
+        questionStep: 4,
+        answerOptions: [
+          { label: 'yes' },
           {
-            says: 'in a new ballot',
-            acts: 'prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
-            comes:
+            label: 'in a new ballot',
+            actions: 'prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
+            explanation:
               'A new ballot asks first. Nobody reported a vote for x, and so y could be chosen, and nothing else.',
           },
         ],
-        reveal: { step: 7, acceptor: 1, ballot: 1 },
+        answerCell: { step: 7, acceptor: 1, ballot: 1 },
       },
     ],
   },
   {
     title: 'Can two leaders block each other?',
-    scene: 'p1 and p2 both want to lead. Everybody keeps every rule, and no message is lost.',
+    introduction: 'p1 and p2 both want to lead. Everybody keeps every rule, and no message is lost.',
     question:
       'All three acceptors have refused x, for they had promised ballot 2 by then. What would you do as p1?',
     answer:
@@ -113,24 +113,24 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       {
         label: 'the duel, and its end',
         config: { ballots: 4 },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 prepare2 accept1x prepare2~a1 accept1x~a1 prepare2~a2 accept1x~a2 prepare2~a3 accept1x~a3 prepare3 prepare3~a1 prepare3~a2 prepare3~a3 accept2y accept2y~a1 accept2y~a2 accept2y~a3 prepare4 accept3x accept3x~a1 accept3x~a2',
-        ask: 12,
-        tries: [
-          { says: 'try again at once' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 prepare2 accept1x prepare2~a1 accept1x~a1 prepare2~a2 accept1x~a2 prepare2~a3 accept1x~a3 prepare3 prepare3~a1 prepare3~a2 prepare3~a3 accept2y accept2y~a1 accept2y~a2 accept2y~a3 prepare4 accept3x accept3x~a1 accept3x~a2',
+        questionStep: 12,
+        answerOptions: [
+          { label: 'try again at once' },
           {
-            says: 'wait a while',
-            acts: 'accept2y accept2y~a1 accept2y~a2',
-            comes: 'p2 had the time that it needed: y is chosen.',
+            label: 'wait a while',
+            actions: 'accept2y accept2y~a1 accept2y~a2',
+            explanation: 'p2 had the time that it needed: y is chosen.',
           },
         ],
-        reveal: { step: 8, acceptor: 0, ballot: 1 },
+        answerCell: { step: 8, acceptor: 0, ballot: 1 },
         cycle: [5, 21],
       },
     ],
   },
   {
     title: 'Must a leader listen?',
-    scene: 'x is going to be chosen in ballot 1. Then p2 opens ballot 2, and would rather have y.',
+    introduction: 'x is going to be chosen in ballot 1. Then p2 opens ballot 2, and would rather have y.',
     question: 'a1 and a2 report their votes for x. What would you propose as p2?',
     answer:
       'Only x: for all it knows, x is chosen, and here it is. This leader does not listen. It proposes y, and a second value is chosen.',
@@ -142,23 +142,23 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { ballots: 2, mutants: ['P1'] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
-        ask: 9,
-        tries: [
-          { says: 'y' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
+        questionStep: 9,
+        answerOptions: [
+          { label: 'y' },
           {
-            says: 'x',
-            acts: 'accept2x accept2x~a1 accept2x~a2',
-            comes: 'x is chosen once more, in ballot 2. The same value twice does no harm.',
+            label: 'x',
+            actions: 'accept2x accept2x~a1 accept2x~a2',
+            explanation: 'x is chosen once more, in ballot 2. The same value twice does no harm.',
           },
         ],
-        reveal: { step: 10, acceptor: 0, ballot: 1 },
+        answerCell: { step: 10, acceptor: 0, ballot: 1 },
       },
     ],
   },
   {
     title: 'What is a promise worth?',
-    scene: 'accept(1, x) is slow. Meanwhile p2 opens ballot 2, hears of no vote, and proposes y.',
+    introduction: 'accept(1, x) is slow. Meanwhile p2 opens ballot 2, hears of no vote, and proposes y.',
     question:
       'Now the old accept(1, x) arrives at a1, which has promised ballot 2. What would you do as a1?',
     answer:
@@ -171,37 +171,37 @@ export const BASIC_LESSONS: readonly Lesson[] = [
       {
         label: 'an old message',
         config: { ballots: 2, mutants: ['A2'] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 prepare2~a2 accept2y accept1x~a1 accept1x~a2 accept2y~a1 accept2y~a2',
-        ask: 8,
-        tries: [
-          { says: 'vote for x' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 prepare2~a2 accept2y accept1x~a1 accept1x~a2 accept2y~a1 accept2y~a2',
+        questionStep: 8,
+        answerOptions: [
+          { label: 'vote for x' },
           {
-            says: 'refuse',
-            acts: 'accept1x~a1 accept2y~a1 accept2y~a2',
-            comes: 'y is chosen, and x never will be: p2 could rely on the promise.',
+            label: 'refuse',
+            actions: 'accept1x~a1 accept2y~a1 accept2y~a2',
+            explanation: 'y is chosen, and x never will be: p2 could rely on the promise.',
           },
         ],
-        reveal: { step: 9, acceptor: 0, ballot: 1 },
+        answerCell: { step: 9, acceptor: 0, ballot: 1 },
       },
       {
         label: 'a crash',
         config: { ballots: 2, mutants: ['D1'] },
-        acts: 'prepare1 prepare1~a3 prepare2 prepare2~a1 prepare2~a2 accept2y crash~a1 prepare1~a1 accept1x accept1x~a1 accept1x~a3 accept2y~a1 accept2y~a2',
-        ask: 7,
-        tries: [
-          { says: 'promise ballot 1' },
+        actions: 'prepare1 prepare1~a3 prepare2 prepare2~a1 prepare2~a2 accept2y crash~a1 prepare1~a1 accept1x accept1x~a1 accept1x~a3 accept2y~a1 accept2y~a2',
+        questionStep: 7,
+        answerOptions: [
+          { label: 'promise ballot 1' },
           {
-            says: 'refuse',
-            acts: 'prepare1~a1 accept2y~a1 accept2y~a2',
-            comes: 'So it does with its promise on disk: y is chosen, and x never will be.',
+            label: 'refuse',
+            actions: 'prepare1~a1 accept2y~a1 accept2y~a2',
+            explanation: 'So it does with its promise on disk: y is chosen, and x never will be.',
           },
         ],
-        scene:
+        introduction:
           'a1 promises ballot 2, and p2 proposes y. Then a1 crashes, and its promise was not on disk.',
         question: 'The old prepare(1) arrives at a1. What will it answer now?',
         answer:
           'It promises ballot 1, as if ballot 2 had never been, and votes for x there. Nobody broke a rule on purpose: the promise was lost, and both values get chosen.',
-        reveal: { step: 10, acceptor: 0, ballot: 1 },
+        answerCell: { step: 10, acceptor: 0, ballot: 1 },
       },
     ],
   },

@@ -3,14 +3,14 @@
  * chosen in as few steps as the shortest counterexample.
  */
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
-import type { Config } from '../run/config.js';
+import type { ClusterConfig } from '../run/config.js';
 import { DEFAULT_CONFIG } from '../run/config.js';
 import type { Run } from '../run/run.js';
-import { play } from '../run/run.js';
-import { verdictsOf } from '../run/verdicts.js';
+import { executeRun } from '../run/run.js';
+import { propertyVerdicts } from '../run/verdicts.js';
 
 /** The mutant IDs of the challenges, easiest first. */
-export const CHALLENGES = ['P12', 'A2', 'P1', 'D2', 'A12', 'P3', 'A1'] as const;
+export const CHALLENGE_MUTANT_IDS = ['P12', 'A2', 'P1', 'D2', 'A12', 'P3', 'A1'] as const;
 
 const knownCounterexample = (id: string) =>
   KNOWN_LENGTHS.find(
@@ -20,14 +20,14 @@ const knownCounterexample = (id: string) =>
 
 export function runOfChallenge(id: string): Run {
   const { ballots, values } = knownCounterexample(id)!;
-  return { config: { ...DEFAULT_CONFIG, ballots, values, mutants: [id] }, acts: [] };
+  return { config: { ...DEFAULT_CONFIG, ballots, values, mutants: [id] }, actions: [] };
 }
 
 /**
  * Returns the length of the shortest agreement counterexample for a configuration, or null if none
  * is recorded.
  */
-export function shortestIn({
+export function shortestCounterexampleLength({
   acceptors,
   ballots,
   values,
@@ -35,7 +35,7 @@ export function shortestIn({
   mutants,
   origin,
   isRegister,
-}: Config): number | null {
+}: ClusterConfig): number | null {
   const row =
     mutants.length === 1 && quorums === 'majority' && origin === undefined && !isRegister
       ? knownCounterexample(mutants[0]!)
@@ -49,10 +49,10 @@ export function shortestIn({
  * Returns the number of steps after which two values were chosen, not counting lost messages, or
  * null if that has not happened by the cursor.
  */
-export function stepsToTwo(run: Run, cursor: number): number | null {
+export function stepsToDisagreement(run: Run, cursor: number): number | null {
   const violationStep =
-    verdictsOf(play(run)).find(({ property }) => property.name === 'Agreement')?.first ?? null;
+    propertyVerdicts(executeRun(run)).find(({ property }) => property.name === 'Agreement')?.firstStep ?? null;
   return violationStep === null || violationStep > cursor
     ? null
-    : run.acts.slice(0, violationStep).filter(({ kind }) => kind !== 'lose').length;
+    : run.actions.slice(0, violationStep).filter(({ kind }) => kind !== 'lose').length;
 }

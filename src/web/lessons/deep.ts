@@ -4,10 +4,10 @@
  */
 import type { Lesson } from './lesson.js';
 
-export const DEEP_LESSONS: readonly Lesson[] = [
+export const ADVANCED_LESSONS: readonly Lesson[] = [
   {
     title: 'What if an acceptor forgets?',
-    scene: 'x is going to be chosen by a1 and a2. Then a1 crashes, and its vote was not on disk.',
+    introduction: 'x is going to be chosen by a1 and a2. Then a1 crashes, and its vote was not on disk.',
     question:
       'p2 has heard from a3, which never voted. With a1 it has a majority. What will a1 say?',
     answer:
@@ -20,23 +20,23 @@ export const DEEP_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { ballots: 2, mutants: ['D2'] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 crash~a1 prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a2 accept2y~a1',
-        ask: 9,
-        tries: [
-          { says: 'that it never voted' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 crash~a1 prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a2 accept2y~a1',
+        questionStep: 9,
+        answerOptions: [
+          { label: 'that it never voted' },
           {
-            says: 'its vote for x',
-            acts: 'prepare2~a1 accept2x accept2x~a2 accept2x~a1',
-            comes: 'So it does with its vote on disk. p2 must propose x, and x stays chosen.',
+            label: 'its vote for x',
+            actions: 'prepare2~a1 accept2x accept2x~a2 accept2x~a1',
+            explanation: 'So it does with its vote on disk. p2 must propose x, and x stays chosen.',
           },
         ],
-        reveal: { step: 10, acceptor: 0, ballot: 1 },
+        answerCell: { step: 10, acceptor: 0, ballot: 1 },
       },
     ],
   },
   {
     title: 'Two votes are reported: which one counts?',
-    scene: 'a3 votes for x in ballot 1. Then ballot 2 goes by without a3, and for y.',
+    introduction: 'a3 votes for x in ballot 1. Then ballot 2 goes by without a3, and for y.',
     question:
       'a1 reports y in ballot 2, a3 reports x in ballot 1. What would you propose as the leader of ballot 3?',
     answer:
@@ -49,23 +49,23 @@ export const DEEP_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { mutants: ['P3'] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a3 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2 prepare3 prepare3~a1 prepare3~a3 accept3x accept3x~a2 accept3x~a1',
-        ask: 14,
-        tries: [
-          { says: 'x' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a3 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2 prepare3 prepare3~a1 prepare3~a3 accept3x accept3x~a2 accept3x~a1',
+        questionStep: 14,
+        answerOptions: [
+          { label: 'x' },
           {
-            says: 'y',
-            acts: 'accept3y accept3y~a2 accept3y~a1',
-            comes: 'y was chosen in ballot 2 already, and so it stays.',
+            label: 'y',
+            actions: 'accept3y accept3y~a2 accept3y~a1',
+            explanation: 'y was chosen in ballot 2 already, and so it stays.',
           },
         ],
-        reveal: { step: 15, acceptor: 0, ballot: 2 },
+        answerCell: { step: 15, acceptor: 0, ballot: 2 },
       },
     ],
   },
   {
     title: 'An acceptor from a blog post',
-    scene: 'Its code compares every prepare and every accept with its promise. It looks right.',
+    introduction: 'Its code compares every prepare and every accept with its promise. It looks right.',
     question:
       'y is chosen. a2 has promised ballot 1 and voted in ballot 2. Now the old accept(1, x) arrives. What would you do as a2?',
     answer:
@@ -78,23 +78,23 @@ export const DEEP_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { mutants: ['A1'] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 prepare2~a3 accept2y accept2y~a2 accept2y~a1 accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
-        ask: 10,
-        tries: [
-          { says: 'vote for x' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 prepare2~a3 accept2y accept2y~a2 accept2y~a1 accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
+        questionStep: 10,
+        answerOptions: [
+          { label: 'vote for x' },
           {
-            says: 'refuse',
-            acts: 'accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3y accept3y~a1 accept3y~a3',
-            comes: 'a2 can tell ballot 3 of y, its highest vote, and y stays chosen.',
+            label: 'refuse',
+            actions: 'accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3y accept3y~a1 accept3y~a3',
+            explanation: 'a2 can tell ballot 3 of y, its highest vote, and y stays chosen.',
           },
         ],
-        reveal: { step: 11, acceptor: 1, ballot: 1 },
+        answerCell: { step: 11, acceptor: 1, ballot: 1 },
       },
     ],
   },
   {
     title: 'Do votes add up?',
-    scene: 'Leaders come and go, and each ballot gets a single vote.',
+    introduction: 'Leaders come and go, and each ballot gets a single vote.',
     question:
       'a3 voted for x in ballot 1, and a2 in ballot 3. That makes two of three acceptors. Is x chosen?',
     answer:
@@ -107,23 +107,23 @@ export const DEEP_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { ballots: 4, mutants: ['L2'] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a3 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a3 prepare4 prepare4~a3 prepare3 prepare3~a1 prepare3~a2 accept3x accept3x~a2 prepare4~a1 accept4y accept4y~a2',
-        ask: 17,
-        tries: [
-          { says: 'yes' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a3 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a3 prepare4 prepare4~a3 prepare3 prepare3~a1 prepare3~a2 accept3x accept3x~a2 prepare4~a1 accept4y accept4y~a2',
+        questionStep: 17,
+        answerOptions: [
+          { label: 'yes' },
           {
-            says: 'no',
-            acts: 'accept3x~a1',
-            comes: 'Only with this vote is x chosen: two in the same ballot.',
+            label: 'no',
+            actions: 'accept3x~a1',
+            explanation: 'Only with this vote is x chosen: two in the same ballot.',
           },
         ],
-        reveal: { step: 17, acceptor: 1, ballot: 3 },
+        answerCell: { step: 17, acceptor: 1, ballot: 3 },
       },
     ],
   },
   {
     title: 'How small can a quorum be?',
-    scene: 'Four acceptors: a leader needs three promises, but only two votes.',
+    introduction: 'Four acceptors: a leader needs three promises, but only two votes.',
     question: 'x is chosen by a1 and a2. Can ballot 2 choose y, with the votes of a3 and a4?',
     answer:
       'No. Any three who promise include a1 or a2, and that one reports x. A quorum of promises must meet every quorum of votes; two quorums of votes need not meet.',
@@ -135,43 +135,43 @@ export const DEEP_LESSONS: readonly Lesson[] = [
       {
         label: '3 promises, 2 votes',
         config: { acceptors: 4, ballots: 2, quorums: [3, 2] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 accept1x accept1x~a1 accept1x~a2 prepare2 prepare2~a2 prepare2~a3 prepare2~a4 accept2x accept2x~a3 accept2x~a4',
-        ask: 7,
-        tries: [
+        actions: 'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 accept1x accept1x~a1 accept1x~a2 prepare2 prepare2~a2 prepare2~a3 prepare2~a4 accept2x accept2x~a3 accept2x~a4',
+        questionStep: 7,
+        answerOptions: [
           {
-            says: 'yes',
-            acts: 'prepare2 prepare2~a3 prepare2~a4 prepare2~a1 accept2x accept2x~a3 accept2x~a4',
-            comes:
+            label: 'yes',
+            actions: 'prepare2 prepare2~a3 prepare2~a4 prepare2~a1 accept2x accept2x~a3 accept2x~a4',
+            explanation:
               'Two promises are not enough, and the third, of a1, tells of x. So ballot 2 is for x.',
           },
-          { says: 'no' },
+          { label: 'no' },
         ],
-        reveal: { step: 9, acceptor: 1, ballot: 1 },
+        answerCell: { step: 9, acceptor: 1, ballot: 1 },
       },
       {
         label: '2 promises, 1 vote',
         config: { ballots: 2, quorums: [2, 1] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a2 prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a1',
-        ask: 5,
-        tries: [
-          { says: 'of a1 and a3' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a2 prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a1',
+        questionStep: 5,
+        answerOptions: [
+          { label: 'of a1 and a3' },
           {
-            says: 'of a2 and a3',
-            acts: 'prepare2 prepare2~a2 prepare2~a3 accept2x accept2x~a3',
-            comes: 'a2 tells of x, and so p2 must propose x.',
+            label: 'of a2 and a3',
+            actions: 'prepare2 prepare2~a2 prepare2~a3 accept2x accept2x~a3',
+            explanation: 'a2 tells of x, and so p2 must propose x.',
           },
         ],
-        scene: 'Three acceptors: a leader needs two promises, and a single vote.',
+        introduction: 'Three acceptors: a leader needs two promises, and a single vote.',
         question: 'x is chosen by a2 alone. Whose promises would let p2 propose y?',
         answer:
           'Those of a1 and a3: two promises and one vote need not meet. Nobody tells p2 of x, and y is chosen, too.',
-        reveal: { step: 10, acceptor: 0, ballot: 2 },
+        answerCell: { step: 10, acceptor: 0, ballot: 2 },
       },
     ],
   },
   {
     title: 'Safe, but is it of any use?',
-    scene:
+    introduction:
       'This acceptor votes only if the ballot is above its promise. The rule says: not below it.',
     question:
       'a1 and a2 have promised ballot 1. Now accept(1, x) comes to them. What will they do?',
@@ -185,17 +185,17 @@ export const DEEP_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { ballots: 2, mutants: ['A23'] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 accept1x~a3 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
-        ask: 4,
-        tries: [
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 accept1x~a3 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
+        questionStep: 4,
+        answerOptions: [
           {
-            says: 'vote for x',
-            acts: 'accept1x~a2 accept1x~a1',
-            comes: 'With >= in place of > they do, and x is chosen.',
+            label: 'vote for x',
+            actions: 'accept1x~a2 accept1x~a1',
+            explanation: 'With >= in place of > they do, and x is chosen.',
           },
-          { says: 'refuse' },
+          { label: 'refuse' },
         ],
-        reveal: { step: 5, acceptor: 0, ballot: 1 },
+        answerCell: { step: 5, acceptor: 0, ballot: 1 },
       },
     ],
   },

@@ -1,45 +1,45 @@
 /** Defines a lesson: one or more scripted runs, with a question and its answer. */
-import type { Act } from '../run/act.js';
-import { readAct } from '../run/act.js';
-import type { Config } from '../run/config.js';
-import { DEFAULT_CONFIG, withinLimits } from '../run/config.js';
+import type { RunAction } from '../run/act.js';
+import { parseRunAction } from '../run/act.js';
+import type { ClusterConfig } from '../run/config.js';
+import { DEFAULT_CONFIG, normalizeConfig } from '../run/config.js';
 import type { Run } from '../run/run.js';
 
 /** The ballot table cell that shows a lesson's answer, and the step at which it does. */
-export interface Reveal {
+export interface AnswerCell {
   readonly step: number;
   readonly acceptor: number;
   readonly ballot: number;
 }
 
 /** A possible answer to a lesson's question, whose consequences the user can play through. */
-export interface Try {
+export interface AnswerOption {
   /** The label of the answer's button. */
-  readonly says: string;
+  readonly label: string;
   /**
    * The steps that follow the question for this answer, played without mutants. It is omitted for
    * the answer that the lesson's own run follows.
    */
-  readonly acts?: string;
+  readonly actions?: string;
   /** The explanation shown after the last step of this answer. */
-  readonly comes?: string;
+  readonly explanation?: string;
 }
 
 export interface LessonRun {
   /** The button label of this run, shown if the lesson has several. */
   readonly label: string;
-  readonly config: Partial<Config>;
+  readonly config: Partial<ClusterConfig>;
   /** The run's steps in link notation, separated by spaces. */
-  readonly acts: string;
+  readonly actions: string;
   /**
    * The number of steps after which the question is asked. Later steps stay hidden until the user
    * reaches them.
    */
-  readonly ask: number;
-  readonly tries: readonly Try[];
-  readonly reveal: Reveal;
+  readonly questionStep: number;
+  readonly answerOptions: readonly AnswerOption[];
+  readonly answerCell: AnswerCell;
   /** `introduction`, `question` and `answer` override the lesson's texts for this run. */
-  readonly scene?: string;
+  readonly introduction?: string;
   readonly question?: string;
   readonly answer?: string;
   /**
@@ -52,7 +52,7 @@ export interface LessonRun {
 export interface Lesson {
   readonly title: string;
   /** Introduces the situation without revealing the answer. */
-  readonly scene: string;
+  readonly introduction: string;
   /** The question that the user considers before the answer is shown. */
   readonly question: string;
   readonly answer: string;
@@ -61,20 +61,20 @@ export interface Lesson {
   readonly runs: readonly [LessonRun, ...LessonRun[]];
 }
 
-export const runOfLesson = ({ config, acts }: LessonRun): Run => ({
-  config: withinLimits({ ...DEFAULT_CONFIG, ...config }),
-  acts: acts.split(' ').map((text): Act => readAct(text)!),
+export const runOfLesson = ({ config, actions }: LessonRun): Run => ({
+  config: normalizeConfig({ ...DEFAULT_CONFIG, ...config }),
+  actions: actions.split(' ').map((text): RunAction => parseRunAction(text)!),
 });
 
 /** Returns the lesson's run up to the question, followed by the steps of the given answer. */
-export function runOfTry(lessonRun: LessonRun, { acts }: Try): Run {
+export function runOfAnswer(lessonRun: LessonRun, { actions }: AnswerOption): Run {
   const run = runOfLesson(lessonRun);
-  if (acts === undefined) return run;
+  if (actions === undefined) return run;
   return {
     config: { ...run.config, mutants: [] },
-    acts: [
-      ...run.acts.slice(0, lessonRun.ask),
-      ...acts.split(' ').map((text): Act => readAct(text)!),
+    actions: [
+      ...run.actions.slice(0, lessonRun.questionStep),
+      ...actions.split(' ').map((text): RunAction => parseRunAction(text)!),
     ],
   };
 }

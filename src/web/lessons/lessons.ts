@@ -1,13 +1,13 @@
 /** Lists all lessons in teaching order. */
 import type { Lesson } from './lesson.js';
 import { BASIC_LESSONS } from './basic.js';
-import { DEEP_LESSONS } from './deep.js';
+import { ADVANCED_LESSONS } from './deep.js';
 import { REGISTER_LESSONS } from './registers.js';
 import { LOG_LESSONS } from './logs.js';
 
 export const LESSONS: readonly Lesson[] = [
   ...BASIC_LESSONS,
-  ...DEEP_LESSONS,
+  ...ADVANCED_LESSONS,
   ...REGISTER_LESSONS,
   ...LOG_LESSONS,
 ];

@@ -7,7 +7,7 @@ import type { Lesson } from './lesson.js';
 export const LOG_LESSONS: readonly Lesson[] = [
   {
     title: 'What belongs in a gap?',
-    scene:
+    introduction:
       'A log has a decision in each slot, and one promise for all. p1 proposes x1, x2 and x3; x2 reaches nobody.',
     question:
       'p2 hears of votes in slots 1 and 3, and of none in slot 2. What should it propose in slot 2?',
@@ -21,43 +21,43 @@ export const LOG_LESSONS: readonly Lesson[] = [
       {
         label: 'x2 is lost',
         config: { slots: 3, ballots: 2 },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1z accept1u accept1x~a1 accept1x~a2 accept1u~a1 accept1u~a2 prepare2 prepare2~a2 prepare2~a3 accept2w accept2w~a2 accept2w~a3',
-        ask: 13,
-        tries: [
-          { says: 'a no-op' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1z accept1u accept1x~a1 accept1x~a2 accept1u~a1 accept1u~a2 prepare2 prepare2~a2 prepare2~a3 accept2w accept2w~a2 accept2w~a3',
+        questionStep: 13,
+        answerOptions: [
+          { label: 'a no-op' },
           {
-            says: 'nothing',
-            acts: 'accept2x accept2x~a2 accept2x~a3 accept2u accept2u~a2 accept2u~a3',
-            comes:
+            label: 'nothing',
+            actions: 'accept2x accept2x~a2 accept2x~a3 accept2u accept2u~a2 accept2u~a3',
+            explanation:
               'x1 can be executed. x3 is chosen, but has to wait for slot 2, for as long as nobody fills it.',
           },
         ],
-        reveal: { step: 16, acceptor: 2, ballot: 2 },
+        answerCell: { step: 16, acceptor: 2, ballot: 2 },
       },
       {
         label: 'x2 comes first',
         config: { slots: 3, ballots: 2, mutants: ['M7'] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1z accept1u accept1z~a1 accept1z~a2 accept1u~a2 prepare2 prepare2~a2 prepare2~a3 accept2w accept2w~a2 accept2w~a3',
-        ask: 11,
-        tries: [
-          { says: 'a no-op' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1z accept1u accept1z~a1 accept1z~a2 accept1u~a2 prepare2 prepare2~a2 prepare2~a3 accept2w accept2w~a2 accept2w~a3',
+        questionStep: 11,
+        answerOptions: [
+          { label: 'a no-op' },
           {
-            says: 'x2',
-            acts: 'accept2z accept2z~a2 accept2z~a3',
-            comes: 'x2 was chosen there already, and so it stays.',
+            label: 'x2',
+            actions: 'accept2z accept2z~a2 accept2z~a3',
+            explanation: 'x2 was chosen there already, and so it stays.',
           },
         ],
-        scene: 'Now p1 begins with slot 2: x2 gets two votes, and x3 one.',
+        introduction: 'Now p1 begins with slot 2: x2 gets two votes, and x3 one.',
         question: 'a2 reports x2 and x3, and a3 reports no vote. What should p2 propose in slot 2?',
         answer:
           'x2, for a vote for it is reported. This p2 takes the slot for a gap, and fills it: x2 and the no-op are both chosen. Some nodes execute x2, and others do not.',
-        reveal: { step: 12, acceptor: 1, ballot: 2 },
+        answerCell: { step: 12, acceptor: 1, ballot: 2 },
       },
     ],
   },
   {
     title: 'When may a slot be trimmed?',
-    scene: 'A log grows, and so acceptors trim it. x1 is going to be chosen in slot 1.',
+    introduction: 'A log grows, and so acceptors trim it. x1 is going to be chosen in slot 1.',
     question:
       'a2 knows that x1 is chosen, and has trimmed slot 1. Now p2 asks for its votes. What should a2 say of slot 1?',
     answer:
@@ -70,17 +70,17 @@ export const LOG_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { slots: 2, ballots: 2, mutants: ['M8'] },
-        acts: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 learnx~a2 prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
-        ask: 8,
-        tries: [
-          { says: 'no vote' },
+        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 learnx~a2 prepare2 prepare2~a2 prepare2~a3 accept2y accept2y~a2 accept2y~a3',
+        questionStep: 8,
+        answerOptions: [
+          { label: 'no vote' },
           {
-            says: 'its vote for x1',
-            acts: 'prepare2~a2 prepare2~a3 accept2x accept2x~a2 accept2x~a3',
-            comes: 'So it does if it keeps the vote. p2 must propose x1, and it stays chosen.',
+            label: 'its vote for x1',
+            actions: 'prepare2~a2 prepare2~a3 accept2x accept2x~a2 accept2x~a3',
+            explanation: 'So it does if it keeps the vote. p2 must propose x1, and it stays chosen.',
           },
         ],
-        reveal: { step: 9, acceptor: 1, ballot: 1 },
+        answerCell: { step: 9, acceptor: 1, ballot: 1 },
       },
     ],
   },

@@ -2,7 +2,7 @@
  * The expected outcome of each lesson run: its length, its first violation, and the step at which
  * safety fails. The lengths match spec/bugs.md.
  */
-export const OUTCOMES: readonly (readonly [
+export const LESSON_OUTCOMES: readonly (readonly [
   lesson: number,
   run: number,
   steps: number,

@@ -9,10 +9,10 @@ import { cannotVoteAt, highestVoteBelow, maxBal } from '../../../model/history.j
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { slotOf } from '../../../model/slots.js';
 import { REGISTER_NAMES } from '../../../model/register.js';
-import { proposalContext, saidIn } from '../../../model/synod.js';
+import { proposalContext, messageHistoryOf } from '../../../model/synod.js';
 import type { Names, PromiseMessage, Vote } from '../../../model/words.js';
 import { sameVote, showVote } from '../../../model/words.js';
-import type { Story } from './story.js';
+import type { Playback } from './story.js';
 import { cellKey } from './table.js';
 
 /**
@@ -21,20 +21,20 @@ import { cellKey } from './table.js';
  */
 export type CellMark = 'answer' | 'here' | 'counted' | 'deciding' | 'wrong';
 
-export interface Focus {
+export interface TableFocus {
   /** The highlighted cells, keyed by `cellKey`. */
   readonly cells: ReadonlyMap<string, CellMark>;
   /**
    * For an accept step, the lower ballots in which another value is chosen or can still be chosen.
    */
-  readonly unsafe: ReadonlySet<number>;
+  readonly unsafeBallots: ReadonlySet<number>;
   readonly note: string;
 }
 
-export const NO_FOCUS: Focus = { cells: new Map(), unsafe: new Set(), note: '' };
+export const NO_FOCUS: TableFocus = { cells: new Map(), unsafeBallots: new Set(), note: '' };
 
 /** The details of a step that determine the highlighted cells. */
-export interface Moment {
+export interface StepDetails {
   readonly kind: 'promise' | 'accept' | 'vote' | 'other';
   readonly acceptor: number | null;
   readonly ballot: number | null;
@@ -44,7 +44,7 @@ export interface Moment {
 }
 
 /** Returns the details of the step that led to the cursor, or null at the start. */
-export function momentAt({ rows, lanes, clusterAt }: Story, cursor: number): Moment | null {
+export function stepDetailsAt({ rows, lanes, clusterAt }: Playback, cursor: number): StepDetails | null {
   const row = rows[cursor - 1];
   if (row === undefined) return null;
   const { shape, ballot, value } = row;
@@ -61,7 +61,7 @@ export function momentAt({ rows, lanes, clusterAt }: Story, cursor: number): Mom
   };
 }
 
-export function focusOf(protocol: Synod, step: Moment, names: Names): Focus {
+export function tableFocusOf(protocol: Synod, step: StepDetails, names: Names): TableFocus {
   const { kind, ballot, value, acceptor } = step;
   if (protocol.slots !== undefined) return focusInLog(protocol, step);
   if (kind === 'accept' && ballot !== null && value !== null)
@@ -81,7 +81,7 @@ export function focusOf(protocol: Synod, step: Moment, names: Names): Focus {
  * Highlights cells in a replicated log's table, whose rows are slots: the slot of a vote, or the
  * slots of the votes that a promise reports.
  */
-function focusInLog(protocol: Synod, { kind, acceptor, ballot, value, after }: Moment): Focus {
+function focusInLog(protocol: Synod, { kind, acceptor, ballot, value, after }: StepDetails): TableFocus {
   const cellOfValue = (votedValue: number): string =>
     cellKey(acceptor!, slotOf(protocol, votedValue) + 1);
   if (kind === 'vote') return { ...NO_FOCUS, cells: new Map([[cellOfValue(value!), 'here']]) };
@@ -96,7 +96,7 @@ function focusInLog(protocol: Synod, { kind, acceptor, ballot, value, after }: M
 }
 
 /** Explains a vote that violates a promise. Returns an empty string for any other vote. */
-function explainVote({ before }: Moment, acceptor: number, ballot: number, names: Names): string {
+function explainVote({ before }: StepDetails, acceptor: number, ballot: number, names: Names): string {
   const { history } = before.acceptors[acceptor]!;
   if (!cannotVoteAt(history, ballot)) return '';
   return `Before this vote the cell read never: ${names.acceptor(acceptor)} was at ballot ${names.ballot(maxBal(history))} already, and the leaders of higher ballots may rely on that.`;
@@ -104,16 +104,16 @@ function explainVote({ before }: Moment, acceptor: number, ballot: number, names
 
 function focusOnAccept(
   protocol: Synod,
-  { before, after }: Moment,
+  { before, after }: StepDetails,
   vote: Vote,
   names: Names,
-): Focus {
+): TableFocus {
   const { heard } = proposalContext(protocol, before, vote);
   const reports = heard.flatMap((promises, acceptor) =>
     promises.map((promise) => ({ acceptor, promise })),
   );
   const highestBallot = Math.max(0, ...reports.map(({ promise }) => promise.vote?.ballot ?? 0));
-  const messageHistory = saidIn(protocol, after);
+  const messageHistory = messageHistoryOf(protocol, after);
   const lowerBallots = Array.from({ length: vote.ballot - 1 }, (_, index) => index + 1);
   const cells = new Map<string, CellMark>();
   for (const { acceptor } of reports)
@@ -129,7 +129,7 @@ function focusOnAccept(
   );
   return {
     cells,
-    unsafe: unsafeBallots,
+    unsafeBallots,
     note: explainAccept(reports, highestBallot, vote, unsafeBallots, names),
   };
 }
@@ -159,11 +159,11 @@ function explainAccept(
 }
 
 function focusOnPromise(
-  { before, after }: Moment,
+  { before, after }: StepDetails,
   acceptor: number,
   ballot: number,
   names: Names,
-): Focus {
+): TableFocus {
   const history = before.acceptors[acceptor]!.history;
   const sentPromises = after.acceptors[acceptor]!.history.promises.filter(
     (promise) => promise.ballot === ballot,
@@ -185,5 +185,5 @@ function focusOnPromise(
   const actualVoteText =
     actualVote === null ? 'it has no vote' : `its highest vote is ${showVote(actualVote, names)}`;
   const note = `${names.acceptor(acceptor)} ${isAccurate ? 'says what the table shows:' : `reports ${showVote(newPromise.vote, names)}, but`} below ballot ${names.ballot(ballot)} ${actualVoteText}.`;
-  return { cells, unsafe: new Set(), note };
+  return { cells, unsafeBallots: new Set(), note };
 }

@@ -1,23 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { runOfLesson } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
-import { frameText, isOfThisMachine, linkText } from '../run/share.js';
-import { outcomeOf, paperText } from './paper.js';
-import { storyOf } from './run.js';
+import { iframeSnippet, isLocalUrl, shareLink } from '../run/share.js';
+import { runOutcomeAt, formatRunTable } from './paper.js';
+import { playbackOfRun } from './run.js';
 
-const playback = storyOf(runOfLesson(LESSONS[8]!.runs[0]));
+const playback = playbackOfRun(runOfLesson(LESSONS[8]!.runs[0]));
 
 describe('exporting a run as text', () => {
   it('names the chosen values and flags a disagreement', () => {
-    expect([9, 10, 17].map((cursor) => outcomeOf(playback, cursor))).toEqual([
-      { isBad: false, text: 'Nothing is chosen.' },
-      { isBad: false, text: 'Chosen: y in ballot 2.' },
-      { isBad: true, text: 'Two values are chosen: y in ballot 2, x in ballot 3.' },
+    expect([9, 10, 17].map((cursor) => runOutcomeAt(playback, cursor))).toEqual([
+      { isUnsafe: false, text: 'Nothing is chosen.' },
+      { isUnsafe: false, text: 'Chosen: y in ballot 2.' },
+      { isUnsafe: true, text: 'Two values are chosen: y in ballot 2, x in ballot 3.' },
     ]);
   });
 
   it('writes a Markdown table with one row per step up to the cursor', () => {
-    const lines = paperText(playback, 10, 'Three acceptors.', 'Markdown').split('\n');
+    const lines = formatRunTable(playback, 10, 'Three acceptors.', 'Markdown').split('\n');
     expect(lines.slice(0, 5)).toEqual([
       'Three acceptors.',
       '',
@@ -36,12 +36,12 @@ describe('exporting a run as text', () => {
   it('escapes Markdown and LaTeX special characters', () => {
     const withSpecialCharacters = {
       ...playback,
-      rows: [{ ...playback.rows[0]!, head: 'a_1 | 50% {x} \\y ~ $', detail: '<b>' }],
+      rows: [{ ...playback.rows[0]!, actionText: 'a_1 | 50% {x} \\y ~ $', resultText: '<b>' }],
     };
-    expect(paperText(withSpecialCharacters, 1, 'T', 'Markdown')).toContain(
+    expect(formatRunTable(withSpecialCharacters, 1, 'T', 'Markdown')).toContain(
       '| 1 | a\\_1 \\| 50% {x} \\\\y ~ $ | \\<b\\> |',
     );
-    expect(paperText(withSpecialCharacters, 1, 'T', 'LaTeX')).toContain(
+    expect(formatRunTable(withSpecialCharacters, 1, 'T', 'LaTeX')).toContain(
       '  1 & a\\_1 $|$ 50\\% \\{x\\} \\textbackslash{}y \\textasciitilde{} \\$ & $<$b$>$ \\\\\n',
     );
   });
@@ -54,10 +54,10 @@ describe('shared links', () => {
   };
 
   it('point to the same step wherever the page is hosted', () => {
-    expect(linkText(locationOf('https://example.org/a/learn.html#lesson=9&at=10&present'))).toBe(
+    expect(shareLink(locationOf('https://example.org/a/learn.html#lesson=9&at=10&present'))).toBe(
       'https://example.org/a/learn.html#lesson=9&at=10',
     );
-    expect(frameText(locationOf('https://example.org/a/learn.html#lesson=9'))).toContain(
+    expect(iframeSnippet(locationOf('https://example.org/a/learn.html#lesson=9'))).toContain(
       'src="https://example.org/a/learn.html#lesson=9&amp;present"',
     );
   });
@@ -68,9 +68,9 @@ describe('shared links', () => {
       'http://127.0.0.1:8080/#lesson=9',
       'http://localhost/#lesson=9',
     ]) {
-      expect(isOfThisMachine(locationOf(href))).toBe(true);
-      expect(frameText(locationOf(href))).toContain('src="page.html#lesson=9&amp;present"');
+      expect(isLocalUrl(locationOf(href))).toBe(true);
+      expect(iframeSnippet(locationOf(href))).toContain('src="page.html#lesson=9&amp;present"');
     }
-    expect(isOfThisMachine(locationOf('https://localhost.example.org/'))).toBe(false);
+    expect(isLocalUrl(locationOf('https://localhost.example.org/'))).toBe(false);
   });
 });

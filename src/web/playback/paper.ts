@@ -1,28 +1,28 @@
 /** Exports a run as a Markdown or LaTeX table of its steps, followed by its outcome. */
 import { modelProfileOf } from '../../../model/profiles.js';
 import { chosenVotes, distinct } from '../../../model/learner.js';
-import { lostUpdate, toldBallots } from '../../../model/properties/register.js';
+import { lostUpdate, observedBallots } from '../../../model/properties/register.js';
 import { slotOf } from '../../../model/slots.js';
-import { saidIn } from '../../../model/synod.js';
-import type { Story } from './story.js';
+import { messageHistoryOf } from '../../../model/synod.js';
+import type { Playback } from './story.js';
 
-export interface Outcome {
+export interface RunOutcome {
   /** True if two values are chosen or an update is lost. */
-  readonly isBad: boolean;
+  readonly isUnsafe: boolean;
   readonly text: string;
 }
 
 /** Summarizes in one sentence what is chosen at the cursor. */
-export function outcomeOf({ protocol, names, clusterAt }: Story, cursor: number): Outcome {
+export function runOutcomeAt({ protocol, names, clusterAt }: Playback, cursor: number): RunOutcome {
   const cluster = clusterAt(cursor);
-  const votes = chosenVotes(saidIn(protocol, cluster));
+  const votes = chosenVotes(messageHistoryOf(protocol, cluster));
   const acknowledgedBallots = modelProfileOf(protocol).allowsUpdates
-    ? toldBallots(protocol, cluster)
+    ? observedBallots(protocol, cluster)
     : [];
   const lostUpdateBallots = lostUpdate(cluster.accepts, acknowledgedBallots, acknowledgedBallots);
   if (lostUpdateBallots !== null)
     return {
-      isBad: true,
+      isUnsafe: true,
       text: `The update of ballot ${lostUpdateBallots[0]} is lost: the value of ballot ${lostUpdateBallots[1]} was made without it.`,
     };
   const isUnsafe =
@@ -33,7 +33,7 @@ export function outcomeOf({ protocol, names, clusterAt }: Story, cursor: number)
     .map(({ value, ballot }) => `${names.value(value)} in ballot ${names.ballot(ballot)}`)
     .join(', ');
   return {
-    isBad: isUnsafe,
+    isUnsafe,
     text:
       votes.length === 0
         ? 'Nothing is chosen.'
@@ -44,7 +44,7 @@ export function outcomeOf({ protocol, names, clusterAt }: Story, cursor: number)
 }
 
 /** The supported export formats. The LaTeX output needs no packages. */
-export type Markup = 'Markdown' | 'LaTeX';
+export type MarkupFormat = 'Markdown' | 'LaTeX';
 
 const COLUMN_TITLES = ['step', 'message', 'what comes of it'];
 
@@ -58,7 +58,7 @@ const LATEX_ESCAPES: Readonly<Record<string, string>> = {
   '|': '$|$',
   '…': '\\dots{}',
 };
-const ESCAPE_BY_FORMAT: Readonly<Record<Markup, (text: string) => string>> = {
+const ESCAPE_BY_FORMAT: Readonly<Record<MarkupFormat, (text: string) => string>> = {
   Markdown: (text) => text.replace(/[\\`*_|<>[\]]/g, '\\$&'),
   LaTeX: (text) =>
     text.replace(
@@ -70,16 +70,16 @@ const ESCAPE_BY_FORMAT: Readonly<Record<Markup, (text: string) => string>> = {
 /**
  * Returns the steps up to the cursor as a table. `title` is a sentence that describes the cluster.
  */
-export function paperText(playback: Story, cursor: number, title: string, markup: Markup): string {
+export function formatRunTable(playback: Playback, cursor: number, title: string, markup: MarkupFormat): string {
   const escape = ESCAPE_BY_FORMAT[markup];
   const rows = playback.rows
     .slice(0, cursor)
-    .map(({ head, detail, news }, index) => [
+    .map(({ actionText, resultText, outcomes }, index) => [
       String(index + 1),
-      escape(head),
-      escape([detail, ...news].join('; ')),
+      escape(actionText),
+      escape([resultText, ...outcomes].join('; ')),
     ]);
-  const outcome = escape(outcomeOf(playback, cursor).text);
+  const outcome = escape(runOutcomeAt(playback, cursor).text);
   if (markup === 'Markdown')
     return [
       escape(title),

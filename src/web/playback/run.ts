@@ -4,47 +4,47 @@ import type { AcceptorSet } from '../../../model/quorum.js';
 import type { Synod, Transition } from '../../../model/synod.js';
 import { proposalContext } from '../../../model/synod.js';
 import type { Names, Reply } from '../../../model/words.js';
-import { stepsOf } from '../../report/text/run.js';
-import type { Act } from '../run/act.js';
-import { showAct } from '../run/act.js';
-import { leaderName, leaderOf, namesIn } from '../run/config.js';
-import type { Config } from '../run/config.js';
-import { lostBy, restartText } from '../run/restart-text.js';
-import type { Played, Run, Taken } from '../run/run.js';
-import { clusterAt, play } from '../run/run.js';
-import type { Lane, Row, Shape, Story } from './story.js';
-import { NOTHING_SAID } from './story.js';
-import { firstBreaks } from '../run/verdicts.js';
+import { describeRunSteps } from '../../report/text/run.js';
+import type { RunAction } from '../run/act.js';
+import { formatRunAction } from '../run/act.js';
+import { leaderName, leaderOf, namesOfConfig } from '../run/config.js';
+import type { ClusterConfig } from '../run/config.js';
+import { describeLostState, describeRestart } from '../run/restart-text.js';
+import type { Execution, Run, ExecutedStep } from '../run/run.js';
+import { clusterAt, executeRun } from '../run/run.js';
+import type { Lane, PlaybackRow, GlyphShape, Playback } from './story.js';
+import { NO_MESSAGES_TEXT } from './story.js';
+import { firstViolationsByStep } from '../run/verdicts.js';
 
-const playbackCache = new WeakMap<Run, Story>();
+const playbackCache = new WeakMap<Run, Playback>();
 
 /** Returns the playback of a run, cached by the run object. */
-export function storyOf(run: Run): Story {
+export function playbackOfRun(run: Run): Playback {
   const cached = playbackCache.get(run);
   if (cached !== undefined) return cached;
-  const execution = play(run);
-  const names = namesIn(run.config);
-  const violationsByStep = firstBreaks(execution);
+  const execution = executeRun(run);
+  const names = namesOfConfig(run.config);
+  const violationsByStep = firstViolationsByStep(execution);
   const causeTracker = new CauseTracker();
-  const rows = execution.steps.map((step, stepIndex): Row => ({
+  const rows = execution.steps.map((step, stepIndex): PlaybackRow => ({
     ...rowOf(execution, step, run.config, names),
-    from: causeTracker.next(execution.protocol, step, stepIndex),
-    breaks: violationsByStep.get(stepIndex + 1) ?? [],
+    causes: causeTracker.record(execution.protocol, step, stepIndex),
+    violations: violationsByStep.get(stepIndex + 1) ?? [],
   }));
-  const playback: Story = {
+  const playback: Playback = {
     protocol: execution.protocol,
     names,
     lanes: lanesOf(run.config, names),
     rows,
-    start: run.config.origin === undefined ? NOTHING_SAID : `as after ${run.config.origin.title}`,
-    brokenAtStart: [...(run.config.origin?.broken ?? []), ...(violationsByStep.get(0) ?? [])],
+    startText: run.config.origin === undefined ? NO_MESSAGES_TEXT : `as after ${run.config.origin.title}`,
+    initialViolations: [...(run.config.origin?.violatedRules ?? []), ...(violationsByStep.get(0) ?? [])],
     clusterAt: (cursor) => clusterAt(execution, cursor),
   };
   playbackCache.set(run, playback);
   return playback;
 }
 
-function lanesOf(config: Config, names: Names): Lane[] {
+function lanesOf(config: ClusterConfig, names: Names): Lane[] {
   const createLanes = (
     count: number,
     role: Lane['role'],
@@ -57,12 +57,12 @@ function lanesOf(config: Config, names: Names): Lane[] {
 }
 
 function rowOf(
-  { protocol }: Played,
-  step: Taken,
-  config: Config,
+  { protocol }: Execution,
+  step: ExecutedStep,
+  config: ClusterConfig,
   names: Names,
-): Omit<Row, 'from' | 'breaks'> {
-  const { act: runAction, transition, before } = step;
+): Omit<PlaybackRow, 'causes' | 'violations'> {
+  const { action: runAction, transition, before } = step;
   const target = runAction.kind === 'lose' ? runAction.delivery : runAction;
   const laneIndex =
     'acceptor' in target ? config.leaders + target.acceptor : leaderOf(config, target.ballot);
@@ -73,34 +73,34 @@ function rowOf(
     shape: shapeOf(runAction, transition),
   };
   if (transition === null) {
-    const detail = 'is lost; it can be sent again';
+    const resultText = 'is lost; it can be sent again';
     return {
       ...commonFields,
-      head: showAct(target, names),
-      detail,
-      sentence: `${showAct(target, names)} ${detail}`,
-      news: [],
+      actionText: formatRunAction(target, names),
+      resultText,
+      sentence: `${formatRunAction(target, names)} ${resultText}`,
+      outcomes: [],
     };
   }
-  const [description] = stepsOf(protocol, { start: before, transitions: [transition] }, names);
+  const [description] = describeRunSteps(protocol, { start: before, transitions: [transition] }, names);
   const stateLossText = describeStateLoss(step, names);
-  const detail = stateLossText === '' ? describeResult(transition, names) : stateLossText;
+  const resultText = stateLossText === '' ? describeResult(transition, names) : stateLossText;
   // In a replicated log, the full sentence for a promise with several votes would not fit, so use
   // the short form.
   if (transition.replies.length > 1)
     return {
       ...commonFields,
-      head: showAct(runAction, names),
-      detail,
-      sentence: `${showAct(runAction, names)}: ${detail}`,
-      news: description!.news,
+      actionText: formatRunAction(runAction, names),
+      resultText,
+      sentence: `${formatRunAction(runAction, names)}: ${resultText}`,
+      outcomes: description!.outcomes,
     };
   return {
     ...commonFields,
-    head: showAct(runAction, names),
-    detail,
+    actionText: formatRunAction(runAction, names),
+    resultText,
     sentence: `${description!.text.replaceAll(' -> ', ' → ')}${stateLossText === '' ? '' : `, ${stateLossText}`}`,
-    news: description!.news,
+    outcomes: description!.outcomes,
   };
 }
 
@@ -109,7 +109,7 @@ function rowOf(
  * string for other steps, or if there is nothing to report.
  */
 function describeStateLoss(
-  { act: runAction, before, after, transition }: Taken,
+  { action: runAction, before, after, transition }: ExecutedStep,
   names: Names,
 ): string {
   if (
@@ -120,8 +120,8 @@ function describeStateLoss(
   const [stateBefore, stateAfter] = [before, after].map(
     ({ acceptors }) => acceptors[runAction.acceptor]!.state,
   );
-  if (runAction.kind === 'crash') return restartText(stateBefore, stateAfter, names);
-  const lossText = lostBy(stateBefore, stateAfter, names);
+  if (runAction.kind === 'crash') return describeRestart(stateBefore, stateAfter, names);
+  const lossText = describeLostState(stateBefore, stateAfter, names);
   return lossText ? `goes on ${lossText}` : '';
 }
 
@@ -160,7 +160,7 @@ function describeReply(reply: Reply, { ballot, value }: Names): string {
   }
 }
 
-const SHAPE_BY_ACTION: Readonly<Record<Exclude<Act['kind'], 'lose'>, Shape>> = {
+const SHAPE_BY_ACTION: Readonly<Record<Exclude<RunAction['kind'], 'lose'>, GlyphShape>> = {
   prepare: 'prepare',
   promise: 'promise',
   accept: 'accept',
@@ -170,7 +170,7 @@ const SHAPE_BY_ACTION: Readonly<Record<Exclude<Act['kind'], 'lose'>, Shape>> = {
   learn: 'other',
 };
 
-function shapeOf(runAction: Act, transition: Transition | null): Shape {
+function shapeOf(runAction: RunAction, transition: Transition | null): GlyphShape {
   if (runAction.kind === 'lose') return 'loss';
   if (transition!.replies.some((reply) => reply.kind === 'nack')) return 'refusal';
   if (runAction.kind === 'act' && transition!.replies.some((reply) => reply.kind === 'accepted'))
@@ -180,49 +180,49 @@ function shapeOf(runAction: Act, transition: Transition | null): Shape {
 
 /** An acceptor's promise or nack, which a leader may count towards a quorum. */
 interface Phase1Reply {
-  readonly at: number;
+  readonly stepIndex: number;
   readonly acceptor: number;
   readonly ballot: number;
 }
 
 /** Tracks sent messages, to find the earlier steps that caused each step. */
 class CauseTracker {
-  private readonly sent = new Map<string, number>();
-  private readonly answers: Phase1Reply[] = [];
+  private readonly stepByMessage = new Map<string, number>();
+  private readonly replies: Phase1Reply[] = [];
 
-  next(
+  record(
     protocol: Synod,
-    { act: runAction, before, transition }: Taken,
+    { action: runAction, before, transition }: ExecutedStep,
     stepIndex: number,
   ): number[] {
     const causeSteps = this.causes(protocol, runAction, before);
     if (runAction.kind === 'prepare' || runAction.kind === 'accept') {
-      const key = showAct(runAction);
-      if (!this.sent.has(key)) this.sent.set(key, stepIndex);
+      const key = formatRunAction(runAction);
+      if (!this.stepByMessage.has(key)) this.stepByMessage.set(key, stepIndex);
     }
     if ('acceptor' in runAction)
       for (const reply of transition!.replies)
         if (reply.kind !== 'accepted')
-          this.answers.push({ at: stepIndex, acceptor: runAction.acceptor, ballot: reply.ballot });
+          this.replies.push({ stepIndex, acceptor: runAction.acceptor, ballot: reply.ballot });
     return causeSteps;
   }
 
-  private causes(protocol: Synod, runAction: Act, before: Taken['before']): number[] {
+  private causes(protocol: Synod, runAction: RunAction, before: ExecutedStep['before']): number[] {
     const target = runAction.kind === 'lose' ? runAction.delivery : runAction;
     if (target.kind === 'promise')
-      return this.where(showAct({ kind: 'prepare', ballot: target.ballot }));
+      return this.sendStepOf(formatRunAction({ kind: 'prepare', ballot: target.ballot }));
     if (target.kind === 'vote')
-      return this.where(showAct({ kind: 'accept', ballot: target.ballot, value: target.value }));
+      return this.sendStepOf(formatRunAction({ kind: 'accept', ballot: target.ballot, value: target.value }));
     if (target.kind !== 'accept') return [];
     const { heard } = proposalContext(protocol, before, target);
     const countedReplies = heard.flatMap((promises, acceptor) =>
-      promises.length === 0 ? [] : (this.answerOf(acceptor, target.ballot) ?? []),
+      promises.length === 0 ? [] : (this.findReply(acceptor, target.ballot) ?? []),
     );
     return earliestQuorum(countedReplies, protocol.quorums.phase1);
   }
 
-  private where(message: string): number[] {
-    const stepIndex = this.sent.get(message);
+  private sendStepOf(message: string): number[] {
+    const stepIndex = this.stepByMessage.get(message);
     return stepIndex === undefined ? [] : [stepIndex];
   }
 
@@ -230,8 +230,8 @@ class CauseTracker {
    * Returns the acceptor's first reply in the ballot. Falls back to its latest reply, for mutant
    * leaders that count other ballots.
    */
-  private answerOf(acceptor: number, ballot: number): Phase1Reply | undefined {
-    const acceptorReplies = this.answers.filter((candidate) => candidate.acceptor === acceptor);
+  private findReply(acceptor: number, ballot: number): Phase1Reply | undefined {
+    const acceptorReplies = this.replies.filter((candidate) => candidate.acceptor === acceptor);
     return (
       acceptorReplies.find((candidate) => candidate.ballot === ballot) ?? acceptorReplies.at(-1)
     );
@@ -246,7 +246,7 @@ function earliestQuorum(
   replies: readonly Phase1Reply[],
   quorums: readonly AcceptorSet[],
 ): number[] {
-  const sortedReplies = [...replies].sort((a, b) => a.at - b.at);
+  const sortedReplies = [...replies].sort((a, b) => a.stepIndex - b.stepIndex);
   const lastNeededIndex = sortedReplies.findIndex((_, lastIndex) =>
     includesQuorum(
       quorums,
@@ -254,6 +254,6 @@ function earliestQuorum(
     ),
   );
   return (lastNeededIndex < 0 ? sortedReplies : sortedReplies.slice(0, lastNeededIndex + 1)).map(
-    ({ at }) => at,
+    ({ stepIndex }) => stepIndex,
   );
 }

@@ -3,19 +3,19 @@
  * its entries come from predicates of the model.
  */
 import { modelProfileOf } from '../../../model/profiles.js';
-import { obstaclesIn } from '../../../model/rules/choosable.js';
+import { createObstacleFinder } from '../../../model/rules/choosable.js';
 import type { Obstacle } from '../../../model/rules/choosable.js';
-import { losableBy } from '../../../model/rules/losable.js';
+import { findLosableUpdate } from '../../../model/rules/losable.js';
 import { cannotVoteAt, maxBal } from '../../../model/history.js';
 import { chosenVotes, distinct } from '../../../model/learner.js';
-import { clusterIn, protocolIn } from '../../../model/properties/log.js';
+import { clusterInSlot, protocolInSlot } from '../../../model/properties/log.js';
 import { slotsOf } from '../../../model/slots.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
-import { lostUpdate, toldBallots } from '../../../model/properties/register.js';
-import { saidIn } from '../../../model/synod.js';
+import { lostUpdate, observedBallots } from '../../../model/properties/register.js';
+import { messageHistoryOf } from '../../../model/synod.js';
 import type { Ballot, Value } from '../../../model/words.js';
 
-export interface Cell {
+export interface BallotCell {
   /**
    * Whether the acceptor `voted` in the ballot, passed it without voting (`never`), or can still
    * vote (`open`).
@@ -24,25 +24,25 @@ export interface Cell {
   /** The values voted for. There are several only if a rule was violated. */
   readonly values: readonly Value[];
   /** True if the acceptor voted after it had already passed the ballot. */
-  readonly isLate: boolean;
+  readonly violatesPromise: boolean;
   /** The ballot of the vote, given only for a replicated log. */
-  readonly votedIn?: Ballot;
+  readonly voteBallot?: Ballot;
 }
 
 export interface BallotRow {
   /** The row's ballot, or its slot number in a replicated log. */
   readonly ballot: Ballot;
   readonly proposed: readonly Value[];
-  readonly cells: readonly Cell[];
+  readonly cells: readonly BallotCell[];
   readonly chosen: readonly Value[];
   /**
    * Whether each value can still be chosen in this row if all nodes obey the rules from now on. It
    * is empty if the acceptors are too far apart to compute this quickly.
    */
-  readonly outlooks: readonly Outlook[];
+  readonly outlooks: readonly ValueOutlook[];
 }
 
-export interface Outlook {
+export interface ValueOutlook {
   readonly value: Value;
   /**
    * `second` means that choosing the value would conflict with a chosen value or lose an update.
@@ -51,17 +51,17 @@ export interface Outlook {
   readonly kind: 'chosen' | 'possible' | 'second' | 'out';
   readonly obstacle: Obstacle | null;
   /** In a register, the ballot whose update would be lost. */
-  readonly loses?: Ballot | undefined;
+  readonly losesUpdateOf?: Ballot | undefined;
 }
 
 export interface BallotTable {
   readonly rows: readonly BallotRow[];
   /** Each acceptor's highest ballot, below which it no longer takes part. */
-  readonly at: readonly Ballot[];
+  readonly highestBallots: readonly Ballot[];
   /** All chosen values, or the chosen ballots for a register. */
   readonly chosen: readonly Value[];
   /** In a register, the ballot whose update is lost. */
-  readonly lost: Ballot | undefined;
+  readonly lostUpdateBallot: Ballot | undefined;
   /** True if the rows are the slots of a replicated log instead of ballots. */
   readonly isLog?: boolean;
 }
@@ -77,13 +77,13 @@ const MAX_VALUES = 4;
  * Returns the ballot table for the last of `states`. If there are more than `MAX_ROWS` ballots, it
  * shows those up to the highest one in use.
  */
-export function tableOf(protocol: Synod, states: readonly Cluster[]): BallotTable {
+export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): BallotTable {
   if (protocol.slots !== undefined) return buildSlotTable(protocol, states);
   const cluster = states.at(-1)!;
-  const messageHistory = saidIn(protocol, cluster);
+  const messageHistory = messageHistoryOf(protocol, cluster);
   const chosen = chosenVotes(messageHistory);
   const isRegister = modelProfileOf(protocol).allowsUpdates;
-  const acknowledgedBallots = isRegister ? toldBallots(protocol, cluster) : [];
+  const acknowledgedBallots = isRegister ? observedBallots(protocol, cluster) : [];
   // A register value is identified by the lower ballot that it derives from, so ballot b has b
   // candidates.
   const candidateValues = (ballot: Ballot): Value[] =>
@@ -92,17 +92,17 @@ export function tableOf(protocol: Synod, states: readonly Cluster[]): BallotTabl
       (_, value) => value,
     );
   const violatingCells = findPromiseViolations(states);
-  const obstacleOf = obstaclesIn(messageHistory, protocol);
-  const outlookOf = (ballot: Ballot, value: Value): Outlook => {
+  const obstacleOf = createObstacleFinder(messageHistory, protocol);
+  const outlookOf = (ballot: Ballot, value: Value): ValueOutlook => {
     const obstacle = obstacleOf({ ballot, value });
     if (chosen.some((vote) => vote.ballot === ballot && vote.value === value))
       return { value, kind: 'chosen', obstacle };
     if (obstacle !== null) return { value, kind: 'out', obstacle };
-    const losesUpdateOf = losableBy(obstacleOf, acknowledgedBallots, { ballot, value });
+    const losesUpdateOf = findLosableUpdate(obstacleOf, acknowledgedBallots, { ballot, value });
     const isConflicting = isRegister
       ? losesUpdateOf !== undefined
       : chosen.some((vote) => vote.value !== value);
-    return { value, kind: isConflicting ? 'second' : 'possible', obstacle, loses: losesUpdateOf };
+    return { value, kind: isConflicting ? 'second' : 'possible', obstacle, losesUpdateOf };
   };
   // An outlook depends on every ballot since the slowest acceptor's, so a large spread is
   // expensive.
@@ -124,14 +124,14 @@ export function tableOf(protocol: Synod, states: readonly Cluster[]): BallotTabl
       proposed: cluster.accepts
         .filter((proposal) => proposal.ballot === ballot)
         .map(({ value }) => value),
-      cells: messageHistory.histories.map((history, acceptor): Cell => {
+      cells: messageHistory.histories.map((history, acceptor): BallotCell => {
         const votes = history.votes
           .filter((vote) => vote.ballot === ballot)
           .map(({ value }) => value);
         return {
           kind: votes.length > 0 ? 'voted' : cannotVoteAt(history, ballot) ? 'never' : 'open',
           values: votes,
-          isLate: violatingCells.has(cellKey(acceptor, ballot)),
+          violatesPromise: violatingCells.has(cellKey(acceptor, ballot)),
         };
       }),
       chosen: chosen.filter((vote) => vote.ballot === ballot).map(({ value }) => value),
@@ -142,9 +142,9 @@ export function tableOf(protocol: Synod, states: readonly Cluster[]): BallotTabl
   });
   return {
     rows,
-    at: messageHistory.histories.map(maxBal),
+    highestBallots: messageHistory.histories.map(maxBal),
     chosen: distinct(chosen.map(({ ballot, value }) => (isRegister ? ballot : value))),
-    lost: lostUpdate(cluster.accepts, acknowledgedBallots, acknowledgedBallots)?.[0],
+    lostUpdateBallot: lostUpdate(cluster.accepts, acknowledgedBallots, acknowledgedBallots)?.[0],
   };
 }
 
@@ -154,12 +154,12 @@ export function tableOf(protocol: Synod, states: readonly Cluster[]): BallotTabl
  */
 function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTable {
   const slotTables = slotsOf(protocol).map((slot) =>
-    tableOf(
-      protocolIn(protocol, states.at(-1)!, slot),
-      states.map((cluster) => clusterIn(protocol, cluster, slot)),
+    buildBallotTable(
+      protocolInSlot(protocol, states.at(-1)!, slot),
+      states.map((cluster) => clusterInSlot(protocol, cluster, slot)),
     ),
   );
-  const rows = slotTables.map(({ rows: ballots, at }, slot): BallotRow => {
+  const rows = slotTables.map(({ rows: ballots, highestBallots }, slot): BallotRow => {
     const toLogValue = (value: Value): Value => slot * (protocol.values / protocol.slots!) + value;
     const outlooks = ballots[0]!.outlooks.map(({ value }) => {
       const valueOutlooks = ballots.map((row) => row.outlooks[value]!);
@@ -168,16 +168,16 @@ function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTabl
         .find((outlook) => outlook !== undefined);
       return { ...(strongestOutlook ?? valueOutlooks.at(-1)!), value: toLogValue(value) };
     });
-    const cells = at.map((_, acceptor): Cell => {
+    const cells = highestBallots.map((_, acceptor): BallotCell => {
       const lastVotedRow = [...ballots]
         .reverse()
         .find((row) => row.cells[acceptor]!.kind === 'voted');
       return lastVotedRow === undefined
-        ? { kind: 'open', values: [], isLate: false }
+        ? { kind: 'open', values: [], violatesPromise: false }
         : {
             ...lastVotedRow.cells[acceptor]!,
             values: lastVotedRow.cells[acceptor]!.values.map(toLogValue),
-            votedIn: lastVotedRow.ballot,
+            voteBallot: lastVotedRow.ballot,
           };
     });
     return {
@@ -191,15 +191,15 @@ function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTabl
   const conflictingRow = rows.find(({ chosen }) => chosen.length > 1);
   return {
     rows,
-    at: slotTables[0]!.at,
+    highestBallots: slotTables[0]!.highestBallots,
     chosen: conflictingRow?.chosen ?? rows.flatMap(({ chosen }) => chosen),
-    lost: undefined,
+    lostUpdateBallot: undefined,
     isLog: true,
   };
 }
 
 /** Returns true if two values are chosen for the same decision. */
-export const isSplit = ({ chosen, isLog, rows }: BallotTable): boolean =>
+export const hasDisagreement = ({ chosen, isLog, rows }: BallotTable): boolean =>
   isLog === true ? rows.some((row) => row.chosen.length > 1) : chosen.length > 1;
 
 export const cellKey = (acceptor: number, ballot: Ballot): string => `${acceptor} ${ballot}`;

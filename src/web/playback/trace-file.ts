@@ -1,14 +1,14 @@
 /** Reads and checks the user's log files in the browser, as `paxcheck check` does. */
-import { isLog } from '../../trace/wire/profiles.js';
+import { isMultiPaxos } from '../../trace/wire/profiles.js';
 import { groupParts } from '../../trace/parts.js';
-import { titleOf } from '../../report/check/check.js';
+import { formatTraceTitle } from '../../report/check/check.js';
 import { TraceError, describeError, traceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
-import { TraceReader, collect } from '../../trace/trace.js';
-import type { TraceStory } from './trace.js';
-import { traceStory } from './trace.js';
+import { TraceReader, collectTrace } from '../../trace/trace.js';
+import type { TracePlayback } from './trace.js';
+import { playbackOfTrace } from './trace.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import { checkNodeLogs, checkTrace, heldLogs } from '../../check/pipeline.js';
+import { checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
 
 export interface LogFile {
   readonly name: string;
@@ -20,26 +20,26 @@ export interface LoadedTrace {
   /** The slot that is shown, for a replicated log. */
   readonly slot: number | undefined;
   /** Null for a replicated log that has no retained slot to draw. */
-  readonly story: TraceStory | null;
+  readonly playback: TracePlayback | null;
   /** The step number of the first violation, or null if there is none. */
-  readonly wrongAt: number | null;
+  readonly firstViolationStep: number | null;
   /** Returns the step number of a trace line, or null if the line is not drawn. */
-  readonly placeOf: (line: number) => number | null;
+  readonly stepOfLine: (line: number) => number | null;
   /**
    * The traces and slots that the user can switch between. `selectedIndex` identifies the one
    * shown.
    */
-  readonly choices: readonly Choice[];
-  readonly chosen: number;
+  readonly choices: readonly TraceChoice[];
+  readonly selectedIndex: number;
 }
 
 /** An entry of the trace selector: one trace, or one slot of a replicated log. */
-export interface Choice {
+export interface TraceChoice {
   readonly title: string;
   readonly show: () => LoadedTrace;
 }
 
-export type Loaded =
+export type LoadResult =
   | { readonly kind: 'loaded'; readonly trace: LoadedTrace }
   | { readonly kind: 'error'; readonly message: string };
 
@@ -50,26 +50,26 @@ const MAX_EVENTS = 300_000;
  * Loads the files and selects the first trace that does not conform, or else the first trace. A
  * parse error is returned with its line and field.
  */
-export async function loadLogs(files: readonly LogFile[]): Promise<Loaded> {
+export async function loadLogs(files: readonly LogFile[]): Promise<LoadResult> {
   try {
     const traces = files.flatMap(({ bytes, name }) => parseTraces(bytes, name));
     rejectRepeatedHeader(traces.filter(({ header }) => header.order === 'total'));
     const results = await checkTraces(traces);
     const choices = results.flatMap((result) => selectorEntries(result, results.length > 1));
-    const traceChoices: readonly Choice[] = choices.map(
-      ({ title, result, slot }, selectedIndex): Choice => ({
+    const traceChoices: readonly TraceChoice[] = choices.map(
+      ({ title, result, slot }, selectedIndex): TraceChoice => ({
         title,
         show: () => ({
           ...prepareForDisplay(result, slot),
           slot,
           choices: traceChoices,
-          chosen: selectedIndex,
+          selectedIndex,
         }),
       }),
     );
     const initialIndex = Math.max(
       0,
-      choices.findIndex(({ isWrong }) => isWrong),
+      choices.findIndex(({ hasProblem }) => hasProblem),
     );
     return { kind: 'loaded', trace: traceChoices[initialIndex]!.show() };
   } catch (error) {
@@ -114,7 +114,7 @@ async function checkTraces(traces: readonly Trace[]): Promise<CheckResult[]> {
     .filter(({ header }) => header.order === 'total')
     .map((trace) => checkTrace(trace, 'log'));
   const runs = groupParts(traces.filter(({ header }) => header.order !== 'total'));
-  const perNodeResults = runs.map((run) => checkNodeLogs(heldLogs(run), 'log'));
+  const perNodeResults = runs.map((run) => checkNodeLogs(toNodeLogs(run), 'log'));
   return [...totalOrderResults, ...(await Promise.all(perNodeResults))];
 }
 
@@ -122,7 +122,7 @@ interface SelectorEntry {
   readonly title: string;
   readonly result: CheckResult;
   readonly slot: number | undefined;
-  readonly isWrong: boolean;
+  readonly hasProblem: boolean;
 }
 
 /**
@@ -130,7 +130,7 @@ interface SelectorEntry {
  * their findings.
  */
 function selectorEntries(result: CheckResult, isOneOfMany: boolean): SelectorEntry[] {
-  const traceTitle = `${result.verdict}${isOneOfMany ? `: ${titleOf(result)}` : ''}`;
+  const traceTitle = `${result.verdict}${isOneOfMany ? `: ${formatTraceTitle(result)}` : ''}`;
   const violatingSlots = new Set(
     result.findings.flatMap(({ slot, severity }) =>
       slot === undefined || severity === 'warning' ? [] : [slot],
@@ -139,13 +139,13 @@ function selectorEntries(result: CheckResult, isOneOfMany: boolean): SelectorEnt
   const candidateSlots = new Set([...violatingSlots, ...(result.slots?.keys() ?? [])]);
   const slots = [...candidateSlots].filter((slot) => result.slots?.has(slot));
   const hasProblem = result.verdict !== 'conforms';
-  if (!isLog(result.trace.header) || slots.length === 0)
-    return [{ title: traceTitle, result, slot: undefined, isWrong: hasProblem }];
+  if (!isMultiPaxos(result.trace.header) || slots.length === 0)
+    return [{ title: traceTitle, result, slot: undefined, hasProblem }];
   return slots.slice(0, MAX_SLOTS).map((slot): SelectorEntry => ({
     title: `slot ${slot}${violatingSlots.has(slot) ? ' (wrong)' : ''}, ${traceTitle}`,
     result,
     slot,
-    isWrong: hasProblem,
+    hasProblem,
   }));
 }
 
@@ -155,7 +155,7 @@ const MAX_SLOTS = 200;
 function parseTraces(bytes: Uint8Array, name: string): Trace[] {
   const traces: Trace[] = [];
   const reader = new TraceReader(name, (context, place) =>
-    collect(context, place, MAX_EVENTS, (trace) => traces.push(trace)),
+    collectTrace(context, place, MAX_EVENTS, (trace) => traces.push(trace)),
   );
   reader.push(bytes);
   reader.end();
@@ -165,10 +165,10 @@ function parseTraces(bytes: Uint8Array, name: string): Trace[] {
 function prepareForDisplay(
   result: CheckResult,
   slot: number | undefined,
-): Omit<LoadedTrace, 'slot' | 'choices' | 'chosen'> {
+): Omit<LoadedTrace, 'slot' | 'choices' | 'selectedIndex'> {
   // A register trace is drawn in the form in which the checker sees it.
-  const trace = isLog(result.trace.header) ? result.slots?.get(slot ?? -1) : result.trace;
-  if (trace === undefined) return { result, story: null, wrongAt: null, placeOf: () => null };
+  const trace = isMultiPaxos(result.trace.header) ? result.slots?.get(slot ?? -1) : result.trace;
+  if (trace === undefined) return { result, playback: null, firstViolationStep: null, stepOfLine: () => null };
   const stepOfLine = (traceLine: number): number | null => {
     const eventIndex = trace.events.findIndex((traced) => traced.line === traceLine);
     return eventIndex < 0 ? null : eventIndex + 1;
@@ -185,8 +185,8 @@ function prepareForDisplay(
       : relevantFindings.find((finding) => stepOfLine(finding.line) !== null)?.line;
   return {
     result,
-    story: traceStory(relevantFindings, trace),
-    wrongAt: line === undefined ? null : stepOfLine(line),
-    placeOf: stepOfLine,
+    playback: playbackOfTrace(relevantFindings, trace),
+    firstViolationStep: line === undefined ? null : stepOfLine(line),
+    stepOfLine,
   };
 }

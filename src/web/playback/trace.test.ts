@@ -2,22 +2,22 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { chosenValues, chosenVotes } from '../../../model/learner.js';
 import { slotOf } from '../../../model/slots.js';
-import { saidIn } from '../../../model/synod.js';
+import { messageHistoryOf } from '../../../model/synod.js';
 import type { Consequence } from '../../check/diagnosis/cost.js';
-import { readAct } from '../run/act.js';
-import { DEFAULT_CONFIG, configFrom } from '../run/config.js';
-import { caseCommand, inputsOf, traceText } from '../run/export.js';
+import { parseRunAction } from '../run/act.js';
+import { DEFAULT_CONFIG, configFromOrigin } from '../run/config.js';
+import { driveCommandFor, acceptorInputs, serializeRunAsTrace } from '../run/export.js';
 import { runOfLesson } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
-import type { Origin } from '../run/origin.js';
-import { runOfCost } from '../run/origin.js';
-import { FIRST_STATE, lengthOf, runOf, update } from '../views/page-state.js';
+import type { TraceOrigin } from '../run/origin.js';
+import { impactRunOf } from '../run/origin.js';
+import { INITIAL_PAGE_STATE, stepCountOf, currentRun, reducePageState } from '../views/page-state.js';
 import type { Run } from '../run/run.js';
-import { clusterAt, play } from '../run/run.js';
-import { storyOf } from './run.js';
-import { shortestRun } from '../run/shortest.js';
+import { clusterAt, executeRun } from '../run/run.js';
+import { playbackOfRun } from './run.js';
+import { findShortestRun } from '../run/shortest.js';
 import { followersOf } from './story.js';
-import { tableOf } from './table.js';
+import { buildBallotTable } from './table.js';
 import type { LoadedTrace } from './trace-file.js';
 import { loadLogs } from './trace-file.js';
 
@@ -67,33 +67,33 @@ describe("loading a user's trace", () => {
 
   it("opens at the first violation, with the checker's state [A1]", async () => {
     const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
-    expect(trace.wrongAt).toBe(14);
-    const playback = trace.story!;
+    expect(trace.firstViolationStep).toBe(14);
+    const playback = trace.playback!;
     // The acceptors are symmetric, so which one it is depends on the run stored in the corpus.
     expect(playback.rows[13]).toMatchObject({
-      head: expect.stringMatching(/^a\d promise 3, vote 1 "x"$/) as string,
-      detail: 'line 15',
+      actionText: expect.stringMatching(/^a\d promise 3, vote 1 "x"$/) as string,
+      resultText: 'line 15',
       shape: 'promise',
-      breaks: ['promise-reports-highest-vote'],
+      violations: ['promise-reports-highest-vote'],
     });
     expect(playback.lanes.map(({ id }) => id)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3', 'l1', 'l2']);
-    const state = update(FIRST_STATE, { kind: 'load', trace });
-    expect([state.cursor, lengthOf(state)]).toEqual([14, playback.rows.length]);
-    expect(update(update(state, { kind: 'move', by: -1 }), { kind: 'nextBreak' }).cursor).toBe(14);
+    const state = reducePageState(INITIAL_PAGE_STATE, { kind: 'load', trace });
+    expect([state.cursor, stepCountOf(state)]).toEqual([14, playback.rows.length]);
+    expect(reducePageState(reducePageState(state, { kind: 'move', by: -1 }), { kind: 'nextBreak' }).cursor).toBe(14);
     // A loaded trace is fixed, so the user cannot take steps in it.
-    expect(update(state, { kind: 'take', act: readAct('prepare1')! })).toBe(state);
-    expect(update(state, { kind: 'load', trace: null })).toMatchObject({ trace: null, cursor: 0 });
+    expect(reducePageState(state, { kind: 'take', action: parseRunAction('prepare1')! })).toBe(state);
+    expect(reducePageState(state, { kind: 'load', trace: null })).toMatchObject({ trace: null, cursor: 0 });
   });
 
   it('shows each violating slot of a replicated log separately', async () => {
     const trace = await loadCorpusTrace('rejected/rule-agreement-broken-multi.ndjson');
     const { first } = trace.result;
     expect(trace.choices.map(({ title }) => title)[0]).toBe(`slot ${first!.slot} (wrong), unsafe`);
-    expect(trace.chosen).toBe(0);
-    expect(trace.wrongAt).toBe(trace.placeOf(first!.line));
-    expect(trace.story!.rows[trace.wrongAt! - 1]!.breaks).toEqual(['agreement']);
+    expect(trace.selectedIndex).toBe(0);
+    expect(trace.firstViolationStep).toBe(trace.stepOfLine(first!.line));
+    expect(trace.playback!.rows[trace.firstViolationStep! - 1]!.violations).toEqual(['agreement']);
     // The trace already contains the disagreement, so there is no further impact to show.
-    expect(runOfCost(trace.result.consequence!, 'line 8')).toBeNull();
+    expect(impactRunOf(trace.result.consequence!, 'line 8')).toBeNull();
   });
 
   it('selects the first non-conforming trace of a file, and offers the others', async () => {
@@ -104,8 +104,8 @@ describe("loading a user's trace", () => {
     ].map((file) => new TextDecoder().decode(bytesOf(file)));
     const file = await loadText(texts.join(''));
     if (file.kind === 'error') throw new Error(file.message);
-    const { choices, chosen, result } = file.trace;
-    expect([choices.map(({ title }) => title), chosen, result.trace.header.id]).toEqual([
+    const { choices, selectedIndex, result } = file.trace;
+    expect([choices.map(({ title }) => title), selectedIndex, result.trace.header.id]).toEqual([
       [
         expect.stringMatching(/^conforms: own.ndjson:1 /),
         expect.stringMatching(/^unsafe: own.ndjson:\d+ \(mutant-A1\)$/),
@@ -115,17 +115,17 @@ describe("loading a user's trace", () => {
       'mutant-A1',
     ]);
     const otherTrace = choices[2]!.show();
-    expect([otherTrace.chosen, otherTrace.result.first!.rule, otherTrace.choices]).toEqual([
+    expect([otherTrace.selectedIndex, otherTrace.result.first!.rule, otherTrace.choices]).toEqual([
       2,
       'agreement',
       choices,
     ]);
-    expect(choices[0]!.show()).toMatchObject({ chosen: 0, wrongAt: null });
+    expect(choices[0]!.show()).toMatchObject({ selectedIndex: 0, firstViolationStep: null });
   });
 
   it('does not mark warnings as violations, and labels deviations as such', async () => {
     const violationsIn = async (file: string): Promise<string[]> =>
-      (await loadCorpusTrace(file)).story!.rows.flatMap(({ breaks }) => breaks);
+      (await loadCorpusTrace(file)).playback!.rows.flatMap(({ violations }) => violations);
     expect(
       (await loadCorpusTrace('accepted/rule-needless-refusal-broken.ndjson')).result.findings,
     ).toMatchObject([{ severity: 'warning' }]);
@@ -146,20 +146,20 @@ describe("loading a user's trace", () => {
         .decode(bytesOf('rejected/mutant-A1.ndjson'))
         .replaceAll('"y"', '"\u202eevil"'),
     );
-    const { rows, names } = (result.kind === 'loaded' ? result.trace.story : null)!;
+    const { rows, names } = (result.kind === 'loaded' ? result.trace.playback : null)!;
     expect(JSON.stringify([rows, names.value(0), names.value(1)])).not.toContain('\u202e');
-    expect(rows[10]!.news).toEqual(['l2 decided "\\u202eevil"']);
+    expect(rows[10]!.outcomes).toEqual(['l2 decided "\\u202eevil"']);
   });
 
   it('shows the same state whether a step is reached forwards or backwards', async () => {
-    const { story: playback } = await loadCorpusTrace('rejected/mutant-A1.ndjson');
+    const { playback } = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     const statesForward = playback!.rows.map((_, at) => playback!.clusterAt(at + 1));
-    const { story: freshPlayback } = await loadCorpusTrace('rejected/mutant-A1.ndjson');
+    const { playback: freshPlayback } = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     const statesBackward = playback!.rows
       .map((_, at) => freshPlayback!.clusterAt(playback!.rows.length - at))
       .reverse();
     expect(statesBackward).toEqual(statesForward);
-    expect(tableOf(playback!.protocol, [statesForward.at(-1)!]).chosen).toHaveLength(2);
+    expect(buildBallotTable(playback!.protocol, [statesForward.at(-1)!]).chosen).toHaveLength(2);
   });
 
   it('opens corpus traces at the violation that `check` reports, with causes before their effects', async () => {
@@ -169,30 +169,30 @@ describe("loading a user's trace", () => {
         (_, index) => index % CORPUS_STRIDE === 0,
       )) {
         const {
-          story: playback,
+          playback,
           result,
-          wrongAt,
-          placeOf,
+          firstViolationStep,
+          stepOfLine,
         } = await loadCorpusTrace(`${folder}/${file}`);
         if (playback === null) continue;
         drawnCount++;
-        if (wrongAt !== null) violatingCount++;
+        if (firstViolationStep !== null) violatingCount++;
         if (result.log === undefined)
-          expect(wrongAt).toBe(result.first === undefined ? null : placeOf(result.first.line));
+          expect(firstViolationStep).toBe(result.first === undefined ? null : stepOfLine(result.first.line));
         else
-          expect(playback.rows.findIndex(({ breaks }) => breaks.length > 0)).toBe(
-            (wrongAt ?? 0) - 1,
+          expect(playback.rows.findIndex(({ violations }) => violations.length > 0)).toBe(
+            (firstViolationStep ?? 0) - 1,
           );
-        playback.rows.forEach(({ from, lane }, at) => {
-          expect(from.every((cause) => cause < at)).toBe(true);
+        playback.rows.forEach(({ causes, lane }, at) => {
+          expect(causes.every((cause) => cause < at)).toBe(true);
           expect(playback.lanes[lane]).toBeDefined();
         });
         expect(followersOf(playback.rows).flat()).toHaveLength(
-          playback.rows.flatMap(({ from }) => from).length,
+          playback.rows.flatMap(({ causes }) => causes).length,
         );
         if (playback.rows.length > 0)
           expect(
-            tableOf(playback.protocol, [playback.clusterAt(playback.rows.length)]).rows.length,
+            buildBallotTable(playback.protocol, [playback.clusterAt(playback.rows.length)]).rows.length,
           ).toBeGreaterThanOrEqual(0);
       }
     }
@@ -272,10 +272,10 @@ describe('per-node log files', () => {
         1,
         profile === 'multi' ? 7 : undefined,
       ]);
-      expect(trace.story!.rows[trace.wrongAt! - 1]).toMatchObject({ detail: 'n2.ndjson:4' });
-      expect(trace.story!.originAt(trace.wrongAt!)).toMatchObject({ title: 'line 4 of n2.ndjson' });
+      expect(trace.playback!.rows[trace.firstViolationStep! - 1]).toMatchObject({ resultText: 'n2.ndjson:4' });
+      expect(trace.playback!.originAt(trace.firstViolationStep!)).toMatchObject({ title: 'line 4 of n2.ndjson' });
       // `lineAt` returns the event without abbreviation.
-      expect(trace.story!.lineAt(trace.wrongAt!)).toMatch(
+      expect(trace.playback!.lineAt(trace.firstViolationStep!)).toMatch(
         /^n2\.ndjson, line 4:\n\{"at":"n2","kind":"promise","ballot":2,"votes":\[\]/,
       );
     },
@@ -337,10 +337,10 @@ describe('verdicts shown for a trace', () => {
     ];
     const result = await loadText(traceTextOf('register', events));
     if (result.kind === 'error') throw new Error(result.message);
-    const { story: playback } = result.trace;
+    const { playback } = result.trace;
     expect([
       result.trace.result.verdict,
-      tableOf(playback!.protocol, [playback!.clusterAt(playback!.rows.length)]).chosen.length,
+      buildBallotTable(playback!.protocol, [playback!.clusterAt(playback!.rows.length)]).chosen.length,
     ]).toEqual(['conforms', 1]);
     // These are the same events with decisions added, declared as a single-decree trace.
     const decided = (value: string): object => ({ at: 'p1', kind: 'decided', value });
@@ -360,26 +360,26 @@ describe('verdicts shown for a trace', () => {
 describe('continuing from a trace', () => {
   it('lists the earlier violations and plays their safety impact', async () => {
     const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
-    const origin = trace.story!.originAt(trace.wrongAt!) as Origin;
-    expect(origin.broken).toContain('promise-reports-highest-vote');
-    expect(storyOf({ config: configFrom(origin), acts: [] }).brokenAtStart).toContain(
+    const origin = trace.playback!.originAt(trace.firstViolationStep!) as TraceOrigin;
+    expect(origin.violatedRules).toContain('promise-reports-highest-vote');
+    expect(playbackOfRun({ config: configFromOrigin(origin), actions: [] }).initialViolations).toContain(
       'promise-reports-highest-vote',
     );
-    expect((trace.story!.originAt(5) as Origin).broken).toEqual([]);
-    const impactRun = runOfCost(trace.result.consequence!, 'line 15')!;
-    const state = update(update(FIRST_STATE, { kind: 'load', trace }), {
+    expect((trace.playback!.originAt(5) as TraceOrigin).violatedRules).toEqual([]);
+    const impactRun = impactRunOf(trace.result.consequence!, 'line 15')!;
+    const state = reducePageState(reducePageState(INITIAL_PAGE_STATE, { kind: 'load', trace }), {
       kind: 'goOn',
       ...impactRun,
     });
-    const execution = play(runOf(state));
+    const execution = executeRun(currentRun(state));
     expect([
       execution.steps.length,
-      chosenValues(saidIn(execution.protocol, clusterAt(execution, execution.steps.length))).length,
-    ]).toEqual([impactRun.acts.length, 2]);
+      chosenValues(messageHistoryOf(execution.protocol, clusterAt(execution, execution.steps.length))).length,
+    ]).toEqual([impactRun.actions.length, 2]);
   });
 
-  const originAt = (trace: LoadedTrace, cursor: number): Origin => {
-    const origin = trace.story!.originAt(cursor);
+  const originAt = (trace: LoadedTrace, cursor: number): TraceOrigin => {
+    const origin = trace.playback!.originAt(cursor);
     if (typeof origin === 'string') throw new Error(origin);
     return origin;
   };
@@ -394,8 +394,8 @@ describe('continuing from a trace', () => {
         first!.line,
         'disagreement',
       ]);
-      const run: Run = { config: configFrom(originAt(trace, trace.wrongAt!)), acts: [] };
-      const search = shortestRun({ run, from: 0, goal: { kind: 'disagreement' } });
+      const run: Run = { config: configFromOrigin(originAt(trace, trace.firstViolationStep!)), actions: [] };
+      const search = findShortestRun({ run, from: 0, goal: { kind: 'disagreement' } });
       let step = search.next();
       while (!step.done) step = search.next();
       const outcome = step.value;
@@ -404,10 +404,10 @@ describe('continuing from a trace', () => {
         { kind: 'disagreement' }
       >;
       if (outcome.kind !== 'found') throw new Error(outcome.kind);
-      expect(outcome.acts).toHaveLength(checkerRun.transitions.length);
-      const after = play({ ...run, acts: outcome.acts.map((text) => readAct(text)!) });
+      expect(outcome.actions).toHaveLength(checkerRun.transitions.length);
+      const after = executeRun({ ...run, actions: outcome.actions.map((text) => parseRunAction(text)!) });
       expect(
-        chosenValues(saidIn(after.protocol, clusterAt(after, after.steps.length))),
+        chosenValues(messageHistoryOf(after.protocol, clusterAt(after, after.steps.length))),
       ).toHaveLength(2);
     },
   );
@@ -415,42 +415,42 @@ describe('continuing from a trace', () => {
   it("starts with the trace's votes, promises and names, and adds a fresh ballot", async () => {
     const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     const origin = originAt(trace, 14);
-    expect([origin.title, origin.leaders, origin.named]).toEqual([
+    expect([origin.title, origin.leaders, origin.displayNames]).toEqual([
       'line 15 of mutant-A1',
       ['p1', 'p2'],
       { acceptors: ['a1', 'a2', 'a3'], ballots: ['1', '2', '3', '4'], values: ['x', 'y'] },
     ]);
     expect(origin.start.acceptors.map(({ history }) => history.votes)).toEqual(
-      trace.story!.clusterAt(14).acceptors.map(({ history }) => history.votes),
+      trace.playback!.clusterAt(14).acceptors.map(({ history }) => history.votes),
     );
-    const playback = storyOf({ config: configFrom(origin), acts: [readAct('prepare4')!] });
-    expect([playback.start, playback.rows[0]!.head]).toEqual([
+    const playback = playbackOfRun({ config: configFromOrigin(origin), actions: [parseRunAction('prepare4')!] });
+    expect([playback.startText, playback.rows[0]!.actionText]).toEqual([
       'as after line 15 of mutant-A1',
       'prepare(4)',
     ]);
     expect(originAt(trace, 0).start.accepts).toEqual([]);
-    const state = update(update(FIRST_STATE, { kind: 'load', trace }), { kind: 'goOn', origin });
-    expect([state.trace, state.cursor, lengthOf(state)]).toEqual([null, 0, 0]);
-    const searchedState = update(state, {
+    const state = reducePageState(reducePageState(INITIAL_PAGE_STATE, { kind: 'load', trace }), { kind: 'goOn', origin });
+    expect([state.trace, state.cursor, stepCountOf(state)]).toEqual([null, 0, 0]);
+    const searchedState = reducePageState(state, {
       kind: 'open',
-      run: { ...runOf(state), acts: [readAct('prepare4')!] },
+      run: { ...currentRun(state), actions: [parseRunAction('prepare4')!] },
       cursor: 1,
       lesson: null,
       notice: null,
     });
-    expect(update(searchedState, { kind: 'goBack' })).toMatchObject({
+    expect(reducePageState(searchedState, { kind: 'goBack' })).toMatchObject({
       trace,
       cursor: 14,
-      left: null,
+      sourceTrace: null,
     });
-    expect(runOf(update(state, { kind: 'clear' })).config).toBe(DEFAULT_CONFIG);
+    expect(currentRun(reducePageState(state, { kind: 'clear' })).config).toBe(DEFAULT_CONFIG);
   });
 
   it('explains that it cannot continue if events may be missing or the state is too large', async () => {
     const text = new TextDecoder().decode(bytesOf('rejected/mutant-A1.ndjson'));
     const originOf = async (changedText: string) => {
       const result = await loadText(changedText);
-      return result.kind === 'error' ? result.message : result.trace.story!.originAt(14);
+      return result.kind === 'error' ? result.message : result.trace.playback!.originAt(14);
     };
     expect(
       await originOf(text.replace(/"complete":\[[^\]]*\]/, '"complete":["accept"]')),
@@ -479,13 +479,13 @@ describe('export', () => {
     for (const { runs } of LESSONS) {
       for (const lessonRun of runs) {
         const run = runOfLesson(lessonRun);
-        const result = await loadText(traceText(run, 'a lesson'));
+        const result = await loadText(serializeRunAsTrace(run, 'a lesson'));
         if (result.kind === 'error') throw new Error(result.message);
-        const execution = play(run);
+        const execution = executeRun(run);
         const finalCluster = clusterAt(execution, execution.steps.length);
         const { protocol } = execution;
         const chosen = new Set(
-          chosenVotes(saidIn(protocol, finalCluster)).map(({ value }) => value),
+          chosenVotes(messageHistoryOf(protocol, finalCluster)).map(({ value }) => value),
         );
         const slots = new Set([...chosen].map((value) => slotOf(protocol, value)));
         if (chosen.size > slots.size) expect(result.trace.result.verdict).toBe('unsafe');
@@ -494,7 +494,7 @@ describe('export', () => {
         // The page shows a replicated log one slot at a time, so the total votes cannot be
         // compared.
         if (protocol.slots !== undefined) continue;
-        const { story: playback } = result.trace;
+        const { playback } = result.trace;
         const after = playback!.clusterAt(playback!.rows.length);
         expect(after.acceptors.map(({ history }) => history.votes.length)).toEqual(
           finalCluster.acceptors.map(({ history }) => history.votes.length),
@@ -506,14 +506,14 @@ describe('export', () => {
   it("lists an acceptor's inputs in the syntax of `drive --inputs`", async () => {
     const run: Run = {
       config: DEFAULT_CONFIG,
-      acts: 'prepare1 prepare1~a1 crash~a1 prepare2 lose:prepare2~a1 prepare2~a2 accept1x'
+      actions: 'prepare1 prepare1~a1 crash~a1 prepare2 lose:prepare2~a1 prepare2~a2 accept1x'
         .split(' ')
         .slice(0, 6)
-        .map((text) => readAct(text)!),
+        .map((text) => parseRunAction(text)!),
     };
-    expect(inputsOf(run, 0, 6)).toBe('prepare(1); crash and restart');
-    expect(inputsOf(run, 0, 2)).toBe('prepare(1)');
-    expect(inputsOf(run, 2, 6)).toBeNull();
-    expect(caseCommand('prepare(1)')).toBe('paxcheck drive --inputs "prepare(1)" -- ./my-adapter');
+    expect(acceptorInputs(run, 0, 6)).toBe('prepare(1); crash and restart');
+    expect(acceptorInputs(run, 0, 2)).toBe('prepare(1)');
+    expect(acceptorInputs(run, 2, 6)).toBeNull();
+    expect(driveCommandFor('prepare(1)')).toBe('paxcheck drive --inputs "prepare(1)" -- ./my-adapter');
   });
 });

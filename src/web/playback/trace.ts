@@ -2,28 +2,28 @@
 import { synod, initialCluster } from '../../../model/synod.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Names } from '../../../model/words.js';
-import { benchFor } from '../../check/rules/context.js';
-import type { Bench } from '../../check/rules/context.js';
+import { createCheckerContext } from '../../check/rules/context.js';
+import type { CheckerContext } from '../../check/rules/context.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import { compile } from '../../check/rules/compile.js';
-import type { Compiled } from '../../check/rules/compile.js';
-import { judge } from '../../check/rules/judge.js';
-import { causesOf } from '../../convert/causes.js';
-import { describeEvent, describeLogged } from '../../report/text/event.js';
-import { lineText } from '../../report/check/places.js';
+import { compileTrace } from '../../check/rules/compile.js';
+import type { CompiledTrace } from '../../check/rules/compile.js';
+import { checkEvent } from '../../check/rules/judge.js';
+import { findSingleDecreeCauses } from '../../convert/causes.js';
+import { describeEvent, describeEventWithSource } from '../../report/text/event.js';
+import { formatLineReference } from '../../report/check/places.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
-import { placeIn } from '../../trace/trace.js';
-import { printable } from '../../trace/parse/show.js';
+import { positionInTrace } from '../../trace/trace.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
-import type { Origin } from '../run/origin.js';
-import { originOf } from '../run/origin.js';
-import type { Lane, Row, Shape, Story } from './story.js';
-import { NOTHING_SAID, brokenUpTo } from './story.js';
+import type { TraceOrigin } from '../run/origin.js';
+import { traceOriginOf } from '../run/origin.js';
+import type { Lane, PlaybackRow, GlyphShape, Playback } from './story.js';
+import { NO_MESSAGES_TEXT, violationsUpTo } from './story.js';
 
 /** The maximum number of node lanes that fit in the diagram. */
 const MAX_LANES = 24;
 
-const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], Shape>>> = {
+const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], GlyphShape>>> = {
   prepare: 'prepare',
   promise: 'promise',
   accept: 'accept',
@@ -33,7 +33,7 @@ const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], Shape>>> = {
   restart: 'act',
 };
 
-export interface TraceStory extends Story {
+export interface TracePlayback extends Playback {
   /**
    * Returns the location and full JSON of the event at the cursor, which the page otherwise
    * abbreviates.
@@ -43,15 +43,15 @@ export interface TraceStory extends Story {
    * Returns the starting point for a run that continues from the cursor, or a message that explains
    * why there is none.
    */
-  readonly originAt: (cursor: number) => Origin | string;
+  readonly originAt: (cursor: number) => TraceOrigin | string;
 }
 
 /** Builds the playback of a single-decree trace, marking the lines of the given findings. */
-export function traceStory(findings: CheckResult['findings'], trace: Trace): TraceStory {
-  const compiled = compile(trace);
+export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace): TracePlayback {
+  const compiled = compileTrace(trace);
   const names = displayNames(compiled);
   const lanes = lanesOf(trace);
-  const causes = causesOf(compiled);
+  const causes = findSingleDecreeCauses(compiled);
   const violationsByLine = new Map<number, string[]>();
   for (const { line, rule, severity } of findings)
     violationsByLine.set(line, [
@@ -59,11 +59,11 @@ export function traceStory(findings: CheckResult['findings'], trace: Trace): Tra
       severity === 'deviation' ? `${rule} (a deviation)` : rule,
     ]);
   const laneByNode = new Map(lanes.map(({ id }, index) => [id, index]));
-  const rows = trace.events.map((traced, eventIndex): Row => ({
+  const rows = trace.events.map((traced, eventIndex): PlaybackRow => ({
     ...rowOf(traced, compiled, trace),
     lane: laneByNode.get(traced.event.at) ?? lanes.length - 1,
-    from: causes[eventIndex]!,
-    breaks: violationsByLine.get(traced.line) ?? [],
+    causes: causes[eventIndex]!,
+    violations: violationsByLine.get(traced.line) ?? [],
   }));
   const protocol = synod(
     compiled.acceptors.length,
@@ -72,43 +72,43 @@ export function traceStory(findings: CheckResult['findings'], trace: Trace): Tra
     { quorums: compiled.quorums },
   );
   const replay = new TraceReplay(compiled, initialCluster(protocol));
-  const basePlayback: Omit<Story, 'clusterAt'> = {
+  const basePlayback: Omit<Playback, 'clusterAt'> = {
     protocol,
     names,
     lanes,
     rows,
-    start: NOTHING_SAID,
-    brokenAtStart: violationsByLine.get(trace.headerLine) ?? [],
+    startText: NO_MESSAGES_TEXT,
+    initialViolations: violationsByLine.get(trace.headerLine) ?? [],
   };
   return {
     ...basePlayback,
-    clusterAt: (cursor) => replay.at(cursor),
+    clusterAt: (cursor) => replay.clusterAt(cursor),
     lineAt: (cursor) => fullLineText(trace, cursor),
     originAt: (cursor) => {
       const origin = replay.originAt(cursor);
       return typeof origin === 'string'
         ? origin
-        : { ...origin, broken: brokenUpTo(basePlayback, cursor).map(({ name }) => name) };
+        : { ...origin, violatedRules: violationsUpTo(basePlayback, cursor).map(({ name }) => name) };
     },
   };
 }
 
 /** Names a trace line, as in `line 15 of run.ndjson`. */
 export function titleOfLine(trace: Trace, line: number = trace.headerLine): string {
-  const place = placeIn(trace, line);
+  const place = positionInTrace(trace, line);
   return `line ${place.line} of ${trace.places === undefined ? (trace.header.id ?? place.file) : place.file}`;
 }
 
 function fullLineText(trace: Trace, cursor: number): string {
   const traced = trace.events[cursor - 1];
-  const { file, line } = placeIn(trace, traced?.line ?? trace.headerLine);
-  return `${file}, line ${line}:\n${printable(JSON.stringify(traced?.event ?? trace.header))}`;
+  const { file, line } = positionInTrace(trace, traced?.line ?? trace.headerLine);
+  return `${file}, line ${line}:\n${toPrintable(JSON.stringify(traced?.event ?? trace.header))}`;
 }
 
 /** Returns the trace's display names, without the quotes around values that are a single word. */
-const displayNames = ({ names }: Compiled): Names => ({
+const displayNames = ({ names }: CompiledTrace): Names => ({
   ...names,
-  value: (value) => printable(names.value(value)).replace(/^"(\w+)"$/, '$1'),
+  value: (value) => toPrintable(names.value(value)).replace(/^"(\w+)"$/, '$1'),
 });
 
 function lanesOf({ header, events }: Trace): Lane[] {
@@ -126,18 +126,18 @@ function lanesOf({ header, events }: Trace): Lane[] {
 
 function rowOf(
   { event, line }: TracedEvent,
-  compiled: Compiled,
+  compiled: CompiledTrace,
   trace: Trace,
-): Omit<Row, 'lane' | 'from' | 'breaks'> {
+): Omit<PlaybackRow, 'lane' | 'causes' | 'violations'> {
   const { ballot, value } = event as { readonly ballot?: BallotToken; readonly value?: unknown };
   const shape = SHAPE_BY_EVENT[event.kind] ?? 'other';
   const carriesValue = shape === 'accept' || shape === 'vote';
   return {
-    head: printable(describeEvent(event)),
-    detail: lineText(trace, line),
-    sentence: `${lineText(trace, line)}: ${printable(describeLogged(event))}`,
-    news:
-      event.kind === 'chosen' || event.kind === 'decided' ? [printable(describeEvent(event))] : [],
+    actionText: toPrintable(describeEvent(event)),
+    resultText: formatLineReference(trace, line),
+    sentence: `${formatLineReference(trace, line)}: ${toPrintable(describeEventWithSource(event))}`,
+    outcomes:
+      event.kind === 'chosen' || event.kind === 'decided' ? [toPrintable(describeEvent(event))] : [],
     shape,
     ballot: ballot === undefined ? null : compiled.rankOf(ballot),
     value: carriesValue && value !== undefined ? compiled.valueOf(value) : null,
@@ -149,48 +149,48 @@ function rowOf(
  * incremental, and moving backward restarts from the first event.
  */
 class TraceReplay {
-  private bench: Bench<Compiled>;
-  private place = 0;
-  private readonly recent = new Map<number, Cluster>();
+  private context: CheckerContext<CompiledTrace>;
+  private position = 0;
+  private readonly stateCache = new Map<number, Cluster>();
 
   constructor(
-    private readonly compiled: Compiled,
+    private readonly compiled: CompiledTrace,
     private readonly start: Cluster,
   ) {
-    this.bench = benchFor(compiled);
+    this.context = createCheckerContext(compiled);
   }
 
   /**
    * Returns the starting point for a run that continues from the cursor, or a message that explains
    * why there is none.
    */
-  originAt(cursor: number): Origin | string {
+  originAt(cursor: number): TraceOrigin | string {
     this.goTo(cursor);
-    return originOf(
-      this.bench,
+    return traceOriginOf(
+      this.context,
       titleOfLine(this.compiled.trace, this.compiled.trace.events[cursor - 1]?.line),
     );
   }
 
-  at(cursor: number): Cluster {
+  clusterAt(cursor: number): Cluster {
     if (cursor === 0) return this.start;
-    const cached = this.recent.get(cursor);
+    const cached = this.stateCache.get(cursor);
     if (cached !== undefined) return cached;
     this.goTo(cursor);
-    const { cluster } = this.bench.state;
-    if (this.recent.size >= MAX_CACHED_STATES) this.recent.clear();
-    this.recent.set(cursor, cluster);
+    const { cluster } = this.context.state;
+    if (this.stateCache.size >= MAX_CACHED_STATES) this.stateCache.clear();
+    this.stateCache.set(cursor, cluster);
     return cluster;
   }
 
   private goTo(cursor: number): void {
-    if (cursor < this.place) {
-      this.bench = benchFor(this.compiled);
-      this.place = 0;
+    if (cursor < this.position) {
+      this.context = createCheckerContext(this.compiled);
+      this.position = 0;
     }
     const { events } = this.compiled.trace;
-    for (; this.place < cursor; this.place++)
-      judge(this.bench, events[this.place]!.event, events[this.place]!.line);
+    for (; this.position < cursor; this.position++)
+      checkEvent(this.context, events[this.position]!.event, events[this.position]!.line);
   }
 }
 

@@ -4,43 +4,43 @@
 import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import { blockedBy } from '../../../model/guard.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import type { Config, Part } from '../run/config.js';
+import type { ClusterConfig, ProtocolComponent } from '../run/config.js';
 import {
-  LIMITS,
-  catalogueOf,
-  mutantsOf,
-  partOf,
+  CONFIG_LIMITS,
+  availableMutants,
+  enabledMutants,
+  componentOf,
   quorumsFor,
-  sizeText,
+  describeCluster,
   withMutant,
 } from '../run/config.js';
-import { changeOf } from '../run/mutant-text.js';
+import { describeMutantChange } from '../run/mutant-text.js';
 
 interface ConfigProps {
-  readonly config: Config;
-  readonly configure: (config: Config) => void;
+  readonly config: ClusterConfig;
+  readonly configure: (config: ClusterConfig) => void;
 }
 
 const range = ([min, max]: readonly [number, number]): number[] =>
   Array.from({ length: max - min + 1 }, (_, index) => min + index);
 
 const COMPONENTS: readonly {
-  readonly part: Part;
+  readonly component: ProtocolComponent;
   readonly title: string;
-  readonly correct: string;
+  readonly correctLabel: string;
 }[] = [
   {
-    part: 'acceptors',
+    component: 'acceptors',
     title: 'acceptors',
-    correct: 'keep every rule, and forget nothing in a crash',
+    correctLabel: 'keep every rule, and forget nothing in a crash',
   },
-  { part: 'leaders', title: 'leaders', correct: 'keep every rule' },
-  { part: 'quorums', title: 'quorums', correct: 'as chosen above' },
-  { part: 'learners', title: 'learners', correct: 'decide what is chosen' },
+  { component: 'leaders', title: 'leaders', correctLabel: 'keep every rule' },
+  { component: 'quorums', title: 'quorums', correctLabel: 'as chosen above' },
+  { component: 'learners', title: 'learners', correctLabel: 'decide what is chosen' },
 ];
 
 export function ConfigView({ config, configure }: ConfigProps) {
-  const activeMutants = mutantsOf(config);
+  const activeMutants = enabledMutants(config);
   const ruleViolations =
     activeMutants.length > 0
       ? activeMutants.map(({ id, title }) => `${id}: ${title}`)
@@ -48,7 +48,7 @@ export function ConfigView({ config, configure }: ConfigProps) {
   return (
     <details class="panel config">
       <summary>
-        <span class="summary-title">Cluster</span> {sizeText(config)}
+        <span class="summary-title">Cluster</span> {describeCluster(config)}
         {ruleViolations.length === 0 ? (
           <span class="good-text"> ✓ every rule kept</span>
         ) : (
@@ -61,14 +61,14 @@ export function ConfigView({ config, configure }: ConfigProps) {
         <QuorumSelects config={config} configure={configure} />
       </div>
       <div class="fields mutants">
-        {COMPONENTS.map(({ part, title, correct }) => (
+        {COMPONENTS.map(({ component, title, correctLabel }) => (
           <MutantSelect
-            key={part}
+            key={component}
             title={title}
-            correct={correct}
-            on={activeMutants.find((mutant) => partOf(mutant) === part)}
-            all={catalogueOf(config).filter((mutant) => partOf(mutant) === part)}
-            choose={(id) => configure(withMutant(config, part, id))}
+            correctLabel={correctLabel}
+            selected={activeMutants.find((mutant) => componentOf(mutant) === component)}
+            mutants={availableMutants(config).filter((mutant) => componentOf(mutant) === component)}
+            onSelect={(id) => configure(withMutant(config, component, id))}
           />
         ))}
       </div>
@@ -107,29 +107,29 @@ function SizeSelects({ config, configure }: ConfigProps) {
       <NumberSelect
         label="acceptors"
         value={acceptors}
-        options={range([Math.min(3, acceptors), LIMITS.acceptors[1]])}
-        choose={(count) => configure({ ...config, acceptors: count })}
+        options={range([Math.min(3, acceptors), CONFIG_LIMITS.acceptors[1]])}
+        onSelect={(count) => configure({ ...config, acceptors: count })}
       />
       <NumberSelect
         label="leaders"
         value={config.leaders}
-        options={range(LIMITS.leaders)}
-        choose={(leaders) =>
+        options={range(CONFIG_LIMITS.leaders)}
+        onSelect={(leaders) =>
           configure({ ...config, leaders, ballots: Math.max(config.ballots, leaders) })
         }
       />
       <NumberSelect
         label="ballots"
         value={config.ballots}
-        options={range(LIMITS.ballots)}
-        choose={(ballots) => configure({ ...config, ballots })}
+        options={range(CONFIG_LIMITS.ballots)}
+        onSelect={(ballots) => configure({ ...config, ballots })}
       />
       {!config.isRegister && config.slots === undefined && (
         <NumberSelect
           label="values"
           value={config.values}
-          options={range(LIMITS.values)}
-          choose={(values) => configure({ ...config, values })}
+          options={range(CONFIG_LIMITS.values)}
+          onSelect={(values) => configure({ ...config, values })}
         />
       )}
     </>
@@ -160,7 +160,7 @@ function QuorumSelects({ config, configure }: ConfigProps) {
           label="for phase 1"
           value={quorums[0]}
           options={range([1, acceptors])}
-          choose={(size) => configure({ ...config, quorums: [size, quorums[1]] })}
+          onSelect={(size) => configure({ ...config, quorums: [size, quorums[1]] })}
         />
       )}
       {quorums !== 'majority' && (
@@ -168,7 +168,7 @@ function QuorumSelects({ config, configure }: ConfigProps) {
           label="for phase 2"
           value={quorums[1]}
           options={range([1, acceptors])}
-          choose={(size) => configure({ ...config, quorums: [quorums[0], size] })}
+          onSelect={(size) => configure({ ...config, quorums: [quorums[0], size] })}
         />
       )}
     </>
@@ -179,13 +179,13 @@ interface NumberSelectProps {
   readonly label: string;
   readonly value: number;
   readonly options: readonly number[];
-  readonly choose: (value: number) => void;
+  readonly onSelect: (value: number) => void;
 }
 
-const NumberSelect = ({ label, value, options, choose }: NumberSelectProps) => (
+const NumberSelect = ({ label, value, options, onSelect }: NumberSelectProps) => (
   <label>
     {label}{' '}
-    <select value={value} onChange={({ currentTarget }) => choose(Number(currentTarget.value))}>
+    <select value={value} onChange={({ currentTarget }) => onSelect(Number(currentTarget.value))}>
       {options.map((option) => (
         <option key={option} value={option}>
           {option}
@@ -197,17 +197,17 @@ const NumberSelect = ({ label, value, options, choose }: NumberSelectProps) => (
 
 interface MutantSelectProps {
   readonly title: string;
-  readonly correct: string;
-  readonly on: Mutant | undefined;
-  readonly all: readonly Mutant[];
-  readonly choose: (id: string | null) => void;
+  readonly correctLabel: string;
+  readonly selected: Mutant | undefined;
+  readonly mutants: readonly Mutant[];
+  readonly onSelect: (id: string | null) => void;
 }
 
 /**
  * Renders the mutant selector for one protocol component, and describes the selected mutant's
  * change.
  */
-function MutantSelect({ title, correct, on, all, choose }: MutantSelectProps) {
+function MutantSelect({ title, correctLabel, selected, mutants, onSelect }: MutantSelectProps) {
   const renderOption = ({ id, title: mutantTitle }: Mutant) => (
     <option key={id} value={id}>
       {id}: {mutantTitle}
@@ -217,31 +217,31 @@ function MutantSelect({ title, correct, on, all, choose }: MutantSelectProps) {
     <label class="mutant">
       the {title}{' '}
       <select
-        value={on?.id ?? ''}
+        value={selected?.id ?? ''}
         onChange={({ currentTarget }) =>
-          choose(currentTarget.value === '' ? null : currentTarget.value)
+          onSelect(currentTarget.value === '' ? null : currentTarget.value)
         }
       >
-        <option value="">{correct}</option>
-        {all.some(({ role }) => role !== 'durability' && role !== 'legitimate') && (
+        <option value="">{correctLabel}</option>
+        {mutants.some(({ role }) => role !== 'durability' && role !== 'legitimate') && (
           <optgroup label="a broken rule">
-            {all
+            {mutants
               .filter(({ role }) => role !== 'durability' && role !== 'legitimate')
               .map(renderOption)}
           </optgroup>
         )}
-        {all.some(({ role }) => role === 'durability') && (
+        {mutants.some(({ role }) => role === 'durability') && (
           <optgroup label="a crash with loss">
-            {all.filter(({ role }) => role === 'durability').map(renderOption)}
+            {mutants.filter(({ role }) => role === 'durability').map(renderOption)}
           </optgroup>
         )}
-        {all.some(({ role }) => role === 'legitimate') && (
+        {mutants.some(({ role }) => role === 'legitimate') && (
           <optgroup label="different, and safe">
-            {all.filter(({ role }) => role === 'legitimate').map(renderOption)}
+            {mutants.filter(({ role }) => role === 'legitimate').map(renderOption)}
           </optgroup>
         )}
       </select>
-      <span class="change">{on === undefined ? '' : changeOf(on)}</span>
+      <span class="change">{selected === undefined ? '' : describeMutantChange(selected)}</span>
     </label>
   );
 }

@@ -1,10 +1,10 @@
 /** The help panel, which lists the keyboard shortcuts and explains the diagram's glyphs. */
 import { PLAIN_NAMES } from '../../../model/words.js';
 import { Glyph } from '../diagram/glyph.js';
-import { KEYS } from '../views/keys.js';
-import type { Shape } from '../playback/story.js';
+import { KEY_BINDINGS } from '../views/keys.js';
+import type { GlyphShape } from '../playback/story.js';
 
-const GLYPH_LEGEND: readonly (readonly [shape: Shape, meaning: string])[] = [
+const GLYPH_LEGEND: readonly (readonly [shape: GlyphShape, meaning: string])[] = [
   ['prepare', 'a leader sends prepare; in it the ballot'],
   [
     'promise',
@@ -17,7 +17,7 @@ const GLYPH_LEGEND: readonly (readonly [shape: Shape, meaning: string])[] = [
   ['crash', 'an acceptor crashes, and restarts'],
 ];
 
-const LegendGlyph = ({ shape }: { readonly shape: Shape }) => (
+const LegendGlyph = ({ shape }: { readonly shape: GlyphShape }) => (
   <svg class="diagram" aria-hidden="true" viewBox="0 0 28 28">
     <Glyph
       row={{ shape, ballot: 2, value: shape === 'accept' || shape === 'vote' ? 0 : null }}
@@ -34,11 +34,11 @@ export const HelpView = () => (
     <h2 id="help-title">Keys and signs</h2>
     <div class="help-columns">
       <dl>
-        {KEYS.map(({ key, does }) => [
+        {KEY_BINDINGS.map(({ key, description }) => [
           <dt>
             <kbd>{key === ' ' ? 'Space' : key.replace('Arrow', '')}</kbd>
           </dt>,
-          <dd>{does}</dd>,
+          <dd>{description}</dd>,
         ])}
         <dt>
           <kbd>1</kbd> to <kbd>9</kbd>

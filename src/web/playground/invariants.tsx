@@ -3,36 +3,36 @@
  * selected one.
  */
 import { useState } from 'preact/hooks';
-import type { Verdict } from '../run/verdicts.js';
+import type { PropertyVerdict } from '../run/verdicts.js';
 
 interface InvariantsProps {
-  readonly verdicts: readonly Verdict[];
+  readonly verdicts: readonly PropertyVerdict[];
   readonly cursor: number;
-  readonly go: (step: number) => void;
+  readonly goToStep: (step: number) => void;
 }
 
 /** Returns the symbol, label and style for a property's status at the cursor. */
 function statusAt(
-  { property, first }: Verdict,
+  { property, firstStep }: PropertyVerdict,
   cursor: number,
-): { readonly sign: string; readonly word: string; readonly kind: 'good' | 'bad' | 'open' } {
-  const hasOccurred = first !== null && first <= cursor;
+): { readonly symbol: string; readonly label: string; readonly kind: 'good' | 'bad' | 'open' } {
+  const hasOccurred = firstStep !== null && firstStep <= cursor;
   if (property.kind === 'possibility')
     return hasOccurred
-      ? { sign: '✓', word: 'shown', kind: 'good' }
-      : { sign: '…', word: 'not yet', kind: 'open' };
+      ? { symbol: '✓', label: 'shown', kind: 'good' }
+      : { symbol: '…', label: 'not yet', kind: 'open' };
   return hasOccurred
-    ? { sign: '✗', word: 'broken', kind: 'bad' }
-    : { sign: '✓', word: 'holds', kind: 'good' };
+    ? { symbol: '✗', label: 'broken', kind: 'bad' }
+    : { symbol: '✓', label: 'holds', kind: 'good' };
 }
 
-export function InvariantsView({ verdicts, cursor, go }: InvariantsProps) {
+export function InvariantsView({ verdicts, cursor, goToStep }: InvariantsProps) {
   const [selectedName, selectProperty] = useState<string | null>(null);
   const firstViolated = [...verdicts]
     .filter(
-      ({ property, first }) => property.kind !== 'possibility' && first !== null && first <= cursor,
+      ({ property, firstStep }) => property.kind !== 'possibility' && firstStep !== null && firstStep <= cursor,
     )
-    .sort((a, b) => a.first! - b.first!)[0];
+    .sort((a, b) => a.firstStep! - b.firstStep!)[0];
   const shownVerdict =
     verdicts.find(({ property }) => property.name === selectedName) ??
     firstViolated ??
@@ -43,7 +43,7 @@ export function InvariantsView({ verdicts, cursor, go }: InvariantsProps) {
       <div class="halves">
         <ul class="invariants">
           {verdicts.map((verdict) => {
-            const { sign, word, kind } = statusAt(verdict, cursor);
+            const { symbol, label, kind } = statusAt(verdict, cursor);
             const { name } = verdict.property;
             return (
               <li key={name}>
@@ -53,13 +53,13 @@ export function InvariantsView({ verdicts, cursor, go }: InvariantsProps) {
                   aria-pressed={name === shownVerdict.property.name}
                   onClick={() => selectProperty(name)}
                 >
-                  <span aria-hidden="true">{sign}</span> {name} <span class="word">{word}</span>
+                  <span aria-hidden="true">{symbol}</span> {name} <span class="word">{label}</span>
                 </button>
               </li>
             );
           })}
         </ul>
-        <PropertyDetails verdict={shownVerdict} cursor={cursor} go={go} />
+        <PropertyDetails verdict={shownVerdict} cursor={cursor} goToStep={goToStep} />
       </div>
     </section>
   );
@@ -68,21 +68,21 @@ export function InvariantsView({ verdicts, cursor, go }: InvariantsProps) {
 function PropertyDetails({
   verdict,
   cursor,
-  go,
+  goToStep,
 }: {
-  readonly verdict: Verdict;
+  readonly verdict: PropertyVerdict;
   readonly cursor: number;
-  readonly go: (step: number) => void;
+  readonly goToStep: (step: number) => void;
 }) {
-  const { property, first, because } = verdict;
-  const isViolated = first !== null && property.kind !== 'possibility';
+  const { property, firstStep, because } = verdict;
+  const isViolated = firstStep !== null && property.kind !== 'possibility';
   return (
     <div class="told">
       <div class="told-head">
         <h3>{property.name}</h3>
-        {isViolated && first !== cursor && (
-          <button type="button" onClick={() => go(first)}>
-            Go to step {first}, where it breaks
+        {isViolated && firstStep !== cursor && (
+          <button type="button" onClick={() => goToStep(firstStep)}>
+            Go to step {firstStep}, where it breaks
           </button>
         )}
       </div>
@@ -92,12 +92,12 @@ function PropertyDetails({
       <p>
         <code>{property.formula}</code>
       </p>
-      {isViolated && first <= cursor && (
+      {isViolated && firstStep <= cursor && (
         <p class="bad-text">
-          Broken at step {first}: {because}.
+          Broken at step {firstStep}: {because}.
         </p>
       )}
-      {isViolated && first > cursor && (
+      {isViolated && firstStep > cursor && (
         <p>Nothing is wrong up to here; a later step of this run breaks it.</p>
       )}
     </div>

@@ -3,49 +3,49 @@
  * and invariants.
  */
 import type { ComponentChildren } from 'preact';
-import { readAct } from '../run/act.js';
+import { parseRunAction } from '../run/act.js';
 import { ConfigView } from './config.js';
 import { Drawer } from '../views/drawer.js';
 import { HelpView } from './help.js';
 import { InvariantsView } from './invariants.js';
-import { choicesIn } from '../run/next.js';
-import type { Command, PageState } from '../views/page-state.js';
-import { runOf } from '../views/page-state.js';
-import { clusterAt, play } from '../run/run.js';
-import { storyOf } from '../playback/run.js';
+import { listChoices } from '../run/next.js';
+import type { PageCommand, PageState } from '../views/page-state.js';
+import { currentRun } from '../views/page-state.js';
+import { clusterAt, executeRun } from '../run/run.js';
+import { playbackOfRun } from '../playback/run.js';
 import { SearchView } from './search.js';
 import { ShareView } from '../views/share.js';
-import { verdictsOf } from '../run/verdicts.js';
+import { propertyVerdicts } from '../run/verdicts.js';
 
 interface LabDrawerProps {
   readonly state: PageState;
-  readonly dispatch: (command: Command) => void;
+  readonly dispatch: (command: PageCommand) => void;
   /**
    * True while a lesson is unanswered. The cluster settings and invariants would reveal the answer,
    * so they are hidden.
    */
-  readonly isHiding: boolean;
+  readonly hidesSpoilers: boolean;
   readonly close: () => void;
   /** The panel for opening log files. */
   readonly children: ComponentChildren;
 }
 
-export function Lab({ state, dispatch, isHiding, close, children }: LabDrawerProps) {
+export function LabDrawer({ state, dispatch, hidesSpoilers, close, children }: LabDrawerProps) {
   const { cursor } = state;
-  const run = runOf(state);
-  const execution = play(run);
-  const blockedActions = choicesIn(
+  const run = currentRun(state);
+  const execution = executeRun(run);
+  const blockedActions = listChoices(
     execution.protocol,
     clusterAt(execution, cursor),
     run.config,
-    storyOf(run).names,
+    playbackOfRun(run).names,
   ).flatMap(({ choices }) =>
     choices.filter(({ kind }) => kind === 'blocked').map(({ action }) => action),
   );
   const showRun = (actionTexts: readonly string[], startStep: number): void => {
     dispatch({
       kind: 'open',
-      run: { config: run.config, acts: actionTexts.map((text) => readAct(text)!) },
+      run: { config: run.config, actions: actionTexts.map((text) => parseRunAction(text)!) },
       cursor: startStep,
       lesson: null,
       notice: null,
@@ -54,7 +54,7 @@ export function Lab({ state, dispatch, isHiding, close, children }: LabDrawerPro
   };
   return (
     <Drawer title="Lab" close={close}>
-      {isHiding ? (
+      {hidesSpoilers ? (
         <p>The rules of this cluster are shown with the answer.</p>
       ) : (
         <ConfigView
@@ -62,14 +62,14 @@ export function Lab({ state, dispatch, isHiding, close, children }: LabDrawerPro
           configure={(config) => dispatch({ kind: 'configure', config })}
         />
       )}
-      <SearchView run={run} cursor={cursor} blocked={blockedActions} open={showRun} />
-      <ShareView story={storyOf(run)} cursor={cursor} run={run} />
+      <SearchView run={run} cursor={cursor} blockedActions={blockedActions} showRun={showRun} />
+      <ShareView playback={playbackOfRun(run)} cursor={cursor} run={run} />
       {children}
-      {!isHiding && (
+      {!hidesSpoilers && (
         <InvariantsView
-          verdicts={verdictsOf(execution)}
+          verdicts={propertyVerdicts(execution)}
           cursor={cursor}
-          go={(targetStep) => dispatch({ kind: 'go', to: targetStep })}
+          goToStep={(targetStep) => dispatch({ kind: 'go', to: targetStep })}
         />
       )}
       <HelpView />

@@ -1,7 +1,7 @@
 /** The panel for opening or pasting the user's own log files, which never leave the browser. */
 import { useState } from 'preact/hooks';
 
-export function OpenView({ read }: { readonly read: (files: readonly File[]) => void }) {
+export function OpenLogsView({ readFiles }: { readonly readFiles: (files: readonly File[]) => void }) {
   const [text, setText] = useState('');
   return (
     <section class="panel" aria-labelledby="open-title">
@@ -17,7 +17,7 @@ export function OpenView({ read }: { readonly read: (files: readonly File[]) => 
             type="file"
             multiple
             accept=".ndjson,.jsonl,.json,.txt"
-            onChange={({ currentTarget }) => read([...(currentTarget.files ?? [])])}
+            onChange={({ currentTarget }) => readFiles([...(currentTarget.files ?? [])])}
           />
         </label>
         <label class="paste">
@@ -31,7 +31,7 @@ export function OpenView({ read }: { readonly read: (files: readonly File[]) => 
         <button
           type="button"
           disabled={text.trim() === ''}
-          onClick={() => read([new File([`${text.trim()}\n`], 'pasted lines')])}
+          onClick={() => readFiles([new File([`${text.trim()}\n`], 'pasted lines')])}
         >
           Check what was pasted
         </button>

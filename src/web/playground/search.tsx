@@ -6,27 +6,27 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Action } from '../../../model/synod.js';
 import { plural } from '../../base/base.js';
-import { showAct, writeAct } from '../run/act.js';
-import type { Goal } from '../run/goal.js';
-import { goalText } from '../run/goal.js';
-import { namesIn, protocolOf, sizeText } from '../run/config.js';
+import { formatRunAction, serializeRunAction } from '../run/act.js';
+import type { SearchGoal } from '../run/goal.js';
+import { describeGoal } from '../run/goal.js';
+import { namesOfConfig, protocolOf, describeCluster } from '../run/config.js';
 import type { Run } from '../run/run.js';
-import type { Told } from '../run/search-worker.js';
-import type { Outcome, Question } from '../run/shortest.js';
+import type { WorkerMessage } from '../run/search-worker.js';
+import type { SearchOutcome, SearchRequest } from '../run/shortest.js';
 
 interface SearchProps {
   readonly run: Run;
   readonly cursor: number;
   /** The actions that are not enabled at the cursor, which are offered as search goals. */
-  readonly blocked: readonly Action[];
-  readonly open: (actionTexts: readonly string[], from: number) => void;
+  readonly blockedActions: readonly Action[];
+  readonly showRun: (actionTexts: readonly string[], from: number) => void;
 }
 
 type SearchStatus =
   | { readonly kind: 'idle' }
   | { readonly kind: 'busy'; readonly states: number; readonly length: number }
   | { readonly kind: 'failed'; readonly message: string }
-  | Outcome;
+  | SearchOutcome;
 
 /**
  * Starts a worker from the page's own script, which acts as the worker if it finds no `document`.
@@ -43,7 +43,7 @@ function startWorker(): Worker {
 
 /** Runs one search at a time in a worker, and returns its request, its status and its controls. */
 function useSearchWorker() {
-  const [request, setRequest] = useState<Question | null>(null);
+  const [request, setRequest] = useState<SearchRequest | null>(null);
   const [status, setStatus] = useState<SearchStatus>({ kind: 'idle' });
   const worker = useRef<Worker | null>(null);
   const stopWorker = (): void => {
@@ -51,12 +51,12 @@ function useSearchWorker() {
     worker.current = null;
   };
   useEffect(() => stopWorker, []);
-  const startSearch = (newRequest: Question): void => {
+  const startSearch = (newRequest: SearchRequest): void => {
     stopWorker();
     setRequest(newRequest);
     setStatus({ kind: 'busy', states: 0, length: 0 });
     worker.current = startWorker();
-    worker.current.onmessage = ({ data }: MessageEvent<Told>) =>
+    worker.current.onmessage = ({ data }: MessageEvent<WorkerMessage>) =>
       setStatus(
         data.kind === 'done'
           ? data.outcome
@@ -75,25 +75,25 @@ function useSearchWorker() {
 }
 
 /** Lists the three general goals, then one goal per invariant and one per blocked action. */
-const listGoals = (run: Run, blockedActions: readonly Action[]): readonly Goal[] => [
+const listGoals = (run: Run, blockedActions: readonly Action[]): readonly SearchGoal[] => [
   { kind: 'disagreement' },
   { kind: 'decision' },
   { kind: 'broken' },
   ...propertiesOf(protocolOf(run.config))
     .filter(({ kind }) => kind !== 'possibility')
-    .map(({ name }): Goal => ({ kind: 'property', name })),
-  ...blockedActions.map((action): Goal => ({ kind: 'enabled', action })),
+    .map(({ name }): SearchGoal => ({ kind: 'property', name })),
+  ...blockedActions.map((action): SearchGoal => ({ kind: 'enabled', action })),
 ];
 
-export function SearchView({ run, cursor, blocked, open }: SearchProps) {
+export function SearchView({ run, cursor, blockedActions, showRun }: SearchProps) {
   const [goalKey, setGoalKey] = useState('disagreement');
   const [isFromHere, setFromHere] = useState(false);
   const { request, status, startSearch, cancel } = useSearchWorker();
-  const goals = listGoals(run, blocked);
+  const goals = listGoals(run, blockedActions);
   const goal = goals.find((candidate) => keyOfGoal(candidate) === goalKey) ?? goals[0]!;
-  const renderOption = (candidate: Goal) => (
+  const renderOption = (candidate: SearchGoal) => (
     <option key={keyOfGoal(candidate)} value={keyOfGoal(candidate)}>
-      {goalText(candidate, namesIn(run.config))}
+      {describeGoal(candidate, namesOfConfig(run.config))}
     </option>
   );
   return (
@@ -110,7 +110,7 @@ export function SearchView({ run, cursor, blocked, open }: SearchProps) {
             <optgroup label="this invariant broken">
               {goals.filter(({ kind }) => kind === 'property').map(renderOption)}
             </optgroup>
-            {blocked.length > 0 && (
+            {blockedActions.length > 0 && (
               <optgroup label="this event, which cannot happen now">
                 {goals.filter(({ kind }) => kind === 'enabled').map(renderOption)}
               </optgroup>
@@ -143,14 +143,14 @@ export function SearchView({ run, cursor, blocked, open }: SearchProps) {
             shortest one, and “no run” means that there is none.
           </p>
         ) : (
-          <OutcomeText standing={status} asked={request} />
+          <OutcomeText status={status} request={request} />
         )}
         {request !== null && status.kind === 'found' && (
           <button
             type="button"
             onClick={() =>
-              open(
-                [...request.run.acts.slice(0, request.from).map(writeAct), ...status.acts],
+              showRun(
+                [...request.run.actions.slice(0, request.from).map(serializeRunAction), ...status.actions],
                 request.from,
               )
             }
@@ -163,57 +163,57 @@ export function SearchView({ run, cursor, blocked, open }: SearchProps) {
   );
 }
 
-const keyOfGoal = (goal: Goal): string =>
+const keyOfGoal = (goal: SearchGoal): string =>
   goal.kind === 'property'
     ? goal.name
     : goal.kind === 'enabled'
-      ? `enabled ${showAct(goal.action)}`
+      ? `enabled ${formatRunAction(goal.action)}`
       : goal.kind;
 
 function OutcomeText({
-  standing,
-  asked,
+  status,
+  request,
 }: {
-  readonly standing: SearchStatus;
-  readonly asked: Question;
+  readonly status: SearchStatus;
+  readonly request: SearchRequest;
 }) {
-  const goalDescription = goalText(asked.goal, namesIn(asked.run.config));
-  switch (standing.kind) {
+  const goalDescription = describeGoal(request.goal, namesOfConfig(request.run.config));
+  switch (status.kind) {
     case 'idle':
       return <p class="dim">Cancelled.</p>;
     case 'busy':
       return (
         <p>
-          Looking for {goalDescription}: {plural(standing.states, 'state')} seen, runs of{' '}
-          {standing.length} steps.
+          Looking for {goalDescription}: {plural(status.states, 'state')} seen, runs of{' '}
+          {status.length} steps.
         </p>
       );
     case 'failed':
-      return <p class="bad-text">The search failed: {standing.message}.</p>;
+      return <p class="bad-text">The search failed: {status.message}.</p>;
     case 'impossible':
-      return <p class="bad-text">This cannot be searched: {standing.why}.</p>;
+      return <p class="bad-text">This cannot be searched: {status.reason}.</p>;
     case 'never':
       return (
         <p class="good-text">
-          No run leads to {goalDescription}, within {sizeText(asked.run.config)}
-          {asked.from > 0 ? `, from step ${asked.from} on` : ''}. All{' '}
-          {plural(standing.states, 'state')} were seen, up to names.
+          No run leads to {goalDescription}, within {describeCluster(request.run.config)}
+          {request.from > 0 ? `, from step ${request.from} on` : ''}. All{' '}
+          {plural(status.states, 'state')} were seen, up to names.
         </p>
       );
     case 'limit':
       return (
         <p>
-          Not found within {plural(standing.states, 'state')}: no run of up to {standing.length}{' '}
+          Not found within {plural(status.states, 'state')}: no run of up to {status.length}{' '}
           steps leads to {goalDescription}; longer ones were not all seen.
         </p>
       );
     case 'found':
       return (
         <p>
-          {standing.acts.length === 0
+          {status.actions.length === 0
             ? `${goalDescription}: it is so already.`
-            : `The shortest run to ${goalDescription} has ${standing.acts.length} steps${asked.from > 0 ? ` from step ${asked.from} on` : ''}.`}{' '}
-          {plural(standing.states, 'state')} seen, up to names.
+            : `The shortest run to ${goalDescription} has ${status.actions.length} steps${request.from > 0 ? ` from step ${request.from} on` : ''}.`}{' '}
+          {plural(status.states, 'state')} seen, up to names.
         </p>
       );
   }

@@ -10,12 +10,12 @@ import { PLAIN_NAMES } from '../../../model/words.js';
 export type Delivery = Extract<Action, { kind: 'promise' | 'vote' }>;
 
 /** The loss of one copy of a message to an acceptor. The message can still be delivered later. */
-export interface Loss {
+export interface MessageLoss {
   readonly kind: 'lose';
   readonly delivery: Delivery;
 }
 
-export type Act = Action | Loss;
+export type RunAction = Action | MessageLoss;
 
 const { ballot: ballotName, value: valueName, acceptor: acceptorName } = PLAIN_NAMES;
 
@@ -25,7 +25,7 @@ const formatRequest = (action: Delivery, { ballot, value }: Names): string =>
     : `accept(${ballot(action.ballot)}, ${value(action.value)})`;
 
 /** Formats a step for display, as in `prepare(2) → a1`. */
-export function showAct(runAction: Act, names: Names = PLAIN_NAMES): string {
+export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES): string {
   switch (runAction.kind) {
     case 'prepare':
       return `prepare(${names.ballot(runAction.ballot)})`;
@@ -41,7 +41,7 @@ export function showAct(runAction: Act, names: Names = PLAIN_NAMES): string {
     case 'learn':
       return `${names.acceptor(runAction.acceptor)} learns${runAction.value === undefined ? '' : ` ${names.value(runAction.value)}`}`;
     case 'lose':
-      return `lose ${showAct(runAction.delivery, names)}`;
+      return `lose ${formatRunAction(runAction.delivery, names)}`;
   }
 }
 
@@ -49,7 +49,7 @@ export function showAct(runAction: Act, names: Names = PLAIN_NAMES): string {
  * Formats a step in link notation: `prepare1`, `prepare1~a2`, `accept1x`, `accept1x~a2`,
  * `crash~a1`, `act~a1`, `learnx~a1` or `lose:accept1x~a2`.
  */
-export function writeAct(runAction: Act): string {
+export function serializeRunAction(runAction: RunAction): string {
   switch (runAction.kind) {
     case 'prepare':
       return `prepare${ballotName(runAction.ballot)}`;
@@ -65,7 +65,7 @@ export function writeAct(runAction: Act): string {
     case 'learn':
       return `learn${runAction.value === undefined ? '' : valueName(runAction.value)}~${acceptorName(runAction.acceptor)}`;
     case 'lose':
-      return `lose:${writeAct(runAction.delivery)}`;
+      return `lose:${serializeRunAction(runAction.delivery)}`;
   }
 }
 
@@ -74,9 +74,9 @@ const ACTION_PATTERN =
   /^(?:(prepare|accept)([1-9])([a-z]?)|(crash|act|learn)([a-z]?))(?:~a([1-9]))?$/;
 
 /** Parses a step in link notation. Returns null if the text is not a valid step. */
-export function readAct(text: string): Act | null {
+export function parseRunAction(text: string): RunAction | null {
   if (text.startsWith('lose:')) {
-    const delivery = readAct(text.slice('lose:'.length));
+    const delivery = parseRunAction(text.slice('lose:'.length));
     return delivery !== null && (delivery.kind === 'promise' || delivery.kind === 'vote')
       ? { kind: 'lose', delivery }
       : null;
@@ -104,4 +104,4 @@ export function readAct(text: string): Act | null {
     : { kind: 'vote', acceptor, ballot, value };
 }
 
-export const sameAct = (a: Act, b: Act): boolean => writeAct(a) === writeAct(b);
+export const isSameRunAction = (a: RunAction, b: RunAction): boolean => serializeRunAction(a) === serializeRunAction(b);

@@ -15,13 +15,13 @@ import type { Synod } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
 import type { Names } from '../../../model/words.js';
 import { PLAIN_NAMES } from '../../../model/words.js';
-import type { Origin } from './origin.js';
-import { namesFrom, protocolFrom } from './origin.js';
+import type { TraceOrigin } from './origin.js';
+import { namesFromOrigin, protocolFromOrigin } from './origin.js';
 
 /** Majority quorums, or the quorum sizes for phase 1 and phase 2. */
 export type QuorumChoice = 'majority' | readonly [phase1: number, phase2: number];
 
-export interface Config {
+export interface ClusterConfig {
   readonly acceptors: number;
   readonly leaders: number;
   readonly ballots: number;
@@ -40,15 +40,15 @@ export interface Config {
   /**
    * Set if the run continues from a trace. The cluster is then the trace's, with all nodes correct.
    */
-  readonly origin?: Origin;
+  readonly origin?: TraceOrigin;
 }
 
-export const LIMITS = {
+export const CONFIG_LIMITS = {
   acceptors: [1, 5],
   leaders: [1, 4],
   ballots: [1, 8],
   values: [1, 4],
-} as const satisfies Partial<Record<keyof Config, readonly [number, number]>>;
+} as const satisfies Partial<Record<keyof ClusterConfig, readonly [number, number]>>;
 
 /**
  * The range of ballots for a register, limited because link notation has only six value letters.
@@ -58,7 +58,7 @@ const SLOT_RANGE = [2, 3] as const;
 /** Each slot has two possible values: a command and a no-op. */
 const VALUES_PER_SLOT = 2;
 
-export const DEFAULT_CONFIG: Config = {
+export const DEFAULT_CONFIG: ClusterConfig = {
   acceptors: 3,
   leaders: 2,
   ballots: 3,
@@ -68,9 +68,9 @@ export const DEFAULT_CONFIG: Config = {
 };
 
 /** The protocol component that a mutant replaces. Only one mutant per component can be enabled. */
-export type Part = 'acceptors' | 'leaders' | 'quorums' | 'learners';
+export type ProtocolComponent = 'acceptors' | 'leaders' | 'quorums' | 'learners';
 
-export const partOf = (mutant: Mutant): Part =>
+export const componentOf = (mutant: Mutant): ProtocolComponent =>
   mutant.leader || mutant.role === 'leader'
     ? 'leaders'
     : mutant.quorums
@@ -79,46 +79,46 @@ export const partOf = (mutant: Mutant): Part =>
         ? 'learners'
         : 'acceptors';
 
-export const catalogueOf = ({
+export const availableMutants = ({
   isRegister,
   slots,
-}: Pick<Config, 'isRegister' | 'slots'>): readonly Mutant[] =>
+}: Pick<ClusterConfig, 'isRegister' | 'slots'>): readonly Mutant[] =>
   isRegister ? REGISTER_MUTANTS : slots !== undefined ? LOG_MUTANTS : MUTANTS;
 
 /** Returns the mutants that a configuration enables, ignoring unknown IDs. */
-export const mutantsOf = (config: Config): Mutant[] =>
+export const enabledMutants = (config: ClusterConfig): Mutant[] =>
   config.mutants.flatMap(
     (id) =>
       (config.isRegister || config.slots !== undefined
-        ? catalogueOf(config).find((mutant) => mutant.id === id)
+        ? availableMutants(config).find((mutant) => mutant.id === id)
         : mutantNamed(id)) ?? [],
   );
 
 /** Replaces the mutant of one protocol component. A null ID makes the component correct again. */
-export function withMutant(config: Config, component: Part, id: string | null): Config {
-  const otherMutantIds = mutantsOf(config)
-    .filter((mutant) => partOf(mutant) !== component)
+export function withMutant(config: ClusterConfig, component: ProtocolComponent, id: string | null): ClusterConfig {
+  const otherMutantIds = enabledMutants(config)
+    .filter((mutant) => componentOf(mutant) !== component)
     .map((mutant) => mutant.id);
   return { ...config, mutants: id === null ? otherMutantIds : [...otherMutantIds, id] };
 }
 
-export function quorumsFor({ acceptors, quorums }: Pick<Config, 'acceptors' | 'quorums'>): Quorums {
+export function quorumsFor({ acceptors, quorums }: Pick<ClusterConfig, 'acceptors' | 'quorums'>): Quorums {
   return quorums === 'majority'
     ? majorities(acceptors)
     : flexible(acceptors, quorums[0], quorums[1]);
 }
 
 /** Returns the model protocol for a configuration, cached by the configuration object. */
-export function protocolOf(config: Config): Synod {
+export function protocolOf(config: ClusterConfig): Synod {
   const cached = protocolCache.get(config);
   if (cached !== undefined) return cached;
   const { acceptors, ballots, values, origin, slots } = config;
-  const mutants = mutantsOf(config);
+  const mutants = enabledMutants(config);
   const overrides = { quorums: quorumsFor(config) };
   // A register mutant may derive a value from any ballot, so it needs one more value.
   const correctProtocol =
     origin !== undefined
-      ? protocolFrom(origin)
+      ? protocolFromOrigin(origin)
       : config.isRegister
         ? register(acceptors, ballots, {
             ...overrides,
@@ -140,7 +140,7 @@ export function protocolOf(config: Config): Synod {
  * Builds a replicated log whose acceptors can learn chosen values. A correct acceptor keeps its
  * votes when it does.
  */
-function buildLogProtocol({ acceptors, ballots, mutants, quorums }: Config, slots: number): Synod {
+function buildLogProtocol({ acceptors, ballots, mutants, quorums }: ClusterConfig, slots: number): Synod {
   const logBounds = { slots, values: slots * VALUES_PER_SLOT };
   const machine = { ...logAcceptor(logBounds), learn: <State>(state: State): State => state };
   const overrides = LOG_MUTANTS.filter(({ id }) => mutants.includes(id)).map((mutant) =>
@@ -161,7 +161,7 @@ function buildLogProtocol({ acceptors, ballots, mutants, quorums }: Config, slot
   );
 }
 
-const protocolCache = new WeakMap<Config, Synod>();
+const protocolCache = new WeakMap<ClusterConfig, Synod>();
 
 const clamp = (number: number, [min, max]: readonly [number, number]): number =>
   Math.min(max, Math.max(min, Number.isInteger(number) ? number : min));
@@ -170,21 +170,21 @@ const clamp = (number: number, [min, max]: readonly [number, number]): number =>
  * Returns the configuration with all numbers clamped to their limits and unknown or conflicting
  * mutants removed.
  */
-export function withinLimits(config: Config): Config {
-  const acceptors = clamp(config.acceptors, LIMITS.acceptors);
-  const ballots = clamp(config.ballots, config.isRegister ? REGISTER_BALLOT_RANGE : LIMITS.ballots);
+export function normalizeConfig(config: ClusterConfig): ClusterConfig {
+  const acceptors = clamp(config.acceptors, CONFIG_LIMITS.acceptors);
+  const ballots = clamp(config.ballots, config.isRegister ? REGISTER_BALLOT_RANGE : CONFIG_LIMITS.ballots);
   const clampQuorumSize = (quorum: number): number => clamp(quorum, [1, acceptors]);
   return {
     acceptors,
-    leaders: clamp(config.leaders, LIMITS.leaders),
+    leaders: clamp(config.leaders, CONFIG_LIMITS.leaders),
     ballots,
-    values: config.isRegister ? ballots : clamp(config.values, LIMITS.values),
+    values: config.isRegister ? ballots : clamp(config.values, CONFIG_LIMITS.values),
     quorums:
       config.quorums === 'majority'
         ? 'majority'
         : [clampQuorumSize(config.quorums[0]), clampQuorumSize(config.quorums[1])],
-    mutants: mutantsOf(config).reduce<Config>(
-      (accumulated, mutant) => withMutant(accumulated, partOf(mutant), mutant.id),
+    mutants: enabledMutants(config).reduce<ClusterConfig>(
+      (accumulated, mutant) => withMutant(accumulated, componentOf(mutant), mutant.id),
       { ...config, mutants: [] },
     ).mutants,
     ...(config.isRegister
@@ -194,7 +194,7 @@ export function withinLimits(config: Config): Config {
 }
 
 /** Describes the cluster's size and quorums. */
-export const sizeText = ({
+export const describeCluster = ({
   acceptors,
   leaders,
   ballots,
@@ -202,17 +202,17 @@ export const sizeText = ({
   quorums,
   isRegister,
   slots,
-}: Config): string =>
+}: ClusterConfig): string =>
   `${acceptors} acceptors, ${leaders} leaders, ${ballots} ballots, ${isRegister ? 'a register' : slots !== undefined ? `a log of ${slots} slots` : `${values} values`}, ${quorums === 'majority' ? 'majorities' : `any ${quorums[0]} for phase 1, any ${quorums[1]} for phase 2`}`;
 
 /**
  * Returns the leader that owns a ballot. Leaders alternate, unless the run continues from a trace
  * that names the owner.
  */
-export const leaderOf = ({ leaders, origin }: Config, ballot: number): number =>
-  origin?.leads[ballot - 1] ?? (ballot - 1) % leaders;
+export const leaderOf = ({ leaders, origin }: ClusterConfig, ballot: number): number =>
+  origin?.ballotOwners[ballot - 1] ?? (ballot - 1) % leaders;
 
-export const leaderName = ({ origin }: Config, leader: number): string =>
+export const leaderName = ({ origin }: ClusterConfig, leader: number): string =>
   origin?.leaders[leader] ?? `p${leader + 1}`;
 
 /** Display names for a replicated log: `x2` is the command for slot 2, and `n2` is its no-op. */
@@ -221,9 +221,9 @@ export const LOG_NAMES: Names = {
   value: (value) => `${'xn'[value % VALUES_PER_SLOT]}${Math.floor(value / VALUES_PER_SLOT) + 1}`,
 };
 
-export const namesIn = ({ origin, isRegister, slots }: Config): Names =>
+export const namesOfConfig = ({ origin, isRegister, slots }: ClusterConfig): Names =>
   origin !== undefined
-    ? namesFrom(origin)
+    ? namesFromOrigin(origin)
     : isRegister
       ? REGISTER_NAMES
       : slots !== undefined
@@ -231,7 +231,7 @@ export const namesIn = ({ origin, isRegister, slots }: Config): Names =>
         : PLAIN_NAMES;
 
 /** Returns the configuration of a run that continues from a trace. */
-export const configFrom = (origin: Origin): Config => ({
+export const configFromOrigin = (origin: TraceOrigin): ClusterConfig => ({
   ...DEFAULT_CONFIG,
   ...origin.bounds,
   leaders: origin.leaders.length,

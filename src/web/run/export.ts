@@ -6,11 +6,11 @@ import type { Transition } from '../../../model/synod.js';
 import { traceOfRun } from '../../trace/from-run.js';
 import { writeTrace } from '../../trace/write.js';
 import type { Run } from './run.js';
-import { play } from './run.js';
+import { executeRun } from './run.js';
 
 /** Serializes the run as an NDJSON trace for `paxcheck check`. */
-export function traceText(run: Run, title: string): string {
-  const { protocol, start, steps } = play(run);
+export function serializeRunAsTrace(run: Run, title: string): string {
+  const { protocol, start, steps } = executeRun(run);
   const transitions = steps.flatMap(({ transition }): Transition[] =>
     transition === null ? [] : [transition],
   );
@@ -22,22 +22,22 @@ export function traceText(run: Run, title: string): string {
  * Returns an acceptor's inputs up to the cursor, in the syntax of `paxcheck drive --inputs`.
  * Returns null if there are none or the run is a replicated log.
  */
-export function inputsOf(run: Run, acceptor: number, cursor: number): string | null {
+export function acceptorInputs(run: Run, acceptor: number, cursor: number): string | null {
   if (run.config.slots !== undefined) return null;
-  const inputs = play(run)
+  const inputs = executeRun(run)
     .steps.slice(0, cursor)
-    .flatMap(({ act }) => {
-      if (!('acceptor' in act) || act.acceptor !== acceptor) return [];
-      if (act.kind === 'promise') return [`prepare(${PLAIN_NAMES.ballot(act.ballot)})`];
-      if (act.kind === 'vote')
+    .flatMap(({ action }) => {
+      if (!('acceptor' in action) || action.acceptor !== acceptor) return [];
+      if (action.kind === 'promise') return [`prepare(${PLAIN_NAMES.ballot(action.ballot)})`];
+      if (action.kind === 'vote')
         return [
-          `accept(${PLAIN_NAMES.ballot(act.ballot)}, ${run.config.isRegister ? `v${act.ballot}` : PLAIN_NAMES.value(act.value)})`,
+          `accept(${PLAIN_NAMES.ballot(action.ballot)}, ${run.config.isRegister ? `v${action.ballot}` : PLAIN_NAMES.value(action.value)})`,
         ];
-      return act.kind === 'crash' ? ['crash and restart'] : [];
+      return action.kind === 'crash' ? ['crash and restart'] : [];
     });
   return inputs.length === 0 ? null : inputs.join('; ');
 }
 
 /** Returns the command line that sends these inputs to an implementation. */
-export const caseCommand = (inputs: string): string =>
+export const driveCommandFor = (inputs: string): string =>
   `paxcheck drive --inputs "${inputs}" -- ./my-adapter`;

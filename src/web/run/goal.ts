@@ -1,6 +1,6 @@
 /** The goals that the search for a shortest run can target. */
 import {
-  promisesOf,
+  safetyPropertyNames,
   propertiesOf as protocolProperties,
 } from '../../../model/properties/invariants.js';
 import { CanChoose } from '../../../model/properties/possibility.js';
@@ -10,16 +10,16 @@ import { isEnabled } from '../../../model/synod.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
 import { REGISTER_NAMES } from '../../../model/register.js';
 import type { Names } from '../../../model/words.js';
-import { showAct } from './act.js';
+import { formatRunAction } from './act.js';
 
-export type Goal =
+export type SearchGoal =
   | { readonly kind: 'disagreement' }
   | { readonly kind: 'decision' }
   | { readonly kind: 'broken' }
   | { readonly kind: 'property'; readonly name: string }
   | { readonly kind: 'enabled'; readonly action: Action };
 
-export const goalText = (goal: Goal, names?: Names): string => {
+export const describeGoal = (goal: SearchGoal, names?: Names): string => {
   switch (goal.kind) {
     case 'disagreement':
       return names === REGISTER_NAMES ? 'a lost update' : 'two chosen values';
@@ -30,7 +30,7 @@ export const goalText = (goal: Goal, names?: Names): string => {
     case 'property':
       return `${goal.name} broken`;
     case 'enabled':
-      return `${showAct(goal.action, names)} possible`;
+      return `${formatRunAction(goal.action, names)} possible`;
   }
 };
 
@@ -38,15 +38,15 @@ export const goalText = (goal: Goal, names?: Names): string => {
  * Returns the properties that end the search: it stops when a possibility holds or any other
  * property is violated.
  */
-export function propertiesOf(
-  goal: Goal,
+export function goalProperties(
+  goal: SearchGoal,
   protocol: Pick<Synod, 'profile'> = {},
 ): readonly Property[] {
   const propertiesNamed = (propertyName?: string): readonly Property[] =>
     protocolProperties(protocol).filter(({ name }) => name === propertyName);
   switch (goal.kind) {
     case 'disagreement':
-      return propertiesNamed(promisesOf(protocol).at(-1));
+      return propertiesNamed(safetyPropertyNames(protocol).at(-1));
     case 'decision':
       return [CanChoose];
     case 'broken':
@@ -61,8 +61,8 @@ export function propertiesOf(
 const enabledProperty = (action: Action): Possibility => ({
   name: 'Enabled',
   kind: 'possibility',
-  formula: `ENABLED ${showAct(action)}`,
-  sentence: `Some run makes ${showAct(action)} possible.`,
+  formula: `ENABLED ${formatRunAction(action)}`,
+  sentence: `Some run makes ${formatRunAction(action)} possible.`,
   source: 'TLA+, ENABLED',
   holds: (protocol, cluster) => isEnabled(protocol, cluster, action),
 });
@@ -71,7 +71,7 @@ const enabledProperty = (action: Action): Possibility => ({
  * Returns the symmetry reduction for a goal. Acceptors or values that the goal names must not be
  * renamed.
  */
-export function symmetryOf(goal: Goal): Symmetry {
+export function symmetryForGoal(goal: SearchGoal): Symmetry {
   if (goal.kind !== 'enabled') return 'full';
   return 'acceptor' in goal.action ? 'none' : 'acceptors';
 }

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { readAct, writeAct } from './act.js';
+import { parseRunAction, serializeRunAction } from './act.js';
 import { DEFAULT_CONFIG } from './config.js';
 import { readLink, writeLink } from './link.js';
 import { randomRun } from './random.js';
-import { clusterAt, play } from './run.js';
+import { clusterAt, executeRun } from './run.js';
 
 const randomPicks = fc.noBias(
   fc.array(
@@ -23,14 +23,14 @@ const editLink = (link: string, from: RegExp | string, to: string): string => {
 const SAMPLE_LINK = writeLink(
   {
     config: DEFAULT_CONFIG,
-    acts: [
+    actions: [
       'prepare1',
       'prepare1~a1',
       'prepare1~a2',
       'accept1x',
       'lose:accept1x~a1',
       'accept1x~a2',
-    ].map((text) => readAct(text)!),
+    ].map((text) => parseRunAction(text)!),
   },
   3,
 );
@@ -46,10 +46,10 @@ describe('run links', () => {
     fc.assert(
       fc.property(randomPicks, fc.nat(), (numbers, cursorPick) => {
         const run = randomRun(numbers);
-        const cursor = cursorPick % (run.acts.length + 1);
+        const cursor = cursorPick % (run.actions.length + 1);
         const parsedLink = readLink(`#${writeLink(run, cursor)}`)!;
         expect(parsedLink).toEqual({ run, cursor, problem: null });
-        const [original, restored] = [play(run), play(parsedLink.run)];
+        const [original, restored] = [executeRun(run), executeRun(parsedLink.run)];
         expect(clusterAt(restored, restored.steps.length)).toEqual(
           clusterAt(original, original.steps.length),
         );
@@ -64,7 +64,7 @@ describe('run links', () => {
 
   it('keeps the longest valid prefix of a run and explains why it stops', () => {
     const parsedLink = readLink(editLink(SAMPLE_LINK, 'prepare1~a2,', ''))!;
-    expect(parsedLink.run.acts.map(writeAct)).toEqual(['prepare1', 'prepare1~a1']);
+    expect(parsedLink.run.actions.map(serializeRunAction)).toEqual(['prepare1', 'prepare1~a1']);
     expect(parsedLink.problem).toContain(
       'step 3 cannot be taken (a quorum of phase 1 promised b: 1 of 3 acceptors promised ballot 1; needed: 2)',
     );
@@ -93,8 +93,8 @@ describe('run links', () => {
         const parsedLink = readLink(
           `cluster=${cluster}&run=${run}&at=${cursorText}&quorums=${cursorText}&mutants=${run}&lesson=${cursorText}`,
         )!;
-        const { steps, stopped } = play(parsedLink.run);
-        expect(stopped).toBeNull();
+        const { steps, invalidStep } = executeRun(parsedLink.run);
+        expect(invalidStep).toBeNull();
         expect(parsedLink.cursor).toBeLessThanOrEqual(steps.length);
       }),
     );
@@ -105,7 +105,7 @@ describe('run links', () => {
       `cluster=3,2,3,2&run=${Array.from({ length: 500 }, () => 'crash~a1').join(',')}`,
     )!;
     expect([
-      parsedLink.run.acts.length,
+      parsedLink.run.actions.length,
       parsedLink.problem?.startsWith('The link cannot be read from step 401 on'),
     ]).toEqual([400, true]);
   });
@@ -123,7 +123,7 @@ describe('step notation', () => {
       'lose:prepare1~a1',
       'lose:accept3z~a2',
     ])
-      expect(writeAct(readAct(text)!)).toBe(text);
+      expect(serializeRunAction(parseRunAction(text)!)).toBe(text);
     for (const text of [
       '',
       'prepare',
@@ -140,6 +140,6 @@ describe('step notation', () => {
       'toString',
       'prepare10',
     ])
-      expect(readAct(text)).toBeNull();
+      expect(parseRunAction(text)).toBeNull();
   });
 });

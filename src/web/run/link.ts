@@ -3,15 +3,15 @@
  * `#cluster=3,2,3,2&mutants=A1&run=prepare1,prepare1~a1&at=1&state=0123abcd`.
  */
 import type { Cluster } from '../../../model/synod.js';
-import type { Act } from './act.js';
-import { readAct, writeAct } from './act.js';
-import type { Config, QuorumChoice } from './config.js';
-import { DEFAULT_CONFIG, withinLimits } from './config.js';
+import type { RunAction } from './act.js';
+import { parseRunAction, serializeRunAction } from './act.js';
+import type { ClusterConfig, QuorumChoice } from './config.js';
+import { DEFAULT_CONFIG, normalizeConfig } from './config.js';
 import type { Run } from './run.js';
-import { clusterAt, play, validPrefix } from './run.js';
+import { clusterAt, executeRun, validPrefix } from './run.js';
 
 /** The run and position that a link encodes. */
-export interface Linked {
+export interface ParsedLink {
   readonly run: Run;
   readonly cursor: number;
   /** The number of the lesson that the run belongs to. */
@@ -24,7 +24,7 @@ export interface Linked {
  * Returns a checksum of a state, which detects links made with another version of the model. It is
  * 32-bit FNV-1a in hexadecimal and is not cryptographic.
  */
-export function digestOf(cluster: Cluster): string {
+export function stateChecksum(cluster: Cluster): string {
   let hash = 0x811c9dc5;
   const text = JSON.stringify(cluster);
   for (let index = 0; index < text.length; index++)
@@ -35,9 +35,9 @@ export function digestOf(cluster: Cluster): string {
 /** The maximum number of steps read from a link, because browsers truncate long URLs. */
 const MAX_LINK_STEPS = 400;
 
-export function writeLink({ config, acts }: Run, cursor: number, lesson?: number): string {
+export function writeLink({ config, actions }: Run, cursor: number, lesson?: number): string {
   const { acceptors, leaders, ballots, values, quorums, mutants, isRegister, slots } = config;
-  const { steps, start } = play({ config, acts });
+  const { steps, start } = executeRun({ config, actions });
   return [
     ...(lesson === undefined ? [] : [`lesson=${lesson}`]),
     `cluster=${[acceptors, leaders, ballots, values].join(',')}`,
@@ -45,20 +45,20 @@ export function writeLink({ config, acts }: Run, cursor: number, lesson?: number
     ...(slots === undefined ? [] : [`slots=${slots}`]),
     ...(quorums === 'majority' ? [] : [`quorums=${quorums.join(',')}`]),
     ...(mutants.length === 0 ? [] : [`mutants=${mutants.join(',')}`]),
-    ...(acts.length === 0 ? [] : [`run=${acts.map(writeAct).join(',')}`]),
-    ...(cursor === acts.length ? [] : [`at=${cursor}`]),
-    `state=${digestOf(clusterAt({ start, steps }, steps.length))}`,
+    ...(actions.length === 0 ? [] : [`run=${actions.map(serializeRunAction).join(',')}`]),
+    ...(cursor === actions.length ? [] : [`at=${cursor}`]),
+    `state=${stateChecksum(clusterAt({ start, steps }, steps.length))}`,
   ].join('&');
 }
 
 const parseNumbers = (text: string): number[] => text.split(',').map(Number);
 
-function parseConfig(fields: URLSearchParams): Config {
+function parseConfig(fields: URLSearchParams): ClusterConfig {
   const [acceptors, leaders, ballots, values] = parseNumbers(fields.get('cluster') ?? '');
   const sizes = parseNumbers(fields.get('quorums') ?? '');
   const quorums: QuorumChoice = sizes.length === 2 ? [sizes[0]!, sizes[1]!] : 'majority';
   const mutants = (fields.get('mutants') ?? '').split(',').filter((id) => id !== '');
-  return withinLimits({
+  return normalizeConfig({
     ...DEFAULT_CONFIG,
     ...(values !== undefined && {
       acceptors: acceptors!,
@@ -74,32 +74,32 @@ function parseConfig(fields: URLSearchParams): Config {
 }
 
 /** Parses a link's steps up to the first invalid or excess one, which is returned as `unparsed`. */
-function parseSteps(text: string): { readonly acts: Act[]; readonly unread: string | null } {
-  const acts: Act[] = [];
+function parseSteps(text: string): { readonly actions: RunAction[]; readonly unparsed: string | null } {
+  const actions: RunAction[] = [];
   for (const token of text === '' ? [] : text.split(',')) {
-    const runAction = readAct(token);
-    if (runAction === null || acts.length === MAX_LINK_STEPS) return { acts, unread: token };
-    acts.push(runAction);
+    const runAction = parseRunAction(token);
+    if (runAction === null || actions.length === MAX_LINK_STEPS) return { actions, unparsed: token };
+    actions.push(runAction);
   }
-  return { acts, unread: null };
+  return { actions, unparsed: null };
 }
 
 /**
  * Parses a URL hash, keeping the longest valid prefix of its run. Returns null if the hash encodes
  * no run.
  */
-export function readLink(hash: string): Linked | null {
+export function readLink(hash: string): ParsedLink | null {
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
   if (!fields.has('cluster') && !fields.has('run')) return null;
-  const { acts, unread } = parseSteps(fields.get('run') ?? '');
-  const requestedRun: Run = { config: parseConfig(fields), acts };
-  const { stopped, steps, start } = play(requestedRun);
+  const { actions, unparsed } = parseSteps(fields.get('run') ?? '');
+  const requestedRun: Run = { config: parseConfig(fields), actions };
+  const { invalidStep, steps, start } = executeRun(requestedRun);
   const run = validPrefix(requestedRun);
-  const requestedCursor = Number(fields.get('at') ?? run.acts.length);
+  const requestedCursor = Number(fields.get('at') ?? run.actions.length);
   const cursor =
-    Number.isInteger(requestedCursor) && requestedCursor >= 0 && requestedCursor <= run.acts.length
+    Number.isInteger(requestedCursor) && requestedCursor >= 0 && requestedCursor <= run.actions.length
       ? requestedCursor
-      : run.acts.length;
+      : run.actions.length;
   const lesson = Number(fields.get('lesson') ?? 'none');
   return {
     run,
@@ -108,28 +108,28 @@ export function readLink(hash: string): Linked | null {
     problem: describeLinkProblem(
       fields,
       run,
-      unread,
-      stopped,
-      digestOf(clusterAt({ start, steps }, steps.length)),
+      unparsed,
+      invalidStep,
+      stateChecksum(clusterAt({ start, steps }, steps.length)),
     ),
   };
 }
 
 function describeLinkProblem(
   fields: URLSearchParams,
-  { acts }: Run,
+  { actions }: Run,
   unparsed: string | null,
-  stopped: ReturnType<typeof play>['stopped'],
+  stopped: ReturnType<typeof executeRun>['invalidStep'],
   checksum: string,
 ): string | null {
   const shownSentence =
-    acts.length === 0
+    actions.length === 0
       ? 'None of its steps is shown.'
-      : `Its first ${acts.length === 1 ? 'step is' : `${acts.length} steps are`} shown.`;
+      : `Its first ${actions.length === 1 ? 'step is' : `${actions.length} steps are`} shown.`;
   if (stopped !== null)
-    return `The run in this link is not possible in this version: step ${stopped.at + 1} cannot be taken (${stopped.why}). ${shownSentence}`;
+    return `The run in this link is not possible in this version: step ${stopped.stepIndex + 1} cannot be taken (${stopped.reason}). ${shownSentence}`;
   if (unparsed !== null)
-    return `The link cannot be read from step ${acts.length + 1} on (${JSON.stringify(unparsed.slice(0, 40))}). ${shownSentence}`;
+    return `The link cannot be read from step ${actions.length + 1} on (${JSON.stringify(unparsed.slice(0, 40))}). ${shownSentence}`;
   const expectedChecksum = fields.get('state');
   if (expectedChecksum !== null && expectedChecksum !== checksum)
     return 'The run in this link ends in another state than when the link was made. Its steps are possible, and are shown.';

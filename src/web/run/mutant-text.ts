@@ -10,7 +10,7 @@ import type { Request } from '../../../model/words.js';
  * Names the guard conjuncts that a mutant drops, and the rule that it violates or its effect on
  * progress.
  */
-export function changeOf({ machine, leader, rule, breaks }: Mutant): string {
+export function describeMutantChange({ machine, leader, rule, breaks }: Mutant): string {
   const droppedConjuncts = [
     ...(machine === undefined ? [] : findDroppedConjuncts(machine(0, 3))),
     ...Object.keys(leader === undefined ? {} : referenceLeader.mayAccept).filter(

@@ -2,15 +2,15 @@
  * Lists the actions that can be taken next, and the reasons why the others cannot. All answers come
  * from the model.
  */
-import type { Blocked } from '../../../model/guard.js';
+import type { FailedConjunct } from '../../../model/guard.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { actionsOf, blockers, take } from '../../../model/synod.js';
 import type { Names } from '../../../model/words.js';
-import { showAct } from './act.js';
-import type { Config } from './config.js';
+import { formatRunAction } from './act.js';
+import type { ClusterConfig } from './config.js';
 import { leaderName, leaderOf } from './config.js';
 
-export interface Choice {
+export interface ActionChoice {
   readonly action: Action;
   readonly label: string;
   /**
@@ -19,14 +19,14 @@ export interface Choice {
    */
   readonly kind: 'new' | 'refused' | 'again' | 'blocked';
   /** The false guard conjuncts of a blocked or refused action. */
-  readonly why: readonly Blocked[];
+  readonly falseConjuncts: readonly FailedConjunct[];
   /** The digit key from 1 to 9 that takes this action, if any. */
   readonly key: number | null;
 }
 
-export interface Choices {
+export interface ActorChoices {
   readonly actor: string;
-  readonly choices: readonly Choice[];
+  readonly choices: readonly ActionChoice[];
 }
 
 const ACTION_ORDER: Readonly<Record<Action['kind'], number>> = {
@@ -43,8 +43,8 @@ const ACTION_ORDER: Readonly<Record<Action['kind'], number>> = {
  * crashes last.
  */
 const compareChoices = (
-  { action: a }: Omit<Choice, 'key'>,
-  { action: b }: Omit<Choice, 'key'>,
+  { action: a }: Omit<ActionChoice, 'key'>,
+  { action: b }: Omit<ActionChoice, 'key'>,
 ): number =>
   ACTION_ORDER[a.kind] - ACTION_ORDER[b.kind] ||
   ((a.kind === 'prepare' || a.kind === 'accept') && 'ballot' in b ? a.ballot - b.ballot : 0);
@@ -52,13 +52,13 @@ const compareChoices = (
 const DIGIT_KEYS = Array.from({ length: 9 }, (_, index) => index + 1);
 
 /** Returns the choices in a state, grouped by leader and acceptor. */
-export function choicesIn(
+export function listChoices(
   protocol: Synod,
   cluster: Cluster,
-  config: Config,
+  config: ClusterConfig,
   names: Names,
-): Choices[] {
-  const groups = new Map<string, Omit<Choice, 'key'>[]>();
+): ActorChoices[] {
+  const groups = new Map<string, Omit<ActionChoice, 'key'>[]>();
   for (let leader = 0; leader < config.leaders; leader++)
     groups.set(leaderName(config, leader), []);
   for (const action of actionsOf(protocol)) {
@@ -75,7 +75,7 @@ export function choicesIn(
     .flat()
     .filter(({ kind }) => kind === 'new')
     .sort(compareChoices);
-  const keyOf = (choice: Omit<Choice, 'key'>): number | null =>
+  const keyOf = (choice: Omit<ActionChoice, 'key'>): number | null =>
     effectiveChoices.indexOf(choice) in DIGIT_KEYS ? effectiveChoices.indexOf(choice) + 1 : null;
   return [...groups].map(([actor, choices]) => ({
     actor,
@@ -84,7 +84,7 @@ export function choicesIn(
 }
 
 /** Returns the choices that change the state, in the order of their digit keys. */
-export const possibleIn = (groups: readonly Choices[]): Choice[] =>
+export const stateChangingChoices = (groups: readonly ActorChoices[]): ActionChoice[] =>
   groups
     .flatMap(({ choices }) => choices.filter(({ kind }) => kind === 'new'))
     .sort(compareChoices);
@@ -94,20 +94,20 @@ function classifyAction(
   cluster: Cluster,
   action: Action,
   names: Names,
-): Omit<Choice, 'key'> {
-  const label = showAct(action, names);
+): Omit<ActionChoice, 'key'> {
+  const label = formatRunAction(action, names);
   const falseConjuncts = blockers(protocol, cluster, action);
-  if (falseConjuncts.length > 0) return { action, label, kind: 'blocked', why: falseConjuncts };
+  if (falseConjuncts.length > 0) return { action, label, kind: 'blocked', falseConjuncts };
   const { next, replies } = take(protocol, cluster, action);
   if (replies.some(({ kind }) => kind === 'nack'))
     return {
       action,
       label,
       kind: 'refused',
-      why: refusalReasons(protocol, cluster, action, names),
+      falseConjuncts: refusalReasons(protocol, cluster, action, names),
     };
   const isUnchanged = next === cluster || JSON.stringify(next) === JSON.stringify(cluster);
-  return { action, label, kind: isUnchanged && action.kind !== 'crash' ? 'again' : 'new', why: [] };
+  return { action, label, kind: isUnchanged && action.kind !== 'crash' ? 'again' : 'new', falseConjuncts: [] };
 }
 
 function refusalReasons(
@@ -115,7 +115,7 @@ function refusalReasons(
   cluster: Cluster,
   action: Action,
   names: Names,
-): readonly Blocked[] {
+): readonly FailedConjunct[] {
   if (action.kind !== 'promise' && action.kind !== 'vote') return [];
   const { state } = cluster.acceptors[action.acceptor]!;
   const { ballot } = action;
@@ -130,11 +130,11 @@ function refusalReasons(
  * Formats a false conjunct with its values, as in `b >= promised[a]: 0 >= 1 is false`. If the
  * values form a sentence, "is false" is omitted.
  */
-export const whyText = ({ formula, numbers }: Blocked): string =>
+export const formatFalseConjunct = ({ formula, numbers }: FailedConjunct): string =>
   `${formula}: ${numbers}${/ (<|<=|=|>=|>) /.test(numbers) ? ' is false' : ''}`;
 
 /** Returns true if an action is blocked because the message that it needs was never sent. */
-export const isUnsent = (falseConjuncts: readonly Blocked[]): boolean =>
+export const needsUnsentMessage = (falseConjuncts: readonly FailedConjunct[]): boolean =>
   falseConjuncts.some(
     ({ conjunct }) => conjunct === 'message-was-sent' || conjunct === 'ballot-opened',
   );

@@ -6,21 +6,21 @@ import type { Quorums } from '../../../model/quorum.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import type { Names, Value } from '../../../model/words.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import type { Bench } from '../../check/rules/context.js';
+import type { CheckerContext } from '../../check/rules/context.js';
 import { isComplete } from '../../check/rules/context.js';
-import type { Compiled } from '../../check/rules/compile.js';
-import { correctFrom } from '../../check/diagnosis/correct.js';
-import type { Bounds } from '../../check/diagnosis/correct.js';
-import type { Ground } from '../../check/diagnosis/cost.js';
-import { groundOf } from '../../check/diagnosis/cost.js';
-import { printable } from '../../trace/parse/show.js';
+import type { CompiledTrace } from '../../check/rules/compile.js';
+import { createCorrectProtocol } from '../../check/diagnosis/correct.js';
+import type { SearchBounds } from '../../check/diagnosis/correct.js';
+import type { ContinuationStart } from '../../check/diagnosis/cost.js';
+import { continuationStartOf } from '../../check/diagnosis/cost.js';
+import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
 /**
  * The starting point of a run that continues from a trace. It is plain data, so it can be sent to
  * the worker.
  */
-export interface Origin {
+export interface TraceOrigin {
   /** Names the trace line, as in `line 15 of run.ndjson`. */
   readonly title: string;
   readonly start: Cluster;
@@ -28,27 +28,27 @@ export interface Origin {
    * The rules that the trace violated earlier. Their effects are part of the state and can still
    * lead to disagreement.
    */
-  readonly broken?: readonly string[];
+  readonly violatedRules?: readonly string[];
   readonly decided: readonly Value[];
-  readonly bounds: Bounds;
+  readonly bounds: SearchBounds;
   readonly quorums: Quorums;
   /** The display names of the acceptors, the ballots (starting at ballot 1) and the values. */
-  readonly named: {
+  readonly displayNames: {
     readonly acceptors: readonly string[];
     readonly ballots: readonly string[];
     readonly values: readonly string[];
   };
   readonly leaders: readonly string[];
   /** The index of the leader that owns each ballot, starting at ballot 1. */
-  readonly leads: readonly number[];
+  readonly ballotOwners: readonly number[];
 }
 
-export const protocolFrom = (origin: Origin): Synod => correctFrom(origin);
+export const protocolFromOrigin = (origin: TraceOrigin): Synod => createCorrectProtocol(origin);
 
-export const namesFrom = ({ named }: Origin): Names => ({
-  acceptor: (index) => named.acceptors[index]!,
-  ballot: (ballot) => (ballot === 0 ? 'none' : named.ballots[ballot - 1]!),
-  value: (value) => named.values[value]!,
+export const namesFromOrigin = ({ displayNames }: TraceOrigin): Names => ({
+  acceptor: (index) => displayNames.acceptors[index]!,
+  ballot: (ballot) => (ballot === 0 ? 'none' : displayNames.ballots[ballot - 1]!),
+  value: (value) => displayNames.values[value]!,
 });
 
 /**
@@ -60,7 +60,7 @@ const REQUIRED_EVENT_KINDS: readonly TraceEvent['kind'][] = ['promise', 'accept'
 /**
  * Returns a message if the trace may omit events that are needed to continue from it, or else null.
  */
-function describeMissingEvents(context: Bench<Compiled>): string | null {
+function describeMissingEvents(context: CheckerContext<CompiledTrace>): string | null {
   const missingKinds = REQUIRED_EVENT_KINDS.filter((kind) => !isComplete(context, kind));
   if (missingKinds.length === 0) return null;
   return `The log may leave out lines of the kind ${missingKinds.join(', ')}, so that nobody knows for certain what its nodes had at this line. If none is missing, say so in its header: "complete": ${JSON.stringify(REQUIRED_EVENT_KINDS)}.`;
@@ -70,11 +70,11 @@ function describeMissingEvents(context: Bench<Compiled>): string | null {
  * Returns the starting point after the last event that the checker context has seen, or a message
  * that explains why there is none.
  */
-export function originOf(context: Bench<Compiled>, title: string): Origin | string {
+export function traceOriginOf(context: CheckerContext<CompiledTrace>, title: string): TraceOrigin | string {
   const { compiled, state } = context;
   const missingEventsMessage = describeMissingEvents(context);
   if (missingEventsMessage !== null) return missingEventsMessage;
-  const searchStart = groundOf(compiled, {
+  const searchStart = continuationStartOf(compiled, {
     cluster: state.cluster,
     decided: [...state.chosen, ...state.decided],
   });
@@ -87,7 +87,7 @@ export function originOf(context: Bench<Compiled>, title: string): Origin | stri
     decided,
     bounds,
     quorums,
-    named: listDisplayNames(bounds, searchStart.names),
+    displayNames: listDisplayNames(bounds, searchStart.names),
     ...leadersOf(context, searchStart),
   };
 }
@@ -97,9 +97,9 @@ export function originOf(context: Bench<Compiled>, title: string): Origin | stri
  * round-robin.
  */
 function leadersOf(
-  { compiled, state }: Bench<Compiled>,
-  { ballots }: Ground,
-): Pick<Origin, 'leaders' | 'leads'> {
+  { compiled, state }: CheckerContext<CompiledTrace>,
+  { ballots }: ContinuationStart,
+): Pick<TraceOrigin, 'leaders' | 'ballotOwners'> {
   const owners = ballots.map((ballot) => state.owners.find((owner) => owner.ballot === ballot)?.at);
   const declaredLeaders = compiled.header.nodes
     .filter(({ roles }) => roles.includes('leader'))
@@ -108,7 +108,7 @@ function leadersOf(
   const leaders = allLeaders.length === 0 ? ['leader'] : allLeaders;
   return {
     leaders,
-    leads: owners.map((owner, index) =>
+    ballotOwners: owners.map((owner, index) =>
       owner === undefined ? index % leaders.length : leaders.indexOf(owner),
     ),
   };
@@ -118,28 +118,28 @@ function leadersOf(
  * Returns the safety impact counterexample as a run that starts after the violating line. Returns
  * null if there is none or the trace already contains the disagreement.
  */
-export function runOfCost(
+export function impactRunOf(
   { finding, consequence }: NonNullable<CheckResult['consequence']>,
   title: string,
-): { readonly origin: Origin; readonly acts: readonly Action[] } | null {
+): { readonly origin: TraceOrigin; readonly actions: readonly Action[] } | null {
   if (consequence.kind !== 'disagreement' || consequence.run.transitions.length === 0) return null;
   const { run, protocol, names, bounds } = consequence;
-  const origin: Origin = {
+  const origin: TraceOrigin = {
     title,
     start: run.start,
-    broken: [finding.rule],
+    violatedRules: [finding.rule],
     decided: [],
     bounds,
     quorums: protocol.quorums,
-    named: listDisplayNames(bounds, names),
+    displayNames: listDisplayNames(bounds, names),
     leaders: ['leader'],
-    leads: Array.from({ length: bounds.ballots }, () => 0),
+    ballotOwners: Array.from({ length: bounds.ballots }, () => 0),
   };
-  return { origin, acts: run.transitions.map(({ action }) => action) };
+  return { origin, actions: run.transitions.map(({ action }) => action) };
 }
 
 /** Evaluates naming functions into lists, which can be sent to the worker. */
-function listDisplayNames(bounds: Bounds, names: Names): Origin['named'] {
+function listDisplayNames(bounds: SearchBounds, names: Names): TraceOrigin['displayNames'] {
   const list = (length: number, name: (index: number) => string): string[] =>
     Array.from({ length }, (_, index) => name(index));
   return {
@@ -150,4 +150,4 @@ function listDisplayNames(bounds: Bounds, names: Names): Origin['named'] {
 }
 
 /** Removes the quotes around a string value. */
-const stripQuotes = (text: string): string => printable(text).replace(/^"(.+)"$/, '$1');
+const stripQuotes = (text: string): string => toPrintable(text).replace(/^"(.+)"$/, '$1');

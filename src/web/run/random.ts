@@ -3,11 +3,11 @@
  * message.
  */
 import { actionsOf, isEnabled, take } from '../../../model/synod.js';
-import type { Act } from './act.js';
-import type { Config } from './config.js';
-import { DEFAULT_CONFIG, catalogueOf, protocolOf, withinLimits } from './config.js';
+import type { RunAction } from './act.js';
+import type { ClusterConfig } from './config.js';
+import { DEFAULT_CONFIG, availableMutants, protocolOf, normalizeConfig } from './config.js';
 import type { Run } from './run.js';
-import { clusterAt, play } from './run.js';
+import { clusterAt, executeRun } from './run.js';
 
 /**
  * Builds a run from random numbers in [0, 1). The first three select the configuration, and each
@@ -18,24 +18,24 @@ export function randomRun(picks: readonly number[]): Run {
   const config = randomConfig(sizePick, quorumPick, mutantPick);
   return {
     config,
-    acts: stepPicks.reduce<Act[]>(
-      (acts, pick) => [...acts, ...randomStep({ config, acts }, pick)],
+    actions: stepPicks.reduce<RunAction[]>(
+      (actions, pick) => [...actions, ...randomStep({ config, actions }, pick)],
       [],
     ),
   };
 }
 
-function randomConfig(sizePick: number, quorumPick: number, mutantPick: number): Config {
+function randomConfig(sizePick: number, quorumPick: number, mutantPick: number): ClusterConfig {
   const acceptors = 3 + Math.floor(sizePick * 3);
   const protocol = (mutantPick * 100) % 1 < 0.3 ? { isRegister: true as const } : {};
-  const mutants = catalogueOf(protocol);
+  const mutants = availableMutants(protocol);
   const mutantIds =
     mutantPick < 0.5 ? [] : [mutants[Math.floor((mutantPick - 0.5) * 2 * mutants.length)]!.id];
   const quorumSizes = [
     1 + Math.floor(quorumPick * acceptors),
     1 + Math.floor(sizePick * acceptors),
   ] as const;
-  return withinLimits({
+  return normalizeConfig({
     ...DEFAULT_CONFIG,
     ...protocol,
     acceptors,
@@ -46,9 +46,9 @@ function randomConfig(sizePick: number, quorumPick: number, mutantPick: number):
   });
 }
 
-function randomStep(run: Run, pick: number): Act[] {
+function randomStep(run: Run, pick: number): RunAction[] {
   const protocol = protocolOf(run.config);
-  const execution = play(run);
+  const execution = executeRun(run);
   const cluster = clusterAt(execution, execution.steps.length);
   const enabledActions = actionsOf(protocol).filter((action) =>
     isEnabled(protocol, cluster, action),

@@ -14,9 +14,9 @@ const hasReferenceVariables = (state: unknown): state is ReferenceVariables =>
  * Describes an acceptor after a restart. Its state is opaque, so details are given only if it has
  * the reference acceptor's variables.
  */
-export function restartText(before: unknown, after: unknown, names: Names): string {
+export function describeRestart(before: unknown, after: unknown, names: Names): string {
   if (JSON.stringify(before) === JSON.stringify(after)) return 'back with all that it had';
-  const lossText = lostBy(before, after, names);
+  const lossText = describeLostState(before, after, names);
   return lossText === null
     ? 'back with less than it had'
     : `back ${lossText || 'without what it had begun'}`;
@@ -26,7 +26,7 @@ export function restartText(before: unknown, after: unknown, names: Names): stri
  * Describes how the promise and vote changed. Returns an empty string if neither did, and null if
  * the state lacks these variables.
  */
-export function lostBy(before: unknown, after: unknown, names: Names): string | null {
+export function describeLostState(before: unknown, after: unknown, names: Names): string | null {
   if (!hasReferenceVariables(before) || !hasReferenceVariables(after)) return null;
   return [
     ...(before.promised === after.promised

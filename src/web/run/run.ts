@@ -2,22 +2,22 @@
  * Defines a run as a cluster configuration and a list of steps, and executes it on the model. The
  * page derives everything that it shows from the result.
  */
-import type { Blocked } from '../../../model/guard.js';
+import type { FailedConjunct } from '../../../model/guard.js';
 import type { Cluster, Synod, Transition } from '../../../model/synod.js';
 import { actionsOf, blockers, initialCluster, take } from '../../../model/synod.js';
-import type { Act } from './act.js';
-import { sameAct } from './act.js';
-import type { Config } from './config.js';
+import type { RunAction } from './act.js';
+import { isSameRunAction } from './act.js';
+import type { ClusterConfig } from './config.js';
 import { protocolOf } from './config.js';
 
 export interface Run {
-  readonly config: Config;
-  readonly acts: readonly Act[];
+  readonly config: ClusterConfig;
+  readonly actions: readonly RunAction[];
 }
 
 /** One executed step. For a lost message, `after` equals `before`. */
-export interface Taken {
-  readonly act: Act;
+export interface ExecutedStep {
+  readonly action: RunAction;
   readonly before: Cluster;
   readonly after: Cluster;
   /** The model's transition, or null for a lost message, which the model does not represent. */
@@ -25,57 +25,57 @@ export interface Taken {
 }
 
 /** The result of executing a run up to its first invalid step. */
-export interface Played {
+export interface Execution {
   readonly protocol: Synod;
   readonly start: Cluster;
-  readonly steps: readonly Taken[];
+  readonly steps: readonly ExecutedStep[];
   /** The first invalid step with its index and the reason, or null if all steps are valid. */
-  readonly stopped: { readonly at: number; readonly act: Act; readonly why: string } | null;
+  readonly invalidStep: { readonly stepIndex: number; readonly action: RunAction; readonly reason: string } | null;
 }
 
-const executionCache = new WeakMap<Run, Played>();
+const executionCache = new WeakMap<Run, Execution>();
 
 /** Executes a run from its initial state. The result is cached by the run object. */
-export function play(run: Run): Played {
+export function executeRun(run: Run): Execution {
   const cached = executionCache.get(run);
   if (cached !== undefined) return cached;
   const protocol = protocolOf(run.config);
   const start = run.config.origin?.start ?? initialCluster(protocol);
-  const steps: Taken[] = [];
+  const steps: ExecutedStep[] = [];
   let cluster = start;
-  let stopped: Played['stopped'] = null;
-  for (const [stepIndex, runAction] of run.acts.entries()) {
+  let invalidStep: Execution['invalidStep'] = null;
+  for (const [stepIndex, runAction] of run.actions.entries()) {
     const reason = findInvalidReason(protocol, cluster, runAction);
     if (reason !== null) {
-      stopped = { at: stepIndex, act: runAction, why: reason };
+      invalidStep = { stepIndex, action: runAction, reason };
       break;
     }
     const step = executeStep(protocol, cluster, runAction);
     steps.push(step);
     cluster = step.after;
   }
-  const result: Played = { protocol, start, steps, stopped };
+  const result: Execution = { protocol, start, steps, invalidStep };
   executionCache.set(run, result);
   return result;
 }
 
 /** Returns the state after `cursor` steps. */
 export const clusterAt = (
-  { start, steps }: Pick<Played, 'start' | 'steps'>,
+  { start, steps }: Pick<Execution, 'start' | 'steps'>,
   cursor: number,
 ): Cluster => (cursor === 0 ? start : steps[cursor - 1]!.after);
 
-function executeStep(protocol: Synod, before: Cluster, runAction: Act): Taken {
-  if (runAction.kind === 'lose') return { act: runAction, before, after: before, transition: null };
+function executeStep(protocol: Synod, before: Cluster, runAction: RunAction): ExecutedStep {
+  if (runAction.kind === 'lose') return { action: runAction, before, after: before, transition: null };
   const transition = take(protocol, before, runAction);
-  return { act: runAction, before, after: transition.next, transition };
+  return { action: runAction, before, after: transition.next, transition };
 }
 
-const formatFalseConjuncts = (blocked: readonly Blocked[]): string =>
+const formatFalseConjuncts = (blocked: readonly FailedConjunct[]): string =>
   blocked.map(({ formula, numbers }) => `${formula}: ${numbers}`).join('; ');
 
 /** Returns the reason why a step cannot be taken in a state, or null if it can. */
-function findInvalidReason(protocol: Synod, cluster: Cluster, runAction: Act): string | null {
+function findInvalidReason(protocol: Synod, cluster: Cluster, runAction: RunAction): string | null {
   const action = runAction.kind === 'lose' ? runAction.delivery : runAction;
   if (!isWithinBounds(protocol, action))
     return 'there is no such ballot, value or acceptor in this cluster';
@@ -83,23 +83,23 @@ function findInvalidReason(protocol: Synod, cluster: Cluster, runAction: Act): s
   return blocked.length === 0 ? null : formatFalseConjuncts(blocked);
 }
 
-const actionsCache = new WeakMap<Synod, readonly Act[]>();
+const actionsCache = new WeakMap<Synod, readonly RunAction[]>();
 
-function isWithinBounds(protocol: Synod, action: Act): boolean {
+function isWithinBounds(protocol: Synod, action: RunAction): boolean {
   const allActions = actionsCache.get(protocol) ?? actionsOf(protocol);
   actionsCache.set(protocol, allActions);
-  return allActions.some((candidate) => sameAct(candidate, action));
+  return allActions.some((candidate) => isSameRunAction(candidate, action));
 }
 
 /**
  * Removes the local `act` and `learn` steps that the configured acceptors do not support, so that a
  * run can be replayed with other acceptors.
  */
-export const withoutOwnSteps = ({ config, acts }: Run): Run => {
+export const withoutUnsupportedSteps = ({ config, actions }: Run): Run => {
   const [machine] = protocolOf(config).machines;
   return {
     config,
-    acts: acts.filter(
+    actions: actions.filter(
       ({ kind }) => (kind !== 'act' && kind !== 'learn') || machine![kind] !== undefined,
     ),
   };
@@ -107,6 +107,6 @@ export const withoutOwnSteps = ({ config, acts }: Run): Run => {
 
 /** Returns the run truncated before its first invalid step. */
 export const validPrefix = (run: Run): Run => {
-  const { stopped } = play(run);
-  return stopped === null ? run : { ...run, acts: run.acts.slice(0, stopped.at) };
+  const { invalidStep } = executeRun(run);
+  return invalidStep === null ? run : { ...run, actions: run.actions.slice(0, invalidStep.stepIndex) };
 };

@@ -2,12 +2,12 @@
  * The search worker. It receives one request, posts progress messages and then the result. The page
  * cancels a search by terminating the worker.
  */
-import type { Outcome, Question } from './shortest.js';
-import { shortestRun } from './shortest.js';
+import type { SearchOutcome, SearchRequest } from './shortest.js';
+import { findShortestRun } from './shortest.js';
 
-export type Told =
+export type WorkerMessage =
   | { readonly kind: 'progress'; readonly states: number; readonly length: number }
-  | { readonly kind: 'done'; readonly outcome: Outcome }
+  | { readonly kind: 'done'; readonly outcome: SearchOutcome }
   | { readonly kind: 'failed'; readonly message: string };
 
 /** The number of progress callbacks from the search for each message posted to the page. */
@@ -17,12 +17,12 @@ const ROUNDS_PER_PROGRESS_MESSAGE = 16;
  * The part of the worker's global scope that is used here. The page compiles with DOM types, which
  * do not include it.
  */
-export interface Scope {
-  onmessage: ((event: { readonly data: Question }) => void) | null;
-  postMessage(message: Told): void;
+export interface WorkerScope {
+  onmessage: ((event: { readonly data: SearchRequest }) => void) | null;
+  postMessage(message: WorkerMessage): void;
 }
 
-export function serveSearch(scope: Scope): void {
+export function serveSearch(scope: WorkerScope): void {
   scope.onmessage = ({ data }) => {
     try {
       scope.postMessage({ kind: 'done', outcome: runSearch(scope, data) });
@@ -35,9 +35,9 @@ export function serveSearch(scope: Scope): void {
   };
 }
 
-function runSearch(scope: Scope, request: Question): Outcome {
+function runSearch(scope: WorkerScope, request: SearchRequest): SearchOutcome {
   let round = 0;
-  const search = shortestRun(request, (states, length) => {
+  const search = findShortestRun(request, (states, length) => {
     if (round++ % ROUNDS_PER_PROGRESS_MESSAGE === 0)
       scope.postMessage({ kind: 'progress', states, length });
   });

@@ -9,7 +9,7 @@ type PageLocation = Pick<Location, 'protocol' | 'hostname' | 'href' | 'hash'>;
  * Returns true for a file or loopback URL, such as that of `paxcheck web`, which other people
  * cannot open.
  */
-export const isOfThisMachine = ({
+export const isLocalUrl = ({
   protocol,
   hostname,
 }: Pick<PageLocation, 'protocol' | 'hostname'>): boolean =>
@@ -20,23 +20,23 @@ export const isOfThisMachine = ({
  * copy next to the embedding document.
  */
 const embeddableUrl = (pageLocation: PageLocation): string =>
-  isOfThisMachine(pageLocation) ? 'page.html' : pageLocation.href.replace(/#.*/, '');
+  isLocalUrl(pageLocation) ? 'page.html' : pageLocation.href.replace(/#.*/, '');
 
 const fragmentOf = ({ hash }: PageLocation): string => hash.replace(/&present|&play/g, '');
 
 /** Returns a link to the current step, without the presentation and autoplay flags. */
-export const linkText = (pageLocation: PageLocation): string =>
+export const shareLink = (pageLocation: PageLocation): string =>
   `${pageLocation.href.replace(/#.*/, '')}${fragmentOf(pageLocation)}`;
 
 /** Returns an `<iframe>` snippet that embeds the current step in presentation mode. */
-export const frameText = (pageLocation: PageLocation): string =>
+export const iframeSnippet = (pageLocation: PageLocation): string =>
   `<iframe src="${`${embeddableUrl(pageLocation)}${fragmentOf(pageLocation)}&present`.replaceAll('&', '&amp;').replaceAll('"', '&quot;')}" title="Paxos, step by step" width="800" height="450" style="border: 0" allowfullscreen></iframe>`;
 
 /**
  * Rebuilds the page's HTML file without embedded logs. The script is copied exactly, because the
  * content security policy pins its hash.
  */
-export function pageText(page: Document): string {
+export function serializePage(page: Document): string {
   const code = page.getElementById('code')!.textContent;
   return `<!DOCTYPE html>\n<html lang="en">\n<head>${page.head.innerHTML}</head>\n<body>\n<div id="page"></div>\n<script id="code">${code}</script>\n</body>\n</html>\n`;
 }

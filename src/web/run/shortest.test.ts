@@ -2,19 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { explore } from '../../engine/toy.js';
 import { REGISTER_NAMES } from '../../../model/register.js';
 import { isEnabled } from '../../../model/synod.js';
-import { readAct } from './act.js';
+import { parseRunAction } from './act.js';
 import { DEFAULT_CONFIG, protocolOf } from './config.js';
-import type { Config } from './config.js';
-import type { Goal } from './goal.js';
-import { goalText, propertiesOf } from './goal.js';
+import type { ClusterConfig } from './config.js';
+import type { SearchGoal } from './goal.js';
+import { describeGoal, goalProperties } from './goal.js';
 import type { Run } from './run.js';
-import { clusterAt, play } from './run.js';
-import type { Outcome, Question } from './shortest.js';
-import { shortestRun } from './shortest.js';
-import { verdictsOf } from './verdicts.js';
+import { clusterAt, executeRun } from './run.js';
+import type { SearchOutcome, SearchRequest } from './shortest.js';
+import { findShortestRun } from './shortest.js';
+import { propertyVerdicts } from './verdicts.js';
 
-function runSearch(request: Question): Outcome {
-  const search = shortestRun(request);
+function runSearch(request: SearchRequest): SearchOutcome {
+  const search = findShortestRun(request);
   for (;;) {
     const { done, value } = search.next();
     if (done) return value;
@@ -22,43 +22,43 @@ function runSearch(request: Question): Outcome {
 }
 
 const searchFor = (
-  config: Partial<Config>,
-  goal: Goal,
+  config: Partial<ClusterConfig>,
+  goal: SearchGoal,
   actionsText = '',
-  overrides: Partial<Question> = {},
-): Outcome => {
+  overrides: Partial<SearchRequest> = {},
+): SearchOutcome => {
   const run: Run = {
     config: { ...DEFAULT_CONFIG, ...config },
-    acts: actionsText === '' ? [] : actionsText.split(' ').map((text) => readAct(text)!),
+    actions: actionsText === '' ? [] : actionsText.split(' ').map((text) => parseRunAction(text)!),
   };
-  return runSearch({ run, from: run.acts.length, goal, ...overrides });
+  return runSearch({ run, from: run.actions.length, goal, ...overrides });
 };
 
-const lengthOf = (outcome: Outcome): number | string =>
-  outcome.kind === 'found' ? outcome.acts.length : outcome.kind;
+const lengthOf = (outcome: SearchOutcome): number | string =>
+  outcome.kind === 'found' ? outcome.actions.length : outcome.kind;
 
 describe('searching for the shortest run', () => {
   it('finds the same length as the reference model checker, for every goal (A=2 B=2 V=2)', () => {
     for (const mutants of [[], ['P1']]) {
       const config = { ...DEFAULT_CONFIG, acceptors: 2, ballots: 2, mutants };
       const referenceResult = explore(protocolOf(config), [
-        ...propertiesOf({ kind: 'broken' }),
-        ...propertiesOf({ kind: 'decision' }),
+        ...goalProperties({ kind: 'broken' }),
+        ...goalProperties({ kind: 'decision' }),
       ]);
       expect(lengthOf(searchFor(config, { kind: 'disagreement' }))).toBe(
-        referenceResult.shortest.get('Agreement') ?? 'never',
+        referenceResult.shortestLengths.get('Agreement') ?? 'never',
       );
       expect(lengthOf(searchFor(config, { kind: 'decision' }))).toBe(
-        referenceResult.shortest.get('CanChoose'),
+        referenceResult.shortestLengths.get('CanChoose'),
       );
-      const violationLengths = [...referenceResult.shortest]
+      const violationLengths = [...referenceResult.shortestLengths]
         .filter(([name]) => name !== 'CanChoose')
         .map(([, length]) => length);
       expect(lengthOf(searchFor(config, { kind: 'broken' }))).toBe(
         violationLengths.length === 0 ? 'never' : Math.min(...violationLengths),
       );
       expect(lengthOf(searchFor(config, { kind: 'property', name: 'SafeAt' }))).toBe(
-        referenceResult.shortest.get('SafeAt') ?? 'never',
+        referenceResult.shortestLengths.get('SafeAt') ?? 'never',
       );
     }
   });
@@ -67,9 +67,9 @@ describe('searching for the shortest run', () => {
     const searchResult = searchFor({ mutants: ['A1'] }, { kind: 'disagreement' });
     const run: Run = {
       config: { ...DEFAULT_CONFIG, mutants: ['A1'] },
-      acts: searchResult.kind === 'found' ? searchResult.acts.map((text) => readAct(text)!) : [],
+      actions: searchResult.kind === 'found' ? searchResult.actions.map((text) => parseRunAction(text)!) : [],
     };
-    expect(verdictsOf(play(run)).find(({ property }) => property.name === 'Agreement')!.first).toBe(
+    expect(propertyVerdicts(executeRun(run)).find(({ property }) => property.name === 'Agreement')!.firstStep).toBe(
       17,
     );
   });
@@ -83,13 +83,13 @@ describe('searching for the shortest run', () => {
     );
     expect(searchResult).toMatchObject({
       kind: 'found',
-      acts: [expect.stringMatching(/^prepare2~a[23]$/), 'accept2y'],
+      actions: [expect.stringMatching(/^prepare2~a[23]$/), 'accept2y'],
     });
-    const acts = [
+    const actions = [
       ...'prepare1 prepare1~a3 prepare2 prepare2~a1'.split(' '),
-      ...(searchResult.kind === 'found' ? searchResult.acts : []),
-    ].map((text) => readAct(text)!);
-    const execution = play({ config: DEFAULT_CONFIG, acts });
+      ...(searchResult.kind === 'found' ? searchResult.actions : []),
+    ].map((text) => parseRunAction(text)!);
+    const execution = executeRun({ config: DEFAULT_CONFIG, actions });
     expect([
       isEnabled(execution.protocol, clusterAt(execution, 5), action),
       isEnabled(execution.protocol, clusterAt(execution, 6), action),
@@ -102,7 +102,7 @@ describe('searching for the shortest run', () => {
         'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2',
       ),
     ).toMatchObject({ kind: 'never' });
-    expect(goalText({ kind: 'enabled', action })).toBe('accept(2, y) → a3 possible');
+    expect(describeGoal({ kind: 'enabled', action })).toBe('accept(2, y) → a3 possible');
   });
 
   it('finds a lost update in a register whose acceptors forget their promises', () => {
@@ -115,8 +115,8 @@ describe('searching for the shortest run', () => {
       lengthOf(searchFor({ isRegister: true, ballots: 2, values: 2 }, { kind: 'disagreement' })),
     ]).toEqual([13, 'never']);
     expect([
-      goalText({ kind: 'disagreement' }, REGISTER_NAMES),
-      goalText({ kind: 'disagreement' }),
+      describeGoal({ kind: 'disagreement' }, REGISTER_NAMES),
+      describeGoal({ kind: 'disagreement' }),
     ]).toEqual(['a lost update', 'two chosen values']);
   });
 
@@ -126,7 +126,7 @@ describe('searching for the shortest run', () => {
     expect(outcome.kind === 'limit' && outcome.states > 5000 && outcome.length > 3).toBe(true);
     expect(searchFor({ ballots: 8, values: 4 }, { kind: 'disagreement' })).toMatchObject({
       kind: 'impossible',
-      why: expect.stringContaining(';'),
+      reason: expect.stringContaining(';'),
     });
     expect(
       searchFor(
@@ -134,6 +134,6 @@ describe('searching for the shortest run', () => {
         { kind: 'decision' },
         'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2',
       ),
-    ).toMatchObject({ kind: 'found', acts: [] });
+    ).toMatchObject({ kind: 'found', actions: [] });
   });
 });

@@ -5,51 +5,51 @@
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { LimitError } from '../../base/base.js';
-import { runTo } from '../../engine/counterexample/run.js';
+import { buildCounterexample } from '../../engine/counterexample/run.js';
 import { Search } from '../../engine/bfs/search.js';
-import { spaceOf } from '../../engine/space/space.js';
-import { tidy } from '../../engine/counterexample/tidy.js';
-import { writeAct } from './act.js';
-import type { Goal } from './goal.js';
-import { propertiesOf, symmetryOf } from './goal.js';
+import { buildStateSpace } from '../../engine/space/space.js';
+import { reorderForReading } from '../../engine/counterexample/tidy.js';
+import { serializeRunAction } from './act.js';
+import type { SearchGoal } from './goal.js';
+import { goalProperties, symmetryForGoal } from './goal.js';
 import type { Run } from './run.js';
-import { clusterAt, play } from './run.js';
+import { clusterAt, executeRun } from './run.js';
 
 /** The default state limit, which takes a few seconds to reach and fits in a phone's memory. */
-export const MAX_STATES = 3_000_000;
+export const MAX_SEARCH_STATES = 3_000_000;
 
 /** A search request, as plain data that can be sent to the worker. */
-export interface Question {
+export interface SearchRequest {
   readonly run: Run;
   /** The number of steps of `run` after which the search starts. */
   readonly from: number;
-  readonly goal: Goal;
+  readonly goal: SearchGoal;
   readonly maxStates?: number;
 }
 
-export type Outcome =
+export type SearchOutcome =
   /** The goal was reached. `actions` holds the steps from the search's start, in link notation. */
-  | { readonly kind: 'found'; readonly acts: readonly string[]; readonly states: number }
+  | { readonly kind: 'found'; readonly actions: readonly string[]; readonly states: number }
   /** No run within the cluster's bounds reaches the goal. */
   | { readonly kind: 'never'; readonly states: number }
   /** The state limit was reached after all runs of up to `length` steps had been explored. */
   | { readonly kind: 'limit'; readonly states: number; readonly length: number }
-  | { readonly kind: 'impossible'; readonly why: string };
+  | { readonly kind: 'impossible'; readonly reason: string };
 
-export type Progress = (states: number, length: number) => void;
+export type ProgressCallback = (states: number, length: number) => void;
 
 /** Searches for the shortest run to a goal, yielding periodically, and returns the outcome. */
-export function* shortestRun(
-  { run, from, goal, maxStates = MAX_STATES }: Question,
-  progress: Progress = () => undefined,
-): Generator<undefined, Outcome> {
-  const execution = play(run);
+export function* findShortestRun(
+  { run, from, goal, maxStates = MAX_SEARCH_STATES }: SearchRequest,
+  progress: ProgressCallback = () => undefined,
+): Generator<undefined, SearchOutcome> {
+  const execution = executeRun(run);
   const start = clusterAt(execution, from);
   try {
     return yield* search(execution.protocol, start, goal, maxStates, progress);
   } catch (error) {
     if (error instanceof LimitError)
-      return { kind: 'impossible', why: `${error.message}; ${error.hint}` };
+      return { kind: 'impossible', reason: `${error.message}; ${error.hint}` };
     throw error;
   }
 }
@@ -57,16 +57,16 @@ export function* shortestRun(
 function* search(
   protocol: Synod,
   start: Cluster,
-  goal: Goal,
+  goal: SearchGoal,
   maxStates: number,
-  progress: Progress,
-): Generator<undefined, Outcome> {
-  const properties = propertiesOf(goal, protocol);
+  progress: ProgressCallback,
+): Generator<undefined, SearchOutcome> {
+  const properties = goalProperties(goal, protocol);
   const stepProperties = PROPERTIES.filter((property) => property.kind === 'step');
-  const space = spaceOf(protocol, symmetryOf(goal), stepProperties, start);
+  const space = buildStateSpace(protocol, symmetryForGoal(goal), stepProperties, start);
   const engine = new Search({
     space,
-    goal: { properties, stopAt: () => true },
+    goal: { properties, shouldStopAt: () => true },
     limits: { maxStates, progress: ({ states, length = 0 }) => progress(states, length) },
   });
   const result = yield* engine.run();
@@ -75,13 +75,13 @@ function* search(
     return result.complete
       ? { kind: 'never', states: result.distinct }
       : { kind: 'limit', states: result.distinct, length: result.exploredLength };
-  const foundRun = tidy(
+  const foundRun = reorderForReading(
     protocol,
-    runTo(space, (keys, level) => engine.part.among(keys, level), shortestFinding),
+    buildCounterexample(space, (keys, level) => engine.partition.filterInLevel(keys, level), shortestFinding),
   );
   return {
     kind: 'found',
-    acts: foundRun.transitions.map(({ action }) => writeAct(action)),
+    actions: foundRun.transitions.map(({ action }) => serializeRunAction(action)),
     states: result.distinct,
   };
 }

@@ -1,22 +1,22 @@
 /** Evaluates every property along a run, recording the step and reason of its first violation. */
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Property } from '../../../model/properties/properties.js';
-import type { Played, Taken } from './run.js';
+import type { Execution, ExecutedStep } from './run.js';
 
-export interface Verdict {
+export interface PropertyVerdict {
   readonly property: Property;
   /**
    * The number of steps after which the property was first violated or, for a possibility, first
    * satisfied. It is null if that never happens.
    */
-  readonly first: number | null;
+  readonly firstStep: number | null;
   readonly because: string;
 }
 
-const verdictCache = new WeakMap<Played, readonly Verdict[]>();
+const verdictCache = new WeakMap<Execution, readonly PropertyVerdict[]>();
 
 /** Returns the result of every property for a run, in catalogue order. The results are cached. */
-export function verdictsOf(execution: Played): readonly Verdict[] {
+export function propertyVerdicts(execution: Execution): readonly PropertyVerdict[] {
   const verdicts =
     verdictCache.get(execution) ??
     propertiesOf(execution.protocol).map((property) => evaluateProperty(execution, property));
@@ -24,28 +24,28 @@ export function verdictsOf(execution: Played): readonly Verdict[] {
   return verdicts;
 }
 
-function evaluateProperty(execution: Played, property: Property): Verdict {
+function evaluateProperty(execution: Execution, property: Property): PropertyVerdict {
   const { protocol, start, steps } = execution;
   if (property.kind !== 'step') {
     const isPossibility = property.kind === 'possibility';
     if (property.holds(protocol, start) === isPossibility)
       return {
         property,
-        first: 0,
+        firstStep: 0,
         because: isPossibility ? '' : property.because(protocol, start),
       };
   }
   for (const [index, step] of steps.entries()) {
     const reason = checkStep(execution, property, step);
-    if (reason !== null) return { property, first: index + 1, because: reason };
+    if (reason !== null) return { property, firstStep: index + 1, because: reason };
   }
-  return { property, first: null, because: '' };
+  return { property, firstStep: null, because: '' };
 }
 
 function checkStep(
-  { protocol }: Played,
+  { protocol }: Execution,
   property: Property,
-  { before, after, transition }: Taken,
+  { before, after, transition }: ExecutedStep,
 ): string | null {
   if (transition === null) return null;
   switch (property.kind) {
@@ -63,11 +63,11 @@ function checkStep(
 /**
  * Maps each step number to the properties that it is the first to violate, ignoring possibilities.
  */
-export function firstBreaks(execution: Played): ReadonlyMap<number, readonly string[]> {
+export function firstViolationsByStep(execution: Execution): ReadonlyMap<number, readonly string[]> {
   const violations = new Map<number, string[]>();
-  for (const { property, first } of verdictsOf(execution)) {
-    if (first === null || property.kind === 'possibility') continue;
-    violations.set(first, [...(violations.get(first) ?? []), property.name]);
+  for (const { property, firstStep } of propertyVerdicts(execution)) {
+    if (firstStep === null || property.kind === 'possibility') continue;
+    violations.set(firstStep, [...(violations.get(firstStep) ?? []), property.name]);
   }
   return violations;
 }
@@ -76,7 +76,7 @@ export function firstBreaks(execution: Played): ReadonlyMap<number, readonly str
  * Returns the next step after `after` that first violates a property, wrapping around. Returns null
  * if the run has no violation.
  */
-export function nextBreak(execution: Played, after: number): number | null {
-  const violationSteps = [...firstBreaks(execution).keys()].sort((a, b) => a - b);
+export function nextViolationStep(execution: Execution, after: number): number | null {
+  const violationSteps = [...firstViolationsByStep(execution).keys()].sort((a, b) => a - b);
   return violationSteps.find((step) => step > after) ?? violationSteps[0] ?? null;
 }

@@ -1,46 +1,46 @@
 /** The step controls at the bottom of the page, whose main button leads through a whole lesson. */
 import { useRef } from 'preact/hooks';
-import type { Story } from '../playback/story.js';
-import type { Next } from './flow.js';
+import type { Playback } from '../playback/story.js';
+import type { NextAction } from './flow.js';
 
-export interface Playing {
+export interface StepControls {
   readonly forward: () => void;
   readonly isPlaying: boolean;
-  readonly play: () => void;
+  readonly toggleAutoplay: () => void;
 }
 
 interface ControlsProps {
-  readonly story: Story;
+  readonly playback: Playback;
   /** The number of steps in the whole run, including those that a lesson still hides. */
-  readonly last: number;
+  readonly stepCount: number;
   readonly cursor: number;
   /** The action of the main button, or null if there is nothing left to do. */
-  readonly next: Next | null;
-  readonly step: Playing;
-  readonly go: (step: number) => void;
+  readonly next: NextAction | null;
+  readonly stepControls: StepControls;
+  readonly goToStep: (step: number) => void;
 }
 
 /** Clicks closer together than this are one double click. Deliberate repeated clicks are slower. */
 const DOUBLE_CLICK_MS = 200;
 
 export function Controls({
-  story,
-  last,
+  playback,
+  stepCount,
   cursor,
   next,
-  step: { forward, isPlaying, play },
-  go,
+  stepControls: { forward, isPlaying, toggleAutoplay },
+  goToStep,
 }: ControlsProps) {
-  const row = story.rows[cursor - 1];
+  const row = playback.rows[cursor - 1];
   const sentence =
     row === undefined
-      ? last === 0
+      ? stepCount === 0
         ? 'Pick what happens first.'
         : 'Press Step, or the → key.'
       : `${row.sentence}.`;
   // The sentence of a trace's decision event already states its outcome, so do not repeat it.
   const outcomes =
-    next?.hint === undefined ? row?.news.filter((outcome) => !sentence.includes(outcome)) : [];
+    next?.hint === undefined ? row?.outcomes.filter((outcome) => !sentence.includes(outcome)) : [];
   const lastClickTime = useRef(-Infinity);
   const onClick = ({ timeStamp, detail }: MouseEvent): void => {
     const isDoubleClick = detail > 1 && timeStamp - lastClickTime.current < DOUBLE_CLICK_MS;
@@ -49,12 +49,12 @@ export function Controls({
   };
   return (
     <div class="controls" role="group" aria-label="Steps">
-      <button type="button" disabled={cursor === 0} onClick={() => go(cursor - 1)}>
+      <button type="button" disabled={cursor === 0} onClick={() => goToStep(cursor - 1)}>
         ◀<span class="wide"> Back</span>
       </button>
       <p class="now-line" aria-live="polite">
         <span class="count">
-          {cursor}/{last}
+          {cursor}/{stepCount}
         </span>{' '}
         {next?.hint ?? sentence}
         {outcomes?.map((outcome) => (
@@ -65,17 +65,17 @@ export function Controls({
         class="track"
         type="range"
         min={0}
-        max={last}
+        max={stepCount}
         value={cursor}
         aria-label="step"
-        onInput={({ currentTarget }) => go(Number(currentTarget.value))}
+        onInput={({ currentTarget }) => goToStep(Number(currentTarget.value))}
       />
       <button
         type="button"
         class="wide"
-        disabled={cursor === last}
+        disabled={cursor === stepCount}
         aria-pressed={isPlaying}
-        onClick={play}
+        onClick={toggleAutoplay}
       >
         {isPlaying ? '❚❚ Pause' : '▶▶ Play'}
       </button>

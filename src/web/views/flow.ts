@@ -4,75 +4,75 @@
  */
 import { blockedBy } from '../../../model/guard.js';
 import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
-import type { LessonRun, Try } from '../lessons/lesson.js';
-import { runOfLesson, runOfTry } from '../lessons/lesson.js';
-import { CHALLENGES, runOfChallenge } from '../lessons/challenge.js';
+import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
+import { runOfLesson, runOfAnswer } from '../lessons/lesson.js';
+import { CHALLENGE_MUTANT_IDS, runOfChallenge } from '../lessons/challenge.js';
 import { LESSONS } from '../lessons/lessons.js';
-import { writeAct } from '../run/act.js';
-import type { Config } from '../run/config.js';
+import { serializeRunAction } from '../run/act.js';
+import type { ClusterConfig } from '../run/config.js';
 import { DEFAULT_CONFIG, quorumsFor } from '../run/config.js';
 import { readLink, writeLink } from '../run/link.js';
 import type { Run } from '../run/run.js';
-import type { Command, PageState } from './page-state.js';
-import { lengthOf, runOf, stateOf } from './page-state.js';
+import type { PageCommand, PageState } from './page-state.js';
+import { stepCountOf, currentRun, stateFromLink } from './page-state.js';
 
-export interface Next {
+export interface NextAction {
   readonly label: string;
-  readonly command: Command;
+  readonly command: PageCommand;
   /** True if autoplay and held keys must stop here to give the user time to think. */
-  readonly isStop: boolean;
+  readonly isPausePoint: boolean;
   /** An instruction for the user, if the button label is not enough. */
   readonly hint?: string | undefined;
 }
 
-export interface Flow {
+export interface LessonFlow {
   /** The lesson run that the current run equals or is a prefix of. */
   readonly lessonRun: LessonRun | null;
   /** The alternative answer that the user is playing instead of the lesson's own run. */
-  readonly attempt: Try | null;
+  readonly triedAnswer: AnswerOption | null;
   /** True at the step of an unanswered question, where the table hides its conclusions. */
-  readonly isAsking: boolean;
+  readonly isAtQuestion: boolean;
   /** True until the answer is revealed. Future steps and the names of violations are hidden. */
-  readonly isHiding: boolean;
+  readonly hidesSpoilers: boolean;
   /** True if the user has restored the rule that the lesson violates. */
-  readonly isRestored: boolean;
-  readonly next: Next | null;
+  readonly isRuleRestored: boolean;
+  readonly next: NextAction | null;
 }
 
 /** Returns true if a configuration has a mutant or quorums that do not intersect. */
-export const breaksRule = (config: Config): boolean =>
+export const isFaultyConfig = (config: ClusterConfig): boolean =>
   config.mutants.length > 0 || blockedBy(quorumsIntersect, quorumsFor(config)).length > 0;
 
-export function flowOf(state: PageState): Flow {
-  const { cursor, lesson, reveal, trace } = state;
-  const run = runOf(state);
+export function lessonFlowOf(state: PageState): LessonFlow {
+  const { cursor, lesson, answerCell, trace } = state;
+  const run = currentRun(state);
   const position =
     lesson === null || trace !== null
       ? NO_LESSON
-      : findLessonPosition(lesson, run.acts.map(writeAct).join(' '));
+      : findLessonPosition(lesson, run.actions.map(serializeRunAction).join(' '));
   const { lessonRun } = position;
   // Once the answer is revealed, a run that matches an alternative answer counts as the lesson's
   // run with the rule restored.
-  const triedAnswer = reveal === null ? position.attempt : null;
-  const isUnanswered = lessonRun !== null && reveal === null;
-  const isAtQuestion = isUnanswered && cursor === lessonRun.ask;
+  const triedAnswer = answerCell === null ? position.triedAnswer : null;
+  const isUnanswered = lessonRun !== null && answerCell === null;
+  const isAtQuestion = isUnanswered && cursor === lessonRun.questionStep;
   const isRuleRestored =
     lessonRun !== null &&
     triedAnswer === null &&
-    !breaksRule(run.config) &&
-    breaksRule(runOfLesson(lessonRun).config);
-  const flow: Omit<Flow, 'next'> = {
+    !isFaultyConfig(run.config) &&
+    isFaultyConfig(runOfLesson(lessonRun).config);
+  const flow: Omit<LessonFlow, 'next'> = {
     lessonRun,
-    attempt: triedAnswer,
-    isAsking: isAtQuestion,
-    isHiding: isUnanswered,
-    isRestored: isRuleRestored,
+    triedAnswer,
+    isAtQuestion,
+    hidesSpoilers: isUnanswered,
+    isRuleRestored,
   };
   return { ...flow, next: nextActionOf(state, flow) };
 }
 
-type LessonPosition = Pick<Flow, 'lessonRun' | 'attempt'>;
-const NO_LESSON: LessonPosition = { lessonRun: null, attempt: null };
+type LessonPosition = Pick<LessonFlow, 'lessonRun' | 'triedAnswer'>;
+const NO_LESSON: LessonPosition = { lessonRun: null, triedAnswer: null };
 
 /**
  * Finds the lesson run and answer that match the given steps. Restoring a rule can truncate a run
@@ -81,64 +81,64 @@ const NO_LESSON: LessonPosition = { lessonRun: null, attempt: null };
 function findLessonPosition(lesson: number, actionsText: string): LessonPosition {
   const { runs } = LESSONS[lesson - 1]!;
   for (const lessonRun of runs) {
-    const triedAnswer = lessonRun.tries.find(
+    const triedAnswer = lessonRun.answerOptions.find(
       (option) =>
-        option.acts !== undefined &&
-        runOfTry(lessonRun, option).acts.map(writeAct).join(' ') === actionsText,
+        option.actions !== undefined &&
+        runOfAnswer(lessonRun, option).actions.map(serializeRunAction).join(' ') === actionsText,
     );
-    if (triedAnswer !== undefined) return { lessonRun, attempt: triedAnswer };
+    if (triedAnswer !== undefined) return { lessonRun, triedAnswer };
   }
   const withoutLocalSteps = (text: string): string =>
     `${text} `.replace(/(act|learn.?)~a. /g, '').trimStart();
   return {
     lessonRun:
       runs.find((lessonRun) =>
-        withoutLocalSteps(lessonRun.acts).startsWith(withoutLocalSteps(actionsText)),
+        withoutLocalSteps(lessonRun.actions).startsWith(withoutLocalSteps(actionsText)),
       ) ?? null,
-    attempt: null,
+    triedAnswer: null,
   };
 }
 
 function nextActionOf(
   state: PageState,
-  { lessonRun, attempt: triedAnswer, isAsking: isAtQuestion }: Omit<Flow, 'next'>,
-): Next | null {
-  const { cursor, lesson, reveal } = state;
-  if (cursor < lengthOf(state))
+  { lessonRun, triedAnswer, isAtQuestion }: Omit<LessonFlow, 'next'>,
+): NextAction | null {
+  const { cursor, lesson, answerCell } = state;
+  if (cursor < stepCountOf(state))
     return {
       label: isAtQuestion ? 'See what happens' : 'Step',
       command:
         isAtQuestion && triedAnswer !== null
           ? openLesson(lesson!, lessonRun!, cursor + 1)
           : { kind: 'move', by: 1 },
-      isStop: isAtQuestion,
+      isPausePoint: isAtQuestion,
       hint: isAtQuestion ? 'Pick an answer, or see what happens.' : undefined,
     };
   if (lesson === null) return null;
   if (lessonRun === null)
-    return { label: 'Back to the lesson', command: openLesson(lesson), isStop: true };
+    return { label: 'Back to the lesson', command: openLesson(lesson), isPausePoint: true };
   if (triedAnswer !== null)
     return {
       label: 'Back to the question',
-      command: openLesson(lesson, lessonRun, lessonRun.ask),
-      isStop: true,
+      command: openLesson(lesson, lessonRun, lessonRun.questionStep),
+      isPausePoint: true,
     };
-  if (reveal === null)
+  if (answerCell === null)
     return {
       label: 'The answer',
-      command: { kind: 'reveal', reveal: lessonRun.reveal },
-      isStop: true,
+      command: { kind: 'reveal', answerCell: lessonRun.answerCell },
+      isPausePoint: true,
     };
   return lesson < LESSONS.length
-    ? { label: 'Next lesson', command: openLesson(lesson + 1), isStop: true }
-    : { label: 'Now you', command: openRun(runOfChallenge(CHALLENGES[0])), isStop: true };
+    ? { label: 'Next lesson', command: openLesson(lesson + 1), isPausePoint: true }
+    : { label: 'Now you', command: openRun(runOfChallenge(CHALLENGE_MUTANT_IDS[0])), isPausePoint: true };
 }
 
 /** Returns the command that opens an answer's run at its first step after the question. */
-export const tryOut = (lesson: number, lessonRun: LessonRun, answer: Try): Command => ({
+export const openAnswer = (lesson: number, lessonRun: LessonRun, answer: AnswerOption): PageCommand => ({
   kind: 'open',
-  run: runOfTry(lessonRun, answer),
-  cursor: lessonRun.ask + 1,
+  run: runOfAnswer(lessonRun, answer),
+  cursor: lessonRun.questionStep + 1,
   lesson,
   notice: null,
 });
@@ -148,7 +148,7 @@ export const openLesson = (
   lessonNumber: number,
   lessonRun: LessonRun = LESSONS[lessonNumber - 1]!.runs[0],
   cursor = 0,
-): Command => ({
+): PageCommand => ({
   kind: 'open',
   run: runOfLesson(lessonRun),
   cursor,
@@ -157,19 +157,19 @@ export const openLesson = (
 });
 
 /** Returns the command that opens a run outside any lesson, by default an empty one. */
-export const openRun = (run: Run = { config: DEFAULT_CONFIG, acts: [] }): Command => ({
+export const openRun = (run: Run = { config: DEFAULT_CONFIG, actions: [] }): PageCommand => ({
   kind: 'open',
   run,
-  cursor: run.acts.length,
+  cursor: run.actions.length,
   lesson: null,
   notice: null,
 });
 
 /** Returns the page state that a URL hash encodes, or null if it encodes none. */
-export function stateOfAddress(hash: string): PageState | null {
+export function stateFromHash(hash: string): PageState | null {
   const parsedLink = readLink(hash);
   if (parsedLink !== null)
-    return stateOf({
+    return stateFromLink({
       ...parsedLink,
       lesson: LESSONS[(parsedLink.lesson ?? 0) - 1] === undefined ? null : parsedLink.lesson!,
     });
@@ -179,10 +179,10 @@ export function stateOfAddress(hash: string): PageState | null {
   const lesson = LESSONS[lessonNumber - 1];
   if (lesson === undefined) return null;
   const run = runOfLesson(lesson.runs[0]);
-  return stateOf({
+  return stateFromLink({
     run,
     cursor: Number.isInteger(requestedStep)
-      ? Math.min(run.acts.length, Math.max(0, requestedStep))
+      ? Math.min(run.actions.length, Math.max(0, requestedStep))
       : 0,
     lesson: lessonNumber,
     problem: null,
@@ -192,9 +192,9 @@ export function stateOfAddress(hash: string): PageState | null {
 /**
  * Returns the URL hash for the current step, or null for a trace or a run that continues from one.
  */
-export function linkOf(state: PageState, { lessonRun }: Flow): string | null {
+export function hashOfState(state: PageState, { lessonRun }: LessonFlow): string | null {
   const { cursor, lesson, trace } = state;
-  const run = runOf(state);
+  const run = currentRun(state);
   if (trace !== null || run.config.origin !== undefined) return null;
   const isUnmodifiedLesson =
     lesson !== null &&

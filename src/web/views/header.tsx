@@ -4,48 +4,48 @@
  */
 import { LESSONS } from '../lessons/lessons.js';
 import { openLesson, openRun } from './flow.js';
-import type { Command, PageState } from './page-state.js';
+import type { PageCommand, PageState } from './page-state.js';
 
 interface HeaderProps {
   readonly state: PageState;
-  readonly dispatch: (command: Command) => void;
+  readonly dispatch: (command: PageCommand) => void;
   /** True if the user may pick the next step freely during a lesson. */
-  readonly isTrying: boolean;
-  readonly tryOut: (isFreePlay: boolean) => void;
-  readonly present: () => void;
-  readonly isLab: boolean;
-  readonly openLab: (isLabOpen: boolean) => void;
+  readonly isFreePlay: boolean;
+  readonly setFreePlay: (isFreePlay: boolean) => void;
+  readonly startPresenting: () => void;
+  readonly isLabOpen: boolean;
+  readonly setLabOpen: (isLabOpen: boolean) => void;
 }
 
 export function Header({
   state: { lesson, trace },
   dispatch,
-  isTrying,
-  tryOut,
-  present,
-  isLab,
-  openLab,
+  isFreePlay,
+  setFreePlay,
+  startPresenting,
+  isLabOpen,
+  setLabOpen,
 }: HeaderProps) {
   return (
     <header>
       <strong class="brand wide">Paxos, step by step</strong>
       <LessonPicker
-        number={lesson}
-        isOwn={lesson === null && trace === null}
-        open={(lessonNumber) => dispatch(openLesson(lessonNumber))}
-        close={() => dispatch(openRun())}
+        lessonNumber={lesson}
+        isCustomRun={lesson === null && trace === null}
+        onSelectLesson={(lessonNumber) => dispatch(openLesson(lessonNumber))}
+        onSelectCustomRun={() => dispatch(openRun())}
       />
       <div class="head-buttons">
         {lesson !== null && (
-          <button type="button" aria-pressed={isTrying} onClick={() => tryOut(!isTrying)}>
+          <button type="button" aria-pressed={isFreePlay} onClick={() => setFreePlay(!isFreePlay)}>
             Your turn
           </button>
         )}
-        <button type="button" class="wide" onClick={present}>
+        <button type="button" class="wide" onClick={startPresenting}>
           Present
         </button>
         {trace === null && (
-          <button type="button" aria-expanded={isLab} onClick={() => openLab(!isLab)}>
+          <button type="button" aria-expanded={isLabOpen} onClick={() => setLabOpen(!isLabOpen)}>
             Lab
           </button>
         )}
@@ -55,14 +55,14 @@ export function Header({
 }
 
 interface LessonPickerProps {
-  readonly number: number | null;
-  readonly isOwn: boolean;
-  readonly open: (number: number) => void;
-  readonly close: () => void;
+  readonly lessonNumber: number | null;
+  readonly isCustomRun: boolean;
+  readonly onSelectLesson: (number: number) => void;
+  readonly onSelectCustomRun: () => void;
 }
 
 /** Renders a button for each lesson on wide screens, and a drop-down list on narrow ones. */
-const LessonPicker = ({ number, isOwn, open, close }: LessonPickerProps) => (
+const LessonPicker = ({ lessonNumber, isCustomRun, onSelectLesson, onSelectCustomRun }: LessonPickerProps) => (
   <>
     <nav class="numbers wide" aria-label="lessons">
       {LESSONS.map(({ title }, index) => (
@@ -71,22 +71,22 @@ const LessonPicker = ({ number, isOwn, open, close }: LessonPickerProps) => (
           key={title}
           title={title}
           aria-label={`${index + 1}. ${title}`}
-          {...(number === index + 1 && { 'aria-current': 'page' as const })}
-          onClick={() => open(index + 1)}
+          {...(lessonNumber === index + 1 && { 'aria-current': 'page' as const })}
+          onClick={() => onSelectLesson(index + 1)}
         >
           {index + 1}
         </button>
       ))}
-      <button type="button" {...(isOwn && { 'aria-current': 'page' as const })} onClick={close}>
+      <button type="button" {...(isCustomRun && { 'aria-current': 'page' as const })} onClick={onSelectCustomRun}>
         your own run
       </button>
     </nav>
     <label class="lesson-picker narrow">
       <span class="hidden">lesson</span>
       <select
-        value={number ?? (isOwn ? '' : 'trace')}
+        value={lessonNumber ?? (isCustomRun ? '' : 'trace')}
         onChange={({ currentTarget }) =>
-          currentTarget.value === '' ? close() : open(Number(currentTarget.value))
+          currentTarget.value === '' ? onSelectCustomRun() : onSelectLesson(Number(currentTarget.value))
         }
       >
         {LESSONS.map(({ title }, index) => (
@@ -95,7 +95,7 @@ const LessonPicker = ({ number, isOwn, open, close }: LessonPickerProps) => (
           </option>
         ))}
         <option value="">your own run</option>
-        {!isOwn && number === null && (
+        {!isCustomRun && lessonNumber === null && (
           <option value="trace" disabled>
             a log
           </option>

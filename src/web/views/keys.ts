@@ -1,6 +1,6 @@
 /** The fields of a keyboard event that select a shortcut. */
 
-export interface Key {
+export interface KeyPress {
   readonly key: string;
   readonly ctrlKey: boolean;
   readonly altKey: boolean;
@@ -24,29 +24,29 @@ export type KeyCommand =
   | 'help'
   | { readonly digit: number };
 
-export const KEYS: readonly {
+export const KEY_BINDINGS: readonly {
   readonly key: string;
-  readonly does: string;
+  readonly description: string;
   readonly command: KeyCommand;
 }[] = [
-  { key: 'ArrowRight', does: 'on: a step, the answer, the next lesson', command: 'forward' },
-  { key: 'ArrowLeft', does: 'a step back', command: 'back' },
-  { key: 'PageDown', does: 'on, with a remote control', command: 'forward' },
-  { key: 'PageUp', does: 'a step back, with a remote control', command: 'back' },
-  { key: 'a', does: 'play by itself, up to the question', command: 'play' },
-  { key: 'p', does: 'present: larger, and nothing else on the page', command: 'present' },
-  { key: 'b', does: 'while presenting: hide the picture, and show it again', command: 'blank' },
-  { key: '.', does: 'the same, with a remote control', command: 'blank' },
-  { key: ' ', does: 'on, where no button has the focus', command: 'forward' },
-  { key: 'Escape', does: 'close what is open, or end presenting', command: 'leave' },
-  { key: 'l', does: 'the lab: cluster, rules, search, files', command: 'lab' },
-  { key: 'Home', does: 'to the start', command: 'first' },
-  { key: 'End', does: 'to the last step', command: 'last' },
-  { key: '[', does: 'the branch before', command: 'branchBefore' },
-  { key: ']', does: 'the branch after', command: 'branchAfter' },
-  { key: 'n', does: 'to the next broken invariant', command: 'nextBreak' },
-  { key: '/', does: 'filter what can happen next', command: 'filter' },
-  { key: '?', does: 'these keys', command: 'help' },
+  { key: 'ArrowRight', description: 'on: a step, the answer, the next lesson', command: 'forward' },
+  { key: 'ArrowLeft', description: 'a step back', command: 'back' },
+  { key: 'PageDown', description: 'on, with a remote control', command: 'forward' },
+  { key: 'PageUp', description: 'a step back, with a remote control', command: 'back' },
+  { key: 'a', description: 'play by itself, up to the question', command: 'play' },
+  { key: 'p', description: 'present: larger, and nothing else on the page', command: 'present' },
+  { key: 'b', description: 'while presenting: hide the picture, and show it again', command: 'blank' },
+  { key: '.', description: 'the same, with a remote control', command: 'blank' },
+  { key: ' ', description: 'on, where no button has the focus', command: 'forward' },
+  { key: 'Escape', description: 'close what is open, or end presenting', command: 'leave' },
+  { key: 'l', description: 'the lab: cluster, rules, search, files', command: 'lab' },
+  { key: 'Home', description: 'to the start', command: 'first' },
+  { key: 'End', description: 'to the last step', command: 'last' },
+  { key: '[', description: 'the branch before', command: 'branchBefore' },
+  { key: ']', description: 'the branch after', command: 'branchAfter' },
+  { key: 'n', description: 'to the next broken invariant', command: 'nextBreak' },
+  { key: '/', description: 'filter what can happen next', command: 'filter' },
+  { key: '?', description: 'these keys', command: 'help' },
 ];
 
 /**
@@ -61,8 +61,8 @@ const isHandledByField = (key: string, focusedTag: string): boolean =>
  * Returns the command for a key press, or null if the key has a modifier, belongs to a form field
  * or is unassigned. `focusedTag` is the tag name of the focused element.
  */
-export function commandOf(
-  { key, ctrlKey, altKey, metaKey }: Key,
+export function commandForKey(
+  { key, ctrlKey, altKey, metaKey }: KeyPress,
   focusedTag: string,
 ): KeyCommand | null {
   if (ctrlKey || altKey || metaKey || isHandledByField(key, focusedTag.toUpperCase())) return null;
@@ -70,5 +70,5 @@ export function commandOf(
   // body.
   if (key === ' ' && focusedTag.toUpperCase() !== 'BODY') return null;
   if (/^[1-9]$/.test(key)) return { digit: Number(key) };
-  return KEYS.find((binding) => binding.key === key)?.command ?? null;
+  return KEY_BINDINGS.find((binding) => binding.key === key)?.command ?? null;
 }

@@ -1,36 +1,36 @@
 /** The lesson panel, which shows the introduction, the question and the answer in turn. */
-import type { LessonRun, Try } from '../lessons/lesson.js';
+import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
-import type { Flow } from './flow.js';
-import { breaksRule, openLesson, tryOut } from './flow.js';
-import type { Command, PageState } from './page-state.js';
-import { lengthOf, runOf } from './page-state.js';
+import type { LessonFlow } from './flow.js';
+import { isFaultyConfig, openLesson, openAnswer } from './flow.js';
+import type { PageCommand, PageState } from './page-state.js';
+import { stepCountOf, currentRun } from './page-state.js';
 
 const PAXOS_INTRODUCTION =
   'Paxos lets a group of computers agree on one value, and never on two, though messages get lost and computers crash.';
 
 interface LessonProps {
   readonly state: PageState;
-  readonly number: number;
-  readonly flow: Flow;
-  readonly dispatch: (command: Command) => void;
+  readonly lessonNumber: number;
+  readonly flow: LessonFlow;
+  readonly dispatch: (command: PageCommand) => void;
 }
 
-export function LessonView({ state, number, flow, dispatch }: LessonProps) {
-  const { seen, reveal } = state;
-  const { title, runs } = LESSONS[number - 1]!;
-  const { lessonRun, attempt } = flow;
-  const hasReachedQuestion = lessonRun !== null && seen >= lessonRun.ask;
+export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps) {
+  const { furthestStep, answerCell } = state;
+  const { title, runs } = LESSONS[lessonNumber - 1]!;
+  const { lessonRun, triedAnswer } = flow;
+  const hasReachedQuestion = lessonRun !== null && furthestStep >= lessonRun.questionStep;
   return (
     <section
-      class={`ask${reveal !== null ? ' answered' : hasReachedQuestion ? ' asked' : ''}`}
+      class={`ask${answerCell !== null ? ' answered' : hasReachedQuestion ? ' asked' : ''}`}
       aria-labelledby="lesson-title"
     >
       <h1 id="lesson-title">
-        <span class="dim">{number}</span> {title}
+        <span class="dim">{lessonNumber}</span> {title}
       </h1>
       <div class="words" aria-live="polite">
-        <LessonText state={state} number={number} flow={flow} />
+        <LessonText state={state} lessonNumber={lessonNumber} flow={flow} />
       </div>
       <div class="runs">
         {runs.length > 1 &&
@@ -39,30 +39,30 @@ export function LessonView({ state, number, flow, dispatch }: LessonProps) {
               type="button"
               key={candidateRun.label}
               aria-pressed={candidateRun === lessonRun}
-              onClick={() => dispatch(openLesson(number, candidateRun))}
+              onClick={() => dispatch(openLesson(lessonNumber, candidateRun))}
             >
               {candidateRun.label}
             </button>
           ))}
-        {attempt !== null ? (
+        {triedAnswer !== null ? (
           <button
             type="button"
-            onClick={() => dispatch(openLesson(number, lessonRun!, lessonRun!.ask))}
+            onClick={() => dispatch(openLesson(lessonNumber, lessonRun!, lessonRun!.questionStep))}
           >
             Back to the question
           </button>
-        ) : lessonRun === null || flow.isRestored ? (
-          <button type="button" onClick={() => dispatch(openLesson(number, lessonRun ?? runs[0]))}>
+        ) : lessonRun === null || flow.isRuleRestored ? (
+          <button type="button" onClick={() => dispatch(openLesson(lessonNumber, lessonRun ?? runs[0]))}>
             Back to the lesson
           </button>
-        ) : reveal !== null ? (
+        ) : answerCell !== null ? (
           <AnswerFollowUpButtons state={state} run={lessonRun} dispatch={dispatch} />
         ) : (
           hasReachedQuestion && (
             <button
               type="button"
               class="wide"
-              onClick={() => dispatch({ kind: 'reveal', reveal: lessonRun.reveal })}
+              onClick={() => dispatch({ kind: 'reveal', answerCell: lessonRun.answerCell })}
             >
               The answer
             </button>
@@ -75,33 +75,33 @@ export function LessonView({ state, number, flow, dispatch }: LessonProps) {
 
 function LessonText({
   state,
-  number,
-  flow: { lessonRun, attempt, isRestored },
-}: Pick<LessonProps, 'state' | 'number' | 'flow'>) {
-  const { cursor, seen, reveal, notice } = state;
-  const lesson = LESSONS[number - 1]!;
+  lessonNumber,
+  flow: { lessonRun, triedAnswer, isRuleRestored },
+}: Pick<LessonProps, 'state' | 'lessonNumber' | 'flow'>) {
+  const { cursor, furthestStep, answerCell, notice } = state;
+  const lesson = LESSONS[lessonNumber - 1]!;
   if (lessonRun === null)
     return <p>This run is your own now: pick what happens next, or go back to the lesson.</p>;
-  if (attempt !== null)
+  if (triedAnswer !== null)
     return (
       <p>
-        {cursor < lengthOf(state)
-          ? `You say: ${attempt.says}. Step on: what comes of it?`
-          : attempt.comes}
+        {cursor < stepCountOf(state)
+          ? `You say: ${triedAnswer.label}. Step on: what comes of it?`
+          : triedAnswer.explanation}
       </p>
     );
-  if (isRestored)
+  if (isRuleRestored)
     return (
       <p>{notice ?? 'The rule is back, for the same messages. Step on: where does it end now?'}</p>
     );
-  if (reveal !== null) return <p class="told-answer">{lessonRun.answer ?? lesson.answer}</p>;
+  if (answerCell !== null) return <p class="told-answer">{lessonRun.answer ?? lesson.answer}</p>;
   const texts = [
-    ...(number === 1 ? [PAXOS_INTRODUCTION] : []),
-    lessonRun.scene ?? lesson.scene,
+    ...(lessonNumber === 1 ? [PAXOS_INTRODUCTION] : []),
+    lessonRun.introduction ?? lesson.introduction,
     lessonRun.question ?? lesson.question,
   ];
   const visibleIndex =
-    seen >= lessonRun.ask ? texts.length - 1 : cursor === 0 ? 0 : texts.length - 2;
+    furthestStep >= lessonRun.questionStep ? texts.length - 1 : cursor === 0 ? 0 : texts.length - 2;
   // All texts are rendered and only one is visible, so the layout does not shift when the text
   // changes.
   return (
@@ -125,15 +125,15 @@ function LessonText({
  */
 function AnswerFollowUpButtons({
   state,
-  run: { reveal, cycle },
+  run: { answerCell, cycle },
   dispatch,
 }: {
   readonly state: PageState;
   readonly run: LessonRun;
-  readonly dispatch: (command: Command) => void;
+  readonly dispatch: (command: PageCommand) => void;
 }) {
-  const { config } = runOf(state);
-  const isFaulty = breaksRule(config);
+  const { config } = currentRun(state);
+  const isFaulty = isFaultyConfig(config);
   const correctConfig = {
     ...config,
     ...(config.mutants.length > 0 ? { mutants: [] } : { quorums: 'majority' as const }),
@@ -145,9 +145,9 @@ function AnswerFollowUpButtons({
           Round again
         </button>
       )}
-      {state.cursor !== reveal.step && (
-        <button type="button" onClick={() => dispatch({ kind: 'go', to: reveal.step })}>
-          See step {reveal.step}
+      {state.cursor !== answerCell.step && (
+        <button type="button" onClick={() => dispatch({ kind: 'go', to: answerCell.step })}>
+          See step {answerCell.step}
         </button>
       )}
       {isFaulty && (
@@ -163,28 +163,28 @@ function AnswerFollowUpButtons({
 }
 
 interface AnswerButtonsProps {
-  readonly number: number;
+  readonly lessonNumber: number;
   readonly run: LessonRun;
-  readonly dispatch: (command: Command) => void;
+  readonly dispatch: (command: PageCommand) => void;
 }
 
 /** Renders the answer buttons, each of which plays that answer's consequences. */
-export function Answers({ number, run, dispatch }: AnswerButtonsProps) {
-  const chooseAnswer = (answer: Try): void => {
+export function AnswerButtons({ lessonNumber, run, dispatch }: AnswerButtonsProps) {
+  const chooseAnswer = (answer: AnswerOption): void => {
     // The answer buttons are about to disappear, so move the keyboard focus to the main button.
     document.querySelector<HTMLElement>('.controls .main')?.focus();
-    dispatch(tryOut(number, run, answer));
+    dispatch(openAnswer(lessonNumber, run, answer));
   };
   return (
     <div class="verdict answers" role="group" aria-label="What do you say?">
-      {run.tries.map((answer, index) => (
+      {run.answerOptions.map((answer, index) => (
         <button
           type="button"
-          key={answer.says}
+          key={answer.label}
           aria-keyshortcuts={String(index + 1)}
           onClick={() => chooseAnswer(answer)}
         >
-          <kbd class="wide">{index + 1}</kbd> {answer.says}
+          <kbd class="wide">{index + 1}</kbd> {answer.label}
         </button>
       ))}
     </div>

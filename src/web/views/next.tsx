@@ -4,26 +4,26 @@
  */
 import type { RefObject } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Act } from '../run/act.js';
-import type { Choice, Choices } from '../run/next.js';
-import { isUnsent, possibleIn, whyText } from '../run/next.js';
+import type { RunAction } from '../run/act.js';
+import type { ActionChoice, ActorChoices } from '../run/next.js';
+import { needsUnsentMessage, stateChangingChoices, formatFalseConjunct } from '../run/next.js';
 
 interface NextStepPanelProps {
-  readonly groups: readonly Choices[];
-  readonly take: (runAction: Act) => void;
+  readonly groups: readonly ActorChoices[];
+  readonly takeStep: (runAction: RunAction) => void;
   readonly filterBox: RefObject<HTMLInputElement | null>;
 }
 
-const matchesFilter = (filter: string, actor: string, { label }: Choice): boolean =>
+const matchesFilter = (filter: string, actor: string, { label }: ActionChoice): boolean =>
   `${actor} ${label}`.toLowerCase().includes(filter.trim().toLowerCase());
 
-export function NextView({ groups, take, filterBox }: NextStepPanelProps) {
+export function NextStepPanel({ groups, takeStep, filterBox }: NextStepPanelProps) {
   const [filter, setFilter] = useState('');
   const filteredGroups = groups.map(({ actor, choices }) => ({
     actor,
     choices: choices.filter((choice) => matchesFilter(filter, actor, choice)),
   }));
-  const enabledChoices = possibleIn(filteredGroups);
+  const enabledChoices = stateChangingChoices(filteredGroups);
   return (
     <section class="panel next-panel" aria-labelledby="next-title">
       <div class="panel-head">
@@ -41,7 +41,7 @@ export function NextView({ groups, take, filterBox }: NextStepPanelProps) {
       <div class="next scroll" role="region" aria-label="What can happen next" tabIndex={0}>
         <ul class="now-list">
           {enabledChoices.map((choice) => (
-            <EnabledChoice key={choice.label} choice={choice} take={take} />
+            <EnabledChoice key={choice.label} choice={choice} takeStep={takeStep} />
           ))}
           {enabledChoices.length === 0 && <li>Nothing can happen that changes anything.</li>}
         </ul>
@@ -50,7 +50,7 @@ export function NextView({ groups, take, filterBox }: NextStepPanelProps) {
             key={actor}
             actor={actor}
             choices={choices.filter(({ kind }) => kind !== 'new')}
-            take={take}
+            takeStep={takeStep}
           />
         ))}
       </div>
@@ -60,23 +60,23 @@ export function NextView({ groups, take, filterBox }: NextStepPanelProps) {
 
 function EnabledChoice({
   choice: { action, label, key },
-  take,
+  takeStep,
 }: {
-  readonly choice: Choice;
-  readonly take: (runAction: Act) => void;
+  readonly choice: ActionChoice;
+  readonly takeStep: (runAction: RunAction) => void;
 }) {
   const delivery = action.kind === 'promise' || action.kind === 'vote' ? action : null;
   return (
     <li class={`choice new${delivery === null ? '' : ' can-lose'}`}>
       <button
         type="button"
-        onClick={() => take(action)}
+        onClick={() => takeStep(action)}
         {...(key !== null && { 'aria-keyshortcuts': String(key) })}
       >
         {key !== null && <kbd>{key}</kbd>} {label}
       </button>
       {delivery !== null && (
-        <button type="button" class="small" onClick={() => take({ kind: 'lose', delivery })}>
+        <button type="button" class="small" onClick={() => takeStep({ kind: 'lose', delivery })}>
           lose<span class="hidden"> {label}</span>
         </button>
       )}
@@ -88,39 +88,39 @@ function EnabledChoice({
 function UnavailableChoices({
   actor,
   choices,
-  take,
-}: Choices & { readonly take: (runAction: Act) => void }) {
-  const choicesOfKind = (kind: Choice['kind']): readonly Choice[] =>
+  takeStep,
+}: ActorChoices & { readonly takeStep: (runAction: RunAction) => void }) {
+  const choicesOfKind = (kind: ActionChoice['kind']): readonly ActionChoice[] =>
     choices.filter((choice) => choice.kind === kind);
-  const blockedChoices = choicesOfKind('blocked').filter(({ why }) => !isUnsent(why));
-  const unsentChoices = choicesOfKind('blocked').filter(({ why }) => isUnsent(why));
+  const blockedChoices = choicesOfKind('blocked').filter(({ falseConjuncts }) => !needsUnsentMessage(falseConjuncts));
+  const unsentChoices = choicesOfKind('blocked').filter(({ falseConjuncts }) => needsUnsentMessage(falseConjuncts));
   if (choices.length === 0) return null;
   return (
     <div class="actor">
       <h3>{actor}</h3>
       <ul>
-        {choicesOfKind('refused').map(({ action, label, why }) => (
+        {choicesOfKind('refused').map(({ action, label, falseConjuncts }) => (
           <li class="choice refused" key={label}>
-            <button type="button" onClick={() => take(action)}>
+            <button type="button" onClick={() => takeStep(action)}>
               {label}
             </button>
             <span class="why">
               would be refused
-              {why.length > 0 && (
+              {falseConjuncts.length > 0 && (
                 <>
-                  : <code>{why.map(whyText).join('; ')}</code>
+                  : <code>{falseConjuncts.map(formatFalseConjunct).join('; ')}</code>
                 </>
               )}
             </span>
           </li>
         ))}
-        {blockedChoices.map(({ label, why }) => (
+        {blockedChoices.map(({ label, falseConjuncts }) => (
           <li class="choice blocked" key={label}>
             <button type="button" disabled>
               {label}
             </button>
             <span class="why">
-              <code>{why.map(whyText).join('; ')}</code>
+              <code>{falseConjuncts.map(formatFalseConjunct).join('; ')}</code>
             </span>
           </li>
         ))}
@@ -128,7 +128,7 @@ function UnavailableChoices({
           <li class="again">
             <span class="why">again (a duplicate changes nothing):</span>
             {choicesOfKind('again').map(({ action, label }) => (
-              <button type="button" key={label} onClick={() => take(action)}>
+              <button type="button" key={label} onClick={() => takeStep(action)}>
                 {label}
               </button>
             ))}
@@ -144,10 +144,10 @@ function UnavailableChoices({
  * Lists the actions that wait for an unsent message on one line, because they share the same
  * reason.
  */
-function UnsentChoices({ choices }: { readonly choices: readonly Choice[] }) {
+function UnsentChoices({ choices }: { readonly choices: readonly ActionChoice[] }) {
   if (choices.length === 0) return null;
   const conjuncts = [
-    ...new Set(choices.flatMap(({ why }) => why.slice(0, 1).map(({ formula }) => formula))),
+    ...new Set(choices.flatMap(({ falseConjuncts }) => falseConjuncts.slice(0, 1).map(({ formula }) => formula))),
   ];
   return (
     <p class="unsent">

@@ -3,20 +3,20 @@
  * navigation.
  */
 import { mutantNamed } from '../../../model/mutants/mutants.js';
-import { CHALLENGES, runOfChallenge, shortestIn, stepsToTwo } from '../lessons/challenge.js';
+import { CHALLENGE_MUTANT_IDS, runOfChallenge, shortestCounterexampleLength, stepsToDisagreement } from '../lessons/challenge.js';
 import type { Run } from '../run/run.js';
 import { openRun } from './flow.js';
-import type { Command, PageState } from './page-state.js';
-import { runOf } from './page-state.js';
+import type { PageCommand, PageState } from './page-state.js';
+import { currentRun } from './page-state.js';
 
-export function OwnView({
+export function CustomRunPanel({
   state,
   dispatch,
 }: {
   readonly state: PageState;
-  readonly dispatch: (command: Command) => void;
+  readonly dispatch: (command: PageCommand) => void;
 }) {
-  const run = runOf(state);
+  const run = currentRun(state);
   const { origin, mutants, isRegister } = run.config;
   return (
     <section class="ask own" aria-labelledby="own-title">
@@ -27,9 +27,9 @@ export function OwnView({
       <div class="runs">
         {state.branches.length > 1 && (
           <BranchSwitcher
-            branches={state.branches.length}
+            branchCount={state.branches.length}
             branch={state.branch}
-            toBranch={(offset) => dispatch({ kind: 'branch', by: offset })}
+            switchBranch={(offset) => dispatch({ kind: 'branch', by: offset })}
           />
         )}
         {origin !== undefined ? (
@@ -41,13 +41,13 @@ export function OwnView({
             {!isRegister && (
               <select
                 aria-label="the rule that is dropped"
-                value={shortestIn(run.config) === null ? '' : mutants[0]}
+                value={shortestCounterexampleLength(run.config) === null ? '' : mutants[0]}
                 onChange={({ currentTarget: { value } }) =>
                   dispatch(openRun(value === '' ? undefined : runOfChallenge(value)))
                 }
               >
                 <option value="">{mutants.length === 0 ? 'drop a rule' : 'every rule kept'}</option>
-                {CHALLENGES.map((id) => (
+                {CHALLENGE_MUTANT_IDS.map((id) => (
                   <option key={id} value={id}>
                     {shortMutantTitle(id)}
                   </option>
@@ -56,7 +56,7 @@ export function OwnView({
             )}
             <button
               type="button"
-              disabled={run.acts.length === 0}
+              disabled={run.actions.length === 0}
               onClick={() => dispatch({ kind: 'clear' })}
             >
               Start again
@@ -73,8 +73,8 @@ const shortMutantTitle = (id: string): string => mutantNamed(id)!.title.replace(
 function describeChallenge(run: Run, cursor: number): string {
   const { origin, mutants, isRegister } = run.config;
   if (origin !== undefined)
-    return `This run goes on from ${origin.title}, with everybody correct from there on.${(origin.broken ?? []).length === 0 ? '' : ` Broken before: ${[...new Set(origin.broken)].join(', ')}.`}`;
-  const [steps, shortestLength] = [stepsToTwo(run, cursor), shortestIn(run.config)];
+    return `This run goes on from ${origin.title}, with everybody correct from there on.${(origin.violatedRules ?? []).length === 0 ? '' : ` Broken before: ${[...new Set(origin.violatedRules)].join(', ')}.`}`;
+  const [steps, shortestLength] = [stepsToDisagreement(run, cursor), shortestCounterexampleLength(run.config)];
   if (steps !== null && shortestLength !== null)
     return `Two values are chosen, in ${steps} steps. ${steps <= shortestLength ? 'No run is shorter.' : `The shortest run has ${shortestLength}: can you find it?`}`;
   if (shortestLength !== null)
@@ -83,22 +83,22 @@ function describeChallenge(run: Run, cursor: number): string {
 }
 
 const BranchSwitcher = ({
-  branches,
+  branchCount,
   branch,
-  toBranch,
+  switchBranch,
 }: {
-  readonly branches: number;
+  readonly branchCount: number;
   readonly branch: number;
-  readonly toBranch: (offset: number) => void;
+  readonly switchBranch: (offset: number) => void;
 }) => (
   <span class="branches">
-    <button type="button" onClick={() => toBranch(-1)} aria-label="the branch before">
+    <button type="button" onClick={() => switchBranch(-1)} aria-label="the branch before">
       [
     </button>
     <span>
-      branch {branch + 1} of {branches}
+      branch {branch + 1} of {branchCount}
     </span>
-    <button type="button" onClick={() => toBranch(1)} aria-label="the branch after">
+    <button type="button" onClick={() => switchBranch(1)} aria-label="the branch after">
       ]
     </button>
   </span>

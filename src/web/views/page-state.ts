@@ -2,17 +2,17 @@
  * The complete state of the page and its reducer. The reducer is pure: it uses no DOM, clock or
  * randomness.
  */
-import type { Act } from '../run/act.js';
-import { sameAct } from '../run/act.js';
-import type { Config } from '../run/config.js';
-import { DEFAULT_CONFIG, configFrom, withinLimits } from '../run/config.js';
-import type { Reveal } from '../lessons/lesson.js';
-import type { Linked } from '../run/link.js';
-import type { Origin } from '../run/origin.js';
+import type { RunAction } from '../run/act.js';
+import { isSameRunAction } from '../run/act.js';
+import type { ClusterConfig } from '../run/config.js';
+import { DEFAULT_CONFIG, configFromOrigin, normalizeConfig } from '../run/config.js';
+import type { AnswerCell } from '../lessons/lesson.js';
+import type { ParsedLink } from '../run/link.js';
+import type { TraceOrigin } from '../run/origin.js';
 import type { Run } from '../run/run.js';
-import { play, validPrefix, withoutOwnSteps } from '../run/run.js';
+import { executeRun, validPrefix, withoutUnsupportedSteps } from '../run/run.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
-import { nextBreak } from '../run/verdicts.js';
+import { nextViolationStep } from '../run/verdicts.js';
 
 export interface PageState {
   /**
@@ -24,145 +24,145 @@ export interface PageState {
   /** The number of steps taken in the current run or trace. */
   readonly cursor: number;
   /** The furthest step of this run that has been shown. A lesson hides the steps after it. */
-  readonly seen: number;
+  readonly furthestStep: number;
   readonly lesson: number | null;
   /** The cell that shows the lesson's answer, or null until the answer is revealed. */
-  readonly reveal: Reveal | null;
+  readonly answerCell: AnswerCell | null;
   /** The loaded trace, which is shown instead of the run. */
   readonly trace: LoadedTrace | null;
   /**
    * The trace and step that the current run continues from, so that the user can return to them.
    */
-  readonly left: { readonly trace: LoadedTrace; readonly cursor: number } | null;
+  readonly sourceTrace: { readonly trace: LoadedTrace; readonly cursor: number } | null;
   /** A message for the user, such as a problem with a link or file. */
   readonly notice: string | null;
 }
 
-export type Command =
+export type PageCommand =
   | { readonly kind: 'go'; readonly to: number }
   | { readonly kind: 'move'; readonly by: number }
-  | { readonly kind: 'take'; readonly act: Act }
+  | { readonly kind: 'take'; readonly action: RunAction }
   | { readonly kind: 'branch'; readonly by: number }
   | { readonly kind: 'nextBreak' }
-  | { readonly kind: 'configure'; readonly config: Config }
+  | { readonly kind: 'configure'; readonly config: ClusterConfig }
   | {
       readonly kind: 'open';
       readonly run: Run;
       readonly cursor: number;
       readonly lesson: number | null;
       readonly notice: string | null;
-      readonly reveal?: Reveal;
+      readonly answerCell?: AnswerCell;
     }
   | { readonly kind: 'load'; readonly trace: LoadedTrace | null }
   /** Continues from a trace with a run of the model. `actions` optionally supplies its steps. */
-  | { readonly kind: 'goOn'; readonly origin: Origin; readonly acts?: readonly Act[] }
+  | { readonly kind: 'goOn'; readonly origin: TraceOrigin; readonly actions?: readonly RunAction[] }
   | { readonly kind: 'goBack' }
   | { readonly kind: 'warn'; readonly notice: string | null }
-  | { readonly kind: 'reveal'; readonly reveal: Reveal }
+  | { readonly kind: 'reveal'; readonly answerCell: AnswerCell }
   | { readonly kind: 'clear' };
 
 const MAX_BRANCHES = 20;
 const MAX_STEPS = 400;
 
-export const FIRST_STATE: PageState = {
-  branches: [{ config: DEFAULT_CONFIG, acts: [] }],
+export const INITIAL_PAGE_STATE: PageState = {
+  branches: [{ config: DEFAULT_CONFIG, actions: [] }],
   branch: 0,
   cursor: 0,
-  seen: 0,
+  furthestStep: 0,
   lesson: null,
-  reveal: null,
+  answerCell: null,
   trace: null,
-  left: null,
+  sourceTrace: null,
   notice: null,
 };
 
-export const runOf = ({ branches, branch }: PageState): Run => branches[branch]!;
+export const currentRun = ({ branches, branch }: PageState): Run => branches[branch]!;
 
-export const stateOf = ({
+export const stateFromLink = ({
   run,
   cursor,
   lesson = null,
   problem,
-}: Omit<Linked, 'lesson'> & { readonly lesson?: number | null }): PageState => ({
-  ...FIRST_STATE,
+}: Omit<ParsedLink, 'lesson'> & { readonly lesson?: number | null }): PageState => ({
+  ...INITIAL_PAGE_STATE,
   branches: [run],
   cursor,
-  seen: cursor,
+  furthestStep: cursor,
   lesson,
   notice: problem,
 });
 
-export function update(state: PageState, command: Command): PageState {
+export function reducePageState(state: PageState, command: PageCommand): PageState {
   const nextState = applyCommand(state, command);
   const isSameRun =
     nextState.lesson === state.lesson &&
     nextState.branch === state.branch &&
     command.kind !== 'open';
-  const furthestStep = Math.max(nextState.cursor, isSameRun ? state.seen : 0);
-  return nextState.seen === furthestStep ? nextState : { ...nextState, seen: furthestStep };
+  const furthestStep = Math.max(nextState.cursor, isSameRun ? state.furthestStep : 0);
+  return nextState.furthestStep === furthestStep ? nextState : { ...nextState, furthestStep };
 }
 
-function applyCommand(state: PageState, command: Command): PageState {
-  const run = runOf(state);
+function applyCommand(state: PageState, command: PageCommand): PageState {
+  const run = currentRun(state);
   switch (command.kind) {
     case 'go':
       return { ...state, cursor: clampCursor(command.to, state) };
     case 'move':
       return { ...state, cursor: clampCursor(state.cursor + command.by, state) };
     case 'take':
-      return takeStep(state, command.act);
+      return takeStep(state, command.action);
     case 'branch':
       return switchBranch(state, command.by);
     case 'nextBreak':
       return { ...state, cursor: nextViolation(state) ?? state.cursor };
     case 'configure':
-      return configure(state, withinLimits(command.config));
+      return configure(state, normalizeConfig(command.config));
     case 'open':
       return openRun(state, command);
     case 'load':
       return {
         ...state,
         trace: command.trace,
-        cursor: command.trace === null ? 0 : (command.trace.wrongAt ?? 0),
+        cursor: command.trace === null ? 0 : (command.trace.firstViolationStep ?? 0),
         lesson: null,
-        reveal: null,
+        answerCell: null,
         notice: null,
       };
     case 'goOn':
       return {
-        ...FIRST_STATE,
-        branches: [validPrefix({ config: configFrom(command.origin), acts: command.acts ?? [] })],
-        left: state.trace && { trace: state.trace, cursor: state.cursor },
+        ...INITIAL_PAGE_STATE,
+        branches: [validPrefix({ config: configFromOrigin(command.origin), actions: command.actions ?? [] })],
+        sourceTrace: state.trace && { trace: state.trace, cursor: state.cursor },
       };
     case 'goBack':
-      return state.left === null ? state : { ...FIRST_STATE, ...state.left };
+      return state.sourceTrace === null ? state : { ...INITIAL_PAGE_STATE, ...state.sourceTrace };
     case 'warn':
       return { ...state, notice: command.notice };
     case 'reveal':
-      return { ...state, reveal: command.reveal };
+      return { ...state, answerCell: command.answerCell };
     case 'clear':
       return {
-        ...FIRST_STATE,
+        ...INITIAL_PAGE_STATE,
         branches: [
-          { config: run.config.origin === undefined ? run.config : DEFAULT_CONFIG, acts: [] },
+          { config: run.config.origin === undefined ? run.config : DEFAULT_CONFIG, actions: [] },
         ],
       };
   }
 }
 
 /** Returns the number of steps in the current run or trace. */
-export const lengthOf = (state: PageState): number =>
-  state.trace === null ? runOf(state).acts.length : (state.trace.story?.rows.length ?? 0);
+export const stepCountOf = (state: PageState): number =>
+  state.trace === null ? currentRun(state).actions.length : (state.trace.playback?.rows.length ?? 0);
 
 const clampCursor = (cursor: number, state: PageState): number =>
-  Math.min(lengthOf(state), Math.max(0, cursor));
+  Math.min(stepCountOf(state), Math.max(0, cursor));
 
 /** Returns the next step with a violation, wrapping around, or null if there is none. */
 function nextViolation(state: PageState): number | null {
   const { trace, cursor } = state;
-  if (trace === null) return nextBreak(play(runOf(state)), cursor);
-  const violationSteps = (trace.story?.rows ?? []).flatMap(({ breaks }, index) =>
-    breaks.length > 0 ? [index + 1] : [],
+  if (trace === null) return nextViolationStep(executeRun(currentRun(state)), cursor);
+  const violationSteps = (trace.playback?.rows ?? []).flatMap(({ violations }, index) =>
+    violations.length > 0 ? [index + 1] : [],
   );
   return violationSteps.find((step) => step > cursor) ?? violationSteps[0] ?? null;
 }
@@ -170,74 +170,74 @@ function nextViolation(state: PageState): number | null {
 /** Opens a run. If its configuration is unchanged, the existing branches are kept. */
 function openRun(
   state: PageState,
-  { run, cursor, lesson, notice, reveal }: Extract<Command, { kind: 'open' }>,
+  { run, cursor, lesson, notice, answerCell }: Extract<PageCommand, { kind: 'open' }>,
 ): PageState {
-  const isSameConfig = JSON.stringify(runOf(state).config) === JSON.stringify(run.config);
+  const isSameConfig = JSON.stringify(currentRun(state).config) === JSON.stringify(run.config);
   const keptBranches = isSameConfig
     ? state.branches
         .filter(
-          ({ acts }) =>
-            acts.length > 0 &&
+          ({ actions }) =>
+            actions.length > 0 &&
             !(
-              acts.length === run.acts.length &&
-              commonPrefixLength(run, { ...run, acts }) === acts.length
+              actions.length === run.actions.length &&
+              commonPrefixLength(run, { ...run, actions }) === actions.length
             ),
         )
         .slice(1 - MAX_BRANCHES)
     : [];
   // Reuse the existing configuration object, because the protocol is cached by its identity.
-  const config = isSameConfig ? runOf(state).config : run.config;
+  const config = isSameConfig ? currentRun(state).config : run.config;
   return {
-    ...FIRST_STATE,
+    ...INITIAL_PAGE_STATE,
     branches: [...keptBranches, { ...run, config }],
     branch: keptBranches.length,
     cursor,
     lesson,
-    reveal: reveal ?? null,
-    left: config.origin === undefined ? null : state.left,
+    answerCell: answerCell ?? null,
+    sourceTrace: config.origin === undefined ? null : state.sourceTrace,
     notice,
   };
 }
 
 const commonPrefixLength = (a: Run, b: Run): number => {
-  const firstDifference = a.acts.findIndex(
-    (runAction, index) => b.acts[index] === undefined || !sameAct(runAction, b.acts[index]),
+  const firstDifference = a.actions.findIndex(
+    (runAction, index) => b.actions[index] === undefined || !isSameRunAction(runAction, b.actions[index]),
   );
-  return firstDifference < 0 ? a.acts.length : firstDifference;
+  return firstDifference < 0 ? a.actions.length : firstDifference;
 };
 
 /**
  * Takes a step at the cursor. It follows a branch that has the same step, extends the current run,
  * or starts a new branch.
  */
-function takeStep(state: PageState, runAction: Act): PageState {
+function takeStep(state: PageState, runAction: RunAction): PageState {
   if (state.trace !== null) return state;
   const { branches, branch, cursor } = state;
-  const run = runOf(state);
-  const acts = [...run.acts.slice(0, cursor), runAction];
-  if (acts.length > MAX_STEPS)
+  const run = currentRun(state);
+  const actions = [...run.actions.slice(0, cursor), runAction];
+  if (actions.length > MAX_STEPS)
     return { ...state, notice: `A run on this page has at most ${MAX_STEPS} steps.` };
-  const extendedRun = { ...run, acts };
+  const extendedRun = { ...run, actions };
   const searchOrder = [branch, ...branches.keys()];
   const matchingBranch = searchOrder.find(
-    (index) => commonPrefixLength(extendedRun, branches[index]!) === acts.length,
+    (index) => commonPrefixLength(extendedRun, branches[index]!) === actions.length,
   );
   if (matchingBranch !== undefined)
-    return { ...state, branch: matchingBranch, cursor: acts.length };
-  if (cursor === run.acts.length)
+    return { ...state, branch: matchingBranch, cursor: actions.length };
+  if (cursor === run.actions.length)
     return {
       ...state,
       branches: branches.map((existingRun, index) =>
         index === branch ? extendedRun : existingRun,
       ),
-      cursor: acts.length,
+      cursor: actions.length,
     };
   const keptBranches = branches.slice(-(MAX_BRANCHES - 1));
   return {
     ...state,
     branches: [...keptBranches, extendedRun],
     branch: keptBranches.length,
-    cursor: acts.length,
+    cursor: actions.length,
   };
 }
 
@@ -254,26 +254,26 @@ function switchBranch(state: PageState, offset: number): PageState {
     ...state,
     branch: nextBranch,
     cursor:
-      cursor <= sharedSteps ? cursor : Math.min(sharedSteps + 1, branches[nextBranch]!.acts.length),
+      cursor <= sharedSteps ? cursor : Math.min(sharedSteps + 1, branches[nextBranch]!.actions.length),
   };
 }
 
 /** Changes the cluster configuration, keeping the prefix of the run that is still valid. */
-function configure(state: PageState, config: Config): PageState {
-  const requestedRun = withoutOwnSteps({ config, acts: runOf(state).acts });
-  const { acts } = requestedRun;
+function configure(state: PageState, config: ClusterConfig): PageState {
+  const requestedRun = withoutUnsupportedSteps({ config, actions: currentRun(state).actions });
+  const { actions } = requestedRun;
   const run = validPrefix(requestedRun);
-  const { stopped } = play(requestedRun);
+  const { invalidStep } = executeRun(requestedRun);
   const notice =
-    stopped === null
+    invalidStep === null
       ? null
-      : `In this cluster step ${stopped.at + 1} of the run cannot be taken (${stopped.why}); the ${acts.length - stopped.at} steps from there on were left out.`;
+      : `In this cluster step ${invalidStep.stepIndex + 1} of the run cannot be taken (${invalidStep.reason}); the ${actions.length - invalidStep.stepIndex} steps from there on were left out.`;
   return {
-    ...FIRST_STATE,
+    ...INITIAL_PAGE_STATE,
     branches: [run],
-    cursor: Math.min(state.cursor, run.acts.length),
+    cursor: Math.min(state.cursor, run.actions.length),
     lesson: state.lesson,
-    reveal: state.reveal,
+    answerCell: state.answerCell,
     notice,
   };
 }

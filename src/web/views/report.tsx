@@ -11,7 +11,7 @@ interface ReportProps {
   readonly goToLine: (line: number) => void;
 }
 
-export function ReportView({ trace: { result, story }, goToLine }: ReportProps) {
+export function ReportView({ trace: { result, playback }, goToLine }: ReportProps) {
   const handleLinkClick = (event: MouseEvent): void => {
     const href = (event.target as Element).closest('a')?.getAttribute('href');
     if (!href?.startsWith('#')) return;
@@ -23,7 +23,7 @@ export function ReportView({ trace: { result, story }, goToLine }: ReportProps) 
   };
   return (
     <section class="panel report" aria-label="What the checker says">
-      {story === null && (
+      {playback === null && (
         <p>
           Drawn are logs of one decision, and of many those decisions in which something is wrong,
           or had to be searched for.

@@ -11,21 +11,21 @@ import { Timeline } from '../diagram/diagram.js';
 import { Glyph } from '../diagram/glyph.js';
 import type { Names } from '../../../model/words.js';
 import type { Lesson } from '../lessons/lesson.js';
-import type { Focus } from '../playback/focus.js';
-import type { Shape, Story } from '../playback/story.js';
-import { NOTHING_SAID, brokenUpTo } from '../playback/story.js';
+import type { TableFocus } from '../playback/focus.js';
+import type { GlyphShape, Playback } from '../playback/story.js';
+import { NO_MESSAGES_TEXT, violationsUpTo } from '../playback/story.js';
 import type { BallotTable } from '../playback/table.js';
-import { isSplit } from '../playback/table.js';
+import { hasDisagreement } from '../playback/table.js';
 import { BallotTableView } from './table.js';
 
 interface RunViewProps {
-  readonly story: Story;
+  readonly playback: Playback;
   readonly cursor: number;
-  readonly go: (step: number) => void;
+  readonly goToStep: (step: number) => void;
   readonly table: BallotTable;
-  readonly focus: Focus;
+  readonly focus: TableFocus;
   /** Whether the verdict names the violated rule. */
-  readonly isNaming: boolean;
+  readonly namesViolation: boolean;
   /**
    * The answer buttons of an open question. They replace the verdict and hide the table's
    * conclusions.
@@ -37,30 +37,30 @@ interface RunViewProps {
   readonly children: ComponentChildren;
 }
 
-export const Scene = ({
-  story,
+export const RunView = ({
+  playback,
   cursor,
-  go,
+  goToStep,
   table,
   focus,
-  isNaming,
+  namesViolation,
   answers = null,
   source,
   children,
 }: RunViewProps) => (
   <div class={answers !== null ? 'scene asking' : 'scene'}>
     <section class="figure" aria-label="The run">
-      <Timeline story={story} cursor={cursor} go={go} />
+      <Timeline playback={playback} cursor={cursor} goToStep={goToStep} />
     </section>
     <div class={children === false ? 'beside closed' : 'beside'}>
-      <BallotTableView table={table} focus={focus} names={story.names} />
+      <BallotTableView table={table} focus={focus} names={playback.names} />
       {answers ?? (
         <VerdictBox
           table={table}
-          story={story}
+          playback={playback}
           cursor={cursor}
           note={focus.note}
-          isNaming={isNaming}
+          namesViolation={namesViolation}
         />
       )}
       {children !== false ? (
@@ -70,7 +70,7 @@ export const Scene = ({
           Paxos Made Simple, {source.section}, in other words: {source.text}
         </p>
       ) : (
-        <GlyphLegend names={table.isLog ? story.names : namesOf(story.protocol)} />
+        <GlyphLegend names={table.isLog ? playback.names : namesOf(playback.protocol)} />
       )}
     </div>
   </div>
@@ -95,29 +95,29 @@ const findRule = (name: string) => propertyNamed(name) ?? RULES.find(({ id }) =>
  */
 function VerdictBox({
   table,
-  story,
+  playback,
   cursor,
   note,
-  isNaming,
-}: Pick<RunViewProps, 'table' | 'story' | 'cursor' | 'isNaming'> & { readonly note: string }) {
-  const { chosen, lost } = table;
-  const { value } = story.names;
-  const violation = isNaming
-    ? brokenUpTo(story, cursor).find(({ name }) => findRule(name) !== undefined)
+  namesViolation,
+}: Pick<RunViewProps, 'table' | 'playback' | 'cursor' | 'namesViolation'> & { readonly note: string }) {
+  const { chosen, lostUpdateBallot } = table;
+  const { value } = playback.names;
+  const violation = namesViolation
+    ? violationsUpTo(playback, cursor).find(({ name }) => findRule(name) !== undefined)
     : undefined;
   const rule = violation && findRule(violation.name);
-  const isRegister = modelProfileOf(story.protocol).allowsUpdates;
+  const isRegister = modelProfileOf(playback.protocol).allowsUpdates;
   return (
     <div class="verdict-box">
-      {lost !== undefined ? (
+      {lostUpdateBallot !== undefined ? (
         <p class="verdict bad" role="status">
-          ✗ The update of ballot {lost} is lost.
+          ✗ The update of ballot {lostUpdateBallot} is lost.
         </p>
       ) : isRegister && chosen.length > 0 ? (
         <p class="verdict good" role="status">
           ✓ v{chosen.at(-1)} is chosen.
         </p>
-      ) : isSplit(table) ? (
+      ) : hasDisagreement(table) ? (
         <p class="verdict bad" role="status">
           ✗ Two values are chosen: {chosen.map(value).join(' and ')}.
         </p>
@@ -135,7 +135,7 @@ function VerdictBox({
           ✗{' '}
           {violation!.step > 0
             ? `A rule was broken at step ${violation!.step}`
-            : story.start === NOTHING_SAID
+            : playback.startText === NO_MESSAGES_TEXT
               ? 'A rule is broken from the start'
               : 'A rule was broken before this run began'}
           : {rule.sentence} <span class="dim">{violation!.name}</span>
@@ -156,7 +156,7 @@ function VerdictBox({
   );
 }
 
-const LEGEND_ENTRIES: readonly (readonly [shape: Shape, messageName: string, meaning: string])[] = [
+const LEGEND_ENTRIES: readonly (readonly [shape: GlyphShape, messageName: string, meaning: string])[] = [
   ['prepare', 'prepare', 'a leader opens ballot 1'],
   ['promise', 'promise', 'an acceptor joins it, and tells its last vote'],
   ['accept', 'accept', 'the leader proposes '],

@@ -3,16 +3,16 @@
  * file.
  */
 import { useState } from 'preact/hooks';
-import { figureText } from '../diagram/figure.js';
-import { mutantsOf, sizeText } from '../run/config.js';
-import { caseCommand, inputsOf, traceText } from '../run/export.js';
+import { renderFigureSvg } from '../diagram/figure.js';
+import { enabledMutants, describeCluster } from '../run/config.js';
+import { driveCommandFor, acceptorInputs, serializeRunAsTrace } from '../run/export.js';
 import type { Run } from '../run/run.js';
-import { frameText, isOfThisMachine, linkText, pageText } from '../run/share.js';
-import { paperText } from '../playback/paper.js';
-import type { Story } from '../playback/story.js';
+import { iframeSnippet, isLocalUrl, shareLink, serializePage } from '../run/share.js';
+import { formatRunTable } from '../playback/paper.js';
+import type { Playback } from '../playback/story.js';
 
 interface ShareProps {
-  readonly story: Story;
+  readonly playback: Playback;
   readonly cursor: number;
   /** The run to export, or null while a trace is shown. */
   readonly run: Run | null;
@@ -27,7 +27,7 @@ function download(text: string, name: string, type: string): void {
   URL.revokeObjectURL(blobUrl);
 }
 
-export function ShareView({ story, cursor, run }: ShareProps) {
+export function ShareView({ playback, cursor, run }: ShareProps) {
   const [statusText, setStatusText] = useState('');
   const copy = async (text: string, label: string, statusSuffix = ''): Promise<void> => {
     try {
@@ -41,7 +41,7 @@ export function ShareView({ story, cursor, run }: ShareProps) {
   const title =
     run === null
       ? 'A run of Paxos, from a log.'
-      : `A run of Paxos with ${[sizeText(run.config), ...mutantsOf(run.config).map((mutant) => mutant.title)].join('; ')}.`;
+      : `A run of Paxos with ${[describeCluster(run.config), ...enabledMutants(run.config).map((mutant) => mutant.title)].join('; ')}.`;
   return (
     <section class="panel" aria-labelledby="share-title">
       <h2 id="share-title">Take it with you</h2>
@@ -50,7 +50,7 @@ export function ShareView({ story, cursor, run }: ShareProps) {
         <button
           type="button"
           disabled={cursor === 0}
-          onClick={() => download(figureText(story, cursor), 'run.svg', 'image/svg+xml')}
+          onClick={() => download(renderFigureSvg(playback, cursor), 'run.svg', 'image/svg+xml')}
         >
           Figure (SVG)
         </button>
@@ -60,7 +60,7 @@ export function ShareView({ story, cursor, run }: ShareProps) {
             key={markup}
             disabled={cursor === 0}
             onClick={() =>
-              void copy(paperText(story, cursor, title, markup), `The steps as ${markup}`)
+              void copy(formatRunTable(playback, cursor, title, markup), `The steps as ${markup}`)
             }
           >
             Text ({markup})
@@ -69,10 +69,10 @@ export function ShareView({ story, cursor, run }: ShareProps) {
         {isSelfContainedRun && (
           <button
             type="button"
-            disabled={run.acts.length === 0}
+            disabled={run.actions.length === 0}
             onClick={() =>
               download(
-                traceText(run, 'a run of the teaching page'),
+                serializeRunAsTrace(run, 'a run of the teaching page'),
                 'run.ndjson',
                 'application/x-ndjson',
               )
@@ -86,7 +86,7 @@ export function ShareView({ story, cursor, run }: ShareProps) {
         <DriveCommandExport
           run={run}
           cursor={cursor}
-          copy={(inputs) => void copy(caseCommand(inputs), 'The command')}
+          copy={(inputs) => void copy(driveCommandFor(inputs), 'The command')}
         />
       )}
       <p class="said-line" role="status">
@@ -102,26 +102,26 @@ function PageLinkButtons({
 }: {
   readonly copy: (text: string, label: string, statusSuffix: string) => Promise<void>;
 }) {
-  const localUrlWarning = isOfThisMachine(location)
+  const localUrlWarning = isLocalUrl(location)
     ? ' Only this machine can open this address. For others, put page.html (The page, one file) on any web server or beside your slides: what follows # works there, too.'
     : '';
   return (
     <div class="fields">
       <button
         type="button"
-        onClick={() => void copy(linkText(location), 'The link to this step', localUrlWarning)}
+        onClick={() => void copy(shareLink(location), 'The link to this step', localUrlWarning)}
       >
         Link to this step
       </button>
       <button
         type="button"
         onClick={() =>
-          void copy(frameText(location), 'A frame for slides, or for a page,', localUrlWarning)
+          void copy(iframeSnippet(location), 'A frame for slides, or for a page,', localUrlWarning)
         }
       >
         Frame for slides
       </button>
-      <button type="button" onClick={() => download(pageText(document), 'page.html', 'text/html')}>
+      <button type="button" onClick={() => download(serializePage(document), 'page.html', 'text/html')}>
         The page, one file
       </button>
     </div>
@@ -139,7 +139,7 @@ function DriveCommandExport({
   readonly copy: (inputs: string) => void;
 }) {
   const [acceptor, setAcceptor] = useState(0);
-  const inputs = inputsOf(run, Math.min(acceptor, run.config.acceptors - 1), cursor);
+  const inputs = acceptorInputs(run, Math.min(acceptor, run.config.acceptors - 1), cursor);
   return (
     <div class="fields">
       <label>

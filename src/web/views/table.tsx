@@ -1,10 +1,10 @@
 /** Renders the ballot table, highlighting the cells that the current step concerns. */
 import { REGISTER_NAMES } from '../../../model/register.js';
 import type { Names } from '../../../model/words.js';
-import type { Focus } from '../playback/focus.js';
+import type { TableFocus } from '../playback/focus.js';
 import { ValueChip } from '../diagram/glyph.js';
-import type { BallotRow, BallotTable, Cell, Outlook } from '../playback/table.js';
-import { cellKey, isSplit as tableHasDisagreement } from '../playback/table.js';
+import type { BallotRow, BallotTable, BallotCell, ValueOutlook } from '../playback/table.js';
+import { cellKey, hasDisagreement as tableHasDisagreement } from '../playback/table.js';
 
 const MARK_LABELS = {
   answer: '☚ here',
@@ -19,13 +19,13 @@ const MAX_DETAILED_OUTLOOKS = 8;
 
 interface TableProps {
   readonly table: BallotTable;
-  readonly focus: Focus;
+  readonly focus: TableFocus;
   readonly names: Names;
 }
 
 export function BallotTableView({ table, focus, names }: TableProps) {
   const isUnsafe =
-    names === REGISTER_NAMES ? table.lost !== undefined : tableHasDisagreement(table);
+    names === REGISTER_NAMES ? table.lostUpdateBallot !== undefined : tableHasDisagreement(table);
   const isCompact =
     table.rows.length * Math.max(2, table.rows[0]?.outlooks.length ?? 0) > MAX_DETAILED_OUTLOOKS;
   return (
@@ -38,7 +38,7 @@ export function BallotTableView({ table, focus, names }: TableProps) {
             <th scope="col" class="of-ballots">
               {table.isLog ? 'slot' : 'ballot'}
             </th>
-            {table.at.map((highestBallot, acceptor) => (
+            {table.highestBallots.map((highestBallot, acceptor) => (
               <th scope="col" key={acceptor}>
                 {names.acceptor(acceptor)}
                 <span class="at">
@@ -59,7 +59,7 @@ export function BallotTableView({ table, focus, names }: TableProps) {
               table={table}
               focus={focus}
               names={names}
-              isSplit={isUnsafe && row.chosen.length > (table.isLog ? 1 : 0)}
+              isConflicting={isUnsafe && row.chosen.length > (table.isLog ? 1 : 0)}
             />
           ))}
         </tbody>
@@ -73,16 +73,16 @@ function BallotRowView({
   table,
   focus,
   names,
-  isSplit,
+  isConflicting,
 }: {
   readonly row: BallotRow;
   readonly table: BallotTable;
-  readonly focus: Focus;
+  readonly focus: TableFocus;
   readonly names: Names;
-  readonly isSplit: boolean;
+  readonly isConflicting: boolean;
 }) {
   return (
-    <tr class={isSplit ? 'split' : ''}>
+    <tr class={isConflicting ? 'split' : ''}>
       <th scope="row">
         {names.ballot(row.ballot)}
         <span class="at">
@@ -103,7 +103,7 @@ function BallotRowView({
           ballot={row.ballot}
           mark={focus.cells.get(cellKey(acceptor, row.ballot))}
           names={names}
-          isMixed={row.proposed.length > 1 && cell.kind === 'voted'}
+          hasSeveralProposals={row.proposed.length > 1 && cell.kind === 'voted'}
         />
       ))}
       <td class="outlooks">
@@ -128,7 +128,7 @@ function OutlookView({
   table,
   names,
 }: {
-  readonly outlook: Outlook;
+  readonly outlook: ValueOutlook;
   readonly row: BallotRow;
   readonly table: BallotTable;
   readonly names: Names;
@@ -154,13 +154,13 @@ function OutlookView({
 const TOO_LATE_TEXT = 'no: too late';
 
 function describeOutlook(
-  { value, kind, obstacle, loses }: Outlook,
+  { value, kind, obstacle, losesUpdateOf }: ValueOutlook,
   { proposed }: BallotRow,
   { chosen, isLog }: BallotTable,
   names: Names,
 ): string {
   if (kind === 'chosen') return 'is chosen';
-  if (kind === 'second') return loses === undefined ? 'can be, too!' : `loses v${loses}!`;
+  if (kind === 'second') return losesUpdateOf === undefined ? 'can be, too!' : `loses v${losesUpdateOf}!`;
   // In a replicated log, the reason differs from ballot to ballot, so none is given for the slot.
   if (isLog && obstacle !== null) return 'no';
   const otherChosenValue =
@@ -181,15 +181,15 @@ function describeOutlook(
 }
 
 interface CellProps {
-  readonly cell: Cell;
+  readonly cell: BallotCell;
   readonly ballot: number;
   readonly mark: keyof typeof MARK_LABELS | undefined;
   readonly names: Names;
-  readonly isMixed: boolean;
+  readonly hasSeveralProposals: boolean;
 }
 
-function CellView({ cell, ballot, mark, names, isMixed }: CellProps) {
-  const hasViolation = cell.isLate || isMixed || cell.values.length > 1;
+function CellView({ cell, ballot, mark, names, hasSeveralProposals }: CellProps) {
+  const hasViolation = cell.violatesPromise || hasSeveralProposals || cell.values.length > 1;
   return (
     <td
       class={`cell ${cell.kind}${mark === undefined ? '' : ` mark-${mark}`}${hasViolation ? ' odd' : ''}`}
@@ -202,10 +202,10 @@ function CellView({ cell, ballot, mark, names, isMixed }: CellProps) {
       <span class="mark">
         {mark !== undefined
           ? MARK_LABELS[mark]
-          : cell.isLate
+          : cell.violatesPromise
             ? 'too late'
-            : cell.votedIn !== undefined
-              ? `in ${cell.votedIn}`
+            : cell.voteBallot !== undefined
+              ? `in ${cell.voteBallot}`
               : ''}
       </span>
     </td>

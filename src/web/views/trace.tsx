@@ -5,29 +5,29 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { plural } from '../../base/base.js';
-import { statementOf } from '../../report/check/check.js';
-import { linesOf } from '../../report/check/neighbours.js';
-import type { Playing } from './controls.js';
+import { describeVerdict } from '../../report/check/check.js';
+import { traceOfFinding } from '../../report/check/neighbours.js';
+import type { StepControls } from './controls.js';
 import { Controls } from './controls.js';
 import { Drawer } from './drawer.js';
-import type { Next } from './flow.js';
-import { NO_FOCUS, focusOf, momentAt } from '../playback/focus.js';
-import { runOfCost } from '../run/origin.js';
-import type { Command } from './page-state.js';
+import type { NextAction } from './flow.js';
+import { NO_FOCUS, tableFocusOf, stepDetailsAt } from '../playback/focus.js';
+import { impactRunOf } from '../run/origin.js';
+import type { PageCommand } from './page-state.js';
 import { ReportView } from './report.js';
-import { Scene } from './scene.js';
+import { RunView } from './scene.js';
 import { ShareView } from './share.js';
-import { tableOf } from '../playback/table.js';
+import { buildBallotTable } from '../playback/table.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
-import type { TraceStory } from '../playback/trace.js';
+import type { TracePlayback } from '../playback/trace.js';
 import { titleOfLine } from '../playback/trace.js';
 
 interface TracePageProps {
   readonly trace: LoadedTrace;
   readonly cursor: number;
-  readonly dispatch: (command: Command) => void;
-  readonly step: Playing;
-  readonly next: Next | null;
+  readonly dispatch: (command: PageCommand) => void;
+  readonly stepControls: StepControls;
+  readonly next: NextAction | null;
   /** The panel for opening other log files. */
   readonly children: ComponentChildren;
 }
@@ -39,12 +39,12 @@ const CSS_CLASS_BY_VERDICT = {
   inconclusive: 'odd',
 } as const;
 
-export function TracePage({ trace, cursor, dispatch, step, next, children }: TracePageProps) {
-  const { story, placeOf, result, slot, choices, chosen, wrongAt } = trace;
-  const [isReportOpen, setReportOpen] = useState(story === null);
+export function TracePage({ trace, cursor, dispatch, stepControls, next, children }: TracePageProps) {
+  const { playback, stepOfLine, result, slot, choices, selectedIndex, firstViolationStep } = trace;
+  const [isReportOpen, setReportOpen] = useState(playback === null);
   const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
   const goToLine = (line: number): void => {
-    const lineStep = placeOf(line);
+    const lineStep = stepOfLine(line);
     if (lineStep === null) return;
     goToStep(lineStep);
     setReportOpen(false);
@@ -68,7 +68,7 @@ export function TracePage({ trace, cursor, dispatch, step, next, children }: Tra
           {choices.length > 1 && (
             <select
               aria-label="what is shown"
-              value={chosen}
+              value={selectedIndex}
               onChange={({ currentTarget }) =>
                 showTrace(choices[Number(currentTarget.value)]!.show())
               }
@@ -80,8 +80,8 @@ export function TracePage({ trace, cursor, dispatch, step, next, children }: Tra
               ))}
             </select>
           )}
-          {wrongAt !== null && (
-            <button type="button" disabled={cursor === wrongAt} onClick={() => goToStep(wrongAt)}>
+          {firstViolationStep !== null && (
+            <button type="button" disabled={cursor === firstViolationStep} onClick={() => goToStep(firstViolationStep)}>
               First wrong line
             </button>
           )}
@@ -97,14 +97,14 @@ export function TracePage({ trace, cursor, dispatch, step, next, children }: Tra
           </button>
         </div>
       </section>
-      {story === null ? (
+      {playback === null ? (
         <div class="scene" />
       ) : (
         <TraceSteps
           trace={trace}
-          story={story}
+          playback={playback}
           cursor={cursor}
-          step={step}
+          stepControls={stepControls}
           next={next}
           dispatch={dispatch}
         />
@@ -112,7 +112,7 @@ export function TracePage({ trace, cursor, dispatch, step, next, children }: Tra
       {isReportOpen && (
         <Drawer title="Report" close={() => setReportOpen(false)}>
           <ReportView trace={trace} goToLine={goToLine} />
-          {story !== null && <ShareView story={story} cursor={cursor} run={null} />}
+          {playback !== null && <ShareView playback={playback} cursor={cursor} run={null} />}
           {children}
         </Drawer>
       )}
@@ -126,7 +126,7 @@ export function TracePage({ trace, cursor, dispatch, step, next, children }: Tra
  */
 function VerdictSummary({ trace: { result } }: { readonly trace: LoadedTrace }) {
   const { first, consequence } = result;
-  const statement = statementOf(result);
+  const statement = describeVerdict(result);
   const impactText =
     consequence?.consequence.kind === 'disagreement' &&
     consequence.consequence.run.transitions.length > 0
@@ -141,40 +141,40 @@ function VerdictSummary({ trace: { result } }: { readonly trace: LoadedTrace }) 
 }
 
 interface TraceStepsProps extends Omit<TracePageProps, 'children'> {
-  readonly story: TraceStory;
+  readonly playback: TracePlayback;
 }
 
-function TraceSteps({ trace, story, cursor, step, next, dispatch }: TraceStepsProps) {
-  const stepDetails = momentAt(story, cursor);
+function TraceSteps({ trace, playback, cursor, stepControls, next, dispatch }: TraceStepsProps) {
+  const stepDetails = stepDetailsAt(playback, cursor);
   const states =
-    cursor === 0 ? [story.clusterAt(0)] : [story.clusterAt(cursor - 1), story.clusterAt(cursor)];
-  const focus = stepDetails === null ? NO_FOCUS : focusOf(story.protocol, stepDetails, story.names);
+    cursor === 0 ? [playback.clusterAt(0)] : [playback.clusterAt(cursor - 1), playback.clusterAt(cursor)];
+  const focus = stepDetails === null ? NO_FOCUS : tableFocusOf(playback.protocol, stepDetails, playback.names);
   const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
   return (
     <>
-      <Scene
-        story={story}
+      <RunView
+        playback={playback}
         cursor={cursor}
-        go={goToStep}
-        table={tableOf(story.protocol, states)}
+        goToStep={goToStep}
+        table={buildBallotTable(playback.protocol, states)}
         focus={focus}
-        isNaming
+        namesViolation
       >
         <ContinueButtons
           key={cursor}
           trace={trace}
-          story={story}
+          playback={playback}
           cursor={cursor}
           dispatch={dispatch}
         />
-      </Scene>
+      </RunView>
       <Controls
-        story={story}
-        last={story.rows.length}
+        playback={playback}
+        stepCount={playback.rows.length}
         cursor={cursor}
         next={next}
-        step={step}
-        go={goToStep}
+        stepControls={stepControls}
+        goToStep={goToStep}
       />
     </>
   );
@@ -186,24 +186,24 @@ function TraceSteps({ trace, story, cursor, step, next, dispatch }: TraceStepsPr
  */
 function ContinueButtons({
   trace: { result },
-  story,
+  playback,
   cursor,
   dispatch,
-}: Pick<TraceStepsProps, 'trace' | 'story' | 'cursor' | 'dispatch'>) {
+}: Pick<TraceStepsProps, 'trace' | 'playback' | 'cursor' | 'dispatch'>) {
   const [errorMessage, setErrorMessage] = useState('');
   const { consequence } = result;
   const impactRun = useMemo(
     () =>
       consequence === undefined
         ? null
-        : runOfCost(
+        : impactRunOf(
             consequence,
-            titleOfLine(linesOf(result, consequence.finding), consequence.finding.line),
+            titleOfLine(traceOfFinding(result, consequence.finding), consequence.finding.line),
           ),
     [consequence],
   );
   const continueFromCursor = (): void => {
-    const origin = story.originAt(cursor);
+    const origin = playback.originAt(cursor);
     if (typeof origin === 'string') setErrorMessage(origin);
     else dispatch({ kind: 'goOn', origin });
   };
@@ -224,7 +224,7 @@ function ContinueButtons({
       </button>
       <button
         type="button"
-        onClick={() => dispatch({ kind: 'warn', notice: story.lineAt(cursor) })}
+        onClick={() => dispatch({ kind: 'warn', notice: playback.lineAt(cursor) })}
       >
         The line in full
       </button>

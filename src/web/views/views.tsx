@@ -5,114 +5,114 @@
  */
 import { useMemo } from 'preact/hooks';
 import type { RefObject } from 'preact';
-import type { Act } from '../run/act.js';
-import type { Playing } from './controls.js';
+import type { RunAction } from '../run/act.js';
+import type { StepControls } from './controls.js';
 import { Controls } from './controls.js';
-import type { Flow } from './flow.js';
-import { tryOut } from './flow.js';
-import { NO_FOCUS, focusOf, momentAt } from '../playback/focus.js';
-import type { CellMark, Focus } from '../playback/focus.js';
-import { Answers, LessonView } from './lesson.js';
-import type { Reveal } from '../lessons/lesson.js';
+import type { LessonFlow } from './flow.js';
+import { openAnswer } from './flow.js';
+import { NO_FOCUS, tableFocusOf, stepDetailsAt } from '../playback/focus.js';
+import type { CellMark, TableFocus } from '../playback/focus.js';
+import { AnswerButtons, LessonView } from './lesson.js';
+import type { AnswerCell } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
-import { NextView } from './next.js';
-import { choicesIn, possibleIn } from '../run/next.js';
-import { OwnView } from './own.js';
-import type { Command, PageState } from './page-state.js';
-import { runOf } from './page-state.js';
-import { clusterAt, play } from '../run/run.js';
-import { Scene } from './scene.js';
-import { storyOf } from '../playback/run.js';
-import { toldUpTo } from '../playback/story.js';
-import { cellKey, tableOf } from '../playback/table.js';
+import { NextStepPanel } from './next.js';
+import { listChoices, stateChangingChoices } from '../run/next.js';
+import { CustomRunPanel } from './own.js';
+import type { PageCommand, PageState } from './page-state.js';
+import { currentRun } from './page-state.js';
+import { clusterAt, executeRun } from '../run/run.js';
+import { RunView } from './scene.js';
+import { playbackOfRun } from '../playback/run.js';
+import { withoutSpoilers } from '../playback/story.js';
+import { cellKey, buildBallotTable } from '../playback/table.js';
 
 interface RunPageProps {
   readonly state: PageState;
-  readonly dispatch: (command: Command) => void;
-  readonly flow: Flow;
+  readonly dispatch: (command: PageCommand) => void;
+  readonly flow: LessonFlow;
   /** True if the user may pick the next step freely during a lesson. */
-  readonly isTrying: boolean;
-  readonly step: Playing;
+  readonly isFreePlay: boolean;
+  readonly stepControls: StepControls;
   readonly filterBox: RefObject<HTMLInputElement | null>;
   /** A ref that this component sets to its handler for the digit keys. */
-  readonly keys: { current: (key: number) => void };
+  readonly digitKeyHandler: { current: (key: number) => void };
 }
 
-export function Stage({ state, dispatch, flow, isTrying, step, filterBox, keys }: RunPageProps) {
-  const { cursor, lesson, reveal, seen } = state;
-  const run = runOf(state);
-  const execution = play(run);
-  const fullPlayback = storyOf(run);
+export function RunPage({ state, dispatch, flow, isFreePlay, stepControls, filterBox, digitKeyHandler }: RunPageProps) {
+  const { cursor, lesson, answerCell, furthestStep } = state;
+  const run = currentRun(state);
+  const execution = executeRun(run);
+  const fullPlayback = playbackOfRun(run);
   const playback = useMemo(
-    () => (flow.isHiding ? toldUpTo(fullPlayback, seen) : fullPlayback),
-    [fullPlayback, flow.isHiding, seen],
+    () => (flow.hidesSpoilers ? withoutSpoilers(fullPlayback, furthestStep) : fullPlayback),
+    [fullPlayback, flow.hidesSpoilers, furthestStep],
   );
   const table = useMemo(
     () =>
-      tableOf(
+      buildBallotTable(
         execution.protocol,
         Array.from({ length: cursor + 1 }, (_, index) => clusterAt(execution, index)),
       ),
     [execution, cursor],
   );
-  const stepDetails = momentAt(playback, cursor);
+  const stepDetails = stepDetailsAt(playback, cursor);
   const focus = withAnswerHighlight(
-    stepDetails === null ? NO_FOCUS : focusOf(execution.protocol, stepDetails, playback.names),
-    reveal,
+    stepDetails === null ? NO_FOCUS : tableFocusOf(execution.protocol, stepDetails, playback.names),
+    answerCell,
     cursor,
   );
   const choiceGroups = useMemo(
-    () => choicesIn(execution.protocol, clusterAt(execution, cursor), run.config, playback.names),
+    () => listChoices(execution.protocol, clusterAt(execution, cursor), run.config, playback.names),
     [execution, cursor],
   );
-  const canPickStep = lesson === null || isTrying || flow.lessonRun === null;
+  const canPickStep = lesson === null || isFreePlay || flow.lessonRun === null;
   const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
-  const takeStep = (act: Act): void => dispatch({ kind: 'take', act });
-  keys.current = (key) => {
+  const takeStep = (action: RunAction): void => dispatch({ kind: 'take', action });
+  digitKeyHandler.current = (key) => {
     const choice = canPickStep
-      ? possibleIn(choiceGroups).find((candidate) => candidate.key === key)
+      ? stateChangingChoices(choiceGroups).find((candidate) => candidate.key === key)
       : undefined;
-    const answer = !canPickStep && flow.isAsking ? flow.lessonRun.tries[key - 1] : undefined;
+    const answer = !canPickStep && flow.isAtQuestion ? flow.lessonRun.answerOptions[key - 1] : undefined;
     if (choice !== undefined) takeStep(choice.action);
-    if (answer !== undefined) dispatch(tryOut(lesson!, flow.lessonRun!, answer));
+    if (answer !== undefined) dispatch(openAnswer(lesson!, flow.lessonRun!, answer));
   };
   return (
     <>
       {lesson === null ? (
-        <OwnView state={state} dispatch={dispatch} />
+        <CustomRunPanel state={state} dispatch={dispatch} />
       ) : (
-        <LessonView state={state} number={lesson} flow={flow} dispatch={dispatch} />
+        <LessonView state={state} lessonNumber={lesson} flow={flow} dispatch={dispatch} />
       )}
-      <Scene
-        story={playback}
+      <RunView
+        playback={playback}
         cursor={cursor}
-        go={goToStep}
+        goToStep={goToStep}
         table={table}
         focus={focus}
-        isNaming={!flow.isHiding}
+        namesViolation={!flow.hidesSpoilers}
         answers={
-          flow.isAsking ? (
-            <Answers number={lesson!} run={flow.lessonRun!} dispatch={dispatch} />
+          flow.isAtQuestion ? (
+            <AnswerButtons lessonNumber={lesson!} run={flow.lessonRun!} dispatch={dispatch} />
           ) : null
         }
-        source={lesson === null || reveal === null ? null : LESSONS[lesson - 1]!.source}
+        source={lesson === null || answerCell === null ? null : LESSONS[lesson - 1]!.source}
       >
-        {canPickStep && <NextView groups={choiceGroups} take={takeStep} filterBox={filterBox} />}
-      </Scene>
+        {canPickStep && <NextStepPanel groups={choiceGroups} takeStep={takeStep} filterBox={filterBox} />}
+      </RunView>
       <Controls
-        story={playback}
-        last={run.acts.length}
+        playback={playback}
+        stepCount={run.actions.length}
         cursor={cursor}
         next={flow.next}
-        step={step}
-        go={goToStep}
+        stepControls={stepControls}
+        goToStep={goToStep}
       />
     </>
   );
 }
 
 /** Adds the highlight for the lesson's answer cell if the cursor is at the answer's step. */
-function withAnswerHighlight(focus: Focus, reveal: Reveal | null, cursor: number): Focus {
+function withAnswerHighlight(focus: TableFocus, reveal: AnswerCell | null, cursor: number): TableFocus {
   if (reveal?.step !== cursor) return focus;
   return {
     ...focus,

@@ -3,19 +3,19 @@
  * get fractional ranks.
  */
 import type { Ballot, Value } from '../../../../model/words.js';
-import type { Facts } from './facts.js';
-import { roomBetween } from '../unseen-ballots.js';
+import type { TraceFacts } from './facts.js';
+import { countBallotsBetween } from '../unseen-ballots.js';
 
 /**
  * How many unmentioned ballots may lie in each gap. Entry `r` is the gap between ranks `r` and `r +
  * 1`.
  */
-export type Room = readonly number[];
+export type GapCapacities = readonly number[];
 
-export interface Unseen {
-  readonly room: Room;
+export interface UnseenBallots {
+  readonly gapCapacities: GapCapacities;
   /** The lowest ballot, which may skip phase 1. */
-  readonly lowest: Ballot;
+  readonly lowestBallot: Ballot;
 }
 
 /** The largest number of unmentioned ballots tried in one gap. */
@@ -28,21 +28,21 @@ const RANK_BELOW_ALL = 0.5;
  * Yields the sets of unmentioned ballots to try, smallest first. If all proposals or all votes are
  * logged, unmentioned ballots have no effect.
  */
-export function* ballotsUnseen({ hides, acceptors, compiled }: Facts): Generator<Unseen> {
-  yield { room: [], lowest: 1 };
-  if (!hides.proposals || (!hides.votes && acceptors.every(({ stops }) => stops.length === 0)))
+export function* unseenBallotOptions({ hides, acceptors, compiled }: TraceFacts): Generator<UnseenBallots> {
+  yield { gapCapacities: [], lowestBallot: 1 };
+  if (!hides.proposals || (!hides.votes && acceptors.every(({ crashIndices }) => crashIndices.length === 0)))
     return;
   const { ballots, header, tokenOf } = compiled;
   const gapCapacities = Array.from({ length: ballots + 1 }, (_, gapIndex) =>
-    roomBetween(header, tokenOf(gapIndex), tokenOf(gapIndex + 1), -1n),
+    countBallotsBetween(header, tokenOf(gapIndex), tokenOf(gapIndex + 1), -1n),
   );
   for (const maxPerGap of [1, MAX_BALLOTS_PER_GAP]) {
     const cappedCapacities = gapCapacities.map((count, gapIndex) =>
       gapIndex === 0 ? 0 : Math.min(count, maxPerGap),
     );
-    if (cappedCapacities.some((count) => count > 0)) yield { room: cappedCapacities, lowest: 1 };
+    if (cappedCapacities.some((count) => count > 0)) yield { gapCapacities: cappedCapacities, lowestBallot: 1 };
     if (ballots === 0 || gapCapacities[0]! > 0)
-      yield { room: [1, ...cappedCapacities.slice(1)], lowest: RANK_BELOW_ALL };
+      yield { gapCapacities: [1, ...cappedCapacities.slice(1)], lowestBallot: RANK_BELOW_ALL };
   }
 }
 
@@ -51,9 +51,9 @@ export function* ballotsUnseen({ hides, acceptors, compiled }: Facts): Generator
  * assumed ballots never need the same value, because all their votes could be cast in the one
  * proposed first.
  */
-export function unseenFor(
+export function newBallotsForValue(
   value: Value,
-  gapCapacities: Room,
+  gapCapacities: GapCapacities,
   values: ReadonlyMap<Ballot, { readonly value: Value }>,
 ): Ballot[] {
   const assumedBallots = [...values.keys()]

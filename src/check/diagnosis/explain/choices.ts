@@ -4,30 +4,30 @@
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { membersOf, setOf, sizeOf } from '../../../../model/quorum.js';
 import type { Ballot, Value } from '../../../../model/words.js';
-import type { Room } from './ballots.js';
-import { unseenFor } from './ballots.js';
+import type { GapCapacities } from './ballots.js';
+import { newBallotsForValue } from './ballots.js';
 import type { LoggedPromise } from './facts.js';
-import type { Blame } from './partial-order.js';
-import type { Founding, Need, Steps } from './steps.js';
-import { blame } from './steps.js';
+import type { ConflictSet } from './partial-order.js';
+import type { ProposalObligation, Obligation, CandidateRun } from './steps.js';
+import { conflictWith } from './steps.js';
 
 /**
  * Applies one way to meet an obligation, as the decision with this number. Returns null on success,
  * or else the conflicting decisions.
  */
-export type Choice = (decision: number) => Blame | null;
+export type Choice = (decision: number) => ConflictSet | null;
 
 /** Relaxes the leader rules, to find out which rule makes a trace unexplainable. */
 export interface Leniency {
   /** Proposals need no promises. */
-  readonly unfounded?: boolean;
+  readonly ignoresPromises?: boolean;
   /** Any quorum of promises allows any value. */
-  readonly anyValue?: boolean;
+  readonly allowsAnyValue?: boolean;
 }
 
-export interface Options extends Leniency {
+export interface ChoiceOptions extends Leniency {
   /** How many unmentioned ballots may be assumed in each gap. */
-  readonly room: Room;
+  readonly gapCapacities: GapCapacities;
 }
 
 /**
@@ -35,9 +35,9 @@ export interface Options extends Leniency {
  * choices to `conflicts`.
  */
 export function* choicesFor(
-  steps: Steps,
-  obligation: Need,
-  options: Options,
+  steps: CandidateRun,
+  obligation: Obligation,
+  options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
   switch (obligation.kind) {
@@ -46,17 +46,17 @@ export function* choicesFor(
         steps.cast(
           obligation.acceptor,
           obligation.vote,
-          steps.lines[obligation.vote.spoken]!,
+          steps.eventSteps[obligation.vote.firstMentionIndex]!,
           decision,
         );
       yield (decision) =>
-        steps.castBefore(obligation.acceptor, obligation.vote, obligation.stop, decision);
+        steps.castBefore(obligation.acceptor, obligation.vote, obligation.crashIndex, decision);
       break;
     case 'decide':
       yield* decisionChoices(steps, obligation, options, conflicts);
       break;
     case 'found':
-      if (options.unfounded === true) yield () => null;
+      if (options.ignoresPromises === true) yield () => null;
       else
         for (const isNewVote of [false, true])
           for (const highest of reportableBallots(steps, obligation, options, conflicts))
@@ -66,7 +66,7 @@ export function* choicesFor(
 }
 
 /** Runs the action and undoes it. Returns null if it succeeded, or else its conflict set. */
-function probe(steps: Steps, action: () => Blame | null): Blame | null {
+function probe(steps: CandidateRun, action: () => ConflictSet | null): ConflictSet | null {
   const mark = steps.mark();
   const failure = action();
   steps.undo(mark);
@@ -77,21 +77,21 @@ function probe(steps: Steps, action: () => Blame | null): Blame | null {
 const PROBE_DECISION = Infinity;
 
 /** Adds the conflicting decisions to `conflicts`, except the probe itself. */
-function addConflicts(conflicts: Set<number>, reasons: Blame): void {
+function addConflicts(conflicts: Set<number>, reasons: ConflictSet): void {
   for (const reason of reasons) if (reason !== PROBE_DECISION) conflicts.add(reason);
 }
 
 /** Returns the ballots that have or may have this value, whether or not a vote in them is known. */
 function ballotsForValue(
-  { values, facts }: Steps,
+  { values, facts }: CandidateRun,
   value: Value,
-  { room }: Options,
+  { gapCapacities }: ChoiceOptions,
   conflicts: Set<number>,
 ): Ballot[] {
   const ballots = [...values].flatMap(([ballot, assignment]) => {
     // Which new ballots are possible depends on the ballots already assumed.
     if (assignment.value !== value || !Number.isInteger(ballot))
-      addConflicts(conflicts, blame(assignment.decision));
+      addConflicts(conflicts, conflictWith(assignment.decision));
     return assignment.value === value ? [ballot] : [];
   });
   const { ballots: ballotCount } = facts.compiled;
@@ -100,7 +100,7 @@ function ballotsForValue(
         ...Array.from({ length: ballotCount }, (_, index) => index + 1).filter(
           (ballot) => !values.has(ballot),
         ),
-        ...unseenFor(value, room, values),
+        ...newBallotsForValue(value, gapCapacities, values),
       ]
     : [];
   return [...ballots.sort((a, b) => b - a), ...unassignedBallots];
@@ -111,20 +111,20 @@ function ballotsForValue(
  * another decision come first, then the highest.
  */
 function* decisionChoices(
-  steps: Steps,
-  obligation: Extract<Need, { kind: 'decide' }>,
-  options: Options,
+  steps: CandidateRun,
+  obligation: Extract<Obligation, { kind: 'decide' }>,
+  options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
-  const { at, value, named, counted } = obligation;
+  const { at, value, loggedBallot, counted } = obligation;
   const { quorums } = steps.facts.compiled;
   const chosenBallots = steps.chosen
     .filter((vote) => vote.value === value)
     .map(({ ballot }) => ballot);
   const candidateBallots =
-    named === undefined
+    loggedBallot === undefined
       ? new Set([...chosenBallots, ...ballotsForValue(steps, value, options, conflicts)])
-      : [named];
+      : [loggedBallot];
   for (const ballot of candidateBallots) {
     const vote = { ballot, value };
     const voteConflicts = steps.facts.acceptors.map((_, acceptor) =>
@@ -146,7 +146,7 @@ function* decisionChoices(
           if (failure !== null) return failure;
         }
         // Recording the choice is valid only under the full leader rules.
-        return options.unfounded === true || options.anyValue === true
+        return options.ignoresPromises === true || options.allowsAnyValue === true
           ? null
           : steps.choose(vote, decision);
       };
@@ -159,22 +159,22 @@ function* decisionChoices(
  * trace mentions counts.
  */
 function requireVoteBefore(
-  steps: Steps,
+  steps: CandidateRun,
   acceptor: number,
   vote: { readonly ballot: Ballot; readonly value: Value },
   eventIndex: number,
   decision: number,
-): Blame | null {
-  const line = steps.lines[eventIndex]!;
+): ConflictSet | null {
+  const line = steps.eventSteps[eventIndex]!;
   if (!steps.facts.hides.votes) {
     const loggedVote = steps.facts.acceptors[acceptor]!.votes.get(vote.ballot);
     return loggedVote?.value === vote.value
-      ? steps.order.require(steps.lines[loggedVote.spoken]!, line, decision)
+      ? steps.order.requireBefore(steps.eventSteps[loggedVote.firstMentionIndex]!, line, decision)
       : new Set();
   }
   return (
-    steps.assume(acceptor, vote, decision) ??
-    steps.order.require(steps.votes[acceptor]!.get(vote.ballot)!.step, line, decision)
+    steps.assumeVote(acceptor, vote, decision) ??
+    steps.order.requireBefore(steps.votes[acceptor]!.get(vote.ballot)!.step, line, decision)
   );
 }
 
@@ -183,12 +183,12 @@ function requireVoteBefore(
  * known votes come first, because they need no new assumption.
  */
 function reportableBallots(
-  steps: Steps,
-  obligation: Founding,
-  options: Options,
+  steps: CandidateRun,
+  obligation: ProposalObligation,
+  options: ChoiceOptions,
   conflicts: Set<number>,
 ): Ballot[] {
-  if (options.anyValue === true) return [Infinity];
+  if (options.allowsAnyValue === true) return [Infinity];
   const ballots = ballotsForValue(steps, obligation.value, options, conflicts);
   const votedBallots = new Set(
     ballots.filter(
@@ -219,11 +219,11 @@ const reportedBallotOf = ({ vote }: LoggedPromise): Ballot => vote?.ballot ?? 0;
  * `isNewVote`, the reported vote is not yet known and must be assumed.
  */
 function* justificationChoices(
-  steps: Steps,
-  obligation: Founding,
+  steps: CandidateRun,
+  obligation: ProposalObligation,
   highest: Ballot,
   isNewVote: boolean,
-  options: Options,
+  options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
   const needsReport = highest > 0 && highest !== Infinity;
@@ -266,13 +266,13 @@ function* justificationChoices(
 }
 
 function requireQuorumPromises(
-  steps: Steps,
-  obligation: Founding,
+  steps: CandidateRun,
+  obligation: ProposalObligation,
   highest: Ballot,
   otherPromises: readonly ReceivedPromise[],
   reporter: ReceivedPromise | null,
   decision: number,
-): Blame | null {
+): ConflictSet | null {
   const report = { ballot: highest, value: obligation.value };
   for (const received of [...(reporter === null ? [] : [reporter]), ...otherPromises]) {
     const failure = requirePromise(steps, obligation, highest, received, decision);
@@ -280,8 +280,8 @@ function requireQuorumPromises(
   }
   if (reporter?.logged !== null) return null;
   return (
-    steps.assume(reporter.acceptor, report, decision) ??
-    steps.order.require(
+    steps.assumeVote(reporter.acceptor, report, decision) ??
+    steps.order.requireBefore(
       steps.votes[reporter.acceptor]!.get(highest)!.step,
       obligation.step,
       decision,
@@ -290,23 +290,23 @@ function requireQuorumPromises(
 }
 
 const requirePromise = (
-  steps: Steps,
-  obligation: Founding,
+  steps: CandidateRun,
+  obligation: ProposalObligation,
   highest: Ballot,
   { acceptor, logged }: ReceivedPromise,
   decision: number,
-): Blame | null =>
+): ConflictSet | null =>
   logged === null
-    ? steps.promise(acceptor, obligation, highest, decision)
-    : steps.order.require(steps.lines[logged.at]!, obligation.step, decision);
+    ? steps.assumePromise(acceptor, obligation, highest, decision)
+    : steps.order.requireBefore(steps.eventSteps[logged.at]!, obligation.step, decision);
 
 /**
  * Returns, for each acceptor, the promises that report no vote above `highest`. No hidden promise
  * is needed if a logged one is certain to precede the proposal.
  */
 function promisesUpTo(
-  steps: Steps,
-  obligation: Founding,
+  steps: CandidateRun,
+  obligation: ProposalObligation,
   highest: Ballot,
   conflicts: Set<number>,
 ): ReceivedPromise[][] {
@@ -317,7 +317,7 @@ function promisesUpTo(
     );
     const precedesProposal =
       logged !== undefined &&
-      probe(steps, () => steps.order.require(obligation.step, steps.lines[logged.at]!, 0))?.size ===
+      probe(steps, () => steps.order.requireBefore(obligation.step, steps.eventSteps[logged.at]!, 0))?.size ===
         0;
     const receivedPromises = [
       ...(logged === undefined ? [] : [logged]),
@@ -329,8 +329,8 @@ function promisesUpTo(
 
 /** Returns the promises, logged or hidden, that can report a vote in ballot `highest`. */
 function reportersFor(
-  steps: Steps,
-  obligation: Founding,
+  steps: CandidateRun,
+  obligation: ProposalObligation,
   highest: Ballot,
   isNewVote: boolean,
   conflicts: Set<number>,
@@ -360,8 +360,8 @@ function reportersFor(
 
 /** Keeps the promises that cause no conflict on their own. */
 function filterFeasible(
-  steps: Steps,
-  obligation: Founding,
+  steps: CandidateRun,
+  obligation: ProposalObligation,
   highest: Ballot,
   receivedPromises: readonly ReceivedPromise[],
   conflicts: Set<number>,

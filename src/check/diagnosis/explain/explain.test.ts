@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Quorums } from '../../../../model/quorum.js';
 import { flexible, majorities } from '../../../../model/quorum.js';
-import { busyRun } from '../../../corpus/busy-run.js';
+import { randomSynodRun } from '../../../corpus/busy-run.js';
 import { HIDDEN_EXAMPLES } from '../../../corpus/hidden-examples.js';
 import { hiddenEntry } from '../../../corpus/rule-entries.js';
 import { checkJson, describeCheck } from '../../../report/check/check.js';
@@ -10,14 +10,14 @@ import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import { check } from '../../testing/harness.js';
-import { compile } from '../../rules/compile.js';
-import { findingsIn } from '../contradiction.js';
-import { explain, isVague } from './explain.js';
-import { factsOf } from './facts.js';
+import { compileTrace } from '../../rules/compile.js';
+import { findViolations } from '../contradiction.js';
+import { findExplanation, needsExplanationSearch } from './explain.js';
+import { extractFacts } from './facts.js';
 import { StepOrder } from './partial-order.js';
 import { isContradiction } from '../../single-decree/hidden-events.js';
 import { linearize } from '../../ordering/linearize.js';
-import { MAX_STEPS } from '../../types/result.js';
+import { MAX_EXPLANATION_STEPS } from '../../types/result.js';
 import { shrink } from '../../shrink.js';
 
 const isSlow = process.env.PAXCHECK_SLOW !== undefined;
@@ -38,7 +38,7 @@ describe('StepOrder', () => {
               edges.some(
                 ([before, after]) => before === from && isReachable(after, to, visited.add(from)),
               ));
-          const conflict = order.require(one, other, index + 1);
+          const conflict = order.requireBefore(one, other, index + 1);
           expect(conflict !== null).toBe(isReachable(other, one));
           // The conflict set may contain only earlier decisions.
           if (conflict !== null)
@@ -76,7 +76,7 @@ function generateTrace(random: () => number, length: number): Trace {
   const quorums = CLUSTERS[randomBelow(CLUSTERS.length)]!;
   const hiddenKinds = KINDS.filter((kind) => kind !== 'crash' && randomBelow(2) === 0);
   const keepRate = randomBelow(4);
-  const lines = busyRun(quorums, 3 + randomBelow(30), 3, length * 2, randomBelow)
+  const lines = randomSynodRun(quorums, 3 + randomBelow(30), 3, length * 2, randomBelow)
     .filter(({ kind }) => !hiddenKinds.includes(kind) || randomBelow(4) < keepRate)
     .slice(0, length);
   const order = randomBelow(2) === 0 ? 'total' : 'per-node';
@@ -129,18 +129,18 @@ describe('traces of correct clusters with hidden events, crashes, decisions and 
             const trace = generateTrace(() => numbers.next().value!, length);
             const ordered =
               trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
-            const compiled = compile(ordered);
+            const compiled = compileTrace(ordered);
             expect(
-              findingsIn(compiled, ordered.events).filter(
+              findViolations(compiled, ordered.events).filter(
                 ({ severity }) => severity === 'safety' || severity === 'consensus',
               ),
             ).toEqual([]);
-            if (!isVague(factsOf(compiled, ordered.events))) return;
-            const budget = { left: MAX_STEPS };
-            const { kind } = explain(compiled, ordered.events, budget);
+            if (!needsExplanationSearch(extractFacts(compiled, ordered.events))) return;
+            const budget = { left: MAX_EXPLANATION_STEPS };
+            const { kind } = findExplanation(compiled, ordered.events, budget);
             expect(kind, JSON.stringify(trace)).not.toBe('contradiction');
             counts.searched++;
-            counts.visited = Math.max(counts.visited, MAX_STEPS - budget.left);
+            counts.visited = Math.max(counts.visited, MAX_EXPLANATION_STEPS - budget.left);
             if (kind === 'spent') counts.spent++;
           },
         ),
@@ -176,26 +176,26 @@ describe('traces that no run explains', () => {
     (id) => {
       const trace = traceOf(id);
       const ordered = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
-      const compiled = compile(ordered);
+      const compiled = compileTrace(ordered);
       const { first, verdict } = check(trace);
       const reportedEvents = ordered.events.filter(
         ({ line }) => line === first!.line || first!.because.includes(line),
       );
       expect(verdict).not.toBe('conforms');
-      expect(isContradiction(compiled, reportedEvents, { left: MAX_STEPS })).toBe(true);
+      expect(isContradiction(compiled, reportedEvents, { left: MAX_EXPLANATION_STEPS })).toBe(true);
       for (const { line } of reportedEvents)
         expect(
           isContradiction(
             compiled,
             reportedEvents.filter((other) => other.line !== line),
-            { left: MAX_STEPS },
+            { left: MAX_EXPLANATION_STEPS },
           ),
         ).toBe(false);
       expect(
-        explain(
+        findExplanation(
           compiled,
           ordered.events.filter(({ line }) => line < first!.line),
-          { left: MAX_STEPS },
+          { left: MAX_EXPLANATION_STEPS },
         ).kind,
       ).toBe('explained');
     },

@@ -12,21 +12,21 @@
  * the search.
  */
 import type { TracedEvent } from '../../../trace/trace.js';
-import { ballotsUnseen } from './ballots.js';
+import { unseenBallotOptions } from './ballots.js';
 import type { Leniency } from './choices.js';
-import type { Facts } from './facts.js';
-import { factsOf } from './facts.js';
-import { searchFor } from './search.js';
+import type { TraceFacts } from './facts.js';
+import { extractFacts } from './facts.js';
+import { searchHiddenSteps } from './search.js';
 import type { Witness } from './witness.js';
-import { objectionsTo, witnessOf } from './witness.js';
-import type { Compiled } from '../../rules/compile.js';
+import { violationsInWitness, buildWitness } from './witness.js';
+import type { CompiledTrace } from '../../rules/compile.js';
 
 /** The remaining search effort, counted in choices tried and steps visited. */
-export interface Budget {
+export interface ExplanationBudget {
   left: number;
 }
 
-export type Outcome =
+export type ExplanationOutcome =
   | { readonly kind: 'explained'; readonly witness: Witness }
   | { readonly kind: 'contradiction' }
   | { readonly kind: 'spent' };
@@ -40,9 +40,9 @@ export type Outcome =
  * proposal is placed at its first vote. If a proposal names its quorum, or the order between nodes
  * is reconstructed, the promises must be logged as well.
  */
-export function isVague(facts: Facts): boolean {
+export function needsExplanationSearch(facts: TraceFacts): boolean {
   const { hides, acceptors, compiled, proposals } = facts;
-  if (hides.votes || acceptors.some(({ stops }) => stops.length > 0)) return true;
+  if (hides.votes || acceptors.some(({ crashIndices }) => crashIndices.length > 0)) return true;
   return (
     hides.promises &&
     (!compiled.isInOrder || proposals.some(({ usedQuorum }) => usedQuorum !== undefined))
@@ -53,34 +53,34 @@ export function isVague(facts: Facts): boolean {
  * Longer traces are not searched, because their dependencies grow quadratically with the number of
  * events.
  */
-export const MAX_LINES = 20_000;
+export const MAX_EXPLAINED_EVENTS = 20_000;
 
 /**
  * Searches for a correct run that explains the given events of the trace. Subtracts the effort from
  * `budget`.
  */
-export function explain(
-  compiled: Compiled,
+export function findExplanation(
+  compiled: CompiledTrace,
   events: readonly TracedEvent[],
-  budget: Budget,
+  budget: ExplanationBudget,
   leniency: Leniency = {},
-): Outcome {
-  if (events.length > MAX_LINES) return { kind: 'spent' };
-  const facts = factsOf(compiled, events);
-  for (const { room, lowest } of ballotsUnseen(facts)) {
-    const { isExplained, steps, spent } = searchFor(
+): ExplanationOutcome {
+  if (events.length > MAX_EXPLAINED_EVENTS) return { kind: 'spent' };
+  const facts = extractFacts(compiled, events);
+  for (const { gapCapacities, lowestBallot } of unseenBallotOptions(facts)) {
+    const { isExplained, steps, usedBudget } = searchHiddenSteps(
       facts,
-      lowest,
-      { ...leniency, room },
+      lowestBallot,
+      { ...leniency, gapCapacities },
       budget.left,
     );
-    budget.left -= spent;
+    budget.left -= usedBudget;
     if (isExplained === undefined) return { kind: 'spent' };
     if (!isExplained) continue;
-    if (leniency.unfounded === true || leniency.anyValue === true)
-      return { kind: 'explained', witness: witnessOf(steps) };
-    const witness = witnessOf(steps);
-    return objectionsTo(witness).length === 0 ? { kind: 'explained', witness } : { kind: 'spent' };
+    if (leniency.ignoresPromises === true || leniency.allowsAnyValue === true)
+      return { kind: 'explained', witness: buildWitness(steps) };
+    const witness = buildWitness(steps);
+    return violationsInWitness(witness).length === 0 ? { kind: 'explained', witness } : { kind: 'spent' };
   }
   return { kind: 'contradiction' };
 }

@@ -12,10 +12,10 @@ import type {
   StateEvent,
   TraceEvent,
 } from '../../../trace/wire/wire.js';
-import type { Compiled } from '../../rules/compile.js';
-import { isUnknownVotes } from '../../rules/hidden-votes.js';
-import { decisionIn } from '../../rules/learner.js';
-import { highestOf, isNone, votesIn } from '../../rules/terms.js';
+import type { CompiledTrace } from '../../rules/compile.js';
+import { isUnknownVotesMarker } from '../../rules/hidden-votes.js';
+import { translateDecision } from '../../rules/learner.js';
+import { highestVoteAmong, isNoBallot, translateVotes } from '../../rules/terms.js';
 
 /** A logged promise. `at` is the index of its event among the events being explained. */
 export interface LoggedPromise extends PromiseMessage {
@@ -26,7 +26,7 @@ export interface LoggedPromise extends PromiseMessage {
  * The state that an acceptor logs in a `restart` or `state` event. A field is undefined if the
  * event omits it.
  */
-export interface Claim {
+export interface LoggedState {
   readonly at: number;
   readonly promised: Ballot | undefined;
   readonly highest: Ballot | undefined;
@@ -35,7 +35,7 @@ export interface Claim {
 /** A vote that the trace logs or reports. */
 export interface KnownVote extends Vote {
   /** The index of the first event that mentions the vote. */
-  readonly spoken: number;
+  readonly firstMentionIndex: number;
   /** True if that event is the vote itself, and false if it only reports the vote. */
   readonly isCast: boolean;
 }
@@ -43,9 +43,9 @@ export interface KnownVote extends Vote {
 export interface AcceptorFacts {
   readonly votes: Map<Ballot, KnownVote>;
   readonly promises: LoggedPromise[];
-  readonly claims: Claim[];
+  readonly loggedStates: LoggedState[];
   /** The indices of the events at which the acceptor may have crashed with an unlogged vote. */
-  readonly stops: number[];
+  readonly crashIndices: number[];
 }
 
 export interface LoggedProposal extends Vote {
@@ -54,12 +54,12 @@ export interface LoggedProposal extends Vote {
   readonly usedQuorum: AcceptorSet | undefined;
 }
 
-export interface LoggedDecision extends ReturnType<typeof decisionIn> {
+export interface LoggedDecision extends ReturnType<typeof translateDecision> {
   readonly at: number;
 }
 
-export interface Facts {
-  readonly compiled: Compiled;
+export interface TraceFacts {
+  readonly compiled: CompiledTrace;
   readonly lines: readonly TracedEvent[];
   readonly acceptors: readonly AcceptorFacts[];
   readonly proposals: readonly LoggedProposal[];
@@ -68,7 +68,7 @@ export interface Facts {
    * Returns the direct predecessors of each event: the previous event in total order, or else the
    * node's previous event and the event's cause.
    */
-  readonly before: () => readonly (readonly number[])[];
+  readonly predecessors: () => readonly (readonly number[])[];
   readonly hides: {
     readonly votes: boolean;
     readonly promises: boolean;
@@ -77,15 +77,15 @@ export interface Facts {
 }
 
 /** Extracts the facts from events that have no safety finding. */
-export function factsOf(compiled: Compiled, lines: readonly TracedEvent[]): Facts {
-  const hasUnknownVotes = lines.some(({ event }) => isUnknownVotes(event));
+export function extractFacts(compiled: CompiledTrace, lines: readonly TracedEvent[]): TraceFacts {
+  const hasUnknownVotes = lines.some(({ event }) => isUnknownVotesMarker(event));
   const hides = (kind: TraceEvent['kind']): boolean =>
     !compiled.isComplete(kind) || (kind === 'accepted' && hasUnknownVotes);
   const acceptors = compiled.acceptors.map((): AcceptorFacts => ({
     votes: new Map(),
     promises: [],
-    claims: [],
-    stops: [],
+    loggedStates: [],
+    crashIndices: [],
   }));
   const [proposals, decisions]: [LoggedProposal[], LoggedDecision[]] = [[], []];
   const crashedNodes = new Set<string>();
@@ -104,13 +104,13 @@ export function factsOf(compiled: Compiled, lines: readonly TracedEvent[]): Fact
     acceptors,
     proposals,
     decisions: withoutRepeats(compiled, lines, decisions),
-    before: () => computePredecessors(compiled, lines),
+    predecessors: () => computePredecessors(compiled, lines),
     hides: { votes: hides('accepted'), promises: hides('promise'), proposals: hides('accept') },
   };
 }
 
 const toLoggedProposal = (
-  { rankOf, valueOf, acceptors }: Compiled,
+  { rankOf, valueOf, acceptors }: CompiledTrace,
   { at: node, ballot, value, quorum }: AcceptEvent,
   eventIndex: number,
 ): LoggedProposal => ({
@@ -122,17 +122,17 @@ const toLoggedProposal = (
 });
 
 /** Returns the decisions that an event reports. */
-function decisionsIn(compiled: Compiled, event: TraceEvent): ReturnType<typeof decisionIn>[] {
+function decisionsIn(compiled: CompiledTrace, event: TraceEvent): ReturnType<typeof translateDecision>[] {
   switch (event.kind) {
     case 'chosen':
     case 'decided':
-      return [decisionIn(compiled, event)];
+      return [translateDecision(compiled, event)];
     case 'applied':
-      return [decisionIn(compiled, { value: event.value })];
+      return [translateDecision(compiled, { value: event.value })];
     case 'returned':
-      return event.value === undefined ? [] : [decisionIn(compiled, { value: event.value })];
+      return event.value === undefined ? [] : [translateDecision(compiled, { value: event.value })];
     case 'state':
-      return (event.decided ?? []).map(({ value }) => decisionIn(compiled, { value }));
+      return (event.decided ?? []).map(({ value }) => translateDecision(compiled, { value }));
     default:
       return [];
   }
@@ -143,7 +143,7 @@ function decisionsIn(compiled: Compiled, event: TraceEvent): ReturnType<typeof d
  * decision.
  */
 function withoutRepeats(
-  { isInOrder }: Compiled,
+  { isInOrder }: CompiledTrace,
   lines: readonly TracedEvent[],
   decisions: readonly LoggedDecision[],
 ): LoggedDecision[] {
@@ -159,7 +159,7 @@ function withoutRepeats(
 }
 
 function readAcceptorEvent(
-  compiled: Compiled,
+  compiled: CompiledTrace,
   acceptorFacts: AcceptorFacts,
   event: TraceEvent,
   eventIndex: number,
@@ -169,15 +169,15 @@ function readAcceptorEvent(
   const recordVotes = (votes: readonly Vote[], isCast: boolean): void => {
     for (const vote of votes)
       if (!acceptorFacts.votes.has(vote.ballot))
-        acceptorFacts.votes.set(vote.ballot, { ...vote, spoken: eventIndex, isCast });
+        acceptorFacts.votes.set(vote.ballot, { ...vote, firstMentionIndex: eventIndex, isCast });
   };
   switch (event.kind) {
     case 'promise': {
-      const votes = votesIn(compiled, event.votes ?? []);
+      const votes = translateVotes(compiled, event.votes ?? []);
       acceptorFacts.promises.push({
         kind: 'promise',
         ballot: compiled.rankOf(event.ballot),
-        vote: highestOf(votes),
+        vote: highestVoteAmong(votes),
         at: eventIndex,
       });
       recordVotes(votes, false);
@@ -190,13 +190,13 @@ function readAcceptorEvent(
       );
       break;
     case 'crash':
-      acceptorFacts.stops.push(eventIndex);
+      acceptorFacts.crashIndices.push(eventIndex);
       crashedNodes.add(event.at);
       break;
     case 'restart':
       // After a logged crash the restart is no further crash, unless an unlogged restart may lie
       // between them.
-      if (!crashedNodes.has(event.at) || hidesRestarts) acceptorFacts.stops.push(eventIndex);
+      if (!crashedNodes.has(event.at) || hidesRestarts) acceptorFacts.crashIndices.push(eventIndex);
       crashedNodes.delete(event.at);
       recordLoggedState(
         compiled,
@@ -217,22 +217,22 @@ function readAcceptorEvent(
 }
 
 function recordLoggedState(
-  compiled: Compiled,
+  compiled: CompiledTrace,
   acceptorFacts: AcceptorFacts,
   { promised, votes }: RestartEvent | StateEvent,
   eventIndex: number,
   recordVotes: (votes: readonly Vote[], isCast: boolean) => void,
 ): void {
-  const loggedVotes = votes && votesIn(compiled, votes);
+  const loggedVotes = votes && translateVotes(compiled, votes);
   recordVotes(loggedVotes ?? [], false);
-  acceptorFacts.claims.push({
+  acceptorFacts.loggedStates.push({
     at: eventIndex,
-    promised: promised === undefined ? undefined : isNone(promised) ? 0 : compiled.rankOf(promised),
-    highest: loggedVotes && (highestOf(loggedVotes)?.ballot ?? 0),
+    promised: promised === undefined ? undefined : isNoBallot(promised) ? 0 : compiled.rankOf(promised),
+    highest: loggedVotes && (highestVoteAmong(loggedVotes)?.ballot ?? 0),
   });
 }
 
-function computePredecessors({ isInOrder }: Compiled, lines: readonly TracedEvent[]): number[][] {
+function computePredecessors({ isInOrder }: CompiledTrace, lines: readonly TracedEvent[]): number[][] {
   if (isInOrder) return lines.map((_, eventIndex) => (eventIndex === 0 ? [] : [eventIndex - 1]));
   const eventsByNode = new Map<string, { readonly i: bigint; readonly at: number }[]>();
   // A reconstructed order may have been written without indices. Causes are then ignored.

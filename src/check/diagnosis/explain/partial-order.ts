@@ -10,63 +10,63 @@
  * The numbers of the search decisions that cause a conflict. Decision 0, the trace itself, is never
  * included.
  */
-export type Blame = ReadonlySet<number>;
+export type ConflictSet = ReadonlySet<number>;
 
-export const NOBODY: Blame = new Set();
+export const EMPTY_CONFLICT_SET: ConflictSet = new Set();
 
 export class StepOrder {
   /** The number of steps visited so far, which is charged to the search budget. */
-  visited = 0;
-  private readonly after: number[][] = [];
-  private readonly before: number[][] = [];
-  private readonly decisions: number[][] = [];
-  private readonly place: number[] = [];
-  private readonly trail: number[] = [];
-  private last = 0;
+  visitedCount = 0;
+  private readonly successors: number[][] = [];
+  private readonly predecessors: number[][] = [];
+  private readonly edgeDecisions: number[][] = [];
+  private readonly positions: number[] = [];
+  private readonly edgeTrail: number[] = [];
+  private lastPosition = 0;
 
   /** Adds a step and returns its number. Without a position, the step initially comes last. */
   add(position?: number): number {
-    this.last = Math.max(this.last + 1, position ?? 0);
-    this.after.push([]);
-    this.before.push([]);
-    this.decisions.push([]);
-    return this.place.push(position ?? this.last) - 1;
+    this.lastPosition = Math.max(this.lastPosition + 1, position ?? 0);
+    this.successors.push([]);
+    this.predecessors.push([]);
+    this.edgeDecisions.push([]);
+    return this.positions.push(position ?? this.lastPosition) - 1;
   }
 
   /** Returns all steps in a topological order. */
   sorted(): number[] {
-    return this.place.map((_, step) => step).sort((a, b) => this.place[a]! - this.place[b]!);
+    return this.positions.map((_, step) => step).sort((a, b) => this.positions[a]! - this.positions[b]!);
   }
 
   /** Returns a checkpoint for `undo`. */
   mark(): { readonly edges: number; readonly steps: number } {
-    return { edges: this.trail.length, steps: this.place.length };
+    return { edges: this.edgeTrail.length, steps: this.positions.length };
   }
 
   undo({ edges, steps }: ReturnType<StepOrder['mark']>): void {
-    while (this.trail.length > edges) {
-      const from = this.trail.pop()!;
-      this.before[this.after[from]!.pop()!]!.pop();
-      this.decisions[from]!.pop();
+    while (this.edgeTrail.length > edges) {
+      const from = this.edgeTrail.pop()!;
+      this.predecessors[this.successors[from]!.pop()!]!.pop();
+      this.edgeDecisions[from]!.pop();
     }
-    for (const list of [this.after, this.before, this.decisions, this.place]) list.length = steps;
+    for (const list of [this.successors, this.predecessors, this.edgeDecisions, this.positions]) list.length = steps;
   }
 
   /**
    * Requires step `earlier` to precede step `later`. Returns null on success, or the conflict set
    * if that would close a cycle.
    */
-  require(earlier: number, later: number, decision: number): Blame | null {
-    this.visited++;
-    if (earlier === later) return NOBODY;
-    if (this.place[earlier]! > this.place[later]!) {
-      const conflict = this.follow(later, earlier);
+  requireBefore(earlier: number, later: number, decision: number): ConflictSet | null {
+    this.visitedCount++;
+    if (earlier === later) return EMPTY_CONFLICT_SET;
+    if (this.positions[earlier]! > this.positions[later]!) {
+      const conflict = this.reorder(later, earlier);
       if (conflict !== null) return conflict;
     }
-    this.after[earlier]!.push(later);
-    this.before[later]!.push(earlier);
-    this.decisions[earlier]!.push(decision);
-    this.trail.push(earlier);
+    this.successors[earlier]!.push(later);
+    this.predecessors[later]!.push(earlier);
+    this.edgeDecisions[earlier]!.push(decision);
+    this.edgeTrail.push(earlier);
     return null;
   }
 
@@ -74,29 +74,29 @@ export class StepOrder {
    * Moves the descendants of `from` behind the ancestors of `to`. If `from` reaches `to`, returns
    * the decisions on that path instead.
    */
-  private follow(from: number, to: number): Blame | null {
+  private reorder(from: number, to: number): ConflictSet | null {
     const parents = new Map<number, number>([[from, -1]]);
-    const descendants = this.reach(
+    const descendants = this.collectReachable(
       from,
-      this.after,
-      (step) => this.place[step]! <= this.place[to]!,
+      this.successors,
+      (step) => this.positions[step]! <= this.positions[to]!,
       parents,
     );
-    if (parents.has(to)) return this.blameFor(to, parents);
-    const ancestors = this.reach(
+    if (parents.has(to)) return this.decisionsOnPath(to, parents);
+    const ancestors = this.collectReachable(
       to,
-      this.before,
-      (step) => this.place[step]! >= this.place[from]!,
+      this.predecessors,
+      (step) => this.positions[step]! >= this.positions[from]!,
       new Map([[to, -1]]),
     );
-    const byPosition = (a: number, b: number): number => this.place[a]! - this.place[b]!;
+    const byPosition = (a: number, b: number): number => this.positions[a]! - this.positions[b]!;
     const steps = [...ancestors.sort(byPosition), ...descendants.sort(byPosition)];
-    const positions = steps.map((step) => this.place[step]!).sort((a, b) => a - b);
-    steps.forEach((step, index) => (this.place[step] = positions[index]!));
+    const positions = steps.map((step) => this.positions[step]!).sort((a, b) => a - b);
+    steps.forEach((step, index) => (this.positions[step] = positions[index]!));
     return null;
   }
 
-  private reach(
+  private collectReachable(
     from: number,
     adjacency: readonly number[][],
     isInRange: (step: number) => boolean,
@@ -104,7 +104,7 @@ export class StepOrder {
   ): number[] {
     const reached = [from];
     for (let index = 0; index < reached.length; index++) {
-      this.visited++;
+      this.visitedCount++;
       for (const step of adjacency[reached[index]!]!) {
         if (parents.has(step) || !isInRange(step)) continue;
         parents.set(step, reached[index]!);
@@ -114,14 +114,14 @@ export class StepOrder {
     return reached;
   }
 
-  private blameFor(to: number, parents: ReadonlyMap<number, number>): Blame {
+  private decisionsOnPath(to: number, parents: ReadonlyMap<number, number>): ConflictSet {
     const conflictSet = new Set<number>();
     for (
       let step = to, parent = parents.get(step)!;
       parent >= 0;
       step = parent, parent = parents.get(step)!
     ) {
-      const decision = this.decisions[parent]![this.after[parent]!.indexOf(step)]!;
+      const decision = this.edgeDecisions[parent]![this.successors[parent]!.indexOf(step)]!;
       if (decision > 0) conflictSet.add(decision);
     }
     return conflictSet;

@@ -4,78 +4,78 @@
  * unrelated decisions. This is conflict-directed backjumping (Prosser, "Hybrid Algorithms for the
  * Constraint Satisfaction Problem", 1993).
  */
-import type { Facts } from './facts.js';
-import type { Choice, Options } from './choices.js';
+import type { TraceFacts } from './facts.js';
+import type { Choice, ChoiceOptions } from './choices.js';
 import { choicesFor } from './choices.js';
-import type { Need } from './steps.js';
-import { Steps } from './steps.js';
+import type { Obligation } from './steps.js';
+import { CandidateRun } from './steps.js';
 import type { Ballot } from '../../../../model/words.js';
 
-export interface Found {
+export interface HiddenStepSearchResult {
   /** Undefined if the budget ran out first. */
   readonly isExplained: boolean | undefined;
   /** If the trace is explained, these include all assumed steps. */
-  readonly steps: Steps;
+  readonly steps: CandidateRun;
   /** The part of the budget that was used. */
-  readonly spent: number;
+  readonly usedBudget: number;
 }
 
 interface SearchFrame {
-  readonly need: Need;
+  readonly obligation: Obligation;
   readonly choices: Iterator<Choice>;
-  readonly excluded: Set<number>;
-  readonly mark: ReturnType<Steps['mark']>;
-  readonly before: ReturnType<Steps['mark']>;
+  readonly conflicts: Set<number>;
+  readonly mark: ReturnType<CandidateRun['mark']>;
+  readonly markBeforeFrame: ReturnType<CandidateRun['mark']>;
 }
 
 /**
  * Runs one search. `lowestBallot` may skip phase 1, and `budget` limits the choices tried plus the
  * steps visited.
  */
-export function searchFor(
-  facts: Facts,
+export function searchHiddenSteps(
+  facts: TraceFacts,
   lowestBallot: Ballot,
-  options: Options,
+  options: ChoiceOptions,
   budget: number,
-): Found {
-  const steps = new Steps(facts, lowestBallot);
-  if (steps.contradiction !== null) return { isExplained: false, steps, spent: 0 };
+): HiddenStepSearchResult {
+  const steps = new CandidateRun(facts, lowestBallot);
+  if (steps.contradiction !== null) return { isExplained: false, steps, usedBudget: 0 };
   const frames: SearchFrame[] = [];
-  const initialVisitedCount = steps.order.visited;
+  const initialVisitedCount = steps.order.visitedCount;
   let triedChoices = 0;
-  const usedBudget = (): number => steps.order.visited - initialVisitedCount + triedChoices;
+  const usedBudget = (): number => steps.order.visitedCount - initialVisitedCount + triedChoices;
   for (;;) {
-    const obligation = steps.nextNeed();
-    if (obligation === undefined) return { isExplained: true, steps, spent: usedBudget() };
+    const obligation = steps.nextObligation();
+    if (obligation === undefined) return { isExplained: true, steps, usedBudget: usedBudget() };
     pushFrame(frames, steps, obligation, options);
     let isMet = false;
     while (!isMet) {
-      if (usedBudget() > budget) return { isExplained: undefined, steps, spent: usedBudget() };
+      if (usedBudget() > budget) return { isExplained: undefined, steps, usedBudget: usedBudget() };
       triedChoices++;
       const frame = frames.at(-1)!;
       const choice = frame.choices.next();
       if (choice.done === true) {
-        if (!backjump(frames, steps)) return { isExplained: false, steps, spent: usedBudget() };
+        if (!backjump(frames, steps)) return { isExplained: false, steps, usedBudget: usedBudget() };
         continue;
       }
       const failure = choice.value(frames.length);
       isMet = failure === null;
       if (failure === null) continue;
-      for (const decision of failure) if (decision !== frames.length) frame.excluded.add(decision);
+      for (const decision of failure) if (decision !== frames.length) frame.conflicts.add(decision);
       steps.undo(frame.mark);
     }
   }
 }
 
-function pushFrame(frames: SearchFrame[], steps: Steps, obligation: Need, options: Options): void {
+function pushFrame(frames: SearchFrame[], steps: CandidateRun, obligation: Obligation, options: ChoiceOptions): void {
   const conflicts = new Set<number>();
   const markBeforeFrame = steps.mark();
-  steps.meet(obligation);
+  steps.markMet(obligation);
   frames.push({
-    need: obligation,
+    obligation,
     choices: choicesFor(steps, obligation, options, conflicts),
-    excluded: conflicts,
-    before: markBeforeFrame,
+    conflicts,
+    markBeforeFrame,
     mark: steps.mark(),
   });
 }
@@ -84,17 +84,17 @@ function pushFrame(frames: SearchFrame[], steps: Steps, obligation: Need, option
  * Backjumps to the latest decision that conflicts with the current obligation. Returns false if
  * there is none, so that no explanation exists.
  */
-function backjump(frames: SearchFrame[], steps: Steps): boolean {
-  const { need: obligation, excluded: conflicts, before } = frames.at(-1)!;
-  steps.undo(before);
+function backjump(frames: SearchFrame[], steps: CandidateRun): boolean {
+  const { obligation, conflicts, markBeforeFrame } = frames.at(-1)!;
+  steps.undo(markBeforeFrame);
   frames.pop();
   const reasons = new Set([...conflicts, obligation.decision].filter((decision) => decision > 0));
   const targetDecision = Math.max(0, ...reasons);
-  while (frames.length > targetDecision) steps.undo(frames.pop()!.before);
+  while (frames.length > targetDecision) steps.undo(frames.pop()!.markBeforeFrame);
   if (targetDecision === 0) return false;
   const targetFrame = frames.at(-1)!;
   steps.undo(targetFrame.mark);
   for (const decision of reasons)
-    if (decision !== targetDecision) targetFrame.excluded.add(decision);
+    if (decision !== targetDecision) targetFrame.conflicts.add(decision);
   return true;
 }

@@ -11,11 +11,11 @@
  * - A decision follows a quorum of votes. A logged acceptor state follows the promises and votes
  *   that it covers, and precedes all higher ones.
  */
-import { forbids, rulesOut } from '../../../../model/rules/hidden-rules.js';
+import { promiseForbidsVote, promiseRulesOutVote } from '../../../../model/rules/hidden-rules.js';
 import type { Ballot, Value, Vote } from '../../../../model/words.js';
-import type { Blame } from './partial-order.js';
-import { NOBODY, StepOrder } from './partial-order.js';
-import type { Facts, KnownVote } from './facts.js';
+import type { ConflictSet } from './partial-order.js';
+import { EMPTY_CONFLICT_SET, StepOrder } from './partial-order.js';
+import type { TraceFacts, KnownVote } from './facts.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 
 /**
@@ -23,14 +23,14 @@ import type { AcceptorSet } from '../../../../model/quorum.js';
  * quorum of votes (`decide`), or a quorum of promises (`found`). `decision` is the search decision
  * that created it.
  */
-export type Need =
+export type Obligation =
   | {
       readonly kind: 'cast';
       readonly decision: number;
       readonly ballot: Ballot;
       readonly acceptor: number;
       readonly vote: KnownVote;
-      readonly stop: number;
+      readonly crashIndex: number;
     }
   | {
       readonly kind: 'decide';
@@ -38,7 +38,7 @@ export type Need =
       readonly ballot: 0;
       readonly at: number;
       readonly value: Value;
-      readonly named: Ballot | undefined;
+      readonly loggedBallot: Ballot | undefined;
       readonly counted: AcceptorSet | undefined;
     }
   | {
@@ -50,20 +50,20 @@ export type Need =
       readonly usedQuorum: AcceptorSet;
     };
 
-export type Founding = Extract<Need, { kind: 'found' }>;
+export type ProposalObligation = Extract<Obligation, { kind: 'found' }>;
 
-const OBLIGATION_PRIORITY: Readonly<Record<Need['kind'], number>> = {
+const OBLIGATION_PRIORITY: Readonly<Record<Obligation['kind'], number>> = {
   cast: 0,
   decide: 1,
   found: 2,
 };
-const tieBreakerOf = (obligation: Need): number =>
+const tieBreakerOf = (obligation: Obligation): number =>
   obligation.kind === 'cast'
     ? obligation.acceptor
     : obligation.kind === 'decide'
       ? obligation.at
       : obligation.step;
-const compareObligations = (a: Need, b: Need): number =>
+const compareObligations = (a: Obligation, b: Obligation): number =>
   OBLIGATION_PRIORITY[a.kind] - OBLIGATION_PRIORITY[b.kind] ||
   b.decision - a.decision ||
   a.ballot - b.ballot ||
@@ -87,41 +87,41 @@ interface AssumedStep {
  */
 const POSITIONS_PER_EVENT = 2 ** 20;
 
-export class Steps {
+export class CandidateRun {
   readonly order = new StepOrder();
   /** The step number of each logged event. */
-  readonly lines: readonly number[];
+  readonly eventSteps: readonly number[];
   readonly values = new Map<Ballot, { readonly value: Value; readonly decision: number }>();
   readonly proposals = new Map<Ballot, number>();
   readonly votes: readonly Map<Ballot, AssumedStep & Vote>[];
   readonly promises: readonly HiddenPromise[][];
   readonly chosen: (Vote & { readonly decision: number })[] = [];
   /** The obligations of the logged events, in the order in which they are met. */
-  private readonly ofLines: Need[] = [];
-  private met = 0;
-  private readonly ofOthers = new Set<Need>();
+  private readonly loggedObligations: Obligation[] = [];
+  private metCount = 0;
+  private readonly assumedObligations = new Set<Obligation>();
   /** Set if the logged events conflict without any assumption. */
-  contradiction: Blame | null = null;
-  private readonly undoing: (() => void)[] = [];
+  contradiction: ConflictSet | null = null;
+  private readonly undoLog: (() => void)[] = [];
   private readonly insertedStepCounts = new Map<number, number>();
-  private readonly everybody: AcceptorSet;
+  private readonly allAcceptors: AcceptorSet;
 
   /** `lowestBallot` is the ballot that may skip phase 1. */
   constructor(
-    readonly facts: Facts,
-    private readonly lowest: Ballot,
+    readonly facts: TraceFacts,
+    private readonly lowestBallot: Ballot,
   ) {
-    this.lines = facts.lines.map((_, eventIndex) =>
+    this.eventSteps = facts.lines.map((_, eventIndex) =>
       this.order.add((eventIndex + 1) * POSITIONS_PER_EVENT),
     );
-    this.everybody = (1 << facts.acceptors.length) - 1;
+    this.allAcceptors = (1 << facts.acceptors.length) - 1;
     this.votes = facts.acceptors.map(() => new Map());
     this.promises = facts.acceptors.map(() => []);
     facts
-      .before()
+      .predecessors()
       .forEach((predecessors, eventIndex) =>
         predecessors.forEach((position) =>
-          this.insist(this.order.require(this.lines[position]!, this.lines[eventIndex]!, 0)),
+          this.recordInitialConflict(this.order.requireBefore(this.eventSteps[position]!, this.eventSteps[eventIndex]!, 0)),
         ),
       );
     this.readProposals();
@@ -129,19 +129,19 @@ export class Steps {
       votes.forEach((vote) => this.readVote(acceptor, vote)),
     );
     for (const { at: eventIndex, value, ballot, counted } of facts.decisions)
-      this.ofLines.push({
+      this.loggedObligations.push({
         kind: 'decide',
         decision: 0,
         ballot: 0,
         at: eventIndex,
         value,
-        named: ballot,
+        loggedBallot: ballot,
         counted,
       });
-    this.ofLines.sort(compareObligations);
+    this.loggedObligations.sort(compareObligations);
   }
 
-  private insist(conflict: Blame | null): void {
+  private recordInitialConflict(conflict: ConflictSet | null): void {
     this.contradiction ??= conflict;
   }
 
@@ -159,7 +159,7 @@ export class Steps {
       Vote & { at: number; usedQuorum?: AcceptorSet | undefined }
     >();
     const votes = acceptors.flatMap((acceptorFacts) =>
-      [...acceptorFacts.votes.values()].map(({ spoken: eventIndex, ballot, value }) => ({
+      [...acceptorFacts.votes.values()].map(({ firstMentionIndex: eventIndex, ballot, value }) => ({
         ballot,
         value,
         at: eventIndex,
@@ -177,43 +177,43 @@ export class Steps {
         ballot === undefined ? [] : [{ ballot, value }],
       ),
     ])
-      this.insist(this.setValue(vote, 0));
+      this.recordInitialConflict(this.setValue(vote, 0));
     for (const { ballot, value, at: eventIndex, usedQuorum } of firstMentions.values()) {
-      const step = hides.proposals ? this.stepBefore(eventIndex) : this.lines[eventIndex]!;
+      const step = hides.proposals ? this.stepBefore(eventIndex) : this.eventSteps[eventIndex]!;
       this.proposals.set(ballot, step);
       if (hides.proposals || usedQuorum === undefined)
-        this.found({ ballot, value }, step, this.everybody, 0);
+        this.addProposalObligation({ ballot, value }, step, this.allAcceptors, 0);
     }
     for (const { ballot, value, at: eventIndex, usedQuorum } of proposals) {
       if (hides.proposals)
-        this.insist(this.order.require(this.proposals.get(ballot)!, this.lines[eventIndex]!, 0));
+        this.recordInitialConflict(this.order.requireBefore(this.proposals.get(ballot)!, this.eventSteps[eventIndex]!, 0));
       if (usedQuorum !== undefined)
-        this.found({ ballot, value }, this.lines[eventIndex]!, usedQuorum, 0);
+        this.addProposalObligation({ ballot, value }, this.eventSteps[eventIndex]!, usedQuorum, 0);
     }
   }
 
   private readVote(acceptor: number, vote: KnownVote): void {
-    const stop = this.facts.acceptors[acceptor]!.stops.filter(
-      (eventIndex) => eventIndex <= vote.spoken,
+    const crashIndex = this.facts.acceptors[acceptor]!.crashIndices.filter(
+      (eventIndex) => eventIndex <= vote.firstMentionIndex,
     ).at(-1);
-    if (this.facts.hides.votes) this.insist(this.castBefore(acceptor, vote, vote.spoken, 0));
-    else if (stop === undefined)
-      this.insist(
+    if (this.facts.hides.votes) this.recordInitialConflict(this.castBefore(acceptor, vote, vote.firstMentionIndex, 0));
+    else if (crashIndex === undefined)
+      this.recordInitialConflict(
         vote.isCast
-          ? this.cast(acceptor, vote, this.lines[vote.spoken]!, 0)
-          : this.castBefore(acceptor, vote, vote.spoken, 0),
+          ? this.cast(acceptor, vote, this.eventSteps[vote.firstMentionIndex]!, 0)
+          : this.castBefore(acceptor, vote, vote.firstMentionIndex, 0),
       );
     else if (vote.isCast)
-      this.ofLines.push({ kind: 'cast', decision: 0, ballot: vote.ballot, acceptor, vote, stop });
-    else this.insist(this.castBefore(acceptor, vote, stop, 0));
+      this.loggedObligations.push({ kind: 'cast', decision: 0, ballot: vote.ballot, acceptor, vote, crashIndex });
+    else this.recordInitialConflict(this.castBefore(acceptor, vote, crashIndex, 0));
   }
 
-  mark(): { readonly order: ReturnType<StepOrder['mark']>; readonly done: number } {
-    return { order: this.order.mark(), done: this.undoing.length };
+  mark(): { readonly order: ReturnType<StepOrder['mark']>; readonly undoLength: number } {
+    return { order: this.order.mark(), undoLength: this.undoLog.length };
   }
 
-  undo({ order, done }: ReturnType<Steps['mark']>): void {
-    while (this.undoing.length > done) this.undoing.pop()!();
+  undo({ order, undoLength }: ReturnType<CandidateRun['mark']>): void {
+    while (this.undoLog.length > undoLength) this.undoLog.pop()!();
     this.order.undo(order);
   }
 
@@ -221,36 +221,36 @@ export class Steps {
    * Returns the next open obligation: votes first, then decisions, then proposals. Among proposals,
    * the latest assumed comes first, then the lowest ballot.
    */
-  nextNeed(): Need | undefined {
-    const nextLogged = this.ofLines[this.met];
+  nextObligation(): Obligation | undefined {
+    const nextLogged = this.loggedObligations[this.metCount];
     if (nextLogged !== undefined && nextLogged.kind !== 'found') return nextLogged;
-    let best: Need | undefined;
-    for (const obligation of this.ofOthers)
+    let best: Obligation | undefined;
+    for (const obligation of this.assumedObligations)
       if (best === undefined || compareObligations(obligation, best) < 0) best = obligation;
     return best ?? nextLogged;
   }
 
   /** Marks the obligation returned by `nextObligation` as met. */
-  meet(obligation: Need): void {
-    if (this.ofOthers.delete(obligation)) this.undoing.push(() => this.ofOthers.add(obligation));
+  markMet(obligation: Obligation): void {
+    if (this.assumedObligations.delete(obligation)) this.undoLog.push(() => this.assumedObligations.add(obligation));
     else {
-      this.met++;
-      this.undoing.push(() => this.met--);
+      this.metCount++;
+      this.undoLog.push(() => this.metCount--);
     }
   }
 
-  private found(
+  private addProposalObligation(
     { ballot, value }: Vote,
     step: number,
     usedQuorum: AcceptorSet,
     decision: number,
   ): void {
-    if (ballot === this.lowest) return;
-    const obligation: Need = { kind: 'found', decision, ballot, value, step, usedQuorum };
-    if (decision === 0) this.ofLines.push(obligation);
+    if (ballot === this.lowestBallot) return;
+    const obligation: Obligation = { kind: 'found', decision, ballot, value, step, usedQuorum };
+    if (decision === 0) this.loggedObligations.push(obligation);
     else {
-      this.ofOthers.add(obligation);
-      this.undoing.push(() => this.ofOthers.delete(obligation));
+      this.assumedObligations.add(obligation);
+      this.undoLog.push(() => this.assumedObligations.delete(obligation));
     }
   }
 
@@ -258,99 +258,99 @@ export class Steps {
    * Assigns the ballot its value. A ballot has only one value (rule S11), which must equal any
    * value chosen in a lower ballot.
    */
-  private setValue({ ballot, value }: Vote, decision: number): Blame | null {
+  private setValue({ ballot, value }: Vote, decision: number): ConflictSet | null {
     const existing = this.values.get(ballot);
-    if (existing !== undefined) return existing.value === value ? null : blame(existing.decision);
+    if (existing !== undefined) return existing.value === value ? null : conflictWith(existing.decision);
     const chosen = this.chosen.find(
       (chosenVote) => chosenVote.ballot < ballot && chosenVote.value !== value,
     );
-    if (chosen !== undefined) return blame(chosen.decision);
+    if (chosen !== undefined) return conflictWith(chosen.decision);
     this.values.set(ballot, { value, decision });
-    this.undoing.push(() => this.values.delete(ballot));
+    this.undoLog.push(() => this.values.delete(ballot));
     return null;
   }
 
   /** Ensures that the vote has a logged or hidden proposal (rule S5). */
-  private propose(vote: Vote, decision: number): Blame | null {
+  private propose(vote: Vote, decision: number): ConflictSet | null {
     const valueConflict = this.setValue(vote, decision);
     if (valueConflict !== null || this.proposals.has(vote.ballot)) return valueConflict;
-    if (!this.facts.hides.proposals) return NOBODY;
+    if (!this.facts.hides.proposals) return EMPTY_CONFLICT_SET;
     const step = this.order.add();
     this.proposals.set(vote.ballot, step);
-    this.undoing.push(() => this.proposals.delete(vote.ballot));
-    this.found(vote, step, this.everybody, decision);
+    this.undoLog.push(() => this.proposals.delete(vote.ballot));
+    this.addProposalObligation(vote, step, this.allAcceptors, decision);
     return null;
   }
 
   /** Adds a vote that was cast at some point before the event with this index. */
-  castBefore(acceptor: number, vote: Vote, eventIndex: number, decision: number): Blame | null {
+  castBefore(acceptor: number, vote: Vote, eventIndex: number, decision: number): ConflictSet | null {
     const step = decision === 0 ? this.stepBefore(eventIndex) : this.order.add();
     return (
       this.cast(acceptor, vote, step, decision) ??
-      this.order.require(step, this.lines[eventIndex]!, decision)
+      this.order.requireBefore(step, this.eventSteps[eventIndex]!, decision)
     );
   }
 
   /** Assumes a vote that no event mentions. Succeeds at once if the vote already exists. */
-  assume(acceptor: number, vote: Vote, decision: number): Blame | null {
+  assumeVote(acceptor: number, vote: Vote, decision: number): ConflictSet | null {
     const existing = this.votes[acceptor]!.get(vote.ballot);
     if (existing !== undefined)
-      return existing.value === vote.value ? null : blame(existing.decision);
+      return existing.value === vote.value ? null : conflictWith(existing.decision);
     if (this.facts.hides.votes) return this.cast(acceptor, vote, this.order.add(), decision);
-    const stop = this.facts.acceptors[acceptor]!.stops.at(-1);
-    return stop === undefined ? NOBODY : this.castBefore(acceptor, vote, stop, decision);
+    const stop = this.facts.acceptors[acceptor]!.crashIndices.at(-1);
+    return stop === undefined ? EMPTY_CONFLICT_SET : this.castBefore(acceptor, vote, stop, decision);
   }
 
   /**
    * Casts the vote at the given step and orders it before the promises of higher ballots. Fails if
    * one of them should have reported it.
    */
-  cast(acceptor: number, { ballot, value }: Vote, step: number, decision: number): Blame | null {
-    const { promises, claims } = this.facts.acceptors[acceptor]!;
+  cast(acceptor: number, { ballot, value }: Vote, step: number, decision: number): ConflictSet | null {
+    const { promises, loggedStates } = this.facts.acceptors[acceptor]!;
     const proposalConflict = this.propose({ ballot, value }, decision);
     if (proposalConflict !== null) return proposalConflict;
     const vote = { ballot, value };
-    if (promises.some((promise) => rulesOut(promise, vote))) return NOBODY;
+    if (promises.some((promise) => promiseRulesOutVote(promise, vote))) return EMPTY_CONFLICT_SET;
     const hiddenPromise = this.promises[acceptor]!.find(
-      (promise) => forbids(promise, vote) && ballot > promise.highest,
+      (promise) => promiseForbidsVote(promise, vote) && ballot > promise.highest,
     );
-    if (hiddenPromise !== undefined) return blame(hiddenPromise.decision);
-    const forbiddingPromise = promises.find((promise) => forbids(promise, vote));
+    if (hiddenPromise !== undefined) return conflictWith(hiddenPromise.decision);
+    const forbiddingPromise = promises.find((promise) => promiseForbidsVote(promise, vote));
     this.votes[acceptor]!.set(ballot, { ...vote, step, decision });
-    this.undoing.push(() => this.votes[acceptor]!.delete(ballot));
-    return this.inOrder(decision, [
+    this.undoLog.push(() => this.votes[acceptor]!.delete(ballot));
+    return this.requireOrder(decision, [
       [this.proposals.get(ballot)!, step],
       ...(forbiddingPromise === undefined
         ? []
-        : [[step, this.lines[forbiddingPromise.at]!] as const]),
-      ...claims
+        : [[step, this.eventSteps[forbiddingPromise.at]!] as const]),
+      ...loggedStates
         .filter(({ highest }) => highest !== undefined && highest < ballot)
-        .map(({ at: eventIndex }) => [this.lines[eventIndex]!, step] as const),
-      ...this.promises[acceptor]!.filter((promise) => forbids(promise, vote)).map(
+        .map(({ at: eventIndex }) => [this.eventSteps[eventIndex]!, step] as const),
+      ...this.promises[acceptor]!.filter((promise) => promiseForbidsVote(promise, vote)).map(
         (promise) => [step, promise.step] as const,
       ),
     ]);
   }
 
   /** Assumes a hidden promise of the acceptor for the given proposal. */
-  promise(
+  assumePromise(
     acceptor: number,
-    { ballot, step }: Founding,
+    { ballot, step }: ProposalObligation,
     highest: Ballot,
     decision: number,
-  ): Blame | null {
-    const votes = [...this.votes[acceptor]!.values()].filter((vote) => forbids({ ballot }, vote));
+  ): ConflictSet | null {
+    const votes = [...this.votes[acceptor]!.values()].filter((vote) => promiseForbidsVote({ ballot }, vote));
     const unreportedVotes = votes.filter((vote) => vote.ballot > highest);
     if (unreportedVotes.length > 0)
-      return blame(Math.min(...unreportedVotes.map((vote) => vote.decision)));
+      return conflictWith(Math.min(...unreportedVotes.map((vote) => vote.decision)));
     const hiddenPromises = this.promises[acceptor]!;
     hiddenPromises.push({ ballot, highest, step, decision });
-    this.undoing.push(() => hiddenPromises.pop());
-    const claims = this.facts.acceptors[acceptor]!.claims.filter(
+    this.undoLog.push(() => hiddenPromises.pop());
+    const claims = this.facts.acceptors[acceptor]!.loggedStates.filter(
       ({ promised }) => promised !== undefined && promised < ballot,
     );
-    return this.inOrder(decision, [
-      ...claims.map(({ at: eventIndex }) => [this.lines[eventIndex]!, step] as const),
+    return this.requireOrder(decision, [
+      ...claims.map(({ at: eventIndex }) => [this.eventSteps[eventIndex]!, step] as const),
       ...votes.map((vote) => [vote.step, step] as const),
     ]);
   }
@@ -359,24 +359,24 @@ export class Steps {
    * Records a chosen value, which every higher ballot must then have. The other constraints imply
    * this, but checking it directly prunes the search.
    */
-  choose(vote: Vote, decision: number): Blame | null {
+  choose(vote: Vote, decision: number): ConflictSet | null {
     for (const [ballot, { value, decision: assigningDecision }] of this.values)
-      if (ballot > vote.ballot && value !== vote.value) return blame(assigningDecision);
+      if (ballot > vote.ballot && value !== vote.value) return conflictWith(assigningDecision);
     this.chosen.push({ ...vote, decision });
-    this.undoing.push(() => this.chosen.pop());
+    this.undoLog.push(() => this.chosen.pop());
     return null;
   }
 
-  inOrder(
+  requireOrder(
     decision: number,
     pairs: readonly (readonly [earlier: number, later: number])[],
-  ): Blame | null {
+  ): ConflictSet | null {
     for (const [earlier, later] of pairs) {
-      const cycle = this.order.require(earlier, later, decision);
+      const cycle = this.order.requireBefore(earlier, later, decision);
       if (cycle !== null) return cycle;
     }
     return null;
   }
 }
 
-export const blame = (decision: number): Blame => (decision === 0 ? NOBODY : new Set([decision]));
+export const conflictWith = (decision: number): ConflictSet => (decision === 0 ? EMPTY_CONFLICT_SET : new Set([decision]));

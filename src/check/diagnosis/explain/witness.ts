@@ -4,20 +4,20 @@
  * bugs in the search.
  */
 import type { Ballot, Names } from '../../../../model/words.js';
-import { isOfSafety } from '../../../../model/rules/rules.js';
+import { isSafetySeverity } from '../../../../model/rules/rules.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
-import { asComplete } from '../../../trace/wire/fields.js';
+import { withCompleteLogging } from '../../../trace/wire/fields.js';
 import type {
   PromiseEvent,
   ReportedVote,
   TraceEvent,
   TraceHeader,
 } from '../../../trace/wire/wire.js';
-import type { Compiled } from '../../rules/compile.js';
-import { compile } from '../../rules/compile.js';
-import { findingsIn } from '../contradiction.js';
-import type { Steps } from './steps.js';
-import { isNone } from '../../rules/terms.js';
+import type { CompiledTrace } from '../../rules/compile.js';
+import { compileTrace } from '../../rules/compile.js';
+import { findViolations } from '../contradiction.js';
+import type { CandidateRun } from './steps.js';
+import { isNoBallot } from '../../rules/terms.js';
 
 /**
  * Rules that a witness need not satisfy. Hidden steps do not model ballot ownership, client
@@ -42,13 +42,13 @@ type TraceEventBallot = ReportedVote['ballot'];
 export interface Witness {
   readonly trace: Trace;
   /** Translates an event of the original trace into the witness's numbering. */
-  readonly inItsWords: (event: TraceEvent) => TraceEvent;
+  readonly translateEvent: (event: TraceEvent) => TraceEvent;
   /** Maps the witness's numbers back to the names in the original trace. */
   readonly names: Names;
 }
 
 /** Builds the witness trace from a search that met all obligations. */
-export function witnessOf(steps: Steps): Witness {
+export function buildWitness(steps: CandidateRun): Witness {
   const { facts } = steps;
   const { compiled } = facts;
   const traceBallots = Array.from({ length: compiled.ballots }, (_, index) => index + 1);
@@ -56,7 +56,7 @@ export function witnessOf(steps: Steps): Witness {
   const rankOf = (ballot: Ballot): number => ballots.indexOf(ballot) + 1;
   const translateEvent = (event: TraceEvent): TraceEvent => renumberEvent(compiled, rankOf, event);
   const header: TraceHeader = {
-    ...asComplete(compiled.header),
+    ...withCompleteLogging(compiled.header),
     ballots: { kind: 'integer' },
     order: 'total',
     linearized: false,
@@ -73,20 +73,20 @@ export function witnessOf(steps: Steps): Witness {
       : compiled.names.ballot(ballots[rank - 1] ?? (rank === 0 ? 0 : compiled.ballots + 1));
   return {
     trace: { file: compiled.trace.file, header, headerLine: 1, events, warnings: [] },
-    inItsWords: translateEvent,
+    translateEvent,
     names: { ...compiled.names, ballot: nameOf },
   };
 }
 
 /** Yields the logged events and the assumed steps in a topological order. */
 function* witnessEvents(
-  steps: Steps,
+  steps: CandidateRun,
   rankOf: (ballot: Ballot) => number,
   translateEvent: (event: TraceEvent) => TraceEvent,
 ): Generator<TraceEvent> {
   const { facts } = steps;
   const { acceptors: acceptorIds, header } = facts.compiled;
-  const lines = new Map(steps.lines.map((step, index) => [step, facts.lines[index]!.event]));
+  const lines = new Map(steps.eventSteps.map((step, index) => [step, facts.lines[index]!.event]));
   const leaders = new Map(
     facts.lines.flatMap(({ event }) =>
       event.kind === 'prepare' || event.kind === 'accept'
@@ -155,7 +155,7 @@ function buildHiddenPromise(
 
 /** Returns the event with numbered ballots and values, and without its `i` and `cause` fields. */
 function renumberEvent(
-  { rankOf, valueOf }: Compiled,
+  { rankOf, valueOf }: CompiledTrace,
   newRank: (ballot: Ballot) => number,
   event: TraceEvent,
 ): TraceEvent {
@@ -165,7 +165,7 @@ function renumberEvent(
   return {
     ...rest,
     ...(ballot !== undefined && { ballot: numberOf(ballot) }),
-    ...(promised !== undefined && { promised: isNone(promised) ? [] : numberOf(promised) }),
+    ...(promised !== undefined && { promised: isNoBallot(promised) ? [] : numberOf(promised) }),
     ...(votes !== undefined && {
       votes: votes.map((vote) => ({ ballot: numberOf(vote.ballot), value: valueOf(vote.value) })),
     }),
@@ -180,7 +180,7 @@ function renumberEvent(
  * Returns the safety violations in a witness as "rule line" strings. There are none unless the
  * search has a bug.
  */
-export const objectionsTo = ({ trace }: Witness): string[] =>
-  findingsIn(compile(trace), trace.events)
-    .filter(({ severity, rule }) => isOfSafety(severity) && !IGNORED_RULES.has(rule))
+export const violationsInWitness = ({ trace }: Witness): string[] =>
+  findViolations(compileTrace(trace), trace.events)
+    .filter(({ severity, rule }) => isSafetySeverity(severity) && !IGNORED_RULES.has(rule))
     .map(({ rule, line }) => `${rule} ${line}`);

@@ -9,14 +9,14 @@ import type { Ballot, Value } from '../../../../model/words.js';
 import { PLAIN_NAMES } from '../../../../model/words.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
-import { isUntold } from '../../single-decree/untold.js';
+import { isPartiallyLogged } from '../../single-decree/untold.js';
 import { acceptorsOf, ballotsIn, fastQuorumsOf } from '../../rules/compile.js';
-import { benchFor } from '../../rules/context.js';
-import { judge } from '../../rules/judge.js';
-import { madeUpValues } from '../../rules/learner.js';
-import type { Terms } from '../../rules/terms.js';
+import { createCheckerContext } from '../../rules/context.js';
+import { checkEvent } from '../../rules/judge.js';
+import { unrequestedValues } from '../../rules/learner.js';
+import type { SymbolTable } from '../../rules/terms.js';
 import type { Detector } from '../multi/decision-monitor.js';
-import { Ranks } from '../multi/slots/ranks.js';
+import { BallotRanks } from '../multi/slots/ranks.js';
 
 /** The Fast Paxos "any" value, which a leader proposes to let clients propose directly. */
 const ANY_VALUE: Value = 0;
@@ -27,9 +27,9 @@ const ANY_VALUE: Value = 0;
  */
 const MAX_SIGNALS_PER_SEVERITY = 50;
 
-export function fastDetector(header: TraceHeader): Detector {
+export function createFastDetector(header: TraceHeader): Detector {
   const acceptors = acceptorsOf(header);
-  const ranks = new Ranks(header);
+  const ranks = new BallotRanks(header);
   const values = new Map<string, Value>();
   const fastBallots: Ballot[] = [];
   let lowestBallot = Infinity;
@@ -40,7 +40,7 @@ export function fastDetector(header: TraceHeader): Detector {
     if (!values.has(key)) values.set(key, values.size + 1);
     return values.get(key)!;
   };
-  const symbols: Terms = {
+  const symbols: SymbolTable = {
     header,
     acceptors,
     quorums: fastQuorumsOf(header, acceptors, fastBallots),
@@ -63,7 +63,7 @@ export function fastDetector(header: TraceHeader): Detector {
     mayHaveViolation ||= signalCounts.get(severity)! <= MAX_SIGNALS_PER_SEVERITY;
   };
   const checkerContext = {
-    ...benchFor(symbols),
+    ...createCheckerContext(symbols),
     suspect: (rule: string) => signal(ruleNamed(rule).severity),
   };
 
@@ -77,12 +77,12 @@ export function fastDetector(header: TraceHeader): Detector {
     if ('any' in event && !fastBallots.includes(symbols.rankOf(event.ballot)))
       fastBallots.push(symbols.rankOf(event.ballot));
     // Omitted values are inferred only by the full analysis, so trigger it.
-    if (isUntold(event) && !(event.kind === 'promise' && event.votes === undefined))
+    if (isPartiallyLogged(event) && !(event.kind === 'promise' && event.votes === undefined))
       signal('omitted');
-    judge(checkerContext, event, line);
+    checkEvent(checkerContext, event, line);
     if (
       (event.kind === 'accept' || event.kind === 'accepted') &&
-      madeUpValues(checkerContext).length > 0
+      unrequestedValues(checkerContext).length > 0
     )
       signal('safety');
     return mayHaveViolation;

@@ -8,10 +8,10 @@ import { withClockSkew } from '../../single-decree/clock-skew.js';
 import { onlyDecisions } from '../../single-decree/decisions-only.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
 import { asLogged } from '../../single-decree/whole.js';
-import { lackingIn } from '../../rules/unlogged.js';
+import { rulesLackingEvents } from '../../rules/unlogged.js';
 import type { Detector } from '../multi/decision-monitor.js';
-import { decisionMonitor } from '../multi/decision-monitor.js';
-import { fastDetector } from './detector.js';
+import { createSingleDecreeMonitor } from '../multi/decision-monitor.js';
+import { createFastDetector } from './detector.js';
 import { findSingleDecreeViolations } from '../synod/findings.js';
 
 /** Unless all of these event kinds are complete, the checker only compares decisions. */
@@ -28,11 +28,11 @@ export const fastProfile: CheckProfile = {
   relabelsValues: false,
   findViolations: findSingleDecreeViolations,
   createMonitor: (context, { isLive }) =>
-    decisionMonitor(
+    createSingleDecreeMonitor(
       (trace) => analyzeTrace(trace, context),
       isLive === true ? createDetector(context.header) : undefined,
     ),
-  analyzeParts(traces, context) {
+  analyzeNodeTraces(traces, context) {
     const parts = joinParts(traces);
     if (incompleteKinds(parts.header).length === 0) return analyzeUnordered(parts, context);
     const byNode = new Map(
@@ -44,7 +44,7 @@ export const fastProfile: CheckProfile = {
     );
     return markDecisionsOnly(analysis, context, [...parts.byNode.values()].flat().length);
   },
-  orderOf: ({ trace }) => asLogged(trace),
+  orderedTraceOf: ({ trace }) => asLogged(trace),
 };
 
 function analyzeTrace(trace: Trace, context: CheckContext): Analysis {
@@ -60,7 +60,7 @@ function analyzeTrace(trace: Trace, context: CheckContext): Analysis {
 
 function markDecisionsOnly(
   analysis: Analysis,
-  { header, spots }: CheckContext,
+  { header, blindSpots }: CheckContext,
   events: number,
 ): Analysis {
   const missingKinds = incompleteKinds(header);
@@ -68,14 +68,14 @@ function markDecisionsOnly(
     ...analysis,
     events,
     unseen: missingKinds,
-    lacking: lackingIn(header, spots.survey.kinds, analysis.notTested),
+    lacking: rulesLackingEvents(header, blindSpots.survey.kinds, analysis.notTested),
     gaps: [{ kind: 'decisions-only', eventKinds: missingKinds }, ...analysis.gaps],
   };
 }
 
 function createDetector(header: TraceHeader): Detector {
-  if (incompleteKinds(header).length === 0) return fastDetector(header);
-  const detect = fastDetector(withoutCompleteKinds(header));
+  if (incompleteKinds(header).length === 0) return createFastDetector(header);
+  const detect = createFastDetector(withoutCompleteKinds(header));
   return (event, line) =>
     onlyDecisions([{ event }]).some((decision) => detect(decision.event, line));
 }

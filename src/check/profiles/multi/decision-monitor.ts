@@ -3,9 +3,9 @@ import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { Analysis } from '../../types/analysis.js';
 import type { CheckContext, Monitor, MonitorOptions } from '../../types/profile.js';
-import { KnownShapes } from './slots/known-shapes.js';
-import type { Shape } from './slots/slot-states.js';
-import { LogChecker } from './stream/log.js';
+import { SlotStateStore } from './slots/known-shapes.js';
+import type { CanonicalState } from './slots/slot-states.js';
+import { StreamingChecker } from './stream/log.js';
 
 /** Returns true if an event may have introduced a violation, without analysing the full trace. */
 export type Detector = (event: TraceEvent, line: number) => boolean;
@@ -14,7 +14,7 @@ export type Detector = (event: TraceEvent, line: number) => boolean;
  * Creates a monitor that runs `analyze` on request. Without a detector, `push` always returns
  * false.
  */
-export function decisionMonitor(
+export function createSingleDecreeMonitor(
   analyze: (trace: Trace) => Analysis,
   detect: Detector | undefined,
 ): Monitor {
@@ -29,13 +29,13 @@ export function decisionMonitor(
 }
 
 /** Caches the states and transitions that earlier runs of a series have reached. */
-const cacheBySeries = new WeakMap<object, KnownShapes<Shape>>();
+const cacheBySeries = new WeakMap<object, SlotStateStore<CanonicalState>>();
 
-function stateCacheFor(series: object): KnownShapes<Shape> {
+function stateCacheFor(series: object): SlotStateStore<CanonicalState> {
   const existingCache = cacheBySeries.get(series);
   const cache =
-    existingCache === undefined || existingCache.isFull || existingCache.isBiased
-      ? new KnownShapes<Shape>()
+    existingCache === undefined || existingCache.isFull || existingCache.isRunSpecific
+      ? new SlotStateStore<CanonicalState>()
       : existingCache;
   cacheBySeries.set(series, cache);
   return cache;
@@ -45,14 +45,14 @@ function stateCacheFor(series: object): KnownShapes<Shape> {
  * Creates a detector that treats the decision as a one-slot replicated log, whose checker caches
  * state transitions.
  */
-export function classicDetector(
-  { header, spots }: CheckContext,
+export function createClassicDetector(
+  { header, blindSpots }: CheckContext,
   { series }: MonitorOptions,
 ): Detector {
-  const checker = new LogChecker(header, {
-    eager: true,
-    spots,
-    ...(series && { shared: stateCacheFor(series) }),
+  const checker = new StreamingChecker(header, {
+    isEager: true,
+    blindSpots,
+    ...(series && { sharedStore: stateCacheFor(series) }),
   });
   return (event, line) => checker.feed(event, line);
 }

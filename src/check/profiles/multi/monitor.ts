@@ -6,17 +6,17 @@ import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { CheckContext, Monitor, MonitorOptions } from '../../types/profile.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
-import { findingsIn } from '../../diagnosis/contradiction.js';
-import { compile } from '../../rules/compile.js';
+import { findViolations } from '../../diagnosis/contradiction.js';
+import { compileTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';
-import type { LogOptions } from './slots/limits.js';
-import { LogProjector } from './slots/slot-traces.js';
-import { AlikeEvents } from './stream/alike-events.js';
-import { analyzeLog, distinct } from './stream/log-check.js';
-import { LogChecker } from './stream/log.js';
-import type { LogPass } from './stream/selection.js';
-import { endPass } from './stream/selection.js';
-import { isOfSlot, placed } from './stream/slot-analyses.js';
+import type { StreamingCheckerOptions } from './slots/limits.js';
+import { SlotProjector } from './slots/slot-traces.js';
+import { RepeatedLineFastPath } from './stream/alike-events.js';
+import { analyzeReplicatedLog, deduplicateFindings } from './stream/log-check.js';
+import { StreamingChecker } from './stream/log.js';
+import type { FirstPass } from './stream/selection.js';
+import { finishFirstPass } from './stream/selection.js';
+import { isSlotFinding, withSlot } from './stream/slot-analyses.js';
 
 /**
  * Traces up to this length stay in memory, so that a file of many short traces is not read again to
@@ -27,55 +27,55 @@ const MAX_BUFFERED_EVENTS = 20_000;
 /** The fast path for repetitive lines does not pay off in shorter traces. */
 const MIN_FAST_PATH_EVENTS = 500;
 
-const createProjector = ({ log, looked }: LogPass): LogProjector =>
-  new LogProjector(log.terms.header, looked, (slot) => log.configurations.headerIn(slot));
+const createProjector = ({ checker, examinedSlots }: FirstPass): SlotProjector =>
+  new SlotProjector(checker.symbols.header, examinedSlots, (slot) => checker.configurations.headerForSlot(slot));
 
 /**
  * Creates the monitor. `logOptions` disables optimisations, for tests that compare them with the
  * simple algorithm.
  */
-export function createLogMonitor(
+export function createMultiPaxosMonitor(
   context: CheckContext,
   { isLive = false }: MonitorOptions,
-  logOptions: LogOptions = {},
+  logOptions: StreamingCheckerOptions = {},
 ): Monitor {
-  const { header, spots } = context;
-  const checker = new LogChecker(header, { eager: isLive, spots, ...logOptions });
+  const { header, blindSpots } = context;
+  const checker = new StreamingChecker(header, { isEager: isLive, blindSpots, ...logOptions });
   let bufferedEvents: TracedEvent[] | null = [];
-  let fastPath: AlikeEvents | null = null;
+  let fastPath: RepeatedLineFastPath | null = null;
   const bufferEvent = (event: TraceEvent, line: number): void => {
     if (bufferedEvents !== null && bufferedEvents.length < MAX_BUFFERED_EVENTS)
       bufferedEvents.push({ event, line });
     else bufferedEvents = null;
-    if (bufferedEvents === null && fastPath !== null) fastPath.tell = null;
+    if (bufferedEvents === null && fastPath !== null) fastPath.onEvent = null;
   };
   return {
     push(event, line) {
       const mayHaveViolation = checker.feed(event, line);
-      if (checker.events === MIN_FAST_PATH_EVENTS && !isLive)
-        fastPath = new AlikeEvents(checker, bufferEvent);
+      if (checker.eventCount === MIN_FAST_PATH_EVENTS && !isLive)
+        fastPath = new RepeatedLineFastPath(checker, bufferEvent);
       fastPath?.learn(event, line);
       bufferEvent(event, line);
       return mayHaveViolation;
     },
     skip: (bytes, start, line) => fastPath?.skip(bytes, start, line) ?? null,
     diagnose(traceInfo) {
-      const firstPass = endPass(checker, spots);
+      const firstPass = finishFirstPass(checker, blindSpots);
       const projector = createProjector(firstPass);
       const replay = (event: TraceEvent, line: number): void => projector.feed(event, line);
       const availableEvents =
-        firstPass.looked.length === 0
+        firstPass.examinedSlots.length === 0
           ? []
-          : (traceInfo.events ?? (firstPass.wrong.length === 0 ? bufferedEvents : null));
+          : (traceInfo.events ?? (firstPass.suspectSlots.length === 0 ? bufferedEvents : null));
       for (const { event, line } of availableEvents ?? []) replay(event, line);
       return {
         ...(availableEvents === null && { replay }),
         finish: () =>
           withClockSkew(
-            analyzeLog(
+            analyzeReplicatedLog(
               firstPass,
               traceInfo,
-              { slots: projector.traces(traceInfo, spots) },
+              { slots: projector.traces(traceInfo, blindSpots) },
               context,
             ),
             context,
@@ -86,17 +86,17 @@ export function createLogMonitor(
 }
 
 /** Returns every finding of a Multi-Paxos trace, ignoring blind spots and safety impact. */
-export function findingsOfLog(trace: Trace): Finding[] {
-  const checker = new LogChecker(trace.header);
+export function findMultiPaxosViolations(trace: Trace): Finding[] {
+  const checker = new StreamingChecker(trace.header);
   for (const { event, line } of trace.events) checker.feed(event, line);
-  const firstPass = endPass(checker);
+  const firstPass = finishFirstPass(checker);
   const projector = createProjector(firstPass);
-  if (firstPass.looked.length > 0)
+  if (firstPass.examinedSlots.length > 0)
     for (const { event, line } of trace.events) projector.feed(event, line);
-  const slotFindings = projector.traces(trace).flatMap(({ slot, trace: slotTrace, unnamed }) =>
-    findingsIn(compile(slotTrace), slotTrace.events)
-      .filter(isOfSlot)
-      .map((finding) => placed(finding, slot, unnamed)),
+  const slotFindings = projector.traces(trace).flatMap(({ slot, trace: slotTrace, implicitPromiseLines }) =>
+    findViolations(compileTrace(slotTrace), slotTrace.events)
+      .filter(isSlotFinding)
+      .map((finding) => withSlot(finding, slot, implicitPromiseLines)),
   );
-  return distinct([...checker.findings, ...slotFindings]);
+  return deduplicateFindings([...checker.findings, ...slotFindings]);
 }

@@ -1,17 +1,17 @@
 /** Checks that the operations of a register's clients are linearizable. */
-import { CLIENTS_AGREE } from '../../../../model/rules/rules.js';
-import { shorten } from '../../../trace/parse/show.js';
+import { LINEARIZABILITY_RULE } from '../../../../model/rules/rules.js';
+import { shortenWithDigest } from '../../../trace/parse/show.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { Analysis } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
-import { resolve } from '../../evidence/resolution.js';
-import { whatClientsSaw } from '../../linearizability/clients.js';
+import { resolveFinding } from '../../evidence/resolution.js';
+import { checkLinearizability } from '../../linearizability/clients.js';
 import type { Finding } from '../../rules/finding.js';
-import { isSerious } from '../../rules/finding.js';
-import { unlabelledEvent } from './labels.js';
+import { isSafetyFinding } from '../../rules/finding.js';
+import { originalEventOf } from './labels.js';
 
 const CLIENT_KINDS: ReadonlySet<string> = new Set(['propose', 'returned', 'unknown', 'failed']);
 
@@ -21,7 +21,7 @@ export const isClientEvent = ({ kind }: TraceEvent): boolean => CLIENT_KINDS.has
  * Adds the linearizability check to the analysis. It requires a trace in real-time order in which
  * every request is logged.
  */
-export function withClients(
+export function withLinearizability(
   analysis: Analysis,
   [trace, ...otherTraces]: readonly Trace[],
   blindSpots: BlindSpots,
@@ -30,9 +30,9 @@ export function withClients(
   const isRealOrder =
     otherTraces.length === 0 && header.order === 'total' && header.linearized !== true;
   if (!isRealOrder || !header.complete.includes('propose')) return analysis;
-  const { operations, isLinearizable, line, because = [] } = whatClientsSaw(events, header.initial);
+  const { operations, isLinearizable, line, because = [] } = checkLinearizability(events, header.initial);
   if (operations === 0) return analysis;
-  const exercised = { ...analysis.exercised, [CLIENTS_AGREE.id]: operations };
+  const exercised = { ...analysis.exercised, [LINEARIZABILITY_RULE.id]: operations };
   const checkedAnalysis = {
     ...analysis,
     exercised,
@@ -50,8 +50,8 @@ export function withClients(
   const response = events.find((traced) => traced.line === line)!;
   const finding: Finding = {
     line,
-    rule: CLIENTS_AGREE.id,
-    severity: CLIENTS_AGREE.severity,
+    rule: LINEARIZABILITY_RULE.id,
+    severity: LINEARIZABILITY_RULE.severity,
     at: response.event.at,
     blocked: [],
     because,
@@ -69,7 +69,7 @@ export function withClients(
     ...checkedAnalysis,
     impact: 'counterexample',
     findings,
-    first: findings.find(isSerious),
+    first: findings.find(isSafetyFinding),
   };
 }
 
@@ -96,7 +96,7 @@ function resolveMissingWrite(
       fitsBeforeStart: returnedValue !== undefined && !isWritten,
       fitsAfterEnd: false,
     }));
-  return resolve(
+  return resolveFinding(
     [{ kind: 'propose', candidates, before: response, suffices: (nodes) => nodes.length > 0 }],
     blindSpots,
   );
@@ -108,16 +108,16 @@ const describeReturn = (event: TraceEvent): string =>
     : event.kind !== 'returned'
       ? event.kind
       : event.applied === false
-        ? `not applied${event.value === undefined ? '' : `, for the value is ${shorten(canonicalJson(event.value))}`}`
+        ? `not applied${event.value === undefined ? '' : `, for the value is ${shortenWithDigest(canonicalJson(event.value))}`}`
         : event.value === undefined
           ? 'done'
-          : `the value ${shorten(canonicalJson(event.value))}`;
+          : `the value ${shortenWithDigest(canonicalJson(event.value))}`;
 
 /** Replaces relabelled client events with the events as they were logged. */
 const restoreClientEvents = (trace: Trace): Trace => ({
   ...trace,
   events: trace.events.map(({ event, line }) => {
-    const loggedEvent = unlabelledEvent(event);
+    const loggedEvent = originalEventOf(event);
     return { event: isClientEvent(loggedEvent) ? loggedEvent : event, line };
   }),
 });

@@ -15,28 +15,28 @@ import { asLogged } from '../../single-decree/whole.js';
  * Returns the replacement value for a ballot, or null to drop the ballot's proposals and votes.
  * `isFirst` is false for a second value in the same ballot.
  */
-export type Label = (ballot: BallotToken, isFirst: boolean) => string | null;
+export type ValueLabeller = (ballot: BallotToken, isFirst: boolean) => string | null;
 
 const BALLOT_VALUE_LABEL = 'the value of its ballot';
 const SECOND_VALUE_LABEL = 'another value in the same ballot';
 const UNPROPOSED_VALUE_LABEL = 'a value of no ballot';
 
 /** Gives all ballots the same value, so that only a second value within one ballot differs. */
-export const byBallot: Label = (_, isFirst) => (isFirst ? BALLOT_VALUE_LABEL : SECOND_VALUE_LABEL);
+export const uniformLabel: ValueLabeller = (_, isFirst) => (isFirst ? BALLOT_VALUE_LABEL : SECOND_VALUE_LABEL);
 
 /** Applies `uniformLabel` to one event at a time, for incremental checking. */
-export class ByBallots {
+export class IncrementalRelabeller {
   readonly header: TraceHeader;
   private readonly values: BallotValues;
 
   constructor(header: TraceHeader) {
     this.values = new BallotValues(header, []);
-    this.header = oneDecision(header);
+    this.header = toSingleDecreeHeader(header);
   }
 
-  take(event: TraceEvent): TraceEvent {
-    this.values.see(event);
-    return this.values.labelled(event, byBallot);
+  relabel(event: TraceEvent): TraceEvent {
+    this.values.record(event);
+    return this.values.relabelEvent(event, uniformLabel);
   }
 }
 
@@ -44,7 +44,7 @@ export class ByBallots {
 const originalEvents = new WeakMap<TraceEvent, TraceEvent>();
 
 /** Restores the original register events of a relabelled trace, keeping its order. */
-export const asRegisterAgain = (trace: Trace): Trace => {
+export const restoreRegisterTrace = (trace: Trace): Trace => {
   const { events, header, ...rest } = asLogged(trace);
   return {
     ...rest,
@@ -54,14 +54,14 @@ export const asRegisterAgain = (trace: Trace): Trace => {
 };
 
 /** Returns the event as it was logged, before its values were relabelled. */
-export const unlabelledEvent = (event: TraceEvent): TraceEvent =>
+export const originalEventOf = (event: TraceEvent): TraceEvent =>
   originalEvents.get(event) ?? event;
 
 /**
  * Returns the header of the relabelled trace. `propose` is no longer complete, because a register's
  * clients request operations, not the values that are chosen.
  */
-export const oneDecision = (header: TraceHeader): TraceHeader => ({
+export const toSingleDecreeHeader = (header: TraceHeader): TraceHeader => ({
   ...header,
   profile: 'synod',
   complete: header.complete.filter((kind) => kind !== 'propose'),
@@ -70,29 +70,29 @@ export const oneDecision = (header: TraceHeader): TraceHeader => ({
 /** Records the value that each ballot proposed, as far as the trace shows it. */
 export class BallotValues {
   private readonly keyOf: (token: BallotToken) => string;
-  private readonly first = new Map<string, string>();
+  private readonly firstValueByBallot = new Map<string, string>();
   /** Maps a value to the ballot that proposed it, or to null if several ballots did. */
-  private readonly ballotOf = new Map<string, BallotToken | null>();
-  private readonly isWhole: boolean;
+  private readonly ballotByValue = new Map<string, BallotToken | null>();
+  private readonly areAllValuesLogged: boolean;
   /** Decisions whose value may come from a ballot in a blind spot. Relabelling drops them. */
-  readonly unplaced = new Set<TraceEvent>();
+  readonly unattributedDecisions = new Set<TraceEvent>();
 
   constructor(header: TraceHeader, events: readonly TraceEvent[]) {
     const order = ballotOrder(header);
     const { complete } = header;
     this.keyOf = (token) => order.key(token);
-    this.isWhole = complete.includes('accept') || complete.includes('accepted');
+    this.areAllValuesLogged = complete.includes('accept') || complete.includes('accepted');
     for (const event of [...events.filter(({ kind }) => kind === 'accept'), ...events])
-      this.see(event);
+      this.record(event);
   }
 
-  see(event: TraceEvent): void {
+  record(event: TraceEvent): void {
     for (const { ballot, value } of votesOf(event)) {
       if (value === undefined) continue;
       const [key, text] = [this.keyOf(ballot), canonicalJson(value)];
-      if (!this.first.has(key)) this.first.set(key, text);
-      const knownBallot = this.ballotOf.get(text);
-      this.ballotOf.set(
+      if (!this.firstValueByBallot.has(key)) this.firstValueByBallot.set(key, text);
+      const knownBallot = this.ballotByValue.get(text);
+      this.ballotByValue.set(
         text,
         knownBallot === undefined || (knownBallot !== null && this.keyOf(knownBallot) === key)
           ? ballot
@@ -105,29 +105,29 @@ export class BallotValues {
    * Returns true for a decision whose value no ballot proposed, although all proposals or all votes
    * are logged.
    */
-  isOfNoBallot(event: TraceEvent): boolean {
+  hasUnproposedValue(event: TraceEvent): boolean {
     if ((event.kind !== 'chosen' && event.kind !== 'decided') || event.ballot !== undefined)
       return false;
-    return this.isWhole && !this.ballotOf.has(canonicalJson(event.value));
+    return this.areAllValuesLogged && !this.ballotByValue.has(canonicalJson(event.value));
   }
 
   /** Returns true if both ballots are known to have proposed the same value. */
-  areSame(a: BallotToken, b: BallotToken): boolean {
-    const value = this.first.get(this.keyOf(a));
-    return value !== undefined && value === this.first.get(this.keyOf(b));
+  haveSameValue(a: BallotToken, b: BallotToken): boolean {
+    const value = this.firstValueByBallot.get(this.keyOf(a));
+    return value !== undefined && value === this.firstValueByBallot.get(this.keyOf(b));
   }
 
   /** Returns the relabelled single-decree trace. */
-  traceWith(trace: Trace, label: Label): Trace {
+  relabelTrace(trace: Trace, label: ValueLabeller): Trace {
     const events = trace.events.map(({ event, line }) => {
-      const relabelled = this.labelled(event, label);
+      const relabelled = this.relabelEvent(event, label);
       if (relabelled !== event) originalEvents.set(relabelled, event);
       return { event: relabelled, line };
     });
-    return { ...trace, header: oneDecision(trace.header), events };
+    return { ...trace, header: toSingleDecreeHeader(trace.header), events };
   }
 
-  labelled(event: TraceEvent, label: Label): TraceEvent {
+  relabelEvent(event: TraceEvent, label: ValueLabeller): TraceEvent {
     const labelOf = ({
       ballot,
       value,
@@ -137,7 +137,7 @@ export class BallotValues {
     }): string | null =>
       label(
         ballot,
-        value === undefined || this.first.get(this.keyOf(ballot)) === canonicalJson(value),
+        value === undefined || this.firstValueByBallot.get(this.keyOf(ballot)) === canonicalJson(value),
       );
     const relabelVotes = (votes: readonly ReportedVote[]): ReportedVote[] =>
       votes.flatMap((vote) => (labelOf(vote) === null ? [] : [{ ...vote, value: labelOf(vote) }]));
@@ -157,9 +157,9 @@ export class BallotValues {
       }
       case 'chosen':
       case 'decided': {
-        const ballot = event.ballot ?? this.ballotOf.get(canonicalJson(event.value));
+        const ballot = event.ballot ?? this.ballotByValue.get(canonicalJson(event.value));
         if (ballot == null)
-          return this.isOfNoBallot(event) && !this.unplaced.has(event)
+          return this.hasUnproposedValue(event) && !this.unattributedDecisions.has(event)
             ? { ...event, value: UNPROPOSED_VALUE_LABEL }
             : toPlaceholder(event);
         const value = labelOf({ ...event, ballot });

@@ -2,8 +2,8 @@
 import type { CheckContext, CheckProfile, MonitorOptions } from '../../types/profile.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
 import type { Detector } from '../multi/decision-monitor.js';
-import { classicDetector, decisionMonitor } from '../multi/decision-monitor.js';
-import { asRegisterAgain, ByBallots } from './labels.js';
+import { createClassicDetector, createSingleDecreeMonitor } from '../multi/decision-monitor.js';
+import { restoreRegisterTrace, IncrementalRelabeller } from './labels.js';
 import { analyzeRegister } from './register.js';
 import { findSingleDecreeViolations } from '../synod/findings.js';
 
@@ -13,12 +13,12 @@ export const registerProfile: CheckProfile = {
   relabelsValues: true,
   findViolations: findSingleDecreeViolations,
   createMonitor: (context, options) =>
-    decisionMonitor(
+    createSingleDecreeMonitor(
       (trace) => withClockSkew(analyzeRegister([trace], context), context),
       options.isLive === true ? createRegisterDetector(context, options) : undefined,
     ),
-  analyzeParts: analyzeRegister,
-  orderOf: ({ trace }) => asRegisterAgain(trace),
+  analyzeNodeTraces: analyzeRegister,
+  orderedTraceOf: ({ trace }) => restoreRegisterTrace(trace),
 };
 
 /**
@@ -26,7 +26,7 @@ export const registerProfile: CheckProfile = {
  * clients.
  */
 function createRegisterDetector(context: CheckContext, options: MonitorOptions): Detector {
-  const relabeller = new ByBallots(context.header);
-  const detect = classicDetector({ ...context, header: relabeller.header }, options);
-  return (event, line) => detect(relabeller.take(event), line);
+  const relabeller = new IncrementalRelabeller(context.header);
+  const detect = createClassicDetector({ ...context, header: relabeller.header }, options);
+  return (event, line) => detect(relabeller.relabel(event), line);
 }

@@ -11,20 +11,20 @@ import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import type { Analysis, Unresolved } from '../../types/analysis.js';
+import type { Analysis, UnresolvedFinding } from '../../types/analysis.js';
 import type { CheckContext } from '../../types/profile.js';
-import { isTested, notTestedOf } from '../../types/result.js';
+import { isTested, findUntestedRules } from '../../types/result.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
 import { votesOf } from '../../single-decree/untold.js';
-import type { Compiled } from '../../rules/compile.js';
-import { ballotsIn, compile } from '../../rules/compile.js';
+import type { CompiledTrace } from '../../rules/compile.js';
+import { ballotsIn, compileTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';
-import { isSerious } from '../../rules/finding.js';
-import { isClientEvent, withClients } from './clients.js';
-import type { Label } from './labels.js';
-import { BallotValues, byBallot, oneDecision } from './labels.js';
-import { unloggedDecision, unplacedDecisions, withUnplaced } from './unlogged.js';
-import { Updates } from './updates.js';
+import { isSafetyFinding } from '../../rules/finding.js';
+import { isClientEvent, withLinearizability } from './clients.js';
+import type { ValueLabeller } from './labels.js';
+import { BallotValues, uniformLabel, toSingleDecreeHeader } from './labels.js';
+import { resolveUnloggedDecision, findUnattributedDecisions, withUnattributedDecisions } from './unlogged.js';
+import { RegisterUpdates } from './updates.js';
 
 /** The number of updates before a violation that are tested for being lost. */
 const MAX_TRACKED_UPDATES = 6;
@@ -36,7 +36,7 @@ export function analyzeRegister(traces: readonly Trace[], context: CheckContext)
   const analysis = hasOnlyClients
     ? analyzeClientOnlyTrace(traces[0]!, context)
     : new RegisterRun(traces, context).analyze();
-  return withClients(analysis, traces, context.spots);
+  return withLinearizability(analysis, traces, context.blindSpots);
 }
 
 const analyzeRelabelled = (traces: readonly Trace[], context: CheckContext): Analysis =>
@@ -46,7 +46,7 @@ const analyzeRelabelled = (traces: readonly Trace[], context: CheckContext): Ana
 
 function analyzeClientOnlyTrace(trace: Trace, context: CheckContext): Analysis {
   const analysis = analyzeRelabelled(
-    [{ ...trace, header: oneDecision(trace.header), events: [] }],
+    [{ ...trace, header: toSingleDecreeHeader(trace.header), events: [] }],
     context,
   );
   const { events } = trace;
@@ -58,10 +58,10 @@ function analyzeClientOnlyTrace(trace: Trace, context: CheckContext): Analysis {
 
 class RegisterRun {
   private readonly values: BallotValues;
-  private readonly unplaced: ReturnType<typeof unplacedDecisions>;
-  private readonly plain: readonly Trace[];
-  private readonly compiled: Compiled;
-  private readonly updates: Updates;
+  private readonly unattributedDecisions: ReturnType<typeof findUnattributedDecisions>;
+  private readonly uniformTraces: readonly Trace[];
+  private readonly compiled: CompiledTrace;
+  private readonly updates: RegisterUpdates;
 
   constructor(
     private readonly traces: readonly Trace[],
@@ -72,29 +72,29 @@ class RegisterRun {
     if (header.order !== 'total') traced.sort((a, b) => Number(a.event.i) - Number(b.event.i));
     const events = traced.map(({ event }) => event);
     this.values = new BallotValues(header, events);
-    this.unplaced = unplacedDecisions(traced, this.values, context.spots);
-    for (const event of this.unplaced.keys()) this.values.unplaced.add(event);
-    this.plain = this.labelled(byBallot);
-    this.compiled = compile({
-      ...this.plain[0]!,
-      events: this.plain.flatMap((trace) => trace.events),
+    this.unattributedDecisions = findUnattributedDecisions(traced, this.values, context.blindSpots);
+    for (const event of this.unattributedDecisions.keys()) this.values.unattributedDecisions.add(event);
+    this.uniformTraces = this.relabel(uniformLabel);
+    this.compiled = compileTrace({
+      ...this.uniformTraces[0]!,
+      events: this.uniformTraces.flatMap((trace) => trace.events),
     });
     const tokens = new Map(
       events.flatMap(votesOf).map(({ ballot }) => [this.compiled.rankOf(ballot), ballot]),
     );
     const haveSameValue = (a: Ballot, b: Ballot): boolean =>
-      this.values.areSame(tokens.get(a)!, tokens.get(b)!);
-    this.updates = new Updates(this.compiled, events, haveSameValue);
+      this.values.haveSameValue(tokens.get(a)!, tokens.get(b)!);
+    this.updates = new RegisterUpdates(this.compiled, events, haveSameValue);
   }
 
-  private labelled(label: Label): Trace[] {
-    return this.traces.map((trace) => this.values.traceWith(trace, label));
+  private relabel(label: ValueLabeller): Trace[] {
+    return this.traces.map((trace) => this.values.relabelTrace(trace, label));
   }
 
   analyze(): Analysis {
-    const uniformAnalysis = withUnplaced(
-      analyzeRelabelled(this.plain, this.context),
-      this.unplaced,
+    const uniformAnalysis = withUnattributedDecisions(
+      analyzeRelabelled(this.uniformTraces, this.context),
+      this.unattributedDecisions,
     );
     const { lost, unresolved } = this.lostUpdates(uniformAnalysis);
     const analysis = this.withImpact({ ...uniformAnalysis, unresolved }, lost);
@@ -105,7 +105,7 @@ class RegisterRun {
   }
 
   private withImpact(uniformAnalysis: Analysis, lost: readonly Ballot[]): Analysis {
-    const violation = uniformAnalysis.findings.find(isSerious);
+    const violation = uniformAnalysis.findings.find(isSafetyFinding);
     if (
       lost.length === 0 &&
       (uniformAnalysis.impact === 'counterexample' || violation === undefined)
@@ -113,13 +113,13 @@ class RegisterRun {
       return uniformAnalysis;
     let isUnknown = lost.length > 0;
     for (const update of lost.length > 0 ? lost : this.updatesAtRisk(uniformAnalysis)) {
-      const updateAnalysis = this.follow(update);
+      const updateAnalysis = this.analyzeUpdate(update);
       if (updateAnalysis.impact === 'counterexample')
         return { ...updateAnalysis, update: this.compiled.names.ballot(update) };
       // A leader that could have learned of the update may equally have used other promises.
       isUnknown ||=
         updateAnalysis.impact === 'unknown' ||
-        this.follow(update, true).impact === 'counterexample';
+        this.analyzeUpdate(update, true).impact === 'counterexample';
     }
     return isUnknown ? { ...uniformAnalysis, impact: 'unknown' } : uniformAnalysis;
   }
@@ -130,7 +130,7 @@ class RegisterRun {
    */
   private lostUpdates({ trace, unresolved: earlierUnresolved }: Analysis): {
     lost: Ballot[];
-    unresolved: Unresolved[];
+    unresolved: UnresolvedFinding[];
   } {
     const { chosen, finishes } = this.updates;
     const lines = new Set(earlierUnresolved.map(({ finding }) => finding.line));
@@ -142,7 +142,7 @@ class RegisterRun {
       const next = chosen[chosen.indexOf(update) + 1]!;
       if (uncertainBallots.some((ballot) => ballot >= update && ballot <= next)) continue;
       const unloggedFinding = finishes
-        ? unloggedDecision([update, next], trace, this.compiled, this.context.spots)
+        ? resolveUnloggedDecision([update, next], trace, this.compiled, this.context.blindSpots)
         : undefined;
       if (unloggedFinding === undefined) return { lost: [update], unresolved };
       unresolved.push(unloggedFinding);
@@ -161,7 +161,7 @@ class RegisterRun {
         .slice(-MAX_TRACKED_UPDATES)
         .reverse();
     };
-    const atRisk = findings.filter(isSerious).flatMap(updatesBefore);
+    const atRisk = findings.filter(isSafetyFinding).flatMap(updatesBefore);
     return [
       ...new Set([
         ...atRisk.slice(0, 2 * MAX_TRACKED_UPDATES),
@@ -175,8 +175,8 @@ class RegisterRun {
   }
 
   /** Analyses the run as one decision between values with this update and values without it. */
-  private follow(update: Ballot, requireCertainty = false): Analysis {
-    const ballotsWithUpdate = this.updates.containing(update, Infinity, requireCertainty);
+  private analyzeUpdate(update: Ballot, requireCertainty = false): Analysis {
+    const ballotsWithUpdate = this.updates.ballotsContaining(update, Infinity, requireCertainty);
     const name = this.compiled.names.ballot(update);
     const label = (token: BallotToken, isFirst: boolean): string | null => {
       const ballot = this.compiled.rankOf(token);
@@ -184,12 +184,12 @@ class RegisterRun {
       const hasUpdate = ballotsWithUpdate.has(ballot) && (isFirst || ballot !== update);
       return `${hasUpdate ? 'with' : 'without'} the update of ${name}`;
     };
-    return analyzeRelabelled(this.labelled(label), this.context);
+    return analyzeRelabelled(this.relabel(label), this.context);
   }
 
   private extentOf({ unresolved }: Analysis): NonNullable<Analysis['extent']> {
     const { proposed } = this.updates;
-    const { latestBallot } = this.context.spots;
+    const { latestBallot } = this.context.blindSpots;
     const hasExcused = unresolved.some(({ resolution }) => resolution.excuse === 'early-slot');
     const excusedBallots = hasExcused
       ? proposed.filter((ballot) => ballot <= this.compiled.rankOf(latestBallot!))
@@ -220,7 +220,7 @@ function withRegisterCoverage(analysis: Analysis, chosenCount: number): Analysis
   return {
     ...analysis,
     exercised,
-    notTested: notTestedOf(exercised),
+    notTested: findUntestedRules(exercised),
     lacking: analysis.lacking.filter(({ rule }) => !(rule in overriddenCounts)),
     tested: isTested(exercised),
     register: true,
@@ -231,7 +231,7 @@ function withRegisterCoverage(analysis: Analysis, chosenCount: number): Analysis
  * Returns true if the events look like a register's: three different values were decided, or a node
  * proposed a value other than the one it knew to be decided.
  */
-export function changesKnowingly(events: Trace['events']): boolean {
+export function looksLikeRegister(events: Trace['events']): boolean {
   const decidedByNode = new Map<string, Set<string>>();
   const decided = new Set<string>();
   for (const { event } of events) {

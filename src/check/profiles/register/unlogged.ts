@@ -3,24 +3,24 @@
  * relabelled trace.
  */
 import { ruleNamed } from '../../../../model/rules/rules.js';
-import { shorten } from '../../../trace/parse/show.js';
+import { shortenWithDigest } from '../../../trace/parse/show.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import type { Analysis, Unresolved } from '../../types/analysis.js';
+import type { Analysis, UnresolvedFinding } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
-import { resolve } from '../../evidence/resolution.js';
+import { resolveFinding } from '../../evidence/resolution.js';
 import type { BallotValues } from './labels.js';
-import { unlabelledEvent } from './labels.js';
+import { originalEventOf } from './labels.js';
 import type { Ballot } from '../../../../model/words.js';
-import type { Compiled } from '../../rules/compile.js';
+import type { CompiledTrace } from '../../rules/compile.js';
 
 /**
  * Returns the decisions that name no ballot and whose value may have been proposed in a blind spot.
  * Each node's `events` must be in that node's order.
  */
-export function unplacedDecisions(
+export function findUnattributedDecisions(
   events: readonly TracedEvent[],
   values: BallotValues,
   blindSpots: BlindSpots,
@@ -36,12 +36,12 @@ export function unplacedDecisions(
   for (const traced of events) {
     const { event } = traced;
     if ('ballot' in event) lastBallots.set(event.at, event.ballot);
-    if (!values.isOfNoBallot(event)) continue;
+    if (!values.hasUnproposedValue(event)) continue;
     // The decision's ballot is unknown, so the node's latest ballot approximates it.
     const ballot = lastBallots.get(event.at) ?? blindSpots.latestBallot;
     const suffices = (nodes: readonly string[], withUnknown: boolean): boolean =>
       nodes.length > 0 || withUnknown;
-    const resolution = resolve(
+    const resolution = resolveFinding(
       [{ kind: 'accept', ballot, candidates, before: traced, suffices }],
       blindSpots,
     );
@@ -53,18 +53,18 @@ export function unplacedDecisions(
 /**
  * Adds the unattributed decisions to the analysis of the relabelled trace, as unresolved findings.
  */
-export function withUnplaced(
+export function withUnattributedDecisions(
   analysis: Analysis,
   unattributed: ReadonlyMap<TraceEvent, Resolution>,
 ): Analysis {
   if (unattributed.size === 0) return analysis;
   const { id: rule, severity } = ruleNamed('decision-has-quorum');
   const addedFindings = analysis.trace.events.flatMap(
-    ({ event: relabelled, line }): Unresolved[] => {
-      const event = unlabelledEvent(relabelled);
+    ({ event: relabelled, line }): UnresolvedFinding[] => {
+      const event = originalEventOf(relabelled);
       const resolution = unattributed.get(event);
       if (resolution === undefined || !('value' in event)) return [];
-      const got = `${event.kind}: ${shorten(canonicalJson(event.value))}`;
+      const got = `${event.kind}: ${shortenWithDigest(canonicalJson(event.value))}`;
       const expected = 'a ballot that proposed this value before it';
       return [
         {
@@ -82,12 +82,12 @@ export function withUnplaced(
  * Where leaders derive values from the decisions that acceptors have learned, an update seems lost
  * if no acceptor logged its decision. Returns an unresolved finding if a blind spot can hold one.
  */
-export function unloggedDecision(
+export function resolveUnloggedDecision(
   [update, next]: readonly [Ballot, Ballot],
   { events }: Trace,
-  compiled: Compiled,
+  compiled: CompiledTrace,
   blindSpots: BlindSpots,
-): Unresolved | undefined {
+): UnresolvedFinding | undefined {
   const rankOf = ({ event }: TracedEvent): Ballot | undefined =>
     'ballot' in event ? compiled.rankOf(event.ballot) : undefined;
   const promises = events.filter(
@@ -104,7 +104,7 @@ export function unloggedDecision(
   }));
   const after = promises.find((traced) => rankOf(traced) === update);
   const suffices = (nodes: readonly string[]): boolean => nodes.length > 0;
-  const resolution = resolve(
+  const resolution = resolveFinding(
     [{ kind: 'decided', ballot: compiled.tokenOf(update), candidates, after, before, suffices }],
     blindSpots,
   );

@@ -11,49 +11,49 @@ import { includesQuorum } from '../../../../model/quorum.js';
 import type { Ballot } from '../../../../model/words.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { Compiled } from '../../rules/compile.js';
+import type { CompiledTrace } from '../../rules/compile.js';
 
 interface CastVote {
   /**
    * The highest ballot that the acceptor had taken part in before this vote. Promises up to that
    * ballot precede the vote.
    */
-  readonly after: Ballot;
+  readonly priorBallot: Ballot;
   /** The index of the vote among all events. */
-  readonly at: number;
+  readonly eventIndex: number;
 }
 
 /** The logged history of one acceptor. */
 interface AcceptorRecord {
-  readonly cast: Map<Ballot, CastVote>;
+  readonly votes: Map<Ballot, CastVote>;
   /**
    * Maps each promised ballot to the highest ballot that the promise reported, or to undefined if
    * that is unknown.
    */
   readonly reports: Map<Ballot, Ballot | undefined>;
   /** The highest ballots that the acceptor took part in, voted in, and knows to be decided. */
-  past: Ballot;
-  voted: Ballot;
+  highestBallot: Ballot;
+  highestVoted: Ballot;
   decided: Ballot;
 }
 
 /** Returns the ballot of the acceptor's highest vote below `ballot`. */
-const lastBelow = ({ cast, voted }: AcceptorRecord, ballot: Ballot): Ballot =>
-  voted < ballot
-    ? voted
-    : [...cast.keys()].reduce(
+const lastBelow = ({ votes, highestVoted }: AcceptorRecord, ballot: Ballot): Ballot =>
+  highestVoted < ballot
+    ? highestVoted
+    : [...votes.keys()].reduce(
         (highest, votedBallot) => (votedBallot < ballot ? Math.max(highest, votedBallot) : highest),
         NO_BALLOT,
       );
 
-export class Updates {
+export class RegisterUpdates {
   private readonly acceptors: readonly AcceptorRecord[];
   /** Maps each ballot to the index of the first event that shows a proposal in it. */
   private readonly proposedAt = new Map<Ballot, number>();
-  private readonly usedBy = new Map<Ballot, AcceptorSet>();
+  private readonly quorumByBallot = new Map<Ballot, AcceptorSet>();
   private readonly voters = new Map<Ballot, AcceptorSet>();
   private readonly decided = new Set<Ballot>();
-  private readonly knows: {
+  private readonly completeness: {
     readonly votes: boolean;
     readonly promises: boolean;
     readonly order: boolean;
@@ -65,34 +65,34 @@ export class Updates {
   readonly finishes: boolean;
   /** The ballots that proposed a value, in ascending order. */
   readonly proposed: readonly Ballot[];
-  private readonly places: ReadonlyMap<Ballot, number>;
+  private readonly indexByBallot: ReadonlyMap<Ballot, number>;
 
   /** `events` must respect each node's order, and the total order if the trace has one. */
   constructor(
-    private readonly compiled: Compiled,
+    private readonly compiled: CompiledTrace,
     events: readonly TraceEvent[],
     private readonly haveSameValue: (a: Ballot, b: Ballot) => boolean,
   ) {
     this.acceptors = compiled.acceptors.map((): AcceptorRecord => ({
-      cast: new Map(),
+      votes: new Map(),
       reports: new Map(),
-      past: NO_BALLOT,
-      voted: NO_BALLOT,
+      highestBallot: NO_BALLOT,
+      highestVoted: NO_BALLOT,
       decided: NO_BALLOT,
     }));
     const { finishes = false, complete } = compiled.header;
     this.finishes = finishes && complete.includes('decided');
-    this.knows = {
+    this.completeness = {
       votes: compiled.isComplete('accepted'),
       promises: compiled.isComplete('promise'),
       order: compiled.header.order === 'total' && compiled.isInOrder,
     };
-    for (const [at, event] of events.entries()) this.see(event, at);
+    for (const [at, event] of events.entries()) this.recordEvent(event, at);
     this.proposed = distinct(this.proposedAt.keys());
-    this.places = new Map(this.proposed.map((ballot, at) => [ballot, at]));
+    this.indexByBallot = new Map(this.proposed.map((ballot, at) => [ballot, at]));
   }
 
-  private see(event: TraceEvent, index: number): void {
+  private recordEvent(event: TraceEvent, index: number): void {
     const { rankOf, acceptors, quorums } = this.compiled;
     const acceptor = acceptors.indexOf(event.at);
 
@@ -100,11 +100,11 @@ export class Updates {
       const ballot = rankOf(event.ballot);
       const record = this.acceptors[acceptor]!;
       // A leader cannot have used a promise that was sent after its proposal.
-      if (this.knows.order && this.proposedAt.has(ballot) && !record.reports.has(ballot))
+      if (this.completeness.order && this.proposedAt.has(ballot) && !record.reports.has(ballot))
         record.reports.set(ballot, Infinity);
       const inferredReport = this.finishes
         ? record.decided
-        : this.knows.votes
+        : this.completeness.votes
           ? lastBelow(record, ballot)
           : undefined;
       if (!record.reports.has(ballot))
@@ -114,7 +114,7 @@ export class Updates {
             ? inferredReport
             : Math.max(NO_BALLOT, ...event.votes.map((vote) => rankOf(vote.ballot))),
         );
-      record.past = Math.max(record.past, ballot);
+      record.highestBallot = Math.max(record.highestBallot, ballot);
     }
     if (
       (event.kind !== 'accept' &&
@@ -127,7 +127,7 @@ export class Updates {
     const ballot = rankOf(event.ballot);
     if (!this.proposedAt.has(ballot)) this.proposedAt.set(ballot, index);
     if (event.kind === 'accept' && event.quorum !== undefined)
-      this.usedBy.set(
+      this.quorumByBallot.set(
         ballot,
         event.quorum.reduce((set, id) => set | (1 << acceptors.indexOf(id)), 0),
       );
@@ -138,8 +138,8 @@ export class Updates {
     }
     if (event.kind !== 'accepted') return;
     const record = this.acceptors[acceptor]!;
-    if (!record.cast.has(ballot)) record.cast.set(ballot, { at: index, after: record.past });
-    [record.past, record.voted] = [Math.max(record.past, ballot), Math.max(record.voted, ballot)];
+    if (!record.votes.has(ballot)) record.votes.set(ballot, { eventIndex: index, priorBallot: record.highestBallot });
+    [record.highestBallot, record.highestVoted] = [Math.max(record.highestBallot, ballot), Math.max(record.highestVoted, ballot)];
     const voters = (this.voters.get(ballot) ?? 0) | (1 << acceptor);
     this.voters.set(ballot, voters);
     if (includesQuorum(quorums.phase2, voters)) this.decided.add(ballot);
@@ -154,17 +154,17 @@ export class Updates {
    * Returns the ballots up to `upTo` whose values can contain `update`. With `requireCertainty`,
    * returns only those that must contain it.
    */
-  containing(update: Ballot, upTo = Infinity, requireCertainty = false): ReadonlySet<Ballot> {
+  ballotsContaining(update: Ballot, upTo = Infinity, requireCertainty = false): ReadonlySet<Ballot> {
     const withUpdate = new Set([update]);
     const withoutUpdate = new Set([NO_BALLOT]);
     for (
-      let index = this.places.get(update)! + 1;
+      let index = this.indexByBallot.get(update)! + 1;
       index < this.proposed.length && this.proposed[index]! <= upTo;
       index++
     ) {
       const ballot = this.proposed[index]!;
-      (this.canBeMadeFrom(ballot, withUpdate) &&
-      !(requireCertainty && this.canBeMadeFrom(ballot, withoutUpdate))
+      (this.canDeriveFrom(ballot, withUpdate) &&
+      !(requireCertainty && this.canDeriveFrom(ballot, withoutUpdate))
         ? withUpdate
         : withoutUpdate
       ).add(ballot);
@@ -178,7 +178,7 @@ export class Updates {
     return chosen.filter(
       (ballot, index) =>
         index + 1 < chosen.length &&
-        !this.containing(ballot, chosen[index + 1]).has(chosen[index + 1]!),
+        !this.ballotsContaining(ballot, chosen[index + 1]).has(chosen[index + 1]!),
     );
   }
 
@@ -186,8 +186,8 @@ export class Updates {
    * Returns true if one of `origins` can be the highest ballot that a quorum reported to `ballot`.
    * Origin 0 means that no vote was reported.
    */
-  private canBeMadeFrom(ballot: Ballot, origins: ReadonlySet<Ballot>): boolean {
-    const quorum = this.usedBy.get(ballot) ?? -1;
+  private canDeriveFrom(ballot: Ballot, origins: ReadonlySet<Ballot>): boolean {
+    const quorum = this.quorumByBallot.get(ballot) ?? -1;
     for (const origin of origins) {
       if (origin >= ballot) continue;
       if (this.finishes && origin !== NO_BALLOT && this.haveSameValue(origin, ballot)) return true;
@@ -198,13 +198,13 @@ export class Updates {
         if (report !== undefined) {
           if (report <= origin) notAboveOrigin |= 1 << acceptor;
           if (report === origin) reporters |= 1 << acceptor;
-        } else if (record.reports.has(ballot) || !this.knows.promises) {
+        } else if (record.reports.has(ballot) || !this.completeness.promises) {
           notAboveOrigin |= 1 << acceptor;
-          const vote = record.cast.get(origin);
+          const vote = record.votes.get(origin);
           if (
             origin === NO_BALLOT ||
-            !this.knows.votes ||
-            (vote !== undefined && this.isBefore(vote, ballot))
+            !this.completeness.votes ||
+            (vote !== undefined && this.canPrecedePromise(vote, ballot))
           )
             reporters |= 1 << acceptor;
         }
@@ -222,7 +222,7 @@ export class Updates {
    * Returns true if an unlogged promise for `ballot` could lie after the vote and before the
    * ballot's proposal.
    */
-  private isBefore({ after, at }: CastVote, ballot: Ballot): boolean {
-    return after < ballot && (!this.knows.order || at < this.proposedAt.get(ballot)!);
+  private canPrecedePromise({ priorBallot, eventIndex }: CastVote, ballot: Ballot): boolean {
+    return priorBallot < ballot && (!this.completeness.order || eventIndex < this.proposedAt.get(ballot)!);
   }
 }

@@ -7,9 +7,9 @@ import type { CheckContext, CheckProfile } from '../../types/profile.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
 import { asLogged } from '../../single-decree/whole.js';
-import { isSerious } from '../../rules/finding.js';
-import { classicDetector, decisionMonitor } from '../multi/decision-monitor.js';
-import { analyzeRegister, changesKnowingly } from '../register/register.js';
+import { isSafetyFinding } from '../../rules/finding.js';
+import { createClassicDetector, createSingleDecreeMonitor } from '../multi/decision-monitor.js';
+import { analyzeRegister, looksLikeRegister } from '../register/register.js';
 import { findSingleDecreeViolations } from './findings.js';
 
 export const synodProfile: CheckProfile = {
@@ -18,13 +18,13 @@ export const synodProfile: CheckProfile = {
   relabelsValues: false,
   findViolations: findSingleDecreeViolations,
   createMonitor: (context, options) =>
-    decisionMonitor(
+    createSingleDecreeMonitor(
       (trace) => withClockSkew(withRegisterHint(analyzeInOrder(trace, context), context), context),
-      options.isLive === true ? classicDetector(context, options) : undefined,
+      options.isLive === true ? createClassicDetector(context, options) : undefined,
     ),
-  analyzeParts: (traces, context) =>
+  analyzeNodeTraces: (traces, context) =>
     withRegisterHint(analyzeUnordered(joinParts(traces), context), context),
-  orderOf: ({ trace }) => asLogged(trace),
+  orderedTraceOf: ({ trace }) => asLogged(trace),
 };
 
 /** The rules that hold only for a value that never changes. */
@@ -41,10 +41,10 @@ const FIXED_VALUE_RULES: ReadonlySet<string> = new Set([
  */
 function withRegisterHint(analysis: Analysis, context: CheckContext): Analysis {
   const { trace, impact, findings } = analysis;
-  if (impact !== 'counterexample' || context.spots.trust === 'harness') return analysis;
+  if (impact !== 'counterexample' || context.blindSpots.trust === 'harness') return analysis;
   if (
-    !findings.filter(isSerious).every(({ rule }) => FIXED_VALUE_RULES.has(rule)) ||
-    !changesKnowingly(trace.events)
+    !findings.filter(isSafetyFinding).every(({ rule }) => FIXED_VALUE_RULES.has(rule)) ||
+    !looksLikeRegister(trace.events)
   )
     return analysis;
   const registerTrace: Trace = { ...trace, header: { ...trace.header, profile: 'register' } };

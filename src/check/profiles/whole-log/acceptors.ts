@@ -1,7 +1,7 @@
 /** Checks the events of acceptors in whole-log protocols: promises, votes and restarts. */
 import {
-  begins,
-  inCommon,
+  isLogPrefixOf,
+  commonPrefixLength,
   onePromisePerBallot,
   promiseIsHighest,
   promiseReportsLog,
@@ -12,38 +12,38 @@ import {
 } from '../../../../model/whole-log/whole.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 import type { AcceptedEvent, PromiseEvent, RestartEvent } from '../../../trace/wire/wire.js';
-import type { WholeBench } from './bench.js';
-import { suppose } from './leaders.js';
-import { count } from './learners.js';
-import type { Reign } from './reigns.js';
-import { cut, endIn, parting } from './shared-log.js';
+import type { WholeLogCheckerState } from './bench.js';
+import { inferLeaderLog } from './leaders.js';
+import { recordVote } from './learners.js';
+import type { BallotState } from './reigns.js';
+import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
 
-export function onPromise(checkerState: WholeBench, event: PromiseEvent): void {
-  const { stamp, rankOf, endOf } = checkerState.terms;
+export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEvent): void {
+  const { stamp, rankOf, endOf } = checkerState.symbols;
   const node = checkerState.node(event.at);
   const ballot = rankOf(event.ballot);
-  const end = endIn(node.log, stamp);
+  const end = endOfSharedLog(node.log, stamp);
   // An empty log is reported as [0, 0], whatever its ballot.
   const reportedEnd =
     event.last === undefined || (Number(event.last[1]) === 0 && end.length === 0)
       ? end
       : endOf(event.last);
   const to = event.to ?? '';
-  const describePromise = (): string => `a promise of ${checkerState.ballot(ballot)}`;
+  const describePromise = (): string => `a promise of ${checkerState.formatBallot(ballot)}`;
   const previousLeader =
-    node.gave.ballot === ballot && node.gave.to !== '' ? node.gave.to : undefined;
-  const isNew = node.log.length === 0 && node.promised === checkerState.born;
-  checkerState.require(promiseIsHighest, { ballot, promised: node.promised }, event, () => ({
+    node.lastPromise.ballot === ballot && node.lastPromise.to !== '' ? node.lastPromise.to : undefined;
+  const isNew = node.log.length === 0 && node.promised === checkerState.initialBallot;
+  checkerState.checkRule(promiseIsHighest, { ballot, promised: node.promised }, event, () => ({
     expected: 'no promise below an earlier one',
     got: describePromise(),
   }));
   if (to !== '')
-    checkerState.require(onePromisePerBallot, { to, before: previousLeader }, event, () => ({
+    checkerState.checkRule(onePromisePerBallot, { to, before: previousLeader }, event, () => ({
       expected: `a promise to ${previousLeader ?? 'one leader'}, or none`,
       got: `${describePromise()} to ${to}`,
     }));
   if (event.last !== undefined) {
-    const isAccurate = checkerState.require(
+    const isAccurate = checkerState.checkRule(
       promiseReportsLog,
       { reported: reportedEnd, end },
       event,
@@ -55,35 +55,35 @@ export function onPromise(checkerState: WholeBench, event: PromiseEvent): void {
       }),
     );
     // If the node's votes may be unlogged, its report is all that is known about its log.
-    if (!isAccurate && (checkerState.wasUnresolved || !checkerState.kinds.has('accepted')))
-      node.log = checkerState.logNamed(reportedEnd, node.log);
+    if (!isAccurate && (checkerState.wasUnresolved || !checkerState.seenKinds.has('accepted')))
+      node.log = checkerState.logEndingAt(reportedEnd, node.log);
   }
   if (ballot >= node.promised) {
     node.promised = ballot;
-    node.gave = { ballot, to: previousLeader ?? to };
+    node.lastPromise = { ballot, to: previousLeader ?? to };
   }
-  checkerState.reigns.of(ballot).promises.set(`${event.at} ${to}`, {
+  checkerState.ballots.of(ballot).promises.set(`${event.at} ${to}`, {
     node: event.at,
     to,
     last: reportedEnd,
-    log: checkerState.logNamed(reportedEnd, node.log),
+    log: checkerState.logEndingAt(reportedEnd, node.log),
   });
 }
 
-export function onAccepted(checkerState: WholeBench, event: AcceptedEvent): void {
-  const { stamp, rankOf } = checkerState.terms;
+export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEvent): void {
+  const { stamp, rankOf } = checkerState.symbols;
   const node = checkerState.node(event.at);
-  const ballotState = checkerState.reigns.of(rankOf(event.ballot));
+  const ballotState = checkerState.ballots.of(rankOf(event.ballot));
   const [upto, { ballot }] = [Number(event.upto), ballotState];
-  const describeVote = (): string => `a vote in ${checkerState.ballot(ballot)} for ${upto} entries`;
-  checkerState.require(voteKeepsPromise, { ballot, promised: node.promised }, event, () => ({
-    expected: `no vote below ${checkerState.ballot(node.promised)}`,
+  const describeVote = (): string => `a vote in ${checkerState.formatBallot(ballot)} for ${upto} entries`;
+  checkerState.checkRule(voteKeepsPromise, { ballot, promised: node.promised }, event, () => ({
+    expected: `no vote below ${checkerState.formatBallot(node.promised)}`,
     got: describeVote(),
   }));
   node.promised = Math.max(node.promised, ballot);
-  if (!checkerState.kinds.has('accept')) suppose(checkerState, ballotState, upto);
+  if (!checkerState.seenKinds.has('accept')) inferLeaderLog(checkerState, ballotState, upto);
   if (
-    !checkerState.require(
+    !checkerState.checkRule(
       voteHasAccept,
       { upto, log: ballotState.log && { runs: [], length: ballotState.log.length } },
       event,
@@ -94,32 +94,32 @@ export function onAccepted(checkerState: WholeBench, event: AcceptedEvent): void
       recordUnknownEntries(checkerState, event, ballotState);
       return;
     }
-    suppose(checkerState, ballotState, upto);
+    inferLeaderLog(checkerState, ballotState, upto);
   }
-  const leaderPrefix = cut(ballotState.log!, upto);
+  const leaderPrefix = logPrefix(ballotState.log!, upto);
   // A Raft follower keeps a longer log that matches the leader's. In the other protocols it does so
   // only within the same ballot.
   const keepsOwnLog =
-    begins(...parting(leaderPrefix, node.log)) && (stamp === 'entry' || node.follows === ballot);
+    isLogPrefixOf(...toComparableLogs(leaderPrefix, node.log)) && (stamp === 'entry' || node.followedBallot === ballot);
   const log = keepsOwnLog ? node.log : leaderPrefix;
   const length = event.last === undefined ? log.length : Number(event.last);
   const requiredLength = keepsOwnLog
     ? log.length
     : stamp === 'entry'
       ? 0
-      : inCommon(...parting(node.log, ballotState.log!));
-  checkerState.require(voteKeepsLog, { length, kept: requiredLength }, event, () => ({
+      : commonPrefixLength(...toComparableLogs(node.log, ballotState.log!));
+  checkerState.checkRule(voteKeepsLog, { length, kept: requiredLength }, event, () => ({
     expected: `a log of at least ${requiredLength} entries`,
     got: `${describeVote()}, with a log of ${length}`,
     because: [checkerState.chosen.line],
   }));
-  node.log = cut(log, length);
-  node.follows = ballot;
-  node.voted =
-    keepsOwnLog && node.voted.length > upto ? cut(node.voted, length) : cut(leaderPrefix, length);
+  node.log = logPrefix(log, length);
+  node.followedBallot = ballot;
+  node.votedPrefix =
+    keepsOwnLog && node.votedPrefix.length > upto ? logPrefix(node.votedPrefix, length) : logPrefix(leaderPrefix, length);
   // A log that still ends in an older ballot holds copies of the entries, which do not count as
   // votes.
-  if (endIn(leaderPrefix, stamp).ballot === ballot) count(checkerState, event, ballotState, upto);
+  if (endOfSharedLog(leaderPrefix, stamp).ballot === ballot) recordVote(checkerState, event, ballotState, upto);
 }
 
 /**
@@ -127,23 +127,23 @@ export function onAccepted(checkerState: WholeBench, event: AcceptedEvent): void
  * no other.
  */
 function recordUnknownEntries(
-  checkerState: WholeBench,
+  checkerState: WholeLogCheckerState,
   event: AcceptedEvent,
-  ballotState: Reign,
+  ballotState: BallotState,
 ): void {
   const node = checkerState.node(event.at);
   const upto = Number(event.upto);
   node.log = {
-    ...checkerState.logs.ledBy(ballotState.ballot, cut(ballotState.log ?? node.log, upto), 2),
+    ...checkerState.logs.ledBy(ballotState.ballot, logPrefix(ballotState.log ?? node.log, upto), 2),
     length: upto,
   };
-  node.follows = ballotState.ballot;
-  if (ballotState.log !== undefined) count(checkerState, event, ballotState, upto);
+  node.followedBallot = ballotState.ballot;
+  if (ballotState.log !== undefined) recordVote(checkerState, event, ballotState, upto);
 }
 
-export function onRestart(checkerState: WholeBench, event: RestartEvent): void {
-  const { terms, logs } = checkerState;
-  const reportedLog = event.log && logs.of(event.log.map(terms.endOf));
+export function onRestart(checkerState: WholeLogCheckerState, event: RestartEvent): void {
+  const { symbols, logs } = checkerState;
+  const reportedLog = event.log && logs.fromEnds(event.log.map(symbols.endOf));
   const node = checkerState.node(event.at, reportedLog);
   const log = reportedLog ?? node.log;
   const promised =
@@ -151,15 +151,15 @@ export function onRestart(checkerState: WholeBench, event: RestartEvent): void {
       ? node.promised
       : Array.isArray(event.promised) && event.promised.length === 0
         ? NO_BALLOT
-        : terms.rankOf(event.promised);
-  const [voted, recovered] = parting(node.voted, log);
-  checkerState.require(
+        : symbols.rankOf(event.promised);
+  const [voted, recovered] = toComparableLogs(node.votedPrefix, log);
+  checkerState.checkRule(
     restartRemembersLog,
     {
       log: recovered,
       voted,
-      end: endIn(log, terms.stamp),
-      votedEnd: endIn(node.voted, terms.stamp),
+      end: endOfSharedLog(log, symbols.stamp),
+      votedEnd: endOfSharedLog(node.votedPrefix, symbols.stamp),
       promised,
       before: node.promised,
     },
@@ -171,6 +171,6 @@ export function onRestart(checkerState: WholeBench, event: RestartEvent): void {
     }),
   );
   node.log = log;
-  node.voted = cut(node.voted, inCommon(voted, recovered));
+  node.votedPrefix = logPrefix(node.votedPrefix, commonPrefixLength(voted, recovered));
   node.promised = promised;
 }

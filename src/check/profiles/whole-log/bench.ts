@@ -8,40 +8,40 @@ import { allows, blockedBy } from '../../../../model/guard.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
-import { OF_WHOLE_LOGS } from '../../../../model/rules/whole-rules.js';
+import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-rules.js';
 import type { LogEnd } from '../../../../model/whole-log/whole.js';
 import { compareEnds } from '../../../../model/whole-log/whole.js';
 import type { Ballot } from '../../../../model/words.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
 import type { Finding } from '../../rules/finding.js';
-import type { Known } from './reigns.js';
-import { Reigns } from './reigns.js';
+import type { ChosenLog } from './reigns.js';
+import { BallotStates } from './reigns.js';
 import type { SharedLog } from './shared-log.js';
-import { cut, endIn, SharedLogs } from './shared-log.js';
-import { NEEDS, WholeTerms } from './terms.js';
+import { logPrefix, endOfSharedLog, SharedLogFactory } from './shared-log.js';
+import { REQUIRED_KINDS, WholeLogSymbols } from './terms.js';
 
-export interface Node {
+export interface NodeState {
   promised: Ballot;
   /** The node's last promise and the leader that received it. An empty `to` means any leader. */
-  gave: { readonly ballot: Ballot; readonly to: string };
+  lastPromise: { readonly ballot: Ballot; readonly to: string };
   log: SharedLog;
   /** The prefix of the node's log that other nodes may have counted as votes. */
-  voted: SharedLog;
+  votedPrefix: SharedLog;
   /** The ballot whose leader's log the node adopted last. */
-  follows: Ballot;
+  followedBallot: Ballot;
   /**
    * The node's log before its first event. The trace does not show whether those entries were
    * decided.
    */
-  readonly begun: SharedLog;
+  readonly initialLog: SharedLog;
 }
 
 /**
  * A whole-log finding. `missingKinds` are the event kinds that the rule needs and that had not
  * occurred yet; if none ever occurs, the finding is dropped.
  */
-export type WholeFinding = Finding & { readonly lacks: readonly string[] };
+export type WholeLogFinding = Finding & { readonly missingKinds: readonly string[] };
 
 /** The details of a rule violation. */
 type ViolationDetails = Pick<Finding, 'expected' | 'got'> & {
@@ -62,34 +62,34 @@ export interface LoggedLength {
 /** The number of findings that are kept, besides the first agreement violation. */
 const MAX_FINDINGS = 100;
 
-export class WholeBench {
-  readonly terms: WholeTerms;
-  readonly findings: WholeFinding[] = [];
+export class WholeLogCheckerState {
+  readonly symbols: WholeLogSymbols;
+  readonly findings: WholeLogFinding[] = [];
   readonly exercised: Record<string, number> = Object.fromEntries(
-    [...OF_WHOLE_LOGS.map(({ id }) => id), 'restart-remembers', 'agreement'].map((id) => [id, 0]),
+    [...WHOLE_LOG_RULES.map(({ id }) => id), 'restart-remembers', 'agreement'].map((id) => [id, 0]),
   );
-  readonly kinds = new Set<string>();
-  readonly logs = new SharedLogs();
-  readonly reigns = new Reigns();
-  readonly nodes = new Map<string, Node>();
+  readonly seenKinds = new Set<string>();
+  readonly logs = new SharedLogFactory();
+  readonly ballots = new BallotStates();
+  readonly nodes = new Map<string, NodeState>();
   /** The longest log that votes have chosen, and the longest that some node considers chosen. */
-  chosen: Known = { log: this.logs.empty, line: 0 };
-  said: Known = this.chosen;
+  chosen: ChosenLog = { log: this.logs.empty, line: 0 };
+  believedChosen: ChosenLog = this.chosen;
   /** The logged lengths that lengths.ts compares. */
   longestChosen: LoggedLength | undefined;
   latestLeader: LoggedLength | undefined;
   /** The findings that follow from logged fields alone. */
-  readonly definite = new WeakSet<WholeFinding>();
+  readonly definiteFindings = new WeakSet<WholeLogFinding>();
   line = 0;
   /** The lowest ballot that some node prepared, promised or led. */
-  lowest = Infinity;
+  lowestBallot = Infinity;
   /**
    * The ballot that all nodes start in without promising it, such as view 0 of Viewstamped
    * Replication.
    */
-  born = NO_BALLOT;
+  initialBallot = NO_BALLOT;
   /** Returns true for a finding that a blind spot may explain. Such a finding is not kept here. */
-  isUnresolved: (finding: WholeFinding, event: TraceEvent, counted: AcceptorSet) => boolean = () =>
+  isUnresolved: (finding: WholeLogFinding, event: TraceEvent, counted: AcceptorSet) => boolean = () =>
     false;
   /**
    * True if the last finding was unresolved. Its missing events are then assumed to have happened.
@@ -101,14 +101,14 @@ export class WholeBench {
   startsAtFirstBallot: () => boolean = () => true;
 
   constructor(header: TraceHeader) {
-    this.terms = new WholeTerms(header);
+    this.symbols = new WholeLogSymbols(header);
   }
 
   /**
    * Checks one rule, counts it as exercised, and records a finding if it is violated. Returns true
    * if the rule holds.
    */
-  require<C>(
+  checkRule<C>(
     guard: Guard<C>,
     context: C,
     event: TraceEvent,
@@ -124,20 +124,20 @@ export class WholeBench {
     const { expected, got, because = [], counted = 0, isDefinite = false } = describeViolation();
     const missingKinds = isDefinite
       ? []
-      : (NEEDS[rule] ?? []).filter((kind) => !this.kinds.has(kind));
+      : (REQUIRED_KINDS[rule] ?? []).filter((kind) => !this.seenKinds.has(kind));
     if (missingKinds.length === 0) this.exercised[rule]! += 1;
-    const finding: WholeFinding = {
+    const finding: WholeLogFinding = {
       line: this.line,
       rule,
       severity,
       at: event.at,
-      blocked: blockedBy(guard, context, this.terms.names),
+      blocked: blockedBy(guard, context, this.symbols.names),
       expected,
       got,
       because: [...new Set(because)].filter((line) => line > 0 && line < this.line),
-      lacks: missingKinds,
+      missingKinds,
     };
-    if (isDefinite) this.definite.add(finding);
+    if (isDefinite) this.definiteFindings.add(finding);
     this.wasUnresolved = !isDefinite && this.isUnresolved(finding, event, counted);
     const isFirstDisagreement =
       severity === 'consensus' &&
@@ -147,14 +147,14 @@ export class WholeBench {
     return false;
   }
 
-  node(id: string, initialLog = this.logs.empty): Node {
+  node(id: string, initialLog = this.logs.empty): NodeState {
     const nodeState = this.nodes.get(id) ?? {
-      promised: this.born,
-      gave: { ballot: NO_BALLOT, to: '' },
+      promised: this.initialBallot,
+      lastPromise: { ballot: NO_BALLOT, to: '' },
       log: initialLog,
-      voted: this.logs.empty,
-      follows: NO_BALLOT,
-      begun: initialLog,
+      votedPrefix: this.logs.empty,
+      followedBallot: NO_BALLOT,
+      initialLog,
     };
     this.nodes.set(id, nodeState);
     return nodeState;
@@ -162,35 +162,35 @@ export class WholeBench {
 
   setOf(ids: Iterable<string>): AcceptorSet {
     return setOf(
-      [...new Set(ids)].map((id) => this.terms.acceptors.indexOf(id)).filter((index) => index >= 0),
+      [...new Set(ids)].map((id) => this.symbols.acceptors.indexOf(id)).filter((index) => index >= 0),
     );
   }
 
   isAcceptor(id: string): boolean {
-    return this.terms.acceptors.includes(id);
+    return this.symbols.acceptors.includes(id);
   }
 
-  readonly ballot = (ballot: Ballot): string => `ballot ${this.terms.names.ballot(ballot)}`;
+  readonly formatBallot = (ballot: Ballot): string => `ballot ${this.symbols.names.ballot(ballot)}`;
 
   /**
    * Returns the log that ends at `end`; a ballot and a length identify a log. If the ballot has no
    * known leader, the log is assumed to extend the longest log chosen before it.
    */
-  logNamed(end: LogEnd, nodeLog: SharedLog): SharedLog {
-    if (compareEnds(end, endIn(nodeLog, this.terms.stamp)) === 0) return nodeLog;
-    if (end.ballot === NO_BALLOT) return cut(nodeLog, end.length);
-    const leaderLog = this.reigns.of(end.ballot).log;
-    if (leaderLog !== undefined) return cut(leaderLog, end.length);
-    const chosenBefore = this.reigns.chosenBelow(end.ballot)?.log ?? this.logs.empty;
-    return { ...this.logs.ledBy(end.ballot, cut(chosenBefore, end.length)), length: end.length };
+  logEndingAt(end: LogEnd, nodeLog: SharedLog): SharedLog {
+    if (compareEnds(end, endOfSharedLog(nodeLog, this.symbols.stamp)) === 0) return nodeLog;
+    if (end.ballot === NO_BALLOT) return logPrefix(nodeLog, end.length);
+    const leaderLog = this.ballots.of(end.ballot).log;
+    if (leaderLog !== undefined) return logPrefix(leaderLog, end.length);
+    const chosenBefore = this.ballots.chosenBelow(end.ballot)?.log ?? this.logs.empty;
+    return { ...this.logs.ledBy(end.ballot, logPrefix(chosenBefore, end.length)), length: end.length };
   }
 }
 
 /**
  * Returns the findings, except those that depend on an event kind that the trace never contains.
  */
-export const foundBy = ({ findings, kinds }: WholeBench): WholeFinding[] =>
+export const confirmedFindings = ({ findings, seenKinds }: WholeLogCheckerState): WholeLogFinding[] =>
   findings.filter(
-    ({ lacks: missingKinds }) =>
-      missingKinds.length === 0 || missingKinds.some((kind) => kinds.has(kind)),
+    ({ missingKinds }) =>
+      missingKinds.length === 0 || missingKinds.some((kind) => seenKinds.has(kind)),
   );

@@ -1,30 +1,30 @@
 /** Checks the events of a whole-log trace as they arrive, without keeping them. */
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
-import type { Explorations, WholeCost } from '../../types/result.js';
-import { newExplorations } from '../../types/result.js';
+import type { ImpactSearchBudget, WholeLogImpact } from '../../types/result.js';
+import { createImpactBudget } from '../../types/result.js';
 import type { Finding } from '../../rules/finding.js';
-import type { WholeFinding } from './bench.js';
-import { foundBy, WholeBench } from './bench.js';
-import { withCore } from './core.js';
-import { costAt } from './cost.js';
-import { judge } from './judge.js';
-import { ASKED_BY, NEEDS } from './terms.js';
+import type { WholeLogFinding } from './bench.js';
+import { confirmedFindings, WholeLogCheckerState } from './bench.js';
+import { withMinimalCauses } from './core.js';
+import { findImpactAt } from './cost.js';
+import { checkWholeLogEvent } from './judge.js';
+import { EXERCISING_KIND, REQUIRED_KINDS } from './terms.js';
 import type { Analysis } from '../../types/analysis.js';
 import { impactOfSearch } from '../../types/analysis.js';
 import type { CheckContext } from '../../types/profile.js';
-import { AMNESIA } from '../../diagnosis/amnesia.js';
-import { WholeClassifier } from './classify.js';
+import { AMNESIA_IMPACT } from '../../diagnosis/amnesia.js';
+import { WholeLogClassifier } from './classify.js';
 
-const IMPACT_RANK: Readonly<Record<WholeCost['kind'], number>> = {
+const IMPACT_RANK: Readonly<Record<WholeLogImpact['kind'], number>> = {
   none: 0,
   unknown: 1,
   disagreement: 2,
 };
 
 interface FindingImpact {
-  readonly finding: WholeFinding;
-  readonly cost: WholeCost;
+  readonly finding: WholeLogFinding;
+  readonly cost: WholeLogImpact;
 }
 
 const PROMISE_RULES: ReadonlySet<string> = new Set([
@@ -33,35 +33,35 @@ const PROMISE_RULES: ReadonlySet<string> = new Set([
   'vote-keeps-promise',
 ]);
 
-const IMPACT_WITH_UNKNOWN_LOGS: WholeCost = {
+const IMPACT_WITH_UNKNOWN_LOGS: WholeLogImpact = {
   kind: 'unknown',
   reason: 'earlier events may be missing, so the logs of the nodes are not known',
 };
 
-export class WholeChecker {
-  events = 0;
-  private readonly bench: WholeBench;
-  private readonly classifier: WholeClassifier;
-  private readonly explorations: Explorations;
-  private readonly costs: FindingImpact[] = [];
-  private followed = 0;
+export class WholeLogChecker {
+  eventCount = 0;
+  private readonly checkerState: WholeLogCheckerState;
+  private readonly classifier: WholeLogClassifier;
+  private readonly impactBudget: ImpactSearchBudget;
+  private readonly impacts: FindingImpact[] = [];
+  private assessedCount = 0;
   /** For nodes that restarted without logging their recovered promise: the ballot that they had promised. */
-  private readonly blindRestarts = new Map<string, number>();
-  private longest = 0;
+  private readonly unreportedRestarts = new Map<string, number>();
+  private longestLogLength = 0;
 
   /** `lastLines` gives each node's last line, if the full trace is known in advance. */
   constructor(
     private readonly context: CheckContext,
     lastLines?: ReadonlyMap<string, number>,
   ) {
-    const { header, spots, options } = context;
-    const checkerState = (this.bench = new WholeBench(header));
-    this.explorations = options.explorations ?? newExplorations();
-    this.classifier = new WholeClassifier(checkerState, spots, lastLines);
+    const { header, blindSpots, options } = context;
+    const checkerState = (this.checkerState = new WholeLogCheckerState(header));
+    this.impactBudget = options.explorations ?? createImpactBudget();
+    this.classifier = new WholeLogClassifier(checkerState, blindSpots, lastLines);
     checkerState.isUnresolved = (finding, event, counted) =>
-      this.classifier.take(finding, { event, line: checkerState.line }, counted);
+      this.classifier.classify(finding, { event, line: checkerState.line }, counted);
     checkerState.isLogUnknown = (node) => this.classifier.isLogUnknown(node);
-    checkerState.startsAtFirstBallot = () => spots.latestSlot < 0;
+    checkerState.startsAtFirstBallot = () => blindSpots.latestSlot < 0;
   }
 
   /**
@@ -69,34 +69,34 @@ export class WholeChecker {
    * to occur.
    */
   feed(event: TraceEvent, line: number): boolean {
-    const { bench: checkerState } = this;
-    this.events++;
-    const mayConfirm = checkerState.findings.length > 0 && !checkerState.kinds.has(event.kind);
-    judge(checkerState, event, line);
-    this.classifier.after({ event, line });
-    if ('upto' in event) this.longest = Math.max(this.longest, Number(event.upto));
+    const { checkerState } = this;
+    this.eventCount++;
+    const mayConfirm = checkerState.findings.length > 0 && !checkerState.seenKinds.has(event.kind);
+    checkWholeLogEvent(checkerState, event, line);
+    this.classifier.afterEvent({ event, line });
+    if ('upto' in event) this.longestLogLength = Math.max(this.longestLogLength, Number(event.upto));
     if (event.kind === 'restart' && event.promised !== undefined)
-      this.blindRestarts.delete(event.at);
+      this.unreportedRestarts.delete(event.at);
     else if (event.kind === 'restart')
-      this.blindRestarts.set(event.at, checkerState.node(event.at).promised);
-    const finding = checkerState.findings[this.followed];
+      this.unreportedRestarts.set(event.at, checkerState.node(event.at).promised);
+    const finding = checkerState.findings[this.assessedCount];
     if (finding === undefined) return mayConfirm;
-    this.followed = checkerState.findings.length;
+    this.assessedCount = checkerState.findings.length;
     if (
       finding.severity !== 'consensus' &&
-      !this.costs.some(({ cost }) => cost.kind === 'disagreement')
+      !this.impacts.some(({ cost }) => cost.kind === 'disagreement')
     )
-      this.costs.push({ finding, cost: this.costOf(finding, event) });
+      this.impacts.push({ finding, cost: this.impactOf(finding, event) });
     return true;
   }
 
-  private costOf({ rule }: WholeFinding, event: TraceEvent): WholeCost {
-    if (this.classifier.hasDoubts) return IMPACT_WITH_UNKNOWN_LOGS;
-    const cost = costAt(this.bench, event, this.explorations);
+  private impactOf({ rule }: WholeLogFinding, event: TraceEvent): WholeLogImpact {
+    if (this.classifier.areLogsUncertain) return IMPACT_WITH_UNKNOWN_LOGS;
+    const cost = findImpactAt(this.checkerState, event, this.impactBudget);
     const mayHaveForgotten =
       PROMISE_RULES.has(rule) &&
-      this.blindRestarts.get(event.at) === this.bench.node(event.at).promised;
-    return cost.kind === 'none' && mayHaveForgotten ? AMNESIA : cost;
+      this.unreportedRestarts.get(event.at) === this.checkerState.node(event.at).promised;
+    return cost.kind === 'none' && mayHaveForgotten ? AMNESIA_IMPACT : cost;
   }
 
   /**
@@ -104,13 +104,13 @@ export class WholeChecker {
    * findings up to there can be minimized.
    */
   analyze(trace: Trace, completeUpTo = Infinity): Analysis {
-    const { kinds, exercised: exercisedSoFar } = this.bench;
-    const { definite: findings, unresolved } = this.classifier.finish(foundBy(this.bench));
+    const { seenKinds, exercised: exercisedSoFar } = this.checkerState;
+    const { definite: findings, unresolved } = this.classifier.finish(confirmedFindings(this.checkerState));
     const exercised = { ...exercisedSoFar };
-    for (const { rule, lacks } of findings) if (lacks.length > 0) exercised[rule]! += 1;
+    for (const { rule, missingKinds } of findings) if (missingKinds.length > 0) exercised[rule]! += 1;
     const tested = Object.values(exercised).some((times) => times > 0);
     const notTested = Object.keys(exercised).filter((id) => exercised[id] === 0);
-    const worstImpact = this.costs
+    const worstImpact = this.impacts
       .filter(({ finding }) => findings.includes(finding))
       .reduce<FindingImpact | undefined>(
         (worstSoFar, candidate) =>
@@ -123,7 +123,7 @@ export class WholeChecker {
     const consensusViolation = findings.find(({ severity }) => severity === 'consensus');
     // Later findings mostly follow from the first violating line, so only the decisive ones are
     // reported.
-    const reportedFindings = new Map<WholeFinding, Finding>(
+    const reportedFindings = new Map<WholeLogFinding, Finding>(
       findings
         .filter(
           (finding) =>
@@ -131,14 +131,14 @@ export class WholeChecker {
             finding === consensusViolation ||
             finding === worstImpact?.finding,
         )
-        .map(({ lacks: _, ...finding }, index, selectedFindings) => [
+        .map(({ missingKinds: _, ...finding }, index, selectedFindings) => [
           selectedFindings[index]!,
-          finding.line <= completeUpTo ? withCore(trace, finding) : finding,
+          finding.line <= completeUpTo ? withMinimalCauses(trace, finding) : finding,
         ]),
     );
     return {
       trace,
-      events: this.events,
+      events: this.eventCount,
       findings: [...reportedFindings.values()],
       first: reportedFindings.get(findings[0]!),
       consequence: undefined,
@@ -156,12 +156,12 @@ export class WholeChecker {
       })),
       extent: this.extentOf(unresolved),
       gaps: [],
-      inferredKinds: ['promise', 'accept', 'accepted'].filter((kind) => !kinds.has(kind)),
+      inferredKinds: ['promise', 'accept', 'accepted'].filter((kind) => !seenKinds.has(kind)),
       lacking: notTested
         .map((rule) => ({
           rule,
-          kinds: kinds.has(ASKED_BY[rule] ?? '')
-            ? NEEDS[rule]!.filter((kind) => !kinds.has(kind))
+          kinds: seenKinds.has(EXERCISING_KIND[rule] ?? '')
+            ? REQUIRED_KINDS[rule]!.filter((kind) => !seenKinds.has(kind))
             : [],
         }))
         .filter((entry) => entry.kinds.length > 0),
@@ -175,18 +175,18 @@ export class WholeChecker {
 
   /** Counts log entries, from the shortest log that any node starts with. */
   private extentOf(unresolved: Analysis['unresolved']): NonNullable<Analysis['extent']> {
-    const { survey, latestSlot } = this.context.spots;
+    const { survey, latestSlot } = this.context.blindSpots;
     const firstEntry = Math.min(
       latestSlot,
       ...[...survey.nodes.values()].map(({ start }) => start.firstSlot ?? Infinity),
     );
     const hasExcused = unresolved.some(({ resolution }) => resolution.excuse === 'early-slot');
-    const total = Math.max(this.longest, latestSlot) - firstEntry + 1;
+    const total = Math.max(this.longestLogLength, latestSlot) - firstEntry + 1;
     return { excused: hasExcused ? latestSlot - firstEntry + 1 : 0, total };
   }
 }
 
 function toPublicFinding(finding: Finding): Finding {
-  const { lacks: _, ...rest } = finding as WholeFinding;
+  const { missingKinds: _, ...rest } = finding as WholeLogFinding;
   return rest;
 }

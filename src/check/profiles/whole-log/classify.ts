@@ -7,17 +7,17 @@
  * leader, which fixes their logs again.
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
-import { begins } from '../../../../model/whole-log/whole.js';
+import { isLogPrefixOf } from '../../../../model/whole-log/whole.js';
 import type { TracedEvent } from '../../../trace/trace.js';
-import type { Unresolved } from '../../types/analysis.js';
+import type { UnresolvedFinding } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
-import { resolve } from '../../evidence/resolution.js';
+import { resolveFinding } from '../../evidence/resolution.js';
 import type { BlindSpot } from '../../evidence/types.js';
-import type { WholeBench, WholeFinding } from './bench.js';
-import { missingFor, VoteProgress } from './missing.js';
-import type { Reign } from './reigns.js';
-import { parting } from './shared-log.js';
+import type { WholeLogCheckerState, WholeLogFinding } from './bench.js';
+import { describeMissingEvents, VoteProgress } from './missing.js';
+import type { BallotState } from './reigns.js';
+import { toComparableLogs } from './shared-log.js';
 
 /** The rules that require earlier events of other nodes. */
 const PREREQUISITE_RULES: ReadonlySet<string> = new Set([
@@ -51,35 +51,35 @@ const PROVISIONAL_BLIND_SPOTS: ReadonlySet<BlindSpot['kind']> = new Set([
   'open-end',
 ]);
 
-type UnresolvedWholeLogFinding = Unresolved & { readonly finding: WholeFinding };
+type UnresolvedWholeLogFinding = UnresolvedFinding & { readonly finding: WholeLogFinding };
 
-export class WholeClassifier {
+export class WholeLogClassifier {
   /** The first unresolved finding of each rule and resolution. */
   private readonly groups = new Map<string, UnresolvedWholeLogFinding>();
   /**
    * For each finding that is definite so far, a function that classifies it against the final blind
    * spots.
    */
-  private readonly retries = new Map<WholeFinding, () => Resolution | undefined>();
+  private readonly retries = new Map<WholeLogFinding, () => Resolution | undefined>();
   /** The blind spots, other than open starts, that may have held events since the logs were last fixed. */
-  private readonly passed = new Map<string, BlindSpot>();
+  private readonly pendingBlindSpots = new Map<string, BlindSpot>();
   /** The nodes that have not voted for a leader's whole log since their last gap. */
-  private readonly interrupted = new Set<string>();
+  private readonly nodesAfterGap = new Set<string>();
   private wereLogsFixed = false;
   private readonly progress = new VoteProgress();
-  private readonly firstAccepts = new Map<Reign, TracedEvent>();
-  private readonly prepares = new Map<Reign, TracedEvent>();
+  private readonly firstAccepts = new Map<BallotState, TracedEvent>();
+  private readonly prepares = new Map<BallotState, TracedEvent>();
 
   /** `lastLines` gives each node's last line, if the full trace is known in advance. */
   constructor(
-    private readonly bench: WholeBench,
-    private readonly spots: BlindSpots,
+    private readonly checkerState: WholeLogCheckerState,
+    private readonly blindSpots: BlindSpots,
     private readonly lastLines: ReadonlyMap<string, number> | undefined,
   ) {}
 
   /** Returns true and records the finding if it is unresolved. */
-  take(finding: WholeFinding, traced: TracedEvent, counted: AcceptorSet): boolean {
-    if (!this.spots.mayExist) return false;
+  classify(finding: WholeLogFinding, traced: TracedEvent, counted: AcceptorSet): boolean {
+    if (!this.blindSpots.mayExist) return false;
     const retry = this.prerequisiteTest(finding, traced, counted);
     const prerequisiteResolution = retry();
     const isProvisional =
@@ -87,13 +87,13 @@ export class WholeClassifier {
       prerequisiteResolution?.blindSpots.some(({ kind }) => PROVISIONAL_BLIND_SPOTS.has(kind)) ===
         true;
     const resolution =
-      (isProvisional ? undefined : prerequisiteResolution) ?? this.ofContents(finding, traced);
+      (isProvisional ? undefined : prerequisiteResolution) ?? this.resolveByLogContents(finding, traced);
     if (resolution === undefined) {
-      if (this.retries.size <= this.bench.findings.length) this.retries.set(finding, retry);
+      if (this.retries.size <= this.checkerState.findings.length) this.retries.set(finding, retry);
       return false;
     }
-    if (finding.lacks.length === 0) this.pass(resolution.blindSpots);
-    const key = JSON.stringify([finding.rule, finding.lacks, resolution]);
+    if (finding.missingKinds.length === 0) this.addPendingBlindSpots(resolution.blindSpots);
+    const key = JSON.stringify([finding.rule, finding.missingKinds, resolution]);
     const first = this.groups.get(key);
     this.groups.set(key, {
       finding: first?.finding ?? finding,
@@ -104,21 +104,21 @@ export class WholeClassifier {
   }
 
   private prerequisiteTest(
-    { rule }: WholeFinding,
+    { rule }: WholeLogFinding,
     traced: TracedEvent,
     counted: AcceptorSet,
   ): () => Resolution | undefined {
     if (!PREREQUISITE_RULES.has(rule)) return () => undefined;
-    const { bench, spots } = this;
-    const ballotState = this.reignOf(traced);
+    const { checkerState, blindSpots } = this;
+    const ballotState = this.ballotStateOf(traced);
     const { kind } = traced.event;
     const nodesWithHigherPromise = new Set(
-      [...bench.nodes]
+      [...checkerState.nodes]
         .filter(([, node]) => node.promised > (ballotState?.ballot ?? Infinity))
         .map(([id]) => id),
     );
     const hasEnded = (node: string): boolean =>
-      (this.lastLines?.get(node) ?? spots.survey.nodes.get(node)?.lastLine ?? 0) < traced.line;
+      (this.lastLines?.get(node) ?? blindSpots.survey.nodes.get(node)?.lastLine ?? 0) < traced.line;
     const situation = {
       counted,
       leader: ballotState?.leader,
@@ -133,124 +133,124 @@ export class WholeClassifier {
       fitsAfterEnd: (node: string) =>
         hasEnded(node) && (kind === 'accepted' || !nodesWithHigherPromise.has(node)),
     };
-    return () => resolve(missingFor(traced, bench.terms, situation), spots);
+    return () => resolveFinding(describeMissingEvents(traced, checkerState.symbols, situation), blindSpots);
   }
 
-  private reignOf({ event }: TracedEvent): Reign | undefined {
+  private ballotStateOf({ event }: TracedEvent): BallotState | undefined {
     return 'ballot' in event
-      ? this.bench.reigns.of(this.bench.terms.rankOf(event.ballot))
+      ? this.checkerState.ballots.of(this.checkerState.symbols.rankOf(event.ballot))
       : undefined;
   }
 
-  private ofContents({ rule }: WholeFinding, { event }: TracedEvent): Resolution | undefined {
+  private resolveByLogContents({ rule }: WholeLogFinding, { event }: TracedEvent): Resolution | undefined {
     if (!LOG_CONTENT_RULES.has(rule)) return undefined;
     const needs = ['accepted'];
     // A node's first report of its log is taken on trust.
     if (rule === 'promise-reports-log' && this.isLogUnknown(event.at))
-      return { needs, blindSpots: [this.spots.describeOpenStart(event.at)], excuse: 'early-slot' };
-    const blindSpots = this.doubts();
+      return { needs, blindSpots: [this.blindSpots.describeOpenStart(event.at)], excuse: 'early-slot' };
+    const blindSpots = this.relevantBlindSpots();
     return blindSpots.length === 0 ? undefined : { needs, blindSpots };
   }
 
   /** Returns true for a node with an open start, until an event reveals its log. */
   isLogUnknown(node: string): boolean {
-    return this.hasUnknownStart(node) && this.bench.node(node).log.length === 0;
+    return this.hasUnknownStart(node) && this.checkerState.node(node).log.length === 0;
   }
 
   private hasUnknownStart(node: string): boolean {
-    const isDeclared = (this.bench.nodes.get(node)?.begun.length ?? 0) > 0;
-    return !this.wereLogsFixed && !isDeclared && this.spots.openStartOf(node) !== undefined;
+    const isDeclared = (this.checkerState.nodes.get(node)?.initialLog.length ?? 0) > 0;
+    return !this.wereLogsFixed && !isDeclared && this.blindSpots.openStartOf(node) !== undefined;
   }
 
   /** Returns the blind spots that may have made the derived logs wrong. */
-  private doubts(): BlindSpot[] {
-    if (this.spots.isLossy) return [{ kind: 'lossy' }];
-    const nodesWithUnknownStart = this.bench.terms.acceptors.filter((node) =>
+  private relevantBlindSpots(): BlindSpot[] {
+    if (this.blindSpots.isLossy) return [{ kind: 'lossy' }];
+    const nodesWithUnknownStart = this.checkerState.symbols.acceptors.filter((node) =>
       this.hasUnknownStart(node),
     );
     return [
-      ...nodesWithUnknownStart.map((node) => this.spots.describeOpenStart(node)),
-      ...this.passed.values(),
+      ...nodesWithUnknownStart.map((node) => this.blindSpots.describeOpenStart(node)),
+      ...this.pendingBlindSpots.values(),
     ];
   }
 
-  get hasDoubts(): boolean {
-    return this.spots.mayExist && this.doubts().length > 0;
+  get areLogsUncertain(): boolean {
+    return this.blindSpots.mayExist && this.relevantBlindSpots().length > 0;
   }
 
-  private pass(newBlindSpots: readonly BlindSpot[]): void {
+  private addPendingBlindSpots(newBlindSpots: readonly BlindSpot[]): void {
     for (const spot of newBlindSpots) {
       const isListed = spot.kind === 'open-start' && this.hasUnknownStart(spot.node);
-      if (!isListed) this.passed.set(`${spot.kind} ${'node' in spot ? spot.node : ''}`, spot);
+      if (!isListed) this.pendingBlindSpots.set(`${spot.kind} ${'node' in spot ? spot.node : ''}`, spot);
     }
   }
 
   /** Updates the classifier's state. Call it after each event has been checked. */
-  after(traced: TracedEvent): void {
+  afterEvent(traced: TracedEvent): void {
     const { event } = traced;
-    this.progress.see(event);
+    this.progress.record(event);
     if (event.kind === 'lost') {
-      this.pass(this.spots.describeGaps(event.at));
-      this.interrupted.add(event.at);
+      this.addPendingBlindSpots(this.blindSpots.describeGaps(event.at));
+      this.nodesAfterGap.add(event.at);
     }
-    if (event.kind === 'prepare' && !this.prepares.has(this.reignOf(traced)!))
-      this.prepares.set(this.reignOf(traced)!, traced);
-    if (event.kind === 'accept' && !this.firstAccepts.has(this.reignOf(traced)!))
-      this.begin(this.reignOf(traced)!, traced);
-    if (event.kind !== 'accepted' || (this.wereLogsFixed && this.passed.size === 0)) return;
-    const ballotState = this.reignOf(traced)!;
-    if (Number(event.upto) >= (ballotState.log?.length ?? 0)) this.interrupted.delete(event.at);
+    if (event.kind === 'prepare' && !this.prepares.has(this.ballotStateOf(traced)!))
+      this.prepares.set(this.ballotStateOf(traced)!, traced);
+    if (event.kind === 'accept' && !this.firstAccepts.has(this.ballotStateOf(traced)!))
+      this.recordFirstAccept(this.ballotStateOf(traced)!, traced);
+    if (event.kind !== 'accepted' || (this.wereLogsFixed && this.pendingBlindSpots.size === 0)) return;
+    const ballotState = this.ballotStateOf(traced)!;
+    if (Number(event.upto) >= (ballotState.log?.length ?? 0)) this.nodesAfterGap.delete(event.at);
     if (!this.fixesLogs(ballotState)) return;
     this.wereLogsFixed = true;
-    this.passed.clear();
+    this.pendingBlindSpots.clear();
   }
 
-  private begin(ballotState: Reign, traced: TracedEvent): void {
+  private recordFirstAccept(ballotState: BallotState, traced: TracedEvent): void {
     this.firstAccepts.set(ballotState, traced);
-    const { terms } = this.bench;
-    if (terms.stamp === 'entry' || 'last' in traced.event || !this.spots.mayExist) return;
+    const { symbols } = this.checkerState;
+    if (symbols.stamp === 'entry' || 'last' in traced.event || !this.blindSpots.mayExist) return;
     // The leader does not say which log it adopted, and an unlogged promise may have reported a better one.
     const promised = new Set([...ballotState.promises.values()].map(({ node }) => node));
     const hasEnded = (node: string): boolean =>
       (this.lastLines?.get(node) ?? Infinity) < traced.line;
-    for (const node of terms.acceptors.filter(
+    for (const node of symbols.acceptors.filter(
       (id) => id !== traced.event.at && !promised.has(id),
     )) {
-      if (this.lastLines !== undefined && this.spots.isAbsent(node))
-        this.pass([{ kind: 'absent-member', node }]);
-      else if (hasEnded(node) && this.spots.hasOpenEnd(node))
-        this.pass([{ kind: 'open-end', node }]);
+      if (this.lastLines !== undefined && this.blindSpots.isAbsent(node))
+        this.addPendingBlindSpots([{ kind: 'absent-member', node }]);
+      else if (hasEnded(node) && this.blindSpots.hasOpenEnd(node))
+        this.addPendingBlindSpots([{ kind: 'open-end', node }]);
     }
   }
 
-  private fixesLogs(ballotState: Reign): boolean {
-    const { terms, nodes, chosen, said } = this.bench;
+  private fixesLogs(ballotState: BallotState): boolean {
+    const { symbols, nodes, chosen, believedChosen } = this.checkerState;
     const first = this.firstAccepts.get(ballotState)?.event;
     if (first?.kind !== 'accept' || ballotState.log === undefined) return false;
     const hasNewEntries = (id: string): boolean =>
-      !this.interrupted.has(id) &&
-      nodes.get(id)?.follows === ballotState.ballot &&
+      !this.nodesAfterGap.has(id) &&
+      nodes.get(id)?.followedBallot === ballotState.ballot &&
       (ballotState.votes.get(id) ?? 0) > Number(first.upto);
     return (
-      terms.acceptors.every(hasNewEntries) &&
-      [chosen, said].every(({ log }) => begins(...parting(log, ballotState.log!)))
+      symbols.acceptors.every(hasNewEntries) &&
+      [chosen, believedChosen].every(({ log }) => isLogPrefixOf(...toComparableLogs(log, ballotState.log!)))
     );
   }
 
   /** Classifies the findings that were definite when they arose against the final blind spots. */
-  finish(findings: readonly WholeFinding[]): {
-    definite: WholeFinding[];
-    unresolved: Unresolved[];
+  finish(findings: readonly WholeLogFinding[]): {
+    definite: WholeLogFinding[];
+    unresolved: UnresolvedFinding[];
   } {
-    const { kinds } = this.bench;
-    const unresolved: Unresolved[] = [...this.groups.values()].filter(
-      ({ finding: { lacks } }) => lacks.length === 0 || lacks.some((kind) => kinds.has(kind)),
+    const { seenKinds } = this.checkerState;
+    const unresolved: UnresolvedFinding[] = [...this.groups.values()].filter(
+      ({ finding: { missingKinds } }) => missingKinds.length === 0 || missingKinds.some((kind) => seenKinds.has(kind)),
     );
-    const definite: WholeFinding[] = [];
+    const definite: WholeLogFinding[] = [];
     let inheritedResolution: Resolution | undefined;
     for (const finding of findings) {
       const comparesContents =
-        LOG_CONTENT_RULES.has(finding.rule) && !this.bench.definite.has(finding);
+        LOG_CONTENT_RULES.has(finding.rule) && !this.checkerState.definiteFindings.has(finding);
       const resolution =
         this.retries.get(finding)?.() ?? (comparesContents ? inheritedResolution : undefined);
       if (resolution === undefined) definite.push(finding);

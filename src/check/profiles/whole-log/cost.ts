@@ -2,24 +2,24 @@
  * Determines the safety impact of a whole-log violation, assuming that all nodes behave correctly
  * from then on.
  */
-import { isSecure } from '../../../../model/whole-log/secure.js';
+import { holdsInductiveInvariant } from '../../../../model/whole-log/secure.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import type { Explorations, WholeCost } from '../../types/result.js';
-import { MAX_CONSEQUENCES } from '../../types/result.js';
-import type { WholeBench } from './bench.js';
-import { momentOf, MOST_BALLOTS } from './moment.js';
-import { disagrees, findDisagreement } from './search.js';
+import type { ImpactSearchBudget, WholeLogImpact } from '../../types/result.js';
+import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../types/result.js';
+import type { WholeLogCheckerState } from './bench.js';
+import { takeSnapshot, MAX_ACTIVE_BALLOTS } from './moment.js';
+import { hasDisagreement, findDisagreement } from './search.js';
 
 const MAX_ACCEPTORS = 9;
 /** The number of elections and quorum votes that the search may try. */
 const MAX_MACRO_STEPS = 3000;
 
-export function costAt(
-  checkerState: WholeBench,
+export function findImpactAt(
+  checkerState: WholeLogCheckerState,
   event: TraceEvent,
-  impactBudget: Explorations,
-): WholeCost {
-  const { acceptors, rankOf } = checkerState.terms;
+  impactBudget: ImpactSearchBudget,
+): WholeLogImpact {
+  const { acceptors, rankOf } = checkerState.symbols;
 
   if (acceptors.length > MAX_ACCEPTORS)
     return {
@@ -27,19 +27,19 @@ export function costAt(
       reason: `${acceptors.length} acceptors are more than is explored (${MAX_ACCEPTORS})`,
     };
   const { ballot } = event as { readonly ballot?: BallotToken };
-  const snapshot = momentOf(checkerState, ballot === undefined ? undefined : rankOf(ballot));
+  const snapshot = takeSnapshot(checkerState, ballot === undefined ? undefined : rankOf(ballot));
   if (snapshot === null)
-    return { kind: 'unknown', reason: `more than ${MOST_BALLOTS} ballots are under way at once` };
-  const { rules, state, open, names } = snapshot;
-  if (disagrees(rules, state))
+    return { kind: 'unknown', reason: `more than ${MAX_ACTIVE_BALLOTS} ballots are under way at once` };
+  const { rules, state, openBallots, names } = snapshot;
+  if (hasDisagreement(rules, state))
     return { kind: 'disagreement', run: { start: state, transitions: [] }, rules, names };
-  if (isSecure(rules, state)) return { kind: 'none' };
+  if (holdsInductiveInvariant(rules, state)) return { kind: 'none' };
   if (impactBudget.left-- <= 0)
     return {
       kind: 'unknown',
-      reason: `only the first ${MAX_CONSEQUENCES} wrong lines that may cost something are explored`,
+      reason: `only the first ${DEFAULT_MAX_IMPACT_SEARCHES} wrong lines that may cost something are explored`,
     };
-  const counterexample = findDisagreement(rules, state, open, MAX_MACRO_STEPS, impactBudget.isLate);
+  const counterexample = findDisagreement(rules, state, openBallots, MAX_MACRO_STEPS, impactBudget.isLate);
   return counterexample === undefined
     ? {
         kind: 'unknown',

@@ -1,15 +1,15 @@
 /** Checks one event of a whole-log trace against the rules in model/whole-log/. */
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import { onAccepted, onPromise, onRestart } from './acceptors.js';
-import type { WholeBench } from './bench.js';
+import type { WholeLogCheckerState } from './bench.js';
 import { onAccept } from './leaders.js';
 import { onChosen, onDecided } from './learners.js';
 
-export function judge(checkerState: WholeBench, event: TraceEvent, line: number): void {
+export function checkWholeLogEvent(checkerState: WholeLogCheckerState, event: TraceEvent, line: number): void {
   checkerState.line = line;
-  checkerState.kinds.add(event.kind);
+  checkerState.seenKinds.add(event.kind);
   if (event.kind === 'prepare' || event.kind === 'promise' || event.kind === 'accept')
-    checkerState.lowest = Math.min(checkerState.lowest, checkerState.terms.rankOf(event.ballot));
+    checkerState.lowestBallot = Math.min(checkerState.lowestBallot, checkerState.symbols.rankOf(event.ballot));
   switch (event.kind) {
     case 'promise':
       onPromise(checkerState, event);

@@ -2,7 +2,7 @@
 import {
   adoptsMostUpToDate,
   compareEnds,
-  inCommon,
+  commonPrefixLength,
   leaderHasChosen,
   leaderHasQuorum,
   leaderOnlyAppends,
@@ -11,29 +11,29 @@ import {
 import type { LogEnd } from '../../../../model/whole-log/whole.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 import type { AcceptEvent } from '../../../trace/wire/wire.js';
-import type { Node, WholeBench } from './bench.js';
-import type { Heard, Reign } from './reigns.js';
-import { cut, endIn, parting } from './shared-log.js';
+import type { NodeState, WholeLogCheckerState } from './bench.js';
+import type { ReceivedPromise, BallotState } from './reigns.js';
+import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
 import type { SharedLog } from './shared-log.js';
 import { checkLeaderLength } from './lengths.js';
 
-export function onAccept(checkerState: WholeBench, event: AcceptEvent): void {
-  const { reigns, logs, terms } = checkerState;
-  const ballotState = reigns.of(terms.rankOf(event.ballot));
+export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent): void {
+  const { ballots, logs, symbols } = checkerState;
+  const ballotState = ballots.of(symbols.rankOf(event.ballot));
   const node = checkerState.node(event.at);
   const upto = Number(event.upto);
   if (
-    !checkerState.require(
+    !checkerState.checkRule(
       oneLeaderPerBallot,
       { node: event.at, leader: ballotState.leader },
       event,
       () => ({
-        expected: `${ballotState.leader ?? 'one node'} as the leader of ${checkerState.ballot(ballotState.ballot)}`,
+        expected: `${ballotState.leader ?? 'one node'} as the leader of ${checkerState.formatBallot(ballotState.ballot)}`,
         got: 'another one',
       }),
     )
   ) {
-    ballotState.twin ??= {
+    ballotState.rivalLog ??= {
       ...logs.ledBy(ballotState.ballot, node.log, 1),
       length: Math.max(upto, node.log.length),
     };
@@ -43,16 +43,16 @@ export function onAccept(checkerState: WholeBench, event: AcceptEvent): void {
   ballotState.leader ??= event.at;
   const { length } = ballotState.log!;
   if (
-    !checkerState.require(leaderOnlyAppends, { upto, length }, event, () => ({
+    !checkerState.checkRule(leaderOnlyAppends, { upto, length }, event, () => ({
       expected: `a log of at least ${length}`,
       got: `one of ${upto}`,
     }))
   )
-    ballotState.twin ??= logs.ledBy(ballotState.ballot, cut(ballotState.log!, upto), 1);
+    ballotState.rivalLog ??= logs.ledBy(ballotState.ballot, logPrefix(ballotState.log!, upto), 1);
   if (upto > length) ballotState.log = { ...ballotState.log!, length: upto };
   // The leader has written the entries, but they count as its vote only once it logs one.
   node.log = ballotState.log!;
-  node.follows = ballotState.ballot;
+  node.followedBallot = ballotState.ballot;
 }
 
 /** The report of a node with an empty log. */
@@ -60,29 +60,29 @@ const EMPTY_REPORT = { last: { ballot: NO_BALLOT, length: 0 } };
 
 /** Checks a leader's first `accept`: its quorum of promises and the log that it adopts. */
 function checkFirstAccept(
-  checkerState: WholeBench,
+  checkerState: WholeLogCheckerState,
   event: AcceptEvent,
-  ballotState: Reign,
-  node: Node,
+  ballotState: BallotState,
+  node: NodeState,
 ): void {
   const {
-    reigns,
-    terms: { stamp, endOf },
+    ballots,
+    symbols: { stamp, endOf },
   } = checkerState;
   const { ballot } = ballotState;
   if (checkerState.isLogUnknown(event.at))
-    node.log = cut(bestKnownLog(checkerState, ballotState), Number(event.upto));
+    node.log = logPrefix(bestKnownLog(checkerState, ballotState), Number(event.upto));
   const isEmpty = event.last !== undefined && Number(event.last[1]) === 0;
-  const ownPromise: Heard = {
+  const ownPromise: ReceivedPromise = {
     node: event.at,
     to: event.at,
-    last: endIn(node.log, stamp),
+    last: endOfSharedLog(node.log, stamp),
     log: node.log,
   };
   const usablePromises = promisesUsableBy(checkerState, event, ballotState, ownPromise);
   const bestReport = [ownPromise, ...usablePromises]
     .filter(({ last }) => !isEmpty || last.length === 0)
-    .reduce<Pick<Heard, 'last'>>(
+    .reduce<Pick<ReceivedPromise, 'last'>>(
       (best, promise) => (compareEnds(promise.last, best.last) > 0 ? promise : best),
       isEmpty ? EMPTY_REPORT : ownPromise,
     );
@@ -92,44 +92,44 @@ function checkFirstAccept(
       : stamp === 'entry' && !isEmpty
         ? ownPromise.last
         : bestReport.last;
-  const description = `the first accept of ${checkerState.ballot(ballot)}`;
+  const description = `the first accept of ${checkerState.formatBallot(ballot)}`;
   if (needsNoPromises(checkerState, ballotState)) {
-    if (checkerState.startsAtFirstBallot()) checkerState.born = ballot;
-    for (const id of checkerState.terms.acceptors)
-      checkerState.node(id).promised = Math.max(checkerState.node(id).promised, checkerState.born);
+    if (checkerState.startsAtFirstBallot()) checkerState.initialBallot = ballot;
+    for (const id of checkerState.symbols.acceptors)
+      checkerState.node(id).promised = Math.max(checkerState.node(id).promised, checkerState.initialBallot);
   } else checkElection(checkerState, event, usablePromises, adopted, description);
-  const chosenBefore = reigns.chosenBelow(ballot);
+  const chosenBefore = ballots.chosenBelow(ballot);
   const adoptedLog =
     [ownPromise, ...usablePromises].find((promise) => compareEnds(promise.last, adopted) === 0)
-      ?.log ?? checkerState.logNamed(adopted, node.log);
+      ?.log ?? checkerState.logEndingAt(adopted, node.log);
   const dropsChosen = Number(event.upto) < (chosenBefore?.log.length ?? 0);
   const log = checkerState.logs.ledBy(
     ballot,
-    dropsChosen ? cut(adoptedLog, Number(event.upto)) : adoptedLog,
+    dropsChosen ? logPrefix(adoptedLog, Number(event.upto)) : adoptedLog,
   );
   if (chosenBefore !== undefined) {
-    const [chosen, leaderLog] = parting(chosenBefore.log, log);
-    checkerState.require(leaderHasChosen, { log: leaderLog, chosen }, event, () => ({
+    const [chosen, leaderLog] = toComparableLogs(chosenBefore.log, log);
+    checkerState.checkRule(leaderHasChosen, { log: leaderLog, chosen }, event, () => ({
       expected: 'a log with all that is chosen',
       got: description,
       because: [chosenBefore.line],
     }));
   }
   checkLeaderLength(checkerState, event);
-  reigns.begin(ballotState, event.at, log);
-  node.voted = cut(node.voted, inCommon(...parting(node.voted, log)));
+  ballots.startLeader(ballotState, event.at, log);
+  node.votedPrefix = logPrefix(node.votedPrefix, commonPrefixLength(...toComparableLogs(node.votedPrefix, log)));
 }
 
 /** Checks that a quorum promised the leader, and that it adopted the best log they reported. */
 function checkElection(
-  checkerState: WholeBench,
+  checkerState: WholeLogCheckerState,
   event: AcceptEvent,
-  usablePromises: readonly Heard[],
+  usablePromises: readonly ReceivedPromise[],
   adopted: LogEnd,
   description: string,
 ): void {
   const election = {
-    quorums: checkerState.terms.quorums.phase1,
+    quorums: checkerState.symbols.quorums.phase1,
     adopted,
     promised: checkerState.setOf(usablePromises.map((promise) => promise.node)),
     notAhead: checkerState.setOf(
@@ -139,13 +139,13 @@ function checkElection(
     ),
   };
   if (
-    checkerState.require(leaderHasQuorum, election, event, () => ({
+    checkerState.checkRule(leaderHasQuorum, election, event, () => ({
       expected: 'promises of a quorum before it',
       counted: election.promised,
       got: description,
     }))
   ) {
-    checkerState.require(adoptsMostUpToDate, election, event, () => ({
+    checkerState.checkRule(adoptsMostUpToDate, election, event, () => ({
       expected: 'the most up-to-date log that was reported',
       counted: election.notAhead,
       got: `${description}, which goes on from another one`,
@@ -157,29 +157,29 @@ function checkElection(
  * Returns true if the ballot needs no promises, because it is the lowest and no node can have voted
  * below it.
  */
-const needsNoPromises = ({ lowest, terms }: WholeBench, { ballot, promises }: Reign): boolean =>
-  promises.size === 0 && ballot <= lowest && !terms.isComplete('promise');
+const needsNoPromises = ({ lowestBallot, symbols }: WholeLogCheckerState, { ballot, promises }: BallotState): boolean =>
+  promises.size === 0 && ballot <= lowestBallot && !symbols.isComplete('promise');
 
 /**
  * Returns the promises that a leader may use. A leader implicitly promises its own ballot, unless
  * it has promised a higher ballot or another leader.
  */
 function promisesUsableBy(
-  checkerState: WholeBench,
+  checkerState: WholeLogCheckerState,
   { at, quorum }: AcceptEvent,
-  { ballot, promises }: Reign,
-  ownPromise: Heard,
-): Heard[] {
+  { ballot, promises }: BallotState,
+  ownPromise: ReceivedPromise,
+): ReceivedPromise[] {
   const usablePromises = [...promises.values()].filter(
     ({ node, to }) => (to === '' || to === at) && (quorum?.includes(node) ?? true),
   );
   const node = checkerState.node(at);
   const hasPromisedAnother =
-    node.gave.ballot === ballot && node.gave.to !== at && node.gave.to !== '';
+    node.lastPromise.ballot === ballot && node.lastPromise.to !== at && node.lastPromise.to !== '';
   if (!checkerState.isAcceptor(at) || node.promised > ballot || hasPromisedAnother)
     return usablePromises;
   node.promised = ballot;
-  node.gave = { ballot, to: at };
+  node.lastPromise = { ballot, to: at };
   return usablePromises.some((promise) => promise.node === at)
     ? usablePromises
     : [...usablePromises, ownPromise];
@@ -187,30 +187,30 @@ function promisesUsableBy(
 
 /** Returns the most up-to-date log that a ballot's leader must know of. */
 function bestKnownLog(
-  { terms: { stamp }, logs, reigns, said }: WholeBench,
-  ballotState: Reign,
+  { symbols: { stamp }, logs, ballots, believedChosen }: WholeLogCheckerState,
+  ballotState: BallotState,
 ): SharedLog {
   const reportedLogs = [...ballotState.promises.values()].map(({ log }) => log);
-  const decidedLogs = endIn(said.log, stamp).ballot < ballotState.ballot ? [said.log] : [];
+  const decidedLogs = endOfSharedLog(believedChosen.log, stamp).ballot < ballotState.ballot ? [believedChosen.log] : [];
   return [
     ...reportedLogs,
-    reigns.chosenBelow(ballotState.ballot)?.log ?? logs.empty,
+    ballots.chosenBelow(ballotState.ballot)?.log ?? logs.empty,
     ...decidedLogs,
   ].reduce((best, candidate) =>
-    compareEnds(endIn(candidate, stamp), endIn(best, stamp)) > 0 ? candidate : best,
+    compareEnds(endOfSharedLog(candidate, stamp), endOfSharedLog(best, stamp)) > 0 ? candidate : best,
   );
 }
 
 /** Infers a leader's log from a vote, where its `accept` is not logged. */
-export function suppose(checkerState: WholeBench, ballotState: Reign, upto: number): void {
-  const { terms, nodes, logs, reigns, kinds } = checkerState;
+export function inferLeaderLog(checkerState: WholeLogCheckerState, ballotState: BallotState, upto: number): void {
+  const { symbols, nodes, logs, ballots, seenKinds } = checkerState;
   if (ballotState.log === undefined) {
     const leader = [...ballotState.promises.values()].find(({ to }) => to !== '')?.to;
     // If leaders do log their messages, this leader's are in a blind spot, and its latest votes may
     // be too.
     const leaderLog =
-      terms.stamp === 'entry' && !kinds.has('accept') ? nodes.get(leader ?? '')?.log : undefined;
-    reigns.begin(
+      symbols.stamp === 'entry' && !seenKinds.has('accept') ? nodes.get(leader ?? '')?.log : undefined;
+    ballots.startLeader(
       ballotState,
       leader,
       logs.ledBy(ballotState.ballot, leaderLog ?? bestKnownLog(checkerState, ballotState)),

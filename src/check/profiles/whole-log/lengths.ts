@@ -4,14 +4,14 @@
  */
 import { leaderHasChosen } from '../../../../model/whole-log/whole.js';
 import type { AcceptEvent, ChosenEvent } from '../../../trace/wire/wire.js';
-import type { LoggedLength, WholeBench } from './bench.js';
+import type { LoggedLength, WholeLogCheckerState } from './bench.js';
 
 /**
  * Compares a new leader's log length with the longest chosen log. Call it for the leader's first
  * `accept`.
  */
-export function checkLeaderLength(checkerState: WholeBench, event: AcceptEvent): void {
-  const ballot = checkerState.terms.rankOf(event.ballot);
+export function checkLeaderLength(checkerState: WholeLogCheckerState, event: AcceptEvent): void {
+  const ballot = checkerState.symbols.rankOf(event.ballot);
   const leader = { ballot, length: Number(event.upto), line: checkerState.line };
   if (ballot > (checkerState.latestLeader?.ballot ?? -Infinity)) checkerState.latestLeader = leader;
   compareLengths(checkerState, event, checkerState.longestChosen, leader);
@@ -22,7 +22,7 @@ export function checkLeaderLength(checkerState: WholeBench, event: AcceptEvent):
  * itself valid.
  */
 export function checkChosenLength(
-  checkerState: WholeBench,
+  checkerState: WholeLogCheckerState,
   event: ChosenEvent,
   ballot: number,
 ): void {
@@ -33,7 +33,7 @@ export function checkChosenLength(
 }
 
 function compareLengths(
-  checkerState: WholeBench,
+  checkerState: WholeLogCheckerState,
   event: AcceptEvent | ChosenEvent,
   chosen: LoggedLength | undefined,
   leader: LoggedLength | undefined,
@@ -45,16 +45,16 @@ function compareLengths(
     ({ rule, line }) => rule === 'leader-has-chosen' && line >= Math.min(chosen.line, leader.line),
   );
   if (existingFinding !== undefined) {
-    checkerState.definite.add(existingFinding);
+    checkerState.definiteFindings.add(existingFinding);
     return;
   }
   const context = {
     log: { runs: [], length: leader.length },
     chosen: { runs: [], length: chosen.length },
   };
-  checkerState.require(leaderHasChosen, context, event, () => ({
-    expected: `a log with the ${chosen.length} entries chosen in ${checkerState.ballot(chosen.ballot)}`,
-    got: `a log of ${leader.length} entries in ${checkerState.ballot(leader.ballot)}`,
+  checkerState.checkRule(leaderHasChosen, context, event, () => ({
+    expected: `a log with the ${chosen.length} entries chosen in ${checkerState.formatBallot(chosen.ballot)}`,
+    got: `a log of ${leader.length} entries in ${checkerState.formatBallot(leader.ballot)}`,
     because: [chosen.line, leader.line],
     isDefinite: true,
   }));

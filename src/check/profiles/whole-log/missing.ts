@@ -3,8 +3,8 @@ import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
-import type { Candidate, MissingEvents } from '../../evidence/resolution.js';
-import type { WholeTerms } from './terms.js';
+import type { CandidateNode, MissingEvents } from '../../evidence/resolution.js';
+import type { WholeLogSymbols } from './terms.js';
 
 /**
  * A vote covers all entries up to its length, so a node's votes grow with its log. Only answers to
@@ -16,7 +16,7 @@ const MAX_STALE_VOTES = 16;
 export class VoteProgress {
   private readonly nodes = new Map<string, { upto: number; increases: number }>();
 
-  see(event: TraceEvent): void {
+  record(event: TraceEvent): void {
     if (event.kind !== 'accepted') return;
     const { upto, increases } = this.nodes.get(event.at) ?? { upto: 0, increases: 0 };
     if (increases <= MAX_STALE_VOTES && Number(event.upto) > upto)
@@ -34,7 +34,7 @@ export class VoteProgress {
 }
 
 /** The checker's knowledge at the time when an event arrives. */
-export interface Situation {
+export interface EventSituation {
   /** The acceptors whose promises or votes already count. */
   readonly counted: AcceptorSet;
   /** The leader of the event's ballot, if it is known, and whether it has logged an `accept` yet. */
@@ -62,10 +62,10 @@ const anyNodeSuffices: MissingEvents['suffices'] = (nodes, withUnknownMember) =>
  * Returns the events that may be missing: the promises for an `accept`, the proposal for a vote, or
  * the votes for a decision.
  */
-export function missingFor(
+export function describeMissingEvents(
   before: TracedEvent,
-  symbols: WholeTerms,
-  situation: Situation,
+  symbols: WholeLogSymbols,
+  situation: EventSituation,
 ): MissingEvents[] {
   const { acceptors, header } = symbols;
   const { counted, promised, leader, hasLed, caughtUp, after, fitsAfterEnd } = situation;
@@ -76,7 +76,7 @@ export function missingFor(
   };
   const sharedFields = { ballot, slot: Number(upto), before, after };
   const needsVotes = before.event.kind === 'chosen' || before.event.kind === 'decided';
-  const candidatesAt = (nodes: readonly string[], mayPrecedeStart = true): Candidate[] =>
+  const candidatesAt = (nodes: readonly string[], mayPrecedeStart = true): CandidateNode[] =>
     nodes.map((node) => ({
       node,
       fitsBeforeStart: mayPrecedeStart && !(needsVotes && caughtUp.has(node)),

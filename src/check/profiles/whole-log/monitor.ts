@@ -5,7 +5,7 @@
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { CheckContext, Diagnosis, Monitor, TraceInfo } from '../../types/profile.js';
-import { WholeChecker } from './checker.js';
+import { WholeLogChecker } from './checker.js';
 
 /**
  * Traces up to this length are kept in full. Of longer ones, at least `CONTEXT_EVENTS` events
@@ -15,45 +15,45 @@ const MAX_KEPT_EVENTS = 20_000;
 const CONTEXT_EVENTS = 100;
 const MAX_VIOLATIONS_WITH_CONTEXT = 20;
 
-export class WholeMonitor implements Monitor {
+export class WholeLogMonitor implements Monitor {
   /** The number of events with a finding. */
-  private wrong = 0;
-  private readonly checker: WholeChecker;
-  private held: TracedEvent[] = [];
-  private recent: TracedEvent[] = [];
+  private violationCount = 0;
+  private readonly checker: WholeLogChecker;
+  private keptEvents: TracedEvent[] = [];
+  private recentEvents: TracedEvent[] = [];
   /** The last line up to which `keptEvents` has no gaps. */
-  private complete = Infinity;
+  private completeUpTo = Infinity;
 
   constructor(context: CheckContext) {
-    this.checker = new WholeChecker(context);
+    this.checker = new WholeLogChecker(context);
   }
 
   push(event: TraceEvent, line: number): boolean {
     const hasFinding = this.checker.feed(event, line);
-    if (hasFinding) this.wrong++;
-    this.hold(event, line, hasFinding);
+    if (hasFinding) this.violationCount++;
+    this.retain(event, line, hasFinding);
     return hasFinding;
   }
 
-  private hold(event: TraceEvent, line: number, hasFinding: boolean): void {
-    if (this.checker.events <= MAX_KEPT_EVENTS) {
-      this.held.push({ event, line });
+  private retain(event: TraceEvent, line: number, hasFinding: boolean): void {
+    if (this.checker.eventCount <= MAX_KEPT_EVENTS) {
+      this.keptEvents.push({ event, line });
       return;
     }
-    if (this.checker.events === MAX_KEPT_EVENTS + 1) {
-      this.complete = this.wrong === 0 ? 0 : this.held.at(-1)!.line;
-      if (this.wrong === 0) this.recent = this.held.splice(0).slice(-CONTEXT_EVENTS);
+    if (this.checker.eventCount === MAX_KEPT_EVENTS + 1) {
+      this.completeUpTo = this.violationCount === 0 ? 0 : this.keptEvents.at(-1)!.line;
+      if (this.violationCount === 0) this.recentEvents = this.keptEvents.splice(0).slice(-CONTEXT_EVENTS);
     }
-    this.recent.push({ event, line });
-    if (hasFinding && this.wrong <= MAX_VIOLATIONS_WITH_CONTEXT)
-      this.held.push(...this.recent.splice(0));
-    if (this.recent.length >= 2 * CONTEXT_EVENTS) this.recent.splice(0, CONTEXT_EVENTS);
+    this.recentEvents.push({ event, line });
+    if (hasFinding && this.violationCount <= MAX_VIOLATIONS_WITH_CONTEXT)
+      this.keptEvents.push(...this.recentEvents.splice(0));
+    if (this.recentEvents.length >= 2 * CONTEXT_EVENTS) this.recentEvents.splice(0, CONTEXT_EVENTS);
   }
 
   diagnose(traceInfo: TraceInfo): Diagnosis {
-    const completeUpTo = traceInfo.events === undefined ? this.complete : Infinity;
+    const completeUpTo = traceInfo.events === undefined ? this.completeUpTo : Infinity;
     return {
-      finish: () => this.checker.analyze({ events: this.held, ...traceInfo }, completeUpTo),
+      finish: () => this.checker.analyze({ events: this.keptEvents, ...traceInfo }, completeUpTo),
     };
   }
 }

@@ -6,13 +6,13 @@
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum, setOf } from '../../../../model/quorum.js';
 import type { Ballot } from '../../../../model/words.js';
-import type { PartEvent, Parts } from '../../../trace/parts.js';
+import type { PartEvent, JoinedParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { AcceptEvent, BallotToken, PromiseEvent } from '../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
-import { resolve } from '../../evidence/resolution.js';
-import { missingFor, VoteProgress } from './missing.js';
-import { WholeTerms } from './terms.js';
+import { resolveFinding } from '../../evidence/resolution.js';
+import { describeMissingEvents, VoteProgress } from './missing.js';
+import { WholeLogSymbols } from './terms.js';
 import type { LogEnd } from '../../../../model/whole-log/whole.js';
 import { compareEnds } from '../../../../model/whole-log/whole.js';
 
@@ -24,14 +24,14 @@ class SentMessages {
   readonly lengths = new Map<Ballot, number>();
   readonly leaders = new Map<Ballot, string>();
   private readonly votes = new Map<Ballot, Map<string, number>>();
-  decided = 0;
+  decidedLength = 0;
   lowestBallot = Infinity;
 
-  constructor(private readonly terms: WholeTerms) {}
+  constructor(private readonly symbols: WholeLogSymbols) {}
 
   setOf(nodes: readonly string[]): AcceptorSet {
     return setOf(
-      nodes.map((node) => this.terms.acceptors.indexOf(node)).filter((index) => index >= 0),
+      nodes.map((node) => this.symbols.acceptors.indexOf(node)).filter((index) => index >= 0),
     );
   }
 
@@ -49,7 +49,7 @@ class SentMessages {
     if (event.kind === 'prepare') this.prepared.add(`${ballot} ${event.at}`);
     if (event.kind === 'promise')
       this.promises.set(ballot, [...(this.promises.get(ballot) ?? []), event]);
-    if (event.kind === 'chosen') this.decided = Math.max(this.decided, upto);
+    if (event.kind === 'chosen') this.decidedLength = Math.max(this.decidedLength, upto);
     if (event.kind === 'accept') {
       this.lengths.set(ballot, Math.max(this.lengths.get(ballot) ?? 0, upto));
       if (!this.leaders.has(ballot)) this.leaders.set(ballot, event.at);
@@ -58,10 +58,10 @@ class SentMessages {
     const votes = this.votes.get(ballot) ?? new Map<string, number>();
     this.votes.set(ballot, votes.set(event.at, Math.max(votes.get(event.at) ?? 0, upto)));
     if (
-      upto > this.decided &&
-      includesQuorum(this.terms.quorums.phase2, this.votersOf(ballot, upto))
+      upto > this.decidedLength &&
+      includesQuorum(this.symbols.quorums.phase2, this.votersOf(ballot, upto))
     )
-      this.decided = upto;
+      this.decidedLength = upto;
   }
 }
 
@@ -87,17 +87,17 @@ const compareCausally = (a: QueuedEvent, b: QueuedEvent): number =>
   KIND_ORDER.indexOf(a.event.kind) - KIND_ORDER.indexOf(b.event.kind);
 
 class WholeLogMerger {
-  private readonly terms: WholeTerms;
+  private readonly symbols: WholeLogSymbols;
   private readonly queues: NodeQueue[];
-  private readonly sent: SentMessages;
-  private readonly all: SentMessages;
+  private readonly sentMessages: SentMessages;
+  private readonly allMessages: SentMessages;
   private readonly progress = new VoteProgress();
 
   constructor(
-    { header, byNode }: Parts,
-    private readonly spots: BlindSpots,
+    { header, byNode }: JoinedParts,
+    private readonly blindSpots: BlindSpots,
   ) {
-    const terms = (this.terms = new WholeTerms(header));
+    const terms = (this.symbols = new WholeLogSymbols(header));
     const toQueuedEvent = (part: PartEvent): QueuedEvent => {
       const { ballot, upto = 0 } = part.event as { ballot?: BallotToken; upto?: number | string };
       return {
@@ -112,9 +112,9 @@ class WholeLogMerger {
       events: events.map(toQueuedEvent),
       next: 0,
     }));
-    this.sent = new SentMessages(terms);
-    this.all = new SentMessages(terms);
-    for (const { events } of this.queues) for (const entry of events) this.all.add(entry);
+    this.sentMessages = new SentMessages(terms);
+    this.allMessages = new SentMessages(terms);
+    for (const { events } of this.queues) for (const entry of events) this.allMessages.add(entry);
   }
 
   *events(): Generator<PartEvent> {
@@ -125,17 +125,17 @@ class WholeLogMerger {
       // ballots.
       pendingQueues.sort((a, b) => (headOf(a).ballot ?? 0) - (headOf(b).ballot ?? 0));
       const queue =
-        pendingQueues.find((entry) => this.isReady(headOf(entry))) ?? this.forced(pendingQueues);
+        pendingQueues.find((entry) => this.isReady(headOf(entry))) ?? this.pickForcedQueue(pendingQueues);
       const head = headOf(queue);
       queue.next += 1;
-      this.sent.add(head);
-      this.progress.see(head.event);
+      this.sentMessages.add(head);
+      this.progress.record(head.event);
       yield head;
     }
   }
 
   /** Returns the acceptors whose promises or votes the event can count. A leader counts itself. */
-  private counted({ event, ballot = 0, upto }: QueuedEvent, messages: SentMessages): AcceptorSet {
+  private countedAcceptors({ event, ballot = 0, upto }: QueuedEvent, messages: SentMessages): AcceptorSet {
     const supporters =
       event.kind === 'accept'
         ? this.supporters(event, ballot, messages)
@@ -153,7 +153,7 @@ class WholeLogMerger {
     const isAhead = ({ last }: PromiseEvent): boolean =>
       adopted !== undefined &&
       last !== undefined &&
-      compareEnds(this.terms.endOf(last), adopted) > 0;
+      compareEnds(this.symbols.endOf(last), adopted) > 0;
     const promises = (messages.promises.get(ballot) ?? []).filter(
       (promise) => (promise.to ?? accept.at) === accept.at && !isAhead(promise),
     );
@@ -165,9 +165,9 @@ class WholeLogMerger {
    * leader's own log.
    */
   private adoptedBy({ at, last }: AcceptEvent, ballot: Ballot): LogEnd | undefined {
-    const ownReport = this.all.promises.get(ballot)?.find((promise) => promise.at === at)?.last;
-    const end = last ?? (this.terms.stamp === 'entry' ? ownReport : undefined);
-    return end && this.terms.endOf(end);
+    const ownReport = this.allMessages.promises.get(ballot)?.find((promise) => promise.at === at)?.last;
+    const end = last ?? (this.symbols.stamp === 'entry' ? ownReport : undefined);
+    return end && this.symbols.endOf(end);
   }
 
   /**
@@ -176,39 +176,39 @@ class WholeLogMerger {
    */
   private isSatisfied(head: QueuedEvent, messages: SentMessages): boolean {
     const { event, ballot = 0, upto } = head;
-    const { all, terms } = this;
+    const { allMessages, symbols } = this;
     switch (event.kind) {
       case 'promise':
         return (
           messages.prepared.has(`${ballot} ${event.to}`) ||
-          !all.prepared.has(`${ballot} ${event.to}`)
+          !allMessages.prepared.has(`${ballot} ${event.to}`)
         );
       case 'accept': {
         const needsNoPromises =
-          !all.kinds.has('promise') || (ballot === all.lowestBallot && !all.promises.has(ballot));
+          !allMessages.kinds.has('promise') || (ballot === allMessages.lowestBallot && !allMessages.promises.has(ballot));
         return (
           needsNoPromises ||
-          this.sent.lengths.has(ballot) ||
-          includesQuorum(terms.quorums.phase1, this.counted(head, messages))
+          this.sentMessages.lengths.has(ballot) ||
+          includesQuorum(symbols.quorums.phase1, this.countedAcceptors(head, messages))
         );
       }
       case 'accepted':
-        return !all.kinds.has('accept') || (messages.lengths.get(ballot) ?? -1) >= upto;
+        return !allMessages.kinds.has('accept') || (messages.lengths.get(ballot) ?? -1) >= upto;
       case 'chosen':
         return (
           head.ballot === undefined ||
-          !all.kinds.has('accepted') ||
-          includesQuorum(terms.quorums.phase2, this.counted(head, messages))
+          !allMessages.kinds.has('accepted') ||
+          includesQuorum(symbols.quorums.phase2, this.countedAcceptors(head, messages))
         );
       case 'decided':
-        return messages.decided >= upto || all.decided === 0;
+        return messages.decidedLength >= upto || allMessages.decidedLength === 0;
       default:
         return true;
     }
   }
 
   private isReady(head: QueuedEvent): boolean {
-    return this.isSatisfied(head, this.sent) && !this.awaitsPromise(head);
+    return this.isSatisfied(head, this.sentMessages) && !this.awaitsPromise(head);
   }
 
   /**
@@ -217,11 +217,11 @@ class WholeLogMerger {
    */
   private awaitsPromise(head: QueuedEvent): boolean {
     const { event, ballot = 0 } = head;
-    if (event.kind !== 'accept' || this.sent.lengths.has(ballot)) return false;
-    const isAmbiguous = this.terms.stamp === 'entry' && this.adoptedBy(event, ballot) === undefined;
+    if (event.kind !== 'accept' || this.sentMessages.lengths.has(ballot)) return false;
+    const isAmbiguous = this.symbols.stamp === 'entry' && this.adoptedBy(event, ballot) === undefined;
     return (
       (event.quorum !== undefined || isAmbiguous) &&
-      this.counted(head, this.sent) !== this.counted(head, this.all)
+      this.countedAcceptors(head, this.sentMessages) !== this.countedAcceptors(head, this.allMessages)
     );
   }
 
@@ -230,9 +230,9 @@ class WholeLogMerger {
    * that would be blamed, because it may unblock the other nodes. On a cycle, the event with the
    * longest log is blamed.
    */
-  private forced(pendingQueues: readonly NodeQueue[]): NodeQueue {
+  private pickForcedQueue(pendingQueues: readonly NodeQueue[]): NodeQueue {
     const sorted = [...pendingQueues].sort((a, b) => compareCausally(headOf(a), headOf(b)));
-    const neverSatisfied = sorted.filter((queue) => !this.isSatisfied(headOf(queue), this.all));
+    const neverSatisfied = sorted.filter((queue) => !this.isSatisfied(headOf(queue), this.allMessages));
     const isUnresolved = (queue: NodeQueue): boolean =>
       this.isUnresolved(headOf(queue), pendingQueues);
     const isVote = (queue: NodeQueue): boolean => headOf(queue).event.kind === 'accepted';
@@ -242,7 +242,7 @@ class WholeLogMerger {
     );
     return (
       neverSatisfied.find(isUnresolved) ??
-      sorted.find((queue) => this.isSatisfied(headOf(queue), this.sent)) ??
+      sorted.find((queue) => this.isSatisfied(headOf(queue), this.sentMessages)) ??
       sorted.find((queue) => !isVote(queue) && isUnresolved(queue)) ??
       neverSatisfied[0] ??
       sorted.find(isUnresolved) ??
@@ -254,23 +254,23 @@ class WholeLogMerger {
 
   private isUnresolved(head: QueuedEvent, pendingQueues: readonly NodeQueue[]): boolean {
     const { ballot = 0 } = head;
-    const missing = missingFor(head, this.terms, {
-      counted: this.counted(head, this.sent),
+    const missing = describeMissingEvents(head, this.symbols, {
+      counted: this.countedAcceptors(head, this.sentMessages),
       promised: new Set(
-        (this.all.promises.get(ballot) ?? [])
+        (this.allMessages.promises.get(ballot) ?? [])
           .filter(({ to }) => to === undefined || to === head.event.at)
           .map(({ at }) => at),
       ),
-      leader: this.all.leaders.get(ballot),
-      hasLed: this.sent.lengths.has(ballot),
+      leader: this.allMessages.leaders.get(ballot),
+      hasLed: this.sentMessages.lengths.has(ballot),
       caughtUp: this.progress.caughtUp(),
       fitsAfterEnd: (node) => !pendingQueues.some((queue) => headOf(queue).event.at === node),
     });
-    return resolve(missing, this.spots) !== undefined;
+    return resolveFinding(missing, this.blindSpots) !== undefined;
   }
 }
 
-export function inOrder(parts: Parts, blindSpots: BlindSpots): Trace {
+export function mergeWholeLogTraces(parts: JoinedParts, blindSpots: BlindSpots): Trace {
   const { header, first, warnings } = parts;
   const ordered = [...new WholeLogMerger(parts, blindSpots).events()];
   return {

@@ -12,32 +12,32 @@
 import { membersOf } from '../../../../model/quorum.js';
 import type { Ballot } from '../../../../model/words.js';
 import type {
-  Reign,
+  BallotLog,
   WholeAction,
-  WholeRules,
+  WholeLogRules,
   WholeState,
-  WholeStep,
+  WholeLogStep,
 } from '../../../../model/whole-log/cluster.js';
 import {
   append,
   chosenLogs,
   lead,
-  logsOfOneLine,
+  areLogsConsistent,
   promise,
   vote,
-  votedIn,
+  votedLengthIn,
 } from '../../../../model/whole-log/cluster.js';
-import { isSecure } from '../../../../model/whole-log/secure.js';
+import { holdsInductiveInvariant } from '../../../../model/whole-log/secure.js';
 import type { ProtocolRun } from '../../../engine/protocol.js';
 
-export type WholeRun = ProtocolRun<WholeState, WholeAction>;
+export type WholeLogRun = ProtocolRun<WholeState, WholeAction>;
 
-export const disagrees = ({ quorums }: WholeRules, state: WholeState): boolean =>
-  !logsOfOneLine([...chosenLogs(state, quorums.phase2), ...(state.believed ?? [])]);
+export const hasDisagreement = ({ quorums }: WholeLogRules, state: WholeState): boolean =>
+  !areLogsConsistent([...chosenLogs(state, quorums.phase2), ...(state.believed ?? [])]);
 
 /** Collects consecutive model steps into one macro step. */
 class MacroStep {
-  readonly steps: WholeStep[] = [];
+  readonly steps: WholeLogStep[] = [];
 
   constructor(private readonly start: WholeState) {}
 
@@ -45,7 +45,7 @@ class MacroStep {
     return this.steps.at(-1)?.next ?? this.start;
   }
 
-  take(step: WholeStep | null): boolean {
+  take(step: WholeLogStep | null): boolean {
     if (step !== null) this.steps.push(step);
     return step !== null;
   }
@@ -54,8 +54,8 @@ class MacroStep {
    * Returns the ballot's leader, after appending an entry if `appends` is set or if it has no entry
    * of its own ballot yet.
    */
-  leaderOf(ballot: Ballot, appends: boolean): Reign {
-    const findLeader = (): Reign => this.state.leaders.find((leader) => leader.ballot === ballot)!;
+  leaderOf(ballot: Ballot, appends: boolean): BallotLog {
+    const findLeader = (): BallotLog => this.state.leaders.find((leader) => leader.ballot === ballot)!;
     const { log } = findLeader();
     if (appends || log.runs.at(-1)!.start === log.length)
       this.take(append(this.state, findLeader()));
@@ -68,11 +68,11 @@ class MacroStep {
  * log, or null if a rule forbids one.
  */
 function electLeader(
-  rules: WholeRules,
+  rules: WholeLogRules,
   start: WholeState,
   ballot: Ballot,
   quorum: readonly number[],
-): WholeStep[] | null {
+): WholeLogStep[] | null {
   const macroStep = new MacroStep(start);
   const hasPromised = (index: number): boolean =>
     macroStep.state.acceptors[index]!.reports.some((report) => report.ballot === ballot);
@@ -93,16 +93,16 @@ function electLeader(
  * one.
  */
 function voteForLeader(
-  rules: WholeRules,
+  rules: WholeLogRules,
   start: WholeState,
   ballot: Ballot,
   voters: readonly number[],
   appends: boolean,
-): WholeStep[] | null {
+): WholeLogStep[] | null {
   const macroStep = new MacroStep(start);
   const leader = macroStep.leaderOf(ballot, appends);
   const hasVoted = (index: number): boolean =>
-    votedIn(macroStep.state.acceptors[index]!, ballot) >= leader.log.length;
+    votedLengthIn(macroStep.state.acceptors[index]!, ballot) >= leader.log.length;
   return voters.every(
     (index) =>
       hasVoted(index) ||
@@ -117,10 +117,10 @@ function voteForLeader(
  * leader.
  */
 function macroStepsFrom(
-  rules: WholeRules,
+  rules: WholeLogRules,
   state: WholeState,
   ballots: readonly Ballot[],
-): WholeStep[][] {
+): WholeLogStep[][] {
   const isLed = (ballot: Ballot): boolean =>
     state.leaders.some((leader) => leader.ballot === ballot);
   const elections = ballots
@@ -138,7 +138,7 @@ function macroStepsFrom(
   );
   return [...voteSteps, ...elections].filter(
     (steps) => steps !== null && steps.length > 0,
-  ) as WholeStep[][];
+  ) as WholeLogStep[][];
 }
 
 /**
@@ -155,15 +155,15 @@ function stateKey({ acceptors, leaders }: WholeState, isSymmetric: boolean): str
  * `maxMacroSteps`.
  */
 export function findDisagreement(
-  rules: WholeRules,
+  rules: WholeLogRules,
   start: WholeState,
   ballots: readonly Ballot[],
   maxMacroSteps: number,
   isPastDeadline: () => boolean = () => false,
-): WholeRun | undefined {
+): WholeLogRun | undefined {
   const isSymmetric = rules.quorums.symmetric;
   const visited = new Set([stateKey(start, isSymmetric)]);
-  const frontier: WholeRun[] = [{ start, transitions: [] }];
+  const frontier: WholeLogRun[] = [{ start, transitions: [] }];
   let macroStepCount = 0;
   for (const { transitions } of frontier) {
     for (const steps of macroStepsFrom(rules, transitions.at(-1)?.next ?? start, ballots)) {
@@ -172,10 +172,10 @@ export function findDisagreement(
       if (visited.has(key)) continue;
       visited.add(key);
       const run = { start, transitions: [...transitions, ...steps] };
-      if (disagrees(rules, next)) return run;
+      if (hasDisagreement(rules, next)) return run;
       if (++macroStepCount >= maxMacroSteps || isPastDeadline()) return undefined;
       // No correct step leads from a secure state to a violation.
-      if (!isSecure(rules, next)) frontier.push(run);
+      if (!holdsInductiveInvariant(rules, next)) frontier.push(run);
     }
   }
   return undefined;

@@ -2,14 +2,14 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Stamp, WholeLog } from '../../../../model/whole-log/whole.js';
 import {
-  beginningOf,
-  begins,
+  logPrefix,
+  isLogPrefixOf,
   EMPTY_LOG,
   endOf,
-  inCommon,
+  commonPrefixLength,
 } from '../../../../model/whole-log/whole.js';
 import type { SharedLog } from './shared-log.js';
-import { cut, endIn, parting, SharedLogs } from './shared-log.js';
+import { logPrefix as cut, endOfSharedLog, toComparableLogs, SharedLogFactory } from './shared-log.js';
 
 /** Random leaders, each of which truncates an earlier log and appends some entries. */
 const elections = fc.array(fc.record({ from: fc.nat(), drop: fc.nat(3), writes: fc.nat(3) }), {
@@ -26,7 +26,7 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
       fc.nat(60),
       fc.constantFrom<Stamp>('entry', 'history'),
       (leaders, firstIndex, secondIndex, upto, stamp) => {
-        const logs = new SharedLogs();
+        const logs = new SharedLogFactory();
         const logPairs: { readonly log: SharedLog; readonly plain: WholeLog }[] = [
           { log: logs.empty, plain: EMPTY_LOG },
         ];
@@ -35,7 +35,7 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
           const keptLength = Math.max(0, adopted.log.length - drop);
           const [leaderLog, { runs }] = [
             logs.ledBy(index + 1, cut(adopted.log, keptLength)),
-            beginningOf(adopted.plain, keptLength),
+            logPrefix(adopted.plain, keptLength),
           ];
           logPairs.push({
             log: { ...leaderLog, length: keptLength + writes },
@@ -51,18 +51,18 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
         ];
         const truncated = {
           log: cut(firstPair.log, upto),
-          plain: beginningOf(firstPair.plain, upto),
+          plain: logPrefix(firstPair.plain, upto),
         };
-        expect([endIn(firstPair.log, stamp), endIn(truncated.log, stamp)]).toEqual([
+        expect([endOfSharedLog(firstPair.log, stamp), endOfSharedLog(truncated.log, stamp)]).toEqual([
           endOf(firstPair.plain, stamp),
           endOf(truncated.plain, stamp),
         ]);
         for (const pair of [firstPair, truncated]) {
-          const [a, b] = parting(pair.log, secondPair.log);
-          expect([inCommon(a, b), begins(a, b), begins(b, a)]).toEqual([
-            inCommon(pair.plain, secondPair.plain),
-            begins(pair.plain, secondPair.plain),
-            begins(secondPair.plain, pair.plain),
+          const [a, b] = toComparableLogs(pair.log, secondPair.log);
+          expect([commonPrefixLength(a, b), isLogPrefixOf(a, b), isLogPrefixOf(b, a)]).toEqual([
+            commonPrefixLength(pair.plain, secondPair.plain),
+            isLogPrefixOf(pair.plain, secondPair.plain),
+            isLogPrefixOf(secondPair.plain, pair.plain),
           ]);
           expect(a.runs.length).toBeLessThanOrEqual(2);
         }
@@ -73,17 +73,17 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
 });
 
 it('interns a recovered log as the same segments that were written', () => {
-  const logs = new SharedLogs();
+  const logs = new SharedLogFactory();
   const first = { ...logs.ledBy(1, logs.empty), length: 3 };
   const second = { ...logs.ledBy(4, first), length: 5 };
   expect(
-    logs.of([
+    logs.fromEnds([
       { ballot: 1, length: 3 },
       { ballot: 4, length: 5 },
     ]),
   ).toEqual(second);
   expect(
-    logs.of([
+    logs.fromEnds([
       { ballot: 1, length: 3 },
       { ballot: 4, length: 5 },
     ]).last,

@@ -9,69 +9,69 @@ import type { Ballot } from '../../../../model/words.js';
 import { NO_BALLOT } from '../../../../model/words.js';
 
 /** The entries that one leader appended. */
-export interface Chapter {
+export interface LogSegment {
   readonly id: number;
   readonly ballot: Ballot;
   /** Distinguishes several logs led in the same ballot. It is nonzero only after a violation. */
-  readonly twin: number;
+  readonly rivalIndex: number;
   /** The length of the log before this segment. */
   readonly start: number;
-  readonly below: Chapter;
+  readonly parent: LogSegment;
   readonly depth: number;
   /**
    * A jump pointer that reaches any ancestor in logarithmic time (Myers 1983, "An applicative
    * random-access stack").
    */
-  readonly jump: Chapter;
+  readonly jump: LogSegment;
 }
 
 export interface SharedLog {
-  readonly last: Chapter;
+  readonly last: LogSegment;
   readonly length: number;
 }
 
 /** Returns the first `upto` entries of a log. */
-export function cut({ last, length }: SharedLog, upto: number): SharedLog {
+export function logPrefix({ last, length }: SharedLog, upto: number): SharedLog {
   if (upto >= length) return { last, length };
   let segment = last;
-  while (segment.start > upto) segment = segment.jump.start > upto ? segment.jump : segment.below;
+  while (segment.start > upto) segment = segment.jump.start > upto ? segment.jump : segment.parent;
   return { last: segment, length: upto };
 }
 
 /** Returns the ballot and length by which logs are ranked, as the model does for plain logs. */
-export function endIn({ last, length }: SharedLog, stamp: Stamp): LogEnd {
+export function endOfSharedLog({ last, length }: SharedLog, stamp: Stamp): LogEnd {
   const isEmpty = stamp === 'entry' && last.start === length;
-  return { ballot: (isEmpty ? last.below : last).ballot, length };
+  return { ballot: (isEmpty ? last.parent : last).ballot, length };
 }
 
 /** Returns the ancestor segment at this depth. */
-export function atDepth(from: Chapter, depth: number): Chapter {
+export function ancestorAtDepth(from: LogSegment, depth: number): LogSegment {
   let segment = from;
   while (segment.depth > depth)
-    segment = segment.jump.depth >= depth ? segment.jump : segment.below;
+    segment = segment.jump.depth >= depth ? segment.jump : segment.parent;
   return segment;
 }
 
 /** Returns the last segment that both logs share: their lowest common ancestor. */
-export function common(a: Chapter, b: Chapter): Chapter {
+export function lastCommonSegment(a: LogSegment, b: LogSegment): LogSegment {
   const depth = Math.min(a.depth, b.depth);
-  let [left, right] = [atDepth(a, depth), atDepth(b, depth)];
+  let [left, right] = [ancestorAtDepth(a, depth), ancestorAtDepth(b, depth)];
   while (left !== right)
-    [left, right] = left.jump === right.jump ? [left.below, right.below] : [left.jump, right.jump];
+    [left, right] = left.jump === right.jump ? [left.parent, right.parent] : [left.jump, right.jump];
   return left;
 }
 
 /** Gives rival logs a slightly higher ballot of their own, for comparing logs only. */
-const comparisonBallot = ({ ballot, twin }: Chapter): Ballot => ballot + twin / 16;
+const comparisonBallot = ({ ballot, rivalIndex }: LogSegment): Ballot => ballot + rivalIndex / 16;
 
 /**
  * Converts two logs to model logs that contain only the segments at which they diverge. Earlier
  * segments are equal, and later ones do not affect a comparison.
  */
-export function parting(a: SharedLog, b: SharedLog): readonly [WholeLog, WholeLog] {
-  const last = common(a.last, b.last);
+export function toComparableLogs(a: SharedLog, b: SharedLog): readonly [WholeLog, WholeLog] {
+  const last = lastCommonSegment(a.last, b.last);
   const toModelLog = ({ last: lastSegment, length }: SharedLog): WholeLog => {
-    const segments = lastSegment === last ? [last] : [last, atDepth(lastSegment, last.depth + 1)];
+    const segments = lastSegment === last ? [last] : [last, ancestorAtDepth(lastSegment, last.depth + 1)];
     return {
       runs: segments
         .filter(({ depth }) => depth > 0)
@@ -83,40 +83,40 @@ export function parting(a: SharedLog, b: SharedLog): readonly [WholeLog, WholeLo
 }
 
 /** Interns segments, so that equal logs have the same last segment. */
-export class SharedLogs {
+export class SharedLogFactory {
   readonly empty: SharedLog;
-  private readonly known = new Map<string, Chapter>();
+  private readonly segmentsByKey = new Map<string, LogSegment>();
 
   constructor() {
-    const root = { id: 0, ballot: NO_BALLOT, twin: 0, start: 0, depth: 0 } as {
-      -readonly [Key in keyof Chapter]: Chapter[Key];
+    const root = { id: 0, ballot: NO_BALLOT, rivalIndex: 0, start: 0, depth: 0 } as {
+      -readonly [Key in keyof LogSegment]: LogSegment[Key];
     };
-    root.below = root;
+    root.parent = root;
     root.jump = root;
     this.empty = { last: root, length: 0 };
   }
 
   /** Returns the initial log of a leader that adopts the given log. */
-  ledBy(ballot: Ballot, { last, length }: SharedLog, twin = 0): SharedLog {
+  ledBy(ballot: Ballot, { last, length }: SharedLog, rivalIndex = 0): SharedLog {
     // Drop the last segment if its leader appended nothing.
-    const below = last.depth > 0 && last.start === length ? last.below : last;
-    const key = `${below.id} ${ballot} ${twin} ${length}`;
-    const { jump } = below;
-    const segment = this.known.get(key) ?? {
-      id: this.known.size + 1,
+    const parent = last.depth > 0 && last.start === length ? last.parent : last;
+    const key = `${parent.id} ${ballot} ${rivalIndex} ${length}`;
+    const { jump } = parent;
+    const segment = this.segmentsByKey.get(key) ?? {
+      id: this.segmentsByKey.size + 1,
       ballot,
-      twin,
+      rivalIndex,
       start: length,
-      below,
-      depth: below.depth + 1,
-      jump: below.depth - jump.depth === jump.depth - jump.jump.depth ? jump.jump : below,
+      parent,
+      depth: parent.depth + 1,
+      jump: parent.depth - jump.depth === jump.depth - jump.jump.depth ? jump.jump : parent,
     };
-    this.known.set(key, segment);
+    this.segmentsByKey.set(key, segment);
     return { last: segment, length };
   }
 
   /** Builds the log in which each ballot's entries end at the given length. */
-  of(ends: readonly LogEnd[]): SharedLog {
+  fromEnds(ends: readonly LogEnd[]): SharedLog {
     return ends.reduce(
       (log, { ballot, length }) => ({ ...this.ledBy(ballot, log), length }),
       this.empty,

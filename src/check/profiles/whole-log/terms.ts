@@ -6,30 +6,30 @@ import type { Quorums } from '../../../../model/quorum.js';
 import type { LogEnd, Stamp } from '../../../../model/whole-log/whole.js';
 import type { Ballot, Names } from '../../../../model/words.js';
 import { NO_BALLOT } from '../../../../model/words.js';
-import { shorten } from '../../../trace/parse/show.js';
+import { shortenWithDigest } from '../../../trace/parse/show.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { BallotToken, LogEnd as WireEnd, TraceHeader } from '../../../trace/wire/wire.js';
 import { acceptorsOf, quorumsOf } from '../../rules/compile.js';
-import { Ranks } from '../multi/slots/ranks.js';
+import { BallotRanks } from '../multi/slots/ranks.js';
 
-export class WholeTerms {
+export class WholeLogSymbols {
   readonly stamp: Stamp;
   readonly acceptors: readonly string[];
   readonly quorums: Quorums;
   readonly names: Names;
-  private readonly ranks: Ranks;
+  private readonly ranks: BallotRanks;
   private readonly tokens = new Map<Ballot, BallotToken>();
 
   constructor(readonly header: TraceHeader) {
     this.stamp = header.stamp!;
     this.acceptors = acceptorsOf(header);
     this.quorums = quorumsOf(header.quorums, this.acceptors);
-    this.ranks = new Ranks(header);
+    this.ranks = new BallotRanks(header);
     const formatBallot = (rank: Ballot): string => {
       const token = this.tokenOf(rank);
       return token === undefined
         ? 'none'
-        : shorten(typeof token === 'object' ? canonicalJson(token) : String(token));
+        : shortenWithDigest(typeof token === 'object' ? canonicalJson(token) : String(token));
     };
     this.names = {
       ballot: formatBallot,
@@ -64,7 +64,7 @@ export class WholeTerms {
 }
 
 /** The event kinds that each rule needs. It cannot be checked in a trace that has none of them. */
-export const NEEDS: Readonly<Record<string, readonly string[]>> = {
+export const REQUIRED_KINDS: Readonly<Record<string, readonly string[]>> = {
   'leader-has-quorum': ['promise'],
   'adopts-most-up-to-date': ['promise'],
   'promise-reports-log': ['accepted'],
@@ -75,7 +75,7 @@ export const NEEDS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The event kind that exercises each rule. */
-export const ASKED_BY: Readonly<Record<string, string>> = {
+export const EXERCISING_KIND: Readonly<Record<string, string>> = {
   'leader-has-quorum': 'accept',
   'adopts-most-up-to-date': 'accept',
   'promise-reports-log': 'promise',

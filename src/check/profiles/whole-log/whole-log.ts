@@ -9,27 +9,27 @@
  */
 import { joinParts } from '../../../trace/parts.js';
 import type { CheckProfile } from '../../types/profile.js';
-import { WholeChecker } from './checker.js';
-import { WholeMonitor } from './monitor.js';
-import { inOrder } from './order.js';
-import { findingsOfWhole } from './core.js';
+import { WholeLogChecker } from './checker.js';
+import { WholeLogMonitor } from './monitor.js';
+import { mergeWholeLogTraces } from './order.js';
+import { findWholeLogViolations } from './core.js';
 
 export const wholeLogProfile: CheckProfile = {
   unit: 'slot',
   isStreaming: true,
   relabelsValues: false,
-  findViolations: ({ header, events }) => findingsOfWhole(header, events),
-  createMonitor: (context) => new WholeMonitor(context),
-  analyzeParts(traces, context) {
-    const trace = inOrder(joinParts(traces), context.spots);
+  findViolations: ({ header, events }) => findWholeLogViolations(header, events),
+  createMonitor: (context) => new WholeLogMonitor(context),
+  analyzeNodeTraces(traces, context) {
+    const trace = mergeWholeLogTraces(joinParts(traces), context.blindSpots);
     const lastLines = new Map(
       trace.events
         .filter(({ event }) => event.kind !== 'lost')
         .map(({ event, line }) => [event.at, line]),
     );
-    const checker = new WholeChecker({ ...context, header: trace.header }, lastLines);
+    const checker = new WholeLogChecker({ ...context, header: trace.header }, lastLines);
     for (const { event, line } of trace.events) checker.feed(event, line);
     return checker.analyze(trace);
   },
-  orderOf: ({ trace }) => trace,
+  orderedTraceOf: ({ trace }) => trace,
 };

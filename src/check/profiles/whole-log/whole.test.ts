@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { OF_WHOLE_LOGS } from '../../../../model/rules/whole-rules.js';
+import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-rules.js';
 import type { Stamp } from '../../../../model/whole-log/whole.js';
-import { check, checkParts } from '../../testing/harness.js';
+import { check, checkNodeTraces } from '../../testing/harness.js';
 import { shrink } from '../../shrink.js';
 import { readTraces } from '../../../index.js';
 import type { Trace } from '../../../trace/trace.js';
@@ -180,7 +180,7 @@ describe('whole-log traces', () => {
     'accepts a correct run, both totally ordered and per node (%s)',
     async (stamp) => {
       expect(await verdictAndFirstFinding(stamp, LEADER_CHANGE[stamp])).toEqual(['conforms', null]);
-      expect(checkParts(await toPerNodeTraces(stamp, LEADER_CHANGE[stamp])).verdict).toBe(
+      expect(checkNodeTraces(await toPerNodeTraces(stamp, LEADER_CHANGE[stamp])).verdict).toBe(
         'conforms',
       );
     },
@@ -194,7 +194,7 @@ describe('whole-log traces', () => {
         `${rule} ${line}`,
       ]);
       // The merged order may reveal the same invalid event through another rule.
-      const { first, trace } = checkParts(await toPerNodeTraces(stamp, events));
+      const { first, trace } = checkNodeTraces(await toPerNodeTraces(stamp, events));
       const { i: _, ...event } = trace.events.find((traced) => traced.line === first!.line)!.event;
       expect(event).toEqual(events[line - 2]);
     },
@@ -222,7 +222,7 @@ describe('whole-log traces', () => {
 
   it('has a violating run for every rule', () => {
     expect([...VIOLATIONS.map(([rule]) => rule), 'leader-has-chosen'].sort()).toEqual(
-      OF_WHOLE_LOGS.map(({ id }) => id)
+      WHOLE_LOG_RULES.map(({ id }) => id)
         .concat('restart-remembers')
         .sort(),
     );

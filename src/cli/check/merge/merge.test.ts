@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { bundled } from '../../../../.ci/bundled.mjs';
 import { bytesOf, storedTraces } from '../../../corpus/stored-node.js';
-import { exitCode } from '../tally.js';
-import { Merger } from './merger.js';
-import type { Counts } from './verdict-lines.js';
-import { NO_LINES, readVerdicts } from './verdict-lines.js';
+import { exitCodeForTally } from '../tally.js';
+import { VerdictMerger } from './merger.js';
+import type { LineCounts } from './verdict-lines.js';
+import { ZERO_LINE_COUNTS, readVerdicts } from './verdict-lines.js';
 
 /** Slow tests start the CLI many times, which takes too long for `npm test`. */
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
@@ -64,7 +64,7 @@ const summaryLine = (fields: object = {}): string =>
     ...fields,
   });
 
-async function addLines(merger: Merger, ...lines: readonly string[]): Promise<void> {
+async function addLines(merger: VerdictMerger, ...lines: readonly string[]): Promise<void> {
   for await (const { number, line } of readVerdicts(
     (async function* () {
       yield Buffer.from(lines.map((item) => `${item}\n`).join(''));
@@ -74,8 +74,8 @@ async function addLines(merger: Merger, ...lines: readonly string[]): Promise<vo
     merger.add(line, { file: 'v.ndjson', line: number });
 }
 
-async function mergeLines(strict: boolean, ...lines: readonly string[]): Promise<Merger> {
-  const merger = new Merger(strict);
+async function mergeLines(strict: boolean, ...lines: readonly string[]): Promise<VerdictMerger> {
+  const merger = new VerdictMerger(strict);
   await addLines(merger, ...lines);
   return merger;
 }
@@ -203,10 +203,10 @@ describe('merging verdict lines', () => {
       ],
     });
     const { tally } = await mergeLines(false, verdict(), skippingJob, skippingJob);
-    expect([tally.skippedWithEvents, exitCode(tally, false)]).toEqual([1, 2]);
+    expect([tally.skippedWithEvents, exitCodeForTally(tally, false)]).toEqual([1, 2]);
     const readingJob = job({ read: [{ file: 'n1.log', as: 'trace' }] });
     expect(
-      exitCode((await mergeLines(false, verdict(), skippingJob, readingJob)).tally, false),
+      exitCodeForTally((await mergeLines(false, verdict(), skippingJob, readingJob)).tally, false),
     ).toBe(0);
   });
 
@@ -311,15 +311,15 @@ describe('merging verdict lines', () => {
 
   it('reports a file as incomplete unless its line count matches its summaries', () => {
     const findProblems = (lines: number, declared: number | null, isCut = false): number => {
-      const merger = new Merger(false);
+      const merger = new VerdictMerger(false);
       merger.add(
         {
           kind: 'summary',
           checker: '1',
           shard: null,
           strict: false,
-          wrote: NO_LINES,
-          of: 0,
+          declaredCounts: ZERO_LINE_COUNTS,
+          totalTraces: 0,
           contents: fakeHash('0'),
           inputs: {},
         },
@@ -327,8 +327,8 @@ describe('merging verdict lines', () => {
       );
       merger.endFile(
         'v',
-        { ...NO_LINES, lines },
-        declared === null ? null : { ...NO_LINES, lines: declared },
+        { ...ZERO_LINE_COUNTS, lines },
+        declared === null ? null : { ...ZERO_LINE_COUNTS, lines: declared },
         isCut,
       );
       return merger.incomplete.length;
@@ -344,14 +344,14 @@ describe('merging verdict lines', () => {
 
   it('detects a lost line even if a duplicated line makes the total match', () => {
     const findProblems = (
-      actual: Partial<Counts>,
-      declared: Partial<Counts>,
+      actual: Partial<LineCounts>,
+      declared: Partial<LineCounts>,
     ): readonly string[] => {
-      const merger = new Merger(false);
+      const merger = new VerdictMerger(false);
       merger.endFile(
         'v',
-        { ...NO_LINES, lines: 2, ...actual },
-        { ...NO_LINES, lines: 2, ...declared },
+        { ...ZERO_LINE_COUNTS, lines: 2, ...actual },
+        { ...ZERO_LINE_COUNTS, lines: 2, ...declared },
         false,
       );
       return merger.incomplete.slice(0, 1);

@@ -2,16 +2,16 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { plural } from '../../../base/base.js';
 import { TraceError } from '../../../trace/parse/errors.js';
-import { printable } from '../../../trace/parse/show.js';
+import { toPrintable } from '../../../trace/parse/show.js';
 import type { TraceSourceFile } from '../../../trace/files/files.js';
-import { VERDICTS } from '../../../trace/files/folder.js';
+import { VERDICT_FILES } from '../../../trace/files/folder.js';
 import { EXIT } from '../../terminal/exit-code.js';
-import { RUNS_NOT_CHECKED } from '../run.js';
-import { Merger } from './merger.js';
-import { exitCode, summary, tracesIn } from '../tally.js';
-import type { Counts } from './verdict-lines.js';
-import { NO_LINES, plus, readVerdicts } from './verdict-lines.js';
-import { openGiven } from '../../terminal/given.js';
+import { RUNS_NOT_CHECKED_WARNING } from '../run.js';
+import { VerdictMerger } from './merger.js';
+import { exitCodeForTally, formatTally, countTraces } from '../tally.js';
+import type { LineCounts } from './verdict-lines.js';
+import { ZERO_LINE_COUNTS, addLineCounts, readVerdicts } from './verdict-lines.js';
+import { openInputFiles } from '../../terminal/given.js';
 import { VERSION } from '../../terminal/version.js';
 
 const EXAMPLES = `
@@ -45,29 +45,29 @@ export const mergeCommand = () =>
     )
     .addHelpText('after', EXAMPLES)
     .action(async (files, options) => {
-      const merger = new Merger(options.strict === true);
+      const merger = new VerdictMerger(options.strict === true);
       for (const path of files)
-        for await (const source of openGiven(path, VERDICTS)) await mergeFile(source, merger);
+        for await (const source of openInputFiles(path, VERDICT_FILES)) await mergeFile(source, merger);
       printWarnings(merger);
       console.log(
         options.json || options.format === 'json'
           ? JSON.stringify(mergedJson(merger))
-          : summary(merger.tally),
+          : formatTally(merger.tally),
       );
       process.exitCode = mergedExitCode(merger);
     });
 
-async function mergeFile({ file, input }: TraceSourceFile, merger: Merger): Promise<void> {
-  let actualCounts = NO_LINES;
-  let declaredCounts: Counts | null = null;
+async function mergeFile({ file, input }: TraceSourceFile, merger: VerdictMerger): Promise<void> {
+  let actualCounts = ZERO_LINE_COUNTS;
+  let declaredCounts: LineCounts | null = null;
   let isTruncated = false;
   try {
     for await (const { number, line } of readVerdicts(input, file)) {
       merger.add(line, { file, line: number });
-      if (line.kind === 'summary') declaredCounts = plus(declaredCounts ?? NO_LINES, line.wrote);
+      if (line.kind === 'summary') declaredCounts = addLineCounts(declaredCounts ?? ZERO_LINE_COUNTS, line.declaredCounts);
       else
-        actualCounts = plus(actualCounts, {
-          ...NO_LINES,
+        actualCounts = addLineCounts(actualCounts, {
+          ...ZERO_LINE_COUNTS,
           lines: 1,
           [line.kind === 'error' ? 'notUnderstood' : line.verdict]: 1,
         });
@@ -81,11 +81,11 @@ async function mergeFile({ file, input }: TraceSourceFile, merger: Merger): Prom
 }
 
 /** Prints the reasons why the merged result may differ from that of a single job. */
-function printWarnings(merger: Merger): void {
+function printWarnings(merger: VerdictMerger): void {
   for (const reason of merger.incomplete) console.error(`paxcheck: incomplete: ${reason}`);
   for (const { file, reason, hasEvents } of merger.inputs.summary.skipped)
     if (hasEvents)
-      console.error(printable(`paxcheck: ${file} contains events but was skipped: ${reason}`));
+      console.error(toPrintable(`paxcheck: ${file} contains events but was skipped: ${reason}`));
   if (merger.checkers.length > 1)
     console.error(
       `paxcheck: warning: the verdicts are of different versions of paxcheck: ${merger.checkers.join(', ')}`,
@@ -94,10 +94,10 @@ function printWarnings(merger: Merger): void {
     console.error(
       `paxcheck: ${plural(merger.duplicates, 'verdict')} of ${merger.duplicates === 1 ? 'a trace' : 'traces'} that had one already: each trace is counted once`,
     );
-  if (merger.runsNotChecked) console.error(RUNS_NOT_CHECKED);
+  if (merger.runsNotChecked) console.error(RUNS_NOT_CHECKED_WARNING);
 }
 
-function mergedJson(merger: Merger): object {
+function mergedJson(merger: VerdictMerger): object {
   const { tally, strict, checkers, duplicates, incomplete, missing } = merger;
   return {
     format: 'paxcheck-merge',
@@ -105,7 +105,7 @@ function mergedJson(merger: Merger): object {
     checker: VERSION,
     checkers,
     strict,
-    traces: tracesIn(tally),
+    traces: countTraces(tally),
     verdicts: tally.verdicts,
     notUnderstood: tally.badFiles,
     untested: tally.untested,
@@ -117,8 +117,8 @@ function mergedJson(merger: Merger): object {
   };
 }
 
-function mergedExitCode(merger: Merger): number {
+function mergedExitCode(merger: VerdictMerger): number {
   const { tally, strict, incomplete } = merger;
-  const code = exitCode(tally, strict, incomplete.length === 0);
-  return code === EXIT.conforms && tracesIn(tally) === 0 ? EXIT.nothingTested : code;
+  const code = exitCodeForTally(tally, strict, incomplete.length === 0);
+  return code === EXIT.conforms && countTraces(tally) === 0 ? EXIT.nothingTested : code;
 }

@@ -4,17 +4,17 @@
  */
 import { VERDICTS } from '../../../../model/rules/rules.js';
 import { count, plural } from '../../../base/base.js';
-import type { Place } from '../../../trace/parse/errors.js';
+import type { SourcePosition } from '../../../trace/parse/errors.js';
 import { traceError } from '../../../trace/parse/errors.js';
 import { showText } from '../../../trace/parse/show.js';
 import { InputLog } from '../input-log.js';
-import { showShard } from '../shard.js';
-import type { Counted, Tally } from '../tally.js';
-import { count as addTo, emptyTally } from '../tally.js';
-import type { Counts, ErrorLine, SummaryLine, VerdictLine } from './verdict-lines.js';
+import { formatShard } from '../shard.js';
+import type { TallyEntry, Tally } from '../tally.js';
+import { addToTally as addTo, emptyTally } from '../tally.js';
+import type { LineCounts, ErrorLine, SummaryLine, VerdictLine } from './verdict-lines.js';
 
 interface RecordedVerdict
-  extends Counted, Pick<VerdictLine, 'checker' | 'isRun' | 'odd'>, Required<Place> {}
+  extends TallyEntry, Pick<VerdictLine, 'checker' | 'isRun' | 'filesWithWarnings'>, Required<SourcePosition> {}
 
 const LINE_KINDS = ['unsafe', 'inconclusive', 'deviates', 'conforms', 'notUnderstood'] as const;
 const LINE_KIND_LABELS: Readonly<Record<(typeof LINE_KINDS)[number], string>> = {
@@ -25,13 +25,13 @@ const LINE_KIND_LABELS: Readonly<Record<(typeof LINE_KINDS)[number], string>> = 
   notUnderstood: 'not understood',
 };
 
-export class Merger {
+export class VerdictMerger {
   /** The number of verdicts for traces that already had one. */
   duplicates = 0;
   /** True if the merge or any of the jobs ran with `--strict`. */
   strict: boolean;
   readonly inputs = new InputLog();
-  private readonly seen = new Map<string, RecordedVerdict>();
+  private readonly verdictByHash = new Map<string, RecordedVerdict>();
   private readonly errors = new Set<string>();
   private readonly versions = new Map<string, string>();
   /**
@@ -40,13 +40,13 @@ export class Merger {
   private readonly shards = new Map<
     number,
     {
-      readonly met: Set<number>;
-      readonly traces: Map<string, { readonly of: number; readonly shard: string }>;
+      readonly reportedShards: Set<number>;
+      readonly traceSets: Map<string, { readonly traceCount: number; readonly shard: string }>;
     }
   >();
-  private readonly gaps: string[] = [];
-  private jobs = 0;
-  private lenient = 0;
+  private readonly fileProblems: string[] = [];
+  private jobCount = 0;
+  private nonStrictJobCount = 0;
 
   constructor(strict: boolean) {
     this.strict = strict;
@@ -56,7 +56,7 @@ export class Merger {
    * Adds one line of a verdict file. Throws TraceError if the same paxcheck version gave the same
    * trace a different verdict.
    */
-  add(line: VerdictLine | ErrorLine | SummaryLine, place: Required<Place>): void {
+  add(line: VerdictLine | ErrorLine | SummaryLine, place: Required<SourcePosition>): void {
     if (line.kind === 'error') this.errors.add(line.key);
     else if (line.kind === 'summary') this.addSummary(line);
     else this.addVerdict(line, place);
@@ -68,16 +68,16 @@ export class Merger {
    */
   endFile(
     file: string,
-    actualCounts: Counts,
-    declaredCounts: Counts | null,
+    actualCounts: LineCounts,
+    declaredCounts: LineCounts | null,
     isTruncated: boolean,
   ): void {
     const name = showText(file);
-    if (isTruncated) this.gaps.push(`${name} ends within a line: the job may have died`);
+    if (isTruncated) this.fileProblems.push(`${name} ends within a line: the job may have died`);
     else if (declaredCounts === null)
-      this.gaps.push(`${name} has no summary line: the job may have died`);
+      this.fileProblems.push(`${name} has no summary line: the job may have died`);
     else if (declaredCounts.lines !== actualCounts.lines)
-      this.gaps.push(
+      this.fileProblems.push(
         `${name} has ${plural(actualCounts.lines, 'line')} where its summaries count ${count(declaredCounts.lines)}: a job may have died, or lines are lost`,
       );
     else {
@@ -87,7 +87,7 @@ export class Merger {
         (lineKind) => declaredCounts[lineKind] !== actualCounts[lineKind],
       );
       if (kind !== undefined)
-        this.gaps.push(
+        this.fileProblems.push(
           `${name} has ${count(actualCounts[kind])} ${LINE_KIND_LABELS[kind]} where its summaries count ${count(declaredCounts[kind])}: lines are lost, or were changed`,
         );
     }
@@ -96,10 +96,10 @@ export class Merger {
   /** The reasons why the merged verdicts may not cover all traces. */
   get incomplete(): readonly string[] {
     return [
-      ...this.gaps,
-      ...[...this.shards.keys()].flatMap((shardCount) => this.gapsOf(shardCount)),
-      ...this.strictness,
-      ...(this.jobs === 0 && this.gaps.length === 0 ? ['there is no summary line'] : []),
+      ...this.fileProblems,
+      ...[...this.shards.keys()].flatMap((shardCount) => this.shardProblems(shardCount)),
+      ...this.strictnessWarnings,
+      ...(this.jobCount === 0 && this.fileProblems.length === 0 ? ['there is no summary line'] : []),
     ];
   }
 
@@ -107,17 +107,17 @@ export class Merger {
    * A warning if strict and non-strict jobs are mixed, because a non-strict job does not assume
    * that logs are complete.
    */
-  private get strictness(): readonly string[] {
-    return this.strict && this.lenient > 0
+  private get strictnessWarnings(): readonly string[] {
+    return this.strict && this.nonStrictJobCount > 0
       ? [
-          `${plural(this.lenient, 'job')} ran without --strict: what a strict one says of the same traces is not known; run ${this.lenient === 1 ? 'it' : 'them'} again with --strict`,
+          `${plural(this.nonStrictJobCount, 'job')} ran without --strict: what a strict one says of the same traces is not known; run ${this.nonStrictJobCount === 1 ? 'it' : 'them'} again with --strict`,
         ]
       : [];
   }
 
   /** The shards without a summary line, as `i/n`, up to 100 per shard count. */
   get missing(): readonly string[] {
-    return [...this.shards.keys()].flatMap((shardCount) => this.missingOf(shardCount, 100));
+    return [...this.shards.keys()].flatMap((shardCount) => this.missingShards(shardCount, 100));
   }
 
   get checkers(): readonly string[] {
@@ -125,7 +125,7 @@ export class Merger {
   }
 
   get runsNotChecked(): boolean {
-    return this.badFiles > 0 && [...this.seen.values()].some(({ isRun }) => isRun);
+    return this.badFiles > 0 && [...this.verdictByHash.values()].some(({ isRun }) => isRun);
   }
 
   /**
@@ -135,8 +135,8 @@ export class Merger {
   get tally(): Tally {
     const { badFiles } = this;
     const tally = { ...emptyTally(), badFiles, skippedWithEvents: this.inputs.skippedWithEvents };
-    for (const recordedVerdict of this.seen.values()) {
-      if (!(recordedVerdict.isRun && badFiles > 0) && !this.isRefused(recordedVerdict.odd))
+    for (const recordedVerdict of this.verdictByHash.values()) {
+      if (!(recordedVerdict.isRun && badFiles > 0) && !this.isRefused(recordedVerdict.filesWithWarnings))
         addTo(tally, recordedVerdict);
     }
     return tally;
@@ -144,7 +144,7 @@ export class Merger {
 
   private get badFiles(): number {
     let files = this.errors.size;
-    for (const { odd } of this.seen.values()) if (this.isRefused(odd)) files += odd;
+    for (const { filesWithWarnings } of this.verdictByHash.values()) if (this.isRefused(filesWithWarnings)) files += filesWithWarnings;
     return files;
   }
 
@@ -154,13 +154,13 @@ export class Merger {
 
   private addVerdict(
     { kind: _, sha256, ...verdictLine }: VerdictLine,
-    place: Required<Place>,
+    place: Required<SourcePosition>,
   ): void {
     const key = Buffer.from(sha256, 'hex').toString('latin1');
-    const checker = this.known(verdictLine.checker);
-    const earlierVerdict = this.seen.get(key);
+    const checker = this.internVersion(verdictLine.checker);
+    const earlierVerdict = this.verdictByHash.get(key);
     if (earlierVerdict === undefined) {
-      this.seen.set(key, { ...verdictLine, checker, ...place });
+      this.verdictByHash.set(key, { ...verdictLine, checker, ...place });
       return;
     }
     this.duplicates++;
@@ -177,34 +177,34 @@ export class Merger {
       );
     }
     if (VERDICTS.indexOf(verdictLine.verdict) < VERDICTS.indexOf(earlierVerdict.verdict))
-      this.seen.set(key, { ...verdictLine, checker, ...place });
+      this.verdictByHash.set(key, { ...verdictLine, checker, ...place });
   }
 
-  private addSummary({ checker, shard, strict, of, contents, inputs }: SummaryLine): void {
+  private addSummary({ checker, shard, strict, totalTraces, contents, inputs }: SummaryLine): void {
     this.inputs.add(inputs);
-    this.jobs++;
-    this.known(checker);
+    this.jobCount++;
+    this.internVersion(checker);
     this.strict ||= strict;
-    if (!strict) this.lenient++;
+    if (!strict) this.nonStrictJobCount++;
     if (shard === null) return;
-    const shardGroup = this.shards.get(shard.of) ?? { met: new Set(), traces: new Map() };
-    this.shards.set(shard.of, shardGroup);
-    shardGroup.met.add(shard.number);
-    shardGroup.traces.set(`${of} ${contents}`, { of, shard: showShard(shard) });
+    const shardGroup = this.shards.get(shard.shardCount) ?? { reportedShards: new Set(), traceSets: new Map() };
+    this.shards.set(shard.shardCount, shardGroup);
+    shardGroup.reportedShards.add(shard.number);
+    shardGroup.traceSets.set(`${totalTraces} ${contents}`, { traceCount: totalTraces, shard: formatShard(shard) });
   }
 
   /** Interns a version string, so that all verdicts share one copy. */
-  private known(checker: string): string {
+  private internVersion(checker: string): string {
     const interned = this.versions.get(checker) ?? checker;
     this.versions.set(interned, interned);
     return interned;
   }
 
-  private gapsOf(shardCount: number): string[] {
-    const { met, traces } = this.shards.get(shardCount)!;
+  private shardProblems(shardCount: number): string[] {
+    const { reportedShards, traceSets: traces } = this.shards.get(shardCount)!;
     const traceSets = [...traces.values()];
-    const missingCount = shardCount - met.size;
-    const listedShards = this.missingOf(shardCount, 8);
+    const missingCount = shardCount - reportedShards.size;
+    const listedShards = this.missingShards(shardCount, 8);
     const unlistedCount = missingCount - listedShards.length;
     return [
       ...(missingCount > 0
@@ -217,8 +217,8 @@ export class Merger {
             `the shards did not see the same files: ${traceSets
               .slice(0, 8)
               .map(
-                ({ of: traceCount, shard }, index) =>
-                  `${index > 0 && traceCount === traceSets[0]!.of ? `${count(traceCount)} others` : plural(traceCount, 'trace')} in ${shard}`,
+                ({ traceCount, shard }, index) =>
+                  `${index > 0 && traceCount === traceSets[0]!.traceCount ? `${count(traceCount)} others` : plural(traceCount, 'trace')} in ${shard}`,
               )
               .join(', ')}`,
           ]
@@ -226,11 +226,11 @@ export class Merger {
     ];
   }
 
-  private missingOf(shardCount: number, maxListed: number): string[] {
-    const { met } = this.shards.get(shardCount)!;
+  private missingShards(shardCount: number, maxListed: number): string[] {
+    const { reportedShards } = this.shards.get(shardCount)!;
     const shardNames: string[] = [];
     for (let number = 1; number <= shardCount && shardNames.length < maxListed; number++)
-      if (!met.has(number)) shardNames.push(showShard({ number, of: shardCount }));
+      if (!reportedShards.has(number)) shardNames.push(formatShard({ number, shardCount }));
     return shardNames;
   }
 }

@@ -1,16 +1,16 @@
 /** Parses the output lines of `paxcheck check --json`. */
 import type { Verdict } from '../../../../model/rules/rules.js';
 import type { InputSummary } from '../../../report/formats/inputs.js';
-import type { Place } from '../../../trace/parse/errors.js';
+import type { SourcePosition } from '../../../trace/parse/errors.js';
 import { traceError } from '../../../trace/parse/errors.js';
 import type { Line } from '../../../trace/parse/lines.js';
 import { LineSplitter } from '../../../trace/parse/lines.js';
 import { parseLine } from '../../../trace/parse/parse.js';
 import type { JsonObject } from '../../../trace/parse/parse.js';
-import { show } from '../../../trace/parse/show.js';
+import { showJson } from '../../../trace/parse/show.js';
 import type { Shard } from '../shard.js';
-import { readShard } from '../shard.js';
-import type { Counted } from '../tally.js';
+import { parseShard } from '../shard.js';
+import type { TallyEntry } from '../tally.js';
 
 /** Returns the verdict's `evidence` field, which is absent in the output of older versions. */
 const evidenceIn = ({
@@ -22,7 +22,7 @@ function hasGaps(data: Record<string, unknown>): boolean {
   return Array.isArray(gaps) && gaps.length > 0;
 }
 
-export interface VerdictLine extends Counted {
+export interface VerdictLine extends TallyEntry {
   readonly kind: 'verdict';
   readonly sha256: string;
   readonly checker: string;
@@ -30,7 +30,7 @@ export interface VerdictLine extends Counted {
   /** True if the verdict is for a run of per-node logs. */
   readonly isRun: boolean;
   /** The number of files with warnings, which are errors under `--strict`. */
-  readonly odd: number;
+  readonly filesWithWarnings: number;
 }
 
 /** A line that reports an input error. */
@@ -41,9 +41,9 @@ export interface ErrorLine {
 }
 
 /** The number of output lines per verdict, of error lines, and of all lines. */
-export type Counts = Readonly<Record<Verdict | 'notUnderstood' | 'lines', number>>;
+export type LineCounts = Readonly<Record<Verdict | 'notUnderstood' | 'lines', number>>;
 
-export const NO_LINES: Counts = {
+export const ZERO_LINE_COUNTS: LineCounts = {
   lines: 0,
   conforms: 0,
   deviates: 0,
@@ -52,10 +52,10 @@ export const NO_LINES: Counts = {
   notUnderstood: 0,
 };
 
-const COUNT_KEYS = Object.keys(NO_LINES) as (keyof Counts)[];
+const COUNT_KEYS = Object.keys(ZERO_LINE_COUNTS) as (keyof LineCounts)[];
 
-export const plus = (a: Counts, b: Counts): Counts =>
-  Object.fromEntries(COUNT_KEYS.map((kind) => [kind, a[kind] + b[kind]])) as Counts;
+export const addLineCounts = (a: LineCounts, b: LineCounts): LineCounts =>
+  Object.fromEntries(COUNT_KEYS.map((kind) => [kind, a[kind] + b[kind]])) as LineCounts;
 
 /** The summary line that ends a job's output. */
 export interface SummaryLine {
@@ -64,12 +64,12 @@ export interface SummaryLine {
   readonly shard: Shard | null;
   readonly strict: boolean;
   /** The number of lines that the job says it wrote before the summary. */
-  readonly wrote: Counts;
+  readonly declaredCounts: LineCounts;
   /**
    * The number of traces in all shards. Like `contents`, the sum of their hashes, it must be equal
    * in every shard.
    */
-  readonly of: number;
+  readonly totalTraces: number;
   readonly contents: string;
   /** The files that the job read and skipped. Empty in the output of older versions. */
   readonly inputs: Partial<InputSummary>;
@@ -98,7 +98,7 @@ export async function* readVerdicts(
 ): AsyncGenerator<{ number: number; line: VerdictLine | ErrorLine | SummaryLine }> {
   const lines: Line[] = [];
   const splitter = new LineSplitter(
-    { quick: () => 0, line: (line) => lines.push(line) },
+    { tryFastPath: () => 0, line: (line) => lines.push(line) },
     file,
     MAX_LINE_BYTES,
   );
@@ -128,7 +128,7 @@ function parseOutputLine(line: Line, file: string): VerdictLine | ErrorLine | Su
       { ...place, field: 'format' },
       {
         expected: '"paxcheck-verdict" or "paxcheck-summary"',
-        got: show(data.format),
+        got: showJson(data.format),
         hint: INVALID_LINE_HINT,
       },
     );
@@ -138,7 +138,7 @@ function parseOutputLine(line: Line, file: string): VerdictLine | ErrorLine | Su
       { ...place, field: 'version' },
       {
         expected: '1',
-        got: show(data.version),
+        got: showJson(data.version),
         hint: 'merge verdicts with the version of paxcheck that wrote them, or a later one',
       },
     );
@@ -146,7 +146,7 @@ function parseOutputLine(line: Line, file: string): VerdictLine | ErrorLine | Su
   return data.error === undefined ? parseVerdict(data, place) : parseError(data);
 }
 
-function parseVerdict(data: JsonObject, place: Place): VerdictLine {
+function parseVerdict(data: JsonObject, place: SourcePosition): VerdictLine {
   return {
     kind: 'verdict',
     sha256: requireString(data, 'sha256', place, SHA256_PATTERN, '64 hexadecimal digits'),
@@ -165,7 +165,7 @@ function parseVerdict(data: JsonObject, place: Place): VerdictLine {
     hasViolation: data.first !== undefined,
     isKey: evidenceIn(data).map !== undefined && data.id !== undefined,
     isRun: data.parts !== undefined,
-    odd: new Set(
+    filesWithWarnings: new Set(
       requireField(data, 'warnings', place, isList, 'a list').map(
         (warning) => (warning as { file?: unknown } | null)?.file,
       ),
@@ -190,23 +190,23 @@ const parseError = ({ file, line, field, error }: JsonObject): ErrorLine => ({
   key: JSON.stringify([file, line, field, error]),
 });
 
-function parseSummary(data: JsonObject, place: Place): SummaryLine {
+function parseSummary(data: JsonObject, place: SourcePosition): SummaryLine {
   return {
     kind: 'summary',
     checker: requireString(data, 'checker', place),
     shard:
       data.shard === undefined
         ? null
-        : readShard(requireField(data, 'shard', place, isShard, 'i/n, i from 1 to n')),
+        : parseShard(requireField(data, 'shard', place, isShard, 'i/n, i from 1 to n')),
     strict: requireField(data, 'strict', place, isBoolean, 'true or false'),
-    wrote: {
+    declaredCounts: {
       ...pickVerdictCounts(
         requireField(data, 'verdicts', place, isVerdicts, 'how many times there was each verdict'),
       ),
       lines: requireField(data, 'lines', place, isCount, 'a number of lines'),
       notUnderstood: requireField(data, 'notUnderstood', place, isCount, 'a number of files'),
     },
-    of: requireField(data, 'of', place, isCount, 'a number of traces'),
+    totalTraces: requireField(data, 'of', place, isCount, 'a number of traces'),
     contents: requireString(data, 'contents', place, SHA256_PATTERN, '64 hexadecimal digits'),
     inputs:
       data.inputs === undefined
@@ -238,7 +238,7 @@ const SHA256_PATTERN = /^[0-9a-f]{64}$/;
 
 const isBoolean = (value: unknown): value is boolean => typeof value === 'boolean';
 const isShard = (value: unknown): value is string =>
-  typeof value === 'string' && readShard(value) !== null;
+  typeof value === 'string' && parseShard(value) !== null;
 const isList = (value: unknown): value is unknown[] => Array.isArray(value);
 const isVerdicts = (value: unknown): value is Record<Verdict, number> =>
   typeof value === 'object' &&
@@ -250,7 +250,7 @@ const isCount = (value: unknown): value is number =>
 const requireString = (
   data: JsonObject,
   name: string,
-  place: Place,
+  place: SourcePosition,
   pattern = /^[^]+$/,
   expected = 'a text',
 ): string =>
@@ -265,7 +265,7 @@ const requireString = (
 function requireField<T>(
   data: JsonObject,
   name: string,
-  place: Place,
+  place: SourcePosition,
   isValid: (value: unknown) => value is T,
   expected: string,
 ): T {
@@ -274,6 +274,6 @@ function requireField<T>(
   throw traceError(
     value === undefined ? 'MISSING_FIELD' : 'BAD_VALUE',
     { ...place, field: name },
-    { expected, got: show(value), hint: INVALID_LINE_HINT },
+    { expected, got: showJson(value), hint: INVALID_LINE_HINT },
   );
 }

@@ -5,21 +5,21 @@
 import { synod } from '../../../../model/synod.js';
 import { PROPERTIES } from '../../../../model/properties/invariants.js';
 import {
-  allHold,
-  checkOf,
-  isAnsweredTogether,
-  mark,
-  noMarks,
+  createCombinedCheck,
+  createStateCheck,
+  isInCombinedCheck,
+  loadAcceptorMasks,
+  createAcceptorMasks,
 } from '../../../engine/invariants/invariants.js';
 import { successorsOf } from '../../../engine/space/successors.js';
-import { Search, toItsEnd } from '../../../engine/bfs/search.js';
-import { sheetsOf } from '../../../engine/sweep/sheets.js';
-import type { Place, Space } from '../../../engine/space/space.js';
-import { spaceOf } from '../../../engine/space/space.js';
+import { Search, runToCompletion } from '../../../engine/bfs/search.js';
+import { planSweepLayout } from '../../../engine/sweep/sheets.js';
+import type { TabulatedState, StateSpace } from '../../../engine/space/space.js';
+import { buildStateSpace } from '../../../engine/space/space.js';
 import { Sweep } from '../../../engine/sweep/sweep.js';
 import { StateTable } from '../../../engine/bfs/visited.js';
 import { randomSequence } from '../../../base/random.js';
-import { entriesOf, successorSample } from './sample.js';
+import { canonicalEntriesOf, successorSample } from './sample.js';
 
 export interface MicroResult {
   /** An id that is stable across versions. */
@@ -67,7 +67,7 @@ function tableLoops(): MicroBenchmark[] {
   ];
 }
 
-function canonicalLoop(space: Space, sampleStates: readonly Place[]): MicroBenchmark {
+function canonicalLoop(space: StateSpace, sampleStates: readonly TabulatedState[]): MicroBenchmark {
   const rows = new Int32Array(space.tables.length);
   return {
     id: 'canonical form',
@@ -75,7 +75,7 @@ function canonicalLoop(space: Space, sampleStates: readonly Place[]): MicroBench
     run: () => {
       for (const state of sampleStates) {
         rows.set(state.rows);
-        space.canonical.apply(state.sent, rows);
+        space.canonical.canonicalize(state.sentMessages, rows);
       }
       return sampleStates.length;
     },
@@ -85,7 +85,7 @@ function canonicalLoop(space: Space, sampleStates: readonly Place[]): MicroBench
 const EXPECTED_STATES = 185_369;
 
 function successorLoops(): MicroBenchmark[] {
-  const space = spaceOf(synod(3, 3, 2), 'none', []);
+  const space = buildStateSpace(synod(3, 3, 2), 'none', []);
   const sampleStates = successorSample(space, SAMPLE_STATES);
   return [
     {
@@ -94,7 +94,7 @@ function successorLoops(): MicroBenchmark[] {
       run: () =>
         assertCount(
           EXPECTED_STATES,
-          toItsEnd(new Search({ space, goal: { properties: [] } }).run()).distinct,
+          runToCompletion(new Search({ space, goal: { properties: [] } }).run()).distinct,
         ),
     },
     {
@@ -106,7 +106,7 @@ function successorLoops(): MicroBenchmark[] {
       id: 'successorsOf',
       per: 'state, A3 B3 V2 none',
       run: () => {
-        for (const { sent: sentMessages, rows } of sampleStates)
+        for (const { sentMessages, rows } of sampleStates)
           successorsOf(space, sentMessages, rows);
         return sampleStates.length;
       },
@@ -114,17 +114,17 @@ function successorLoops(): MicroBenchmark[] {
   ];
 }
 
-function countBySweeping(space: Space): number {
-  const sweep = new Sweep(space, { properties: [] }, sheetsOf(space, Infinity)!);
-  return sweep.sum([toItsEnd(sweep.run())]).result.distinct;
+function countBySweeping(space: StateSpace): number {
+  const sweep = new Sweep(space, { properties: [] }, planSweepLayout(space, Infinity)!);
+  return sweep.combine([runToCompletion(sweep.run())]).result.distinct;
 }
 
-function checkLoops(space: Space, sampleStates: readonly Place[]): MicroBenchmark[] {
-  const [combinedCheck, masks] = [allHold(space), noMarks(space)];
+function checkLoops(space: StateSpace, sampleStates: readonly TabulatedState[]): MicroBenchmark[] {
+  const [combinedCheck, masks] = [createCombinedCheck(space), createAcceptorMasks(space)];
   const checks = PROPERTIES.filter(
-    (property) => property.kind === 'state' && isAnsweredTogether(space, property),
-  ).map((property) => checkOf(space, property));
-  const states = sampleStates.map((state) => ({ place: state, ...entriesOf(space, state) }));
+    (property) => property.kind === 'state' && isInCombinedCheck(space, property),
+  ).map((property) => createStateCheck(space, property));
+  const states = sampleStates.map((state) => ({ state, ...canonicalEntriesOf(space, state) }));
   const per = 'state, A5 B3 V2 full';
   return [
     {
@@ -133,8 +133,8 @@ function checkLoops(space: Space, sampleStates: readonly Place[]): MicroBenchmar
       run: () =>
         assertCount(
           states.length,
-          states.filter(({ sent: sentMessages, entries }) =>
-            combinedCheck(sentMessages, mark(space, entries, masks)),
+          states.filter(({ sentMessages, entries }) =>
+            combinedCheck(sentMessages, loadAcceptorMasks(space, entries, masks)),
           ).length,
         ),
     },
@@ -144,7 +144,7 @@ function checkLoops(space: Space, sampleStates: readonly Place[]): MicroBenchmar
       run: () =>
         assertCount(
           states.length,
-          states.filter(({ place: { sent: sentMessages, rows } }) =>
+          states.filter(({ state: { sentMessages, rows } }) =>
             checks.every((check) => check(sentMessages, rows)),
           ).length,
         ),
@@ -169,9 +169,9 @@ function nanosecondsPerUnit({ run }: MicroBenchmark): number {
 }
 
 /** Takes `samples` interleaved samples of each loop, after one warm-up round. */
-export function microTimes(samples: number, log: (line: string) => void): MicroResult[] {
+export function runMicroBenchmarks(samples: number, log: (line: string) => void): MicroResult[] {
   log('inner loops ...');
-  const space = spaceOf(synod(5, 3, 2), 'full', []);
+  const space = buildStateSpace(synod(5, 3, 2), 'full', []);
   const sampleStates = successorSample(space, SAMPLE_STATES);
   const loops = [
     ...tableLoops(),

@@ -8,18 +8,18 @@ import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ToolError } from './tools.js';
 
-export const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
-export const MAIN = 'dist/src/cli/main.js';
+export const REPO_ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
+export const CLI_ENTRY = 'dist/src/cli/main.js';
 const SOURCE_FOLDERS = ['model', 'src', 'conformance', 'spec/schema'];
 const UNSHIPPED_PREFIX = join('src', 'tools') + sep;
 
 /** Returns the file's modification time in milliseconds, or 0 if it does not exist. */
 const modifiedAtMs = (file: string): number =>
-  statSync(join(ROOT, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  statSync(join(REPO_ROOT, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 function latestSourceChangeMs(): number {
   const files = SOURCE_FOLDERS.flatMap((folder) =>
-    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((file) =>
+    readdirSync(join(REPO_ROOT, folder), { recursive: true, encoding: 'utf8' }).map((file) =>
       join(folder, file),
     ),
   );
@@ -32,7 +32,7 @@ function latestSourceChangeMs(): number {
 
 function compileInto(folder: string): void {
   try {
-    execFileSync(process.execPath, [join(ROOT, '.ci/bundle.mjs'), join(folder, 'dist')], {
+    execFileSync(process.execPath, [join(REPO_ROOT, '.ci/bundle.mjs'), join(folder, 'dist')], {
       stdio: ['ignore', 2, 2],
     });
   } catch {
@@ -44,15 +44,15 @@ function compileInto(folder: string): void {
  * Puts a built copy into the empty folder and returns its entry file. Throws ToolError if the
  * sources do not compile.
  */
-export function builtCopy(folder: string, log: (line: string) => void): string {
-  if (modifiedAtMs(MAIN) >= latestSourceChangeMs())
-    cpSync(join(ROOT, 'dist'), join(folder, 'dist'), { recursive: true });
+export function createBuiltCopy(folder: string, log: (line: string) => void): string {
+  if (modifiedAtMs(CLI_ENTRY) >= latestSourceChangeMs())
+    cpSync(join(REPO_ROOT, 'dist'), join(folder, 'dist'), { recursive: true });
   else {
     log('dist/ is missing or older than the sources: compiling them elsewhere ...');
     compileInto(folder);
   }
   // The copy needs package.json to load as ES modules, and node_modules for its dependencies.
-  cpSync(join(ROOT, 'package.json'), join(folder, 'package.json'));
-  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'), 'junction');
-  return join(folder, MAIN);
+  cpSync(join(REPO_ROOT, 'package.json'), join(folder, 'package.json'));
+  symlinkSync(join(REPO_ROOT, 'node_modules'), join(folder, 'node_modules'), 'junction');
+  return join(folder, CLI_ENTRY);
 }

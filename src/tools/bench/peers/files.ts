@@ -7,10 +7,10 @@ import { join, resolve } from 'node:path';
  * Resolves a path against the user's working directory. npm runs scripts in the package folder and
  * passes that directory in INIT_CWD.
  */
-export const userFile = (path: string): string =>
+export const resolveUserPath = (path: string): string =>
   resolve(process.env.INIT_CWD ?? process.cwd(), path);
 
-export class Workshop {
+export class TempDirs {
   readonly folder = mkdtempSync(join(tmpdir(), 'paxcheck-bench-'));
   #count = 0;
 
@@ -21,7 +21,7 @@ export class Workshop {
     return folder;
   };
 
-  clear(): void {
+  removeAll(): void {
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }

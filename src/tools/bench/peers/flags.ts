@@ -2,32 +2,32 @@
  * Bit-mask helpers for generating models that pack many flags into one integer. They are exact up
  * to 53 bits.
  */
-import type { Bounds } from './yardstick.js';
+import type { Workload } from './yardstick.js';
 
 /** Returns the integers from `first` up to, but excluding, `end`. */
 export const range = (first: number, end: number): number[] =>
   Array.from({ length: Math.max(0, end - first) }, (_, index) => first + index);
 
 /** Returns the mask with these distinct bit positions set. */
-export const bits = (positions: readonly number[]): number =>
+export const maskOfBits = (positions: readonly number[]): number =>
   positions.reduce((sum, position) => sum + 2 ** position, 0);
 
 /**
  * The bit layout of a cluster: each acceptor has a column of 2B bits, with a promise bit and a vote
  * bit per ballot.
  */
-export class Columns {
+export class ColumnLayout {
   readonly width: number;
   readonly acceptors: readonly number[];
   readonly ballots: readonly number[];
   readonly values: readonly number[];
   readonly majority: number;
   /** Whether columns are kept sorted and values are numbered in order of first use. */
-  readonly full: boolean;
+  readonly hasFullSymmetry: boolean;
 
   /** Acceptors and ballots count from 0. Values count from 1, and 0 means none. */
-  constructor({ acceptors, ballots, values, symmetry }: Bounds) {
-    this.full = symmetry === 'full';
+  constructor({ acceptors, ballots, values, symmetry }: Workload) {
+    this.hasFullSymmetry = symmetry === 'full';
     this.width = 2 * ballots;
     this.acceptors = range(0, acceptors);
     this.ballots = range(0, ballots);
@@ -40,7 +40,7 @@ export class Columns {
   vote = (acceptor: number, ballot: number): number => this.promise(acceptor, ballot) + 1;
   /** Returns the mask of the acceptor's column from this bit position upwards. */
   upFrom = (acceptor: number, position: number): number =>
-    bits(range(position, this.start(acceptor + 1)));
+    maskOfBits(range(position, this.start(acceptor + 1)));
 
   /**
    * Returns the mask and expected bits for "the acceptor promised `ballot` and reports no vote in
@@ -51,9 +51,9 @@ export class Columns {
     ballot: number,
     lowest: number,
   ): readonly [mask: number, bits: number] => {
-    const promise = bits([this.promise(acceptor, ballot)]);
+    const promise = maskOfBits([this.promise(acceptor, ballot)]);
     return [
-      promise + bits(range(lowest, ballot).map((votedBallot) => this.vote(acceptor, votedBallot))),
+      promise + maskOfBits(range(lowest, ballot).map((votedBallot) => this.vote(acceptor, votedBallot))),
       promise,
     ];
   };
@@ -68,7 +68,7 @@ export class Columns {
     votedBallot: number,
   ): readonly [mask: number, bits: number] => {
     const [mask, promise] = this.reportsNoneFrom(acceptor, ballot, votedBallot + 1);
-    const vote = bits([this.vote(acceptor, votedBallot)]);
+    const vote = maskOfBits([this.vote(acceptor, votedBallot)]);
     return [mask + vote, promise + vote];
   };
 }

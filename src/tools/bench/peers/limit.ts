@@ -5,17 +5,17 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Contender, Peer, Program } from './peers.js';
-import type { Bounds } from './yardstick.js';
-import { compile, firstLineOf, missingPrograms, numberIn } from './tools.js';
+import type { Workload } from './yardstick.js';
+import { compileC, firstLineOf, missingPrograms, matchNumber } from './tools.js';
 
 const SOURCE = fileURLToPath(new URL('limit.c', import.meta.url));
 
 async function prepare(
-  { acceptors, ballots, values, symmetry }: Bounds,
+  { acceptors, ballots, values, symmetry }: Workload,
   folder: string,
 ): Promise<Program> {
   const program = join(folder, 'limit');
-  await compile(folder, [
+  await compileC(folder, [
     `-DA=${acceptors}`,
     `-DB=${ballots}`,
     `-DV=${values}`,
@@ -27,17 +27,17 @@ async function prepare(
   return {
     command: program,
     args: [],
-    read: (output) => {
-      const count = numberIn(output, /^(\d+) states/);
-      const depth = numberIn(output, /depth (\d+)/);
+    parseOutput: (output) => {
+      const count = matchNumber(output, /^(\d+) states/);
+      const depth = matchNumber(output, /depth (\d+)/);
       return count === undefined || depth === undefined ? undefined : { count, depth };
     },
   };
 }
 
-export const limit: Peer = {
+export const handWrittenC: Peer = {
   name: 'limit',
-  missing: () => missingPrograms({ gcc: 'gcc' }),
+  findMissingTools: () => missingPrograms({ gcc: 'gcc' }),
   version: () => firstLineOf('gcc', ['--version']),
   contenders: (bounds, encoding): readonly Contender[] =>
     encoding === 'packed'

@@ -1,20 +1,20 @@
 /** Runs paxcheck's built CLI as a user would. The timings include Node's start-up. */
-import type { Answer, Contender } from './peers.js';
-import type { Bounds } from './yardstick.js';
+import type { BenchAnswer, Contender } from './peers.js';
+import type { Workload } from './yardstick.js';
 
-export const OURS = 'paxcheck';
+export const PAXCHECK_NAME = 'paxcheck';
 /** The contender name of another checkout, given with --beside. */
-export const EARLIER = 'earlier';
+export const OTHER_CHECKOUT_NAME = 'earlier';
 
 export interface PaxcheckBuild {
-  readonly who: string;
+  readonly name: string;
   /** The path of the built CLI's entry file. */
   readonly main: string;
   /** The root folder of the checkout. */
   readonly root: string;
 }
 
-export const THREADS = ['1 thread', '2 threads'] as const;
+export const THREAD_MODES = ['1 thread', '2 threads'] as const;
 
 interface ExplorationJson {
   readonly verdict: string;
@@ -37,14 +37,14 @@ function parseExploration(output: string): ExplorationJson | undefined {
   }
 }
 
-function readStateCount(output: string): Answer | undefined {
+function readStateCount(output: string): BenchAnswer | undefined {
   const json = parseExploration(output);
   return json?.complete === true && json.verdict === 'conforms'
     ? { count: json.distinct, depth: json.depth, threads: json.threads }
     : undefined;
 }
 
-function readViolationLength(output: string): Answer | undefined {
+function readViolationLength(output: string): BenchAnswer | undefined {
   const length = parseExploration(output)?.violation?.length;
   return length === undefined ? undefined : { count: length };
 }
@@ -52,9 +52,9 @@ function readViolationLength(output: string): Answer | undefined {
 /**
  * Returns the contenders for one thread, which is the baseline of all ratios, and for two threads.
  */
-export function oursExploring(
-  { acceptors, ballots, slots, isRegister, values, symmetry }: Bounds,
-  { who, main }: PaxcheckBuild,
+export function paxcheckContenders(
+  { acceptors, ballots, slots, isRegister, values, symmetry }: Workload,
+  { name, main }: PaxcheckBuild,
 ): Contender[] {
   const protocolArgs = isRegister
     ? ['--protocol', 'register', '--invariant', 'NoLostUpdate']
@@ -77,26 +77,26 @@ export function oursExploring(
     ...protocolArgs,
     '--json',
   ];
-  return THREADS.map((mode, extraThreads): Contender => ({
-    who,
+  return THREAD_MODES.map((mode, extraThreads): Contender => ({
+    who: name,
     mode,
     prepare: async () => ({
       command: process.execPath,
       args: [...args, '--threads', String(1 + extraThreads)],
-      read: readStateCount,
+      parseOutput: readStateCount,
     }),
   }));
 }
 
-export const UNSAFE = 1;
+export const UNSAFE_EXIT_CODE = 1;
 
-export const oursAtA1 = ({ who, main }: PaxcheckBuild): Contender => ({
-  who,
+export const paxcheckA1Contender = ({ name, main }: PaxcheckBuild): Contender => ({
+  who: name,
   mode: 'as it comes',
   prepare: async () => ({
     command: process.execPath,
     args: [main, 'explore', '--mutant', 'A1', '--json'],
-    exitCode: UNSAFE,
-    read: readViolationLength,
+    exitCode: UNSAFE_EXIT_CODE,
+    parseOutput: readViolationLength,
   }),
 });

@@ -1,31 +1,31 @@
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Peer, Text } from './peers.js';
-import { Workshop } from './files.js';
-import { limit } from './limit.js';
+import type { Peer, ModelEncoding } from './peers.js';
+import { TempDirs } from './files.js';
+import { handWrittenC } from './limit.js';
 import { rumur } from './rumur.js';
-import { packedText as rumurModel } from './rumur-text.js';
+import { generatePackedRumurModel as rumurModel } from './rumur-text.js';
 import { spin } from './spin.js';
-import { packedText as spinModel } from './spin-text.js';
+import { generatePackedSpinModel as spinModel } from './spin-text.js';
 import { stateright } from './stateright.js';
 import { Stopwatch } from '../stopwatch.js';
-import type { Bounds } from './yardstick.js';
+import type { Workload } from './yardstick.js';
 
-const synodWorkload: Bounds = {
+const synodWorkload: Workload = {
   acceptors: 3,
   ballots: 2,
   values: 2,
   symmetry: 'full',
   states: 443,
 };
-const logWorkload: Bounds = { ...synodWorkload, slots: 2, states: 30_261 };
-const registerWorkload: Bounds = {
+const logWorkload: Workload = { ...synodWorkload, slots: 2, states: 30_261 };
+const registerWorkload: Workload = {
   ...synodWorkload,
   isRegister: true,
   symmetry: 'none',
   states: 1_777,
 };
-const tempDirs = new Workshop();
-afterAll(() => tempDirs.clear());
+const tempDirs = new TempDirs();
+afterAll(() => tempDirs.removeAll());
 
 const countMatches = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
@@ -50,14 +50,14 @@ describe('generated peer models', () => {
 
   // Stateright takes a minute to compile.
   const peers: readonly Peer[] = process.env.PAXCHECK_SLOW
-    ? [rumur, spin, limit, stateright]
-    : [rumur, limit];
-  const installedPeers = peers.filter((peer) => peer.missing() === undefined);
-  const encodings: readonly Text[] = process.env.PAXCHECK_SLOW
+    ? [rumur, spin, handWrittenC, stateright]
+    : [rumur, handWrittenC];
+  const installedPeers = peers.filter((peer) => peer.findMissingTools() === undefined);
+  const encodings: readonly ModelEncoding[] = process.env.PAXCHECK_SLOW
     ? ['packed', 'faithful']
     : ['packed'];
   const cases = installedPeers.flatMap((peer) =>
-    [synodWorkload, ...(peer.knowsAll ? [logWorkload, registerWorkload] : [])].flatMap((bounds) =>
+    [synodWorkload, ...(peer.supportsAllProtocols ? [logWorkload, registerWorkload] : [])].flatMap((bounds) =>
       encodings.flatMap((text) =>
         peer.contenders(bounds, text).map((contender) => ({ ...contender, states: bounds.states })),
       ),
@@ -68,7 +68,7 @@ describe('generated peer models', () => {
     async ({ prepare, states }) => {
       const program = await prepare(tempDirs.newFolder());
       const { output } = await new Stopwatch(tempDirs.folder, 30).run(program);
-      expect(program.read(output)?.count).toBe(states);
+      expect(program.parseOutput(output)?.count).toBe(states);
     },
   );
 });
@@ -78,18 +78,18 @@ describe('stopwatch', () => {
     const run = await new Stopwatch(tempDirs.folder, 0.2).run({
       command: process.execPath,
       args: ['-e', 'setInterval(() => {}, 1000)'],
-      read: () => undefined,
+      parseOutput: () => undefined,
     });
-    expect(run).toMatchObject({ tooSlow: true, exitCode: null });
+    expect(run).toMatchObject({ hasTimedOut: true, exitCode: null });
   });
 
   it("reports a missing program in the run's stderr instead of throwing", async () => {
     const run = await new Stopwatch(tempDirs.folder, 5).run({
       command: 'no-such-program',
       args: [],
-      read: () => undefined,
+      parseOutput: () => undefined,
     });
     expect(run.exitCode).not.toBe(0);
-    expect(run.complaint).toContain('no-such-program');
+    expect(run.stderrTail).toContain('no-such-program');
   });
 });

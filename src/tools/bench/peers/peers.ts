@@ -5,13 +5,13 @@
  * and paxcheck. workloads.ts has the bounds that they explore, and tools.ts and files.ts help to
  * build them. A peer's model is either hand-packed or faithful to Paxos.tla.
  */
-import type { Bounds } from './yardstick.js';
+import type { Workload } from './yardstick.js';
 
 /**
  * A program's result: the number of distinct states (or of actions in the shortest counterexample),
  * and the depth as TLC reports it.
  */
-export interface Answer {
+export interface BenchAnswer {
   readonly count: number;
   readonly depth?: number;
   /** The number of threads that paxcheck used. Other programs omit it. */
@@ -25,7 +25,7 @@ export interface Program {
   /** The exit code of a successful run. Default: 0. */
   readonly exitCode?: number;
   /** Parses the output. Returns undefined unless it shows a complete search without errors. */
-  readonly read: (output: string) => Answer | undefined;
+  readonly parseOutput: (output: string) => BenchAnswer | undefined;
 }
 
 export interface Contender {
@@ -40,15 +40,15 @@ export interface Contender {
 }
 
 /** How a peer's model is written: packed by hand, or with every variable of Paxos.tla. */
-export type Text = 'packed' | 'faithful';
+export type ModelEncoding = 'packed' | 'faithful';
 
 /** Another model checker. */
 export interface Peer {
   readonly name: string;
   /** Returns what is not installed and how to get it, or undefined if the peer can run. */
-  readonly missing: () => string | undefined;
+  readonly findMissingTools: () => string | undefined;
   readonly version: () => string;
   /** Set if the peer's model also covers replicated logs and registers. */
-  readonly knowsAll?: true;
-  readonly contenders: (bounds: Bounds, encoding: Text) => readonly Contender[];
+  readonly supportsAllProtocols?: true;
+  readonly contenders: (bounds: Workload, encoding: ModelEncoding) => readonly Contender[];
 }

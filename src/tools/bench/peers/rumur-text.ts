@@ -2,8 +2,8 @@
  * Generates the hand-packed model for rumur: the whole state is one integer, every guard is a mask,
  * and there are no loops.
  */
-import type { Bounds } from './yardstick.js';
-import { Columns, bits, range } from './flags.js';
+import type { Workload } from './yardstick.js';
+import { ColumnLayout, maskOfBits, range } from './flags.js';
 
 const rule = (name: string, guard: string, next: string): string =>
   `rule "${name}" ${guard} ==> begin s := ${next}; end;`;
@@ -23,17 +23,17 @@ const matches = (word: string, [mask, expectedBits]: readonly [number, number]):
  * exact as rumur's own reduction and much faster.
  */
 class RumurModelWriter {
-  readonly #columns: Columns;
+  readonly #columns: ColumnLayout;
 
-  constructor(bounds: Bounds) {
-    this.#columns = new Columns(bounds);
+  constructor(bounds: Workload) {
+    this.#columns = new ColumnLayout(bounds);
   }
 
-  #preparePlace = (ballot: number): number =>
+  #preparePosition = (ballot: number): number =>
     this.#columns.start(this.#columns.acceptors.length) + ballot;
-  #valuePlace = (ballot: number): number =>
-    this.#preparePlace(this.#columns.ballots.length) + 2 * ballot;
-  #valueIn = (ballot: number): string => `((w >> ${this.#valuePlace(ballot)}) & 3)`;
+  #valuePosition = (ballot: number): number =>
+    this.#preparePosition(this.#columns.ballots.length) + 2 * ballot;
+  #valueIn = (ballot: number): string => `((w >> ${this.#valuePosition(ballot)}) & 3)`;
   #count = (positions: readonly number[]): string =>
     positions.map((position) => `((w >> ${position}) & 1)`).join(' + ');
 
@@ -45,13 +45,13 @@ class RumurModelWriter {
       'var s: Word;',
       ...ballots.map((ballot) => this.#showsSafe(ballot)),
       this.#agreement(),
-      ...(this.#columns.full
-        ? [...acceptors.map((acceptor) => this.#settle(acceptor)), this.#numberValues()]
+      ...(this.#columns.hasFullSymmetry
+        ? [...acceptors.map((acceptor) => this.#sortColumns(acceptor)), this.#numberValues()]
         : []),
       'startstate begin s := 0; end;',
       ...ballots.flatMap((ballot) => [
         this.#prepare(ballot),
-        ...this.#answers(ballot),
+        ...this.#acceptorRules(ballot),
         ...this.#accepts(ballot),
       ]),
       'invariant "Agreement" agreement(s);',
@@ -60,16 +60,16 @@ class RumurModelWriter {
   }
 
   #prepare(ballot: number): string {
-    const prepareMask = bits([this.#preparePlace(ballot)]);
+    const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
     return rule(`prepare ${ballot}`, matches('s', [prepareMask, 0]), `s + ${prepareMask}`);
   }
 
-  #answers(ballot: number): string[] {
+  #acceptorRules(ballot: number): string[] {
     const { acceptors, promise, vote, upFrom } = this.#columns;
-    const prepareMask = bits([this.#preparePlace(ballot)]);
-    const valueMask = bits([this.#valuePlace(ballot), this.#valuePlace(ballot) + 1]);
+    const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
+    const valueMask = maskOfBits([this.#valuePosition(ballot), this.#valuePosition(ballot) + 1]);
     const withBitSet = (acceptor: number, position: number): string =>
-      this.#columns.full ? `settle${acceptor}(s + ${bits([position])})` : `s + ${bits([position])}`;
+      this.#columns.hasFullSymmetry ? `settle${acceptor}(s + ${maskOfBits([position])})` : `s + ${maskOfBits([position])}`;
     return acceptors.flatMap((acceptor) => [
       rule(
         `promise ${acceptor} ${ballot}`,
@@ -85,11 +85,11 @@ class RumurModelWriter {
   }
 
   #accepts(ballot: number): string[] {
-    const position = this.#valuePlace(ballot);
-    const prepareMask = bits([this.#preparePlace(ballot)]);
-    const isOpen = matches('s', [bits([position, position + 1]) + prepareMask, prepareMask]);
+    const position = this.#valuePosition(ballot);
+    const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
+    const isOpen = matches('s', [maskOfBits([position, position + 1]) + prepareMask, prepareMask]);
     const next = (value: number): string =>
-      this.#columns.full
+      this.#columns.hasFullSymmetry
         ? `numberValues(s + ${value * 2 ** position})`
         : `s + ${value * 2 ** position}`;
     return this.#columns.values.map((value) =>
@@ -150,7 +150,7 @@ class RumurModelWriter {
    * Generates the routine that re-sorts the columns. Only this acceptor's column grew, so one pass
    * to the right is enough.
    */
-  #settle(acceptor: number): string {
+  #sortColumns(acceptor: number): string {
     const { acceptors, start, width } = this.#columns;
     const column = (index: number): string => `(w >> ${start(index)}) & ${2 ** width - 1}`;
     const step = (index: number): string =>
@@ -167,9 +167,9 @@ class RumurModelWriter {
     const renumberBallot = (ballot: number): string => {
       const cases = values.map(
         (value) =>
-          `x = ${value} then if number${value} = 0 then number${value} := next; next := next + 1; end; w := w + (number${value} << ${this.#valuePlace(ballot)});`,
+          `x = ${value} then if number${value} = 0 then number${value} := next; next := next + 1; end; w := w + (number${value} << ${this.#valuePosition(ballot)});`,
       );
-      return `x := ${this.#valueIn(ballot)}; w := w - (x << ${this.#valuePlace(ballot)}); if ${cases.join(' elsif ')} end;`;
+      return `x := ${this.#valueIn(ballot)}; w := w - (x << ${this.#valuePosition(ballot)}); if ${cases.join(' elsif ')} end;`;
     };
     const start = values.map((value) => `number${value} := 0;`).join(' ');
     return routine(
@@ -180,4 +180,4 @@ class RumurModelWriter {
   }
 }
 
-export const packedText = (bounds: Bounds): string => new RumurModelWriter(bounds).text();
+export const generatePackedRumurModel = (bounds: Workload): string => new RumurModelWriter(bounds).text();

@@ -4,29 +4,29 @@
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Answer, Contender, Peer, Program, Text } from './peers.js';
-import type { Bounds } from './yardstick.js';
-import { packedText } from './rumur-text.js';
-import { compile, firstLineOf, missingPrograms, numberIn, useTool } from './tools.js';
+import type { BenchAnswer, Contender, Peer, Program, ModelEncoding } from './peers.js';
+import type { Workload } from './yardstick.js';
+import { generatePackedRumurModel } from './rumur-text.js';
+import { compileC, firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
 
 const BYTES_PER_SLOT = 8;
 const MAX_LOAD_FACTOR = 0.75;
 /** With only a few kilobytes, rumur's verifier crashes with a segmentation fault. */
 const MIN_CAPACITY_BYTES = 2 ** 20;
 
-async function loadFaithfulModel({ acceptors, ballots, values }: Bounds): Promise<string> {
+async function loadFaithfulModel({ acceptors, ballots, values }: Workload): Promise<string> {
   return `const A: ${acceptors}; B: ${ballots}; V: ${values};\n${await readFile(new URL('synod-faithful.m', import.meta.url), 'utf8')}`;
 }
 
-function parseOutput(output: string): Answer | undefined {
-  const count = numberIn(output, /(\d+) states, \d+ rules fired/);
+function parseOutput(output: string): BenchAnswer | undefined {
+  const count = matchNumber(output, /(\d+) states, \d+ rules fired/);
   return output.includes('No error found') && count !== undefined ? { count } : undefined;
 }
 
-async function prepare(bounds: Bounds, encoding: Text, folder: string): Promise<Program> {
+async function prepare(bounds: Workload, encoding: ModelEncoding, folder: string): Promise<Program> {
   await writeFile(
     join(folder, 'model.m'),
-    encoding === 'packed' ? packedText(bounds) : await loadFaithfulModel(bounds),
+    encoding === 'packed' ? generatePackedRumurModel(bounds) : await loadFaithfulModel(bounds),
   );
   const reduction = encoding === 'faithful' && bounds.symmetry === 'full' ? 'exhaustive' : 'off';
   // Rumur is fastest with room for all states from the start, and without deadlock detection or
@@ -43,7 +43,7 @@ async function prepare(bounds: Bounds, encoding: Text, folder: string): Promise<
     '--set-capacity',
     String(capacityBytes),
   ];
-  await useTool(folder, 'rumur', [
+  await runTool(folder, 'rumur', [
     '--threads',
     '1',
     '--symmetry-reduction',
@@ -55,7 +55,7 @@ async function prepare(bounds: Bounds, encoding: Text, folder: string): Promise<
   ]);
   // Rumur's state table needs a 16-byte compare-and-swap, which x64 compilers do not enable by
   // default.
-  await compile(folder, [
+  await compileC(folder, [
     '-std=c11',
     ...(process.arch === 'x64' ? ['-mcx16'] : []),
     'model.c',
@@ -63,10 +63,10 @@ async function prepare(bounds: Bounds, encoding: Text, folder: string): Promise<
     'model',
     '-lpthread',
   ]);
-  return { command: join(folder, 'model'), args: [], read: parseOutput };
+  return { command: join(folder, 'model'), args: [], parseOutput };
 }
 
-const modeOf = (encoding: Text, { symmetry }: Bounds): string =>
+const modeOf = (encoding: ModelEncoding, { symmetry }: Workload): string =>
   symmetry === 'none'
     ? encoding
     : encoding === 'packed'
@@ -75,7 +75,7 @@ const modeOf = (encoding: Text, { symmetry }: Bounds): string =>
 
 export const rumur: Peer = {
   name: 'rumur',
-  missing: () => missingPrograms({ rumur: 'rumur', gcc: 'gcc' }),
+  findMissingTools: () => missingPrograms({ rumur: 'rumur', gcc: 'gcc' }),
   version: () => firstLineOf('rumur', ['--version']),
   contenders: (bounds, encoding): readonly Contender[] => [
     {

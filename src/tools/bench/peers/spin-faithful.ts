@@ -2,7 +2,7 @@
  * Generates the model for spin with every variable of Paxos.tla, one byte each, and without
  * symmetry.
  */
-import type { Bounds } from './yardstick.js';
+import type { Workload } from './yardstick.js';
 import { range } from './flags.js';
 
 /**
@@ -16,7 +16,7 @@ const encodePromise = (ballot: string | number, value: string | number): string 
  * Generates the condition that a quorum's promises report either no vote, or `value` in the highest
  * ballot.
  */
-function showsSafe({ acceptors }: Bounds, ballot: number, value: number): string {
+function showsSafe({ acceptors }: Workload, ballot: number, value: number): string {
   const cells = range(0, acceptors).map((acceptor) => `promises[${acceptor}].by[${ballot}]`);
   const majority = (terms: readonly string[]): string =>
     `2 * (${terms.join(' + ')}) > ${acceptors}`;
@@ -31,7 +31,7 @@ function showsSafe({ acceptors }: Bounds, ballot: number, value: number): string
 }
 
 /** Generates the condition that no other ballot has a majority for a different value. */
-function agreement({ acceptors, ballots, values }: Bounds, ballot: number): string {
+function agreement({ acceptors, ballots, values }: Workload, ballot: number): string {
   const chosen = (otherBallot: number, value: number): string =>
     `2 * (${range(0, acceptors)
       .map((acceptor) => `(votes[${acceptor}].by[${otherBallot}] == ${value})`)
@@ -48,7 +48,7 @@ function agreement({ acceptors, ballots, values }: Bounds, ballot: number): stri
   return noConflictTerms.length === 0 ? 'true' : noConflictTerms.join(' && ');
 }
 
-function ballotActions(bounds: Bounds, ballot: number): string[] {
+function ballotActions(bounds: Workload, ballot: number): string[] {
   const promise = (acceptor: number): string =>
     `prepares[${ballot}] && promised[${acceptor}] < ${ballot + 1} -> promised[${acceptor}] = ${ballot + 1}; promises[${acceptor}].by[${ballot}] = ${encodePromise(`votedIn[${acceptor}]`, `votedFor[${acceptor}]`)}`;
   const vote = (acceptor: number): string =>
@@ -63,7 +63,7 @@ function ballotActions(bounds: Bounds, ballot: number): string[] {
   ];
 }
 
-export function faithfulText(bounds: Bounds): string {
+export function generateFaithfulSpinModel(bounds: Workload): string {
   const { acceptors, ballots } = bounds;
   const options = range(0, ballots).flatMap((ballot) => ballotActions(bounds, ballot));
   return `typedef PerBallot { byte by[${ballots}] };

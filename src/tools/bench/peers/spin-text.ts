@@ -1,8 +1,8 @@
 /**
  * Generates the hand-packed model for spin: the state is two integers, and every guard is a mask.
  */
-import type { Bounds } from './yardstick.js';
-import { Columns, bits, range } from './flags.js';
+import type { Workload } from './yardstick.js';
+import { ColumnLayout, maskOfBits, range } from './flags.js';
 import { ToolError } from './tools.js';
 
 const sum = (terms: readonly string[]): string => terms.map((term) => `(${term})`).join(' + ');
@@ -13,32 +13,32 @@ const sum = (terms: readonly string[]): string => terms.map((term) => `(${term})
  * numbered in order of first use.
  */
 class SpinModelWriter {
-  readonly #columns: Columns;
+  readonly #columns: ColumnLayout;
 
-  constructor(bounds: Bounds) {
-    this.#columns = new Columns(bounds);
+  constructor(bounds: Workload) {
+    this.#columns = new ColumnLayout(bounds);
     if (this.#columns.start(bounds.acceptors) > 31)
       throw new ToolError(
         'these bounds do not fit into the text for spin: too many acceptors and ballots',
       );
   }
 
-  #valuePlace = (ballot: number): number => this.#columns.ballots.length + 2 * ballot;
-  #valueIn = (ballot: number): string => `((asked >> ${this.#valuePlace(ballot)}) & 3)`;
+  #valuePosition = (ballot: number): number => this.#columns.ballots.length + 2 * ballot;
+  #valueIn = (ballot: number): string => `((asked >> ${this.#valuePosition(ballot)}) & 3)`;
   #isMajority = (count: string): string => `(${count} >= ${this.#columns.majority})`;
-  #says = ([mask, expectedBits]: readonly [number, number]): string =>
+  #matchesBits = ([mask, expectedBits]: readonly [number, number]): string =>
     `(said & ${mask}) == ${expectedBits}`;
 
   text(): string {
     const options = this.#columns.ballots.flatMap((ballot) => [
       this.#prepare(ballot),
-      ...this.#answers(ballot),
+      ...this.#acceptorActions(ballot),
       ...this.#accepts(ballot),
     ]);
     const lines = options.map((option) => `  :: d_step { ${option} }`);
     return [
       'int said, asked;',
-      ...(this.#columns.full ? [this.#canonicalForm()] : []),
+      ...(this.#columns.hasFullSymmetry ? [this.#canonicalForm()] : []),
       'active proctype cluster() {',
       'end: do',
       ...lines,
@@ -49,25 +49,25 @@ class SpinModelWriter {
   }
 
   #prepare = (ballot: number): string =>
-    `!(asked & ${bits([ballot])}) -> asked = asked | ${bits([ballot])}`;
+    `!(asked & ${maskOfBits([ballot])}) -> asked = asked | ${maskOfBits([ballot])}`;
 
-  #answers(ballot: number): string[] {
+  #acceptorActions(ballot: number): string[] {
     const { acceptors, promise, vote, upFrom } = this.#columns;
-    const valueMask = bits([this.#valuePlace(ballot), this.#valuePlace(ballot) + 1]);
+    const valueMask = maskOfBits([this.#valuePosition(ballot), this.#valuePosition(ballot) + 1]);
     const sortColumns = (acceptor: number): string =>
-      this.#columns.full ? `; c_code { settle(${acceptor}); }` : '';
+      this.#columns.hasFullSymmetry ? `; c_code { settle(${acceptor}); }` : '';
     return acceptors.flatMap((acceptor) => [
-      `(asked & ${bits([ballot])}) && !(said & ${upFrom(acceptor, promise(acceptor, ballot))}) -> said = said | ${bits([promise(acceptor, ballot)])}${sortColumns(acceptor)}`,
-      `(asked & ${valueMask}) && !(said & ${upFrom(acceptor, vote(acceptor, ballot))}) -> said = said | ${bits([vote(acceptor, ballot)])}${sortColumns(acceptor)}; assert(${this.#agreesWith(ballot)})`,
+      `(asked & ${maskOfBits([ballot])}) && !(said & ${upFrom(acceptor, promise(acceptor, ballot))}) -> said = said | ${maskOfBits([promise(acceptor, ballot)])}${sortColumns(acceptor)}`,
+      `(asked & ${valueMask}) && !(said & ${upFrom(acceptor, vote(acceptor, ballot))}) -> said = said | ${maskOfBits([vote(acceptor, ballot)])}${sortColumns(acceptor)}; assert(${this.#agreesWith(ballot)})`,
     ]);
   }
 
   #accepts(ballot: number): string[] {
-    const position = this.#valuePlace(ballot);
-    const rename = this.#columns.full ? '; c_code { numberValues(); }' : '';
+    const position = this.#valuePosition(ballot);
+    const rename = this.#columns.hasFullSymmetry ? '; c_code { numberValues(); }' : '';
     return this.#columns.values.map(
       (value) =>
-        `(asked & ${bits([ballot, position, position + 1])}) == ${bits([ballot])} && ${this.#showsSafe(ballot, value)} -> asked = asked | ${value * 2 ** position}${rename}`,
+        `(asked & ${maskOfBits([ballot, position, position + 1])}) == ${maskOfBits([ballot])} && ${this.#showsSafe(ballot, value)} -> asked = asked | ${value * 2 ** position}${rename}`,
     );
   }
 
@@ -78,14 +78,14 @@ class SpinModelWriter {
   #showsSafe(ballot: number, value: number): string {
     const { acceptors, promise, reports, reportsNoneFrom } = this.#columns;
     const quorum = this.#isMajority(
-      sum(acceptors.map((acceptor) => `(said & ${bits([promise(acceptor, ballot)])}) != 0`)),
+      sum(acceptors.map((acceptor) => `(said & ${maskOfBits([promise(acceptor, ballot)])}) != 0`)),
     );
     const noneFrom = (lowest: number): string =>
       this.#isMajority(
-        sum(acceptors.map((acceptor) => this.#says(reportsNoneFrom(acceptor, ballot, lowest)))),
+        sum(acceptors.map((acceptor) => this.#matchesBits(reportsNoneFrom(acceptor, ballot, lowest)))),
       );
     const highestIn = (otherBallot: number): string =>
-      `(${this.#valueIn(otherBallot)} == ${value} && ${noneFrom(otherBallot + 1)} && (${acceptors.map((acceptor) => this.#says(reports(acceptor, ballot, otherBallot))).join(' || ')}))`;
+      `(${this.#valueIn(otherBallot)} == ${value} && ${noneFrom(otherBallot + 1)} && (${acceptors.map((acceptor) => this.#matchesBits(reports(acceptor, ballot, otherBallot))).join(' || ')}))`;
     return `${quorum} && (${[noneFrom(0), ...range(0, ballot).map(highestIn)].join(' || ')})`;
   }
 
@@ -96,7 +96,7 @@ class SpinModelWriter {
     const { acceptors, ballots, vote } = this.#columns;
     const chosenIn = (otherBallot: number): string =>
       this.#isMajority(
-        sum(acceptors.map((acceptor) => `(said & ${bits([vote(acceptor, otherBallot)])}) != 0`)),
+        sum(acceptors.map((acceptor) => `(said & ${maskOfBits([vote(acceptor, otherBallot)])}) != 0`)),
       );
     const otherBallotTerms = ballots
       .filter((otherBallot) => otherBallot !== ballot)
@@ -135,4 +135,4 @@ static void numberValues(void) {
   }
 }
 
-export const packedText = (bounds: Bounds): string => new SpinModelWriter(bounds).text();
+export const generatePackedSpinModel = (bounds: Workload): string => new SpinModelWriter(bounds).text();

@@ -5,11 +5,11 @@
  */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Answer, Contender, Peer, Program, Text } from './peers.js';
-import type { Bounds } from './yardstick.js';
-import { faithfulText } from './spin-faithful.js';
-import { packedText } from './spin-text.js';
-import { compile, firstLineOf, missingPrograms, numberIn, useTool } from './tools.js';
+import type { BenchAnswer, Contender, Peer, Program, ModelEncoding } from './peers.js';
+import type { Workload } from './yardstick.js';
+import { generateFaithfulSpinModel } from './spin-faithful.js';
+import { generatePackedSpinModel } from './spin-text.js';
+import { compileC, firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
 
 type SearchOrder = 'depth first' | 'breadth first';
 
@@ -17,9 +17,9 @@ type SearchOrder = 'depth first' | 'breadth first';
  * Parses spin's output. Its depth is that of the state graph only in a breadth-first search, and it
  * counts actions instead of states.
  */
-function parseSpinOutput(order: SearchOrder, output: string): Answer | undefined {
-  const count = numberIn(output, /^\s*(\d+) states, stored/m);
-  const actions = numberIn(output, /depth reached (\d+)/);
+function parseSpinOutput(order: SearchOrder, output: string): BenchAnswer | undefined {
+  const count = matchNumber(output, /^\s*(\d+) states, stored/m);
+  const actions = matchNumber(output, /depth reached (\d+)/);
   const isComplete =
     output.includes('errors: 0') && !/max search depth too small|Search not completed/.test(output);
   if (!isComplete || count === undefined || actions === undefined) return undefined;
@@ -27,18 +27,18 @@ function parseSpinOutput(order: SearchOrder, output: string): Answer | undefined
 }
 
 async function prepare(
-  bounds: Bounds,
-  encoding: Text,
+  bounds: Workload,
+  encoding: ModelEncoding,
   order: SearchOrder,
   folder: string,
 ): Promise<Program> {
   await writeFile(
     join(folder, 'model.pml'),
-    encoding === 'packed' ? packedText(bounds) : faithfulText(bounds),
+    encoding === 'packed' ? generatePackedSpinModel(bounds) : generateFaithfulSpinModel(bounds),
   );
-  await useTool(folder, 'spin', ['-a', 'model.pml']);
+  await runTool(folder, 'spin', ['-a', 'model.pml']);
   // A single process has no interleavings to reduce, and only safety is checked.
-  await compile(folder, [
+  await compileC(folder, [
     '-DSAFETY',
     '-DNOFAIR',
     '-DNOREDUCE',
@@ -53,13 +53,13 @@ async function prepare(
   return {
     command: join(folder, 'pan'),
     args: [`-w${log2Slots}`, '-m10000'],
-    read: (output) => parseSpinOutput(order, output),
+    parseOutput: (output) => parseSpinOutput(order, output),
   };
 }
 
 export const spin: Peer = {
   name: 'spin',
-  missing: () => missingPrograms({ spin: 'spin', gcc: 'gcc' }),
+  findMissingTools: () => missingPrograms({ spin: 'spin', gcc: 'gcc' }),
   version: () => firstLineOf('spin', ['-V']),
   contenders: (bounds, encoding): readonly Contender[] => {
     if (encoding === 'faithful' && bounds.symmetry === 'full') return [];

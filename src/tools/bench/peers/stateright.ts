@@ -6,16 +6,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Contender, Peer, Program } from './peers.js';
-import type { Bounds } from './yardstick.js';
-import { firstLineOf, missingPrograms, numberIn, useTool } from './tools.js';
+import type { Workload } from './yardstick.js';
+import { firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
 
 /** The fastest of all peers, which speed goals refer to. */
-export const FASTEST = { who: 'stateright', mode: 'depth first' } as const;
+export const FASTEST_PEER = { who: 'stateright', mode: 'depth first' } as const;
 
 const CRATE_DIR = fileURLToPath(new URL('stateright', import.meta.url));
 
 async function prepare(
-  { acceptors, ballots, slots = 1, isRegister, values, symmetry }: Bounds,
+  { acceptors, ballots, slots = 1, isRegister, values, symmetry }: Workload,
   threads: number,
   folder: string,
 ): Promise<Program> {
@@ -29,7 +29,7 @@ async function prepare(
   // Build next to the folder so that all bounds share the dependencies, which take a minute to
   // compile.
   const targetDir = join(folder, '..', 'stateright');
-  await useTool(
+  await runTool(
     folder,
     'cargo',
     [
@@ -47,13 +47,13 @@ async function prepare(
     { RUSTFLAGS: '-C target-cpu=native', ...boundsEnv },
   );
   const parseOutput = (output: string) => {
-    const count = numberIn(output, /^(\d+) states/);
+    const count = matchNumber(output, /^(\d+) states/);
     return count === undefined ? undefined : { count };
   };
   return {
     command: join(folder, 'bin', 'synod'),
     args: [String(threads), symmetry],
-    read: parseOutput,
+    parseOutput,
   };
 }
 
@@ -62,15 +62,15 @@ const versionIn = (lockFile: string): string =>
 
 export const stateright: Peer = {
   name: 'stateright',
-  knowsAll: true,
-  missing: () => missingPrograms({ cargo: 'cargo' }),
+  supportsAllProtocols: true,
+  findMissingTools: () => missingPrograms({ cargo: 'cargo' }),
   version: () =>
     `Stateright ${versionIn(readFileSync(join(CRATE_DIR, 'Cargo.lock'), 'utf8'))}, ${firstLineOf('cargo', ['--version'])}`,
   contenders: (bounds, encoding): readonly Contender[] =>
     encoding === 'packed'
       ? [1, 2].map((threads) => ({
-          ...FASTEST,
-          ...(threads > 1 && { mode: `${FASTEST.mode}, ${threads} threads` }),
+          ...FASTEST_PEER,
+          ...(threads > 1 && { mode: `${FASTEST_PEER.mode}, ${threads} threads` }),
           prepare: (folder) => prepare(bounds, threads, folder),
         }))
       : [],

@@ -6,12 +6,12 @@ import { copyFile, writeFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Answer, Peer, Program, Text } from './peers.js';
-import type { Bounds } from './yardstick.js';
-import { userFile } from './files.js';
-import { firstLineOf, missingPrograms, numberIn } from './tools.js';
+import type { BenchAnswer, Peer, Program, ModelEncoding } from './peers.js';
+import type { Workload } from './yardstick.js';
+import { resolveUserPath } from './files.js';
+import { firstLineOf, missingPrograms, matchNumber } from './tools.js';
 
-const MODULES: Readonly<Record<Text, string>> = { packed: 'SynodPacked', faithful: 'Synod' };
+const MODULES: Readonly<Record<ModelEncoding, string>> = { packed: 'SynodPacked', faithful: 'Synod' };
 const JAR_URL = 'https://github.com/tlaplus/tlaplus/releases/latest/download/tla2tools.jar';
 
 const numberedNames = (prefix: string, count: number): string =>
@@ -22,7 +22,7 @@ const formatConfig = ({
   ballots,
   values,
   symmetry,
-}: Bounds): string => `SPECIFICATION Spec
+}: Workload): string => `SPECIFICATION Spec
 INVARIANT Agreement
 ${symmetry === 'full' ? 'SYMMETRY Symmetry' : ''}
 CONSTANTS
@@ -32,12 +32,12 @@ CONSTANTS
   None = None
 `;
 
-function parseOutput(output: string): Answer | undefined {
-  const count = numberIn(
+function parseOutput(output: string): BenchAnswer | undefined {
+  const count = matchNumber(
     output,
     /^\d+ states generated, (\d+) distinct states found, 0 states left/m,
   );
-  const depth = numberIn(output, /depth of the complete state graph search is (\d+)/);
+  const depth = matchNumber(output, /depth of the complete state graph search is (\d+)/);
   return output.includes('No error has been found') && count !== undefined && depth !== undefined
     ? { count, depth }
     : undefined;
@@ -45,8 +45,8 @@ function parseOutput(output: string): Answer | undefined {
 
 async function prepare(
   jar: string,
-  bounds: Bounds,
-  encoding: Text,
+  bounds: Workload,
+  encoding: ModelEncoding,
   folder: string,
 ): Promise<Program> {
   const name = MODULES[encoding];
@@ -54,7 +54,7 @@ async function prepare(
   const config = join(folder, `${name}.cfg`);
   await copyFile(fileURLToPath(new URL(`${name}.tla`, import.meta.url)), module);
   await writeFile(config, formatConfig(bounds));
-  return { command: 'java', args: tlcArguments(jar, folder, config, module), read: parseOutput };
+  return { command: 'java', args: tlcArguments(jar, folder, config, module), parseOutput };
 }
 
 /**
@@ -93,11 +93,11 @@ export function tlcArguments(
   ];
 }
 
-export const jarFile = (jarOption: string | undefined): string =>
-  userFile(jarOption ?? process.env.TLA2TOOLS_JAR ?? 'tla2tools.jar');
+export const resolveJarPath = (jarOption: string | undefined): string =>
+  resolveUserPath(jarOption ?? process.env.TLA2TOOLS_JAR ?? 'tla2tools.jar');
 
 /** Returns what is needed to run TLC and how to get it, or undefined if nothing is missing. */
-export const missingTlc = (jar: string): string | undefined =>
+export const findMissingTlcTools = (jar: string): string | undefined =>
   missingPrograms({ java: 'default-jre-headless' }) ??
   (existsSync(jar)
     ? undefined
@@ -107,11 +107,11 @@ export const missingTlc = (jar: string): string | undefined =>
 export const tlcVersion = (jar: string): string => firstLineOf('java', ['-cp', jar, 'tlc2.TLC']);
 
 /** Creates the TLC peer, with the jar that --tlc names, if any. */
-export function tlc(jarOption: string | undefined): Peer {
-  const jar = jarFile(jarOption);
+export function createTlcPeer(jarOption: string | undefined): Peer {
+  const jar = resolveJarPath(jarOption);
   return {
     name: 'tlc',
-    missing: () => missingTlc(jar),
+    findMissingTools: () => findMissingTlcTools(jar),
     version: () => tlcVersion(jar),
     contenders: (bounds, encoding) => [
       { who: 'tlc', mode: encoding, prepare: (folder) => prepare(jar, bounds, encoding, folder) },

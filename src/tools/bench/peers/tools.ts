@@ -39,7 +39,7 @@ const execFileAsync = promisify(execFile);
  * Runs a tool to completion with additional environment variables. Throws ToolError with the end of
  * its output.
  */
-export async function useTool(
+export async function runTool(
   folder: string,
   command: string,
   args: readonly string[],
@@ -64,8 +64,8 @@ export async function useTool(
 }
 
 /** Compiles C code with the same flags for every peer. */
-export const compile = (folder: string, args: readonly string[]): Promise<void> =>
-  useTool(folder, 'gcc', ['-O3', '-march=native', '-w', ...args]);
+export const compileC = (folder: string, args: readonly string[]): Promise<void> =>
+  runTool(folder, 'gcc', ['-O3', '-march=native', '-w', ...args]);
 
 /**
  * Returns the first non-empty line that the tool prints, whatever its exit code, or an empty
@@ -80,7 +80,7 @@ export function firstLineOf(command: string, args: readonly string[]): string {
 }
 
 /** Returns the number that the pattern's first group matches. */
-export function numberIn(output: string, pattern: RegExp): number | undefined {
+export function matchNumber(output: string, pattern: RegExp): number | undefined {
   const digits = pattern.exec(output)?.[1];
   return digits === undefined ? undefined : Number(digits.replaceAll(',', ''));
 }

@@ -6,7 +6,7 @@
 /**
  * A cluster to explore. Symmetry `full` counts states up to permutations of acceptors and values.
  */
-export interface Bounds {
+export interface Workload {
   readonly acceptors: number;
   readonly ballots: number;
   /**
@@ -27,12 +27,12 @@ export interface Bounds {
 const workload = (
   acceptors: number,
   ballots: number,
-  symmetry: Bounds['symmetry'],
+  symmetry: Workload['symmetry'],
   states: number,
   goal?: number,
-): Bounds => ({ acceptors, ballots, values: 2, symmetry, states, ...(goal && { goal }) });
+): Workload => ({ acceptors, ballots, values: 2, symmetry, states, ...(goal && { goal }) });
 
-export const YARDSTICK: readonly Bounds[] = [
+export const STANDARD_WORKLOADS: readonly Workload[] = [
   workload(4, 3, 'none', 2_135_473, 0.5),
   workload(3, 4, 'none', 8_220_065, 0.25),
   workload(3, 4, 'full', 710_709, 1),
@@ -43,16 +43,16 @@ export const YARDSTICK: readonly Bounds[] = [
 ];
 
 /** Workloads for paxcheck only, because no peer finishes them in ordinary amounts of memory. */
-export const FAR: readonly Bounds[] = [
+export const LARGE_WORKLOADS: readonly Workload[] = [
   workload(3, 5, 'full', 29_730_227),
   workload(5, 4, 'full', 1_001_028_437),
 ];
 
 /** A workload long enough to show the gain from a second thread. Peers would take minutes. */
-export const LONG: Bounds = { ...workload(5, 3, 'none', 196_430_945), isRegister: true };
+export const THREADING_WORKLOAD: Workload = { ...workload(5, 3, 'none', 196_430_945), isRegister: true };
 
 /** Workloads that take seconds, to check that every peer is installed and counts correctly. */
-export const QUICK: readonly Bounds[] = [
+export const QUICK_WORKLOADS: readonly Workload[] = [
   workload(3, 3, 'none', 185_369),
   workload(3, 3, 'full', 17_153),
   { ...workload(3, 2, 'full', 30_261), slots: 2 },
@@ -63,21 +63,21 @@ export const QUICK: readonly Bounds[] = [
  * Returns the workload's id in results files, such as `A4-B3-V2-none`, `A3-B3-S2-V2-full`
  * (replicated log) or `A3-B4-register-none`.
  */
-export const boundsId = ({
+export const workloadId = ({
   acceptors,
   ballots,
   slots,
   isRegister,
   values,
   symmetry,
-}: Bounds): string =>
+}: Workload): string =>
   `A${acceptors}-B${ballots}-${slots === undefined ? '' : `S${slots}-`}${isRegister ? 'register' : `V${values}`}-${symmetry}`;
 
 /**
  * Returns the expected depth as TLC reports it. In the deepest state, every message has been sent
  * once.
  */
-export const depthOf = ({ acceptors, ballots, slots = 1 }: Bounds): number =>
+export const expectedDepth = ({ acceptors, ballots, slots = 1 }: Workload): number =>
   (1 + slots) * ballots * (acceptors + 1) + 1;
 
 /** The length of the shortest agreement violation of mutant A1, the acceptor from the blog post. */

@@ -1,20 +1,20 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { configurationOf } from '../../../../../model/configuration.js';
-import { isOfSafety } from '../../../../../model/rules/rules.js';
+import { isSafetySeverity } from '../../../../../model/rules/rules.js';
 import type { ConfigurationBug } from '../../../../corpus/log-run.js';
 import { CONFIGURATION_BUGS, configuredHeader, logRun } from '../../../../corpus/log-run.js';
 import { randomNumbers } from '../../../../base/random.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { ConfigureEvent, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
-import { acceptorsOf, compile, quorumsOf } from '../../../rules/compile.js';
-import { Configurations, ruleOf } from './configurations.js';
-import { findingsIn } from '../../../diagnosis/contradiction.js';
-import { checkLog, checkLogParts } from '../../../testing/harness.js';
-import { LogChecker } from '../stream/log.js';
-import { LogProjector } from '../slots/slot-traces.js';
-import { slotsNamed } from '../slots/slots.js';
+import { acceptorsOf, compileTrace, quorumsOf } from '../../../rules/compile.js';
+import { Configurations, toQuorumRule } from './configurations.js';
+import { findViolations } from '../../../diagnosis/contradiction.js';
+import { checkMultiPaxos, checkMultiPaxosNodeLogs } from '../../../testing/harness.js';
+import { StreamingChecker } from '../stream/log.js';
+import { SlotProjector } from '../slots/slot-traces.js';
+import { namedSlotsOf } from '../slots/slots.js';
 import { shrink } from '../../../shrink.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 50 : 20;
@@ -89,9 +89,9 @@ function expectedHeaderForSlot(
     .map((event) => ({
       epoch: Number(event.epoch),
       from: Number(event.from),
-      rule: ruleOf(event, acceptors),
+      rule: toQuorumRule(event, acceptors),
       members: 0,
-      quorums: quorumsOf(ruleOf(event, acceptors), acceptors),
+      quorums: quorumsOf(toQuorumRule(event, acceptors), acceptors),
     }));
   const firstPerEpoch = configurations.filter(
     ({ epoch }, at) => configurations.findIndex((other) => other.epoch === epoch) === at,
@@ -104,14 +104,14 @@ function expectedHeaderForSlot(
  * the violating slots.
  */
 function findViolatingSlots(run: ReturnType<typeof generateRun>): number[] {
-  const slots = [...new Set(run.events.flatMap((event) => slotsNamed(event)))];
+  const slots = [...new Set(run.events.flatMap((event) => namedSlotsOf(event)))];
   const trace = toTrace(run);
   return slots.filter((slot) => {
-    const projector = new LogProjector(run.header, [slot], () => expectedHeaderForSlot(run, slot));
+    const projector = new SlotProjector(run.header, [slot], () => expectedHeaderForSlot(run, slot));
     for (const { event, line } of trace.events) projector.feed(event, line);
     const { trace: slotTrace } = projector.traces(trace)[0]!;
-    return findingsIn(compile(slotTrace), slotTrace.events).some(({ severity }) =>
-      isOfSafety(severity),
+    return findViolations(compileTrace(slotTrace), slotTrace.events).some(({ severity }) =>
+      isSafetySeverity(severity),
     );
   });
 }
@@ -121,8 +121,8 @@ describe('Multi-Paxos traces with reconfiguration', () => {
     let conformingCount = 0;
     fc.assert(
       fc.property(correctCases, (testCase) => {
-        const result = checkLog(toTrace(generateRun(testCase)));
-        expect(result.findings.filter(({ severity }) => isOfSafety(severity))).toEqual([]);
+        const result = checkMultiPaxos(toTrace(generateRun(testCase)));
+        expect(result.findings.filter(({ severity }) => isSafetySeverity(severity))).toEqual([]);
         if (result.verdict === 'conforms' && result.exercised['configuration-of-slot']! > 0)
           conformingCount++;
       }),
@@ -142,13 +142,13 @@ describe('Multi-Paxos traces with reconfiguration', () => {
         // Drop `trim` events, because the checker skips trimmed slots and the reference does not.
         const untrimmedRun = { ...run, events: run.events.filter(({ kind }) => kind !== 'trim') };
         const expected = findViolatingSlots(untrimmedRun);
-        const { findings } = checkLog(toTrace(untrimmedRun), {
+        const { findings } = checkMultiPaxos(toTrace(untrimmedRun), {
           explorations: { left: 0 },
           maxErrors: Infinity,
         });
         const reportedSlots = new Set(
           findings
-            .filter(({ severity, slot }) => slot !== undefined && isOfSafety(severity))
+            .filter(({ severity, slot }) => slot !== undefined && isSafetySeverity(severity))
             .map(({ slot }) => slot),
         );
         expect(reportedSlots.size > 0).toBe(expected.length > 0);
@@ -163,13 +163,13 @@ describe('Multi-Paxos traces with reconfiguration', () => {
   it(`gives the same result with and without the transition cache (${RUNS} runs)`, () => {
     fc.assert(
       fc.property(cases, (testCase) => {
-        const [cached, uncached] = [true, false].map((remember) => {
+        const [cached, uncached] = [true, false].map((cachesTransitions) => {
           const trace = toTrace(generateRun(testCase));
-          const checker = new LogChecker(trace.header, { remember });
+          const checker = new StreamingChecker(trace.header, { cachesTransitions });
           for (const { event, line } of trace.events) checker.feed(event, line);
           return {
             exercised: checker.end(),
-            suspicions: [...checker.suspicions.values()],
+            suspicions: [...checker.candidateViolations.values()],
             findings: checker.findings,
           };
         }) as [object, object];
@@ -184,7 +184,7 @@ describe('Multi-Paxos traces with reconfiguration', () => {
     await fc.assert(
       fc.asyncProperty(correctCases, async (testCase) => {
         const result = await checkNodes(testCase);
-        expect(result.findings.filter(({ severity }) => isOfSafety(severity))).toEqual([]);
+        expect(result.findings.filter(({ severity }) => isSafetySeverity(severity))).toEqual([]);
         if (result.verdict === 'conforms') conformingCount++;
       }),
       { numRuns: RUNS },
@@ -207,9 +207,9 @@ describe('Multi-Paxos traces with reconfiguration', () => {
       const seed =
         seeds.find(
           (candidateSeed) =>
-            checkLog(toTrace(generateRun(caseWithBug(candidateSeed, bug)))).verdict === 'unsafe',
+            checkMultiPaxos(toTrace(generateRun(caseWithBug(candidateSeed, bug)))).verdict === 'unsafe',
         ) ?? -1;
-      const { first, consequence, findings } = checkLog(
+      const { first, consequence, findings } = checkMultiPaxos(
         toTrace(generateRun(caseWithBug(seed, bug))),
       );
       expect([first?.rule === 'configuration-of-slot', consequence?.consequence.kind]).toEqual([
@@ -225,7 +225,7 @@ describe('Multi-Paxos traces with reconfiguration', () => {
     async (bug) => {
       for (const seed of seeds) {
         const { findings, consequence } = await checkNodes(caseWithBug(seed, bug), 0);
-        const violations = findings.filter(({ severity }) => isOfSafety(severity));
+        const violations = findings.filter(({ severity }) => isSafetySeverity(severity));
         if (violations.length === 0) continue;
         expect([
           violations[0]!.rule === 'configuration-of-slot',
@@ -244,7 +244,7 @@ describe('Multi-Paxos traces with reconfiguration', () => {
 async function checkNodes(
   testCase: TestCase,
   impactSearches?: number,
-): ReturnType<typeof checkLogParts> {
+): ReturnType<typeof checkMultiPaxosNodeLogs> {
   const run = generateRun({
     ...testCase,
     hidden: testCase.hidden.filter((kind) => kind !== 'configure'),
@@ -262,7 +262,7 @@ async function checkNodes(
   const open = async function* () {
     yield Buffer.from(writeTrace(header, lines));
   };
-  return checkLogParts(
+  return checkMultiPaxosNodeLogs(
     [
       {
         trace: { file: 'nodes.ndjson', header, headerLine: 1, events: [], warnings: [] },
@@ -309,7 +309,7 @@ const phase2 = (
   { at: 'l1', kind: 'decided', slot, value },
 ];
 const checkEvents = (events: readonly TraceEvent[], complete = EVENT_KINDS) =>
-  checkLog(toTrace({ header: configuredHeader('by hand', complete), events }));
+  checkMultiPaxos(toTrace({ header: configuredHeader('by hand', complete), events }));
 const OLD_MEMBERS = ['a1', 'a2', 'a3'];
 const NEW_MEMBERS = ['a3', 'a4', 'a5'];
 
@@ -329,9 +329,9 @@ describe('configurations', () => {
             [0, 1, 2].map((index) => ACCEPTORS[(first + index) % 5]!),
           ),
         );
-        for (const event of events) configurations.learn(event);
+        for (const event of events) configurations.record(event);
         for (let slot = 0; slot < 10; slot++)
-          expect(configurations.headerIn(slot).quorums).toEqual(
+          expect(configurations.headerForSlot(slot).quorums).toEqual(
             expectedHeaderForSlot({ header: configuredHeader(''), events }, slot).quorums,
           );
       }),
@@ -349,7 +349,7 @@ describe('configurations', () => {
     ],
     ['sets', { kind: 'sets', phase1: [['a3', 'a4']], phase2: [['a3', 'a4']] }, [0b01100]],
   ] as const)('builds quorums of kind %s from members only', (_kind, quorums, expected) => {
-    const rule = ruleOf(
+    const rule = toQuorumRule(
       { members: NEW_MEMBERS, quorums: structuredClone(quorums) as ConfigureEvent['quorums'] },
       ACCEPTORS,
     );
@@ -502,7 +502,7 @@ describe('configurations', () => {
   });
 
   it('accepts 10,000 configurations and rejects the next', () => {
-    const checker = new LogChecker(configuredHeader(''));
+    const checker = new StreamingChecker(configuredHeader(''));
     const adopt = (epoch: number): boolean =>
       checker.feed(
         configure('p1', epoch, epoch, epoch % 2 === 0 ? OLD_MEMBERS : NEW_MEMBERS),

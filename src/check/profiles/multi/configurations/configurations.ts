@@ -11,70 +11,70 @@ import type { Quorums } from '../../../../../model/quorum.js';
 import { setOf } from '../../../../../model/quorum.js';
 import { LimitError } from '../../../../base/base.js';
 import type { ConfigureEvent, QuorumRule, TraceHeader } from '../../../../trace/wire/wire.js';
-import type { Bench } from '../../../rules/context.js';
+import type { CheckerContext } from '../../../rules/context.js';
 import { isComplete, checkRule } from '../../../rules/context.js';
 import { acceptorsOf, quorumsOf } from '../../../rules/compile.js';
-import type { Dispute, Held, Mixture } from './disputes.js';
-import { hold, mixed, mixturesOf, setsRule } from './disputes.js';
-import { CUT_HINT, LOG_LIMITS } from '../slots/limits.js';
-import type { Use } from './used-slots.js';
-import { LogUses } from './used-slots.js';
+import type { ConfigurationConflict, EpochClaim, QuorumMix } from './disputes.js';
+import { recordClaim, mergeQuorums, findQuorumMixes, toExplicitSetsRule } from './disputes.js';
+import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
+import type { SlotUse } from './used-slots.js';
+import { SlotUsage } from './used-slots.js';
 
 /** An epoch's configuration as it was first logged. */
 interface EpochRecord extends Configuration {
   /** The node and line that first logged the epoch. Undefined for the header's configuration. */
-  readonly by: { readonly at: string; readonly line: number } | undefined;
+  readonly firstLoggedBy: { readonly at: string; readonly line: number } | undefined;
   /** Null if the quorums are explicit sets, which can be rebuilt from `quorums`. */
   readonly rule: QuorumRule | null;
   /** The number of epochs that were known before this one. */
-  readonly order: number;
-  readonly held: Held[];
+  readonly arrivalIndex: number;
+  readonly claims: EpochClaim[];
   readonly adopters: Set<string>;
   /** True once a use of a slot before this epoch's adoption has been reported. */
-  isLate: boolean;
+  hasReportedEarlyUse: boolean;
 }
 
 export class Configurations {
-  readonly uses: LogUses;
+  readonly slotUsage: SlotUsage;
   /** The first 100 configuration conflicts, each with the quorums that decide its safety impact. */
-  readonly disputes: Dispute[] = [];
+  readonly conflicts: ConfigurationConflict[] = [];
   /** The number of further conflicts that were not recorded. */
-  untold = 0;
+  unrecordedConflicts = 0;
   /** True once some node has adopted a new epoch. */
-  isChanging = false;
+  hasReconfiguration = false;
   private readonly acceptors: readonly string[];
   /** All known epochs, sorted by epoch number. */
   private readonly epochs: EpochRecord[];
   /** The epochs that are in force in some slot, sorted by their first slot. */
-  private readonly stairs: EpochRecord[];
+  private readonly activeEpochs: EpochRecord[];
   /** Interns quorum systems by their sets. */
   private readonly quorums = new Map<string, Quorums>();
-  private listed = 0;
+  private quorumCount = 0;
   /** The quorum systems that were already checked for intersection. */
-  private readonly judged = new Set<Quorums>();
+  private readonly checkedQuorums = new Set<Quorums>();
 
   constructor(
     private readonly header: TraceHeader,
     initial = quorumsOf(header.quorums, acceptorsOf(header)),
   ) {
     this.acceptors = acceptorsOf(header);
-    this.uses = new LogUses(header);
+    this.slotUsage = new SlotUsage(header);
     this.quorums.set(quorumsKey(initial), initial);
-    this.judged.add(initial);
+    this.checkedQuorums.add(initial);
     const members = [...initial.phase1, ...initial.phase2].reduce((union, set) => union | set, 0);
     const first: Configuration = { epoch: 0, from: 0, members, quorums: initial };
     this.epochs = [
       {
         ...first,
-        by: undefined,
+        firstLoggedBy: undefined,
         rule: header.quorums,
-        order: 0,
-        held: [{ said: first, holders: new Set() }],
+        arrivalIndex: 0,
+        claims: [{ configuration: first, holders: new Set() }],
         adopters: new Set(),
-        isLate: false,
+        hasReportedEarlyUse: false,
       },
     ];
-    this.stairs = [...this.epochs];
+    this.activeEpochs = [...this.epochs];
   }
 
   /** The number of known epochs, including the header's. */
@@ -86,30 +86,30 @@ export class Configurations {
    * Returns the configuration in force in a slot, by binary search. configurations.test.ts compares
    * it with the definition in model/configuration.ts.
    */
-  inForce(slot: number): Configuration & Pick<EpochRecord, 'by' | 'order'> {
-    return this.knownAt(slot);
+  inForce(slot: number): Configuration & Pick<EpochRecord, 'firstLoggedBy' | 'arrivalIndex'> {
+    return this.epochAt(slot);
   }
 
   /** Returns the header with the quorums that are in force in a slot. */
-  headerIn(slot: number): TraceHeader {
-    if (!this.isChanging) return this.header;
-    const { rule, quorums } = this.knownAt(slot);
-    return { ...this.header, quorums: rule ?? setsRule(quorums, this.acceptors) };
+  headerForSlot(slot: number): TraceHeader {
+    if (!this.hasReconfiguration) return this.header;
+    const { rule, quorums } = this.epochAt(slot);
+    return { ...this.header, quorums: rule ?? toExplicitSetsRule(quorums, this.acceptors) };
   }
 
-  private knownAt(slot: number): EpochRecord {
-    let [low, high] = [0, this.stairs.length - 1];
+  private epochAt(slot: number): EpochRecord {
+    let [low, high] = [0, this.activeEpochs.length - 1];
     while (low < high) {
       const middle = (low + high + 1) >> 1;
-      if (this.stairs[middle]!.from <= slot) low = middle;
+      if (this.activeEpochs[middle]!.from <= slot) low = middle;
       else high = middle - 1;
     }
-    return this.stairs[low]!;
+    return this.activeEpochs[low]!;
   }
 
   /** Records a configuration without checking any rule. Throws LimitError if there are too many. */
-  learn(event: ConfigureEvent): void {
-    const configuration = this.saidBy(event);
+  record(event: ConfigureEvent): void {
+    const configuration = this.parseConfiguration(event);
     const index = indexOfEpoch(this.epochs, configuration.epoch);
     if (this.epochs[index]?.epoch !== configuration.epoch) this.add(index, configuration, event, 0);
   }
@@ -118,8 +118,8 @@ export class Configurations {
    * Checks a node's adoption of a configuration, and returns true if the epoch is new. Throws
    * LimitError if there are too many configurations.
    */
-  adopt(checkerContext: Bench, event: ConfigureEvent, line: number): boolean {
-    const configuration = this.saidBy(event);
+  adopt(checkerContext: CheckerContext, event: ConfigureEvent, line: number): boolean {
+    const configuration = this.parseConfiguration(event);
     const index = indexOfEpoch(this.epochs, configuration.epoch);
     const first =
       this.epochs[index]?.epoch === configuration.epoch ? this.epochs[index] : undefined;
@@ -131,24 +131,24 @@ export class Configurations {
           )
         : [];
     const isConflicting =
-      hold(epochRecord.held, configuration, event.at, this.disputes.length < MAX_CONFLICTS) &&
+      recordClaim(epochRecord.claims, configuration, event.at, this.conflicts.length < MAX_CONFLICTS) &&
       first !== undefined &&
       !sameConfiguration(first, configuration);
-    const earlyUse = this.usedBefore(checkerContext, epochRecord, event.at, first === undefined);
-    this.judge(
+    const earlyUse = this.findEarlyUse(checkerContext, epochRecord, event.at, first === undefined);
+    this.checkConfiguration(
       checkerContext,
       {
-        said: configuration,
+        announced: configuration,
         first: isConflicting ? first : undefined,
         others: neighbors,
-        used: earlyUse?.slot,
+        prematureSlot: earlyUse?.slot,
       },
       event.at,
       line,
-      [isConflicting ? first.by?.line : undefined, earlyUse?.line],
+      [isConflicting ? first.firstLoggedBy?.line : undefined, earlyUse?.line],
       () => [
         ...(isConflicting
-          ? mixturesOf(epochRecord.held, this.before(epochRecord), this.header)
+          ? findQuorumMixes(epochRecord.claims, this.previousQuorums(epochRecord), this.header)
           : []),
         ...neighbors
           .filter(
@@ -156,32 +156,32 @@ export class Configurations {
               neighbor.epoch < configuration.epoch === neighbor.from > configuration.from &&
               neighbor.from !== configuration.from,
           )
-          .map((neighbor) => mixed(neighbor.quorums, configuration.quorums)),
-        ...(earlyUse === undefined ? [] : [mixed(this.before(epochRecord), epochRecord.quorums)]),
+          .map((neighbor) => mergeQuorums(neighbor.quorums, configuration.quorums)),
+        ...(earlyUse === undefined ? [] : [mergeQuorums(this.previousQuorums(epochRecord), epochRecord.quorums)]),
       ],
     );
-    if (first === undefined) this.judgeQuorums(checkerContext, epochRecord, event.at, line);
+    if (first === undefined) this.checkQuorumIntersection(checkerContext, epochRecord, event.at, line);
     return first === undefined;
   }
 
   /** Reports a slot that was used before the configuration in force there was adopted. */
-  late(checkerContext: Bench, slot: number): void {
-    const epochRecord = this.knownAt(slot);
+  reportEarlyUse(checkerContext: CheckerContext, slot: number): void {
+    const epochRecord = this.epochAt(slot);
     if (
-      epochRecord.by === undefined ||
-      epochRecord.isLate ||
+      epochRecord.firstLoggedBy === undefined ||
+      epochRecord.hasReportedEarlyUse ||
       !checkerContext.compiled.isInOrder ||
       !isComplete(checkerContext, 'configure')
     )
       return;
-    epochRecord.isLate = true;
-    this.judge(
+    epochRecord.hasReportedEarlyUse = true;
+    this.checkConfiguration(
       checkerContext,
-      { said: epochRecord, first: undefined, others: [], used: slot },
-      epochRecord.by.at,
-      epochRecord.by.line,
+      { announced: epochRecord, first: undefined, others: [], prematureSlot: slot },
+      epochRecord.firstLoggedBy.at,
+      epochRecord.firstLoggedBy.line,
       [],
-      () => [mixed(this.before(epochRecord), epochRecord.quorums)],
+      () => [mergeQuorums(this.previousQuorums(epochRecord), epochRecord.quorums)],
     );
   }
 
@@ -189,39 +189,39 @@ export class Configurations {
    * Returns a use of one of the epoch's slots that precedes this node's adoption of it. This
    * applies only if `configure` events are complete.
    */
-  private usedBefore(
-    checkerContext: Bench,
+  private findEarlyUse(
+    checkerContext: CheckerContext,
     epochRecord: EpochRecord,
     at: string,
     isNew: boolean,
-  ): Use | undefined {
+  ): SlotUse | undefined {
     const isFirst = !epochRecord.adopters.has(at);
     epochRecord.adopters.add(at);
     if (!isFirst || epochRecord.epoch === 0 || !isComplete(checkerContext, 'configure'))
       return undefined;
     // Uses by other nodes count only in real-time order; the node's own proposals always count.
     const uses = [
-      isNew && checkerContext.compiled.isInOrder ? this.uses.last : undefined,
-      this.uses.proposedBy(at),
+      isNew && checkerContext.compiled.isInOrder ? this.slotUsage.highestUse : undefined,
+      this.slotUsage.highestProposalBy(at),
     ];
     const earlyUse = uses.find(
-      (use) => use !== undefined && this.knownAt(use.slot) === epochRecord,
+      (use) => use !== undefined && this.epochAt(use.slot) === epochRecord,
     );
-    epochRecord.isLate ||= earlyUse !== undefined;
+    epochRecord.hasReportedEarlyUse ||= earlyUse !== undefined;
     return earlyUse;
   }
 
-  private judge(
-    checkerContext: Bench,
+  private checkConfiguration(
+    checkerContext: CheckerContext,
     context: ConfigureContext,
     at: string,
     line: number,
     because: readonly (number | undefined)[],
-    quorumMixes: () => readonly Mixture[],
+    quorumMixes: () => readonly QuorumMix[],
   ): void {
-    const { said: configuration, first, used: earlyUse } = context;
-    if (this.disputes.length >= MAX_CONFLICTS) {
-      if (!allows(configurationOfSlot, context)) this.untold += 1;
+    const { announced: configuration, first, prematureSlot: earlyUse } = context;
+    if (this.conflicts.length >= MAX_CONFLICTS) {
+      if (!allows(configurationOfSlot, context)) this.unrecordedConflicts += 1;
       return;
     }
     const findingCount = checkerContext.findings.length;
@@ -245,17 +245,17 @@ export class Configurations {
       }),
     );
     for (const finding of checkerContext.findings.slice(findingCount))
-      this.disputes.push({ finding, mixtures: quorumMixes });
+      this.conflicts.push({ finding, quorumMixes });
   }
 
-  private judgeQuorums(
-    checkerContext: Bench,
+  private checkQuorumIntersection(
+    checkerContext: CheckerContext,
     { quorums }: EpochRecord,
     at: string,
     line: number,
   ): void {
-    if (this.judged.has(quorums) || this.disputes.length >= MAX_CONFLICTS) return;
-    this.judged.add(quorums);
+    if (this.checkedQuorums.has(quorums) || this.conflicts.length >= MAX_CONFLICTS) return;
+    this.checkedQuorums.add(quorums);
     const findingCount = checkerContext.findings.length;
     checkRule(checkerContext, 'quorums-intersect', quorumsIntersect, quorums, true, line, () => ({
       at,
@@ -263,39 +263,39 @@ export class Configurations {
       expected: 'quorums of phase 1 and phase 2 that have an acceptor in common',
     }));
     for (const finding of checkerContext.findings.slice(findingCount))
-      this.disputes.push({ finding, mixtures: () => [quorums] });
+      this.conflicts.push({ finding, quorumMixes: () => [quorums] });
   }
 
   /** Returns the quorums that would be in force at this epoch's first slot without this epoch. */
-  private before({ from, epoch, quorums }: EpochRecord): Quorums {
+  private previousQuorums({ from, epoch, quorums }: EpochRecord): Quorums {
     return (
       this.epochs.filter((other) => other.from <= from && other.epoch < epoch).at(-1)?.quorums ??
       quorums
     );
   }
 
-  private saidBy(event: ConfigureEvent): Configuration {
+  private parseConfiguration(event: ConfigureEvent): Configuration {
     const epoch = Number(event.epoch);
     // Epoch 0 is the header's configuration and always starts at slot 0.
     return {
       epoch,
       from: epoch === 0 ? 0 : Number(event.from),
       members: setOf(event.members.map((id) => this.acceptors.indexOf(id))),
-      quorums: this.quorumsOf(event),
+      quorums: this.internQuorums(event),
     };
   }
 
-  private quorumsOf(event: ConfigureEvent): Quorums {
-    const quorums = quorumsOf(ruleOf(event, this.acceptors), this.acceptors);
+  private internQuorums(event: ConfigureEvent): Quorums {
+    const quorums = quorumsOf(toQuorumRule(event, this.acceptors), this.acceptors);
     const key = quorumsKey(quorums);
     const cachedQuorums = this.quorums.get(key);
     if (cachedQuorums !== undefined) return cachedQuorums;
-    this.listed += quorums.phase1.length + quorums.phase2.length;
-    if (this.listed > LOG_LIMITS.quorums)
+    this.quorumCount += quorums.phase1.length + quorums.phase2.length;
+    if (this.quorumCount > LOG_LIMITS.quorums)
       throw new LimitError(
         'TOO_MANY_QUORUMS',
         `configurations with more than ${LOG_LIMITS.quorums} different quorums`,
-        CUT_HINT,
+        SPLIT_TRACE_HINT,
       );
     this.quorums.set(key, quorums);
     return quorums;
@@ -311,21 +311,21 @@ export class Configurations {
       throw new LimitError(
         'TOO_MANY_EPOCHS',
         `more than ${LOG_LIMITS.epochs} configurations`,
-        CUT_HINT,
+        SPLIT_TRACE_HINT,
       );
-    const rule = event.quorums.kind === 'sets' ? null : ruleOf(event, this.acceptors);
+    const rule = event.quorums.kind === 'sets' ? null : toQuorumRule(event, this.acceptors);
     const epochRecord: EpochRecord = {
       ...configuration,
-      by: { at: event.at, line },
+      firstLoggedBy: { at: event.at, line },
       rule,
-      order: this.epochs.length,
-      held: [],
+      arrivalIndex: this.epochs.length,
+      claims: [],
       adopters: new Set(),
-      isLate: false,
+      hasReportedEarlyUse: false,
     };
     this.epochs.splice(index, 0, epochRecord);
-    this.isChanging = true;
-    this.enforce(epochRecord);
+    this.hasReconfiguration = true;
+    this.activate(epochRecord);
     return epochRecord;
   }
 
@@ -333,13 +333,13 @@ export class Configurations {
    * Inserts an epoch into `activeEpochs`. An epoch that starts no earlier than a higher one is in
    * force nowhere.
    */
-  private enforce(epochRecord: EpochRecord): void {
-    const { stairs } = this;
-    const index = indexOfEpoch(stairs, epochRecord.epoch);
-    if (index < stairs.length && stairs[index]!.from <= epochRecord.from) return;
+  private activate(epochRecord: EpochRecord): void {
+    const { activeEpochs } = this;
+    const index = indexOfEpoch(activeEpochs, epochRecord.epoch);
+    if (index < activeEpochs.length && activeEpochs[index]!.from <= epochRecord.from) return;
     let first = index;
-    while (first > 0 && stairs[first - 1]!.from >= epochRecord.from) first -= 1;
-    stairs.splice(first, index - first, epochRecord);
+    while (first > 0 && activeEpochs[first - 1]!.from >= epochRecord.from) first -= 1;
+    activeEpochs.splice(first, index - first, epochRecord);
   }
 }
 
@@ -363,7 +363,7 @@ function indexOfEpoch(epochs: readonly EpochRecord[], epoch: number): number {
  * Expresses a configuration's quorums over all acceptors that the header declares. Non-members
  * belong to no quorum.
  */
-export function ruleOf(
+export function toQuorumRule(
   { members, quorums }: Pick<ConfigureEvent, 'members' | 'quorums'>,
   acceptors: readonly string[],
 ): QuorumRule {

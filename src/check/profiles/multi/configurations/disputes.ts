@@ -13,39 +13,39 @@ import type { Finding } from '../../../rules/finding.js';
  * The phase 1 quorums that leaders may use in one slot, and the phase 2 quorums that leaders and
  * learners may use there.
  */
-export type Mixture = Pick<Quorums, 'phase1' | 'phase2'>;
+export type QuorumMix = Pick<Quorums, 'phase1' | 'phase2'>;
 
 /**
  * A configuration conflict: the finding, and the quorums that nodes may mix in one slot because of
  * it.
  */
-export interface Dispute {
+export interface ConfigurationConflict {
   readonly finding: Finding;
-  readonly mixtures: () => readonly Mixture[];
+  readonly quorumMixes: () => readonly QuorumMix[];
 }
 
 /** One version of an epoch's configuration, and the nodes that logged it. */
-export interface Held {
-  readonly said: Configuration;
+export interface EpochClaim {
+  readonly configuration: Configuration;
   readonly holders: Set<string>;
 }
 
 /** Records a node's version of an epoch, and returns true if that version is new. */
-export function hold(
-  claims: Held[],
+export function recordClaim(
+  claims: EpochClaim[],
   configuration: Configuration,
   node: string,
   canStore: boolean,
 ): boolean {
-  const existingClaim = claims.find((claim) => sameConfiguration(claim.said, configuration));
+  const existingClaim = claims.find((claim) => sameConfiguration(claim.configuration, configuration));
   existingClaim?.holders.add(node);
   if (existingClaim === undefined && canStore)
-    claims.push({ said: configuration, holders: new Set([node]) });
+    claims.push({ configuration, holders: new Set([node]) });
   return existingClaim === undefined;
 }
 
 /** Returns the union of several quorum systems. */
-export const mixed = (...mixes: readonly Mixture[]): Mixture => ({
+export const mergeQuorums = (...mixes: readonly QuorumMix[]): QuorumMix => ({
   phase1: [...new Set(mixes.flatMap(({ phase1 }) => phase1))],
   phase2: [...new Set(mixes.flatMap(({ phase2 }) => phase2))],
 });
@@ -61,35 +61,35 @@ const VOTE_COUNTING_ROLES: readonly Role[] = ['leader', 'learner'];
  * logged nothing are assumed to use the header's version, or else the first that a leader or
  * learner logged.
  */
-export function mixturesOf(
-  claims: readonly Held[],
+export function findQuorumMixes(
+  claims: readonly EpochClaim[],
   previousQuorums: Quorums,
   { nodes }: Pick<TraceHeader, 'nodes'>,
-): Mixture[] {
-  const isHolder = ({ holders }: Held, roles: readonly Role[]): boolean =>
+): QuorumMix[] {
+  const isHolder = ({ holders }: EpochClaim, roles: readonly Role[]): boolean =>
     nodes.some((node) => holders.has(node.id) && node.roles.some((role) => roles.includes(role)));
   const silentNodes = nodes.filter(({ id }) => claims.every(({ holders }) => !holders.has(id)));
   // The header's version has no holders, because no node needs to log it.
   const defaultClaim =
     claims.find((claim) => claim.holders.size === 0 || isHolder(claim, VOTE_COUNTING_ROLES)) ??
     claims[0];
-  const hasRole = (claim: Held, roles: readonly Role[]): boolean =>
+  const hasRole = (claim: EpochClaim, roles: readonly Role[]): boolean =>
     isHolder(claim, roles) ||
     (claim === defaultClaim &&
       silentNodes.some((node) => node.roles.some((role) => roles.includes(role))));
-  const startSlots = [...new Set(claims.map(({ said }) => said.from))].sort((a, b) => a - b);
+  const startSlots = [...new Set(claims.map(({ configuration }) => configuration.from))].sort((a, b) => a - b);
   return startSlots.map((slot) => {
-    const quorumsOf = ({ said }: Held): Quorums =>
-      said.from <= slot ? said.quorums : previousQuorums;
+    const quorumsOf = ({ configuration }: EpochClaim): Quorums =>
+      configuration.from <= slot ? configuration.quorums : previousQuorums;
     return {
-      phase1: mixed(...claims.filter((claim) => hasRole(claim, ['leader'])).map(quorumsOf)).phase1,
-      phase2: mixed(...claims.filter((claim) => hasRole(claim, VOTE_COUNTING_ROLES)).map(quorumsOf))
+      phase1: mergeQuorums(...claims.filter((claim) => hasRole(claim, ['leader'])).map(quorumsOf)).phase1,
+      phase2: mergeQuorums(...claims.filter((claim) => hasRole(claim, VOTE_COUNTING_ROLES)).map(quorumsOf))
         .phase2,
     };
   });
 }
 
-export const setsRule = ({ phase1, phase2 }: Mixture, acceptors: readonly string[]): QuorumRule => {
+export const toExplicitSetsRule = ({ phase1, phase2 }: QuorumMix, acceptors: readonly string[]): QuorumRule => {
   const toNodeIds = (sets: readonly AcceptorSet[]): string[][] =>
     sets.map((set) => membersOf(set).map((member) => acceptors[member]!));
   return { kind: 'sets', phase1: toNodeIds(phase1), phase2: toNodeIds(phase2) };
@@ -99,8 +99,8 @@ export const setsRule = ({ phase1, phase2 }: Mixture, acceptors: readonly string
  * Returns a small quorum rule that contains two disjoint quorums of one mix, or null if all quorums
  * intersect.
  */
-export function apart(
-  quorumMixes: readonly Mixture[],
+export function findDisjointQuorumRule(
+  quorumMixes: readonly QuorumMix[],
   acceptors: readonly string[],
 ): QuorumRule | null {
   for (const { phase1, phase2 } of quorumMixes) {
@@ -113,7 +113,7 @@ export function apart(
           ? set
           : best,
       );
-    return setsRule(
+    return toExplicitSetsRule(
       {
         phase1: [phase1Quorum, closestQuorum(phase1)],
         phase2: [phase2Quorum, closestQuorum(phase2)],

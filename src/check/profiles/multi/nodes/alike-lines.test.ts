@@ -3,12 +3,12 @@ import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
 import { logHeader } from '../../../../corpus/log-run.js';
-import { regularRun, withPairs } from '../../../../corpus/regular-run.js';
+import { regularRun, withPairBallots } from '../../../../corpus/regular-run.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
 import type { CheckResult } from '../../../types/result.js';
-import { LogChecker } from '../stream/log.js';
-import { checkLogParts } from '../../../testing/harness.js';
+import { StreamingChecker } from '../stream/log.js';
+import { checkMultiPaxosNodeLogs } from '../../../testing/harness.js';
 import type { NodeLog } from '../../../types/profile.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === undefined ? 6 : 100;
@@ -74,7 +74,7 @@ const cases = fc.record({
 });
 
 it(`gives the same result with and without the fast path (${RUNS} per-node runs, three field orders, some buggy)`, async () => {
-  const feedSpy = vi.spyOn(LogChecker.prototype, 'feed');
+  const feedSpy = vi.spyOn(StreamingChecker.prototype, 'feed');
   let [fedCount, totalCount] = [0, 0];
   await fc.assert(
     fc.asyncProperty(
@@ -90,18 +90,18 @@ it(`gives the same result with and without the fast path (${RUNS} per-node runs,
           ...(arePairs && { ballots: { kind: 'pair' } }),
         };
         const parts = writeNodeLogs(
-          arePairs ? withPairs(events) : events,
+          arePairs ? withPairBallots(events) : events,
           header,
           fieldOrder,
           chunkBytes,
         );
         feedSpy.mockClear();
-        const withFastPath = summarize(await checkLogParts(parts, NO_IMPACT_SEARCH));
+        const withFastPath = summarize(await checkMultiPaxosNodeLogs(parts, NO_IMPACT_SEARCH));
         fedCount += feedSpy.mock.calls.length;
         totalCount += events.length;
         // An order consumer disables the fast path.
         const withoutFastPath = summarize(
-          await checkLogParts(parts, NO_IMPACT_SEARCH, {
+          await checkMultiPaxosNodeLogs(parts, NO_IMPACT_SEARCH, {
             begin: () => undefined,
             event: () => undefined,
           }),

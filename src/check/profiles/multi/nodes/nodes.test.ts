@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { isOfSafety } from '../../../../../model/rules/rules.js';
+import { isSafetySeverity } from '../../../../../model/rules/rules.js';
 import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/log-run.js';
 import type { LogBug } from '../../../../corpus/log-run.js';
 import { randomNumbers } from '../../../../base/random.js';
@@ -11,14 +11,14 @@ import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
 import type { CheckOptions } from '../../../pipeline.js';
-import { check, checkLogParts } from '../../../testing/harness.js';
-import { compile } from '../../../rules/compile.js';
-import { findingsIn } from '../../../diagnosis/contradiction.js';
+import { check, checkMultiPaxosNodeLogs } from '../../../testing/harness.js';
+import { compileTrace } from '../../../rules/compile.js';
+import { findViolations } from '../../../diagnosis/contradiction.js';
 import { isContradiction } from '../../../single-decree/hidden-events.js';
 import { linearize } from '../../../ordering/linearize.js';
-import type { NodeLog, OrderTaker } from '../../../types/profile.js';
-import { eventIn, slotsNamed } from '../slots/slots.js';
-import { MAX_STEPS } from '../../../types/result.js';
+import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
+import { projectOntoSlot, namedSlotsOf } from '../slots/slots.js';
+import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 40 : 15;
 /** Fewer runs than `RUNS`, because each safety impact search takes about a second. */
@@ -113,7 +113,7 @@ function hasViolation({ header, byNode }: NodeLogSet): boolean {
   const slots = new Set([
     0,
     ...allEvents.flatMap((event) => [
-      ...slotsNamed(event),
+      ...namedSlotsOf(event),
       ...(event.kind === 'promise' && event.from !== undefined ? [Number(event.from)] : []),
     ]),
   ]);
@@ -131,7 +131,7 @@ function hasViolation({ header, byNode }: NodeLogSet): boolean {
     const slotEventsByNode = [...byNode].map(([node, events]): [string, PartEvent[]] => [
       node,
       events.flatMap((event, index) => {
-        const projected = eventIn(event, slot);
+        const projected = projectOntoSlot(event, slot);
         return projected === null ? [] : [{ event: projected, file: node, line: index + 2 }];
       }),
     ]);
@@ -139,15 +139,15 @@ function hasViolation({ header, byNode }: NodeLogSet): boolean {
       header: { ...header, order: 'total' },
       first: { file: 'x', line: 1 },
       byNode: new Map(slotEventsByNode.filter(([, events]) => events.length > 0)),
-      lastOf: new Map(
+      lastIndexByNode: new Map(
         slotEventsByNode.map(([node]) => [node, String(byNode.get(node)!.length - 1)]),
       ),
       warnings: [],
     });
-    const compiled = compile(trace);
+    const compiled = compileTrace(trace);
     return (
-      findingsIn(compiled, trace.events).some(({ severity }) => isOfSafety(severity)) ||
-      (slot >= firstSearchedSlot && isContradiction(compiled, trace.events, { left: MAX_STEPS }))
+      findViolations(compiled, trace.events).some(({ severity }) => isSafetySeverity(severity)) ||
+      (slot >= firstSearchedSlot && isContradiction(compiled, trace.events, { left: MAX_EXPLANATION_STEPS }))
     );
   });
 }
@@ -170,8 +170,8 @@ describe('per-node Multi-Paxos logs', () => {
     let conformingCount = 0;
     await fc.assert(
       fc.asyncProperty(cases, async (testCase) => {
-        const result = await checkLogParts(generateNodeLogs({ ...testCase, bug: undefined }).parts);
-        expect(result.findings.filter(({ severity }) => isOfSafety(severity))).toEqual([]);
+        const result = await checkMultiPaxosNodeLogs(generateNodeLogs({ ...testCase, bug: undefined }).parts);
+        expect(result.findings.filter(({ severity }) => isSafetySeverity(severity))).toEqual([]);
         // A valid order exists, so `inconclusive` is allowed only if nothing was exercised or a
         // slot was not searched.
         expect([
@@ -190,9 +190,9 @@ describe('per-node Multi-Paxos logs', () => {
     await fc.assert(
       fc.asyncProperty(cases, async (testCase) => {
         const logs = generateNodeLogs(testCase);
-        const { findings } = await checkLogParts(logs.parts, { explorations: { left: 0 } });
+        const { findings } = await checkMultiPaxosNodeLogs(logs.parts, { explorations: { left: 0 } });
         const hasSlotViolation = findings.some(
-          ({ severity, slot }) => slot !== undefined && isOfSafety(severity),
+          ({ severity, slot }) => slot !== undefined && isSafetySeverity(severity),
         );
         expect(hasSlotViolation).toBe(hasViolation(logs));
         counts[hasSlotViolation ? 'wrong' : 'right']++;
@@ -208,11 +208,11 @@ describe('per-node Multi-Paxos logs', () => {
     await fc.assert(
       fc.asyncProperty(cases, fc.integer({ min: 0, max: 2 }), async (testCase, changes) => {
         const logs = generateNodeLogs({ ...testCase, changes });
-        const { lines, taker: orderConsumer } = createOrderCollector();
+        const { lines, orderConsumer } = createOrderCollector();
         // Only the slowest test mode searches for the safety impact.
         const options = (): CheckOptions =>
           process.env.PAXCHECK_SLOW === 'all' ? {} : { explorations: { left: 0 } };
-        const { verdict } = await checkLogParts(logs.parts, options(), orderConsumer);
+        const { verdict } = await checkMultiPaxosNodeLogs(logs.parts, options(), orderConsumer);
         const [header, ...events] = lines as [TraceHeader, ...TraceEvent[]];
         for (const [node, nodeEvents] of logs.byNode)
           expect(events.filter(({ at }) => at === node)).toEqual(nodeEvents);
@@ -232,9 +232,9 @@ describe('per-node Multi-Paxos logs', () => {
   }, 600_000);
 
   it('merges logs that have no valid order into a trace with the same violations', async () => {
-    const { lines, taker: orderConsumer } = createOrderCollector();
+    const { lines, orderConsumer } = createOrderCollector();
     const options = (): CheckOptions => ({ explorations: { left: 0 } });
-    const { findings } = await checkLogParts(
+    const { findings } = await checkMultiPaxosNodeLogs(
       generateNodeLogs({
         seed: 1_911_347_226,
         steps: 97,
@@ -261,8 +261,8 @@ describe('per-node Multi-Paxos logs', () => {
     const counts = { kept: 0, swallowed: 0 };
     await fc.assert(
       fc.asyncProperty(cases, async (testCase) => {
-        const { lines, taker: orderConsumer } = createOrderCollector();
-        const { verdict } = await checkLogParts(
+        const { lines, orderConsumer } = createOrderCollector();
+        const { verdict } = await checkMultiPaxosNodeLogs(
           generateNodeLogs({ ...testCase, bug: undefined, hidden: [] }).parts,
           {},
           orderConsumer,
@@ -290,11 +290,11 @@ describe('per-node Multi-Paxos logs', () => {
 });
 
 /** Returns a consumer that collects the header and then the merged events. */
-function createOrderCollector(): { lines: (TraceHeader | TraceEvent)[]; taker: OrderTaker } {
+function createOrderCollector(): { lines: (TraceHeader | TraceEvent)[]; orderConsumer: OrderedEventConsumer } {
   const lines: (TraceHeader | TraceEvent)[] = [];
   return {
     lines,
-    taker: {
+    orderConsumer: {
       begin: (header) => lines.splice(0, lines.length, header),
       event: (event) => lines.push(event),
     },
@@ -331,8 +331,8 @@ describe('the merged order of per-node logs', () => {
   const mergeLogs = async (
     parts: readonly NodeLog[],
   ): Promise<{ verdict: string; order: string[] }> => {
-    const { lines, taker: orderConsumer } = createOrderCollector();
-    const { verdict } = await checkLogParts(parts, {}, orderConsumer);
+    const { lines, orderConsumer } = createOrderCollector();
+    const { verdict } = await checkMultiPaxosNodeLogs(parts, {}, orderConsumer);
     return {
       verdict,
       order: (lines.slice(1) as TraceEvent[]).map(({ at, kind }) => `${at} ${kind}`),
@@ -488,11 +488,11 @@ describe('the merged order of per-node logs', () => {
         p2: [{ kind: 'prepare', ballot: 2 }],
       });
     // The acceptor may have voted before slot 0 was proposed, unless slot 0 was proposed first.
-    expect(await checkLogParts(logs(1, 0))).toMatchObject({
+    expect(await checkMultiPaxosNodeLogs(logs(1, 0))).toMatchObject({
       verdict: 'inconclusive',
       findings: [],
     });
-    expect((await checkLogParts(logs(0, 1))).first).toMatchObject({
+    expect((await checkMultiPaxosNodeLogs(logs(0, 1))).first).toMatchObject({
       rule: 'promise-covers-slots',
       slot: 0,
     });
@@ -529,8 +529,8 @@ describe('the merged order of per-node logs', () => {
       ...leaderLogs,
     };
     const cyclicLogs = { ...acyclicLogs, a1: [promise(1, { at: 'a2', i: 0 }), promise(2)] };
-    expect((await checkLogParts(buildNodeLogs(acyclicLogs))).verdict).toBe('conforms');
-    const result = await checkLogParts(buildNodeLogs(cyclicLogs));
+    expect((await checkMultiPaxosNodeLogs(buildNodeLogs(acyclicLogs))).verdict).toBe('conforms');
+    const result = await checkMultiPaxosNodeLogs(buildNodeLogs(cyclicLogs));
     expect(result).toMatchObject({ verdict: 'inconclusive', findings: [] });
     expect(describeCheck(result)[0]).toContain(
       'a1.ndjson:2: no interleaving of these traces makes this event valid: it needs a2.ndjson:2 (promise)',
@@ -552,8 +552,8 @@ describe('the merged order of per-node logs', () => {
       ],
       ignored: [{ at: 'a1', i: 1, line: 3 }],
     };
-    const { lines, taker: orderConsumer } = createOrderCollector();
-    const { findings } = await checkLogParts([{ ...a1, trace }, ...otherLogs], {}, orderConsumer);
+    const { lines, orderConsumer } = createOrderCollector();
+    const { findings } = await checkMultiPaxosNodeLogs([{ ...a1, trace }, ...otherLogs], {}, orderConsumer);
     expect([findings, lines.slice(1).map((line) => (line as TraceEvent).kind)]).toEqual([
       [],
       ['crash', 'restart', 'prepare', 'promise'],
@@ -598,7 +598,7 @@ describe('the merged order of per-node logs', () => {
         },
         open: null,
       }));
-      const result = await checkLogParts(parts, { explorations: { left: 0 } });
+      const result = await checkMultiPaxosNodeLogs(parts, { explorations: { left: 0 } });
       expect([result.verdict, result.first?.rule]).toEqual([verdict, rule]);
     },
   );

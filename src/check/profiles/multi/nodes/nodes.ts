@@ -3,33 +3,33 @@
  * first pass checks them in one merged order. Each slot selected for examination is then ordered
  * and analysed separately.
  */
-import type { Place } from '../../../../trace/parse/errors.js';
+import type { SourcePosition } from '../../../../trace/parse/errors.js';
 import { TraceError } from '../../../../trace/parse/errors.js';
 import type { PartEvent } from '../../../../trace/parts.js';
-import { sameRun } from '../../../../trace/parts.js';
+import { assertSameRun } from '../../../../trace/parts.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
-import { readEach } from '../../../../trace/trace.js';
+import { consumeTraces } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { SlotOrder } from './slot-orders.js';
-import { Cuts } from './slot-orders.js';
+import { OrderConstraints } from './slot-orders.js';
 
-import { linearizeWhole } from '../../../single-decree/whole.js';
-import type { LogChecker } from '../stream/log.js';
-import { analyzeLog } from '../stream/log-check.js';
-import { endPass } from '../stream/selection.js';
-import type { Merged } from './order.js';
-import { headerInOrder, LineNumbers, merged } from './order.js';
-import type { EventPosition, Heard } from '../slots/elections.js';
-import { Elections, isOfElection } from '../slots/elections.js';
-import { eventIn, onlySlotOf, slotsNamed, voteIn } from '../slots/slots.js';
+import { linearizeWithInferredFields } from '../../../single-decree/whole.js';
+import type { StreamingChecker } from '../stream/log.js';
+import { analyzeReplicatedLog } from '../stream/log-check.js';
+import { finishFirstPass } from '../stream/selection.js';
+import type { MergeResult } from './order.js';
+import { mergedHeaderOf, LineNumbers, mergeNodeLogs } from './order.js';
+import type { EventPosition, SlotEvent } from '../slots/elections.js';
+import { Elections, isElectionEvent } from '../slots/elections.js';
+import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf } from '../slots/slots.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
-import { Ranks } from '../slots/ranks.js';
+import { BallotRanks } from '../slots/ranks.js';
 import type { Analysis } from '../../../types/analysis.js';
-import type { CheckContext, NodeLog, OrderTaker } from '../../../types/profile.js';
+import type { CheckContext, NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
 import { BlindSpots } from '../../../evidence/blind-spots.js';
 import { CausalHorizon } from '../../../evidence/horizon.js';
-import { unknownVotes } from '../../../rules/hidden-votes.js';
-import type { VotesUpTo } from '../slots/votes-up-to.js';
+import { unknownVotesMarker } from '../../../rules/hidden-votes.js';
+import type { CumulativeVotes } from '../slots/votes-up-to.js';
 
 /**
  * Analyses the logs of one run, and gives `orderConsumer` all events in the order in which they
@@ -38,39 +38,39 @@ import type { VotesUpTo } from '../slots/votes-up-to.js';
 export async function analyzeNodeLogs(
   parts: readonly NodeLog[],
   context: CheckContext,
-  orderConsumer?: OrderTaker,
+  orderConsumer?: OrderedEventConsumer,
 ): Promise<Analysis> {
-  const { spots: blindSpots } = context;
+  const { blindSpots } = context;
   const [first] = parts as [NodeLog, ...NodeLog[]];
-  for (const { trace } of parts) sameRun(first.trace, trace);
-  const header = headerInOrder(parts);
+  for (const { trace } of parts) assertSameRun(first.trace, trace);
+  const header = mergedHeaderOf(parts);
   const lineNumbers = new LineNumbers(parts.map(({ trace }) => trace.file));
   const {
-    log: checker,
-    last,
+    checker,
+    lastIndices,
     tooEarly,
-  } = await merged(parts, header, lineNumbers, blindSpots, orderConsumer);
-  const firstPass = endPass(checker, blindSpots);
+  } = await mergeNodeLogs(parts, header, lineNumbers, blindSpots, orderConsumer);
+  const firstPass = finishFirstPass(checker, blindSpots);
   const implicitPromises = new Set<TraceEvent>();
   const horizon =
-    blindSpots.mayExist && firstPass.wrong.length > 0 ? new CausalHorizon(header) : undefined;
-  const eventsInSlot = await collectSlotEvents(parts, firstPass.looked, header, {
-    unnamed: implicitPromises,
-    upto: checker.upto,
+    blindSpots.mayExist && firstPass.suspectSlots.length > 0 ? new CausalHorizon(header) : undefined;
+  const eventsInSlot = await collectSlotEvents(parts, firstPass.examinedSlots, header, {
+    implicitPromises,
+    cumulativeVotes: checker.cumulativeVotes,
     horizon,
   });
   if (horizon !== undefined)
     for (const part of parts) await forEachEvent(part, ({ event }) => horizon.seeMessage(event));
 
-  const places: Required<Place>[] = [{ file: first.trace.file, line: first.trace.headerLine }];
-  const slots = firstPass.looked.map((slot): SlotTrace => {
-    const slotHeader = checker.configurations.headerIn(slot);
-    const { trace, unexplained } = linearizeWhole(
+  const places: Required<SourcePosition>[] = [{ file: first.trace.file, line: first.trace.headerLine }];
+  const slots = firstPass.examinedSlots.map((slot): SlotTrace => {
+    const slotHeader = checker.configurations.headerForSlot(slot);
+    const { trace, unexplained } = linearizeWithInferredFields(
       {
         header: slotHeader,
         first: places[0]!,
         byNode: eventsInSlot(slot, slotHeader),
-        lastOf: last,
+        lastIndexByNode: lastIndices,
         warnings: [],
       },
       { spots: blindSpots, slot, horizon },
@@ -80,7 +80,7 @@ export async function analyzeNodeLogs(
     const events = trace.events.map(({ event, line }) => ({ event, line: line + offset }));
     return {
       slot,
-      unnamed: new Set(
+      implicitPromiseLines: new Set(
         events.filter(({ event }) => implicitPromises.has(event)).map(({ line }) => line),
       ),
       unexplained: new Map([...unexplained].map(([line, wait]) => [line + offset, wait])),
@@ -95,13 +95,13 @@ export async function analyzeNodeLogs(
     fileWarnings.map((warning) => ({ ...warning, file })),
   );
   const traceInfo = { file: first.trace.file, header, headerLine: 0, warnings, places };
-  const analysis = analyzeLog(
+  const analysis = analyzeReplicatedLog(
     firstPass,
     traceInfo,
     { slots, horizon, tooEarly: prematureEvents },
     context,
   );
-  if (orderConsumer !== undefined && (firstPass.wrong.length > 0 || analysis.findings.length > 0))
+  if (orderConsumer !== undefined && (firstPass.suspectSlots.length > 0 || analysis.findings.length > 0))
     await mergeInReportedOrder(
       parts,
       header,
@@ -124,19 +124,19 @@ function buildOrderConstraints(
   slots: readonly SlotTrace[],
   { consequence, findings }: Analysis,
   lineNumbers: LineNumbers,
-): Cuts {
+): OrderConstraints {
   const orderedFindings = consequence === undefined ? findings : [consequence.finding, ...findings];
   const firstPerSlot = [
     ...new Map([...orderedFindings].reverse().map((finding) => [finding.slot, finding])).values(),
   ].reverse();
-  return new Cuts(
+  return new OrderConstraints(
     firstPerSlot.slice(0, MAX_CONSTRAINED_SLOTS).flatMap(({ slot, line }): SlotOrder[] => {
       const trace = slots.find((entry) => entry.slot === slot)?.trace;
       const numberOf = (placeIndex: number): number =>
         lineNumbers.ofPlace(trace!.places![placeIndex]!);
       return trace === undefined
         ? []
-        : [{ lines: trace.events.map((traced) => numberOf(traced.line)), wrong: numberOf(line) }];
+        : [{ lines: trace.events.map((traced) => numberOf(traced.line)), violatingLine: numberOf(line) }];
     }),
   );
 }
@@ -149,17 +149,17 @@ async function mergeInReportedOrder(
   header: TraceHeader,
   lineNumbers: LineNumbers,
   { trust, unit }: BlindSpots,
-  orderConsumer: OrderTaker,
-  constraints: Cuts,
-): Promise<Merged> {
+  orderConsumer: OrderedEventConsumer,
+  constraints: OrderConstraints,
+): Promise<MergeResult> {
   // Use fresh blind spots, because the events have been surveyed once already.
   const createBlindSpots = (): BlindSpots => new BlindSpots(header, trust, unit);
   try {
-    return await merged(parts, header, lineNumbers, createBlindSpots(), orderConsumer, constraints);
+    return await mergeNodeLogs(parts, header, lineNumbers, createBlindSpots(), orderConsumer, constraints);
   } catch (error) {
     // The constraints may require buffering too many events. Fall back to an unconstrained order.
     if (!(error instanceof TraceError) || error.code !== 'LIMIT') throw error;
-    return await merged(parts, header, lineNumbers, createBlindSpots(), orderConsumer);
+    return await mergeNodeLogs(parts, header, lineNumbers, createBlindSpots(), orderConsumer);
   }
 }
 
@@ -167,8 +167,8 @@ type EventsByNode = Map<string, PartEvent[]>;
 
 /** `unnamed` collects the multi-slot promises that do not name the projected slot. */
 interface ProjectionInputs {
-  readonly unnamed: Set<TraceEvent>;
-  readonly upto: VotesUpTo;
+  readonly implicitPromises: Set<TraceEvent>;
+  readonly cumulativeVotes: CumulativeVotes;
   readonly horizon: CausalHorizon | undefined;
 }
 
@@ -179,24 +179,24 @@ async function collectSlotEvents(
   parts: readonly NodeLog[],
   slots: readonly number[],
   header: TraceHeader,
-  { unnamed, upto, horizon }: ProjectionInputs,
+  { implicitPromises, cumulativeVotes, horizon }: ProjectionInputs,
 ): Promise<(slot: number, slotHeader: TraceHeader) => EventsByNode> {
-  const eventsBySlot = new Map(slots.map((slot): [number, Heard<Required<Place>>[]] => [slot, []]));
-  const elections = new Elections<Required<Place>>(header);
+  const eventsBySlot = new Map(slots.map((slot): [number, SlotEvent<Required<SourcePosition>>[]] => [slot, []]));
+  const elections = new Elections<Required<SourcePosition>>(header);
   const nodes = new Set<string>();
-  const collect = (event: TraceEvent, place: Required<Place>): void => {
+  const collect = (event: TraceEvent, place: Required<SourcePosition>): void => {
     nodes.add(event.at);
     horizon?.seeAnswer(event);
-    const position: EventPosition = { time: event.at, order: Number(event.i) };
-    const isNamed = onlySlotOf(event) !== undefined || isOfElection(event);
-    for (const slot of isNamed ? slotsNamed(event) : slots) {
+    const position: EventPosition = { timeline: event.at, order: Number(event.i) };
+    const isNamed = onlySlotOf(event) !== undefined || isElectionEvent(event);
+    for (const slot of isNamed ? namedSlotsOf(event) : slots) {
       const isCumulativeVote =
         event.kind === 'accepted' && event.upto !== undefined && Number(event.upto) >= slot;
-      const projected = isCumulativeVote ? event : eventIn(event, slot);
+      const projected = isCumulativeVote ? event : projectOntoSlot(event, slot);
       if (projected !== null)
         eventsBySlot.get(slot)?.push({ event: projected, place, ...position });
     }
-    if (isOfElection(event)) elections.add(event, place, position);
+    if (isElectionEvent(event)) elections.add(event, place, position);
   };
   if (slots.length > 0)
     for (const part of parts)
@@ -205,15 +205,15 @@ async function collectSlotEvents(
       );
   return (slot, slotHeader) => {
     const slotEvents = eventsBySlot.get(slot)!;
-    const electionEvents = elections.heardIn(slot, slotHeader, slotEvents);
-    for (const { event } of electionEvents) if (event.kind === 'promise') unnamed.add(event);
+    const electionEvents = elections.eventsForSlot(slot, slotHeader, slotEvents);
+    for (const { event } of electionEvents) if (event.kind === 'promise') implicitPromises.add(event);
     const byNode: EventsByNode = new Map([...nodes].map((node) => [node, []]));
-    for (const { event, place, time } of [...slotEvents, ...electionEvents].sort(
+    for (const { event, place, timeline } of [...slotEvents, ...electionEvents].sort(
       (a, b) => a.order - b.order,
     ))
-      byNode.get(time)!.push({ event, ...place });
+      byNode.get(timeline)!.push({ event, ...place });
     for (const [node, events] of byNode) if (events.length === 0) byNode.delete(node);
-    expandCumulativeVotes(byNode, new Ranks(header), upto);
+    expandCumulativeVotes(byNode, new BallotRanks(header), cumulativeVotes);
     return byNode;
   };
 }
@@ -231,7 +231,7 @@ async function forEachEvent(
     end: () => undefined,
   };
   const ignoringConsumer = { event: () => undefined, end: () => undefined };
-  for await (const _ of readEach(open(), trace.file, (_context, { line }) =>
+  for await (const _ of consumeTraces(open(), trace.file, (_context, { line }) =>
     line === trace.headerLine ? traceConsumer : ignoringConsumer,
   ));
 }
@@ -241,7 +241,7 @@ async function forEachEvent(
  * proposals in this slot. If the ballot did not propose in slot order, the slot may not have been
  * proposed yet, so the vote is unknown.
  */
-function expandCumulativeVotes(events: EventsByNode, ranks: Ranks, upto: VotesUpTo): void {
+function expandCumulativeVotes(events: EventsByNode, ranks: BallotRanks, upto: CumulativeVotes): void {
   const proposals = [...events.values()]
     .flat()
     .flatMap(({ event }) => (event.kind === 'accept' ? [event] : []));
@@ -259,7 +259,7 @@ function expandCumulativeVotes(events: EventsByNode, ranks: Ranks, upto: VotesUp
         const impliedVotes = proposals
           .filter(hasBallot(event.ballot))
           .map(({ value }) =>
-            upto.isAscending(ranks.of(event.ballot)) ? voteIn(event, value) : unknownVotes(event),
+            upto.isAscending(ranks.of(event.ballot)) ? impliedVoteOf(event, value) : unknownVotesMarker(event),
           );
         return impliedVotes.map((projected) => ({
           ...entry,
@@ -275,9 +275,9 @@ function expandCumulativeVotes(events: EventsByNode, ranks: Ranks, upto: VotesUp
  * into `places`.
  */
 function relocateFindings(
-  checker: LogChecker,
+  checker: StreamingChecker,
   lineNumbers: LineNumbers,
-  places: Required<Place>[],
+  places: Required<SourcePosition>[],
 ): void {
   const placeOf = (line: number): number => places.push(lineNumbers.placeOf(line)) - 1;
   const relocated = new Map(
@@ -287,10 +287,10 @@ function relocateFindings(
     ]),
   );
   checker.findings.splice(0, relocated.size, ...relocated.values());
-  const { disputes } = checker.configurations;
-  disputes.splice(
+  const { conflicts } = checker.configurations;
+  conflicts.splice(
     0,
-    disputes.length,
-    ...disputes.map((conflict) => ({ ...conflict, finding: relocated.get(conflict.finding)! })),
+    conflicts.length,
+    ...conflicts.map((conflict) => ({ ...conflict, finding: relocated.get(conflict.finding)! })),
   );
 }

@@ -3,21 +3,21 @@
  * checker.
  */
 import { LimitError } from '../../../../base/base.js';
-import type { Place } from '../../../../trace/parse/errors.js';
+import type { SourcePosition } from '../../../../trace/parse/errors.js';
 import { traceError } from '../../../../trace/parse/errors.js';
-import type { Skip } from '../../../../trace/parse/lines.js';
-import { HeldPart, PartReader } from '../../../../trace/part-reader.js';
+import type { LineSkipper } from '../../../../trace/parse/lines.js';
+import { BufferedPart, PartReader } from '../../../../trace/part-reader.js';
 
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import type { Cuts } from './slot-orders.js';
-import type { NodeLog, OrderTaker } from '../../../types/profile.js';
+import type { OrderConstraints } from './slot-orders.js';
+import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
-import type { Wait } from '../../../ordering/linearize.js';
-import { AlikeEvents } from '../stream/alike-events.js';
-import { LogChecker } from '../stream/log.js';
-import type { Awaited } from './merge.js';
-import { LogMerge } from './merge.js';
-import { Ranks } from '../slots/ranks.js';
+import type { WaitChain } from '../../../ordering/linearize.js';
+import { RepeatedLineFastPath } from '../stream/alike-events.js';
+import { StreamingChecker } from '../stream/log.js';
+import type { AwaitedCause } from './merge.js';
+import { NodeLogMerger } from './merge.js';
+import { BallotRanks } from '../slots/ranks.js';
 
 /** The multiplier that packs a file index and a line number into one number. */
 const LINES_PER_FILE = 2 ** 40;
@@ -32,10 +32,10 @@ export class LineNumbers {
 
   readonly of = (part: number, line: number): number => this.fileOf[part]! * LINES_PER_FILE + line;
 
-  readonly ofPlace = ({ file, line }: Required<Place>): number =>
+  readonly ofPlace = ({ file, line }: Required<SourcePosition>): number =>
     this.files.indexOf(file) * LINES_PER_FILE + line;
 
-  readonly placeOf = (number: number): Required<Place> => ({
+  readonly placeOf = (number: number): Required<SourcePosition> => ({
     file: this.files[Math.floor(number / LINES_PER_FILE)]!,
     line: number % LINES_PER_FILE,
   });
@@ -49,7 +49,7 @@ export const isUnknownVote = (event: TraceEvent, { complete }: TraceHeader): boo
   event.kind === 'accepted' && event.upto !== undefined && !complete.includes('accept');
 
 /** Returns the header of the merged logs. Votes for unknown values may have been cast at any time. */
-export function headerInOrder(parts: readonly NodeLog[]): TraceHeader {
+export function mergedHeaderOf(parts: readonly NodeLog[]): TraceHeader {
   const { header } = parts[0]!.trace;
   const hasUnknownVotes = parts.some(
     (part) =>
@@ -59,12 +59,12 @@ export function headerInOrder(parts: readonly NodeLog[]): TraceHeader {
   return { ...header, order: 'total', linearized: true, complete };
 }
 
-export interface Merged {
-  readonly log: LogChecker;
+export interface MergeResult {
+  readonly checker: StreamingChecker;
   /** The index of each node's last event. */
-  readonly last: ReadonlyMap<string, string>;
+  readonly lastIndices: ReadonlyMap<string, string>;
   /** The first events that were taken before their `cause`, by line number. */
-  readonly tooEarly: ReadonlyMap<number, Wait>;
+  readonly tooEarly: ReadonlyMap<number, WaitChain>;
 }
 
 /** The fast path for repetitive lines does not pay off in shorter traces. */
@@ -73,17 +73,17 @@ const MIN_FAST_PATH_EVENTS = 500;
 const MAX_REPORTED_EARLY_EVENTS = 50;
 
 /** Reads, merges and checks all logs in one pass. Throws TraceError. */
-export async function merged(
+export async function mergeNodeLogs(
   parts: readonly NodeLog[],
   header: TraceHeader,
   lineNumbers: LineNumbers,
   blindSpots: BlindSpots,
-  orderConsumer?: OrderTaker,
-  constraints?: Cuts,
-): Promise<Merged> {
-  const checker = new LogChecker(header, { spots: blindSpots });
-  const ranks = new Ranks(header);
-  const tooEarly = new Map<number, Wait>();
+  orderConsumer?: OrderedEventConsumer,
+  constraints?: OrderConstraints,
+): Promise<MergeResult> {
+  const checker = new StreamingChecker(header, { blindSpots });
+  const ranks = new BallotRanks(header);
+  const tooEarly = new Map<number, WaitChain>();
 
   orderConsumer?.begin(header);
   const files = parts.map(({ trace }) => trace.file);
@@ -94,24 +94,24 @@ export async function merged(
   // The fast path skips events, so it cannot be used when the caller needs the order.
   const fastPath =
     rankOf === null && orderConsumer === undefined && constraints === undefined
-      ? new AlikeEvents(checker, null, {
+      ? new RepeatedLineFastPath(checker, null, {
           isNext: (at, index) => merger.isNext(at, index),
-          pass: (at) => merger.pass(at),
+          skipNext: (at) => merger.skipNext(at),
         })
       : null;
   const readers = parts.map(({ trace, open }, part) => {
-    if (open === null) return new HeldPart(trace.file, trace);
+    if (open === null) return new BufferedPart(trace.file, trace);
     // The reader must see every event if the header declares an event count.
-    const skip: Skip | undefined =
+    const skip: LineSkipper | undefined =
       trace.header.events === undefined && fastPath !== null
         ? (bytes, start, line) =>
-            checker.events < MIN_FAST_PATH_EVENTS
+            checker.eventCount < MIN_FAST_PATH_EVENTS
               ? null
               : fastPath.skip(bytes, start, lineNumbers.of(part, line))
         : undefined;
     return new PartReader(trace.file, trace.headerLine, open(), skip);
   });
-  const merger: LogMerge = new LogMerge(readers, header.nodes, {
+  const merger: NodeLogMerger = new NodeLogMerger(readers, header.nodes, {
     isReady: (event, level) => checker.isReady(event, level),
     feed: ({ event, line, isIgnored }, part) => {
       if (isIgnored) return;
@@ -127,7 +127,7 @@ export async function merged(
     rankOf,
     compare: (a, b) => compareByBallotAndSlot(ranks, a, b),
     lineOf: lineNumbers.of,
-    ...(constraints !== undefined && { cuts: constraints }),
+    ...(constraints !== undefined && { constraints }),
   });
   try {
     await merger.run();
@@ -141,7 +141,7 @@ export async function merged(
   }
   for (const [part, { trace }] of parts.entries())
     blindSpots.addPart(trace, [...readers[part]!.queues.keys()]);
-  return { log: checker, last: merger.last(), tooEarly };
+  return { checker, lastIndices: merger.lastIndices(), tooEarly };
 }
 
 type SortableEvent = TraceEvent & {
@@ -150,7 +150,7 @@ type SortableEvent = TraceEvent & {
 };
 
 /** Compares two events by ballot, then by slot, where both have these fields. */
-function compareByBallotAndSlot(ranks: Ranks, a: SortableEvent, b: SortableEvent): number {
+function compareByBallotAndSlot(ranks: BallotRanks, a: SortableEvent, b: SortableEvent): number {
   const byBallot =
     a.ballot === undefined || b.ballot === undefined ? 0 : ranks.of(a.ballot) - ranks.of(b.ballot);
   return (
@@ -158,7 +158,7 @@ function compareByBallotAndSlot(ranks: Ranks, a: SortableEvent, b: SortableEvent
   );
 }
 
-function describeWait(cause: Exclude<Awaited, null>, files: readonly string[]): Wait {
+function describeWait(cause: Exclude<AwaitedCause, null>, files: readonly string[]): WaitChain {
   if (cause.next === undefined) return [];
   const {
     line: { event, line },

@@ -7,55 +7,55 @@
 
 /** One slot's lines, split at its violation. */
 interface SlotConstraint {
-  readonly wrong: number;
+  readonly violatingLine: number;
   /** The lines that must precede the violation and have not been taken yet. */
-  readonly before: Set<number>;
+  readonly linesBefore: Set<number>;
   /** The lines that must follow the violation and have not been taken yet, in order. */
-  readonly after: Set<number>;
+  readonly linesAfter: Set<number>;
   /** True once the violating line has been taken. */
-  isPast: boolean;
+  isPastViolation: boolean;
 }
 
 /** A slot's line numbers in the order found for it, and its violating line. */
 export interface SlotOrder {
   readonly lines: readonly number[];
-  readonly wrong: number;
+  readonly violatingLine: number;
 }
 
-export class Cuts {
-  private readonly cuts: SlotConstraint[];
+export class OrderConstraints {
+  private readonly constraints: SlotConstraint[];
 
   /** `slots` must be sorted by importance, highest first. */
   constructor(slots: readonly SlotOrder[]) {
-    this.cuts = slots.map(({ lines, wrong }): SlotConstraint => {
-      const violationIndex = lines.indexOf(wrong);
-      const before = new Set(lines.slice(0, violationIndex).filter((line) => line !== wrong));
+    this.constraints = slots.map(({ lines, violatingLine }): SlotConstraint => {
+      const violationIndex = lines.indexOf(violatingLine);
+      const linesBefore = new Set(lines.slice(0, violationIndex).filter((line) => line !== violatingLine));
       return {
-        wrong,
-        before,
-        isPast: false,
-        after: new Set(
-          lines.slice(violationIndex + 1).filter((line) => line !== wrong && !before.has(line)),
+        violatingLine,
+        linesBefore,
+        isPastViolation: false,
+        linesAfter: new Set(
+          lines.slice(violationIndex + 1).filter((line) => line !== violatingLine && !linesBefore.has(line)),
         ),
       };
     });
   }
 
-  mayCome(line: number): boolean {
-    return this.cuts.every(({ wrong, before, after, isPast }) =>
-      isPast
-        ? !after.has(line) || firstOf(after) === line
-        : line === wrong
-          ? before.size === 0
-          : !after.has(line),
+  allows(line: number): boolean {
+    return this.constraints.every(({ violatingLine, linesBefore, linesAfter, isPastViolation }) =>
+      isPastViolation
+        ? !linesAfter.has(line) || firstOf(linesAfter) === line
+        : line === violatingLine
+          ? linesBefore.size === 0
+          : !linesAfter.has(line),
     );
   }
 
   take(line: number): void {
-    for (const constraint of this.cuts) {
-      constraint.before.delete(line);
-      constraint.after.delete(line);
-      constraint.isPast ||= constraint.wrong === line;
+    for (const constraint of this.constraints) {
+      constraint.linesBefore.delete(line);
+      constraint.linesAfter.delete(line);
+      constraint.isPastViolation ||= constraint.violatingLine === line;
     }
   }
 
@@ -63,18 +63,18 @@ export class Cuts {
    * Breaks a deadlock: returns the one of `lines` that is next in its slot's order, whether or not
    * it is ready.
    */
-  turnOf(lines: readonly number[]): number | undefined {
-    const nextLines = this.cuts.map(({ wrong, before, after, isPast }) =>
-      isPast ? firstOf(after) : before.size > 0 ? firstOf(before) : wrong,
+  nextInSlotOrder(lines: readonly number[]): number | undefined {
+    const nextLines = this.constraints.map(({ violatingLine, linesBefore, linesAfter, isPastViolation }) =>
+      isPastViolation ? firstOf(linesAfter) : linesBefore.size > 0 ? firstOf(linesBefore) : violatingLine,
     );
     return nextLines.find(
-      (line) => line !== undefined && lines.includes(line) && this.mayCome(line),
+      (line) => line !== undefined && lines.includes(line) && this.allows(line),
     );
   }
 
   /** Drops the constraint of the least important slot. Returns false if none is left. */
   relax(): boolean {
-    return this.cuts.pop() !== undefined;
+    return this.constraints.pop() !== undefined;
   }
 }
 

@@ -4,11 +4,11 @@ import { randomNumbers } from '../../../../base/random.js';
 import { logHeader } from '../../../../corpus/log-run.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { readDecision } from '../../../single-decree/reading.js';
-import { findingsIn } from '../../../diagnosis/contradiction.js';
-import { compile, MAX_BALLOTS } from '../../../rules/compile.js';
-import { isSerious } from '../../../rules/finding.js';
+import { findViolations } from '../../../diagnosis/contradiction.js';
+import { compileTrace, MAX_BALLOTS_PER_DECISION } from '../../../rules/compile.js';
+import { isSafetyFinding } from '../../../rules/finding.js';
 import type { SlotTrace } from './slot-traces.js';
-import { LogProjector } from './slot-traces.js';
+import { SlotProjector } from './slot-traces.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === undefined ? 150 : 5_000;
 const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
@@ -57,7 +57,7 @@ function generateElections(seed: number, count: number): TraceEvent[] {
 
 function projectSlotZero(events: readonly TraceEvent[], maxUnfiltered: number): SlotTrace {
   const header = logHeader('elections', EVENT_KINDS);
-  const projector = new LogProjector(header, [0], () => header, maxUnfiltered);
+  const projector = new SlotProjector(header, [0], () => header, maxUnfiltered);
   for (const [at, event] of events.entries()) projector.feed(event, at + 2);
   return projector.traces({ file: 'run', headerLine: 1 })[0]!;
 }
@@ -76,7 +76,7 @@ describe('a slot that sees many elections', () => {
           readDecision(trace, { explorations: { left: 0 } }),
         );
         const [expectedFinding, actualFinding] = [unfilteredResult, filteredResult].map((result) =>
-          result!.findings.find(isSerious),
+          result!.findings.find(isSafetyFinding),
         );
         expect([
           filteredResult!.impact,
@@ -103,10 +103,10 @@ describe('a slot that sees many elections', () => {
     'is checked however many elections there are (A=3, 100,001 elections) [vote-has-proposal]',
     () => {
       const header = logHeader('elections', EVENT_KINDS);
-      const projector = new LogProjector(header, [0]);
+      const projector = new SlotProjector(header, [0]);
       let line = 1;
       const feed = (event: object): void => projector.feed(event as TraceEvent, ++line);
-      const electionCount = MAX_BALLOTS.all + 1;
+      const electionCount = MAX_BALLOTS_PER_DECISION.all + 1;
       for (let ballot = 1; ballot <= electionCount; ballot++) {
         feed({ at: 'p1', kind: 'prepare', ballot });
         for (const at of ACCEPTORS) feed({ at, kind: 'promise', ballot, votes: [] });
@@ -114,7 +114,7 @@ describe('a slot that sees many elections', () => {
       feed({ at: 'p1', kind: 'accept', ballot: electionCount, slot: 0, value: 'x' });
       feed({ at: 'a1', kind: 'accepted', ballot: electionCount, slot: 0, value: 'y' });
       const [{ trace }] = projector.traces({ file: 'run', headerLine: 1 }) as [SlotTrace];
-      expect(findingsIn(compile(trace), trace.events)).toMatchObject([
+      expect(findViolations(compileTrace(trace), trace.events)).toMatchObject([
         { rule: 'vote-has-proposal', line },
       ]);
     },

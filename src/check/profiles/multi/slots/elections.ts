@@ -15,10 +15,10 @@ import type {
   TraceHeader,
 } from '../../../../trace/wire/wire.js';
 import { ballotsIn } from '../../../rules/compile.js';
-import { Ranks } from './ranks.js';
-import type { ReachFields } from './slots.js';
-import { eventIn, slotBeyond, slotsNamed } from './slots.js';
-import { isUnknownVotes } from '../../../rules/hidden-votes.js';
+import { BallotRanks } from './ranks.js';
+import type { SlotRangeFields } from './slots.js';
+import { projectOntoSlot, firstUnnamedSlot, namedSlotsOf } from './slots.js';
+import { isUnknownVotesMarker } from '../../../rules/hidden-votes.js';
 
 /** Up to this many elections, all are kept. */
 const MAX_UNFILTERED_ELECTIONS = 100;
@@ -28,51 +28,51 @@ const MAX_UNFILTERED_ELECTIONS = 100;
  * timeline per node.
  */
 export interface EventPosition {
-  readonly time: string;
+  readonly timeline: string;
   readonly order: number;
 }
 
 /** An event as one slot sees it, with the location of its line. */
-export interface Heard<Place> extends EventPosition {
+export interface SlotEvent<Place> extends EventPosition {
   readonly event: TraceEvent;
   readonly place: Place;
 }
 
-interface ElectionEvent<Place> extends Heard<Place> {
-  readonly given: TraceEvent;
+interface ElectionEvent<Place> extends SlotEvent<Place> {
+  readonly original: TraceEvent;
   readonly from: number;
   readonly floor: number;
   /** The slots that the event names. They see a different projection of it. */
-  readonly named: readonly number[];
+  readonly namedSlots: readonly number[];
 }
 
 interface Election<Place> {
   readonly ballot: number;
-  readonly said: ElectionEvent<Place>[];
+  readonly events: ElectionEvent<Place>[];
   /** The sequence of senders and event kinds. It is equal for elections that went the same way. */
-  course: string;
+  signature: string;
 }
 
 /** Returns true for a multi-slot prepare or promise. */
-export const isOfElection = (event: TraceEvent): event is PrepareEvent | PromiseEvent =>
+export const isElectionEvent = (event: TraceEvent): event is PrepareEvent | PromiseEvent =>
   (event.kind === 'prepare' || event.kind === 'promise') && event.slot === undefined;
 
 export class Elections<Place> {
   private readonly byBallot = new Map<number, Election<Place>>();
-  private readonly ranks: Ranks;
-  private readonly promised = new Map<string, number>();
+  private readonly ranks: BallotRanks;
+  private readonly highestPromiseByNode = new Map<string, number>();
   /**
    * The ballots of out-of-order promises, and of the promises that they follow. Their elections are
    * always kept.
    */
-  private readonly odd = new Set<number>();
+  private readonly irregularBallots = new Set<number>();
   private runs: readonly (readonly Election<Place>[])[] | undefined;
 
   constructor(
     header: TraceHeader,
-    private readonly few = MAX_UNFILTERED_ELECTIONS,
+    private readonly maxUnfiltered = MAX_UNFILTERED_ELECTIONS,
   ) {
-    this.ranks = new Ranks(header);
+    this.ranks = new BallotRanks(header);
   }
 
   /**
@@ -80,77 +80,77 @@ export class Elections<Place> {
    */
   add(event: PrepareEvent | PromiseEvent, place: Place, position: EventPosition): void {
     const ballot = this.ranks.of(event.ballot);
-    const { from = 0, floor = 0 } = event as ReachFields;
+    const { from = 0, floor = 0 } = event as SlotRangeFields;
     let election = this.byBallot.get(ballot);
     if (election === undefined)
-      this.byBallot.set(ballot, (election = { ballot, said: [], course: '' }));
-    election.said.push({
+      this.byBallot.set(ballot, (election = { ballot, events: [], signature: '' }));
+    election.events.push({
       ...position,
-      given: event,
-      event: eventIn(event, slotBeyond(event, 0))!,
+      original: event,
+      event: projectOntoSlot(event, firstUnnamedSlot(event, 0))!,
       place,
       from: Number(from),
       floor: Number(floor),
-      named: slotsNamed(event),
+      namedSlots: namedSlotsOf(event),
     });
     const owner =
       Array.isArray(event.ballot) && event.ballot[1] !== event.at ? event.ballot[1] : '';
-    election.course += `${event.kind} ${event.at} ${owner} ${event.kind === 'promise' && event.votes === undefined}\n`;
+    election.signature += `${event.kind} ${event.at} ${owner} ${event.kind === 'promise' && event.votes === undefined}\n`;
 
     this.runs = undefined;
     if (event.kind === 'prepare') return;
-    const highest = this.promised.get(event.at) ?? 0;
-    if (ballot <= highest) this.odd.add(ballot).add(highest);
-    this.promised.set(event.at, Math.max(ballot, highest));
+    const highest = this.highestPromiseByNode.get(event.at) ?? 0;
+    if (ballot <= highest) this.irregularBallots.add(ballot).add(highest);
+    this.highestPromiseByNode.set(event.at, Math.max(ballot, highest));
   }
 
   /**
    * Returns the election events that a slot needs besides its own events. The header must be the
    * one in force in the slot.
    */
-  heardIn(
+  eventsForSlot(
     slot: number,
     { complete }: TraceHeader,
-    slotEvents: readonly Heard<Place>[],
-  ): Heard<Place>[] {
+    slotEvents: readonly SlotEvent<Place>[],
+  ): SlotEvent<Place>[] {
     // With incomplete proposals or votes, any ballot may hold an unlogged vote.
     const areAllNeeded =
-      this.byBallot.size <= this.few ||
+      this.byBallot.size <= this.maxUnfiltered ||
       !complete.includes('accept') ||
       !complete.includes('accepted') ||
-      slotEvents.some(({ event }) => isUnknownVotes(event));
-    const selected = areAllNeeded ? this.byBallot.values() : this.toldIn(slot, slotEvents);
-    const electionEvents: Heard<Place>[] = [];
-    for (const { said } of selected) {
-      for (const entry of said) {
-        if (slot < entry.from || entry.named.includes(slot)) continue;
+      slotEvents.some(({ event }) => isUnknownVotesMarker(event));
+    const selected = areAllNeeded ? this.byBallot.values() : this.selectElections(slot, slotEvents);
+    const electionEvents: SlotEvent<Place>[] = [];
+    for (const { events } of selected) {
+      for (const entry of events) {
+        if (slot < entry.from || entry.namedSlots.includes(slot)) continue;
         electionEvents.push(
-          slot < entry.floor ? { ...entry, event: eventIn(entry.given, slot)! } : entry,
+          slot < entry.floor ? { ...entry, event: projectOntoSlot(entry.original, slot)! } : entry,
         );
       }
     }
     return electionEvents;
   }
 
-  private toldIn(slot: number, slotEvents: readonly Heard<Place>[]): ReadonlySet<Election<Place>> {
+  private selectElections(slot: number, slotEvents: readonly SlotEvent<Place>[]): ReadonlySet<Election<Place>> {
     const selected = new Set<Election<Place>>();
     const select = (ballot: number): void => {
       const election = this.byBallot.get(ballot);
       if (election !== undefined) selected.add(election);
     };
-    this.odd.forEach(select);
+    this.irregularBallots.forEach(select);
     for (const { event } of slotEvents)
       for (const token of ballotsIn(event)) select(this.ranks.of(token));
     this.runs ??= groupIntoRuns([...this.byBallot.values()]);
     for (const run of this.runs) {
       const boundaries = new Set([run.length]);
-      for (const index of run[0]!.said.keys()) {
+      for (const index of run[0]!.events.keys()) {
         boundaries
-          .add(findFirstIndex(run, ({ said }) => said[index]!.from > slot))
-          .add(findFirstIndex(run, ({ said }) => said[index]!.floor > slot));
-        for (const { time, order } of slotEvents)
-          if (time === run[0]!.said[index]!.time)
-            boundaries.add(findFirstIndex(run, ({ said }) => said[index]!.order > order));
+          .add(findFirstIndex(run, ({ events }) => events[index]!.from > slot))
+          .add(findFirstIndex(run, ({ events }) => events[index]!.floor > slot));
+        for (const { timeline, order } of slotEvents)
+          if (timeline === run[0]!.events[index]!.timeline)
+            boundaries.add(findFirstIndex(run, ({ events }) => events[index]!.order > order));
       }
       let first = 0;
       for (const boundary of [...boundaries].sort((a, b) => a - b)) {
@@ -170,20 +170,20 @@ function groupIntoRuns<Place>(elections: readonly Election<Place>[]): Election<P
   const runs: Election<Place>[][] = [];
   const openRuns = new Map<string, Election<Place>[]>();
   for (const election of [...elections].sort((a, b) => a.ballot - b.ballot)) {
-    const run = openRuns.get(election.course);
+    const run = openRuns.get(election.signature);
     const last = run?.at(-1);
     if (
-      last?.said.every(
+      last?.events.every(
         ({ order, from, floor }, index) =>
-          order < election.said[index]!.order &&
-          from <= election.said[index]!.from &&
-          floor <= election.said[index]!.floor,
+          order < election.events[index]!.order &&
+          from <= election.events[index]!.from &&
+          floor <= election.events[index]!.floor,
       ) === true
     )
       run!.push(election);
     else {
       const newRun = [election];
-      openRuns.set(election.course, newRun);
+      openRuns.set(election.signature, newRun);
       runs.push(newRun);
     }
   }

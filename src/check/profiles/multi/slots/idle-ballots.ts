@@ -9,14 +9,14 @@
  * promise, all votes and all proposals always stay.
  */
 import type { Ballot, PromiseMessage } from '../../../../../model/words.js';
-import type { Owner } from '../../../rules/node-facts.js';
+import type { BallotOwner } from '../../../rules/node-facts.js';
 import type { CheckState } from '../../../rules/state.js';
 
 /** The phase 1 events of one ballot. */
-export interface Facts {
+export interface BallotRecord {
   readonly ballot: Ballot;
   readonly isOpened: boolean;
-  readonly owner: Owner | undefined;
+  readonly owner: BallotOwner | undefined;
   /** The promises, indexed by acceptor. */
   readonly promises: readonly (readonly PromiseMessage[])[];
 }
@@ -25,14 +25,14 @@ export interface Facts {
  * A persistent treap of archived ballots: a search tree by ballot and a heap by the ballot's hash.
  * It is immutable, so slots share most nodes.
  */
-export interface Aside {
-  readonly facts: Facts;
-  readonly low: Aside | null;
-  readonly high: Aside | null;
+export interface BallotArchive {
+  readonly record: BallotRecord;
+  readonly low: BallotArchive | null;
+  readonly high: BallotArchive | null;
 }
 
 /** Removes and returns the idle ballots if the state has more than `maxActive` active ones. */
-export function takeIdle(state: CheckState, maxActive: number): readonly Facts[] {
+export function removeIdleBallots(state: CheckState, maxActive: number): readonly BallotRecord[] {
   if (
     state.prepares.length <= maxActive &&
     state.owners.length <= maxActive &&
@@ -46,7 +46,7 @@ export function takeIdle(state: CheckState, maxActive: number): readonly Facts[]
 }
 
 /** Returns the ballots for which the state holds a prepare, an owner or a promise. */
-export const atHand = ({ prepares, owners, acceptors }: CheckState): ReadonlySet<Ballot> =>
+export const activeBallotsOf = ({ prepares, owners, acceptors }: CheckState): ReadonlySet<Ballot> =>
   new Set([
     ...prepares,
     ...owners.map(({ ballot }) => ballot),
@@ -54,9 +54,9 @@ export const atHand = ({ prepares, owners, acceptors }: CheckState): ReadonlySet
   ]);
 
 /** Restores an archived ballot into the state, which must hold nothing about that ballot. */
-export function takeBack(
+export function restoreBallot(
   state: CheckState,
-  { ballot, isOpened, owner, promises: promisesByAcceptor }: Facts,
+  { ballot, isOpened, owner, promises: promisesByAcceptor }: BallotRecord,
 ): void {
   if (isOpened) state.prepares = [...state.prepares, ballot];
   if (owner !== undefined) state.owners = [...state.owners, owner];
@@ -77,10 +77,10 @@ export function takeBack(
 }
 
 /** Returns the record with its ballots renumbered. */
-export const renamedFacts = (
-  { ballot, isOpened, owner, promises }: Facts,
+export const renumberRecord = (
+  { ballot, isOpened, owner, promises }: BallotRecord,
   renumber: (ballot: Ballot) => Ballot,
-): Facts => ({
+): BallotRecord => ({
   ballot: renumber(ballot),
   isOpened,
   owner: owner && { ...owner, ballot: renumber(owner.ballot) },
@@ -94,7 +94,7 @@ export const renamedFacts = (
 });
 
 /** Returns the record's ballot and the ballots of the votes that its promises report. */
-export const ballotsOfFacts = ({ ballot, promises }: Facts): Ballot[] => [
+export const ballotsInRecord = ({ ballot, promises }: BallotRecord): Ballot[] => [
   ballot,
   ...promises.flatMap((acceptorPromises) =>
     acceptorPromises.flatMap(({ vote }) => (vote === null ? [] : [vote.ballot])),
@@ -126,7 +126,7 @@ function findIdleBallots({ prepares, owners, acceptors }: CheckState, keepCount:
     .filter((ballot) => !neededBallots.has(ballot));
 }
 
-const extractRecord = ({ prepares, owners, acceptors }: CheckState, ballot: Ballot): Facts => ({
+const extractRecord = ({ prepares, owners, acceptors }: CheckState, ballot: Ballot): BallotRecord => ({
   ballot,
   isOpened: prepares.includes(ballot),
   owner: owners.find((owner) => owner.ballot === ballot),
@@ -145,31 +145,31 @@ function dropBallots(state: CheckState, idleBallots: ReadonlySet<Ballot>): void 
     };
 }
 
-export function factsAside(archive: Aside | null, ballot: Ballot): Facts | undefined {
+export function findArchivedRecord(archive: BallotArchive | null, ballot: Ballot): BallotRecord | undefined {
   let node = archive;
-  while (node !== null && node.facts.ballot !== ballot)
-    node = ballot < node.facts.ballot ? node.low : node.high;
-  return node?.facts;
+  while (node !== null && node.record.ballot !== ballot)
+    node = ballot < node.record.ballot ? node.low : node.high;
+  return node?.record;
 }
 
 /** Returns the treap priority: a hash that scatters consecutive ballots. */
-const priorityOf = ({ facts: { ballot } }: Aside): number =>
+const priorityOf = ({ record: { ballot } }: BallotArchive): number =>
   Math.imul(
     Math.imul((ballot % 2 ** 32) ^ Math.floor(ballot / 2 ** 32), 0x9e3779b1) ^ 0x5bd1e995,
     0x85ebca6b,
   ) >>> 0;
 
 /** Returns the archive with this record added, replacing any record of the same ballot. */
-export function withFacts(node: Aside | null, record: Facts): Aside {
-  if (node === null) return { facts: record, low: null, high: null };
-  if (record.ballot === node.facts.ballot) return { ...node, facts: record };
-  if (record.ballot < node.facts.ballot) {
-    const low = withFacts(node.low, record);
+export function archiveRecord(node: BallotArchive | null, record: BallotRecord): BallotArchive {
+  if (node === null) return { record, low: null, high: null };
+  if (record.ballot === node.record.ballot) return { ...node, record };
+  if (record.ballot < node.record.ballot) {
+    const low = archiveRecord(node.low, record);
     return priorityOf(low) > priorityOf(node)
       ? { ...low, high: { ...node, low: low.high } }
       : { ...node, low };
   }
-  const high = withFacts(node.high, record);
+  const high = archiveRecord(node.high, record);
   return priorityOf(high) > priorityOf(node)
     ? { ...high, low: { ...node, high: high.low } }
     : { ...node, high };

@@ -5,24 +5,24 @@ import { ListIds } from './list-ids.js';
  * Holds the canonical states seen so far. Consecutive single-decree runs of the same cluster can
  * share one store.
  */
-export class KnownShapes<State> {
+export class SlotStateStore<State> {
   readonly byId: (State | undefined)[] = [];
   readonly byIdentity = new Map<string, State>();
   readonly lists = new ListIds();
-  weight = 0;
+  itemCount = 0;
   /** The cache that currently uses this store. */
-  reader: object | undefined;
+  owner: object | undefined;
   /**
    * True if the cached transitions were computed after the set of complete event kinds changed, so
    * that other runs cannot reuse them.
    */
-  isBiased = false;
+  isRunSpecific = false;
 
   get isFull(): boolean {
-    return this.byIdentity.size > MAX_SHARED_STATES || this.weight > LIGHT;
+    return this.byIdentity.size > MAX_SHARED_STATES || this.itemCount > MAX_STORED_ITEMS;
   }
 }
 
 const MAX_SHARED_STATES = 100_000;
 /** The limit on list items across all states: about 100 MB if no two states share a list. */
-export const LIGHT = 12_000_000;
+export const MAX_STORED_ITEMS = 12_000_000;

@@ -5,24 +5,24 @@
 export class ListIds {
   /** Maps the id of a list's prefix and its last item to the list's id. */
   private readonly ids = new Map<string, number>();
-  private readonly known = new WeakMap<readonly unknown[], number>();
-  private readonly texts = new WeakMap<object, string>();
+  private readonly idByList = new WeakMap<readonly unknown[], number>();
+  private readonly serializedItems = new WeakMap<object, string>();
   /** The most recently interned lists. The next list usually extends one of them. */
   private readonly recent: (readonly unknown[])[] = [];
 
   /** Returns the id of a list, which must never be mutated. */
   readonly of = (list: readonly unknown[]): number => {
-    const cachedId = this.known.get(list);
+    const cachedId = this.idByList.get(list);
     if (cachedId !== undefined) return cachedId;
-    const prefix = this.beginningOf(list);
-    let id = prefix === undefined ? 0 : this.known.get(prefix)!;
+    const prefix = this.longestRecentPrefix(list);
+    let id = prefix === undefined ? 0 : this.idByList.get(prefix)!;
     for (let index = prefix?.length ?? 0; index < list.length; index++) {
-      const key = `${id} ${this.textOf(list[index])}`;
+      const key = `${id} ${this.serialize(list[index])}`;
       let childId = this.ids.get(key);
       if (childId === undefined) this.ids.set(key, (childId = this.ids.size + 1));
       id = childId;
     }
-    this.known.set(list, id);
+    this.idByList.set(list, id);
     this.recent.unshift(list);
     if (this.recent.length > MAX_RECENT_LISTS) this.recent.pop();
     return id;
@@ -32,7 +32,7 @@ export class ListIds {
    * Returns the longest recent list that is a prefix of this one. Comparing is faster than walking
    * the trie.
    */
-  private beginningOf(list: readonly unknown[]): readonly unknown[] | undefined {
+  private longestRecentPrefix(list: readonly unknown[]): readonly unknown[] | undefined {
     let longest: readonly unknown[] | undefined;
     for (const candidate of this.recent)
       if (candidate.length > (longest?.length ?? 0) && beginsWith(list, candidate))
@@ -40,10 +40,10 @@ export class ListIds {
     return longest;
   }
 
-  private textOf(item: unknown): string {
+  private serialize(item: unknown): string {
     if (typeof item !== 'object' || item === null) return JSON.stringify(item);
-    let text = this.texts.get(item);
-    if (text === undefined) this.texts.set(item, (text = JSON.stringify(item)));
+    let text = this.serializedItems.get(item);
+    if (text === undefined) this.serializedItems.set(item, (text = JSON.stringify(item)));
     return text;
   }
 }

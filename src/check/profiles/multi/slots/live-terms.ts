@@ -8,9 +8,9 @@ import { PLAIN_NAMES } from '../../../../../model/words.js';
 import { canonicalJson } from '../../../../trace/wire/values.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { acceptorsOf, ballotsIn, quorumsOf } from '../../../rules/compile.js';
-import { numberIn } from './own-ballots.js';
-import { Ranks } from './ranks.js';
-import type { Terms } from '../../../rules/terms.js';
+import { localNumberOf } from './own-ballots.js';
+import { BallotRanks } from './ranks.js';
+import type { SymbolTable } from '../../../rules/terms.js';
 
 /** The prefix of keys for values that are not plain strings. */
 const JSON_KEY_PREFIX = '\0';
@@ -30,7 +30,7 @@ export const valueOfKey = (key: string): unknown =>
 
 const EMPTY_BALLOTS: readonly Ballot[] = [];
 
-export class LiveTerms implements Terms {
+export class StreamingSymbols implements SymbolTable {
   readonly acceptors: readonly string[];
   readonly quorums: Quorums;
   readonly names: Names;
@@ -38,14 +38,14 @@ export class LiveTerms implements Terms {
    * The slot being checked: its value keys, its ballots (see `SlotBallots`), its lowest ballot
    * (Infinity if none), and the highest ballot that was assumed to be the lowest (0 if none).
    */
-  keys: string[] = [];
+  valueKeys: string[] = [];
   ballots: readonly Ballot[] = [];
-  lowest: Ballot = Infinity;
-  assumed: Ballot = 0;
-  readonly ranks: Ranks;
+  lowestBallot: Ballot = Infinity;
+  assumedLowest: Ballot = 0;
+  readonly ranks: BallotRanks;
   readonly isInOrder: boolean;
   private readonly complete: ReadonlySet<string>;
-  private last: { readonly ballot: BallotToken | undefined; readonly ranks: readonly Ballot[] } = {
+  private lastLookup: { readonly ballot: BallotToken | undefined; readonly ranks: readonly Ballot[] } = {
     ballot: undefined,
     ranks: EMPTY_BALLOTS,
   };
@@ -59,7 +59,7 @@ export class LiveTerms implements Terms {
     this.acceptors = acceptorsOf(header);
     this.names = { ...PLAIN_NAMES, acceptor: (acceptor) => this.acceptors[acceptor]! };
     this.quorums = quorumsOf(header.quorums, this.acceptors);
-    this.ranks = new Ranks(header);
+    this.ranks = new BallotRanks(header);
     this.complete = new Set(header.complete);
   }
 
@@ -74,32 +74,32 @@ export class LiveTerms implements Terms {
       promised === undefined && (votes === undefined || votes.length === 0);
     if (hasOneBallotAtMost && ballot === undefined) return EMPTY_BALLOTS;
     // Consecutive events usually have the same ballot.
-    if (hasOneBallotAtMost && ballot === this.last.ballot) return this.last.ranks;
+    if (hasOneBallotAtMost && ballot === this.lastLookup.ballot) return this.lastLookup.ranks;
     if (hasOneBallotAtMost) {
-      this.last = { ballot, ranks: [this.ranks.of(ballot!)] };
-      return this.last.ranks;
+      this.lastLookup = { ballot, ranks: [this.ranks.of(ballot!)] };
+      return this.lastLookup.ranks;
     }
     return ballotsIn(event).map((token) => this.ranks.of(token));
   }
 
   get values(): number {
-    return this.keys.length;
+    return this.valueKeys.length;
   }
 
   readonly rankOf = (token: BallotToken): Ballot => {
-    const rank = numberIn(this.ballots, this.ranks.of(token));
-    if (rank < this.lowest) this.lowest = rank;
+    const rank = localNumberOf(this.ballots, this.ranks.of(token));
+    if (rank < this.lowestBallot) this.lowestBallot = rank;
     return rank;
   };
 
   readonly valueOf = (value: unknown): Value => {
     const key = keyOfValue(value);
-    const index = this.keys.indexOf(key);
-    return index >= 0 ? index : this.keys.push(key) - 1;
+    const index = this.valueKeys.indexOf(key);
+    return index >= 0 ? index : this.valueKeys.push(key) - 1;
   };
 
   readonly proposed = (value: Value): readonly Value[] =>
-    this.wasProposed(this.keys[value]!) ? [value] : [];
+    this.wasProposed(this.valueKeys[value]!) ? [value] : [];
 
   readonly isComplete = (kind: TraceEvent['kind']): boolean => this.complete.has(kind);
 
@@ -107,11 +107,11 @@ export class LiveTerms implements Terms {
    * If false, the lowest ballot so far is assumed to be the lowest overall and needs no phase 1. A
    * later event may refute that.
    */
-  isStrict = true;
+  alwaysNeedsPhase1 = true;
 
   readonly needsPhase1 = (ballot: Ballot): boolean => {
-    if (this.isStrict || ballot > this.lowest) return true;
-    this.assumed = Math.max(this.assumed, ballot);
+    if (this.alwaysNeedsPhase1 || ballot > this.lowestBallot) return true;
+    this.assumedLowest = Math.max(this.assumedLowest, ballot);
     return false;
   };
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { ballotOrder } from '../../../../trace/wire/ballots.js';
 import type { BallotToken, TraceHeader } from '../../../../trace/wire/wire.js';
-import { Ranks } from './ranks.js';
+import { BallotRanks } from './ranks.js';
 
 const nodes: TraceHeader['nodes'] = [
   { id: 'p1', roles: ['leader'] },
@@ -33,7 +33,7 @@ it.each<[string, TraceHeader['ballots'], fc.Arbitrary<BallotToken>]>([
   const order = ballotOrder({ ballots, nodes });
   fc.assert(
     fc.property(fc.array(token, { maxLength: 12 }), (tokens) => {
-      const ranks = new Ranks({ ballots, nodes });
+      const ranks = new BallotRanks({ ballots, nodes });
       const assignedRanks = tokens.map((ballot) => ranks.of(ballot));
       for (const [index, a] of tokens.entries())
         for (const [otherIndex, b] of tokens.entries()) {

@@ -13,44 +13,44 @@ const FIRST_LARGE_RANK = 2 ** 52;
  * directly; large ballots are inserted between the known ones. Throws LimitError if no rank is left
  * between two neighbours.
  */
-export class Ranks {
+export class BallotRanks {
   private readonly order;
   /** The large ballots with their ranks, in ascending order. */
-  private readonly large: {
+  private readonly largeBallots: {
     readonly token: BallotToken;
     readonly key: string;
     readonly rank: Ballot;
   }[] = [];
-  private readonly known = new Map<string, Ballot>();
+  private readonly rankByKey = new Map<string, Ballot>();
 
   constructor(header: Pick<TraceHeader, 'ballots' | 'nodes'>) {
     this.order = ballotOrder(header);
   }
 
   of(token: BallotToken): Ballot {
-    return this.order.small(token) ?? this.ofLarge(token);
+    return this.order.ordinal(token) ?? this.rankOfLarge(token);
   }
 
-  private ofLarge(token: BallotToken): Ballot {
+  private rankOfLarge(token: BallotToken): Ballot {
     const key = this.order.key(token);
-    const cachedRank = this.known.get(key);
+    const cachedRank = this.rankByKey.get(key);
     if (cachedRank !== undefined) return cachedRank;
-    let [low, high] = [0, this.large.length];
+    let [low, high] = [0, this.largeBallots.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.order.compare(this.large[middle]!.token, token) < 0) low = middle + 1;
+      if (this.order.compare(this.largeBallots[middle]!.token, token) < 0) low = middle + 1;
       else high = middle;
     }
-    const [below, above] = [this.large[low - 1]?.rank, this.large[low]?.rank];
+    const [below, above] = [this.largeBallots[low - 1]?.rank, this.largeBallots[low]?.rank];
     const rank = rankBetween(below, above);
-    if (rank === below || rank > Number.MAX_SAFE_INTEGER || rank <= this.order.most)
+    if (rank === below || rank > Number.MAX_SAFE_INTEGER || rank <= this.order.maxOrdinal)
       throw new LimitError(
         'TOO_MANY_BALLOTS',
         'more ballots over 31 bits than can be ordered as they come',
         'write ballots over 31 bits as pairs [counter, owner], or a trace for each slot',
       );
-    this.large.splice(low, 0, { token, key, rank });
-    this.known.set(key, rank);
+    this.largeBallots.splice(low, 0, { token, key, rank });
+    this.rankByKey.set(key, rank);
     return rank;
   }
 }

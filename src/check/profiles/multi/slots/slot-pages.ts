@@ -2,19 +2,19 @@
  * Compact paged storage for per-slot data: the id of each slot's state, its values and its ballots.
  */
 
-import type { OwnBallots } from './own-ballots.js';
+import type { SlotBallots } from './own-ballots.js';
 import { NO_BALLOTS } from './own-ballots.js';
 
 /** Pages are small because slot numbers may be sparse. */
-export const SIZE = 32;
+export const SLOTS_PER_PAGE = 32;
 
 interface Page {
   /** Each slot's state id plus one. 0 means that no event has named the slot. */
   readonly states: Int32Array;
   /** The number of multi-slot events applied to each slot. */
-  readonly seen: Int32Array;
-  readonly first: (string | undefined)[];
-  readonly ballots: OwnBallots[];
+  readonly appliedCounts: Int32Array;
+  readonly firstValues: (string | undefined)[];
+  readonly ballots: SlotBallots[];
 }
 
 const NO_VALUE_KEYS: readonly string[] = [];
@@ -22,93 +22,93 @@ const NO_VALUE_KEYS: readonly string[] = [];
 export class SlotPages {
   private readonly pages = new Map<number, Page>();
   /** The values after the first, for slots that have several. */
-  private readonly others = new Map<number, readonly string[]>();
-  private highest = -1;
-  private last = -1;
-  private page: Page | undefined;
+  private readonly extraValues = new Map<number, readonly string[]>();
+  private highestPage = -1;
+  private cachedPageNumber = -1;
+  private cachedPage: Page | undefined;
 
   /** Returns the page of a slot. The slot's offset in it is `slot % SLOTS_PER_PAGE`. */
   pageOf(slot: number): Page | undefined {
-    const pageNumber = Math.floor(slot / SIZE);
-    if (pageNumber !== this.last) {
-      this.page = this.pages.get(pageNumber);
-      this.last = pageNumber;
+    const pageNumber = Math.floor(slot / SLOTS_PER_PAGE);
+    if (pageNumber !== this.cachedPageNumber) {
+      this.cachedPage = this.pages.get(pageNumber);
+      this.cachedPageNumber = pageNumber;
     }
-    return this.page;
+    return this.cachedPage;
   }
 
   stateOf(slot: number): number {
-    return this.pageOf(slot)?.states[slot % SIZE] ?? 0;
+    return this.pageOf(slot)?.states[slot % SLOTS_PER_PAGE] ?? 0;
   }
 
-  seenBy(slot: number): number {
-    return this.pageOf(slot)?.seen[slot % SIZE] ?? 0;
+  appliedCountOf(slot: number): number {
+    return this.pageOf(slot)?.appliedCounts[slot % SLOTS_PER_PAGE] ?? 0;
   }
 
-  ballotsOf(slot: number): OwnBallots {
-    return this.pageOf(slot)?.ballots[slot % SIZE] ?? NO_BALLOTS;
+  ballotsOf(slot: number): SlotBallots {
+    return this.pageOf(slot)?.ballots[slot % SLOTS_PER_PAGE] ?? NO_BALLOTS;
   }
 
-  set(slot: number, state: number, appliedCount: number, ballots: OwnBallots): void {
+  set(slot: number, state: number, appliedCount: number, ballots: SlotBallots): void {
     let page = this.pageOf(slot);
     if (page === undefined) {
-      page = this.page = {
-        states: new Int32Array(SIZE),
-        seen: new Int32Array(SIZE),
-        first: new Array<string | undefined>(SIZE).fill(undefined),
-        ballots: new Array<OwnBallots>(SIZE).fill(NO_BALLOTS),
+      page = this.cachedPage = {
+        states: new Int32Array(SLOTS_PER_PAGE),
+        appliedCounts: new Int32Array(SLOTS_PER_PAGE),
+        firstValues: new Array<string | undefined>(SLOTS_PER_PAGE).fill(undefined),
+        ballots: new Array<SlotBallots>(SLOTS_PER_PAGE).fill(NO_BALLOTS),
       };
-      this.pages.set(this.last, page);
-      this.highest = Math.max(this.highest, this.last);
+      this.pages.set(this.cachedPageNumber, page);
+      this.highestPage = Math.max(this.highestPage, this.cachedPageNumber);
     }
-    page.states[slot % SIZE] = state;
-    page.seen[slot % SIZE] = appliedCount;
-    page.ballots[slot % SIZE] = ballots;
+    page.states[slot % SLOTS_PER_PAGE] = state;
+    page.appliedCounts[slot % SLOTS_PER_PAGE] = appliedCount;
+    page.ballots[slot % SLOTS_PER_PAGE] = ballots;
   }
 
   /** Returns the index of a value among the slot's values, adding it if it is new. */
-  placeOf(slot: number, key: string): number {
+  internValue(slot: number, key: string): number {
     const page = this.pageOf(slot)!;
-    const firstValue = page.first[slot % SIZE];
+    const firstValue = page.firstValues[slot % SLOTS_PER_PAGE];
     if (firstValue === key) return 0;
     if (firstValue === undefined) {
-      page.first[slot % SIZE] = key;
+      page.firstValues[slot % SLOTS_PER_PAGE] = key;
       return 0;
     }
-    const extraValues = this.others.get(slot) ?? NO_VALUE_KEYS;
+    const extraValues = this.extraValues.get(slot) ?? NO_VALUE_KEYS;
     const index = extraValues.indexOf(key);
     if (index >= 0) return index + 1;
-    this.others.set(slot, [...extraValues, key]);
+    this.extraValues.set(slot, [...extraValues, key]);
     return extraValues.length + 1;
   }
 
   valuesOf(slot: number): string[] {
-    const firstValue = this.pageOf(slot)?.first[slot % SIZE];
+    const firstValue = this.pageOf(slot)?.firstValues[slot % SLOTS_PER_PAGE];
     return firstValue === undefined
       ? []
-      : [firstValue, ...(this.others.get(slot) ?? NO_VALUE_KEYS)];
+      : [firstValue, ...(this.extraValues.get(slot) ?? NO_VALUE_KEYS)];
   }
 
   /** Yields all used slots up to `upto`, page by page. */
   *slots(upto = Infinity): Generator<number> {
     for (const [pageNumber, page] of this.pages) {
-      const firstSlot = pageNumber * SIZE;
-      for (let index = 0; index < SIZE && firstSlot + index <= upto; index++)
+      const firstSlot = pageNumber * SLOTS_PER_PAGE;
+      for (let index = 0; index < SLOTS_PER_PAGE && firstSlot + index <= upto; index++)
         if (page.states[index] !== 0) yield firstSlot + index;
     }
   }
 
   /** Yields the used slots in [from, end) in ascending order, without visiting the others. */
-  *between(from: number, end: number): Generator<number> {
-    for (const pageNumber of this.numbers(
-      Math.floor(from / SIZE),
-      Math.min(this.highest, Math.floor((end - 1) / SIZE)),
+  *slotsBetween(from: number, end: number): Generator<number> {
+    for (const pageNumber of this.pageNumbersBetween(
+      Math.floor(from / SLOTS_PER_PAGE),
+      Math.min(this.highestPage, Math.floor((end - 1) / SLOTS_PER_PAGE)),
     )) {
-      const firstSlot = pageNumber * SIZE;
+      const firstSlot = pageNumber * SLOTS_PER_PAGE;
       const states = this.pages.get(pageNumber)?.states;
       for (
         let index = Math.max(0, from - firstSlot);
-        index < SIZE && firstSlot + index < end;
+        index < SLOTS_PER_PAGE && firstSlot + index < end;
         index++
       )
         if ((states?.[index] ?? 0) !== 0) yield firstSlot + index;
@@ -119,7 +119,7 @@ export class SlotPages {
    * Returns the page numbers in the range that may exist. For a sparse range, it scans the existing
    * pages instead.
    */
-  private numbers(first: number, last: number): Iterable<number> {
+  private pageNumbersBetween(first: number, last: number): Iterable<number> {
     if (last - first > 2 * this.pages.size)
       return [...this.pages.keys()]
         .filter((pageNumber) => pageNumber >= first && pageNumber <= last)
@@ -131,20 +131,20 @@ export class SlotPages {
   forget(upto: number): number {
     let droppedCount = 0;
     for (const [pageNumber, page] of this.pages) {
-      const firstSlot = pageNumber * SIZE;
+      const firstSlot = pageNumber * SLOTS_PER_PAGE;
       if (firstSlot > upto) continue;
-      const size = Math.min(SIZE, upto + 1 - firstSlot);
+      const size = Math.min(SLOTS_PER_PAGE, upto + 1 - firstSlot);
       for (let index = 0; index < size; index++) {
         if (page.states[index] !== 0) droppedCount += 1;
         page.states[index] = 0;
-        page.first[index] = undefined;
+        page.firstValues[index] = undefined;
         page.ballots[index] = NO_BALLOTS;
-        this.others.delete(firstSlot + index);
+        this.extraValues.delete(firstSlot + index);
       }
-      if (size === SIZE) this.pages.delete(pageNumber);
+      if (size === SLOTS_PER_PAGE) this.pages.delete(pageNumber);
     }
-    this.last = -1;
-    this.page = undefined;
+    this.cachedPageNumber = -1;
+    this.cachedPage = undefined;
     return droppedCount;
   }
 }

@@ -11,60 +11,60 @@
  * cleared when a trace-wide fact changes. streaming-checker.test.ts compares the results with and
  * without the cache.
  */
-import { isOfSafety, ruleNamed } from '../../../../../model/rules/rules.js';
+import { isSafetySeverity, ruleNamed } from '../../../../../model/rules/rules.js';
 import type { Quorums } from '../../../../../model/quorum.js';
 import type { Ballot } from '../../../../../model/words.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import type { Exercised } from '../../../rules/context.js';
-import { noneExercised } from '../../../rules/context.js';
-import { judgeDecision } from '../../../rules/judge.js';
-import { mentionedIn } from '../../../rules/mentioned-ballots.js';
-import type { Facts } from './idle-ballots.js';
+import type { ExerciseCounts } from '../../../rules/context.js';
+import { createExerciseCounts } from '../../../rules/context.js';
+import { checkDecreeEvent } from '../../../rules/judge.js';
+import { ballotsInState } from '../../../rules/mentioned-ballots.js';
+import type { BallotRecord } from './idle-ballots.js';
 import {
-  atHand,
-  ballotsOfFacts,
-  factsAside,
-  renamedFacts,
-  takeBack,
-  takeIdle,
-  withFacts,
+  activeBallotsOf,
+  ballotsInRecord,
+  findArchivedRecord,
+  renumberRecord,
+  restoreBallot,
+  removeIdleBallots,
+  archiveRecord,
 } from './idle-ballots.js';
-import { KnownShapes, LIGHT } from './known-shapes.js';
-import type { LiveTerms } from './live-terms.js';
-import type { OwnBallots } from './own-ballots.js';
-import { ballotOf, including, numberIn } from './own-ballots.js';
-import type { StepKey, StepKeys } from './step-keys.js';
-import { isUntold } from '../../../single-decree/untold.js';
-import type { Told } from './told-values.js';
-import { toldIn } from './told-values.js';
+import { SlotStateStore, MAX_STORED_ITEMS } from './known-shapes.js';
+import type { StreamingSymbols } from './live-terms.js';
+import type { SlotBallots } from './own-ballots.js';
+import { ballotOfLocalNumber, withBallots, localNumberOf } from './own-ballots.js';
+import type { TransitionKey, TransitionKeys } from './step-keys.js';
+import { isPartiallyLogged } from '../../../single-decree/untold.js';
+import type { CompletedEvent } from './told-values.js';
+import { fillOmittedValues } from './told-values.js';
 import type { CheckState } from '../../../rules/state.js';
 
 /**
  * The canonical state of a slot, shared by all slots that differ only in their values and ballots.
  */
-export interface Shape {
+export interface CanonicalState {
   readonly id: number;
   /** The state without its archived ballots. */
   readonly state: CheckState;
   /** The ballots for which the state holds a prepare, an owner or a promise. */
-  readonly atHand: ReadonlySet<Ballot>;
+  readonly activeBallots: ReadonlySet<Ballot>;
   /** The slot's lowest ballot, as in `StreamingSymbols`. */
-  readonly lowest: Ballot;
-  readonly assumed: Ballot;
-  readonly steps: Map<number, Step>;
-  readonly others: Map<string, Step>;
+  readonly lowestBallot: Ballot;
+  readonly assumedLowest: Ballot;
+  readonly transitions: Map<number, SlotTransition>;
+  readonly rareTransitions: Map<string, SlotTransition>;
   /** For per-node traces: caches whether an event is ready, by event key and readiness level. */
-  readonly ready: Map<StepKey, boolean>;
+  readonly readiness: Map<TransitionKey, boolean>;
   /** The same state under other quorums. */
-  readonly under: Map<Quorums, Shape>;
+  readonly underQuorums: Map<Quorums, CanonicalState>;
 }
 
 /** The cached effect of an event on a canonical state. */
-export interface Step {
-  readonly to: Shape;
+export interface SlotTransition {
+  readonly nextState: CanonicalState;
   readonly exercised: readonly (readonly [rule: string, times: number])[];
   /** The rules that the event may violate, safety rules first. */
-  readonly suspects: readonly string[];
+  readonly suspectedRules: readonly string[];
   /**
    * False if the only problem is that a ballot turned out not to be the lowest. Its leader may
    * still have had a quorum.
@@ -74,39 +74,39 @@ export interface Step {
    * The local numbers of the old state's and the event's ballots that the new state keeps. Null if
    * the ballots are unchanged and none is archived.
    */
-  readonly kept: readonly Ballot[] | null;
-  readonly idle: readonly Facts[];
+  readonly keptBallots: readonly Ballot[] | null;
+  readonly archivedRecords: readonly BallotRecord[];
   /** How often the transition was taken since the coverage was last summed. */
-  times: number;
+  useCount: number;
 }
 
 /** The state of one slot: its canonical state and its actual ballots. */
-export interface Standing {
-  readonly shape: Shape;
-  readonly own: OwnBallots;
+export interface SlotState {
+  readonly canonical: CanonicalState;
+  readonly slotBallots: SlotBallots;
 }
 
 /** The transition that an event takes in a slot, and the slot's ballots after it. */
 export interface TransitionOutcome {
-  readonly step: Step;
-  readonly own: OwnBallots;
+  readonly transition: SlotTransition;
+  readonly slotBallots: SlotBallots;
 }
 
 /** Gives access to the values of one slot. */
-export interface OwnValues {
+export interface SlotValues {
   /** Returns the index of a value among the slot's values, adding it if it is new. */
-  readonly placeOf: (value: unknown) => number;
-  readonly all: () => string[];
+  readonly indexOf: (value: unknown) => number;
+  readonly allKeys: () => string[];
 }
 
-export class Shapes {
-  private readonly known: KnownShapes<Shape>;
+export class SlotStateCache {
+  private readonly store: SlotStateStore<CanonicalState>;
   private readonly isShared: boolean;
   /** The number of states and of list items above which unused states are evicted. */
-  private most = MIN_STATES_BEFORE_EVICTION;
-  private heaviest = LIGHT;
-  private steps: Step[] = [];
-  private readonly exercised = noneExercised();
+  private maxStates = MIN_STATES_BEFORE_EVICTION;
+  private maxItems = MAX_STORED_ITEMS;
+  private transitions: SlotTransition[] = [];
+  private readonly exercised = createExerciseCounts();
 
   /**
    * `cachesTransitions`: false runs the rules for every event. `maxActiveBallots`: the number of
@@ -114,78 +114,78 @@ export class Shapes {
    * runs; rule coverage is not counted with it.
    */
   constructor(
-    private readonly terms: LiveTerms,
-    private readonly keys: StepKeys,
+    private readonly symbols: StreamingSymbols,
+    private readonly keys: TransitionKeys,
     private readonly initial: CheckState,
-    private readonly remember: boolean,
-    private readonly ballots = DEFAULT_MAX_ACTIVE_BALLOTS,
-    sharedStore?: KnownShapes<Shape>,
+    private readonly cachesTransitions: boolean,
+    private readonly maxActiveBallots = DEFAULT_MAX_ACTIVE_BALLOTS,
+    sharedStore?: SlotStateStore<CanonicalState>,
   ) {
-    this.known = sharedStore ?? new KnownShapes();
+    this.store = sharedStore ?? new SlotStateStore();
     this.isShared = sharedStore !== undefined;
-    this.known.reader = this;
+    this.store.owner = this;
   }
 
-  of(id: number): Shape {
-    return this.known.byId[id]!;
+  byId(id: number): CanonicalState {
+    return this.store.byId[id]!;
   }
 
   get size(): number {
-    return this.known.byIdentity.size;
+    return this.store.byIdentity.size;
   }
 
   /** True if the cache is large enough that unused states should be evicted. */
   get isFull(): boolean {
-    return !this.isShared && (this.size > this.most || this.known.weight > this.heaviest);
+    return !this.isShared && (this.size > this.maxStates || this.store.itemCount > this.maxItems);
   }
 
   /** Evicts the states that no slot uses. */
-  sweep(isUsed: (id: number) => boolean): void {
-    this.forget();
-    const { known } = this;
-    for (const [identity, { id, state }] of known.byIdentity) {
+  evictUnused(isUsed: (id: number) => boolean): void {
+    this.clearTransitions();
+    const { store } = this;
+    for (const [identity, { id, state }] of store.byIdentity) {
       if (id === 0 || isUsed(id)) continue;
-      known.byIdentity.delete(identity);
-      known.byId[id] = undefined;
-      known.weight -= state.weight;
+      store.byIdentity.delete(identity);
+      store.byId[id] = undefined;
+      store.itemCount -= state.weight;
     }
-    this.most = Math.max(MIN_STATES_BEFORE_EVICTION, 2 * this.size);
-    this.heaviest = Math.max(LIGHT, 2 * known.weight);
+    this.maxStates = Math.max(MIN_STATES_BEFORE_EVICTION, 2 * this.size);
+    this.maxItems = Math.max(MAX_STORED_ITEMS, 2 * store.itemCount);
   }
 
   /** The state before the first event. Its id is 0. */
-  get start(): Shape {
-    return this.known.byId[0] ?? this.intern(this.initial, Infinity, 0);
+  get initialState(): CanonicalState {
+    return this.store.byId[0] ?? this.intern(this.initial, Infinity, 0);
   }
 
-  private intern(state: CheckState, lowest: Ballot, assumedLowest: Ballot): Shape {
-    const { known } = this;
-    const identity = `${lowest} ${assumedLowest} ${state.identity(known.lists.of)}`;
-    const existing = known.byIdentity.get(identity);
+  private intern(state: CheckState, lowestBallot: Ballot, assumedLowest: Ballot): CanonicalState {
+    const { store } = this;
+    const identity = `${lowestBallot} ${assumedLowest} ${state.canonicalKey(store.lists.of)}`;
+    const existing = store.byIdentity.get(identity);
     if (existing !== undefined) return existing;
-    const canonical: Shape = {
-      id: known.byId.length,
+    const canonical: CanonicalState = {
+      id: store.byId.length,
       state,
-      atHand: atHand(state),
-      lowest,
-      assumed: assumedLowest,
-      steps: new Map(),
-      others: new Map(),
-      ready: new Map(),
-      under: new Map(),
+      activeBallots: activeBallotsOf(state),
+      lowestBallot,
+      assumedLowest,
+      transitions: new Map(),
+      rareTransitions: new Map(),
+      readiness: new Map(),
+      underQuorums: new Map(),
     };
-    known.byId.push(canonical);
-    known.weight += state.weight;
-    known.byIdentity.set(identity, canonical);
+    store.byId.push(canonical);
+    store.itemCount += state.weight;
+    store.byIdentity.set(identity, canonical);
     return canonical;
   }
 
   /** Returns the same state under other quorums. The slot must not have been used yet. */
-  under(canonical: Shape, quorums: Quorums): Shape {
-    const cached = canonical.under.get(quorums);
+  underQuorums(canonical: CanonicalState, quorums: Quorums): CanonicalState {
+    const cached = canonical.underQuorums.get(quorums);
     if (cached !== undefined) return cached;
-    const variant = this.intern(canonical.state.copy(quorums), canonical.lowest, canonical.assumed);
-    canonical.under.set(quorums, variant);
+    const variant = this.intern(canonical.state.copy(quorums), canonical.lowestBallot, canonical.assumedLowest);
+    canonical.underQuorums.set(quorums, variant);
     return variant;
   }
 
@@ -193,33 +193,33 @@ export class Shapes {
    * Returns an event's transition and the slot's ballots after it. `projectEvent` returns the event
    * as the slot sees it, and is called only on a cache miss.
    */
-  next(
-    slotState: Standing,
+  applyEvent(
+    slotState: SlotState,
     event: TraceEvent,
-    values: OwnValues,
+    values: SlotValues,
     projectEvent: () => TraceEvent,
   ): TransitionOutcome {
-    if (this.known.reader !== this) throw new Error('another log has begun');
-    const ballots = this.terms.ballotsOf(event);
-    const { shape, own } = this.recalled(slotState, ballots);
-    const step = this.step(shape, this.keys.of(event, own.known, ballots, values.placeOf), () =>
-      this.judged({ shape, own }, projectEvent(), ballots, values.all()),
+    if (this.store.owner !== this) throw new Error('another log has begun');
+    const ballots = this.symbols.ballotsOf(event);
+    const { canonical, slotBallots } = this.restoreArchived(slotState, ballots);
+    const transition = this.lookUpTransition(canonical, this.keys.of(event, slotBallots.active, ballots, values.indexOf), () =>
+      this.computeTransition({ canonical, slotBallots }, projectEvent(), ballots, values.allKeys()),
     );
-    return { step, own: after(step, own, ballots) };
+    return { transition, slotBallots: ballotsAfterTransition(transition, slotBallots, ballots) };
   }
 
-  private step(from: Shape, key: StepKey, compute: () => Step): Step {
-    const cached = typeof key === 'number' ? from.steps.get(key) : from.others.get(key);
+  private lookUpTransition(from: CanonicalState, key: TransitionKey, compute: () => SlotTransition): SlotTransition {
+    const cached = typeof key === 'number' ? from.transitions.get(key) : from.rareTransitions.get(key);
     if (cached !== undefined) {
-      cached.times += 1;
+      cached.useCount += 1;
       return cached;
     }
     const transition = compute();
-    if (!this.isShared) this.steps.push(transition);
-    if (!this.remember) {
-      if (this.steps.length > MAX_UNSUMMED_TRANSITIONS) this.addUp();
-    } else if (typeof key === 'number') from.steps.set(key, transition);
-    else from.others.set(key, transition);
+    if (!this.isShared) this.transitions.push(transition);
+    if (!this.cachesTransitions) {
+      if (this.transitions.length > MAX_UNSUMMED_TRANSITIONS) this.sumCoverage();
+    } else if (typeof key === 'number') from.transitions.set(key, transition);
+    else from.rareTransitions.set(key, transition);
     return transition;
   }
 
@@ -228,60 +228,60 @@ export class Shapes {
    * key and level.
    */
   isReady(
-    slotState: Standing,
+    slotState: SlotState,
     event: TraceEvent,
-    values: OwnValues,
+    values: SlotValues,
     level: number,
     computeReadiness: (state: CheckState) => boolean,
   ): boolean {
-    const ballots = this.terms.ballotsOf(event);
-    const restored = this.recalled(slotState, ballots);
-    const eventKey = this.keys.of(event, restored.own.known, ballots, values.placeOf);
-    const key = typeof eventKey === 'number' ? readyKey(eventKey, level) : `${level} ${eventKey}`;
-    let isReady = restored.shape.ready.get(key);
+    const ballots = this.symbols.ballotsOf(event);
+    const restored = this.restoreArchived(slotState, ballots);
+    const eventKey = this.keys.of(event, restored.slotBallots.active, ballots, values.indexOf);
+    const key = typeof eventKey === 'number' ? readinessKey(eventKey, level) : `${level} ${eventKey}`;
+    let isReady = restored.canonical.readiness.get(key);
     if (isReady === undefined)
-      restored.shape.ready.set(
+      restored.canonical.readiness.set(
         key,
-        (isReady = computeReadiness(this.enter(restored, ballots, values.all()))),
+        (isReady = computeReadiness(this.loadState(restored, ballots, values.allKeys()))),
       );
     return isReady;
   }
 
   /** Fills in the values that an event omits, as far as the slot's state determines them. */
-  told(slotState: Standing, event: TraceEvent, values: OwnValues): Told {
-    if (!isUntold(event)) return { event, supposes: false };
-    const { terms } = this;
-    const ballots = terms.ballotsOf(event);
-    const state = this.enter(this.recalled(slotState, ballots), ballots, values.all());
-    return toldIn(
+  inferValues(slotState: SlotState, event: TraceEvent, values: SlotValues): CompletedEvent {
+    if (!isPartiallyLogged(event)) return { event, hasAssumedValue: false };
+    const { symbols } = this;
+    const ballots = symbols.ballotsOf(event);
+    const state = this.loadState(this.restoreArchived(slotState, ballots), ballots, values.allKeys());
+    return fillOmittedValues(
       {
         state,
-        values: values.all(),
-        rankOf: (token) => numberIn(terms.ballots, terms.ranks.of(token)),
+        values: values.allKeys(),
+        rankOf: (token) => localNumberOf(symbols.ballots, symbols.ranks.of(token)),
       },
       event,
     );
   }
 
   /** Returns the slot's state with any archived records of `ballots` restored. */
-  private recalled(slotState: Standing, ballots: readonly Ballot[]): Standing {
-    const { shape, own } = slotState;
-    if (own.aside === null) return slotState;
+  private restoreArchived(slotState: SlotState, ballots: readonly Ballot[]): SlotState {
+    const { canonical, slotBallots } = slotState;
+    if (slotBallots.archive === null) return slotState;
     const neededRecords = ballots
-      .filter((ballot) => !shape.atHand.has(numberIn(own.known, ballot)))
-      .flatMap((ballot) => factsAside(own.aside, ballot) ?? []);
+      .filter((ballot) => !canonical.activeBallots.has(localNumberOf(slotBallots.active, ballot)))
+      .flatMap((ballot) => findArchivedRecord(slotBallots.archive, ballot) ?? []);
     if (neededRecords.length === 0) return slotState;
-    const allBallots = including(own.known, neededRecords.flatMap(ballotsOfFacts));
-    const state = this.enter(slotState, allBallots, []);
+    const allBallots = withBallots(slotBallots.active, neededRecords.flatMap(ballotsInRecord));
+    const state = this.loadState(slotState, allBallots, []);
     for (const record of neededRecords)
-      takeBack(
+      restoreBallot(
         state,
-        renamedFacts(record, (ballot) => numberIn(allBallots, ballot)),
+        renumberRecord(record, (ballot) => localNumberOf(allBallots, ballot)),
       );
-    const { to, kept } = this.settled(state, true);
+    const { nextState, keptBallots } = this.canonicalize(state, true);
     return {
-      shape: to,
-      own: { known: kept.map((localNumber) => allBallots[localNumber - 1]!), aside: own.aside },
+      canonical: nextState,
+      slotBallots: { active: keptBallots.map((localNumber) => allBallots[localNumber - 1]!), archive: slotBallots.archive },
     };
   }
 
@@ -289,24 +289,24 @@ export class Shapes {
    * Points the symbol table at this slot, and returns a mutable copy of its state that also has
    * numbers for `ballots`.
    */
-  private enter(
-    { shape, own }: Standing,
+  private loadState(
+    { canonical, slotBallots: own }: SlotState,
     ballots: readonly Ballot[],
     values: string[],
   ): CheckState {
-    const { terms } = this;
-    const slotBallots = including(own.known, ballots);
+    const { symbols } = this;
+    const slotBallots = withBallots(own.active, ballots);
     const renumber = (localNumber: Ballot): Ballot =>
-      numberIn(slotBallots, ballotOf(own.known, localNumber));
-    terms.keys = [...values];
-    terms.ballots = slotBallots;
-    terms.lowest = renumber(shape.lowest);
-    terms.assumed = renumber(shape.assumed);
-    const { state } = shape;
+      localNumberOf(slotBallots, ballotOfLocalNumber(own.active, localNumber));
+    symbols.valueKeys = [...values];
+    symbols.ballots = slotBallots;
+    symbols.lowestBallot = renumber(canonical.lowestBallot);
+    symbols.assumedLowest = renumber(canonical.assumedLowest);
+    const { state } = canonical;
     // New ballots are usually the highest, so the existing numbers stay valid.
-    return own.known.every((ballot, index) => slotBallots[index] === ballot)
+    return own.active.every((ballot, index) => slotBallots[index] === ballot)
       ? state.copy(state.quorums, this.initial.nodes)
-      : state.renamed(renumber, this.initial.nodes);
+      : state.withRenumberedBallots(renumber, this.initial.nodes);
   }
 
   /**
@@ -314,26 +314,26 @@ export class Shapes {
    * afterwards. Also returns the old numbers of the ballots that it keeps. `hasArchiveChanged` is
    * true if ballots were archived or restored.
    */
-  private settled(
+  private canonicalize(
     state: CheckState,
     hasArchiveChanged: boolean,
-    assumedLowest = this.terms.assumed,
-  ): { readonly to: Shape; readonly kept: readonly Ballot[] } {
-    const { lowest } = this.terms;
-    const mentioned = new Set([lowest, assumedLowest, ...mentionedIn(state)]);
+    assumedLowest = this.symbols.assumedLowest,
+  ): { readonly nextState: CanonicalState; readonly keptBallots: readonly Ballot[] } {
+    const { lowestBallot } = this.symbols;
+    const mentioned = new Set([lowestBallot, assumedLowest, ...ballotsInState(state)]);
     const keptBallots = [...mentioned]
       .filter((localNumber) => localNumber !== 0 && localNumber !== Infinity)
       .sort((a, b) => a - b);
-    const renumber = (localNumber: Ballot): Ballot => numberIn(keptBallots, localNumber);
+    const renumber = (localNumber: Ballot): Ballot => localNumberOf(keptBallots, localNumber);
     const isUnchanged =
       !hasArchiveChanged && keptBallots.every((localNumber, index) => localNumber === index + 1);
     return {
-      to: this.intern(
-        isUnchanged ? state : state.renamed(renumber),
-        renumber(lowest),
+      nextState: this.intern(
+        isUnchanged ? state : state.withRenumberedBallots(renumber),
+        renumber(lowestBallot),
         renumber(assumedLowest),
       ),
-      kept: keptBallots,
+      keptBallots,
     };
   }
 
@@ -341,33 +341,33 @@ export class Shapes {
    * Runs the rules with phase 1 required. Only if that fails is the ballot assumed to be the
    * lowest, which needs no phase 1.
    */
-  private judged(
-    from: Standing,
+  private computeTransition(
+    from: SlotState,
     event: TraceEvent,
     ballots: readonly Ballot[],
     values: string[],
-  ): Step {
-    const transition = this.judgedOnce(from, event, ballots, values, true);
-    return transition.suspects.some((rule) => PHASE_1_RULES.has(rule))
-      ? this.judgedOnce(from, event, ballots, values, false)
+  ): SlotTransition {
+    const transition = this.runRules(from, event, ballots, values, true);
+    return transition.suspectedRules.some((rule) => PHASE_1_RULES.has(rule))
+      ? this.runRules(from, event, ballots, values, false)
       : transition;
   }
 
-  private judgedOnce(
-    from: Standing,
+  private runRules(
+    from: SlotState,
     event: TraceEvent,
     ballots: readonly Ballot[],
     values: string[],
     alwaysNeedsPhase1: boolean,
-  ): Step {
-    const { terms } = this;
-    const state = this.enter(from, ballots, values);
-    terms.isStrict = alwaysNeedsPhase1;
-    const exercised = noneExercised();
+  ): SlotTransition {
+    const { symbols } = this;
+    const state = this.loadState(from, ballots, values);
+    symbols.alwaysNeedsPhase1 = alwaysNeedsPhase1;
+    const exercised = createExerciseCounts();
     const suspectedRules = new Set<string>();
-    judgeDecision(
+    checkDecreeEvent(
       {
-        compiled: terms,
+        compiled: symbols,
         state,
         findings: [],
         exercised,
@@ -377,29 +377,29 @@ export class Shapes {
       0,
     );
     const isCertain = suspectedRules.size > 0;
-    const isAssumptionRefuted = terms.lowest < terms.assumed;
+    const isAssumptionRefuted = symbols.lowestBallot < symbols.assumedLowest;
     if (isAssumptionRefuted) suspectedRules.add('accept-has-quorum');
-    const archivedRecords = takeIdle(state, this.ballots);
-    const { to, kept } = this.settled(
+    const archivedRecords = removeIdleBallots(state, this.maxActiveBallots);
+    const { nextState, keptBallots } = this.canonicalize(
       state,
       archivedRecords.length > 0,
-      isAssumptionRefuted ? 0 : terms.assumed,
+      isAssumptionRefuted ? 0 : symbols.assumedLowest,
     );
     const isUnchanged =
       archivedRecords.length === 0 &&
-      terms.ballots === from.own.known &&
-      kept.length === terms.ballots.length;
+      symbols.ballots === from.slotBallots.active &&
+      keptBallots.length === symbols.ballots.length;
     return {
-      to,
-      idle: archivedRecords,
-      kept: isUnchanged ? null : kept,
+      nextState,
+      archivedRecords,
+      keptBallots: isUnchanged ? null : keptBallots,
       exercised: Object.entries(exercised).filter(([, times]) => times > 0),
-      suspects: [...suspectedRules].sort(
+      suspectedRules: [...suspectedRules].sort(
         (a, b) =>
-          Number(isOfSafety(ruleNamed(b).severity)) - Number(isOfSafety(ruleNamed(a).severity)),
+          Number(isSafetySeverity(ruleNamed(b).severity)) - Number(isSafetySeverity(ruleNamed(a).severity)),
       ),
       isCertain,
-      times: 1,
+      useCount: 1,
     };
   }
 
@@ -407,26 +407,26 @@ export class Shapes {
    * Clears the cached transitions, because a trace-wide fact has changed or states are being
    * evicted.
    */
-  forget(): void {
-    this.addUp();
-    this.known.isBiased = true;
-    for (const canonical of this.known.byIdentity.values()) {
-      canonical.steps.clear();
-      canonical.others.clear();
-      canonical.ready.clear();
-      canonical.under.clear();
+  clearTransitions(): void {
+    this.sumCoverage();
+    this.store.isRunSpecific = true;
+    for (const canonical of this.store.byIdentity.values()) {
+      canonical.transitions.clear();
+      canonical.rareTransitions.clear();
+      canonical.readiness.clear();
+      canonical.underQuorums.clear();
     }
-    this.steps = [];
+    this.transitions = [];
   }
 
   /** Returns how often each rule was exercised so far. */
-  addUp(): Exercised {
-    for (const transition of this.steps) {
+  sumCoverage(): ExerciseCounts {
+    for (const transition of this.transitions) {
       for (const [rule, times] of transition.exercised)
-        this.exercised[rule]! += times * transition.times;
-      transition.times = 0;
+        this.exercised[rule]! += times * transition.useCount;
+      transition.useCount = 0;
     }
-    if (!this.remember) this.steps = [];
+    if (!this.cachesTransitions) this.transitions = [];
     return { ...this.exercised };
   }
 }
@@ -435,25 +435,25 @@ export class Shapes {
  * Returns the readiness cache key of a numeric transition key. `level` is an index into
  * `READINESS_LEVELS`.
  */
-export const readyKey = (eventKey: number, level: number): number => eventKey * 4 + level;
+export const readinessKey = (eventKey: number, level: number): number => eventKey * 4 + level;
 
 /** The values of slots that no event has named. */
-export const NO_VALUES: OwnValues = { placeOf: () => 0, all: () => [] };
+export const NO_SLOT_VALUES: SlotValues = { indexOf: () => 0, allKeys: () => [] };
 
 /** Returns a slot's ballots after a transition whose event names `ballots`. */
-export function after(
-  { kept, idle }: Step,
-  slotBallots: OwnBallots,
+export function ballotsAfterTransition(
+  { keptBallots, archivedRecords }: SlotTransition,
+  slotBallots: SlotBallots,
   ballots: readonly Ballot[],
-): OwnBallots {
-  if (kept === null) return slotBallots;
-  const allBallots = including(slotBallots.known, ballots);
-  const toBallot = (localNumber: Ballot): Ballot => ballotOf(allBallots, localNumber);
+): SlotBallots {
+  if (keptBallots === null) return slotBallots;
+  const allBallots = withBallots(slotBallots.active, ballots);
+  const toBallot = (localNumber: Ballot): Ballot => ballotOfLocalNumber(allBallots, localNumber);
   return {
-    known: kept.map(toBallot),
-    aside: idle.reduce(
-      (archive, record) => withFacts(archive, renamedFacts(record, toBallot)),
-      slotBallots.aside,
+    active: keptBallots.map(toBallot),
+    archive: archivedRecords.reduce(
+      (archive, record) => archiveRecord(archive, renumberRecord(record, toBallot)),
+      slotBallots.archive,
     ),
   };
 }

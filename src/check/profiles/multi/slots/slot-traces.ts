@@ -1,29 +1,29 @@
 /** Projects a Multi-Paxos trace onto selected slots, giving one single-decree trace per slot. */
 import type { Trace } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import { eventIn, onlySlotOf, slotsNamed, voteIn } from './slots.js';
-import { wholeTrace } from '../../../single-decree/whole.js';
-import type { Heard } from './elections.js';
-import { Elections, isOfElection } from './elections.js';
-import { Ranks } from './ranks.js';
-import { unknownVotes } from '../../../rules/hidden-votes.js';
+import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf } from './slots.js';
+import { inferOmittedFields } from '../../../single-decree/whole.js';
+import type { SlotEvent } from './elections.js';
+import { Elections, isElectionEvent } from './elections.js';
+import { BallotRanks } from './ranks.js';
+import { unknownVotesMarker } from '../../../rules/hidden-votes.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
-import type { Linearized } from '../../../ordering/linearize.js';
+import type { MergedTrace } from '../../../ordering/linearize.js';
 
 /** A slot and its single-decree trace. */
 export interface SlotTrace {
   readonly slot: number;
   readonly trace: Trace;
   /** The lines of multi-slot promises that do not name this slot. */
-  readonly unnamed: ReadonlySet<number>;
+  readonly implicitPromiseLines: ReadonlySet<number>;
   /** For per-node logs: the events that no order of this slot makes valid. */
-  readonly unexplained?: Linearized['unexplained'];
+  readonly unexplained?: MergedTrace['unexplained'];
 }
 
 interface CollectedSlot {
   readonly slot: number;
   /** The slot's events, except for elections. */
-  readonly events: Heard<number>[];
+  readonly events: SlotEvent<number>[];
   /**
    * The slot's proposals, each with the acceptors whose cumulative vote (`upto`) has covered it.
    */
@@ -34,11 +34,11 @@ interface CollectedSlot {
   }[];
 }
 
-export class LogProjector {
+export class SlotProjector {
   private readonly slots: readonly CollectedSlot[];
-  private readonly byNumber: ReadonlyMap<number, CollectedSlot>;
+  private readonly bySlot: ReadonlyMap<number, CollectedSlot>;
   private readonly elections: Elections<number>;
-  private readonly ranks: Ranks;
+  private readonly ranks: BallotRanks;
   private order = 0;
 
   /**
@@ -48,54 +48,54 @@ export class LogProjector {
   constructor(
     private readonly header: TraceHeader,
     slots: readonly number[],
-    private readonly headerIn: (slot: number) => TraceHeader = () => header,
+    private readonly headerForSlot: (slot: number) => TraceHeader = () => header,
     maxUnfiltered?: number,
   ) {
     this.slots = slots.map((slot) => ({ slot, events: [], proposals: [] }));
-    this.byNumber = new Map(this.slots.map((collected) => [collected.slot, collected]));
+    this.bySlot = new Map(this.slots.map((collected) => [collected.slot, collected]));
     this.elections = new Elections(header, maxUnfiltered);
-    this.ranks = new Ranks(header);
+    this.ranks = new BallotRanks(header);
   }
 
   feed(event: TraceEvent, line: number): void {
     this.order += 1;
     const slot = onlySlotOf(event);
-    if (slot !== undefined || isOfElection(event)) {
-      for (const namedSlot of slotsNamed(event))
-        this.add(this.byNumber.get(namedSlot), event, line);
-      if (isOfElection(event)) this.elections.add(event, line, { time: '', order: this.order });
+    if (slot !== undefined || isElectionEvent(event)) {
+      for (const namedSlot of namedSlotsOf(event))
+        this.add(this.bySlot.get(namedSlot), event, line);
+      if (isElectionEvent(event)) this.elections.add(event, line, { timeline: '', order: this.order });
     } else if (event.kind === 'accepted')
-      for (const collected of this.slots) this.voteUpto(collected, event, line);
+      for (const collected of this.slots) this.addCumulativeVote(collected, event, line);
     else for (const collected of this.slots) this.add(collected, event, line);
   }
 
   private push({ events }: CollectedSlot, event: TraceEvent, line: number): void {
-    events.push({ event, place: line, time: '', order: this.order });
+    events.push({ event, place: line, timeline: '', order: this.order });
   }
 
   private add(collected: CollectedSlot | undefined, event: TraceEvent, line: number): void {
-    const projected = collected && eventIn(event, collected.slot);
+    const projected = collected && projectOntoSlot(event, collected.slot);
     if (projected == null) return;
     this.push(collected!, projected, line);
-    if (event.kind === 'accept') this.proposed(collected!, event.ballot, event.value);
+    if (event.kind === 'accept') this.recordProposal(collected!, event.ballot, event.value);
   }
 
-  private proposed({ proposals }: CollectedSlot, ballot: BallotToken, value: unknown): void {
+  private recordProposal({ proposals }: CollectedSlot, ballot: BallotToken, value: unknown): void {
     proposals.push({ rank: this.ranks.of(ballot), value, voters: new Set() });
   }
 
-  private voteUpto(
+  private addCumulativeVote(
     collected: CollectedSlot,
     event: TraceEvent & { kind: 'accepted' },
     line: number,
   ): void {
-    if (!this.header.complete.includes('accept')) this.push(collected, unknownVotes(event), line);
+    if (!this.header.complete.includes('accept')) this.push(collected, unknownVotesMarker(event), line);
     if (Number(event.upto) < collected.slot) return;
     const rank = this.ranks.of(event.ballot);
     for (const proposal of collected.proposals) {
       if (proposal.rank !== rank || proposal.voters.has(event.at)) continue;
       proposal.voters.add(event.at);
-      this.push(collected, voteIn(event, proposal.value), line);
+      this.push(collected, impliedVoteOf(event, proposal.value), line);
     }
   }
 
@@ -105,8 +105,8 @@ export class LogProjector {
     blindSpots?: BlindSpots,
   ): SlotTrace[] {
     return this.slots.map(({ slot, events: slotEvents }): SlotTrace => {
-      const header = this.headerIn(slot);
-      const electionEvents = this.elections.heardIn(slot, header, slotEvents);
+      const header = this.headerForSlot(slot);
+      const electionEvents = this.elections.eventsForSlot(slot, header, slotEvents);
       const events = [...slotEvents, ...electionEvents]
         .sort((a, b) => a.order - b.order)
         .map(({ event, place: line }) => ({ event, line }));
@@ -115,9 +115,9 @@ export class LogProjector {
       );
       return {
         slot,
-        unnamed: implicitPromiseLines,
+        implicitPromiseLines,
 
-        trace: wholeTrace(
+        trace: inferOmittedFields(
           { file, header, headerLine, events, warnings: [] },
           blindSpots && { spots: blindSpots, slot },
         ),

@@ -25,7 +25,7 @@ interface SlotFields {
  * (`upto`) return null, because their slots depend on the ballot's proposals; see
  * `CumulativeVotes`.
  */
-export function eventIn(event: TraceEvent, slot: number): TraceEvent | null {
+export function projectOntoSlot(event: TraceEvent, slot: number): TraceEvent | null {
   const { slot: eventSlot, from } = event as SlotFields;
   // A restart affects all slots, but the recovered state that it reports applies only to the named
   // slot.
@@ -105,7 +105,7 @@ function withoutSlotFields(event: TraceEvent): TraceEvent {
 }
 
 /** Returns the slots that an event names explicitly, in `slot`, `votes` or `decided`. */
-export function slotsNamed(event: TraceEvent & SlotFields): readonly number[] {
+export function namedSlotsOf(event: TraceEvent & SlotFields): readonly number[] {
   if (event.slot !== undefined) return [Number(event.slot)];
   const { votes = [], decided = [] } = event as {
     votes?: readonly { slot?: Index }[];
@@ -115,7 +115,7 @@ export function slotsNamed(event: TraceEvent & SlotFields): readonly number[] {
 }
 
 /** Returns the single-slot vote that a cumulative vote (`upto`) implies. */
-export const voteIn = ({ at: index, ballot, loc }: AcceptedEvent, value: unknown): TraceEvent => ({
+export const impliedVoteOf = ({ at: index, ballot, loc }: AcceptedEvent, value: unknown): TraceEvent => ({
   at: index,
   kind: 'accepted',
   ballot,
@@ -124,7 +124,7 @@ export const voteIn = ({ at: index, ballot, loc }: AcceptedEvent, value: unknown
 });
 
 /** An event that affects many slots, with its slot range. */
-export interface Broad {
+export interface MultiSlotEvent {
   /** The event as it appears to a slot that it does not name and that is not below its floor. */
   readonly event: TraceEvent;
   readonly line: number;
@@ -135,11 +135,11 @@ export interface Broad {
    * For a prepare: `new` if its ballot has no owner to check, `owned` if the ownership is valid in
    * all slots, and `open` if that depends on the slot.
    */
-  readonly opening?: 'new' | 'owned' | 'open' | undefined;
+  readonly ownership?: 'new' | 'owned' | 'open' | undefined;
 }
 
 /** The optional fields that bound the slot range of an event. */
-export interface ReachFields {
+export interface SlotRangeFields {
   readonly from?: Index;
   readonly floor?: Index;
 }
@@ -148,16 +148,16 @@ export interface ReachFields {
  * Returns the first slot from `start` on beyond everything that the event names. All later slots
  * see the event identically.
  */
-export const slotBeyond = (event: TraceEvent & ReachFields, start: number): number =>
+export const firstUnnamedSlot = (event: TraceEvent & SlotRangeFields, start: number): number =>
   Math.max(
     start,
     Number(event.from ?? 0),
     Number(event.floor ?? 0),
-    ...slotsNamed(event).map((slot) => slot + 1),
+    ...namedSlotsOf(event).map((slot) => slot + 1),
   );
 
 /** Returns, for each event, the lowest slot that it or any later event affects. */
-export function reachOf(events: readonly Broad[]): number[] {
+export function lowestAffectedSlots(events: readonly MultiSlotEvent[]): number[] {
   const lowestSlots: number[] = [];
   for (let index = events.length - 1, lowestSlot = Infinity; index >= 0; index--)
     lowestSlots[index] = lowestSlot = Math.min(lowestSlot, events[index]!.from);

@@ -9,21 +9,21 @@ import type {
   ReportedVote,
   TraceEvent,
 } from '../../../../trace/wire/wire.js';
-import type { LiveTerms } from './live-terms.js';
+import type { StreamingSymbols } from './live-terms.js';
 import type { NodeFacts } from '../../../rules/node-facts.js';
-import type { ToldLater } from '../../../rules/leader.js';
+import type { ReplayedPrepare } from '../../../rules/leader.js';
 import type { Ballot } from '../../../../../model/words.js';
-import { including, numberIn, placeAmong } from './own-ballots.js';
-import { isNone } from '../../../rules/terms.js';
+import { withBallots, localNumberOf, relativePositionOf } from './own-ballots.js';
+import { isNoBallot } from '../../../rules/terms.js';
 import { keyOfValue } from './live-terms.js';
 
 /**
  * Identifies an event up to its values and ballots: a number for common events, otherwise a string.
  */
-export type StepKey = number | string;
+export type TransitionKey = number | string;
 
 /** The numeric codes of the common event kinds. */
-export const FREQUENT: Readonly<Record<string, number>> = {
+export const EVENT_KIND_CODES: Readonly<Record<string, number>> = {
   prepare: 0,
   promise: 1,
   accept: 2,
@@ -35,7 +35,7 @@ export const FREQUENT: Readonly<Record<string, number>> = {
 };
 
 /** Events of nodes with a higher index get string keys. */
-export const NODES = 64;
+export const MAX_PACKED_NODES = 64;
 const MAX_PACKED_VALUES = 7;
 const MAX_PACKED_BALLOT_POSITION = 2 ** 36;
 
@@ -55,29 +55,29 @@ interface AnyEventFields {
  * Packs a simple event into a number. `ballot` is the ballot's relative position in the slot and
  * `value` is the value's index plus one; each is 0 if absent.
  */
-export const plainKey = (
+export const packTransitionKey = (
   kind: number,
   node: number,
   ballot: number,
   value: number,
   isProposed: number,
 ): number =>
-  (((ballot * NODES + node) * (MAX_PACKED_VALUES + 1) + value) * 2 + isProposed) * 8 + kind;
+  (((ballot * MAX_PACKED_NODES + node) * (MAX_PACKED_VALUES + 1) + value) * 2 + isProposed) * 8 + kind;
 
 const isLeaderEvent = (event: TraceEvent): event is PrepareEvent | AcceptEvent =>
   event.kind === 'prepare' || event.kind === 'accept';
 
-export class StepKeys {
+export class TransitionKeys {
   private readonly nodes: ReadonlyMap<string, number>;
-  private readonly asksForProposals: boolean;
+  private readonly areProposalsComplete: boolean;
 
   constructor(
-    private readonly terms: LiveTerms,
-    private readonly facts: NodeFacts,
+    private readonly symbols: StreamingSymbols,
+    private readonly nodeFacts: NodeFacts,
     private readonly wasProposed: (key: string) => boolean,
   ) {
-    this.asksForProposals = terms.isComplete('propose');
-    this.nodes = new Map(terms.header.nodes.map(({ id }, index) => [id, index]));
+    this.areProposalsComplete = symbols.isComplete('propose');
+    this.nodes = new Map(symbols.header.nodes.map(({ id }, index) => [id, index]));
   }
 
   /**
@@ -89,46 +89,46 @@ export class StepKeys {
     stateBallots: readonly Ballot[],
     ballots: readonly Ballot[],
     indexOfValue: (value: unknown) => number,
-  ): StepKey {
+  ): TransitionKey {
     const fields = event as AnyEventFields;
-    const kind = FREQUENT[event.kind];
+    const kind = EVENT_KIND_CODES[event.kind];
     const value = fields.value === undefined ? 0 : indexOfValue(fields.value) + 1;
-    const ballotPosition = fields.ballot === undefined ? 0 : placeAmong(stateBallots, ballots[0]!);
+    const ballotPosition = fields.ballot === undefined ? 0 : relativePositionOf(stateBallots, ballots[0]!);
     const node = this.nodes.get(event.at)!;
     const isPackable =
       kind !== undefined &&
       value <= MAX_PACKED_VALUES &&
       ballotPosition < MAX_PACKED_BALLOT_POSITION &&
-      node < NODES &&
+      node < MAX_PACKED_NODES &&
       (fields.votes === undefined ? event.kind !== 'promise' : fields.votes.length === 0) &&
       fields.quorum === undefined &&
       fields.promised === undefined &&
       fields.of !== 'accept' &&
       fields.floor === undefined &&
       (!isLeaderEvent(event) ||
-        (this.leaderOf(event) === event.at && this.declaredIn(event) === event.at));
+        (this.leaderOf(event) === event.at && this.declaredOwnerOf(event) === event.at));
     // Client proposals are tracked for the whole trace rather than in the slot's state, so the key
     // must include them.
     const isProposed = fields.value === undefined ? 0 : this.isProposed(fields.value);
-    if (isPackable) return plainKey(kind, node, ballotPosition, value, isProposed);
-    return this.text(event, fields, value, isProposed, stateBallots, ballots, indexOfValue);
+    if (isPackable) return packTransitionKey(kind, node, ballotPosition, value, isProposed);
+    return this.stringKey(event, fields, value, isProposed, stateBallots, ballots, indexOfValue);
   }
 
   private isProposed(value: unknown): 0 | 1 {
-    return this.asksForProposals && this.wasProposed(keyOfValue(value)) ? 1 : 0;
+    return this.areProposalsComplete && this.wasProposed(keyOfValue(value)) ? 1 : 0;
   }
 
   /** Returns the owner that a pair ballot names, or else the sender. */
-  private declaredIn({ at, ballot }: PrepareEvent | AcceptEvent): string {
+  private declaredOwnerOf({ at, ballot }: PrepareEvent | AcceptEvent): string {
     return Array.isArray(ballot) ? ballot[1] : at;
   }
 
   /** Returns the leader's identity, which changes when the node restarts. */
-  private leaderOf(event: TraceEvent & ToldLater): string {
-    return event.leader ?? this.facts.nameOf(event.at);
+  private leaderOf(event: TraceEvent & ReplayedPrepare): string {
+    return event.leader ?? this.nodeFacts.incarnationOf(event.at);
   }
 
-  private text(
+  private stringKey(
     event: TraceEvent,
     fields: AnyEventFields,
     value: number,
@@ -138,7 +138,7 @@ export class StepKeys {
     indexOfValue: (value: unknown) => number,
   ): string {
     const { votes, promised, quorum, of, decided, floor } = fields;
-    const allBallots = including(stateBallots, ballots);
+    const allBallots = withBallots(stateBallots, ballots);
     // The positions of the new ballots fix their order relative to the state's ballots.
     const newBallotPositions =
       allBallots === stateBallots
@@ -149,7 +149,7 @@ export class StepKeys {
       this.isProposed(vote.value),
     ]);
     const sender = isLeaderEvent(event)
-      ? [this.leaderOf(event), event.at, this.declaredIn(event)]
+      ? [this.leaderOf(event), event.at, this.declaredOwnerOf(event)]
       : event.at;
     return JSON.stringify([
       event.kind,
@@ -157,9 +157,9 @@ export class StepKeys {
       value,
       isProposed,
       newBallotPositions,
-      ballots.map((ballot) => numberIn(allBallots, ballot)),
+      ballots.map((ballot) => localNumberOf(allBallots, ballot)),
       reportedValues,
-      promised === undefined ? 0 : isNone(promised) ? 1 : 2,
+      promised === undefined ? 0 : isNoBallot(promised) ? 1 : 2,
       fields.ballot === undefined,
       quorum,
       of,

@@ -4,7 +4,7 @@
  */
 import type { Ballot } from '../../../../../model/words.js';
 import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
-import { NOT_LOGGED, withValues } from '../../../single-decree/untold.js';
+import { UNLOGGED_VALUE, withValues } from '../../../single-decree/untold.js';
 import type { CheckState } from '../../../rules/state.js';
 import { valueOfKey } from './live-terms.js';
 
@@ -19,25 +19,25 @@ interface SlotView {
  * An event with its values filled in. `hasAssumedValue` is true if a ballot's proposal was unknown
  * and a correct leader's choice was assumed.
  */
-export interface Told {
+export interface CompletedEvent {
   readonly event: TraceEvent;
-  readonly supposes: boolean;
+  readonly hasAssumedValue: boolean;
 }
 
 /**
  * Fills in omitted values. Promises without `votes` stay unchanged, because the rules infer their
  * report.
  */
-export function toldIn(slot: SlotView, event: TraceEvent): Told {
+export function fillOmittedValues(slot: SlotView, event: TraceEvent): CompletedEvent {
   let hasAssumedValue = false;
   const completed = withValues(event, (token) => {
     const ballot = slot.rankOf(token);
     const value = valueProposedIn(slot.state, ballot);
     hasAssumedValue ||= value === undefined;
     const valueIndex = value ?? expectedValueOf(slot.state, ballot);
-    return valueIndex === undefined ? NOT_LOGGED : valueOfKey(slot.values[valueIndex]!);
+    return valueIndex === undefined ? UNLOGGED_VALUE : valueOfKey(slot.values[valueIndex]!);
   });
-  return { event: completed, supposes: hasAssumedValue };
+  return { event: completed, hasAssumedValue };
 }
 
 const valueProposedIn = ({ accepts, tallies }: CheckState, ballot: Ballot): number | undefined =>

@@ -3,32 +3,32 @@
  * same events, so they share one state.
  */
 import { NO_BALLOTS } from './own-ballots.js';
-import type { OwnBallots } from './own-ballots.js';
-import type { Shape, Standing, TransitionOutcome } from './slot-states.js';
+import type { SlotBallots } from './own-ballots.js';
+import type { CanonicalState, SlotState, TransitionOutcome } from './slot-states.js';
 
 /** The unnamed slots from `from` up to the start of the next range. */
-export interface Stretch extends Standing {
+export interface SlotRange extends SlotState {
   readonly from: number;
   /** The state of a slot after the first `appliedCount` multi-slot events. */
-  shape: Shape;
-  own: OwnBallots;
-  seen: number;
+  canonical: CanonicalState;
+  slotBallots: SlotBallots;
+  appliedCount: number;
 }
 
 export class UnnamedSlots {
-  private readonly all: Stretch[];
+  private readonly ranges: SlotRange[];
 
-  constructor(initialState: Shape) {
-    this.all = [{ from: 0, shape: initialState, own: NO_BALLOTS, seen: 0 }];
+  constructor(initialState: CanonicalState) {
+    this.ranges = [{ from: 0, canonical: initialState, slotBallots: NO_BALLOTS, appliedCount: 0 }];
   }
 
   /** The last range, which has no end. */
-  get last(): Stretch {
-    return this.all.at(-1)!;
+  get last(): SlotRange {
+    return this.ranges.at(-1)!;
   }
 
-  private of(slot: number): Stretch {
-    return this.all[this.placeOf(slot)]!;
+  private rangeOf(slot: number): SlotRange {
+    return this.ranges[this.indexOfRange(slot)]!;
   }
 
   /**
@@ -36,38 +36,38 @@ export class UnnamedSlots {
    * candidate violation, which each slot must find for itself. `applyEvent` returns undefined for
    * an event that does not affect the range.
    */
-  upToDate(
+  advance(
     slot: number,
     eventCount: number,
-    applyEvent: (range: Stretch, eventIndex: number) => TransitionOutcome | undefined,
-  ): Stretch {
-    const range = this.of(slot);
-    for (; range.seen < eventCount; range.seen++) {
-      const outcome = applyEvent(range, range.seen);
+    applyEvent: (range: SlotRange, eventIndex: number) => TransitionOutcome | undefined,
+  ): SlotRange {
+    const range = this.rangeOf(slot);
+    for (; range.appliedCount < eventCount; range.appliedCount++) {
+      const outcome = applyEvent(range, range.appliedCount);
       if (outcome === undefined) continue;
-      if (outcome.step.suspects.length > 0) break;
-      range.shape = outcome.step.to;
-      range.own = outcome.own;
+      if (outcome.transition.suspectedRules.length > 0) break;
+      range.canonical = outcome.transition.nextState;
+      range.slotBallots = outcome.slotBallots;
     }
     return range;
   }
 
   /** Starts a new range at this slot, because the next event affects the two sides differently. */
-  cut(slot: number): void {
-    const index = this.placeOf(slot);
-    const { from, shape, own, seen } = this.all[index]!;
-    if (from !== slot) this.all.splice(index + 1, 0, { from: slot, shape, own, seen });
+  splitAt(slot: number): void {
+    const index = this.indexOfRange(slot);
+    const { from, canonical, slotBallots, appliedCount } = this.ranges[index]!;
+    if (from !== slot) this.ranges.splice(index + 1, 0, { from: slot, canonical, slotBallots, appliedCount });
   }
 
-  *shapes(): Generator<Shape> {
-    for (const { shape } of this.all) yield shape;
+  *states(): Generator<CanonicalState> {
+    for (const { canonical } of this.ranges) yield canonical;
   }
 
-  private placeOf(slot: number): number {
-    let [low, high] = [0, this.all.length - 1];
+  private indexOfRange(slot: number): number {
+    let [low, high] = [0, this.ranges.length - 1];
     while (low < high) {
       const middle = (low + high + 1) >> 1;
-      if (this.all[middle]!.from <= slot) low = middle;
+      if (this.ranges[middle]!.from <= slot) low = middle;
       else high = middle - 1;
     }
     return low;

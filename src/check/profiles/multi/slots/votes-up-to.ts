@@ -9,18 +9,18 @@ interface ProposedRange {
 
 interface BallotProposals {
   /** The proposed slots in proposal order. Adjacent slots are merged into ranges. */
-  readonly stretches: ProposedRange[];
+  readonly ranges: ProposedRange[];
   /** True while the ballot has proposed in slot order, so that the ranges ascend. */
   isAscending: boolean;
   /** The highest `upto` of each acceptor. */
-  readonly voted: Map<string, number>;
+  readonly votedUpTo: Map<string, number>;
   /**
    * For each acceptor, the slots at or below its highest `upto` that were proposed after that vote.
    */
-  readonly late: Map<string, number[]>;
+  readonly lateSlots: Map<string, number[]>;
 }
 
-export class VotesUpTo {
+export class CumulativeVotes {
   private readonly byBallot = new Map<Ballot, BallotProposals>();
 
   /** Records that the ballot proposed a value in this slot. */
@@ -29,23 +29,23 @@ export class VotesUpTo {
     if (proposals === undefined)
       this.byBallot.set(
         ballot,
-        (proposals = { stretches: [], isAscending: true, voted: new Map(), late: new Map() }),
+        (proposals = { ranges: [], isAscending: true, votedUpTo: new Map(), lateSlots: new Map() }),
       );
-    const last = proposals.stretches.at(-1);
+    const last = proposals.ranges.at(-1);
     if (last !== undefined && slot >= last.first && slot <= last.last + 1)
       last.last = Math.max(last.last, slot);
     else {
       if (last !== undefined && slot < last.first) proposals.isAscending = false;
-      proposals.stretches.push({ first: slot, last: slot });
+      proposals.ranges.push({ first: slot, last: slot });
     }
-    for (const [acceptor, votedUpTo] of proposals.voted)
+    for (const [acceptor, votedUpTo] of proposals.votedUpTo)
       if (slot <= votedUpTo)
-        proposals.late.set(acceptor, [...(proposals.late.get(acceptor) ?? []), slot]);
+        proposals.lateSlots.set(acceptor, [...(proposals.lateSlots.get(acceptor) ?? []), slot]);
   }
 
   /** Returns true if the ballot has proposed in this slot or a later one. */
   reaches(ballot: Ballot, slot: number): boolean {
-    return this.byBallot.get(ballot)?.stretches.some(({ last }) => last >= slot) ?? false;
+    return this.byBallot.get(ballot)?.ranges.some(({ last }) => last >= slot) ?? false;
   }
 
   /**
@@ -60,22 +60,22 @@ export class VotesUpTo {
   *vote(acceptor: string, ballot: Ballot, upto: number): Generator<number> {
     const proposals = this.byBallot.get(ballot);
     if (proposals === undefined) return;
-    const previousUpto = proposals.voted.get(acceptor) ?? -1;
-    const lateSlots = proposals.late.get(acceptor) ?? [];
-    proposals.voted.set(acceptor, Math.max(previousUpto, upto));
-    proposals.late.set(
+    const previousUpto = proposals.votedUpTo.get(acceptor) ?? -1;
+    const lateSlots = proposals.lateSlots.get(acceptor) ?? [];
+    proposals.votedUpTo.set(acceptor, Math.max(previousUpto, upto));
+    proposals.lateSlots.set(
       acceptor,
       lateSlots.filter((slot) => slot > upto),
     );
     yield* lateSlots.filter((slot) => slot <= upto);
     for (
       let index = proposals.isAscending
-        ? firstRangeEndingAfter(proposals.stretches, previousUpto)
+        ? firstRangeEndingAfter(proposals.ranges, previousUpto)
         : 0;
-      index < proposals.stretches.length;
+      index < proposals.ranges.length;
       index++
     ) {
-      const { first, last } = proposals.stretches[index]!;
+      const { first, last } = proposals.ranges[index]!;
       if (proposals.isAscending && first > upto) return;
       for (let slot = Math.max(first, previousUpto + 1); slot <= Math.min(last, upto); slot++)
         yield slot;
@@ -85,8 +85,8 @@ export class VotesUpTo {
   /** Drops the ranges that end at or below `upto`, in which no further votes are checked. */
   forget(upto: number): void {
     for (const proposals of this.byBallot.values()) {
-      const remainingRanges = proposals.stretches.filter(({ last }) => last > upto);
-      proposals.stretches.splice(0, proposals.stretches.length, ...remainingRanges);
+      const remainingRanges = proposals.ranges.filter(({ last }) => last > upto);
+      proposals.ranges.splice(0, proposals.ranges.length, ...remainingRanges);
     }
   }
 }

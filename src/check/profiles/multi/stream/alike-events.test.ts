@@ -3,57 +3,57 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
 import { logHeader } from '../../../../corpus/log-run.js';
-import { regularRun, withPairs } from '../../../../corpus/regular-run.js';
-import type { TracedEvent, TraceTaker } from '../../../../trace/trace.js';
+import { regularRun, withPairBallots } from '../../../../corpus/regular-run.js';
+import type { TracedEvent, TraceConsumer } from '../../../../trace/trace.js';
 import { TraceReader } from '../../../../trace/trace.js';
 import { writeTrace } from '../../../../trace/write.js';
-import type { LogOptions } from '../slots/limits.js';
-import { AlikeEvents } from './alike-events.js';
-import { LogChecker } from './log.js';
-import { endPass } from './selection.js';
+import type { StreamingCheckerOptions } from '../slots/limits.js';
+import { RepeatedLineFastPath } from './alike-events.js';
+import { StreamingChecker } from './log.js';
+import { finishFirstPass } from './selection.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 5_000 : process.env.PAXCHECK_SLOW ? 200 : 50;
 
 /** Returns the checker's observable state after the last event. */
-function snapshotOf(checker: LogChecker): unknown {
-  const { exercised, looked, wrong } = endPass(checker);
+function snapshotOf(checker: StreamingChecker): unknown {
+  const { exercised, examinedSlots, suspectSlots } = finishFirstPass(checker);
   const {
-    events,
+    eventCount,
 
     findings,
-    suspicions,
-    notJudged,
+    candidateViolations,
+    uncheckedEvents,
     slotCount,
-    supposed,
+    slotsWithAssumedValues,
     hidesPromises,
-    excluded,
-    configurations: { uses, disputes },
+    excludedSlots,
+    configurations: { slotUsage, conflicts },
     slots: { pages },
   } = checker;
   const slots = [...pages.slots()].map((slot) => [
     slot,
     pages.valuesOf(slot),
-    pages.ballotsOf(slot).known,
-    checker.slots.settledIn(slot),
+    pages.ballotsOf(slot).active,
+    checker.slots.settledValuesIn(slot),
   ]);
   return {
     exercised,
-    looked,
-    wrong,
-    events,
+    looked: examinedSlots,
+    wrong: suspectSlots,
+    events: eventCount,
 
     findings,
-    suspicions,
-    notJudged,
+    suspicions: candidateViolations,
+    notJudged: uncheckedEvents,
     slotCount,
-    supposed,
+    supposed: slotsWithAssumedValues,
     hidesPromises,
-    excluded: excluded.count,
-    uses,
-    disputes: disputes.length,
+    excluded: excludedSlots.count,
+    uses: slotUsage,
+    disputes: conflicts.length,
     slots,
-    upto: checker.upto,
-    applied: checker.applied.lowest,
+    upto: checker.cumulativeVotes,
+    applied: checker.applyOrder.lowestUnapplied,
   };
 }
 
@@ -61,17 +61,17 @@ function snapshotOf(checker: LogChecker): unknown {
 function readInChunks(
   text: string,
   chunkBytes: number,
-  options: LogOptions,
+  options: StreamingCheckerOptions,
   createConsumer: (
-    checker: LogChecker,
+    checker: StreamingChecker,
     seenEvents: TracedEvent[],
-  ) => Pick<TraceTaker, 'event' | 'skip'>,
+  ) => Pick<TraceConsumer, 'event' | 'skip'>,
 ): unknown {
   const bytes = Buffer.from(text);
   const seenEvents: TracedEvent[] = [];
-  let checker: LogChecker | undefined;
+  let checker: StreamingChecker | undefined;
   const reader = new TraceReader('log', ({ header }) => ({
-    ...createConsumer((checker = new LogChecker(header, options)), seenEvents),
+    ...createConsumer((checker = new StreamingChecker(header, options)), seenEvents),
     end: () => undefined,
   }));
   for (let start = 0; start < bytes.length; start += chunkBytes)
@@ -115,14 +115,14 @@ it(`reaches the same state with and without the fast path (${RUNS} traces with r
         values,
         hidden: hiddenKinds,
         keepRate,
-        ballots,
+        ballots: maxActiveBallots,
         since,
         chunkBytes,
       }) => {
         const nextRandom = randomNumbers(seed, 0);
         const random = (): number => nextRandom() / 2 ** 32;
         const events = regularRun(slots, anomalyRate, values, random);
-        const run = (arePairs ? withPairs(events) : events).filter(
+        const run = (arePairs ? withPairBallots(events) : events).filter(
           ({ kind }) => !hiddenKinds.includes(kind) || random() < keepRate,
         );
         const complete = [...logHeader('').complete, 'configure'].filter(
@@ -139,7 +139,7 @@ it(`reaches the same state with and without the fast path (${RUNS} traces with r
         const withoutFastPath = readInChunks(
           text,
           chunkBytes,
-          { ballots },
+          { maxActiveBallots },
           (checker, seenEvents) => ({
             event: (event, line) => {
               checker.feed(event, line);
@@ -147,8 +147,8 @@ it(`reaches the same state with and without the fast path (${RUNS} traces with r
             },
           }),
         );
-        const withFastPath = readInChunks(text, chunkBytes, { ballots }, (checker, seenEvents) => {
-          const fastPath = new AlikeEvents(
+        const withFastPath = readInChunks(text, chunkBytes, { maxActiveBallots }, (checker, seenEvents) => {
+          const fastPath = new RepeatedLineFastPath(
             checker,
             (event, line) => void seenEvents.push({ event, line }),
           );

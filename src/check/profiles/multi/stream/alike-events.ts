@@ -6,18 +6,18 @@
  * fast-path.test.ts compares both paths.
  */
 import type { Ballot } from '../../../../../model/words.js';
-import { AlikeLines } from '../../../../trace/alike-lines.js';
-import { CountedLines } from '../../../../trace/counted-lines.js';
-import type { Skip } from '../../../../trace/parse/lines.js';
+import { LineCache } from '../../../../trace/alike-lines.js';
+import { IndexedLineCache } from '../../../../trace/counted-lines.js';
+import type { LineSkipper } from '../../../../trace/parse/lines.js';
 import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
 import { keyOfValue } from '../slots/live-terms.js';
-import type { OwnBallots } from '../slots/own-ballots.js';
-import { numberIn, placeAmong } from '../slots/own-ballots.js';
-import { SIZE } from '../slots/slot-pages.js';
-import { after, readyKey } from '../slots/slot-states.js';
-import type { Step } from '../slots/slot-states.js';
-import { FREQUENT, NODES, plainKey } from '../slots/step-keys.js';
-import type { LogChecker } from './log.js';
+import type { SlotBallots } from '../slots/own-ballots.js';
+import { localNumberOf, relativePositionOf } from '../slots/own-ballots.js';
+import { SLOTS_PER_PAGE } from '../slots/slot-pages.js';
+import { ballotsAfterTransition, readinessKey } from '../slots/slot-states.js';
+import type { SlotTransition } from '../slots/slot-states.js';
+import { EVENT_KIND_CODES, MAX_PACKED_NODES, packTransitionKey } from '../slots/step-keys.js';
+import type { StreamingChecker } from './log.js';
 
 /** The slot-independent part of an event, shared by lines with the same prefix. */
 interface EventTemplate {
@@ -31,7 +31,7 @@ interface EventTemplate {
    * Caches the last change of a slot's ballots. Consecutive slots start identically and can then
    * share one object.
    */
-  renaming: { readonly step: Step; readonly own: OwnBallots; readonly names: OwnBallots } | null;
+  lastBallotChange: { readonly transition: SlotTransition; readonly ballotsBefore: SlotBallots; readonly ballotsAfter: SlotBallots } | null;
 }
 
 const FAST_PATH_KINDS: ReadonlySet<string> = new Set([
@@ -43,15 +43,15 @@ const FAST_PATH_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 /** Tracks the next event index of each node when per-node logs are merged. */
-export interface Turns {
+export interface NodeTurns {
   readonly isNext: (at: string, index: number) => boolean;
-  readonly pass: (at: string) => void;
+  readonly skipNext: (at: string) => void;
 }
 
-export class AlikeEvents {
+export class RepeatedLineFastPath {
   /** The line being matched, or the unmatched line whose event the checker receives next. */
   line = 0;
-  private readonly lines: AlikeLines<EventTemplate> | CountedLines<EventTemplate>;
+  private readonly lines: LineCache<EventTemplate> | IndexedLineCache<EventTemplate>;
   private bytes: Uint8Array = new Uint8Array(0);
   private start = 0;
 
@@ -60,22 +60,22 @@ export class AlikeEvents {
    * an event is consumed only if it is next and ready.
    */
   constructor(
-    private readonly log: LogChecker,
-    public tell: ((event: TraceEvent, line: number) => void) | null,
-    private readonly turns: Turns | null = null,
+    private readonly checker: StreamingChecker,
+    public onEvent: ((event: TraceEvent, line: number) => void) | null,
+    private readonly nodeTurns: NodeTurns | null = null,
   ) {
     this.lines =
-      turns === null ? new AlikeLines<EventTemplate>() : new CountedLines<EventTemplate>();
+      nodeTurns === null ? new LineCache<EventTemplate>() : new IndexedLineCache<EventTemplate>();
   }
 
   /** Consumes consecutive matching lines. Throws the same errors as `StreamingChecker.feed`. */
-  readonly skip: Skip = (bytes, start, line) => {
+  readonly skip: LineSkipper = (bytes, start, line) => {
     // This line has already failed to match.
     if (this.line === line) return null;
     let next = start;
-    for (this.line = line; this.takes(bytes, next); this.line++) next = this.lines.next;
+    for (this.line = line; this.tryConsume(bytes, next); this.line++) next = this.lines.nextLineStart;
     const lines = this.line - line;
-    this.log.events += lines;
+    this.checker.eventCount += lines;
     [this.bytes, this.start] = [bytes, next];
     return lines === 0 ? null : { lines, next };
   };
@@ -85,58 +85,58 @@ export class AlikeEvents {
    */
   learn(event: TraceEvent, line: number): void {
     const {
-      terms: { header, ranks },
-      spots,
-      excluded,
-    } = this.log;
+      symbols: { header, ranks },
+      blindSpots,
+      excludedSlots,
+    } = this.checker;
     const { at, kind, ballot } = event as TraceEvent & { readonly ballot?: BallotToken };
     if (
       this.line !== line ||
       !FAST_PATH_KINDS.has(kind) ||
-      excluded.end > 0 ||
-      spots?.survey.areValuesSizes === true
+      excludedSlots.firstCheckedSlot > 0 ||
+      blindSpots?.survey.areValuesSizes === true
     )
       return;
     const node = header.nodes.findIndex(({ id }) => id === at);
     // A proposal in another leader's ballot needs the full ownership check.
-    if (node >= NODES || (kind === 'accept' && Array.isArray(ballot) && ballot[1] !== at)) return;
-    this.lines.learn(this.bytes, this.start, event, () => ({
+    if (node >= MAX_PACKED_NODES || (kind === 'accept' && Array.isArray(ballot) && ballot[1] !== at)) return;
+    this.lines.learnPrefix(this.bytes, this.start, event, () => ({
       event,
       node,
-      kind: FREQUENT[kind]!,
+      kind: EVENT_KIND_CODES[kind]!,
       ballots: ballot === undefined ? [] : [ranks.of(ballot)],
-      renaming: null,
+      lastBallotChange: null,
     }));
   }
 
-  private takes(bytes: Uint8Array, start: number): boolean {
-    const { lines, log, turns } = this;
+  private tryConsume(bytes: Uint8Array, start: number): boolean {
+    const { lines, checker, nodeTurns } = this;
     const template = lines.read(bytes, start);
-    if (template === undefined || !this.isUsual(template)) return false;
+    if (template === undefined || !this.isNodeEligible(template)) return false;
     const { slot } = lines;
     if (
-      turns !== null &&
-      (!turns.isNext(template.event.at, (lines as CountedLines<EventTemplate>).index) ||
-        log.isGone(template.event.at, slot))
+      nodeTurns !== null &&
+      (!nodeTurns.isNext(template.event.at, (lines as IndexedLineCache<EventTemplate>).index) ||
+        checker.isTrimmed(template.event.at, slot))
     )
       return false;
     const {
-      slots: { pages, shapes, broad },
+      slots: { pages, stateCache, multiSlotEvents },
       configurations,
-    } = log;
-    if (pages.stateOf(slot) === 0 && !this.begins(slot)) return false;
+    } = checker;
+    if (pages.stateOf(slot) === 0 && !this.tryBeginSlot(slot)) return false;
     const page = pages.pageOf(slot)!;
-    const offset = slot % SIZE;
+    const offset = slot % SLOTS_PER_PAGE;
     // The slot may still have pending multi-slot events.
     if (
-      page.seen[offset] !== broad.length &&
-      (configurations.isChanging || log.slots.upToDate(slot) === undefined)
+      page.appliedCounts[offset] !== multiSlotEvents.length &&
+      (configurations.hasReconfiguration || checker.slots.advance(slot) === undefined)
     )
       return false;
     if (page.states[offset]! < 0) return false;
-    const canonical = shapes.of(page.states[offset]! - 1);
+    const canonical = stateCache.byId(page.states[offset]! - 1);
     if (
-      configurations.isChanging &&
+      configurations.hasReconfiguration &&
       configurations.inForce(slot).quorums !== canonical.state.quorums
     )
       return false;
@@ -144,78 +144,78 @@ export class AlikeEvents {
     const [ballot] = template.ballots;
     // The ballot may be archived, which only the slow path handles.
     if (
-      slotBallots.aside !== null &&
+      slotBallots.archive !== null &&
       ballot !== undefined &&
-      !canonical.atHand.has(numberIn(slotBallots.known, ballot))
+      !canonical.activeBallots.has(localNumberOf(slotBallots.active, ballot))
     )
       return false;
-    if (!lines.isKnown) {
-      if (pages.placeOf(slot, keyOfValue(lines.said)) > 0) return false;
-      lines.keep();
+    if (!lines.isCacheHit) {
+      if (pages.internValue(slot, keyOfValue(lines.value)) > 0) return false;
+      lines.cacheSuffix();
     }
     const isProposed =
-      log.terms.isComplete('propose') && log.values.wasProposed(page.first[offset]!);
-    const key = plainKey(
+      checker.symbols.isComplete('propose') && checker.values.wasProposed(page.firstValues[offset]!);
+    const key = packTransitionKey(
       template.kind,
       template.node,
-      ballot === undefined ? 0 : placeAmong(slotBallots.known, ballot),
+      ballot === undefined ? 0 : relativePositionOf(slotBallots.active, ballot),
       1,
       Number(isProposed),
     );
-    const transition = canonical.steps.get(key);
-    if (transition === undefined || transition.suspects.length > 0) return false;
-    if (turns !== null) {
-      if (canonical.ready.get(readyKey(key, 0)) !== true) return false;
-      turns.pass(template.event.at);
+    const transition = canonical.transitions.get(key);
+    if (transition === undefined || transition.suspectedRules.length > 0) return false;
+    if (nodeTurns !== null) {
+      if (canonical.readiness.get(readinessKey(key, 0)) !== true) return false;
+      nodeTurns.skipNext(template.event.at);
     }
-    transition.times += 1;
-    page.states[offset] = transition.to.id + 1;
-    if (transition.kept !== null)
+    transition.useCount += 1;
+    page.states[offset] = transition.nextState.id + 1;
+    if (transition.keptBallots !== null)
       page.ballots[offset] = cachedBallotsAfter(transition, slotBallots, template);
-    this.note(slot, template);
+    this.applySideEffects(slot, template);
     return true;
   }
 
-  private isUsual({ event: { at, kind } }: EventTemplate): boolean {
-    const { downSince, restarts } = this.log.nodes;
+  private isNodeEligible({ event: { at, kind } }: EventTemplate): boolean {
+    const { downSince, restarts } = this.checker.nodes;
     return (downSince.size === 0 || !downSince.has(at)) && (kind !== 'accept' || !restarts.has(at));
   }
 
   /** Initializes a slot on its first event. Returns false if the slot was trimmed. */
-  private begins(slot: number): boolean {
-    const { slots, forgotten } = this.log;
-    if (slot <= forgotten) return false;
+  private tryBeginSlot(slot: number): boolean {
+    const { slots, droppedUpTo } = this.checker;
+    if (slot <= droppedUpTo) return false;
 
-    slots.beginWith(slot);
+    slots.beginSlot(slot);
     return true;
   }
 
   /** Applies the event's effects outside the slot's state. */
-  private note(slot: number, { event, ballots }: EventTemplate): void {
+  private applySideEffects(slot: number, { event, ballots }: EventTemplate): void {
     const {
-      log,
+      checker,
       line,
-      tell,
-      lines: { said: value },
+      onEvent,
+      lines: { value },
     } = this;
-    const { uses } = log.configurations;
-    if (tell !== null) tell({ ...event, slot, value } as TraceEvent, line);
-    if (slot > uses.highest || uses.areAsked) uses.see(slot, event, line);
-    if (event.kind === 'accept') log.upto.propose(ballots[0]!, slot);
-    else if (event.kind === 'applied') log.applied.apply(event.at, slot, line);
+    const { slotUsage } = checker.configurations;
+    if (onEvent !== null) onEvent({ ...event, slot, value } as TraceEvent, line);
+    if (slot > slotUsage.highestSlot || slotUsage.tracksProposals) slotUsage.record(slot, event, line);
+    if (event.kind === 'accept') checker.cumulativeVotes.propose(ballots[0]!, slot);
+    else if (event.kind === 'applied') checker.applyOrder.apply(event.at, slot, line);
   }
 }
 
 function cachedBallotsAfter(
-  transition: Step,
-  slotBallots: OwnBallots,
+  transition: SlotTransition,
+  slotBallots: SlotBallots,
   template: EventTemplate,
-): OwnBallots {
-  if (template.renaming?.step !== transition || template.renaming.own !== slotBallots)
-    template.renaming = {
-      step: transition,
-      own: slotBallots,
-      names: after(transition, slotBallots, template.ballots),
+): SlotBallots {
+  if (template.lastBallotChange?.transition !== transition || template.lastBallotChange.ballotsBefore !== slotBallots)
+    template.lastBallotChange = {
+      transition,
+      ballotsBefore: slotBallots,
+      ballotsAfter: ballotsAfterTransition(transition, slotBallots, template.ballots),
     };
-  return template.renaming.names;
+  return template.lastBallotChange.ballotsAfter;
 }

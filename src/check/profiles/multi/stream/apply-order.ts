@@ -1,12 +1,12 @@
 /** Checks that each node applies the slots of the replicated log in order. */
 import { appliedInOrder } from '../../../../../model/rules/log-rules.js';
-import type { Applied } from '../../../../../model/rules/log-rules.js';
-import type { Bench } from '../../../rules/context.js';
+import type { ApplyProgress } from '../../../../../model/rules/log-rules.js';
+import type { CheckerContext } from '../../../rules/context.js';
 import { isComplete, checkRule } from '../../../rules/context.js';
 
 const INITIAL_POSITION: ApplyPosition = { next: undefined, mayRepeat: false };
 
-interface ApplyPosition extends Applied {
+interface ApplyPosition extends ApplyProgress {
   /** The line at which the node last applied a slot or loaded a snapshot. */
   readonly line?: number;
 }
@@ -17,12 +17,12 @@ export class ApplyOrder {
    * Maps the index of a finding about skipped slots to the first skipped slot, if those slots may
    * be no-ops whose votes were not logged.
    */
-  readonly unsettledSkips = new Map<number, number>();
+  readonly possibleNoOpSkips = new Map<number, number>();
 
   /** `areNoOps` returns true if every slot in [from, to) decided a no-op. */
   constructor(
-    private readonly bench: Bench,
-    private readonly isNothing: (from: number, to: number, knowsVotes: boolean) => boolean,
+    private readonly checkerContext: CheckerContext,
+    private readonly areNoOps: (from: number, to: number, knowsVotes: boolean) => boolean,
   ) {}
 
   /**
@@ -30,26 +30,26 @@ export class ApplyOrder {
    * completely may have happened in between.
    */
   apply(at: string, slot: number, line: number): void {
-    const { bench } = this;
+    const { checkerContext } = this;
     const previous = this.byNode.get(at) ?? INITIAL_POSITION;
     const { next } = previous;
     const mayPass =
       next !== undefined &&
       slot > next &&
-      (!isComplete(bench, 'applied') ||
-        !isComplete(bench, 'snapshot') ||
-        this.isNothing(next, slot, isComplete(bench, 'accepted')));
+      (!isComplete(checkerContext, 'applied') ||
+        !isComplete(checkerContext, 'snapshot') ||
+        this.areNoOps(next, slot, isComplete(checkerContext, 'accepted')));
     const applied = {
       next,
       mayRepeat:
-        previous.mayRepeat || (next !== undefined && slot < next && !isComplete(bench, 'restart')),
+        previous.mayRepeat || (next !== undefined && slot < next && !isComplete(checkerContext, 'restart')),
     };
     // A gap proves nothing if an unlogged event may have filled it.
     const isExercised =
-      next !== undefined && isComplete(bench, 'applied') && isComplete(bench, 'snapshot');
-    const findingIndex = bench.findings.length;
+      next !== undefined && isComplete(checkerContext, 'applied') && isComplete(checkerContext, 'snapshot');
+    const findingIndex = checkerContext.findings.length;
     checkRule(
-      bench,
+      checkerContext,
       'applied-in-order',
       appliedInOrder,
       {
@@ -66,8 +66,8 @@ export class ApplyOrder {
         because: [previous.line],
       }),
     );
-    if (bench.findings.length > findingIndex && slot > next! && this.isNothing(next!, slot, false))
-      this.unsettledSkips.set(findingIndex, next!);
+    if (checkerContext.findings.length > findingIndex && slot > next! && this.areNoOps(next!, slot, false))
+      this.possibleNoOpSkips.set(findingIndex, next!);
     const isAhead = applied.mayRepeat || slot >= (next ?? 0);
     this.byNode.set(at, isAhead ? { next: slot + 1, mayRepeat: false, line } : previous);
   }
@@ -83,7 +83,7 @@ export class ApplyOrder {
   }
 
   /** Records that the state machine continues from a snapshot. */
-  load(at: string, upto: number, line: number): void {
+  loadSnapshot(at: string, upto: number, line: number): void {
     const { next = 0, mayRepeat } = this.byNode.get(at) ?? INITIAL_POSITION;
     this.byNode.set(at, {
       next: mayRepeat ? upto + 1 : Math.max(next, upto + 1),
@@ -95,7 +95,7 @@ export class ApplyOrder {
   /**
    * The lowest slot that some applying node has yet to apply, or Infinity if no node applies slots.
    */
-  get lowest(): number {
+  get lowestUnapplied(): number {
     return Math.min(Infinity, ...[...this.byNode.values()].map(({ next = 0 }) => next));
   }
 }

@@ -3,12 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
 import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/log-run.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import { LogChecker } from './log.js';
+import { StreamingChecker } from './log.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 60 : 20;
 
-const findingsSoFar = ({ suspicions, findings }: LogChecker): unknown => [
-  [...suspicions.values()].map(({ slot, line, rule }) => [slot, line, rule]).sort(),
+const findingsSoFar = ({ candidateViolations, findings }: StreamingChecker): unknown => [
+  [...candidateViolations.values()].map(({ slot, line, rule }) => [slot, line, rule]).sort(),
   findings,
 ];
 
@@ -31,8 +31,8 @@ describe('eager checking of a growing trace', () => {
           ...(bug !== undefined && { bug }),
         });
         const [selective, exhaustive] = [
-          new LogChecker(logHeader('a run'), { eager: true }),
-          new LogChecker(logHeader('a run'), { eager: true, quiet: false }),
+          new StreamingChecker(logHeader('a run'), { isEager: true }),
+          new StreamingChecker(logHeader('a run'), { isEager: true, skipsFinishedSlots: false }),
         ];
         for (const [at, event] of events.entries()) {
           for (const checker of [selective, exhaustive]) checker.feed(event, at + 2);
@@ -41,7 +41,7 @@ describe('eager checking of a growing trace', () => {
         }
         expect(selective.end()).toEqual(exhaustive.end());
         expect(selective.end()).toEqual(exhaustive.end());
-        violatingRuns += Number(selective.suspicions.size > 0);
+        violatingRuns += Number(selective.candidateViolations.size > 0);
       }),
       { numRuns: RUNS },
     );
@@ -52,9 +52,9 @@ describe('eager checking of a growing trace', () => {
     'takes time linear in the number of elections (A=3, 20,000 elections)',
     { timeout: 10_000 },
     () => {
-      const checker = new LogChecker(
+      const checker = new StreamingChecker(
         logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
-        { eager: true },
+        { isEager: true },
       );
       let line = 1;
       const feed = (event: object): boolean => checker.feed(event as TraceEvent, ++line);
@@ -67,7 +67,7 @@ describe('eager checking of a growing trace', () => {
         for (const at of ['a1', 'a2', 'a3']) feed({ at, kind: 'accepted', ballot, slot, value });
       }
       feed({ at: 'a1', kind: 'accepted', ballot: 20_000, slot: 19_999, value: 'wrong' });
-      expect([...checker.suspicions.values()]).toMatchObject([{ slot: 19_999, line }]);
+      expect([...checker.candidateViolations.values()]).toMatchObject([{ slot: 19_999, line }]);
     },
   );
 });

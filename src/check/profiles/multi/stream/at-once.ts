@@ -5,58 +5,58 @@
  */
 import type { Ballot } from '../../../../../model/words.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import type { LiveTerms } from '../slots/live-terms.js';
+import type { StreamingSymbols } from '../slots/live-terms.js';
 import type { SlotPages } from '../slots/slot-pages.js';
-import type { Shapes } from '../slots/slot-states.js';
-import type { Broad } from '../slots/slots.js';
+import type { SlotStateCache } from '../slots/slot-states.js';
+import type { MultiSlotEvent } from '../slots/slots.js';
 
-export class AtOnce {
+export class EagerSlotSelector {
   /** The highest ballot of all events so far. */
-  private highest: Ballot = 0;
+  private highestBallot: Ballot = 0;
   /** Every used slot below this one has a chosen value. */
-  private settled = 0;
+  private firstUndecidedSlot = 0;
 
   constructor(
-    private readonly terms: LiveTerms,
+    private readonly symbols: StreamingSymbols,
     private readonly pages: SlotPages,
-    private readonly shapes: Shapes,
+    private readonly stateCache: SlotStateCache,
   ) {}
 
   /** Records the event's ballots. Call it after the event has been checked. */
-  see(event: TraceEvent): void {
-    for (const ballot of this.terms.ballotsOf(event))
-      if (ballot > this.highest) this.highest = ballot;
+  recordBallots(event: TraceEvent): void {
+    for (const ballot of this.symbols.ballotsOf(event))
+      if (ballot > this.highestBallot) this.highestBallot = ballot;
   }
 
   /** Records the first event of a slot. */
-  begin(slot: number): void {
-    this.settled = Math.min(this.settled, slot);
+  beginSlot(slot: number): void {
+    this.firstUndecidedSlot = Math.min(this.firstUndecidedSlot, slot);
   }
 
   /** Yields the slots in which this event may cause a violation. */
-  *slots(multiSlotEvent: Broad): Generator<number> {
-    const from = this.lowest(multiSlotEvent);
+  *affectedSlots(multiSlotEvent: MultiSlotEvent): Generator<number> {
+    const from = this.firstAffectedSlot(multiSlotEvent);
     if (multiSlotEvent.event.kind === 'promise' && from > multiSlotEvent.from)
-      yield* this.open(multiSlotEvent.from, from);
-    yield* this.pages.between(from, Infinity);
+      yield* this.undecidedSlots(multiSlotEvent.from, from);
+    yield* this.pages.slotsBetween(from, Infinity);
   }
 
   /** Returns the slot from which on the event may cause a violation in any slot, or Infinity. */
-  private lowest({ event, from, floor, opening }: Broad): number {
-    const ballots = this.terms.ballotsOf(event);
+  private firstAffectedSlot({ event, from, floor, ownership }: MultiSlotEvent): number {
+    const ballots = this.symbols.ballotsOf(event);
     switch (event.kind) {
       case 'crash':
         return Infinity;
       case 'prepare':
-        return ballots[0]! > this.highest && opening !== 'open' ? Infinity : from;
+        return ballots[0]! > this.highestBallot && ownership !== 'open' ? Infinity : from;
       case 'promise':
-        return ballots[0]! >= this.highest ? Math.max(from, floor) : from;
+        return ballots[0]! >= this.highestBallot ? Math.max(from, floor) : from;
       case 'restart':
       case 'state':
         // No acceptor can have promised more than the highest ballot so far.
         return event.votes === undefined &&
-          !(event.kind === 'restart' && this.terms.header.durable === 'none') &&
-          (event.promised === undefined || (ballots.length > 0 && ballots[0]! >= this.highest))
+          !(event.kind === 'restart' && this.symbols.header.durable === 'none') &&
+          (event.promised === undefined || (ballots.length > 0 && ballots[0]! >= this.highestBallot))
           ? Infinity
           : from;
       default:
@@ -68,15 +68,15 @@ export class AtOnce {
    * Yields the used slots in [from, end) that have no chosen value, and so must not have been
    * trimmed.
    */
-  private *open(from: number, end: number): Generator<number> {
-    let areAllDecided = from <= this.settled;
-    for (const slot of this.pages.between(Math.max(from, this.settled), end)) {
+  private *undecidedSlots(from: number, end: number): Generator<number> {
+    let areAllDecided = from <= this.firstUndecidedSlot;
+    for (const slot of this.pages.slotsBetween(Math.max(from, this.firstUndecidedSlot), end)) {
       const stateId = this.pages.stateOf(slot);
-      if (stateId <= 0 || this.shapes.of(stateId - 1).state.chosen.length > 0) continue;
-      if (areAllDecided) this.settled = slot;
+      if (stateId <= 0 || this.stateCache.byId(stateId - 1).state.chosen.length > 0) continue;
+      if (areAllDecided) this.firstUndecidedSlot = slot;
       areAllDecided = false;
       yield slot;
     }
-    if (areAllDecided) this.settled = Math.max(this.settled, end);
+    if (areAllDecided) this.firstUndecidedSlot = Math.max(this.firstUndecidedSlot, end);
   }
 }

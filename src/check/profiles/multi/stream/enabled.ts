@@ -3,34 +3,34 @@
  * each slot that it affects.
  */
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import { noneExercised } from '../../../rules/context.js';
-import type { Floors } from '../../../ordering/trimmed-slots.js';
-import type { LiveTerms } from '../slots/live-terms.js';
-import { eventIn, onlySlotOf, slotsNamed, slotBeyond } from '../slots/slots.js';
-import { everyRule, isReady, rulesOfSafety } from '../../../ordering/enabled.js';
-import { NO_VALUES } from '../slots/slot-states.js';
-import type { OwnValues, Shape, Shapes, Standing } from '../slots/slot-states.js';
+import { createExerciseCounts } from '../../../rules/context.js';
+import type { TrimmedPromiseGate } from '../../../ordering/trimmed-slots.js';
+import type { StreamingSymbols } from '../slots/live-terms.js';
+import { projectOntoSlot, onlySlotOf, namedSlotsOf, firstUnnamedSlot } from '../slots/slots.js';
+import { everyRule, isEventEnabled, isSafetyRule } from '../../../ordering/enabled.js';
+import { NO_SLOT_VALUES } from '../slots/slot-states.js';
+import type { SlotValues, CanonicalState, SlotStateCache, SlotState } from '../slots/slot-states.js';
 import type { SlotPages } from '../slots/slot-pages.js';
 import type { CheckState } from '../../../rules/state.js';
-import type { Stretch } from '../slots/unnamed-slots.js';
-import type { VotesUpTo } from '../slots/votes-up-to.js';
+import type { SlotRange } from '../slots/unnamed-slots.js';
+import type { CumulativeVotes } from '../slots/votes-up-to.js';
 
 /**
  * The readiness levels, strictest first. `all` requires every rule, `most` exempts the lowest known
  * ballot from phase 1, and `safety` also requires only the safety rules.
  */
-export const DEMANDS = ['all', 'most', 'safety'] as const;
-export type Demand = (typeof DEMANDS)[number];
+export const READINESS_LEVELS = ['all', 'most', 'safety'] as const;
+export type ReadinessLevel = (typeof READINESS_LEVELS)[number];
 
 /** Tests readiness in one state. The symbol table must describe that state's slot. */
 function isReadyInState(
-  symbols: LiveTerms,
+  symbols: StreamingSymbols,
   state: CheckState,
   event: TraceEvent,
-  level: Demand,
+  level: ReadinessLevel,
 ): boolean {
-  symbols.assumed = 0;
-  symbols.isStrict = level === 'all';
+  symbols.assumedLowest = 0;
+  symbols.alwaysNeedsPhase1 = level === 'all';
   // Wait for the client's proposal, because a chosen value must have one and any value may be
   // chosen later.
   if (
@@ -39,14 +39,14 @@ function isReadyInState(
     !isProposed(symbols, state, event.value)
   )
     return false;
-  return isReady(
-    { compiled: symbols, state, findings: [], exercised: noneExercised() },
+  return isEventEnabled(
+    { compiled: symbols, state, findings: [], exercised: createExerciseCounts() },
     event,
-    level === 'safety' ? rulesOfSafety : everyRule,
+    level === 'safety' ? isSafetyRule : everyRule,
   );
 }
 
-function isProposed(symbols: LiveTerms, state: CheckState, value: unknown): boolean {
+function isProposed(symbols: StreamingSymbols, state: CheckState, value: unknown): boolean {
   if (!symbols.isComplete('propose')) return true;
   const valueIndex = symbols.valueOf(value);
   return state.proposed.includes(valueIndex) || symbols.proposed(valueIndex).length > 0;
@@ -54,56 +54,56 @@ function isProposed(symbols: LiveTerms, state: CheckState, value: unknown): bool
 
 /** The parts of the streaming checker's state that readiness depends on. */
 interface CheckerView {
-  readonly terms: LiveTerms;
-  readonly upto: VotesUpTo;
+  readonly symbols: StreamingSymbols;
+  readonly cumulativeVotes: CumulativeVotes;
   readonly pages: SlotPages;
-  readonly valuesOf: (slot: number) => OwnValues;
-  readonly floors: Floors;
+  readonly valuesOf: (slot: number) => SlotValues;
+  readonly floors: TrimmedPromiseGate;
   /** The open-ended range of slots beyond all that were named. */
-  readonly last: Stretch;
-  readonly shapes: Shapes;
+  readonly lastRange: SlotRange;
+  readonly stateCache: SlotStateCache;
   /** Returns a slot's current state, or undefined if the slot is no longer monitored. */
-  readonly shapeOf: (slot: number) => Shape | undefined;
+  readonly canonicalStateOf: (slot: number) => CanonicalState | undefined;
 }
 
-export function isReadyInLog(view: CheckerView, event: TraceEvent, level: Demand): boolean {
-  const { terms, upto, shapes, last } = view;
+export function isReadyInAllSlots(view: CheckerView, event: TraceEvent, level: ReadinessLevel): boolean {
+  const { symbols, cumulativeVotes, stateCache, lastRange } = view;
   const slot = onlySlotOf(event);
   if (slot !== undefined) return isReadyInSlot(view, Number(slot), event, level);
   if (event.kind === 'accepted')
-    return level !== 'all' || upto.reaches(terms.ranks.of(event.ballot), Number(event.upto));
+    return level !== 'all' || cumulativeVotes.reaches(symbols.ranks.of(event.ballot), Number(event.upto));
   if (event.kind !== 'promise' && event.kind !== 'restart' && event.kind !== 'state') return true;
-  if (event.kind === 'promise' && terms.isComplete('accepted') && !view.floors.isReady(event))
+  if (event.kind === 'promise' && symbols.isComplete('accepted') && !view.floors.isReady(event))
     return false;
-  const isReadyInNamedSlots = slotsNamed(event).every((namedSlot) =>
+  const isReadyInNamedSlots = namedSlotsOf(event).every((namedSlot) =>
     isReadyInSlot(
       view,
       namedSlot,
-      { ...eventIn(event, namedSlot), slot: namedSlot } as TraceEvent,
+      { ...projectOntoSlot(event, namedSlot), slot: namedSlot } as TraceEvent,
       level,
     ),
   );
   if (!isReadyInNamedSlots) return false;
-  const unnamedSlotEvent = eventIn(event, slotBeyond(event, last.from))!;
-  return shapes.isReady(last, unnamedSlotEvent, NO_VALUES, DEMANDS.indexOf(level), (state) =>
-    isReadyInState(terms, state, unnamedSlotEvent, level),
+  const unnamedSlotEvent = projectOntoSlot(event, firstUnnamedSlot(event, lastRange.from))!;
+  return stateCache.isReady(lastRange, unnamedSlotEvent, NO_SLOT_VALUES, READINESS_LEVELS.indexOf(level), (state) =>
+    isReadyInState(symbols, state, unnamedSlotEvent, level),
   );
 }
 
 function isReadyInSlot(
-  { terms, pages, shapes, shapeOf, valuesOf }: CheckerView,
+  { symbols, pages, stateCache, canonicalStateOf, valuesOf }: CheckerView,
   slot: number,
   event: TraceEvent,
-  level: Demand,
+  level: ReadinessLevel,
 ): boolean {
-  const canonical = shapeOf(slot);
+  const canonical = canonicalStateOf(slot);
   if (canonical === undefined) return true;
-  const slotState: Standing = { shape: canonical, own: pages.ballotsOf(slot) };
-  const { event: completed, supposes } = shapes.told(slotState, event, valuesOf(slot));
+  const slotState: SlotState = { canonical, slotBallots: pages.ballotsOf(slot) };
+  const { event: completed, hasAssumedValue } = stateCache.inferValues(slotState, event, valuesOf(slot));
   // Another node's event may still reveal the value of this ballot.
-  if (supposes && (terms.isComplete('accept') || level === 'all') && event.kind !== 'accept')
+  if (hasAssumedValue && (symbols.isComplete('accept') || level === 'all') && event.kind !== 'accept')
     return false;
-  return shapes.isReady(slotState, completed, valuesOf(slot), DEMANDS.indexOf(level), (state) =>
-    isReadyInState(terms, state, eventIn(completed, slot)!, level),
+  return stateCache.isReady(slotState, completed, valuesOf(slot), READINESS_LEVELS.indexOf(level), (state) =>
+    isReadyInState(symbols, state, projectOntoSlot(completed, slot)!, level),
   );
 }

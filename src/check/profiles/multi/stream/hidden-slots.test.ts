@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import { isOfSafety } from '../../../../../model/rules/rules.js';
+import { isSafetySeverity } from '../../../../../model/rules/rules.js';
 import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/log-run.js';
 import { randomNumbers } from '../../../../base/random.js';
 import { describeCheck } from '../../../../report/check/check.js';
 import type { Trace, TracedEvent } from '../../../../trace/trace.js';
-import { readEach } from '../../../../trace/trace.js';
+import { consumeTraces } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { writeTrace } from '../../../../trace/write.js';
 import { check, finishAll } from '../../../testing/harness.js';
-import { compile } from '../../../rules/compile.js';
-import { findingsIn } from '../../../diagnosis/contradiction.js';
+import { compileTrace } from '../../../rules/compile.js';
+import { findViolations } from '../../../diagnosis/contradiction.js';
 import { isContradiction } from '../../../single-decree/hidden-events.js';
-import { HiddenSlots, SEARCHED_LOGS } from './hidden-slots.js';
+import { HiddenEventSlots, SEARCH_LIMITS } from './hidden-slots.js';
 import type { ReadTrace } from '../../../read.js';
-import { keepChecked } from '../../../read.js';
-import { LogProjector } from '../slots/slot-traces.js';
-import { MAX_STEPS } from '../../../types/result.js';
+import { createCheckingConsumer } from '../../../read.js';
+import { SlotProjector } from '../slots/slot-traces.js';
+import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
 import { shrink } from '../../../shrink.js';
 
 const EVENT_KINDS = logHeader('').complete;
@@ -57,16 +57,16 @@ function generateTrace(seed: number, hasBug: boolean): Trace {
  * The reference implementation: checks and searches each slot as a separate single-decree trace.
  */
 function classifySlotBySlot(trace: Trace): string {
-  const projector = new LogProjector(trace.header, [0, 1, 2, 3, 4, 5]);
+  const projector = new SlotProjector(trace.header, [0, 1, 2, 3, 4, 5]);
   for (const { event, line } of trace.events) projector.feed(event, line);
-  const slots = projector.traces(trace).map((slot) => compile(slot.trace));
+  const slots = projector.traces(trace).map((slot) => compileTrace(slot.trace));
   if (
     slots.some((slot) =>
-      findingsIn(slot, slot.trace.events).some(({ severity }) => isOfSafety(severity)),
+      findViolations(slot, slot.trace.events).some(({ severity }) => isSafetySeverity(severity)),
     )
   )
     return 'judged';
-  return slots.some((slot) => isContradiction(slot, slot.trace.events, { left: MAX_STEPS }))
+  return slots.some((slot) => isContradiction(slot, slot.trace.events, { left: MAX_EXPLANATION_STEPS }))
     ? 'none'
     : 'right';
 }
@@ -81,7 +81,7 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       const { findings, explanation } = check(generateTrace(seed, false));
       expect([
         seed,
-        findings.filter(({ severity }) => isOfSafety(severity)),
+        findings.filter(({ severity }) => isSafetySeverity(severity)),
         explanation?.outcome === 'none',
       ]).toEqual([seed, [], false]);
       if (explanation !== undefined) outcomes[explanation.outcome]! += 1;
@@ -96,7 +96,7 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       const trace = generateTrace(seed + 10_000, true);
       if (trace.events.some(({ event }) => event.kind === 'trim')) continue;
       const { findings, explanation, verdict } = check(trace, { explorations: { left: 0 } });
-      const isSerious = findings.some(({ severity }) => isOfSafety(severity));
+      const isSerious = findings.some(({ severity }) => isSafetySeverity(severity));
       const actual = explanation?.outcome === 'none' ? 'none' : isSerious ? 'judged' : 'right';
       expect([seed, actual]).toEqual([seed, classifySlotBySlot(trace)]);
       if (actual === 'none') expect(verdict).toBe('inconclusive');
@@ -158,7 +158,7 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       yield text;
     };
     const reads: ReadTrace[] = [];
-    for await (const read of readEach(bytes(), 'log.ndjson', keepChecked('log'))) reads.push(read);
+    for await (const read of consumeTraces(bytes(), 'log.ndjson', createCheckingConsumer('log'))) reads.push(read);
     expect(reads.map(({ replay }) => replay !== undefined)).toEqual([false, false]);
     const results = await finishAll(reads, () => expect.unreachable());
     expect(results.map(({ verdict, explanation }) => [verdict, explanation?.outcome])).toEqual([
@@ -199,7 +199,7 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       floor: 4,
       votes: [],
     } as TraceEvent;
-    const { hidden, stopped } = SEARCHED_LOGS;
+    const { hidden, stopped } = SEARCH_LIMITS;
     const outcome = (...extraEvents: readonly TraceEvent[]): unknown[] => {
       const { explanation, verdict, log } = check(toTrace([...lines, ...extraEvents]), {
         explorations: { left: 0 },
@@ -221,9 +221,9 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       slots: number,
       events: number,
     ): number => {
-      const log = new HiddenSlots(logHeader('', complete), () => Array(slots).keys());
-      log.see({ at: 'a1', kind: 'crash' });
-      return log.slotsAmong(events).length;
+      const log = new HiddenEventSlots(logHeader('', complete), () => Array(slots).keys());
+      log.record({ at: 'a1', kind: 'crash' });
+      return log.selectSlots(events).length;
     };
     for (const [{ slots, events }, complete] of [
       [hidden, []],

@@ -15,77 +15,77 @@ import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
  * No slot is searched in traces with more events or slots than this. `hidden` applies if event
  * kinds are missing, and `stopped` if only a crash may have left a vote unlogged.
  */
-export const SEARCHED_LOGS = {
+export const SEARCH_LIMITS = {
   hidden: { events: 200_000, slots: 20_000 },
   stopped: { events: 20_000, slots: 50 },
 };
 
-export class HiddenSlots {
+export class HiddenEventSlots {
   /** True if the trace omits events that checking line by line cannot fully infer. */
-  leavesOut: boolean;
+  omitsEvents: boolean;
 
-  private hasStops = false;
+  private hasCrashes = false;
   private readonly hidesPromises: boolean;
   /** Some node has trimmed the slots below this one, so their promises are unknown. */
-  private below = 0;
+  private firstSearchableSlot = 0;
 
   /** `usedSlots` lists the slots that have events. */
   constructor(
     { complete, order, linearized, since = 0 }: TraceHeader,
-    private readonly known: () => Iterable<number>,
+    private readonly usedSlots: () => Iterable<number>,
   ) {
-    this.below = Number(since);
+    this.firstSearchableSlot = Number(since);
     this.hidesPromises = !complete.includes('promise');
-    this.leavesOut =
+    this.omitsEvents =
       !complete.includes('accepted') ||
       (this.hidesPromises && (order !== 'total' || linearized === true));
   }
 
-  see(event: TraceEvent): void {
+  record(event: TraceEvent): void {
     switch (event.kind) {
       case 'accept':
-        if (event.quorum !== undefined && this.hidesPromises) this.leavesOut = true;
+        if (event.quorum !== undefined && this.hidesPromises) this.omitsEvents = true;
         break;
       case 'crash':
       case 'restart':
-        this.hasStops = true;
+        this.hasCrashes = true;
         break;
       case 'trim':
-        this.below = Math.max(this.below, Number(event.upto) + 1);
+        this.firstSearchableSlot = Math.max(this.firstSearchableSlot, Number(event.upto) + 1);
         break;
       case 'promise':
-        this.below = Math.max(this.below, Number(event.floor ?? 0));
+        this.firstSearchableSlot = Math.max(this.firstSearchableSlot, Number(event.floor ?? 0));
         break;
       case 'configure':
         // A slot's quorums may become known only after the slot was used, so no slot is searched.
-        this.below = Infinity;
+        this.firstSearchableSlot = Infinity;
         break;
       default:
         break;
     }
   }
 
-  private get mayHide(): boolean {
-    return this.leavesOut || this.hasStops;
+  private get mayHaveUnloggedEvents(): boolean {
+    return this.omitsEvents || this.hasCrashes;
   }
 
   private get limits(): { readonly events: number; readonly slots: number } {
-    return this.leavesOut ? SEARCHED_LOGS.hidden : SEARCHED_LOGS.stopped;
+    return this.omitsEvents ? SEARCH_LIMITS.hidden : SEARCH_LIMITS.stopped;
   }
 
   /** Returns the number of slots that may have unlogged events and were not searched. */
-  besides(searchedCount: number, slotCount: number): number {
-    return this.mayHide ? slotCount - searchedCount : 0;
+  countUnsearched(searchedCount: number, slotCount: number): number {
+    return this.mayHaveUnloggedEvents ? slotCount - searchedCount : 0;
   }
 
   /**
    * Returns the slots to search in a trace with this many events, or none if it exceeds the limits.
    */
-  slotsAmong(eventCount: number): readonly number[] {
-    if (!this.mayHide || eventCount > this.limits.events) return [];
+  selectSlots(eventCount: number): readonly number[] {
+    if (!this.mayHaveUnloggedEvents || eventCount > this.limits.events) return [];
     const selectedSlots: number[] = [];
-    for (const slot of this.known()) {
-      if (slot < this.below) continue;
+    for (const slot of this.usedSlots()) {
+      if (slot < this.firstSearchableSlot) continue;
       if (selectedSlots.push(slot) > this.limits.slots) return [];
     }
     return selectedSlots;

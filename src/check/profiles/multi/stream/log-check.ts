@@ -3,84 +3,84 @@
  * slots.
  */
 import type { Trace } from '../../../../trace/trace.js';
-import type { Analysis, Impact, Unresolved } from '../../../types/analysis.js';
+import type { Analysis, Impact, UnresolvedFinding } from '../../../types/analysis.js';
 import { worstImpact } from '../../../types/analysis.js';
 import type { CheckContext, TraceInfo } from '../../../types/profile.js';
-import type { CheckOptions, Explorations, LogCounts } from '../../../types/result.js';
-import { isTested, MAX_ERRORS, newExplorations, notTestedOf } from '../../../types/result.js';
+import type { CheckOptions, ImpactSearchBudget, SlotCounts } from '../../../types/result.js';
+import { isTested, MAX_REPORTED_VIOLATIONS, createImpactBudget, findUntestedRules } from '../../../types/result.js';
 import { hasIncomparableValues } from '../../../single-decree/comparable.js';
 import { readDecision } from '../../../single-decree/reading.js';
 import { withoutAssumedCoverage } from '../../../single-decree/untold.js';
-import { GRAVITY } from '../../../diagnosis/cost.js';
+import { IMPACT_SEVERITY } from '../../../diagnosis/cost.js';
 import type { CausalHorizon } from '../../../evidence/horizon.js';
 import type { EvidenceGap } from '../../../evidence/types.js';
 import { acceptorsOf } from '../../../rules/compile.js';
 import type { Finding } from '../../../rules/finding.js';
-import { isSerious } from '../../../rules/finding.js';
-import { lackingIn } from '../../../rules/unlogged.js';
-import type { Dispute } from '../configurations/disputes.js';
-import { apart } from '../configurations/disputes.js';
+import { isSafetyFinding } from '../../../rules/finding.js';
+import { rulesLackingEvents } from '../../../rules/unlogged.js';
+import type { ConfigurationConflict } from '../configurations/disputes.js';
+import { findDisjointQuorumRule } from '../configurations/disputes.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
-import type { LogPass } from './selection.js';
+import type { FirstPass } from './selection.js';
 import type { SlotAnalysis } from './slot-analyses.js';
 import { analyzeSlots } from './slot-analyses.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
-import { resolve } from '../../../evidence/resolution.js';
+import { resolveFinding } from '../../../evidence/resolution.js';
 
 /** The data that the second pass collected. */
-export interface Replayed {
+export interface SecondPass {
   readonly slots: readonly SlotTrace[];
   readonly horizon?: CausalHorizon | undefined;
   /** The events that were merged before the `cause` that they name. */
   readonly tooEarly?: Analysis['unexplained'];
 }
 
-export function analyzeLog(
-  firstPass: LogPass,
+export function analyzeReplicatedLog(
+  firstPass: FirstPass,
   traceInfo: TraceInfo,
-  secondPass: Replayed,
-  { spots, options: callerOptions }: CheckContext,
+  secondPass: SecondPass,
+  { blindSpots, options: callerOptions }: CheckContext,
 ): Analysis {
-  const { log } = firstPass;
-  const options = { explorations: newExplorations(), ...callerOptions };
+  const { checker } = firstPass;
+  const options = { explorations: createImpactBudget(), ...callerOptions };
   const trace: Trace = { ...traceInfo, events: [] };
   // Quorums that do not intersect are a violation whatever else was logged.
   const headerAnalysis = readDecision(trace, options);
-  const conflicts = assessConflicts(log.configurations.disputes, trace, options);
+  const conflicts = assessConflicts(checker.configurations.conflicts, trace, options);
   if (headerAnalysis.impact === 'counterexample') options.explorations.left = 0;
-  const visibility = { spots, horizon: secondPass.horizon };
+  const visibility = { spots: blindSpots, horizon: secondPass.horizon };
   const { analyses, explanation } = analyzeSlots(
     secondPass.slots,
-    firstPass.searched,
+    firstPass.searchedSlots,
     visibility,
     options,
   );
 
-  const assessedFindings = new Map(conflicts.map(({ disputed, finding }) => [disputed, finding]));
-  const unresolvedSlotSkips = unresolvedSkips(firstPass, spots);
+  const assessedFindings = new Map(conflicts.map(({ originalFinding, finding }) => [originalFinding, finding]));
+  const unresolvedSlotSkips = unresolvedSkips(firstPass, blindSpots);
   const skipFindings = new Set(unresolvedSlotSkips.map(({ finding }) => finding));
-  const nodeFindings = log.findings
+  const nodeFindings = checker.findings
     .filter((finding) => !skipFindings.has(finding))
     .map((finding) => assessedFindings.get(finding) ?? finding);
-  const findings = distinct([
+  const findings = deduplicateFindings([
     ...nodeFindings,
     ...[headerAnalysis, ...analyses].flatMap((entry) => entry.findings),
   ]);
   const first =
-    findings.find(isSerious) ?? findings.find(({ severity }) => severity === 'deviation');
+    findings.find(isSafetyFinding) ?? findings.find(({ severity }) => severity === 'deviation');
   const partialResults = [...conflicts, headerAnalysis, ...analyses];
   const [consequence] = partialResults
     .flatMap((entry) => entry.consequence ?? [])
-    .sort((a, b) => GRAVITY[b.consequence.kind] - GRAVITY[a.consequence.kind]);
+    .sort((a, b) => IMPACT_SEVERITY[b.consequence.kind] - IMPACT_SEVERITY[a.consequence.kind]);
   const counts = countSlots(firstPass, analyses, first);
   const violatesConsensus = nodeFindings.some(({ severity }) => severity === 'consensus');
   const unresolved = [...unresolvedIn(firstPass, analyses), ...unresolvedSlotSkips];
   const exercised = { ...coverageWithoutExcused(firstPass, analyses), 'quorums-intersect': 1 };
-  const notTested = notTestedOf(exercised);
+  const notTested = findUntestedRules(exercised);
   const unexplained = collectUnexplained(firstPass, secondPass, analyses);
   const analysis: Analysis = {
     trace,
-    events: log.events,
+    events: checker.eventCount,
     impact: violatesConsensus
       ? 'counterexample'
       : worstImpact(partialResults.map(({ impact }) => impact)),
@@ -88,19 +88,19 @@ export function analyzeLog(
       findings,
       first,
       consequence?.finding,
-      options.maxErrors ?? MAX_ERRORS,
+      options.maxErrors ?? MAX_REPORTED_VIOLATIONS,
     ),
     first,
     consequence,
     tested: isTested(exercised) || first !== undefined,
     exercised,
     notTested,
-    lacking: lackingIn(traceInfo.header, spots.survey.kinds, notTested),
+    lacking: rulesLackingEvents(traceInfo.header, blindSpots.survey.kinds, notTested),
     unexplained,
     unresolved,
-    extent: { excused: countExcusedSlots(unresolved), total: log.slotCount },
+    extent: { excused: countExcusedSlots(unresolved), total: checker.slotCount },
     gaps: [
-      ...(first === undefined && hasNoValidOrder(firstPass, analyses, unexplained, spots.latestSlot)
+      ...(first === undefined && hasNoValidOrder(firstPass, analyses, unexplained, blindSpots.latestSlot)
         ? [{ kind: 'no-valid-order' as const }]
         : []),
       ...gapsOf(firstPass, secondPass, analyses, counts, first),
@@ -109,8 +109,8 @@ export function analyzeLog(
     ...(explanation !== undefined && { explanation }),
     slots: new Map(secondPass.slots.map((entry) => [entry.slot, entry.trace])),
   };
-  return withoutAssumedCoverage(analysis, log.untold, [
-    { values: log.supposed.size > 0, promises: log.hidesPromises },
+  return withoutAssumedCoverage(analysis, checker.partialEvents, [
+    { values: checker.slotsWithAssumedValues.size > 0, promises: checker.hidesPromises },
     ...secondPass.slots.map((entry) => entry.trace.supposed),
   ]);
 }
@@ -122,19 +122,19 @@ function selectReportedFindings(
   worstFinding: Finding | undefined,
   maxErrors: number,
 ): Finding[] {
-  const seriousFindings = new Set(findings.filter(isSerious).slice(0, maxErrors));
+  const seriousFindings = new Set(findings.filter(isSafetyFinding).slice(0, maxErrors));
   const isEarly = ({ line }: Finding): boolean =>
-    first === undefined || line <= first.line || !isSerious(first);
+    first === undefined || line <= first.line || !isSafetyFinding(first);
   return findings.filter(
     (finding) =>
       seriousFindings.has(finding) ||
       finding === worstFinding ||
-      (!isSerious(finding) && isEarly(finding)),
+      (!isSafetyFinding(finding) && isEarly(finding)),
   );
 }
 
 /** Sorts by line. A finding that one event has in many slots is kept for the first of them. */
-export function distinct(findings: readonly Finding[]): Finding[] {
+export function deduplicateFindings(findings: readonly Finding[]): Finding[] {
   const seenKeys = new Set<string>();
   return [...findings]
     .sort((a, b) => a.line - b.line || (a.slot ?? -1) - (b.slot ?? -1))
@@ -149,15 +149,15 @@ export function distinct(findings: readonly Finding[]): Finding[] {
 /** A configuration conflict with its safety impact. */
 interface AssessedConflict extends Pick<Analysis, 'consequence'> {
   readonly impact: Impact;
-  readonly disputed: Finding;
+  readonly originalFinding: Finding;
   readonly finding: Finding;
 }
 
 /** Assesses each conflict. One counterexample settles the verdict and ends further searches. */
 function assessConflicts(
-  conflicts: readonly Dispute[],
+  conflicts: readonly ConfigurationConflict[],
   trace: Trace,
-  options: CheckOptions & { readonly explorations: Explorations },
+  options: CheckOptions & { readonly explorations: ImpactSearchBudget },
 ): AssessedConflict[] {
   return conflicts.map((conflict) => {
     const assessed = assessConflict(conflict, trace, options);
@@ -171,17 +171,17 @@ function assessConflicts(
  * values.
  */
 function assessConflict(
-  { finding, mixtures }: Dispute,
+  { finding, quorumMixes }: ConfigurationConflict,
   trace: Trace,
   options: CheckOptions,
 ): AssessedConflict {
-  const quorums = apart(mixtures(), acceptorsOf(trace.header));
+  const quorums = findDisjointQuorumRule(quorumMixes(), acceptorsOf(trace.header));
   if (quorums === null) {
     const got = `${finding.got}; all quorums in question meet, so that this by itself costs nothing`;
     return {
       impact: 'harmless',
       consequence: undefined,
-      disputed: finding,
+      originalFinding: finding,
       finding: { ...finding, got },
     };
   }
@@ -192,7 +192,7 @@ function assessConflict(
   return {
     impact,
     consequence: consequence && { ...consequence, finding },
-    disputed: finding,
+    originalFinding: finding,
     finding,
   };
 }
@@ -201,20 +201,20 @@ function assessConflict(
  * Returns the skipped slots that a blind spot may explain: unlogged votes may have chosen a no-op
  * there.
  */
-function unresolvedSkips({ log }: LogPass, blindSpots: BlindSpots): Unresolved[] {
-  const candidates = log.terms.acceptors.map((node) => ({
+function unresolvedSkips({ checker }: FirstPass, blindSpots: BlindSpots): UnresolvedFinding[] {
+  const candidates = checker.symbols.acceptors.map((node) => ({
     node,
     fitsBeforeStart: true,
     fitsAfterEnd: true,
   }));
   const suffices = (nodes: readonly string[]): boolean => nodes.length > 0;
-  return [...log.applied.unsettledSkips].flatMap(([findingIndex, slot]) => {
-    const finding = log.findings[findingIndex]!;
+  return [...checker.applyOrder.possibleNoOpSkips].flatMap(([findingIndex, slot]) => {
+    const finding = checker.findings[findingIndex]!;
     const before = {
       event: { at: finding.at!, kind: 'state' as const, i: 2 ** 31 - 1 },
       line: finding.line,
     };
-    const resolution = resolve(
+    const resolution = resolveFinding(
       [{ kind: 'accepted', slot, candidates, before, suffices }],
       blindSpots,
     );
@@ -225,14 +225,14 @@ function unresolvedSkips({ log }: LogPass, blindSpots: BlindSpots): Unresolved[]
 /**
  * Returns the unresolved findings. Each examined slot also counts for its unexamined equivalents.
  */
-const unresolvedIn = ({ alike }: LogPass, analyses: readonly SlotAnalysis[]): Unresolved[] =>
+const unresolvedIn = ({ equivalentSlots }: FirstPass, analyses: readonly SlotAnalysis[]): UnresolvedFinding[] =>
   analyses.flatMap(({ slot, unresolved }) =>
-    unresolved.map((entry) => ({ ...entry, count: 1 + (alike.get(slot)?.length ?? 0) })),
+    unresolved.map((entry) => ({ ...entry, count: 1 + (equivalentSlots.get(slot)?.length ?? 0) })),
   );
 
 /** Returns the rule coverage without the excused slots, which prove nothing. */
 function coverageWithoutExcused(
-  { exercised, alike }: LogPass,
+  { exercised, equivalentSlots }: FirstPass,
   analyses: readonly SlotAnalysis[],
 ): Analysis['exercised'] {
   const excusedAnalyses = analyses.filter(({ unresolved }) =>
@@ -240,7 +240,7 @@ function coverageWithoutExcused(
   );
   const excusedCount = (rule: string): number =>
     excusedAnalyses.reduce(
-      (sum, entry) => sum + entry.exercised[rule]! * (1 + (alike.get(entry.slot)?.length ?? 0)),
+      (sum, entry) => sum + entry.exercised[rule]! * (1 + (equivalentSlots.get(entry.slot)?.length ?? 0)),
       0,
     );
   return Object.fromEntries(
@@ -251,7 +251,7 @@ function coverageWithoutExcused(
   );
 }
 
-function countExcusedSlots(unresolved: readonly Unresolved[]): number {
+function countExcusedSlots(unresolved: readonly UnresolvedFinding[]): number {
   const earlyFindings = unresolved.filter(({ resolution }) => resolution.excuse === 'early-slot');
   const counts = new Map(earlyFindings.map(({ finding, count }) => [finding.slot, count]));
   return [...counts.values()].reduce((sum, count) => sum + count, 0);
@@ -259,13 +259,13 @@ function countExcusedSlots(unresolved: readonly Unresolved[]): number {
 
 /** Returns the events of per-node logs that no order makes valid, and what each waits for. */
 function collectUnexplained(
-  { log }: LogPass,
-  secondPass: Replayed,
+  { checker }: FirstPass,
+  secondPass: SecondPass,
   analyses: readonly SlotAnalysis[],
 ): Analysis['unexplained'] {
   return new Map([
     ...analyses
-      .filter(({ slot }) => log.suspicions.has(slot))
+      .filter(({ slot }) => checker.candidateViolations.has(slot))
       .flatMap((entry) => [...entry.unexplained]),
     ...(secondPass.tooEarly ?? []),
   ]);
@@ -275,14 +275,14 @@ const hasNoFinding = ({ findings, unresolved }: Analysis): boolean =>
   findings.length + unresolved.length === 0;
 
 function countSlots(
-  firstPass: LogPass,
+  firstPass: FirstPass,
   analyses: readonly SlotAnalysis[],
   first: Finding | undefined,
-): LogCounts {
-  const { log, alike, unexamined, searched } = firstPass;
-  const violatingSlots = analyses.filter(({ findings }) => findings.some(isSerious));
+): SlotCounts {
+  const { checker, equivalentSlots, unexamined, searchedSlots } = firstPass;
+  const violatingSlots = analyses.filter(({ findings }) => findings.some(isSafetyFinding));
   const equivalentCount = violatingSlots.reduce(
-    (sum, { slot }) => sum + (alike.get(slot)?.length ?? 0),
+    (sum, { slot }) => sum + (equivalentSlots.get(slot)?.length ?? 0),
     0,
   );
   const unexplored = equivalentCount + unexamined.filter(({ isViolation }) => isViolation).length;
@@ -292,15 +292,15 @@ function countSlots(
     (entry) =>
       first === undefined &&
       hasNoFinding(entry) &&
-      log.suspicions.get(entry.slot)?.isSerious === true,
+      checker.candidateViolations.get(entry.slot)?.isSerious === true,
   );
   return {
-    slots: log.slotCount,
+    slots: checker.slotCount,
     wrongSlots: violatingSlots.length + unorderableSlots.length + unexplored,
-    unexplored: unexplored + log.configurations.untold,
-    unsearched: log.hidden.besides(searched.size, log.slotCount),
-    notJudged: log.notJudged,
-    ...(log.excluded.count > 0 && { begunBefore: log.excluded.count }),
+    unexplored: unexplored + checker.configurations.unrecordedConflicts,
+    unsearched: checker.hiddenEventSlots.countUnsearched(searchedSlots.size, checker.slotCount),
+    notJudged: checker.uncheckedEvents,
+    ...(checker.excludedSlots.count > 0 && { begunBefore: checker.excludedSlots.count }),
   };
 }
 
@@ -309,24 +309,24 @@ function countSlots(
  * order but is valid in its own.
  */
 function hasNoValidOrder(
-  { log }: LogPass,
+  { checker }: FirstPass,
   analyses: readonly SlotAnalysis[],
   unexplained: Analysis['unexplained'],
   latestSlot: number,
 ): boolean {
   if (unexplained.size > 0) return true;
   const wasInvalid = ({ slot }: SlotAnalysis): boolean =>
-    slot > latestSlot && log.suspicions.get(slot)?.isCertain === true;
+    slot > latestSlot && checker.candidateViolations.get(slot)?.isCertain === true;
   return (
-    log.untold.lines === 0 && analyses.some((entry) => wasInvalid(entry) && hasNoFinding(entry))
+    checker.partialEvents.lines === 0 && analyses.some((entry) => wasInvalid(entry) && hasNoFinding(entry))
   );
 }
 
 function gapsOf(
-  firstPass: LogPass,
-  { slots }: Replayed,
+  firstPass: FirstPass,
+  { slots }: SecondPass,
   analyses: readonly SlotAnalysis[],
-  counts: LogCounts,
+  counts: SlotCounts,
   first: Finding | undefined,
 ): EvidenceGap[] {
   const gaps = analyses.flatMap((entry) => entry.gaps).slice(0, 1);
@@ -334,7 +334,7 @@ function gapsOf(
     counts.unexplored + firstPass.unexamined.filter(({ isViolation }) => !isViolation).length;
   if (unexamined > 0) gaps.push({ kind: 'unexamined-slots', count: unexamined });
   const incomparableSlot =
-    slots.find(({ trace }) => hasIncomparableValues(trace))?.slot ?? firstPass.uncompared[0];
+    slots.find(({ trace }) => hasIncomparableValues(trace))?.slot ?? firstPass.uncomparedSlots[0];
   if (incomparableSlot !== undefined)
     gaps.push({ kind: 'values-not-comparable', slot: incomparableSlot });
   if (counts.notJudged > 0) gaps.push({ kind: 'trimmed-slots', count: counts.notJudged });
@@ -345,7 +345,7 @@ function gapsOf(
     analyses.some(({ unresolved }) =>
       unresolved.some(({ resolution }) => resolution.excuse === undefined),
     );
-  if (firstPass.log.hidden.leavesOut && counts.unsearched > 0 && !isVerdictSettled)
+  if (firstPass.checker.hiddenEventSlots.omitsEvents && counts.unsearched > 0 && !isVerdictSettled)
     gaps.push({ kind: 'unsearched-slots', count: counts.unsearched });
   return gaps;
 }

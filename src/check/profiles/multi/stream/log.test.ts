@@ -1,18 +1,18 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { isOfSafety } from '../../../../../model/rules/rules.js';
+import { isSafetySeverity } from '../../../../../model/rules/rules.js';
 import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/log-run.js';
 import type { LogBug } from '../../../../corpus/log-run.js';
 import { randomNumbers } from '../../../../base/random.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import { compile } from '../../../rules/compile.js';
-import { findingsIn } from '../../../diagnosis/contradiction.js';
-import { checkLog } from '../../../testing/harness.js';
-import { LogChecker } from './log.js';
-import type { LogOptions } from '../slots/limits.js';
-import { LogProjector } from '../slots/slot-traces.js';
-import { slotsNamed } from '../slots/slots.js';
+import { compileTrace } from '../../../rules/compile.js';
+import { findViolations } from '../../../diagnosis/contradiction.js';
+import { checkMultiPaxos } from '../../../testing/harness.js';
+import { StreamingChecker } from './log.js';
+import type { StreamingCheckerOptions } from '../slots/limits.js';
+import { SlotProjector } from '../slots/slot-traces.js';
+import { namedSlotsOf } from '../slots/slots.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 75 : 45;
 
@@ -49,12 +49,12 @@ function toTrace(
  * violating line of each.
  */
 function firstViolatingLines(trace: Trace, slots: readonly number[]): Map<number, number> {
-  const projector = new LogProjector(trace.header, slots);
+  const projector = new SlotProjector(trace.header, slots);
   for (const { event, line } of trace.events) projector.feed(event, line);
   return new Map(
     projector.traces(trace).flatMap(({ slot, trace: slotTrace }): [number, number][] => {
-      const violation = findingsIn(compile(slotTrace), slotTrace.events).find(({ severity }) =>
-        isOfSafety(severity),
+      const violation = findViolations(compileTrace(slotTrace), slotTrace.events).find(({ severity }) =>
+        isSafetySeverity(severity),
       );
       return violation === undefined ? [] : [[slot, violation.line]];
     }),
@@ -64,11 +64,11 @@ function firstViolatingLines(trace: Trace, slots: readonly number[]): Map<number
 function runFirstPass(
   trace: Trace,
   cachesTransitions: boolean,
-  ballots?: number,
-): { readonly log: LogChecker; readonly exercised: Record<string, number> } {
-  const log = new LogChecker(trace.header, {
-    remember: cachesTransitions,
-    ...(ballots !== undefined && { ballots }),
+  maxActiveBallots?: number,
+): { readonly log: StreamingChecker; readonly exercised: Record<string, number> } {
+  const log = new StreamingChecker(trace.header, {
+    cachesTransitions,
+    ...(maxActiveBallots !== undefined && { maxActiveBallots }),
   });
   for (const { event, line } of trace.events) log.feed(event, line);
   return { log, exercised: log.end() };
@@ -108,8 +108,8 @@ describe('the streaming Multi-Paxos checker', () => {
     let conformingCount = 0;
     fc.assert(
       fc.property(cases, (testCase) => {
-        const result = checkLog(generateTrace({ ...testCase, bug: undefined }));
-        expect(result.findings.filter(({ severity }) => isOfSafety(severity))).toEqual([]);
+        const result = checkMultiPaxos(generateTrace({ ...testCase, bug: undefined }));
+        expect(result.findings.filter(({ severity }) => isSafetySeverity(severity))).toEqual([]);
         expect(['conforms', 'deviates', 'inconclusive']).toContain(result.verdict);
         if (result.verdict === 'conforms') conformingCount++;
       }),
@@ -130,9 +130,9 @@ describe('the streaming Multi-Paxos checker', () => {
         // Drop `trim` events, because the checker skips trimmed slots and the reference does not.
         const events = trace.events.filter(({ event }) => event.kind !== 'trim');
         const { log } = runFirstPass({ ...trace, events }, true);
-        const namedSlots = new Set(events.flatMap(({ event }) => slotsNamed(event)));
+        const namedSlots = new Set(events.flatMap(({ event }) => namedSlotsOf(event)));
         const flaggedLineBySlot = new Map(
-          [...log.suspicions.values()]
+          [...log.candidateViolations.values()]
             .filter(({ isSerious }) => isSerious)
             .map(({ slot, line }) => [slot, line]),
         );
@@ -164,8 +164,8 @@ describe('the streaming Multi-Paxos checker', () => {
         const trace = generateTrace(testCase);
         const [optimized, reference] = [runFirstPass(trace, true), runFirstPass(trace, false)];
         expect(optimized.exercised).toEqual(reference.exercised);
-        expect([...optimized.log.suspicions.values()]).toEqual([
-          ...reference.log.suspicions.values(),
+        expect([...optimized.log.candidateViolations.values()]).toEqual([
+          ...reference.log.candidateViolations.values(),
         ]);
         expect(optimized.log.findings).toEqual(reference.log.findings);
       }),
@@ -182,8 +182,8 @@ describe('the streaming Multi-Paxos checker', () => {
           runFirstPass(trace, true, Infinity),
         ];
         expect(optimized.exercised).toEqual(reference.exercised);
-        expect([...optimized.log.suspicions.values()]).toEqual([
-          ...reference.log.suspicions.values(),
+        expect([...optimized.log.candidateViolations.values()]).toEqual([
+          ...reference.log.candidateViolations.values(),
         ]);
         expect(optimized.log.findings).toEqual(reference.log.findings);
       }),
@@ -195,7 +195,7 @@ describe('the streaming Multi-Paxos checker', () => {
     'takes time linear in the number of elections (A=3, 20,000 elections)',
     { timeout: 10_000 },
     () => {
-      const log = new LogChecker(
+      const log = new StreamingChecker(
         logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
       );
       let line = 1;
@@ -210,7 +210,7 @@ describe('the streaming Multi-Paxos checker', () => {
         feed({ at: 'l1', kind: 'decided', slot, value });
       }
       expect(log.end()).toMatchObject({ 'decision-has-quorum': 20_000 });
-      expect(log.suspicions.size).toBe(0);
+      expect(log.candidateViolations.size).toBe(0);
     },
   );
 
@@ -223,7 +223,7 @@ describe('the streaming Multi-Paxos checker', () => {
     });
     const events = [1, 2, 3, 4].map((count) => prepareEvent(count, count === 3 ? 'p2' : 'p1'));
     const trace = toTrace(events);
-    const result = checkLog({ ...trace, header: { ...trace.header, ballots: { kind: 'pair' } } });
+    const result = checkMultiPaxos({ ...trace, header: { ...trace.header, ballots: { kind: 'pair' } } });
     expect(result.findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([
       [3, 4, 'ballot-owned'],
     ]);
@@ -233,15 +233,15 @@ describe('the streaming Multi-Paxos checker', () => {
     fc.assert(
       fc.property(cases, (testCase) => {
         const trace = generateTrace(testCase);
-        const variants: LogOptions[] = [{}, { quiet: false }];
+        const variants: StreamingCheckerOptions[] = [{}, { skipsFinishedSlots: false }];
         const [optimized, reference] = variants.map((options) => {
-          const log = new LogChecker(trace.header, options);
+          const log = new StreamingChecker(trace.header, options);
           for (const { event, line } of trace.events) log.feed(event, line);
           const exercised = log.end();
           return {
             exercised,
             findings: log.findings,
-            suspicions: [...log.suspicions.values()].sort(
+            suspicions: [...log.candidateViolations.values()].sort(
               (first, second) => first.slot - second.slot,
             ),
           };
@@ -256,7 +256,7 @@ describe('the streaming Multi-Paxos checker', () => {
     'takes time linear in the number of lost lines (A=3, 5,000 slots)',
     { timeout: 10_000 },
     () => {
-      const log = new LogChecker(logHeader('', ['prepare', 'promise', 'accept', 'accepted']));
+      const log = new StreamingChecker(logHeader('', ['prepare', 'promise', 'accept', 'accepted']));
       for (let slot = 0; slot < 5_000; slot++) {
         const events = [
           { at: 'p1', kind: 'prepare', ballot: slot + 1 },
@@ -266,7 +266,7 @@ describe('the streaming Multi-Paxos checker', () => {
         events.forEach((event, at) => log.feed(event as TraceEvent, 3 * slot + at + 2));
       }
       log.end();
-      expect([log.events, log.slotCount]).toEqual([15_000, 5_000]);
+      expect([log.eventCount, log.slotCount]).toEqual([15_000, 5_000]);
     },
   );
 
@@ -279,7 +279,7 @@ describe('the streaming Multi-Paxos checker', () => {
       buildEvent('a1', 'restart', {}),
       buildEvent('p1', 'prepare', { ballot: 1, from: 5 }),
     ];
-    expect(runFirstPass(toTrace(events), true).log.suspicions.size).toBe(1);
+    expect(runFirstPass(toTrace(events), true).log.candidateViolations.size).toBe(1);
   });
 
   it('allows a vote unlogged in a crash only in slots that were proposed before the crash', () => {
@@ -294,7 +294,7 @@ describe('the streaming Multi-Paxos checker', () => {
       buildEvent('a1', 'promise', { ballot: 2, votes: reportedVotes }),
     ];
     const trace = toTrace(events, ['prepare', 'propose'], 0);
-    expect(checkLog(trace).findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([
+    expect(checkMultiPaxos(trace).findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([
       [2, 6, 'promise-reports-highest-vote'],
     ]);
   });
@@ -330,12 +330,12 @@ describe('the streaming Multi-Paxos checker', () => {
     const seed = seeds.find((candidateSeed) => {
       const { log } = runFirstPass(traceOfSeed(candidateSeed), true);
       return (
-        log.findings.length > 0 || [...log.suspicions.values()].some(({ isSerious }) => isSerious)
+        log.findings.length > 0 || [...log.candidateViolations.values()].some(({ isSerious }) => isSerious)
       );
     });
-    const result = checkLog(traceOfSeed(seed ?? -1));
+    const result = checkMultiPaxos(traceOfSeed(seed ?? -1));
     expect(result.verdict).not.toBe('conforms');
     expect(result.first?.line).toBeGreaterThan(1);
-    expect(isOfSafety(result.first!.severity)).toBe(true);
+    expect(isSafetySeverity(result.first!.severity)).toBe(true);
   });
 });

@@ -14,39 +14,39 @@ import type {
 } from '../../../../trace/wire/wire.js';
 import { traceProfileOf } from '../../../../trace/wire/profiles.js';
 import { ApplyOrder } from './apply-order.js';
-import { AtOnce } from './at-once.js';
+import { EagerSlotSelector } from './at-once.js';
 import { ExcludedSlots } from './since.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
-import { isUnknownVotes, unknownVotes } from '../../../rules/hidden-votes.js';
-import type { Bench, Exercised } from '../../../rules/context.js';
-import { isComplete, noneExercised } from '../../../rules/context.js';
+import { isUnknownVotesMarker, unknownVotesMarker } from '../../../rules/hidden-votes.js';
+import type { CheckerContext, ExerciseCounts } from '../../../rules/context.js';
+import { isComplete, createExerciseCounts } from '../../../rules/context.js';
 import { Configurations } from '../configurations/configurations.js';
 import type { Finding } from '../../../rules/finding.js';
-import { Floors } from '../../../ordering/trimmed-slots.js';
-import { Openings } from './quiet-slots.js';
-import { HiddenSlots } from './hidden-slots.js';
-import { judgeNode } from '../../../rules/judge.js';
-import type { ToldLater } from '../../../rules/leader.js';
-import { LiveTerms, valueOfKey } from '../slots/live-terms.js';
-import type { Demand } from './enabled.js';
-import { isReadyInLog } from './enabled.js';
-import type { Suspicion } from './suspicions.js';
-import type { LogOptions } from '../slots/limits.js';
-import { CUT_HINT, LOG_LIMITS } from '../slots/limits.js';
-import { JudgedSlots, WRONG } from './judged-slots.js';
-import { Reads } from './reads.js';
-import { LogValues, madeUpIn } from './slotless-values.js';
-import { Trims } from './trim-tracker.js';
-import type { ReachFields } from '../slots/slots.js';
-import { eventIn, onlySlotOf, slotsNamed, voteIn, slotBeyond } from '../slots/slots.js';
-import type { Shape } from '../slots/slot-states.js';
-import { NO_VALUES, Shapes } from '../slots/slot-states.js';
-import { numberIn } from '../slots/own-ballots.js';
+import { TrimmedPromiseGate } from '../../../ordering/trimmed-slots.js';
+import { BallotOwners } from './quiet-slots.js';
+import { HiddenEventSlots } from './hidden-slots.js';
+import { checkNodeEvent } from '../../../rules/judge.js';
+import type { ReplayedPrepare } from '../../../rules/leader.js';
+import { StreamingSymbols, valueOfKey } from '../slots/live-terms.js';
+import type { ReadinessLevel } from './enabled.js';
+import { isReadyInAllSlots } from './enabled.js';
+import type { CandidateViolation } from './suspicions.js';
+import type { StreamingCheckerOptions } from '../slots/limits.js';
+import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
+import { SlotTable, ABANDONED_STATE } from './judged-slots.js';
+import { ReadChecker } from './reads.js';
+import { ProposedValues, slotsWithUnproposedValues } from './slotless-values.js';
+import { TrimTracker } from './trim-tracker.js';
+import type { SlotRangeFields } from '../slots/slots.js';
+import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf, firstUnnamedSlot } from '../slots/slots.js';
+import type { CanonicalState } from '../slots/slot-states.js';
+import { NO_SLOT_VALUES, SlotStateCache } from '../slots/slot-states.js';
+import { localNumberOf } from '../slots/own-ballots.js';
 import { NodeFacts } from '../../../rules/node-facts.js';
 import { CheckState } from '../../../rules/state.js';
-import { Untold } from '../../../single-decree/untold.js';
-import { StepKeys } from '../slots/step-keys.js';
-import { VotesUpTo } from '../slots/votes-up-to.js';
+import { OmissionCounter } from '../../../single-decree/untold.js';
+import { TransitionKeys } from '../slots/step-keys.js';
+import { CumulativeVotes } from '../slots/votes-up-to.js';
 
 /**
  * The event kinds that the rules about nodes depend on. Those rules cannot be checked in a lossy
@@ -54,93 +54,93 @@ import { VotesUpTo } from '../slots/votes-up-to.js';
  */
 const NODE_RULE_KINDS = ['restart', 'applied', 'snapshot', 'configure'];
 
-export class LogChecker {
+export class StreamingChecker {
   /** The findings about nodes, configurations, reads and apply order. They need no second pass. */
   readonly findings: Finding[] = [];
   readonly configurations: Configurations;
-  events = 0;
+  eventCount = 0;
 
-  notJudged = 0; // events in slots that were already dropped
-  readonly excluded: ExcludedSlots;
-  readonly spots: BlindSpots | undefined;
-  readonly terms: LiveTerms;
-  readonly values: LogValues;
-  private readonly isSingle: boolean; // all events belong to slot 0
-  private readonly atOnce: AtOnce | undefined;
-  private readonly skips: boolean;
-  private readonly openings = new Openings();
-  forgotten = -1; // the highest dropped slot
-  readonly slots: JudgedSlots;
+  uncheckedEvents = 0; // events in slots that were already dropped
+  readonly excludedSlots: ExcludedSlots;
+  readonly blindSpots: BlindSpots | undefined;
+  readonly symbols: StreamingSymbols;
+  readonly values: ProposedValues;
+  private readonly isSingleDecree: boolean; // all events belong to slot 0
+  private readonly eagerSelector: EagerSlotSelector | undefined;
+  private readonly skipsFinishedSlots: boolean;
+  private readonly ballotOwners = new BallotOwners();
+  droppedUpTo = -1; // the highest dropped slot
+  readonly slots: SlotTable;
   readonly nodes = new NodeFacts();
-  readonly bench: Bench<LiveTerms>;
-  readonly applied: ApplyOrder;
-  private readonly reads: Reads;
-  readonly upto = new VotesUpTo();
+  readonly checkerContext: CheckerContext<StreamingSymbols>;
+  readonly applyOrder: ApplyOrder;
+  private readonly reads: ReadChecker;
+  readonly cumulativeVotes = new CumulativeVotes();
   /** The slots in which a rule may be violated. */
-  readonly suspicions: ReadonlyMap<number, Suspicion>;
-  private readonly trims: Trims;
-  private readonly floors: Floors;
-  readonly hidden: HiddenSlots;
-  private readonly exercised = noneExercised();
-  readonly untold = new Untold();
+  readonly candidateViolations: ReadonlyMap<number, CandidateViolation>;
+  private readonly trims: TrimTracker;
+  private readonly floors: TrimmedPromiseGate;
+  readonly hiddenEventSlots: HiddenEventSlots;
+  private readonly exercised = createExerciseCounts();
+  readonly partialEvents = new OmissionCounter();
   /** True if promises were ignored because they may have reported unlogged votes. */
   hidesPromises = false;
   private readonly voters = new Set<string>(); // nodes that logged a vote, which a promise could omit
 
   constructor(
     header: TraceHeader,
-    { remember = true, eager = false, quiet = true, ballots, shared, spots }: LogOptions = {},
+    { cachesTransitions = true, isEager = false, skipsFinishedSlots = true, maxActiveBallots, sharedStore, blindSpots }: StreamingCheckerOptions = {},
   ) {
-    this.skips = quiet;
-    this.isSingle = !traceProfileOf(header).hasSlots;
-    this.excluded = new ExcludedSlots(header);
-    this.spots = spots;
-    if (spots?.isLossy === true) for (const kind of NODE_RULE_KINDS) this.nodes.lostKinds.add(kind);
-    this.values = new LogValues(header);
+    this.skipsFinishedSlots = skipsFinishedSlots;
+    this.isSingleDecree = !traceProfileOf(header).hasSlots;
+    this.excludedSlots = new ExcludedSlots(header);
+    this.blindSpots = blindSpots;
+    if (blindSpots?.isLossy === true) for (const kind of NODE_RULE_KINDS) this.nodes.lostKinds.add(kind);
+    this.values = new ProposedValues(header);
     const { wasProposed } = this.values;
-    this.terms = new LiveTerms(header, wasProposed);
-    this.trims = new Trims(this.terms.acceptors);
-    const state = new CheckState(this.terms.quorums, this.nodes, null);
-    this.bench = {
-      compiled: this.terms,
+    this.symbols = new StreamingSymbols(header, wasProposed);
+    this.trims = new TrimTracker(this.symbols.acceptors);
+    const state = new CheckState(this.symbols.quorums, this.nodes, null);
+    this.checkerContext = {
+      compiled: this.symbols,
       state,
       findings: this.findings,
       exercised: this.exercised,
     };
-    this.reads = new Reads(this.bench, this.terms.isInOrder);
-    this.configurations = new Configurations(header, this.terms.quorums);
-    const stateCache = new Shapes(
-      this.terms,
-      new StepKeys(this.terms, this.nodes, wasProposed),
+    this.reads = new ReadChecker(this.checkerContext, this.symbols.isInOrder);
+    this.configurations = new Configurations(header, this.symbols.quorums);
+    const stateCache = new SlotStateCache(
+      this.symbols,
+      new TransitionKeys(this.symbols, this.nodes, wasProposed),
       state,
-      remember,
-      ballots,
-      this.isSingle ? shared : undefined,
+      cachesTransitions,
+      maxActiveBallots,
+      this.isSingleDecree ? sharedStore : undefined,
     );
-    this.slots = new JudgedSlots(
-      this.bench,
+    this.slots = new SlotTable(
+      this.checkerContext,
       stateCache,
       this.configurations,
-      { begin: this.excluded.end, isSingle: this.isSingle, skips: quiet, spots },
-      (slot) => this.atOnce?.begin(slot),
+      { firstSlot: this.excludedSlots.firstCheckedSlot, isSingleDecree: this.isSingleDecree, skipsFinishedSlots, blindSpots },
+      (slot) => this.eagerSelector?.beginSlot(slot),
     );
     const { slots } = this;
-    this.atOnce = eager ? new AtOnce(this.terms, slots.pages, stateCache) : undefined;
-    this.hidden = new HiddenSlots(header, () => slots.pages.slots());
-    this.floors = new Floors(
+    this.eagerSelector = isEager ? new EagerSlotSelector(this.symbols, slots.pages, stateCache) : undefined;
+    this.hiddenEventSlots = new HiddenEventSlots(header, () => slots.pages.slots());
+    this.floors = new TrimmedPromiseGate(
       (slot) => slots.pages.slots(slot),
-      this.terms.acceptors,
-      (slot) => slots.upToDate(slot)?.state,
+      this.symbols.acceptors,
+      (slot) => slots.advance(slot)?.state,
     );
-    this.applied = new ApplyOrder(this.bench, (from, to, knowsVotes) =>
-      this.values.isNothing(from, to, this.forgotten, knowsVotes, (slot) => slots.settledIn(slot)),
+    this.applyOrder = new ApplyOrder(this.checkerContext, (from, to, knowsVotes) =>
+      this.values.areNoOps(from, to, this.droppedUpTo, knowsVotes, (slot) => slots.settledValuesIn(slot)),
     );
-    this.suspicions = slots.suspected.bySlot;
+    this.candidateViolations = slots.candidates.bySlot;
   }
 
   /** The slots in which some ballot's value was not logged and had to be assumed. */
-  get supposed(): ReadonlySet<number> {
-    return this.slots.supposed;
+  get slotsWithAssumedValues(): ReadonlySet<number> {
+    return this.slots.slotsWithAssumedValues;
   }
 
   /** The number of slots that have events. */
@@ -153,66 +153,66 @@ export class LogChecker {
    * memory limit is exceeded.
    */
   feed(event: TraceEvent, line: number): boolean {
-    const countBefore = this.findings.length + this.slots.suspected.changes;
-    this.take(event, line);
-    this.atOnce?.see(event);
-    return this.findings.length + this.slots.suspected.changes > countBefore;
+    const countBefore = this.findings.length + this.slots.candidates.changeCount;
+    this.checkEvent(event, line);
+    this.eagerSelector?.recordBallots(event);
+    return this.findings.length + this.slots.candidates.changeCount > countBefore;
   }
 
-  private take(event: TraceEvent, line: number): void {
-    this.events += 1;
+  private checkEvent(event: TraceEvent, line: number): void {
+    this.eventCount += 1;
 
-    this.hidden.see(event);
-    this.untold.see(event);
+    this.hiddenEventSlots.record(event);
+    this.partialEvents.see(event);
     if (event.kind === 'lost') {
-      this.lose(event, line);
+      this.handleLostEvents(event, line);
       return;
     }
-    judgeNode(this.bench, event, line);
+    checkNodeEvent(this.checkerContext, event, line);
     if (event.kind === 'accepted' || ('votes' in event && (event.votes ?? []).length > 0))
       this.voters.add(event.at);
-    if (this.isSingle) {
-      if (event.kind !== 'promise' || !this.hidesReport(event)) this.slots.touch(0, event, line);
+    if (this.isSingleDecree) {
+      if (event.kind !== 'promise' || !this.ignoresHiddenReport(event)) this.slots.applyEvent(0, event, line);
       return;
     }
-    if (event.kind === 'read' || event.kind === 'returned') this.reads.see(event, line);
-    if (event.kind === 'read' || this.excluded.excludes(event)) return;
-    if (event.kind === 'promise' && this.hidesReport(event)) return;
+    if (event.kind === 'read' || event.kind === 'returned') this.reads.checkEvent(event, line);
+    if (event.kind === 'read' || this.excludedSlots.excludes(event)) return;
+    if (event.kind === 'promise' && this.ignoresHiddenReport(event)) return;
     const slot = onlySlotOf(event);
     if (slot !== undefined) {
       const slotNumber = Number(slot);
-      if (slotNumber <= this.forgotten || this.isGone(event.at, slotNumber)) {
-        this.notJudged += 1;
+      if (slotNumber <= this.droppedUpTo || this.isTrimmed(event.at, slotNumber)) {
+        this.uncheckedEvents += 1;
         return;
       }
-      if (event.kind === 'applied') this.applied.apply(event.at, slotNumber, line);
+      if (event.kind === 'applied') this.applyOrder.apply(event.at, slotNumber, line);
       else if (event.kind === 'accept')
-        this.upto.propose(this.terms.ranks.of(event.ballot), slotNumber);
-      else if (event.kind === 'prepare') this.openings.inSlot(this.terms.ranks.of(event.ballot));
-      this.slots.touch(slotNumber, event, line);
+        this.cumulativeVotes.propose(this.symbols.ranks.of(event.ballot), slotNumber);
+      else if (event.kind === 'prepare') this.ballotOwners.recordSingleSlotPrepare(this.symbols.ranks.of(event.ballot));
+      this.slots.applyEvent(slotNumber, event, line);
       return;
     }
     switch (event.kind) {
       case 'accepted':
-        this.voteUpto(event, line);
+        this.applyCumulativeVote(event, line);
         break;
       case 'prepare':
-        this.ofMany(
-          { ...event, leader: this.nodes.nameOf(event.at) } as TraceEvent & ToldLater,
+        this.applyMultiSlotEvent(
+          { ...event, leader: this.nodes.incarnationOf(event.at) } as TraceEvent & ReplayedPrepare,
           line,
         );
         break;
       case 'promise':
         this.exercised['promise-covers-slots']! += Number(this.voters.has(event.at));
-        this.ofMany(event, line);
+        this.applyMultiSlotEvent(event, line);
         break;
       case 'restart':
-        this.applied.restart(event.at);
-        this.ofMany(event, line);
+        this.applyOrder.restart(event.at);
+        this.applyMultiSlotEvent(event, line);
         break;
       case 'crash':
       case 'state':
-        this.ofMany(event, line);
+        this.applyMultiSlotEvent(event, line);
         break;
       case 'propose':
         this.values.propose(event.value);
@@ -224,7 +224,7 @@ export class LogChecker {
         this.trim(event.at, Number(event.upto));
         break;
       case 'snapshot':
-        this.applied.load(event.at, Number(event.upto), line);
+        this.applyOrder.loadSnapshot(event.at, Number(event.upto), line);
         break;
       default:
         break;
@@ -232,55 +232,55 @@ export class LogChecker {
   }
 
   private configure(event: ConfigureEvent, line: number): void {
-    if (!this.configurations.adopt(this.bench, event, line)) return;
+    if (!this.configurations.adopt(this.checkerContext, event, line)) return;
     // The epoch covers dropped slots, which cannot be checked again under it.
-    if (Number(event.from) <= this.forgotten) this.notJudged += 1;
-    if (this.atOnce !== undefined) this.slots.catchUp();
+    if (Number(event.from) <= this.droppedUpTo) this.uncheckedEvents += 1;
+    if (this.eagerSelector !== undefined) this.slots.catchUp();
   }
 
   /**
    * Handles lost lines. After votes for unknown values, votes are inferred, so pending events are
    * checked first while votes still count as complete.
    */
-  private lose(event: TraceEvent, line: number): void {
-    const makesVotesIncomplete = isUnknownVotes(event) && !this.nodes.lostKinds.has('accepted');
-    if (!isUnknownVotes(event)) this.applied.skipGap(event.at);
+  private handleLostEvents(event: TraceEvent, line: number): void {
+    const makesVotesIncomplete = isUnknownVotesMarker(event) && !this.nodes.lostKinds.has('accepted');
+    if (!isUnknownVotesMarker(event)) this.applyOrder.skipGap(event.at);
     if (makesVotesIncomplete) this.slots.catchUp();
-    judgeNode(this.bench, event, line);
-    if (makesVotesIncomplete) this.slots.shapes.forget();
+    checkNodeEvent(this.checkerContext, event, line);
+    if (makesVotesIncomplete) this.slots.stateCache.clearTransitions();
   }
 
   /** For per-node logs: returns true if this node and all acceptors have trimmed the slot. */
-  isGone(at: string, slot: number): boolean {
-    return this.trims.isGone(at, slot);
+  isTrimmed(at: string, slot: number): boolean {
+    return this.trims.isTrimmed(at, slot);
   }
 
   /** For per-node logs: returns true if the messages that the event depends on have been merged. */
-  isReady(event: TraceEvent, level: Demand): boolean {
+  isReady(event: TraceEvent, level: ReadinessLevel): boolean {
     const {
-      terms,
-      upto,
+      symbols,
+      cumulativeVotes,
       floors,
       slots: {
         pages,
-        shapes: stateCache,
+        stateCache,
         valuesOf,
-        stretches: { last },
+        unnamedSlots: { last: lastRange },
       },
     } = this;
-    const canonicalStateOf = (slot: number): Shape | undefined => this.slots.upToDate(slot);
+    const canonicalStateOf = (slot: number): CanonicalState | undefined => this.slots.advance(slot);
     return (
-      ('slot' in event && this.isGone(event.at, Number(event.slot))) ||
-      isReadyInLog(
+      ('slot' in event && this.isTrimmed(event.at, Number(event.slot))) ||
+      isReadyInAllSlots(
         {
-          terms,
-          upto,
+          symbols,
+          cumulativeVotes,
           pages,
           valuesOf,
           floors,
-          last,
-          shapes: stateCache,
-          shapeOf: canonicalStateOf,
+          lastRange,
+          stateCache,
+          canonicalStateOf,
         },
         event,
         level,
@@ -292,15 +292,15 @@ export class LogChecker {
    * Completes the checks for the events so far, and returns the rule coverage of all slots. More
    * events may follow.
    */
-  end(): Exercised {
+  end(): ExerciseCounts {
     const savedCoverage = { ...this.exercised };
     this.slots.catchUp(Infinity, true);
-    for (const slot of isComplete(this.bench, 'propose')
-      ? madeUpIn(this.slots.pages, this.slots.shapes, this.values)
+    for (const slot of isComplete(this.checkerContext, 'propose')
+      ? slotsWithUnproposedValues(this.slots.pages, this.slots.stateCache, this.values)
       : [])
-      this.slots.suspected.add(slot, 0, { suspects: ['validity'], isCertain: true });
-    this.slots.suspected.review();
-    const slotCoverage = this.slots.shapes.addUp();
+      this.slots.candidates.add(slot, 0, { suspectedRules: ['validity'], isCertain: true });
+    this.slots.candidates.reviewAfterReconfiguration();
+    const slotCoverage = this.slots.stateCache.sumCoverage();
     const totalCoverage = Object.fromEntries(
       Object.keys(slotCoverage).map((rule) => [rule, slotCoverage[rule]! + this.exercised[rule]!]),
     );
@@ -314,84 +314,84 @@ export class LogChecker {
    * Returns true if the promise may have reported unlogged votes, which any leader may then have
    * used. Promises count as incomplete from then on.
    */
-  private hidesReport({ votes, floor }: PromiseEvent): boolean {
-    if (votes !== undefined || floor !== undefined || isComplete(this.bench, 'accepted'))
+  private ignoresHiddenReport({ votes, floor }: PromiseEvent): boolean {
+    if (votes !== undefined || floor !== undefined || isComplete(this.checkerContext, 'accepted'))
       return false;
-    this.hidden.leavesOut = this.hidesPromises = true;
-    if (isComplete(this.bench, 'promise')) {
+    this.hiddenEventSlots.omitsEvents = this.hidesPromises = true;
+    if (isComplete(this.checkerContext, 'promise')) {
       this.slots.catchUp();
       this.nodes.lostKinds.add('promise');
-      this.slots.shapes.forget();
+      this.slots.stateCache.clearTransitions();
     }
     return true;
   }
 
-  private ofMany(event: TraceEvent, line: number): void {
+  private applyMultiSlotEvent(event: TraceEvent, line: number): void {
     const { slots } = this;
-    const { from = 0, floor = 0 } = event as ReachFields;
+    const { from = 0, floor = 0 } = event as SlotRangeFields;
     // Named slots get their own projection now, after their pending events, and skip the generic
     // one.
-    for (const slot of slotsNamed(event)) {
-      if (slot < Math.max(Number(from), this.excluded.end) || slot <= this.forgotten) continue;
-      slots.touch(slot, { ...eventIn(event, slot), slot } as TraceEvent, line);
-      if (slots.pages.stateOf(slot) !== WRONG)
+    for (const slot of namedSlotsOf(event)) {
+      if (slot < Math.max(Number(from), this.excludedSlots.firstCheckedSlot) || slot <= this.droppedUpTo) continue;
+      slots.applyEvent(slot, { ...projectOntoSlot(event, slot), slot } as TraceEvent, line);
+      if (slots.pages.stateOf(slot) !== ABANDONED_STATE)
         slots.pages.set(
           slot,
           slots.pages.stateOf(slot),
-          slots.broad.length + 1,
+          slots.multiSlotEvents.length + 1,
           slots.pages.ballotsOf(slot),
         );
     }
-    if (slots.broad.length >= LOG_LIMITS.broad)
+    if (slots.multiSlotEvents.length >= LOG_LIMITS.multiSlotEvents)
       throw new LimitError(
         'TOO_MANY_BROAD',
-        `more than ${LOG_LIMITS.broad} events that are of many slots`,
-        CUT_HINT,
+        `more than ${LOG_LIMITS.multiSlotEvents} events that are of many slots`,
+        SPLIT_TRACE_HINT,
       );
-    slots.broad.push({
-      event: eventIn(event, slotBeyond(event, 0))!,
+    slots.multiSlotEvents.push({
+      event: projectOntoSlot(event, firstUnnamedSlot(event, 0))!,
       line,
       from: Number(from),
       floor: Number(floor),
       ...(event.kind === 'prepare' && {
-        opening: this.openings.of(event, this.terms.ranks.of(event.ballot), Number(from)),
+        ownership: this.ballotOwners.of(event, this.symbols.ranks.of(event.ballot), Number(from)),
       }),
     });
-    slots.stretches.cut(Number(from));
-    slots.stretches.cut(Number(floor));
-    const { last } = slots.stretches;
-    const firstUnnamed = slotBeyond(event, last.from);
-    const outcome = slots.broadStep(firstUnnamed, last, slots.broad.length - 1, NO_VALUES);
-    last.seen = slots.broad.length;
+    slots.unnamedSlots.splitAt(Number(from));
+    slots.unnamedSlots.splitAt(Number(floor));
+    const { last } = slots.unnamedSlots;
+    const firstUnnamed = firstUnnamedSlot(event, last.from);
+    const outcome = slots.applyMultiSlotEvent(firstUnnamed, last, slots.multiSlotEvents.length - 1, NO_SLOT_VALUES);
+    last.appliedCount = slots.multiSlotEvents.length;
     if (outcome !== undefined) {
-      const { step, own } = outcome;
-      last.shape = step.to;
-      last.own = own;
+      const { transition, slotBallots } = outcome;
+      last.canonical = transition.nextState;
+      last.slotBallots = slotBallots;
       // A violation in all unnamed slots is reported for the first of them.
-      if (step.suspects.length > 0) slots.suspected.add(firstUnnamed, line, step);
+      if (transition.suspectedRules.length > 0) slots.candidates.add(firstUnnamed, line, transition);
     }
-    slots.sweepIfFull();
-    if (this.atOnce === undefined) return;
-    if (!this.skips || this.configurations.isChanging) slots.catchUp();
-    else for (const slot of this.atOnce.slots(slots.broad.at(-1)!)) slots.upToDate(slot);
+    slots.evictIfFull();
+    if (this.eagerSelector === undefined) return;
+    if (!this.skipsFinishedSlots || this.configurations.hasReconfiguration) slots.catchUp();
+    else for (const slot of this.eagerSelector.affectedSlots(slots.multiSlotEvents.at(-1)!)) slots.advance(slot);
   }
 
-  private voteUpto(event: AcceptedEvent, line: number): void {
+  private applyCumulativeVote(event: AcceptedEvent, line: number): void {
     // Without complete proposals the vote's values are unknown, so votes count as incomplete from
     // here on.
-    if (!isComplete(this.bench, 'accept') && isComplete(this.bench, 'accepted'))
-      this.lose(unknownVotes(event), line);
-    const votedBallot = this.terms.ranks.of(event.ballot);
-    for (const slot of this.upto.vote(event.at, votedBallot, Number(event.upto))) {
-      const canonical = this.slots.upToDate(slot);
+    if (!isComplete(this.checkerContext, 'accept') && isComplete(this.checkerContext, 'accepted'))
+      this.handleLostEvents(unknownVotesMarker(event), line);
+    const votedBallot = this.symbols.ranks.of(event.ballot);
+    for (const slot of this.cumulativeVotes.vote(event.at, votedBallot, Number(event.upto))) {
+      const canonical = this.slots.advance(slot);
       if (canonical === undefined) continue;
-      const localNumber = numberIn(this.slots.pages.ballotsOf(slot).known, votedBallot);
+      const localNumber = localNumberOf(this.slots.pages.ballotsOf(slot).active, votedBallot);
       for (const { ballot, value } of canonical.state.accepts) {
         if (ballot === localNumber)
-          this.slots.touch(
+          this.slots.applyEvent(
             slot,
             {
-              ...voteIn(event, valueOfKey(this.slots.pages.valuesOf(slot)[value]!)),
+              ...impliedVoteOf(event, valueOfKey(this.slots.pages.valuesOf(slot)[value]!)),
               slot,
             } as TraceEvent,
             line,
@@ -405,11 +405,11 @@ export class LogChecker {
    * passed.
    */
   private trim(at: string, upto: number): void {
-    const trimmedByAll = Math.min(this.trims.trim(at, upto), this.applied.lowest - 1);
-    if (!this.terms.isInOrder) this.trims.goneUpTo = trimmedByAll;
-    if (!this.terms.isInOrder || trimmedByAll <= this.forgotten) return;
+    const trimmedByAll = Math.min(this.trims.trim(at, upto), this.applyOrder.lowestUnapplied - 1);
+    if (!this.symbols.isInOrder) this.trims.trimmedByAll = trimmedByAll;
+    if (!this.symbols.isInOrder || trimmedByAll <= this.droppedUpTo) return;
     this.slots.forget(trimmedByAll);
-    this.upto.forget(trimmedByAll);
-    this.forgotten = trimmedByAll;
+    this.cumulativeVotes.forget(trimmedByAll);
+    this.droppedUpTo = trimmedByAll;
   }
 }

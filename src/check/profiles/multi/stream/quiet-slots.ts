@@ -6,32 +6,32 @@
  */
 import type { Ballot } from '../../../../../model/words.js';
 import type { PrepareEvent, TraceEvent } from '../../../../trace/wire/wire.js';
-import type { ToldLater } from '../../../rules/leader.js';
-import { isNone } from '../../../rules/terms.js';
-import type { LiveTerms } from '../slots/live-terms.js';
-import { ballotOf } from '../slots/own-ballots.js';
-import type { Broad } from '../slots/slots.js';
-import type { Standing } from '../slots/slot-states.js';
+import type { ReplayedPrepare } from '../../../rules/leader.js';
+import { isNoBallot } from '../../../rules/terms.js';
+import type { StreamingSymbols } from '../slots/live-terms.js';
+import { ballotOfLocalNumber } from '../slots/own-ballots.js';
+import type { MultiSlotEvent } from '../slots/slots.js';
+import type { SlotState } from '../slots/slot-states.js';
 
 /** Records which leader opened each ballot. */
-export class Openings {
-  private readonly first = new Map<Ballot, { readonly leader: string; readonly from: number }>();
+export class BallotOwners {
+  private readonly firstPrepares = new Map<Ballot, { readonly leader: string; readonly from: number }>();
   /** The ballots that were opened for a single slot. */
-  private readonly inSlots = new Set<Ballot>();
+  private readonly singleSlotBallots = new Set<Ballot>();
 
-  inSlot(ballot: Ballot): void {
-    this.inSlots.add(ballot);
+  recordSingleSlotPrepare(ballot: Ballot): void {
+    this.singleSlotBallots.add(ballot);
   }
 
   of(
-    { at, leader = at, ballot: token }: PrepareEvent & ToldLater,
+    { at, leader = at, ballot: token }: PrepareEvent & ReplayedPrepare,
     ballot: Ballot,
     from: number,
-  ): Broad['opening'] {
+  ): MultiSlotEvent['ownership'] {
     const namesOwner = Array.isArray(token);
-    const firstPrepare = this.first.get(ballot);
-    if (firstPrepare === undefined) this.first.set(ballot, { leader, from });
-    if (this.inSlots.has(ballot) || (namesOwner && token[1] !== at)) return 'open';
+    const firstPrepare = this.firstPrepares.get(ballot);
+    if (firstPrepare === undefined) this.firstPrepares.set(ballot, { leader, from });
+    if (this.singleSlotBallots.has(ballot) || (namesOwner && token[1] !== at)) return 'open';
     if (firstPrepare === undefined) return namesOwner ? 'owned' : 'new';
     return firstPrepare.leader === leader && firstPrepare.from <= from ? 'owned' : 'open';
   }
@@ -41,28 +41,28 @@ export class Openings {
 class RangeStartCounts {
   private readonly sums: Int32Array;
 
-  constructor(private readonly begins: readonly number[]) {
-    this.sums = new Int32Array(begins.length + 1);
+  constructor(private readonly startSlots: readonly number[]) {
+    this.sums = new Int32Array(startSlots.length + 1);
   }
 
   add(from: number): void {
-    for (let index = this.placeOf(from); index < this.sums.length; index += index & -index)
+    for (let index = this.countStartsUpTo(from); index < this.sums.length; index += index & -index)
       this.sums[index]! += 1;
   }
 
   upTo(slot: number): number {
     let sum = 0;
-    for (let index = this.placeOf(slot); index > 0; index -= index & -index)
+    for (let index = this.countStartsUpTo(slot); index > 0; index -= index & -index)
       sum += this.sums[index]!;
     return sum;
   }
 
   /** Returns the number of range starts at or before `slot`. */
-  private placeOf(slot: number): number {
-    let [low, high] = [0, this.begins.length];
+  private countStartsUpTo(slot: number): number {
+    let [low, high] = [0, this.startSlots.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if (this.begins[middle]! <= slot) low = middle + 1;
+      if (this.startSlots[middle]! <= slot) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -77,20 +77,20 @@ interface AcceptorSummary {
    * How many restart and state events reported a promised ballot, and the lowest ballot that they
    * reported.
    */
-  claims: number;
-  lowest: Ballot;
+  claimCount: number;
+  lowestBallot: Ballot;
 }
 
-export type Tests = readonly (readonly [rule: string, times: number])[];
+export type CoverageCounts = readonly (readonly [rule: string, times: number])[];
 
 /** Summarizes a suffix of the multi-slot events. Events are added from the last one backwards. */
-export class LaterEvents {
-  private readonly owned: RangeStartCounts;
-  private readonly said: ReadonlyMap<string, AcceptorSummary>;
-  private readonly opened = new Set<Ballot>();
-  private lowest: Ballot = Infinity;
+export class LaterEventSummary {
+  private readonly ownedPrepares: RangeStartCounts;
+  private readonly acceptorSummaries: ReadonlyMap<string, AcceptorSummary>;
+  private readonly openedBallots = new Set<Ballot>();
+  private lowestBallot: Ballot = Infinity;
   /** Slots from this one on cannot skip the events. */
-  private open = Infinity;
+  private firstUnskippableSlot = Infinity;
 
   /**
    * `events` are all events that may be added. `isLast` is true if the slots will not receive them
@@ -98,69 +98,69 @@ export class LaterEvents {
    * depend on what was complete at the time.
    */
   constructor(
-    private readonly terms: LiveTerms,
+    private readonly symbols: StreamingSymbols,
     private readonly knowsVotes: boolean,
     private readonly isLast: boolean,
-    events: readonly Broad[],
+    events: readonly MultiSlotEvent[],
   ) {
     const startSlots = [...new Set(events.map(({ from }) => from))].sort((a, b) => a - b);
-    this.owned = new RangeStartCounts(startSlots);
-    this.said = new Map(
-      terms.acceptors.map((id): [string, AcceptorSummary] => [
+    this.ownedPrepares = new RangeStartCounts(startSlots);
+    this.acceptorSummaries = new Map(
+      symbols.acceptors.map((id): [string, AcceptorSummary] => [
         id,
-        { promises: new RangeStartCounts(startSlots), claims: 0, lowest: Infinity },
+        { promises: new RangeStartCounts(startSlots), claimCount: 0, lowestBallot: Infinity },
       ]),
     );
   }
 
-  add({ event, from, floor, opening }: Broad): void {
-    const ballots = this.terms.ballotsOf(event);
-    for (const ballot of ballots) this.lowest = Math.min(this.lowest, ballot);
+  add({ event, from, floor, ownership }: MultiSlotEvent): void {
+    const ballots = this.symbols.ballotsOf(event);
+    for (const ballot of ballots) this.lowestBallot = Math.min(this.lowestBallot, ballot);
     switch (event.kind) {
       case 'crash':
-        if (!this.isLast) this.open = 0;
+        if (!this.isLast) this.firstUnskippableSlot = 0;
         return;
       case 'prepare':
-        this.opened.add(ballots[0]!);
-        if (opening === 'owned') this.owned.add(from);
-        if (opening === 'open') this.open = Math.min(this.open, from);
+        this.openedBallots.add(ballots[0]!);
+        if (ownership === 'owned') this.ownedPrepares.add(from);
+        if (ownership === 'open') this.firstUnskippableSlot = Math.min(this.firstUnskippableSlot, from);
         return;
       case 'promise':
-        this.open = Math.min(this.open, Math.max(from, floor));
-        if (from < floor) this.said.get(event.at)!.promises.add(from);
+        this.firstUnskippableSlot = Math.min(this.firstUnskippableSlot, Math.max(from, floor));
+        if (from < floor) this.acceptorSummaries.get(event.at)!.promises.add(from);
         return;
       case 'restart':
       case 'state':
-        if (!this.isLast) this.open = 0;
-        this.claim(event, ballots);
+        if (!this.isLast) this.firstUnskippableSlot = 0;
+        this.addRecoveredState(event, ballots);
         return;
       default:
-        this.open = 0;
+        this.firstUnskippableSlot = 0;
     }
   }
 
-  private claim(
+  private addRecoveredState(
     event: TraceEvent & { readonly kind: 'restart' | 'state' },
     ballots: readonly Ballot[],
   ): void {
-    const summary = this.said.get(event.at);
+    const summary = this.acceptorSummaries.get(event.at);
     if (summary === undefined) return;
-    const losesState = event.kind === 'restart' && this.terms.header.durable === 'none';
-    if (event.votes !== undefined || losesState) this.open = 0;
+    const losesState = event.kind === 'restart' && this.symbols.header.durable === 'none';
+    if (event.votes !== undefined || losesState) this.firstUnskippableSlot = 0;
     if (event.promised === undefined) return;
-    summary.claims += 1;
-    summary.lowest = Math.min(summary.lowest, isNone(event.promised) ? 0 : ballots[0]!);
+    summary.claimCount += 1;
+    summary.lowestBallot = Math.min(summary.lowestBallot, isNoBallot(event.promised) ? 0 : ballots[0]!);
   }
 
   /**
    * Returns the rule coverage that the events add in a slot that they do not name, or null if they
    * may cause a violation there.
    */
-  testsIn(slot: number, { shape: { state, assumed }, own: { known } }: Standing): Tests | null {
+  coverageIn(slot: number, { canonical: { state, assumedLowest }, slotBallots: { active } }: SlotState): CoverageCounts | null {
     if (
-      slot >= this.open ||
-      known.some((ballot) => this.opened.has(ballot)) ||
-      this.lowest < ballotOf(known, assumed)
+      slot >= this.firstUnskippableSlot ||
+      active.some((ballot) => this.openedBallots.has(ballot)) ||
+      this.lowestBallot < ballotOfLocalNumber(active, assumedLowest)
     )
       return null;
     let [coversSlotsCount, restartCount] = [0, 0];
@@ -170,20 +170,20 @@ export class LaterEvents {
         history: { promises, votes },
       },
     ] of state.acceptors.entries()) {
-      const summary = this.said.get(this.terms.acceptors[acceptor]!)!;
+      const summary = this.acceptorSummaries.get(this.symbols.acceptors[acceptor]!)!;
       const hasVoted = votes.length > 0;
       if (hasVoted && this.knowsVotes) coversSlotsCount += summary.promises.upTo(slot);
-      if (summary.claims === 0) continue;
+      if (summary.claimCount === 0) continue;
       const requiredBallot =
         state.foundations.length > 0
-          ? known.at(-1)!
-          : ballotOf(known, promises.at(-1)?.ballot ?? 0);
-      if (summary.lowest < requiredBallot) return null;
-      if (hasVoted || promises.length > 0) restartCount += summary.claims;
+          ? active.at(-1)!
+          : ballotOfLocalNumber(active, promises.at(-1)?.ballot ?? 0);
+      if (summary.lowestBallot < requiredBallot) return null;
+      if (hasVoted || promises.length > 0) restartCount += summary.claimCount;
     }
     if (coversSlotsCount > 0 && state.chosen.length === 0) return null;
     return [
-      ['ballot-owned', this.owned.upTo(slot)],
+      ['ballot-owned', this.ownedPrepares.upTo(slot)],
       ['promise-covers-slots', coversSlotsCount],
       ['restart-remembers', restartCount],
     ];

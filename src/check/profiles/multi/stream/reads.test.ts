@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { logHeader } from '../../../../corpus/log-run.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
-import { checkLog } from '../../../testing/harness.js';
+import { checkMultiPaxos } from '../../../testing/harness.js';
 
 const returned = (at: string, slot: number): TraceEvent => ({
   at,
@@ -29,7 +29,7 @@ function findStaleReads(
     events: events.map((event, at) => ({ event, line: at + 2 })),
     warnings: [],
   };
-  return checkLog(trace)
+  return checkMultiPaxos(trace)
     .findings.filter(({ rule }) => rule === 'read-is-fresh')
     .map(({ line, because }) => ({ line, because }));
 }

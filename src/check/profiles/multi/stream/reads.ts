@@ -4,7 +4,7 @@
  */
 import { readIsFresh } from '../../../../../model/rules/log-rules.js';
 import type { ReadEvent, ReturnedEvent } from '../../../../trace/wire/wire.js';
-import type { Bench } from '../../../rules/context.js';
+import type { CheckerContext } from '../../../rules/context.js';
 import { checkRule } from '../../../rules/context.js';
 
 /** The highest slot that a client has observed, and the line that shows it. */
@@ -15,39 +15,39 @@ interface ObservedSlot {
 
 const NOTHING_OBSERVED: ObservedSlot = { slot: -1, line: 0 };
 
-export class Reads {
+export class ReadChecker {
   /** Keyed by node in per-node traces, and by the empty string in totally ordered ones. */
-  private readonly told = new Map<string, ObservedSlot>();
-  private readonly begun = new Map<
+  private readonly observed = new Map<string, ObservedSlot>();
+  private readonly pendingReads = new Map<
     string,
-    { readonly line: number; readonly told: ObservedSlot }
+    { readonly line: number; readonly observed: ObservedSlot }
   >();
 
   /** `isInOrder` is true if events of different nodes are in real-time order. */
   constructor(
-    private readonly bench: Bench,
+    private readonly checkerContext: CheckerContext,
     private readonly isInOrder: boolean,
   ) {}
 
-  see(event: ReadEvent | ReturnedEvent, line: number): void {
+  checkEvent(event: ReadEvent | ReturnedEvent, line: number): void {
     const { at, kind, op } = event;
     const scope = this.isInOrder ? '' : at;
     if (kind === 'returned') {
-      if (event.slot !== undefined) this.tell(scope, { slot: Number(event.slot), line });
+      if (event.slot !== undefined) this.recordObserved(scope, { slot: Number(event.slot), line });
       return;
     }
     const readKey = op === undefined ? `at ${at}` : `op ${op} ${scope}`;
     if (event.upto === undefined) {
-      this.begun.set(readKey, { line, told: this.told.get(scope) ?? NOTHING_OBSERVED });
+      this.pendingReads.set(readKey, { line, observed: this.observed.get(scope) ?? NOTHING_OBSERVED });
       return;
     }
     const upto = Number(event.upto);
-    const pendingRead = this.begun.get(readKey);
-    this.begun.delete(readKey);
+    const pendingRead = this.pendingReads.get(readKey);
+    this.pendingReads.delete(readKey);
     if (pendingRead !== undefined) {
-      const { slot } = pendingRead.told;
+      const { slot } = pendingRead.observed;
       checkRule(
-        this.bench,
+        this.checkerContext,
         'read-is-fresh',
         readIsFresh,
         { upto, told: slot },
@@ -57,16 +57,16 @@ export class Reads {
           at,
           got: `read: the state after slot ${upto}`,
           expected: `slot ${slot} as well`,
-          because: [pendingRead.told.line, pendingRead.line],
+          because: [pendingRead.observed.line, pendingRead.line],
         }),
       );
     }
     // Later reads must not return an older state than this one.
-    this.tell(scope, { slot: upto, line });
+    this.recordObserved(scope, { slot: upto, line });
   }
 
-  private tell(scope: string, observed: ObservedSlot): void {
-    if (observed.slot > (this.told.get(scope) ?? NOTHING_OBSERVED).slot)
-      this.told.set(scope, observed);
+  private recordObserved(scope: string, observed: ObservedSlot): void {
+    if (observed.slot > (this.observed.get(scope) ?? NOTHING_OBSERVED).slot)
+      this.observed.set(scope, observed);
   }
 }

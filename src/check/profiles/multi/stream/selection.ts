@@ -4,25 +4,25 @@
  */
 import { ruleNamed } from '../../../../../model/rules/rules.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
-import type { Exercised } from '../../../rules/context.js';
-import type { Suspicion } from './suspicions.js';
-import type { LogChecker } from './log.js';
+import type { ExerciseCounts } from '../../../rules/context.js';
+import type { CandidateViolation } from './suspicions.js';
+import type { StreamingChecker } from './log.js';
 
-export interface LogPass {
-  readonly log: LogChecker;
-  readonly exercised: Exercised;
+export interface FirstPass {
+  readonly checker: StreamingChecker;
+  readonly exercised: ExerciseCounts;
   /** The examined slots that have a candidate violation. */
-  readonly wrong: readonly number[];
+  readonly suspectSlots: readonly number[];
   /** All examined slots, starting with the `suspectSlots`. */
-  readonly looked: readonly number[];
+  readonly examinedSlots: readonly number[];
   /** The slots that are searched for unlogged events. */
-  readonly searched: ReadonlySet<number>;
+  readonly searchedSlots: ReadonlySet<number>;
   /** Maps an examined slot to the unexamined ones that had the same findings in the same states. */
-  readonly alike: ReadonlyMap<number, readonly number[]>;
+  readonly equivalentSlots: ReadonlyMap<number, readonly number[]>;
   /** The candidate violations that are neither examined nor equivalent to an examined one. */
-  readonly unexamined: readonly Suspicion[];
+  readonly unexamined: readonly CandidateViolation[];
   /** The unexamined slots that were proposed again without logged values. */
-  readonly uncompared: readonly number[];
+  readonly uncomparedSlots: readonly number[];
 }
 
 /**
@@ -37,9 +37,9 @@ const MAX_REPROPOSED_SLOTS = 200;
  */
 const MAX_GROUPS = 300;
 
-export function endPass(checker: LogChecker, blindSpots?: BlindSpots): LogPass {
+export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpots): FirstPass {
   const exercised = checker.end();
-  const byLine = [...checker.suspicions.values()].sort((a, b) => a.line - b.line);
+  const byLine = [...checker.candidateViolations.values()].sort((a, b) => a.line - b.line);
   const seriousCandidates = byLine.filter(({ isSerious }) => isSerious);
   const violations = seriousCandidates.filter(({ isViolation }) => isViolation);
   const groups = groupEquivalentSlots(checker, byLine.filter(mayBeUnresolved), blindSpots);
@@ -52,55 +52,55 @@ export function endPass(checker: LogChecker, blindSpots?: BlindSpots): LogPass {
   const suspectSlots = [...selected]
     .sort((a, b) => Number(b.isSerious) - Number(a.isSerious) || a.line - b.line)
     .map(({ slot }) => slot);
-  const isLeftOut = (candidate: Suspicion): boolean => !selected.has(candidate);
+  const isLeftOut = (candidate: CandidateViolation): boolean => !selected.has(candidate);
   // Candidates that an open start may excuse do not settle the verdict.
   const mayPass =
     seriousCandidates.length === 0 ||
     (violations.length === 0 && (blindSpots?.latestSlot ?? -1) >= 0);
-  const searchedSlots = new Set(mayPass ? checker.hidden.slotsAmong(checker.events) : []);
-  const reproposedSlots = checker.slots.reproposed();
+  const searchedSlots = new Set(mayPass ? checker.hiddenEventSlots.selectSlots(checker.eventCount) : []);
+  const reproposedSlots = checker.slots.reproposedSlots();
   return {
-    log: checker,
+    checker,
     exercised,
-    wrong: suspectSlots,
-    searched: searchedSlots,
-    looked: [
+    suspectSlots,
+    searchedSlots,
+    examinedSlots: [
       ...new Set([
         ...suspectSlots,
         ...searchedSlots,
         ...reproposedSlots.slice(0, MAX_REPROPOSED_SLOTS),
       ]),
     ],
-    alike: new Map(
+    equivalentSlots: new Map(
       groups
         .slice(0, MAX_GROUPS)
         .map((group) => [group.at(-1)!.slot, group.filter(isLeftOut).map(({ slot }) => slot)]),
     ),
     unexamined: [...violations, ...groups.slice(MAX_GROUPS).flat()].filter(isLeftOut),
-    uncompared: reproposedSlots
+    uncomparedSlots: reproposedSlots
       .slice(MAX_REPROPOSED_SLOTS)
       .filter((slot) => !searchedSlots.has(slot)),
   };
 }
 
-const mayBeUnresolved = ({ history, isViolation, rule }: Suspicion): boolean =>
+const mayBeUnresolved = ({ history, isViolation, rule }: CandidateViolation): boolean =>
   history !== 0 && !isViolation && ruleNamed(rule).severity !== 'warning';
 
 /** Groups slots by their findings and their final state. Groups that no open start can excuse come first. */
 function groupEquivalentSlots(
-  { slots: { pages } }: LogChecker,
-  candidates: readonly Suspicion[],
+  { slots: { pages } }: StreamingChecker,
+  candidates: readonly CandidateViolation[],
   blindSpots: BlindSpots | undefined,
-): Suspicion[][] {
+): CandidateViolation[][] {
   const latestSlot = blindSpots?.latestSlot ?? -1;
-  const groups = new Map<string, Suspicion[]>();
+  const groups = new Map<string, CandidateViolation[]>();
   for (const candidate of candidates) {
     const key = `${candidate.history} ${pages.stateOf(candidate.slot)} ${candidate.slot <= latestSlot}`;
     const group = groups.get(key);
     if (group === undefined) groups.set(key, [candidate]);
     else group.push(candidate);
   }
-  const isEarly = ([first]: readonly Suspicion[]): number => Number(first!.slot <= latestSlot);
+  const isEarly = ([first]: readonly CandidateViolation[]): number => Number(first!.slot <= latestSlot);
   return [...groups.values()].sort((a, b) => isEarly(a) - isEarly(b));
 }
 
@@ -108,8 +108,8 @@ function groupEquivalentSlots(
  * Keeps one candidate per line and rule, because a multi-slot event has the same finding in each
  * slot.
  */
-function firstOfEachLine(candidates: readonly Suspicion[]): Suspicion[] {
-  const first = new Map<string, Suspicion>();
+function firstOfEachLine(candidates: readonly CandidateViolation[]): CandidateViolation[] {
+  const first = new Map<string, CandidateViolation>();
   for (const candidate of candidates)
     if (!first.has(`${candidate.line} ${candidate.rule}`))
       first.set(`${candidate.line} ${candidate.rule}`, candidate);

@@ -8,20 +8,20 @@ import { onlySlotOf } from '../slots/slots.js';
 
 export class ExcludedSlots {
   /** The first slot that is checked. */
-  readonly end: number;
+  readonly firstCheckedSlot: number;
   /** The number of excluded slots that have events. */
   count = 0;
-  private readonly seen = new SlotPages();
+  private readonly seenSlots = new SlotPages();
 
   constructor({ since = 0 }: Pick<TraceHeader, 'since'>) {
-    this.end = Number(since);
+    this.firstCheckedSlot = Number(since);
   }
 
   excludes(event: TraceEvent): boolean {
     const slot = Number(onlySlotOf(event) ?? Infinity);
-    if (slot >= this.end) return false;
-    if (this.seen.stateOf(slot) === 0) this.count += 1;
-    this.seen.set(slot, 1, 0, NO_BALLOTS);
+    if (slot >= this.firstCheckedSlot) return false;
+    if (this.seenSlots.stateOf(slot) === 0) this.count += 1;
+    this.seenSlots.set(slot, 1, 0, NO_BALLOTS);
     return true;
   }
 }

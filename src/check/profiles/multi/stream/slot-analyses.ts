@@ -1,7 +1,7 @@
 /** Analyses the selected slots of a replicated log, each as one decision. */
 import type { Analysis } from '../../../types/analysis.js';
-import type { Explanation, Explorations } from '../../../types/result.js';
-import { MAX_STEPS } from '../../../types/result.js';
+import type { Explanation, ImpactSearchBudget } from '../../../types/result.js';
+import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
 import type { DecisionOptions } from '../../../single-decree/decision.js';
 import { analyzeDecision } from '../../../single-decree/decision.js';
 import type { Visibility } from '../../../diagnosis/classify.js';
@@ -29,16 +29,16 @@ export function analyzeSlots(
   slots: readonly SlotTrace[],
   searchedSlots: ReadonlySet<number>,
   visibility: Visibility,
-  options: DecisionOptions & { readonly explorations: Explorations },
+  options: DecisionOptions & { readonly explorations: ImpactSearchBudget },
 ): SlotAnalyses {
   let explanation: Explanation | undefined;
-  const analyses = slots.map(({ slot, trace, unnamed, unexplained }) => {
+  const analyses = slots.map(({ slot, trace, implicitPromiseLines, unexplained }) => {
     const { outcome = 'found', steps = 0, hidden = [] } = explanation ?? {};
     const analysis = analyzeDecision(trace, {
       ...options,
       visibility: { ...visibility, slot },
       searches: searchedSlots.has(slot) && outcome === 'found',
-      maxSteps: (options.maxSteps ?? MAX_STEPS) - steps,
+      maxSteps: (options.maxSteps ?? MAX_EXPLANATION_STEPS) - steps,
       ...(unexplained !== undefined && { unexplained }),
     });
     // One counterexample settles the verdict.
@@ -51,7 +51,7 @@ export function analyzeSlots(
         hidden: [...new Set([...hidden, ...slotExplanation.hidden])],
         ...(slotExplanation.outcome !== 'found' && { slot }),
       };
-    return toSlotAnalysis(analysis, slot, unnamed);
+    return toSlotAnalysis(analysis, slot, implicitPromiseLines);
   });
   return { analyses, explanation };
 }
@@ -64,8 +64,8 @@ function toSlotAnalysis(
   const { findings, first, consequence, unresolved } = analysis;
   const slotFindings = new Map(
     findings
-      .filter(isOfSlot)
-      .map((finding) => [finding, placed(finding, slot, implicitPromiseLines)]),
+      .filter(isSlotFinding)
+      .map((finding) => [finding, withSlot(finding, slot, implicitPromiseLines)]),
   );
   return {
     ...analysis,
@@ -77,20 +77,20 @@ function toSlotAnalysis(
       finding: slotFindings.get(consequence.finding) ?? consequence.finding,
     },
     unresolved: unresolved
-      .filter(({ finding }) => isOfSlot(finding))
-      .map((entry) => ({ ...entry, finding: placed(entry.finding, slot, implicitPromiseLines) })),
+      .filter(({ finding }) => isSlotFinding(finding))
+      .map((entry) => ({ ...entry, finding: withSlot(entry.finding, slot, implicitPromiseLines) })),
   };
 }
 
 /** Returns false for the rules that are checked once for the whole trace rather than per slot. */
-export const isOfSlot = ({ rule }: Finding): boolean =>
+export const isSlotFinding = ({ rule }: Finding): boolean =>
   rule !== 'down-is-silent' && rule !== 'quorums-intersect';
 
 /**
  * Attaches the slot to a finding. If a multi-slot promise omits the slot's vote, the violated rule
  * is `promise-covers-slots`.
  */
-export const placed = (
+export const withSlot = (
   finding: Finding,
   slot: number,
   implicitPromiseLines: ReadonlySet<number>,

@@ -2,14 +2,14 @@
 import { LimitError } from '../../../../base/base.js';
 import type { TraceHeader } from '../../../../trace/wire/wire.js';
 import { keyOfValue } from '../slots/live-terms.js';
-import { CUT_HINT, LOG_LIMITS } from '../slots/limits.js';
+import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
 import type { SlotPages } from '../slots/slot-pages.js';
-import type { Shapes } from '../slots/slot-states.js';
+import type { SlotStateCache } from '../slots/slot-states.js';
 
 /** Bounds the scan of a gap in which slots may have no events. */
 const MAX_SCANNED_SLOTS = 100_000;
 
-export class LogValues {
+export class ProposedValues {
   /** The key of the no-op value, if the header names one. */
   readonly noop: string | undefined;
   private readonly proposed = new Set<string>();
@@ -27,7 +27,7 @@ export class LogValues {
    * Returns true if every slot in [from, to) decided a no-op or, unless `areVotesComplete`, may
    * have. Dropped slots and slots with unknown values are skipped.
    */
-  isNothing(
+  areNoOps(
     from: number,
     to: number,
     droppedUpTo: number,
@@ -48,11 +48,11 @@ export class LogValues {
   /** Records a client's proposal. Throws LimitError if there are too many. */
   propose(value: unknown): void {
     this.proposed.add(keyOfValue(value));
-    if (this.proposed.size > LOG_LIMITS.proposed)
+    if (this.proposed.size > LOG_LIMITS.proposedValues)
       throw new LimitError(
         'TOO_MANY_PROPOSED',
-        `more than ${LOG_LIMITS.proposed} different values proposed`,
-        `give "propose" the slot, or ${CUT_HINT}`,
+        `more than ${LOG_LIMITS.proposedValues} different values proposed`,
+        `give "propose" the slot, or ${SPLIT_TRACE_HINT}`,
       );
   }
 }
@@ -61,19 +61,19 @@ export class LogValues {
  * Yields the slots in which a leader proposed a value that no client did. Chosen and decided values
  * are skipped, because they were checked at that time.
  */
-export function* madeUpIn(
+export function* slotsWithUnproposedValues(
   pages: SlotPages,
-  stateCache: Shapes,
-  { wasProposed }: LogValues,
+  stateCache: SlotStateCache,
+  { wasProposed }: ProposedValues,
 ): Generator<number> {
   for (const slot of pages.slots()) {
     const stateId = pages.stateOf(slot);
     if (stateId <= 0) continue;
-    const { accepts, settled, proposed } = stateCache.of(stateId - 1).state;
+    const { accepts, chosenOrDecided, proposed } = stateCache.byId(stateId - 1).state;
     if (
       !accepts.every(
         ({ value }) =>
-          settled.includes(value) ||
+          chosenOrDecided.includes(value) ||
           proposed.includes(value) ||
           wasProposed(pages.valuesOf(slot)[value]!),
       )

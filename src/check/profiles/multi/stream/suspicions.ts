@@ -1,13 +1,13 @@
 /** The slots of a replicated log in which a rule may be violated. Their events are examined in a second pass. */
-import { isOfSafety, ruleNamed } from '../../../../../model/rules/rules.js';
+import { isSafetySeverity, ruleNamed } from '../../../../../model/rules/rules.js';
 import type { Ballot } from '../../../../../model/words.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { Configurations } from '../configurations/configurations.js';
 import { LOG_LIMITS } from '../slots/limits.js';
-import type { Step } from '../slots/slot-states.js';
+import type { SlotTransition } from '../slots/slot-states.js';
 
 /** A slot in which a rule may be violated, with the line and the rule. */
-export interface Suspicion {
+export interface CandidateViolation {
   readonly slot: number;
   readonly line: number;
   readonly rule: string;
@@ -38,18 +38,18 @@ const CONTRADICTION_RULES: ReadonlySet<string> = new Set([
   'configuration-of-slot',
 ]);
 
-type SuspectTransition = Pick<Step, 'suspects' | 'isCertain'> & Partial<Pick<Step, 'to'>>;
+type SuspectTransition = Pick<SlotTransition, 'suspectedRules' | 'isCertain'> & Partial<Pick<SlotTransition, 'nextState'>>;
 
-export class Suspicions {
+export class CandidateViolations {
   /** Each slot's first candidate for a safety rule, or else its first candidate. */
-  readonly bySlot = new Map<number, Suspicion>();
+  readonly bySlot = new Map<number, CandidateViolation>();
   /** Increases whenever a slot gets its first candidate or a further one for a safety rule. */
-  changes = 0;
-  private readonly histories = new Map<string, number>();
+  changeCount = 0;
+  private readonly historyIds = new Map<string, number>();
 
   constructor(
     private readonly configurations: Configurations,
-    private readonly spots: BlindSpots | undefined,
+    private readonly blindSpots: BlindSpots | undefined,
   ) {}
 
   /**
@@ -60,20 +60,20 @@ export class Suspicions {
   add(
     slot: number,
     line: number,
-    { suspects, isCertain, to }: SuspectTransition,
+    { suspectedRules, isCertain, nextState }: SuspectTransition,
     ballots: readonly Ballot[] = [],
   ): boolean {
-    const rule = suspects[0]!;
-    const isSerious = isOfSafety(ruleNamed(rule).severity);
+    const rule = suspectedRules[0]!;
+    const isSerious = isSafetySeverity(ruleNamed(rule).severity);
     const previous = this.bySlot.get(slot);
-    if (previous === undefined && this.bySlot.size >= LOG_LIMITS.suspicions && !isSerious)
+    if (previous === undefined && this.bySlot.size >= LOG_LIMITS.candidateViolations && !isSerious)
       return false;
     const mayBeUnresolved =
-      this.spots?.mayExist === true &&
-      !suspects.some((suspectedRule) => CONTRADICTION_RULES.has(suspectedRule));
+      this.blindSpots?.mayExist === true &&
+      !suspectedRules.some((suspectedRule) => CONTRADICTION_RULES.has(suspectedRule));
     const isViolation = isSerious && !mayBeUnresolved;
     const history = mayBeUnresolved
-      ? this.historyId(`${previous?.history} ${to?.id} ${suspects.join()} ${ballots.join()}`)
+      ? this.historyId(`${previous?.history} ${nextState?.id} ${suspectedRules.join()} ${ballots.join()}`)
       : 0;
     const replacesPrevious = previous === undefined || (isSerious && !previous.isSerious);
     const first = replacesPrevious
@@ -84,23 +84,23 @@ export class Suspicions {
       isViolation: isViolation || previous?.isViolation === true,
       history,
     });
-    if (replacesPrevious || isSerious) this.changes += 1;
+    if (replacesPrevious || isSerious) this.changeCount += 1;
     return isViolation;
   }
 
   private historyId(text: string): number {
-    if (!this.histories.has(text)) this.histories.set(text, this.histories.size + 1);
-    return this.histories.get(text)!;
+    if (!this.historyIds.has(text)) this.historyIds.set(text, this.historyIds.size + 1);
+    return this.historyIds.get(text)!;
   }
 
   /**
    * Marks candidates as uncertain if the slot's configuration became known only after they were
    * recorded.
    */
-  review(): void {
-    if (!this.configurations.isChanging) return;
+  reviewAfterReconfiguration(): void {
+    if (!this.configurations.hasReconfiguration) return;
     for (const [slot, candidate] of this.bySlot) {
-      if (candidate.isCertain && this.configurations.inForce(slot).order >= candidate.epochs)
+      if (candidate.isCertain && this.configurations.inForce(slot).arrivalIndex >= candidate.epochs)
         this.bySlot.set(slot, { ...candidate, isCertain: false });
     }
   }

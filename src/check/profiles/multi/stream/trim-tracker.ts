@@ -1,9 +1,9 @@
 /** Tracks how far each acceptor has trimmed its log. */
-export class Trims {
+export class TrimTracker {
   private readonly byNode = new Map<string, number>();
 
   /** For per-node logs: the highest slot that all acceptors have trimmed. */
-  goneUpTo = -1;
+  trimmedByAll = -1;
 
   constructor(private readonly acceptors: readonly string[]) {}
 
@@ -11,8 +11,8 @@ export class Trims {
    * Returns true if, in some valid order, the node's event comes after all acceptors have trimmed
    * the slot.
    */
-  isGone(at: string, slot: number): boolean {
-    return slot <= this.goneUpTo && slot <= (this.byNode.get(at) ?? -1);
+  isTrimmed(at: string, slot: number): boolean {
+    return slot <= this.trimmedByAll && slot <= (this.byNode.get(at) ?? -1);
   }
 
   /**

@@ -1,1 +1,0 @@
-export { isFast } from './profiles.js';

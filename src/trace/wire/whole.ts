@@ -1,1 +1,0 @@
-export { isWhole } from './profiles.js';
