@@ -90,8 +90,8 @@ if (!process.argv.includes('--install')) {
     '.ci/vitest.config.mjs',
     '--testTimeout',
     '300000',
-    'conformance/third-party.test.ts',
-    'conformance/whole-logs.test.ts',
+    'conformance/third-party.integration.test.ts',
+    'conformance/whole-logs.integration.test.ts',
   ];
   const { status } = spawnSync('npx', vitestArguments, {
     stdio: 'inherit',

@@ -1,32 +1,66 @@
+// A test file's name decides its suite, and `vitest --mode` selects the suite (see CONTRIBUTING.md).
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { bundled } from './bundled.mjs';
 
+const root = fileURLToPath(new URL('..', import.meta.url));
 const register = new URL('../src/cli/loader/register.mjs', import.meta.url).href;
 
-export default defineConfig({
-  test: {
-    root: fileURLToPath(new URL('..', import.meta.url)),
-    include: ['{model,src,conformance}/**/*.test.ts'],
-    globalSetup: fileURLToPath(new URL('bundle-tests.mjs', import.meta.url)),
-    setupFiles: [fileURLToPath(new URL('fast-check.mjs', import.meta.url))],
-    // For what hangs only: on a busy machine a test may take ten times as long as usual.
-    testTimeout: 180_000,
-    maxWorkers: '100%',
-    // Modules keep no state between tests: a worker loads each of them once.
-    isolate: false,
-    // Node loads them through our loader, which is quicker; only coverage needs to have them from vitest.
-    experimental: process.argv.includes('--coverage')
-      ? {}
-      : { viteModuleRunner: false, nodeLoader: false },
-    // Code under test starts worker threads, and these load TypeScript without vitest's help.
-    execArgv: ['--import', register],
-    // The starters ask there for the command.
-    env: { PAXCHECK: `"${process.execPath}" "${bundled('src/cli/main.js')}"` },
-    coverage: {
-      provider: 'v8',
-      include: ['{model,src,conformance}/**/*.ts'],
-      exclude: ['**/*.test.ts'],
+const testFiles = ['model', 'src', 'conformance'].flatMap((folder) =>
+  readdirSync(root + folder, { recursive: true })
+    .map((name) => `${folder}/${name.replaceAll('\\', '/')}`)
+    .filter((file) => file.endsWith('.test.ts') && !file.includes('/node_modules/')),
+);
+
+const isIntegrationTest = (file) => file.endsWith('.integration.test.ts');
+const isSlowTest = (file) => file.endsWith('.slow.test.ts');
+const isUnitTest = (file) => !isIntegrationTest(file) && !isSlowTest(file);
+
+/** A unit test that reads PAXCHECK_SLOW runs a sample of its cases in `npm test`. */
+const isSampled = (file) =>
+  isUnitTest(file) && readFileSync(root + file, 'utf8').includes('PAXCHECK_SLOW');
+
+/** The suites by Vitest mode. `size` is the value of PAXCHECK_SLOW; `test` is the default mode. */
+const SUITES = {
+  test: { includes: isUnitTest },
+  integration: { includes: isIntegrationTest, size: '1' },
+  slow: { includes: (file) => isSlowTest(file) || isSampled(file), size: '1' },
+  exhaustive: { includes: () => true, size: 'all' },
+};
+
+export default defineConfig(({ mode }) => {
+  const { includes, size } = SUITES[mode];
+  const isUnitSuite = size === undefined;
+  return {
+    test: {
+      root,
+      include: testFiles.filter(includes),
+      // Unit tests start no programs, so they do not wait for the bundle.
+      globalSetup: isUnitSuite ? [] : [`${root}.ci/bundle-tests.mjs`],
+      setupFiles: [`${root}.ci/fast-check.mjs`],
+      // The timeouts only catch hangs: on a busy machine a test can take ten times as long.
+      testTimeout: isUnitSuite ? 180_000 : 600_000,
+      hookTimeout: 180_000,
+      maxWorkers: '100%',
+      // Modules keep no state between tests, so each worker loads them only once.
+      isolate: false,
+      // Our loader is faster than Vitest's module runner, which only coverage needs.
+      experimental: process.argv.includes('--coverage')
+        ? {}
+        : { viteModuleRunner: false, nodeLoader: false },
+      // Worker threads started by the code under test load TypeScript without Vitest.
+      execArgv: ['--import', register],
+      env: {
+        // The starters read the paxcheck command from this variable.
+        PAXCHECK: `"${process.execPath}" "${bundled('src/cli/main.js')}"`,
+        ...(!isUnitSuite && { PAXCHECK_SLOW: size }),
+      },
+      coverage: {
+        provider: 'v8',
+        include: ['{model,src,conformance}/**/*.ts'],
+        exclude: ['**/*.test.ts'],
+      },
     },
-  },
+  };
 });

@@ -13,7 +13,7 @@ import {
   restartRemembers,
   voteMonotone,
 } from './rules/acceptor-rules.js';
-import type { Request } from './words.js';
+import type { Request } from './types.js';
 
 const stateOf = (promised: number, vote: AcceptorState['vote'] = null): AcceptorState => ({
   promised,

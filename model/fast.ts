@@ -26,8 +26,8 @@ import {
 } from './quorum.js';
 import type { Synod } from './synod.js';
 import { fastAnyValue, synod } from './synod.js';
-import type { Ballot, Names, Value, Vote } from './words.js';
-import { NO_BALLOT, PLAIN_NAMES } from './words.js';
+import type { Ballot, Names, Value, Vote } from './types.js';
+import { NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /**
  * Creates a Fast Paxos acceptor. With `votesAgain` (mutant F3), it may vote more than once in a

@@ -2,8 +2,8 @@
  * A guard is a conjunction of named conditions, so a false guard can report which condition failed.
  * Every protocol rule is defined once, as a guard in `model/`.
  */
-import type { Names } from './words.js';
-import { PLAIN_NAMES } from './words.js';
+import type { Names } from './types.js';
+import { PLAIN_NAMES } from './types.js';
 
 /**
  * One condition of a guard: its formula as in the paper, its truth value, and (`numbers`) the

@@ -11,7 +11,7 @@ import {
   addReply,
   votedFor,
 } from './history.js';
-import type { Reply } from './words.js';
+import type { Reply } from './types.js';
 
 const ballots = fc.integer({ min: 1, max: 4 });
 const votes = fc.record({ ballot: ballots, value: fc.nat({ max: 2 }) });

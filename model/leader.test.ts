@@ -14,7 +14,7 @@ import {
   someQuorumAdopts,
 } from './leader.js';
 import { flexible, grid, majorities, setOf } from './quorum.js';
-import type { PromiseMessage, Vote } from './words.js';
+import type { PromiseMessage, Vote } from './types.js';
 
 const [x, y] = [0, 1];
 const promise = (ballot: number, vote: Vote | null = null): PromiseMessage => ({

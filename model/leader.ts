@@ -2,14 +2,14 @@
  * The leader of a ballot (the "proposer" of the paper). It has no state beyond the messages sent,
  * so it is defined by a guard that says when it may send accept(b, v).
  */
-import type { AdoptionCase } from './foundation.js';
+import type { AdoptionCase } from './justification.js';
 import type { Guard } from './guard.js';
 import { allows } from './guard.js';
 import type { History } from './history.js';
 import type { AcceptorSet, Quorums } from './quorum.js';
 import { includesQuorum, membersOf, quorumsIn, setOf } from './quorum.js';
-import type { Ballot, Names, PromiseMessage, Slots, Value, Vote } from './words.js';
-import { NO_BALLOT, showVote } from './words.js';
+import type { Ballot, Names, PromiseMessage, Slots, Value, Vote } from './types.js';
+import { NO_BALLOT, showVote } from './types.js';
 
 /** What a leader knows when it is about to send accept(ballot, value). */
 export interface ProposalContext {

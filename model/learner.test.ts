@@ -6,7 +6,7 @@ import type { MessageHistory } from './learner.js';
 import { chosenValues, chosenVotes, referenceLearner, votersOf, votesCast } from './learner.js';
 import type { Quorums } from './quorum.js';
 import { flexible, majorities } from './quorum.js';
-import type { Vote } from './words.js';
+import type { Vote } from './types.js';
 
 const [x, y] = [0, 1];
 const voteIn = (ballot: number, value: number): Vote => ({ ballot, value });

@@ -6,7 +6,7 @@ import type { History } from './history.js';
 import { votedFor } from './history.js';
 import type { AcceptorSet, ObservedVotes, Quorums } from './quorum.js';
 import { includesQuorum, quorumsIn } from './quorum.js';
-import type { Value, Vote } from './words.js';
+import type { Value, Vote } from './types.js';
 
 /** All proposals and acceptor replies sent so far, with the quorums needed to interpret them. */
 export interface MessageHistory {

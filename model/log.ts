@@ -14,8 +14,8 @@ import { allows } from './guard.js';
 import { slotOf, valuesInSlot } from './slots.js';
 import type { Synod } from './synod.js';
 import { synod } from './synod.js';
-import type { Ballot, Names, Slots, Value, Vote } from './words.js';
-import { NO_BALLOT, PLAIN_NAMES } from './words.js';
+import type { Ballot, Names, Slots, Value, Vote } from './types.js';
+import { NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /** The acceptor's highest vote in each slot. */
 export type VotesInSlots = readonly (Vote | null)[];

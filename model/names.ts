@@ -4,8 +4,8 @@ import { logNames } from './log.js';
 import type { ModelProfileId } from './profiles.js';
 import { REGISTER_NAMES } from './register.js';
 import type { Synod } from './synod.js';
-import type { Names, Slots } from './words.js';
-import { PLAIN_NAMES } from './words.js';
+import type { Names, Slots } from './types.js';
+import { PLAIN_NAMES } from './types.js';
 
 const NAMES_BY_PROFILE: Readonly<Record<ModelProfileId, (layout: Slots) => Names>> = {
   synod: () => PLAIN_NAMES,

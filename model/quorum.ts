@@ -3,7 +3,7 @@
  * quorum (votes). Majorities are the usual choice but not the only one (Howard, Malkhi and
  * Spiegelman, "Flexible Paxos", 2016).
  */
-import type { AcceptorIndex, Ballot, Value, Vote } from './words.js';
+import type { AcceptorIndex, Ballot, Value, Vote } from './types.js';
 
 /** A set of acceptors: bit a is set if acceptor a is in it. */
 export type AcceptorSet = number;

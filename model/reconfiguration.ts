@@ -18,8 +18,8 @@ import type { AcceptorSet, ObservedVotes, Quorums } from './quorum.js';
 import { includesQuorum, membersOf, setsOfSize, sizeOf } from './quorum.js';
 import { promisesIn, slotOf, slotsOf, valuesInSlot } from './slots.js';
 import type { Synod } from './synod.js';
-import type { PromiseMessage, Slots, Value } from './words.js';
-import { NO_BALLOT, PLAIN_NAMES } from './words.js';
+import type { PromiseMessage, Slots, Value } from './types.js';
+import { NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /** The initial members, and the members after a reconfiguration is chosen. */
 export interface Members {

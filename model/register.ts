@@ -19,8 +19,8 @@ import type { Learner } from './learner.js';
 import { chosenVotes, distinct } from './learner.js';
 import type { Synod } from './synod.js';
 import { synod } from './synod.js';
-import type { Ballot, Names, Vote } from './words.js';
-import { NO_BALLOT, PLAIN_NAMES } from './words.js';
+import type { Ballot, Names, Vote } from './types.js';
+import { NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /**
  * P2c for registers: the new value derives from the highest reported vote, or from the initial

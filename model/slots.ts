@@ -5,8 +5,8 @@
  */
 import type { History } from './history.js';
 import type { ProposalContext } from './leader.js';
-import type { Names, PromiseMessage, Reply, Slots, Value, Vote } from './words.js';
-import { compareReplies } from './words.js';
+import type { Names, PromiseMessage, Reply, Slots, Value, Vote } from './types.js';
+import { compareReplies } from './types.js';
 
 export const valuesInSlot = ({ values, slots = 1 }: Slots): number => values / slots;
 /** Returns the 0-based slot of a value. */

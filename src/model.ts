@@ -28,6 +28,6 @@ export * from '../model/rules/cluster-rules.js';
 export * from '../model/rules/rules.js';
 export * from '../model/slots.js';
 export * from '../model/synod.js';
-export * from '../model/words.js';
+export * from '../model/types.js';
 export { wholeCluster } from '../model/whole-log/cluster.js';
 export type { WholeAction, WholeBounds, WholeState } from '../model/whole-log/cluster.js';

@@ -6,7 +6,7 @@ import type { History } from '../../model/history.js';
 import type { Leader } from '../../model/leader.js';
 import type { MessageHistory } from '../../model/learner.js';
 import type { Quorums } from '../../model/quorum.js';
-import type { Ballot, Reply, Value, Vote } from '../../model/words.js';
+import type { Ballot, Reply, Value, Vote } from '../../model/types.js';
 import type {
   BallotToken,
   DriveAnnouncement,

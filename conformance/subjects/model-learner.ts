@@ -4,7 +4,7 @@
  */
 import type { History } from '../../model/history.js';
 import type { Learner, MessageHistory } from '../../model/learner.js';
-import type { Value, Vote } from '../../model/words.js';
+import type { Value, Vote } from '../../model/types.js';
 import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
 import { EMPTY_HISTORY, addReply } from '../../model/history.js';
 import { referenceLearner } from '../../model/learner.js';

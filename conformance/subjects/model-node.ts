@@ -8,7 +8,7 @@ import type { Leader } from '../../model/leader.js';
 import type { Learner, MessageHistory } from '../../model/learner.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
 import type { Quorums } from '../../model/quorum.js';
-import type { Ballot, Reply, Value, Vote } from '../../model/words.js';
+import type { Ballot, Reply, Value, Vote } from '../../model/types.js';
 import type { InitCommand } from '../../src/trace/wire/wire.js';
 import { referenceAcceptor } from '../../model/acceptor.js';
 import { EMPTY_HISTORY, addReply } from '../../model/history.js';

@@ -2,7 +2,7 @@
  * Acceptors that are wrong in only one rare situation, which a superficial test suite would miss.
  */
 import type { AcceptorMachine, AcceptorState } from '../../model/acceptor.js';
-import type { Vote } from '../../model/words.js';
+import type { Vote } from '../../model/types.js';
 import type { DriveReply, DriveRequest } from '../../src/trace/wire/wire.js';
 import { referenceAcceptor } from '../../model/acceptor.js';
 import type { AcceptorModule } from '../../src/drive/module/module.js';

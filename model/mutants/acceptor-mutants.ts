@@ -14,8 +14,8 @@ import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';
 import type { Mutant } from './mutant.js';
 import { acceptorWith, isOwnBallot } from './mutant.js';
-import type { Ballot, Vote } from '../words.js';
-import { NO_BALLOT } from '../words.js';
+import type { Ballot, Vote } from '../types.js';
+import { NO_BALLOT } from '../types.js';
 
 const lastVoteBallot = (state: AcceptorState): Ballot => state.vote?.ballot ?? NO_BALLOT;
 

@@ -15,7 +15,7 @@ import type { Learner, MessageHistory } from '../learner.js';
 import { chosenValues, chosenVotes, distinct, votesCast } from '../learner.js';
 import type { Mutant } from './mutant.js';
 import { flexible, includesQuorum, setOf } from '../quorum.js';
-import type { Ballot, PromiseMessage, Value } from '../words.js';
+import type { Ballot, PromiseMessage, Value } from '../types.js';
 
 const leaderMutant = (
   id: string,

@@ -13,8 +13,8 @@ import { log, logAcceptor, trimmingAcceptor } from '../log.js';
 import { includesQuorum, setOf } from '../quorum.js';
 import { slotOf, valuesInSlot } from '../slots.js';
 import type { Synod } from '../synod.js';
-import type { PromiseMessage, Slots, Vote } from '../words.js';
-import { NO_BALLOT } from '../words.js';
+import type { PromiseMessage, Slots, Vote } from '../types.js';
+import { NO_BALLOT } from '../types.js';
 import type { Mutant } from './mutant.js';
 
 export interface LogMutant extends Mutant {

@@ -7,7 +7,7 @@ import { acceptorMachine, referenceParts } from '../acceptor.js';
 import type { Leader } from '../leader.js';
 import type { Learner } from '../learner.js';
 import type { Quorums } from '../quorum.js';
-import type { Ballot } from '../words.js';
+import type { Ballot } from '../types.js';
 import type { Synod } from '../synod.js';
 import { synod } from '../synod.js';
 

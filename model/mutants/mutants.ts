@@ -14,7 +14,7 @@ import {
   LOWEST_BALLOT_WITHOUT_PHASE1,
   QUORUM_MUTANTS,
 } from './leader-mutants.js';
-import { NO_BALLOT } from '../words.js';
+import { NO_BALLOT } from '../types.js';
 
 const highestBallotOf = ({ promised, vote }: AcceptorState): number =>
   Math.max(promised, vote?.ballot ?? NO_BALLOT);

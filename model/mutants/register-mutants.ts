@@ -18,8 +18,8 @@ import {
   registerLearner,
 } from '../register.js';
 import type { Synod } from '../synod.js';
-import type { Ballot } from '../words.js';
-import { NO_BALLOT } from '../words.js';
+import type { Ballot } from '../types.js';
+import { NO_BALLOT } from '../types.js';
 import type { Mutant } from './mutant.js';
 import { acceptorWith, synodWith } from './mutant.js';
 import { MUTANTS } from './mutants.js';

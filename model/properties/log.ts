@@ -3,8 +3,8 @@ import { referenceLearner } from '../learner.js';
 import { historyIn, namesIn, repliesIn, slotOf, slotsOf, valuesInSlot, votesIn } from '../slots.js';
 import type { Cluster, Synod, Transition } from '../synod.js';
 import { messageHistoryOf } from '../synod.js';
-import type { Slots } from '../words.js';
-import { PLAIN_NAMES } from '../words.js';
+import type { Slots } from '../types.js';
+import { PLAIN_NAMES } from '../types.js';
 import type { Property, StateInvariant, StepInvariant } from './properties.js';
 
 const acceptorsInSlot = (

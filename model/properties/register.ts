@@ -5,15 +5,15 @@
  * one and fail earlier.
  */
 import { cannotVoteAt } from '../history.js';
-import { SET } from '../bit.js';
+import { SET } from '../bit-register.js';
 import type { MessageHistory } from '../learner.js';
 import { chosenVotes, distinct } from '../learner.js';
 import { includesQuorum, setOf } from '../quorum.js';
 import { lineageOf } from '../register.js';
 import type { Cluster, Synod } from '../synod.js';
 import { messageHistoryOf } from '../synod.js';
-import type { Ballot, Names, Vote } from '../words.js';
-import { NO_BALLOT, PLAIN_NAMES } from '../words.js';
+import type { Ballot, Names, Vote } from '../types.js';
+import { NO_BALLOT, PLAIN_NAMES } from '../types.js';
 import type { StateInvariant } from './properties.js';
 
 const chosenBallots = (messages: MessageHistory): Ballot[] =>

@@ -7,7 +7,7 @@ import type { Guard } from '../guard.js';
 import { allows } from '../guard.js';
 import type { PropertyDescription } from '../properties/properties.js';
 import type { Protocol } from '../protocol.js';
-import type { Names, Value } from '../words.js';
+import type { Names, Value } from '../types.js';
 
 /** The state of Consensus: the chosen values, ascending and without duplicates. */
 export interface Consensus {

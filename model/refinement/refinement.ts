@@ -12,8 +12,8 @@ import { maxBal } from '../history.js';
 import type { Cluster, Synod } from '../synod.js';
 import type { Voting, VotingAction, VotingState } from './voting.js';
 import { chosenByVotes, guardedVoting } from './voting.js';
-import type { AcceptorIndex, Vote } from '../words.js';
-import { sameVote } from '../words.js';
+import type { AcceptorIndex, Vote } from '../types.js';
+import { sameVote } from '../types.js';
 
 /**
  * The image of a step under a refinement mapping. For an impossible step, `why` lists the false

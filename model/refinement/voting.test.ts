@@ -19,7 +19,7 @@ import {
   VOTING_INVARIANTS,
   votingSuccessors,
 } from './voting.js';
-import type { Vote } from '../words.js';
+import type { Vote } from '../types.js';
 
 const [x, y] = [0, 1];
 const votingOf = (acceptors: number, ballots: number, values: number): Voting => ({

@@ -10,8 +10,8 @@ import type { PropertyDescription } from '../properties/properties.js';
 import type { Protocol } from '../protocol.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
 import { includesQuorum, membersOf, setOf } from '../quorum.js';
-import type { AcceptorIndex, Ballot, Names, Value, Vote } from '../words.js';
-import { NO_BALLOT, sameVote, showVote } from '../words.js';
+import type { AcceptorIndex, Ballot, Names, Value, Vote } from '../types.js';
+import { NO_BALLOT, sameVote, showVote } from '../types.js';
 
 export interface Voting {
   readonly ballots: number;

@@ -7,8 +7,8 @@
 import type { Guard } from '../guard.js';
 import type { History } from '../history.js';
 import { hasVote, highestPromise, highestVote, highestVoteBelow } from '../history.js';
-import type { Names, PromiseMessage, Value, Vote } from '../words.js';
-import { NO_BALLOT, sameVote, showVote } from '../words.js';
+import type { Names, PromiseMessage, Value, Vote } from '../types.js';
+import { NO_BALLOT, sameVote, showVote } from '../types.js';
 
 /** A vote and the acceptor's history before it. */
 export interface VoteContext {

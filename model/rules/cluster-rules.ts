@@ -7,7 +7,7 @@ import type { Tally } from '../learner.js';
 import { distinct } from '../learner.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
 import { disjointQuorums, includesQuorum, membersOf, quorumsIn } from '../quorum.js';
-import type { Ballot, Names, Value } from '../words.js';
+import type { Ballot, Names, Value } from '../types.js';
 
 /** A ballot belongs to the node that opened it first. Nodes are identified by arbitrary names. */
 export const ballotOwned: Guard<{

@@ -4,7 +4,7 @@ import type { Guard } from '../guard.js';
 import { distinct } from '../learner.js';
 import type { AcceptorSet } from '../quorum.js';
 import { membersOf } from '../quorum.js';
-import type { Names, Value } from '../words.js';
+import type { Names, Value } from '../types.js';
 
 /** A state machine applies only what is chosen in its slot. */
 export const appliedIsDecided: Guard<{

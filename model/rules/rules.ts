@@ -4,7 +4,7 @@
  * cluster-rules.ts, log-rules.ts and unlogged-step-rules.ts.
  */
 import { isFinished } from '../draft.js';
-import { WHOLE_LOG_RULES } from './whole-rules.js';
+import { WHOLE_LOG_RULES } from './whole-log-rules.js';
 
 /**
  * The consequence of violating a rule.

@@ -5,10 +5,10 @@
 import type { Protocol, ProtocolStep } from '../protocol.js';
 import type { AcceptorSet, Quorums } from '../quorum.js';
 import { includesQuorum, majorities, membersOf, setOf, setsOfSize } from '../quorum.js';
-import type { Ballot } from '../words.js';
-import { NO_BALLOT } from '../words.js';
-import type { LogEnd, Stamp, WholeLog } from './whole.js';
-import { arePrefixRelated, logPrefix, isLogPrefixOf, compareEnds, EMPTY_LOG, endOf, commonPrefixLength } from './whole.js';
+import type { Ballot } from '../types.js';
+import { NO_BALLOT } from '../types.js';
+import type { LogEnd, Stamp, WholeLog } from './whole-log.js';
+import { arePrefixRelated, logPrefix, isLogPrefixOf, compareEnds, EMPTY_LOG, endOf, commonPrefixLength } from './whole-log.js';
 
 export interface WholeLogAcceptor {
   readonly promised: Ballot;

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { storedCorpus } from '../corpus/stored-node.js';
+import { storedCorpus } from '../corpus/testing/stored-node.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import { check } from './testing/harness.js';
@@ -11,7 +11,7 @@ import type { Finding } from './rules/finding.js';
 const corpus = storedCorpus()
   .map(([{ id }, trace]) => [id, trace] as const)
   .filter(([, { header }]) => header.order === 'total');
-/** The fast mode checks a sample of the corpus. check.test.ts checks every trace in full. */
+/** The fast mode checks a sample of the corpus. check.slow.test.ts checks every trace in full. */
 const IS_SLOW_RUN = process.env.PAXCHECK_SLOW !== undefined;
 const sampledTraces = corpus.filter(
   ([id], at) => IS_SLOW_RUN || (at % 5 === 0 && id !== 'mutant-F1'),

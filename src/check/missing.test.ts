@@ -1,6 +1,6 @@
 import { createReadStream, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { describeCheck } from '../report/check/check.js';
+import { describeCheck } from '../report/check/check-report.js';
 import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { storedCorpus, traceIn } from '../corpus/stored-node.js';
+import { storedCorpus, traceIn } from '../corpus/testing/stored-node.js';
 import { writeTrace } from '../trace/write.js';
 import { check, checkWithBlindSpots } from './testing/harness.js';
 import { compileTrace } from './rules/compile.js';

@@ -3,17 +3,17 @@
  * the same line.
  */
 import { severityRankOf } from '../../model/rules/rules.js';
-import { minimizeList } from '../base/minimal.js';
+import { minimizeList } from '../base/minimize.js';
 import type { SourcePosition } from '../trace/parse/errors.js';
 import type { Trace, TracedEvent } from '../trace/trace.js';
 import { positionInTrace } from '../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import { compileTrace } from './rules/compile.js';
 import { insufficientQuorumLines } from './diagnosis/contradiction.js';
-import { inferOmittedFields } from './single-decree/whole.js';
+import { inferOmittedFields } from './single-decree/infer-fields.js';
 import { isContradiction } from './single-decree/hidden-events.js';
 import type { Finding } from './rules/finding.js';
-import { projectOntoSlot } from './profiles/multi/slots/slots.js';
+import { projectOntoSlot } from './profiles/multi/slots/projection.js';
 import type { CheckResult } from './types/result.js';
 import { MAX_EXPLANATION_STEPS } from './types/result.js';
 import { checkTrace } from './pipeline.js';

@@ -3,11 +3,11 @@
  * display.
  */
 import { Command, Option } from '@commander-js/extra-typings';
-import { inferOmittedFields } from '../check/single-decree/whole.js';
+import { inferOmittedFields } from '../check/single-decree/infer-fields.js';
 import { isMultiPaxos } from '../trace/wire/profiles.js';
 import { mergeIntoTotalOrder } from '../check/run-in-order.js';
 import { parseJsonDocument, readDocumentText } from '../convert/document.js';
-import { fromTlcConsole, isTlcConsoleOutput } from '../convert/from-console.js';
+import { fromTlcConsole, isTlcConsoleOutput } from '../convert/from-tlc-console.js';
 import { fromItf, isItf } from '../convert/from-itf.js';
 import type { ImportOptions } from '../convert/from-states.js';
 import { fromTlc } from '../convert/from-tlc.js';
@@ -23,9 +23,9 @@ import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
 import { isFastPaxos } from '../trace/wire/profiles.js';
 import { traceLines } from '../trace/write.js';
-import { parseClusterOptions } from './convert-given.js';
+import { parseClusterOptions } from './convert-options.js';
 import { saveTraceSpec } from './convert-spec.js';
-import { openInputFiles } from './terminal/given.js';
+import { openInputFiles } from './terminal/input-files.js';
 import { integerParser } from './terminal/options.js';
 import { printChunks } from './terminal/print.js';
 import { inChunks, savePieces } from './terminal/save-text.js';

@@ -6,7 +6,7 @@ import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../base/base.js';
-import { builtInMap, builtInMapText as knownMapText, builtInMapNames } from '../map/known-maps.js';
+import { builtInMap, builtInMapText as knownMapText, builtInMapNames } from '../map/built-in-maps.js';
 import { mapLogs } from '../map/map.js';
 import type { LogMap } from '../map/map-file.js';
 import { distinguishingNames } from '../map/file-names.js';
@@ -16,7 +16,7 @@ import { guessRecordStart, guessFieldRoles, guessInputFormat } from '../map/prop
 import type { LogRecord } from '../map/records.js';
 import { readRecords } from '../map/records.js';
 import { TraceError } from '../trace/parse/errors.js';
-import { didYouMean } from '../trace/parse/nearest.js';
+import { didYouMean } from '../trace/parse/spelling.js';
 import { toPrintable } from '../trace/parse/show.js';
 import { loadMap, openLogFiles } from './check/mapped.js';
 import { EXIT } from './terminal/exit-code.js';

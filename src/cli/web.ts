@@ -1,7 +1,7 @@
 /** `paxcheck web`: serves the teaching page on the loopback interface. */
 import { Command } from '@commander-js/extra-typings';
 import { integerParser } from './terminal/options.js';
-import { findBuiltPage, loadPageHtml, serveUntilInterrupted } from './terminal/stage.js';
+import { findBuiltPage, loadPageHtml, serveUntilInterrupted } from './terminal/browser.js';
 import { MAX_TRACE_BYTES, loadExtractedTrace } from './terminal/web-server.js';
 
 const EXAMPLES = `

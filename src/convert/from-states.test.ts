@@ -4,7 +4,7 @@ import { check } from '../check/testing/harness.js';
 import { TraceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import { readDocument } from './document.js';
-import { fromTlcConsole, isTlcConsoleOutput } from './from-console.js';
+import { fromTlcConsole, isTlcConsoleOutput } from './from-tlc-console.js';
 import { fromItf } from './from-itf.js';
 import type { ImportOptions } from './from-states.js';
 import { fromTlc } from './from-tlc.js';

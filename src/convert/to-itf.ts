@@ -5,8 +5,8 @@
  */
 import type { AcceptorState } from '../../model/acceptor.js';
 import type { Acceptor } from '../../model/synod.js';
-import type { PromiseMessage, Vote } from '../../model/words.js';
-import { NO_BALLOT } from '../../model/words.js';
+import type { PromiseMessage, Vote } from '../../model/types.js';
+import { NO_BALLOT } from '../../model/types.js';
 import type { CompiledTrace } from '../check/rules/compile.js';
 import { compileTrace } from '../check/rules/compile.js';
 import type { TraceError } from '../trace/parse/errors.js';

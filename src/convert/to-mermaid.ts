@@ -5,7 +5,7 @@
 import { compileTrace } from '../check/rules/compile.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
-import { findCauses } from './causes-log.js';
+import { findCauses } from './causes-by-slot.js';
 import { formatEventLabel, assignSafeNames } from './convert.js';
 
 // No Mermaid keyword consists of letters followed by digits.

@@ -1,7 +1,7 @@
 /** Exports a trace as a ShiViz log, in which each event has a vector clock. */
 import { compileTrace } from '../check/rules/compile.js';
 import type { Trace } from '../trace/trace.js';
-import { findCauses } from './causes-log.js';
+import { findCauses } from './causes-by-slot.js';
 import { formatEventLabel, assignSafeNames } from './convert.js';
 
 /**

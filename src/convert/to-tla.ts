@@ -3,11 +3,11 @@
  * same fields. Ballots are ranks from 1 and values are numbers from 1; 0 means none and -1 means
  * not logged.
  */
-import type { Vote } from '../../model/words.js';
-import { NO_BALLOT } from '../../model/words.js';
+import type { Vote } from '../../model/types.js';
+import { NO_BALLOT } from '../../model/types.js';
 import type { CompiledTrace } from '../check/rules/compile.js';
 import { compileTrace } from '../check/rules/compile.js';
-import { highestVoteAmong, isNoBallot, translateVotes } from '../check/rules/terms.js';
+import { highestVoteAmong, isNoBallot, translateVotes } from '../check/rules/symbol-table.js';
 import type { Trace } from '../trace/trace.js';
 import type { TraceEvent } from '../trace/wire/wire.js';
 import type { ConvertedEventFields } from './convert.js';

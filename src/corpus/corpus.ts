@@ -1,10 +1,10 @@
 /**
- * The entry type of the trace corpus, which is generated deterministically into traces/. Each entry
+ * The entry type of the trace corpus, which is generated deterministically into traces Each entry
  * has a trace, an expected result, and a reason that must not rely on our own checker's output.
  *
  * The rule examples are handwritten (rule-entries.ts). The mutant counterexamples
  * (mutant-entries.ts) and the correct runs (coverage-entries.ts) come from the model.
- * stored-node.ts reads the committed files.
+ * testing/stored-node.ts reads the committed files.
  */
 import type { Verdict } from '../../model/rules/rules.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';

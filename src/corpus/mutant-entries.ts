@@ -15,7 +15,7 @@ import type { Cluster, Synod, Transition } from '../../model/synod.js';
 import { blockers, messageHistoryOf, synod } from '../../model/synod.js';
 import { explore } from '../engine/engine.js';
 import type { Run } from '../engine/counterexample/run.js';
-import { mainViolationOf } from '../report/explore/explore.js';
+import { mainViolationOf } from '../report/explore/explore-report.js';
 import { traceOfRun } from '../trace/from-run.js';
 import type { CorpusEntry } from './corpus.js';
 

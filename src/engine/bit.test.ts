@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bitRegister } from '../../model/bit.js';
+import { bitRegister } from '../../model/bit-register.js';
 import { synodWith } from '../../model/mutants/mutant.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
 import {
@@ -10,7 +10,7 @@ import {
 import { propertiesOf } from '../../model/properties/invariants.js';
 import type { Synod } from '../../model/synod.js';
 import { explore } from './engine.js';
-import { explore as exploreReference } from './toy.js';
+import { explore as exploreReference } from './reference-explorer.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const acceptorMutants = REGISTER_MUTANTS.filter(

@@ -20,7 +20,7 @@ import { safetyPropertyNames, propertiesOf } from '../../model/properties/invari
 import { namesOf } from '../../model/names.js';
 import type { Cluster, Synod } from '../../model/synod.js';
 import type { Verdict } from '../../model/rules/rules.js';
-import type { Names } from '../../model/words.js';
+import type { Names } from '../../model/types.js';
 import type {
   ActionCounts,
   StrategyOutcome,
@@ -33,20 +33,20 @@ import type {
   SearchResult,
 } from './bfs/search.js';
 import { Search, sumArrays, isOutOfMemory, runToCompletion } from './bfs/search.js';
-import { planSweepLayout } from './sweep/sheets.js';
-import type { SweepLayout } from './sweep/sheets.js';
+import { planSweepLayout } from './sweep/sweep-layout.js';
+import type { SweepLayout } from './sweep/sweep-layout.js';
 import { Sweep } from './sweep/sweep.js';
 import type { Run } from './counterexample/run.js';
 import { replayActions, buildCounterexample } from './counterexample/run.js';
 import type { AppliedReductions } from './space/reduce.js';
 import { IRREDUCIBLE_PROPERTIES } from './space/reduce.js';
-import { adaptToProtocol, propertiesToCheck, soundSymmetryFor, withBuiltInProperties } from './invariants/asked.js';
+import { adaptToProtocol, propertiesToCheck, soundSymmetryFor, withBuiltInProperties } from './invariants/selection.js';
 import { buildStateSpace } from './space/space.js';
 import type { StateSpace } from './space/space.js';
 import type { Symmetry } from './space/symmetry.js';
-import { reorderForReading } from './counterexample/tidy.js';
+import { reorderForReading } from './counterexample/reorder.js';
 import { shortenCounterexample } from './counterexample/shorten.js';
-import type { LevelFilter } from './bfs/levels.js';
+import type { LevelFilter } from './bfs/level-queue.js';
 
 export interface ExploreOptions extends SearchLimits {
   /**

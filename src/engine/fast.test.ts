@@ -16,7 +16,7 @@ import type { Synod } from '../../model/synod.js';
 import { messageHistoryOf } from '../../model/synod.js';
 import { explore } from './engine.js';
 import { walk } from './random-walk.js';
-import { explore as exploreReference } from './toy.js';
+import { explore as exploreReference } from './reference-explorer.js';
 
 const counterexampleLengths = (protocol: Synod): Map<string, number> =>
   new Map(

@@ -10,7 +10,7 @@ import { check, readTraces, traceOfRun, writeTrace } from '../index.js';
 import type { RunLike } from '../trace/from-run.js';
 import { explore } from './engine.js';
 import { walk } from './random-walk.js';
-import { explore as exploreReference } from './toy.js';
+import { explore as exploreReference } from './reference-explorer.js';
 
 const findMutant = (id: string) => LOG_MUTANTS.find((candidate) => candidate.id === id)!;
 const counterexampleLengths = (protocol: Synod): Map<string, number> =>

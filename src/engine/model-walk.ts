@@ -8,7 +8,7 @@ import type { Action, Cluster, Synod, Transition } from '../../model/synod.js';
 import { actionsOf, initialCluster, isEnabled, take } from '../../model/synod.js';
 import type { RandomNumbers } from '../base/random.js';
 import { randomBelow, randomNumbers } from '../base/random.js';
-import type { WalkOptions, RawWalkResult } from './walked.js';
+import type { WalkOptions, RawWalkResult } from './walk-types.js';
 
 /** The default cap on counted states. It is low because states are stored as JSON strings here. */
 const MAX_DISTINCT_STATES = 50_000;

@@ -5,7 +5,7 @@
  */
 import type { ProtocolProperty, Protocol, ProtocolStep } from '../../model/protocol.js';
 import type { Verdict } from '../../model/rules/rules.js';
-import { assertSymmetries, assertPlainData, createSymmetryKey } from './protocol-names.js';
+import { assertSymmetries, assertPlainData, createSymmetryKey } from './protocol-symmetry.js';
 
 export interface ProtocolRun<S, A> {
   readonly start: S;

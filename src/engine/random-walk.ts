@@ -1,13 +1,13 @@
 /**
  * Seeded random walks, for bounds too large to explore exhaustively. They use the same tables and
  * property checks as the search. Each violation is replayed and shortened in the model (see
- * random-walk.test.ts). Random walks can find violations but never prove their absence.
+ * random-walk.slow.test.ts). Random walks can find violations but never prove their absence.
  */
 import { safetyPropertyNames, propertiesOf } from '../../model/properties/invariants.js';
 import type { Property, StepInvariant } from '../../model/properties/properties.js';
 import type { Action, Synod } from '../../model/synod.js';
 import { initialCluster } from '../../model/synod.js';
-import { adaptToProtocol, propertiesToCheck } from './invariants/asked.js';
+import { adaptToProtocol, propertiesToCheck } from './invariants/selection.js';
 import type { StateCheck } from './invariants/invariants.js';
 import { ALWAYS_HOLDS, createStateCheck } from './invariants/invariants.js';
 import type { StepVisitor } from './space/successors.js';
@@ -24,9 +24,9 @@ import type { StateSpace } from './space/space.js';
 import { shortenCounterexample } from './counterexample/shorten.js';
 import { inputAction, buildStateSpace } from './space/space.js';
 import { StateTable } from './bfs/visited.js';
-import { reorderForReading } from './counterexample/tidy.js';
+import { reorderForReading } from './counterexample/reorder.js';
 import { walkInModel } from './model-walk.js';
-import type { WalkOptions, RawWalkResult } from './walked.js';
+import type { WalkOptions, RawWalkResult } from './walk-types.js';
 
 export type { WalkOptions };
 

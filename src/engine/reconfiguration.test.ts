@@ -13,7 +13,7 @@ import { check, readTraces, writeTrace } from '../index.js';
 import { traceOfExploredRun } from '../trace/from-explored.js';
 import type { RunLike } from '../trace/from-run.js';
 import { explore } from './engine.js';
-import { explore as exploreReference } from './toy.js';
+import { explore as exploreReference } from './reference-explorer.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 

@@ -2,7 +2,7 @@
  * Argument validation for the public functions of `paxcheck` and `paxcheck/drive`. Arguments are
  * validated once, at this boundary, and trusted afterwards.
  */
-import { didYouMean, findClosestWord } from '../trace/parse/nearest.js';
+import { didYouMean, findClosestWord } from '../trace/parse/spelling.js';
 import { showJson, showChoice } from '../trace/parse/show.js';
 
 /**

@@ -5,8 +5,8 @@ import { createChecker as checkerFor } from '../check/checker.js';
 import { mergeIntoTotalOrder } from '../check/run-in-order.js';
 import type { MinimizedTrace } from '../check/shrink.js';
 import { shrink as shrinkTrace } from '../check/shrink.js';
-import type { CheckTextOptions } from '../report/check/check.js';
-import { checkJson as reportJson, describeCheck as reportLines } from '../report/check/check.js';
+import type { CheckTextOptions } from '../report/check/check-report.js';
+import { checkJson as reportJson, describeCheck as reportLines } from '../report/check/check-report.js';
 import { groupParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
 import {
@@ -24,7 +24,7 @@ import {
   createValidator,
   objectWithFields,
 } from './arguments.js';
-import { markValidated, traceValidator, assertValidTrace } from './wanted.js';
+import { markValidated, traceValidator, assertValidTrace } from './validators.js';
 import type { CheckOptions, CheckResult } from '../check/pipeline.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../check/pipeline.js';
 

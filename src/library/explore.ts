@@ -10,15 +10,15 @@ import type { Quorums } from '../../model/quorum.js';
 import type { Verdict } from '../../model/rules/rules.js';
 import type { Synod } from '../../model/synod.js';
 import { synod } from '../../model/synod.js';
-import type { Names } from '../../model/words.js';
+import type { Names } from '../../model/types.js';
 import { countStates } from '../engine/count/count.js';
 import type { ExploreOptions as EngineOptions, Exploration } from '../engine/engine.js';
 import { explore as exploreAll } from '../engine/engine.js';
 import type { ProtocolExploration } from '../engine/protocol.js';
 import { exploreProtocol as exploreAny } from '../engine/protocol.js';
 import type { Run } from '../engine/counterexample/run.js';
-import { exploreWithSymmetryCheck } from '../engine/space/leader-favourites.js';
-import { exploreJson as reportJson } from '../report/explore/explore.js';
+import { exploreWithSymmetryCheck } from '../engine/space/leader-acceptor-symmetry.js';
+import { exploreJson as reportJson } from '../report/explore/explore-report.js';
 import { describeRun as runLines } from '../report/text/run.js';
 import {
   booleanValidator,
@@ -39,7 +39,7 @@ import {
   integerInRange,
   objectWithFields,
 } from './arguments.js';
-import { leaderValidator, acceptorValidator, runValidator, protocolValidator, quorumsValidator } from './wanted.js';
+import { leaderValidator, acceptorValidator, runValidator, protocolValidator, quorumsValidator } from './validators.js';
 
 /** The configuration of a cluster to model-check. */
 export interface ClusterParts {

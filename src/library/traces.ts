@@ -21,7 +21,7 @@ import {
   createValidator,
   objectWithFields,
 } from './arguments.js';
-import { runValidator, markValidated, protocolValidator } from './wanted.js';
+import { runValidator, markValidated, protocolValidator } from './validators.js';
 
 /** Text or bytes, either complete or in chunks, such as a Node stream or a response body. */
 export type TraceInput =

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { checkAll } from '../library/check.js';
 import type { Trace } from '../trace/trace.js';
 import { readTraces } from '../trace/trace.js';
-import { builtInMap, detectMap } from './known-maps.js';
+import { builtInMap, detectMap } from './built-in-maps.js';
 import { asTraceFile, mapLogs } from './map.js';
 
 const CEPH = builtInMap('ceph')!;

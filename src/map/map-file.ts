@@ -5,12 +5,12 @@ import { LineCounter, parseDocument } from 'yaml';
 import schema from '../../spec/schema/map.schema.json' with { type: 'json' };
 import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
-import { didYouMean } from '../trace/parse/nearest.js';
+import { didYouMean } from '../trace/parse/spelling.js';
 import { showJson, showPath, showText } from '../trace/parse/show.js';
 import { EVENT_FIELDS, EVENT_KINDS, REQUIRED_FIELDS } from '../trace/wire/fields.js';
 import { SLOT_KINDS } from '../trace/wire/slots.js';
 import { isMultiPaxos, isWholeLog } from '../trace/wire/profiles.js';
-import { KINDS_WITH_LOG_LENGTH } from '../trace/wire/whole-fields.js';
+import { KINDS_WITH_LOG_LENGTH } from '../trace/wire/whole-log-fields.js';
 import type { MapFile, MapLine } from '../trace/wire/wire.js';
 import { compilePattern } from './patterns.js';
 

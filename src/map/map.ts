@@ -7,17 +7,17 @@
  */
 import { traceError } from '../trace/parse/errors.js';
 import { showJson, showText } from '../trace/parse/show.js';
-import { runWithTimeout } from './bounded-node.js';
+import { runWithTimeout } from './timeout-node.js';
 import type { MapInterpreter, MappedEvent, RecordMatches, RecordResult } from './interpreter.js';
 import type { LineRule, LogMap } from './map-file.js';
-import type { LogFile, TraceFacts } from './reading.js';
-import { MappingPass } from './reading.js';
+import type { LogFile, TraceFacts } from './mapping-pass.js';
+import { MappingPass } from './mapping-pass.js';
 import type { LogRecord } from './records.js';
 import { readRecords } from './records.js';
 import { mappedTraceLines } from './trace-lines.js';
 import { sortBallotNames } from './ballots.js';
 
-export type { LogFile } from './reading.js';
+export type { LogFile } from './mapping-pass.js';
 
 /** The traces produced from the log files, with statistics about the mapping. */
 export interface MappingResult {

@@ -7,13 +7,13 @@
 import { Spool } from '../trace/files/spool.js';
 import { traceError } from '../trace/parse/errors.js';
 import { EventStore } from './event-store.js';
-import { CandidateLineFilter } from './fitting-lines.js';
+import { CandidateLineFilter } from './candidate-lines.js';
 import type { MappedEvent, RecordResult } from './interpreter.js';
 import { requiredLiterals } from './literals.js';
 import type { LogFile } from './map.js';
 import { encodeLines, sortRecords, interpretRecords } from './map.js';
 import type { LineRule, LogMap } from './map-file.js';
-import { MappingPass } from './reading.js';
+import { MappingPass } from './mapping-pass.js';
 import type { LogRecord } from './records.js';
 import { MAX_RECORD_LENGTH, parseRecord, readRecords } from './records.js';
 import { hasSelfContainedEvents, MappedTraceWriter, needsSorting, serializeSelfContainedEvent } from './trace-lines.js';

@@ -9,7 +9,7 @@ import { sortBallotNames } from './ballots.js';
 import type { MappedEvent } from './interpreter.js';
 import { acceptorPatternOf } from './map-file.js';
 import { compilePattern } from './patterns.js';
-import type { TraceFacts } from './reading.js';
+import type { TraceFacts } from './mapping-pass.js';
 import { ValueResolver } from './values.js';
 
 const ALL_ROLES = ['acceptor', 'leader', 'learner'];

@@ -7,7 +7,7 @@ import { membersOf } from '../../model/quorum.js';
 import { slotsOf, valuesInSlot } from '../../model/slots.js';
 import type { Cluster, Synod } from '../../model/synod.js';
 import { messageHistoryOf } from '../../model/synod.js';
-import { PLAIN_NAMES } from '../../model/words.js';
+import { PLAIN_NAMES } from '../../model/types.js';
 import type { RunLike, RunTraceOptions } from './from-run.js';
 import { traceOfRun } from './from-run.js';
 import type { ConfigureEvent, TraceEvent, TraceHeader } from './wire/wire.js';

@@ -6,8 +6,8 @@ import { membersOf, quorumsIn, setsOfSize } from '../../model/quorum.js';
 import { slotOf, valuesInSlot } from '../../model/slots.js';
 import type { Cluster, Synod, Transition } from '../../model/synod.js';
 import { fastAnyValue, isAnyProposal, messageHistoryOf } from '../../model/synod.js';
-import type { Ballot, Reply, Slots, Value, Vote } from '../../model/words.js';
-import { PLAIN_NAMES } from '../../model/words.js';
+import type { Ballot, Reply, Slots, Value, Vote } from '../../model/types.js';
+import { PLAIN_NAMES } from '../../model/types.js';
 import type { QuorumRule, ReportedVote, TraceEvent, TraceHeader } from './wire/wire.js';
 
 export interface RunLike {

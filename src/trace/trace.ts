@@ -5,7 +5,7 @@ import type { Line, LineSkipper } from './parse/lines.js';
 import { LineSplitter, MAX_LINE_BYTES } from './parse/lines.js';
 import type { JsonObject } from './parse/parse.js';
 import { CONVERT_HINT, MAP_HINT, parseLine } from './parse/parse.js';
-import { FastPathReader } from './quick.js';
+import { FastPathReader } from './fast-path-reader.js';
 import { showJson } from './parse/show.js';
 import { isExtensionKind, isUnknownKind, rejectMisspelledKind, describeUnknownKind } from './wire/kinds.js';
 import type { TraceContext } from './wire/validate.js';

@@ -1,7 +1,7 @@
 /** The entry point of both the page and its search worker, which share one script. */
 import { render } from 'preact';
-import type { EmbeddedLogs } from './explorer.js';
-import { App } from './explorer.js';
+import type { EmbeddedLogs } from './app.js';
+import { App } from './app.js';
 import type { WorkerScope } from './run/search-worker.js';
 import { serveSearch } from './run/search-worker.js';
 import { PAGE_STYLE } from './diagram/style.js';

@@ -7,8 +7,8 @@ import type { InitCommand } from '../../../src/trace/wire/wire.js';
 import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
 import { createMemoryStore } from '../../../src/drive/module/model-acceptor.js';
 import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
-import type { NodeVote, CommonMessage, SingleDecreeDisk } from '../nodes/single.js';
-import { SingleDecreeNode } from '../nodes/single.js';
+import type { NodeVote, CommonMessage, SingleDecreeDisk } from '../nodes/single-decree.js';
+import { SingleDecreeNode } from '../nodes/single-decree.js';
 
 interface FastVote extends NodeVote {
   /** True if the vote was cast in a fast ballot. */

@@ -12,10 +12,10 @@ import type { LogMutant } from '../../../model/mutants/log-mutants.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { majorities } from '../../../model/quorum.js';
 import { inSlot, slotOf, slotsOf } from '../../../model/slots.js';
-import type { Ballot, Value, Vote } from '../../../model/words.js';
+import type { Ballot, Value, Vote } from '../../../model/types.js';
 import type { Announced, LocalLeader, NodeModule } from '../../../src/drive/module/module.js';
 import type { DriveAnnouncement, DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
-import { SLOT_LAYOUT, NOOP, repliesOf, slotValue, tokenOf, valueAt } from './words.js';
+import { SLOT_LAYOUT, NOOP, repliesOf, slotValue, tokenOf, valueAt } from './slot-encoding.js';
 
 /** Returns the promises as the leader interprets them for one slot. */
 export type PromiseInterpreter = (promises: ProposalContext['heard'], slot: number) => ProposalContext['heard'];

@@ -3,13 +3,13 @@ import { distinct } from '../../../model/learner.js';
 import { logMutantNamed } from '../../../model/mutants/log-mutants.js';
 import type { ProposalContext } from '../../../model/leader.js';
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
-import type { PromiseMessage } from '../../../model/words.js';
+import type { PromiseMessage } from '../../../model/types.js';
 import type { NodeModule } from '../../../src/drive/module/module.js';
 import type { RoleName } from '../../../src/drive/scenario/subject.js';
 import type { PromiseInterpreter } from './leader.js';
 import { logLeader } from './leader.js';
 import { logLearner, slotMixingLearner, offByOneSlotLearner } from './learner.js';
-import { SLOT_LAYOUT } from './words.js';
+import { SLOT_LAYOUT } from './slot-encoding.js';
 
 type PromisesByAcceptor = ProposalContext['heard'];
 

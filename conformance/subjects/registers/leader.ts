@@ -2,8 +2,8 @@
  * Correct and faulty register leaders. A correct one computes the next value from the value of the
  * highest reported vote.
  */
-import { applyRegisterRequest } from '../../../src/drive/adapter/request.js';
-import type { ClientRequest } from '../../../src/drive/adapter/request.js';
+import { applyRegisterRequest } from '../../../src/drive/adapter/client-request.js';
+import type { ClientRequest } from '../../../src/drive/adapter/client-request.js';
 import type { Announced, LocalLeader, NodeModule } from '../../../src/drive/module/module.js';
 import type { DriveReply, InitCommand } from '../../../src/trace/wire/wire.js';
 

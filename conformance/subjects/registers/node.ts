@@ -10,8 +10,8 @@ import type { StateStore } from '../../../src/drive/module/model-acceptor.js';
 import { createMemoryStore } from '../../../src/drive/module/model-acceptor.js';
 import type { ClientOperation } from '../../../src/drive/module/in-process.js';
 import type { Effects, NodeModule } from '../../../src/drive/module/node.js';
-import type { NodeVote, Phase1Message, SingleDecreeDisk } from '../nodes/single.js';
-import { OneVoteNode } from '../nodes/single.js';
+import type { NodeVote, Phase1Message, SingleDecreeDisk } from '../nodes/single-decree.js';
+import { OneVoteNode } from '../nodes/single-decree.js';
 import { isEntryScript, serveNodes } from '../../../src/drive/module/serve.js';
 
 type Message =

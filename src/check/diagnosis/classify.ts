@@ -1,5 +1,5 @@
 /** Classifies the findings of one decision as definite or unresolved. */
-import type { Ballot } from '../../../model/words.js';
+import type { Ballot } from '../../../model/types.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { BlindSpots } from '../evidence/blind-spots.js';

@@ -4,9 +4,9 @@ import { eventOf, ruleEntries } from '../../corpus/rule-entries.js';
 import type { Trace } from '../../trace/trace.js';
 import { compileTrace } from '../rules/compile.js';
 import { createCheckerContext } from '../rules/context.js';
-import { checkEvent } from '../rules/judge.js';
+import { checkEvent } from '../rules/check-event.js';
 import { check } from '../testing/harness.js';
-import { searchImpact, searchLatestBallots, searchRelevantBallots } from './cost.js';
+import { searchImpact, searchLatestBallots, searchRelevantBallots } from './impact-search.js';
 
 const traceOf = (texts: readonly string[]): Trace => ({
   file: 'test.ndjson',

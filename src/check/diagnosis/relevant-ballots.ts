@@ -8,7 +8,7 @@ import type { AcceptorState } from '../../../model/acceptor.js';
 import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
 import { includesQuorum, membersOf, quorumsIn, setOf } from '../../../model/quorum.js';
 import type { Cluster } from '../../../model/synod.js';
-import type { Ballot, Value } from '../../../model/words.js';
+import type { Ballot, Value } from '../../../model/types.js';
 
 export interface ClusterSnapshot {
   readonly cluster: Cluster;

@@ -4,7 +4,7 @@ import { distinct } from '../../../model/learner.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { membersOf, setOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
 import type { Cluster } from '../../../model/synod.js';
-import type { Ballot, Value } from '../../../model/words.js';
+import type { Ballot, Value } from '../../../model/types.js';
 import type { CompiledTrace } from '../rules/compile.js';
 
 export interface ImpactSearchLimits {

@@ -5,7 +5,7 @@
  *
  * A description may allow more than a real run could. That can turn a violation into an unresolved
  * finding, but never a correct run into a violation. Tested against a brute-force oracle in
- * properties.test.ts.
+ * properties.slow.test.ts.
  */
 import type { TracedEvent } from '../../trace/trace.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';

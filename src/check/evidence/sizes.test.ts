@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { describeCheck } from '../../report/check/check.js';
+import { describeCheck } from '../../report/check/check-report.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import type { CheckResult } from '../types/result.js';
 import { checkWithBlindSpots } from '../testing/harness.js';

@@ -10,7 +10,7 @@
  * operations overlap and exponential in the worst case, so a budget bounds it.
  * linearizability.test.ts compares the result with trying every order.
  */
-import { ValueLookahead } from './coming.js';
+import { ValueLookahead } from './value-lookahead.js';
 import type { RegisterEffect } from './effect.js';
 import { ANY_VALUE, NO_VALUE, canApply, isBlindWrite, isReadOnly } from './effect.js';
 import { PendingOperations } from './pending.js';

@@ -11,7 +11,7 @@ import { allows } from '../../../model/guard.js';
 import { hasVote } from '../../../model/history.js';
 import { isSafetySeverity, ruleNamed } from '../../../model/rules/rules.js';
 import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
-import type { Vote } from '../../../model/words.js';
+import type { Vote } from '../../../model/types.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext } from '../rules/context.js';
 import { isComplete, valuesProposedIn } from '../rules/context.js';
@@ -20,7 +20,7 @@ import type { DecisionEvent } from '../rules/learner.js';
 import { translateDecision, isEmptyResult } from '../rules/learner.js';
 import { mayBeUnloggedVote } from '../rules/hidden-votes.js';
 import { isProposalJustified } from '../rules/leader.js';
-import { translateVotes } from '../rules/terms.js';
+import { translateVotes } from '../rules/symbol-table.js';
 
 export type RuleFilter = (rule: string) => boolean;
 export const everyRule: RuleFilter = () => true;

@@ -6,20 +6,20 @@
  * contains the prerequisites of all its events. If no event is enabled, no interleaving is valid;
  * one event is then forced (see `chooseForcedCursor`) and the check reports its violation. Lower
  * ballots go first, so that a leader with unlogged promises can have seen all lower votes. Each
- * step sorts the nodes and tests at most one event of each. linearize.test.ts compares the result
+ * step sorts the nodes and tests at most one event of each. linearize.slow.test.ts compares the result
  * with trying every interleaving.
  */
-import type { Vote } from '../../../model/words.js';
+import type { Vote } from '../../../model/types.js';
 import type { PartEvent, JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext } from '../rules/context.js';
 import { createCheckerContext, createExerciseCounts } from '../rules/context.js';
 import { compileTrace } from '../rules/compile.js';
-import { checkEvent, checkDecreeEvent } from '../rules/judge.js';
+import { checkEvent, checkDecreeEvent } from '../rules/check-event.js';
 import type { RuleFilter } from './enabled.js';
 import { areVotesEnabled, everyRule, isEventEnabled, isSafetyRule } from './enabled.js';
-import { findCrashLostVotes } from './swallowed-votes.js';
+import { findCrashLostVotes } from './crash-lost-votes.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import { FindingClassifier } from '../diagnosis/classify.js';
 import type { Resolution } from '../evidence/resolution.js';

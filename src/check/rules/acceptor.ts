@@ -21,8 +21,8 @@ import {
   voteHasProposal,
   voteMonotone,
 } from '../../../model/rules/acceptor-rules.js';
-import type { PromiseMessage, Vote } from '../../../model/words.js';
-import { sameVote, showVote } from '../../../model/words.js';
+import type { PromiseMessage, Vote } from '../../../model/types.js';
+import { sameVote, showVote } from '../../../model/types.js';
 import type { AcceptedEvent, NackEvent, PromiseEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { acceptLines, isComplete, valuesProposedIn, checkRule, voteLine } from './context.js';
@@ -30,7 +30,7 @@ import { checkChosenAfterVote } from './learner.js';
 import { narrowFoundationsByVote } from './hidden-promises.js';
 import { hiddenVoteContext, mayBeUnloggedVote } from './hidden-votes.js';
 import { checkProposal } from './leader.js';
-import { highestVoteAmong, translateVotes } from './terms.js';
+import { highestVoteAmong, translateVotes } from './symbol-table.js';
 import type { Prerequisite } from './prerequisites.js';
 import { leaderMessage, ownEvent, proposalFor, quorumOfVotes } from './prerequisites.js';
 

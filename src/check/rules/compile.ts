@@ -6,7 +6,7 @@ import { lenientFastLeader } from '../../../model/fast.js';
 import type { Quorums } from '../../../model/quorum.js';
 import { flexible, majorities, setOf, sizeOf } from '../../../model/quorum.js';
 import { distinct } from '../../../model/learner.js';
-import type { Ballot, Value } from '../../../model/words.js';
+import type { Ballot, Value } from '../../../model/types.js';
 import { ballotOrder, rankBallots } from '../../trace/wire/ballots.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { shortenWithDigest } from '../../trace/parse/show.js';
@@ -21,8 +21,8 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../trace/wire/wire.js';
-import type { SymbolTable } from './terms.js';
-import { isNoBallot } from './terms.js';
+import type { SymbolTable } from './symbol-table.js';
+import { isNoBallot } from './symbol-table.js';
 
 /** A trace with its symbol table: everything that the rules need to know before the first event. */
 export interface CompiledTrace extends SymbolTable {

@@ -5,11 +5,11 @@
 import type { Guard } from '../../../model/guard.js';
 import { allows, blockedBy } from '../../../model/guard.js';
 import { CHECKED_RULE_IDS, ruleNamed } from '../../../model/rules/rules.js';
-import type { Vote } from '../../../model/words.js';
+import type { Vote } from '../../../model/types.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { Finding } from './finding.js';
 import { CheckState } from './state.js';
-import type { SymbolTable } from './terms.js';
+import type { SymbolTable } from './symbol-table.js';
 import type { Prerequisite } from './prerequisites.js';
 
 /** How often each rule was exercised, by rule id. Every rule has an entry. */

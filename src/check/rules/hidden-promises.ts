@@ -6,16 +6,16 @@
  * reports with which the leader could have adopted its value. Each later vote or recovered state
  * can only shrink these sets. A rule is violated once no quorum remains. Every new vote costs one
  * pass over the stored foundations. Proposals are treated independently; diagnosis/explain searches
- * for a whole run where that is not enough. Tested in src/check/hidden.test.ts.
+ * for a whole run where that is not enough. Tested in src/check/hidden.slow.test.ts.
  */
-import type { Justification, AdoptionCase } from '../../../model/foundation.js';
-import { narrowByVote, hasJustification, withoutPromise } from '../../../model/foundation.js';
+import type { Justification, AdoptionCase } from '../../../model/justification.js';
+import { narrowByVote, hasJustification, withoutPromise } from '../../../model/justification.js';
 import type { Guard } from '../../../model/guard.js';
 import { allows } from '../../../model/guard.js';
 import type { ProposalContext } from '../../../model/leader.js';
 import { adoptionCases } from '../../../model/leader.js';
-import type { Ballot, Vote } from '../../../model/words.js';
-import { sameVote } from '../../../model/words.js';
+import type { Ballot, Vote } from '../../../model/types.js';
+import { sameVote } from '../../../model/types.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { isComplete, checkRule } from './context.js';
 import type { TrackedFoundation } from './state.js';

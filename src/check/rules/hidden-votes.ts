@@ -6,9 +6,9 @@
  * it. A decision is possible if a whole quorum can have voted and every proposal's hidden promises
  * (hidden-promises.ts) remain possible. The test never rejects a correct run, but may accept an
  * impossible one; diagnosis/explain covers those. A decision costs one test per proposal, quorum
- * and foundation. Tested in src/check/hidden.test.ts.
+ * and foundation. Tested in src/check/hidden.slow.test.ts.
  */
-import { isJustifiedAfterVotes } from '../../../model/foundation.js';
+import { isJustifiedAfterVotes } from '../../../model/justification.js';
 import { allows } from '../../../model/guard.js';
 import { didNotVoteAt, hasVote } from '../../../model/history.js';
 import type { Tally } from '../../../model/learner.js';
@@ -16,12 +16,12 @@ import type { AcceptorSet } from '../../../model/quorum.js';
 import { membersOf } from '../../../model/quorum.js';
 import type { HiddenVoteContext } from '../../../model/rules/acceptor-rules.js';
 import { hiddenVoteWasPossible, isProposalOf } from '../../../model/rules/acceptor-rules.js';
-import type { Vote } from '../../../model/words.js';
-import { sameVote } from '../../../model/words.js';
+import type { Vote } from '../../../model/types.js';
+import { sameVote } from '../../../model/types.js';
 import type { CheckerContext } from './context.js';
 import { isComplete } from './context.js';
-import type { CrashLostVotes } from './swallowed.js';
-import { crashLostVotesAfterCrash } from './swallowed.js';
+import type { CrashLostVotes } from './crash-lost-votes.js';
+import { crashLostVotesAfterCrash } from './crash-lost-votes.js';
 import type { AcceptedEvent, TraceEvent } from '../../trace/wire/wire.js';
 
 /**

@@ -6,7 +6,7 @@ import { highestVoteBelow } from '../../../model/history.js';
 import type { ProposalContext } from '../../../model/leader.js';
 import { lenientLeader } from '../../../model/leader.js';
 import { setOf } from '../../../model/quorum.js';
-import type { PromiseMessage, Vote } from '../../../model/words.js';
+import type { PromiseMessage, Vote } from '../../../model/types.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import type { AcceptEvent, PrepareEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
@@ -14,7 +14,7 @@ import { acceptLines, isComplete, valuesProposedIn, checkRule } from './context.
 import { inferHiddenPromises } from './hidden-promises.js';
 import { crashLostVotesOf } from './hidden-votes.js';
 import type { AcceptorRecord } from './state.js';
-import type { CrashLostVotes } from './swallowed.js';
+import type { CrashLostVotes } from './crash-lost-votes.js';
 import type { Prerequisite } from './prerequisites.js';
 import {
   anyPhase2Event,

@@ -15,13 +15,13 @@ import { appliedIsDecided } from '../../../model/rules/log-rules.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { includesQuorum, membersOf, quorumsIn, setOf } from '../../../model/quorum.js';
 import { voteHasProposal } from '../../../model/rules/acceptor-rules.js';
-import type { Ballot, Value } from '../../../model/words.js';
+import type { Ballot, Value } from '../../../model/types.js';
 import type { AppliedEvent, BallotToken } from '../../trace/wire/wire.js';
 import type { CheckerContext, EventSite } from './context.js';
 import { acceptLines, markExercised, isComplete, valuesProposedIn, checkRule } from './context.js';
 import { checkProposal } from './leader.js';
 import { possibleQuorums } from './hidden-votes.js';
-import type { SymbolTable } from './terms.js';
+import type { SymbolTable } from './symbol-table.js';
 import {
   anyDecision,
   anyPhase2Event,

@@ -1,4 +1,4 @@
-import type { Ballot } from '../../../model/words.js';
+import type { Ballot } from '../../../model/types.js';
 import type { CheckState } from './state.js';
 
 interface WithBallot {

@@ -1,4 +1,4 @@
-import type { Ballot } from '../../../model/words.js';
+import type { Ballot } from '../../../model/types.js';
 
 /**
  * The leader of a ballot. `at` is its node id, and `node` names its incarnation (see

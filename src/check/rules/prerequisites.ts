@@ -6,10 +6,10 @@ import type { ProposalContext } from '../../../model/leader.js';
 import { distinct } from '../../../model/learner.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { includesQuorum, majorities, quorumsIn, setOf } from '../../../model/quorum.js';
-import type { Ballot, PromiseMessage, Value, Vote } from '../../../model/words.js';
+import type { Ballot, PromiseMessage, Value, Vote } from '../../../model/types.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckState } from './state.js';
-import type { SymbolTable } from './terms.js';
+import type { SymbolTable } from './symbol-table.js';
 
 /** Events of one kind that some nodes could have logged. A finding may have several alternatives. */
 export interface Prerequisite {

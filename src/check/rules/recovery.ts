@@ -3,14 +3,14 @@ import type { AcceptorState } from '../../../model/acceptor.js';
 import { allows } from '../../../model/guard.js';
 import { hasVote, highestPromise, highestVote } from '../../../model/history.js';
 import { restartRemembers } from '../../../model/rules/acceptor-rules.js';
-import type { Vote } from '../../../model/words.js';
-import { showVote } from '../../../model/words.js';
+import type { Vote } from '../../../model/types.js';
+import { showVote } from '../../../model/types.js';
 import type { BallotToken, ReportedVote, RestartEvent } from '../../trace/wire/wire.js';
 import type { CheckerContext } from './context.js';
 import { isComplete, checkRule, voteLine } from './context.js';
 import { narrowFoundationsByPromise } from './hidden-promises.js';
 import { mayBeUnloggedVote } from './hidden-votes.js';
-import { highestVoteAmong, isNoBallot, translateVotes } from './terms.js';
+import { highestVoteAmong, isNoBallot, translateVotes } from './symbol-table.js';
 import { ownEvent, proposalFor } from './prerequisites.js';
 import { highestPromiseLine, revealVote } from './acceptor.js';
 

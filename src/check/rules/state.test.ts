@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
 import { majorities } from '../../../model/quorum.js';
-import type { Reply } from '../../../model/words.js';
+import type { Reply } from '../../../model/types.js';
 import { ballotsInState } from './mentioned-ballots.js';
 import { CheckState } from './state.js';
 

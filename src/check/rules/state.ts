@@ -6,7 +6,7 @@
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { referenceParts } from '../../../model/acceptor.js';
 import { allows } from '../../../model/guard.js';
-import type { Justification } from '../../../model/foundation.js';
+import type { Justification } from '../../../model/justification.js';
 import type { Appender, History } from '../../../model/history.js';
 import { EMPTY_HISTORY, hasVote, highestPromise, addReplyWith } from '../../../model/history.js';
 import type { Tally } from '../../../model/learner.js';
@@ -14,12 +14,12 @@ import type { AcceptorSet, Quorums } from '../../../model/quorum.js';
 import { includesQuorum, quorumsIn, setOf } from '../../../model/quorum.js';
 import { promiseReportsHighestVote } from '../../../model/rules/acceptor-rules.js';
 import type { Cluster } from '../../../model/synod.js';
-import type { Ballot, Reply, Value, Vote } from '../../../model/words.js';
-import { sameVote } from '../../../model/words.js';
+import type { Ballot, Reply, Value, Vote } from '../../../model/types.js';
+import { sameVote } from '../../../model/types.js';
 import type { BallotOwner } from './node-facts.js';
 import { NodeFacts } from './node-facts.js';
-import type { CrashLostVotes } from './swallowed.js';
-import { NO_CRASH_LOST_VOTES, crashLostVotesAfterCrash } from './swallowed.js';
+import type { CrashLostVotes } from './crash-lost-votes.js';
+import { NO_CRASH_LOST_VOTES, crashLostVotesAfterCrash } from './crash-lost-votes.js';
 
 export interface AcceptorRecord {
   history: History;

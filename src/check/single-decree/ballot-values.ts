@@ -2,7 +2,7 @@
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { lacksValue, UNLOGGED_VALUE, votesOf } from './untold.js';
+import { lacksValue, UNLOGGED_VALUE, votesOf } from './partial-events.js';
 
 /** The proposed value of each ballot, by ballot key. */
 export type ValuesByBallot = ReadonlyMap<string, unknown>;

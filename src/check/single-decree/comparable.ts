@@ -2,8 +2,8 @@
 import { includesQuorum } from '../../../model/quorum.js';
 import type { Trace } from '../../trace/trace.js';
 import { compileTrace } from '../rules/compile.js';
-import { votesOf } from './untold.js';
-import { asLogged } from './whole.js';
+import { votesOf } from './partial-events.js';
+import { asLogged } from './infer-fields.js';
 
 /**
  * Returns true if a ballot is chosen, a later ballot has a proposal, and no event gives the value

@@ -17,7 +17,7 @@ import { isSafetyFinding } from '../rules/finding.js';
 import { onlyDecisions } from './decisions-only.js';
 import { withHiddenEvents } from './hidden-events.js';
 import { readDecision } from './reading.js';
-import { asLogged, inferOmittedFields } from './whole.js';
+import { asLogged, inferOmittedFields } from './infer-fields.js';
 
 export interface DecisionOptions extends CheckOptions {
   /** The blind spots of the input. Without them, every finding is definite. */

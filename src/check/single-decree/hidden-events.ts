@@ -7,32 +7,32 @@
  * is explainable, so a binary search finds the first contradicting event with a logarithmic number
  * of searches. Delta debugging then minimizes the events that it contradicts, and searches with
  * relaxed leader rules identify the violated rule. Tested in explain.test.ts and
- * src/check/hidden.test.ts.
+ * src/check/hidden.slow.test.ts.
  */
 import { blockedBy } from '../../../model/guard.js';
-import { someRunExplains } from '../../../model/rules/hidden-rules.js';
+import { someRunExplains } from '../../../model/rules/unlogged-step-rules.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
-import { showVote } from '../../../model/words.js';
-import { minimizeList } from '../../base/minimal.js';
+import { showVote } from '../../../model/types.js';
+import { minimizeList } from '../../base/minimize.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 import { createCheckerContext } from '../rules/context.js';
 import type { CompiledTrace } from '../rules/compile.js';
 import { compileTrace } from '../rules/compile.js';
-import type { Consequence, ImpactSearchLimits } from '../diagnosis/cost.js';
-import { searchImpact } from '../diagnosis/cost.js';
+import type { Consequence, ImpactSearchLimits } from '../diagnosis/impact-search.js';
+import { searchImpact } from '../diagnosis/impact-search.js';
 import { findViolations } from '../diagnosis/contradiction.js';
-import type { ExplanationBudget, ExplanationOutcome } from '../diagnosis/explain/explain.js';
-import { findExplanation, needsExplanationSearch, MAX_EXPLAINED_EVENTS } from '../diagnosis/explain/explain.js';
+import type { ExplanationBudget, ExplanationOutcome } from '../diagnosis/explain/find-explanation.js';
+import { findExplanation, needsExplanationSearch, MAX_EXPLAINED_EVENTS } from '../diagnosis/explain/find-explanation.js';
 import { extractFacts } from '../diagnosis/explain/facts.js';
 import type { Witness } from '../diagnosis/explain/witness.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
-import { checkEvent } from '../rules/judge.js';
+import { checkEvent } from '../rules/check-event.js';
 import type { CheckOptions } from '../types/result.js';
 import { MAX_EXPLANATION_STEPS, createImpactBudget } from '../types/result.js';
-import { highestVoteAmong, translateVotes } from '../rules/terms.js';
+import { highestVoteAmong, translateVotes } from '../rules/symbol-table.js';
 import type { Analysis } from '../types/analysis.js';
 import { impactOfSearch } from '../types/analysis.js';
 import type { Visibility } from '../diagnosis/classify.js';

@@ -2,14 +2,14 @@
 import type { ImpactSearchBudget } from '../types/result.js';
 import { DEFAULT_MAX_IMPACT_SEARCHES } from '../types/result.js';
 import type { ClassifyingContext } from '../diagnosis/classify.js';
-import type { Consequence } from '../diagnosis/cost.js';
-import { searchImpact, IMPACT_SEVERITY } from '../diagnosis/cost.js';
+import type { Consequence } from '../diagnosis/impact-search.js';
+import { searchImpact, IMPACT_SEVERITY } from '../diagnosis/impact-search.js';
 import type { CompiledTrace } from '../rules/compile.js';
 import type { CheckerContext } from '../rules/context.js';
 import { createCheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
-import { checkEvent } from '../rules/judge.js';
+import { checkEvent } from '../rules/check-event.js';
 import { unrequestedValues } from '../rules/learner.js';
 import { AMNESIA_IMPACT } from '../diagnosis/amnesia.js';
 

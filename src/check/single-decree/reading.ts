@@ -8,15 +8,15 @@ import type { CheckOptions } from '../types/result.js';
 import { isTested, MAX_REPORTED_VIOLATIONS, createImpactBudget, findUntestedRules } from '../types/result.js';
 import type { ClassifyingContext, Visibility } from '../diagnosis/classify.js';
 import { createClassifyingContext } from '../diagnosis/classify.js';
-import { findLatePrerequisites } from '../diagnosis/comes-later.js';
+import { findLatePrerequisites } from '../diagnosis/late-prerequisites.js';
 import { minimalCoreOf } from '../diagnosis/contradiction.js';
-import { checkUnrequestedValues } from '../diagnosis/made-up.js';
+import { checkUnrequestedValues } from '../diagnosis/unrequested-values.js';
 import type { CompiledTrace } from '../rules/compile.js';
 import { compileTrace } from '../rules/compile.js';
 import type { CheckerContext } from '../rules/context.js';
 import type { Finding } from '../rules/finding.js';
 import { isSafetyFinding } from '../rules/finding.js';
-import { checkEvent } from '../rules/judge.js';
+import { checkEvent } from '../rules/check-event.js';
 import { rulesLackingEvents } from '../rules/unlogged.js';
 import { ImpactSearch } from './impact.js';
 

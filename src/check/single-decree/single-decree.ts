@@ -5,8 +5,8 @@ import type { Analysis } from '../types/analysis.js';
 import type { CheckContext } from '../types/profile.js';
 import { hasIncomparableValues } from './comparable.js';
 import { analyzeDecision } from './decision.js';
-import { OmissionCounter, withoutAssumedCoverage } from './untold.js';
-import { linearizeWithInferredFields, inferOmittedFields } from './whole.js';
+import { OmissionCounter, withoutAssumedCoverage } from './partial-events.js';
+import { linearizeWithInferredFields, inferOmittedFields } from './infer-fields.js';
 
 export function analyzeInOrder(trace: Trace, { blindSpots, options }: CheckContext): Analysis {
   const visibility = { spots: blindSpots };

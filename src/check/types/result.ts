@@ -3,10 +3,10 @@ import type { Evidence } from '../evidence/types.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { RULES, isSafetySeverity } from '../../../model/rules/rules.js';
 import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whole-log/cluster.js';
-import type { Names } from '../../../model/words.js';
+import type { Names } from '../../../model/types.js';
 import type { ProtocolRun } from '../../engine/protocol.js';
 import type { Trace } from '../../trace/trace.js';
-import type { Consequence, ImpactSearchLimits } from '../diagnosis/cost.js';
+import type { Consequence, ImpactSearchLimits } from '../diagnosis/impact-search.js';
 import type { Finding } from '../rules/finding.js';
 import type { MergedTrace } from '../ordering/linearize.js';
 

@@ -14,7 +14,7 @@ import { followTraceFile, createInterruptSignal, printLiveResult } from './follo
 import type { OutputFormat } from '../terminal/options.js';
 import { OUTPUT_FORMATS, MAX_THREADS, integerParser } from '../terminal/options.js';
 import { recognisedSources, traceSources, sourcesByMap } from './discovery.js';
-import { detectMap } from './recognised.js';
+import { detectMap } from './detect-format.js';
 import { OrderFile } from './order-file.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { parseShardOption } from './shard.js';

@@ -12,10 +12,10 @@ import { joinRotated } from '../../trace/files/joined.js';
 import type { RotatedFile } from '../../trace/files/rotation.js';
 import { groupRotatedLogs } from '../../trace/files/rotation.js';
 import { TraceError, traceError } from '../../trace/parse/errors.js';
-import type { InputFailure } from './files.js';
-import { toInputFailure } from './files.js';
-import type { InputFileFormat } from './recognised.js';
-import { detectFormat, hasTraceEvents, isFile, mapWithEvents, timestampOf } from './recognised.js';
+import type { InputFailure } from './check-file.js';
+import { toInputFailure } from './check-file.js';
+import type { InputFileFormat } from './detect-format.js';
+import { detectFormat, hasTraceEvents, isFile, mapWithEvents, timestampOf } from './detect-format.js';
 import type { CheckSource } from './sources.js';
 
 /** Returns the sources at these paths, reading every file as a trace (`--map none`). */

@@ -2,11 +2,11 @@
  * Implements `paxcheck check --follow` for a trace file that is still being written, reporting
  * violations as they appear.
  */
-import { checkJson, describeCheck } from '../../report/check/check.js';
+import { checkJson, describeCheck } from '../../report/check/check-report.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { openTrace } from '../../trace/files/files.js';
 import { followFile } from '../../trace/files/live-file.js';
-import { extractEmbeddedTrace } from '../../trace/files/wrapped.js';
+import { extractEmbeddedTrace } from '../../trace/files/embedded-trace.js';
 import type { TraceOpener } from '../../trace/trace.js';
 import { TraceReader } from '../../trace/trace.js';
 import type { TraceHeader } from '../../trace/wire/wire.js';
@@ -16,7 +16,7 @@ import { paintVerdict } from '../terminal/terminal.js';
 import type { CheckOptions, CheckResult } from '../../check/pipeline.js';
 import { TraceCheck } from '../../check/pipeline.js';
 import { replayAll } from '../../check/read.js';
-import { checkOptionsOf, trustOf } from './files.js';
+import { checkOptionsOf, trustOf } from './check-file.js';
 
 export interface FollowOptions extends CheckOptions {
   readonly json: boolean;

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
-import type { CheckTask } from './files.js';
+import type { CheckTask } from './check-file.js';
 import { recognisedSources } from './discovery.js';
 import { CheckRun } from './run.js';
 

@@ -2,14 +2,14 @@
 import { createHash } from 'node:crypto';
 import { checkTrace } from '../../check/pipeline.js';
 import { readJepsenHistory } from '../../map/history/history.js';
-import type { CheckReporter } from '../../report/formats/formats.js';
+import type { CheckReporter } from '../../report/formats/check-reporter.js';
 import { TraceError } from '../../trace/parse/errors.js';
 import { openLogFile } from '../../trace/files/files.js';
 import { addHash, hashOfText } from '../../trace/files/hashes.js';
 import type { Trace } from '../../trace/trace.js';
 import { VERSION } from '../terminal/version.js';
-import type { FileOutcome, CheckTask } from './files.js';
-import { toCheckedTrace, toInputFailure, checkOptionsOf } from './files.js';
+import type { FileOutcome, CheckTask } from './check-file.js';
+import { toCheckedTrace, toInputFailure, checkOptionsOf } from './check-file.js';
 import { withLogLines } from './log-lines.js';
 import { isInShard } from './shard.js';
 

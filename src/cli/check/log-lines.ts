@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import type { CheckResult } from '../../check/pipeline.js';
 import { openLogFile } from '../../trace/files/files.js';
-import { countNewlines } from '../../trace/files/marks.js';
+import { countNewlines } from '../../trace/files/markers.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
 type EventWithLogLine = TraceEvent & { 'x-line'?: string };

@@ -3,9 +3,9 @@
  * per-node logs into runs.
  */
 import { count as formatCount, plural } from '../../base/base.js';
-import { listStrictErrors } from '../../report/check/check-problems.js';
-import type { TraceIdentity } from '../../report/check/check.js';
-import type { CheckReporter } from '../../report/formats/formats.js';
+import { listStrictErrors } from '../../report/check/problems.js';
+import type { TraceIdentity } from '../../report/check/check-report.js';
+import type { CheckReporter } from '../../report/formats/check-reporter.js';
 import type { InputSummary, ReadFile } from '../../report/formats/inputs.js';
 import { TraceError, traceError } from '../../trace/parse/errors.js';
 import { showText } from '../../trace/parse/show.js';
@@ -15,8 +15,8 @@ import { hashOfParts } from '../../trace/files/hashes.js';
 import type { JoinedSource } from '../../trace/files/joined.js';
 import { groupParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
-import type { FileSummary, CheckedTrace, FileOutcome, NodeLogPart, CheckTask } from './files.js';
-import { checkFile, toCheckedTrace, checkOptionsOf, trustOf } from './files.js';
+import type { FileSummary, CheckedTrace, FileOutcome, NodeLogPart, CheckTask } from './check-file.js';
+import { checkFile, toCheckedTrace, checkOptionsOf, trustOf } from './check-file.js';
 import { reporterFor } from './formats.js';
 import type { CheckSource } from './sources.js';
 import { maxUsableThreads, planThreads, findShareableFile } from './sources.js';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { bytesOf, storedTraces } from '../../corpus/stored-node.js';
-import { jsonReporter } from '../../report/formats/check-lines.js';
-import type { FileOutcome, CheckTask } from './files.js';
-import { checkFile } from './files.js';
+import { bytesOf, storedTraces } from '../../corpus/testing/stored-node.js';
+import { jsonReporter } from '../../report/formats/check-streaming.js';
+import type { FileOutcome, CheckTask } from './check-file.js';
+import { checkFile } from './check-file.js';
 import type { Shard } from './shard.js';
 import { parseShard, parseShardOption } from './shard.js';
 

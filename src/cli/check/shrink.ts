@@ -9,7 +9,7 @@ import { groupParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
 import { readTraces } from '../../trace/trace.js';
 import { writeTrace } from '../../trace/write.js';
-import { openInputFiles } from '../terminal/given.js';
+import { openInputFiles } from '../terminal/input-files.js';
 import { integerParser } from '../terminal/options.js';
 import { saveText } from '../terminal/save-text.js';
 import { assertNotAnInput } from '../terminal/target-file.js';

@@ -6,7 +6,7 @@ import { TraceError } from '../../trace/parse/errors.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 import { openTrace } from '../../trace/files/files.js';
 import { TraceHasher } from '../../trace/files/hashes.js';
-import type { InputFailure } from './files.js';
+import type { InputFailure } from './check-file.js';
 import type { HistoryFile } from './histories.js';
 import { MAX_THREADS } from '../terminal/options.js';
 

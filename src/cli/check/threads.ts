@@ -3,7 +3,7 @@
  * thread.
  */
 import { Worker } from 'node:worker_threads';
-import type { FileOutcome, ThreadShare, CheckTask } from './files.js';
+import type { FileOutcome, ThreadShare, CheckTask } from './check-file.js';
 import type { CheckSource } from './sources.js';
 import type { TraceSourceFile } from '../../trace/files/files.js';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { ruleEntries } from '../../corpus/rule-entries.js';
-import type { CheckTask } from './files.js';
+import type { CheckTask } from './check-file.js';
 import { CheckRun } from './run.js';
 import { traceSources } from './discovery.js';
 

@@ -4,8 +4,8 @@
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { openTrace } from '../../trace/files/files.js';
-import { checkFile } from './files.js';
-import type { FileOutcome, CheckTask } from './files.js';
+import { checkFile } from './check-file.js';
+import type { FileOutcome, CheckTask } from './check-file.js';
 import { reporterFor } from './formats.js';
 import type { WorkerMessage, FileJob } from './threads.js';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AcceptorReport } from '../../drive/drive.js';
 import { DriverError, describeReport, driveModule, loadModule } from '../../drive/drive.js';
-import { parseXmlElements, unescapeXml } from '../../report/formats/elements.js';
+import { parseXmlElements, unescapeXml } from '../../report/formats/testing/xml-elements.js';
 import {
   githubFormat,
   htmlFormat,

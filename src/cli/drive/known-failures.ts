@@ -7,7 +7,7 @@ import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { CHECKED_RULE_IDS } from '../../../model/rules/rules.js';
 import type { SubjectReport } from '../../report/formats/subject-report.js';
 import { readTextFile } from '../../trace/files/encoding.js';
-import { didYouMean } from '../../trace/parse/nearest.js';
+import { didYouMean } from '../../trace/parse/spelling.js';
 import { showJson } from '../../trace/parse/show.js';
 import { UsageError } from '../terminal/usage-error.js';
 

@@ -11,7 +11,7 @@ import {
 import { mutantLeader, mutantLearner } from '../../../conformance/subjects/roles.js';
 import { mutantModule } from '../../../conformance/subjects/mutant.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
-import { parseXmlElements, unescapeXml } from '../../report/formats/elements.js';
+import { parseXmlElements, unescapeXml } from '../../report/formats/testing/xml-elements.js';
 import { clusterOutput } from './cluster.js';
 import type { DriveOutput } from './formats.js';
 import { printDriveOutput, subjectReport } from './formats.js';

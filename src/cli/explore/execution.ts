@@ -8,8 +8,8 @@ import { describeReplicas, replicaJson } from '../../report/explore/replica-repo
 import { exitCodeOf } from '../terminal/exit-code.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
-import type { WholeLogOptions } from './whole.js';
-import { exploreGenericProtocol } from './whole.js';
+import type { WholeLogOptions } from './whole-log.js';
+import { exploreGenericProtocol } from './whole-log.js';
 
 export const isExecutionMutant = (id: string | undefined): boolean =>
   REPLICA_MUTANTS.some((mutant) => mutant.id === id);

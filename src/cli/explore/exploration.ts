@@ -11,13 +11,13 @@ import {
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Property } from '../../../model/properties/properties.js';
-import type { ModelConfig, ProtocolFamily } from '../../engine/recipe.js';
-import { mutantsOf, buildProtocol } from '../../engine/recipe.js';
+import type { ModelConfig, ProtocolFamily } from '../../engine/model-config.js';
+import { mutantsOf, buildProtocol } from '../../engine/model-config.js';
 import type { Progress } from '../../engine/bfs/search.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
 import { exploreConfig } from '../../engine/threads/threads-node.js';
 import { walk } from '../../engine/random-walk.js';
-import type { ExploreReport } from '../../report/explore/explore.js';
+import type { ExploreReport } from '../../report/explore/explore-report.js';
 import type { WalkReport } from '../../report/explore/walk-report.js';
 import { count, plural } from '../../base/base.js';
 import { MAX_THREADS, quorumsFor } from '../terminal/options.js';

@@ -11,10 +11,10 @@ import { Command, Option } from '@commander-js/extra-typings';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { PropertyResult } from '../../engine/engine.js';
-import type { ModelConfig } from '../../engine/recipe.js';
-import { buildProtocol } from '../../engine/recipe.js';
-import type { ExploreReport } from '../../report/explore/explore.js';
-import { exploreJson, violationId, mainViolationOf } from '../../report/explore/explore.js';
+import type { ModelConfig } from '../../engine/model-config.js';
+import { buildProtocol } from '../../engine/model-config.js';
+import type { ExploreReport } from '../../report/explore/explore-report.js';
+import { exploreJson, violationId, mainViolationOf } from '../../report/explore/explore-report.js';
 import { describeExploration } from '../../report/explore/explore-text.js';
 import type { WalkReport } from '../../report/explore/walk-report.js';
 import { describeWalk, walkJson, walkViolationOf } from '../../report/explore/walk-report.js';
@@ -43,7 +43,7 @@ import {
 } from '../terminal/options.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { UsageError } from '../terminal/usage-error.js';
-import { exploreWholeLog, isWholeLogMutant } from './whole.js';
+import { exploreWholeLog, isWholeLogMutant } from './whole-log.js';
 
 const EXAMPLES = `
 Examples:
@@ -293,7 +293,7 @@ async function reportRandomWalks(
 }
 
 const showInPage = async (trace: string | undefined): Promise<void> =>
-  (await import('../terminal/stage.js')).showRunInBrowser('run.ndjson', trace);
+  (await import('../terminal/browser.js')).showRunInBrowser('run.ndjson', trace);
 
 /**
  * Checks the `--trace` path up front, so that a bad path fails before a long search instead of

@@ -10,7 +10,7 @@ import {
 } from '../../../model/mutants/reconfiguration-mutants.js';
 import { REGISTER_MUTANTS, ballotsForRegisterMutant } from '../../../model/mutants/register-mutants.js';
 import type { ModelProfileId } from '../../../model/profiles.js';
-import type { ProtocolFamily } from '../../engine/recipe.js';
+import type { ProtocolFamily } from '../../engine/model-config.js';
 
 export type ProtocolName = 'synod' | ProtocolFamily;
 

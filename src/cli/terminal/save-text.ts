@@ -1,6 +1,6 @@
 /** Writes the output files named on the command line. */
 import { appendFileSync, closeSync, openSync, statSync, writeFileSync } from 'node:fs';
-import { MAX_SUMMARY_BYTES } from '../../report/formats/workflow.js';
+import { MAX_SUMMARY_BYTES } from '../../report/formats/github-actions.js';
 import { UsageError } from './usage-error.js';
 
 /** Writes a file. Throws UsageError if that fails. */

@@ -1,6 +1,6 @@
 /** Decodes an acceptor's wire answer into model terms. */
-import type { Reply, Request, Value } from '../../../model/words.js';
-import { compareReplies } from '../../../model/words.js';
+import type { Reply, Request, Value } from '../../../model/types.js';
+import { compareReplies } from '../../../model/types.js';
 import type { DriveCaps, DriveDecision, DriveReply } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
 import { SlotTokenCodec } from '../module/slot-tokens.js';

@@ -4,8 +4,8 @@
  * longer sequence, different answers are recorded as nondeterminism.
  */
 import type { Alphabet, InputWord } from './alphabet.js';
-import type { ValueRenaming } from './exchange.js';
-import { canonicalizeWord, canonicalizeInput, initialRenaming, translateAnswer } from './exchange.js';
+import type { ValueRenaming } from './value-symmetry.js';
+import { canonicalizeWord, canonicalizeInput, initialRenaming, translateAnswer } from './value-symmetry.js';
 import type { SequenceRunner } from './runner.js';
 import type { AcceptorAnswer } from './acceptor.js';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Input, InputWord } from './alphabet.js';
 import { Alphabet } from './alphabet.js';
-import { renameValuesByBallot, canonicalizeWord } from './exchange.js';
+import { renameValuesByBallot, canonicalizeWord } from './value-symmetry.js';
 import { restartSequences, enumerateSequences } from './sequences.js';
 
 const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });

@@ -1,8 +1,8 @@
 /** Enumerates the input sequences that a correct cluster could send, up to a renaming of values. */
 import type { Alphabet, ProposalCode, InputWord } from './alphabet.js';
 import { NO_PROPOSALS } from './alphabet.js';
-import type { ValueRenaming } from './exchange.js';
-import { canonicalizeInput, initialRenaming } from './exchange.js';
+import type { ValueRenaming } from './value-symmetry.js';
+import { canonicalizeInput, initialRenaming } from './value-symmetry.js';
 
 export interface SequenceOptions {
   readonly length: number;

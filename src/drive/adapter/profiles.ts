@@ -3,7 +3,7 @@
  * comparing profile names.
  */
 import type { ClientDeed, HelloAnswer } from '../../trace/wire/wire.js';
-import { REGISTER_OPERATION_TYPES } from './request.js';
+import { REGISTER_OPERATION_TYPES } from './client-request.js';
 
 /** The protocol families that an adapter can declare in its answer to `hello`. */
 export type DriveProfileId = 'synod' | 'multi' | 'register' | 'fast';

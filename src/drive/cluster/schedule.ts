@@ -3,10 +3,10 @@
  * by content, so that it can be shrunk and replayed.
  */
 import { truncateText } from '../../report/text/lines.js';
-import { didYouMean } from '../../trace/parse/nearest.js';
+import { didYouMean } from '../../trace/parse/spelling.js';
 import type { ClientDeed } from '../../trace/wire/wire.js';
-import type { ClientRequest } from '../adapter/request.js';
-import { REGISTER_OPERATION_TYPES, formatClientRequest } from '../adapter/request.js';
+import type { ClientRequest } from '../adapter/client-request.js';
+import { REGISTER_OPERATION_TYPES, formatClientRequest } from '../adapter/client-request.js';
 
 /** A message with its sender and recipient. */
 export interface Envelope {

@@ -16,13 +16,13 @@
  * separated the acceptor states. With the n states of the cover, the acceptor would have n + k + 1
  * states, a contradiction.
  *
- * complete-suite.test.ts compares the suite with a search of the product machine, on random faulty
+ * complete-suite.slow.test.ts compares the suite with a search of the product machine, on random faulty
  * acceptors.
  */
 import type { Alphabet, ProposalCode, InputWord } from '../acceptor/alphabet.js';
 import { NO_PROPOSALS } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
-import { StateIdentifiers } from './identifiers.js';
+import { StateIdentifiers } from './state-identifiers.js';
 
 export interface CompleteSuiteOptions {
   /**

@@ -9,7 +9,7 @@
  * A returned machine agrees with every observation. The observations already include all sequences
  * up to a fixed length, and serve as the equivalence oracle; the complete suite and random walks
  * test longer ones. Each round queries every transition, plus the suffixes needed to identify its
- * target state. `maxStates` and the query budget bound the cost. learn.test.ts compares the result
+ * target state. `maxStates` and the query budget bound the cost. learn.slow.test.ts compares the result
  * with partition refinement and a product-machine search.
  *
  * In this folder, hypothesis.ts and apartness.ts build the machine. complete-suite.ts,

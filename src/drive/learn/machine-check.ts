@@ -6,8 +6,8 @@
 import type { Alphabet, ProposalCode, InputWord } from '../acceptor/alphabet.js';
 import { NO_PROPOSALS } from '../acceptor/alphabet.js';
 import type { Hypothesis } from './hypothesis.js';
-import type { AcceptorContext } from '../acceptor/judge.js';
-import { INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from '../acceptor/judge.js';
+import type { AcceptorContext } from '../acceptor/check-answer.js';
+import { INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from '../acceptor/check-answer.js';
 import { isSafetyRule } from '../acceptor/review.js';
 
 export interface MachineCheck {

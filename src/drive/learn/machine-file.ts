@@ -2,7 +2,7 @@
  * Writes and reads learned machines in the format `paxcheck-machine` version 1
  * (spec/machine-format.md). Files are validated as untrusted input.
  */
-import type { Reply } from '../../../model/words.js';
+import type { Reply } from '../../../model/types.js';
 import type {
   HelloAnswer,
   MachineFile,
@@ -15,7 +15,7 @@ import { Alphabet, NO_PROPOSALS } from '../acceptor/alphabet.js';
 import type { Hypothesis, MealyTransition } from './hypothesis.js';
 import { stateNames } from './state-names.js';
 import { findMachineFileProblem } from '../adapter/validate.js';
-import { formatAcceptorInput } from '../acceptor/wording.js';
+import { formatAcceptorInput } from '../acceptor/format.js';
 
 /** Thrown when a file does not describe a valid acceptor machine. */
 export class MachineFileError extends Error {

@@ -3,7 +3,7 @@
  * value index encodes the slot (model/slots.ts).
  */
 import { slotOf, valuesInSlot } from '../../../model/slots.js';
-import type { Names, PromiseMessage, Reply, Request, Value, Vote } from '../../../model/words.js';
+import type { Names, PromiseMessage, Reply, Request, Value, Vote } from '../../../model/types.js';
 import type {
   DriveDecision,
   DriveKnowledge,

@@ -1,5 +1,5 @@
 /** Computes the verdict on a leader or learner and builds the report. */
-import { isStateLimitReason } from '../../check/diagnosis/cost.js';
+import { isStateLimitReason } from '../../check/diagnosis/impact-search.js';
 import { registerLeader } from '../../../model/register.js';
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
@@ -12,12 +12,12 @@ import type { RoleViolation } from './explore.js';
 import { severityOf } from './explore.js';
 import type { RoleCase, RoleReport, RoleRule } from './report.js';
 import type { RoleSession } from './session.js';
-import type { Scenario } from '../scenario/story.js';
-import { inputsOf } from '../scenario/story.js';
-import { highestReportedValue } from '../scenario/lines.js';
-import { toCheckedScenario } from '../scenario/judge.js';
+import type { Scenario } from '../scenario/scenario.js';
+import { inputsOf } from '../scenario/scenario.js';
+import { highestReportedValue } from '../scenario/lineages.js';
+import { toCheckedScenario } from '../scenario/check-scenario.js';
 import type { RoleName } from '../scenario/subject.js';
-import { withWireBallots, formatOutcomes, formatRoleInput, formatScenario } from '../scenario/wording.js';
+import { withWireBallots, formatOutcomes, formatRoleInput, formatScenario } from '../scenario/format.js';
 
 /** The rules that each role's answers can exercise. */
 const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {

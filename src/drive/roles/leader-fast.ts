@@ -2,12 +2,12 @@
  * Additional situations for Fast Paxos leaders, which test recovery from votes for several values
  * in one ballot.
  */
-import type { Value } from '../../../model/words.js';
+import type { Value } from '../../../model/types.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
 import { LEADER_IDS } from '../scenario/ballots.js';
 import type { ValueTable } from '../scenario/values.js';
 import { X, Y } from '../scenario/values.js';
-import type { LeaderScriptStep, Situation } from './leader-game.js';
+import type { LeaderScriptStep, Situation } from './leader-space.js';
 import { deliverLatest, promise, propose, retry, rivalsVote } from './leader-script.js';
 import { BASE_FAULT_BUDGET } from './leader-moves.js';
 import type { LeaderState, RivalBallot } from './leader-state.js';

@@ -2,8 +2,8 @@
 import { membersOf } from '../../../model/quorum.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
 import { LEADER_IDS } from '../scenario/ballots.js';
-import { isUntouched, quorumsToTry, rivalBallots } from '../scenario/world.js';
-import type { LeaderScriptStep } from './leader-game.js';
+import { isUntouched, quorumsToTry, rivalBallots } from '../scenario/environment.js';
+import type { LeaderScriptStep } from './leader-space.js';
 import type { Interference, LeaderState, RivalBallot } from './leader-state.js';
 import { messageKey } from './leader-state.js';
 

@@ -3,7 +3,7 @@ import type { ValueKind } from '../acceptor/acceptor.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
 import { LEADER_IDS } from '../scenario/ballots.js';
 import type { ValueTable } from '../scenario/values.js';
-import type { LeaderScriptStep, Situation } from './leader-game.js';
+import type { LeaderScriptStep, Situation } from './leader-space.js';
 import type { FaultBudget } from './leader-moves.js';
 import { BASE_FAULT_BUDGET } from './leader-moves.js';
 import {

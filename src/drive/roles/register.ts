@@ -2,13 +2,13 @@
  * Client requests for register leaders, and detection of a register that does not declare its
  * profile.
  */
-import { LOOKS_LIKE_REGISTER } from '../../report/check/register.js';
-import type { ClientRequest } from '../adapter/request.js';
+import { LOOKS_LIKE_REGISTER } from '../../report/check/safety-failure.js';
+import type { ClientRequest } from '../adapter/client-request.js';
 import { ScenarioRunner } from '../scenario/runner.js';
 import type { RoleSubject } from '../scenario/subject.js';
 import type { ValueTable } from '../scenario/values.js';
 import { takeMove } from './explore.js';
-import { leaderStateSpace } from './leader-game.js';
+import { leaderStateSpace } from './leader-space.js';
 import { twoClientSituation } from './leader-situations.js';
 import { initialLeaderState, placementOf } from './leader-state.js';
 import type { RoleReport } from './report.js';

@@ -1,5 +1,5 @@
 /** Converts the ballots of several leaders between ranks and the implementation's wire tokens. */
-import type { Ballot } from '../../../model/words.js';
+import type { Ballot } from '../../../model/types.js';
 import type { DriveBallot } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
 

@@ -3,7 +3,7 @@ import { fastQuorums } from '../../../model/fast.js';
 import type { FastBallots } from '../../../model/quorum.js';
 import { majorities, sizeOf } from '../../../model/quorum.js';
 import type { Synod } from '../../../model/synod.js';
-import type { Ballot } from '../../../model/words.js';
+import type { Ballot } from '../../../model/types.js';
 import type { QuorumRule } from '../../trace/wire/wire.js';
 
 const quorumSizeCache = new Map<number, readonly [majority: number, fast: number]>();

@@ -5,13 +5,13 @@ import type {
   DriveReply,
   HelloAnswer,
 } from '../../trace/wire/wire.js';
-import { memoizeByKey } from '../../base/once.js';
+import { memoizeByKey } from '../../base/memoize.js';
 import type { ValueKind } from '../acceptor/acceptor.js';
 import type { CommandBody, Connection } from '../adapter/connection.js';
 import { DriverError } from '../adapter/error.js';
 import type { DriveProfile } from '../adapter/profiles.js';
 import { driveProfileOf } from '../adapter/profiles.js';
-import type { ClientRequest } from '../adapter/request.js';
+import type { ClientRequest } from '../adapter/client-request.js';
 import type { Disks } from '../adapter/temp-folder.js';
 import { BallotNumbering, LEADER_IDS } from './ballots.js';
 import { fastQuorumRule } from './fast.js';

@@ -3,14 +3,14 @@
  * safety impact.
  */
 import type { Transition } from '../../../model/synod.js';
-import type { Ballot, PromiseMessage, Reply, Vote } from '../../../model/words.js';
+import type { Ballot, PromiseMessage, Reply, Vote } from '../../../model/types.js';
 import type { Trace } from '../../trace/trace.js';
 import type { DriveAnnouncement, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
-import { PLAIN_NAMES } from '../../../model/words.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
 import type { BallotNumbering } from './ballots.js';
 import { LEADER_IDS } from './ballots.js';
 import { fastQuorumRule, extraFastVotes } from './fast.js';
-import type { AcceptorReply, Scenario } from './story.js';
+import type { AcceptorReply, Scenario } from './scenario.js';
 import type { RoleName } from './subject.js';
 import type { ValueTable } from './values.js';
 import { ANY_VALUE, FAST_CLIENT_VALUES } from './values.js';

@@ -3,8 +3,8 @@
  * the index also encodes the slot (model/slots.ts).
  */
 import { fastAnyValue } from '../../../model/synod.js';
-import type { Value } from '../../../model/words.js';
-import { PLAIN_NAMES } from '../../../model/words.js';
+import type { Value } from '../../../model/types.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
 import type { DriveProfile } from '../adapter/profiles.js';
 import { driveProfileNamed } from '../adapter/profiles.js';
 import { jsonValueKey, formatWireValue } from '../module/token-text.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/lab.js';
+import { createThreeNodeHarness } from '../../../conformance/subjects/nodes/test-cluster.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import type { NodeBug } from '../../../conformance/subjects/node.js';
 import { contestedValueRuns } from './contested.js';

@@ -4,9 +4,9 @@
  * old ballot for its repeated vote, lets the other value be chosen. In other schedules these bugs
  * violate a rule without any safety impact.
  */
-import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
-import type { BallotScript } from './half-way.js';
-import { startBallot, deliverMatching, dropMatching, supportsPairScripts, runBallotScript, runBallotScripts } from './half-way.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
+import type { BallotScript } from './partial-ballots.js';
+import { startBallot, deliverMatching, dropMatching, supportsPairScripts, runBallotScript, runBallotScripts } from './partial-ballots.js';
 
 export async function* contestedValueRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const {

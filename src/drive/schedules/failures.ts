@@ -1,13 +1,13 @@
 /** Classifies failing runs, estimates their safety impact and compares two runs of one schedule. */
 import type { Verdict } from '../../../model/rules/rules.js';
-import type { ImpactSearchLimits } from '../../check/diagnosis/cost.js';
+import type { ImpactSearchLimits } from '../../check/diagnosis/impact-search.js';
 import type { CheckResult } from '../../check/types/result.js';
 import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { isSafetyFinding } from '../../check/rules/finding.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import type { TraceRecorder } from '../cluster/journal.js';
-import type { ClusterRun } from '../cluster/lab.js';
+import type { TraceRecorder } from '../cluster/trace-recorder.js';
+import type { ClusterRun } from '../cluster/harness.js';
 import type { SystematicResult } from './systematic.js';
 
 /**

@@ -7,7 +7,7 @@
  */
 import type { Arbitrary } from 'fast-check';
 import type { DrivenCluster, InFlightMessage } from '../cluster/cluster.js';
-import type { ClusterHarness } from '../cluster/lab.js';
+import type { ClusterHarness } from '../cluster/harness.js';
 import type { Envelope, NodeAction } from '../cluster/schedule.js';
 
 export type SingleAction = Exclude<NodeAction, { do: 'quiet' }>;

@@ -1,9 +1,9 @@
 /** Runs seeded random schedules and shrinks failing ones with fast-check. */
 import type { Arbitrary } from 'fast-check';
-import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { SingleAction, Phase } from './phases.js';
 import { chooseAction, startPhase, phasesArbitrary } from './phases.js';
-import { StateArchive, AbstractStateTracker } from './situations.js';
+import { StateArchive, AbstractStateTracker } from './state-archive.js';
 
 interface RunPlan {
   /**

@@ -3,7 +3,7 @@
  * `cluster` (spec/driver-protocol.md).
  */
 import type { Severity, Verdict } from '../../../model/rules/rules.js';
-import { isStateLimitReason } from '../../check/diagnosis/cost.js';
+import { isStateLimitReason } from '../../check/diagnosis/impact-search.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { isSafetyFinding } from '../../check/rules/finding.js';
 import type { HelloAnswer, TraceEvent } from '../../trace/wire/wire.js';
@@ -15,13 +15,13 @@ import {
   worstVerdict,
 } from '../../../model/rules/rules.js';
 import { canonicalJson } from '../../trace/wire/values.js';
-import { describeCheck } from '../../report/check/check.js';
+import { describeCheck } from '../../report/check/check-report.js';
 import { driveProfileOf } from '../adapter/profiles.js';
-import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { NodeAction, Schedule } from '../cluster/schedule.js';
 import type { SearchCoverage, ReportedFailure } from './failures.js';
 import { findingFor } from './failures.js';
-import { hasIncompletePhase2Log } from './half-way.js';
+import { hasIncompletePhase2Log } from './partial-ballots.js';
 import { SYSTEMATIC_KILL_SHARE } from './systematic.js';
 
 /** A failing schedule with the checker's explanation. */

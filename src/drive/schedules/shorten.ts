@@ -2,8 +2,8 @@
  * Shrinks a failing schedule by delta debugging. It does not use the minimizer in src/base, because
  * each attempt is asynchronous and the budget counts runs, not items.
  */
-import type { StopCondition } from '../cluster/journal.js';
-import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
+import type { StopCondition } from '../cluster/trace-recorder.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { NodeAction } from '../cluster/schedule.js';
 
 /** The failure that a shrunk schedule must preserve, and when its runs stop. */

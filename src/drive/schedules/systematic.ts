@@ -5,14 +5,14 @@
  * request.
  *
  * Each run starts from scratch, so adapters need no snapshots. If nodes report their state, a run
- * is pruned when it reaches a state that another run has reached. search.test.ts compares the
+ * is pruned when it reaches a state that another run has reached. search.slow.test.ts compares the
  * pruned search with the unpruned one.
  */
 import { createHash } from 'node:crypto';
 import type { RandomNumbers } from '../../base/random.js';
 import { randomBelow, randomSequence } from '../../base/random.js';
 import type { DrivenCluster } from '../cluster/cluster.js';
-import type { ClusterHarness, ClusterRun } from '../cluster/lab.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { NodeAction } from '../cluster/schedule.js';
 import { actingNode } from '../cluster/schedule.js';
 

@@ -5,8 +5,8 @@
 import type { MachineFile } from '../../trace/wire/wire.js';
 import type { AcceptorReport } from './acceptor-report.js';
 import type { DialectTrait } from '../learn/dialect.js';
-import type { ReferenceDifference } from '../learn/difference.js';
-import { findDifferences } from '../learn/difference.js';
+import type { ReferenceDifference } from '../learn/reference-differences.js';
+import { findDifferences } from '../learn/reference-differences.js';
 import type { SuiteFindings } from './findings.js';
 import { formatMachineDot } from '../learn/machine-dot.js';
 import { toMachineFile } from '../learn/machine-file.js';

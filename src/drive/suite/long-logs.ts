@@ -9,8 +9,8 @@ import { ruleNamed } from '../../../model/rules/rules.js';
 import { namesIn } from '../../../model/slots.js';
 import type { Synod } from '../../../model/synod.js';
 import { initialCluster } from '../../../model/synod.js';
-import type { Value } from '../../../model/words.js';
-import { PLAIN_NAMES } from '../../../model/words.js';
+import type { Value } from '../../../model/types.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
 import { randomNumbers } from '../../base/random.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import { explore } from '../../engine/engine.js';
@@ -18,17 +18,17 @@ import { describeRun } from '../../report/text/run.js';
 import { traceOfRun } from '../../trace/from-run.js';
 import type { AcceptorSubject } from '../acceptor/acceptor.js';
 import type { ViolationCase } from '../acceptor/case.js';
-import { findSafetyViolation } from '../acceptor/cost.js';
-import { formatDecisions, formatAcceptorInput, formatAcceptorReplies, formatAcceptorStep } from '../acceptor/wording.js';
+import { findSafetyViolation } from '../acceptor/impact.js';
+import { formatDecisions, formatAcceptorInput, formatAcceptorReplies, formatAcceptorStep } from '../acceptor/format.js';
 import { DriverError } from '../adapter/error.js';
 import { defaultNaming } from '../module/tokens.js';
 import type { AcceptorReport, Consequence, RuleResult } from './acceptor-report.js';
 import { adviceFor } from './advice.js';
 import type { SuiteOptions } from './findings.js';
-import type { LogMove } from './log-moves.js';
-import { LOG_TEST_BALLOTS, LOG_TEST_SIZES, VALUES_PER_SLOT, generateSchedule, scriptedSchedules } from './log-moves.js';
-import type { LogViolation } from './log-play.js';
-import { SINGLE_SLOT_PROTOCOL, runLogSchedule } from './log-play.js';
+import type { LogMove } from './log-schedules.js';
+import { LOG_TEST_BALLOTS, LOG_TEST_SIZES, VALUES_PER_SLOT, generateSchedule, scriptedSchedules } from './log-schedules.js';
+import type { LogViolation } from './log-schedule-runner.js';
+import { SINGLE_SLOT_PROTOCOL, runLogSchedule } from './log-schedule-runner.js';
 
 /**
  * How many failing schedules are minimized and model-checked: in total, and per kind of violation.

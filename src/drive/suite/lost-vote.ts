@@ -6,13 +6,13 @@
 import { chosenValues } from '../../../model/learner.js';
 import type { Action, Cluster, Transition } from '../../../model/synod.js';
 import { initialCluster, isEnabled, messageHistoryOf, synod, take } from '../../../model/synod.js';
-import type { Ballot, Value } from '../../../model/words.js';
+import type { Ballot, Value } from '../../../model/types.js';
 import type { Run } from '../../engine/counterexample/run.js';
 import type { Alphabet } from '../acceptor/alphabet.js';
 import type { ObservedSequence } from '../acceptor/case.js';
-import type { ImpactSearchResult } from '../acceptor/cost.js';
-import { CLUSTER_SIZE, mixWithReferenceAcceptors, createReplayMachine } from '../acceptor/cost.js';
-import { actionOf } from '../acceptor/wording.js';
+import type { ImpactSearchResult } from '../acceptor/impact.js';
+import { CLUSTER_SIZE, mixWithReferenceAcceptors, createReplayMachine } from '../acceptor/impact.js';
+import { actionOf } from '../acceptor/format.js';
 
 /**
  * In the constructed run, acceptor 0 repeats the observed answers, acceptor 1 completes the quorum

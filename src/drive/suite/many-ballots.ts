@@ -9,7 +9,7 @@ import type { InputWord } from '../acceptor/alphabet.js';
 import { Alphabet } from '../acceptor/alphabet.js';
 import type { ViolationCase, ObservedSequence } from '../acceptor/case.js';
 import { reproduceCase } from '../acceptor/case.js';
-import { findSafetyViolation, withAllAcceptorsFaulty } from '../acceptor/cost.js';
+import { findSafetyViolation, withAllAcceptorsFaulty } from '../acceptor/impact.js';
 import { buildLostVoteCounterexample } from './lost-vote.js';
 import { Observations } from '../acceptor/observations.js';
 import { replayRun } from '../acceptor/replay.js';

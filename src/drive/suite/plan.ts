@@ -7,13 +7,13 @@ import { count } from '../../base/base.js';
 import type { ProposalCode, InputWord } from '../acceptor/alphabet.js';
 import { Alphabet, NO_PROPOSALS } from '../acceptor/alphabet.js';
 import { generateCompleteSuite } from '../learn/complete-suite.js';
-import { canonicalizeWord } from '../acceptor/exchange.js';
-import { findExercisedRules } from '../acceptor/tempted.js';
+import { canonicalizeWord } from '../acceptor/value-symmetry.js';
+import { findExercisedRules } from '../acceptor/exercised-rules.js';
 import type { Hypothesis } from '../learn/hypothesis.js';
 import { runMachine } from '../learn/hypothesis.js';
-import { INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from '../acceptor/judge.js';
+import { INITIAL_ACCEPTOR_CONTEXT, checkAnswer } from '../acceptor/check-answer.js';
 import { enumerateSequences } from '../acceptor/sequences.js';
-import { computeMinimalMachine } from '../learn/tabulate.js';
+import { computeMinimalMachine } from '../learn/minimal-machine.js';
 
 export interface PlanOptions {
   readonly ballots: number;

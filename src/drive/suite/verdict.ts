@@ -1,7 +1,7 @@
 /** Computes the verdict on an acceptor and its one-sentence summary. */
 import type { Verdict } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
-import { findSafetyViolation } from '../acceptor/cost.js';
+import { findSafetyViolation } from '../acceptor/impact.js';
 import type { SuiteFindings } from './findings.js';
 import { BALLOTS_TO_LOSE_VALUE } from './findings.js';
 import { isSafetyRule } from '../acceptor/review.js';

@@ -4,7 +4,7 @@
  * Findings are reported only once their level is finished, so counts and findings do not depend on
  * the number of threads or the order of states. No parent pointers are stored;
  * counterexample/reconstruct.ts rebuilds a shortest run from the level of each state. Time is
- * linear in the number of transitions, and memory in the number of states. search.test.ts compares
+ * linear in the number of transitions, and memory in the number of states. search.slow.test.ts compares
  * counts, depth and counterexample lengths with the reference implementation.
  */
 import type { Property } from '../../../model/properties/properties.js';
@@ -12,12 +12,12 @@ import type { Action } from '../../../model/synod.js';
 import type { PartitionGroup, PartitionStatus } from './rounds.js';
 import { SinglePartitionGroup } from './rounds.js';
 import { MAX_TAG } from '../space/layout.js';
-import { Partition } from './part.js';
-import type { PartitionConfig } from './share.js';
+import { Partition } from './partition.js';
+import type { PartitionConfig } from './ownership.js';
 import type { StateSpace } from '../space/space.js';
 import { canonicalKeyOf } from '../space/space.js';
-import { PropertyMonitor, isKeyGreater } from '../invariants/watch.js';
-import type { LevelFilter } from './levels.js';
+import { PropertyMonitor, isKeyGreater } from '../invariants/property-monitor.js';
+import type { LevelFilter } from './level-queue.js';
 
 /** The state in which an invariant was first violated, or a possibility first held. */
 export interface SearchFinding {

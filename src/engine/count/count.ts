@@ -11,13 +11,13 @@
  *
  * Safety follows for all states at once from two conditions: every proposal is safe when it is
  * made, and whatever is settled stays settled. If any check fails, counting gives up and the space
- * is swept or searched. count.test.ts requires the same results from all three strategies.
+ * is swept or searched. count.slow.test.ts requires the same results from all three strategies.
  */
 import { disjointQuorums } from '../../../model/quorum.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { StateCheck } from '../invariants/invariants.js';
 import { ALWAYS_HOLDS, createStateCheck, isInCombinedCheck } from '../invariants/invariants.js';
-import { MAX_DEGREE } from '../bfs/part.js';
+import { MAX_DEGREE } from '../bfs/partition.js';
 import type { StrategyOutcome, SearchFinding, Progress, SearchGoal } from '../bfs/search.js';
 import { sumArrays } from '../bfs/search.js';
 import type { StateSpace } from '../space/space.js';
@@ -26,9 +26,9 @@ import type { BallotOrder } from './ballot-order.js';
 import { buildBallotOrder } from './ballot-order.js';
 import type { CycleType } from './cycles.js';
 import { cycleTypes } from './cycles.js';
-import { ProposalOracle, UncountableError } from './offers.js';
-import type { ClaimWork, CountTotals } from './sheets.js';
-import { BallotCounter } from './sheets.js';
+import { ProposalOracle, UncountableError } from './proposal-oracle.js';
+import type { ClaimWork, CountTotals } from './ballot-counter.js';
+import { BallotCounter } from './ballot-counter.js';
 
 /**
  * Counts the space, yielding periodically. Returns null if it cannot be counted within `maxBytes`,

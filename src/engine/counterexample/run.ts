@@ -4,13 +4,13 @@
  */
 import type { Action, Cluster, Transition } from '../../../model/synod.js';
 import { take } from '../../../model/synod.js';
-import type { LevelFilter } from '../bfs/levels.js';
+import type { LevelFilter } from '../bfs/level-queue.js';
 import { deliverableInputs } from '../space/inputs.js';
 import { successorsOf } from '../space/successors.js';
 import type { SearchFinding } from '../bfs/search.js';
 import type { TabulatedState, StateSpace } from '../space/space.js';
 import { inputAction, decodeCluster, canonicalKeyOf } from '../space/space.js';
-import { reconstructPath } from './way-back.js';
+import { reconstructPath } from './reconstruct.js';
 
 /** A start state and the transitions taken from it. */
 export interface Run {

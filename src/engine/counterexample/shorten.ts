@@ -2,7 +2,7 @@
 import type { StateInvariant, StepInvariant } from '../../../model/properties/properties.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
 import { blockers, take } from '../../../model/synod.js';
-import { minimizeList } from '../../base/minimal.js';
+import { minimizeList } from '../../base/minimize.js';
 
 type Invariant = StateInvariant | StepInvariant;
 

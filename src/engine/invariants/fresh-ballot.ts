@@ -1,7 +1,7 @@
 /**
  * Checks FreshBallotDecides on the tables by running the highest ballot alone with each live set of
  * acceptors. The outcome depends on only a few features of each row, so results are cached.
- * invariants.test.ts compares the check with the model's definition.
+ * invariants.slow.test.ts compares the check with the model's definition.
  */
 import { liveSets } from '../../../model/properties/possibility.js';
 import { includesQuorum, membersOf } from '../../../model/quorum.js';

@@ -10,9 +10,9 @@ import {
   lostUpdate,
 } from '../../../model/properties/register.js';
 import { distinct } from '../../../model/learner.js';
-import type { Ballot, Vote } from '../../../model/words.js';
-import { NO_BALLOT } from '../../../model/words.js';
-import { memoizeByKey } from '../../base/once.js';
+import type { Ballot, Vote } from '../../../model/types.js';
+import { NO_BALLOT } from '../../../model/types.js';
+import { memoizeByKey } from '../../base/memoize.js';
 import type { StateSpace } from '../space/space.js';
 import type { MaskCheck } from './masks.js';
 import { createChosenCombiner, bitsInQuorum } from './masks.js';

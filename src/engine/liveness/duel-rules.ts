@@ -7,7 +7,7 @@ import { EMPTY_HISTORY } from '../../../model/history.js';
 import type { Leader } from '../../../model/leader.js';
 import type { Synod } from '../../../model/synod.js';
 import { allows } from '../../../model/guard.js';
-import type { Ballot, PromiseMessage, Vote } from '../../../model/words.js';
+import type { Ballot, PromiseMessage, Vote } from '../../../model/types.js';
 
 /** An order-preserving renumbering that changes every ballot except 0. */
 const shiftBallot = (ballot: Ballot): Ballot => (ballot === 0 ? 0 : 3 * ballot + 4);

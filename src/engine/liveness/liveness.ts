@@ -6,14 +6,14 @@
  * stays reachable from every state (backward reachability); whether a leader left alone with a live
  * quorum always decides (solo-leader.ts); and whether competing leaders can run forever without
  * deciding (a lasso, found through strongly connected components). Each analysis is linear in the
- * size of its graph. liveness.test.ts replays lassos in the concrete model, and checks that
+ * size of its graph. liveness.slow.test.ts replays lassos in the concrete model, and checks that
  * renumbering changes no step.
  */
-import type { Duel, DuelState } from '../../../model/duel.js';
+import type { Duel, DuelState } from '../../../model/dueling-leaders.js';
 import { liveSets } from '../../../model/properties/possibility.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import { setsOfSize } from '../../../model/quorum.js';
-import { SoloLeaderAnalysis } from './duel-alone.js';
+import { SoloLeaderAnalysis } from './solo-leader.js';
 import type { DuelEdge, DuelGraph } from './duel-graph.js';
 import { buildDuelGraph, findUndecidableState, shortestPathTo } from './duel-graph.js';
 import type { Lasso } from './lasso.js';

@@ -1,7 +1,7 @@
 /**
  * State-space reductions that preserve every violation. Each is proved from the tables and the
  * guard of the protocol at hand, so it is sound for any acceptor or leader. A reduction that cannot
- * be proved is not applied. reduce.test.ts compares reduced and full explorations, including those
+ * be proved is not applied. reduce.slow.test.ts compares reduced and full explorations, including those
  * of random machines.
  *
  * Prepares first. If a leader may do nothing before its prepare that it may not do afterwards,
@@ -35,7 +35,7 @@
 import { referenceLearner } from '../../../model/learner.js';
 import { registerLearner } from '../../../model/register.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
-import { evaluateWithoutPromises, valuesInMask } from './blind-guard.js';
+import { evaluateWithoutPromises, valuesInMask } from './partial-guard.js';
 import type { Reduction } from './blocks.js';
 import type { InputAlphabet } from './inputs.js';
 import { lowestBit } from './inputs.js';

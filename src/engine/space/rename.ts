@@ -2,7 +2,7 @@
 import type { History } from '../../../model/history.js';
 import { sortHistory } from '../../../model/history.js';
 import type { Acceptor } from '../../../model/synod.js';
-import type { Value, Vote } from '../../../model/words.js';
+import type { Value, Vote } from '../../../model/types.js';
 
 const renameVote = (vote: Vote, permutation: readonly Value[]): Vote => ({
   ...vote,

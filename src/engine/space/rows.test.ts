@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { ModelConfig } from '../recipe.js';
-import { buildProtocol } from '../recipe.js';
+import type { ModelConfig } from '../model-config.js';
+import { buildProtocol } from '../model-config.js';
 import { renameAcceptor } from './rename.js';
 import { buildStateSpace } from './space.js';
 

@@ -7,7 +7,7 @@ import type { History } from '../../../model/history.js';
 import { EMPTY_HISTORY } from '../../../model/history.js';
 import type { Acceptor, Synod } from '../../../model/synod.js';
 import { afterStep, localStep } from '../../../model/synod.js';
-import type { Reply, Value } from '../../../model/words.js';
+import type { Reply, Value } from '../../../model/types.js';
 import type { InputAlphabet } from './inputs.js';
 import { renameHistory, renameValues } from './rename.js';
 import { LimitError } from '../../base/base.js';

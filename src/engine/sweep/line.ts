@@ -3,9 +3,9 @@
  * only in the row of the acceptor at the first position. This file has what the other positions
  * determine about a line; line-patterns.ts has what its reached states determine.
  */
-import type { EnabledProposalCache } from './offers.js';
+import type { EnabledProposalCache } from './enabled-proposals.js';
 import type { RowTable } from './pass-tables.js';
-import type { AcceptorPositions, StateBitset } from './sheet.js';
+import type { AcceptorPositions, StateBitset } from './state-bitset.js';
 
 export class LineCursor {
   /** The range of the line's state indices. */

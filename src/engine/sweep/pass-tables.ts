@@ -4,12 +4,12 @@
  */
 import { firstEntry } from '../space/blocks.js';
 import { lowestBit } from '../space/inputs.js';
-import type { BlockTransitions } from '../space/lifts.js';
-import type { StateBitset } from './sheet.js';
-import type { SweepLayout } from './sheets.js';
-import { possibleLeaderMessages } from './sheets.js';
+import type { BlockTransitions } from '../space/block-transitions.js';
+import type { StateBitset } from './state-bitset.js';
+import type { SweepLayout } from './sweep-layout.js';
+import { possibleLeaderMessages } from './sweep-layout.js';
 import type { StateSpace } from '../space/space.js';
-import type { PropertyMonitor } from '../invariants/watch.js';
+import type { PropertyMonitor } from '../invariants/property-monitor.js';
 
 /** The data that all passes of a sweep share. */
 export interface SweepTables {

@@ -5,18 +5,18 @@
  * later bitset.
  */
 import { SINGLE_BIT, setBitIndices, setBits } from './bits.js';
-import { LevelCounter } from './run-counter.js';
+import { LevelCounter } from './level-counter.js';
 import { areLastTwoInterchangeable, predecessorRows } from './stripes.js';
 import { popCount, lowestBit } from '../space/inputs.js';
 import { packState } from '../space/layout.js';
 import { LineCursor } from './line.js';
-import { EnabledProposalCache } from './offers.js';
+import { EnabledProposalCache } from './enabled-proposals.js';
 import type { PassContext, RowTable, LeaderMove } from './pass-tables.js';
 import { buildRowTables, buildLeaderMoves } from './pass-tables.js';
-import type { LinePattern } from './line-shapes.js';
-import { LinePatterns } from './line-shapes.js';
-import type { StateBitset } from './sheet.js';
-import type { CurrentState } from '../invariants/watch.js';
+import type { LinePattern } from './line-patterns.js';
+import { LinePatterns } from './line-patterns.js';
+import type { StateBitset } from './state-bitset.js';
+import type { CurrentState } from '../invariants/property-monitor.js';
 
 /** The most words, and states, to process between two checks for interruption. */
 const SLICE_WORDS = 1 << 18;

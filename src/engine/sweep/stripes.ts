@@ -8,7 +8,7 @@
  * come from stripe p, when an acceptor overtakes the last one.
  */
 import type { RowTable } from './pass-tables.js';
-import type { AcceptorPositions, StateBitset } from './sheet.js';
+import type { AcceptorPositions, StateBitset } from './state-bitset.js';
 
 /** Smaller bitsets are finished before other threads could join. */
 const MIN_STRIPED_STATES = 2 ** 20;

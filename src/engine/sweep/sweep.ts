@@ -6,7 +6,7 @@
  * bitset, and a leader message to a later bitset, so this order is topological. When the single
  * pass arrives at a state, all its predecessors have been processed and its bit is final. The cost
  * is one bit per possible state, and one word operation moves up to 32 states. It requires a graded
- * space, where a state's level follows from its number of messages. sweep.test.ts requires the same
+ * space, where a state's level follows from its number of messages. sweep.slow.test.ts requires the same
  * states, steps, levels and findings as the breadth-first search.
  */
 import { SINGLE_BIT, setBits } from './bits.js';
@@ -14,17 +14,17 @@ import { firstEntry } from '../space/blocks.js';
 import { popCount } from '../space/inputs.js';
 import { unpackState } from '../space/layout.js';
 import type { StripeScheduler } from './stripes.js';
-import { BlockTransitions } from '../space/lifts.js';
+import { BlockTransitions } from '../space/block-transitions.js';
 import type { LevelTally, PassContext } from './pass-tables.js';
 import { BitsetPass } from './pass.js';
-import { MAX_DEGREE } from '../bfs/part.js';
+import { MAX_DEGREE } from '../bfs/partition.js';
 import type { StrategyOutcome, SearchFinding, PartialSweep, Progress, SearchGoal } from '../bfs/search.js';
 import { sumArrays } from '../bfs/search.js';
-import type { StateBitset } from './sheet.js';
-import { messageCountsByRow } from './sheet.js';
-import type { SweepLayout } from './sheets.js';
+import type { StateBitset } from './state-bitset.js';
+import { messageCountsByRow } from './state-bitset.js';
+import type { SweepLayout } from './sweep-layout.js';
 import type { StateSpace } from '../space/space.js';
-import { PropertyMonitor, isKeyGreater } from '../invariants/watch.js';
+import { PropertyMonitor, isKeyGreater } from '../invariants/property-monitor.js';
 
 /**
  * Distributes a sweep among threads. Each bitset is claimed once, or shared in stripes, and a layer

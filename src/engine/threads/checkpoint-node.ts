@@ -26,8 +26,8 @@ import { endianness } from 'node:os';
 import { join } from 'node:path';
 import { CheckpointError } from './errors.js';
 import { copyWithTag } from '../space/layout.js';
-import type { Partition } from '../bfs/part.js';
-import type { ModelConfig } from '../recipe.js';
+import type { Partition } from '../bfs/partition.js';
+import type { ModelConfig } from '../model-config.js';
 import type { SearchFinding, Search } from '../bfs/search.js';
 
 const FORMAT = 'paxcheck-checkpoint';

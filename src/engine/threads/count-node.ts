@@ -4,7 +4,7 @@
  */
 import type { PartialCount } from '../count/count.js';
 import { combinePartialCounts, countStates, countShare } from '../count/count.js';
-import type { ClaimWork } from '../count/sheets.js';
+import type { ClaimWork } from '../count/ballot-counter.js';
 import type { CountStrategy, ExplorationPlan } from '../engine.js';
 import { nullIfOutOfMemory } from '../engine.js';
 import type { Progress } from '../bfs/search.js';

@@ -1,6 +1,6 @@
 /** Runs a breadth-first search across threads, one partition each, and writes its checkpoints. */
-import type { SearchSnapshot } from './hand-over.js';
-import { restoreFromSnapshot } from './hand-over.js';
+import type { SearchSnapshot } from './search-snapshot.js';
+import { restoreFromSnapshot } from './search-snapshot.js';
 import { CheckpointError } from './errors.js';
 import type { Checkpoint } from './checkpoint-node.js';
 import {
@@ -13,10 +13,10 @@ import {
 } from './checkpoint-node.js';
 import { SinglePartitionGroup } from '../bfs/rounds.js';
 import type { ExplorationPlan } from '../engine.js';
-import type { LevelFilter } from '../bfs/levels.js';
-import { LevelQueue, filterStatesInLevel } from '../bfs/levels.js';
-import type { Partition } from '../bfs/part.js';
-import type { ModelConfig } from '../recipe.js';
+import type { LevelFilter } from '../bfs/level-queue.js';
+import { LevelQueue, filterStatesInLevel } from '../bfs/level-queue.js';
+import type { Partition } from '../bfs/partition.js';
+import type { ModelConfig } from '../model-config.js';
 import type { StrategyOutcome, SearchResult } from '../bfs/search.js';
 import { Search } from '../bfs/search.js';
 import type { SharedSearchMemory } from './shared-search.js';

@@ -6,7 +6,7 @@
  * successor owned by another thread goes into a mailbox for that pair of threads, and is read in
  * the next round, after a barrier. Mailboxes and statuses are double-buffered by round parity and
  * have a single writer each, so only the barrier needs atomics. The overhead is one copy per
- * foreign successor and one barrier per round. threads.test.ts requires the same counts and
+ * foreign successor and one barrier per round. threads.slow.test.ts requires the same counts and
  * counterexamples as a single thread.
  */
 import type { PartitionGroup, PartitionStatus } from '../bfs/rounds.js';

@@ -4,7 +4,7 @@
  * bitsets of later layers, with atomic ORs. Nobody waits for a thread that is still starting; it
  * joins at the current layer.
  */
-import { memoizeByKey } from '../../base/once.js';
+import { memoizeByKey } from '../../base/memoize.js';
 import { setBits, setBitsAtomically } from '../sweep/bits.js';
 import {
   createStripeScheduler,
@@ -15,8 +15,8 @@ import {
   findBottlenecks,
   countStripes,
 } from '../sweep/stripes.js';
-import type { StateBitset } from '../sweep/sheet.js';
-import type { SweepLayout } from '../sweep/sheets.js';
+import type { StateBitset } from '../sweep/state-bitset.js';
+import type { SweepLayout } from '../sweep/sweep-layout.js';
 import type { SweepTotals, SweepScheduler } from '../sweep/sweep.js';
 import { PeerThreadError } from './errors.js';
 

@@ -6,7 +6,7 @@ import type { SearchLimits } from '../bfs/search.js';
 import { runToCompletion } from '../bfs/search.js';
 import type { SharedSweepMemory } from './shared-sweep.js';
 import { abortSweep, allocateSweepMemory, hasThreadWorked, joinSweep } from './shared-sweep.js';
-import type { SweepLayout } from '../sweep/sheets.js';
+import type { SweepLayout } from '../sweep/sweep-layout.js';
 import type { ThreadSweepResult } from '../sweep/sweep.js';
 import { Sweep } from '../sweep/sweep.js';
 import type { SweepTask } from './tasks-node.js';

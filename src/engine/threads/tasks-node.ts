@@ -1,8 +1,8 @@
 /** The messages between the main thread and its workers. */
 import type { Checkpoint, SavedPartition } from './checkpoint-node.js';
 import type { PartialCount } from '../count/count.js';
-import type { SearchSnapshot } from './hand-over.js';
-import type { LevelQueueSnapshot } from '../bfs/levels.js';
+import type { SearchSnapshot } from './search-snapshot.js';
+import type { LevelQueueSnapshot } from '../bfs/level-queue.js';
 import type { SearchLimits, StepTally } from '../bfs/search.js';
 import type { SharedSearchMemory } from './shared-search.js';
 import type { SharedSweepMemory } from './shared-sweep.js';

@@ -5,15 +5,15 @@
  */
 import { countStates } from '../count/count.js';
 import { createThreadedCount } from './count-node.js';
-import type { SearchSnapshot } from './hand-over.js';
-import { snapshotSearch } from './hand-over.js';
+import type { SearchSnapshot } from './search-snapshot.js';
+import { snapshotSearch } from './search-snapshot.js';
 import type { Exploration, ExplorationPlan, SweepStrategy } from '../engine.js';
 import { runStrategies, buildExploration, canSweep, nullIfOutOfMemory, planExploration } from '../engine.js';
-import type { ModelConfig } from '../recipe.js';
-import { exploreOptionsOf, buildProtocol } from '../recipe.js';
+import type { ModelConfig } from '../model-config.js';
+import { exploreOptionsOf, buildProtocol } from '../model-config.js';
 import type { StrategyOutcome } from '../bfs/search.js';
 import { WorkerPool, runInTimeSlices } from './workers-node.js';
-import { isExpectedToBeSlow } from './worth.js';
+import { isExpectedToBeSlow } from './thread-heuristics.js';
 import type { ThreadOptions } from './thread-options.js';
 import { DEFAULT_SOLO_STATES } from './thread-options.js';
 import { SearchCoordinator } from './search-node.js';

@@ -16,8 +16,8 @@ import type {
 import { countOnWorker } from './count-node.js';
 import { createPartitionSearch } from './search-node.js';
 import { sweepOnWorker } from './sweep-node.js';
-import { exploreOptionsOf, buildProtocol } from '../recipe.js';
-import type { ModelConfig } from '../recipe.js';
+import { exploreOptionsOf, buildProtocol } from '../model-config.js';
+import type { ModelConfig } from '../model-config.js';
 import { runToCompletion } from '../bfs/search.js';
 import { abortSearch } from './shared-search.js';
 import { abortSweep } from './shared-sweep.js';

@@ -1,10 +1,10 @@
 /** Manages the worker threads, and keeps the main thread responsive while it explores. */
 import { setImmediate } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import type { ModelConfig } from '../recipe.js';
+import type { ModelConfig } from '../model-config.js';
 import { PeerThreadError } from './errors.js';
 import type { WorkerMessage, WorkerTask } from './tasks-node.js';
-import { createPayoffEstimator } from './worth.js';
+import { createPayoffEstimator } from './thread-heuristics.js';
 
 /** How long the main thread works before it handles signals and messages. */
 const SLICE_MS = 50;

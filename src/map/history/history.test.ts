@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
 import { check } from '../../check/testing/harness.js';
-import { traceIn } from '../../corpus/stored-node.js';
+import { traceIn } from '../../corpus/testing/stored-node.js';
 import type { Trace } from '../../trace/trace.js';
 import { writeTrace } from '../../trace/write.js';
 import { EdnReader } from './edn.js';

@@ -6,7 +6,7 @@
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { hasVote } from '../../../model/history.js';
 import type { Cluster } from '../../../model/synod.js';
-import { NO_BALLOT } from '../../../model/words.js';
+import { NO_BALLOT } from '../../../model/types.js';
 import type { Formula, Term } from '../formula/formula.js';
 import { and, below, equal, not, notAbove, or } from '../formula/formula.js';
 import type { Relation, Updates } from './system.js';

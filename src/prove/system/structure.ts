@@ -2,7 +2,7 @@
  * Converts between model states and finite first-order structures, and applies moves to structures.
  */
 import type { Cluster, Synod } from '../../../model/synod.js';
-import type { PromiseMessage, Vote } from '../../../model/words.js';
+import type { PromiseMessage, Vote } from '../../../model/types.js';
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { EMPTY_HISTORY, sortHistory } from '../../../model/history.js';
 import type { Formula, Sort, Term } from '../formula/formula.js';

@@ -5,7 +5,7 @@
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { isOwnBallot } from '../../../model/mutants/mutant.js';
 import type { Cluster } from '../../../model/synod.js';
-import type { Vote } from '../../../model/words.js';
+import type { Vote } from '../../../model/types.js';
 import {
   acceptor,
   all,

@@ -2,7 +2,7 @@
 import type { CheckResult } from '../../check/pipeline.js';
 import type { BlindSpot, Evidence, EvidenceGap } from '../../check/evidence/types.js';
 import { describeCoverage, describeAssumption, describeBlindSpots, describeGap } from './evidence.js';
-import { traceOfFinding } from './neighbours.js';
+import { traceOfFinding } from './event-lookup.js';
 import { inputPlace } from './places.js';
 
 const blindSpotJson = (blindSpot: BlindSpot, result: CheckResult): object => ({

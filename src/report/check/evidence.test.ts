@@ -6,12 +6,12 @@ import { ruleEntries } from '../../corpus/rule-entries.js';
 import { githubReporter } from '../formats/check-github.js';
 import { htmlReporter } from '../formats/check-html.js';
 import { junitReporter } from '../formats/check-junit.js';
-import { textReporter } from '../formats/check-lines.js';
+import { textReporter } from '../formats/check-streaming.js';
 import { sarifReporter } from '../formats/check-sarif.js';
-import { parseXmlElements } from '../formats/elements.js';
-import type { CheckReporter } from '../formats/formats.js';
+import { parseXmlElements } from '../formats/testing/xml-elements.js';
+import type { CheckReporter } from '../formats/check-reporter.js';
 import type { InputSummary } from '../formats/inputs.js';
-import { checkJson, describeCheck, describeVerdict } from './check.js';
+import { checkJson, describeCheck, describeVerdict } from './check-report.js';
 import { describeAssumption, describeBlindSpots, describeGap } from './evidence.js';
 
 function checkExample(id: string): CheckResult {

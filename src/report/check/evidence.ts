@@ -13,7 +13,7 @@ import type {
 } from '../../check/evidence/types.js';
 import { traceProfileOf } from '../../trace/wire/profiles.js';
 import { isWholeLog } from '../../trace/wire/profiles.js';
-import { traceOfFinding } from './neighbours.js';
+import { traceOfFinding } from './event-lookup.js';
 import { formatLineReference, describeWaitChain } from './places.js';
 
 /**

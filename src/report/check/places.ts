@@ -4,7 +4,7 @@ import type { WaitChain } from '../../check/ordering/linearize.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import { positionInTrace } from '../../trace/trace.js';
-import { eventAt } from './neighbours.js';
+import { eventAt } from './event-lookup.js';
 
 const isMapped = ({ header }: Trace): boolean =>
   (header as { readonly 'x-mapped'?: boolean })['x-mapped'] === true;

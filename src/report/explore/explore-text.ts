@@ -6,8 +6,8 @@ import type { AppliedReductions } from '../../engine/space/reduce.js';
 import { IRREDUCIBLE_PROPERTIES } from '../../engine/space/reduce.js';
 import type { ActionCounts } from '../../engine/bfs/search.js';
 import { count, plural } from '../../base/base.js';
-import type { ExploreReport } from './explore.js';
-import { describeSetup, untakenActionKinds, outDegreeStatistics, describeExplorationVerdict, mainViolationOf } from './explore.js';
+import type { ExploreReport } from './explore-report.js';
+import { describeSetup, untakenActionKinds, outDegreeStatistics, describeExplorationVerdict, mainViolationOf } from './explore-report.js';
 import { describeRun } from '../text/run.js';
 
 export interface ExploreTextOptions {

@@ -3,7 +3,7 @@
  * line per edge.
  */
 import type { StateGraph } from '../../engine/state-graph.js';
-import { boundsJson, protocolJson } from './explore.js';
+import { boundsJson, protocolJson } from './explore-report.js';
 
 /** Describes the protocol whose graph is exported. */
 export interface GraphMetadata {

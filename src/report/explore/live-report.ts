@@ -1,11 +1,11 @@
 /** Formats the result of `paxcheck live`, as text and as JSON. */
-import type { Duel, DuelAction } from '../../../model/duel.js';
+import type { Duel, DuelAction } from '../../../model/dueling-leaders.js';
 import { membersOf } from '../../../model/quorum.js';
-import { PLAIN_NAMES } from '../../../model/words.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
 import type { DuelEdge } from '../../engine/liveness/duel-graph.js';
 import type { LivenessResult } from '../../engine/liveness/liveness.js';
 import { count, plural } from '../../base/base.js';
-import { wrapLine } from '../text/text.js';
+import { wrapLine } from '../text/terminal.js';
 
 export interface LiveReport {
   readonly liveness: LivenessResult;

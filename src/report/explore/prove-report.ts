@@ -10,8 +10,8 @@ import type { QuorumRule } from '../../prove/system/invariant.js';
 import { clusterOf } from '../../prove/system/structure.js';
 import type { System } from '../../prove/system/system.js';
 import { proofWordingOf } from '../text/profiles.js';
-import { describeVariant } from './explore.js';
-import { describeProofCounterexample, describeMove } from './prove-state.js';
+import { describeVariant } from './explore-report.js';
+import { describeProofCounterexample, describeMove } from './prove-counterexample.js';
 
 export interface ProveTextOptions {
   readonly paint?: (verdict: Proof['verdict']) => string;

@@ -9,8 +9,8 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import { count, plural } from '../../base/base.js';
 import type { ProtocolExploration } from '../../engine/protocol.js';
 import { indent, numberLines } from '../text/lines.js';
-import { describeVariant } from './explore.js';
-import { explorationCountsJson } from './whole-report.js';
+import { describeVariant } from './explore-report.js';
+import { explorationCountsJson } from './whole-log-report.js';
 
 export interface ReplicaReport {
   readonly bounds: { readonly nodes: number; readonly slots: number };

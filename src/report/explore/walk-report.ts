@@ -19,7 +19,7 @@ import {
   protocolJson,
   selectViolation,
   violationId,
-} from './explore.js';
+} from './explore-report.js';
 import { formatActionLabel } from './graph-dot.js';
 import { wordingOf } from '../text/profiles.js';
 import { describeRun } from '../text/run.js';

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { check } from '../../check/testing/harness.js';
-import { storedCorpus } from '../../corpus/stored-node.js';
+import { storedCorpus } from '../../corpus/testing/stored-node.js';
 import { traceError } from '../../trace/parse/errors.js';
 import { githubReporter } from './check-github.js';
 import { junitReporter } from './check-junit.js';
-import { describeCheck } from '../check/check.js';
-import type { CheckReporter } from './formats.js';
-import { parseXmlElements, unescapeXml } from './elements.js';
+import { describeCheck } from '../check/check-report.js';
+import type { CheckReporter } from './check-reporter.js';
+import { parseXmlElements, unescapeXml } from './testing/xml-elements.js';
 import { sarifReporter } from './check-sarif.js';
 
 const violatingTraces = storedCorpus()

@@ -4,15 +4,15 @@ import { VERDICTS } from '../../../model/rules/rules.js';
 import { plural } from '../../base/base.js';
 import type { TraceError } from '../../trace/parse/errors.js';
 import { toPrintable } from '../../trace/parse/show.js';
-import { placeOfProblem, listProblems, listStrictErrors } from '../check/check-problems.js';
-import type { CheckReporter, FragmentReporter } from './formats.js';
-import { reportInFragments } from './formats.js';
-import { describeVerdict, formatTraceTitle } from '../check/check.js';
+import { placeOfProblem, listProblems, listStrictErrors } from '../check/problems.js';
+import type { CheckReporter, FragmentReporter } from './check-reporter.js';
+import { reportInFragments } from './check-reporter.js';
+import { describeVerdict, formatTraceTitle } from '../check/check-report.js';
 import { evidenceRows, formatNote, formatEvidenceRow } from '../check/evidence-rows.js';
 import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { headerPlace } from '../check/places.js';
-import type { Annotation, SummaryRow } from './workflow.js';
-import { createAnnotation, escapeMarkdownCell, selectAnnotations, summaryTable } from './workflow.js';
+import type { Annotation, SummaryRow } from './github-actions.js';
+import { createAnnotation, escapeMarkdownCell, selectAnnotations, summaryTable } from './github-actions.js';
 
 interface TraceFragment {
   readonly annotations: readonly Annotation[];

@@ -5,9 +5,9 @@
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { positionInTrace } from '../../trace/trace.js';
-import type { CheckReporter } from './formats.js';
-import { listStrictErrors } from '../check/check-problems.js';
-import { describeVerdict, formatTraceTitle } from '../check/check.js';
+import type { CheckReporter } from './check-reporter.js';
+import { listStrictErrors } from '../check/problems.js';
+import { describeVerdict, formatTraceTitle } from '../check/check-report.js';
 import { evidenceRows } from '../check/evidence-rows.js';
 import { inputRows } from './input-rows.js';
 import { evidenceList } from '../html/html-evidence.js';

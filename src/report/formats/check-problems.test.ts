@@ -6,7 +6,7 @@ import type { Trace } from '../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 import { githubReporter } from './check-github.js';
 import { junitReporter } from './check-junit.js';
-import { strictErrorJson } from '../check/check-problems.js';
+import { strictErrorJson } from '../check/problems.js';
 import { sarifReporter } from './check-sarif.js';
 
 const [header] = ruleEntries()[0]!.lines;

@@ -2,12 +2,12 @@
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { SourcePosition, TraceError } from '../../trace/parse/errors.js';
-import type { Problem } from '../check/check-problems.js';
-import { placeOfProblem, listProblems, listStrictErrors } from '../check/check-problems.js';
-import type { CheckReporter } from './formats.js';
-import { reportInFragments } from './formats.js';
+import type { Problem } from '../check/problems.js';
+import { placeOfProblem, listProblems, listStrictErrors } from '../check/problems.js';
+import type { CheckReporter } from './check-reporter.js';
+import { reportInFragments } from './check-reporter.js';
 import { describeEvent } from '../text/event.js';
-import { eventAt } from '../check/neighbours.js';
+import { eventAt } from '../check/event-lookup.js';
 import { evidenceRows, formatNote, formatEvidenceRow } from '../check/evidence-rows.js';
 import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { headerPlace, inputPlace } from '../check/places.js';

@@ -7,7 +7,7 @@ import { sarifReporter } from './check-sarif.js';
 import { SARIF_LEVELS, MAX_RESULTS, formatSarif } from './sarif.js';
 import type { SarifResult } from './sarif.js';
 import { pathToUri } from './uri.js';
-import { MAX_SUMMARY_BYTES, summaryTable } from './workflow.js';
+import { MAX_SUMMARY_BYTES, summaryTable } from './github-actions.js';
 
 const emptyFileError = (file: string, line?: number) =>
   traceError(

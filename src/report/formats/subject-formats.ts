@@ -7,8 +7,8 @@ import type { SubjectFailure, SubjectFinding, SubjectReport } from './subject-re
 import { formatSubjectFinding } from './subject-report.js';
 import type { SarifResult } from './sarif.js';
 import { SARIF_LEVELS, sarifLocation, formatSarif } from './sarif.js';
-import type { SummaryRow } from './workflow.js';
-import { createAnnotation, escapeMarkdownCell, selectAnnotations, summaryTable } from './workflow.js';
+import type { SummaryRow } from './github-actions.js';
+import { createAnnotation, escapeMarkdownCell, selectAnnotations, summaryTable } from './github-actions.js';
 import { formatJunitTime, escapeXmlAttribute, escapeXmlText } from './xml.js';
 
 /**

@@ -10,7 +10,7 @@ import { describeEvent } from '../text/event.js';
 import { truncateText } from '../text/lines.js';
 import type { Html } from './html.js';
 import { html, EMPTY_HTML } from './html.js';
-import type { FindingChart, ChartRow } from '../check/scene.js';
+import type { FindingChart, ChartRow } from '../check/finding-chart.js';
 
 const ROW_HEIGHT_PX = 30;
 const LANE_WIDTH_PX = 72;

@@ -4,26 +4,26 @@
  */
 import { severityRankOf, ruleNamed } from '../../../model/rules/rules.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import type { Consequence } from '../../check/diagnosis/cost.js';
+import type { Consequence } from '../../check/diagnosis/impact-search.js';
 import type { WholeLogImpact } from '../../check/types/result.js';
 import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';
 import type { Trace } from '../../trace/trace.js';
 import { showText } from '../../trace/parse/show.js';
-import { findingLabel, formatFindingSubject, UNRESOLVED_FINDING_NOTE } from '../check/check.js';
+import { findingLabel, formatFindingSubject, UNRESOLVED_FINDING_NOTE } from '../check/check-report.js';
 import { formatLineReference, describeWaitChain } from '../check/places.js';
-import { formatImpactBounds } from '../check/cost.js';
-import { describeWholeLogDisagreement, NO_WHOLE_LOG_IMPACT } from '../check/whole.js';
-import { describeWholeLogSteps } from '../text/whole-run.js';
+import { formatImpactBounds } from '../check/impact.js';
+import { describeWholeLogDisagreement, NO_WHOLE_LOG_IMPACT } from '../check/whole-log-impact.js';
+import { describeWholeLogSteps } from '../text/whole-log-run.js';
 import { describeEventWithSource } from '../text/event.js';
 import { renderChart } from './html-chart.js';
 import type { HtmlContent, Html } from './html.js';
 import { html, EMPTY_HTML } from './html.js';
-import type { StateChange } from '../check/moments.js';
-import { eventAt, traceOfFinding } from '../check/neighbours.js';
+import type { StateChange } from '../check/state-changes.js';
+import { eventAt, traceOfFinding } from '../check/event-lookup.js';
 import type { StepDescription } from '../text/run.js';
 import { describeRunSteps } from '../text/run.js';
-import { buildFindingChart } from '../check/scene.js';
+import { buildFindingChart } from '../check/finding-chart.js';
 
 const MAX_RELATED_LINES = 24;
 const MAX_STEPS = 100;

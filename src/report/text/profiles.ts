@@ -3,7 +3,7 @@
  * read it instead of comparing profile names. The teaching page bundles it, so it imports only types.
  */
 import type { ModelProfileId } from '../../../model/profiles.js';
-import type { Names } from '../../../model/words.js';
+import type { Names } from '../../../model/types.js';
 
 export interface ProfileWording {
   /** The `protocol` field of JSON reports. Single-decree Paxos has none. */

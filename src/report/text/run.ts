@@ -5,8 +5,8 @@ import { namesOf } from '../../../model/names.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Transition, Synod, Cluster } from '../../../model/synod.js';
 import { messageHistoryOf } from '../../../model/synod.js';
-import type { Names, Reply } from '../../../model/words.js';
-import { PLAIN_NAMES, showVote } from '../../../model/words.js';
+import type { Names, Reply } from '../../../model/types.js';
+import { PLAIN_NAMES, showVote } from '../../../model/types.js';
 import { wordingOf } from './profiles.js';
 
 /**

@@ -12,8 +12,8 @@
  */
 import { join } from 'node:path';
 import { driveTasks, startupTasks } from './commands.js';
-import type { PaxcheckBuild } from './peers/ours.js';
-import { OTHER_CHECKOUT_NAME, PAXCHECK_NAME } from './peers/ours.js';
+import type { PaxcheckBuild } from './peers/paxcheck.js';
+import { OTHER_CHECKOUT_NAME, PAXCHECK_NAME } from './peers/paxcheck.js';
 import type { Peer, ModelEncoding } from './peers/peers.js';
 import { CLI_ENTRY, REPO_ROOT, createBuiltCopy } from './peers/dist.js';
 import type { TempDirs } from './peers/files.js';
@@ -31,7 +31,7 @@ import type { Stopwatch } from './stopwatch.js';
 import type { BenchTask } from './task.js';
 import { a1ViolationTask, explorationTask } from './task.js';
 import { createTlcPeer } from './peers/tlc.js';
-import { LARGE_WORKLOADS, THREADING_WORKLOAD, QUICK_WORKLOADS, STANDARD_WORKLOADS } from './peers/yardstick.js';
+import { LARGE_WORKLOADS, THREADING_WORKLOAD, QUICK_WORKLOADS, STANDARD_WORKLOADS } from './peers/workloads.js';
 
 /** A contender whose first run takes longer than this is not run again. */
 const MAX_REPEAT_SECONDS = 120;

@@ -3,8 +3,8 @@
  * adapters.
  */
 import { join } from 'node:path';
-import type { PaxcheckBuild } from './peers/ours.js';
-import { UNSAFE_EXIT_CODE } from './peers/ours.js';
+import type { PaxcheckBuild } from './peers/paxcheck.js';
+import { UNSAFE_EXIT_CODE } from './peers/paxcheck.js';
 import type { Contender } from './peers/peers.js';
 import type { BenchTask } from './task.js';
 

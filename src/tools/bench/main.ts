@@ -1,6 +1,6 @@
 /** `npm run bench`: prints the result table to stdout and progress to stderr. */
 import { CommanderError } from '@commander-js/extra-typings';
-import { describeChange } from './against.js';
+import { describeChange } from './compare-results.js';
 import { describeMicro, describeTask } from './results-text.js';
 import { EXIT_CODES, exitCodeOf } from './exit.js';
 import { TempDirs } from './peers/files.js';

@@ -1,5 +1,5 @@
 /** Formats benchmark results for the terminal. */
-import { PAXCHECK_NAME, THREAD_MODES } from './peers/ours.js';
+import { PAXCHECK_NAME, THREAD_MODES } from './peers/paxcheck.js';
 import type { MicroResult } from './loops/loops.js';
 import type { TaskResults } from './results.js';
 import type { ContenderResult } from './rounds.js';

@@ -1,10 +1,10 @@
 /** Defines benchmark tasks. A task has one expected answer and a list of contenders. */
 import type { BenchAnswer, Contender, Peer, ModelEncoding } from './peers/peers.js';
-import type { PaxcheckBuild } from './peers/ours.js';
-import { paxcheckA1Contender, paxcheckContenders } from './peers/ours.js';
-import type { Workload } from './peers/yardstick.js';
+import type { PaxcheckBuild } from './peers/paxcheck.js';
+import { paxcheckA1Contender, paxcheckContenders } from './peers/paxcheck.js';
+import type { Workload } from './peers/workloads.js';
 import { FASTEST_PEER } from './peers/stateright.js';
-import { A1_ACTIONS, workloadId, expectedDepth } from './peers/yardstick.js';
+import { A1_ACTIONS, workloadId, expectedDepth } from './peers/workloads.js';
 
 /**
  * The speed goal for the first contender: at most `most` seconds, or that fraction of the time of

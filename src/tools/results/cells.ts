@@ -1,7 +1,7 @@
 /** Formats the cells and tables of spec/results.md. */
 import { count } from '../../base/base.js';
 import type { Comparison } from '../tla/comparison.js';
-import type { EngineOutcome } from '../tla/ours.js';
+import type { EngineOutcome } from '../tla/engine-query.js';
 import type { TlcOutcome } from '../tla/tlc.js';
 
 export const formatOutcome = (outcome: EngineOutcome | TlcOutcome | undefined): string => {

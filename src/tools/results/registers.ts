@@ -4,7 +4,7 @@ import type { Comparison, RecordedComparisons } from '../tla/comparison.js';
 import { formatOutcome, markdownTable, formatTlcCell } from './cells.js';
 import { formatFailedObligations, obligationRows } from './proof-tables.js';
 import type { RecordedProof } from './proofs.js';
-import type { RecordedSearch } from './explored.js';
+import type { RecordedSearch } from './searches.js';
 import { formatViolations } from './shortest-runs.js';
 
 const ROW_NAME_PREFIX = 'Register ';

@@ -6,10 +6,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { z3Solver } from '../../prove/formula/z3-node.js';
 import type { RecordedComparisons } from '../tla/comparison.js';
-import type { RecordedSearch } from './explored.js';
-import { runSearch, isSameSearch, SEARCHES } from './explored.js';
-import type { RecordedLiveness } from './lives.js';
-import { LIVENESS_CASES, runLivenessCase, isSameLivenessCase, describeLiveness } from './lives.js';
+import type { RecordedSearch } from './searches.js';
+import { runSearch, isSameSearch, SEARCHES } from './searches.js';
+import type { RecordedLiveness } from './liveness-cases.js';
+import { LIVENESS_CASES, runLivenessCase, isSameLivenessCase, describeLiveness } from './liveness-cases.js';
 import { renderResultsPage } from './page.js';
 import type { RecordedProof } from './proofs.js';
 import { proveMissing } from './proofs.js';

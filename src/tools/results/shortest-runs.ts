@@ -6,8 +6,8 @@ import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import { count } from '../../base/base.js';
 import type { Comparison } from '../tla/comparison.js';
 import { markdownTable, formatTlcCell } from './cells.js';
-import type { SearchBounds, FamilyName, RecordedSearch } from './explored.js';
-import { FAMILIES } from './explored.js';
+import type { SearchBounds, FamilyName, RecordedSearch } from './searches.js';
+import { FAMILIES } from './searches.js';
 
 const formatBounds = (bounds: SearchBounds): string => `(${bounds.join()})`;
 

@@ -1,11 +1,11 @@
 /** Compares the state graphs of TLC and the engine, state by state and edge by edge. */
 import type { Cluster } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
-import type { Vote } from '../../../model/words.js';
+import type { Vote } from '../../../model/types.js';
 import { buildStateGraph } from '../../engine/state-graph.js';
 import { buildStateSpace } from '../../engine/space/space.js';
 import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
-import type { TlcBounds } from './model.js';
+import type { TlcBounds } from './query.js';
 import type { TlcSetup } from './tlc.js';
 import { dumpStateGraph } from './tlc.js';
 import type { TlaValue } from './values.js';

@@ -3,7 +3,7 @@
  * bounds that expose it.
  */
 import { BALLOTS_OF_LOG_MUTANTS, LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
-import type { TlcQuery, NamedQuery } from './model.js';
+import type { TlcQuery, NamedQuery } from './query.js';
 import { logOverrides } from './mutants.js';
 
 type LogBounds = readonly [acceptors: number, ballots: number, slots: number, values: number];

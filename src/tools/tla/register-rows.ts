@@ -5,7 +5,7 @@
 import { REGISTER_INVARIANTS } from '../../../model/properties/register.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { ballotsForRegisterMutant, REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
-import type { TlcQuery, NamedQuery } from './model.js';
+import type { TlcQuery, NamedQuery } from './query.js';
 import { registerOverrides } from './mutants.js';
 
 type RegisterBounds = readonly [acceptors: number, ballots: number];

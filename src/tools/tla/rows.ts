@@ -4,7 +4,7 @@
  */
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import { MUTANTS } from '../../../model/mutants/mutants.js';
-import type { NamedQuery } from './model.js';
+import type { NamedQuery } from './query.js';
 import { synodOverrides } from './mutants.js';
 import { logRows } from './log-rows.js';
 import { registerRows } from './register-rows.js';

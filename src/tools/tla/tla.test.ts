@@ -5,7 +5,7 @@ import { MUTANTS } from '../../../model/mutants/mutants.js';
 import { REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
 import { compareOutcomes } from './comparison.js';
 import { diffGraphs, buildEngineGraph, parseDotDump } from './graphs.js';
-import { formatTlcConfig } from './model.js';
+import { formatTlcConfig } from './query.js';
 import {
   MODULE_FILES,
   moduleFile,
@@ -13,7 +13,7 @@ import {
   registerOverrides,
   synodOverrides,
 } from './mutants.js';
-import { runEngineQuery } from './ours.js';
+import { runEngineQuery } from './engine-query.js';
 import { allQueries } from './rows.js';
 import { parseTlcOutput } from './tlc.js';
 import { parseTla } from './values.js';

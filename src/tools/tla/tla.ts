@@ -11,11 +11,11 @@ import { TempDirs } from '../bench/peers/files.js';
 import { parsePositiveInteger } from '../bench/options.js';
 import { currentTimingOrigin } from '../bench/machine.js';
 import { resolveJarPath, findMissingTlcTools, tlcVersion } from '../bench/peers/tlc.js';
-import { runEngineQuery } from './ours.js';
+import { runEngineQuery } from './engine-query.js';
 import type { Comparison, RecordedComparisons } from './comparison.js';
 import { compareOutcomes, describeComparison } from './comparison.js';
 import { diffGraphsWithTlc } from './graphs.js';
-import type { NamedQuery } from './model.js';
+import type { NamedQuery } from './query.js';
 import { allQueries } from './rows.js';
 import { runTlc } from './tlc.js';
 

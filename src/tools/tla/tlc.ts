@@ -4,8 +4,8 @@ import { basename, join } from 'node:path';
 import { Stopwatch } from '../bench/stopwatch.js';
 import { tlcArguments } from '../bench/peers/tlc.js';
 import { matchNumber } from '../bench/peers/tools.js';
-import type { TlcQuery } from './model.js';
-import { formatTlcConfig } from './model.js';
+import type { TlcQuery } from './query.js';
+import { formatTlcConfig } from './query.js';
 import { MODULE_FILES } from './mutants.js';
 
 /**

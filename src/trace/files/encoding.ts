@@ -1,7 +1,7 @@
 /** Detects and decodes UTF-8 and UTF-16, which Windows tools often write. Requires Node. */
 import { readFileSync, statSync } from 'node:fs';
 import { traceError } from '../parse/errors.js';
-import { peekInput } from './beginning.js';
+import { peekInput } from './peek.js';
 
 /**
  * Recognizes UTF-16 by its byte order mark or by leading ASCII characters, since logs and maps

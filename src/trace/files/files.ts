@@ -10,8 +10,8 @@ import { asUtf8 } from './encoding.js';
 import type { SkippedFile, InputFileKind } from './folder.js';
 import { findFilesOfKind, TRACE_FILES } from './folder.js';
 import { Spool } from './spool.js';
-import { decompressInput } from './unpack.js';
-import { extractEmbeddedTrace } from './wrapped.js';
+import { decompressInput } from './decompress.js';
+import { extractEmbeddedTrace } from './embedded-trace.js';
 
 export interface TraceSourceFile {
   /** The name to use in messages; `-` for standard input. */

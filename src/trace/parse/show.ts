@@ -2,7 +2,7 @@
  * Sanitizes untrusted text for messages: short, on one line, and free of terminal control
  * characters.
  */
-import { escapeConfusables, escapeCodeUnits } from './alike.js';
+import { escapeConfusables, escapeCodeUnits } from './confusables.js';
 
 const MAX_SHOWN_LENGTH = 80;
 

@@ -3,7 +3,7 @@
  * knows how ballots are written in a trace.
  */
 import type { BallotToken, Index, TraceHeader } from './wire.js';
-import { memoizeByKey } from '../../base/once.js';
+import { memoizeByKey } from '../../base/memoize.js';
 import { showChoice } from '../parse/show.js';
 
 /**

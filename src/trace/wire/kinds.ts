@@ -4,7 +4,7 @@
  */
 import type { SourcePosition } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
-import { didYouMean, findClosestWord } from '../parse/nearest.js';
+import { didYouMean, findClosestWord } from '../parse/spelling.js';
 import { showJson } from '../parse/show.js';
 import type { EventKind } from './fields.js';
 import { EVENT_KINDS } from './fields.js';

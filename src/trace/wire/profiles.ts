@@ -7,7 +7,7 @@ import type { JsonObject } from '../parse/parse.js';
 import { checkFastEvent, rejectFastFields } from './fast-fields.js';
 import { rejectRegisterFields } from './register-fields.js';
 import { checkSlotlessEvent, checkSlottedEvent } from './slots.js';
-import { checkWholeLogEvent, rejectWholeLogFields } from './whole-fields.js';
+import { checkWholeLogEvent, rejectWholeLogFields } from './whole-log-fields.js';
 import type { TraceEvent, TraceHeader } from './wire.js';
 
 export type ProfileId = TraceHeader['profile'];

@@ -7,8 +7,8 @@ import type { ErrorDetails, SourcePosition, TraceError } from '../parse/errors.j
 import { traceError } from '../parse/errors.js';
 import type { SchemaDefinition } from './fields.js';
 import { EVENT_FIELDS, fieldsOf, kindsOf } from './fields.js';
-import { incompleteHeaderHint } from './first-header.js';
-import { didYouMean } from '../parse/nearest.js';
+import { incompleteHeaderHint } from './header-hint.js';
+import { didYouMean } from '../parse/spelling.js';
 import type { JsonObject } from '../parse/parse.js';
 import type { FieldPath } from '../parse/show.js';
 import { showJson, showChoice, showPath } from '../parse/show.js';

@@ -6,7 +6,7 @@ import type { BallotOrder } from './ballots.js';
 import { ballotOrder } from './ballots.js';
 import type { SourcePosition } from '../parse/errors.js';
 import { traceError } from '../parse/errors.js';
-import { didYouMean } from '../parse/nearest.js';
+import { didYouMean } from '../parse/spelling.js';
 import type { DeclaredNodes } from './nodes.js';
 import { checkAcceptor, checkMembers, checkNode, nodesOf } from './nodes.js';
 import type { JsonObject } from '../parse/parse.js';
@@ -17,7 +17,7 @@ import { traceProfileOf, withHeaderDefaults } from './profiles.js';
 import { validateEventShape, validateHeaderShape } from './shape.js';
 import type { FieldPath } from '../parse/show.js';
 import { checkSafeInteger } from './slots.js';
-import { checkStamp } from './whole-fields.js';
+import { checkStamp } from './whole-log-fields.js';
 import { showJson, showChoice, showPath } from '../parse/show.js';
 import type {
   BallotRule,

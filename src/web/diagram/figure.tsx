@@ -4,8 +4,8 @@ import { PALETTE } from '../../report/html/palette.js';
 import { truncateText } from '../../report/text/lines.js';
 import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
 import { Glyph } from './glyph.js';
-import { runOutcomeAt } from '../playback/paper.js';
-import type { Playback } from '../playback/story.js';
+import { runOutcomeAt } from '../playback/text-export.js';
+import type { Playback } from '../playback/playback.js';
 import { DIAGRAM_COLOURS } from './style-figure.js';
 
 const LANE_WIDTH = 44;

@@ -3,8 +3,8 @@
  * scales them with its font size.
  */
 import { arrowPath } from '../../report/html/arrow.js';
-import { followersOf } from '../playback/story.js';
-import type { PlaybackRow } from '../playback/story.js';
+import { followersOf } from '../playback/playback.js';
+import type { PlaybackRow } from '../playback/playback.js';
 
 export const ROW_HEIGHT = 40;
 /** The clearance between a glyph's centre and the end of an arrow. */

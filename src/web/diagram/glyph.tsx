@@ -4,9 +4,9 @@
  */
 import type { JSX } from 'preact';
 import { REGISTER_NAMES } from '../../../model/register.js';
-import type { Ballot, Names, Value } from '../../../model/words.js';
+import type { Ballot, Names, Value } from '../../../model/types.js';
 import { LOG_NAMES } from '../run/config.js';
-import type { PlaybackRow } from '../playback/story.js';
+import type { PlaybackRow } from '../playback/playback.js';
 
 const VALUE_SYMBOLS = ['◆', '★', '▲', '✚'];
 

@@ -1,6 +1,6 @@
 /** Defines a lesson: one or more scripted runs, with a question and its answer. */
-import type { RunAction } from '../run/act.js';
-import { parseRunAction } from '../run/act.js';
+import type { RunAction } from '../run/run-action.js';
+import { parseRunAction } from '../run/run-action.js';
 import type { ClusterConfig } from '../run/config.js';
 import { DEFAULT_CONFIG, normalizeConfig } from '../run/config.js';
 import type { Run } from '../run/run.js';

@@ -10,10 +10,10 @@ import type { Cluster, Synod } from '../../../model/synod.js';
 import { slotOf } from '../../../model/slots.js';
 import { REGISTER_NAMES } from '../../../model/register.js';
 import { proposalContext, messageHistoryOf } from '../../../model/synod.js';
-import type { Names, PromiseMessage, Vote } from '../../../model/words.js';
-import { sameVote, showVote } from '../../../model/words.js';
-import type { Playback } from './story.js';
-import { cellKey } from './table.js';
+import type { Names, PromiseMessage, Vote } from '../../../model/types.js';
+import { sameVote, showVote } from '../../../model/types.js';
+import type { Playback } from './playback.js';
+import { cellKey } from './ballot-table.js';
 
 /**
  * Why a cell is highlighted: it shows a lesson's `answer`, the step voted `here`, a `counted`

@@ -1,12 +1,12 @@
 /** Reads and checks the user's log files in the browser, as `paxcheck check` does. */
 import { isMultiPaxos } from '../../trace/wire/profiles.js';
 import { groupParts } from '../../trace/parts.js';
-import { formatTraceTitle } from '../../report/check/check.js';
+import { formatTraceTitle } from '../../report/check/check-report.js';
 import { TraceError, describeError, traceError } from '../../trace/parse/errors.js';
 import type { Trace } from '../../trace/trace.js';
 import { TraceReader, collectTrace } from '../../trace/trace.js';
-import type { TracePlayback } from './trace.js';
-import { playbackOfTrace } from './trace.js';
+import type { TracePlayback } from './trace-playback.js';
+import { playbackOfTrace } from './trace-playback.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import { checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
 

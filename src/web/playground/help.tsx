@@ -1,8 +1,8 @@
 /** The help panel, which lists the keyboard shortcuts and explains the diagram's glyphs. */
-import { PLAIN_NAMES } from '../../../model/words.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
 import { Glyph } from '../diagram/glyph.js';
 import { KEY_BINDINGS } from '../views/keys.js';
-import type { GlyphShape } from '../playback/story.js';
+import type { GlyphShape } from '../playback/playback.js';
 
 const GLYPH_LEGEND: readonly (readonly [shape: GlyphShape, meaning: string])[] = [
   ['prepare', 'a leader sends prepare; in it the ballot'],

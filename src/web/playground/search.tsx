@@ -6,7 +6,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { propertiesOf } from '../../../model/properties/invariants.js';
 import type { Action } from '../../../model/synod.js';
 import { plural } from '../../base/base.js';
-import { formatRunAction, serializeRunAction } from '../run/act.js';
+import { formatRunAction, serializeRunAction } from '../run/run-action.js';
 import type { SearchGoal } from '../run/goal.js';
 import { describeGoal } from '../run/goal.js';
 import { namesOfConfig, protocolOf, describeCluster } from '../run/config.js';

@@ -13,8 +13,8 @@ import type { Quorums } from '../../../model/quorum.js';
 import { REGISTER_NAMES, register } from '../../../model/register.js';
 import type { Synod } from '../../../model/synod.js';
 import { synod } from '../../../model/synod.js';
-import type { Names } from '../../../model/words.js';
-import { PLAIN_NAMES } from '../../../model/words.js';
+import type { Names } from '../../../model/types.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
 import type { TraceOrigin } from './origin.js';
 import { namesFromOrigin, protocolFromOrigin } from './origin.js';
 

@@ -1,7 +1,7 @@
 /**
  * Exports a run as a trace, or exports one acceptor's inputs as a test case for an implementation.
  */
-import { PLAIN_NAMES } from '../../../model/words.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
 import type { Transition } from '../../../model/synod.js';
 import { traceOfRun } from '../../trace/from-run.js';
 import { writeTrace } from '../../trace/write.js';

@@ -9,8 +9,8 @@ import type { Action, Synod } from '../../../model/synod.js';
 import { isEnabled } from '../../../model/synod.js';
 import type { Symmetry } from '../../engine/space/symmetry.js';
 import { REGISTER_NAMES } from '../../../model/register.js';
-import type { Names } from '../../../model/words.js';
-import { formatRunAction } from './act.js';
+import type { Names } from '../../../model/types.js';
+import { formatRunAction } from './run-action.js';
 
 export type SearchGoal =
   | { readonly kind: 'disagreement' }

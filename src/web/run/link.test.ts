@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { parseRunAction, serializeRunAction } from './act.js';
+import { parseRunAction, serializeRunAction } from './run-action.js';
 import { DEFAULT_CONFIG } from './config.js';
 import { readLink, writeLink } from './link.js';
-import { randomRun } from './random.js';
+import { randomRun } from './testing/random-run.js';
 import { clusterAt, executeRun } from './run.js';
 
 const randomPicks = fc.noBias(

@@ -3,8 +3,8 @@
  * `#cluster=3,2,3,2&mutants=A1&run=prepare1,prepare1~a1&at=1&state=0123abcd`.
  */
 import type { Cluster } from '../../../model/synod.js';
-import type { RunAction } from './act.js';
-import { parseRunAction, serializeRunAction } from './act.js';
+import type { RunAction } from './run-action.js';
+import { parseRunAction, serializeRunAction } from './run-action.js';
 import type { ClusterConfig, QuorumChoice } from './config.js';
 import { DEFAULT_CONFIG, normalizeConfig } from './config.js';
 import type { Run } from './run.js';

@@ -4,7 +4,7 @@ import { referenceAcceptor } from '../../../model/acceptor.js';
 import { referenceLeader } from '../../../model/leader.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
-import type { Request } from '../../../model/words.js';
+import type { Request } from '../../../model/types.js';
 
 /**
  * Names the guard conjuncts that a mutant drops, and the rule that it violates or its effect on

@@ -4,15 +4,15 @@
  */
 import type { Quorums } from '../../../model/quorum.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
-import type { Names, Value } from '../../../model/words.js';
+import type { Names, Value } from '../../../model/types.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { CheckerContext } from '../../check/rules/context.js';
 import { isComplete } from '../../check/rules/context.js';
 import type { CompiledTrace } from '../../check/rules/compile.js';
-import { createCorrectProtocol } from '../../check/diagnosis/correct.js';
-import type { SearchBounds } from '../../check/diagnosis/correct.js';
-import type { ContinuationStart } from '../../check/diagnosis/cost.js';
-import { continuationStartOf } from '../../check/diagnosis/cost.js';
+import { createCorrectProtocol } from '../../check/diagnosis/correct-protocol.js';
+import type { SearchBounds } from '../../check/diagnosis/correct-protocol.js';
+import type { ContinuationStart } from '../../check/diagnosis/impact-search.js';
+import { continuationStartOf } from '../../check/diagnosis/impact-search.js';
 import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 

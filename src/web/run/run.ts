@@ -5,8 +5,8 @@
 import type { FailedConjunct } from '../../../model/guard.js';
 import type { Cluster, Synod, Transition } from '../../../model/synod.js';
 import { actionsOf, blockers, initialCluster, take } from '../../../model/synod.js';
-import type { RunAction } from './act.js';
-import { isSameRunAction } from './act.js';
+import type { RunAction } from './run-action.js';
+import { isSameRunAction } from './run-action.js';
 import type { ClusterConfig } from './config.js';
 import { protocolOf } from './config.js';
 

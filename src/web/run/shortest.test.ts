@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { explore } from '../../engine/toy.js';
+import { explore } from '../../engine/reference-explorer.js';
 import { REGISTER_NAMES } from '../../../model/register.js';
 import { isEnabled } from '../../../model/synod.js';
-import { parseRunAction } from './act.js';
+import { parseRunAction } from './run-action.js';
 import { DEFAULT_CONFIG, protocolOf } from './config.js';
 import type { ClusterConfig } from './config.js';
 import type { SearchGoal } from './goal.js';

@@ -1,6 +1,6 @@
 /** The step controls at the bottom of the page, whose main button leads through a whole lesson. */
 import { useRef } from 'preact/hooks';
-import type { Playback } from '../playback/story.js';
+import type { Playback } from '../playback/playback.js';
 import type { NextAction } from './flow.js';
 
 export interface StepControls {

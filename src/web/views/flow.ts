@@ -8,7 +8,7 @@ import type { LessonRun, AnswerOption } from '../lessons/lesson.js';
 import { runOfLesson, runOfAnswer } from '../lessons/lesson.js';
 import { CHALLENGE_MUTANT_IDS, runOfChallenge } from '../lessons/challenge.js';
 import { LESSONS } from '../lessons/lessons.js';
-import { serializeRunAction } from '../run/act.js';
+import { serializeRunAction } from '../run/run-action.js';
 import type { ClusterConfig } from '../run/config.js';
 import { DEFAULT_CONFIG, quorumsFor } from '../run/config.js';
 import { readLink, writeLink } from '../run/link.js';

@@ -2,8 +2,8 @@
  * The complete state of the page and its reducer. The reducer is pure: it uses no DOM, clock or
  * randomness.
  */
-import type { RunAction } from '../run/act.js';
-import { isSameRunAction } from '../run/act.js';
+import type { RunAction } from '../run/run-action.js';
+import { isSameRunAction } from '../run/run-action.js';
 import type { ClusterConfig } from '../run/config.js';
 import { DEFAULT_CONFIG, configFromOrigin, normalizeConfig } from '../run/config.js';
 import type { AnswerCell } from '../lessons/lesson.js';

@@ -8,8 +8,8 @@ import { enabledMutants, describeCluster } from '../run/config.js';
 import { driveCommandFor, acceptorInputs, serializeRunAsTrace } from '../run/export.js';
 import type { Run } from '../run/run.js';
 import { iframeSnippet, isLocalUrl, shareLink, serializePage } from '../run/share.js';
-import { formatRunTable } from '../playback/paper.js';
-import type { Playback } from '../playback/story.js';
+import { formatRunTable } from '../playback/text-export.js';
+import type { Playback } from '../playback/playback.js';
 
 interface ShareProps {
   readonly playback: Playback;

@@ -1,10 +1,10 @@
 /** Renders the ballot table, highlighting the cells that the current step concerns. */
 import { REGISTER_NAMES } from '../../../model/register.js';
-import type { Names } from '../../../model/words.js';
+import type { Names } from '../../../model/types.js';
 import type { TableFocus } from '../playback/focus.js';
 import { ValueChip } from '../diagram/glyph.js';
-import type { BallotRow, BallotTable, BallotCell, ValueOutlook } from '../playback/table.js';
-import { cellKey, hasDisagreement as tableHasDisagreement } from '../playback/table.js';
+import type { BallotRow, BallotTable, BallotCell, ValueOutlook } from '../playback/ballot-table.js';
+import { cellKey, hasDisagreement as tableHasDisagreement } from '../playback/ballot-table.js';
 
 const MARK_LABELS = {
   answer: '☚ here',

@@ -5,8 +5,8 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { plural } from '../../base/base.js';
-import { describeVerdict } from '../../report/check/check.js';
-import { traceOfFinding } from '../../report/check/neighbours.js';
+import { describeVerdict } from '../../report/check/check-report.js';
+import { traceOfFinding } from '../../report/check/event-lookup.js';
 import type { StepControls } from './controls.js';
 import { Controls } from './controls.js';
 import { Drawer } from './drawer.js';
@@ -15,12 +15,12 @@ import { NO_FOCUS, tableFocusOf, stepDetailsAt } from '../playback/focus.js';
 import { impactRunOf } from '../run/origin.js';
 import type { PageCommand } from './page-state.js';
 import { ReportView } from './report.js';
-import { RunView } from './scene.js';
+import { RunView } from './run-view.js';
 import { ShareView } from './share.js';
-import { buildBallotTable } from '../playback/table.js';
+import { buildBallotTable } from '../playback/ballot-table.js';
 import type { LoadedTrace } from '../playback/trace-file.js';
-import type { TracePlayback } from '../playback/trace.js';
-import { titleOfLine } from '../playback/trace.js';
+import type { TracePlayback } from '../playback/trace-playback.js';
+import { titleOfLine } from '../playback/trace-playback.js';
 
 interface TracePageProps {
   readonly trace: LoadedTrace;

@@ -2,7 +2,7 @@
  * Enumerates ballots that a trace never mentions but in which hidden steps may have happened. They
  * get fractional ranks.
  */
-import type { Ballot, Value } from '../../../../model/words.js';
+import type { Ballot, Value } from '../../../../model/types.js';
 import type { TraceFacts } from './facts.js';
 import { countBallotsBetween } from '../unseen-ballots.js';
 

@@ -3,13 +3,13 @@
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { membersOf, setOf, sizeOf } from '../../../../model/quorum.js';
-import type { Ballot, Value } from '../../../../model/words.js';
+import type { Ballot, Value } from '../../../../model/types.js';
 import type { GapCapacities } from './ballots.js';
 import { newBallotsForValue } from './ballots.js';
 import type { LoggedPromise } from './facts.js';
 import type { ConflictSet } from './partial-order.js';
-import type { ProposalObligation, Obligation, CandidateRun } from './steps.js';
-import { conflictWith } from './steps.js';
+import type { ProposalObligation, Obligation, CandidateRun } from './candidate-run.js';
+import { conflictWith } from './candidate-run.js';
 
 /**
  * Applies one way to meet an obligation, as the decision with this number. Returns null on success,

@@ -4,7 +4,7 @@
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { setOf } from '../../../../model/quorum.js';
-import type { Ballot, PromiseMessage, Vote } from '../../../../model/words.js';
+import type { Ballot, PromiseMessage, Vote } from '../../../../model/types.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type {
   AcceptEvent,
@@ -15,7 +15,7 @@ import type {
 import type { CompiledTrace } from '../../rules/compile.js';
 import { isUnknownVotesMarker } from '../../rules/hidden-votes.js';
 import { translateDecision } from '../../rules/learner.js';
-import { highestVoteAmong, isNoBallot, translateVotes } from '../../rules/terms.js';
+import { highestVoteAmong, isNoBallot, translateVotes } from '../../rules/symbol-table.js';
 
 /** A logged promise. `at` is the index of its event among the events being explained. */
 export interface LoggedPromise extends PromiseMessage {

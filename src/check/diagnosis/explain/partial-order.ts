@@ -2,7 +2,7 @@
  * A partial order of steps with incremental cycle detection and undo. It maintains a topological
  * order as in Pearce and Kelly, "A Dynamic Topological Sort Algorithm for Directed Acyclic Graphs"
  * (2007): a new edge reorders only the steps between its two ends. An edge that would close a cycle
- * is refused, and the decisions on that cycle are returned. explain.test.ts compares this with a
+ * is refused, and the decisions on that cycle are returned. explain.slow.test.ts compares this with a
  * plain reachability search.
  */
 

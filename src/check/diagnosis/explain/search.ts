@@ -7,9 +7,9 @@
 import type { TraceFacts } from './facts.js';
 import type { Choice, ChoiceOptions } from './choices.js';
 import { choicesFor } from './choices.js';
-import type { Obligation } from './steps.js';
-import { CandidateRun } from './steps.js';
-import type { Ballot } from '../../../../model/words.js';
+import type { Obligation } from './candidate-run.js';
+import { CandidateRun } from './candidate-run.js';
+import type { Ballot } from '../../../../model/types.js';
 
 export interface HiddenStepSearchResult {
   /** Undefined if the budget ran out first. */

@@ -3,7 +3,7 @@
  * with numbered ballots and values. Checking the witness with the ordinary rules guards against
  * bugs in the search.
  */
-import type { Ballot, Names } from '../../../../model/words.js';
+import type { Ballot, Names } from '../../../../model/types.js';
 import { isSafetySeverity } from '../../../../model/rules/rules.js';
 import type { Trace, TracedEvent } from '../../../trace/trace.js';
 import { withCompleteLogging } from '../../../trace/wire/fields.js';
@@ -16,8 +16,8 @@ import type {
 import type { CompiledTrace } from '../../rules/compile.js';
 import { compileTrace } from '../../rules/compile.js';
 import { findViolations } from '../contradiction.js';
-import type { CandidateRun } from './steps.js';
-import { isNoBallot } from '../../rules/terms.js';
+import type { CandidateRun } from './candidate-run.js';
+import { isNoBallot } from '../../rules/symbol-table.js';
 
 /**
  * Rules that a witness need not satisfy. Hidden steps do not model ballot ownership, client

@@ -5,17 +5,17 @@
  */
 import { lenientFastLeader } from '../../../../model/fast.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
-import type { Ballot, Value } from '../../../../model/words.js';
-import { PLAIN_NAMES } from '../../../../model/words.js';
+import type { Ballot, Value } from '../../../../model/types.js';
+import { PLAIN_NAMES } from '../../../../model/types.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
-import { isPartiallyLogged } from '../../single-decree/untold.js';
+import { isPartiallyLogged } from '../../single-decree/partial-events.js';
 import { acceptorsOf, ballotsIn, fastQuorumsOf } from '../../rules/compile.js';
 import { createCheckerContext } from '../../rules/context.js';
-import { checkEvent } from '../../rules/judge.js';
+import { checkEvent } from '../../rules/check-event.js';
 import { unrequestedValues } from '../../rules/learner.js';
-import type { SymbolTable } from '../../rules/terms.js';
-import type { Detector } from '../multi/decision-monitor.js';
+import type { SymbolTable } from '../../rules/symbol-table.js';
+import type { Detector } from '../multi/single-decree-monitor.js';
 import { BallotRanks } from '../multi/slots/ranks.js';
 
 /** The Fast Paxos "any" value, which a leader proposes to let clients propose directly. */

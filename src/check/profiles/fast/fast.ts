@@ -7,10 +7,10 @@ import type { CheckContext, CheckProfile } from '../../types/profile.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
 import { onlyDecisions } from '../../single-decree/decisions-only.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
-import { asLogged } from '../../single-decree/whole.js';
+import { asLogged } from '../../single-decree/infer-fields.js';
 import { rulesLackingEvents } from '../../rules/unlogged.js';
-import type { Detector } from '../multi/decision-monitor.js';
-import { createSingleDecreeMonitor } from '../multi/decision-monitor.js';
+import type { Detector } from '../multi/single-decree-monitor.js';
+import { createSingleDecreeMonitor } from '../multi/single-decree-monitor.js';
 import { createFastDetector } from './detector.js';
 import { findSingleDecreeViolations } from '../synod/findings.js';
 

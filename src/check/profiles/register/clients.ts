@@ -8,7 +8,7 @@ import type { Analysis } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolveFinding } from '../../evidence/resolution.js';
-import { checkLinearizability } from '../../linearizability/clients.js';
+import { checkLinearizability } from '../../linearizability/linearizability.js';
 import type { Finding } from '../../rules/finding.js';
 import { isSafetyFinding } from '../../rules/finding.js';
 import { originalEventOf } from './labels.js';

@@ -8,8 +8,8 @@ import type {
   TraceEvent,
   TraceHeader,
 } from '../../../trace/wire/wire.js';
-import { votesOf } from '../../single-decree/untold.js';
-import { asLogged } from '../../single-decree/whole.js';
+import { votesOf } from '../../single-decree/partial-events.js';
+import { asLogged } from '../../single-decree/infer-fields.js';
 
 /**
  * Returns the replacement value for a ballot, or null to drop the ballot's proposals and votes.

@@ -6,7 +6,7 @@
  * regardless of values. If it finds a violation or a lost update, further analyses each use two
  * values: "with" and "without" one particular update.
  */
-import type { Ballot } from '../../../../model/words.js';
+import type { Ballot } from '../../../../model/types.js';
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import { canonicalJson } from '../../../trace/wire/values.js';
@@ -15,7 +15,7 @@ import type { Analysis, UnresolvedFinding } from '../../types/analysis.js';
 import type { CheckContext } from '../../types/profile.js';
 import { isTested, findUntestedRules } from '../../types/result.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
-import { votesOf } from '../../single-decree/untold.js';
+import { votesOf } from '../../single-decree/partial-events.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 import { ballotsIn, compileTrace } from '../../rules/compile.js';
 import type { Finding } from '../../rules/finding.js';

@@ -13,7 +13,7 @@ import type { Resolution } from '../../evidence/resolution.js';
 import { resolveFinding } from '../../evidence/resolution.js';
 import type { BallotValues } from './labels.js';
 import { originalEventOf } from './labels.js';
-import type { Ballot } from '../../../../model/words.js';
+import type { Ballot } from '../../../../model/types.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 
 /**

@@ -8,8 +8,8 @@
 import { distinct } from '../../../../model/learner.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum } from '../../../../model/quorum.js';
-import type { Ballot } from '../../../../model/words.js';
-import { NO_BALLOT } from '../../../../model/words.js';
+import type { Ballot } from '../../../../model/types.js';
+import { NO_BALLOT } from '../../../../model/types.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 

@@ -6,9 +6,9 @@ import { isClean } from '../../types/analysis.js';
 import type { CheckContext, CheckProfile } from '../../types/profile.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
 import { analyzeInOrder, analyzeUnordered } from '../../single-decree/single-decree.js';
-import { asLogged } from '../../single-decree/whole.js';
+import { asLogged } from '../../single-decree/infer-fields.js';
 import { isSafetyFinding } from '../../rules/finding.js';
-import { createClassicDetector, createSingleDecreeMonitor } from '../multi/decision-monitor.js';
+import { createClassicDetector, createSingleDecreeMonitor } from '../multi/single-decree-monitor.js';
 import { analyzeRegister, looksLikeRegister } from '../register/register.js';
 import { findSingleDecreeViolations } from './findings.js';
 

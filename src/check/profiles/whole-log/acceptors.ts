@@ -9,13 +9,13 @@ import {
   voteHasAccept,
   voteKeepsLog,
   voteKeepsPromise,
-} from '../../../../model/whole-log/whole.js';
-import { NO_BALLOT } from '../../../../model/words.js';
+} from '../../../../model/whole-log/whole-log.js';
+import { NO_BALLOT } from '../../../../model/types.js';
 import type { AcceptedEvent, PromiseEvent, RestartEvent } from '../../../trace/wire/wire.js';
-import type { WholeLogCheckerState } from './bench.js';
+import type { WholeLogCheckerState } from './state.js';
 import { inferLeaderLog } from './leaders.js';
 import { recordVote } from './learners.js';
-import type { BallotState } from './reigns.js';
+import type { BallotState } from './ballot-states.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
 
 export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEvent): void {

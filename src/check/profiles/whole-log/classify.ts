@@ -7,16 +7,16 @@
  * leader, which fixes their logs again.
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
-import { isLogPrefixOf } from '../../../../model/whole-log/whole.js';
+import { isLogPrefixOf } from '../../../../model/whole-log/whole-log.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { UnresolvedFinding } from '../../types/analysis.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import type { Resolution } from '../../evidence/resolution.js';
 import { resolveFinding } from '../../evidence/resolution.js';
 import type { BlindSpot } from '../../evidence/types.js';
-import type { WholeLogCheckerState, WholeLogFinding } from './bench.js';
+import type { WholeLogCheckerState, WholeLogFinding } from './state.js';
 import { describeMissingEvents, VoteProgress } from './missing.js';
-import type { BallotState } from './reigns.js';
+import type { BallotState } from './ballot-states.js';
 import { toComparableLogs } from './shared-log.js';
 
 /** The rules that require earlier events of other nodes. */

@@ -7,12 +7,12 @@ import {
   leaderHasQuorum,
   leaderOnlyAppends,
   oneLeaderPerBallot,
-} from '../../../../model/whole-log/whole.js';
-import type { LogEnd } from '../../../../model/whole-log/whole.js';
-import { NO_BALLOT } from '../../../../model/words.js';
+} from '../../../../model/whole-log/whole-log.js';
+import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
+import { NO_BALLOT } from '../../../../model/types.js';
 import type { AcceptEvent } from '../../../trace/wire/wire.js';
-import type { NodeState, WholeLogCheckerState } from './bench.js';
-import type { ReceivedPromise, BallotState } from './reigns.js';
+import type { NodeState, WholeLogCheckerState } from './state.js';
+import type { ReceivedPromise, BallotState } from './ballot-states.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
 import type { SharedLog } from './shared-log.js';
 import { checkLeaderLength } from './lengths.js';

@@ -10,10 +10,10 @@ import {
   decidedIsChosen,
   leaderHasChosen,
   logsAgree,
-} from '../../../../model/whole-log/whole.js';
+} from '../../../../model/whole-log/whole-log.js';
 import type { ChosenEvent, DecidedEvent, TraceEvent } from '../../../trace/wire/wire.js';
-import type { NodeState, WholeLogCheckerState } from './bench.js';
-import type { BallotState } from './reigns.js';
+import type { NodeState, WholeLogCheckerState } from './state.js';
+import type { BallotState } from './ballot-states.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
 import { checkChosenLength } from './lengths.js';

@@ -2,9 +2,9 @@
  * Checks `leader-has-chosen` on logged lengths alone. A leader's log that is shorter than one chosen
  * in a lower ballot violates the rule whatever events are missing, and whatever the entries are.
  */
-import { leaderHasChosen } from '../../../../model/whole-log/whole.js';
+import { leaderHasChosen } from '../../../../model/whole-log/whole-log.js';
 import type { AcceptEvent, ChosenEvent } from '../../../trace/wire/wire.js';
-import type { LoggedLength, WholeLogCheckerState } from './bench.js';
+import type { LoggedLength, WholeLogCheckerState } from './state.js';
 
 /**
  * Compares a new leader's log length with the longest chosen log. Call it for the leader's first

@@ -4,7 +4,7 @@ import { includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
 import type { CandidateNode, MissingEvents } from '../../evidence/resolution.js';
-import type { WholeLogSymbols } from './terms.js';
+import type { WholeLogSymbols } from './symbols.js';
 
 /**
  * A vote covers all entries up to its length, so a node's votes grow with its log. Only answers to

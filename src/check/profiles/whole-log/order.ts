@@ -5,16 +5,16 @@
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum, setOf } from '../../../../model/quorum.js';
-import type { Ballot } from '../../../../model/words.js';
+import type { Ballot } from '../../../../model/types.js';
 import type { PartEvent, JoinedParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { AcceptEvent, BallotToken, PromiseEvent } from '../../../trace/wire/wire.js';
 import type { BlindSpots } from '../../evidence/blind-spots.js';
 import { resolveFinding } from '../../evidence/resolution.js';
 import { describeMissingEvents, VoteProgress } from './missing.js';
-import { WholeLogSymbols } from './terms.js';
-import type { LogEnd } from '../../../../model/whole-log/whole.js';
-import { compareEnds } from '../../../../model/whole-log/whole.js';
+import { WholeLogSymbols } from './symbols.js';
+import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
+import { compareEnds } from '../../../../model/whole-log/whole-log.js';
 
 /** The messages that a set of events has sent. */
 class SentMessages {

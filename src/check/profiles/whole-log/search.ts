@@ -10,7 +10,7 @@
  * whole-log.test.ts checks the resulting verdict for each rule.
  */
 import { membersOf } from '../../../../model/quorum.js';
-import type { Ballot } from '../../../../model/words.js';
+import type { Ballot } from '../../../../model/types.js';
 import type {
   BallotLog,
   WholeAction,
@@ -27,7 +27,7 @@ import {
   vote,
   votedLengthIn,
 } from '../../../../model/whole-log/cluster.js';
-import { holdsInductiveInvariant } from '../../../../model/whole-log/secure.js';
+import { holdsInductiveInvariant } from '../../../../model/whole-log/inductive-invariant.js';
 import type { ProtocolRun } from '../../../engine/protocol.js';
 
 export type WholeLogRun = ProtocolRun<WholeState, WholeAction>;

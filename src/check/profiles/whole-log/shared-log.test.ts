@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Stamp, WholeLog } from '../../../../model/whole-log/whole.js';
+import type { Stamp, WholeLog } from '../../../../model/whole-log/whole-log.js';
 import {
   logPrefix,
   isLogPrefixOf,
   EMPTY_LOG,
   endOf,
   commonPrefixLength,
-} from '../../../../model/whole-log/whole.js';
+} from '../../../../model/whole-log/whole-log.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix as cut, endOfSharedLog, toComparableLogs, SharedLogFactory } from './shared-log.js';
 

@@ -4,9 +4,9 @@
  * its length, and comparing two logs takes time logarithmic in the number of segments.
  * shared-log.test.ts compares this with the model's plain logs.
  */
-import type { LogEnd, Stamp, WholeLog } from '../../../../model/whole-log/whole.js';
-import type { Ballot } from '../../../../model/words.js';
-import { NO_BALLOT } from '../../../../model/words.js';
+import type { LogEnd, Stamp, WholeLog } from '../../../../model/whole-log/whole-log.js';
+import type { Ballot } from '../../../../model/types.js';
+import { NO_BALLOT } from '../../../../model/types.js';
 
 /** The entries that one leader appended. */
 export interface LogSegment {

@@ -12,7 +12,7 @@ import type { CheckProfile } from '../../types/profile.js';
 import { WholeLogChecker } from './checker.js';
 import { WholeLogMonitor } from './monitor.js';
 import { mergeWholeLogTraces } from './order.js';
-import { findWholeLogViolations } from './core.js';
+import { findWholeLogViolations } from './minimal-causes.js';
 
 export const wholeLogProfile: CheckProfile = {
   unit: 'slot',

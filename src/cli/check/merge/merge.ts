@@ -11,7 +11,7 @@ import { VerdictMerger } from './merger.js';
 import { exitCodeForTally, formatTally, countTraces } from '../tally.js';
 import type { LineCounts } from './verdict-lines.js';
 import { ZERO_LINE_COUNTS, addLineCounts, readVerdicts } from './verdict-lines.js';
-import { openInputFiles } from '../../terminal/given.js';
+import { openInputFiles } from '../../terminal/input-files.js';
 import { VERSION } from '../../terminal/version.js';
 
 const EXAMPLES = `

@@ -13,7 +13,7 @@ import {
 } from '../../../engine/invariants/invariants.js';
 import { successorsOf } from '../../../engine/space/successors.js';
 import { Search, runToCompletion } from '../../../engine/bfs/search.js';
-import { planSweepLayout } from '../../../engine/sweep/sheets.js';
+import { planSweepLayout } from '../../../engine/sweep/sweep-layout.js';
 import type { TabulatedState, StateSpace } from '../../../engine/space/space.js';
 import { buildStateSpace } from '../../../engine/space/space.js';
 import { Sweep } from '../../../engine/sweep/sweep.js';

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Contender, Peer, Program } from './peers.js';
-import type { Workload } from './yardstick.js';
+import type { Workload } from './workloads.js';
 import { compileC, firstLineOf, missingPrograms, matchNumber } from './tools.js';
 
 const SOURCE = fileURLToPath(new URL('limit.c', import.meta.url));

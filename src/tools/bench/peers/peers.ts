@@ -5,7 +5,7 @@
  * and paxcheck. workloads.ts has the bounds that they explore, and tools.ts and files.ts help to
  * build them. A peer's model is either hand-packed or faithful to Paxos.tla.
  */
-import type { Workload } from './yardstick.js';
+import type { Workload } from './workloads.js';
 
 /**
  * A program's result: the number of distinct states (or of actions in the shortest counterexample),

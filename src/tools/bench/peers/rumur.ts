@@ -5,8 +5,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BenchAnswer, Contender, Peer, Program, ModelEncoding } from './peers.js';
-import type { Workload } from './yardstick.js';
-import { generatePackedRumurModel } from './rumur-text.js';
+import type { Workload } from './workloads.js';
+import { generatePackedRumurModel } from './rumur-model.js';
 import { compileC, firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
 
 const BYTES_PER_SLOT = 8;

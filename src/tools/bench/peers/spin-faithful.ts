@@ -2,8 +2,8 @@
  * Generates the model for spin with every variable of Paxos.tla, one byte each, and without
  * symmetry.
  */
-import type { Workload } from './yardstick.js';
-import { range } from './flags.js';
+import type { Workload } from './workloads.js';
+import { range } from './bit-layout.js';
 
 /**
  * Encodes a promise as 1 + 4 * reported ballot + reported value. Ballots and values are stored from

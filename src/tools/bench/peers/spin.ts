@@ -6,9 +6,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BenchAnswer, Contender, Peer, Program, ModelEncoding } from './peers.js';
-import type { Workload } from './yardstick.js';
+import type { Workload } from './workloads.js';
 import { generateFaithfulSpinModel } from './spin-faithful.js';
-import { generatePackedSpinModel } from './spin-text.js';
+import { generatePackedSpinModel } from './spin-packed.js';
 import { compileC, firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
 
 type SearchOrder = 'depth first' | 'breadth first';

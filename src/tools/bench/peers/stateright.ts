@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Contender, Peer, Program } from './peers.js';
-import type { Workload } from './yardstick.js';
+import type { Workload } from './workloads.js';
 import { firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
 
 /** The fastest of all peers, which speed goals refer to. */

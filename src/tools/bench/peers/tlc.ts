@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { BenchAnswer, Peer, Program, ModelEncoding } from './peers.js';
-import type { Workload } from './yardstick.js';
+import type { Workload } from './workloads.js';
 import { resolveUserPath } from './files.js';
 import { firstLineOf, missingPrograms, matchNumber } from './tools.js';
 

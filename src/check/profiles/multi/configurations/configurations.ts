@@ -14,8 +14,8 @@ import type { ConfigureEvent, QuorumRule, TraceHeader } from '../../../../trace/
 import type { CheckerContext } from '../../../rules/context.js';
 import { isComplete, checkRule } from '../../../rules/context.js';
 import { acceptorsOf, quorumsOf } from '../../../rules/compile.js';
-import type { ConfigurationConflict, EpochClaim, QuorumMix } from './disputes.js';
-import { recordClaim, mergeQuorums, findQuorumMixes, toExplicitSetsRule } from './disputes.js';
+import type { ConfigurationConflict, EpochClaim, QuorumMix } from './conflicts.js';
+import { recordClaim, mergeQuorums, findQuorumMixes, toExplicitSetsRule } from './conflicts.js';
 import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
 import type { SlotUse } from './used-slots.js';
 import { SlotUsage } from './used-slots.js';
@@ -83,7 +83,7 @@ export class Configurations {
   }
 
   /**
-   * Returns the configuration in force in a slot, by binary search. configurations.test.ts compares
+   * Returns the configuration in force in a slot, by binary search. configurations.slow.test.ts compares
    * it with the definition in model/configuration.ts.
    */
   inForce(slot: number): Configuration & Pick<EpochRecord, 'firstLoggedBy' | 'arrivalIndex'> {

@@ -17,7 +17,7 @@ import type { BufferedPart, PartLine } from '../../../../trace/part-reader.js';
 import { showJson } from '../../../../trace/parse/show.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import type { OrderConstraints } from './slot-orders.js';
-import type { ReadinessLevel } from '../stream/enabled.js';
+import type { ReadinessLevel } from '../stream/readiness.js';
 
 import { LOOKAHEAD_EVENTS, needsEvent, rootCauses } from '../../../ordering/root-causes.js';
 

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isSafetySeverity } from '../../../../../model/rules/rules.js';
-import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/log-run.js';
-import type { LogBug } from '../../../../corpus/log-run.js';
+import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import type { LogBug } from '../../../../corpus/testing/multi-paxos-simulator.js';
 import { randomNumbers } from '../../../../base/random.js';
-import { traceIn } from '../../../../corpus/stored-node.js';
-import { describeCheck } from '../../../../report/check/check.js';
+import { traceIn } from '../../../../corpus/testing/stored-node.js';
+import { describeCheck } from '../../../../report/check/check-report.js';
 import type { PartEvent } from '../../../../trace/parts.js';
 import type { TracedEvent } from '../../../../trace/trace.js';
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
@@ -17,7 +17,7 @@ import { findViolations } from '../../../diagnosis/contradiction.js';
 import { isContradiction } from '../../../single-decree/hidden-events.js';
 import { linearize } from '../../../ordering/linearize.js';
 import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
-import { projectOntoSlot, namedSlotsOf } from '../slots/slots.js';
+import { projectOntoSlot, namedSlotsOf } from '../slots/projection.js';
 import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 40 : 15;

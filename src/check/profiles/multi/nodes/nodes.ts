@@ -13,15 +13,15 @@ import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wir
 import type { SlotOrder } from './slot-orders.js';
 import { OrderConstraints } from './slot-orders.js';
 
-import { linearizeWithInferredFields } from '../../../single-decree/whole.js';
-import type { StreamingChecker } from '../stream/log.js';
-import { analyzeReplicatedLog } from '../stream/log-check.js';
+import { linearizeWithInferredFields } from '../../../single-decree/infer-fields.js';
+import type { StreamingChecker } from '../stream/streaming-checker.js';
+import { analyzeReplicatedLog } from '../stream/analysis.js';
 import { finishFirstPass } from '../stream/selection.js';
-import type { MergeResult } from './order.js';
-import { mergedHeaderOf, LineNumbers, mergeNodeLogs } from './order.js';
+import type { MergeResult } from './first-pass.js';
+import { mergedHeaderOf, LineNumbers, mergeNodeLogs } from './first-pass.js';
 import type { EventPosition, SlotEvent } from '../slots/elections.js';
 import { Elections, isElectionEvent } from '../slots/elections.js';
-import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf } from '../slots/slots.js';
+import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf } from '../slots/projection.js';
 import type { SlotTrace } from '../slots/slot-traces.js';
 import { BallotRanks } from '../slots/ranks.js';
 import type { Analysis } from '../../../types/analysis.js';
@@ -29,7 +29,7 @@ import type { CheckContext, NodeLog, OrderedEventConsumer } from '../../../types
 import { BlindSpots } from '../../../evidence/blind-spots.js';
 import { CausalHorizon } from '../../../evidence/horizon.js';
 import { unknownVotesMarker } from '../../../rules/hidden-votes.js';
-import type { CumulativeVotes } from '../slots/votes-up-to.js';
+import type { CumulativeVotes } from '../slots/cumulative-votes.js';
 
 /**
  * Analyses the logs of one run, and gives `orderConsumer` all events in the order in which they

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { randomNumbers } from '../../../../base/random.js';
-import { logHeader } from '../../../../corpus/log-run.js';
+import { logHeader } from '../../../../corpus/testing/multi-paxos-simulator.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { readDecision } from '../../../single-decree/reading.js';
 import { findViolations } from '../../../diagnosis/contradiction.js';

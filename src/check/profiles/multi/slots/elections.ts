@@ -16,8 +16,8 @@ import type {
 } from '../../../../trace/wire/wire.js';
 import { ballotsIn } from '../../../rules/compile.js';
 import { BallotRanks } from './ranks.js';
-import type { SlotRangeFields } from './slots.js';
-import { projectOntoSlot, firstUnnamedSlot, namedSlotsOf } from './slots.js';
+import type { SlotRangeFields } from './projection.js';
+import { projectOntoSlot, firstUnnamedSlot, namedSlotsOf } from './projection.js';
 import { isUnknownVotesMarker } from '../../../rules/hidden-votes.js';
 
 /** Up to this many elections, all are kept. */

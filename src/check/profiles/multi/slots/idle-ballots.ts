@@ -8,7 +8,7 @@
  * no higher reported vote stays, which answers the second question the same way. The highest
  * promise, all votes and all proposals always stay.
  */
-import type { Ballot, PromiseMessage } from '../../../../../model/words.js';
+import type { Ballot, PromiseMessage } from '../../../../../model/types.js';
 import type { BallotOwner } from '../../../rules/node-facts.js';
 import type { CheckState } from '../../../rules/state.js';
 

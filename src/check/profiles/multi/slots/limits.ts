@@ -1,6 +1,6 @@
 /** The memory limits and options of the streaming Multi-Paxos checker. */
-import type { SlotStateStore } from './known-shapes.js';
-import type { CanonicalState } from './slot-states.js';
+import type { SlotStateStore } from './state-store.js';
+import type { CanonicalState } from './state-cache.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 
 /** Limits on what the checker keeps in memory. */

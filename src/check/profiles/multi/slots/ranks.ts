@@ -1,5 +1,5 @@
 /** Assigns ranks to ballots incrementally, without knowing which ballots are still to come. */
-import type { Ballot } from '../../../../../model/words.js';
+import type { Ballot } from '../../../../../model/types.js';
 import { ballotOrder } from '../../../../trace/wire/ballots.js';
 import { LimitError } from '../../../../base/base.js';
 import type { BallotToken, TraceHeader } from '../../../../trace/wire/wire.js';

@@ -2,8 +2,8 @@
  * Compact paged storage for per-slot data: the id of each slot's state, its values and its ballots.
  */
 
-import type { SlotBallots } from './own-ballots.js';
-import { NO_BALLOTS } from './own-ballots.js';
+import type { SlotBallots } from './slot-ballots.js';
+import { NO_BALLOTS } from './slot-ballots.js';
 
 /** Pages are small because slot numbers may be sparse. */
 export const SLOTS_PER_PAGE = 32;

@@ -1,8 +1,8 @@
 /** Projects a Multi-Paxos trace onto selected slots, giving one single-decree trace per slot. */
 import type { Trace } from '../../../../trace/trace.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
-import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf } from './slots.js';
-import { inferOmittedFields } from '../../../single-decree/whole.js';
+import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf } from './projection.js';
+import { inferOmittedFields } from '../../../single-decree/infer-fields.js';
 import type { SlotEvent } from './elections.js';
 import { Elections, isElectionEvent } from './elections.js';
 import { BallotRanks } from './ranks.js';

@@ -2,9 +2,9 @@
  * Tracks the slots that no event has named. All such slots between two boundaries have seen the
  * same events, so they share one state.
  */
-import { NO_BALLOTS } from './own-ballots.js';
-import type { SlotBallots } from './own-ballots.js';
-import type { CanonicalState, SlotState, TransitionOutcome } from './slot-states.js';
+import { NO_BALLOTS } from './slot-ballots.js';
+import type { SlotBallots } from './slot-ballots.js';
+import type { CanonicalState, SlotState, TransitionOutcome } from './state-cache.js';
 
 /** The unnamed slots from `from` up to the start of the next range. */
 export interface SlotRange extends SlotState {

@@ -7,7 +7,7 @@
  * Slots that were trimmed or may be reconfigured are left out.
  *
  * The slots share one step budget, and traces beyond `SEARCH_LIMITS` are not searched at all.
- * hidden-slots.test.ts compares the outcome with searching every slot's own trace.
+ * hidden-slots.slow.test.ts compares the outcome with searching every slot's own trace.
  */
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 

@@ -5,8 +5,8 @@
 import { ruleNamed } from '../../../../../model/rules/rules.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import type { ExerciseCounts } from '../../../rules/context.js';
-import type { CandidateViolation } from './suspicions.js';
-import type { StreamingChecker } from './log.js';
+import type { CandidateViolation } from './candidate-violations.js';
+import type { StreamingChecker } from './streaming-checker.js';
 
 export interface FirstPass {
   readonly checker: StreamingChecker;

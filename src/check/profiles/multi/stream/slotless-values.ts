@@ -1,10 +1,10 @@
 /** Tracks the values of a replicated log that belong to no slot: client proposals and the no-op. */
 import { LimitError } from '../../../../base/base.js';
 import type { TraceHeader } from '../../../../trace/wire/wire.js';
-import { keyOfValue } from '../slots/live-terms.js';
+import { keyOfValue } from '../slots/streaming-symbols.js';
 import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
 import type { SlotPages } from '../slots/slot-pages.js';
-import type { SlotStateCache } from '../slots/slot-states.js';
+import type { SlotStateCache } from '../slots/state-cache.js';
 
 /** Bounds the scan of a gap in which slots may have no events. */
 const MAX_SCANNED_SLOTS = 100_000;

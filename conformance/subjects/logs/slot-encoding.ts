@@ -1,0 +1,47 @@
+/**
+ * Translates the slots and values of Multi-Paxos messages into the model's numbering
+ * (model/slots.ts).
+ */
+import { slotOf, valuesInSlot } from '../../../model/slots.js';
+import type { Reply, Slots, Value } from '../../../model/types.js';
+import type { DriveReply } from '../../../src/trace/wire/wire.js';
+
+export const NOOP = 'noop';
+
+/** The values of each slot. The last one is the no-op. */
+const VALUE_TOKENS = ['x', 'y', 'z', NOOP];
+
+/** The model's slot layout, with more slots than any test uses. */
+export const SLOT_LAYOUT: Slots = { slots: 6, values: 6 * VALUE_TOKENS.length };
+
+/** Returns the model's value for a token in a zero-based slot. */
+export const valueAt = (slot: number, token: unknown): Value =>
+  slot * valuesInSlot(SLOT_LAYOUT) + VALUE_TOKENS.indexOf(token as string);
+export const tokenOf = (value: Value): string => VALUE_TOKENS[value % valuesInSlot(SLOT_LAYOUT)]!;
+export const slotValue = (value: Value): { readonly slot: number; readonly value: string } => ({
+  slot: slotOf(SLOT_LAYOUT, value) + 1,
+  value: tokenOf(value),
+});
+
+/** Converts a message to model replies. A promise becomes one reply per reported vote. */
+export function repliesOf(message: DriveReply): Reply[] {
+  const ballot = Number(message.ballot);
+  switch (message.kind) {
+    case 'promise': {
+      const votes = message.votes.map((vote) => ({
+        ballot: Number(vote.ballot),
+        value: valueAt(vote.slot! - 1, vote.value),
+      }));
+      return (votes.length > 0 ? votes : [null]).map((vote) => ({
+        kind: 'promise',
+        ballot,
+        vote,
+        ...(message.floor !== undefined && { floor: message.floor - 1 }),
+      }));
+    }
+    case 'accepted':
+      return [{ kind: 'accepted', ballot, value: valueAt(message.slot! - 1, message.value) }];
+    case 'nack':
+      return [{ kind: 'nack', ballot, of: message.of }];
+  }
+}

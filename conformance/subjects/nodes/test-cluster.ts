@@ -1,0 +1,34 @@
+/** Test helpers: a three-node cluster harness, and nodes that misread their messages. */
+import { openHosts } from '../../../src/drive/cluster/hosts.js';
+import { ClusterHarness } from '../../../src/drive/cluster/harness.js';
+import type { ClusterOptions } from '../../../src/drive/cluster/options.js';
+import { CLUSTER_DEFAULTS } from '../../../src/drive/cluster/options.js';
+import { nodeIds } from '../../../src/drive/cluster/schedule.js';
+import type { NodeModule } from '../../../src/drive/module/node.js';
+import { LocalClusterConnection } from '../../../src/drive/module/node.js';
+import { createDisksFor } from '../../../src/drive/module/setup.js';
+import { nodeModule } from '../node.js';
+
+export const createThreeNodeHarness = async (
+  module: NodeModule,
+  options: Partial<ClusterOptions> = {},
+): Promise<ClusterHarness> =>
+  new ClusterHarness(await openHosts(nodeIds(3), () => new LocalClusterConnection(module, 'a node')), createDisksFor(module), {
+    ...CLUSTER_DEFAULTS,
+    ...options,
+  });
+
+/** Creates nodes that are correct except that `distort` rewrites every message they receive. */
+export function withDistortedMessages(distort: (message: unknown) => unknown): NodeModule {
+  const correctModule = nodeModule('right');
+  return {
+    ...correctModule,
+    createNode: async (init) => {
+      const node = await correctModule.createNode(init);
+      const deliver = node.deliver.bind(node);
+      return Object.assign(node, {
+        deliver: (message: unknown, from: string) => deliver(distort(message), from),
+      });
+    },
+  };
+}

@@ -1,0 +1,254 @@
+/**
+ * Checks real implementations of whole-log protocols. Each seed gives a three-node run with message
+ * loss, crashes and elections.
+ */
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from 'vitest';
+import { checkAll, readTraces } from '../src/index.js';
+import { builtInMap } from '../src/map/built-in-maps.js';
+import { asTraceFile, mapLogs } from '../src/map/map.js';
+
+interface WholeLogEvent {
+  readonly at: string;
+  readonly kind: string;
+  readonly ballot?: unknown;
+  readonly to?: string;
+  readonly upto?: number | string;
+  readonly last?: unknown;
+  readonly log?: readonly (readonly [unknown, number])[];
+}
+
+const SEEDS = [1, 2, 3, 4, 5];
+/** The maximum number of injections per fault, spread evenly over a run. */
+const MAX_INJECTIONS_PER_FAULT = 20;
+const programs = {
+  omnipaxos: 'omnipaxos/build/debug/omnipaxos-trace',
+  'tikv-raft': 'tikv-raft/build/debug/tikv-raft-trace',
+  'etcd-raft': 'etcd-raft/build/etcd-raft-trace',
+} as const;
+type ProgramName = keyof typeof programs;
+const programNames = Object.keys(programs) as ProgramName[];
+const programPath = (name: ProgramName): string =>
+  fileURLToPath(new URL(`adapters/${programs[name]}`, import.meta.url));
+const runProgram = (name: ProgramName, ...args: readonly (string | number)[]): string =>
+  execFileSync(programPath(name), args.map(String), {
+    encoding: 'utf8',
+    maxBuffer: 2 ** 28,
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+
+async function* singleItem<T>(item: T): AsyncGenerator<T> {
+  yield await Promise.resolve(item);
+}
+
+/**
+ * Returns the lines of an implementation's trace, header first. The output of etcd's Raft is
+ * converted with the built-in map.
+ */
+async function traceOf(name: ProgramName, seed: number): Promise<string[]> {
+  const text = runProgram(name, seed);
+  if (name !== 'etcd-raft') return text.trimEnd().split('\n');
+  const map = builtInMap(name)!;
+  const bytes: Uint8Array[] = [];
+  for await (const sampledInjections of asTraceFile(
+    await mapLogs(map, singleItem({ file: name, input: singleItem(Buffer.from(text)) })),
+    map,
+  ))
+    bytes.push(sampledInjections);
+  return Buffer.concat(bytes).toString().trimEnd().split('\n');
+}
+
+async function checkLines(
+  lines: readonly string[],
+): Promise<readonly [verdict: string, first: string | undefined]> {
+  const traces = [];
+  for await (const trace of readTraces(lines.join('\n'), 'log')) traces.push(trace);
+  const [{ verdict, first }] = (await checkAll(traces)) as [
+    Awaited<ReturnType<typeof checkAll>>[number],
+  ];
+  return [verdict, first && `${first.rule} ${first.line}`];
+}
+
+/**
+ * One injected fault: the event at index `at` is replaced by `changed` or deleted, and `rule` is
+ * then violated at `violationIndex`.
+ */
+interface Injection {
+  readonly at: number;
+  readonly changed?: WholeLogEvent;
+  readonly violationIndex: number;
+  readonly rule: string;
+}
+
+/** Yields every injection of one fault that the trace allows. */
+type FaultInjector = (events: readonly WholeLogEvent[]) => Iterable<Injection>;
+
+const lengthOf = ({ upto }: WholeLogEvent): number => Number(upto);
+const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+
+const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
+  *'a node votes for two leaders in a term'(events) {
+    const previousByNode = new Map<string, WholeLogEvent>();
+    for (const [at, line] of events.entries()) {
+      if (line.kind === 'accepted') previousByNode.delete(line.at);
+      if (line.kind !== 'promise') continue;
+      const previous = previousByNode.get(line.at);
+      if (previous !== undefined && previous.to !== line.to)
+        yield {
+          at,
+          changed: { ...line, ballot: previous.ballot },
+          violationIndex: at,
+          rule: 'one-promise-per-ballot',
+        };
+      previousByNode.set(line.at, line);
+    }
+  },
+  *'a node drops an entry that it had voted for'(events) {
+    const previousByNode = new Map<string, WholeLogEvent>();
+    for (const [at, line] of events.entries()) {
+      if (line.kind !== 'accepted') continue;
+      const previous = previousByNode.get(line.at);
+      if (
+        previous !== undefined &&
+        line.last !== undefined &&
+        isSame(previous.ballot, line.ballot) &&
+        lengthOf(previous) > 1
+      )
+        yield {
+          at,
+          changed: { ...line, upto: lengthOf(previous) - 1, last: lengthOf(previous) - 1 },
+          violationIndex: at,
+          rule: 'vote-keeps-log',
+        };
+      previousByNode.set(line.at, line);
+    }
+  },
+  *'a leader goes on from an empty log'(events) {
+    const ledBallots = new Set<string>();
+    for (const [at, line] of events.entries()) {
+      if (line.kind !== 'accept' || ledBallots.has(JSON.stringify(line.ballot))) continue;
+      if (ledBallots.size > 0)
+        yield { at, changed: { ...line, last: [0, 0] }, violationIndex: at, rule: 'adopts-most-up-to-date' };
+      ledBallots.add(JSON.stringify(line.ballot));
+    }
+  },
+  *'an acknowledgement that a leader counted was never given'(events) {
+    for (const [violationIndex, line] of events.entries()) {
+      if (line.kind !== 'chosen') continue;
+      const votes = [...events.slice(0, violationIndex).entries()].filter(
+        ([, { kind, ballot, upto }]) =>
+          kind === 'accepted' && isSame(ballot, line.ballot) && Number(upto) >= lengthOf(line),
+      );
+      // Two of three nodes form a quorum. Deleting the second vote breaks it, provided that no
+      // event in between relied on it.
+      const [at] = votes[1] ?? [violationIndex];
+      if (
+        votes.length === 2 &&
+        events.slice(at, violationIndex).every(({ kind }) => kind.startsWith('accept'))
+      )
+        yield { at, violationIndex: violationIndex - 1, rule: 'chosen-has-votes' };
+    }
+  },
+  *'a node comes back without its last entry'(events) {
+    for (const [at, line] of events.entries()) {
+      const [previous, ...earlierEntries] = [
+        ...(line.kind === 'restart' ? (line.log ?? []) : []),
+      ].reverse();
+      const lastVote = events
+        .slice(0, at)
+        .filter((event) => event.at === line.at && event.kind === 'accepted')
+        .at(-1);
+      if (previous !== undefined && lastVote !== undefined && lengthOf(lastVote) === previous[1])
+        yield {
+          at,
+          changed: { ...line, log: [...earlierEntries.reverse(), [previous[0], previous[1] - 1]] },
+          violationIndex: at,
+          rule: 'restart-remembers',
+        };
+    }
+  },
+};
+
+/**
+ * Faults that cannot be injected because the events are not logged. etcd logs no leader commits,
+ * and only tikv-raft logs the state recovered after a restart.
+ */
+const UNINJECTABLE_FAULTS: readonly string[] = [
+  'etcd-raft: an acknowledgement that a leader counted was never given',
+  'etcd-raft: a node comes back without its last entry',
+  'omnipaxos: a node comes back without its last entry',
+];
+
+describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
+  'traces of real whole-log implementations (npm run test:subjects)',
+  () => {
+    describe.each(programNames)('%s', (name) => {
+      const it = test.skipIf(!existsSync(programPath(name)));
+
+      it('conforms in five runs with leader changes and crashes, and is deterministic for a given seed', async () => {
+        for (const seed of SEEDS) {
+          const lines = await traceOf(name, seed);
+          const events = lines.slice(1).map((line) => JSON.parse(line) as WholeLogEvent);
+          expect(
+            new Set(events.filter(({ kind }) => kind === 'accept').map(({ at }) => at)).size,
+          ).toBeGreaterThan(1);
+          expect(
+            Math.max(...events.filter(({ kind }) => kind === 'decided').map(lengthOf)),
+          ).toBeGreaterThan(20);
+          expect(await checkLines(lines)).toEqual(['conforms', undefined]);
+        }
+        expect(runProgram(name, 1)).toBe(runProgram(name, 1));
+      });
+
+      // etcd's decisions do not identify the leader that counted the votes, so they depend on the
+      // total order.
+      test.skipIf(name === 'etcd-raft' || !existsSync(programPath(name)))(
+        'also conforms as per-node logs',
+        async () => {
+          const [header, ...lines] = await traceOf(name, 1);
+          const events = lines.map((line) => JSON.parse(line) as WholeLogEvent);
+          const parts = ['n3', 'n1', 'n2'].flatMap((id) => [
+            { ...JSON.parse(header!), order: 'per-node' },
+            ...events.filter(({ at }) => at === id).map((event, i) => ({ ...event, i })),
+          ]);
+          expect(await checkLines(parts.map((part) => JSON.stringify(part)))).toEqual([
+            'conforms',
+            undefined,
+          ]);
+        },
+      );
+
+      it.each(
+        Object.keys(FAULT_INJECTORS).filter(
+          (fault) => !UNINJECTABLE_FAULTS.includes(`${name}: ${fault}`),
+        ),
+      )('%s: detected at the expected line', async (fault) => {
+        const [header, ...lines] = await traceOf(name, 1);
+        const injections = [
+          ...FAULT_INJECTORS[fault]!(lines.map((line) => JSON.parse(line) as WholeLogEvent)),
+        ];
+        expect(injections.length).toBeGreaterThan(0);
+        const sampledInjections = injections.filter(
+          (_, index) => index % Math.ceil(injections.length / MAX_INJECTIONS_PER_FAULT) === 0,
+        );
+        for (const { at, changed, violationIndex, rule } of sampledInjections) {
+          const line = changed === undefined ? [] : [JSON.stringify(changed)];
+          expect(
+            await checkLines([header!, ...lines.slice(0, at), ...line, ...lines.slice(at + 1)]),
+          ).toEqual([expect.not.stringMatching('conforms'), `${rule} ${violationIndex + 2}`]);
+        }
+      });
+    });
+
+    test.skipIf(!existsSync(programPath('omnipaxos')))(
+      'omnipaxos fails its own assertion if messages outlive their link, and the trace is inconclusive',
+      async () => {
+        expect(
+          await checkLines(runProgram('omnipaxos', 102, 'late').trimEnd().split('\n')),
+        ).toEqual(['inconclusive', undefined]);
+      },
+    );
+  },
+);

@@ -1,0 +1,41 @@
+/**
+ * A one-bit register that clients read or set. One bit is enough to expose any lost update: the
+ * client of the lost ballot sets the bit, and all other clients read it. Unlike register.ts, whose
+ * values are ballots, this model needs only two values, so it can use acceptors learned from an
+ * implementation.
+ */
+import type { Adopts, Leader } from './leader.js';
+import {
+  acceptGuard,
+  adoptsHighest,
+  quorumOfPhase1,
+  referenceLeader,
+  someQuorumAdopts,
+} from './leader.js';
+import type { Synod } from './synod.js';
+import { synod } from './synod.js';
+import type { Value } from './types.js';
+
+/** The two values of the bit. It starts as `CLEAR`. */
+export const [CLEAR, SET]: readonly [Value, Value] = [0, 1];
+
+/**
+ * A write may propose `SET` whatever was reported; a read must propose the value of the highest
+ * reported vote.
+ */
+const readsOrSets: Adopts = (promises, value, ballot) =>
+  value === SET || adoptsHighest(promises, value, ballot);
+
+export const bitLeader: Leader = {
+  ...referenceLeader,
+  mayAccept: acceptGuard(quorumOfPhase1, (context) =>
+    someQuorumAdopts(context, quorumOfPhase1, readsOrSets),
+  ),
+};
+
+/** Creates a one-bit register, by default with the reference roles and majority quorums. */
+export const bitRegister = (
+  acceptors: number,
+  ballots: number,
+  parts: Partial<Synod> = {},
+): Synod => synod(acceptors, ballots, 2, { profile: 'bit', leader: bitLeader, ...parts });

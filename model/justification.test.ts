@@ -1,0 +1,63 @@
+import { describe, expect, it } from 'vitest';
+import type { Justification } from './justification.js';
+import { hasJustification, withoutPromise, withVote } from './justification.js';
+import { blockedBy } from './guard.js';
+import { majorities } from './quorum.js';
+
+const quorums = majorities(3);
+const ALL_ACCEPTORS = 0b111;
+const [y, a1, a2] = [1, 0, 1];
+
+/**
+ * A proposal of y in ballot 3. Any acceptor may have promised, reporting either no vote or a vote
+ * for y in ballot 1.
+ */
+const justification: Justification = {
+  vote: { ballot: 3, value: y },
+  possiblePromisers: ALL_ACCEPTORS,
+  adoptionCases: [
+    { highest: 0, quiet: ALL_ACCEPTORS, reporters: ALL_ACCEPTORS },
+    { highest: 1, quiet: ALL_ACCEPTORS, reporters: 0b100 },
+  ],
+};
+const falseConjuncts = (narrowed: Justification): string[] =>
+  blockedBy(hasJustification, { foundation: narrowed, quorums }).map(({ conjunct }) => conjunct);
+
+describe('a proposal whose promises were not logged (A=3)', () => {
+  it('is justified as long as a quorum may have promised its ballot', () => {
+    expect(falseConjuncts(justification)).toEqual([]);
+    expect(falseConjuncts(withoutPromise(justification, a1))).toEqual([]);
+    expect(falseConjuncts(withoutPromise(withoutPromise(justification, a1), a2))).toEqual([
+      'accept-has-quorum',
+    ]);
+  });
+
+  it('is not justified if every quorum includes an acceptor that must have reported a vote for another value', () => {
+    const conflictingVote = { ballot: 2, value: 0 };
+    expect(falseConjuncts(withVote(justification, a1, conflictingVote))).toEqual([]);
+    expect(
+      falseConjuncts(withVote(withVote(justification, a1, conflictingVote), a2, conflictingVote)),
+    ).toEqual(['accept-takes-highest-vote']);
+  });
+
+  it('is justified by a reported vote for its value as long as the reporter may have promised', () => {
+    const lowerVote = { ballot: 1, value: y };
+    const afterVotes = withVote(withVote(justification, a1, lowerVote), a2, lowerVote);
+    expect(falseConjuncts(afterVotes)).toEqual([]);
+    expect(falseConjuncts(withoutPromise(afterVotes, 2))).toEqual(['accept-takes-highest-vote']);
+  });
+
+  it('is unaffected by votes in its own ballot or above', () => {
+    expect(withVote(justification, a1, { ballot: 3, value: y })).toEqual(justification);
+  });
+
+  it('names the acceptors that may still have promised', () => {
+    const [blocked] = blockedBy(hasJustification, {
+      foundation: withoutPromise(withoutPromise(justification, a1), a2),
+      quorums,
+    });
+    expect(blocked!.numbers).toBe(
+      'only {a3} can have promised ballot 3 before y was proposed in it',
+    );
+  });
+});

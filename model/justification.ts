@@ -1,0 +1,122 @@
+/**
+ * Tracks how a proposal can be justified when the leader's promises were not logged. The leader
+ * must have had a phase 1 quorum, so each logged event that contradicts an acceptor's promise
+ * removes that acceptor from the candidates. The proposal is invalid once no quorum remains.
+ */
+import type { Guard } from './guard.js';
+import { allows } from './guard.js';
+import type { AcceptorSet, Quorums } from './quorum.js';
+import { includesQuorum, membersOf } from './quorum.js';
+import type { Ballot, Names, Vote } from './types.js';
+
+/**
+ * One set of reports that would allow value v: no reported vote is above `highest`, and one is for
+ * v in that ballot. A `highest` of 0 means that no vote was reported.
+ */
+export interface AdoptionCase {
+  readonly highest: Ballot;
+  /** The acceptors that may have reported no vote above `highest`. */
+  readonly quiet: AcceptorSet;
+  /** The acceptors that may have reported the vote for v in `highest`. */
+  readonly reporters: AcceptorSet;
+}
+
+export interface Justification {
+  /** The proposed ballot and value. */
+  readonly vote: Vote;
+  /** The acceptors that may have promised the ballot before the proposal. */
+  readonly possiblePromisers: AcceptorSet;
+  readonly adoptionCases: readonly AdoptionCase[];
+}
+
+/** Records that the acceptor did not promise the ballot before the proposal. */
+export function withoutPromise(justification: Justification, acceptor: number): Justification {
+  const otherAcceptors = ~(1 << acceptor);
+  return {
+    ...justification,
+    possiblePromisers: justification.possiblePromisers & otherAcceptors,
+    adoptionCases: justification.adoptionCases.map((adoptionCase) => ({
+      ...adoptionCase,
+      quiet: adoptionCase.quiet & otherAcceptors,
+    })),
+  };
+}
+
+/**
+ * Records a vote that precedes any promise of the proposal's ballot. If the vote is in a lower
+ * ballot, the promise must report it or a higher vote.
+ */
+export function withVote(
+  justification: Justification,
+  acceptor: number,
+  { ballot }: Vote,
+): Justification {
+  if (ballot >= justification.vote.ballot) return justification;
+  return {
+    ...justification,
+    adoptionCases: justification.adoptionCases.map((adoptionCase) =>
+      ballot <= adoptionCase.highest
+        ? adoptionCase
+        : { ...adoptionCase, quiet: adoptionCase.quiet & ~(1 << acceptor) },
+    ),
+  };
+}
+
+/** Records a vote by the acceptor, cast either before or after the proposal. */
+export const narrowByVote = (
+  justification: Justification,
+  acceptor: number,
+  vote: Vote,
+  isAfterProposal: boolean,
+): Justification =>
+  isAfterProposal && vote.ballot < justification.vote.ballot
+    ? withoutPromise(justification, acceptor)
+    : withVote(justification, acceptor, vote);
+
+/** Returns true if the proposal can still be justified after all `voters` cast the vote. */
+export const isJustifiedAfterVotes = (
+  justification: Justification,
+  voters: readonly number[],
+  vote: Vote,
+  isAfterProposal: boolean,
+  quorums: Quorums,
+): boolean =>
+  allows(hasJustification, {
+    foundation: voters.reduce(
+      (narrowed, acceptor) => narrowByVote(narrowed, acceptor, vote, isAfterProposal),
+      justification,
+    ),
+    quorums,
+  });
+
+const isFeasible = ({ quiet, reporters }: AdoptionCase, { phase1 }: Quorums): boolean =>
+  includesQuorum(phase1, quiet) && (quiet & reporters) !== 0;
+
+const formatAcceptors = (set: AcceptorSet, names: Names): string =>
+  `{${membersOf(set).map(names.acceptor).join(', ')}}`;
+
+export const hasJustification: Guard<{ readonly foundation: Justification; readonly quorums: Quorums }> =
+  {
+    'accept-has-quorum': {
+      formula:
+        'a quorum of phase 1 can have promised b before accept(b, v): it casts no vote below b afterwards, and does not forget the promise',
+      holds: ({ foundation: justification, quorums }) =>
+        includesQuorum(quorums.phase1, justification.possiblePromisers),
+      numbers: ({ foundation: { vote, possiblePromisers } }, names) =>
+        `only ${formatAcceptors(possiblePromisers, names)} can have promised ballot ${names.ballot(vote.ballot)} before ${names.value(vote.value)} was proposed in it`,
+    },
+    'accept-takes-highest-vote': {
+      formula:
+        'for some quorum of phase 1 that can have promised b: v can be the value of the highest vote that they reported, or they can have reported none',
+      holds: ({ foundation: justification, quorums }) =>
+        !includesQuorum(quorums.phase1, justification.possiblePromisers) ||
+        justification.adoptionCases.some((adoptionCase) => isFeasible(adoptionCase, quorums)),
+      numbers: ({ foundation: { vote, adoptionCases } }, names) =>
+        adoptionCases
+          .map(
+            ({ highest, quiet }) =>
+              `${highest === 0 ? 'no vote' : `none above ballot ${names.ballot(highest)}`} can have been reported by ${formatAcceptors(quiet, names)} only, when ${names.value(vote.value)} was proposed in ballot ${names.ballot(vote.ballot)}`,
+          )
+          .join('; '),
+    },
+  };

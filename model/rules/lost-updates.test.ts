@@ -1,0 +1,111 @@
+import { describe, expect, it } from 'vitest';
+import { chosenVotes } from '../learner.js';
+import { REGISTER_MUTANTS, registerWith } from '../mutants/register-mutants.js';
+import { observedBallots } from '../properties/register.js';
+import { flexible, majorities } from '../quorum.js';
+import { lineageOf } from '../register.js';
+import type { Cluster, Synod } from '../synod.js';
+import { initialCluster, messageHistoryOf, successors } from '../synod.js';
+import type { Ballot } from '../types.js';
+import { createObstacleFinder } from './choosable.js';
+import { findLosableUpdate } from './lost-updates.js';
+
+/**
+ * Mutant C2, whose reads return reported votes that are not chosen. All other roles are correct.
+ */
+const UNSAFE_READ_MUTANT = REGISTER_MUTANTS.find(({ id }) => id === 'C2')!;
+
+/** A chosen ballot, its origin, and the updates that its value contains. */
+interface Lineage {
+  readonly ballot: Ballot;
+  readonly origin: Ballot;
+  readonly updates: readonly Ballot[];
+}
+
+/** Returns every reachable state with the lineages that are chosen in it or in some later state. */
+function statesWithFutureLineages(
+  protocol: Synod,
+): { readonly cluster: Cluster; readonly lineages: readonly Lineage[] }[] {
+  const indexByState = new Map([[JSON.stringify(initialCluster(protocol)), 0]]);
+  const states = [
+    {
+      cluster: initialCluster(protocol),
+      before: [] as number[],
+      lines: new Map<string, Lineage>(),
+    },
+  ];
+  for (let index = 0; index < states.length; index++) {
+    for (const { next } of successors(protocol, states[index]!.cluster)) {
+      const key = JSON.stringify(next);
+      if (!indexByState.has(key))
+        indexByState.set(key, states.push({ cluster: next, before: [], lines: new Map() }) - 1);
+      states[indexByState.get(key)!]!.before.push(index);
+    }
+  }
+  const propagateBackwards = (from: number, lineage: Lineage): void => {
+    const key = JSON.stringify(lineage);
+    for (const todo = [from]; todo.length > 0;) {
+      const state = states[todo.pop()!]!;
+      if (state.lines.has(key)) continue;
+      state.lines.set(key, lineage);
+      todo.push(...state.before);
+    }
+  };
+  states.forEach(({ cluster }, index) =>
+    chosenVotes(messageHistoryOf(protocol, cluster)).forEach(({ ballot, value }) =>
+      propagateBackwards(index, {
+        ballot,
+        origin: value,
+        updates: lineageOf(cluster.accepts, ballot),
+      }),
+    ),
+  );
+  return states.map(({ cluster, lines }) => ({ cluster, lines: [...lines.values()] }));
+}
+
+describe('findLosableUpdate', () => {
+  const clusters: readonly [string, Synod][] = [
+    ['A=3 B=2', registerWith(UNSAFE_READ_MUTANT, 3, 2, { quorums: majorities(3), values: 2 })],
+    [
+      'A=2 B=3, quorums of 1 and 2',
+      registerWith(UNSAFE_READ_MUTANT, 2, 3, { quorums: flexible(2, 1, 2), values: 3 }),
+    ],
+  ];
+  it.each(clusters.slice(0, process.env.PAXCHECK_SLOW ? 2 : 1))(
+    'returns an update exactly if some correct continuation chooses the value and loses an update (%s)',
+    (_, protocol) => {
+      const mismatches: string[] = [];
+      let losableCount = 0;
+      for (const { cluster, lineages } of statesWithFutureLineages(protocol)) {
+        const observed = observedBallots(protocol, cluster);
+        const obstacleOf = createObstacleFinder(messageHistoryOf(protocol, cluster), protocol);
+        for (let ballot = 1; ballot <= protocol.ballots; ballot++) {
+          for (let origin = 0; origin < ballot; origin++) {
+            if (obstacleOf({ ballot, value: origin }) !== null) continue;
+            const matchingLineages = lineages.filter(
+              (lineage) => lineage.ballot === ballot && lineage.origin === origin,
+            );
+            const lostUpdates = observed.filter((update) =>
+              update < ballot
+                ? matchingLineages.some(({ updates }) => !updates.includes(update))
+                : update > ballot && !lineageOf(cluster.accepts, update).includes(ballot),
+            );
+            const reportedUpdate = findLosableUpdate(obstacleOf, observed, { ballot, value: origin });
+            losableCount += lostUpdates.length;
+            const isCorrect =
+              lostUpdates.length === 0
+                ? reportedUpdate === undefined
+                : reportedUpdate !== undefined &&
+                  (lostUpdates.includes(reportedUpdate) || reportedUpdate === ballot);
+            if (!isCorrect)
+              mismatches.push(
+                `${ballot} ${origin}: ${reportedUpdate} for ${lostUpdates.join()} in ${JSON.stringify(cluster)}`,
+              );
+          }
+        }
+      }
+      expect(mismatches.slice(0, 3)).toEqual([]);
+      expect(losableCount).toBeGreaterThan(0);
+    },
+  );
+});

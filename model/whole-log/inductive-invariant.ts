@@ -1,0 +1,220 @@
+/**
+ * An inductive invariant for whole-log protocols. If it holds in a state, chosen logs agree in
+ * every rule-abiding continuation, whatever was violated earlier. inductive-invariant.test.ts
+ * checks that it holds initially, is preserved by every correct step, and implies agreement.
+ */
+import type { AcceptorSet } from '../quorum.js';
+import { includesQuorum, membersOf, setOf } from '../quorum.js';
+import type { Ballot } from '../types.js';
+import type { BallotLog, WholeLogAcceptor, WholeLogRules, WholeState } from './cluster.js';
+import { ballotOfLeader, chosenLogs, logEndOf, areLogsConsistent, longestQuorumPrefix, votedLengthIn } from './cluster.js';
+import type { WholeLog } from './whole-log.js';
+import { logPrefix, isLogPrefixOf, compareEnds, endOf } from './whole-log.js';
+
+/**
+ * Returns the length that each acceptor voted for in `ballot`, or Infinity if it can still vote
+ * there.
+ */
+const maxVotableLengths = ({ acceptors }: WholeState, ballot: Ballot): number[] =>
+  acceptors.map((acceptor) =>
+    acceptor.promised <= ballotOfLeader(ballot) ? Infinity : votedLengthIn(acceptor, ballot),
+  );
+
+/**
+ * Returns every log that a later leader could adopt: the acceptors' current logs and their reported
+ * logs.
+ */
+const adoptableLogs = ({ acceptors }: WholeState): WholeLog[] =>
+  acceptors.flatMap(({ log, reports }) => [log, ...reports.map((report) => report.log)]);
+
+/** Returns true if the log's ballots ascend and it is a prefix of its last leader's log. */
+function isWellFormedLog({ leaders }: WholeState, log: WholeLog): boolean {
+  const lastLeader = leaders.find(({ ballot }) => ballot === log.runs.at(-1)?.ballot);
+  return (
+    log.runs.every(
+      ({ ballot }, position) =>
+        position === 0 || ballotOfLeader(ballot) > ballotOfLeader(log.runs[position - 1]!.ballot),
+    ) &&
+    (lastLeader === undefined || isLogPrefixOf(log, lastLeader.log))
+  );
+}
+
+/**
+ * Returns true if every other leader's log and adoptable log of at least this ballot contains the
+ * prefix that may be chosen in this ballot.
+ */
+function isContainedInHigherLogs(
+  { quorums, stamp }: WholeLogRules,
+  state: WholeState,
+  { ballot, log }: BallotLog,
+): boolean {
+  const choosableLength = longestQuorumPrefix(quorums.phase2, maxVotableLengths(state, ballot));
+  if (choosableLength === 0) return true;
+  const higherLogs = [
+    ...state.leaders
+      .filter((other) => other.ballot !== ballot && ballotOfLeader(other.ballot) >= ballotOfLeader(ballot))
+      .map((other) => other.log),
+    ...adoptableLogs(state).filter(
+      (other) =>
+        endOf(other, stamp).ballot !== ballot && logEndOf(other, stamp).ballot >= ballotOfLeader(ballot),
+    ),
+  ];
+  return choosableLength === Infinity
+    ? higherLogs.length === 0
+    : higherLogs.every((other) => isLogPrefixOf(logPrefix(log, choosableLength), other));
+}
+
+/**
+ * Returns the log that an acceptor reported or would report to a leader, or undefined if it can no
+ * longer promise that ballot.
+ */
+function reportedLog(
+  { promised, reports, log }: WholeLogAcceptor,
+  leader: Ballot,
+): WholeLog | undefined {
+  return (
+    reports.find(({ ballot }) => ballot === leader)?.log ??
+    (promised < ballotOfLeader(leader) ? log : undefined)
+  );
+}
+
+/**
+ * Returns true if every quorum that can elect a later leader reports a sufficiently up-to-date log
+ * containing the prefix that may be chosen in this ballot.
+ */
+function isReportedToLaterLeaders(
+  { quorums, stamp }: WholeLogRules,
+  state: WholeState,
+  { ballot, log }: BallotLog,
+): boolean {
+  const { acceptors, leaders } = state;
+  const maxLengths = maxVotableLengths(state, ballot);
+  const pendingBallots = acceptors
+    .flatMap(({ reports }) => reports.map((report) => report.ballot))
+    .filter(
+      (laterBallot) =>
+        ballotOfLeader(laterBallot) > ballotOfLeader(ballot) &&
+        !leaders.some((leader) => leader.ballot === laterBallot),
+    );
+  return [...new Set([...pendingBallots, Infinity])].every((laterBallot) =>
+    quorums.phase1.every((quorum) => {
+      const members = membersOf(quorum);
+      const reportedLogs = members.map((position) =>
+        reportedLog(acceptors[position]!, laterBallot),
+      );
+      // After promising the later ballot, the quorum's members cast no more votes in this one.
+      const length = longestQuorumPrefix(
+        quorums.phase2,
+        acceptors.map((acceptor, position) =>
+          members.includes(position) ? votedLengthIn(acceptor, ballot) : maxLengths[position]!,
+        ),
+      );
+      const containsPrefix = (candidateLog: WholeLog): boolean =>
+        isLogPrefixOf(logPrefix(log, length), candidateLog) &&
+        compareEnds(logEndOf(candidateLog, stamp), { ballot: ballotOfLeader(ballot), length }) >= 0;
+      return (
+        length === 0 ||
+        reportedLogs.includes(undefined) ||
+        members.some(
+          (position, index) =>
+            acceptors[position]!.promised >= ballotOfLeader(ballot) &&
+            containsPrefix(reportedLogs[index]!),
+        )
+      );
+    }),
+  );
+}
+
+/** Returns true if no phase 2 quorum can still vote in a ballot below this leader's. */
+const blocksLowerBallots = (
+  { quorums }: WholeLogRules,
+  { acceptors }: WholeState,
+  { ballot }: BallotLog,
+): boolean =>
+  !includesQuorum(
+    quorums.phase2,
+    setOf(
+      acceptors.flatMap(({ promised }, position) =>
+        promised < ballotOfLeader(ballot) ? [position] : [],
+      ),
+    ),
+  );
+
+/**
+ * A candidate leader, whether it has started leading, and the acceptors that promised it its
+ * ballot.
+ */
+interface Candidacy {
+  readonly leader: Ballot;
+  readonly isLeading: boolean;
+  readonly promised: AcceptorSet;
+}
+
+/**
+ * Returns true if no ballot can gain a second leader, given that each acceptor promises a ballot
+ * only once.
+ */
+function hasOneLeaderPerBallot(
+  { quorums }: WholeLogRules,
+  { acceptors, leaders }: WholeState,
+): boolean {
+  const candidates = [
+    ...new Set(
+      [...leaders, ...acceptors.flatMap(({ reports }) => reports)].map(({ ballot }) => ballot),
+    ),
+  ];
+  const candidacies = candidates.map((leader): Candidacy => ({
+    leader,
+    isLeading: leaders.some(({ ballot }) => ballot === leader),
+    promised: setOf(
+      acceptors.flatMap(({ reports }, position) =>
+        reports.some(({ ballot }) => ballot === leader) ? [position] : [],
+      ),
+    ),
+  }));
+  return candidacies.every((candidacy, position) =>
+    candidacies.slice(position + 1).every((rival) => {
+      if (ballotOfLeader(candidacy.leader) !== ballotOfLeader(rival.leader) || (candidacy.isLeading && rival.isLeading))
+        return true;
+      const unpromised = setOf(
+        acceptors.flatMap(({ promised }, index) =>
+          promised < ballotOfLeader(candidacy.leader) ? [index] : [],
+        ),
+      );
+      const winningQuorums = ({ isLeading, promised }: Candidacy): readonly AcceptorSet[] =>
+        isLeading
+          ? [0]
+          : quorums.phase1.filter((quorum) => includesQuorum([quorum], promised | unpromised));
+      return !winningQuorums(candidacy).some((quorum) =>
+        winningQuorums(rival).some((second) => (quorum & second & unpromised) === 0),
+      );
+    }),
+  );
+}
+
+export function holdsInductiveInvariant(rules: WholeLogRules, state: WholeState): boolean {
+  const { acceptors, leaders, believed = [] } = state;
+  const chosen = chosenLogs(state, rules.quorums.phase2);
+  return (
+    areLogsConsistent(chosen) &&
+    believed.every((log) => chosen.some((candidateLog) => isLogPrefixOf(log, candidateLog))) &&
+    [...adoptableLogs(state), ...leaders.map(({ log }) => log)].every((log) =>
+      isWellFormedLog(state, log),
+    ) &&
+    acceptors.every(
+      ({ promised, reports, follows, log }) =>
+        reports.every(
+          (report) =>
+            promised >= ballotOfLeader(report.ballot) &&
+            logEndOf(report.log, rules.stamp).ballot < ballotOfLeader(report.ballot),
+        ) && leaders.every((leader) => leader.ballot !== follows || isLogPrefixOf(log, leader.log)),
+    ) &&
+    leaders.every(
+      (leader) =>
+        isContainedInHigherLogs(rules, state, leader) &&
+        isReportedToLaterLeaders(rules, state, leader) &&
+        blocksLowerBallots(rules, state, leader),
+    ) &&
+    hasOneLeaderPerBallot(rules, state)
+  );
+}

@@ -1,0 +1,277 @@
+/**
+ * The rules of whole-log protocols, in which a leader adopts an entire log: Sequence Paxos,
+ * Viewstamped Replication, Raft and Neon's safekeepers. They are single-decree Paxos with a log as
+ * the value and "is a prefix of" in place of equality. An acceptor's single vote is its whole log,
+ * which may grow within a ballot.
+ *
+ * Each ballot has one leader, whose log only grows. A ballot and a length therefore identify a log,
+ * and logs can be compared without their contents.
+ */
+import type { Guard } from '../guard.js';
+import type { AcceptorSet } from '../quorum.js';
+import { includesQuorum, membersOf } from '../quorum.js';
+import type { Ballot, Names } from '../types.js';
+import { NO_BALLOT } from '../types.js';
+
+/**
+ * A log without its contents: its length, and for each ballot the length at which that ballot's
+ * leader started.
+ */
+export interface WholeLog {
+  readonly runs: readonly { readonly ballot: Ballot; readonly start: number }[];
+  readonly length: number;
+}
+
+export const EMPTY_LOG: WholeLog = { runs: [], length: 0 };
+
+/**
+ * How up to date a log is, compared first by ballot and then by length. A leader adopts the
+ * highest.
+ */
+export interface LogEnd {
+  readonly ballot: Ballot;
+  readonly length: number;
+}
+
+/**
+ * When a log counts as belonging to a ballot: with its first `entry` from that ballot, as in Raft,
+ * or as soon as it contains the leader's initial log (`history`). With `entry`, a new entry must be
+ * written before older ones can be chosen; with `history`, older entries are voted for again.
+ */
+export type Stamp = 'entry' | 'history';
+
+export const endOf = ({ runs, length }: WholeLog, stamp: Stamp): LogEnd => ({
+  ballot:
+    runs.filter(({ start }) => (stamp === 'entry' ? start < length : start <= length)).at(-1)
+      ?.ballot ?? NO_BALLOT,
+  length,
+});
+
+export const compareEnds = (first: LogEnd, second: LogEnd): number =>
+  first.ballot - second.ballot || first.length - second.length;
+
+/** Returns the first `upto` entries of a log. */
+export const logPrefix = ({ runs, length }: WholeLog, upto: number): WholeLog => ({
+  runs: runs.filter(({ start }) => start <= upto),
+  length: Math.min(length, upto),
+});
+
+/** Returns the ballot in which an entry was written. Entries count from 1. */
+export const ballotOfEntry = ({ runs }: WholeLog, entry: number): Ballot =>
+  runs.filter(({ start }) => start < entry).at(-1)?.ballot ?? NO_BALLOT;
+
+/** Returns the length of the common prefix of two logs. */
+export function commonPrefixLength(first: WholeLog, second: WholeLog): number {
+  const minLength = Math.min(first.length, second.length);
+  const boundaries = [...first.runs, ...second.runs]
+    .map(({ start }) => start)
+    .filter((start) => start < minLength)
+    .sort((a, b) => a - b);
+  return (
+    boundaries.find(
+      (start) => ballotOfEntry(first, start + 1) !== ballotOfEntry(second, start + 1),
+    ) ?? minLength
+  );
+}
+
+export const isLogPrefixOf = (first: WholeLog, second: WholeLog): boolean =>
+  commonPrefixLength(first, second) === first.length;
+
+/**
+ * Returns true if one log is a prefix of the other, which is the whole-log counterpart of equal
+ * values.
+ */
+export const arePrefixRelated = (first: WholeLog, second: WholeLog): boolean =>
+  isLogPrefixOf(first, second) || isLogPrefixOf(second, first);
+
+export const formatLogEnd = ({ ballot, length }: LogEnd, names: Names): string =>
+  length === 0
+    ? `an empty log${ballot === NO_BALLOT ? '' : ` of ballot ${names.ballot(ballot)}`}`
+    : `${length} ${length === 1 ? 'entry' : 'entries'}, the last ballot ${names.ballot(ballot)}`;
+
+const formatAcceptors = (set: AcceptorSet, names: Names): string =>
+  membersOf(set).map(names.acceptor).join(', ') || 'nobody';
+
+export const promiseIsHighest: Guard<{ readonly ballot: Ballot; readonly promised: Ballot }> = {
+  'promise-is-highest': {
+    formula: 'b >= every ballot that a promised',
+    holds: ({ ballot, promised }) => ballot >= promised,
+    numbers: ({ ballot, promised }, names) =>
+      `${names.ballot(ballot)} >= ${names.ballot(promised)}`,
+  },
+};
+
+/** In protocols whose ballots have no fixed owner, this rule ensures one leader per ballot. */
+export const onePromisePerBallot: Guard<{
+  readonly to: string;
+  readonly before: string | undefined;
+}> = {
+  'one-promise-per-ballot': {
+    formula: 'a promised b to nobody else',
+    holds: ({ to, before }) => before === undefined || before === to,
+    numbers: ({ before }) => `a promised it to ${before ?? 'nobody'}`,
+  },
+};
+
+/**
+ * A promise must report the acceptor's current log; otherwise the leader would miss votes cast
+ * between the report and the promise.
+ */
+export const promiseReportsLog: Guard<{ readonly reported: LogEnd; readonly end: LogEnd }> = {
+  'promise-reports-log': {
+    formula: 'the report is the end of its log',
+    holds: ({ reported, end }) => compareEnds(reported, end) === 0,
+    numbers: ({ reported, end }, names) =>
+      `reported: ${formatLogEnd(reported, names)}; it has ${formatLogEnd(end, names)}`,
+  },
+};
+
+interface Election {
+  readonly quorums: readonly AcceptorSet[];
+  /**
+   * `promised` holds the acceptors that promised the ballot, and `notAhead` those among them whose
+   * log is no more up to date than the adopted one.
+   */
+  readonly promised: AcceptorSet;
+  readonly notAhead: AcceptorSet;
+  readonly adopted: LogEnd;
+}
+
+export const leaderHasQuorum: Guard<Election> = {
+  'leader-has-quorum': {
+    formula: 'a quorum promised b',
+    holds: ({ quorums, promised }) => includesQuorum(quorums, promised),
+    numbers: ({ promised }, names) => `promised by ${formatAcceptors(promised, names)}`,
+  },
+};
+
+/**
+ * The leader's quorum intersects every quorum that chose entries, so its most up-to-date log
+ * contains everything that can be chosen.
+ */
+export const adoptsMostUpToDate: Guard<Election> = {
+  'adopts-most-up-to-date': {
+    formula:
+      'for some quorum of promises of b: the log is at least as up to date as each that they report',
+    holds: ({ quorums, notAhead }) => includesQuorum(quorums, notAhead),
+    numbers: ({ promised, notAhead, adopted }, names) =>
+      `it goes on from ${formatLogEnd(adopted, names)}; ${formatAcceptors(promised & ~notAhead, names)} reported more`,
+  },
+};
+
+export const oneLeaderPerBallot: Guard<{
+  readonly node: string;
+  readonly leader: string | undefined;
+}> = {
+  'one-leader-per-ballot': {
+    formula: 'nobody else leads b',
+    holds: ({ node, leader }) => leader === undefined || leader === node,
+    numbers: ({ leader }) => `the leader is ${leader ?? 'nobody'}`,
+  },
+};
+
+export const leaderOnlyAppends: Guard<{ readonly upto: number; readonly length: number }> = {
+  'leader-only-appends': {
+    formula: 'the log of b only grows',
+    holds: ({ upto, length }) => upto >= length,
+    numbers: ({ upto, length }) => `${upto} >= ${length}`,
+  },
+};
+
+export const voteKeepsPromise: Guard<{ readonly ballot: Ballot; readonly promised: Ballot }> = {
+  'vote-keeps-promise': {
+    formula: 'b >= every ballot that a promised',
+    holds: ({ ballot, promised }) => ballot >= promised,
+    numbers: ({ ballot, promised }, names) =>
+      `${names.ballot(ballot)} >= ${names.ballot(promised)}`,
+  },
+};
+
+export const voteHasAccept: Guard<{ readonly upto: number; readonly log: WholeLog | undefined }> = {
+  'vote-has-accept': {
+    formula: 'the log of b is as long',
+    holds: ({ upto, log }) => log !== undefined && upto <= log.length,
+    numbers: ({ log }) => (log === undefined ? 'nobody leads b' : `the leader has ${log.length}`),
+  },
+};
+
+/**
+ * A vote must not drop entries that the leader's log also has, because they may already have been
+ * counted.
+ */
+export const voteKeepsLog: Guard<{ readonly length: number; readonly kept: number }> = {
+  'vote-keeps-log': {
+    formula: 'no entry is dropped that the log of b has, too',
+    holds: ({ length, kept }) => length >= kept,
+    numbers: ({ length, kept }) => `${length} >= ${kept}`,
+  },
+};
+
+/**
+ * Entries are chosen by votes in one ballot. Copies in logs of older ballots do not count, because
+ * a log from an intermediate ballot can still replace them.
+ */
+export const chosenHasVotes: Guard<{
+  readonly quorums: readonly AcceptorSet[];
+  readonly voters: AcceptorSet;
+  readonly copies: AcceptorSet;
+}> = {
+  'chosen-has-votes': {
+    formula: 'a quorum voted in b for a log as long',
+    holds: ({ quorums, voters }) => includesQuorum(quorums, voters),
+    numbers: ({ voters, copies }, names) =>
+      `voted in b: ${formatAcceptors(voters, names)}; copies, also of older ballots: ${formatAcceptors(copies, names)}`,
+  },
+};
+
+export const decidedIsChosen: Guard<{ readonly log: WholeLog; readonly chosen: WholeLog }> = {
+  'decided-is-chosen': {
+    formula: 'it is a beginning of a chosen log',
+    holds: ({ log, chosen }) => isLogPrefixOf(log, chosen),
+    numbers: ({ log, chosen }) => `${commonPrefixLength(log, chosen)} of ${log.length} entries are chosen`,
+  },
+};
+
+export const restartRemembersLog: Guard<{
+  readonly log: WholeLog;
+  readonly voted: WholeLog;
+  readonly end: LogEnd;
+  readonly votedEnd: LogEnd;
+  readonly promised: Ballot;
+  readonly before: Ballot;
+}> = {
+  'restart-remembers': {
+    formula: 'the promise and the log that it voted for are there',
+    // The recovered log must also keep its ballot; otherwise the acceptor would report it as less
+    // up to date.
+    holds: ({ log, voted, end, votedEnd, promised, before }) =>
+      promised >= before &&
+      isLogPrefixOf(voted, log) &&
+      (votedEnd.length === 0 || compareEnds(end, votedEnd) >= 0),
+    numbers: ({ log, voted, end, votedEnd, promised, before }, names) =>
+      `promised ${names.ballot(before)}, back with ${names.ballot(promised)}; voted for ${formatLogEnd(votedEnd, names)}, back with ${commonPrefixLength(voted, log)} of them${end.ballot < votedEnd.ballot ? `, the last ballot ${names.ballot(end.ballot)}` : ''}`,
+  },
+};
+
+/**
+ * The safety property of whole-log protocols: of any two chosen logs, one is a prefix of the other.
+ */
+export const logsAgree: Guard<{ readonly one: WholeLog; readonly other: WholeLog }> = {
+  agreement: {
+    formula: 'of two chosen logs one is a beginning of the other',
+    holds: ({ one: first, other: second }) => arePrefixRelated(first, second),
+    numbers: ({ one: first, other: second }, names) => {
+      const entry = commonPrefixLength(first, second) + 1;
+      return `entry ${entry} is of ballot ${names.ballot(ballotOfEntry(first, entry))} in one, and of ballot ${names.ballot(ballotOfEntry(second, entry))} in the other`;
+    },
+  },
+};
+
+export const leaderHasChosen: Guard<{ readonly log: WholeLog; readonly chosen: WholeLog }> = {
+  'leader-has-chosen': {
+    formula: 'the log of b begins with all that is chosen below b',
+    holds: ({ log, chosen }) => isLogPrefixOf(chosen, log),
+    numbers: ({ log, chosen }) =>
+      `it has ${commonPrefixLength(chosen, log)} of ${chosen.length} entries that are chosen`,
+  },
+};

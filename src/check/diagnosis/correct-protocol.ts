@@ -1,0 +1,127 @@
+/**
+ * Builds the protocol for the impact search, in which every node behaves correctly from some
+ * possibly faulty state onwards.
+ */
+import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
+import { acceptorMachine, mayVote, referenceParts } from '../../../model/acceptor.js';
+import { fastAcceptor, fastLeader } from '../../../model/fast.js';
+import type { Leader, ProposalContext } from '../../../model/leader.js';
+import { referenceLeader, adoptionCases } from '../../../model/leader.js';
+import { chosenValues, distinct } from '../../../model/learner.js';
+import type { Quorums } from '../../../model/quorum.js';
+import type { Synod } from '../../../model/synod.js';
+import { synod } from '../../../model/synod.js';
+import type { Ballot, Value } from '../../../model/types.js';
+import { NO_BALLOT, sameVote } from '../../../model/types.js';
+
+/** The size of the model in which a counterexample is searched for. */
+export interface SearchBounds {
+  readonly acceptors: number;
+  readonly ballots: number;
+  readonly values: number;
+}
+
+export interface ContinuationOptions {
+  readonly quorums: Quorums;
+  readonly bounds: SearchBounds;
+  /** Values that learners have already decided. */
+  readonly decided: readonly Value[];
+  /**
+   * Ballots whose restarted leader prepared them again and forgot its proposal. It may propose once
+   * more.
+   */
+  readonly begunAgain?: readonly Ballot[];
+  /** Values that no client requested. A leader proposes one only if it must adopt it. */
+  readonly madeUp?: readonly Value[];
+}
+
+/**
+ * The reference acceptor, plus a guard against voting for two values in one ballot. The reference
+ * needs none, but here a faulty leader may already have proposed two.
+ */
+const correctAcceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
+  ...referenceParts,
+  mayVote: {
+    ...mayVote,
+    'one-vote-per-ballot': {
+      formula: 'a voted for no other value in b',
+      holds: ({ state: { vote }, ballot, value }) =>
+        vote?.ballot !== ballot || sameVote(vote, { ballot, value }),
+      numbers: ({ state: { vote }, ballot, value }, names) =>
+        `in ballot ${names.ballot(ballot)}: ${vote === null ? 'nothing' : names.value(vote.value)} = ${names.value(value)}`,
+    },
+  },
+});
+
+/**
+ * Returns true if the value is the highest vote that some quorum reports, so that the leader has no
+ * choice.
+ */
+const mustAdopt = (context: ProposalContext): boolean =>
+  [...adoptionCases(context)].some(
+    ({ highest, quiet, reporters }) =>
+      highest !== NO_BALLOT &&
+      context.quorums.phase1.some(
+        (quorum) => (quorum & quiet) === quorum && (quorum & reporters) !== 0,
+      ),
+  );
+
+function createCorrectLeader({
+  begunAgain = [],
+  madeUp = [],
+  quorums,
+  bounds,
+}: ContinuationOptions): Leader {
+  const leader = quorums.fast === undefined ? referenceLeader : fastLeader(bounds.values);
+  if (begunAgain.length + madeUp.length === 0) return leader;
+  const { 'one-value-per-ballot': oneValueRule, ...otherRules } = leader.mayAccept;
+  return {
+    ...leader,
+    mayAccept: {
+      ...otherRules,
+      // The relaxed rule needs another name, because the model checker assumes one value per ballot
+      // of any leader with the original name.
+      ...(begunAgain.length === 0
+        ? { 'one-value-per-ballot': oneValueRule! }
+        : {
+            'one-value-each-time': {
+              ...oneValueRule!,
+              holds: (context) =>
+                oneValueRule!.holds(context) ||
+                (begunAgain.includes(context.ballot) && context.proposed.length === 1),
+            },
+          }),
+      'put-forward': {
+        formula:
+          'somebody put v forward, or it is the value of the highest vote that a quorum reports',
+        holds: (context) => !madeUp.includes(context.value) || mustAdopt(context),
+        numbers: ({ value }, names) => `nobody put ${names.value(value)} forward`,
+      },
+    },
+  };
+}
+
+export function createCorrectProtocol(options: ContinuationOptions): Synod {
+  const { quorums, decided, bounds } = options;
+  // With fast ballots, one extra value stands for "any".
+  return synod(
+    bounds.acceptors,
+    bounds.ballots,
+    bounds.values + (quorums.fast === undefined ? 0 : 1),
+    {
+      quorums,
+      leader: createCorrectLeader(options),
+      machines: Array.from(
+        { length: bounds.acceptors },
+        () =>
+          (quorums.fast === undefined
+            ? correctAcceptor
+            : fastAcceptor(bounds.values)) as AcceptorMachine,
+      ),
+      ...(quorums.fast !== undefined && { profile: 'fast' }),
+      ...(decided.length > 0 && {
+        learner: (messages) => distinct([...chosenValues(messages), ...decided]),
+      }),
+    },
+  );
+}

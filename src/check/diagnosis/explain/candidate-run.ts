@@ -1,0 +1,382 @@
+/**
+ * The steps of a candidate run: the logged events plus assumed hidden steps. An assumption only
+ * orders steps or excludes other steps. So a run exists exactly if the assumptions meet every
+ * obligation and their ordering constraints have no cycle:
+ * - A vote follows its proposal and precedes the events that mention it.
+ * - A promise of ballot b that reports ballot r excludes the acceptor's votes between r and b: an
+ *   earlier one would have been reported, and a later one is forbidden. It follows the reported
+ *   vote and all other votes below b. Votes from b upwards are unconstrained.
+ * - A proposal follows a quorum of promises that allow it. A hidden promise is placed just before
+ *   its proposal, because an earlier position would only forbid more.
+ * - A decision follows a quorum of votes. A logged acceptor state follows the promises and votes
+ *   that it covers, and precedes all higher ones.
+ */
+import { promiseForbidsVote, promiseRulesOutVote } from '../../../../model/rules/unlogged-step-rules.js';
+import type { Ballot, Value, Vote } from '../../../../model/types.js';
+import type { ConflictSet } from './partial-order.js';
+import { EMPTY_CONFLICT_SET, StepOrder } from './partial-order.js';
+import type { TraceFacts, KnownVote } from './facts.js';
+import type { AcceptorSet } from '../../../../model/quorum.js';
+
+/**
+ * Something that a logged event or an assumption still requires: a time for a vote (`cast`), a
+ * quorum of votes (`decide`), or a quorum of promises (`found`). `decision` is the search decision
+ * that created it.
+ */
+export type Obligation =
+  | {
+      readonly kind: 'cast';
+      readonly decision: number;
+      readonly ballot: Ballot;
+      readonly acceptor: number;
+      readonly vote: KnownVote;
+      readonly crashIndex: number;
+    }
+  | {
+      readonly kind: 'decide';
+      readonly decision: number;
+      readonly ballot: 0;
+      readonly at: number;
+      readonly value: Value;
+      readonly loggedBallot: Ballot | undefined;
+      readonly counted: AcceptorSet | undefined;
+    }
+  | {
+      readonly kind: 'found';
+      readonly decision: number;
+      readonly ballot: Ballot;
+      readonly value: Value;
+      readonly step: number;
+      readonly usedQuorum: AcceptorSet;
+    };
+
+export type ProposalObligation = Extract<Obligation, { kind: 'found' }>;
+
+const OBLIGATION_PRIORITY: Readonly<Record<Obligation['kind'], number>> = {
+  cast: 0,
+  decide: 1,
+  found: 2,
+};
+const tieBreakerOf = (obligation: Obligation): number =>
+  obligation.kind === 'cast'
+    ? obligation.acceptor
+    : obligation.kind === 'decide'
+      ? obligation.at
+      : obligation.step;
+const compareObligations = (a: Obligation, b: Obligation): number =>
+  OBLIGATION_PRIORITY[a.kind] - OBLIGATION_PRIORITY[b.kind] ||
+  b.decision - a.decision ||
+  a.ballot - b.ballot ||
+  tieBreakerOf(a) - tieBreakerOf(b);
+
+/** An unlogged promise, placed just before `step`. It reports no vote above `highest`. */
+interface HiddenPromise {
+  readonly ballot: Ballot;
+  readonly highest: Ballot;
+  readonly step: number;
+  readonly decision: number;
+}
+
+interface AssumedStep {
+  readonly step: number;
+  readonly decision: number;
+}
+
+/**
+ * The distance between the positions of consecutive events, which leaves space for hidden steps.
+ */
+const POSITIONS_PER_EVENT = 2 ** 20;
+
+export class CandidateRun {
+  readonly order = new StepOrder();
+  /** The step number of each logged event. */
+  readonly eventSteps: readonly number[];
+  readonly values = new Map<Ballot, { readonly value: Value; readonly decision: number }>();
+  readonly proposals = new Map<Ballot, number>();
+  readonly votes: readonly Map<Ballot, AssumedStep & Vote>[];
+  readonly promises: readonly HiddenPromise[][];
+  readonly chosen: (Vote & { readonly decision: number })[] = [];
+  /** The obligations of the logged events, in the order in which they are met. */
+  private readonly loggedObligations: Obligation[] = [];
+  private metCount = 0;
+  private readonly assumedObligations = new Set<Obligation>();
+  /** Set if the logged events conflict without any assumption. */
+  contradiction: ConflictSet | null = null;
+  private readonly undoLog: (() => void)[] = [];
+  private readonly insertedStepCounts = new Map<number, number>();
+  private readonly allAcceptors: AcceptorSet;
+
+  /** `lowestBallot` is the ballot that may skip phase 1. */
+  constructor(
+    readonly facts: TraceFacts,
+    private readonly lowestBallot: Ballot,
+  ) {
+    this.eventSteps = facts.lines.map((_, eventIndex) =>
+      this.order.add((eventIndex + 1) * POSITIONS_PER_EVENT),
+    );
+    this.allAcceptors = (1 << facts.acceptors.length) - 1;
+    this.votes = facts.acceptors.map(() => new Map());
+    this.promises = facts.acceptors.map(() => []);
+    facts
+      .predecessors()
+      .forEach((predecessors, eventIndex) =>
+        predecessors.forEach((position) =>
+          this.recordInitialConflict(this.order.requireBefore(this.eventSteps[position]!, this.eventSteps[eventIndex]!, 0)),
+        ),
+      );
+    this.readProposals();
+    facts.acceptors.forEach(({ votes }, acceptor) =>
+      votes.forEach((vote) => this.readVote(acceptor, vote)),
+    );
+    for (const { at: eventIndex, value, ballot, counted } of facts.decisions)
+      this.loggedObligations.push({
+        kind: 'decide',
+        decision: 0,
+        ballot: 0,
+        at: eventIndex,
+        value,
+        loggedBallot: ballot,
+        counted,
+      });
+    this.loggedObligations.sort(compareObligations);
+  }
+
+  private recordInitialConflict(conflict: ConflictSet | null): void {
+    this.contradiction ??= conflict;
+  }
+
+  /** Adds a step just before the event with this index. */
+  private stepBefore(eventIndex: number): number {
+    const position = (this.insertedStepCounts.get(eventIndex) ?? 0) + 1;
+    this.insertedStepCounts.set(eventIndex, position);
+    return this.order.add(eventIndex * POSITIONS_PER_EVENT + position);
+  }
+
+  private readProposals(): void {
+    const { proposals, acceptors, hides, decisions } = this.facts;
+    const firstMentions = new Map<
+      Ballot,
+      Vote & { at: number; usedQuorum?: AcceptorSet | undefined }
+    >();
+    const votes = acceptors.flatMap((acceptorFacts) =>
+      [...acceptorFacts.votes.values()].map(({ firstMentionIndex: eventIndex, ballot, value }) => ({
+        ballot,
+        value,
+        at: eventIndex,
+      })),
+    );
+    const mentions = hides.proposals
+      ? [...proposals, ...votes].sort((a, b) => a.at - b.at)
+      : proposals;
+    for (const mention of mentions)
+      if (!firstMentions.has(mention.ballot)) firstMentions.set(mention.ballot, mention);
+    for (const vote of [
+      ...mentions,
+      ...votes,
+      ...decisions.flatMap(({ ballot, value }) =>
+        ballot === undefined ? [] : [{ ballot, value }],
+      ),
+    ])
+      this.recordInitialConflict(this.setValue(vote, 0));
+    for (const { ballot, value, at: eventIndex, usedQuorum } of firstMentions.values()) {
+      const step = hides.proposals ? this.stepBefore(eventIndex) : this.eventSteps[eventIndex]!;
+      this.proposals.set(ballot, step);
+      if (hides.proposals || usedQuorum === undefined)
+        this.addProposalObligation({ ballot, value }, step, this.allAcceptors, 0);
+    }
+    for (const { ballot, value, at: eventIndex, usedQuorum } of proposals) {
+      if (hides.proposals)
+        this.recordInitialConflict(this.order.requireBefore(this.proposals.get(ballot)!, this.eventSteps[eventIndex]!, 0));
+      if (usedQuorum !== undefined)
+        this.addProposalObligation({ ballot, value }, this.eventSteps[eventIndex]!, usedQuorum, 0);
+    }
+  }
+
+  private readVote(acceptor: number, vote: KnownVote): void {
+    const crashIndex = this.facts.acceptors[acceptor]!.crashIndices.filter(
+      (eventIndex) => eventIndex <= vote.firstMentionIndex,
+    ).at(-1);
+    if (this.facts.hides.votes) this.recordInitialConflict(this.castBefore(acceptor, vote, vote.firstMentionIndex, 0));
+    else if (crashIndex === undefined)
+      this.recordInitialConflict(
+        vote.isCast
+          ? this.cast(acceptor, vote, this.eventSteps[vote.firstMentionIndex]!, 0)
+          : this.castBefore(acceptor, vote, vote.firstMentionIndex, 0),
+      );
+    else if (vote.isCast)
+      this.loggedObligations.push({ kind: 'cast', decision: 0, ballot: vote.ballot, acceptor, vote, crashIndex });
+    else this.recordInitialConflict(this.castBefore(acceptor, vote, crashIndex, 0));
+  }
+
+  mark(): { readonly order: ReturnType<StepOrder['mark']>; readonly undoLength: number } {
+    return { order: this.order.mark(), undoLength: this.undoLog.length };
+  }
+
+  undo({ order, undoLength }: ReturnType<CandidateRun['mark']>): void {
+    while (this.undoLog.length > undoLength) this.undoLog.pop()!();
+    this.order.undo(order);
+  }
+
+  /**
+   * Returns the next open obligation: votes first, then decisions, then proposals. Among proposals,
+   * the latest assumed comes first, then the lowest ballot.
+   */
+  nextObligation(): Obligation | undefined {
+    const nextLogged = this.loggedObligations[this.metCount];
+    if (nextLogged !== undefined && nextLogged.kind !== 'found') return nextLogged;
+    let best: Obligation | undefined;
+    for (const obligation of this.assumedObligations)
+      if (best === undefined || compareObligations(obligation, best) < 0) best = obligation;
+    return best ?? nextLogged;
+  }
+
+  /** Marks the obligation returned by `nextObligation` as met. */
+  markMet(obligation: Obligation): void {
+    if (this.assumedObligations.delete(obligation)) this.undoLog.push(() => this.assumedObligations.add(obligation));
+    else {
+      this.metCount++;
+      this.undoLog.push(() => this.metCount--);
+    }
+  }
+
+  private addProposalObligation(
+    { ballot, value }: Vote,
+    step: number,
+    usedQuorum: AcceptorSet,
+    decision: number,
+  ): void {
+    if (ballot === this.lowestBallot) return;
+    const obligation: Obligation = { kind: 'found', decision, ballot, value, step, usedQuorum };
+    if (decision === 0) this.loggedObligations.push(obligation);
+    else {
+      this.assumedObligations.add(obligation);
+      this.undoLog.push(() => this.assumedObligations.delete(obligation));
+    }
+  }
+
+  /**
+   * Assigns the ballot its value. A ballot has only one value (rule S11), which must equal any
+   * value chosen in a lower ballot.
+   */
+  private setValue({ ballot, value }: Vote, decision: number): ConflictSet | null {
+    const existing = this.values.get(ballot);
+    if (existing !== undefined) return existing.value === value ? null : conflictWith(existing.decision);
+    const chosen = this.chosen.find(
+      (chosenVote) => chosenVote.ballot < ballot && chosenVote.value !== value,
+    );
+    if (chosen !== undefined) return conflictWith(chosen.decision);
+    this.values.set(ballot, { value, decision });
+    this.undoLog.push(() => this.values.delete(ballot));
+    return null;
+  }
+
+  /** Ensures that the vote has a logged or hidden proposal (rule S5). */
+  private propose(vote: Vote, decision: number): ConflictSet | null {
+    const valueConflict = this.setValue(vote, decision);
+    if (valueConflict !== null || this.proposals.has(vote.ballot)) return valueConflict;
+    if (!this.facts.hides.proposals) return EMPTY_CONFLICT_SET;
+    const step = this.order.add();
+    this.proposals.set(vote.ballot, step);
+    this.undoLog.push(() => this.proposals.delete(vote.ballot));
+    this.addProposalObligation(vote, step, this.allAcceptors, decision);
+    return null;
+  }
+
+  /** Adds a vote that was cast at some point before the event with this index. */
+  castBefore(acceptor: number, vote: Vote, eventIndex: number, decision: number): ConflictSet | null {
+    const step = decision === 0 ? this.stepBefore(eventIndex) : this.order.add();
+    return (
+      this.cast(acceptor, vote, step, decision) ??
+      this.order.requireBefore(step, this.eventSteps[eventIndex]!, decision)
+    );
+  }
+
+  /** Assumes a vote that no event mentions. Succeeds at once if the vote already exists. */
+  assumeVote(acceptor: number, vote: Vote, decision: number): ConflictSet | null {
+    const existing = this.votes[acceptor]!.get(vote.ballot);
+    if (existing !== undefined)
+      return existing.value === vote.value ? null : conflictWith(existing.decision);
+    if (this.facts.hides.votes) return this.cast(acceptor, vote, this.order.add(), decision);
+    const stop = this.facts.acceptors[acceptor]!.crashIndices.at(-1);
+    return stop === undefined ? EMPTY_CONFLICT_SET : this.castBefore(acceptor, vote, stop, decision);
+  }
+
+  /**
+   * Casts the vote at the given step and orders it before the promises of higher ballots. Fails if
+   * one of them should have reported it.
+   */
+  cast(acceptor: number, { ballot, value }: Vote, step: number, decision: number): ConflictSet | null {
+    const { promises, loggedStates } = this.facts.acceptors[acceptor]!;
+    const proposalConflict = this.propose({ ballot, value }, decision);
+    if (proposalConflict !== null) return proposalConflict;
+    const vote = { ballot, value };
+    if (promises.some((promise) => promiseRulesOutVote(promise, vote))) return EMPTY_CONFLICT_SET;
+    const hiddenPromise = this.promises[acceptor]!.find(
+      (promise) => promiseForbidsVote(promise, vote) && ballot > promise.highest,
+    );
+    if (hiddenPromise !== undefined) return conflictWith(hiddenPromise.decision);
+    const forbiddingPromise = promises.find((promise) => promiseForbidsVote(promise, vote));
+    this.votes[acceptor]!.set(ballot, { ...vote, step, decision });
+    this.undoLog.push(() => this.votes[acceptor]!.delete(ballot));
+    return this.requireOrder(decision, [
+      [this.proposals.get(ballot)!, step],
+      ...(forbiddingPromise === undefined
+        ? []
+        : [[step, this.eventSteps[forbiddingPromise.at]!] as const]),
+      ...loggedStates
+        .filter(({ highest }) => highest !== undefined && highest < ballot)
+        .map(({ at: eventIndex }) => [this.eventSteps[eventIndex]!, step] as const),
+      ...this.promises[acceptor]!.filter((promise) => promiseForbidsVote(promise, vote)).map(
+        (promise) => [step, promise.step] as const,
+      ),
+    ]);
+  }
+
+  /** Assumes a hidden promise of the acceptor for the given proposal. */
+  assumePromise(
+    acceptor: number,
+    { ballot, step }: ProposalObligation,
+    highest: Ballot,
+    decision: number,
+  ): ConflictSet | null {
+    const votes = [...this.votes[acceptor]!.values()].filter((vote) => promiseForbidsVote({ ballot }, vote));
+    const unreportedVotes = votes.filter((vote) => vote.ballot > highest);
+    if (unreportedVotes.length > 0)
+      return conflictWith(Math.min(...unreportedVotes.map((vote) => vote.decision)));
+    const hiddenPromises = this.promises[acceptor]!;
+    hiddenPromises.push({ ballot, highest, step, decision });
+    this.undoLog.push(() => hiddenPromises.pop());
+    const claims = this.facts.acceptors[acceptor]!.loggedStates.filter(
+      ({ promised }) => promised !== undefined && promised < ballot,
+    );
+    return this.requireOrder(decision, [
+      ...claims.map(({ at: eventIndex }) => [this.eventSteps[eventIndex]!, step] as const),
+      ...votes.map((vote) => [vote.step, step] as const),
+    ]);
+  }
+
+  /**
+   * Records a chosen value, which every higher ballot must then have. The other constraints imply
+   * this, but checking it directly prunes the search.
+   */
+  choose(vote: Vote, decision: number): ConflictSet | null {
+    for (const [ballot, { value, decision: assigningDecision }] of this.values)
+      if (ballot > vote.ballot && value !== vote.value) return conflictWith(assigningDecision);
+    this.chosen.push({ ...vote, decision });
+    this.undoLog.push(() => this.chosen.pop());
+    return null;
+  }
+
+  requireOrder(
+    decision: number,
+    pairs: readonly (readonly [earlier: number, later: number])[],
+  ): ConflictSet | null {
+    for (const [earlier, later] of pairs) {
+      const cycle = this.order.requireBefore(earlier, later, decision);
+      if (cycle !== null) return cycle;
+    }
+    return null;
+  }
+}
+
+export const conflictWith = (decision: number): ConflictSet => (decision === 0 ? EMPTY_CONFLICT_SET : new Set([decision]));

@@ -1,0 +1,269 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import type { Quorums } from '../../../../model/quorum.js';
+import { flexible, majorities } from '../../../../model/quorum.js';
+import { randomSynodRun } from '../../../corpus/testing/random-synod-run.js';
+import { HIDDEN_EXAMPLES } from '../../../corpus/hidden-examples.js';
+import { hiddenEntry } from '../../../corpus/rule-entries.js';
+import { checkJson, describeCheck } from '../../../report/check/check-report.js';
+import { joinParts } from '../../../trace/parts.js';
+import type { Trace } from '../../../trace/trace.js';
+import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import { check } from '../../testing/harness.js';
+import { compileTrace } from '../../rules/compile.js';
+import { findViolations } from '../contradiction.js';
+import { findExplanation, needsExplanationSearch } from './find-explanation.js';
+import { extractFacts } from './facts.js';
+import { StepOrder } from './partial-order.js';
+import { isContradiction } from '../../single-decree/hidden-events.js';
+import { linearize } from '../../ordering/linearize.js';
+import { MAX_EXPLANATION_STEPS } from '../../types/result.js';
+import { shrink } from '../../shrink.js';
+
+const isSlow = process.env.PAXCHECK_SLOW !== undefined;
+
+describe('StepOrder', () => {
+  it('stays topological and refuses exactly the edges that close a cycle, also after undo (500 random sequences)', () => {
+    const pair = fc.record({ one: fc.nat(7), other: fc.nat(7), undo: fc.boolean() });
+    fc.assert(
+      fc.property(fc.array(pair, { maxLength: 30 }), (pairs) => {
+        const order = new StepOrder();
+        for (let step = 0; step < 8; step++) order.add();
+        let edges: (readonly [number, number])[] = [];
+        pairs.forEach(({ one, other, undo }, index) => {
+          const mark = order.mark();
+          const isReachable = (from: number, to: number, visited = new Set<number>()): boolean =>
+            from === to ||
+            (!visited.has(from) &&
+              edges.some(
+                ([before, after]) => before === from && isReachable(after, to, visited.add(from)),
+              ));
+          const conflict = order.requireBefore(one, other, index + 1);
+          expect(conflict !== null).toBe(isReachable(other, one));
+          // The conflict set may contain only earlier decisions.
+          if (conflict !== null)
+            edges.forEach(() =>
+              expect([...conflict].every((decision) => decision <= index)).toBe(true),
+            );
+          else edges = [...edges, [one, other]];
+          if (!undo) return;
+          order.undo(mark);
+          if (conflict === null) edges = edges.slice(0, -1);
+        });
+        const sorted = order.sorted();
+        for (const [one, other] of edges)
+          expect(sorted.indexOf(one)).toBeLessThan(sorted.indexOf(other));
+      }),
+      { numRuns: 500 },
+    );
+  });
+});
+
+const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided', 'crash', 'restart'];
+const CLUSTERS: readonly Quorums[] = [
+  majorities(3),
+  majorities(5),
+  flexible(4, 3, 2),
+  flexible(3, 3, 1),
+];
+
+/**
+ * Generates the trace of a correct run in which some kinds of event are fully or partly hidden.
+ * Crashes are always logged, because an unlogged crash looks like lost state.
+ */
+function generateTrace(random: () => number, length: number): Trace {
+  const randomBelow = (limit: number): number => Math.floor(random() * limit);
+  const quorums = CLUSTERS[randomBelow(CLUSTERS.length)]!;
+  const hiddenKinds = KINDS.filter((kind) => kind !== 'crash' && randomBelow(2) === 0);
+  const keepRate = randomBelow(4);
+  const lines = randomSynodRun(quorums, 3 + randomBelow(30), 3, length * 2, randomBelow)
+    .filter(({ kind }) => !hiddenKinds.includes(kind) || randomBelow(4) < keepRate)
+    .slice(0, length);
+  const order = randomBelow(2) === 0 ? 'total' : 'per-node';
+  const counts = new Map<string, number>();
+  const indexOf = (at: string): number => counts.set(at, (counts.get(at) ?? -1) + 1).get(at)!;
+  const events = lines.map((event, at) => ({
+    line: at + 2,
+    event: order === 'total' ? event : { ...event, i: indexOf(event.at) },
+  }));
+  const ids = Array.from({ length: quorums.acceptors }, (_, acceptor) => `a${acceptor + 1}`);
+  const smallestSize = (sets: readonly number[]): number =>
+    Math.min(...sets.map((set) => set.toString(2).replaceAll('0', '').length));
+  const header: TraceHeader = {
+    format: 'paxos-trace',
+    version: '1.0',
+    profile: 'synod',
+    ballots: { kind: 'integer' },
+    order,
+    durable: 'before-send',
+    source: { implementation: 'model' },
+    nodes: [
+      ...ids.map((id) => ({ id, roles: ['acceptor' as const] })),
+      { id: 'p1', roles: ['leader'] },
+      { id: 'l1', roles: ['learner'] },
+      { id: 'l2', roles: ['learner'] },
+    ],
+    quorums: {
+      kind: 'flexible',
+      phase1: smallestSize(quorums.phase1),
+      phase2: smallestSize(quorums.phase2),
+    },
+    complete: KINDS.filter((kind) => !hiddenKinds.includes(kind)),
+  };
+  return { file: 'log.ndjson', header, headerLine: 1, events, warnings: [] };
+}
+
+describe('traces of correct clusters with hidden events, crashes, decisions and late messages', () => {
+  it.each([
+    [30, isSlow ? 6000 : 300],
+    [60, isSlow ? 4000 : 100],
+    [300, isSlow ? 200 : 10],
+  ])(
+    'up to %i events: there is no safety finding, and the search finds a valid witness (%i traces)',
+    (length, runs) => {
+      const counts = { searched: 0, spent: 0, visited: 0 };
+      fc.assert(
+        fc.property(
+          fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })),
+          (numbers) => {
+            const trace = generateTrace(() => numbers.next().value!, length);
+            const ordered =
+              trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
+            const compiled = compileTrace(ordered);
+            expect(
+              findViolations(compiled, ordered.events).filter(
+                ({ severity }) => severity === 'safety' || severity === 'consensus',
+              ),
+            ).toEqual([]);
+            if (!needsExplanationSearch(extractFacts(compiled, ordered.events))) return;
+            const budget = { left: MAX_EXPLANATION_STEPS };
+            const { kind } = findExplanation(compiled, ordered.events, budget);
+            expect(kind, JSON.stringify(trace)).not.toBe('contradiction');
+            counts.searched++;
+            counts.visited = Math.max(counts.visited, MAX_EXPLANATION_STEPS - budget.left);
+            if (kind === 'spent') counts.spent++;
+          },
+        ),
+        { numRuns: runs },
+      );
+      expect(counts.searched).toBeGreaterThan(runs / 2);
+      expect(counts.spent).toBeLessThanOrEqual(runs / 1000);
+    },
+    600_000,
+  );
+});
+
+describe('traces that no run explains', () => {
+  const traceOf = (id: string): Trace => {
+    const [header, ...events] = hiddenEntry(
+      HIDDEN_EXAMPLES.find((example) => example.id === id)!,
+    ).lines;
+    return {
+      file: 'log.ndjson',
+      header,
+      headerLine: 1,
+      events: events.map((event, index) => ({ event, line: index + 2 })),
+      warnings: [],
+    };
+  };
+
+  it.each([
+    'hidden-promises-report-another-value',
+    'hidden-votes-decide',
+    'hidden-promises-forgotten',
+  ])(
+    '%s: the reported lines are a minimal contradiction, and the preceding events are explained',
+    (id) => {
+      const trace = traceOf(id);
+      const ordered = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
+      const compiled = compileTrace(ordered);
+      const { first, verdict } = check(trace);
+      const reportedEvents = ordered.events.filter(
+        ({ line }) => line === first!.line || first!.because.includes(line),
+      );
+      expect(verdict).not.toBe('conforms');
+      expect(isContradiction(compiled, reportedEvents, { left: MAX_EXPLANATION_STEPS })).toBe(true);
+      for (const { line } of reportedEvents)
+        expect(
+          isContradiction(
+            compiled,
+            reportedEvents.filter((other) => other.line !== line),
+            { left: MAX_EXPLANATION_STEPS },
+          ),
+        ).toBe(false);
+      expect(
+        findExplanation(
+          compiled,
+          ordered.events.filter(({ line }) => line < first!.line),
+          { left: MAX_EXPLANATION_STEPS },
+        ).kind,
+      ).toBe('explained');
+    },
+  );
+
+  it('are detected among unrelated events, and shrink to the contradicting ones', () => {
+    const { events, ...rest } = traceOf('hidden-votes-decide');
+    const unrelatedEvents: TraceEvent[] = [
+      { at: 'a1', kind: 'nack', ballot: 1, of: 'accept' },
+      { at: 'p1', kind: 'prepare', ballot: 4 },
+    ];
+    const [one, secondEvent, thirdEvent] = events.map(({ event }) => event) as [
+      TraceEvent,
+      TraceEvent,
+      TraceEvent,
+    ];
+    const trace = {
+      ...rest,
+      events: [
+        ...unrelatedEvents,
+        one,
+        ...unrelatedEvents,
+        secondEvent,
+        ...unrelatedEvents,
+        thirdEvent,
+        ...unrelatedEvents,
+      ].map((event, at) => ({ event, line: at + 2 })),
+    };
+    expect(check(trace).first).toMatchObject({
+      rule: 'accept-takes-highest-vote',
+      line: 10,
+      because: [4, 7],
+    });
+    expect(shrink(trace)!.events).toEqual([one, secondEvent, thirdEvent]);
+  });
+
+  it('are inconclusive if the budget runs out, and the report names the explained prefix and what to log', () => {
+    const trace = traceOf('hidden-votes-decide');
+    const result = check(trace, { maxSteps: 5 });
+    expect(result).toMatchObject({
+      verdict: 'inconclusive',
+      findings: [],
+      explanation: { outcome: 'spent', line: 3, hidden: ['promise', 'accepted'] },
+    });
+    expect(describeCheck(result).join('\n')).toMatch(
+      /the events up to line 3 are explained\n +fix +log every promise and accepted event/,
+    );
+    expect(checkJson(result)).toMatchObject({
+      explanation: { outcome: 'spent', upTo: { line: 3 } },
+    });
+  });
+
+  it('are inconclusive if they are too long to search, and the report says so (20,001 lines)', () => {
+    const { events, ...rest } = traceOf('hidden-votes-decide');
+    const result = check({
+      ...rest,
+      events: Array.from({ length: 20_001 }, (_, at) => ({
+        event: events[Math.min(at, 1)]!.event,
+        line: at + 2,
+      })),
+    });
+    expect(result).toMatchObject({
+      verdict: 'inconclusive',
+      explanation: { outcome: 'spent', steps: 0 },
+    });
+    expect(describeCheck(result)[0]).toContain('too long to search');
+    expect(
+      describeCheck({ ...result, explanation: { ...result.explanation!, hidden: [] } })[1],
+    ).toMatch(/check a shorter part of the run/);
+  });
+});

@@ -1,0 +1,86 @@
+/**
+ * Searches for a correct run that could have produced a trace in which some kinds of event are not
+ * logged. The rules infer only what each single event forces, so they can miss a contradiction that
+ * involves several hidden steps.
+ *
+ * The search is a constraint problem. Logged events create obligations: a decision needs a quorum
+ * of votes, and a proposal needs a quorum of promises. Meeting one may assume hidden steps, which
+ * create further obligations (candidate-run.ts, choices.ts). The invariant is that the ordering constraints
+ * between all steps stay acyclic (partial-order.ts). search.ts backtracks with conflict-directed
+ * backjumping, and witness.ts re-checks the resulting run with the ordinary rules. The worst case
+ * is exponential, so a budget bounds the work. explain.slow.test.ts and src/check/hidden.slow.test.ts test
+ * the search.
+ */
+import type { TracedEvent } from '../../../trace/trace.js';
+import { unseenBallotOptions } from './ballots.js';
+import type { Leniency } from './choices.js';
+import type { TraceFacts } from './facts.js';
+import { extractFacts } from './facts.js';
+import { searchHiddenSteps } from './search.js';
+import type { Witness } from './witness.js';
+import { violationsInWitness, buildWitness } from './witness.js';
+import type { CompiledTrace } from '../../rules/compile.js';
+
+/** The remaining search effort, counted in choices tried and steps visited. */
+export interface ExplanationBudget {
+  left: number;
+}
+
+export type ExplanationOutcome =
+  | { readonly kind: 'explained'; readonly witness: Witness }
+  | { readonly kind: 'contradiction' }
+  | { readonly kind: 'spent' };
+
+/**
+ * Returns true if the event-by-event rules may miss a contradiction, so that the search is needed.
+ *
+ * It is not needed if all votes are logged in the order in which they were cast. Each proposal's
+ * promises are then independent of the others: a hidden promise can come from any acceptor that
+ * casts no lower vote afterwards, and it reports the earlier votes (hidden-promises.ts). A hidden
+ * proposal is placed at its first vote. If a proposal names its quorum, or the order between nodes
+ * is reconstructed, the promises must be logged as well.
+ */
+export function needsExplanationSearch(facts: TraceFacts): boolean {
+  const { hides, acceptors, compiled, proposals } = facts;
+  if (hides.votes || acceptors.some(({ crashIndices }) => crashIndices.length > 0)) return true;
+  return (
+    hides.promises &&
+    (!compiled.isInOrder || proposals.some(({ usedQuorum }) => usedQuorum !== undefined))
+  );
+}
+
+/**
+ * Longer traces are not searched, because their dependencies grow quadratically with the number of
+ * events.
+ */
+export const MAX_EXPLAINED_EVENTS = 20_000;
+
+/**
+ * Searches for a correct run that explains the given events of the trace. Subtracts the effort from
+ * `budget`.
+ */
+export function findExplanation(
+  compiled: CompiledTrace,
+  events: readonly TracedEvent[],
+  budget: ExplanationBudget,
+  leniency: Leniency = {},
+): ExplanationOutcome {
+  if (events.length > MAX_EXPLAINED_EVENTS) return { kind: 'spent' };
+  const facts = extractFacts(compiled, events);
+  for (const { gapCapacities, lowestBallot } of unseenBallotOptions(facts)) {
+    const { isExplained, steps, usedBudget } = searchHiddenSteps(
+      facts,
+      lowestBallot,
+      { ...leniency, gapCapacities },
+      budget.left,
+    );
+    budget.left -= usedBudget;
+    if (isExplained === undefined) return { kind: 'spent' };
+    if (!isExplained) continue;
+    if (leniency.ignoresPromises === true || leniency.allowsAnyValue === true)
+      return { kind: 'explained', witness: buildWitness(steps) };
+    const witness = buildWitness(steps);
+    return violationsInWitness(witness).length === 0 ? { kind: 'explained', witness } : { kind: 'spent' };
+  }
+  return { kind: 'contradiction' };
+}

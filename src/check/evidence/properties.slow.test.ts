@@ -1,0 +1,246 @@
+/**
+ * Property tests of the evidence model, through the public API. A failure prints the trace, which
+ * `paxcheck check` accepts as it is. Properties 4 and 5 are in src/cli/check/properties.integration.test.ts.
+ */
+import fc from 'fast-check';
+import { describe, it } from 'vitest';
+import type { CheckResult, Trace, Verdict } from '../../index.js';
+import { checkAll, readTraces } from '../../index.js';
+import { BranchCounts } from '../testing/branch-counts.js';
+import { hasDifferentDecisions, isContradictory } from '../testing/contradictions.js';
+import type { Cut } from '../testing/cuts.js';
+import { cutLog, cutsFor } from '../testing/cuts.js';
+import { healthyRun } from '../testing/healthy-logs.js';
+import type { GeneratedLog, NodeId, Order, Profile, SimulatedRun } from '../testing/log.js';
+import { isDecision, NODES, ORDERS, PROFILES, uncutLog } from '../testing/log.js';
+import { separateFiles, singleFile } from '../testing/ndjson.js';
+import type { RunOptions } from '../testing/network.js';
+import { findCompletion } from '../testing/oracle.js';
+import { correctOptions, mutantOptions, simulate, simulateUntil } from '../testing/simulate.js';
+
+const isSlow = process.env.PAXCHECK_SLOW !== undefined;
+
+const NOT_BLAMED: readonly Verdict[] = ['conforms', 'inconclusive'];
+const NOT_CONFORMING: readonly Verdict[] = ['unsafe', 'deviates', 'inconclusive'];
+
+/** Whether a run is written as one trace or as one trace per node. */
+const layouts = fc.boolean();
+const textOf = (log: GeneratedLog, isSplit: boolean): string =>
+  isSplit ? separateFiles(log).join('') : singleFile(log);
+
+async function checkText(text: string): Promise<CheckResult> {
+  try {
+    const traces: Trace[] = [];
+    for await (const trace of readTraces(text, 'run.ndjson')) traces.push(trace);
+    const [result] = await checkAll(traces);
+    return result!;
+  } catch (cause) {
+    throw new Error(`The check threw ${String(cause)}\n${text}`, { cause });
+  }
+}
+
+function failure(expected: string, { verdict, findings }: CheckResult, text: string): Error {
+  const rules = findings.map(({ rule, line }) => `${rule} at line ${line}`).join(', ');
+  return new Error(`Expected ${expected}, got ${verdict} (${rules || 'no findings'})\n${text}`);
+}
+
+async function expectVerdict(text: string, allowed: readonly Verdict[]): Promise<Verdict> {
+  const result = await checkText(text);
+  if (!allowed.includes(result.verdict)) throw failure(allowed.join(' or '), result, text);
+  return result.verdict;
+}
+
+/** Limits the run length, because the brute-force oracle handles only short runs. */
+const ORACLE_STEPS = 50;
+const ORACLE_STATES = isSlow ? 2500 : 800;
+
+const faultyRun = (profile: Profile, options: RunOptions): SimulatedRun =>
+  simulateUntil(
+    profile,
+    options,
+    (run) => findCompletion(uncutLog(run, 'total'), ORACLE_STATES) === 'none',
+  );
+
+const hasDefiniteViolation = ({ verdict, findings }: CheckResult): boolean =>
+  verdict === 'unsafe' ||
+  verdict === 'deviates' ||
+  findings.some(({ severity }) => severity !== 'warning');
+
+describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, order }))))(
+  '$profile in $order order',
+  ({ profile, order }) => {
+    it('property 1: a correct run conforms if it decides anything', async () => {
+      const numRuns = isSlow ? 100 : 12;
+      const branches = new BranchCounts(numRuns);
+      await fc.assert(
+        fc.asyncProperty(correctOptions(), layouts, async (options, isSplit) => {
+          const run = simulate(profile, options);
+          const decides = run.events.some(isDecision);
+          if (decides) branches.add('decides');
+          const text = textOf(uncutLog(run, order), isSplit);
+          await expectVerdict(text, decides ? ['conforms'] : NOT_BLAMED);
+        }),
+        { numRuns },
+      );
+      branches.require('decides', 25);
+    });
+
+    it('property 1: a cut of a correct run is never unsafe and never deviates', async () => {
+      const numRuns = isSlow ? 400 : 40;
+      const branches = new BranchCounts(numRuns);
+      await fc.assert(
+        fc.asyncProperty(
+          correctOptions(),
+          cutsFor(profile),
+          layouts,
+          async (options, cuts, isSplit) => {
+            const log = cutLog(simulate(profile, options), order, cuts);
+            branches.add(await expectVerdict(textOf(log, isSplit), NOT_BLAMED));
+          },
+        ),
+        { numRuns },
+      );
+      branches.require('conforms', 10);
+      branches.require('inconclusive', 5);
+    });
+
+    it('property 2: a cut never conforms while contradicting lines survive', async () => {
+      const numRuns = isSlow ? 100 : 12;
+      const branches = new BranchCounts(numRuns);
+      await fc.assert(
+        fc.asyncProperty(
+          mutantOptions(),
+          cutsFor(profile),
+          layouts,
+          async (options, cuts, isSplit) => {
+            const log = cutLog(simulateUntil(profile, options, isContradictory), order, cuts);
+            if (!isContradictory(log)) return;
+            branches.add('contradiction survives');
+            await expectVerdict(textOf(log, isSplit), NOT_CONFORMING);
+          },
+        ),
+        { numRuns },
+      );
+      branches.require('contradiction survives', 10);
+    });
+
+    // A register's value changes by design, and whole logs have no values.
+    it.skipIf(profile === 'register' || profile === 'whole-log')(
+      'property 2: two surviving, different decisions in one slot are unsafe',
+      async () => {
+        const numRuns = isSlow ? 100 : 15;
+        const branches = new BranchCounts(numRuns);
+        await fc.assert(
+          fc.asyncProperty(
+            mutantOptions(),
+            cutsFor(profile),
+            layouts,
+            async (options, cuts, isSplit) => {
+              const run = simulateUntil(profile, options, hasDifferentDecisions);
+              const log = cutLog(run, order, cuts);
+              if (!hasDifferentDecisions(log)) return;
+              branches.add('decisions survive');
+              await expectVerdict(textOf(log, isSplit), ['unsafe']);
+            },
+          ),
+          { numRuns },
+        );
+        branches.require('decisions survive', 5);
+      },
+    );
+
+    it('the oracle never rules out a cut of a correct run', () => {
+      const numRuns = isSlow ? 50 : 6;
+      const branches = new BranchCounts(numRuns);
+      fc.assert(
+        fc.property(correctOptions(ORACLE_STEPS), cutsFor(profile), (options, cuts) => {
+          const log = cutLog(simulate(profile, options), order, cuts);
+          const answer = findCompletion(log, ORACLE_STATES);
+          branches.add(answer);
+          if (answer === 'none') throw new Error(`No completion of\n${singleFile(log)}`);
+        }),
+        { numRuns },
+      );
+      branches.require('exists', 50);
+    });
+
+    it('property 3: a definite violation has no correct completion, and a pass has one', async () => {
+      const numRuns = isSlow ? 120 : 20;
+      const branches = new BranchCounts(numRuns);
+      await fc.assert(
+        fc.asyncProperty(mutantOptions(ORACLE_STEPS), cutsFor(profile), async (options, cuts) => {
+          const log = cutLog(faultyRun(profile, options), order, cuts);
+          const text = singleFile(log);
+          const result = await checkText(text);
+          const isDefinite = hasDefiniteViolation(result);
+          if (!isDefinite && result.verdict !== 'conforms') return;
+          const answer = findCompletion(log, ORACLE_STATES);
+          branches.add(answer);
+          if (answer === 'exists' && isDefinite)
+            throw failure('no violation, because a correct completion exists', result, text);
+          if (answer === 'none' && !isDefinite)
+            throw failure('no pass, because no completion is correct', result, text);
+        }),
+        { numRuns },
+      );
+      // Few faulty runs pass after a cut, so only the larger sample reliably has some.
+      if (isSlow) branches.require('exists', 1);
+      branches.require('none', 3);
+    });
+
+    it('property 3: in an uncut run, the checker finds a violation if the oracle does', async () => {
+      const numRuns = isSlow ? 50 : 8;
+      const branches = new BranchCounts(numRuns);
+      await fc.assert(
+        fc.asyncProperty(mutantOptions(ORACLE_STEPS), async (options) => {
+          const log = uncutLog(faultyRun(profile, options), order);
+          const text = singleFile(log);
+          const result = await checkText(text);
+          const answer = findCompletion(log, ORACLE_STATES);
+          branches.add(answer);
+          if (answer !== 'unknown' && hasDefiniteViolation(result) !== (answer === 'none'))
+            throw failure(answer === 'none' ? 'a violation' : 'no violation', result, text);
+        }),
+        { numRuns },
+      );
+      branches.require('none', 15);
+    });
+  },
+);
+
+describe.each(['multi', 'whole-log', 'register'] as const)('a long, healthy %s log', (profile) => {
+  const cutsAt = (
+    type: 'prefix' | 'suffix',
+    nodes: readonly NodeId[],
+    max: number,
+  ): fc.Arbitrary<Cut[]> =>
+    fc.tuple(
+      ...nodes.map((node) =>
+        fc.noBias(fc.nat({ max })).map((percent) => ({ type, node, percent })),
+      ),
+    );
+
+  // Without a leader's first lines, the ballots of a whole log's early entries cannot be derived.
+  const afterCut: readonly Verdict[] = profile === 'whole-log' ? NOT_BLAMED : ['conforms'];
+  const rows: [string, Order, fc.Arbitrary<Cut[]>, readonly Verdict[]][] = [
+    ['each node ends elsewhere', 'per-node', cutsAt('suffix', NODES, 90), NOT_BLAMED],
+    ['each node starts elsewhere', 'per-node', cutsAt('prefix', NODES, 90), NOT_BLAMED],
+    ['one node starts late', 'per-node', cutsAt('prefix', ['n2'], 90), NOT_BLAMED],
+    ['it starts late in total order', 'total', cutsAt('prefix', ['n1'], 90), NOT_BLAMED],
+    ['it ends early in total order', 'total', cutsAt('suffix', ['n1'], 90), ['conforms']],
+    ['each node lacks a short prefix', 'per-node', cutsAt('prefix', NODES, 25), afterCut],
+    ['one node lacks a short prefix', 'per-node', cutsAt('prefix', ['n2'], 25), afterCut],
+    ['it lacks a short prefix in total order', 'total', cutsAt('prefix', ['n1'], 25), afterCut],
+  ];
+  for (const [description, order, arbitraryCuts, allowed] of rows)
+    it(`${allowed === NOT_BLAMED ? 'is not blamed' : 'conforms'} if ${description}`, async () => {
+      await fc.assert(
+        fc.asyncProperty(fc.nat(), arbitraryCuts, layouts, async (seed, cuts, isSplit) => {
+          const log = cutLog(healthyRun(profile, seed), order, cuts);
+          await expectVerdict(textOf(log, isSplit), allowed);
+        }),
+        // Shrinking does not shorten these logs.
+        { numRuns: isSlow ? 15 : 1, endOnFailure: true },
+      );
+    });
+});

@@ -1,0 +1,267 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { PROPERTIES } from '../../model/properties/invariants.js';
+import { referenceParts } from '../../model/acceptor.js';
+import { EMPTY_HISTORY, addReply } from '../../model/history.js';
+import { distinct } from '../../model/learner.js';
+import type { Cluster, Transition } from '../../model/synod.js';
+import { synod } from '../../model/synod.js';
+import type { Reply, Vote } from '../../model/types.js';
+import { storedCorpus, tracesIn } from '../corpus/testing/stored-node.js';
+import { TraceError } from '../trace/parse/errors.js';
+import type { Trace } from '../trace/trace.js';
+import type { TraceEvent } from '../trace/wire/wire.js';
+import { writeTrace } from '../trace/write.js';
+import { highestVoteAmong, translateVotes } from './rules/symbol-table.js';
+import { check } from './testing/harness.js';
+import { compileTrace } from './rules/compile.js';
+
+/**
+ * Returns the verdict of each trace in a file, or null if the file is rejected with a TraceError.
+ */
+function checkBytes(bytes: Uint8Array): { trace: Trace; verdict: string }[] | null {
+  try {
+    return tracesIn(bytes).map((trace) => ({ trace, verdict: check(trace).verdict }));
+  } catch (error) {
+    expect(error).toBeInstanceOf(TraceError);
+    return null;
+  }
+}
+
+/**
+ * The reference check for complete traces: replays each event as a fact and returns the model
+ * invariants that fail in some state or step. It shares none of the checker's rules, inference or
+ * bookkeeping.
+ */
+function violatedInvariants(trace: Trace): string[] {
+  const compiled = compileTrace(trace);
+  const protocol = synod(
+    compiled.acceptors.length,
+    Math.max(1, compiled.ballots),
+    Math.max(1, compiled.values),
+    { quorums: compiled.quorums },
+  );
+  let decided: number[] = [];
+  const protocolWithDecisions = { ...protocol, learner: () => decided };
+  let cluster: Cluster = {
+    prepares: [],
+    accepts: [],
+    acceptors: compiled.acceptors.map(() => ({
+      state: referenceParts.initial,
+      history: EMPTY_HISTORY,
+    })),
+  };
+  const violated = new Set<string>();
+  const properties = PROPERTIES.filter(
+    ({ name }) => !['CanChoose', 'FreshBallotDecides', 'TypeOK'].includes(name),
+  );
+  for (const { event } of trace.events) {
+    const before = cluster;
+    let transition: Transition | undefined;
+    const sendReply = (reply: Reply): void => {
+      const acceptor = compiled.acceptors.indexOf((event as { at: string }).at);
+      const acceptors = cluster.acceptors.map((acceptorState, index) =>
+        index === acceptor
+          ? { ...acceptorState, history: addReply(acceptorState.history, reply) }
+          : acceptorState,
+      );
+      cluster = { ...cluster, acceptors };
+      transition = {
+        action: { kind: 'promise', acceptor, ballot: reply.ballot },
+        next: cluster,
+        replies: [reply],
+      };
+    };
+    switch (event.kind) {
+      case 'prepare':
+        cluster = {
+          ...cluster,
+          prepares: distinct([...cluster.prepares, compiled.rankOf(event.ballot)]),
+        };
+        break;
+      case 'accept': {
+        const vote: Vote = {
+          ballot: compiled.rankOf(event.ballot),
+          value: compiled.valueOf(event.value),
+        };
+        cluster = { ...cluster, accepts: [...cluster.accepts, vote] };
+        break;
+      }
+      case 'promise':
+        sendReply({
+          kind: 'promise',
+          ballot: compiled.rankOf(event.ballot),
+          vote: highestVoteAmong(translateVotes(compiled, event.votes ?? [])),
+        });
+        break;
+      case 'accepted':
+        sendReply({
+          kind: 'accepted',
+          ballot: compiled.rankOf(event.ballot),
+          value: compiled.valueOf(event.value),
+        });
+        break;
+      // A recovered vote was cast, even if the crash came before it was logged.
+      case 'restart':
+        for (const vote of event.votes ?? [])
+          sendReply({
+            kind: 'accepted',
+            ballot: compiled.rankOf(vote.ballot),
+            value: compiled.valueOf(vote.value),
+          });
+        transition = undefined;
+        break;
+      case 'decided':
+      case 'chosen':
+        decided = distinct([...decided, compiled.valueOf(event.value)]);
+        break;
+      default:
+        break;
+    }
+    for (const property of properties) {
+      if (property.kind === 'state' && !property.holds(protocolWithDecisions, cluster))
+        violated.add(property.name);
+      if (
+        property.kind === 'step' &&
+        transition !== undefined &&
+        !property.holds(before, transition)
+      )
+        violated.add(property.name);
+    }
+  }
+  return [...violated];
+}
+
+const REQUIRED_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
+/** Returns true if the trace has every event that the model needs to replay it. */
+const isComplete = ({ header }: Trace): boolean =>
+  header.profile === 'synod' &&
+  header.order === 'total' &&
+  REQUIRED_KINDS.every((kind) => header.complete.includes(kind));
+const corpus = storedCorpus().map(([, trace]) => trace);
+const completeTraces = corpus.filter(isComplete);
+
+/** A change to one event, such as a buggy implementation might make. */
+const mutation = fc.record({
+  mutationKind: fc.constantFrom('drop', 'repeat', 'swap', 'ballot', 'value', 'votes', 'node'),
+  at: fc.nat(),
+  other: fc.nat(),
+});
+
+function mutate(
+  events: readonly TraceEvent[],
+  { mutationKind, at, other }: { mutationKind: string; at: number; other: number },
+): TraceEvent[] {
+  const result = [...events];
+  if (result.length === 0) return result;
+  const index = at % result.length;
+  const event = result[index]! as TraceEvent & {
+    ballot?: number;
+    value?: unknown;
+    votes?: unknown;
+  };
+  switch (mutationKind) {
+    case 'drop':
+      result.splice(index, 1);
+      break;
+    case 'repeat':
+      result.splice(other % result.length, 0, event);
+      break;
+    case 'swap':
+      [result[index], result[other % result.length]] = [result[other % result.length]!, event];
+      break;
+    case 'ballot':
+      if ('ballot' in event) result[index] = { ...event, ballot: (other % 3) + 1 } as TraceEvent;
+      break;
+    case 'value':
+      if ('value' in event)
+        result[index] = { ...event, value: ['x', 'y', 'z'][other % 3] } as TraceEvent;
+      break;
+    case 'votes':
+      if (event.kind === 'promise')
+        result[index] = {
+          ...event,
+          votes:
+            other % 2 === 0 ? [] : [{ ballot: (other % 3) + 1, value: ['x', 'y'][other % 2]! }],
+        };
+      break;
+    case 'node':
+      if (['promise', 'accepted', 'nack'].includes(event.kind))
+        result[index] = { ...event, at: `a${(other % 3) + 1}` };
+      break;
+  }
+  return result;
+}
+
+describe('mutated corpus traces', () => {
+  it('passes a trace with up to 3 mutated events only if it satisfies every model invariant', () => {
+    let [passedCount, failedCount] = [0, 0];
+    fc.assert(
+      fc.property(
+        fc.nat(completeTraces.length - 1),
+        fc.array(mutation, { maxLength: 3 }),
+        (corpusIndex, mutations) => {
+          const { header, events: original } = completeTraces[corpusIndex]!;
+          const events = mutations.reduce<TraceEvent[]>(
+            mutate,
+            original.map(({ event }) => event),
+          );
+          const results = checkBytes(
+            new TextEncoder().encode(writeTrace({ ...header, events: events.length }, events)),
+          );
+          for (const { trace, verdict } of results ?? []) {
+            if (verdict === 'conforms') {
+              passedCount++;
+              expect(violatedInvariants(trace)).toEqual([]);
+            } else failedCount++;
+          }
+        },
+      ),
+      {
+        numRuns: process.env.PAXCHECK_SLOW === 'all' ? 2000 : process.env.PAXCHECK_SLOW ? 800 : 60,
+      },
+    );
+    expect(Math.min(passedCount, failedCount)).toBeGreaterThan(9);
+  });
+
+  it('returns a verdict or a TraceError for any changed bytes (2,000 files, up to 4 changes)', () => {
+    fc.assert(
+      fc.property(
+        fc.nat(corpus.length - 1),
+        fc.array(
+          fc.record({
+            at: fc.nat(),
+            byte: fc.nat(255),
+            kind: fc.constantFrom('set', 'insert', 'delete', 'cut'),
+          }),
+          { minLength: 1, maxLength: 4 },
+        ),
+        (corpusIndex, changes) => {
+          const { header, events } = corpus[corpusIndex]!;
+          let bytes = new TextEncoder().encode(
+            writeTrace(
+              header,
+              events.map(({ event }) => event),
+            ),
+          );
+          for (const { at, byte, kind } of changes) {
+            const index = at % Math.max(1, bytes.length);
+            if (kind === 'set') bytes[index] = byte;
+            else if (kind === 'cut') bytes = bytes.slice(0, index);
+            else
+              bytes = Uint8Array.from([
+                ...bytes.slice(0, index),
+                ...(kind === 'insert' ? [byte] : []),
+                ...bytes.slice(kind === 'insert' ? index : index + 1),
+              ]);
+          }
+          for (const { trace, verdict } of checkBytes(bytes) ?? []) {
+            if (verdict === 'conforms' && isComplete(trace))
+              expect(violatedInvariants(trace)).toEqual([]);
+          }
+        },
+      ),
+      { numRuns: 2000 },
+    );
+  });
+});

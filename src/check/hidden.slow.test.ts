@@ -1,0 +1,641 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { synodWith } from '../../model/mutants/mutant.js';
+import { MUTANTS } from '../../model/mutants/mutants.js';
+import { flexible } from '../../model/quorum.js';
+import type { Synod } from '../../model/synod.js';
+import { synod } from '../../model/synod.js';
+import { eventOf } from '../corpus/rule-entries.js';
+import { traceFromChoices } from '../corpus/testing/trace-from-choices.js';
+import { joinParts } from '../trace/parts.js';
+import type { Trace } from '../trace/trace.js';
+import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
+import { hasExplanation } from './testing/brute-force.js';
+import { compileTrace } from './rules/compile.js';
+import { findViolations as findingsIn } from './diagnosis/contradiction.js';
+import { findExplanation, needsExplanationSearch } from './diagnosis/explain/find-explanation.js';
+import { extractFacts } from './diagnosis/explain/facts.js';
+import { contradictionFinding, firstContradiction } from './single-decree/hidden-events.js';
+import { linearize } from './ordering/linearize.js';
+import { MAX_EXPLANATION_STEPS } from './types/result.js';
+
+const CORRECT_PROTOCOLS: Readonly<Record<string, Synod>> = {
+  A3B3: synod(3, 3, 2),
+  A3B2: synod(3, 2, 2),
+  A2B2: synod(2, 2, 2),
+  'all, one': synod(3, 2, 2, { quorums: flexible(3, 3, 1) }),
+  'one, all': synod(3, 3, 2, { quorums: flexible(3, 1, 3) }),
+};
+const MUTANT_PROTOCOLS = Object.fromEntries(
+  MUTANTS.filter(({ role }) => role !== 'quorum').flatMap((mutant) =>
+    [2, 3].map((ballots) => [`${mutant.id} B${ballots}`, synodWith(mutant, 3, ballots, 2)]),
+  ),
+);
+const PROTOCOLS: Readonly<Record<string, Synod>> = { ...MUTANT_PROTOCOLS, ...CORRECT_PROTOCOLS };
+const EVENT_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'nack'];
+const MAX_EVENTS = 12;
+
+/**
+ * Returns the number of traces for the test mode. Brute force takes from 0.1 s to several seconds
+ * per trace.
+ */
+const traceCount = (fastCount: number, slowCount: number, exhaustiveCount: number): number =>
+  process.env.PAXCHECK_SLOW === 'all'
+    ? exhaustiveCount
+    : process.env.PAXCHECK_SLOW
+      ? slowCount
+      : fastCount;
+
+const mutation = fc.record({
+  mutationKind: fc.constantFrom(
+    'drop',
+    'repeat',
+    'swap',
+    'ballot',
+    'value',
+    'votes',
+    'node',
+    'quorum',
+    'crash',
+    'swallow',
+  ),
+  at: fc.nat(MAX_EVENTS - 1),
+  other: fc.nat(59),
+});
+const QUORUMS = [['a1', 'a2'], ['a1', 'a3'], ['a2', 'a3'], ['a1', 'a2', 'a3'], ['a2']];
+
+/** Changes one event, as a buggy implementation might. */
+function mutate(
+  events: readonly TraceEvent[],
+  { mutationKind, at, other }: { mutationKind: string; at: number; other: number },
+): TraceEvent[] {
+  const result = [...events];
+  if (result.length === 0) return result;
+  const [index, otherIndex] = [at % result.length, other % result.length];
+  const event = result[index]!;
+  const change = (kinds: readonly string[], fields: object): void => {
+    if (kinds.includes(event.kind)) result[index] = { ...event, ...fields };
+  };
+  const [ballot, value] = [(other % 3) + 1, other % 2 === 0 ? 'x' : 'y'];
+  switch (mutationKind) {
+    case 'drop':
+      result.splice(index, 1);
+      break;
+    case 'repeat':
+      result.splice(otherIndex, 0, event);
+      break;
+    case 'swap':
+      [result[index], result[otherIndex]] = [result[otherIndex]!, event];
+      break;
+    case 'ballot':
+      change(EVENT_KINDS, { ballot });
+      break;
+    case 'value':
+      change(['accept', 'accepted', 'decided'], { value });
+      break;
+    case 'votes':
+      change(['promise', 'restart'], { votes: other % 4 === 0 ? [] : [{ ballot, value }] });
+      break;
+    case 'node':
+      change(['promise', 'accepted', 'nack'], { at: `a${ballot}` });
+      break;
+    case 'crash':
+      result.splice(index, 0, { at: `a${ballot}`, kind: 'crash' });
+      result.splice(otherIndex + 1, 0, {
+        at: `a${ballot}`,
+        kind: 'restart',
+        ...(other > 40 && { votes: [{ ballot, value }] }),
+      });
+      break;
+    case 'swallow':
+      if (event.kind === 'accepted')
+        result.splice(index, 1, { at: event.at, kind: 'crash' }, { at: event.at, kind: 'restart' });
+      break;
+    case 'quorum':
+      change(['accept', 'decided'], {
+        quorum: QUORUMS[other % 5],
+        ...(event.kind === 'decided' && other > 30 && { ballot }),
+      });
+      break;
+  }
+  return result;
+}
+
+/** Builds a trace, adding the event indices that per-node traces need. */
+function toTrace(header: TraceHeader, events: readonly TraceEvent[]): Trace {
+  const counts = new Map<string, number>();
+  const indexOf = (at: string): number => counts.set(at, (counts.get(at) ?? -1) + 1).get(at)!;
+  const lines = events.map((event, index) => ({
+    line: index + 2,
+    event: header.order === 'total' ? event : { ...event, i: indexOf(event.at) },
+  }));
+  return { file: 'log.ndjson', header, headerLine: 1, events: lines, warnings: [] };
+}
+
+/** Describes a model run and which of its events are hidden, before any mutation. */
+interface HiddenRun {
+  /** A key of `PROTOCOLS`. */
+  readonly protocol: string;
+  readonly choices: readonly number[];
+  readonly hidden: readonly string[];
+  /** The hidden kinds of which some events are logged anyway. */
+  readonly partlyLogged: readonly string[];
+  readonly dropMask: number;
+  readonly order: TraceHeader['order'];
+}
+
+const hiddenRunsOf = (protocols: Readonly<Record<string, Synod>>): fc.Arbitrary<HiddenRun> =>
+  fc.record({
+    protocol: fc.constantFrom(...Object.keys(protocols)),
+    choices: fc.array(fc.nat(1000), { minLength: 4, maxLength: 30 }),
+    hidden: fc.subarray(EVENT_KINDS),
+    partlyLogged: fc.subarray(EVENT_KINDS),
+    dropMask: fc.nat(4095),
+    order: fc.constantFrom('total', 'per-node'),
+  });
+
+function buildTrace(
+  { protocol, choices, hidden, partlyLogged, dropMask, order }: HiddenRun,
+  mutations: readonly Parameters<typeof mutate>[1][] = [],
+): Trace {
+  const [{ events: _, ...header }, ...allEvents] = traceFromChoices(PROTOCOLS[protocol]!, choices);
+  const isLogged = ({ kind }: TraceEvent, index: number): boolean =>
+    !hidden.includes(kind) ||
+    (partlyLogged.includes(kind) && ((dropMask >> (index % MAX_EVENTS)) & 1) === 0);
+  const events = mutations.reduce<TraceEvent[]>(
+    mutate,
+    allEvents.filter(isLogged).slice(0, MAX_EVENTS),
+  );
+  const nodes = new Set(header.nodes.map(({ id }) => id));
+  const namesKnownNodes = (event: TraceEvent): boolean =>
+    nodes.has(event.at) && (!('quorum' in event) || event.quorum.every((id) => nodes.has(id)));
+  return toTrace(
+    { ...header, order, complete: header.complete.filter((kind) => !hidden.includes(kind)) },
+    events.filter(namesKnownNodes).slice(0, MAX_EVENTS),
+  );
+}
+
+/**
+ * Returns the safety violations that the checker finds, line by line or by search, without their
+ * impact. Returns undefined if the search exhausted its budget.
+ */
+function findViolations(trace: Trace): string[] | undefined {
+  const ordered = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
+  const compiled = compileTrace(ordered);
+  const violations = findingsIn(compiled, ordered.events)
+    .filter(({ severity }) => severity === 'safety' || severity === 'consensus')
+    .map(({ rule, line }) => `${rule} ${line}`);
+  if (violations.length > 0 || !needsExplanationSearch(extractFacts(compiled, ordered.events))) return violations;
+  const { kind } = findExplanation(compiled, ordered.events, { left: MAX_EXPLANATION_STEPS });
+  return kind === 'spent'
+    ? undefined
+    : kind === 'explained'
+      ? []
+      : [
+          `${contradictionFinding(compiled, firstContradiction(compiled, MAX_EXPLANATION_STEPS), [], MAX_EXPLANATION_STEPS).rule} ${firstContradiction(compiled, MAX_EXPLANATION_STEPS).line.line}`,
+        ];
+}
+
+/** Formats a trace for failure messages. */
+const formatTrace = ({ header: { order, complete, quorums }, events }: Trace): string =>
+  [{ order, complete, quorums }, ...events.map(({ event }) => event)]
+    .map((line) => JSON.stringify(line))
+    .join('\n');
+
+interface ComparisonCounts {
+  explained: number;
+  unexplained: number;
+  unknown: number;
+  exhausted: number;
+}
+
+/**
+ * Runs the brute force with every ballot that the trace does not mention. This is slow, so if the
+ * checker found a violation, only the slow tests run it, with a small budget.
+ */
+const hasExplanationWithAllBallots = (trace: Trace, hasViolation: boolean): boolean | undefined =>
+  hasViolation
+    ? process.env.PAXCHECK_SLOW !== undefined && hasExplanation(trace, 'all', 5000) === true
+    : hasExplanation(trace, 'all', 3_000_000);
+
+/** Compares the checker with the brute force wherever both give an answer. */
+function compareWithBruteForce(trace: Trace, counts: ComparisonCounts): void {
+  const violations = findViolations(trace);
+  if (violations === undefined) {
+    counts.exhausted++;
+    return;
+  }
+  // Use a third of the default budget: three in four traces that it leaves undecided stay so with
+  // the full budget.
+  const withOneExtraBallot = hasExplanation(trace, 'one', 20_000);
+  const explained =
+    withOneExtraBallot === false
+      ? hasExplanationWithAllBallots(trace, violations.length > 0)
+      : withOneExtraBallot;
+  counts[explained === undefined ? 'unknown' : explained ? 'explained' : 'unexplained']++;
+  if (explained === true) expect(violations, formatTrace(trace)).toEqual([]);
+  if (explained === false) expect(violations, formatTrace(trace)).not.toEqual([]);
+}
+
+const arbitraryEvent = fc.record({
+  kind: fc.constantFrom(
+    'promise',
+    'promise',
+    'accept',
+    'accept',
+    'accepted',
+    'accepted',
+    'decided',
+    'crash',
+    'restart',
+  ),
+  at: fc.constantFrom('a1', 'a2', 'a3'),
+  ballot: fc.integer({ min: 1, max: 3 }),
+  report: fc.integer({ min: 0, max: 3 }),
+  quorum: fc.option(fc.constantFrom(...QUORUMS)),
+  named: fc.boolean(),
+  value: fc.constantFrom('x', 'y'),
+});
+const arbitraryValue = fc.constantFrom('x', 'y');
+
+/** Arbitrary events that no protocol generated, with one value per ballot. */
+const arbitraryTrace: fc.Arbitrary<Trace> = fc
+  .record({
+    lines: fc.array(arbitraryEvent, { minLength: 2, maxLength: 8 }),
+    values: fc.tuple(arbitraryValue, arbitraryValue, arbitraryValue),
+    complete: fc.subarray(['promise', 'accept', 'accepted', 'restart']),
+    order: fc.constantFrom('total' as const, 'per-node' as const),
+    crashes: fc.boolean(),
+    protocol: fc.constantFrom('A3B3', 'all, one', 'one, all'),
+  })
+  .map(({ lines, values, complete, order, crashes, protocol }) => {
+    const [{ events: _, ...header }] = traceFromChoices(CORRECT_PROTOCOLS[protocol]!, []);
+    const events = lines
+      .filter(({ kind }) => crashes || (kind !== 'crash' && kind !== 'restart'))
+      .map(({ kind, at, ballot, report, quorum, named, value }): TraceEvent => {
+        const votes = report === 0 ? [] : [{ ballot: report, value: values[report - 1]! }];
+        const ballotValue = values[ballot - 1]!;
+        switch (kind) {
+          case 'promise':
+            return { at, kind, ballot, votes };
+          case 'accept':
+            return {
+              at: `p${ballot}`,
+              kind,
+              ballot,
+              value: ballotValue,
+              ...(quorum && { quorum }),
+            };
+          case 'accepted':
+            return { at, kind, ballot, value: ballotValue };
+          case 'decided':
+            return {
+              at: 'l1',
+              kind,
+              value: named ? ballotValue : value,
+              ...(named && { ballot }),
+              ...(quorum && { quorum }),
+            };
+          case 'crash':
+            return { at, kind };
+          default:
+            return { at, kind: 'restart', ...(named && { votes, promised: ballot }) };
+        }
+      });
+    return toTrace(
+      { ...header, order, complete: [...complete, 'crash', 'prepare', 'decided'] },
+      events,
+    );
+  });
+
+describe('traces with hidden event kinds, compared with brute force (up to 12 events, A=3 B=3 V=2)', () => {
+  it('finds an explanation and no violation for correct clusters (40 traces; 400 or 1,000 when slow)', () => {
+    let decidedCount = 0;
+    const property = fc.property(hiddenRunsOf(CORRECT_PROTOCOLS), (hiddenRun) => {
+      const trace = buildTrace(hiddenRun);
+      const explained = hasExplanation(trace);
+      if (explained !== undefined) decidedCount++;
+      expect({ wrong: findViolations(trace), explained }, formatTrace(trace)).toEqual({
+        wrong: [],
+        explained: explained && true,
+      });
+    });
+    const numRuns = traceCount(40, 400, 1000);
+    fc.assert(property, { numRuns });
+    expect(decidedCount).toBeGreaterThan(numRuns * 0.9);
+  });
+
+  it('reports a violation exactly if no run explains a trace with votes lost in crashes (15, 250 or 1,000 traces)', () => {
+    const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
+    const voteLostInCrash = fc.record({
+      mutationKind: fc.constant('swallow'),
+      at: fc.nat(MAX_EVENTS - 1),
+      other: fc.constant(0),
+    });
+    const property = fc.property(
+      hiddenRunsOf(CORRECT_PROTOCOLS),
+      fc.array(voteLostInCrash, { minLength: 1, maxLength: 6 }),
+      (hiddenRun, mutations) =>
+        compareWithBruteForce(
+          buildTrace(
+            { ...hiddenRun, hidden: hiddenRun.hidden.filter((kind) => kind !== 'accepted') },
+            mutations,
+          ),
+          counts,
+        ),
+    );
+    const numRuns = traceCount(15, 250, 1000);
+    fc.assert(property, { numRuns });
+    expect(counts.explained).toBeGreaterThan(numRuns / 2);
+    expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 10);
+  }, 600_000);
+
+  it('reports a violation exactly if no run explains a buggy or mutated trace (30, 500 or 2,000 traces)', () => {
+    const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
+    const property = fc.property(
+      hiddenRunsOf(PROTOCOLS),
+      fc.array(mutation, { maxLength: 3 }),
+      (hiddenRun, mutations) => {
+        const trace = buildTrace(hiddenRun, mutations);
+        compareWithBruteForce(trace, counts);
+      },
+    );
+    const numRuns = traceCount(30, 500, 2000);
+    fc.assert(property, { numRuns });
+    expect(Math.min(counts.explained, counts.unexplained)).toBeGreaterThan(numRuns / 20);
+    expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 20);
+    expect(counts.exhausted).toBeLessThan(numRuns / 200);
+  }, 600_000);
+
+  it('reports a violation exactly if no run explains 2 to 8 arbitrary events (20, 250 or 1,200 traces)', () => {
+    const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
+    const numRuns = traceCount(20, 250, 1200);
+    fc.assert(
+      fc.property(arbitraryTrace, (trace) => compareWithBruteForce(trace, counts)),
+      { numRuns },
+    );
+    expect(Math.min(counts.explained, counts.unexplained)).toBeGreaterThan(numRuns / 50);
+    expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 10);
+    expect(counts.exhausted).toBeLessThan(numRuns / 200);
+  }, 600_000);
+});
+
+describe('the brute-force reference', () => {
+  const header: TraceHeader = { ...traceFromChoices(CORRECT_PROTOCOLS.A3B3!, [])[0], order: 'total' };
+  const traceFromTexts = (complete: readonly string[], ...texts: readonly string[]): Trace =>
+    toTrace({ ...header, complete: [...complete] }, texts.map(eventFrom));
+  /** Parses an event, also accepting a restart without recovered state. */
+  const eventFrom = (line: string): TraceEvent =>
+    line.endsWith(' restart') ? { at: line.split(' ')[0]!, kind: 'restart' } : eventOf(line);
+
+  it.each([
+    ['a vote below a promise that does not report it', [], ['a1 promise 2', 'a1 accepted 1 x']],
+    ['a report of a vote that was not cast', ['accepted'], ['a1 promise 2 1:x']],
+    ['a vote without a proposal', ['accept'], ['a1 accepted 1 x']],
+    ['two values in one ballot', [], ['a1 accepted 1 x', 'a2 promise 2 1:y']],
+    [
+      'a proposal without a quorum of promises',
+      ['promise'],
+      ['a1 promise 1', 'a1 promise 2', 'p2 accept 2 x'],
+    ],
+    [
+      'a proposal for another value than the one chosen',
+      [],
+      ['a1 accepted 1 x', 'a2 accepted 1 x', 'p2 accept 2 y'],
+    ],
+    ['a decision without votes', ['accepted'], ['a1 accepted 1 x', 'l1 decided x']],
+    ['a restart without the promise', ['accept'], ['a1 promise 2', 'a1 crash', 'a1 restart 1']],
+  ])('finds no run for %s', (_, complete, texts) => {
+    expect(hasExplanation(traceFromTexts(complete, ...texts))).toBe(false);
+  });
+
+  it.each([
+    [
+      'an old vote that is first logged after a later promise',
+      [],
+      ['a1 promise 3 2:y', 'a1 accepted 1 x'],
+      [],
+    ],
+    [
+      'an old vote whose proposal follows the promise that rules it out',
+      ['accept'],
+      ['p2 accept 2 y', 'a1 promise 3 2:y', 'p1 accept 1 x', 'a1 accepted 1 x'],
+      ['promise-kept 5'],
+    ],
+    [
+      'a vote unlogged in a crash and reported later',
+      ['accept', 'accepted'],
+      ['p1 accept 1 x', 'a1 crash', 'a1 restart', 'a1 promise 2 1:x'],
+      [],
+    ],
+    [
+      'a vote unlogged in a crash and logged later',
+      ['accept', 'accepted'],
+      [
+        'p1 accept 1 x',
+        'p2 accept 2 y',
+        'a1 crash',
+        'a1 restart',
+        'a1 accepted 2 y',
+        'a1 promise 3 2:y',
+        'a1 accepted 1 x',
+      ],
+      [],
+    ],
+    [
+      'a vote unlogged in a crash that is itself not logged',
+      ['accept', 'accepted'],
+      ['p1 accept 1 x', 'a1 restart', 'a1 promise 2 1:x'],
+      [],
+    ],
+    [
+      'a vote unlogged in a crash and reported earlier in an unlogged promise',
+      ['accepted', 'crash'],
+      ['a1 accepted 2 x', 'a2 accepted 1 x', 'a3 restart', 'a3 promise 1 1:x'],
+      [],
+    ],
+    [
+      'a reported vote that is not logged, without any crash',
+      ['accepted', 'crash', 'restart'],
+      ['a1 accepted 2 x', 'a2 accepted 1 x', 'a3 promise 1 1:x'],
+      ['promise-reports-highest-vote 4'],
+    ],
+    [
+      'a reported vote that was proposed only after the crash',
+      ['accept', 'accepted', 'restart'],
+      ['a1 crash', 'p1 accept 1 x', 'a1 restart', 'a1 promise 2 1:x'],
+      ['promise-reports-highest-vote 5'],
+    ],
+    [
+      'a reported vote that a promise after the crash rules out',
+      ['accept', 'accepted'],
+      ['p1 accept 1 x', 'a1 crash', 'a1 restart', 'a1 promise 2', 'a1 promise 3 1:x'],
+      ['promise-kept 6'],
+    ],
+    [
+      'a reported vote that the restart did not recover',
+      ['accept', 'accepted'],
+      ['p1 accept 1 x', 'a1 crash', 'a1 restart none', 'a1 promise 2 1:x'],
+      ['promise-reports-highest-vote 5'],
+    ],
+    [
+      'a recovered vote that was proposed only after the crash',
+      ['accept', 'accepted', 'restart'],
+      ['a1 crash', 'p1 accept 1 x', 'a1 restart 1 1:x'],
+      ['restart-remembers 4'],
+    ],
+    ['a report above the ballot promised', [], ['a1 promise 3', 'a1 promise 2 3:x'], []],
+    [
+      'votes that a hidden quorum of promises rules out',
+      ['accepted'],
+      ['a2 accepted 3 y', 'a3 accepted 2 y', 'a1 accepted 2 y'],
+      ['accept-has-quorum 4'],
+    ],
+    [
+      'one vote that a hidden quorum of promises still allows',
+      ['accepted'],
+      ['a2 accepted 3 y', 'a3 accepted 2 y'],
+      [],
+    ],
+    [
+      'votes that may have been cast before the hidden promises',
+      [],
+      ['a2 accepted 3 y', 'a3 accepted 2 y', 'a1 accepted 2 y'],
+      [],
+    ],
+    [
+      'votes for a proposal made after a higher ballot had a quorum',
+      ['accept'],
+      ['p1 accept 3 y', 'p2 accept 2 y', 'a3 accepted 2 y', 'a1 accepted 2 y'],
+      ['accept-has-quorum 5'],
+    ],
+    [
+      'votes for a proposal made before a higher ballot had a quorum',
+      ['accept'],
+      ['p2 accept 2 y', 'p1 accept 3 y', 'a3 accepted 2 y', 'a1 accepted 2 y'],
+      [],
+    ],
+    [
+      'a proposal that needs reports omitting votes which are revealed later',
+      ['accept'],
+      ['p1 accept 1 x', 'p2 accept 2 y', 'a1 promise 3 1:x', 'a2 promise 3 1:x'],
+      ['accept-takes-highest-vote 5'],
+    ],
+    [
+      'restarts without the promises that were hidden',
+      ['accept'],
+      ['p1 accept 1 x', 'p2 accept 3 x', 'a1 restart 2', 'a2 restart 2'],
+      ['accept-has-quorum 5'],
+    ],
+    [
+      'a decision that promises leave no quorum for',
+      ['promise', 'accept'],
+      ['a1 promise 3', 'p2 accept 2 y', 'a3 promise 3', 'l1 decided y'],
+      ['decision-has-quorum 5'],
+    ],
+    [
+      'a decision for which the promises leave a quorum',
+      ['promise', 'accept'],
+      ['p2 accept 2 y', 'a1 promise 3 2:y', 'a3 promise 3', 'l1 decided y'],
+      [],
+    ],
+    [
+      'a decision that hidden promises leave no quorum for',
+      ['accept'],
+      ['p2 accept 2 x', 'p1 accept 3 y', 'l1 decided x'],
+      ['decision-has-quorum 4'],
+    ],
+    [
+      'a vote below the recovered one',
+      ['accept', 'accepted'],
+      [
+        'p1 accept 1 x',
+        'p2 accept 2 y',
+        'a1 accepted 2 y',
+        'a1 crash',
+        'a1 restart 2 2:y',
+        'a1 promise 3 2:y',
+        'a1 accepted 1 x',
+      ],
+      [],
+    ],
+    // The leader of ballot 2 needs a promise from a2 or a3, and both report a vote for y, so it
+    // cannot have proposed x.
+    [
+      'promises that a proposal needs, and that report another value',
+      [],
+      ['a2 promise 2 1:y', 'a3 promise 2 1:y', 'a1 promise 2 2:x'],
+      ['accept-takes-highest-vote 4'],
+    ],
+    [
+      'votes that a decision needs, and that a proposal left out',
+      ['accept'],
+      ['p1 accept 1 x', 'l1 decided x', 'p2 accept 3 y'],
+      ['accept-takes-highest-vote 4'],
+    ],
+    [
+      'a decision for the higher ballot, which proposed first',
+      ['accept'],
+      ['p2 accept 3 y', 'p1 accept 1 x', 'l1 decided y'],
+      [],
+    ],
+    [
+      'a decision that promises leave no ballot for',
+      [],
+      ['a1 promise 3', 'a2 promise 3', 'a1 accepted 3 y', 'a2 accepted 3 y', 'l1 decided x'],
+      ['agreement 6'],
+    ],
+  ])(
+    'finds a run exactly if the checker finds no violation: %s',
+    (_, complete, texts, violations) => {
+      const trace = traceFromTexts(complete, ...texts);
+      expect([hasExplanation(trace), findViolations(trace)]).toEqual([
+        violations.length === 0,
+        violations,
+      ]);
+    },
+  );
+
+  it.runIf(process.env.PAXCHECK_SLOW)(
+    'finds a run that needs two unmentioned ballots only when allowed to use all of them',
+    () => {
+      const trace = traceFromTexts([], 'a3 restart 3 3:x', 'a2 promise 3 1:x', 'l1 decided y');
+      expect([findViolations(trace), hasExplanation(trace), hasExplanation(trace, 'all')]).toEqual([
+        [],
+        false,
+        true,
+      ]);
+    },
+  );
+
+  it.each([
+    [
+      'a vote unlogged in a restart, whose proposal is in another file',
+      ['accept', 'accepted'],
+      ['a2 restart', 'p2 accept 2 x', 'a2 promise 3 2:x'],
+      [],
+    ],
+    [
+      'a vote that a promise between two restarts rules out',
+      ['accept', 'accepted'],
+      ['a2 restart', 'a2 promise 3', 'a2 restart', 'p2 accept 2 x', 'a2 promise 4 2:x'],
+      ['promise-kept 5'],
+    ],
+    [
+      'a reported vote that is logged only after the promise',
+      ['accept', 'accepted'],
+      ['a2 restart', 'a2 promise 3 1:x', 'p1 accept 1 x', 'p2 accept 2 x', 'a2 accepted 1 x'],
+      [],
+    ],
+  ])('agrees with the checker on per-node traces: %s', (_, complete, texts, violations) => {
+    const { header: total, events } = traceFromTexts(complete, ...texts);
+    const trace = toTrace(
+      { ...total, order: 'per-node' },
+      events.map(({ event }) => event),
+    );
+    expect([hasExplanation(trace), findViolations(trace)]).toEqual([
+      violations.length === 0,
+      violations,
+    ]);
+  });
+});

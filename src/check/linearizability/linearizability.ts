@@ -1,0 +1,52 @@
+/**
+ * Checks that the client history of a register is linearizable (Herlihy and Wing 1990): each
+ * operation appears to take effect atomically between its invocation and its response.
+ *
+ * operations.ts parses the history, effect.ts models each operation's effect on the value, and
+ * search.ts looks for a linearization. If there is none, minimal-violation.ts finds a few responses
+ * that already contradict each other.
+ */
+import type { TracedEvent } from '../../trace/trace.js';
+import { ClientHistory } from './history.js';
+import { ValueIds, parseOperations } from './operations.js';
+import { findMinimalViolation } from './minimal-violation.js';
+
+export interface ClientsSaw {
+  /** The number of operations that received a response. */
+  readonly operations: number;
+  /** Null if the search ran out of budget. */
+  readonly isLinearizable: boolean | null;
+  /**
+   * The line of the first response that no linearization explains. `because` holds the lines that
+   * it contradicts.
+   */
+  readonly line?: number;
+  readonly because?: readonly number[];
+}
+
+/**
+ * Checks the client events, which must be in real-time order. `initial` is the register's initial
+ * value, or undefined if it is unknown.
+ */
+export function checkLinearizability(events: readonly TracedEvent[], initial?: unknown): ClientsSaw {
+  const valueIds = new ValueIds();
+  const history = new ClientHistory(
+    parseOperations(events, valueIds),
+    initial === undefined ? undefined : valueIds.idOf(initial),
+  );
+  const operations = history.completedOperations.length;
+  const failureLine = history.findFailureLine(history.newBudget());
+  if (failureLine === null || failureLine === Infinity)
+    return { operations, isLinearizable: failureLine === null ? null : true };
+  const violation = findMinimalViolation(history, failureLine);
+  const line = violation.at(-1)!.endLine;
+  return {
+    operations,
+    isLinearizable: false,
+    line,
+    because: violation
+      .flatMap(({ startLine, endLine }) => [startLine, endLine])
+      .filter((otherLine) => otherLine !== line)
+      .sort((a, b) => a - b),
+  };
+}

@@ -1,0 +1,101 @@
+/** Reduces a non-linearizable history to a few responses that already contradict each other. */
+import { minimizeList } from '../../base/minimize.js';
+import type { ClientHistory } from './history.js';
+import type { RegisterOperation } from './operations.js';
+import type { LinearizationBudget } from './search.js';
+
+/** The total number of operations that minimization may examine. */
+const MAX_EXAMINED_OPERATIONS = 20_000;
+/**
+ * Longer histories skip the second minimization pass, which rechecks the whole history for each
+ * candidate.
+ */
+const MAX_OPERATIONS_FOR_FULL_PASS = 20_000;
+/** The number of failed operations that are tested for having taken effect after all. */
+const MAX_SUSPECTS = 200;
+
+/**
+ * Returns a small set of contradicting operations that ends with the first unexplainable response.
+ * It includes a failed operation if that one appears to have taken effect. Responses before
+ * `fromLine` must be explainable. If the budget runs out, the last response is still wrong, but may
+ * not be the first, and the set may be incomplete.
+ */
+export function findMinimalViolation(history: ClientHistory, fromLine: number): readonly RegisterOperation[] {
+  const { completedOperations } = history;
+  const budget = history.newBudget();
+  const violatingIndex = findFirstViolation(
+    history,
+    completedOperations.findIndex(({ endLine }) => endLine === fromLine),
+    budget,
+  );
+  const violatingOperation = completedOperations[violatingIndex]!;
+  const earlierOperations = completedOperations.slice(0, violatingIndex);
+  const candidates = earlierOperations.filter(({ outcome }) => outcome !== 'failed');
+  const isViolation = (subset: readonly RegisterOperation[], skipsPrefix = true): boolean =>
+    isDefiniteFailure(
+      history.findFailureLine(
+        budget,
+        violatingOperation.endLine,
+        new Set([...subset, violatingOperation]),
+        skipsPrefix,
+      ),
+    );
+  // The cause is usually recent, so try suffixes of doubling length.
+  let size = 1;
+  while (size < candidates.length && budget.remaining > 0 && !isViolation(candidates.slice(-size)))
+    size *= 2;
+  if (!isViolation(candidates.slice(-size))) return [violatingOperation];
+  const reduced = minimizeList(
+    candidates.slice(-size),
+    (subset) => (isViolation(subset) ? subset : null),
+    MAX_EXAMINED_OPERATIONS,
+  );
+  const core =
+    completedOperations.length > MAX_OPERATIONS_FOR_FULL_PASS
+      ? reduced
+      : minimizeList(reduced, (subset) => (isViolation(subset, false) ? subset : null));
+  const suspects =
+    violatingOperation.outcome === 'failed'
+      ? []
+      : earlierOperations
+          .filter(({ outcome }) => outcome === 'failed')
+          .slice(-MAX_SUSPECTS)
+          .reverse();
+  const suspect = suspects.find(
+    (failedOperation) =>
+      history.findFailureLine(
+        budget,
+        violatingOperation.endLine,
+        new Set([...core, violatingOperation]),
+        true,
+        failedOperation,
+      ) === Infinity,
+  );
+  return [...core, ...(suspect === undefined ? [] : [suspect]), violatingOperation];
+}
+
+const isDefiniteFailure = (failureLine: number | null): boolean =>
+  failureLine !== null && failureLine !== Infinity;
+
+/**
+ * Returns the index of the first response that makes the history non-linearizable, by exponential
+ * and then binary search. The linearization search prunes ahead, so it may have stopped at an
+ * earlier response.
+ */
+function findFirstViolation(history: ClientHistory, startIndex: number, budget: LinearizationBudget): number {
+  const { completedOperations } = history;
+  const isViolation = (index: number): boolean =>
+    isDefiniteFailure(history.findFailureLine(budget, completedOperations[index]!.endLine));
+  let [validIndex, violatingIndex] = [startIndex - 1, startIndex];
+  for (let step = 1; violatingIndex < completedOperations.length - 1 && !isViolation(violatingIndex); step *= 2)
+    [validIndex, violatingIndex] = [
+      violatingIndex,
+      Math.min(violatingIndex + step, completedOperations.length - 1),
+    ];
+  while (violatingIndex - validIndex > 1) {
+    const middle = (validIndex + violatingIndex) >> 1;
+    if (isViolation(middle)) violatingIndex = middle;
+    else validIndex = middle;
+  }
+  return violatingIndex;
+}

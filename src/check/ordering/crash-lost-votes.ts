@@ -1,0 +1,55 @@
+/**
+ * Finds the votes in one node's log that a crash must have left unlogged, because they are revealed
+ * only afterwards.
+ */
+import type { Vote } from '../../../model/types.js';
+import { sameVote } from '../../../model/types.js';
+import type { TraceEvent } from '../../trace/wire/wire.js';
+import type { SymbolTable } from '../rules/symbol-table.js';
+import { translateVotes } from '../rules/symbol-table.js';
+
+/**
+ * Returns the unlogged votes, keyed by the last crash or restart before each is revealed. Their
+ * proposals must precede that event. `events` must be in the node's order.
+ */
+export function findCrashLostVotes(
+  symbols: SymbolTable,
+  events: readonly TraceEvent[],
+): Map<TraceEvent, Vote[]> {
+  const votesByCrash = new Map<TraceEvent, Vote[]>();
+  const seenVotes: Vote[] = [];
+  let lastCrash: TraceEvent | undefined;
+  /** The highest ballot promised since the last crash or restart. */
+  let promised = 0;
+  for (const event of events) {
+    const wasCastBeforeCrash = (vote: Vote): boolean =>
+      !seenVotes.some((seenVote) => sameVote(seenVote, vote)) &&
+      (event.kind !== 'accepted' || vote.ballot < promised);
+    // A restart after another restart implies an unlogged crash between them, which may itself have
+    // hidden the vote.
+    const revealedVotes =
+      lastCrash === undefined || (event.kind === 'restart' && lastCrash.kind === 'restart')
+        ? []
+        : votesShownBy(symbols, event).filter(wasCastBeforeCrash);
+    if (lastCrash !== undefined && revealedVotes.length > 0)
+      votesByCrash.set(lastCrash, [...(votesByCrash.get(lastCrash) ?? []), ...revealedVotes]);
+    seenVotes.push(...votesShownBy(symbols, event));
+    if (event.kind === 'crash' || event.kind === 'restart') [lastCrash, promised] = [event, 0];
+    if (event.kind === 'promise') promised = Math.max(promised, symbols.rankOf(event.ballot));
+  }
+  return votesByCrash;
+}
+
+/** Returns the votes that the event casts or reports. */
+function votesShownBy(symbols: SymbolTable, event: TraceEvent): Vote[] {
+  switch (event.kind) {
+    case 'accepted':
+      return [{ ballot: symbols.rankOf(event.ballot), value: symbols.valueOf(event.value) }];
+    case 'promise':
+    case 'restart':
+    case 'state':
+      return translateVotes(symbols, event.votes ?? []);
+    default:
+      return [];
+  }
+}

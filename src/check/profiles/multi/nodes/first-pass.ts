@@ -1,0 +1,168 @@
+/**
+ * The first pass over per-node Multi-Paxos logs: merges them and feeds the events to the streaming
+ * checker.
+ */
+import { LimitError } from '../../../../base/base.js';
+import type { SourcePosition } from '../../../../trace/parse/errors.js';
+import { traceError } from '../../../../trace/parse/errors.js';
+import type { LineSkipper } from '../../../../trace/parse/lines.js';
+import { BufferedPart, PartReader } from '../../../../trace/part-reader.js';
+
+import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import type { OrderConstraints } from './slot-orders.js';
+import type { NodeLog, OrderedEventConsumer } from '../../../types/profile.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import type { WaitChain } from '../../../ordering/linearize.js';
+import { RepeatedLineFastPath } from '../stream/fast-path.js';
+import { StreamingChecker } from '../stream/streaming-checker.js';
+import type { AwaitedCause } from './merge.js';
+import { NodeLogMerger } from './merge.js';
+import { BallotRanks } from '../slots/ranks.js';
+
+/** The multiplier that packs a file index and a line number into one number. */
+const LINES_PER_FILE = 2 ** 40;
+
+/** Numbers lines across files. Traces that share a file share its numbering. */
+export class LineNumbers {
+  private readonly fileOf: readonly number[];
+
+  constructor(private readonly files: readonly string[]) {
+    this.fileOf = files.map((file) => files.indexOf(file));
+  }
+
+  readonly of = (part: number, line: number): number => this.fileOf[part]! * LINES_PER_FILE + line;
+
+  readonly ofPlace = ({ file, line }: Required<SourcePosition>): number =>
+    this.files.indexOf(file) * LINES_PER_FILE + line;
+
+  readonly placeOf = (number: number): Required<SourcePosition> => ({
+    file: this.files[Math.floor(number / LINES_PER_FILE)]!,
+    line: number % LINES_PER_FILE,
+  });
+}
+
+/**
+ * Returns true for a cumulative vote (`upto`) in a trace without complete proposals, where its
+ * values are unknown.
+ */
+export const isUnknownVote = (event: TraceEvent, { complete }: TraceHeader): boolean =>
+  event.kind === 'accepted' && event.upto !== undefined && !complete.includes('accept');
+
+/** Returns the header of the merged logs. Votes for unknown values may have been cast at any time. */
+export function mergedHeaderOf(parts: readonly NodeLog[]): TraceHeader {
+  const { header } = parts[0]!.trace;
+  const hasUnknownVotes = parts.some(
+    (part) =>
+      part.hasUnknownVotes ?? part.trace.events.some(({ event }) => isUnknownVote(event, header)),
+  );
+  const complete = header.complete.filter((kind) => kind !== 'accepted' || !hasUnknownVotes);
+  return { ...header, order: 'total', linearized: true, complete };
+}
+
+export interface MergeResult {
+  readonly checker: StreamingChecker;
+  /** The index of each node's last event. */
+  readonly lastIndices: ReadonlyMap<string, string>;
+  /** The first events that were taken before their `cause`, by line number. */
+  readonly tooEarly: ReadonlyMap<number, WaitChain>;
+}
+
+/** The fast path for repetitive lines does not pay off in shorter traces. */
+const MIN_FAST_PATH_EVENTS = 500;
+/** The maximum number of events that are reported as preceding their cause. */
+const MAX_REPORTED_EARLY_EVENTS = 50;
+
+/** Reads, merges and checks all logs in one pass. Throws TraceError. */
+export async function mergeNodeLogs(
+  parts: readonly NodeLog[],
+  header: TraceHeader,
+  lineNumbers: LineNumbers,
+  blindSpots: BlindSpots,
+  orderConsumer?: OrderedEventConsumer,
+  constraints?: OrderConstraints,
+): Promise<MergeResult> {
+  const checker = new StreamingChecker(header, { blindSpots });
+  const ranks = new BallotRanks(header);
+  const tooEarly = new Map<number, WaitChain>();
+
+  orderConsumer?.begin(header);
+  const files = parts.map(({ trace }) => trace.file);
+  const rankOf = header.complete.includes('promise')
+    ? null
+    : (event: TraceEvent & { readonly ballot?: BallotToken }) =>
+        event.ballot === undefined ? 0 : ranks.of(event.ballot);
+  // The fast path skips events, so it cannot be used when the caller needs the order.
+  const fastPath =
+    rankOf === null && orderConsumer === undefined && constraints === undefined
+      ? new RepeatedLineFastPath(checker, null, {
+          isNext: (at, index) => merger.isNext(at, index),
+          skipNext: (at) => merger.skipNext(at),
+        })
+      : null;
+  const readers = parts.map(({ trace, open }, part) => {
+    if (open === null) return new BufferedPart(trace.file, trace);
+    // The reader must see every event if the header declares an event count.
+    const skip: LineSkipper | undefined =
+      trace.header.events === undefined && fastPath !== null
+        ? (bytes, start, line) =>
+            checker.eventCount < MIN_FAST_PATH_EVENTS
+              ? null
+              : fastPath.skip(bytes, start, lineNumbers.of(part, line))
+        : undefined;
+    return new PartReader(trace.file, trace.headerLine, open(), skip);
+  });
+  const merger: NodeLogMerger = new NodeLogMerger(readers, header.nodes, {
+    isReady: (event, level) => checker.isReady(event, level),
+    feed: ({ event, line, isIgnored }, part) => {
+      if (isIgnored) return;
+      orderConsumer?.event(event, { file: files[part]!, line });
+      blindSpots.survey.see(event, lineNumbers.of(part, line));
+      checker.feed(event, lineNumbers.of(part, line));
+      fastPath?.learn(event, lineNumbers.of(part, line));
+    },
+    force: ({ line }, part, cause) => {
+      if (cause !== null && tooEarly.size < MAX_REPORTED_EARLY_EVENTS)
+        tooEarly.set(lineNumbers.of(part, line), describeWait(cause, files));
+    },
+    rankOf,
+    compare: (a, b) => compareByBallotAndSlot(ranks, a, b),
+    lineOf: lineNumbers.of,
+    ...(constraints !== undefined && { constraints }),
+  });
+  try {
+    await merger.run();
+  } catch (error) {
+    if (!(error instanceof LimitError)) throw error;
+    throw traceError(
+      'LIMIT',
+      { file: files[0]! },
+      { expected: 'logs that can be checked in memory', got: error.message, hint: error.hint },
+    );
+  }
+  for (const [part, { trace }] of parts.entries())
+    blindSpots.addPart(trace, [...readers[part]!.queues.keys()]);
+  return { checker, lastIndices: merger.lastIndices(), tooEarly };
+}
+
+type SortableEvent = TraceEvent & {
+  readonly ballot?: BallotToken;
+  readonly slot?: number | string;
+};
+
+/** Compares two events by ballot, then by slot, where both have these fields. */
+function compareByBallotAndSlot(ranks: BallotRanks, a: SortableEvent, b: SortableEvent): number {
+  const byBallot =
+    a.ballot === undefined || b.ballot === undefined ? 0 : ranks.of(a.ballot) - ranks.of(b.ballot);
+  return (
+    byBallot || (a.slot === undefined || b.slot === undefined ? 0 : Number(a.slot) - Number(b.slot))
+  );
+}
+
+function describeWait(cause: Exclude<AwaitedCause, null>, files: readonly string[]): WaitChain {
+  if (cause.next === undefined) return [];
+  const {
+    line: { event, line },
+    part,
+  } = cause.next;
+  return [{ how: cause.isNext ? 'needed' : 'earlier', file: files[part]!, line, kind: event.kind }];
+}

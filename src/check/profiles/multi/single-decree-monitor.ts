@@ -1,0 +1,58 @@
+/** The monitor for single-decree traces. It keeps all events and analyses them on request. */
+import type { Trace, TracedEvent } from '../../../trace/trace.js';
+import type { TraceEvent } from '../../../trace/wire/wire.js';
+import type { Analysis } from '../../types/analysis.js';
+import type { CheckContext, Monitor, MonitorOptions } from '../../types/profile.js';
+import { SlotStateStore } from './slots/state-store.js';
+import type { CanonicalState } from './slots/state-cache.js';
+import { StreamingChecker } from './stream/streaming-checker.js';
+
+/** Returns true if an event may have introduced a violation, without analysing the full trace. */
+export type Detector = (event: TraceEvent, line: number) => boolean;
+
+/**
+ * Creates a monitor that runs `analyze` on request. Without a detector, `push` always returns
+ * false.
+ */
+export function createSingleDecreeMonitor(
+  analyze: (trace: Trace) => Analysis,
+  detect: Detector | undefined,
+): Monitor {
+  const events: TracedEvent[] = [];
+  return {
+    push(event, line) {
+      events.push({ event, line });
+      return detect?.(event, line) ?? false;
+    },
+    diagnose: (traceInfo) => ({ finish: () => analyze({ events, ...traceInfo }) }),
+  };
+}
+
+/** Caches the states and transitions that earlier runs of a series have reached. */
+const cacheBySeries = new WeakMap<object, SlotStateStore<CanonicalState>>();
+
+function stateCacheFor(series: object): SlotStateStore<CanonicalState> {
+  const existingCache = cacheBySeries.get(series);
+  const cache =
+    existingCache === undefined || existingCache.isFull || existingCache.isRunSpecific
+      ? new SlotStateStore<CanonicalState>()
+      : existingCache;
+  cacheBySeries.set(series, cache);
+  return cache;
+}
+
+/**
+ * Creates a detector that treats the decision as a one-slot replicated log, whose checker caches
+ * state transitions.
+ */
+export function createClassicDetector(
+  { header, blindSpots }: CheckContext,
+  { series }: MonitorOptions,
+): Detector {
+  const checker = new StreamingChecker(header, {
+    isEager: true,
+    blindSpots,
+    ...(series && { sharedStore: stateCacheFor(series) }),
+  });
+  return (event, line) => checker.feed(event, line);
+}

@@ -1,0 +1,103 @@
+/** Resolves cumulative votes (`accepted` with `upto`) into the slots that each one newly covers. */
+import type { Ballot } from '../../../../../model/types.js';
+
+/** Consecutive slots, with both ends included. */
+interface ProposedRange {
+  first: number;
+  last: number;
+}
+
+interface BallotProposals {
+  /** The proposed slots in proposal order. Adjacent slots are merged into ranges. */
+  readonly ranges: ProposedRange[];
+  /** True while the ballot has proposed in slot order, so that the ranges ascend. */
+  isAscending: boolean;
+  /** The highest `upto` of each acceptor. */
+  readonly votedUpTo: Map<string, number>;
+  /**
+   * For each acceptor, the slots at or below its highest `upto` that were proposed after that vote.
+   */
+  readonly lateSlots: Map<string, number[]>;
+}
+
+export class CumulativeVotes {
+  private readonly byBallot = new Map<Ballot, BallotProposals>();
+
+  /** Records that the ballot proposed a value in this slot. */
+  propose(ballot: Ballot, slot: number): void {
+    let proposals = this.byBallot.get(ballot);
+    if (proposals === undefined)
+      this.byBallot.set(
+        ballot,
+        (proposals = { ranges: [], isAscending: true, votedUpTo: new Map(), lateSlots: new Map() }),
+      );
+    const last = proposals.ranges.at(-1);
+    if (last !== undefined && slot >= last.first && slot <= last.last + 1)
+      last.last = Math.max(last.last, slot);
+    else {
+      if (last !== undefined && slot < last.first) proposals.isAscending = false;
+      proposals.ranges.push({ first: slot, last: slot });
+    }
+    for (const [acceptor, votedUpTo] of proposals.votedUpTo)
+      if (slot <= votedUpTo)
+        proposals.lateSlots.set(acceptor, [...(proposals.lateSlots.get(acceptor) ?? []), slot]);
+  }
+
+  /** Returns true if the ballot has proposed in this slot or a later one. */
+  reaches(ballot: Ballot, slot: number): boolean {
+    return this.byBallot.get(ballot)?.ranges.some(({ last }) => last >= slot) ?? false;
+  }
+
+  /**
+   * Returns true if the ballot has proposed in slot order so far. The slots that a cumulative vote
+   * covers then do not depend on its timing.
+   */
+  isAscending(ballot: Ballot): boolean {
+    return this.byBallot.get(ballot)?.isAscending ?? true;
+  }
+
+  /** Yields the slots that an acceptor's cumulative vote newly covers. */
+  *vote(acceptor: string, ballot: Ballot, upto: number): Generator<number> {
+    const proposals = this.byBallot.get(ballot);
+    if (proposals === undefined) return;
+    const previousUpto = proposals.votedUpTo.get(acceptor) ?? -1;
+    const lateSlots = proposals.lateSlots.get(acceptor) ?? [];
+    proposals.votedUpTo.set(acceptor, Math.max(previousUpto, upto));
+    proposals.lateSlots.set(
+      acceptor,
+      lateSlots.filter((slot) => slot > upto),
+    );
+    yield* lateSlots.filter((slot) => slot <= upto);
+    for (
+      let index = proposals.isAscending
+        ? firstRangeEndingAfter(proposals.ranges, previousUpto)
+        : 0;
+      index < proposals.ranges.length;
+      index++
+    ) {
+      const { first, last } = proposals.ranges[index]!;
+      if (proposals.isAscending && first > upto) return;
+      for (let slot = Math.max(first, previousUpto + 1); slot <= Math.min(last, upto); slot++)
+        yield slot;
+    }
+  }
+
+  /** Drops the ranges that end at or below `upto`, in which no further votes are checked. */
+  forget(upto: number): void {
+    for (const proposals of this.byBallot.values()) {
+      const remainingRanges = proposals.ranges.filter(({ last }) => last > upto);
+      proposals.ranges.splice(0, proposals.ranges.length, ...remainingRanges);
+    }
+  }
+}
+
+/** Returns the index of the first sorted range ending after `slot`, or `ranges.length`. */
+function firstRangeEndingAfter(ranges: readonly ProposedRange[], slot: number): number {
+  let [low, high] = [0, ranges.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (ranges[middle]!.last <= slot) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

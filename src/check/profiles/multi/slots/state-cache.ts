@@ -1,0 +1,470 @@
+/**
+ * Caches the states of slots and the transitions between them.
+ *
+ * Most slots have the same history apart from their values and ballots. A slot's values are
+ * therefore numbered by first use and its ballots by order, and the resulting canonical state is
+ * interned (hash consing). Events are reduced to keys in the same way (transition-keys.ts). The
+ * rules run once per pair of state and key, and the result is memoized, so the cache is a lazily
+ * built automaton and a typical event costs one map lookup.
+ *
+ * The invariant is that a state and a key determine everything the rules read; the transitions are
+ * cleared when a trace-wide fact changes. streaming-checker.test.ts compares the results with and
+ * without the cache.
+ */
+import { isSafetySeverity, ruleNamed } from '../../../../../model/rules/rules.js';
+import type { Quorums } from '../../../../../model/quorum.js';
+import type { Ballot } from '../../../../../model/types.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import type { ExerciseCounts } from '../../../rules/context.js';
+import { createExerciseCounts } from '../../../rules/context.js';
+import { checkDecreeEvent } from '../../../rules/check-event.js';
+import { ballotsInState } from '../../../rules/mentioned-ballots.js';
+import type { BallotRecord } from './idle-ballots.js';
+import {
+  activeBallotsOf,
+  ballotsInRecord,
+  findArchivedRecord,
+  renumberRecord,
+  restoreBallot,
+  removeIdleBallots,
+  archiveRecord,
+} from './idle-ballots.js';
+import { SlotStateStore, MAX_STORED_ITEMS } from './state-store.js';
+import type { StreamingSymbols } from './streaming-symbols.js';
+import type { SlotBallots } from './slot-ballots.js';
+import { ballotOfLocalNumber, withBallots, localNumberOf } from './slot-ballots.js';
+import type { TransitionKey, TransitionKeys } from './transition-keys.js';
+import { isPartiallyLogged } from '../../../single-decree/partial-events.js';
+import type { CompletedEvent } from './omitted-values.js';
+import { fillOmittedValues } from './omitted-values.js';
+import type { CheckState } from '../../../rules/state.js';
+
+/**
+ * The canonical state of a slot, shared by all slots that differ only in their values and ballots.
+ */
+export interface CanonicalState {
+  readonly id: number;
+  /** The state without its archived ballots. */
+  readonly state: CheckState;
+  /** The ballots for which the state holds a prepare, an owner or a promise. */
+  readonly activeBallots: ReadonlySet<Ballot>;
+  /** The slot's lowest ballot, as in `StreamingSymbols`. */
+  readonly lowestBallot: Ballot;
+  readonly assumedLowest: Ballot;
+  readonly transitions: Map<number, SlotTransition>;
+  readonly rareTransitions: Map<string, SlotTransition>;
+  /** For per-node traces: caches whether an event is ready, by event key and readiness level. */
+  readonly readiness: Map<TransitionKey, boolean>;
+  /** The same state under other quorums. */
+  readonly underQuorums: Map<Quorums, CanonicalState>;
+}
+
+/** The cached effect of an event on a canonical state. */
+export interface SlotTransition {
+  readonly nextState: CanonicalState;
+  readonly exercised: readonly (readonly [rule: string, times: number])[];
+  /** The rules that the event may violate, safety rules first. */
+  readonly suspectedRules: readonly string[];
+  /**
+   * False if the only problem is that a ballot turned out not to be the lowest. Its leader may
+   * still have had a quorum.
+   */
+  readonly isCertain: boolean;
+  /**
+   * The local numbers of the old state's and the event's ballots that the new state keeps. Null if
+   * the ballots are unchanged and none is archived.
+   */
+  readonly keptBallots: readonly Ballot[] | null;
+  readonly archivedRecords: readonly BallotRecord[];
+  /** How often the transition was taken since the coverage was last summed. */
+  useCount: number;
+}
+
+/** The state of one slot: its canonical state and its actual ballots. */
+export interface SlotState {
+  readonly canonical: CanonicalState;
+  readonly slotBallots: SlotBallots;
+}
+
+/** The transition that an event takes in a slot, and the slot's ballots after it. */
+export interface TransitionOutcome {
+  readonly transition: SlotTransition;
+  readonly slotBallots: SlotBallots;
+}
+
+/** Gives access to the values of one slot. */
+export interface SlotValues {
+  /** Returns the index of a value among the slot's values, adding it if it is new. */
+  readonly indexOf: (value: unknown) => number;
+  readonly allKeys: () => string[];
+}
+
+export class SlotStateCache {
+  private readonly store: SlotStateStore<CanonicalState>;
+  private readonly isShared: boolean;
+  /** The number of states and of list items above which unused states are evicted. */
+  private maxStates = MIN_STATES_BEFORE_EVICTION;
+  private maxItems = MAX_STORED_ITEMS;
+  private transitions: SlotTransition[] = [];
+  private readonly exercised = createExerciseCounts();
+
+  /**
+   * `cachesTransitions`: false runs the rules for every event. `maxActiveBallots`: the number of
+   * ballots that a state holds before idle ones are archived. `sharedStore`: the states of earlier
+   * runs; rule coverage is not counted with it.
+   */
+  constructor(
+    private readonly symbols: StreamingSymbols,
+    private readonly keys: TransitionKeys,
+    private readonly initial: CheckState,
+    private readonly cachesTransitions: boolean,
+    private readonly maxActiveBallots = DEFAULT_MAX_ACTIVE_BALLOTS,
+    sharedStore?: SlotStateStore<CanonicalState>,
+  ) {
+    this.store = sharedStore ?? new SlotStateStore();
+    this.isShared = sharedStore !== undefined;
+    this.store.owner = this;
+  }
+
+  byId(id: number): CanonicalState {
+    return this.store.byId[id]!;
+  }
+
+  get size(): number {
+    return this.store.byIdentity.size;
+  }
+
+  /** True if the cache is large enough that unused states should be evicted. */
+  get isFull(): boolean {
+    return !this.isShared && (this.size > this.maxStates || this.store.itemCount > this.maxItems);
+  }
+
+  /** Evicts the states that no slot uses. */
+  evictUnused(isUsed: (id: number) => boolean): void {
+    this.clearTransitions();
+    const { store } = this;
+    for (const [identity, { id, state }] of store.byIdentity) {
+      if (id === 0 || isUsed(id)) continue;
+      store.byIdentity.delete(identity);
+      store.byId[id] = undefined;
+      store.itemCount -= state.weight;
+    }
+    this.maxStates = Math.max(MIN_STATES_BEFORE_EVICTION, 2 * this.size);
+    this.maxItems = Math.max(MAX_STORED_ITEMS, 2 * store.itemCount);
+  }
+
+  /** The state before the first event. Its id is 0. */
+  get initialState(): CanonicalState {
+    return this.store.byId[0] ?? this.intern(this.initial, Infinity, 0);
+  }
+
+  private intern(state: CheckState, lowestBallot: Ballot, assumedLowest: Ballot): CanonicalState {
+    const { store } = this;
+    const identity = `${lowestBallot} ${assumedLowest} ${state.canonicalKey(store.lists.of)}`;
+    const existing = store.byIdentity.get(identity);
+    if (existing !== undefined) return existing;
+    const canonical: CanonicalState = {
+      id: store.byId.length,
+      state,
+      activeBallots: activeBallotsOf(state),
+      lowestBallot,
+      assumedLowest,
+      transitions: new Map(),
+      rareTransitions: new Map(),
+      readiness: new Map(),
+      underQuorums: new Map(),
+    };
+    store.byId.push(canonical);
+    store.itemCount += state.weight;
+    store.byIdentity.set(identity, canonical);
+    return canonical;
+  }
+
+  /** Returns the same state under other quorums. The slot must not have been used yet. */
+  underQuorums(canonical: CanonicalState, quorums: Quorums): CanonicalState {
+    const cached = canonical.underQuorums.get(quorums);
+    if (cached !== undefined) return cached;
+    const variant = this.intern(canonical.state.copy(quorums), canonical.lowestBallot, canonical.assumedLowest);
+    canonical.underQuorums.set(quorums, variant);
+    return variant;
+  }
+
+  /**
+   * Returns an event's transition and the slot's ballots after it. `projectEvent` returns the event
+   * as the slot sees it, and is called only on a cache miss.
+   */
+  applyEvent(
+    slotState: SlotState,
+    event: TraceEvent,
+    values: SlotValues,
+    projectEvent: () => TraceEvent,
+  ): TransitionOutcome {
+    if (this.store.owner !== this) throw new Error('another log has begun');
+    const ballots = this.symbols.ballotsOf(event);
+    const { canonical, slotBallots } = this.restoreArchived(slotState, ballots);
+    const transition = this.lookUpTransition(canonical, this.keys.of(event, slotBallots.active, ballots, values.indexOf), () =>
+      this.computeTransition({ canonical, slotBallots }, projectEvent(), ballots, values.allKeys()),
+    );
+    return { transition, slotBallots: ballotsAfterTransition(transition, slotBallots, ballots) };
+  }
+
+  private lookUpTransition(from: CanonicalState, key: TransitionKey, compute: () => SlotTransition): SlotTransition {
+    const cached = typeof key === 'number' ? from.transitions.get(key) : from.rareTransitions.get(key);
+    if (cached !== undefined) {
+      cached.useCount += 1;
+      return cached;
+    }
+    const transition = compute();
+    if (!this.isShared) this.transitions.push(transition);
+    if (!this.cachesTransitions) {
+      if (this.transitions.length > MAX_UNSUMMED_TRANSITIONS) this.sumCoverage();
+    } else if (typeof key === 'number') from.transitions.set(key, transition);
+    else from.rareTransitions.set(key, transition);
+    return transition;
+  }
+
+  /**
+   * Returns whether an event is ready in this state. `computeReadiness` runs once per state, event
+   * key and level.
+   */
+  isReady(
+    slotState: SlotState,
+    event: TraceEvent,
+    values: SlotValues,
+    level: number,
+    computeReadiness: (state: CheckState) => boolean,
+  ): boolean {
+    const ballots = this.symbols.ballotsOf(event);
+    const restored = this.restoreArchived(slotState, ballots);
+    const eventKey = this.keys.of(event, restored.slotBallots.active, ballots, values.indexOf);
+    const key = typeof eventKey === 'number' ? readinessKey(eventKey, level) : `${level} ${eventKey}`;
+    let isReady = restored.canonical.readiness.get(key);
+    if (isReady === undefined)
+      restored.canonical.readiness.set(
+        key,
+        (isReady = computeReadiness(this.loadState(restored, ballots, values.allKeys()))),
+      );
+    return isReady;
+  }
+
+  /** Fills in the values that an event omits, as far as the slot's state determines them. */
+  inferValues(slotState: SlotState, event: TraceEvent, values: SlotValues): CompletedEvent {
+    if (!isPartiallyLogged(event)) return { event, hasAssumedValue: false };
+    const { symbols } = this;
+    const ballots = symbols.ballotsOf(event);
+    const state = this.loadState(this.restoreArchived(slotState, ballots), ballots, values.allKeys());
+    return fillOmittedValues(
+      {
+        state,
+        values: values.allKeys(),
+        rankOf: (token) => localNumberOf(symbols.ballots, symbols.ranks.of(token)),
+      },
+      event,
+    );
+  }
+
+  /** Returns the slot's state with any archived records of `ballots` restored. */
+  private restoreArchived(slotState: SlotState, ballots: readonly Ballot[]): SlotState {
+    const { canonical, slotBallots } = slotState;
+    if (slotBallots.archive === null) return slotState;
+    const neededRecords = ballots
+      .filter((ballot) => !canonical.activeBallots.has(localNumberOf(slotBallots.active, ballot)))
+      .flatMap((ballot) => findArchivedRecord(slotBallots.archive, ballot) ?? []);
+    if (neededRecords.length === 0) return slotState;
+    const allBallots = withBallots(slotBallots.active, neededRecords.flatMap(ballotsInRecord));
+    const state = this.loadState(slotState, allBallots, []);
+    for (const record of neededRecords)
+      restoreBallot(
+        state,
+        renumberRecord(record, (ballot) => localNumberOf(allBallots, ballot)),
+      );
+    const { nextState, keptBallots } = this.canonicalize(state, true);
+    return {
+      canonical: nextState,
+      slotBallots: { active: keptBallots.map((localNumber) => allBallots[localNumber - 1]!), archive: slotBallots.archive },
+    };
+  }
+
+  /**
+   * Points the symbol table at this slot, and returns a mutable copy of its state that also has
+   * numbers for `ballots`.
+   */
+  private loadState(
+    { canonical, slotBallots: own }: SlotState,
+    ballots: readonly Ballot[],
+    values: string[],
+  ): CheckState {
+    const { symbols } = this;
+    const slotBallots = withBallots(own.active, ballots);
+    const renumber = (localNumber: Ballot): Ballot =>
+      localNumberOf(slotBallots, ballotOfLocalNumber(own.active, localNumber));
+    symbols.valueKeys = [...values];
+    symbols.ballots = slotBallots;
+    symbols.lowestBallot = renumber(canonical.lowestBallot);
+    symbols.assumedLowest = renumber(canonical.assumedLowest);
+    const { state } = canonical;
+    // New ballots are usually the highest, so the existing numbers stay valid.
+    return own.active.every((ballot, index) => slotBallots[index] === ballot)
+      ? state.copy(state.quorums, this.initial.nodes)
+      : state.withRenumberedBallots(renumber, this.initial.nodes);
+  }
+
+  /**
+   * Renumbers and interns a state, which must match the symbol table and must not change
+   * afterwards. Also returns the old numbers of the ballots that it keeps. `hasArchiveChanged` is
+   * true if ballots were archived or restored.
+   */
+  private canonicalize(
+    state: CheckState,
+    hasArchiveChanged: boolean,
+    assumedLowest = this.symbols.assumedLowest,
+  ): { readonly nextState: CanonicalState; readonly keptBallots: readonly Ballot[] } {
+    const { lowestBallot } = this.symbols;
+    const mentioned = new Set([lowestBallot, assumedLowest, ...ballotsInState(state)]);
+    const keptBallots = [...mentioned]
+      .filter((localNumber) => localNumber !== 0 && localNumber !== Infinity)
+      .sort((a, b) => a - b);
+    const renumber = (localNumber: Ballot): Ballot => localNumberOf(keptBallots, localNumber);
+    const isUnchanged =
+      !hasArchiveChanged && keptBallots.every((localNumber, index) => localNumber === index + 1);
+    return {
+      nextState: this.intern(
+        isUnchanged ? state : state.withRenumberedBallots(renumber),
+        renumber(lowestBallot),
+        renumber(assumedLowest),
+      ),
+      keptBallots,
+    };
+  }
+
+  /**
+   * Runs the rules with phase 1 required. Only if that fails is the ballot assumed to be the
+   * lowest, which needs no phase 1.
+   */
+  private computeTransition(
+    from: SlotState,
+    event: TraceEvent,
+    ballots: readonly Ballot[],
+    values: string[],
+  ): SlotTransition {
+    const transition = this.runRules(from, event, ballots, values, true);
+    return transition.suspectedRules.some((rule) => PHASE_1_RULES.has(rule))
+      ? this.runRules(from, event, ballots, values, false)
+      : transition;
+  }
+
+  private runRules(
+    from: SlotState,
+    event: TraceEvent,
+    ballots: readonly Ballot[],
+    values: string[],
+    alwaysNeedsPhase1: boolean,
+  ): SlotTransition {
+    const { symbols } = this;
+    const state = this.loadState(from, ballots, values);
+    symbols.alwaysNeedsPhase1 = alwaysNeedsPhase1;
+    const exercised = createExerciseCounts();
+    const suspectedRules = new Set<string>();
+    checkDecreeEvent(
+      {
+        compiled: symbols,
+        state,
+        findings: [],
+        exercised,
+        suspect: (rule) => suspectedRules.add(rule),
+      },
+      event,
+      0,
+    );
+    const isCertain = suspectedRules.size > 0;
+    const isAssumptionRefuted = symbols.lowestBallot < symbols.assumedLowest;
+    if (isAssumptionRefuted) suspectedRules.add('accept-has-quorum');
+    const archivedRecords = removeIdleBallots(state, this.maxActiveBallots);
+    const { nextState, keptBallots } = this.canonicalize(
+      state,
+      archivedRecords.length > 0,
+      isAssumptionRefuted ? 0 : symbols.assumedLowest,
+    );
+    const isUnchanged =
+      archivedRecords.length === 0 &&
+      symbols.ballots === from.slotBallots.active &&
+      keptBallots.length === symbols.ballots.length;
+    return {
+      nextState,
+      archivedRecords,
+      keptBallots: isUnchanged ? null : keptBallots,
+      exercised: Object.entries(exercised).filter(([, times]) => times > 0),
+      suspectedRules: [...suspectedRules].sort(
+        (a, b) =>
+          Number(isSafetySeverity(ruleNamed(b).severity)) - Number(isSafetySeverity(ruleNamed(a).severity)),
+      ),
+      isCertain,
+      useCount: 1,
+    };
+  }
+
+  /**
+   * Clears the cached transitions, because a trace-wide fact has changed or states are being
+   * evicted.
+   */
+  clearTransitions(): void {
+    this.sumCoverage();
+    this.store.isRunSpecific = true;
+    for (const canonical of this.store.byIdentity.values()) {
+      canonical.transitions.clear();
+      canonical.rareTransitions.clear();
+      canonical.readiness.clear();
+      canonical.underQuorums.clear();
+    }
+    this.transitions = [];
+  }
+
+  /** Returns how often each rule was exercised so far. */
+  sumCoverage(): ExerciseCounts {
+    for (const transition of this.transitions) {
+      for (const [rule, times] of transition.exercised)
+        this.exercised[rule]! += times * transition.useCount;
+      transition.useCount = 0;
+    }
+    if (!this.cachesTransitions) this.transitions = [];
+    return { ...this.exercised };
+  }
+}
+
+/**
+ * Returns the readiness cache key of a numeric transition key. `level` is an index into
+ * `READINESS_LEVELS`.
+ */
+export const readinessKey = (eventKey: number, level: number): number => eventKey * 4 + level;
+
+/** The values of slots that no event has named. */
+export const NO_SLOT_VALUES: SlotValues = { indexOf: () => 0, allKeys: () => [] };
+
+/** Returns a slot's ballots after a transition whose event names `ballots`. */
+export function ballotsAfterTransition(
+  { keptBallots, archivedRecords }: SlotTransition,
+  slotBallots: SlotBallots,
+  ballots: readonly Ballot[],
+): SlotBallots {
+  if (keptBallots === null) return slotBallots;
+  const allBallots = withBallots(slotBallots.active, ballots);
+  const toBallot = (localNumber: Ballot): Ballot => ballotOfLocalNumber(allBallots, localNumber);
+  return {
+    active: keptBallots.map(toBallot),
+    archive: archivedRecords.reduce(
+      (archive, record) => archiveRecord(archive, renumberRecord(record, toBallot)),
+      slotBallots.archive,
+    ),
+  };
+}
+
+/** The default number of ballots that a state holds before idle ones are archived. */
+const DEFAULT_MAX_ACTIVE_BALLOTS = 8;
+const MAX_UNSUMMED_TRANSITIONS = 10_000;
+const MIN_STATES_BEFORE_EVICTION = 10_000;
+/** The rules that apply to a leader unless its ballot is the lowest. */
+const PHASE_1_RULES: ReadonlySet<string> = new Set([
+  'ballot-opened',
+  'accept-has-quorum',
+  'accept-takes-highest-vote',
+]);

@@ -1,0 +1,117 @@
+/**
+ * The symbol table for streaming checks. It describes one slot at a time, without knowing the
+ * events still to come.
+ */
+import type { Quorums } from '../../../../../model/quorum.js';
+import type { Ballot, Names, Value } from '../../../../../model/types.js';
+import { PLAIN_NAMES } from '../../../../../model/types.js';
+import { canonicalJson } from '../../../../trace/wire/values.js';
+import type { BallotToken, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
+import { acceptorsOf, ballotsIn, quorumsOf } from '../../../rules/compile.js';
+import { localNumberOf } from './slot-ballots.js';
+import { BallotRanks } from './ranks.js';
+import type { SymbolTable } from '../../../rules/symbol-table.js';
+
+/** The prefix of keys for values that are not plain strings. */
+const JSON_KEY_PREFIX = '\0';
+
+/**
+ * Returns a key that is equal exactly for equal values. Most values are plain strings, which are
+ * their own keys.
+ */
+export const keyOfValue = (value: unknown): string =>
+  typeof value === 'string' && !value.startsWith(JSON_KEY_PREFIX)
+    ? value
+    : JSON_KEY_PREFIX + canonicalJson(value);
+
+/** The inverse of `keyOfValue`. */
+export const valueOfKey = (key: string): unknown =>
+  key.startsWith(JSON_KEY_PREFIX) ? (JSON.parse(key.slice(1)) as unknown) : key;
+
+const EMPTY_BALLOTS: readonly Ballot[] = [];
+
+export class StreamingSymbols implements SymbolTable {
+  readonly acceptors: readonly string[];
+  readonly quorums: Quorums;
+  readonly names: Names;
+  /**
+   * The slot being checked: its value keys, its ballots (see `SlotBallots`), its lowest ballot
+   * (Infinity if none), and the highest ballot that was assumed to be the lowest (0 if none).
+   */
+  valueKeys: string[] = [];
+  ballots: readonly Ballot[] = [];
+  lowestBallot: Ballot = Infinity;
+  assumedLowest: Ballot = 0;
+  readonly ranks: BallotRanks;
+  readonly isInOrder: boolean;
+  private readonly complete: ReadonlySet<string>;
+  private lastLookup: { readonly ballot: BallotToken | undefined; readonly ranks: readonly Ballot[] } = {
+    ballot: undefined,
+    ranks: EMPTY_BALLOTS,
+  };
+
+  /** `wasProposed` returns true if a client proposed the value with this key for any slot. */
+  constructor(
+    readonly header: TraceHeader,
+    private readonly wasProposed: (key: string) => boolean,
+  ) {
+    this.isInOrder = header.linearized !== true;
+    this.acceptors = acceptorsOf(header);
+    this.names = { ...PLAIN_NAMES, acceptor: (acceptor) => this.acceptors[acceptor]! };
+    this.quorums = quorumsOf(header.quorums, this.acceptors);
+    this.ranks = new BallotRanks(header);
+    this.complete = new Set(header.complete);
+  }
+
+  /** Returns the ranks of the ballots that an event names. */
+  ballotsOf(event: TraceEvent): readonly Ballot[] {
+    const { ballot, promised, votes } = event as {
+      readonly ballot?: BallotToken;
+      readonly promised?: unknown;
+      readonly votes?: readonly unknown[];
+    };
+    const hasOneBallotAtMost =
+      promised === undefined && (votes === undefined || votes.length === 0);
+    if (hasOneBallotAtMost && ballot === undefined) return EMPTY_BALLOTS;
+    // Consecutive events usually have the same ballot.
+    if (hasOneBallotAtMost && ballot === this.lastLookup.ballot) return this.lastLookup.ranks;
+    if (hasOneBallotAtMost) {
+      this.lastLookup = { ballot, ranks: [this.ranks.of(ballot!)] };
+      return this.lastLookup.ranks;
+    }
+    return ballotsIn(event).map((token) => this.ranks.of(token));
+  }
+
+  get values(): number {
+    return this.valueKeys.length;
+  }
+
+  readonly rankOf = (token: BallotToken): Ballot => {
+    const rank = localNumberOf(this.ballots, this.ranks.of(token));
+    if (rank < this.lowestBallot) this.lowestBallot = rank;
+    return rank;
+  };
+
+  readonly valueOf = (value: unknown): Value => {
+    const key = keyOfValue(value);
+    const index = this.valueKeys.indexOf(key);
+    return index >= 0 ? index : this.valueKeys.push(key) - 1;
+  };
+
+  readonly proposed = (value: Value): readonly Value[] =>
+    this.wasProposed(this.valueKeys[value]!) ? [value] : [];
+
+  readonly isComplete = (kind: TraceEvent['kind']): boolean => this.complete.has(kind);
+
+  /**
+   * If false, the lowest ballot so far is assumed to be the lowest overall and needs no phase 1. A
+   * later event may refute that.
+   */
+  alwaysNeedsPhase1 = true;
+
+  readonly needsPhase1 = (ballot: Ballot): boolean => {
+    if (this.alwaysNeedsPhase1 || ballot > this.lowestBallot) return true;
+    this.assumedLowest = Math.max(this.assumedLowest, ballot);
+    return false;
+  };
+}

@@ -1,0 +1,170 @@
+/**
+ * Computes the keys of the transition cache. Two events get the same key if they have the same
+ * effect on a canonical slot state.
+ */
+import type {
+  AcceptEvent,
+  BallotToken,
+  PrepareEvent,
+  ReportedVote,
+  TraceEvent,
+} from '../../../../trace/wire/wire.js';
+import type { StreamingSymbols } from './streaming-symbols.js';
+import type { NodeFacts } from '../../../rules/node-facts.js';
+import type { ReplayedPrepare } from '../../../rules/leader.js';
+import type { Ballot } from '../../../../../model/types.js';
+import { withBallots, localNumberOf, relativePositionOf } from './slot-ballots.js';
+import { isNoBallot } from '../../../rules/symbol-table.js';
+import { keyOfValue } from './streaming-symbols.js';
+
+/**
+ * Identifies an event up to its values and ballots: a number for common events, otherwise a string.
+ */
+export type TransitionKey = number | string;
+
+/** The numeric codes of the common event kinds. */
+export const EVENT_KIND_CODES: Readonly<Record<string, number>> = {
+  prepare: 0,
+  promise: 1,
+  accept: 2,
+  accepted: 3,
+  nack: 4,
+  chosen: 5,
+  decided: 6,
+  applied: 7,
+};
+
+/** Events of nodes with a higher index get string keys. */
+export const MAX_PACKED_NODES = 64;
+const MAX_PACKED_VALUES = 7;
+const MAX_PACKED_BALLOT_POSITION = 2 ** 36;
+
+/** The union of the fields of all event kinds. */
+interface AnyEventFields {
+  readonly ballot?: BallotToken;
+  readonly value?: unknown;
+  readonly votes?: readonly ReportedVote[];
+  readonly promised?: BallotToken | [];
+  readonly floor?: unknown;
+  readonly quorum?: readonly string[];
+  readonly of?: string;
+  readonly decided?: readonly { readonly value: unknown }[];
+}
+
+/**
+ * Packs a simple event into a number. `ballot` is the ballot's relative position in the slot and
+ * `value` is the value's index plus one; each is 0 if absent.
+ */
+export const packTransitionKey = (
+  kind: number,
+  node: number,
+  ballot: number,
+  value: number,
+  isProposed: number,
+): number =>
+  (((ballot * MAX_PACKED_NODES + node) * (MAX_PACKED_VALUES + 1) + value) * 2 + isProposed) * 8 + kind;
+
+const isLeaderEvent = (event: TraceEvent): event is PrepareEvent | AcceptEvent =>
+  event.kind === 'prepare' || event.kind === 'accept';
+
+export class TransitionKeys {
+  private readonly nodes: ReadonlyMap<string, number>;
+  private readonly areProposalsComplete: boolean;
+
+  constructor(
+    private readonly symbols: StreamingSymbols,
+    private readonly nodeFacts: NodeFacts,
+    private readonly wasProposed: (key: string) => boolean,
+  ) {
+    this.areProposalsComplete = symbols.isComplete('propose');
+    this.nodes = new Map(symbols.header.nodes.map(({ id }, index) => [id, index]));
+  }
+
+  /**
+   * Returns the key of an event. `stateBallots` are the ballots of the slot's state, and `ballots`
+   * those of the event. `indexOfValue` interns a value in the slot.
+   */
+  of(
+    event: TraceEvent,
+    stateBallots: readonly Ballot[],
+    ballots: readonly Ballot[],
+    indexOfValue: (value: unknown) => number,
+  ): TransitionKey {
+    const fields = event as AnyEventFields;
+    const kind = EVENT_KIND_CODES[event.kind];
+    const value = fields.value === undefined ? 0 : indexOfValue(fields.value) + 1;
+    const ballotPosition = fields.ballot === undefined ? 0 : relativePositionOf(stateBallots, ballots[0]!);
+    const node = this.nodes.get(event.at)!;
+    const isPackable =
+      kind !== undefined &&
+      value <= MAX_PACKED_VALUES &&
+      ballotPosition < MAX_PACKED_BALLOT_POSITION &&
+      node < MAX_PACKED_NODES &&
+      (fields.votes === undefined ? event.kind !== 'promise' : fields.votes.length === 0) &&
+      fields.quorum === undefined &&
+      fields.promised === undefined &&
+      fields.of !== 'accept' &&
+      fields.floor === undefined &&
+      (!isLeaderEvent(event) ||
+        (this.leaderOf(event) === event.at && this.declaredOwnerOf(event) === event.at));
+    // Client proposals are tracked for the whole trace rather than in the slot's state, so the key
+    // must include them.
+    const isProposed = fields.value === undefined ? 0 : this.isProposed(fields.value);
+    if (isPackable) return packTransitionKey(kind, node, ballotPosition, value, isProposed);
+    return this.stringKey(event, fields, value, isProposed, stateBallots, ballots, indexOfValue);
+  }
+
+  private isProposed(value: unknown): 0 | 1 {
+    return this.areProposalsComplete && this.wasProposed(keyOfValue(value)) ? 1 : 0;
+  }
+
+  /** Returns the owner that a pair ballot names, or else the sender. */
+  private declaredOwnerOf({ at, ballot }: PrepareEvent | AcceptEvent): string {
+    return Array.isArray(ballot) ? ballot[1] : at;
+  }
+
+  /** Returns the leader's identity, which changes when the node restarts. */
+  private leaderOf(event: TraceEvent & ReplayedPrepare): string {
+    return event.leader ?? this.nodeFacts.incarnationOf(event.at);
+  }
+
+  private stringKey(
+    event: TraceEvent,
+    fields: AnyEventFields,
+    value: number,
+    isProposed: number,
+    stateBallots: readonly Ballot[],
+    ballots: readonly Ballot[],
+    indexOfValue: (value: unknown) => number,
+  ): string {
+    const { votes, promised, quorum, of, decided, floor } = fields;
+    const allBallots = withBallots(stateBallots, ballots);
+    // The positions of the new ballots fix their order relative to the state's ballots.
+    const newBallotPositions =
+      allBallots === stateBallots
+        ? 0
+        : allBallots.flatMap((ballot, index) => (stateBallots.includes(ballot) ? [] : [index]));
+    const reportedValues = votes?.map((vote) => [
+      indexOfValue(vote.value),
+      this.isProposed(vote.value),
+    ]);
+    const sender = isLeaderEvent(event)
+      ? [this.leaderOf(event), event.at, this.declaredOwnerOf(event)]
+      : event.at;
+    return JSON.stringify([
+      event.kind,
+      sender,
+      value,
+      isProposed,
+      newBallotPositions,
+      ballots.map((ballot) => localNumberOf(allBallots, ballot)),
+      reportedValues,
+      promised === undefined ? 0 : isNoBallot(promised) ? 1 : 2,
+      fields.ballot === undefined,
+      quorum,
+      of,
+      floor !== undefined,
+      decided?.map((decision) => [indexOfValue(decision.value), this.isProposed(decision.value)]),
+    ]);
+  }
+}

@@ -1,0 +1,351 @@
+/**
+ * Builds the analysis of a Multi-Paxos trace from the first pass and the analyses of the examined
+ * slots.
+ */
+import type { Trace } from '../../../../trace/trace.js';
+import type { Analysis, Impact, UnresolvedFinding } from '../../../types/analysis.js';
+import { worstImpact } from '../../../types/analysis.js';
+import type { CheckContext, TraceInfo } from '../../../types/profile.js';
+import type { CheckOptions, ImpactSearchBudget, SlotCounts } from '../../../types/result.js';
+import { isTested, MAX_REPORTED_VIOLATIONS, createImpactBudget, findUntestedRules } from '../../../types/result.js';
+import { hasIncomparableValues } from '../../../single-decree/comparable.js';
+import { readDecision } from '../../../single-decree/reading.js';
+import { withoutAssumedCoverage } from '../../../single-decree/partial-events.js';
+import { IMPACT_SEVERITY } from '../../../diagnosis/impact-search.js';
+import type { CausalHorizon } from '../../../evidence/horizon.js';
+import type { EvidenceGap } from '../../../evidence/types.js';
+import { acceptorsOf } from '../../../rules/compile.js';
+import type { Finding } from '../../../rules/finding.js';
+import { isSafetyFinding } from '../../../rules/finding.js';
+import { rulesLackingEvents } from '../../../rules/unlogged.js';
+import type { ConfigurationConflict } from '../configurations/conflicts.js';
+import { findDisjointQuorumRule } from '../configurations/conflicts.js';
+import type { SlotTrace } from '../slots/slot-traces.js';
+import type { FirstPass } from './selection.js';
+import type { SlotAnalysis } from './slot-analyses.js';
+import { analyzeSlots } from './slot-analyses.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import { resolveFinding } from '../../../evidence/resolution.js';
+
+/** The data that the second pass collected. */
+export interface SecondPass {
+  readonly slots: readonly SlotTrace[];
+  readonly horizon?: CausalHorizon | undefined;
+  /** The events that were merged before the `cause` that they name. */
+  readonly tooEarly?: Analysis['unexplained'];
+}
+
+export function analyzeReplicatedLog(
+  firstPass: FirstPass,
+  traceInfo: TraceInfo,
+  secondPass: SecondPass,
+  { blindSpots, options: callerOptions }: CheckContext,
+): Analysis {
+  const { checker } = firstPass;
+  const options = { explorations: createImpactBudget(), ...callerOptions };
+  const trace: Trace = { ...traceInfo, events: [] };
+  // Quorums that do not intersect are a violation whatever else was logged.
+  const headerAnalysis = readDecision(trace, options);
+  const conflicts = assessConflicts(checker.configurations.conflicts, trace, options);
+  if (headerAnalysis.impact === 'counterexample') options.explorations.left = 0;
+  const visibility = { spots: blindSpots, horizon: secondPass.horizon };
+  const { analyses, explanation } = analyzeSlots(
+    secondPass.slots,
+    firstPass.searchedSlots,
+    visibility,
+    options,
+  );
+
+  const assessedFindings = new Map(conflicts.map(({ originalFinding, finding }) => [originalFinding, finding]));
+  const unresolvedSlotSkips = unresolvedSkips(firstPass, blindSpots);
+  const skipFindings = new Set(unresolvedSlotSkips.map(({ finding }) => finding));
+  const nodeFindings = checker.findings
+    .filter((finding) => !skipFindings.has(finding))
+    .map((finding) => assessedFindings.get(finding) ?? finding);
+  const findings = deduplicateFindings([
+    ...nodeFindings,
+    ...[headerAnalysis, ...analyses].flatMap((entry) => entry.findings),
+  ]);
+  const first =
+    findings.find(isSafetyFinding) ?? findings.find(({ severity }) => severity === 'deviation');
+  const partialResults = [...conflicts, headerAnalysis, ...analyses];
+  const [consequence] = partialResults
+    .flatMap((entry) => entry.consequence ?? [])
+    .sort((a, b) => IMPACT_SEVERITY[b.consequence.kind] - IMPACT_SEVERITY[a.consequence.kind]);
+  const counts = countSlots(firstPass, analyses, first);
+  const violatesConsensus = nodeFindings.some(({ severity }) => severity === 'consensus');
+  const unresolved = [...unresolvedIn(firstPass, analyses), ...unresolvedSlotSkips];
+  const exercised = { ...coverageWithoutExcused(firstPass, analyses), 'quorums-intersect': 1 };
+  const notTested = findUntestedRules(exercised);
+  const unexplained = collectUnexplained(firstPass, secondPass, analyses);
+  const analysis: Analysis = {
+    trace,
+    events: checker.eventCount,
+    impact: violatesConsensus
+      ? 'counterexample'
+      : worstImpact(partialResults.map(({ impact }) => impact)),
+    findings: selectReportedFindings(
+      findings,
+      first,
+      consequence?.finding,
+      options.maxErrors ?? MAX_REPORTED_VIOLATIONS,
+    ),
+    first,
+    consequence,
+    tested: isTested(exercised) || first !== undefined,
+    exercised,
+    notTested,
+    lacking: rulesLackingEvents(traceInfo.header, blindSpots.survey.kinds, notTested),
+    unexplained,
+    unresolved,
+    extent: { excused: countExcusedSlots(unresolved), total: checker.slotCount },
+    gaps: [
+      ...(first === undefined && hasNoValidOrder(firstPass, analyses, unexplained, blindSpots.latestSlot)
+        ? [{ kind: 'no-valid-order' as const }]
+        : []),
+      ...gapsOf(firstPass, secondPass, analyses, counts, first),
+    ],
+    log: counts,
+    ...(explanation !== undefined && { explanation }),
+    slots: new Map(secondPass.slots.map((entry) => [entry.slot, entry.trace])),
+  };
+  return withoutAssumedCoverage(analysis, checker.partialEvents, [
+    { values: checker.slotsWithAssumedValues.size > 0, promises: checker.hidesPromises },
+    ...secondPass.slots.map((entry) => entry.trace.supposed),
+  ]);
+}
+
+/** Keeps the first serious findings, the one with the worst impact, and the lesser ones before them. */
+function selectReportedFindings(
+  findings: readonly Finding[],
+  first: Finding | undefined,
+  worstFinding: Finding | undefined,
+  maxErrors: number,
+): Finding[] {
+  const seriousFindings = new Set(findings.filter(isSafetyFinding).slice(0, maxErrors));
+  const isEarly = ({ line }: Finding): boolean =>
+    first === undefined || line <= first.line || !isSafetyFinding(first);
+  return findings.filter(
+    (finding) =>
+      seriousFindings.has(finding) ||
+      finding === worstFinding ||
+      (!isSafetyFinding(finding) && isEarly(finding)),
+  );
+}
+
+/** Sorts by line. A finding that one event has in many slots is kept for the first of them. */
+export function deduplicateFindings(findings: readonly Finding[]): Finding[] {
+  const seenKeys = new Set<string>();
+  return [...findings]
+    .sort((a, b) => a.line - b.line || (a.slot ?? -1) - (b.slot ?? -1))
+    .filter(({ line, rule, severity }) => {
+      const key = `${line} ${rule} ${severity}`;
+      if (seenKeys.has(key)) return false;
+      seenKeys.add(key);
+      return true;
+    });
+}
+
+/** A configuration conflict with its safety impact. */
+interface AssessedConflict extends Pick<Analysis, 'consequence'> {
+  readonly impact: Impact;
+  readonly originalFinding: Finding;
+  readonly finding: Finding;
+}
+
+/** Assesses each conflict. One counterexample settles the verdict and ends further searches. */
+function assessConflicts(
+  conflicts: readonly ConfigurationConflict[],
+  trace: Trace,
+  options: CheckOptions & { readonly explorations: ImpactSearchBudget },
+): AssessedConflict[] {
+  return conflicts.map((conflict) => {
+    const assessed = assessConflict(conflict, trace, options);
+    if (assessed.impact === 'counterexample') options.explorations.left = 0;
+    return assessed;
+  });
+}
+
+/**
+ * Determines a conflict's safety impact: nodes that use non-intersecting quorums may choose two
+ * values.
+ */
+function assessConflict(
+  { finding, quorumMixes }: ConfigurationConflict,
+  trace: Trace,
+  options: CheckOptions,
+): AssessedConflict {
+  const quorums = findDisjointQuorumRule(quorumMixes(), acceptorsOf(trace.header));
+  if (quorums === null) {
+    const got = `${finding.got}; all quorums in question meet, so that this by itself costs nothing`;
+    return {
+      impact: 'harmless',
+      consequence: undefined,
+      originalFinding: finding,
+      finding: { ...finding, got },
+    };
+  }
+  const { impact, consequence } = readDecision(
+    { ...trace, header: { ...trace.header, quorums } },
+    options,
+  );
+  return {
+    impact,
+    consequence: consequence && { ...consequence, finding },
+    originalFinding: finding,
+    finding,
+  };
+}
+
+/**
+ * Returns the skipped slots that a blind spot may explain: unlogged votes may have chosen a no-op
+ * there.
+ */
+function unresolvedSkips({ checker }: FirstPass, blindSpots: BlindSpots): UnresolvedFinding[] {
+  const candidates = checker.symbols.acceptors.map((node) => ({
+    node,
+    fitsBeforeStart: true,
+    fitsAfterEnd: true,
+  }));
+  const suffices = (nodes: readonly string[]): boolean => nodes.length > 0;
+  return [...checker.applyOrder.possibleNoOpSkips].flatMap(([findingIndex, slot]) => {
+    const finding = checker.findings[findingIndex]!;
+    const before = {
+      event: { at: finding.at!, kind: 'state' as const, i: 2 ** 31 - 1 },
+      line: finding.line,
+    };
+    const resolution = resolveFinding(
+      [{ kind: 'accepted', slot, candidates, before, suffices }],
+      blindSpots,
+    );
+    return resolution === undefined ? [] : [{ finding, resolution, count: 1 }];
+  });
+}
+
+/**
+ * Returns the unresolved findings. Each examined slot also counts for its unexamined equivalents.
+ */
+const unresolvedIn = ({ equivalentSlots }: FirstPass, analyses: readonly SlotAnalysis[]): UnresolvedFinding[] =>
+  analyses.flatMap(({ slot, unresolved }) =>
+    unresolved.map((entry) => ({ ...entry, count: 1 + (equivalentSlots.get(slot)?.length ?? 0) })),
+  );
+
+/** Returns the rule coverage without the excused slots, which prove nothing. */
+function coverageWithoutExcused(
+  { exercised, equivalentSlots }: FirstPass,
+  analyses: readonly SlotAnalysis[],
+): Analysis['exercised'] {
+  const excusedAnalyses = analyses.filter(({ unresolved }) =>
+    unresolved.some(({ resolution }) => resolution.excuse === 'early-slot'),
+  );
+  const excusedCount = (rule: string): number =>
+    excusedAnalyses.reduce(
+      (sum, entry) => sum + entry.exercised[rule]! * (1 + (equivalentSlots.get(entry.slot)?.length ?? 0)),
+      0,
+    );
+  return Object.fromEntries(
+    Object.entries(exercised).map(([rule, times]) => [
+      rule,
+      Math.max(0, times - excusedCount(rule)),
+    ]),
+  );
+}
+
+function countExcusedSlots(unresolved: readonly UnresolvedFinding[]): number {
+  const earlyFindings = unresolved.filter(({ resolution }) => resolution.excuse === 'early-slot');
+  const counts = new Map(earlyFindings.map(({ finding, count }) => [finding.slot, count]));
+  return [...counts.values()].reduce((sum, count) => sum + count, 0);
+}
+
+/** Returns the events of per-node logs that no order makes valid, and what each waits for. */
+function collectUnexplained(
+  { checker }: FirstPass,
+  secondPass: SecondPass,
+  analyses: readonly SlotAnalysis[],
+): Analysis['unexplained'] {
+  return new Map([
+    ...analyses
+      .filter(({ slot }) => checker.candidateViolations.has(slot))
+      .flatMap((entry) => [...entry.unexplained]),
+    ...(secondPass.tooEarly ?? []),
+  ]);
+}
+
+const hasNoFinding = ({ findings, unresolved }: Analysis): boolean =>
+  findings.length + unresolved.length === 0;
+
+function countSlots(
+  firstPass: FirstPass,
+  analyses: readonly SlotAnalysis[],
+  first: Finding | undefined,
+): SlotCounts {
+  const { checker, equivalentSlots, unexamined, searchedSlots } = firstPass;
+  const violatingSlots = analyses.filter(({ findings }) => findings.some(isSafetyFinding));
+  const equivalentCount = violatingSlots.reduce(
+    (sum, { slot }) => sum + (equivalentSlots.get(slot)?.length ?? 0),
+    0,
+  );
+  const unexplored = equivalentCount + unexamined.filter(({ isViolation }) => isViolation).length;
+  // If the trace has a violation, a slot that is valid in its own order was merely blocked by the
+  // violating event.
+  const unorderableSlots = analyses.filter(
+    (entry) =>
+      first === undefined &&
+      hasNoFinding(entry) &&
+      checker.candidateViolations.get(entry.slot)?.isSerious === true,
+  );
+  return {
+    slots: checker.slotCount,
+    wrongSlots: violatingSlots.length + unorderableSlots.length + unexplored,
+    unexplored: unexplored + checker.configurations.unrecordedConflicts,
+    unsearched: checker.hiddenEventSlots.countUnsearched(searchedSlots.size, checker.slotCount),
+    notJudged: checker.uncheckedEvents,
+    ...(checker.excludedSlots.count > 0 && { begunBefore: checker.excludedSlots.count }),
+  };
+}
+
+/**
+ * Returns true if the logs contradict each other across slots: a slot was invalid in the merged
+ * order but is valid in its own.
+ */
+function hasNoValidOrder(
+  { checker }: FirstPass,
+  analyses: readonly SlotAnalysis[],
+  unexplained: Analysis['unexplained'],
+  latestSlot: number,
+): boolean {
+  if (unexplained.size > 0) return true;
+  const wasInvalid = ({ slot }: SlotAnalysis): boolean =>
+    slot > latestSlot && checker.candidateViolations.get(slot)?.isCertain === true;
+  return (
+    checker.partialEvents.lines === 0 && analyses.some((entry) => wasInvalid(entry) && hasNoFinding(entry))
+  );
+}
+
+function gapsOf(
+  firstPass: FirstPass,
+  { slots }: SecondPass,
+  analyses: readonly SlotAnalysis[],
+  counts: SlotCounts,
+  first: Finding | undefined,
+): EvidenceGap[] {
+  const gaps = analyses.flatMap((entry) => entry.gaps).slice(0, 1);
+  const unexamined =
+    counts.unexplored + firstPass.unexamined.filter(({ isViolation }) => !isViolation).length;
+  if (unexamined > 0) gaps.push({ kind: 'unexamined-slots', count: unexamined });
+  const incomparableSlot =
+    slots.find(({ trace }) => hasIncomparableValues(trace))?.slot ?? firstPass.uncomparedSlots[0];
+  if (incomparableSlot !== undefined)
+    gaps.push({ kind: 'values-not-comparable', slot: incomparableSlot });
+  if (counts.notJudged > 0) gaps.push({ kind: 'trimmed-slots', count: counts.notJudged });
+  // A vote that a crash may have hidden only reduces coverage. After a violation no slot is searched.
+  const isVerdictSettled =
+    first !== undefined ||
+    gaps.length > 0 ||
+    analyses.some(({ unresolved }) =>
+      unresolved.some(({ resolution }) => resolution.excuse === undefined),
+    );
+  if (firstPass.checker.hiddenEventSlots.omitsEvents && counts.unsearched > 0 && !isVerdictSettled)
+    gaps.push({ kind: 'unsearched-slots', count: counts.unsearched });
+  return gaps;
+}

@@ -1,0 +1,73 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { randomNumbers } from '../../../../base/random.js';
+import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import { StreamingChecker } from './streaming-checker.js';
+
+const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 60 : 20;
+
+const findingsSoFar = ({ candidateViolations, findings }: StreamingChecker): unknown => [
+  [...candidateViolations.values()].map(({ slot, line, rule }) => [slot, line, rule]).sort(),
+  findings,
+];
+
+describe('eager checking of a growing trace', () => {
+  it(`finds each violation as early as applying every event to every slot (${RUNS} runs, with and without bugs)`, () => {
+    let violatingRuns = 0;
+    const cases = fc.record({
+      seed: fc.integer(),
+      steps: fc.integer({ min: 20, max: 200 }),
+      slots: fc.integer({ min: 1, max: 6 }),
+      bug: fc.option(fc.constantFrom(...LOG_BUGS), { nil: undefined }),
+    });
+    fc.assert(
+      fc.property(cases, ({ seed, steps, slots, bug }) => {
+        const nextRandom = randomNumbers(seed, 0);
+        const events = logRun({
+          steps,
+          slots,
+          random: () => nextRandom() / 2 ** 32,
+          ...(bug !== undefined && { bug }),
+        });
+        const [selective, exhaustive] = [
+          new StreamingChecker(logHeader('a run'), { isEager: true }),
+          new StreamingChecker(logHeader('a run'), { isEager: true, skipsFinishedSlots: false }),
+        ];
+        for (const [at, event] of events.entries()) {
+          for (const checker of [selective, exhaustive]) checker.feed(event, at + 2);
+          expect(findingsSoFar(selective)).toEqual(findingsSoFar(exhaustive));
+          if (at % 50 === 0) expect(selective.end()).toEqual(exhaustive.end());
+        }
+        expect(selective.end()).toEqual(exhaustive.end());
+        expect(selective.end()).toEqual(exhaustive.end());
+        violatingRuns += Number(selective.candidateViolations.size > 0);
+      }),
+      { numRuns: RUNS },
+    );
+    expect(violatingRuns).toBeGreaterThan(RUNS / 30);
+  });
+
+  it(
+    'takes time linear in the number of elections (A=3, 20,000 elections)',
+    { timeout: 10_000 },
+    () => {
+      const checker = new StreamingChecker(
+        logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
+        { isEager: true },
+      );
+      let line = 1;
+      const feed = (event: object): boolean => checker.feed(event as TraceEvent, ++line);
+      for (let slot = 0; slot < 20_000; slot++) {
+        const [ballot, value] = [slot + 1, `v${slot}`];
+        feed({ at: 'p1', kind: 'prepare', ballot });
+        for (const at of ['a1', 'a2', 'a3'])
+          feed({ at, kind: 'promise', ballot, floor: slot, votes: [] });
+        feed({ at: 'p1', kind: 'accept', ballot, slot, value });
+        for (const at of ['a1', 'a2', 'a3']) feed({ at, kind: 'accepted', ballot, slot, value });
+      }
+      feed({ at: 'a1', kind: 'accepted', ballot: 20_000, slot: 19_999, value: 'wrong' });
+      expect([...checker.candidateViolations.values()]).toMatchObject([{ slot: 19_999, line }]);
+    },
+  );
+});

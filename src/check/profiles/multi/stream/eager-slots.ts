@@ -1,0 +1,82 @@
+/**
+ * Selects the slots in which a multi-slot event can cause a violation, so that eager checking need
+ * not apply each election to every slot. A skipped slot catches up before its next own event, or at
+ * the end. eager-slots.test.ts compares this with applying every event to every slot.
+ */
+import type { Ballot } from '../../../../../model/types.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import type { StreamingSymbols } from '../slots/streaming-symbols.js';
+import type { SlotPages } from '../slots/slot-pages.js';
+import type { SlotStateCache } from '../slots/state-cache.js';
+import type { MultiSlotEvent } from '../slots/projection.js';
+
+export class EagerSlotSelector {
+  /** The highest ballot of all events so far. */
+  private highestBallot: Ballot = 0;
+  /** Every used slot below this one has a chosen value. */
+  private firstUndecidedSlot = 0;
+
+  constructor(
+    private readonly symbols: StreamingSymbols,
+    private readonly pages: SlotPages,
+    private readonly stateCache: SlotStateCache,
+  ) {}
+
+  /** Records the event's ballots. Call it after the event has been checked. */
+  recordBallots(event: TraceEvent): void {
+    for (const ballot of this.symbols.ballotsOf(event))
+      if (ballot > this.highestBallot) this.highestBallot = ballot;
+  }
+
+  /** Records the first event of a slot. */
+  beginSlot(slot: number): void {
+    this.firstUndecidedSlot = Math.min(this.firstUndecidedSlot, slot);
+  }
+
+  /** Yields the slots in which this event may cause a violation. */
+  *affectedSlots(multiSlotEvent: MultiSlotEvent): Generator<number> {
+    const from = this.firstAffectedSlot(multiSlotEvent);
+    if (multiSlotEvent.event.kind === 'promise' && from > multiSlotEvent.from)
+      yield* this.undecidedSlots(multiSlotEvent.from, from);
+    yield* this.pages.slotsBetween(from, Infinity);
+  }
+
+  /** Returns the slot from which on the event may cause a violation in any slot, or Infinity. */
+  private firstAffectedSlot({ event, from, floor, ownership }: MultiSlotEvent): number {
+    const ballots = this.symbols.ballotsOf(event);
+    switch (event.kind) {
+      case 'crash':
+        return Infinity;
+      case 'prepare':
+        return ballots[0]! > this.highestBallot && ownership !== 'open' ? Infinity : from;
+      case 'promise':
+        return ballots[0]! >= this.highestBallot ? Math.max(from, floor) : from;
+      case 'restart':
+      case 'state':
+        // No acceptor can have promised more than the highest ballot so far.
+        return event.votes === undefined &&
+          !(event.kind === 'restart' && this.symbols.header.durable === 'none') &&
+          (event.promised === undefined || (ballots.length > 0 && ballots[0]! >= this.highestBallot))
+          ? Infinity
+          : from;
+      default:
+        return from;
+    }
+  }
+
+  /**
+   * Yields the used slots in [from, end) that have no chosen value, and so must not have been
+   * trimmed.
+   */
+  private *undecidedSlots(from: number, end: number): Generator<number> {
+    let areAllDecided = from <= this.firstUndecidedSlot;
+    for (const slot of this.pages.slotsBetween(Math.max(from, this.firstUndecidedSlot), end)) {
+      const stateId = this.pages.stateOf(slot);
+      if (stateId <= 0 || this.stateCache.byId(stateId - 1).state.chosen.length > 0) continue;
+      if (areAllDecided) this.firstUndecidedSlot = slot;
+      areAllDecided = false;
+      yield slot;
+    }
+    if (areAllDecided) this.firstUndecidedSlot = Math.max(this.firstUndecidedSlot, end);
+  }
+}

@@ -1,0 +1,221 @@
+/**
+ * The fast path for repetitive lines in long Multi-Paxos traces. Most lines repeat an earlier event
+ * for another slot and value, and only move that slot along a cached transition (state-cache.ts).
+ * Such lines are matched as bytes and applied without building an event; their trace-wide effects
+ * already happened with the earlier event. Every other line goes to `StreamingChecker.feed`.
+ * fast-path.test.ts compares both paths.
+ */
+import type { Ballot } from '../../../../../model/types.js';
+import { LineCache } from '../../../../trace/line-cache.js';
+import { IndexedLineCache } from '../../../../trace/indexed-line-cache.js';
+import type { LineSkipper } from '../../../../trace/parse/lines.js';
+import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
+import { keyOfValue } from '../slots/streaming-symbols.js';
+import type { SlotBallots } from '../slots/slot-ballots.js';
+import { localNumberOf, relativePositionOf } from '../slots/slot-ballots.js';
+import { SLOTS_PER_PAGE } from '../slots/slot-pages.js';
+import { ballotsAfterTransition, readinessKey } from '../slots/state-cache.js';
+import type { SlotTransition } from '../slots/state-cache.js';
+import { EVENT_KIND_CODES, MAX_PACKED_NODES, packTransitionKey } from '../slots/transition-keys.js';
+import type { StreamingChecker } from './streaming-checker.js';
+
+/** The slot-independent part of an event, shared by lines with the same prefix. */
+interface EventTemplate {
+  readonly event: TraceEvent;
+  readonly node: number;
+  /** The event kind's code in transition keys. */
+  readonly kind: number;
+  /** The event's ballot, if it has one. */
+  readonly ballots: readonly Ballot[];
+  /**
+   * Caches the last change of a slot's ballots. Consecutive slots start identically and can then
+   * share one object.
+   */
+  lastBallotChange: { readonly transition: SlotTransition; readonly ballotsBefore: SlotBallots; readonly ballotsAfter: SlotBallots } | null;
+}
+
+const FAST_PATH_KINDS: ReadonlySet<string> = new Set([
+  'accept',
+  'accepted',
+  'chosen',
+  'decided',
+  'applied',
+]);
+
+/** Tracks the next event index of each node when per-node logs are merged. */
+export interface NodeTurns {
+  readonly isNext: (at: string, index: number) => boolean;
+  readonly skipNext: (at: string) => void;
+}
+
+export class RepeatedLineFastPath {
+  /** The line being matched, or the unmatched line whose event the checker receives next. */
+  line = 0;
+  private readonly lines: LineCache<EventTemplate> | IndexedLineCache<EventTemplate>;
+  private bytes: Uint8Array = new Uint8Array(0);
+  private start = 0;
+
+  /**
+   * `onEvent` receives each event that the fast path consumes. With `nodeTurns`, for per-node logs,
+   * an event is consumed only if it is next and ready.
+   */
+  constructor(
+    private readonly checker: StreamingChecker,
+    public onEvent: ((event: TraceEvent, line: number) => void) | null,
+    private readonly nodeTurns: NodeTurns | null = null,
+  ) {
+    this.lines =
+      nodeTurns === null ? new LineCache<EventTemplate>() : new IndexedLineCache<EventTemplate>();
+  }
+
+  /** Consumes consecutive matching lines. Throws the same errors as `StreamingChecker.feed`. */
+  readonly skip: LineSkipper = (bytes, start, line) => {
+    // This line has already failed to match.
+    if (this.line === line) return null;
+    let next = start;
+    for (this.line = line; this.tryConsume(bytes, next); this.line++) next = this.lines.nextLineStart;
+    const lines = this.line - line;
+    this.checker.eventCount += lines;
+    [this.bytes, this.start] = [bytes, next];
+    return lines === 0 ? null : { lines, next };
+  };
+
+  /**
+   * Registers an event that the checker has processed, so that similar lines take the fast path.
+   */
+  learn(event: TraceEvent, line: number): void {
+    const {
+      symbols: { header, ranks },
+      blindSpots,
+      excludedSlots,
+    } = this.checker;
+    const { at, kind, ballot } = event as TraceEvent & { readonly ballot?: BallotToken };
+    if (
+      this.line !== line ||
+      !FAST_PATH_KINDS.has(kind) ||
+      excludedSlots.firstCheckedSlot > 0 ||
+      blindSpots?.survey.areValuesSizes === true
+    )
+      return;
+    const node = header.nodes.findIndex(({ id }) => id === at);
+    // A proposal in another leader's ballot needs the full ownership check.
+    if (node >= MAX_PACKED_NODES || (kind === 'accept' && Array.isArray(ballot) && ballot[1] !== at)) return;
+    this.lines.learnPrefix(this.bytes, this.start, event, () => ({
+      event,
+      node,
+      kind: EVENT_KIND_CODES[kind]!,
+      ballots: ballot === undefined ? [] : [ranks.of(ballot)],
+      lastBallotChange: null,
+    }));
+  }
+
+  private tryConsume(bytes: Uint8Array, start: number): boolean {
+    const { lines, checker, nodeTurns } = this;
+    const template = lines.read(bytes, start);
+    if (template === undefined || !this.isNodeEligible(template)) return false;
+    const { slot } = lines;
+    if (
+      nodeTurns !== null &&
+      (!nodeTurns.isNext(template.event.at, (lines as IndexedLineCache<EventTemplate>).index) ||
+        checker.isTrimmed(template.event.at, slot))
+    )
+      return false;
+    const {
+      slots: { pages, stateCache, multiSlotEvents },
+      configurations,
+    } = checker;
+    if (pages.stateOf(slot) === 0 && !this.tryBeginSlot(slot)) return false;
+    const page = pages.pageOf(slot)!;
+    const offset = slot % SLOTS_PER_PAGE;
+    // The slot may still have pending multi-slot events.
+    if (
+      page.appliedCounts[offset] !== multiSlotEvents.length &&
+      (configurations.hasReconfiguration || checker.slots.advance(slot) === undefined)
+    )
+      return false;
+    if (page.states[offset]! < 0) return false;
+    const canonical = stateCache.byId(page.states[offset]! - 1);
+    if (
+      configurations.hasReconfiguration &&
+      configurations.inForce(slot).quorums !== canonical.state.quorums
+    )
+      return false;
+    const slotBallots = page.ballots[offset]!;
+    const [ballot] = template.ballots;
+    // The ballot may be archived, which only the slow path handles.
+    if (
+      slotBallots.archive !== null &&
+      ballot !== undefined &&
+      !canonical.activeBallots.has(localNumberOf(slotBallots.active, ballot))
+    )
+      return false;
+    if (!lines.isCacheHit) {
+      if (pages.internValue(slot, keyOfValue(lines.value)) > 0) return false;
+      lines.cacheSuffix();
+    }
+    const isProposed =
+      checker.symbols.isComplete('propose') && checker.values.wasProposed(page.firstValues[offset]!);
+    const key = packTransitionKey(
+      template.kind,
+      template.node,
+      ballot === undefined ? 0 : relativePositionOf(slotBallots.active, ballot),
+      1,
+      Number(isProposed),
+    );
+    const transition = canonical.transitions.get(key);
+    if (transition === undefined || transition.suspectedRules.length > 0) return false;
+    if (nodeTurns !== null) {
+      if (canonical.readiness.get(readinessKey(key, 0)) !== true) return false;
+      nodeTurns.skipNext(template.event.at);
+    }
+    transition.useCount += 1;
+    page.states[offset] = transition.nextState.id + 1;
+    if (transition.keptBallots !== null)
+      page.ballots[offset] = cachedBallotsAfter(transition, slotBallots, template);
+    this.applySideEffects(slot, template);
+    return true;
+  }
+
+  private isNodeEligible({ event: { at, kind } }: EventTemplate): boolean {
+    const { downSince, restarts } = this.checker.nodes;
+    return (downSince.size === 0 || !downSince.has(at)) && (kind !== 'accept' || !restarts.has(at));
+  }
+
+  /** Initializes a slot on its first event. Returns false if the slot was trimmed. */
+  private tryBeginSlot(slot: number): boolean {
+    const { slots, droppedUpTo } = this.checker;
+    if (slot <= droppedUpTo) return false;
+
+    slots.beginSlot(slot);
+    return true;
+  }
+
+  /** Applies the event's effects outside the slot's state. */
+  private applySideEffects(slot: number, { event, ballots }: EventTemplate): void {
+    const {
+      checker,
+      line,
+      onEvent,
+      lines: { value },
+    } = this;
+    const { slotUsage } = checker.configurations;
+    if (onEvent !== null) onEvent({ ...event, slot, value } as TraceEvent, line);
+    if (slot > slotUsage.highestSlot || slotUsage.tracksProposals) slotUsage.record(slot, event, line);
+    if (event.kind === 'accept') checker.cumulativeVotes.propose(ballots[0]!, slot);
+    else if (event.kind === 'applied') checker.applyOrder.apply(event.at, slot, line);
+  }
+}
+
+function cachedBallotsAfter(
+  transition: SlotTransition,
+  slotBallots: SlotBallots,
+  template: EventTemplate,
+): SlotBallots {
+  if (template.lastBallotChange?.transition !== transition || template.lastBallotChange.ballotsBefore !== slotBallots)
+    template.lastBallotChange = {
+      transition,
+      ballotsBefore: slotBallots,
+      ballotsAfter: ballotsAfterTransition(transition, slotBallots, template.ballots),
+    };
+  return template.lastBallotChange.ballotsAfter;
+}

@@ -1,0 +1,260 @@
+import { describe, expect, it } from 'vitest';
+import { isSafetySeverity } from '../../../../../model/rules/rules.js';
+import { LOG_BUGS, logHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import { randomNumbers } from '../../../../base/random.js';
+import { describeCheck } from '../../../../report/check/check-report.js';
+import type { Trace, TracedEvent } from '../../../../trace/trace.js';
+import { consumeTraces } from '../../../../trace/trace.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import { writeTrace } from '../../../../trace/write.js';
+import { check, finishAll } from '../../../testing/harness.js';
+import { compileTrace } from '../../../rules/compile.js';
+import { findViolations } from '../../../diagnosis/contradiction.js';
+import { isContradiction } from '../../../single-decree/hidden-events.js';
+import { HiddenEventSlots, SEARCH_LIMITS } from './hidden-slots.js';
+import type { ReadTrace } from '../../../read.js';
+import { createCheckingConsumer } from '../../../read.js';
+import { SlotProjector } from '../slots/slot-traces.js';
+import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
+import { shrink } from '../../../shrink.js';
+
+const EVENT_KINDS = logHeader('').complete;
+
+const toTrace = (events: readonly TraceEvent[], complete: readonly string[] = []): Trace => ({
+  file: 'log.ndjson',
+  header: logHeader('', complete),
+  headerLine: 1,
+  warnings: [],
+  events: events.map((event, at): TracedEvent => ({ event, line: at + 2 })),
+});
+
+/**
+ * Generates a trace in which some event kinds are partly hidden. Crashes stay, because an unlogged
+ * crash looks like lost state.
+ */
+function generateTrace(seed: number, hasBug: boolean): Trace {
+  const nextRandom = randomNumbers(seed, 1);
+  const random = (): number => nextRandom() / 2 ** 32;
+  const randomBelow = (bound: number): number => Math.floor(random() * bound);
+  const hidden = EVENT_KINDS.filter(
+    (kind) => kind !== 'crash' && kind !== 'restart' && randomBelow(2) === 0,
+  );
+  const keepRate = random();
+  const bug = hasBug ? LOG_BUGS[randomBelow(LOG_BUGS.length)]! : undefined;
+  const events = logRun({
+    steps: 20 + randomBelow(300),
+    slots: 1 + randomBelow(5),
+    random,
+    ...(bug !== undefined && { bug }),
+  });
+  return toTrace(
+    events.filter(({ kind }) => !hidden.includes(kind) || random() < keepRate),
+    EVENT_KINDS.filter((kind) => !hidden.includes(kind)),
+  );
+}
+
+/**
+ * The reference implementation: checks and searches each slot as a separate single-decree trace.
+ */
+function classifySlotBySlot(trace: Trace): string {
+  const projector = new SlotProjector(trace.header, [0, 1, 2, 3, 4, 5]);
+  for (const { event, line } of trace.events) projector.feed(event, line);
+  const slots = projector.traces(trace).map((slot) => compileTrace(slot.trace));
+  if (
+    slots.some((slot) =>
+      findViolations(slot, slot.trace.events).some(({ severity }) => isSafetySeverity(severity)),
+    )
+  )
+    return 'judged';
+  return slots.some((slot) => isContradiction(slot, slot.trace.events, { left: MAX_EXPLANATION_STEPS }))
+    ? 'none'
+    : 'right';
+}
+
+describe('the search for unlogged events in Multi-Paxos slots', () => {
+  const runs = process.env.PAXCHECK_SLOW === 'all' ? 5_000 : process.env.PAXCHECK_SLOW ? 250 : 80;
+  const buggyRuns = process.env.PAXCHECK_SLOW === 'all' ? 500 : 60;
+
+  it(`explains the traces of correct clusters, whichever event kinds are hidden (${runs} traces)`, () => {
+    const outcomes: Record<string, number> = { found: 0, spent: 0 };
+    for (let seed = 1; seed <= runs; seed++) {
+      const { findings, explanation } = check(generateTrace(seed, false));
+      expect([
+        seed,
+        findings.filter(({ severity }) => isSafetySeverity(severity)),
+        explanation?.outcome === 'none',
+      ]).toEqual([seed, [], false]);
+      if (explanation !== undefined) outcomes[explanation.outcome]! += 1;
+    }
+    expect(outcomes.found).toBeGreaterThan(runs / 2);
+    expect(outcomes.spent).toBeLessThanOrEqual(runs / 1000);
+  }, 600_000);
+
+  it(`finds a contradiction exactly if some slot has one on its own (${buggyRuns} traces of buggy clusters)`, () => {
+    const counts: Record<string, number> = {};
+    for (let seed = 1; seed <= buggyRuns; seed++) {
+      const trace = generateTrace(seed + 10_000, true);
+      if (trace.events.some(({ event }) => event.kind === 'trim')) continue;
+      const { findings, explanation, verdict } = check(trace, { explorations: { left: 0 } });
+      const isSerious = findings.some(({ severity }) => isSafetySeverity(severity));
+      const actual = explanation?.outcome === 'none' ? 'none' : isSerious ? 'judged' : 'right';
+      expect([seed, actual]).toEqual([seed, classifySlotBySlot(trace)]);
+      if (actual === 'none') expect(verdict).toBe('inconclusive');
+      counts[actual] = (counts[actual] ?? 0) + 1;
+    }
+    expect(Math.min(counts.judged ?? 0, counts.right ?? 0)).toBeGreaterThan(buggyRuns / 20);
+    expect(counts.none).toBeGreaterThan(0);
+  }, 600_000);
+
+  const contradictingEvents = (slot: number): TraceEvent[] =>
+    [
+      { at: 'a2', kind: 'promise', slot, ballot: 2, votes: [{ ballot: 1, value: 'y' }] },
+      { at: 'a3', kind: 'promise', slot, ballot: 2, votes: [{ ballot: 1, value: 'y' }] },
+      { at: 'a1', kind: 'promise', slot, ballot: 2, votes: [{ ballot: 2, value: 'x' }] },
+    ] as TraceEvent[];
+  const accept = (slot: number): TraceEvent => ({
+    at: 'p1',
+    kind: 'accept',
+    slot,
+    ballot: 1,
+    value: 'z',
+  });
+  const vote = (slot: number): TraceEvent => ({
+    at: 'a1',
+    kind: 'accepted',
+    slot,
+    ballot: 1,
+    value: 'z',
+  });
+
+  it('reports the slot that no run explains, and minimizes the trace to the contradicting events', () => {
+    const trace = toTrace([vote(0), ...contradictingEvents(3), vote(1)]);
+    const result = check(trace);
+    expect(result).toMatchObject({
+      verdict: 'unsafe',
+      first: { rule: 'accept-takes-highest-vote', slot: 3, line: 5, because: [3, 4] },
+      explanation: { outcome: 'none', slot: 3 },
+    });
+    expect(result.notTested).not.toContain('accept-takes-highest-vote');
+    expect(shrink(trace)).toMatchObject({
+      events: contradictingEvents(3),
+      finding: { rule: 'accept-takes-highest-vote', slot: 3 },
+    });
+  });
+
+  it('searches a file of short traces without reading it a second time', async () => {
+    const logs = [toTrace([vote(0), ...contradictingEvents(3)]), toTrace([vote(0), vote(1)])];
+    const text = Buffer.from(
+      logs
+        .map(({ header, events }) =>
+          writeTrace(
+            { ...header, events: events.length },
+            events.map(({ event }) => event),
+          ),
+        )
+        .join(''),
+    );
+    const bytes = async function* () {
+      yield text;
+    };
+    const reads: ReadTrace[] = [];
+    for await (const read of consumeTraces(bytes(), 'log.ndjson', createCheckingConsumer('log'))) reads.push(read);
+    expect(reads.map(({ replay }) => replay !== undefined)).toEqual([false, false]);
+    const results = await finishAll(reads, () => expect.unreachable());
+    expect(results.map(({ verdict, explanation }) => [verdict, explanation?.outcome])).toEqual([
+      ['unsafe', 'none'],
+      ['inconclusive', 'found'],
+    ]);
+  });
+
+  it('reports an exhausted search budget as inconclusive', () => {
+    const logs = Array.from({ length: 20 }, (_, seed) => generateTrace(seed + 1, false));
+    const exhaustedResults = logs
+      .map((trace) => check(trace, { maxSteps: 50 }))
+      .filter(({ explanation }) => explanation?.outcome === 'spent');
+    expect(exhaustedResults.length).toBeGreaterThan(3);
+    for (const result of exhaustedResults) {
+      expect(result.verdict).toBe('inconclusive');
+      expect(describeCheck(result).join(' ').replaceAll(/\s+/g, ' ')).toContain(
+        `the search for unlogged events in slot ${result.explanation!.slot} reached its limit`,
+      );
+    }
+  });
+
+  it('skips the search for trimmed slots, reconfigurations, and traces with too many slots or events', () => {
+    const lines = contradictingEvents(3);
+    const configure = {
+      at: 'p1',
+      kind: 'configure',
+      epoch: 1,
+      from: 100,
+      members: ['a1', 'a2', 'a3'],
+      quorums: { kind: 'majority' },
+    } as TraceEvent;
+    const trimEvent = { at: 'a1', kind: 'trim', upto: 3 } as TraceEvent;
+    const promiseWithFloor = {
+      at: 'a2',
+      kind: 'promise',
+      ballot: 5,
+      floor: 4,
+      votes: [],
+    } as TraceEvent;
+    const { hidden, stopped } = SEARCH_LIMITS;
+    const outcome = (...extraEvents: readonly TraceEvent[]): unknown[] => {
+      const { explanation, verdict, log } = check(toTrace([...lines, ...extraEvents]), {
+        explorations: { left: 0 },
+      });
+      return [explanation?.outcome, verdict, log!.unsearched];
+    };
+    const [whenSearched, whenSkipped] = [
+      ['none', 'inconclusive', 0],
+      [undefined, 'inconclusive'],
+    ];
+    expect([outcome(), outcome(configure), outcome(promiseWithFloor)]).toEqual([
+      whenSearched,
+      [...whenSkipped, 1],
+      [...whenSkipped, 1],
+    ]);
+    expect(outcome(trimEvent).slice(0, 2)).toEqual(whenSkipped);
+    const countSearchedSlots = (
+      complete: readonly string[],
+      slots: number,
+      events: number,
+    ): number => {
+      const log = new HiddenEventSlots(logHeader('', complete), () => Array(slots).keys());
+      log.record({ at: 'a1', kind: 'crash' });
+      return log.selectSlots(events).length;
+    };
+    for (const [{ slots, events }, complete] of [
+      [hidden, []],
+      [stopped, EVENT_KINDS],
+    ] as const) {
+      expect([
+        countSearchedSlots(complete, slots, events),
+        countSearchedSlots(complete, slots + 1, 1),
+        countSearchedSlots(complete, 1, events + 1),
+      ]).toEqual([slots, 0, 0]);
+    }
+    // A crash that may hide a vote does not make a long trace inconclusive, but the report mentions
+    // it.
+    const checkWithCrash = (count: number): unknown => {
+      const log: TraceEvent[] = [
+        ...Array.from({ length: count }, (_, slot) => [accept(slot), vote(slot)]).flat(),
+        { at: 'a1', kind: 'crash' },
+      ];
+      const result = check(toTrace(log, ['promise', 'accept', 'accepted', 'crash', 'restart']));
+      return [
+        result.verdict,
+        result.log!.unsearched,
+        describeCheck(result)
+          .join(' ')
+          .replaceAll(/\s+/g, ' ')
+          .includes('unlogged events were inferred line by line'),
+      ];
+    };
+    expect([checkWithCrash(stopped.slots), checkWithCrash(stopped.slots + 1)]).toEqual([
+      ['conforms', 0, false],
+      ['conforms', stopped.slots + 1, true],
+    ]);
+  });
+});

@@ -1,0 +1,109 @@
+/**
+ * Decides whether an event of a per-node Multi-Paxos log is ready to be merged, by testing it in
+ * each slot that it affects.
+ */
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import { createExerciseCounts } from '../../../rules/context.js';
+import type { TrimmedPromiseGate } from '../../../ordering/trimmed-slots.js';
+import type { StreamingSymbols } from '../slots/streaming-symbols.js';
+import { projectOntoSlot, onlySlotOf, namedSlotsOf, firstUnnamedSlot } from '../slots/projection.js';
+import { everyRule, isEventEnabled, isSafetyRule } from '../../../ordering/enabled.js';
+import { NO_SLOT_VALUES } from '../slots/state-cache.js';
+import type { SlotValues, CanonicalState, SlotStateCache, SlotState } from '../slots/state-cache.js';
+import type { SlotPages } from '../slots/slot-pages.js';
+import type { CheckState } from '../../../rules/state.js';
+import type { SlotRange } from '../slots/unnamed-slots.js';
+import type { CumulativeVotes } from '../slots/cumulative-votes.js';
+
+/**
+ * The readiness levels, strictest first. `all` requires every rule, `most` exempts the lowest known
+ * ballot from phase 1, and `safety` also requires only the safety rules.
+ */
+export const READINESS_LEVELS = ['all', 'most', 'safety'] as const;
+export type ReadinessLevel = (typeof READINESS_LEVELS)[number];
+
+/** Tests readiness in one state. The symbol table must describe that state's slot. */
+function isReadyInState(
+  symbols: StreamingSymbols,
+  state: CheckState,
+  event: TraceEvent,
+  level: ReadinessLevel,
+): boolean {
+  symbols.assumedLowest = 0;
+  symbols.alwaysNeedsPhase1 = level === 'all';
+  // Wait for the client's proposal, because a chosen value must have one and any value may be
+  // chosen later.
+  if (
+    level === 'all' &&
+    (event.kind === 'accept' || event.kind === 'accepted') &&
+    !isProposed(symbols, state, event.value)
+  )
+    return false;
+  return isEventEnabled(
+    { compiled: symbols, state, findings: [], exercised: createExerciseCounts() },
+    event,
+    level === 'safety' ? isSafetyRule : everyRule,
+  );
+}
+
+function isProposed(symbols: StreamingSymbols, state: CheckState, value: unknown): boolean {
+  if (!symbols.isComplete('propose')) return true;
+  const valueIndex = symbols.valueOf(value);
+  return state.proposed.includes(valueIndex) || symbols.proposed(valueIndex).length > 0;
+}
+
+/** The parts of the streaming checker's state that readiness depends on. */
+interface CheckerView {
+  readonly symbols: StreamingSymbols;
+  readonly cumulativeVotes: CumulativeVotes;
+  readonly pages: SlotPages;
+  readonly valuesOf: (slot: number) => SlotValues;
+  readonly floors: TrimmedPromiseGate;
+  /** The open-ended range of slots beyond all that were named. */
+  readonly lastRange: SlotRange;
+  readonly stateCache: SlotStateCache;
+  /** Returns a slot's current state, or undefined if the slot is no longer monitored. */
+  readonly canonicalStateOf: (slot: number) => CanonicalState | undefined;
+}
+
+export function isReadyInAllSlots(view: CheckerView, event: TraceEvent, level: ReadinessLevel): boolean {
+  const { symbols, cumulativeVotes, stateCache, lastRange } = view;
+  const slot = onlySlotOf(event);
+  if (slot !== undefined) return isReadyInSlot(view, Number(slot), event, level);
+  if (event.kind === 'accepted')
+    return level !== 'all' || cumulativeVotes.reaches(symbols.ranks.of(event.ballot), Number(event.upto));
+  if (event.kind !== 'promise' && event.kind !== 'restart' && event.kind !== 'state') return true;
+  if (event.kind === 'promise' && symbols.isComplete('accepted') && !view.floors.isReady(event))
+    return false;
+  const isReadyInNamedSlots = namedSlotsOf(event).every((namedSlot) =>
+    isReadyInSlot(
+      view,
+      namedSlot,
+      { ...projectOntoSlot(event, namedSlot), slot: namedSlot } as TraceEvent,
+      level,
+    ),
+  );
+  if (!isReadyInNamedSlots) return false;
+  const unnamedSlotEvent = projectOntoSlot(event, firstUnnamedSlot(event, lastRange.from))!;
+  return stateCache.isReady(lastRange, unnamedSlotEvent, NO_SLOT_VALUES, READINESS_LEVELS.indexOf(level), (state) =>
+    isReadyInState(symbols, state, unnamedSlotEvent, level),
+  );
+}
+
+function isReadyInSlot(
+  { symbols, pages, stateCache, canonicalStateOf, valuesOf }: CheckerView,
+  slot: number,
+  event: TraceEvent,
+  level: ReadinessLevel,
+): boolean {
+  const canonical = canonicalStateOf(slot);
+  if (canonical === undefined) return true;
+  const slotState: SlotState = { canonical, slotBallots: pages.ballotsOf(slot) };
+  const { event: completed, hasAssumedValue } = stateCache.inferValues(slotState, event, valuesOf(slot));
+  // Another node's event may still reveal the value of this ballot.
+  if (hasAssumedValue && (symbols.isComplete('accept') || level === 'all') && event.kind !== 'accept')
+    return false;
+  return stateCache.isReady(slotState, completed, valuesOf(slot), READINESS_LEVELS.indexOf(level), (state) =>
+    isReadyInState(symbols, state, projectOntoSlot(completed, slot)!, level),
+  );
+}

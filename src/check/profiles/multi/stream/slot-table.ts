@@ -1,0 +1,304 @@
+/**
+ * Holds the state of every slot of a replicated log: a shared canonical state, plus the slot's
+ * values and ballots. Multi-slot events are stored once, and applied to a slot lazily before its
+ * next own event.
+ */
+import { LimitError } from '../../../../base/base.js';
+import type { TraceEvent } from '../../../../trace/wire/wire.js';
+import type { Configurations } from '../configurations/configurations.js';
+import type { CheckerContext } from '../../../rules/context.js';
+import { isComplete } from '../../../rules/context.js';
+import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
+import type { StreamingSymbols } from '../slots/streaming-symbols.js';
+import { keyOfValue } from '../slots/streaming-symbols.js';
+import { NO_BALLOTS } from '../slots/slot-ballots.js';
+import { SlotPages } from '../slots/slot-pages.js';
+import type {
+  SlotValues,
+  CanonicalState,
+  SlotStateCache,
+  SlotState,
+  TransitionOutcome,
+} from '../slots/state-cache.js';
+import { NO_SLOT_VALUES } from '../slots/state-cache.js';
+import type { MultiSlotEvent } from '../slots/projection.js';
+import { projectOntoSlot, lowestAffectedSlots } from '../slots/projection.js';
+import { UnnamedSlots } from '../slots/unnamed-slots.js';
+import { LaterEventSummary } from './finished-slots.js';
+import { CandidateViolations } from './candidate-violations.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
+
+/**
+ * The size of the first batch of multi-slot events in a catch-up, and the factor by which later
+ * batches grow.
+ */
+const CATCH_UP_BATCH = 16;
+
+/** The state id of slots that are no longer monitored. */
+export const ABANDONED_STATE = -1;
+
+interface SlotTableOptions {
+  /** The first slot that the trace covers completely. */
+  readonly firstSlot: number;
+  /** True for a single-decree trace, in which all events belong to slot 0. */
+  readonly isSingleDecree: boolean;
+  /** False applies every multi-slot event to every slot; see finished-slots.ts. */
+  readonly skipsFinishedSlots: boolean;
+  readonly blindSpots: BlindSpots | undefined;
+}
+
+export class SlotTable {
+  readonly pages = new SlotPages();
+  readonly multiSlotEvents: MultiSlotEvent[] = [];
+  readonly unnamedSlots: UnnamedSlots;
+  readonly candidates: CandidateViolations;
+  /** The slots in which some ballot's value was not logged and had to be assumed. */
+  readonly slotsWithAssumedValues = new Set<number>();
+  /** The slots with assumed values that have a decision and proposals in several ballots. */
+  private readonly withSeveralBallots = new Set<number>();
+  /** The number of slots that have events, including the `trimmedCount` that were dropped. */
+  count = 0;
+  private trimmedCount = 0;
+  private readonly firstSlot: number;
+  private readonly isSingleDecree: boolean;
+  private readonly skipsFinishedSlots: boolean;
+
+  /** `onNewSlot` is called on the first event of each slot. */
+  constructor(
+    private readonly checkerContext: CheckerContext<StreamingSymbols>,
+    readonly stateCache: SlotStateCache,
+    private readonly configurations: Configurations,
+    { firstSlot, isSingleDecree, skipsFinishedSlots, blindSpots }: SlotTableOptions,
+    private readonly onNewSlot: (slot: number) => void,
+  ) {
+    [this.firstSlot, this.isSingleDecree, this.skipsFinishedSlots] = [firstSlot, isSingleDecree, skipsFinishedSlots];
+    this.unnamedSlots = new UnnamedSlots(stateCache.initialState);
+    if (firstSlot > 0) this.unnamedSlots.splitAt(firstSlot);
+    this.candidates = new CandidateViolations(configurations, blindSpots);
+  }
+
+  /** Applies an event to a slot, after the multi-slot events that the slot has not seen yet. */
+  applyEvent(slot: number, event: TraceEvent, line: number): void {
+    const { slotUsage } = this.configurations;
+    if (slot > slotUsage.highestSlot || slotUsage.tracksProposals) slotUsage.record(slot, event, line);
+    const canonical = this.advance(slot);
+    if (canonical === undefined) return;
+    const slotState: SlotState = { canonical, slotBallots: this.pages.ballotsOf(slot) };
+    const values = this.valuesOf(slot);
+    const { event: completed, hasAssumedValue } = this.stateCache.inferValues(slotState, event, values);
+    if (hasAssumedValue) this.slotsWithAssumedValues.add(slot);
+    const { transition, slotBallots } = this.stateCache.applyEvent(slotState, completed, values, () =>
+      this.isSingleDecree ? completed : projectOntoSlot(completed, slot)!,
+    );
+    if (transition.suspectedRules.length > 0 && this.candidates.add(slot, line, transition, slotBallots.active))
+      this.abandon(slot);
+    else this.pages.set(slot, transition.nextState.id + 1, this.multiSlotEvents.length, slotBallots);
+    if (this.slotsWithAssumedValues.has(slot)) this.recordIfReproposed(slot);
+  }
+
+  private recordIfReproposed(slot: number): void {
+    const stateId = this.pages.stateOf(slot);
+    if (stateId <= 0) return;
+    const { accepts, tallies, chosenOrDecided } = this.stateCache.byId(stateId - 1).state;
+    const votes = [...accepts, ...tallies.map(({ vote }) => vote)];
+    if (chosenOrDecided.length > 0 && votes.some(({ ballot }) => ballot !== votes[0]!.ballot))
+      this.withSeveralBallots.add(slot);
+  }
+
+  /**
+   * Returns the slots that lack a value and may have been proposed again after they were chosen.
+   */
+  reproposedSlots(): number[] {
+    for (const slot of this.slotsWithAssumedValues) this.recordIfReproposed(slot);
+    return [...this.withSeveralBallots];
+  }
+
+  private abandon(slot: number): void {
+    this.pages.set(slot, ABANDONED_STATE, 0, NO_BALLOTS);
+  }
+
+  readonly valuesOf = (slot: number): SlotValues => ({
+    indexOf: (value) => this.pages.internValue(slot, keyOfValue(value)),
+    allKeys: () => this.pages.valuesOf(slot),
+  });
+
+  /**
+   * Returns the slot's state under the configuration in force. If the slot was used under another
+   * configuration, marks it for the second pass and returns undefined.
+   */
+  private underCurrentConfiguration(slot: number, canonical: CanonicalState): CanonicalState | undefined {
+    const { quorums, firstLoggedBy } = this.configurations.inForce(slot);
+    if (canonical.state.quorums === quorums) return canonical;
+    if (canonical.state.dependsOnQuorums) {
+      this.configurations.reportEarlyUse(this.checkerContext, slot);
+      this.candidates.add(slot, firstLoggedBy?.line ?? 0, {
+        suspectedRules: ['configuration-of-slot'],
+        isCertain: false,
+      });
+      this.abandon(slot);
+      return undefined;
+    }
+    const reconfigured = this.stateCache.underQuorums(canonical, quorums);
+    this.pages.set(slot, reconfigured.id + 1, this.pages.appliedCountOf(slot), this.pages.ballotsOf(slot));
+    return reconfigured;
+  }
+
+  /**
+   * Applies pending multi-slot events up to index `end` and returns the slot's state, or undefined
+   * if the slot is no longer monitored.
+   */
+  advance(slot: number, end = this.multiSlotEvents.length): CanonicalState | undefined {
+    const stateId = this.pages.stateOf(slot);
+    if (stateId === ABANDONED_STATE || slot < this.firstSlot) return undefined;
+    if (stateId === 0) this.beginSlot(slot);
+    let appliedCount = this.pages.appliedCountOf(slot);
+    const state = this.stateCache.byId(this.pages.stateOf(slot) - 1);
+    let canonical = this.configurations.hasReconfiguration ? this.underCurrentConfiguration(slot, state) : state;
+    if (canonical === undefined) return undefined;
+    let slotBallots = this.pages.ballotsOf(slot);
+    for (; appliedCount < end; appliedCount++) {
+      const outcome = this.applyMultiSlotEvent(
+        slot,
+        { canonical, slotBallots },
+        appliedCount,
+        this.valuesOf(slot),
+      );
+      if (outcome === undefined) continue;
+      const { transition } = outcome;
+      ({ slotBallots } = outcome);
+      canonical = transition.nextState;
+      if (
+        transition.suspectedRules.length > 0 &&
+        this.candidates.add(slot, this.multiSlotEvents[appliedCount]!.line, transition, slotBallots.active)
+      ) {
+        this.abandon(slot);
+        return undefined;
+      }
+    }
+    this.pages.set(slot, canonical.id + 1, appliedCount, slotBallots);
+    this.evictIfFull();
+    if (this.stateCache.size > LOG_LIMITS.slotStates)
+      throw new LimitError(
+        'TOO_MANY_SHAPES',
+        `decisions that went in more than ${LOG_LIMITS.slotStates} different ways`,
+        SPLIT_TRACE_HINT,
+      );
+    return canonical;
+  }
+
+  /** Initializes a slot on its first event, with the state of its range of unnamed slots. */
+  beginSlot(slot: number): void {
+    this.onNewSlot(slot);
+    if (++this.count - this.trimmedCount > LOG_LIMITS.slots)
+      throw new LimitError(
+        'TOO_MANY_SLOTS',
+        `more than ${LOG_LIMITS.slots} slots that were not trimmed`,
+        `log what is trimmed, if the log has an order; or ${SPLIT_TRACE_HINT}`,
+      );
+    const {
+      canonical,
+      slotBallots,
+      appliedCount,
+    } = this.unnamedSlots.advance(slot, this.multiSlotEvents.length, (range, eventIndex) =>
+      this.applyMultiSlotEvent(slot, range, eventIndex, NO_SLOT_VALUES),
+    );
+    this.pages.set(slot, canonical.id + 1, appliedCount, slotBallots);
+  }
+
+  /** Evicts the states that no slot uses, if the cache is full. */
+  evictIfFull(): void {
+    if (!this.stateCache.isFull) return;
+    const usedIds = new Set(Array.from(this.unnamedSlots.states(), ({ id: stateId }) => stateId));
+    for (const slot of this.pages.slots()) usedIds.add(this.pages.stateOf(slot) - 1);
+    this.stateCache.evictUnused((stateId) => usedIds.has(stateId));
+  }
+
+  /**
+   * Applies one multi-slot event to a slot that it does not name. Returns undefined if the event
+   * does not affect the slot.
+   */
+  applyMultiSlotEvent(
+    slot: number,
+    slotState: SlotState,
+    eventIndex: number,
+    values: SlotValues,
+  ): TransitionOutcome | undefined {
+    const { event, from, floor } = this.multiSlotEvents[eventIndex]!;
+    if (slot < from) return undefined;
+    const projected = slot < floor ? { ...event, floor } : event;
+    return this.stateCache.applyEvent(slotState, projected, values, () => projected);
+  }
+
+  /**
+   * Applies pending multi-slot events to the slots up to `upto`. Slots in which they cannot cause a
+   * violation are skipped; with `isLast`, their rule coverage is still counted.
+   */
+  catchUp(upto = Infinity, isLast = false): void {
+    const lowestAffected = upto === Infinity ? lowestAffectedSlots(this.multiSlotEvents) : [];
+    let laggingSlots: number[] = [];
+    for (const slot of this.pages.slots(upto)) {
+      if (this.pages.stateOf(slot) === ABANDONED_STATE) continue;
+      const appliedCount = this.pages.appliedCountOf(slot);
+      if (this.configurations.hasReconfiguration) this.advance(slot, appliedCount);
+      if (appliedCount < this.multiSlotEvents.length && (lowestAffected[appliedCount] ?? 0) <= slot)
+        laggingSlots.push(slot);
+    }
+    // Events soon after a decision may concern it and much later ones do not, so apply growing
+    // batches until the rest can be skipped.
+    for (
+      let batchSize = CATCH_UP_BATCH;
+      this.skipsFinishedSlots && laggingSlots.length > 0;
+      batchSize *= CATCH_UP_BATCH
+    ) {
+      laggingSlots = this.slotsNeedingEvents(laggingSlots, isLast);
+      for (const slot of laggingSlots)
+        this.advance(slot, Math.min(this.multiSlotEvents.length, this.pages.appliedCountOf(slot) + batchSize));
+    }
+    for (const slot of laggingSlots) this.advance(slot);
+  }
+
+  /** Returns the slots in which pending multi-slot events may cause a violation. */
+  private slotsNeedingEvents(slots: readonly number[], isLast: boolean): number[] {
+    const laggingSlots = slots
+      .filter(
+        (slot) => this.pages.stateOf(slot) !== ABANDONED_STATE && this.pages.appliedCountOf(slot) < this.multiSlotEvents.length,
+      )
+      .sort((a, b) => this.pages.appliedCountOf(b) - this.pages.appliedCountOf(a));
+    if (laggingSlots.length === 0) return [];
+    const summary = new LaterEventSummary(
+      this.checkerContext.compiled,
+      isComplete(this.checkerContext, 'accepted'),
+      isLast,
+      this.multiSlotEvents.slice(this.pages.appliedCountOf(laggingSlots.at(-1)!)),
+    );
+    let eventIndex = this.multiSlotEvents.length;
+    return laggingSlots.filter((slot) => {
+      while (eventIndex > this.pages.appliedCountOf(slot)) summary.add(this.multiSlotEvents[--eventIndex]!);
+      const coverage = summary.coverageIn(slot, {
+        canonical: this.stateCache.byId(this.pages.stateOf(slot) - 1),
+        slotBallots: this.pages.ballotsOf(slot),
+      });
+      for (const [rule, times] of isLast ? (coverage ?? []) : [])
+        this.checkerContext.exercised[rule]! += times;
+      return coverage === null;
+    });
+  }
+
+  /**
+   * Returns the keys of the values that are chosen or decided in a slot, or null if they are
+   * unknown.
+   */
+  settledValuesIn(slot: number): readonly string[] | null {
+    const state = this.pages.stateOf(slot);
+    if (state === ABANDONED_STATE || this.slotsWithAssumedValues.has(slot)) return null;
+    return state === 0
+      ? []
+      : this.stateCache.byId(state - 1).state.chosenOrDecided.map((value) => this.pages.valuesOf(slot)[value]!);
+  }
+
+  /** Finishes and drops the slots up to `upto`, which every node has trimmed. */
+  forget(upto: number): void {
+    this.catchUp(upto, true);
+    this.trimmedCount += this.pages.forget(upto);
+  }
+}

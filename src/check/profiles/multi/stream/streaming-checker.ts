@@ -1,0 +1,415 @@
+/**
+ * The first pass over a Multi-Paxos trace: finds, event by event, the slots in which a rule may be
+ * violated. Each slot is checked as a single decision (slot-table.ts) with the ordinary
+ * single-decree rules. The checker keeps a small state per slot and not the slot's events; a second
+ * pass reads them again to explain a violation.
+ */
+import { LimitError } from '../../../../base/base.js';
+import type {
+  AcceptedEvent,
+  ConfigureEvent,
+  PromiseEvent,
+  TraceEvent,
+  TraceHeader,
+} from '../../../../trace/wire/wire.js';
+import { traceProfileOf } from '../../../../trace/wire/profiles.js';
+import { ApplyOrder } from './apply-order.js';
+import { EagerSlotSelector } from './eager-slots.js';
+import { ExcludedSlots } from './excluded-slots.js';
+import type { BlindSpots } from '../../../evidence/blind-spots.js';
+import { isUnknownVotesMarker, unknownVotesMarker } from '../../../rules/hidden-votes.js';
+import type { CheckerContext, ExerciseCounts } from '../../../rules/context.js';
+import { isComplete, createExerciseCounts } from '../../../rules/context.js';
+import { Configurations } from '../configurations/configurations.js';
+import type { Finding } from '../../../rules/finding.js';
+import { TrimmedPromiseGate } from '../../../ordering/trimmed-slots.js';
+import { BallotOwners } from './finished-slots.js';
+import { HiddenEventSlots } from './hidden-slots.js';
+import { checkNodeEvent } from '../../../rules/check-event.js';
+import type { ReplayedPrepare } from '../../../rules/leader.js';
+import { StreamingSymbols, valueOfKey } from '../slots/streaming-symbols.js';
+import type { ReadinessLevel } from './readiness.js';
+import { isReadyInAllSlots } from './readiness.js';
+import type { CandidateViolation } from './candidate-violations.js';
+import type { StreamingCheckerOptions } from '../slots/limits.js';
+import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
+import { SlotTable, ABANDONED_STATE } from './slot-table.js';
+import { ReadChecker } from './reads.js';
+import { ProposedValues, slotsWithUnproposedValues } from './slotless-values.js';
+import { TrimTracker } from './trim-tracker.js';
+import type { SlotRangeFields } from '../slots/projection.js';
+import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf, firstUnnamedSlot } from '../slots/projection.js';
+import type { CanonicalState } from '../slots/state-cache.js';
+import { NO_SLOT_VALUES, SlotStateCache } from '../slots/state-cache.js';
+import { localNumberOf } from '../slots/slot-ballots.js';
+import { NodeFacts } from '../../../rules/node-facts.js';
+import { CheckState } from '../../../rules/state.js';
+import { OmissionCounter } from '../../../single-decree/partial-events.js';
+import { TransitionKeys } from '../slots/transition-keys.js';
+import { CumulativeVotes } from '../slots/cumulative-votes.js';
+
+/**
+ * The event kinds that the rules about nodes depend on. Those rules cannot be checked in a lossy
+ * trace.
+ */
+const NODE_RULE_KINDS = ['restart', 'applied', 'snapshot', 'configure'];
+
+export class StreamingChecker {
+  /** The findings about nodes, configurations, reads and apply order. They need no second pass. */
+  readonly findings: Finding[] = [];
+  readonly configurations: Configurations;
+  eventCount = 0;
+
+  uncheckedEvents = 0; // events in slots that were already dropped
+  readonly excludedSlots: ExcludedSlots;
+  readonly blindSpots: BlindSpots | undefined;
+  readonly symbols: StreamingSymbols;
+  readonly values: ProposedValues;
+  private readonly isSingleDecree: boolean; // all events belong to slot 0
+  private readonly eagerSelector: EagerSlotSelector | undefined;
+  private readonly skipsFinishedSlots: boolean;
+  private readonly ballotOwners = new BallotOwners();
+  droppedUpTo = -1; // the highest dropped slot
+  readonly slots: SlotTable;
+  readonly nodes = new NodeFacts();
+  readonly checkerContext: CheckerContext<StreamingSymbols>;
+  readonly applyOrder: ApplyOrder;
+  private readonly reads: ReadChecker;
+  readonly cumulativeVotes = new CumulativeVotes();
+  /** The slots in which a rule may be violated. */
+  readonly candidateViolations: ReadonlyMap<number, CandidateViolation>;
+  private readonly trims: TrimTracker;
+  private readonly floors: TrimmedPromiseGate;
+  readonly hiddenEventSlots: HiddenEventSlots;
+  private readonly exercised = createExerciseCounts();
+  readonly partialEvents = new OmissionCounter();
+  /** True if promises were ignored because they may have reported unlogged votes. */
+  hidesPromises = false;
+  private readonly voters = new Set<string>(); // nodes that logged a vote, which a promise could omit
+
+  constructor(
+    header: TraceHeader,
+    { cachesTransitions = true, isEager = false, skipsFinishedSlots = true, maxActiveBallots, sharedStore, blindSpots }: StreamingCheckerOptions = {},
+  ) {
+    this.skipsFinishedSlots = skipsFinishedSlots;
+    this.isSingleDecree = !traceProfileOf(header).hasSlots;
+    this.excludedSlots = new ExcludedSlots(header);
+    this.blindSpots = blindSpots;
+    if (blindSpots?.isLossy === true) for (const kind of NODE_RULE_KINDS) this.nodes.lostKinds.add(kind);
+    this.values = new ProposedValues(header);
+    const { wasProposed } = this.values;
+    this.symbols = new StreamingSymbols(header, wasProposed);
+    this.trims = new TrimTracker(this.symbols.acceptors);
+    const state = new CheckState(this.symbols.quorums, this.nodes, null);
+    this.checkerContext = {
+      compiled: this.symbols,
+      state,
+      findings: this.findings,
+      exercised: this.exercised,
+    };
+    this.reads = new ReadChecker(this.checkerContext, this.symbols.isInOrder);
+    this.configurations = new Configurations(header, this.symbols.quorums);
+    const stateCache = new SlotStateCache(
+      this.symbols,
+      new TransitionKeys(this.symbols, this.nodes, wasProposed),
+      state,
+      cachesTransitions,
+      maxActiveBallots,
+      this.isSingleDecree ? sharedStore : undefined,
+    );
+    this.slots = new SlotTable(
+      this.checkerContext,
+      stateCache,
+      this.configurations,
+      { firstSlot: this.excludedSlots.firstCheckedSlot, isSingleDecree: this.isSingleDecree, skipsFinishedSlots, blindSpots },
+      (slot) => this.eagerSelector?.beginSlot(slot),
+    );
+    const { slots } = this;
+    this.eagerSelector = isEager ? new EagerSlotSelector(this.symbols, slots.pages, stateCache) : undefined;
+    this.hiddenEventSlots = new HiddenEventSlots(header, () => slots.pages.slots());
+    this.floors = new TrimmedPromiseGate(
+      (slot) => slots.pages.slots(slot),
+      this.symbols.acceptors,
+      (slot) => slots.advance(slot)?.state,
+    );
+    this.applyOrder = new ApplyOrder(this.checkerContext, (from, to, knowsVotes) =>
+      this.values.areNoOps(from, to, this.droppedUpTo, knowsVotes, (slot) => slots.settledValuesIn(slot)),
+    );
+    this.candidateViolations = slots.candidates.bySlot;
+  }
+
+  /** The slots in which some ballot's value was not logged and had to be assumed. */
+  get slotsWithAssumedValues(): ReadonlySet<number> {
+    return this.slots.slotsWithAssumedValues;
+  }
+
+  /** The number of slots that have events. */
+  get slotCount(): number {
+    return this.slots.count;
+  }
+
+  /**
+   * Checks an event, and returns true if it may have introduced a violation. Throws LimitError if a
+   * memory limit is exceeded.
+   */
+  feed(event: TraceEvent, line: number): boolean {
+    const countBefore = this.findings.length + this.slots.candidates.changeCount;
+    this.checkEvent(event, line);
+    this.eagerSelector?.recordBallots(event);
+    return this.findings.length + this.slots.candidates.changeCount > countBefore;
+  }
+
+  private checkEvent(event: TraceEvent, line: number): void {
+    this.eventCount += 1;
+
+    this.hiddenEventSlots.record(event);
+    this.partialEvents.see(event);
+    if (event.kind === 'lost') {
+      this.handleLostEvents(event, line);
+      return;
+    }
+    checkNodeEvent(this.checkerContext, event, line);
+    if (event.kind === 'accepted' || ('votes' in event && (event.votes ?? []).length > 0))
+      this.voters.add(event.at);
+    if (this.isSingleDecree) {
+      if (event.kind !== 'promise' || !this.ignoresHiddenReport(event)) this.slots.applyEvent(0, event, line);
+      return;
+    }
+    if (event.kind === 'read' || event.kind === 'returned') this.reads.checkEvent(event, line);
+    if (event.kind === 'read' || this.excludedSlots.excludes(event)) return;
+    if (event.kind === 'promise' && this.ignoresHiddenReport(event)) return;
+    const slot = onlySlotOf(event);
+    if (slot !== undefined) {
+      const slotNumber = Number(slot);
+      if (slotNumber <= this.droppedUpTo || this.isTrimmed(event.at, slotNumber)) {
+        this.uncheckedEvents += 1;
+        return;
+      }
+      if (event.kind === 'applied') this.applyOrder.apply(event.at, slotNumber, line);
+      else if (event.kind === 'accept')
+        this.cumulativeVotes.propose(this.symbols.ranks.of(event.ballot), slotNumber);
+      else if (event.kind === 'prepare') this.ballotOwners.recordSingleSlotPrepare(this.symbols.ranks.of(event.ballot));
+      this.slots.applyEvent(slotNumber, event, line);
+      return;
+    }
+    switch (event.kind) {
+      case 'accepted':
+        this.applyCumulativeVote(event, line);
+        break;
+      case 'prepare':
+        this.applyMultiSlotEvent(
+          { ...event, leader: this.nodes.incarnationOf(event.at) } as TraceEvent & ReplayedPrepare,
+          line,
+        );
+        break;
+      case 'promise':
+        this.exercised['promise-covers-slots']! += Number(this.voters.has(event.at));
+        this.applyMultiSlotEvent(event, line);
+        break;
+      case 'restart':
+        this.applyOrder.restart(event.at);
+        this.applyMultiSlotEvent(event, line);
+        break;
+      case 'crash':
+      case 'state':
+        this.applyMultiSlotEvent(event, line);
+        break;
+      case 'propose':
+        this.values.propose(event.value);
+        break;
+      case 'configure':
+        this.configure(event, line);
+        break;
+      case 'trim':
+        this.trim(event.at, Number(event.upto));
+        break;
+      case 'snapshot':
+        this.applyOrder.loadSnapshot(event.at, Number(event.upto), line);
+        break;
+      default:
+        break;
+    }
+  }
+
+  private configure(event: ConfigureEvent, line: number): void {
+    if (!this.configurations.adopt(this.checkerContext, event, line)) return;
+    // The epoch covers dropped slots, which cannot be checked again under it.
+    if (Number(event.from) <= this.droppedUpTo) this.uncheckedEvents += 1;
+    if (this.eagerSelector !== undefined) this.slots.catchUp();
+  }
+
+  /**
+   * Handles lost lines. After votes for unknown values, votes are inferred, so pending events are
+   * checked first while votes still count as complete.
+   */
+  private handleLostEvents(event: TraceEvent, line: number): void {
+    const makesVotesIncomplete = isUnknownVotesMarker(event) && !this.nodes.lostKinds.has('accepted');
+    if (!isUnknownVotesMarker(event)) this.applyOrder.skipGap(event.at);
+    if (makesVotesIncomplete) this.slots.catchUp();
+    checkNodeEvent(this.checkerContext, event, line);
+    if (makesVotesIncomplete) this.slots.stateCache.clearTransitions();
+  }
+
+  /** For per-node logs: returns true if this node and all acceptors have trimmed the slot. */
+  isTrimmed(at: string, slot: number): boolean {
+    return this.trims.isTrimmed(at, slot);
+  }
+
+  /** For per-node logs: returns true if the messages that the event depends on have been merged. */
+  isReady(event: TraceEvent, level: ReadinessLevel): boolean {
+    const {
+      symbols,
+      cumulativeVotes,
+      floors,
+      slots: {
+        pages,
+        stateCache,
+        valuesOf,
+        unnamedSlots: { last: lastRange },
+      },
+    } = this;
+    const canonicalStateOf = (slot: number): CanonicalState | undefined => this.slots.advance(slot);
+    return (
+      ('slot' in event && this.isTrimmed(event.at, Number(event.slot))) ||
+      isReadyInAllSlots(
+        {
+          symbols,
+          cumulativeVotes,
+          pages,
+          valuesOf,
+          floors,
+          lastRange,
+          stateCache,
+          canonicalStateOf,
+        },
+        event,
+        level,
+      )
+    );
+  }
+
+  /**
+   * Completes the checks for the events so far, and returns the rule coverage of all slots. More
+   * events may follow.
+   */
+  end(): ExerciseCounts {
+    const savedCoverage = { ...this.exercised };
+    this.slots.catchUp(Infinity, true);
+    for (const slot of isComplete(this.checkerContext, 'propose')
+      ? slotsWithUnproposedValues(this.slots.pages, this.slots.stateCache, this.values)
+      : [])
+      this.slots.candidates.add(slot, 0, { suspectedRules: ['validity'], isCertain: true });
+    this.slots.candidates.reviewAfterReconfiguration();
+    const slotCoverage = this.slots.stateCache.sumCoverage();
+    const totalCoverage = Object.fromEntries(
+      Object.keys(slotCoverage).map((rule) => [rule, slotCoverage[rule]! + this.exercised[rule]!]),
+    );
+    // Undo the coverage counted for skipped slots, which would be counted again if the trace
+    // continues.
+    Object.assign(this.exercised, savedCoverage);
+    return totalCoverage;
+  }
+
+  /**
+   * Returns true if the promise may have reported unlogged votes, which any leader may then have
+   * used. Promises count as incomplete from then on.
+   */
+  private ignoresHiddenReport({ votes, floor }: PromiseEvent): boolean {
+    if (votes !== undefined || floor !== undefined || isComplete(this.checkerContext, 'accepted'))
+      return false;
+    this.hiddenEventSlots.omitsEvents = this.hidesPromises = true;
+    if (isComplete(this.checkerContext, 'promise')) {
+      this.slots.catchUp();
+      this.nodes.lostKinds.add('promise');
+      this.slots.stateCache.clearTransitions();
+    }
+    return true;
+  }
+
+  private applyMultiSlotEvent(event: TraceEvent, line: number): void {
+    const { slots } = this;
+    const { from = 0, floor = 0 } = event as SlotRangeFields;
+    // Named slots get their own projection now, after their pending events, and skip the generic
+    // one.
+    for (const slot of namedSlotsOf(event)) {
+      if (slot < Math.max(Number(from), this.excludedSlots.firstCheckedSlot) || slot <= this.droppedUpTo) continue;
+      slots.applyEvent(slot, { ...projectOntoSlot(event, slot), slot } as TraceEvent, line);
+      if (slots.pages.stateOf(slot) !== ABANDONED_STATE)
+        slots.pages.set(
+          slot,
+          slots.pages.stateOf(slot),
+          slots.multiSlotEvents.length + 1,
+          slots.pages.ballotsOf(slot),
+        );
+    }
+    if (slots.multiSlotEvents.length >= LOG_LIMITS.multiSlotEvents)
+      throw new LimitError(
+        'TOO_MANY_BROAD',
+        `more than ${LOG_LIMITS.multiSlotEvents} events that are of many slots`,
+        SPLIT_TRACE_HINT,
+      );
+    slots.multiSlotEvents.push({
+      event: projectOntoSlot(event, firstUnnamedSlot(event, 0))!,
+      line,
+      from: Number(from),
+      floor: Number(floor),
+      ...(event.kind === 'prepare' && {
+        ownership: this.ballotOwners.of(event, this.symbols.ranks.of(event.ballot), Number(from)),
+      }),
+    });
+    slots.unnamedSlots.splitAt(Number(from));
+    slots.unnamedSlots.splitAt(Number(floor));
+    const { last } = slots.unnamedSlots;
+    const firstUnnamed = firstUnnamedSlot(event, last.from);
+    const outcome = slots.applyMultiSlotEvent(firstUnnamed, last, slots.multiSlotEvents.length - 1, NO_SLOT_VALUES);
+    last.appliedCount = slots.multiSlotEvents.length;
+    if (outcome !== undefined) {
+      const { transition, slotBallots } = outcome;
+      last.canonical = transition.nextState;
+      last.slotBallots = slotBallots;
+      // A violation in all unnamed slots is reported for the first of them.
+      if (transition.suspectedRules.length > 0) slots.candidates.add(firstUnnamed, line, transition);
+    }
+    slots.evictIfFull();
+    if (this.eagerSelector === undefined) return;
+    if (!this.skipsFinishedSlots || this.configurations.hasReconfiguration) slots.catchUp();
+    else for (const slot of this.eagerSelector.affectedSlots(slots.multiSlotEvents.at(-1)!)) slots.advance(slot);
+  }
+
+  private applyCumulativeVote(event: AcceptedEvent, line: number): void {
+    // Without complete proposals the vote's values are unknown, so votes count as incomplete from
+    // here on.
+    if (!isComplete(this.checkerContext, 'accept') && isComplete(this.checkerContext, 'accepted'))
+      this.handleLostEvents(unknownVotesMarker(event), line);
+    const votedBallot = this.symbols.ranks.of(event.ballot);
+    for (const slot of this.cumulativeVotes.vote(event.at, votedBallot, Number(event.upto))) {
+      const canonical = this.slots.advance(slot);
+      if (canonical === undefined) continue;
+      const localNumber = localNumberOf(this.slots.pages.ballotsOf(slot).active, votedBallot);
+      for (const { ballot, value } of canonical.state.accepts) {
+        if (ballot === localNumber)
+          this.slots.applyEvent(
+            slot,
+            {
+              ...impliedVoteOf(event, valueOfKey(this.slots.pages.valuesOf(slot)[value]!)),
+              slot,
+            } as TraceEvent,
+            line,
+          );
+      }
+    }
+  }
+
+  /**
+   * Records a trim, and drops the slots that all acceptors have trimmed and all applying nodes have
+   * passed.
+   */
+  private trim(at: string, upto: number): void {
+    const trimmedByAll = Math.min(this.trims.trim(at, upto), this.applyOrder.lowestUnapplied - 1);
+    if (!this.symbols.isInOrder) this.trims.trimmedByAll = trimmedByAll;
+    if (!this.symbols.isInOrder || trimmedByAll <= this.droppedUpTo) return;
+    this.slots.forget(trimmedByAll);
+    this.cumulativeVotes.forget(trimmedByAll);
+    this.droppedUpTo = trimmedByAll;
+  }
+}

@@ -1,0 +1,129 @@
+/** Tracks the state of each ballot of a whole-log protocol, and the longest chosen logs. */
+import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
+import { commonPrefixLength as inCommon } from '../../../../model/whole-log/whole-log.js';
+import type { Ballot } from '../../../../model/types.js';
+import { NO_BALLOT } from '../../../../model/types.js';
+import type { SharedLog } from './shared-log.js';
+import { logPrefix, toComparableLogs } from './shared-log.js';
+
+/** A promise with the log that it reported. */
+export interface ReceivedPromise {
+  readonly node: string;
+  /** The leader that received the promise. The empty string means any leader. */
+  readonly to: string;
+  readonly last: LogEnd;
+  readonly log: SharedLog;
+}
+
+export interface BallotState {
+  readonly ballot: Ballot;
+  /** The last promise of each node to each leader. */
+  readonly promises: Map<string, ReceivedPromise>;
+  leader?: string;
+  log?: SharedLog;
+  readonly votes: Map<string, number>;
+  /** The number of entries that a quorum has voted for. */
+  chosenLength: number;
+  /** A second log that is led in this ballot. It exists only after a violation. */
+  rivalLog?: SharedLog;
+  /**
+   * The number of leaders compared with this one so far. All higher ones share `commonPrefixLength`
+   * entries with its log, and `mostDivergentLog` shares the fewest.
+   */
+  comparedLeaders: number;
+  commonPrefixLength: number;
+  mostDivergentLog?: SharedLog;
+}
+
+/** A log that is chosen or claimed to be, and the line that shows it. */
+export interface ChosenLog {
+  readonly log: SharedLog;
+  readonly line: number;
+}
+
+export class BallotStates {
+  /** The highest ballot that has a leader. */
+  highestLedBallot = NO_BALLOT;
+  private readonly byBallot = new Map<Ballot, BallotState>();
+  /** The ballots that have a leader, in the order of their first `accept`. */
+  private readonly ledBallots: BallotState[] = [];
+  /** The longest chosen logs, sorted by ballot. Each is longer than those of all lower ballots. */
+  private readonly longestChosen: (ChosenLog & { readonly ballot: Ballot })[] = [];
+
+  of(ballot: Ballot): BallotState {
+    const ballotState = this.byBallot.get(ballot) ?? {
+      ballot,
+      promises: new Map<string, ReceivedPromise>(),
+      votes: new Map<string, number>(),
+      chosenLength: 0,
+      comparedLeaders: 0,
+      commonPrefixLength: Infinity,
+    };
+    this.byBallot.set(ballot, ballotState);
+    return ballotState;
+  }
+
+  get all(): IterableIterator<BallotState> {
+    return this.byBallot.values();
+  }
+
+  /** Records a ballot's leader and initial log. `leader` is undefined if it is unknown. */
+  startLeader(ballotState: BallotState, leader: string | undefined, log: SharedLog): void {
+    ballotState.log = log;
+    if (leader !== undefined) ballotState.leader = leader;
+    this.ledBallots.push(ballotState);
+    // If this is the highest ballot, all earlier leaders are lower and need no comparison.
+    if (ballotState.ballot > this.highestLedBallot) ballotState.comparedLeaders = this.ledBallots.length;
+    this.highestLedBallot = Math.max(this.highestLedBallot, ballotState.ballot);
+  }
+
+  /**
+   * Returns the longest log chosen below a ballot. If chosen logs agree, it contains all the
+   * others, so a new leader needs only this one comparison. If they disagree, that has already been
+   * reported.
+   */
+  chosenBelow(ballot: Ballot): ChosenLog | undefined {
+    return this.longestChosen[this.countChosenBelow(ballot) - 1];
+  }
+
+  /** Returns the number of entries in `longestChosen` with a lower ballot. */
+  private countChosenBelow(ballot: Ballot): number {
+    let [low, high] = [0, this.longestChosen.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.longestChosen[middle]!.ballot < ballot) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  choose(ballotState: BallotState, length: number, line: number): SharedLog {
+    ballotState.chosenLength = length;
+    const log = logPrefix(ballotState.log!, length);
+    const index = this.countChosenBelow(ballotState.ballot);
+    if ((this.longestChosen[index - 1]?.log.length ?? 0) >= length) return log;
+    let end = index;
+    while (end < this.longestChosen.length && this.longestChosen[end]!.log.length <= length) end++;
+    this.longestChosen.splice(index, end - index, { ballot: ballotState.ballot, log, line });
+    return log;
+  }
+
+  /**
+   * Returns the log of a higher leader that lacks entries chosen in this ballot. Each leader is
+   * compared once, so late votes cost no more than others.
+   */
+  findLeaderLackingChosen(ballotState: BallotState): SharedLog | undefined {
+    if (ballotState.ballot >= this.highestLedBallot) return undefined;
+    const unboundedLog = { last: ballotState.log!.last, length: Infinity };
+    for (; ballotState.comparedLeaders < this.ledBallots.length; ballotState.comparedLeaders++) {
+      const { ballot, log } = this.ledBallots[ballotState.comparedLeaders]!;
+      const commonPrefixLength =
+        ballot > ballotState.ballot ? inCommon(...toComparableLogs(unboundedLog, log!)) : Infinity;
+      if (commonPrefixLength < ballotState.commonPrefixLength) {
+        ballotState.commonPrefixLength = commonPrefixLength;
+        ballotState.mostDivergentLog = log!;
+      }
+    }
+    return ballotState.chosenLength > ballotState.commonPrefixLength ? ballotState.mostDivergentLog : undefined;
+  }
+}

@@ -1,0 +1,34 @@
+/** Checks one event of a whole-log trace against the rules in model/whole-log */
+import type { TraceEvent } from '../../../trace/wire/wire.js';
+import { onAccepted, onPromise, onRestart } from './acceptors.js';
+import type { WholeLogCheckerState } from './state.js';
+import { onAccept } from './leaders.js';
+import { onChosen, onDecided } from './learners.js';
+
+export function checkWholeLogEvent(checkerState: WholeLogCheckerState, event: TraceEvent, line: number): void {
+  checkerState.line = line;
+  checkerState.seenKinds.add(event.kind);
+  if (event.kind === 'prepare' || event.kind === 'promise' || event.kind === 'accept')
+    checkerState.lowestBallot = Math.min(checkerState.lowestBallot, checkerState.symbols.rankOf(event.ballot));
+  switch (event.kind) {
+    case 'promise':
+      onPromise(checkerState, event);
+      break;
+    case 'accept':
+      onAccept(checkerState, event);
+      break;
+    case 'accepted':
+      onAccepted(checkerState, event);
+      break;
+    case 'chosen':
+      onChosen(checkerState, event);
+      break;
+    case 'decided':
+      onDecided(checkerState, event);
+      break;
+    case 'restart':
+      onRestart(checkerState, event);
+      break;
+    default:
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * Determines the safety impact of a whole-log violation, assuming that all nodes behave correctly
+ * from then on.
+ */
+import { holdsInductiveInvariant } from '../../../../model/whole-log/inductive-invariant.js';
+import type { BallotToken, TraceEvent } from '../../../trace/wire/wire.js';
+import type { ImpactSearchBudget, WholeLogImpact } from '../../types/result.js';
+import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../types/result.js';
+import type { WholeLogCheckerState } from './state.js';
+import { takeSnapshot, MAX_ACTIVE_BALLOTS } from './snapshot.js';
+import { hasDisagreement, findDisagreement } from './search.js';
+
+const MAX_ACCEPTORS = 9;
+/** The number of elections and quorum votes that the search may try. */
+const MAX_MACRO_STEPS = 3000;
+
+export function findImpactAt(
+  checkerState: WholeLogCheckerState,
+  event: TraceEvent,
+  impactBudget: ImpactSearchBudget,
+): WholeLogImpact {
+  const { acceptors, rankOf } = checkerState.symbols;
+
+  if (acceptors.length > MAX_ACCEPTORS)
+    return {
+      kind: 'unknown',
+      reason: `${acceptors.length} acceptors are more than is explored (${MAX_ACCEPTORS})`,
+    };
+  const { ballot } = event as { readonly ballot?: BallotToken };
+  const snapshot = takeSnapshot(checkerState, ballot === undefined ? undefined : rankOf(ballot));
+  if (snapshot === null)
+    return { kind: 'unknown', reason: `more than ${MAX_ACTIVE_BALLOTS} ballots are under way at once` };
+  const { rules, state, openBallots, names } = snapshot;
+  if (hasDisagreement(rules, state))
+    return { kind: 'disagreement', run: { start: state, transitions: [] }, rules, names };
+  if (holdsInductiveInvariant(rules, state)) return { kind: 'none' };
+  if (impactBudget.left-- <= 0)
+    return {
+      kind: 'unknown',
+      reason: `only the first ${DEFAULT_MAX_IMPACT_SEARCHES} wrong lines that may cost something are explored`,
+    };
+  const counterexample = findDisagreement(rules, state, openBallots, MAX_MACRO_STEPS, impactBudget.isLate);
+  return counterexample === undefined
+    ? {
+        kind: 'unknown',
+        reason: `no run was found that loses agreement, and perhaps there is one (${MAX_MACRO_STEPS} elections and votes at most)`,
+      }
+    : { kind: 'disagreement', run: counterexample, rules, names };
+}

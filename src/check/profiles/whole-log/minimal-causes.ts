@@ -1,0 +1,43 @@
+/**
+ * Finds the minimal set of earlier events that a whole-log finding needs: without any one of them,
+ * the same line would not violate the same rule.
+ */
+import { minimizeList } from '../../../base/minimize.js';
+import type { Trace, TracedEvent } from '../../../trace/trace.js';
+import type { TraceHeader } from '../../../trace/wire/wire.js';
+import type { Finding } from '../../rules/finding.js';
+import type { WholeLogFinding } from './state.js';
+import { confirmedFindings, WholeLogCheckerState } from './state.js';
+import { checkWholeLogEvent } from './check-event.js';
+
+/** Returns every finding of these events, ignoring blind spots and safety impact. */
+export function findWholeLogViolations(
+  header: TraceHeader,
+  events: readonly TracedEvent[],
+): readonly WholeLogFinding[] {
+  const checkerState = new WholeLogCheckerState(header);
+  for (const { event, line } of events) checkWholeLogEvent(checkerState, event, line);
+  return confirmedFindings(checkerState);
+}
+
+/** The number of events that minimization may check, which takes about a second. */
+const MINIMIZE_BUDGET_EVENTS = 300_000;
+
+export function withMinimalCauses({ header, events }: Trace, finding: Finding): Finding {
+  const earlierEvents = events.filter(({ line }) => line <= finding.line);
+  const violatingEvent = earlierEvents.pop();
+  if (violatingEvent?.line !== finding.line || earlierEvents.length * 10 > MINIMIZE_BUDGET_EVENTS)
+    return finding;
+  const reproduces = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
+    findWholeLogViolations(header, [...subset, violatingEvent]).some(
+      ({ line, rule }) => line === finding.line && rule === finding.rule,
+    )
+      ? subset
+      : null;
+  return reproduces(earlierEvents) === null
+    ? finding
+    : {
+        ...finding,
+        because: minimizeList(earlierEvents, reproduces, MINIMIZE_BUDGET_EVENTS).map(({ line }) => line),
+      };
+}

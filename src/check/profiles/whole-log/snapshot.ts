@@ -1,0 +1,275 @@
+/**
+ * Builds a small model state from the checker's state at one line: each node's log, and the ballots
+ * that may still get a leader. Finished ballots are left out, because nothing more can be chosen in
+ * them and the longest chosen log contains what they chose.
+ */
+import type { AcceptorSet } from '../../../../model/quorum.js';
+import { includesQuorum, setOf } from '../../../../model/quorum.js';
+import type {
+  BallotLog as ModelLeader,
+  WholeLogRules,
+  WholeState,
+} from '../../../../model/whole-log/cluster.js';
+import { ballotOfLeader, longestQuorumPrefix } from '../../../../model/whole-log/cluster.js';
+import type { WholeLog } from '../../../../model/whole-log/whole-log.js';
+import type { Ballot, Names } from '../../../../model/types.js';
+import { NO_BALLOT } from '../../../../model/types.js';
+import { hasBallotBetween } from '../../diagnosis/unseen-ballots.js';
+import type { WholeLogCheckerState } from './state.js';
+import type { ReceivedPromise, BallotState } from './ballot-states.js';
+import type { LogSegment, SharedLog } from './shared-log.js';
+import { ancestorAtDepth, lastCommonSegment } from './shared-log.js';
+
+export interface ClusterSnapshot {
+  readonly rules: WholeLogRules;
+  readonly state: WholeState;
+  /** The ballots in which a node may still become leader. */
+  readonly openBallots: readonly Ballot[];
+  readonly names: Names;
+}
+
+/** The maximum number of active ballots in a snapshot. */
+export const MAX_ACTIVE_BALLOTS = 12;
+
+/** Returns the acceptors whose promise is below `ballot`. */
+const promisedBelow = ({ symbols, nodes }: WholeLogCheckerState, ballot: Ballot): AcceptorSet =>
+  setOf(
+    symbols.acceptors.flatMap((id, index) =>
+      (nodes.get(id)?.promised ?? NO_BALLOT) < ballot ? [index] : [],
+    ),
+  );
+
+/**
+ * Returns true if a quorum may still choose further entries in the ballot, or elect a leader in it
+ * and vote.
+ */
+function isBallotActive(
+  checkerState: WholeLogCheckerState,
+  { ballot, log, promises, votes, chosenLength }: BallotState,
+): boolean {
+  const { acceptors, quorums } = checkerState.symbols;
+  const possibleVoters = promisedBelow(checkerState, ballot + 1);
+  if (log === undefined) return promises.size > 0 && includesQuorum(quorums.phase2, possibleVoters);
+  return (
+    longestQuorumPrefix(
+      quorums.phase2,
+      acceptors.map((id, index) =>
+        (possibleVoters >> index) & 1 ? Infinity : (votes.get(id) ?? 0),
+      ),
+    ) > chosenLength
+  );
+}
+
+/**
+ * Returns the active ballots, the ballot of the longest chosen log, and that of the current event.
+ */
+function selectActiveBallots(checkerState: WholeLogCheckerState, currentBallot: Ballot | undefined): BallotState[] {
+  const ballotStates = [...checkerState.ballots.all];
+  const ledBallots = ballotStates.filter(({ log }) => log !== undefined);
+  const lowest = ledBallots
+    .filter((ballotState) => isBallotActive(checkerState, ballotState))
+    .reduce((minimum, { ballot }) => Math.min(minimum, ballot), Infinity);
+  const chosen = checkerState.chosen.log.last.ballot;
+  const isKept = (ballotState: BallotState): boolean =>
+    ballotState.ballot === currentBallot ||
+    ballotState.ballot === chosen ||
+    (ballotState.log === undefined
+      ? isBallotActive(checkerState, ballotState)
+      : ballotState.ballot >= lowest);
+  return ballotStates
+    .filter(
+      (ballotState) =>
+        (ballotState.log !== undefined || ballotState.promises.size > 0) && isKept(ballotState),
+    )
+    .sort((a, b) => a.ballot - b.ballot);
+}
+
+/** A node that has received promises for a ballot without leading it. */
+interface LeaderCandidate {
+  readonly ballotState: BallotState;
+  /** The node's id, or the empty string if it is unknown or irrelevant. */
+  readonly name: string;
+  readonly promises: readonly ReceivedPromise[];
+}
+
+function candidatesIn(ballotState: BallotState): LeaderCandidate[] {
+  const promises = [...ballotState.promises.values()];
+  const names = new Set(
+    promises.map(({ to }) => to).filter((to) => to !== '' && to !== ballotState.leader),
+  );
+  // The promises name no leader, so any node may use them.
+  if (names.size === 0 && ballotState.log === undefined) names.add('');
+  return [...names].map((name): LeaderCandidate => ({
+    ballotState,
+    name: names.size > 1 || ballotState.log !== undefined ? name : '',
+    promises: promises.filter(({ to }) => to === '' || to === name),
+  }));
+}
+
+/** Converts shared logs to model logs that keep only the segments which distinguish them. */
+function simplifyLogs(logs: readonly SharedLog[]): {
+  readonly ballots: readonly Ballot[];
+  readonly toModelLog: (log: SharedLog, nameOf: (segment: LogSegment) => Ballot) => WholeLog;
+} {
+  const segments = new Set(logs.flatMap(({ last }) => [last, last.parent]));
+  const lastSegments = [...new Set(logs.map(({ last }) => last))];
+  for (const [index, a] of lastSegments.entries()) {
+    for (const b of lastSegments.slice(index + 1)) {
+      const last = lastCommonSegment(a, b);
+      for (const topSegment of [a, b])
+        segments.add(last).add(topSegment === last ? last : ancestorAtDepth(topSegment, last.depth + 1));
+    }
+  }
+  const keptSegments = [...segments]
+    .filter(({ depth }) => depth > 0)
+    .sort((a, b) => a.depth - b.depth);
+  return {
+    ballots: keptSegments.map(({ ballot }) => ballot),
+    toModelLog: ({ last, length }, nameOf) => ({
+      runs: keptSegments
+        .filter(
+          (segment) => segment.depth <= last.depth && ancestorAtDepth(last, segment.depth) === segment,
+        )
+        .map((segment) => ({ ballot: nameOf(segment), start: segment.start })),
+      length,
+    }),
+  };
+}
+
+/**
+ * Returns the snapshot, or null if too many ballots are active. `currentBallot` is the ballot of
+ * the current event.
+ */
+export function takeSnapshot(
+  checkerState: WholeLogCheckerState,
+  currentBallot: Ballot | undefined,
+): ClusterSnapshot | null {
+  const { symbols, believedChosen } = checkerState;
+  const activeBallots = selectActiveBallots(checkerState, currentBallot);
+  if (activeBallots.length > MAX_ACTIVE_BALLOTS) return null;
+  const nodes = symbols.acceptors.map((id) => checkerState.node(id));
+  const leaderLogs = activeBallots.flatMap(({ log }) => log ?? []);
+  const rivalLogs = activeBallots.flatMap(({ rivalLog }) => rivalLog ?? []);
+  const candidates = activeBallots.flatMap(candidatesIn);
+  const { ballots, toModelLog } = simplifyLogs([
+    ...leaderLogs,
+    ...rivalLogs,
+    believedChosen.log,
+    ...nodes.map(({ log }) => log),
+    ...candidates.flatMap(({ promises }) => promises.map(({ log }) => log)),
+  ]);
+  const allBallots = [
+    ...new Set([
+      ...ballots,
+      ...activeBallots.map(({ ballot }) => ballot),
+      ...nodes.map(({ promised }) => promised),
+    ]),
+  ]
+    .filter((ballot) => ballot !== NO_BALLOT)
+    .sort((a, b) => a - b);
+  // Odd numbers are left free for ballots that the trace does not name.
+  const numberOf = (ballot: Ballot): Ballot => 2 * (allBallots.indexOf(ballot) + 1);
+  const toNumberedLog = (log: SharedLog): WholeLog =>
+    toModelLog(log, ({ ballot, rivalIndex }) => numberOf(ballot) + rivalIndex / 16);
+  // Several leaders of one ballot are distinguished by a fraction, as in
+  // model/whole-log/cluster.ts.
+  const numberedCandidates = candidates.map((candidate, index) => ({
+    ...candidate,
+    leader: numberOf(candidate.ballotState.ballot) + (index + 3) / 64,
+  }));
+  const acceptors = nodes.map(({ promised, log, followedBallot }, index) => ({
+    promised: numberOf(promised),
+    log: toNumberedLog(log),
+    follows:
+      symbols.stamp === 'entry' || !allBallots.includes(followedBallot) ? NO_BALLOT : numberOf(followedBallot),
+    reports: numberedCandidates.flatMap(({ leader, promises }): ModelLeader[] =>
+      promises
+        .filter(({ node }) => node === symbols.acceptors[index])
+        .slice(-1)
+        .map((report) => ({ ballot: leader, log: toNumberedLog(report.log) })),
+    ),
+    votes: activeBallots.flatMap(({ ballot, votes }) =>
+      (votes.get(symbols.acceptors[index]!) ?? 0) > 0
+        ? [{ ballot: numberOf(ballot), upto: votes.get(symbols.acceptors[index]!)! }]
+        : [],
+    ),
+  }));
+  const leaders = activeBallots.flatMap(({ ballot, log, rivalLog }): ModelLeader[] => [
+    ...(log === undefined ? [] : [{ ballot: numberOf(ballot), log: toNumberedLog(log) }]),
+    ...(rivalLog === undefined
+      ? []
+      : [{ ballot: numberOf(ballot) + 1 / 16, log: toNumberedLog(rivalLog) }]),
+  ]);
+  return {
+    rules: { stamp: symbols.stamp, quorums: symbols.quorums },
+    state: { acceptors, leaders, believed: [toNumberedLog(believedChosen.log)] },
+    openBallots: [
+      ...numberedCandidates.map(({ leader }) => leader),
+      ...findUnnamedBallotGaps(checkerState, allBallots, activeBallots).map(
+        (index) => 2 * index + 1,
+      ),
+      2 * allBallots.length + 2,
+    ],
+    names: namesOf(
+      checkerState,
+      allBallots,
+      new Map([
+        ...activeBallots.flatMap(({ ballot, leader }) =>
+          leader === undefined ? [] : [[numberOf(ballot), leader] as const],
+        ),
+        ...numberedCandidates.map(({ leader, name }) => [leader, name] as const),
+      ]),
+    ),
+  };
+}
+
+/**
+ * Returns the indices of the ballots below which an unnamed ballot fits and a quorum could elect
+ * its leader. In Raft this can be a second leader of an existing term.
+ */
+function findUnnamedBallotGaps(
+  checkerState: WholeLogCheckerState,
+  allBallots: readonly Ballot[],
+  activeBallots: readonly BallotState[],
+): number[] {
+  const { header, quorums, stamp, tokenOf } = checkerState.symbols;
+  const isOpen = (ballot: Ballot, index: number): boolean =>
+    activeBallots.some(
+      (ballotState) => ballotState.ballot === ballot && ballotState.log !== undefined,
+    ) &&
+    (stamp === 'entry' ||
+      hasBallotBetween(header, tokenOf(allBallots[index - 1] ?? NO_BALLOT), tokenOf(ballot)));
+  return allBallots.flatMap((ballot, index) =>
+    isOpen(ballot, index) && includesQuorum(quorums.phase1, promisedBelow(checkerState, ballot))
+      ? [index]
+      : [],
+  );
+}
+
+/**
+ * Returns display names for the snapshot's ballot numbers. `leaders` names the leaders of ballots
+ * that have several.
+ */
+function namesOf(
+  { symbols: { names, header, tokenOf } }: WholeLogCheckerState,
+  allBallots: readonly Ballot[],
+  leaders: ReadonlyMap<Ballot, string>,
+): Names {
+  const top = tokenOf(allBallots.at(-1) ?? NO_BALLOT);
+  const isNumber = header.ballots.kind === 'integer' && String(top ?? 0).length < 30;
+  const ballot = (number: Ballot): string => {
+    const position = ballotOfLeader(number) / 2 - 1;
+    if (position >= allBallots.length)
+      return isNumber
+        ? String(BigInt(String(top ?? 0)) + BigInt(position - allBallots.length + 1))
+        : 'new';
+    const isRival = number !== ballotOfLeader(number);
+    if (Number.isInteger(position))
+      return `${names.ballot(allBallots[position]!)}${isRival && leaders.get(number) !== '' ? ` (${leaders.get(number) ?? 'another leader'})` : ''}`;
+    const [below, above] = [allBallots[Math.floor(position)], allBallots[Math.ceil(position)]!];
+    return hasBallotBetween(header, tokenOf(below ?? NO_BALLOT), tokenOf(above))
+      ? `new, below ${names.ballot(above)}`
+      : `${names.ballot(above)} (another leader)`;
+  };
+  return { ...names, ballot: (number) => (number === NO_BALLOT ? 'none' : ballot(number)) };
+}

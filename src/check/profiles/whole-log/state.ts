@@ -1,0 +1,196 @@
+/**
+ * The checker state of a whole-log trace at the current line, with the findings so far.
+ * acceptors.ts, leaders.ts and learners.ts check each event against it and then apply the event,
+ * valid or not.
+ */
+import type { Guard } from '../../../../model/guard.js';
+import { allows, blockedBy } from '../../../../model/guard.js';
+import type { AcceptorSet } from '../../../../model/quorum.js';
+import { setOf } from '../../../../model/quorum.js';
+import { ruleNamed } from '../../../../model/rules/rules.js';
+import { WHOLE_LOG_RULES } from '../../../../model/rules/whole-log-rules.js';
+import type { LogEnd } from '../../../../model/whole-log/whole-log.js';
+import { compareEnds } from '../../../../model/whole-log/whole-log.js';
+import type { Ballot } from '../../../../model/types.js';
+import { NO_BALLOT } from '../../../../model/types.js';
+import type { TraceEvent, TraceHeader } from '../../../trace/wire/wire.js';
+import type { Finding } from '../../rules/finding.js';
+import type { ChosenLog } from './ballot-states.js';
+import { BallotStates } from './ballot-states.js';
+import type { SharedLog } from './shared-log.js';
+import { logPrefix, endOfSharedLog, SharedLogFactory } from './shared-log.js';
+import { REQUIRED_KINDS, WholeLogSymbols } from './symbols.js';
+
+export interface NodeState {
+  promised: Ballot;
+  /** The node's last promise and the leader that received it. An empty `to` means any leader. */
+  lastPromise: { readonly ballot: Ballot; readonly to: string };
+  log: SharedLog;
+  /** The prefix of the node's log that other nodes may have counted as votes. */
+  votedPrefix: SharedLog;
+  /** The ballot whose leader's log the node adopted last. */
+  followedBallot: Ballot;
+  /**
+   * The node's log before its first event. The trace does not show whether those entries were
+   * decided.
+   */
+  readonly initialLog: SharedLog;
+}
+
+/**
+ * A whole-log finding. `missingKinds` are the event kinds that the rule needs and that had not
+ * occurred yet; if none ever occurs, the finding is dropped.
+ */
+export type WholeLogFinding = Finding & { readonly missingKinds: readonly string[] };
+
+/** The details of a rule violation. */
+type ViolationDetails = Pick<Finding, 'expected' | 'got'> & {
+  readonly because?: readonly number[];
+  /** For a rule that requires a quorum: the acceptors that do count. */
+  readonly counted?: AcceptorSet;
+  /** True if the finding follows from logged fields alone, so that no missing event can explain it. */
+  readonly isDefinite?: boolean;
+};
+
+/** The length of a log, as an event of this ballot states it. */
+export interface LoggedLength {
+  readonly ballot: Ballot;
+  readonly length: number;
+  readonly line: number;
+}
+
+/** The number of findings that are kept, besides the first agreement violation. */
+const MAX_FINDINGS = 100;
+
+export class WholeLogCheckerState {
+  readonly symbols: WholeLogSymbols;
+  readonly findings: WholeLogFinding[] = [];
+  readonly exercised: Record<string, number> = Object.fromEntries(
+    [...WHOLE_LOG_RULES.map(({ id }) => id), 'restart-remembers', 'agreement'].map((id) => [id, 0]),
+  );
+  readonly seenKinds = new Set<string>();
+  readonly logs = new SharedLogFactory();
+  readonly ballots = new BallotStates();
+  readonly nodes = new Map<string, NodeState>();
+  /** The longest log that votes have chosen, and the longest that some node considers chosen. */
+  chosen: ChosenLog = { log: this.logs.empty, line: 0 };
+  believedChosen: ChosenLog = this.chosen;
+  /** The logged lengths that lengths.ts compares. */
+  longestChosen: LoggedLength | undefined;
+  latestLeader: LoggedLength | undefined;
+  /** The findings that follow from logged fields alone. */
+  readonly definiteFindings = new WeakSet<WholeLogFinding>();
+  line = 0;
+  /** The lowest ballot that some node prepared, promised or led. */
+  lowestBallot = Infinity;
+  /**
+   * The ballot that all nodes start in without promising it, such as view 0 of Viewstamped
+   * Replication.
+   */
+  initialBallot = NO_BALLOT;
+  /** Returns true for a finding that a blind spot may explain. Such a finding is not kept here. */
+  isUnresolved: (finding: WholeLogFinding, event: TraceEvent, counted: AcceptorSet) => boolean = () =>
+    false;
+  /**
+   * True if the last finding was unresolved. Its missing events are then assumed to have happened.
+   */
+  wasUnresolved = false;
+  /** Returns true for a node that may have entries which no event has revealed. */
+  isLogUnknown: (node: string) => boolean = () => false;
+  /** Returns false if some node's log file may start after the first ballot. */
+  startsAtFirstBallot: () => boolean = () => true;
+
+  constructor(header: TraceHeader) {
+    this.symbols = new WholeLogSymbols(header);
+  }
+
+  /**
+   * Checks one rule, counts it as exercised, and records a finding if it is violated. Returns true
+   * if the rule holds.
+   */
+  checkRule<C>(
+    guard: Guard<C>,
+    context: C,
+    event: TraceEvent,
+    describeViolation: () => ViolationDetails,
+  ): boolean {
+    const [rule] = Object.keys(guard) as [string];
+    const isSatisfied = allows(guard, context);
+    if (isSatisfied) {
+      this.exercised[rule]! += 1;
+      return true;
+    }
+    const { severity } = ruleNamed(rule);
+    const { expected, got, because = [], counted = 0, isDefinite = false } = describeViolation();
+    const missingKinds = isDefinite
+      ? []
+      : (REQUIRED_KINDS[rule] ?? []).filter((kind) => !this.seenKinds.has(kind));
+    if (missingKinds.length === 0) this.exercised[rule]! += 1;
+    const finding: WholeLogFinding = {
+      line: this.line,
+      rule,
+      severity,
+      at: event.at,
+      blocked: blockedBy(guard, context, this.symbols.names),
+      expected,
+      got,
+      because: [...new Set(because)].filter((line) => line > 0 && line < this.line),
+      missingKinds,
+    };
+    if (isDefinite) this.definiteFindings.add(finding);
+    this.wasUnresolved = !isDefinite && this.isUnresolved(finding, event, counted);
+    const isFirstDisagreement =
+      severity === 'consensus' &&
+      !this.findings.some((earlier) => earlier.severity === 'consensus');
+    if (!this.wasUnresolved && (this.findings.length < MAX_FINDINGS || isFirstDisagreement))
+      this.findings.push(finding);
+    return false;
+  }
+
+  node(id: string, initialLog = this.logs.empty): NodeState {
+    const nodeState = this.nodes.get(id) ?? {
+      promised: this.initialBallot,
+      lastPromise: { ballot: NO_BALLOT, to: '' },
+      log: initialLog,
+      votedPrefix: this.logs.empty,
+      followedBallot: NO_BALLOT,
+      initialLog,
+    };
+    this.nodes.set(id, nodeState);
+    return nodeState;
+  }
+
+  setOf(ids: Iterable<string>): AcceptorSet {
+    return setOf(
+      [...new Set(ids)].map((id) => this.symbols.acceptors.indexOf(id)).filter((index) => index >= 0),
+    );
+  }
+
+  isAcceptor(id: string): boolean {
+    return this.symbols.acceptors.includes(id);
+  }
+
+  readonly formatBallot = (ballot: Ballot): string => `ballot ${this.symbols.names.ballot(ballot)}`;
+
+  /**
+   * Returns the log that ends at `end`; a ballot and a length identify a log. If the ballot has no
+   * known leader, the log is assumed to extend the longest log chosen before it.
+   */
+  logEndingAt(end: LogEnd, nodeLog: SharedLog): SharedLog {
+    if (compareEnds(end, endOfSharedLog(nodeLog, this.symbols.stamp)) === 0) return nodeLog;
+    if (end.ballot === NO_BALLOT) return logPrefix(nodeLog, end.length);
+    const leaderLog = this.ballots.of(end.ballot).log;
+    if (leaderLog !== undefined) return logPrefix(leaderLog, end.length);
+    const chosenBefore = this.ballots.chosenBelow(end.ballot)?.log ?? this.logs.empty;
+    return { ...this.logs.ledBy(end.ballot, logPrefix(chosenBefore, end.length)), length: end.length };
+  }
+}
+
+/**
+ * Returns the findings, except those that depend on an event kind that the trace never contains.
+ */
+export const confirmedFindings = ({ findings, seenKinds }: WholeLogCheckerState): WholeLogFinding[] =>
+  findings.filter(
+    ({ missingKinds }) =>
+      missingKinds.length === 0 || missingKinds.some((kind) => seenKinds.has(kind)),
+  );

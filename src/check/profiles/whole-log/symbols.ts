@@ -1,0 +1,86 @@
+/**
+ * The symbol table for whole-log traces, which maps ballots to ranks and acceptors to indices as
+ * events arrive.
+ */
+import type { Quorums } from '../../../../model/quorum.js';
+import type { LogEnd, Stamp } from '../../../../model/whole-log/whole-log.js';
+import type { Ballot, Names } from '../../../../model/types.js';
+import { NO_BALLOT } from '../../../../model/types.js';
+import { shortenWithDigest } from '../../../trace/parse/show.js';
+import { canonicalJson } from '../../../trace/wire/values.js';
+import type { BallotToken, LogEnd as WireEnd, TraceHeader } from '../../../trace/wire/wire.js';
+import { acceptorsOf, quorumsOf } from '../../rules/compile.js';
+import { BallotRanks } from '../multi/slots/ranks.js';
+
+export class WholeLogSymbols {
+  readonly stamp: Stamp;
+  readonly acceptors: readonly string[];
+  readonly quorums: Quorums;
+  readonly names: Names;
+  private readonly ranks: BallotRanks;
+  private readonly tokens = new Map<Ballot, BallotToken>();
+
+  constructor(readonly header: TraceHeader) {
+    this.stamp = header.stamp!;
+    this.acceptors = acceptorsOf(header);
+    this.quorums = quorumsOf(header.quorums, this.acceptors);
+    this.ranks = new BallotRanks(header);
+    const formatBallot = (rank: Ballot): string => {
+      const token = this.tokenOf(rank);
+      return token === undefined
+        ? 'none'
+        : shortenWithDigest(typeof token === 'object' ? canonicalJson(token) : String(token));
+    };
+    this.names = {
+      ballot: formatBallot,
+      value: String,
+      acceptor: (index) => this.acceptors[index] ?? `acceptor ${index}`,
+    };
+  }
+
+  /** Returns the ballot as the trace writes it. */
+  readonly tokenOf = (rank: Ballot): BallotToken | undefined => this.tokens.get(Math.floor(rank));
+
+  readonly rankOf = (token: BallotToken): Ballot => {
+    const rank = this.ranks.of(token);
+    if (!this.tokens.has(rank)) this.tokens.set(rank, token);
+    return rank;
+  };
+
+  /**
+   * Parses a logged end of a log. An empty log is always written as [0, 0], whatever the ballot
+   * format.
+   */
+  readonly endOf = ([formatBallot, length]: WireEnd): LogEnd => ({
+    ballot:
+      (formatBallot === 0 || formatBallot === '0') && Number(length) === 0
+        ? NO_BALLOT
+        : this.rankOf(formatBallot),
+    length: Number(length),
+  });
+
+  readonly isComplete = (kind: string): boolean =>
+    (this.header.complete as readonly string[]).includes(kind);
+}
+
+/** The event kinds that each rule needs. It cannot be checked in a trace that has none of them. */
+export const REQUIRED_KINDS: Readonly<Record<string, readonly string[]>> = {
+  'leader-has-quorum': ['promise'],
+  'adopts-most-up-to-date': ['promise'],
+  'promise-reports-log': ['accepted'],
+  'vote-has-accept': ['accept'],
+  'vote-keeps-log': ['accept'],
+  'chosen-has-votes': ['accepted'],
+  'decided-is-chosen': ['accepted'],
+};
+
+/** The event kind that exercises each rule. */
+export const EXERCISING_KIND: Readonly<Record<string, string>> = {
+  'leader-has-quorum': 'accept',
+  'adopts-most-up-to-date': 'accept',
+  'promise-reports-log': 'promise',
+  'vote-has-accept': 'accepted',
+  'vote-keeps-log': 'accepted',
+  'chosen-has-votes': 'chosen',
+  'decided-is-chosen': 'decided',
+};

@@ -1,0 +1,36 @@
+/** Tracks the votes that an acceptor may have stored but not logged before it crashed. */
+import type { History } from '../../../model/history.js';
+import { hasVote } from '../../../model/history.js';
+import type { Ballot, Vote } from '../../../model/types.js';
+import { sameVote } from '../../../model/types.js';
+
+/** The votes that may be unlogged because of a crash. */
+export interface CrashLostVotes {
+  /** The proposals sent before the crash for which the acceptor has no known vote. */
+  readonly votes: readonly Vote[];
+  /** If proposals are not known, any vote up to this ballot may be unlogged. */
+  readonly upTo: Ballot;
+}
+
+export const NO_CRASH_LOST_VOTES: CrashLostVotes = { votes: [], upTo: 0 };
+
+/**
+ * Returns the votes that may be unlogged if the acceptor crashes now. `areProposalsKnown` is true
+ * if `proposals` holds every proposal so far.
+ */
+export function crashLostVotesAfterCrash(
+  { crashLostVotes, history }: { readonly crashLostVotes: CrashLostVotes; readonly history: History },
+  proposals: readonly Vote[],
+  areProposalsKnown: boolean,
+): CrashLostVotes {
+  const { votes, upTo } = crashLostVotes;
+  const newVotes = areProposalsKnown
+    ? proposals.filter(
+        (vote) => !hasVote(history, vote) && !votes.some((existing) => sameVote(existing, vote)),
+      )
+    : [];
+  return {
+    votes: newVotes.length === 0 ? votes : [...votes, ...newVotes],
+    upTo: areProposalsKnown ? upTo : Infinity,
+  };
+}

@@ -1,0 +1,70 @@
+/** The symbol table through which the rules read a trace. */
+import type { Leader } from '../../../model/leader.js';
+import type { Quorums } from '../../../model/quorum.js';
+import type { Ballot, Names, Value, Vote } from '../../../model/types.js';
+import type { BallotToken, ReportedVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+
+/**
+ * Maps a trace's ballots to ranks and its values and acceptors to indices. `names` maps them back
+ * for reports.
+ */
+export interface SymbolTable {
+  readonly header: TraceHeader;
+  readonly acceptors: readonly string[];
+  readonly quorums: Quorums;
+  readonly names: Names;
+  /** The number of distinct values known. */
+  readonly values: number;
+  readonly rankOf: (token: BallotToken) => Ballot;
+  readonly valueOf: (value: unknown) => Value;
+  readonly isComplete: (kind: TraceEvent['kind']) => boolean;
+  /**
+   * True if the events are in their real order; false if the order between nodes was reconstructed.
+   */
+  readonly isInOrder: boolean;
+  /**
+   * Returns true if any event of the trace requests this value. Set only if the order between nodes
+   * was reconstructed.
+   */
+  readonly isProposedLater?: (value: Value) => boolean;
+  /**
+   * Returns `[value]` if the value counts as requested without a request in this decision (a no-op,
+   * or a request shared by all slots), and otherwise `[]`.
+   */
+  readonly proposed?: (value: Value) => readonly Value[];
+  /**
+   * Returns true if the acceptor crashes after this line, which may leave earlier votes unlogged.
+   * Absent for a streamed trace.
+   */
+  readonly crashesAfter?: (acceptor: number, line: number) => boolean;
+  /** True if some promise does not log its report, which was then inferred from the logged votes. */
+  readonly hasInferredReports?: boolean;
+  /** Set if the trace has fast ballots. */
+  readonly fast?: FastPaxosSettings;
+  /**
+   * Returns false for the lowest ballot, which may skip phase 1 because nothing can be chosen below
+   * it.
+   */
+  readonly needsPhase1: (ballot: Ballot) => boolean;
+}
+
+/** The Fast Paxos settings of a trace. The fast ballots themselves are listed in `quorums.fast`. */
+export interface FastPaxosSettings {
+  /** The "any" value, which a leader proposes to open a fast ballot. */
+  readonly any: Value;
+  readonly leader: Leader;
+}
+
+/** Returns true for `[]`, which traces use to mean "no ballot". */
+export const isNoBallot = (promised: BallotToken | []): promised is [] =>
+  Array.isArray(promised) && promised.length === 0;
+
+export const translateVotes = ({ rankOf, valueOf }: SymbolTable, votes: readonly ReportedVote[]): Vote[] =>
+  votes.map((vote) => ({ ballot: rankOf(vote.ballot), value: valueOf(vote.value) }));
+
+/** Returns the vote with the highest ballot, or null if there are no votes. */
+export const highestVoteAmong = (votes: readonly Vote[]): Vote | null =>
+  votes.reduce<Vote | null>(
+    (highest, vote) => (highest === null || vote.ballot > highest.ballot ? vote : highest),
+    null,
+  );

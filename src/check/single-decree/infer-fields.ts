@@ -1,0 +1,239 @@
+/**
+ * Infers the fields that partially logged events omit. A vote without a value is for its ballot's
+ * proposal, and a promise without a report reports the correct vote. If no event gives a ballot's
+ * value, up to MAX_GUESSES assignments are tried until one explains the trace.
+ */
+import type { JoinedParts } from '../../trace/parts.js';
+import type { Trace } from '../../trace/trace.js';
+import type { PromiseEvent, ReportedVote, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+import { isSafetyFinding } from '../rules/finding.js';
+import { compileTrace } from '../rules/compile.js';
+
+import type { MergedTrace } from '../ordering/linearize.js';
+import { linearize } from '../ordering/linearize.js';
+import { isPartiallyLogged, withValues } from './partial-events.js';
+import type { Visibility } from '../diagnosis/classify.js';
+import { createClassifyingContext } from '../diagnosis/classify.js';
+import { checkUnrequestedValues } from '../diagnosis/unrequested-values.js';
+import { isUnknownVotesMarker } from '../rules/hidden-votes.js';
+import { checkEvent } from '../rules/check-event.js';
+import { needsPromises } from './needs-promises.js';
+import type { ValuesByBallot } from './ballot-values.js';
+import { BallotValueGuesser } from './ballot-values.js';
+
+/** One guess at all omitted fields: the resulting header, and a function that fills in an event. */
+interface Completion {
+  readonly header: TraceHeader;
+  readonly fillIn: (event: TraceEvent) => TraceEvent;
+}
+
+/** The number of guesses that are tried. */
+const MAX_GUESSES = 200;
+
+/** How well a guess at the omitted fields fits: without findings, with unresolved ones only, or with a violation. */
+type GuessFit = 'valid' | 'unresolved' | 'invalid';
+
+/**
+ * Returns the first of the best-fitting guesses. Each node's events must be in that node's order.
+ */
+function findBestGuess<T extends { readonly trace: Trace }>(
+  header: TraceHeader,
+  events: readonly TraceEvent[],
+  build: (completion: Completion) => T,
+  fitOf: (candidate: T) => GuessFit,
+): T {
+  const ballots = new BallotValueGuesser(header, events);
+  const dropOptions = promiseDropOptions(header, events);
+  const isOnlyGuess = ballots.unknownBallots.length === 0 && dropOptions.length === 1;
+  let firstGuess: T | undefined;
+  let firstUnresolved: T | undefined;
+  let guessCount = 0;
+  const withAssumptions = (candidate: T, promises: boolean, isOpen: boolean): T => ({
+    ...candidate,
+    trace: {
+      ...candidate.trace,
+      supposed: { values: ballots.unknownBallots.length > 0, promises, isOpen },
+    },
+  });
+  for (const proposed of ballots.assignments()) {
+    for (const dropsPromises of dropOptions) {
+      const candidate = build(completionOf(header, events, ballots, proposed, dropsPromises));
+      const fit = isOnlyGuess ? 'valid' : fitOf(candidate);
+      if (fit === 'valid') return withAssumptions(candidate, dropsPromises, !isOnlyGuess);
+      if (fit === 'unresolved') firstUnresolved ??= withAssumptions(candidate, dropsPromises, true);
+      firstGuess ??= withAssumptions(candidate, dropsPromises, false);
+      if (++guessCount === MAX_GUESSES)
+        return firstUnresolved ?? withAssumptions(firstGuess, dropsPromises, true);
+    }
+  }
+  return firstUnresolved ?? firstGuess!;
+}
+
+/**
+ * Returns the options to try for promises without a report: true drops them, false infers the
+ * report. They must be dropped if votes are incomplete, because they may have reported an unlogged
+ * vote. Both are tried if only a crash can hide a vote. They are kept if dropping them would hide a
+ * finding.
+ */
+function promiseDropOptions(
+  header: TraceHeader,
+  events: readonly TraceEvent[],
+): readonly boolean[] {
+  const { complete } = header;
+  const nodesWithoutReports = new Set(
+    events.flatMap((event) =>
+      event.kind === 'promise' && event.votes === undefined && event.floor === undefined
+        ? [event.at]
+        : [],
+    ),
+  );
+  if (nodesWithoutReports.size === 0 || needsPromises(header, events)) return [false];
+  if (!complete.includes('accepted') || events.some(isUnknownVotesMarker)) return [true];
+  return events.some(
+    ({ at, kind }) => (kind === 'crash' || kind === 'restart') && nodesWithoutReports.has(at),
+  )
+    ? [false, true]
+    : [false];
+}
+
+/** Returns the trace of one decision with its omitted fields filled in. */
+export function inferOmittedFields(trace: Trace, visibility?: Visibility): Trace {
+  const bareEvents = trace.events.map(({ event }) => event);
+  const build = ({ header, fillIn }: Completion): { trace: Trace } => ({
+    trace: {
+      ...trace,
+      header,
+      events: trace.events.map(({ event, line }) => ({ event: fillIn(event), line })),
+    },
+  });
+  return bareEvents.some(isPartiallyLogged)
+    ? findBestGuess(trace.header, bareEvents, build, (candidate) =>
+        fitOf(candidate.trace, visibility),
+      ).trace
+    : trace;
+}
+
+/** Merges per-node logs into one trace and fills in their omitted fields. */
+export function linearizeWithInferredFields(parts: JoinedParts, visibility?: Visibility): MergedTrace {
+  const bareEvents = [...parts.byNode.values()].flat().map(({ event }) => event);
+  const build = ({ header, fillIn }: Completion): MergedTrace =>
+    linearize(
+      {
+        ...parts,
+        header,
+        byNode: new Map(
+          [...parts.byNode].map(([node, nodeEvents]) => [
+            node,
+            nodeEvents.map((partEvent) => ({ ...partEvent, event: fillIn(partEvent.event) })),
+          ]),
+        ),
+      },
+      visibility,
+    );
+  return bareEvents.some(isPartiallyLogged)
+    ? findBestGuess(parts.header, bareEvents, build, ({ trace, unexplained }) => {
+        const fit = fitOf(trace, visibility);
+        return fit === 'valid' && unexplained.size > 0 ? 'invalid' : fit;
+      })
+    : linearize(parts, visibility);
+}
+
+/** Maps each filled-in event back to the event as it was logged. */
+const originalEvents = new WeakMap<TraceEvent, TraceEvent>();
+
+/**
+ * Returns the trace with its events as they were logged. Use it before writing a trace, so that no
+ * inferred field is written.
+ */
+export const asLogged = ({ supposed: _, ...trace }: Trace): Trace => ({
+  ...trace,
+  events: trace.events.map(({ event, line }) => ({
+    event: originalEvents.get(event) ?? event,
+    line,
+  })),
+});
+
+function fitOf(trace: Trace, visibility: Visibility | undefined): GuessFit {
+  const checker = createClassifyingContext(compileTrace(trace), visibility);
+  for (const { event, line } of trace.events) checkEvent(checker, event, line);
+  checkUnrequestedValues(checker);
+  if (checker.findings.some((finding) => isSafetyFinding(finding) && !checker.resolutions.has(finding)))
+    return 'invalid';
+  return checker.findings.some(isSafetyFinding) ? 'unresolved' : 'valid';
+}
+
+function completionOf(
+  header: TraceHeader,
+  events: readonly TraceEvent[],
+  ballots: BallotValueGuesser,
+  proposed: ValuesByBallot,
+  dropsPromises: boolean,
+): Completion {
+  const castVotes = new Map<string, ReportedVote[]>();
+  const filledEvents = new Map<TraceEvent, TraceEvent>();
+  for (const event of events) {
+    const nodeVotes = castVotes.get(event.at) ?? [];
+    castVotes.set(event.at, nodeVotes);
+    if (event.kind === 'promise' && event.votes === undefined) {
+      filledEvents.set(
+        event,
+        event.floor !== undefined
+          ? { ...event, votes: [] }
+          : dropsPromises
+            ? toEmptyStateEvent(event)
+            : Object.assign(
+                markInferred({ ...event, votes: inferReport(event, nodeVotes, ballots) }),
+                {
+                  'x-inferred-report': true,
+                },
+              ),
+      );
+      continue;
+    }
+    const filled = !isPartiallyLogged(event)
+      ? event
+      : markInferred(withValues(event, (ballot) => proposed.get(ballots.keyOf(ballot))));
+    if (filled.kind === 'accepted') nodeVotes.push({ ballot: filled.ballot, value: filled.value });
+    filledEvents.set(event, filled);
+  }
+  const complete = dropsPromises
+    ? header.complete.filter((kind) => kind !== 'promise')
+    : header.complete;
+  for (const [event, filled] of filledEvents)
+    if (filled !== event) originalEvents.set(filled, event);
+  return { header: { ...header, complete }, fillIn: (event) => filledEvents.get(event) ?? event };
+}
+
+/** Marks an event as having inferred fields, so that reports can say so. */
+const markInferred = (event: TraceEvent): TraceEvent =>
+  Object.assign({}, event, { 'x-in-part': true });
+
+/**
+ * Returns the report that a promise must have had: the acceptor's highest vote below its ballot.
+ */
+function inferReport(
+  { ballot }: PromiseEvent,
+  castVotes: readonly ReportedVote[],
+  ballots: BallotValueGuesser,
+): ReportedVote[] {
+  const lowerVotes = castVotes.filter((vote) => ballots.isBelow(vote.ballot, ballot));
+  return lowerVotes.length === 0
+    ? []
+    : [
+        lowerVotes.reduce((highest, vote) =>
+          ballots.isBelow(highest.ballot, vote.ballot) ? vote : highest,
+        ),
+      ];
+}
+
+/**
+ * Replaces a promise with an empty `state` event. The promise may have reported unlogged votes, so
+ * nothing is concluded from it.
+ */
+const toEmptyStateEvent = ({ at, i, loc, cause }: PromiseEvent): TraceEvent => ({
+  at,
+  kind: 'state',
+  ...(i !== undefined && { i }),
+  ...(loc !== undefined && { loc }),
+  ...(cause !== undefined && { cause }),
+});

@@ -1,0 +1,188 @@
+/**
+ * Properties 4 and 5 of the evidence model; the others are in src/check/evidence/properties.slow.test.ts.
+ * Starting the command is slow, so each start checks a whole sample of runs. A failure prints the
+ * shortest run that fails.
+ */
+import { spawn } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, describe, expect, it } from 'vitest';
+import { bundled } from '../../../.ci/bundled.mjs';
+import { BranchCounts } from '../../check/testing/branch-counts.js';
+import { hasDifferentDecisions, isContradictory } from '../../check/testing/contradictions.js';
+import { cutLog, cutsFor } from '../../check/testing/cuts.js';
+import type { GeneratedLog, Order } from '../../check/testing/log.js';
+import { ORDERS, PROFILES } from '../../check/testing/log.js';
+import { headerOf, singleFile } from '../../check/testing/ndjson.js';
+import { Random } from '../../check/testing/random.js';
+import type { LogFile } from '../../check/testing/rotate.js';
+import { rotate, unrotatedFiles } from '../../check/testing/rotate.js';
+import {
+  correctOptions,
+  mutantOptions,
+  simulate,
+  simulateUntil,
+} from '../../check/testing/simulate.js';
+import type { CheckerHeader, Trace, TraceEvent } from '../../index.js';
+import { checkAll, createChecker, readTraces } from '../../index.js';
+
+const RUNS_PER_PROFILE = process.env.PAXCHECK_SLOW === undefined ? 5 : 40;
+
+const root = mkdtempSync(join(tmpdir(), 'paxcheck-properties-'));
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+interface Outcome {
+  readonly verdict: string;
+  readonly findings: readonly { readonly rule: string }[];
+}
+
+const summarize = (outcome: Outcome | undefined): string =>
+  outcome === undefined
+    ? 'no verdict'
+    : `${outcome.verdict} [${outcome.findings.map(({ rule }) => rule).join(', ')}]`;
+
+/** Returns partial logs of correct and of contradictory runs of every profile, shortest first. */
+function sampleLogs(order: Order): GeneratedLog[] {
+  const logs = PROFILES.flatMap((profile) => {
+    const run = fc.oneof(
+      correctOptions(100).map((options) => simulate(profile, options)),
+      mutantOptions(100).map((options) => simulateUntil(profile, options, isContradictory)),
+    );
+    const log = fc
+      .tuple(run, cutsFor(profile))
+      .map(([fullLog, cuts]) => cutLog(fullLog, order, cuts));
+    // Only a map can declare a log lossy, and these files are read without one.
+    const losslessLog = log.filter(({ events, isLossy }) => events.length > 0 && !isLossy);
+    return fc.sample(losslessLog, RUNS_PER_PROFILE);
+  });
+  return logs
+    .sort((a, b) => a.events.length - b.events.length)
+    .map((log, index) => ({ ...log, id: `run-${index}` }));
+}
+
+/** Writes the files to a new folder, and returns their paths. */
+function writeFiles(folder: string, files: readonly LogFile[]): string[] {
+  mkdirSync(join(root, folder));
+  for (const { name, text } of files) writeFileSync(join(root, folder, name), text);
+  return files.map(({ name }) => join(root, folder, name));
+}
+
+/**
+ * Runs the CLI and returns the last verdict printed for each run. `interruptAt` is output that
+ * triggers Ctrl-C.
+ */
+async function runCheck(args: string[], interruptAt?: string): Promise<Map<string, Outcome>> {
+  const child = spawn(process.execPath, [bundled('src/cli/main.js'), 'check', '--json', ...args], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+    timeout: 170_000,
+  });
+  let stdout = '';
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    stdout += text;
+    if (interruptAt !== undefined && !child.killed && stdout.includes(interruptAt))
+      child.kill('SIGINT');
+  });
+  await new Promise((resolve) => child.on('close', resolve));
+  const lines = stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as Outcome & { id?: string; error?: unknown });
+  expect(lines.filter(({ error }) => error !== undefined).slice(0, 1)).toEqual([]);
+  return new Map(lines.flatMap((line) => (line.id === undefined ? [] : [[line.id, line]])));
+}
+
+async function checkWithLibrary(log: GeneratedLog): Promise<Outcome> {
+  const traces: Trace[] = [];
+  for await (const trace of readTraces(singleFile(log), 'run.ndjson')) traces.push(trace);
+  return (await checkAll(traces))[0]!;
+}
+
+function checkIncrementally(log: GeneratedLog): Outcome {
+  const { order: _order, ...header } = headerOf(log);
+  const checker = createChecker(header as CheckerHeader);
+  for (const event of log.events) checker.add(event as TraceEvent);
+  return checker.result();
+}
+
+/** `--follow` reports a violation at once, so this trace shows that it has read all the others. */
+const END_MARKER = singleFile({
+  id: 'end-marker',
+  profile: 'synod',
+  order: 'total',
+  complete: ['decided'],
+  hasEventCount: true,
+  isLossy: false,
+  events: [
+    { at: 'n1', kind: 'decided', value: 'x' },
+    { at: 'n2', kind: 'decided', value: 'y' },
+  ],
+});
+
+describe.each(ORDERS)('every profile in %s order', (order) => {
+  it('property 4: rotating files and shuffling arguments preserves passes and contradictions', async () => {
+    const random = new Random(fc.sample(fc.nat(), 1)[0]!);
+    const cases = sampleLogs(order).map((log) => ({
+      log,
+      files: unrotatedFiles(log).flatMap((file) => rotate(file, random)),
+    }));
+    const paths = cases.flatMap(({ log, files }) => writeFiles(`${order}-${log.id!}`, files));
+    const outcomes = await runCheck(['--threads', '1', ...random.shuffled(paths)]);
+
+    const branches = new BranchCounts(cases.length);
+    for (const { log, files } of cases) {
+      const unrotatedOutcome = await checkWithLibrary(log);
+      const rotatedOutcome = outcomes.get(log.id!);
+      const listing = files.map(({ name, text }) => `==> ${name} <==\n${text}`).join('');
+      const message = `${summarize(unrotatedOutcome)} became ${summarize(rotatedOutcome)}\n${listing}`;
+      if (unrotatedOutcome.verdict === 'conforms') {
+        branches.add('pass');
+        expect(rotatedOutcome?.verdict, message).toBe('conforms');
+      }
+      if (isContradictory(log) && unrotatedOutcome.findings.length > 0) {
+        branches.add('contradiction');
+        expect(rotatedOutcome?.findings.length ?? 0, message).toBeGreaterThan(0);
+      }
+      if (hasDifferentDecisions(log))
+        expect(rotatedOutcome?.verdict, message).toBe(unrotatedOutcome.verdict);
+    }
+    branches.require('pass', 10);
+    branches.require('contradiction', 5);
+  });
+
+  // `--follow` and `createChecker` need a total order.
+  const callers =
+    order === 'total' ? 'check, --follow, checkAll and createChecker' : 'check and checkAll';
+  it(`property 5: ${callers} agree on a trace with an event count`, async () => {
+    const logs = sampleLogs(order).map((log) => ({
+      ...log,
+      hasEventCount: true,
+      complete: log.complete.filter((kind) => log.events.some((event) => event.kind === kind)),
+    }));
+    const text = logs.map(singleFile).join('') + END_MARKER;
+    const paths = writeFiles(`${order}-callers`, [{ name: 'runs.ndjson', text }]);
+    const checkOutcomes = await runCheck(['--threads', '1', ...paths]);
+    const followOutcomes =
+      order === 'total' && (await runCheck(['--follow', ...paths], '"end-marker"'));
+
+    const branches = new BranchCounts(logs.length);
+    for (const log of logs) {
+      const expected = await checkWithLibrary(log);
+      branches.add(expected.verdict);
+      const outcomeByCaller = {
+        check: checkOutcomes.get(log.id!),
+        ...(followOutcomes && {
+          '--follow': followOutcomes.get(log.id!),
+          createChecker: checkIncrementally(log),
+        }),
+      };
+      for (const [caller, outcome] of Object.entries(outcomeByCaller))
+        expect(summarize(outcome), `${caller} differs from checkAll\n${singleFile(log)}`).toBe(
+          summarize(expected),
+        );
+    }
+    branches.require('conforms', 10);
+    branches.require('unsafe', 10);
+  });
+});

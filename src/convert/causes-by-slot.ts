@@ -1,0 +1,73 @@
+/**
+ * Computes the causes of events in any trace. A Multi-Paxos trace is projected onto each slot, and
+ * the single-decree causes are combined.
+ */
+import { compileTrace } from '../check/rules/compile.js';
+import { Configurations } from '../check/profiles/multi/configurations/configurations.js';
+import { isMultiPaxos } from '../trace/wire/profiles.js';
+import { namedSlotsOf } from '../check/profiles/multi/slots/projection.js';
+import { SlotProjector } from '../check/profiles/multi/slots/slot-traces.js';
+import { traceError } from '../trace/parse/errors.js';
+import type { Trace } from '../trace/trace.js';
+import { findSingleDecreeCauses } from './causes.js';
+
+/** The limit on events times slots. A larger diagram would be unreadable anyway. */
+const MAX_EVENT_SLOT_PRODUCT = 2 ** 24;
+
+/**
+ * Returns, for each event, the ascending indices of the events that caused it. Throws
+ * TraceSchemaError LIMIT if events times slots exceeds `maxWork`.
+ */
+export function findCauses(trace: Trace, maxWork = MAX_EVENT_SLOT_PRODUCT): number[][] {
+  if (!isMultiPaxos(trace.header)) return findSingleDecreeCauses(compileTrace(trace));
+  const { events, file, headerLine, header } = trace;
+  const slots = [...new Set([0, ...events.flatMap(({ event }) => namedSlotsOf(event))])];
+  if (slots.length * events.length > maxWork) {
+    throw traceError(
+      'LIMIT',
+      { file, line: headerLine },
+      {
+        expected: `a log whose events times its slots are at most ${maxWork}`,
+        got: `${events.length} events of ${slots.length} slots`,
+        hint: 'choose one of its slots: --slot',
+      },
+    );
+  }
+  const configurations = new Configurations(header);
+  const projector = new SlotProjector(
+    header,
+    slots,
+    (slot) => configurations.headerForSlot(slot),
+    Infinity,
+  );
+  for (const [eventIndex, { event }] of events.entries()) {
+    projector.feed(event, eventIndex);
+    if (event.kind === 'configure') configurations.record(event);
+  }
+  const causes = events.map(() => new Set<number>());
+  for (const {
+    trace: { events: slotEvents, ...slotTrace },
+  } of projector.traces(trace)) {
+    const slotCauses = findSingleDecreeCauses(compileTrace({ ...slotTrace, events: slotEvents }));
+    for (const [index, { line }] of slotEvents.entries())
+      for (const cause of slotCauses[index]!) causes[line]!.add(slotEvents[cause]!.line);
+  }
+  addExplicitCauses(trace, causes);
+  return causes.map((eventCauses) => [...eventCauses].sort((a, b) => a - b));
+}
+
+/** Adds the causes that events name in their `cause` field, which may belong to any slot. */
+function addExplicitCauses({ events }: Trace, causes: readonly Set<number>[]): void {
+  const key = (at: string, i: number | string): string => `${i} ${at}`;
+  const indexByKey = new Map<string, number>();
+  for (const [
+    eventIndex,
+    {
+      event: { at, i, cause },
+    },
+  ] of events.entries()) {
+    const causeIndex = cause === undefined ? undefined : indexByKey.get(key(cause.at, cause.i));
+    if (causeIndex !== undefined) causes[eventIndex]!.add(causeIndex);
+    if (i !== undefined && !indexByKey.has(key(at, i))) indexByKey.set(key(at, i), eventIndex);
+  }
+}

@@ -1,0 +1,28 @@
+/**
+ * Builds traces from runs of the model that are selected by a list of numbers, such as random ones.
+ */
+import { initialCluster, successors } from '../../../model/synod.js';
+import type { Synod, Transition } from '../../../model/synod.js';
+import { traceOfRun } from '../../trace/from-run.js';
+import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
+
+/**
+ * Returns the trace of the run in which each number in `choices` selects one of the enabled steps
+ * that change the state.
+ */
+export function traceFromChoices(
+  protocol: Synod,
+  choices: readonly number[],
+): [TraceHeader, ...TraceEvent[]] {
+  const start = initialCluster(protocol);
+  const transitions: Transition[] = [];
+  for (const choice of choices) {
+    const before = transitions.at(-1)?.next ?? start;
+    const changingSteps = successors(protocol, before).filter(
+      ({ next: after }) => JSON.stringify(after) !== JSON.stringify(before),
+    );
+    if (changingSteps.length === 0) break;
+    transitions.push(changingSteps[choice % changingSteps.length]!);
+  }
+  return traceOfRun(protocol, { start, transitions });
+}

@@ -1,0 +1,324 @@
+/**
+ * Finds the safety impact of an acceptor's behaviour by model-checking a cluster of three copies.
+ */
+import type { AcceptorMachine } from '../../../model/acceptor.js';
+import type { Leader } from '../../../model/leader.js';
+import type { Property, StateInvariant } from '../../../model/properties/properties.js';
+import type { Synod } from '../../../model/synod.js';
+import type { Names, Value } from '../../../model/types.js';
+import type { Exploration } from '../../engine/engine.js';
+import type { Run } from '../../engine/counterexample/run.js';
+import { referenceAcceptor } from '../../../model/acceptor.js';
+import { fastAcceptor, fastPaxos } from '../../../model/fast.js';
+import { bitLeader, bitRegister } from '../../../model/bit-register.js';
+import {
+  acceptGuard,
+  adoptsHighest,
+  quorumOfPhase1,
+  referenceLeader,
+  someQuorumAdopts,
+} from '../../../model/leader.js';
+import { chosenValues } from '../../../model/learner.js';
+import { log, logAcceptor } from '../../../model/log.js';
+import { safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
+import { modelProfileOf } from '../../../model/profiles.js';
+import { messageHistoryOf, synod } from '../../../model/synod.js';
+import { PLAIN_NAMES } from '../../../model/types.js';
+import { LimitError } from '../../base/base.js';
+import { describeViolation, explore } from '../../engine/engine.js';
+import type { Alphabet, InputWord } from './alphabet.js';
+import type { AcceptorAnswer } from './acceptor.js';
+
+export interface ImpactSearchOptions {
+  readonly ballots: number;
+  /** The number of values; in Multi-Paxos, the total over all slots. */
+  readonly values: number;
+  readonly slots?: number;
+  /** The state limit. An exploration that exceeds it is inconclusive. */
+  readonly maxStates: number;
+  /** True for a register, whose clients read the value or write another one (model/bit-register.ts). */
+  readonly isRegister: boolean;
+  /** True for Fast Paxos, where clients propose directly in the lowest ballot. */
+  readonly isFast?: boolean;
+  readonly progress?: (phase: string) => void;
+}
+
+export interface ImpactSearchResult {
+  /** A description of the cluster's acceptors, for reports. */
+  readonly members: string;
+  /**
+   * The number of acceptors that behave like the one under test. Default: all non-reference
+   * acceptors.
+   */
+  readonly faulty?: number;
+  readonly protocol: Synod;
+  /**
+   * The number of values that clients propose. The model may have more, which only acceptors
+   * mention.
+   */
+  readonly clientValueCount: number;
+  readonly exploration: Exploration;
+}
+
+export const CLUSTER_SIZE = 3;
+
+/** The acceptor machines of a cluster, with a description for reports. */
+export interface ClusterMembers {
+  readonly machines: readonly AcceptorMachine[];
+  readonly members: string;
+}
+
+/**
+ * Builds a cluster in which the first `faulty` acceptors use `machine` and the others are correct.
+ */
+export function mixWithReferenceAcceptors(
+  machine: AcceptorMachine,
+  acceptors: number,
+  faulty: number,
+  description?: string,
+): ClusterMembers {
+  const machines = Array.from({ length: acceptors }, (_, index) =>
+    index < faulty ? machine : (referenceAcceptor as AcceptorMachine),
+  );
+  if (acceptors === faulty && description === undefined)
+    return { machines, members: `${acceptors} acceptors like this one` };
+  const names = Array.from({ length: faulty }, (_, index) => `a${index + 1}`).join(', ');
+  return {
+    machines,
+    members: `${names} ${description ?? (faulty === 1 ? 'is one like this' : 'are like this one')}; the other ${acceptors - faulty} are correct`,
+  };
+}
+
+/**
+ * Model-checks a cluster of these machines, first with two ballots, where violations are found
+ * faster, then with all. Returns null if the model checker cannot handle the bounds.
+ * `unproposedValues` counts the values that the machines mention but no client proposes.
+ */
+export function exploreCluster(
+  { machines, members }: ClusterMembers,
+  options: ImpactSearchOptions,
+  unproposedValues = 0,
+): ImpactSearchResult | null {
+  // In Multi-Paxos a value index encodes its slot, so an unproposed value cannot be represented.
+  // The single-slot run covers that case.
+  if ((options.slots !== undefined || options.isFast === true) && unproposedValues > 0) return null;
+  let result: ImpactSearchResult | null = null;
+  for (const ballots of new Set([Math.min(2, options.ballots), options.ballots])) {
+    options.progress?.(
+      `exploring ${machines.length} acceptors with ${ballots} ballots and ${options.values} values`,
+    );
+    const protocol = buildProtocol(machines, ballots, options, unproposedValues);
+    try {
+      const exploration = explore(protocol, {
+        maxStates: options.maxStates,
+        ...(unproposedValues > 0 && {
+          properties: [...propertiesOf(protocol), chosenValueWasRequested(options.values)],
+        }),
+      });
+      result = { members, protocol, clientValueCount: options.values, exploration };
+      if (
+        exploration.limit === 'states' &&
+        unproposedValues === 0 &&
+        findSafetyViolation(result) === null
+      )
+        result = retryWithReduction(result, options);
+    } catch (error) {
+      if (error instanceof LimitError) return null;
+      throw error;
+    }
+    if (findSafetyViolation(result) !== null) return result;
+  }
+  return result;
+}
+
+/**
+ * Retries with state-space reduction, and returns the original result if that also hits a limit.
+ * Earlier findings are kept, because their counterexamples are the shortest.
+ */
+function retryWithReduction(cluster: ImpactSearchResult, { maxStates }: ImpactSearchOptions): ImpactSearchResult {
+  const exploration = explore(cluster.protocol, { maxStates, reduce: true });
+  if (exploration.limit !== null) return cluster;
+  const properties = exploration.properties.map(
+    (reducedProperty) =>
+      cluster.exploration.properties.find(
+        ({ name, holds }) => name === reducedProperty.name && holds !== null,
+      ) ?? reducedProperty,
+  );
+  return { ...cluster, exploration: { ...exploration, properties } };
+}
+
+/** The correct single-decree acceptor and its replacements for Multi-Paxos and Fast Paxos. */
+const REFERENCE_MACHINES = new WeakSet<AcceptorMachine>([referenceAcceptor]);
+
+const isReference = (machine: AcceptorMachine): boolean => REFERENCE_MACHINES.has(machine);
+
+function withReference(
+  reference: AcceptorMachine,
+  machines: readonly AcceptorMachine[],
+  adaptMachine = (machine: AcceptorMachine) => machine,
+): AcceptorMachine[] {
+  REFERENCE_MACHINES.add(reference);
+  return machines.map((machine) => (isReference(machine) ? reference : adaptMachine(machine)));
+}
+
+/**
+ * Makes a machine ignore the leader's "any" message. Adapters learn of a fast ballot only through
+ * client values.
+ */
+const ignoringAnyValue = (anyValue: Value, machine: AcceptorMachine): AcceptorMachine => ({
+  ...machine,
+  accept: (state, ballot, value) =>
+    value === anyValue ? { state, replies: [] } : machine.accept(state, ballot, value),
+});
+
+function buildProtocol(
+  machines: readonly AcceptorMachine[],
+  ballots: number,
+  { values, slots, isRegister, isFast = false }: ImpactSearchOptions,
+  unproposedValues: number,
+): Synod {
+  if (isFast)
+    return fastPaxos(machines.length, ballots, values, {
+      machines: withReference(fastAcceptor(values), machines, (machine) =>
+        ignoringAnyValue(values, machine),
+      ),
+    });
+  if (slots !== undefined)
+    return log(machines.length, ballots, slots, values / slots, {
+      machines: withReference(logAcceptor({ values, slots }), machines),
+    });
+  if (unproposedValues > 0)
+    return {
+      ...synod(machines.length, ballots, values + unproposedValues, {
+        machines,
+        leader: restrictToClientValues(values, isRegister ? bitLeader : adoptingLeader),
+      }),
+      ...(isRegister && { profile: 'bit' }),
+    };
+  return isRegister
+    ? bitRegister(machines.length, ballots, { machines })
+    : synod(machines.length, ballots, values, { machines });
+}
+
+/**
+ * A leader that adopts any reported vote, even one in ballot 0, which the reference leader ignores.
+ */
+const adoptingLeader: Leader = {
+  ...referenceLeader,
+  mayAccept: acceptGuard(quorumOfPhase1, (context) =>
+    someQuorumAdopts(context, quorumOfPhase1, adoptsHighest),
+  ),
+};
+
+/** Restricts a leader to values that a client proposed or an acceptor reported. */
+const restrictToClientValues = (values: number, leader: Leader): Leader => ({
+  ...leader,
+  mayAccept: {
+    ...leader.mayAccept,
+    'value-was-asked-for': {
+      formula: 'a client proposed v, or a promise reports it',
+      holds: ({ value, heard }) =>
+        value < values ||
+        heard.some((promises) => promises.some(({ vote }) => vote?.value === value)),
+      numbers: ({ value }, names) => `${names.value(value)} is no value of a client`,
+    },
+  },
+});
+
+/**
+ * A stricter validity property for leaders that forward reported values: a chosen value must come
+ * from a client, not merely from a leader.
+ */
+const chosenValueWasRequested = (values: number): StateInvariant => ({
+  name: 'ChosenWasAskedFor',
+  kind: 'state',
+  formula: 'v in chosen => a client asked for v',
+  sentence: 'What is chosen was proposed by a client.',
+  source: 'PMS 2.1',
+  holds: (protocol, cluster) =>
+    chosenValues(messageHistoryOf(protocol, cluster)).every((value) => value < values),
+  because: (protocol, cluster, names = PLAIN_NAMES) =>
+    `${chosenValues(messageHistoryOf(protocol, cluster))
+      .filter((value) => value >= values)
+      .map(names.value)
+      .join(' and ')} is decided, and no client asked for it`,
+});
+
+/** A violation of Agreement, Validity or a register's safety property, with its counterexample. */
+export interface SafetyViolation {
+  readonly name: string;
+  readonly run: Run;
+  readonly because: (names: Names) => string;
+}
+
+/** Returns the protocol's property with this name. */
+export const findProperty = (protocol: Synod, name: string): Property =>
+  propertiesOf(protocol).find((property) => property.name === name)!;
+
+/** Returns the first safety property that the cluster violates, or null if there is none. */
+export function findSafetyViolation({ exploration, protocol, clientValueCount }: ImpactSearchResult): SafetyViolation | null {
+  const validityProperty = chosenValueWasRequested(clientValueCount);
+  for (const { name, holds, run } of exploration.properties) {
+    const property =
+      name === validityProperty.name
+        ? validityProperty
+        : safetyPropertyNames(protocol).includes(name)
+          ? findProperty(protocol, name)
+          : null;
+    if (holds !== false || run === undefined || property === null) continue;
+    return {
+      name:
+        name === validityProperty.name
+          ? 'Validity'
+          : modelProfileOf(protocol).allowsUpdates
+            ? 'NoLostUpdate'
+            : name,
+      run,
+      because: (names) => describeViolation(protocol, property, run, names),
+    };
+  }
+  return null;
+}
+
+/**
+ * Relabels the result after the implementation has reproduced every acceptor's role in the
+ * counterexample.
+ */
+export const withAllAcceptorsFaulty = (cluster: ImpactSearchResult): ImpactSearchResult => {
+  const { length } = cluster.protocol.machines;
+  return { ...cluster, members: `${length} acceptors like this one`, faulty: length };
+};
+
+/**
+ * Builds a machine that replays one observed sequence and is silent otherwise. This is all that is
+ * known about an acceptor whose state machine cannot be learned.
+ */
+export function createReplayMachine(
+  alphabet: Alphabet,
+  word: InputWord,
+  answers: readonly AcceptorAnswer[],
+): AcceptorMachine<number> {
+  const step = (state: number, index: number) =>
+    word[state] === index
+      ? { state: state + 1, replies: answers[state]!.replies }
+      : { state, replies: [] };
+  return {
+    initial: 0,
+    prepare: (state, ballot) => step(state, alphabet.prepare(ballot)),
+    accept: (state, ballot, value) => step(state, alphabet.accept(ballot, value)),
+    restart: (state) => step(state, alphabet.indexOfKind('restart')).state,
+    ...(alphabet.decided(0) >= 0 && {
+      learn: (state: number, value = 0) => step(state, alphabet.decided(value)).state,
+    }),
+    ...(alphabet.indexOfKind('persist') >= 0 && {
+      act: (state: number) => step(state, alphabet.indexOfKind('persist')),
+    }),
+  };
+}
+
+/** Returns the indexes of the acceptors that are not reference acceptors. */
+export const nonReferenceIndexes = ({ machines }: Synod): number[] =>
+  [...machines.keys()].filter((index) => !isReference(machines[index]!));
+
+export const referenceIndexes = ({ machines }: Synod): number[] =>
+  [...machines.keys()].filter((index) => isReference(machines[index]!));

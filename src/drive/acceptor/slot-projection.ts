@@ -1,0 +1,60 @@
+/**
+ * Projects a Multi-Paxos acceptor's inputs and replies onto one slot, where the single-decree rules
+ * apply.
+ */
+import type { History } from '../../../model/history.js';
+import type { Ballot, Reply, Slots, Vote } from '../../../model/types.js';
+import {
+  historyIn,
+  namesIn,
+  repliesIn,
+  slotOf,
+  slotsOf,
+  valuesInSlot,
+  votesIn,
+} from '../../../model/slots.js';
+import type { Alphabet, Input } from './alphabet.js';
+
+export type CheckingBounds = Pick<Alphabet, 'values' | 'names' | 'slots'>;
+
+/** The requests that an acceptor has received and the replies that it has sent. */
+export interface AcceptorHistory {
+  readonly history: History;
+  readonly prepares: readonly Ballot[];
+  readonly accepts: readonly Vote[];
+}
+
+export interface SlotProjection {
+  readonly slot: number;
+  readonly context: AcceptorHistory;
+  readonly replies: readonly Reply[];
+  readonly names: Alphabet['names'];
+}
+
+/** Splits the history and replies into one projection per slot. */
+export function projectOntoSlots(bounds: CheckingBounds, context: AcceptorHistory, replies: readonly Reply[]): SlotProjection[] {
+  if (bounds.slots === 1) return [{ slot: 0, context, replies, names: bounds.names }];
+  return slotsOf(bounds).map((slot) => ({
+    slot,
+    context: {
+      prepares: context.prepares,
+      accepts: votesIn(bounds, context.accepts, slot),
+      history: historyIn(bounds, context.history, slot),
+    },
+    replies: repliesIn(bounds, replies, slot),
+    names: namesIn(bounds, bounds.names, slot),
+  }));
+}
+
+/** Returns the slots that a reply to this input can concern. */
+export const slotsAffectedBy = (bounds: Slots, input: Input): number[] =>
+  input.kind === 'accept' ? [slotOf(bounds, input.value)] : slotsOf(bounds);
+
+/** Converts a reply from one slot's value indexes to the indexes of the whole replicated log. */
+export function liftReplyFromSlot(bounds: Slots, reply: Reply, slot: number): Reply {
+  const firstValueIndex = slot * valuesInSlot(bounds);
+  if (reply.kind === 'accepted') return { ...reply, value: reply.value + firstValueIndex };
+  return reply.kind === 'promise' && reply.vote !== null
+    ? { ...reply, vote: { ...reply.vote, value: reply.vote.value + firstValueIndex } }
+    : reply;
+}

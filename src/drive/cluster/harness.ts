@@ -1,0 +1,203 @@
+/**
+ * The cluster test harness. It runs each schedule on a new cluster and keeps statistics over all
+ * runs.
+ */
+import type { ClientDeed } from '../../trace/wire/wire.js';
+import type { ClientRequest } from '../adapter/client-request.js';
+import type { Disks } from '../adapter/temp-folder.js';
+import { DrivenCluster } from './cluster.js';
+import type { NodeHosts } from './hosts.js';
+import type { StopCondition } from './trace-recorder.js';
+import { createRecorderFactory } from './trace-recorder.js';
+import type { ClusterOptions } from './options.js';
+import { clientValueAt } from './options.js';
+import type { LivenessPhase, StuckNode } from './liveness-phase.js';
+import { runLivenessPhase } from './liveness-phase.js';
+import type { NodeAction, Schedule } from './schedule.js';
+import { nodeIds } from './schedule.js';
+
+/** The result of running one schedule. */
+export interface ClusterRun {
+  readonly cluster: DrivenCluster;
+  readonly stuckNode: StuckNode | null;
+  /**
+   * The schedule in replayable form. A liveness phase that got stuck is a single `quiet` action.
+   */
+  readonly actions: readonly NodeAction[];
+  /** The index of an action that could not be performed, or null if all could. */
+  readonly impossibleActionIndex: number | null;
+}
+
+/**
+ * The cycle of register operations. Reads alternate with updates, so that they reveal lost updates.
+ */
+const OPERATION_CYCLE = ['write', 'read', 'compare-and-set', 'read', 'write'] as const;
+
+export class ClusterHarness {
+  readonly nodes: readonly string[];
+  /** How often each rule has been exercised. */
+  readonly exercisedCounts = new Map<string, number>();
+  readonly skipReasons = new Set<string>();
+  /** True once any node has decided a value. */
+  hasDecided = false;
+  /** The number of log lines that nodes have reported as lost. */
+  lostLineCount = 0;
+  /** The number of runs started. `stepCount` is their total number of steps. */
+  runCount = 0;
+  stepCount = 0;
+  livenessPhaseCount = 0;
+  /** The number of crashes in finished runs. */
+  crashCount = 0;
+  private latestCluster: DrivenCluster | null = null;
+  private readonly createRecorder: ReturnType<typeof createRecorderFactory>;
+
+  constructor(
+    readonly hosts: NodeHosts,
+    private readonly disks: Disks,
+    readonly options: ClusterOptions,
+  ) {
+    this.nodes = nodeIds(options.nodes);
+    this.createRecorder = createRecorderFactory(hosts.hello, this.nodes);
+  }
+
+  async createCluster(): Promise<DrivenCluster> {
+    this.runCount++;
+    this.latestCluster = await DrivenCluster.create(
+      this.hosts,
+      this.nodes,
+      this.disks,
+      this.options.seed,
+      this.createRecorder(this.hosts.operationTypes.size > 0),
+    );
+    return this.latestCluster;
+  }
+
+  /** The schedule of the latest run, as far as it has been performed. */
+  get latestSchedule(): Schedule {
+    return {
+      format: 'paxcheck-schedule',
+      version: 1,
+      nodes: this.nodes.length,
+      seed: this.options.seed,
+      actions: this.latestCluster?.performedActions ?? [],
+    };
+  }
+
+  /**
+   * Returns true if schedules may still include optional crashes. If each crash needs a new
+   * process, they would dominate the run time, so only the fraction `share` of `options.kills` is
+   * allowed.
+   */
+  mayKill(share = 1): boolean {
+    const { hosts, options, crashCount } = this;
+    return hosts.caps.crash === true || crashCount < share * options.kills;
+  }
+
+  /**
+   * Returns the next client request. For registers, `selector` is any number that picks the
+   * operation type.
+   */
+  nextRequest(cluster: DrivenCluster, selector = cluster.proposalCount): ClientRequest {
+    if (this.hosts.operationTypes.size === 0)
+      return { value: clientValueAt(cluster.proposalCount % this.options.values) };
+    return this.registerRequest(
+      cluster.proposalCount === 0 ? 'write' : OPERATION_CYCLE[selector % OPERATION_CYCLE.length]!,
+      cluster,
+    );
+  }
+
+  livenessPhaseAt(node: string, cluster: DrivenCluster): LivenessPhase {
+    const {
+      hosts,
+      options: { quietSteps: steps, values },
+    } = this;
+    // A read reveals lost updates. The write gives nodes without reads something to decide.
+    return {
+      node,
+      steps,
+      requests:
+        hosts.operationTypes.size === 0
+          ? [{ value: clientValueAt(values) }]
+          : [this.registerRequest('read', cluster), this.registerRequest('write', cluster)],
+    };
+  }
+
+  /**
+   * Builds a register request of the preferred type, or of a supported one. Each write has a unique
+   * value, so that a read identifies it.
+   */
+  registerRequest(preferredType: ClientDeed, { proposalCount, lastWrittenValue: expected }: DrivenCluster): ClientRequest {
+    const { operationTypes } = this.hosts;
+    const does = operationTypes.has(preferredType) ? preferredType : [...operationTypes][0]!;
+    return does === 'read'
+      ? { value: null, does }
+      : { value: clientValueAt(proposalCount), does, ...(does === 'compare-and-set' && { expected }) };
+  }
+
+  /**
+   * Ends a run. Unless consensus is already violated, runs a liveness phase at `node` (if not
+   * null); then updates the statistics.
+   */
+  async finishRun(cluster: DrivenCluster, node: string | null): Promise<ClusterRun> {
+    const actionsBeforeLiveness = [...cluster.performedActions];
+    let stuckNode: StuckNode | null = null;
+    if (node !== null && this.options.quietSteps > 0 && !cluster.recorder.shouldStop('consensus')) {
+      this.livenessPhaseCount++;
+      stuckNode = await runLivenessPhase(cluster, this.livenessPhaseAt(node, cluster));
+      // Getting stuck may be a consequence of the rule violation, so do not report it separately.
+      if (cluster.recorder.firstViolation !== undefined) stuckNode = null;
+    }
+    return this.recordStatistics({
+      cluster,
+      stuckNode,
+      impossibleActionIndex: null,
+      actions:
+        stuckNode === null
+          ? cluster.performedActions
+          : [
+              ...actionsBeforeLiveness,
+              { do: 'quiet', node: stuckNode.node, steps: this.options.quietSteps },
+            ],
+    });
+  }
+
+  /**
+   * Runs a schedule until the stop condition. With `skipImpossible`, actions that cannot be
+   * performed are omitted; otherwise the run ends at the first one.
+   */
+  async run(
+    actions: readonly NodeAction[],
+    stopCondition: StopCondition,
+    skipImpossible = false,
+  ): Promise<ClusterRun> {
+    const cluster = await this.createCluster();
+    const completedActions: NodeAction[] = [];
+    let [stuckNode, impossibleActionIndex]: [StuckNode | null, number | null] = [null, null];
+    for (const [actionIndex, action] of actions.entries()) {
+      if (action.do === 'quiet') {
+        stuckNode = await runLivenessPhase(
+          cluster,
+          { ...this.livenessPhaseAt(action.node, cluster), steps: action.steps },
+          stopCondition,
+        );
+        completedActions.push(action);
+      } else if (await cluster.apply(action)) completedActions.push(action);
+      else if (!skipImpossible) impossibleActionIndex ??= actionIndex;
+      if (cluster.recorder.shouldStop(stopCondition) || stuckNode !== null || impossibleActionIndex !== null) break;
+    }
+    return this.recordStatistics({ cluster, stuckNode, impossibleActionIndex, actions: completedActions });
+  }
+
+  private recordStatistics(run: ClusterRun): ClusterRun {
+    const { cluster } = run;
+    const { exercised, tested, lost } = cluster.recorder.currentResult();
+    for (const [rule, count] of Object.entries(exercised))
+      this.exercisedCounts.set(rule, (this.exercisedCounts.get(rule) ?? 0) + count);
+    for (const reason of cluster.skipReasons) this.skipReasons.add(reason);
+    this.hasDecided ||= tested;
+    this.lostLineCount += lost;
+    this.crashCount += cluster.crashCount;
+    this.stepCount += cluster.performedActions.length;
+    return run;
+  }
+}

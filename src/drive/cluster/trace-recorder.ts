@@ -1,0 +1,250 @@
+/**
+ * Records the events that nodes report, and those that the harness causes, as a trace that is
+ * checked incrementally.
+ */
+import type { ImpactSearchLimits } from '../../check/diagnosis/impact-search.js';
+import type { Checker, CheckerHeader } from '../../check/checker.js';
+import type { CheckResult } from '../../check/types/result.js';
+import { DEFAULT_MAX_IMPACT_SEARCHES } from '../../check/types/result.js';
+import type { Finding } from '../../check/rules/finding.js';
+import { isSafetyFinding } from '../../check/rules/finding.js';
+import type { HelloAnswer, NodeEvent, QuorumRule, TraceEvent } from '../../trace/wire/wire.js';
+import { createCheckerFactory, createChecker } from '../../check/checker.js';
+import { TraceError } from '../../trace/parse/errors.js';
+import { canonicalJson } from '../../trace/wire/values.js';
+import { writeTrace } from '../../trace/write.js';
+import { DriverError } from '../adapter/error.js';
+import type { DriveProfile } from '../adapter/profiles.js';
+import { driveProfileOf } from '../adapter/profiles.js';
+import { fastQuorumRule } from '../scenario/fast.js';
+
+/**
+ * Event kinds that only the harness logs. Nodes may report `restart` themselves, with their
+ * recovered state.
+ */
+const HARNESS_EVENT_KINDS = ['propose', 'crash'];
+
+/** The maximum number of events in one run. Exceeding it is an adapter error. */
+const MAX_EVENTS_PER_RUN = 20_000;
+
+/**
+ * Builds the trace header for these nodes. `hasOperationIds` is true if register requests carry ids
+ * that the answers refer to.
+ */
+export function clusterTraceHeader(
+  hello: HelloAnswer,
+  nodes: readonly string[],
+  hasOperationIds = false,
+): CheckerHeader {
+  const { implementation, complete = [], noop, ballots } = hello;
+  const profile = driveProfileOf(hello);
+  return {
+    profile: profile.id,
+    nodes: nodes.map((id) => ({ id, roles: ['acceptor', 'leader', 'learner'] })),
+    ballots: ballotsFor(ballots, nodes),
+    quorums: quorumsFor(hello),
+    ...fastQuorumsFor(hello, nodes),
+    // Every client request goes through the harness, so `propose` is complete, except for a
+    // register without operation ids.
+    complete:
+      profile.hasMutableValue && !hasOperationIds
+        ? complete.filter((kind) => kind !== 'propose')
+        : [...new Set(['propose', ...complete])],
+    ...(noop !== undefined && { noop }),
+    ...profile.clusterHeaderFields,
+    source: {
+      implementation: implementation.name,
+      ...(implementation.version !== undefined && { version: implementation.version }),
+    },
+  };
+}
+
+export const ballotsFor = (
+  ballots: HelloAnswer['ballots'],
+  nodes: readonly string[],
+): { kind: 'integer' } | { kind: 'pair'; owners: string[] } =>
+  ballots?.kind === 'pair' ? { kind: 'pair', owners: [...nodes] } : { kind: 'integer' };
+
+/** Returns the adapter's declared quorums, or majorities by default. */
+export const quorumsFor = ({ quorums }: HelloAnswer): QuorumRule => quorums ?? { kind: 'majority' };
+
+/**
+ * For Fast Paxos, returns the adapter's declared fast quorums, or the smallest that are safe with
+ * majorities.
+ */
+export const fastQuorumsFor = (
+  hello: HelloAnswer,
+  nodes: readonly string[],
+): { fastQuorums?: QuorumRule } =>
+  driveProfileOf(hello).hasFastBallots
+    ? { fastQuorums: hello.fastQuorums ?? fastQuorumRule(nodes.length) }
+    : {};
+
+/** Throws DriverError if the declared quorums are impossible with this number of nodes. */
+export function validateQuorums(hello: HelloAnswer, nodes: readonly string[]): void {
+  try {
+    createChecker(clusterTraceHeader(hello, nodes));
+  } catch (error) {
+    if (!(error instanceof TraceError)) throw error;
+    throw new DriverError(
+      'ADAPTER_INVALID_ANSWER',
+      `the adapter declares quorums that a cluster of ${nodes.length} nodes cannot have: ${error.message}`,
+      {},
+      'drive as many nodes as the quorums are made for: --nodes N',
+    );
+  }
+}
+
+/**
+ * When a run stops before the end of its schedule: at the first safety rule violation, at the first
+ * consensus violation, or never.
+ */
+export type StopCondition = 'rule' | 'consensus' | 'none';
+
+/** Returns a factory for the trace recorders of consecutive runs on these nodes. */
+export function createRecorderFactory(
+  hello: HelloAnswer,
+  nodes: readonly string[],
+): (hasOperationIds: boolean) => TraceRecorder {
+  const factories = new Map<boolean, () => TraceRecorder>();
+  const createFactory = (hasOperationIds: boolean): (() => TraceRecorder) => {
+    const header = clusterTraceHeader(hello, nodes, hasOperationIds);
+    const checkers = createCheckerFactory(header);
+    return () => new TraceRecorder(driveProfileOf(hello), header, checkers);
+  };
+  return (hasOperationIds) => {
+    if (!factories.has(hasOperationIds))
+      factories.set(hasOperationIds, createFactory(hasOperationIds));
+    return factories.get(hasOperationIds)!();
+  };
+}
+
+export class TraceRecorder {
+  private readonly checker: Checker;
+  readonly events: TraceEvent[] = [];
+  /** For each event, the index of the schedule step in which it happened. */
+  private readonly eventSteps: number[] = [];
+  /** The first safety or consensus violation, if any. */
+  firstViolation: Finding | undefined;
+  /**
+   * The first consensus violation, if any: two decided values, or a value that was never proposed.
+   */
+  consensusViolation: Finding | undefined;
+  /** The distinct (slot, value) pairs that nodes have reported as decided. */
+  private readonly reportedDecisions = new Set<string>();
+  /** Each node's events so far, serialized, for comparing cluster states. */
+  readonly historyByNode = new Map<string, string>();
+  /** Caches the check result until the next event. */
+  private cachedResult: CheckResult | undefined;
+
+  constructor(
+    private readonly profile: DriveProfile,
+    private readonly header: CheckerHeader,
+    checkers: ReturnType<typeof createCheckerFactory>,
+  ) {
+    // Skip impact searches here. They run once, in `analyze`, after the schedule has been
+    // shortened.
+    this.checker = checkers({ explorations: { left: 0 } });
+  }
+
+  /** Returns true if the run has met its stop condition. */
+  shouldStop(stopCondition: StopCondition): boolean {
+    return stopCondition === 'rule'
+      ? this.firstViolation !== undefined
+      : stopCondition === 'consensus' && this.consensusViolation !== undefined;
+  }
+
+  /** Logs an event that a node reports. Throws DriverError if the event is invalid. */
+  logNodeEvent(node: string, event: NodeEvent, step: number): void {
+    const invalidEventError = (problem: string, hint?: string): DriverError =>
+      new DriverError(
+        'ADAPTER_INVALID_ANSWER',
+        `the adapter of ${node} reports ${JSON.stringify(event).slice(0, 200)}: ${problem}`,
+        {},
+        hint,
+      );
+    if (HARNESS_EVENT_KINDS.includes(event.kind))
+      throw invalidEventError(
+        `${event.kind} is logged by the kit`,
+        'report what the node does itself: prepare, promise, accept, accepted, nack, chosen, decided, applied',
+      );
+    if (event.at !== undefined && event.at !== node)
+      throw invalidEventError(`it happened at ${event.at}`, 'a node reports its own events only');
+    if (
+      this.profile.hasMutableValue &&
+      this.header.complete!.includes('propose') &&
+      (event.kind === 'returned' || event.kind === 'unknown') &&
+      !('op' in event)
+    )
+      throw invalidEventError('it does not say which operation', 'name it as propose did: "op"');
+    if (this.events.length >= MAX_EVENTS_PER_RUN)
+      throw new DriverError(
+        'ADAPTER_FLOOD',
+        `the nodes report more than ${MAX_EVENTS_PER_RUN} events in one run`,
+        {},
+        'report the events of spec/trace-format.md, each once',
+      );
+    try {
+      this.log({ ...event, at: node } as TraceEvent, step);
+    } catch (error) {
+      if (!(error instanceof TraceError)) throw error;
+      throw invalidEventError(error.message, error.hint);
+    }
+  }
+
+  /** Appends an event to the trace and checks it. */
+  log(event: TraceEvent, step: number): void {
+    const findings = this.checker.add(event);
+    this.cachedResult = undefined;
+    this.events.push(event);
+    this.eventSteps.push(step);
+    this.historyByNode.set(event.at, `${this.historyByNode.get(event.at) ?? ''}${JSON.stringify(event)}\n`);
+    this.noteFindings(findings);
+    // After a violation, the incremental checker does not revisit the slot, so compute the full
+    // result to detect a disagreement.
+    if (this.isNewDecision(event) && this.firstViolation !== undefined && this.consensusViolation === undefined)
+      this.currentResult();
+  }
+
+  private noteFindings(findings: readonly Finding[]): void {
+    this.firstViolation ??= findings.find(isSafetyFinding);
+    this.consensusViolation ??= findings.find(({ severity }) => severity === 'consensus');
+  }
+
+  private isNewDecision(event: TraceEvent): boolean {
+    if (event.kind !== 'decided' && event.kind !== 'chosen' && event.kind !== 'applied')
+      return false;
+    const countBefore = this.reportedDecisions.size;
+    return this.reportedDecisions.add(canonicalJson([event.slot ?? null, event.value])).size > countBefore;
+  }
+
+  /** Returns the check result so far, without searching for the safety impact of violations. */
+  currentResult(): CheckResult {
+    if (this.cachedResult === undefined) this.noteFindings((this.cachedResult = this.checker.result()).findings);
+    return this.cachedResult;
+  }
+
+  /**
+   * Checks the trace, searching for the safety impact of up to `maxImpactSearches` violations
+   * within the limits.
+   */
+  analyze({ isLate, maxStates }: ImpactSearchLimits, maxImpactSearches = DEFAULT_MAX_IMPACT_SEARCHES): CheckResult {
+    const explorations = { left: 0, isLate, maxStates };
+    const checker = createChecker(this.header, { explorations });
+    for (const event of this.events) checker.add(event);
+    // Grant the budget only now, so that the searches run once and not after every event.
+    explorations.left = maxImpactSearches * this.profile.searchesPerViolation;
+    return checker.result();
+  }
+
+  /** Returns the index of the schedule step in which the finding's event happened. */
+  stepOf({ line }: Finding): number {
+    return this.eventSteps[line - 1] ?? 0;
+  }
+
+  /** Serializes the trace in the paxos-trace format. */
+  serialize(): string {
+    const { header } = this.checker.result().trace;
+    return writeTrace({ ...header, events: this.events.length }, this.events);
+  }
+}

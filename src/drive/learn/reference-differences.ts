@@ -1,0 +1,145 @@
+/**
+ * Compares a learned machine with the reference acceptor, and finds a shortest input sequence for
+ * each kind of difference.
+ */
+import type { AcceptorMachine } from '../../../model/acceptor.js';
+import type { Reply } from '../../../model/types.js';
+import { referenceAcceptor } from '../../../model/acceptor.js';
+import type { Alphabet, ProposalCode, Input, InputWord } from '../acceptor/alphabet.js';
+import { NO_PROPOSALS } from '../acceptor/alphabet.js';
+import { renameValuesByBallot } from '../acceptor/value-symmetry.js';
+import type { Hypothesis } from './hypothesis.js';
+import type { AcceptorAnswer } from '../acceptor/acceptor.js';
+import { stepModelAcceptor } from './minimal-machine.js';
+import { formatAcceptorInput, formatAcceptorReplies } from '../acceptor/format.js';
+
+export interface ReferenceDifference {
+  /** A short description. Sequences that differ from the reference in the same way share it. */
+  readonly kind: string;
+  readonly inputs: readonly string[];
+  /** The learned machine's answer to the last input. */
+  readonly answers: string;
+  readonly reference: string;
+}
+
+const reference = referenceAcceptor as AcceptorMachine;
+
+/** Removes nacks, so that silence and an explicit refusal compare as equal. */
+const withoutNacks = (replies: readonly Reply[]): readonly Reply[] =>
+  replies.filter(({ kind }) => kind !== 'nack');
+
+type Reaction =
+  'promises' | 'votes' | 'refuses' | 'does more than one thing' | 'cannot be given it';
+
+function classifyReaction({ replies, skipped }: Pick<AcceptorAnswer, 'replies' | 'skipped'>): Reaction {
+  if (skipped !== undefined) return 'cannot be given it';
+  const [firstReply, secondReply] = withoutNacks(replies);
+  if (secondReply !== undefined) return 'does more than one thing';
+  return firstReply === undefined
+    ? 'refuses'
+    : firstReply.kind === 'promise'
+      ? 'promises'
+      : 'votes';
+}
+
+function describeDifferenceKind(input: Input, answer: AcceptorAnswer, expected: readonly Reply[]): string {
+  const [actualReaction, expectedReaction] = [
+    classifyReaction(answer),
+    classifyReaction({ replies: expected }),
+  ];
+  const inputName =
+    input.kind === 'restart'
+      ? 'a restart'
+      : input.kind === 'persist'
+        ? 'persist'
+        : input.kind === 'prepare'
+          ? 'a prepare'
+          : 'an accept';
+  if (actualReaction !== expectedReaction)
+    return `${actualReaction}, given ${inputName}, where the reference ${expectedReaction === 'refuses' && (input.kind === 'restart' || input.kind === 'persist') ? 'says nothing' : expectedReaction}`;
+  const [reply] = withoutNacks(answer.replies);
+  if (reply?.kind === 'promise') return 'reports another vote in a promise';
+  return reply?.kind === 'accepted' ? 'announces another vote' : 'says something else';
+}
+
+interface ProductState {
+  readonly state: number;
+  readonly reference: unknown;
+  readonly proposals: ProposalCode;
+  readonly word: InputWord;
+}
+
+/**
+ * Searches the product of the machine and the reference breadth-first, and returns their
+ * differences, shortest first. A path is not extended past its first difference.
+ */
+export function findDifferences(
+  alphabet: Alphabet,
+  machine: Hypothesis,
+  areValuesSymmetric: boolean,
+): ReferenceDifference[] {
+  const differenceByKind = new Map<string, ReferenceDifference>();
+  const queue: ProductState[] = [
+    { state: 0, reference: reference.initial, proposals: NO_PROPOSALS, word: [] },
+  ];
+  const visited = new Set<string>();
+  for (const current of queue) {
+    for (const [index, { to, answer }] of [...machine[current.state]!.moves].sort(
+      ([a], [b]) => a - b,
+    )) {
+      const proposals = alphabet.addProposal(current.proposals, index);
+      if (proposals === null) continue;
+      const step = stepModelAcceptor(reference, alphabet, current.reference, index);
+      const word = [...current.word, index];
+      if (
+        answer.skipped !== undefined ||
+        JSON.stringify(withoutNacks(answer.replies)) !== JSON.stringify(withoutNacks(step.replies))
+      ) {
+        const kind = describeDifferenceKind(alphabet.input(index), answer, step.replies);
+        if (!differenceByKind.has(kind))
+          differenceByKind.set(
+            kind,
+            formatDifference(
+              alphabet,
+              machine,
+              kind,
+              areValuesSymmetric ? renameValuesByBallot(alphabet, word) : word,
+            ),
+          );
+        continue;
+      }
+      const key = JSON.stringify([to, step.state, proposals]);
+      if (visited.has(key)) continue;
+      visited.add(key);
+      queue.push({ state: to, reference: step.state, proposals, word });
+    }
+  }
+  return [...differenceByKind.values()];
+}
+
+/** Formats an input sequence together with both acceptors' answers to its last input. */
+function formatDifference(
+  alphabet: Alphabet,
+  machine: Hypothesis,
+  kind: string,
+  word: InputWord,
+): ReferenceDifference {
+  let [state, referenceState]: [number, unknown] = [0, reference.initial];
+  let [answers, referenceAnswer] = ['', ''];
+  for (const index of word) {
+    const transition = machine[state]!.moves.get(index)!;
+    const step = stepModelAcceptor(reference, alphabet, referenceState, index);
+    [state, referenceState] = [transition.to, step.state];
+    answers =
+      transition.answer.skipped === undefined
+        ? formatAcceptorReplies(transition.answer.replies, alphabet.names)
+        : `not given to it (${transition.answer.skipped})`;
+    referenceAnswer = formatAcceptorReplies(step.replies, alphabet.names);
+  }
+  return {
+    kind,
+    inputs: word.map((index) => formatAcceptorInput(alphabet.input(index), alphabet.names)),
+    answers,
+    reference: referenceAnswer,
+  };
+}

@@ -1,0 +1,130 @@
+/**
+ * A cheap heuristic for whether a rule violation can lead to disagreement, so that the model
+ * checker's limited impact searches go to the most promising violations first.
+ */
+import type { AcceptorState } from '../../../model/acceptor.js';
+import type { Ballot, Value, Vote } from '../../../model/types.js';
+import { noneOtherChoosableAt } from '../../../model/properties/invariants.js';
+import { membersOf } from '../../../model/quorum.js';
+import { messageHistoryOf } from '../../../model/synod.js';
+import type { Scenario } from '../scenario/scenario.js';
+import type { ScenarioConfig } from '../scenario/trace.js';
+import type { SimulatedEnvironment } from '../scenario/environment.js';
+import { projectEnvironmentOntoSlot } from '../scenario/environment.js';
+
+/**
+ * The state just after an output: the cluster, including the implementation's proposals, and the
+ * values that it has declared chosen or decided.
+ */
+export interface ViolationSnapshot {
+  readonly environment: SimulatedEnvironment;
+  readonly decidedValues: readonly Value[];
+}
+
+/** Returns the snapshot at the end of the scenario, projected onto `slot` for Multi-Paxos. */
+export function takeSnapshot(
+  { values }: ScenarioConfig,
+  environment: SimulatedEnvironment,
+  scenario: Scenario,
+  slot?: number,
+): ViolationSnapshot {
+  const decisions = scenario.flatMap((step) =>
+    step.kind === 'input'
+      ? step.outcome.out.flatMap((message) =>
+          message.kind === 'chosen' || message.kind === 'decided' ? [message] : [],
+        )
+      : [],
+  );
+  if (slot === undefined)
+    return { environment, decidedValues: decisions.map(({ value }) => values.indexOf(value)) };
+  return {
+    environment: projectEnvironmentOntoSlot(environment, slot - 1),
+    decidedValues: decisions
+      .filter((message) => (message.slot ?? 1) === slot)
+      .map(({ value }) => values.indexOf(value)),
+  };
+}
+
+/**
+ * How likely a disagreement is. `likely`: a conflicting value can still be chosen. `open`: a
+ * proposal is unsafe, but no conflicting value has been proposed yet. `unlikely`: all proposals are
+ * safe.
+ */
+export type ImpactLikelihood = 'likely' | 'open' | 'unlikely';
+
+export function estimateImpact({ environment: { protocol, cluster }, decidedValues }: ViolationSnapshot): ImpactLikelihood {
+  const messageHistory = messageHistoryOf(protocol, cluster);
+  const hasChoosableRival = (ballot: Ballot, value: Value): boolean =>
+    cluster.accepts.some(
+      (other) =>
+        other.value !== value &&
+        other.ballot <= ballot &&
+        (other.ballot === ballot || !noneOtherChoosableAt(messageHistory, other.ballot, value)),
+    );
+  if (cluster.accepts.some(({ ballot, value }) => hasChoosableRival(ballot, value)))
+    return 'likely';
+  if (
+    decidedValues.some(
+      (value) =>
+        hasChoosableRival(Infinity, value) || canBeOverwritten({ protocol, cluster }, value),
+    )
+  )
+    return 'likely';
+  return cluster.accepts.every(({ ballot, value }) =>
+    relevantBallotsBelow(ballot, cluster).every((lower) =>
+      noneOtherChoosableAt(messageHistory, lower, value),
+    ),
+  )
+    ? 'unlikely'
+    : 'open';
+}
+
+/**
+ * Returns the lower ballots in which a value must be checked to be safe in all of them (there may
+ * be billions): those with a proposal, and the highest without one, which the fewest acceptors have
+ * promised to reject.
+ */
+function relevantBallotsBelow(ballot: Ballot, { accepts }: SimulatedEnvironment['cluster']): Ballot[] {
+  const proposedBallots = accepts.map((proposal) => proposal.ballot);
+  let highestUnusedBallot = ballot - 1;
+  while (proposedBallots.includes(highestUnusedBallot)) highestUnusedBallot--;
+  return [
+    ...proposedBallots.filter((other) => other < ballot),
+    ...(highestUnusedBallot > 0 ? [highestUnusedBallot] : []),
+  ];
+}
+
+/**
+ * Returns true if a new leader's quorum may report no vote for the value, or a vote for another
+ * value that is at least as high, counting votes that can still be cast.
+ */
+const canBeOverwritten = (
+  { protocol, cluster }: Pick<SimulatedEnvironment, 'protocol' | 'cluster'>,
+  value: Value,
+): boolean =>
+  protocol.quorums.phase1.some((quorum) => {
+    const states = membersOf(quorum).map(
+      (acceptor) => cluster.acceptors[acceptor]!.state as AcceptorState,
+    );
+    const votes = states.flatMap(({ vote }) => vote ?? []);
+    const possibleVotes = states.flatMap(({ promised }) =>
+      cluster.accepts.filter(({ ballot }) => ballot >= promised),
+    );
+    const highestBallot = (candidates: readonly Vote[]): Ballot =>
+      Math.max(...candidates.map(({ ballot }) => ballot));
+    const highestBallotForValue = highestBallot(votes.filter((vote) => vote.value === value));
+    return (
+      highestBallotForValue === -Infinity ||
+      highestBallot([...votes, ...possibleVotes].filter((vote) => vote.value !== value)) >=
+        highestBallotForValue
+    );
+  });
+
+/** Returns a key that is equal for snapshots that differ only in acceptor names. */
+export const snapshotKey = ({ environment: { cluster }, decidedValues }: ViolationSnapshot): string =>
+  JSON.stringify([
+    cluster.prepares,
+    cluster.accepts,
+    cluster.acceptors.map((acceptor) => JSON.stringify(acceptor)).sort(),
+    decidedValues,
+  ]);

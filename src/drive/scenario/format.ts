@@ -1,0 +1,105 @@
+/** Formats scenarios for reports. */
+import type { Names, Reply } from '../../../model/types.js';
+import { formatWireValue } from '../module/token-text.js';
+import type { DriveAnnouncement, DriveReply } from '../../trace/wire/wire.js';
+import { formatClientRequest } from '../adapter/client-request.js';
+import { describeStep } from '../../report/text/run.js';
+import type { ScenarioConfig } from './trace.js';
+import { acceptorId, activeNode } from './trace.js';
+import type { Scenario } from './scenario.js';
+import type { RoleInput, RoleOutcome } from './subject.js';
+import type { WireProposal } from './values.js';
+
+const formatBallot = (ballot: unknown): string =>
+  Array.isArray(ballot) ? `[${ballot.join(',')}]` : String(ballot);
+
+function formatReply(message: DriveReply): string {
+  const ballot = formatBallot(message.ballot);
+  if (message.kind === 'accepted') return `accepted(${ballot}, ${formatProposal(message)})`;
+  if (message.kind === 'nack')
+    return `nack(${ballot}), for it promised ${formatBallot(message.promised)}`;
+  const votes = message.votes.map(
+    (vote) => `${formatProposal(vote)} in ballot ${formatBallot(vote.ballot)}`,
+  );
+  return `promise(${ballot})${message.floor === undefined ? '' : ` from slot ${message.floor} on`} that reports ${votes.join(' and ') || 'no vote'}`;
+}
+
+/** Formats a value with its slot, if any: `x`, `x in slot 2`. */
+const formatProposal = ({ slot, value, any }: WireProposal): string =>
+  `${any === true ? 'any' : formatWireValue(value)}${slot === undefined ? '' : ` in slot ${slot}`}`;
+
+/**
+ * Formats an input, for example `propose x`, `time-out` or `a1: promise(2) that reports no vote`.
+ */
+export function formatRoleInput(input: RoleInput): string {
+  switch (input.kind) {
+    case 'propose':
+      return formatClientRequest(input, formatWireValue);
+    case 'fire':
+      return 'time-out';
+    case 'restart':
+      return 'crash and restart';
+    case 'another':
+      return `nobody hears of it any more, and ${input.node} runs the same implementation`;
+    case 'deliver':
+      return `${input.from}: ${formatReply(input.message)}`;
+  }
+}
+
+function formatOutput(message: DriveAnnouncement): string {
+  switch (message.kind) {
+    case 'prepare':
+      return `sends prepare(${formatBallot(message.ballot)})${formatRecipients(message.to)}`;
+    case 'accept':
+      return `sends accept(${formatBallot(message.ballot)}, ${formatProposal(message)})${formatRecipients(message.to)}`;
+    case 'chosen':
+      return `says that ${formatProposal(message)} is chosen`;
+    case 'decided':
+      return `decides ${formatProposal(message)}`;
+  }
+}
+
+const formatRecipients = (to: readonly string[] | undefined): string =>
+  to === undefined ? '' : ` to ${to.join(', ') || 'nobody'}`;
+
+const formatOutcome = ({ out, skipped }: RoleOutcome): string =>
+  skipped !== undefined
+    ? `not given to it (${skipped})`
+    : out.map(formatOutput).join('; ') || 'no answer';
+
+const namesOf = ({ ballots, values }: ScenarioConfig): Names => ({
+  acceptor: acceptorId,
+  ballot: (ballot) => ballots.format(ballot),
+  value: (value) => values.format(value),
+});
+
+function formatFloor([reply]: readonly Reply[]): string {
+  return reply?.kind === 'promise' && reply.floor !== undefined
+    ? `, says nothing of slots below ${reply.floor + 1}`
+    : '';
+}
+
+/** Formats a scenario as one line per step. */
+export const formatScenario = (config: ScenarioConfig, scenario: Scenario): string[] =>
+  scenario.map((step, index) => {
+    if (step.kind === 'step')
+      return `${describeStep(step.transition, namesOf(config))}${formatFloor(step.transition.replies)}`;
+    return step.input.kind === 'another'
+      ? formatRoleInput(step.input)
+      : `${formatRoleInput(step.input)} -> ${activeNode(config, scenario.slice(0, index))}: ${formatOutcome(step.outcome)}`;
+  });
+
+export const formatOutcomes = (outcomes: readonly RoleOutcome[]): string[] =>
+  outcomes.map(formatOutcome);
+
+/**
+ * Rewrites the (counter, owner) ballots of the trace in a sentence as the implementation's wire
+ * ballots.
+ */
+export const withWireBallots = ({ ballots }: ScenarioConfig, sentence: string): string =>
+  sentence.replace(/\["?(\d+)"?,"?(p\d)"?\]/g, (pair, counter: string, owner: string) => {
+    for (let ownerPosition = 1; ownerPosition <= 3; ownerPosition++)
+      if (ballots.ownerOf(ownerPosition) === owner)
+        return ballots.format(ballots.rankAtPosition(Number(counter) * 3 + ownerPosition));
+    return pair;
+  });

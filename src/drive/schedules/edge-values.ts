@@ -1,0 +1,52 @@
+/**
+ * Scripted schedules in which an edge-case value, one that programs mistake for "none" or truncate
+ * on disk, is chosen and must be adopted by another leader. All other schedules use letters as
+ * values.
+ */
+import { canonicalJson } from '../../trace/wire/values.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
+import { clientValueAt } from '../cluster/options.js';
+import { supportsPairScripts, runBallotScripts } from './partial-ballots.js';
+
+const EDGE_STRINGS = ['', '0', 'a b,\nü'];
+const EDGE_VALUES_BY_KIND = {
+  word: [],
+  string: EDGE_STRINGS,
+  json: [...EDGE_STRINGS, 0, false, null, []],
+} as const;
+
+/** Returns the edge-case values that the nodes support, except their no-op. */
+export function edgeValuesFor(harness: ClusterHarness): readonly unknown[] {
+  const { values, noop } = harness.hosts.hello;
+  if (!supportsPairScripts(harness) || harness.options.schedules === 0) return [];
+  return EDGE_VALUES_BY_KIND[values?.kind ?? 'string'].filter(
+    (value) => noop === undefined || canonicalJson(value) !== canonicalJson(noop),
+  );
+}
+
+/**
+ * Yields two runs in which a second leader must adopt the value. In the second run, the vote is
+ * recovered from disk.
+ */
+export async function* valueAdoptionRuns(harness: ClusterHarness, value: unknown): AsyncGenerator<ClusterRun> {
+  const {
+    nodes: [firstNode = '', commonNode = '', lastNode = ''],
+    options,
+    hosts,
+  } = harness;
+  const [firstPair, secondPair] = [
+    [firstNode, commonNode],
+    [lastNode, commonNode],
+  ] as const;
+  const rivalBallot = {
+    pair: secondPair,
+    voters: secondPair,
+    request: { value: clientValueAt(1) },
+  };
+  yield runBallotScripts(harness, [{ pair: firstPair, voters: firstPair, request: { value } }, rivalBallot]);
+  if (hosts.canCrash && options.crashes > 0)
+    yield runBallotScripts(harness, [
+      { pair: firstPair, voters: firstPair, request: { value }, restartedNode: commonNode },
+      rivalBallot,
+    ]);
+}

@@ -1,0 +1,64 @@
+/**
+ * A scripted schedule that exposes leaders that count a nack as a promise. A leader promises only
+ * its own next ballot and so rejects a rival's, while its earlier proposal is still in flight. A
+ * rival that miscounts proposes its own value, and both are chosen. Random schedules rarely delay
+ * the right messages.
+ */
+import type { DrivenCluster, InFlightMessage } from '../cluster/cluster.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
+import { deliverMatching, dropMatching, supportsPairScripts } from './partial-ballots.js';
+
+/** Yields one run for nodes that retry on a timer. */
+export async function* nackAsPromiseRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
+  const {
+    nodes: [leader = '', voter = '', rival = ''],
+    options,
+  } = harness;
+  if (!supportsPairScripts(harness) || options.schedules === 0) return;
+  const cluster = await harness.createCluster();
+  const propose = (node: string): Promise<boolean> =>
+    cluster.apply({ do: 'propose', node, ...harness.nextRequest(cluster) });
+  await propose(leader);
+  await deliverUntilAccept(cluster, leader, [leader, voter]);
+  await deliverWithinGroup(cluster, [], [leader]);
+  const proposalMessages = new Set(cluster.inFlight);
+  const timer = cluster.timers.find(({ node }) => node === leader);
+  if (timer !== undefined && cluster.recorder.consensusViolation === undefined) {
+    await cluster.apply({ do: 'fire', node: leader, timer: timer.timer });
+    await deliverWithinGroup(cluster, proposalMessages, [leader]);
+    await dropMatching(cluster, (message) => !proposalMessages.has(message));
+    await propose(rival);
+    await deliverUntilAccept(cluster, rival, [leader, rival], proposalMessages);
+    await cluster.deliverOldest(options.actions);
+  }
+  yield harness.finishRun(cluster, null);
+}
+
+/**
+ * Delivers messages within the group until the node proposes, for at most the two waves of phase 1.
+ */
+async function deliverUntilAccept(
+  cluster: DrivenCluster,
+  node: string,
+  group: readonly string[],
+  delayedMessages: Iterable<InFlightMessage> = [],
+): Promise<void> {
+  const hasProposed = (): boolean =>
+    cluster.recorder.events.some(({ kind, at }) => kind === 'accept' && at === node);
+  for (let wave = 0; wave < 2 && !hasProposed(); wave++)
+    await deliverWithinGroup(cluster, delayedMessages, group);
+}
+
+/** Delivers the messages now in flight within the group, except the delayed ones. */
+async function deliverWithinGroup(
+  cluster: DrivenCluster,
+  delayedMessages: Iterable<InFlightMessage>,
+  group: readonly string[],
+): Promise<void> {
+  const delayedSet = new Set(delayedMessages);
+  await deliverMatching(
+    cluster,
+    (message) =>
+      !delayedSet.has(message) && group.includes(message.from) && group.includes(message.to),
+  );
+}

@@ -1,0 +1,252 @@
+/**
+ * Scripted schedules of consecutive partial ballots: each gets a majority in phase 1, but only some
+ * nodes vote, or few learn of the votes. This leaves votes for different values, the case that most
+ * Paxos rules exist for. Random schedules rarely delay enough messages at the right points to get
+ * there.
+ */
+import type { DrivenCluster, InFlightMessage } from '../cluster/cluster.js';
+import { quorumsFor } from '../cluster/trace-recorder.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
+import type { ClientRequest } from '../adapter/client-request.js';
+
+/**
+ * The script of one ballot: the two nodes that communicate (leader first), and the nodes that vote.
+ * A voter may be outside the pair and so vote without a promise.
+ */
+export interface BallotScript {
+  readonly pair: readonly [leader: string, partner: string];
+  readonly voters: readonly string[];
+  /** A node that crashes and restarts after the votes and before delayed messages arrive. */
+  readonly restartedNode?: string;
+  /** A client request that starts the ballot, even if the leader has a timer pending. */
+  readonly request?: ClientRequest;
+}
+
+/** The scripts assume three nodes, because larger clusters have too many majorities. */
+const SCRIPTED_CLUSTER_SIZE = 3;
+
+/**
+ * Returns true if the scripts apply: three nodes with majority quorums, at least two proposals and
+ * no register operations. register-majorities.ts covers registers.
+ */
+export const supportsPairScripts = ({ nodes, options, hosts: { operationTypes, hello } }: ClusterHarness): boolean =>
+  nodes.length === SCRIPTED_CLUSTER_SIZE &&
+  quorumsFor(hello).kind === 'majority' &&
+  options.proposals >= 2 &&
+  operationTypes.size === 0;
+
+/**
+ * The number of ballots that a leader may open per script, because its first may be rejected by a
+ * higher promise.
+ */
+const MAX_BALLOT_ATTEMPTS = 2;
+
+/** The number of delivery waves that phase 1 takes, for nodes that do not report when it ends. */
+const PHASE_1_WAVES = 2;
+
+export async function* partialBallotRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
+  const { nodes, options, hosts } = harness;
+  if (!supportsPairScripts(harness)) return;
+  const completeBallots = pairsOf(nodes).map((pair): BallotScript => ({ pair, voters: pair }));
+  const mayRestart = hosts.canCrash && options.crashes >= RESTARTS_PER_PLAN;
+  let remainingRuns = options.schedules;
+  for (const scripts of [...(mayRestart ? restartPlans(nodes) : []), ...threeBallotPlans(nodes)]) {
+    const run = await runBallotScripts(harness, scripts);
+    yield run;
+    const { firstViolation, consensusViolation } = run.cluster.recorder;
+    // After a rule violation, append a complete ballot by each pair to turn it into a disagreement.
+    for (const finalBallot of firstViolation !== undefined && consensusViolation === undefined ? completeBallots : [])
+      if (--remainingRuns > 0 && !options.isLate()) yield runBallotScripts(harness, [...scripts, finalBallot]);
+    if (--remainingRuns <= 0 || options.isLate()) return;
+  }
+}
+
+/**
+ * Returns true if the nodes may omit accept or accepted events, so that a violation may show only
+ * in their decisions.
+ */
+export const hasIncompletePhase2Log = ({
+  hosts: {
+    hello: { complete = [] },
+  },
+}: ClusterHarness): boolean => !complete.includes('accept') || !complete.includes('accepted');
+
+export async function runBallotScripts(harness: ClusterHarness, scripts: readonly BallotScript[]): Promise<ClusterRun> {
+  const cluster = await harness.createCluster();
+  for (const script of scripts)
+    if (cluster.recorder.consensusViolation === undefined) await runBallotScript(harness, cluster, script);
+  if (hasIncompletePhase2Log(harness) && cluster.recorder.consensusViolation === undefined) {
+    await cluster.apply({ do: 'heal' });
+    await cluster.deliverOldest(harness.options.actions);
+  }
+  return harness.finishRun(cluster, null);
+}
+
+const pairsOf = (nodes: readonly string[]): BallotScript['pair'][] =>
+  nodes.flatMap((leader) =>
+    nodes.filter((node) => node !== leader).map((partner) => [leader, partner] as const),
+  );
+
+/** The number of restarts in each restart plan. */
+const RESTARTS_PER_PLAN = 2;
+
+/**
+ * Returns plans of two ballots whose common node restarts after each, so it must recover its
+ * promise or vote.
+ */
+function restartPlans([
+  firstNode = '',
+  commonNode = '',
+  thirdNode = '',
+]: readonly string[]): BallotScript[][] {
+  const firstBallots = [[], [commonNode], [firstNode, commonNode]].map((voters): BallotScript => ({
+    pair: [firstNode, commonNode],
+    voters,
+    restartedNode: commonNode,
+  }));
+  const secondBallots = [
+    [thirdNode, commonNode],
+    [commonNode, thirdNode],
+  ].flatMap(([leader = '', voter = '']) =>
+    [[leader], [thirdNode, commonNode]].map((voters): BallotScript => ({
+      pair: [leader, voter],
+      voters,
+      restartedNode: commonNode,
+    })),
+  );
+  return firstBallots.flatMap((firstBallot) =>
+    secondBallots.map((secondBallot) => [firstBallot, secondBallot]),
+  );
+}
+
+/**
+ * Returns plans of three ballots, since fewer reveal few bugs. Plans with more distinct voters come
+ * first.
+ */
+function threeBallotPlans(nodes: readonly string[]): BallotScript[][] {
+  const pairs = pairsOf(nodes);
+  const pair = pairs[0]!;
+  const allBallots = pairs.flatMap(([leader, partner]) =>
+    [[leader], [partner], [leader, partner]].map((voters): BallotScript => ({
+      pair: [leader, partner],
+      voters,
+    })),
+  );
+  // Nodes are symmetric, so fix the first pair. It gets only one vote, because a chosen value would
+  // rule out conflicts.
+  const firstBallots = pair.map((voter): BallotScript => ({ pair, voters: [voter] }));
+  const finalBallots = allBallots.filter(({ pair: [, partner], voters }) =>
+    voters.includes(partner),
+  );
+  // Alternatively, an acceptor votes in a ballot that it has not promised, and only then receives
+  // an earlier proposal.
+  const ballotWithoutVotes: BallotScript = { pair, voters: [] };
+  const ballotsWithOutsideVoter = pairs.map((promisers): BallotScript => ({
+    pair: promisers,
+    voters: [promisers[0], ...nodes.filter((node) => !promisers.includes(node))],
+  }));
+  const countVoters = (scripts: readonly BallotScript[]): number =>
+    new Set(scripts.flatMap(({ voters }) => voters)).size;
+  const prefixes = [
+    ...firstBallots.flatMap((firstBallot) =>
+      allBallots.map((secondBallot) => [firstBallot, secondBallot]),
+    ),
+    ...ballotsWithOutsideVoter.map((secondBallot) => [ballotWithoutVotes, secondBallot]),
+  ];
+  return prefixes
+    .flatMap((prefix) => finalBallots.map((thirdBallot) => [...prefix, thirdBallot]))
+    .sort((a, b) => countVoters(b) - countVoters(a));
+}
+
+/**
+ * Runs one scripted ballot. Messages left over from earlier ballots are delivered only at its end.
+ */
+export async function runBallotScript(
+  harness: ClusterHarness,
+  cluster: DrivenCluster,
+  { pair, voters, restartedNode, request }: BallotScript,
+): Promise<void> {
+  const { recorder } = cluster;
+  const isolate = (group: readonly string[]): Promise<boolean> =>
+    cluster.apply({
+      do: 'partition',
+      groups: [[...group], harness.nodes.filter((node) => !group.includes(node))],
+    });
+  await isolate(pair);
+  const [firstEventIndex, delayedMessages] = [recorder.events.length, new Set(cluster.inFlight)];
+  // The phase 1 messages. A node that has not received them by phase 2 votes without a promise.
+  let phase1Messages = delayedMessages;
+  const isPhase2 = (): boolean =>
+    recorder.events.slice(firstEventIndex).some(({ kind }) => kind === 'accept');
+  for (let ballot = 0; ballot < MAX_BALLOT_ATTEMPTS && !isPhase2(); ballot++) {
+    await startBallot(harness, cluster, pair[0], ballot === 0 ? request : undefined);
+    for (let wave = 0; wave < PHASE_1_WAVES && !isPhase2(); wave++) {
+      phase1Messages = new Set(cluster.inFlight);
+      await deliverMatching(cluster, (message) => !delayedMessages.has(message));
+    }
+    // Without accept events, treat whatever the leader sends after the promises as its proposal.
+    if (
+      hasIncompletePhase2Log(harness) &&
+      !recorder.events.some(({ kind }) => kind === 'accept') &&
+      cluster.inFlight.some((message) => !phase1Messages.has(message) && message.from === pair[0])
+    )
+      break;
+  }
+  if (voters.some((node) => !pair.includes(node))) await isolate(voters);
+  const messagesBeforeVotes = new Set(cluster.inFlight);
+  await deliverMatching(cluster, (message) => !phase1Messages.has(message) && voters.includes(message.to));
+  await deliverMatching(cluster, (message) => !messagesBeforeVotes.has(message));
+  if (restartedNode !== undefined) {
+    for (const action of ['crash', 'restart'] as const)
+      await cluster.apply({ do: action, node: restartedNode });
+    // Heal, so that delayed messages from the isolated node arrive too.
+    await cluster.apply({ do: 'heal' });
+  }
+  await deliverMatching(cluster, (message) => delayedMessages.has(message));
+}
+
+/**
+ * Makes the leader open a ballot by firing its timer or sending a client request. If no client has
+ * contacted it since it started, its timer may serve another purpose, so it gets a request as well.
+ */
+export async function startBallot(
+  harness: ClusterHarness,
+  cluster: DrivenCluster,
+  leader: string,
+  request?: ClientRequest,
+): Promise<void> {
+  const leaderTimer = cluster.timers.find(({ node }) => node === leader);
+  if (leaderTimer !== undefined && request === undefined) {
+    await cluster.apply({ do: 'fire', node: leader, timer: leaderTimer.timer });
+    if (
+      cluster.recorder.events
+        .filter(({ at, kind }) => at === leader && (kind === 'propose' || kind === 'crash'))
+        .at(-1)?.kind === 'propose'
+    )
+      return;
+  }
+  if (cluster.proposalCount < harness.options.proposals)
+    await cluster.apply({
+      do: 'propose',
+      node: leader,
+      ...(request ?? harness.nextRequest(cluster)),
+    });
+}
+
+/** Delivers the messages now in flight that match the filter and can be delivered. */
+export async function deliverMatching(
+  cluster: DrivenCluster,
+  shouldDeliver: (message: InFlightMessage) => boolean,
+): Promise<void> {
+  for (const { from, to, message } of cluster.inFlight.filter(shouldDeliver))
+    await cluster.apply({ do: 'deliver', from, to, message });
+}
+
+/** Drops the messages now in flight that match the filter. */
+export async function dropMatching(
+  cluster: DrivenCluster,
+  shouldDrop: (message: InFlightMessage) => boolean,
+): Promise<void> {
+  for (const { from, to, message } of cluster.inFlight.filter(shouldDrop))
+    await cluster.apply({ do: 'drop', from, to, message });
+}

@@ -1,0 +1,78 @@
+/**
+ * Scripted schedules with votes in a one-digit and a two-digit ballot, which expose nodes that
+ * compare ballots as text. Other schedules open too few ballots for that.
+ */
+import type { DrivenCluster } from '../cluster/cluster.js';
+import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
+import { startBallot, supportsPairScripts, runBallotScript } from './partial-ballots.js';
+
+/**
+ * The number of ballots to open if nodes do not report them: enough to get from 2 to two digits in
+ * steps of one.
+ */
+const BALLOTS_TO_REACH_TEN = 9;
+
+/**
+ * Yields two runs for nodes that retry on a timer. In the second, a node recovers its votes from
+ * disk.
+ */
+export async function* twoDigitBallotRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
+  const {
+    nodes: [firstNode = '', secondNode = '', thirdNode = ''],
+    options,
+    hosts,
+  } = harness;
+  if (!supportsPairScripts(harness) || options.schedules === 0) return;
+  let cluster = await harness.createCluster();
+  // 1 sorts before 10 as text too, so skip a ballot before the first vote.
+  await openIsolatedBallots(harness, cluster, firstNode, 1);
+  await runBallotScript(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
+  await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
+  await runBallotScript(harness, cluster, { pair: [secondNode, thirdNode], voters: [secondNode] });
+  await runBallotScript(harness, cluster, { pair: [secondNode, firstNode], voters: [secondNode, firstNode] });
+  yield harness.finishRun(cluster, null);
+  if (!hosts.canCrash || options.crashes === 0 || options.isLate()) return;
+  cluster = await harness.createCluster();
+  await openIsolatedBallots(harness, cluster, firstNode, 1);
+  await runBallotScript(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
+  await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
+  // The first node votes without having promised, so its new vote is for a different value.
+  await runBallotScript(harness, cluster, {
+    pair: [secondNode, thirdNode],
+    voters: [secondNode, firstNode],
+    restartedNode: firstNode,
+  });
+  await runBallotScript(harness, cluster, { pair: [thirdNode, firstNode], voters: [thirdNode, firstNode] });
+  yield harness.finishRun(cluster, null);
+}
+
+/**
+ * Makes an isolated leader open up to `maxBallots` ballots, stopping at the first with two digits.
+ */
+async function openIsolatedBallots(
+  harness: ClusterHarness,
+  cluster: DrivenCluster,
+  leader: string,
+  maxBallots: number,
+): Promise<void> {
+  await cluster.apply({
+    do: 'partition',
+    groups: [[leader], harness.nodes.filter((node) => node !== leader)],
+  });
+  const earlierMessages = new Set(cluster.inFlight);
+  for (let ballot = 0; ballot < maxBallots && !hasTwoDigitBallot(cluster, leader); ballot++) {
+    await startBallot(harness, cluster, leader);
+    for (const { from, to, message } of cluster.inFlight.filter(
+      (inFlightMessage) => !earlierMessages.has(inFlightMessage),
+    ))
+      await cluster.apply({ do: to === leader ? 'deliver' : 'drop', from, to, message });
+  }
+}
+
+function hasTwoDigitBallot({ recorder: { events } }: DrivenCluster, leader: string): boolean {
+  const latestPrepare = events
+    .filter((event) => event.kind === 'prepare' && event.at === leader)
+    .at(-1);
+  const ballot = latestPrepare?.kind === 'prepare' ? latestPrepare.ballot : 0;
+  return Number(Array.isArray(ballot) ? ballot[0] : ballot) >= 10;
+}

@@ -1,0 +1,363 @@
+/**
+ * Repeats the state-identifying sequences with other ballot and value tokens, such as large numbers
+ * and empty strings. If the answers change, the acceptor is relearned with those tokens.
+ */
+import type { Verdict } from '../../../model/rules/rules.js';
+import type { AcceptorSubject } from '../acceptor/acceptor.js';
+import type { InputWord } from '../acceptor/alphabet.js';
+import { Alphabet } from '../acceptor/alphabet.js';
+import { canonicalizeWord } from '../acceptor/value-symmetry.js';
+import { Observations, answerKey } from '../acceptor/observations.js';
+import type { AlternativeNaming } from '../acceptor/alternative-namings.js';
+import { alternativeNamings } from '../acceptor/alternative-namings.js';
+import { hasSafetyViolation, isSafetyRule, reviewObservations } from '../acceptor/review.js';
+import { SequenceRunner } from '../acceptor/runner.js';
+import { DriverError } from '../adapter/error.js';
+import { counterOf } from '../module/token-text.js';
+import type { TokenNaming } from '../module/tokens.js';
+import { generateCompleteSuite } from '../learn/complete-suite.js';
+import type { Hypothesis } from '../learn/hypothesis.js';
+import { runMachine } from '../learn/hypothesis.js';
+import { acceptorVerdict } from './verdict.js';
+import type { SuiteFindings, RenamingResult } from './findings.js';
+import type { AcceptorStudy } from './study.js';
+import { OBSERVATIONS_ONLY } from './study.js';
+
+const VERDICT_RANK: Readonly<Record<Verdict, number>> = {
+  conforms: 0,
+  inconclusive: 0,
+  deviates: 1,
+  unsafe: 2,
+};
+
+/**
+ * The maximum number of times the acceptor is relearned: when answers merely differ (`otherwise`),
+ * and when they violate a safety rule (`unsafe`).
+ */
+const MAX_RELEARNINGS = { otherwise: 3, unsafe: 6 };
+
+/**
+ * Running more sequences than this for each of about thirty token sets takes a minute. A larger
+ * suite is replaced by one that separates the states without testing every transition.
+ */
+const MAX_SEQUENCES = 2_000;
+
+/** After this many timeouts, larger ballots are not tested, because each timeout takes seconds. */
+const MAX_TIMEOUTS = 2;
+
+/**
+ * An acceptor may reject ballots that do not fit in 31 bits without being reported as deviating.
+ */
+const MIN_OPTIONAL_BALLOT = 1n << 31n;
+
+/** Two ways to analyze the acceptor with its current tokens. Both throw DriverError. */
+export interface Reanalyzer {
+  /** Learns the acceptor's machine again. */
+  readonly relearn: () => Promise<SuiteFindings>;
+  /** Uses only the existing observations, which is much faster than learning a machine. */
+  readonly fromObservations: (study: AcceptorStudy) => Promise<SuiteFindings>;
+}
+
+/**
+ * Retests with other tokens, and returns those findings if they are worse than `baseline`. Throws
+ * DriverError.
+ */
+export async function retestWithOtherTokens(
+  subject: AcceptorSubject,
+  baseline: SuiteFindings,
+  reanalyzer: Reanalyzer,
+): Promise<SuiteFindings> {
+  if (baseline.study.machine === null || acceptorVerdict(baseline) === 'unsafe') return baseline;
+  return new TokenRetester(subject, baseline, baseline.study.machine, reanalyzer).run();
+}
+
+interface MutableRenamingResult extends RenamingResult {
+  readonly testedNamings: string[];
+  readonly unsupportedTokens: string[];
+  readonly namingsWithOtherAnswers: string[];
+  readonly unsupportedSmallBallots: string[];
+  lowestUnsupportedBallots: string | undefined;
+}
+
+class TokenRetester {
+  private readonly renaming: MutableRenamingResult = {
+    testedNamings: [],
+    unsupportedTokens: [],
+    namingsWithOtherAnswers: [],
+    unsupportedSmallBallots: [],
+    lowestUnsupportedBallots: undefined,
+  };
+  private readonly words: readonly InputWord[];
+  private worstFindings: SuiteFindings;
+  /**
+   * The answers that have already triggered relearning. Identical answers are assumed to give the
+   * same machine.
+   */
+  private readonly relearnedAnswers = { otherwise: new Set<string>(), unsafe: new Set<string>() };
+  private timeouts = 0;
+  /** The largest ballots for which the acceptor answers as it does for the smallest. */
+  private largestSupportedBallots: AlternativeNaming | null = null;
+
+  constructor(
+    private readonly subject: AcceptorSubject,
+    private readonly baseline: SuiteFindings,
+    private readonly machine: Hypothesis,
+    private readonly reanalyzer: Reanalyzer,
+  ) {
+    const {
+      alphabet,
+      observations: { useValueSymmetry },
+      restarts,
+    } = baseline.study;
+    this.worstFindings = baseline;
+    const suiteWords = (extraStates: number): InputWord[] => {
+      const { words } = generateCompleteSuite(alphabet, machine, {
+        extraStates,
+        withoutRestarts: restarts === 'kill',
+      });
+      return [
+        ...new Map(
+          words
+            .map((word) => canonicalizeWord(alphabet, word, useValueSymmetry))
+            .map((word) => [word.join(), word]),
+        ).values(),
+      ];
+    };
+    const transitionTests = suiteWords(0);
+    this.words = transitionTests.length > MAX_SEQUENCES ? suiteWords(-1) : transitionTests;
+  }
+
+  async run(): Promise<SuiteFindings> {
+    const { subject, baseline, renaming } = this;
+    const { kind, ballots, values, naming } = subject.tokens;
+    const tokenSets = alternativeNamings({
+      kind,
+      ballots,
+      values,
+      maxBallot: subject.maxBallot,
+      valueKind: subject.valueKind,
+    });
+    for (const names of [
+      ...tokenSets.filter(({ variedTokens }) => variedTokens === 'ballots'),
+      null,
+      ...tokenSets.filter(({ variedTokens }) => variedTokens === 'values'),
+    ]) {
+      if (names === null) {
+        // Storing a ballot on disk with fewer bits than in memory shows only with the largest
+        // ballots, after a restart.
+        if (
+          baseline.study.restarts === 'kill' &&
+          this.largestSupportedBallots !== null &&
+          (await this.isUnsafeWith({ ...this.largestSupportedBallots, restart: true }))
+        )
+          break;
+      } else if (names.variedTokens === 'ballots' && this.timeouts >= MAX_TIMEOUTS)
+        this.recordUnsupported(names, 'not asked, for it gave no answer to smaller ones');
+      else if (await this.isUnsafeWith(names)) break;
+    }
+    subject.setNaming(this.worstFindings === baseline ? naming : this.worstFindings.naming);
+    return { ...this.worstFindings, renaming };
+  }
+
+  /**
+   * Tests with these tokens, relearns the machine if the answers differ, and returns true if the
+   * acceptor is unsafe.
+   */
+  private async isUnsafeWith(names: AlternativeNaming): Promise<boolean> {
+    const { subject, renaming } = this;
+    subject.setNaming(names);
+    const tokensText = describeTokens(subject, names);
+    this.baseline.options.progress?.(`asking again with ${tokensText}`);
+    let outcome: RetestResult['outcome'] = 'as before';
+    try {
+      const { outcome: how, answers, observations } = await this.compareWithMachine(names.restart);
+      outcome = how;
+      if (outcome === 'refused')
+        this.recordUnsupported(names, 'it refuses some of them, also as a new acceptor');
+      else if (!renaming.testedNamings.includes(tokensText)) renaming.testedNamings.push(tokensText);
+      if (outcome === 'as before' && names.variedTokens === 'ballots') this.largestSupportedBallots = names;
+      if (outcome === 'as before' || outcome === 'refused') return false;
+      if (await this.ordersOwnersByName(names))
+        renaming.namingsWithOtherAnswers.push(
+          `${tokensText}: it orders owners by their names, and not as they are listed; leaders must do the same`,
+        );
+      else if (outcome === 'unsafe' && (await this.isProvenBy(observations))) return true;
+      else if (this.shouldRelearn(outcome, answers)) return await this.study(tokensText);
+      else renaming.namingsWithOtherAnswers.push(tokensText);
+    } catch (error) {
+      // A later adapter failure must not hide a safety violation that was already observed.
+      if (!(error instanceof DriverError) || outcome === 'unsafe') throw error;
+      if (error.code === 'ADAPTER_TIMEOUT') this.timeouts++;
+      this.recordUnsupported(names, `the adapter fails: ${error.message.split('\n')[0]!}`);
+      await subject.restartAfterFailure();
+    }
+    return false;
+  }
+
+  /**
+   * Returns true if the observations alone yield a confirmed cluster counterexample, so that no
+   * machine has to be learned.
+   */
+  private async isProvenBy(observations: Observations): Promise<boolean> {
+    const {
+      baseline: { study, options },
+      reanalyzer,
+    } = this;
+    if (options.mustLearn === true) return false;
+    const findings = await reanalyzer.fromObservations({
+      ...study,
+      ...OBSERVATIONS_ONLY,
+      alphabet: observations.alphabet,
+      observations,
+      review: reviewObservations(observations),
+      sequences: observations.runner.runs,
+    });
+    if (findings.replay?.confirmed !== true) return false;
+    this.worstFindings = findings;
+    return true;
+  }
+
+  private shouldRelearn(outcome: 'otherwise' | 'unsafe', answers: string): boolean {
+    const { [outcome]: seenAnswers } = this.relearnedAnswers;
+    return (
+      !seenAnswers.has(answers) &&
+      seenAnswers.size < MAX_RELEARNINGS[outcome] &&
+      seenAnswers.add(answers).size > 0
+    );
+  }
+
+  /** Relearns the acceptor with its current tokens, and returns true if it is unsafe. */
+  private async study(tokensText: string): Promise<boolean> {
+    const findings = await this.reanalyzer.relearn();
+    const verdict = acceptorVerdict(findings);
+    if (
+      VERDICT_RANK[verdict] > VERDICT_RANK[acceptorVerdict(this.worstFindings)] ||
+      (verdict === 'inconclusive' && findings.cases.some(({ rule }) => isSafetyRule(rule)))
+    )
+      this.worstFindings = findings;
+    else this.renaming.namingsWithOtherAnswers.push(tokensText);
+    return verdict === 'unsafe';
+  }
+
+  private recordUnsupported(names: AlternativeNaming, reason: string): void {
+    const text = `${describeTokens(this.subject, names)}: ${reason}`;
+    const isBallots = names.variedTokens === 'ballots';
+    if (isBallots) this.renaming.lowestUnsupportedBallots ??= describeTokens(this.subject, names);
+    (isBallots && counterOf(names.ballots.at(-1)!) < MIN_OPTIONAL_BALLOT
+      ? this.renaming.unsupportedSmallBallots
+      : this.renaming.unsupportedTokens
+    ).push(text);
+  }
+
+  /**
+   * Returns true if the acceptor only orders ballot owners by name. Any order is valid as long as
+   * all nodes share it.
+   */
+  private async ordersOwnersByName({ variedTokens, ballots, values }: AlternativeNaming): Promise<boolean> {
+    const sorted = [...ballots].sort((a, b) =>
+      counterOf(a) === counterOf(b) ? (String(a) < String(b) ? -1 : 1) : 0,
+    );
+    if (
+      variedTokens === 'values' ||
+      this.subject.tokens.kind === 'integer' ||
+      sorted.join() === ballots.join()
+    )
+      return false;
+    return this.matchesMachineWith({ ballots: sorted, values });
+  }
+
+  private async matchesMachineWith(naming: TokenNaming): Promise<boolean> {
+    const originalNaming = this.subject.tokens.naming;
+    this.subject.setNaming(naming);
+    const result = await this.compareWithMachine(false);
+    this.subject.setNaming(originalNaming);
+    return result.outcome === 'as before';
+  }
+
+  /**
+   * Runs the state-identifying sequences and compares the answers with the machine. With
+   * `withRestart`, it also tests restarts that require killing the process.
+   */
+  private async compareWithMachine(withRestart: boolean): Promise<RetestResult> {
+    const {
+      subject,
+      machine,
+      baseline: { study },
+    } = this;
+    const {
+      alphabet,
+      observations: { useValueSymmetry },
+      restarts,
+    } = study;
+    const observations = new Observations(
+      new Alphabet(alphabet.options, subject.tokens.names),
+      new SequenceRunner(subject, alphabet),
+      useValueSymmetry,
+    );
+    const mismatches: { readonly word: InputWord; readonly at: number }[] = [];
+    const differingAnswers: string[] = [];
+    const words = [
+      ...this.words,
+      ...(restarts === 'kill' && withRestart ? restartTests(study) : []),
+    ];
+    await observations.queryAll(words);
+    for (const word of words) {
+      const answers = await observations.query(word);
+      const expected = runMachine(machine, word)!.answers;
+      const position = answers.findIndex(
+        (answer, index) => answerKey(answer) !== answerKey(expected[index]!),
+      );
+      if (position < 0) continue;
+      mismatches.push({ word, at: position });
+      differingAnswers.push(`${word.join()}:${answers.map(answerKey).join()}`);
+    }
+    const answers = differingAnswers.join(';');
+    const toResult = (outcome: RetestResult['outcome']): RetestResult => ({ outcome, answers, observations });
+    if (mismatches.length === 0) return toResult('as before');
+    if (hasSafetyViolation(reviewObservations(observations))) return toResult('unsafe');
+    for (const { word, at: position } of mismatches)
+      if (!(await isRefused(observations, word[position]!))) return toResult('otherwise');
+    return toResult('refused');
+  }
+}
+
+/**
+ * How the answers with other tokens compare with the machine. `refused` means that even a fresh
+ * acceptor refuses the differing inputs; `unsafe` means that a safety rule is violated.
+ */
+interface RetestResult {
+  readonly outcome: 'as before' | 'refused' | 'otherwise' | 'unsafe';
+  /** A key built from the answers that differ from the machine's. */
+  readonly answers: string;
+  readonly observations: Observations;
+}
+
+function describeTokens({ tokens }: AcceptorSubject, { variedTokens }: AlternativeNaming): string {
+  const { names, ballots, values } = tokens;
+  const [count, formatToken] =
+    variedTokens === 'ballots'
+      ? [ballots, (index: number) => names.ballot(index + 1)]
+      : [values, names.value];
+  return `${variedTokens} ${Array.from({ length: count }, (_, index) => formatToken(index)).join(', ')}`;
+}
+
+/**
+ * Returns two restart tests: an accept below a promise made before the restart, and a prepare that
+ * must report a vote cast before it.
+ */
+const restartTests = ({ alphabet }: AcceptorStudy): InputWord[] => {
+  const restart = alphabet.indexOfKind('restart');
+  return [
+    [alphabet.prepare(2), restart, alphabet.accept(1, 0)],
+    [alphabet.accept(1, 0), restart, alphabet.prepare(2)],
+  ];
+};
+
+/**
+ * Returns true if a fresh acceptor also refuses the input, which means that it does not support
+ * this ballot or value at all.
+ */
+async function isRefused(observations: Observations, index: number): Promise<boolean> {
+  const [answer] = await observations.query([index]);
+  return answer!.replies.every(({ kind }) => kind === 'nack');
+}

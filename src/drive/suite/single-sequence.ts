@@ -1,0 +1,251 @@
+/**
+ * Reruns one input sequence on an acceptor. The sequence uses the notation of reports: `prepare(2);
+ * accept(1, x); crash and restart`.
+ */
+import { addReply } from '../../../model/history.js';
+import { ruleNamed } from '../../../model/rules/rules.js';
+import type { Verdict } from '../../../model/rules/rules.js';
+import type { Value } from '../../../model/types.js';
+import { DriverError } from '../adapter/error.js';
+import { counterOf, incrementCounter } from '../module/token-text.js';
+import type { BallotKind, TokenNaming } from '../module/tokens.js';
+import { pairBallotAt } from '../module/tokens.js';
+import type { Input } from '../acceptor/alphabet.js';
+import { Alphabet } from '../acceptor/alphabet.js';
+import type { NamedInputs } from './parse-inputs.js';
+import type { AcceptorViolation } from '../acceptor/check-answer.js';
+import { INITIAL_ACCEPTOR_CONTEXT, TYPE_OK_RULE, findReplyViolations, checkAnswer, recordInput, checkDecisionIsChosen } from '../acceptor/check-answer.js';
+import { isSafetyRule } from '../acceptor/review.js';
+import type { AcceptorHistory, CheckingBounds } from '../acceptor/slot-projection.js';
+import { projectOntoSlots } from '../acceptor/slot-projection.js';
+import type { AcceptorAnswer, AcceptorSubject } from '../acceptor/acceptor.js';
+import { formatAcceptorStep } from '../acceptor/format.js';
+
+/** The outcome of one input. */
+export interface CaseStep {
+  /** The input and its answer, formatted as text. */
+  readonly step: string;
+  readonly broken: readonly Pick<AcceptorViolation, 'rule' | 'formula' | 'numbers'>[];
+}
+
+/** The result of running one input sequence (format `paxcheck-drive-case`, version 1). */
+export interface CaseReport {
+  readonly format: 'paxcheck-drive-case';
+  readonly version: 1;
+  readonly implementation: AcceptorSubject['implementation'];
+  /**
+   * The verdict for this sequence only. `unsafe` needs a cluster counterexample, so a rule
+   * violation gives `deviates`, even if the acceptor is in fact unsafe.
+   */
+  readonly verdict: Exclude<Verdict, 'unsafe'>;
+  /** True if the acceptor violates a rule that agreement may depend on. */
+  readonly breaksSafety: boolean;
+  readonly steps: readonly CaseStep[];
+  /**
+   * If the sequence violates only non-safety rules: one additional input whose answer violates a
+   * safety rule, if one was found.
+   */
+  readonly next?: CaseStep;
+}
+
+/** The maximum number of additional inputs tried when looking for a safety violation. */
+const MAX_FOLLOW_UP_INPUTS = 50;
+
+/**
+ * Converts ballot tokens to the acceptor's ballot kind. An integer denotes the pair of that rank.
+ * Returns null if pairs were given for an acceptor with integer ballots.
+ */
+function convertNaming(kind: BallotKind, { ballots, values }: TokenNaming): TokenNaming | null {
+  if (ballots.every((ballot) => Array.isArray(ballot) === (kind === 'pair')))
+    return { ballots, values };
+  return kind === 'integer'
+    ? null
+    : { ballots: ballots.map((ballot) => pairBallotAt(Number(ballot))), values };
+}
+
+/** Returns the capabilities that the inputs need and the adapter lacks. */
+export const missingCapabilities = (
+  { caps, isMultiPaxos }: AcceptorSubject,
+  { inputs, slots = 1 }: NamedInputs,
+): string[] => [
+  ...(slots > 1 && !isMultiPaxos ? ['slots'] : []),
+  ...inputs
+    .flatMap((input) =>
+      input.kind === 'decided'
+        ? [input.upto ?? ('decided' as const)]
+        : 'from' in input
+          ? ['from' as const]
+          : [],
+    )
+    .filter((name) => caps[name] !== true),
+  ...(inputs.some(({ kind }) => kind === 'restart') && caps.crash !== true && caps.restart !== true
+    ? ['restart']
+    : []),
+  ...(inputs.some(({ kind }) => kind === 'persist') && caps.persist !== true ? ['persist'] : []),
+];
+
+/** Sends the inputs to a fresh acceptor and checks every answer. Throws DriverError. */
+export async function runInputs(
+  subject: AcceptorSubject,
+  { inputs, slots = 1, ...inputNaming }: NamedInputs,
+): Promise<CaseReport> {
+  const convertedNaming = convertNaming(subject.tokens.kind, inputNaming);
+  if (convertedNaming === null)
+    throw new DriverError(
+      'ADAPTER_ERROR',
+      "the adapter's ballots are integers, and no pairs",
+      {},
+      'write prepare(2), or let hello ask for pairs',
+    );
+  if (slots > 1) subject.setSlotCount(slots);
+  subject.setNaming(withHigherBallot(subject, convertedNaming));
+  const { steps, wasDelivered } = await runAndCheck(subject, inputs);
+  const rules = violatedRules(steps);
+  const followUp =
+    rules.length > 0 && !rules.some(isSafetyRule)
+      ? await findFollowUpViolation(subject, inputs)
+      : undefined;
+  return {
+    ...{ format: 'paxcheck-drive-case', version: 1, implementation: subject.implementation },
+    verdict: rules.length > 0 ? 'deviates' : wasDelivered ? 'conforms' : 'inconclusive',
+    breaksSafety: followUp !== undefined || rules.some(isSafetyRule),
+    steps,
+    ...(followUp && { next: followUp }),
+  };
+}
+
+const violatedRules = (steps: readonly CaseStep[]): string[] =>
+  steps.flatMap(({ broken: violations }) => violations.map(({ rule }) => rule));
+
+/** Adds one ballot above the highest named ballot, if the acceptor supports it. */
+function withHigherBallot({ maxBallot }: AcceptorSubject, { ballots, values }: TokenNaming): TokenNaming {
+  const higherBallot = ballots.length === 0 ? null : incrementCounter(ballots.at(-1)!);
+  return {
+    ballots:
+      higherBallot === null || counterOf(higherBallot) > maxBallot
+        ? ballots
+        : [...ballots, higherBallot],
+    values,
+  };
+}
+
+/** Sends the inputs to a fresh acceptor and returns the rule violations of each step. */
+async function runAndCheck(
+  subject: AcceptorSubject,
+  inputs: readonly Input[],
+): Promise<{ readonly steps: CaseStep[]; readonly wasDelivered: boolean }> {
+  const { names, values, naming } = subject.tokens;
+  const slots = values / naming.values.length || 1;
+  const chosenValues: Value[] = [];
+  await subject.startFresh(inputs);
+  let context = INITIAL_ACCEPTOR_CONTEXT;
+  const steps: CaseStep[] = [];
+  let wasDelivered = false;
+  for (const input of inputs) {
+    const answer = await subject.sendInput(input);
+    const stepResult = checkAnswer(context, input, answer, { values, names, slots });
+    if (input.kind === 'decided' && input.upto === undefined) chosenValues.push(input.value);
+    const violations = [
+      ...(answer.reportedDecisions === undefined
+        ? stepResult.violations
+        : checkRepliesWithDecisions(recordInput(context, input), answer.reportedDecisions, { values, names, slots })),
+      ...(answer.reportedDecisions?.decisions ?? []).flatMap(({ value }) =>
+        checkDecisionIsChosen(value, chosenValues, names),
+      ),
+    ];
+    ({ context } = stepResult);
+    wasDelivered ||= answer.skipped === undefined;
+    steps.push({
+      step: formatAcceptorStep(input, answer, names),
+      broken: violations.map(({ rule, formula, numbers }) => ({ rule, formula, numbers })),
+    });
+  }
+  return { steps, wasDelivered };
+}
+
+/**
+ * Checks replies that arrive together with decisions. A promise must report its vote for every slot
+ * whose decision is not included.
+ */
+const checkRepliesWithDecisions = (
+  exchange: AcceptorHistory,
+  { decisions, replies: allReplies }: NonNullable<AcceptorAnswer['reportedDecisions']>,
+  checkOptions: CheckingBounds,
+): AcceptorViolation[] =>
+  projectOntoSlots(checkOptions, exchange, allReplies).flatMap(({ slot, context, replies, names }) =>
+    replies.flatMap((reply, index) =>
+      reply.kind === 'promise' && decisions.some((decision) => decision.slot === slot)
+        ? []
+        : findReplyViolations(
+            { ...context, history: replies.slice(0, index).reduce(addReply, context.history) },
+            reply,
+            names,
+          ),
+    ),
+  );
+
+/**
+ * Reruns the sequence with each possible extra input, because a harmless deviation may be the first
+ * half of a safety violation.
+ */
+async function findFollowUpViolation(
+  subject: AcceptorSubject,
+  inputs: readonly Input[],
+): Promise<CaseStep | undefined> {
+  const { ballots, values } = subject.tokens;
+  const isLegalNext = (input: Input): boolean =>
+    input.kind !== 'accept' ||
+    inputs.every(
+      (otherInput) =>
+        otherInput.kind !== 'accept' ||
+        otherInput.ballot !== input.ballot ||
+        otherInput.value === input.value,
+    );
+  const highestFirst = new Alphabet({ ballots, values, restart: false, persist: false }).inputs
+    .filter(isLegalNext)
+    .sort((input, otherInput) =>
+      'ballot' in input && 'ballot' in otherInput ? otherInput.ballot - input.ballot : 0,
+    );
+  for (const input of highestFirst.slice(0, MAX_FOLLOW_UP_INPUTS)) {
+    const followUpInputs: Input[] =
+      subject.caps.persist === true ? [input, { kind: 'persist' }] : [input];
+    const { steps } = await runAndCheck(subject, [...inputs, ...followUpInputs]);
+    const violatingStep = steps
+      .slice(inputs.length)
+      .find((step) => violatedRules([step]).some(isSafetyRule));
+    if (violatingStep !== undefined) return violatingStep;
+  }
+  return undefined;
+}
+
+/** Formats the result of a single sequence as lines of text. */
+export function describeCaseReport({
+  steps,
+  breaksSafety,
+  verdict,
+  next: followUp,
+}: CaseReport): string[] {
+  const rules = [...new Set(violatedRules(steps))];
+  const formatStep = ({ step, broken: violations }: CaseStep, stepNumber: number): string[] => [
+    `${String(stepNumber).padStart(3)}. ${step}`,
+    ...violations.flatMap(({ rule, formula, numbers }) => [
+      `     breaks ${rule}${rule === TYPE_OK_RULE ? '' : `: ${ruleNamed(rule).sentence}`}`,
+      `       must hold ${formula}`,
+      `       here      ${numbers}`,
+    ]),
+  ];
+  const impactText = breaksSafety
+    ? 'a cluster may lose agreement: drive without --inputs looks for such a run'
+    : 'no rule that agreement needs is, by these inputs or one more; drive without --inputs judges the acceptor as a whole';
+  return [
+    ...steps.flatMap((step, index) => formatStep(step, index + 1)),
+    ...(followUp === undefined
+      ? []
+      : ['with one more input', ...formatStep(followUp, steps.length + 1)]),
+    verdict === 'inconclusive'
+      ? 'nothing was given to the implementation'
+      : rules.length === 0
+        ? 'no rule is broken in this sequence; nothing is claimed of others'
+        : `broken: ${[...rules, ...(followUp ? violatedRules([followUp]) : [])].join(', ')}; ${impactText}`,
+  ];
+}

@@ -1,0 +1,136 @@
+/**
+ * Reconstructs a shortest path to a state without parent pointers, using only the level of each
+ * visited state. It generates all candidate predecessors and keeps those that were visited one
+ * level lower and do lead to the state. The smallest is chosen, so the path does not depend on the
+ * search order.
+ */
+import { blockOf, rowOffsetInBlock, entryRange, representativeRow } from '../space/blocks.js';
+import { deliverableInputs, lowestBit } from '../space/inputs.js';
+import { successorsOf } from '../space/successors.js';
+import type { TabulatedState, StateSpace } from '../space/space.js';
+import { canonicalKeyOf, stateFromKey } from '../space/space.js';
+import { isKeyGreater } from '../invariants/property-monitor.js';
+import type { LevelFilter } from '../bfs/level-queue.js';
+
+/**
+ * Returns the packed states on a shortest path to `key`, which is in `level`. The start state is
+ * omitted.
+ */
+export function reconstructPath(
+  space: StateSpace,
+  filterInLevel: LevelFilter,
+  key: Uint32Array,
+  level: number,
+): Uint32Array[] {
+  const path: Uint32Array[] = [];
+  for (let state = key; level > 0; level--) {
+    path.unshift(state);
+    state = findPredecessor(space, filterInLevel, state, level - 1);
+  }
+  return path;
+}
+
+function findPredecessor(
+  space: StateSpace,
+  filterInLevel: LevelFilter,
+  key: Uint32Array,
+  level: number,
+): Uint32Array {
+  const candidateKeys = [...candidatePredecessors(space, stateFromKey(space, key))].flatMap(
+    (candidate) => canonicalKeyOf(space, candidate) ?? [],
+  );
+  const targetKey = key.join();
+  const smallest = filterInLevel(candidateKeys, level)
+    .sort((left, right) => (isKeyGreater(left, 0, right) ? 1 : -1))
+    .find((state) => {
+      const { sentMessages, rows } = stateFromKey(space, state);
+      return successorsOf(space, sentMessages, rows).some(
+        (next) => canonicalKeyOf(space, next)?.join() === targetKey,
+      );
+    });
+  if (smallest === undefined) throw new Error(`no state of level ${level} leads to ${targetKey}`);
+  return smallest;
+}
+
+/** Yields a superset of the state's predecessors. */
+function* candidatePredecessors(
+  space: StateSpace,
+  { sentMessages, rows }: TabulatedState,
+): Generator<TabulatedState> {
+  const { inputs, tables, blocks } = space;
+  for (let bit = 0; bit < inputs.ballots + inputs.proposals.length; bit++) {
+    if ((sentMessages >>> bit) & 1)
+      for (const unmergedRows of unmergeRows(space, sentMessages, rows, sentMessages & ~(1 << bit)))
+        yield { sentMessages: sentMessages & ~(1 << bit), rows: unmergedRows };
+  }
+  const inputCount = inputs.actions.length;
+  const availableInputs = deliverableInputs(inputs, sentMessages) | inputs.spontaneous;
+  const block = blockOf(blocks, sentMessages >>> inputs.ballots);
+  for (const [acceptor, row] of rows.entries()) {
+    const table = tables[acceptor]!;
+    const { first, end } = entryRange(blocks, acceptor, block);
+    for (let entry = first; entry < end; entry++) {
+      const previousRow = blocks.row[entry]!;
+      if (previousRow === row) continue;
+      for (
+        let pendingInputs = table.changes[previousRow]! & availableInputs;
+        pendingInputs !== 0;
+        pendingInputs &= pendingInputs - 1
+      ) {
+        if (
+          representativeRow(
+            blocks,
+            acceptor,
+            block,
+            table.next[previousRow * inputCount + lowestBit(pendingInputs)]!,
+          ) !== row
+        )
+          continue;
+        yield {
+          sentMessages,
+          rows: rows.map((oldRow, index) => (index === acceptor ? previousRow : oldRow)),
+        };
+        break;
+      }
+    }
+  }
+}
+
+/**
+ * Undoes row merging across a proposal. For each acceptor, takes one row from each class that was
+ * distinct before the proposal, and returns all combinations.
+ */
+function unmergeRows(
+  { blocks, inputs, canonical }: StateSpace,
+  sentMessages: number,
+  rows: Int32Array,
+  previousMessages: number,
+): Int32Array[] {
+  const renaming = canonical.uniqueRenaming(previousMessages >>> inputs.ballots);
+  if (blocks.representatives === null || renaming === null) return [rows];
+  const [block, previousBlock] = [
+    blockOf(blocks, sentMessages >>> inputs.ballots),
+    blockOf(blocks, renaming.image),
+  ];
+  const choices = Array.from(rows, (row, acceptor) => {
+    const representatives = blocks.representatives![blocks.machineIdOf[acceptor]! * blocks.count + block]!;
+    const memberByOffset = new Map<number, number>();
+    representatives.forEach(
+      (representative, member) =>
+        representative === row &&
+        memberByOffset.set(
+          rowOffsetInBlock(blocks, acceptor, previousBlock, renaming.rowMaps[acceptor]![member]!),
+          member,
+        ),
+    );
+    memberByOffset.delete(-1);
+    return [...memberByOffset.values()];
+  });
+  return choices
+    .reduce<number[][]>(
+      (combinations, members) =>
+        combinations.flatMap((combination) => members.map((member) => [...combination, member])),
+      [[]],
+    )
+    .map((combination) => Int32Array.from(combination));
+}

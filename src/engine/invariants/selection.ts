@@ -1,0 +1,62 @@
+/**
+ * Selects the properties to check: the protocol's own, plus any draft or custom properties that the
+ * caller requests.
+ */
+import { PROPERTIES, safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
+import { modelProfileOf } from '../../../model/profiles.js';
+import type { Property } from '../../../model/properties/properties.js';
+import type { Synod } from '../../../model/synod.js';
+import type { Slots } from '../../../model/types.js';
+import type { Symmetry } from '../space/symmetry.js';
+
+type ProtocolProfile = Pick<Synod, 'profile'> & Partial<Slots>;
+
+/**
+ * In a replicated log, replaces each single-decree property with the version that checks every
+ * slot.
+ */
+export const adaptToProtocol = (protocol: ProtocolProfile, properties: readonly Property[]): Property[] =>
+  properties.map((property) =>
+    modelProfileOf(protocol).hasSlots && PROPERTIES.includes(property)
+      ? propertiesOf(protocol).find(({ name }) => name === property.name)!
+      : property,
+  );
+
+/**
+ * Returns the protocol's properties followed by the additional requested ones. Throws if two share
+ * a name, because findings are reported by name.
+ */
+export function withBuiltInProperties(protocol: ProtocolProfile, requested: readonly Property[]): Property[] {
+  const allProperties = [...new Set([...propertiesOf(protocol), ...requested])];
+  const duplicate = allProperties.find(
+    ({ name }, index) => allProperties.findIndex((other) => other.name === name) !== index,
+  );
+  if (duplicate !== undefined)
+    throw new Error(`two properties are called ${duplicate.name}: give yours another name`);
+  return allProperties;
+}
+
+/** Returns the requested properties and the safety properties, in a fixed order. */
+export const propertiesToCheck = (protocol: ProtocolProfile, requested: readonly Property[]): Property[] => {
+  const safetyNames = safetyPropertyNames(protocol);
+  return withBuiltInProperties(protocol, requested).filter(
+    (property) => safetyNames.includes(property.name) || requested.includes(property),
+  );
+};
+
+const declaredSymmetry = (property: Property): Property['symmetric'] =>
+  property.symmetric ?? PROPERTIES.includes(property);
+
+/** Returns the part of the requested symmetry that all the properties respect. */
+export function soundSymmetryFor(
+  requestedSymmetry: Symmetry,
+  properties: readonly Property[],
+): Symmetry {
+  const declarations = properties.map(declaredSymmetry);
+  if (declarations.every((declaration) => declaration === true)) return requestedSymmetry;
+  return declarations.includes(false) || requestedSymmetry === 'values'
+    ? 'none'
+    : requestedSymmetry === 'full'
+      ? 'acceptors'
+      : requestedSymmetry;
+}

@@ -1,0 +1,147 @@
+/**
+ * Decides whether a single remaining leader reaches a decision, given a set of live acceptors and
+ * no further message loss. It explores the reachable states and propagates backwards from the
+ * decided ones.
+ */
+import type { Duel, DuelState, DuelEnvironment } from '../../../model/dueling-leaders.js';
+import { duelSteps, renumberBallots } from '../../../model/dueling-leaders.js';
+import type { AcceptorSet } from '../../../model/quorum.js';
+import { setOf } from '../../../model/quorum.js';
+import { duelStateKey } from './duel-graph.js';
+
+/** Whether all runs from a state decide, some do, or none does. */
+export type DecisionOutcome = 'always' | 'sometimes' | 'never';
+
+/** Computes and caches the outcome for any state, leader and set of live acceptors. */
+export class SoloLeaderAnalysis {
+  private readonly outcomeCache = new Map<string, DecisionOutcome>();
+
+  constructor(private readonly duel: Duel) {}
+
+  /** The number of distinct situations explored. */
+  get size(): number {
+    return this.outcomeCache.size;
+  }
+
+  outcome(state: DuelState, leader: number, alive: AcceptorSet): DecisionOutcome {
+    if (state.decided) return 'always';
+    const start = normalizeSituation(state, leader, alive);
+    const key = keyOfSituation(start);
+    if (!this.outcomeCache.has(key)) this.explore(start, key);
+    return this.outcomeCache.get(key)!;
+  }
+
+  /**
+   * Explores all uncached situations reachable from `start`, then propagates outcomes backwards.
+   */
+  private explore(start: Situation, startKey: string): void {
+    const nodes = new Map([[startKey, createNode(start)]]);
+    for (const [key, node] of nodes) {
+      for (const { next } of duelSteps(this.duel, node.situation.state, node.situation.environment)) {
+        node.stepCount++;
+        const target: Situation = { state: next, environment: node.situation.environment };
+        const targetKey = keyOfSituation(target);
+        const cachedOutcome = next.decided ? 'always' : this.outcomeCache.get(targetKey);
+        if (cachedOutcome !== undefined) node.knownOutcomes.push(cachedOutcome);
+        else {
+          const targetNode = nodes.get(targetKey) ?? createNode(target);
+          nodes.set(targetKey, targetNode);
+          targetNode.predecessors.push(key);
+        }
+      }
+    }
+    const allKeys = [...nodes.keys()];
+    const mayDecide = propagateBackwards(
+      nodes,
+      allKeys.filter((key) => nodes.get(key)!.knownOutcomes.some((outcome) => outcome !== 'never')),
+      () => true,
+    );
+    const alwaysDecides = (node: SituationNode): boolean =>
+      node.stepCount > 0 && node.decidingStepCount === node.stepCount;
+    for (const node of nodes.values())
+      node.decidingStepCount = node.knownOutcomes.filter((outcome) => outcome === 'always').length;
+    const mustDecide = propagateBackwards(
+      nodes,
+      allKeys.filter((key) => alwaysDecides(nodes.get(key)!)),
+      (node) => {
+        node.decidingStepCount++;
+        return alwaysDecides(node);
+      },
+    );
+    for (const key of allKeys)
+      this.outcomeCache.set(
+        key,
+        mustDecide.has(key) ? 'always' : mayDecide.has(key) ? 'sometimes' : 'never',
+      );
+  }
+}
+
+interface Situation {
+  readonly state: DuelState;
+  readonly environment: DuelEnvironment;
+}
+
+interface SituationNode {
+  readonly situation: Situation;
+  /** The keys of this node's predecessors, once per step. */
+  readonly predecessors: string[];
+  /** The outcomes of the steps whose targets are decided or already cached. */
+  readonly knownOutcomes: DecisionOutcome[];
+  stepCount: number;
+  /** The number of this node's steps that lead to a situation in which every run decides. */
+  decidingStepCount: number;
+}
+
+const createNode = (nodeSituation: Situation): SituationNode => ({
+  situation: nodeSituation,
+  predecessors: [],
+  knownOutcomes: [],
+  stepCount: 0,
+  decidingStepCount: 0,
+});
+
+/**
+ * Propagates backwards from `seeds` and returns the nodes reached. `shouldInclude` is called once
+ * per step, until it accepts the step's source.
+ */
+function propagateBackwards(
+  nodes: ReadonlyMap<string, SituationNode>,
+  seeds: readonly string[],
+  shouldInclude: (node: SituationNode) => boolean,
+): Set<string> {
+  const reached = new Set(seeds);
+  for (const key of reached)
+    for (const predecessor of nodes.get(key)!.predecessors)
+      if (!reached.has(predecessor) && shouldInclude(nodes.get(predecessor)!))
+        reached.add(predecessor);
+  return reached;
+}
+
+/**
+ * Normalizes a state for one leader. Other leaders and dead acceptors take no more steps, so only
+ * the replies of dead acceptors are kept. Live acceptors come first.
+ */
+function normalizeSituation(
+  { acceptors, attempts }: DuelState,
+  leader: number,
+  alive: AcceptorSet,
+): Situation {
+  const isAlive = (index: number): boolean => ((alive >> index) & 1) === 1;
+  const order = [...acceptors.keys()].sort((a, b) => Number(isAlive(b)) - Number(isAlive(a)));
+  const state = renumberBallots({
+    acceptors: order.map((index) =>
+      isAlive(index) ? acceptors[index]! : { promised: 0, vote: null },
+    ),
+    attempts: attempts.map((attempt, index) =>
+      index === leader
+        ? { ...attempt, answers: order.map((acceptor) => attempt.answers[acceptor]!) }
+        : { ballot: 0, value: null, answers: order.map(() => null) },
+    ),
+    decided: false,
+  });
+  const liveSet = setOf([...acceptors.keys()].filter(isAlive).map((_, index) => index));
+  return { state, environment: { leaders: [leader], alive: liveSet, patient: true, crashes: false } };
+}
+
+const keyOfSituation = ({ state, environment }: Situation): string =>
+  `${environment.leaders[0]!} ${environment.alive} ${duelStateKey(state, false)}`;

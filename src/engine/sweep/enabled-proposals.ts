@@ -1,0 +1,126 @@
+/**
+ * Caches the proposals that are enabled in the states of a line (see line.ts). They depend only on
+ * each acceptor's promises, and many rows have the same promises. So the leaders' guards are
+ * evaluated once per combination of promises at the other positions.
+ */
+import { setBits } from './bits.js';
+import { lowestBit } from '../space/inputs.js';
+import type { BallotMoves, RowTable, LeaderMove } from './pass-tables.js';
+import type { AcceptorPositions, StateBitset } from './state-bitset.js';
+import type { StateSpace } from '../space/space.js';
+import { classifyByJson } from '../space/symmetry.js';
+
+export interface EnabledProposals {
+  /** The bitset of the first-position rows in which any proposal is enabled. */
+  readonly rows: Uint32Array;
+  /** For each proposal, the bitset of the first-position rows in which it is enabled. */
+  readonly moves: readonly { readonly move: LeaderMove; readonly rows: Uint32Array }[];
+  /** The number of enabled proposals, by the first position's promise class. */
+  readonly proposals: Uint8Array;
+}
+
+export class EnabledProposalCache {
+  /** The results by the other positions' promise key. Null means that no proposal is enabled. */
+  private readonly cache = new Map<number, EnabledProposals | null>();
+  /** The promise class of each row at the first position. */
+  readonly firstPromiseClass: Int32Array;
+  /**
+   * The promise class of each position and row, weighted so that the sum over the other positions
+   * is a unique key.
+   */
+  readonly promiseWeights: readonly Float64Array[];
+  /**
+   * The bitset of first-position rows in each promise class. `representativeRows` has one row of
+   * each.
+   */
+  private readonly rowsByClass: Uint32Array[] = [];
+  private readonly representativeRows: number[] = [];
+  private readonly firstAcceptor: number;
+  /** False if there are so many acceptors that the keys lose precision. Nothing is cached then. */
+  private readonly isExact: boolean;
+
+  constructor(
+    private readonly space: StateSpace,
+    positions: AcceptorPositions,
+    private readonly bitset: StateBitset,
+    private readonly rowTables: readonly RowTable[],
+    private readonly proposals: readonly BallotMoves[],
+  ) {
+    const classesByTable = new Map<RowTable, Int32Array>();
+    const promiseClasses = rowTables.map((rows, position) => {
+      if (!classesByTable.has(rows))
+        classesByTable.set(rows, this.classifyRows(positions.acceptor[position]!, rows));
+      return classesByTable.get(rows)!;
+    });
+    this.firstPromiseClass = promiseClasses[0]!;
+    let weight = 1;
+    this.promiseWeights = promiseClasses.map((rowClasses, position) => {
+      const weighted = Float64Array.from(rowClasses, (classId) => classId * weight);
+      if (position > 0) weight *= Math.max(...rowClasses) + 1;
+      return weighted;
+    });
+    this.isExact = weight <= Number.MAX_SAFE_INTEGER;
+    this.firstAcceptor = positions.acceptor[0]!;
+    for (const [row, classId] of this.firstPromiseClass.entries()) {
+      if (classId === this.rowsByClass.length) {
+        this.rowsByClass.push(this.emptyRowSet());
+        this.representativeRows.push(row);
+      }
+      this.rowsByClass[classId]![row >>> 5]! |= 1 << (row & 31);
+    }
+  }
+
+  private emptyRowSet(): Uint32Array {
+    return new Uint32Array((this.rowTables[0]!.entry.length + 31) >>> 5);
+  }
+
+  /** Numbers the acceptor's rows from 0, so that rows with the same promises share a number. */
+  private classifyRows(acceptor: number, { entry }: RowTable): Int32Array {
+    const { leader, blocks } = this.space;
+    return classifyByJson(
+      Array.from(entry, (blockEntry) =>
+        this.proposals.map(({ ballot }) => leader.promiseClassOf(ballot, acceptor, blocks.row[blockEntry]!)),
+      ),
+    );
+  }
+
+  /**
+   * Returns the enabled proposals, given the promise key and the entries of the other positions.
+   */
+  enabledFor(promiseKey: number, entries: Int32Array): EnabledProposals | null {
+    const cached = this.cache.get(promiseKey);
+    if (cached !== undefined) return cached;
+    const enabled = this.evaluateGuards(entries);
+    if (this.isExact) this.cache.set(promiseKey, enabled);
+    return enabled;
+  }
+
+  private evaluateGuards(entries: Int32Array): EnabledProposals | null {
+    const rowsByMove = new Map<LeaderMove, Uint32Array>();
+    const proposals = new Uint8Array(this.representativeRows.length);
+    const anyEnabledRows = this.emptyRowSet();
+    for (let classId = 0; classId < proposals.length; classId++) {
+      entries[this.firstAcceptor] = this.rowTables[0]!.entry[this.representativeRows[classId]!]!;
+      for (const { ballot, moveByValue } of this.proposals) {
+        for (
+          let values = this.space.leader.newProposableValues(ballot, this.bitset.sentMessages, entries);
+          values !== 0;
+          values &= values - 1
+        ) {
+          const move = moveByValue[lowestBit(values)]!;
+          if (!rowsByMove.has(move)) rowsByMove.set(move, this.emptyRowSet());
+          setBits(rowsByMove.get(move)!, 0, this.rowsByClass[classId]!, anyEnabledRows.length);
+          if (proposals[classId]!++ === 0)
+            setBits(anyEnabledRows, 0, this.rowsByClass[classId]!, anyEnabledRows.length);
+        }
+      }
+    }
+    return rowsByMove.size === 0
+      ? null
+      : {
+          rows: anyEnabledRows,
+          moves: [...rowsByMove].map(([move, rows]) => ({ move, rows })),
+          proposals,
+        };
+  }
+}

@@ -1,0 +1,134 @@
+/** Counts the states of a bitset's lines, and their outgoing steps, by run length. */
+import { setBitIndices } from './bits.js';
+import { lowestBit } from '../space/inputs.js';
+import type { LineCursor } from './line.js';
+import type { EnabledProposals, EnabledProposalCache } from './enabled-proposals.js';
+import type { PassContext, RowTable } from './pass-tables.js';
+import { MAX_DEGREE } from '../bfs/partition.js';
+import type { LinePattern } from './line-patterns.js';
+
+const degreeIndex = (length: number, degree: number): number =>
+  length * (MAX_DEGREE + 1) + Math.min(degree, MAX_DEGREE);
+
+export class LevelCounter {
+  /** The number of step counters per level: one per input, plus prepares and proposals. */
+  private readonly columns: number;
+
+  /**
+   * `baseLength` is the number of leader messages, minus the number of messages in the start state.
+   */
+  constructor(
+    private readonly context: PassContext,
+    private readonly rowTables: readonly RowTable[],
+    private readonly proposalCache: EnabledProposalCache | null,
+    private readonly prepareCount: number,
+    private readonly baseLength: number,
+  ) {
+    this.columns = context.space.inputs.actions.length + 2;
+  }
+
+  /**
+   * Counts what the pattern alone does not determine: the other positions' rows, the proposals, and
+   * the out-degrees.
+   */
+  count(line: LineCursor, pattern: LinePattern, enabledProposals: EnabledProposals | null): void {
+    const {
+      rowTables,
+      context: {
+        tally: { degrees },
+      },
+    } = this;
+    const { lineCounts, minMessages, states, degreeGroups } = pattern;
+    const otherMessages = this.baseLength + line.messageCount;
+    const otherSteps = this.prepareCount + line.stepCount;
+    lineCounts[line.messageCount]!++;
+    for (let position = 1; position < rowTables.length; position++) {
+      const { visitCounts, entry } = rowTables[position]!;
+      for (
+        let extraMessages = 0, index = (otherMessages + minMessages) * entry.length + line.row[position]!;
+        extraMessages < states.length;
+        extraMessages++, index += entry.length
+      )
+        visitCounts[index]! += states[extraMessages]!;
+    }
+    for (let index = 0; index < degreeGroups.length; index += 3)
+      degrees[degreeIndex(otherMessages + degreeGroups[index]!, otherSteps + degreeGroups[index + 1]!)]! +=
+        degreeGroups[index + 2]!;
+    if (enabledProposals !== null)
+      this.countProposals(otherMessages, otherSteps, pattern, enabledProposals);
+  }
+
+  /** Counts the proposals, and moves the states that have any to their higher out-degree. */
+  private countProposals(
+    otherMessages: number,
+    otherSteps: number,
+    { rows, firstRow }: LinePattern,
+    enabledProposals: EnabledProposals,
+  ): void {
+    const {
+      columns,
+      context: {
+        tally: { counts, degrees },
+      },
+    } = this;
+    const { messageCounts, firstStep } = this.rowTables[0]!;
+    const promiseClasses = this.proposalCache!.firstPromiseClass;
+    for (let word = 0; word < rows.length; word++) {
+      for (
+        let remainingBits = rows[word]! & enabledProposals.rows[(firstRow >>> 5) + word]!;
+        remainingBits !== 0;
+        remainingBits &= remainingBits - 1
+      ) {
+        const row = firstRow + word * 32 + lowestBit(remainingBits);
+        const length = otherMessages + messageCounts[row]!;
+        const degree = otherSteps + firstStep[row + 1]! - firstStep[row]!;
+        const proposals = enabledProposals.proposals[promiseClasses[row]!]!;
+        counts[(length + 1) * columns - 1]! += proposals;
+        degrees[degreeIndex(length, degree)]!--;
+        degrees[degreeIndex(length, degree + proposals)]!++;
+      }
+    }
+  }
+
+  /**
+   * Converts the visit counts of patterns and rows to state and step counts. Call it once, at the
+   * end.
+   */
+  finish(patterns: readonly LinePattern[]): void {
+    const {
+      columns,
+      context: { tally },
+    } = this;
+    const { messageCounts: messagesByRow, visitCounts: firstVisitCounts } = this.rowTables[0]!;
+    for (const { lineCounts, rows, firstRow, minMessages, states } of patterns) {
+      const rowIndices = setBitIndices(rows);
+      for (let otherMessages = 0; otherMessages < lineCounts.length; otherMessages++) {
+        const occurrences = lineCounts[otherMessages]!;
+        if (occurrences === 0) continue;
+        for (let extraMessages = 0; extraMessages < states.length; extraMessages++) {
+          const stateCount = states[extraMessages]!;
+          const length = this.baseLength + otherMessages + minMessages + extraMessages;
+          tally.states[length]! += occurrences * stateCount;
+          tally.counts[(length + 1) * columns - 2]! += occurrences * stateCount * this.prepareCount;
+        }
+        for (const bit of rowIndices)
+          firstVisitCounts[
+            (this.baseLength + otherMessages + messagesByRow[firstRow + bit]!) * messagesByRow.length +
+              firstRow +
+              bit
+          ]! += occurrences;
+      }
+    }
+    for (const { firstStep, stepInput, visitCounts, messageCounts } of new Set(this.rowTables)) {
+      for (let index = 0; index < visitCounts.length; index++) {
+        const occurrences = visitCounts[index]!;
+        if (occurrences === 0) continue;
+        const row = index % messageCounts.length;
+        const base = ((index - row) / messageCounts.length) * columns;
+        for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++)
+          tally.counts[base + stepInput[step]!]! += occurrences;
+      }
+      visitCounts.fill(0);
+    }
+  }
+}

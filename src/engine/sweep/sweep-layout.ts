@@ -1,0 +1,239 @@
+/**
+ * Plans the state bitsets of a sweep and the order in which to fill them. Each leader message leads
+ * from one bitset to a later one.
+ */
+import { blockOf, firstEntry } from '../space/blocks.js';
+import { popCount, lowestBit } from '../space/inputs.js';
+import { unpackState } from '../space/layout.js';
+import { BlockTransitions } from '../space/block-transitions.js';
+import type { AcceptorPositions } from './state-bitset.js';
+import { MAX_BITS, StateBitset, messageCountsByRow, assignPositions } from './state-bitset.js';
+import type { StateSpace } from '../space/space.js';
+import { canonicalKeyOf } from '../space/space.js';
+
+/** All bitsets of a space, in layers by the number of leader messages sent. */
+export interface SweepLayout {
+  readonly positions: AcceptorPositions;
+  readonly startBitset: StateBitset;
+  /** Each acceptor's row in the start state. */
+  readonly startRows: Int32Array;
+  readonly layers: readonly (readonly StateBitset[])[];
+  readonly bitsetByMessages: ReadonlyMap<number, StateBitset>;
+  /** The number of possible states in all bitsets. */
+  readonly size: number;
+  /** The largest number of messages in any state. */
+  readonly maxMessages: number;
+  /** The largest number of rows that an acceptor has in any bitset. */
+  readonly maxRows: number;
+}
+
+/** For each machine and block offset, 1 if the row is reachable. */
+type ReachableRows = Uint8Array[];
+
+/**
+ * Plans the sweep. Returns null if only the search can handle the space: if it is not graded, if
+ * the proposals do not determine the canonical value names, or if the bitsets are too large.
+ */
+export function planSweepLayout(space: StateSpace, maxBytes: number): SweepLayout | null {
+  if (!space.isGraded || space.blocks.mask === 0 || space.inputs.anyProposalBits !== 0) return null;
+  return new LayoutPlanner(space).plan(maxBytes);
+}
+
+/** Finds the rows of every bitset before any state is visited. */
+class LayoutPlanner {
+  private readonly positions: AcceptorPositions;
+  private readonly messageCounts: readonly Int32Array[];
+  private readonly blockTransitions: BlockTransitions;
+  private readonly machineCount: number;
+  /** One acceptor of each machine. */
+  private readonly acceptorByMachine: readonly number[];
+
+  constructor(private readonly space: StateSpace) {
+    const { machineIdOf } = space.blocks;
+    this.positions = assignPositions(space);
+    this.messageCounts = messageCountsByRow(space);
+    this.blockTransitions = new BlockTransitions(space.blocks, space.inputs, space.canonical);
+    this.machineCount = this.messageCounts.length;
+    this.acceptorByMachine = Array.from({ length: this.machineCount }, (_, machineId) => machineIdOf.indexOf(machineId));
+  }
+
+  plan(maxBytes: number): SweepLayout | null {
+    const rowOffsets = new Int32Array(this.positions.rank.length);
+    const sentMessages = unpackState(
+      this.space.layout,
+      canonicalKeyOf(this.space, this.space.searchStart)!,
+      0,
+      rowOffsets,
+    );
+    const reachableRows = this.emptyReachableRows(sentMessages);
+    rowOffsets.forEach(
+      (rowOffset, acceptor) => (reachableRows[this.space.blocks.machineIdOf[acceptor]!]![rowOffset] = 1),
+    );
+    let layer = new Map<number, ReachableRows>([[sentMessages, reachableRows]]);
+    const layers: StateBitset[][] = [];
+    let size = 0;
+    while (layer.size > 0) {
+      const nextLayer = new Map<number, ReachableRows>();
+      const bitsets: StateBitset[] = [];
+      for (const [messages, isReached] of layer) {
+        const bitset = this.buildBitset(messages, isReached);
+        if (
+          bitset === null ||
+          (size += bitset.size) > maxBytes * 8 ||
+          !this.markSuccessorRows(bitset, nextLayer)
+        )
+          return null;
+        bitsets.push(bitset);
+      }
+      // Largest first, so that threads that arrive late get small bitsets.
+      layers.push(bitsets.sort((a, b) => b.size - a.size));
+      layer = nextLayer;
+    }
+    const bitsetByMessages = new Map(layers.flat().map((bitset) => [bitset.sentMessages, bitset]));
+    const startBitset = bitsetByMessages.get(sentMessages)!;
+    const maxMessages = layers.flat().reduce((max, bitset) => Math.max(max, this.maxMessagesIn(bitset)), 0);
+    const maxRows = layers.flat().reduce((max, bitset) => Math.max(max, bitset.maxRows), 0);
+    return {
+      positions: this.positions,
+      startBitset,
+      maxMessages,
+      maxRows,
+      startRows: rowOffsets.map(
+        (rowOffset, acceptor) => startBitset.rowByOffset[this.space.blocks.machineIdOf[acceptor]!]![rowOffset]!,
+      ),
+      layers,
+      bitsetByMessages,
+      size,
+    };
+  }
+
+  /** Returns the number of messages in the bitset's last state. */
+  private maxMessagesIn({ sentMessages, rowOffsets, block }: StateBitset): number {
+    const { blocks } = this.space;
+    const messagesByMachine = rowOffsets.map(
+      (rows, machineId) =>
+        this.messageCounts[machineId]![
+          blocks.row[firstEntry(blocks, this.acceptorByMachine[machineId]!, block) + rows.at(-1)!]!
+        ]!,
+    );
+    return Array.from(this.positions.machineId, (machineId) => messagesByMachine[machineId]!).reduce(
+      (sum, messages) => sum + messages,
+      popCount(sentMessages),
+    );
+  }
+
+  private emptyReachableRows(sentMessages: number): ReachableRows {
+    const { blocks, inputs } = this.space;
+    const block = blockOf(blocks, sentMessages >>> inputs.ballots);
+    return Array.from(
+      { length: this.machineCount },
+      (_, machineId) => new Uint8Array(blocks.size[machineId * blocks.count + block]!),
+    );
+  }
+
+  /**
+   * Closes the marked rows under acceptor steps and builds their bitset. Returns null if it is too
+   * large.
+   */
+  private buildBitset(sentMessages: number, reachableRows: ReachableRows): StateBitset | null {
+    const { blocks, inputs } = this.space;
+    const availableInputs = sentMessages | inputs.spontaneous;
+    const inputCount = inputs.actions.length;
+    const block = blockOf(blocks, sentMessages >>> inputs.ballots);
+    const rowOffsets = reachableRows.map((isReached, machineId) => {
+      const baseEntry = firstEntry(blocks, this.acceptorByMachine[machineId]!, block);
+      const offsets = [...isReached.keys()].filter((rowOffset) => isReached[rowOffset] === 1);
+      for (const rowOffset of offsets) {
+        for (
+          let pendingInputs = blocks.changes[baseEntry + rowOffset]! & availableInputs;
+          pendingInputs !== 0;
+          pendingInputs &= pendingInputs - 1
+        ) {
+          const nextOffset =
+            blocks.next[(baseEntry + rowOffset) * inputCount + lowestBit(pendingInputs)]!;
+          if (isReached[nextOffset] === 0) offsets.push(nextOffset);
+          isReached[nextOffset] = 1;
+        }
+      }
+      const messagesAt = (rowOffset: number): number =>
+        this.messageCounts[machineId]![blocks.row[baseEntry + rowOffset]!]!;
+      return Int32Array.from(offsets.sort((a, b) => messagesAt(a) - messagesAt(b) || a - b));
+    });
+    const bitset = new StateBitset(this.space, this.positions, sentMessages, rowOffsets);
+    return bitset.size <= MAX_BITS ? bitset : null;
+  }
+
+  /**
+   * Marks the rows that one more leader message leads to. Returns false if that depends on more
+   * than each row alone.
+   */
+  private markSuccessorRows(bitset: StateBitset, nextLayer: Map<number, ReachableRows>): boolean {
+    const leaderMessages = possibleLeaderMessages(this.space, this.blockTransitions, bitset.sentMessages);
+    if (leaderMessages === null) return false;
+    for (const { sentMessages, rowOffsets } of leaderMessages) {
+      if (!nextLayer.has(sentMessages)) nextLayer.set(sentMessages, this.emptyReachableRows(sentMessages));
+      bitset.rowOffsets.forEach((rows, machineId) => {
+        const reachableRows = nextLayer.get(sentMessages)![machineId]!;
+        for (const rowOffset of rows) {
+          const targetOffset =
+            rowOffsets === null ? rowOffset : rowOffsets[this.acceptorByMachine[machineId]!]![rowOffset]!;
+          if (targetOffset >= 0) reachableRows[targetOffset] = 1;
+        }
+      });
+    }
+    return true;
+  }
+}
+
+/** A message that a leader may send. */
+interface LeaderMessage {
+  /** The message's bit index, before values are renamed. */
+  readonly bit: number;
+  /** The canonical mask of sent messages after this one. */
+  readonly sentMessages: number;
+  /**
+   * For each acceptor, maps the old row offset to the new one or to -1. Null if no offset changes.
+   */
+  readonly rowOffsets: readonly Int32Array[] | null;
+}
+
+/**
+ * Returns the leader messages that are not ruled out regardless of promises. Returns null if the
+ * canonical value names depend on the rows.
+ */
+export function possibleLeaderMessages(
+  { inputs, leader, canonical }: StateSpace,
+  blockTransitions: BlockTransitions,
+  sentMessages: number,
+): LeaderMessage[] | null {
+  const { ballots, values, prepares } = inputs;
+  const leaderMessages: LeaderMessage[] = [];
+  if (!canonical.keepsValueNames(sentMessages >>> ballots)) return null;
+  for (
+    let unsentPrepares = ~sentMessages & prepares;
+    unsentPrepares !== 0;
+    unsentPrepares &= unsentPrepares - 1
+  )
+    leaderMessages.push({
+      bit: lowestBit(unsentPrepares),
+      sentMessages: sentMessages | (unsentPrepares & -unsentPrepares),
+      rowOffsets: null,
+    });
+  for (let ballot = 1; ballot <= ballots; ballot++) {
+    for (
+      let candidateValues = leader.candidateValuesIn(ballot, sentMessages);
+      candidateValues !== 0;
+      candidateValues &= candidateValues - 1
+    ) {
+      const proposal = (ballot - 1) * values + lowestBit(candidateValues);
+      const transition = blockTransitions.get(sentMessages >>> ballots, proposal);
+      if (transition === null) return null;
+      leaderMessages.push({
+        bit: ballots + proposal,
+        sentMessages: (sentMessages & prepares) | (transition.canonicalProposals << ballots),
+        rowOffsets: transition.rowOffsets,
+      });
+    }
+  }
+  return leaderMessages;
+}

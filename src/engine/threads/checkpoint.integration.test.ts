@@ -1,0 +1,164 @@
+import { spawn } from 'node:child_process';
+import {
+  appendFileSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { bundled } from '../../../.ci/bundled.mjs';
+import type { ModelConfig } from '../model-config.js';
+import { exploreConfig } from './threads-node.js';
+
+let dir: string;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), 'paxcheck-'));
+});
+afterEach(() => {
+  rmSync(dir, { recursive: true, force: true });
+});
+
+const checkpointOptions = (
+  threads: number,
+  resume = true,
+): Parameters<typeof exploreConfig>[1] => ({
+  threads,
+  checkpoint: { dir, intervalMs: 0, resume },
+});
+
+/** Runs a checkpointed search and stops it after `maxStates` states, as if it had been killed. */
+const searchUntil = (config: ModelConfig, threads: number, maxStates: number): Promise<unknown> =>
+  exploreConfig(config, { ...checkpointOptions(threads), maxStates });
+
+describe('a checkpointed search', () => {
+  // D2 is not graded, so its states are compared with those of all earlier levels.
+  const configs: ModelConfig[] = [
+    { acceptors: 3, ballots: 3, values: 2 },
+    { mutant: 'D2', acceptors: 3, ballots: 2, values: 2, exhaust: true },
+    { mutant: 'A1', acceptors: 3, ballots: 3, values: 2, exhaust: true },
+  ];
+  it
+    .runIf(process.env.PAXCHECK_SLOW)
+    .each(
+      configs.filter(({ mutant }) => process.env.PAXCHECK_SLOW !== undefined || mutant === 'D2'),
+    )(
+    'resumes with a different number of threads and gives the same result (mutant $mutant)',
+    async (config) => {
+      const { bytes: _, threads: _t, ...expected } = await exploreConfig(config, { threads: 1 });
+      await searchUntil(config, 1, 500);
+      await searchUntil(config, 3, 3000);
+      for (const threads of [2, 1]) {
+        const {
+          bytes: __,
+          threads: __t,
+          ...resumedResult
+        } = await exploreConfig(config, { threads, checkpoint: { dir, intervalMs: 1e9, resume: true } });
+        expect(resumedResult).toEqual(expected);
+      }
+    },
+  );
+
+  it('leaves only the files of its latest checkpoint', async () => {
+    await searchUntil({ acceptors: 3, ballots: 3, values: 2 }, 2, 5000);
+    expect(
+      readdirSync(dir)
+        .map((file) => file.replace(/-\d+-/, '-n-'))
+        .sort(),
+    ).toEqual(['checkpoint.json', 'states-n-0.bin', 'states-n-1.bin']);
+  });
+
+  it('cannot be resumed with different bounds', async () => {
+    await searchUntil({ acceptors: 3, ballots: 3, values: 2 }, 1, 5000);
+    await expect(
+      exploreConfig({ acceptors: 3, ballots: 2, values: 2 }, checkpointOptions(1)),
+    ).rejects.toMatchObject({
+      name: 'CheckpointError',
+      code: 'OTHER_SEARCH',
+      message: expect.stringContaining('another search: ballots was 3, and is 2 now') as string,
+    });
+  });
+
+  const stateFile = (): string =>
+    join(
+      dir,
+      readdirSync(dir).find((file) => file.startsWith('states'))!,
+    );
+  const flipBit = (file: string): void => {
+    const bytes = readFileSync(file);
+    bytes[bytes.length >> 1]! ^= 4;
+    writeFileSync(file, bytes);
+  };
+  it.each<[string, () => void]>([
+    ['a bit of the states flipped', () => flipBit(stateFile())],
+    ['a bit of the manifest flipped', () => flipBit(join(dir, 'checkpoint.json'))],
+    ['the states cut', () => writeFileSync(stateFile(), readFileSync(stateFile()).subarray(8))],
+    ['the states longer', () => appendFileSync(stateFile(), 'x')],
+    ['the states gone', () => rmSync(stateFile())],
+    ['the manifest empty', () => writeFileSync(join(dir, 'checkpoint.json'), '')],
+    ['the manifest of something else', () => writeFileSync(join(dir, 'checkpoint.json'), '[1]')],
+  ])('is rejected if it is damaged: %s', async (_, damage) => {
+    await searchUntil({ acceptors: 3, ballots: 3, values: 2 }, 1, 5000);
+    damage();
+    await expect(
+      exploreConfig({ acceptors: 3, ballots: 3, values: 2 }, checkpointOptions(1)),
+    ).rejects.toMatchObject({ name: 'CheckpointError', code: 'DAMAGED' });
+  });
+});
+
+/** Runs the CLI and returns its output. Kills it after `killAfterMs` unless it has finished. */
+async function runCli(threads: number, killAfterMs?: number): Promise<string> {
+  const child = spawn(
+    process.execPath,
+    [
+      bundled('src/cli/main.js'),
+      'explore',
+      '-b',
+      '3',
+      '--symmetry',
+      'none',
+      '--json',
+      '-t',
+      String(threads),
+      '--checkpoint',
+      dir,
+      '--checkpoint-seconds',
+      '0',
+      '--resume',
+    ],
+    { stdio: ['ignore', 'pipe', 'inherit'] },
+  );
+  let output = '';
+  child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  const closed = new Promise<void>((resolve) => child.on('close', () => resolve()));
+  if (killAfterMs !== undefined)
+    await Promise.race([closed, setTimeout(killAfterMs).then(() => child.kill('SIGKILL'))]);
+  await closed;
+  return output;
+}
+
+describe('a search that is killed at a random moment', () => {
+  const times = process.env.PAXCHECK_SLOW ? 20 : 1;
+  it(
+    `resumes and ends with the same counts (A=3 B=3 V=2, ${times} times, 1 and 2 threads)`,
+    { timeout: 600_000 },
+    async () => {
+      for (let attempt = 0; attempt < times; attempt++) {
+        rmSync(dir, { recursive: true, force: true });
+        await runCli(1 + (attempt % 2), 400 + Math.random() * 1000);
+        await runCli(2 - (attempt % 2), 400 + Math.random() * 1000);
+        expect(JSON.parse(await runCli(1 + (attempt % 2)))).toMatchObject({
+          verdict: 'conforms',
+          complete: true,
+          distinct: 185369,
+          depth: 25,
+          transitions: 491535,
+        });
+      }
+    },
+  );
+});

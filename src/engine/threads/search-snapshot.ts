@@ -1,0 +1,42 @@
+/** An in-memory checkpoint, with which a single-threaded search continues on several threads. */
+import type { Partition } from '../bfs/partition.js';
+import type { ResumePoint, Search, StepTally } from '../bfs/search.js';
+import { copyWithTag } from '../space/layout.js';
+
+export interface SearchSnapshot extends ResumePoint, StepTally {
+  /** The packed states with their level tags, in level order if the search retains levels. */
+  readonly states: Uint32Array;
+}
+
+/** Copies the search's states into shared memory. Call it at the end of a level. */
+export function snapshotSearch({ partition, levels, findings }: Search): SearchSnapshot {
+  const { words } = partition;
+  const states = new Uint32Array(new SharedArrayBuffer(partition.storedCount * words * 4));
+  let target = 0;
+  partition.forEachRetained((keys, offset, tag) => {
+    copyWithTag(keys, offset, states, target, words, tag);
+    target += words;
+  });
+  return {
+    states,
+    levels: [...levels],
+    findings: [...findings],
+    counts: partition.counts.slice(),
+    degrees: partition.degrees.slice(),
+  };
+}
+
+/** Loads the snapshot's states that the partition owns. */
+export function restoreFromSnapshot({ states, levels, counts, degrees }: SearchSnapshot, partition: Partition): void {
+  const lastLevel = levels.length - 1;
+  partition.reserve(levels);
+  let offset = 0;
+  levels.forEach((count, level) => {
+    for (const end = offset + count * partition.words; offset < end; offset += partition.words)
+      partition.restoreState(states, offset, lastLevel);
+    if (partition.levels.retainsLevels || level === lastLevel) partition.nextLevel(level);
+  });
+  if (!partition.isFirst) return;
+  partition.counts.set(counts);
+  partition.degrees.set(degrees);
+}

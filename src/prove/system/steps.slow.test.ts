@@ -1,0 +1,303 @@
+import { describe, expect, test } from 'vitest';
+import { MUTANTS } from '../../../model/mutants/mutants.js';
+import type { LogState } from '../../../model/log.js';
+import { log } from '../../../model/log.js';
+import { historyIn, votesIn } from '../../../model/slots.js';
+import { synodWith } from '../../../model/mutants/mutant.js';
+import { REGISTER_MUTANTS, registerWith } from '../../../model/mutants/register-mutants.js';
+import { register } from '../../../model/register.js';
+import type { Action, Cluster, Synod } from '../../../model/synod.js';
+import { initialCluster, successors, synod } from '../../../model/synod.js';
+import { flexible } from '../../../model/quorum.js';
+import { explore } from '../../engine/reference-explorer.js';
+import { assignments } from '../formula/ground.js';
+import { isMoveEnabled, interpretationKey, scopeOf, interpretationAfter, interpretationOf } from './structure.js';
+import { logSystem } from './log.js';
+import type { Move, System } from './system.js';
+import { registerSystemNamed, systemNamed } from './variants.js';
+
+const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
+/** Selects every third mutant, or all of them when slow tests are enabled. */
+const isSampled = (_: unknown, index: number): boolean =>
+  process.env.PAXCHECK_SLOW !== undefined || index % 3 === 0;
+
+/** Returns the model's reachable states, stopping at about `limit` states. */
+function reachable(protocol: Synod, limit: number): Cluster[] {
+  const states = new Map([[JSON.stringify(initialCluster(protocol)), initialCluster(protocol)]]);
+  for (const state of states.values()) {
+    if (states.size >= limit) break;
+    for (const { next } of successors(protocol, state)) {
+      const key = JSON.stringify(next);
+      if (!states.has(key)) states.set(key, next);
+    }
+  }
+  return [...states.values()];
+}
+
+const keyOf = (kind: string, bindings: Readonly<Record<string, number | undefined>>): string =>
+  [kind, bindings.acceptor, bindings.ballot, bindings.value].join();
+
+const keyOfAction = (action: Action): string =>
+  keyOf(action.kind, {
+    acceptor: 'acceptor' in action ? action.acceptor : undefined,
+    ballot: 'ballot' in action ? action.ballot : undefined,
+    value: 'value' in action ? action.value : undefined,
+  });
+
+const keyOfMove = ({ kind }: Move, bindings: Readonly<Record<string, number>>): string =>
+  keyOf(kind, {
+    acceptor: kind === 'accept' ? undefined : bindings.a,
+    ballot: bindings.b,
+    value: bindings.v,
+  });
+
+/**
+ * Returns the state-changing steps that the model and the formulas allow, each encoded as action
+ * and next state.
+ */
+function stepsOf(
+  system: System,
+  protocol: Synod,
+  cluster: Cluster,
+): { model: Set<string>; formulas: Set<string> } {
+  const scope = scopeOf(protocol);
+  const interpretation = interpretationOf(system, protocol, cluster);
+  const currentKey = interpretationKey(system, scope, interpretation);
+  const model = new Set<string>();
+  for (const { action, next } of successors(protocol, cluster)) {
+    const nextKey = interpretationKey(system, scope, interpretationOf(system, protocol, next));
+    if (nextKey !== currentKey) model.add(`${keyOfAction(action)} ${nextKey}`);
+    else
+      expect(JSON.stringify(next), `${keyOfAction(action)} changes what no relation shows`).toBe(
+        JSON.stringify(cluster),
+      );
+  }
+  const formulas = new Set<string>();
+  for (const move of system.moves) {
+    for (const bindings of assignments(scope, move.parameters)) {
+      if (!isMoveEnabled(move, scope, interpretation, bindings)) continue;
+      const nextKey = interpretationKey(
+        system,
+        scope,
+        interpretationAfter(system, move, scope, interpretation, bindings),
+      );
+      if (nextKey !== currentKey) formulas.add(`${keyOfMove(move, bindings)} ${nextKey}`);
+    }
+  }
+  return { model, formulas };
+}
+
+/**
+ * Compares the steps from an evenly spaced sample of the reachable states, and returns the numbers
+ * of states and steps compared.
+ */
+function compareSteps(
+  system: System,
+  protocol: Synod,
+  limit: number,
+  sample = Infinity,
+): { states: number; steps: number } {
+  const layout = reachable(protocol, limit);
+  const stride = Math.max(1, Math.ceil(layout.length / sample));
+  const states = layout.filter((_, index) => index % stride === 0);
+  let steps = 0;
+  for (const cluster of states) {
+    const { model, formulas } = stepsOf(system, protocol, cluster);
+    const expected =
+      system.partial === undefined || protocol.ballots <= 2
+        ? model
+        : new Set([...model].filter((step) => formulas.has(step)));
+    if (formulas.size !== expected.size || [...formulas].some((step) => !expected.has(step)))
+      expect([...formulas].sort(), JSON.stringify(cluster)).toEqual([...expected].sort());
+    steps += model.size;
+  }
+  return { states: states.length, steps };
+}
+
+describe('the formulas of the prover allow exactly the steps of the model', () => {
+  const reference = systemNamed(undefined, 'majority');
+
+  test('reference: same steps from all 145 states (A=2 B=2 V=2)', { timeout: 600_000 }, () => {
+    const steps = explore(synod(2, 2, 2), []).transitions;
+    expect(compareSteps(reference, synod(2, 2, 2), Infinity)).toEqual({ states: 145, steps });
+  });
+
+  test.runIf(RUNS_ALL_SLOW_TESTS)(
+    'reference: same steps from all 3,921 states (A=3 B=2 V=2)',
+    { timeout: 600_000 },
+    () => {
+      expect(compareSteps(reference, synod(3, 2, 2), Infinity).states).toBe(3921);
+    },
+  );
+
+  test.runIf(RUNS_ALL_SLOW_TESTS)(
+    'reference: same steps from all 1,501 states (A=2 B=3 V=2)',
+    { timeout: 600_000 },
+    () => {
+      expect(compareSteps(reference, synod(2, 3, 2), Infinity).states).toBe(1501);
+    },
+  );
+
+  test('flexible quorums: same steps (A=2 B=2 V=2, one acceptor for phase 2)', () => {
+    expect(
+      compareSteps(
+        systemNamed(undefined, 'flexible'),
+        synod(2, 2, 2, { quorums: flexible(2, 2, 1) }),
+        Infinity,
+        30,
+      ).states,
+    ).toBe(29);
+  });
+
+  test.each(MUTANTS.map(({ id }) => id).filter(isSampled))(
+    '%s: same steps (A=2 B=2 V=2, a sample of states)',
+    { timeout: 600_000 },
+    (id) => {
+      const mutant = MUTANTS.find((candidate) => candidate.id === id)!;
+      const { steps } = compareSteps(
+        systemNamed(id, 'majority'),
+        synodWith(mutant, 2, 2, 2),
+        RUNS_ALL_SLOW_TESTS ? 2000 : 200,
+        RUNS_ALL_SLOW_TESTS ? 2000 : 6,
+      );
+      expect(steps).toBeGreaterThan(RUNS_ALL_SLOW_TESTS ? 80 : 3);
+    },
+  );
+
+  test.runIf(RUNS_ALL_SLOW_TESTS).each(MUTANTS.map(({ id }) => id))(
+    '%s: same steps (A=3 B=3 V=2, a sample of states)',
+    { timeout: 600_000 },
+    (id) => {
+      const mutant = MUTANTS.find((candidate) => candidate.id === id)!;
+      expect(
+        compareSteps(systemNamed(id, 'majority'), synodWith(mutant, 3, 3, 2), 4000, 40).steps,
+      ).toBeGreaterThan(40);
+    },
+  );
+
+  test('the comparison detects a formula that lets an acceptor promise an equal ballot', () => {
+    expect(() => compareSteps(systemNamed('H3', 'majority'), synod(2, 2, 2), Infinity)).toThrow();
+  });
+});
+
+describe('Multi-Paxos projected onto one slot', () => {
+  const layout = { slots: 2, values: 2 };
+  const projectOntoSlot = (slot: number, { prepares, accepts, acceptors }: Cluster): Cluster => ({
+    prepares,
+    accepts: votesIn(layout, accepts, slot),
+    acceptors: acceptors.map(({ state, history }) => {
+      const { promised, votes } = state as LogState;
+      return {
+        state: {
+          promised,
+          vote:
+            votesIn(
+              layout,
+              votes.filter((vote) => vote !== null),
+              slot,
+            )[0] ?? null,
+        },
+        history: historyIn(layout, history, slot),
+      };
+    }),
+  });
+
+  test.runIf(RUNS_ALL_SLOW_TESTS).each(['majority', 'flexible'] as const)(
+    'takes only steps that the formulas allow (A=2 B=2, 2 slots, V=1, %s)',
+    (rule) => {
+      const [protocol, singleDecree, system] = [log(2, 2, 2, 1), synod(2, 2, 1), logSystem(rule)];
+      const scope = scopeOf(singleDecree);
+      const allowedByState = new Map<string, Set<string>>();
+      const observedSteps = new Set<string>();
+      for (const cluster of reachable(protocol, Infinity)) {
+        for (const slot of [0, 1]) {
+          const interpretation = interpretationOf(system, singleDecree, projectOntoSlot(slot, cluster));
+          const currentKey = interpretationKey(system, scope, interpretation);
+          const next =
+            allowedByState.get(currentKey) ??
+            new Set([
+              currentKey,
+              ...system.moves.flatMap((move) =>
+                [...assignments(scope, move.parameters)]
+                  .filter((bindings) => isMoveEnabled(move, scope, interpretation, bindings))
+                  .map((bindings) =>
+                    interpretationKey(
+                      system,
+                      scope,
+                      interpretationAfter(system, move, scope, interpretation, bindings),
+                    ),
+                  ),
+              ),
+            ]);
+          allowedByState.set(currentKey, next);
+          for (const step of successors(protocol, cluster)) {
+            const nextKey = interpretationKey(
+              system,
+              scope,
+              interpretationOf(system, singleDecree, projectOntoSlot(slot, step.next)),
+            );
+            expect(next.has(nextKey), `${keyOfAction(step.action)} seen from slot ${slot}`).toBe(
+              true,
+            );
+            observedSteps.add(`${currentKey} ${nextKey}`);
+          }
+        }
+      }
+      // The formulas allow more steps than the model, because a vote in another slot needs no
+      // proposal.
+      expect(observedSteps.size).toBeGreaterThan(200);
+    },
+  );
+});
+
+describe('the formulas of a register allow exactly the steps of the model', () => {
+  // Values are ballots, so one extra value is needed for `none`.
+  const withNone = (acceptors: number, ballots: number): Synod => ({
+    ...register(acceptors, ballots),
+    values: ballots + 1,
+  });
+
+  test('reference: same steps from all states (A=2 B=2)', { timeout: 600_000 }, () => {
+    const { distinct, transitions } = explore(withNone(2, 2), []);
+    expect(compareSteps(registerSystemNamed(undefined, 'majority'), withNone(2, 2), Infinity)).toEqual({
+      states: distinct,
+      steps: transitions,
+    });
+  });
+
+  test.runIf(RUNS_ALL_SLOW_TESTS)(
+    'reference: same steps from a sample of states (A=3 B=3)',
+    { timeout: 600_000 },
+    () => {
+      expect(
+        compareSteps(registerSystemNamed(undefined, 'majority'), withNone(3, 3), 20_000, 400).steps,
+      ).toBeGreaterThan(1000);
+    },
+  );
+
+  test.each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const).filter(isSampled))(
+    '%s: same steps (A=2 B=2, a sample of states)',
+    { timeout: 600_000 },
+    (id, mutant) => {
+      const { steps } = compareSteps(
+        registerSystemNamed(id, 'majority'),
+        registerWith(mutant, 2, 2),
+        RUNS_ALL_SLOW_TESTS ? 2000 : 200,
+        RUNS_ALL_SLOW_TESTS ? 2000 : 6,
+      );
+      expect(steps).toBeGreaterThan(RUNS_ALL_SLOW_TESTS ? 50 : 3);
+    },
+  );
+
+  test
+    .runIf(RUNS_ALL_SLOW_TESTS)
+    .each(REGISTER_MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
+    '%s: same steps (A=3 B=3, a sample of states)',
+    { timeout: 600_000 },
+    (id, mutant) => {
+      expect(
+        compareSteps(registerSystemNamed(id, 'majority'), registerWith(mutant, 3, 3), 4000, 40).steps,
+      ).toBeGreaterThan(40);
+    },
+  );
+});

@@ -1,0 +1,116 @@
+import { describe, expect, it } from 'vitest';
+import type { CheckResult } from '../../check/pipeline.js';
+import { check } from '../../check/testing/harness.js';
+import { ruleEntries } from '../../corpus/rule-entries.js';
+import type { Trace } from '../../trace/trace.js';
+import { checkJson, describeCheck } from './check-report.js';
+
+/** Returns a rule's example trace with a source location (`loc`) on every event. */
+function traceWithLocations(
+  id: string,
+  locOf: (line: number) => string = (line) => `acceptor.go:${line + 100}`,
+): Trace {
+  const [header, ...events] = ruleEntries().find((entry) => entry.id === id)!.lines;
+  return {
+    file: 'test.ndjson',
+    header,
+    headerLine: 1,
+    warnings: [],
+    events: events.map((event, index) => ({
+      line: index + 2,
+      event: { ...event, loc: locOf(index + 2) },
+    })),
+  };
+}
+
+const forgottenVoteResult = check(traceWithLocations('rule-promise-reports-highest-vote-broken'));
+// Acceptor a2 promises in line 4, votes in line 7, and omits that vote from its promise in line 9.
+const reportLines = describeCheck(forgottenVoteResult);
+
+describe('text report of a finding', () => {
+  it('shows the contradicted events and the source locations that logged them', () => {
+    expect(reportLines).toContain('    see       line 7: a2 accepted 1 "x" (acceptor.go:107)');
+    expect(reportLines).toContain('    logged    acceptor.go:109');
+  });
+
+  it("shows the node's preceding events without repeating a line", () => {
+    expect(reportLines).toContain('    before    line 4: a2 promise 1, no vote (acceptor.go:104)');
+    expect(reportLines.filter((line) => line.includes('line 7: '))).toHaveLength(1);
+  });
+
+  it('shows only the line number of an event that was not retained', () => {
+    const { trace } = forgottenVoteResult;
+    const lines = describeCheck({ ...forgottenVoteResult, trace: { ...trace, events: [] } });
+    expect(lines).toContain('    see       line 7');
+    expect(lines.join('\n')).not.toContain('before');
+  });
+
+  it('lists 12 related lines and counts the rest', () => {
+    const [finding] = forgottenVoteResult.findings;
+    const manyRelatedLines: CheckResult = {
+      ...forgottenVoteResult,
+      findings: [{ ...finding!, because: Array.from({ length: 40 }, (_, index) => index + 100) }],
+    };
+    expect(
+      describeCheck(manyRelatedLines).filter((line) => line.startsWith('    see ')),
+    ).toHaveLength(13);
+    expect(describeCheck(manyRelatedLines)).toContain(
+      '    see       28 more lines, up to line 139',
+    );
+  });
+
+  it('wraps to the given width, except for heading lines', () => {
+    const wrappedLines = describeCheck(forgottenVoteResult, { width: 50 });
+    expect(wrappedLines.slice(0, 2)).toEqual(reportLines.slice(0, 2));
+    for (const line of wrappedLines.slice(2)) expect(line.length).toBeLessThanOrEqual(50);
+    expect(wrappedLines.slice(2).join(' ').replace(/ +/g, ' ')).toBe(
+      reportLines.slice(2).join(' ').replace(/ +/g, ' '),
+    );
+  });
+
+  it('escapes terminal control characters that come from the trace', () => {
+    const controlCharacters = '\u001b[2J\u202e';
+    const trace = traceWithLocations('rule-promise-kept-broken', () => controlCharacters);
+    const hostileTrace = JSON.parse(
+      JSON.stringify(trace)
+        .replaceAll('"a2"', JSON.stringify(`a2${controlCharacters}`))
+        .replaceAll('"x"', JSON.stringify(`x${controlCharacters}`)),
+    ) as Trace;
+    const lines = describeCheck(check({ ...hostileTrace, file: `${controlCharacters}.ndjson` }));
+    expect(lines.length).toBeGreaterThan(8);
+    expect(lines.join('')).toContain('\\u001b');
+    // eslint-disable-next-line no-control-regex -- these are what must not get through
+    expect(lines.filter((line) => /[\u0000-\u001f\u007f-\u009f\u202e]/.test(line))).toEqual([]);
+  });
+});
+
+describe('JSON report of a finding', () => {
+  const { findings } = checkJson(forgottenVoteResult) as {
+    findings: {
+      line: number;
+      loc?: string;
+      because: number[];
+      see: { line: number; text: string; loc?: string }[];
+    }[];
+  };
+
+  it('includes its source location, and the text and source location of each contradicted line', () => {
+    expect(findings[0]).toMatchObject({
+      line: 9,
+      loc: 'acceptor.go:109',
+      because: [7],
+      see: [{ line: 7, text: 'a2 accepted 1 "x"', loc: 'acceptor.go:107' }],
+    });
+  });
+
+  it('omits `loc` if the trace has no source locations', () => {
+    const { trace } = forgottenVoteResult;
+    const eventsWithoutLoc = trace.events.map(({ line, event: { loc: _, ...event } }) => ({
+      line,
+      event,
+    }));
+    expect(JSON.stringify(checkJson(check({ ...trace, events: eventsWithoutLoc })))).not.toContain(
+      '"loc"',
+    );
+  });
+});

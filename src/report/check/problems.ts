@@ -1,0 +1,116 @@
+/**
+ * Lists the problems that annotation formats attach to source lines: findings, reasons for an
+ * inconclusive verdict, and warnings that `--strict` turns into errors.
+ */
+import type { SeverityRank } from '../../../model/rules/rules.js';
+import { severityRankOf } from '../../../model/rules/rules.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import type { EvidenceGap } from '../../check/evidence/types.js';
+import type { SourcePosition } from '../../trace/parse/errors.js';
+import type { Trace } from '../../trace/trace.js';
+import { describeFindingDetails, findingLabel, describeVerdict } from './check-report.js';
+import { describeGap } from './evidence.js';
+import { MAX_EVIDENCE_ROWS, formatNote } from './evidence-rows.js';
+import { traceOfFinding } from './event-lookup.js';
+import { headerPlace, inputPlace } from './places.js';
+
+export interface Problem {
+  /**
+   * The ID of the violated rule, or the reason for an inconclusive verdict (`no-order` or
+   * `inconclusive`).
+   */
+  readonly id: string;
+  readonly gravity: SeverityRank;
+  readonly line: number;
+  readonly text: string;
+  /** The earlier trace lines that the problem's line contradicts. */
+  readonly relatedLines: readonly number[];
+  /** The trace that contains `line` and the lines in `because`. */
+  readonly trace: Trace;
+}
+
+/**
+ * Returns all problems of a trace, sorted by line. An inconclusive trace always has at least one,
+ * so tools that show only problems do not present it as a pass.
+ */
+export function listProblems(result: CheckResult): Problem[] {
+  const findingProblems = result.findings.map((finding): Problem => ({
+    id: finding.rule,
+    gravity: finding.unresolved === true ? 1 : severityRankOf(finding.severity),
+    line: finding.line,
+    text: `${finding.unresolved === true ? `${findingLabel(finding)}\n` : ''}${finding.slot === undefined ? '' : `slot      ${finding.slot}\n`}${describeFindingDetails(result, finding)}`,
+    relatedLines: finding.because,
+    trace: traceOfFinding(result, finding),
+  }));
+  return [...findingProblems, ...inconclusiveProblems(result)].sort((a, b) => a.line - b.line);
+}
+
+/** Returns the place in the user's files at which to show the problem. */
+export const placeOfProblem = (result: CheckResult, { trace, line }: Problem): Required<SourcePosition> =>
+  line === result.trace.headerLine ? headerPlace(result) : inputPlace(trace, line);
+
+const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
+  id: 'inconclusive',
+  gravity: 1,
+  line: trace.headerLine,
+  text,
+  relatedLines: [],
+  trace,
+});
+
+/**
+ * Converts an evidence gap to a problem located at the event that it concerns, or else at the
+ * header.
+ */
+function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
+  const { explanation, unexplained, clocks } = result;
+  const text = formatNote(describeGap(gap, result));
+  const problem = headerProblem(result, text);
+  if (gap.kind === 'unresolved') {
+    const detail = `${text}\nexpected  ${gap.expected}\ngot       ${gap.got}`;
+    return { ...problem, line: gap.line, text: detail, trace: traceOfFinding(result, gap) };
+  }
+  if (gap.kind === 'no-valid-order') {
+    const [line = problem.line] = unexplained.keys();
+    return { ...problem, id: 'no-order', gravity: 0, line };
+  }
+  if (gap.kind === 'search-limit') return { ...problem, line: explanation?.line ?? problem.line };
+  return gap.kind === 'clock-skew' ? { ...problem, line: clocks?.line ?? problem.line } : problem;
+}
+
+/** Returns the reasons for an `inconclusive` verdict that are not findings. */
+function inconclusiveProblems(result: CheckResult): Problem[] {
+  const { verdict, first, evidence } = result;
+  if (verdict !== 'inconclusive') return [];
+  const gaps = evidence?.gaps ?? [];
+  if (gaps.length === 0 && first === undefined) return [headerProblem(result, describeVerdict(result))];
+  return gaps.slice(0, MAX_EVIDENCE_ROWS).map((gap) => gapProblem(gap, result));
+}
+
+/** A trace warning that `--strict` has turned into an error. */
+export interface StrictError {
+  readonly place: Required<SourcePosition>;
+  readonly code: string;
+  readonly message: string;
+}
+
+/** Returns one `--strict` error for each warning of the trace. */
+export const listStrictErrors = ({ file, warnings }: Trace): StrictError[] =>
+  warnings.map((warning) => ({
+    place: { file: warning.file ?? file, line: warning.line },
+    code: warning.code,
+    message: `${warning.message} (an error under --strict)`,
+  }));
+
+/** Returns the JSON verdict for a trace that `--strict` rejects, located at its first warning. */
+export function strictErrorJson(trace: Trace): object {
+  const [{ place, code, message }] = listStrictErrors(trace) as [StrictError, ...StrictError[]];
+  return {
+    format: 'paxcheck-verdict',
+    version: 1,
+    ...place,
+    ...(trace.header.id !== undefined && { id: trace.header.id }),
+    error: { name: 'TraceWarning', code, message, hint: 'without --strict such lines are ignored' },
+    warnings: trace.warnings,
+  };
+}

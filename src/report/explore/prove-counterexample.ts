@@ -1,0 +1,151 @@
+/**
+ * Describes a counterexample to a proof obligation in terms of the model: the state before the
+ * move, the move, and the violated clause.
+ */
+import type { AcceptorState } from '../../../model/acceptor.js';
+import type { Acceptor, Cluster } from '../../../model/synod.js';
+import { modelProfileOf } from '../../../model/profiles.js';
+import { membersOf } from '../../../model/quorum.js';
+import { namesOf } from '../../../model/names.js';
+import type { Names } from '../../../model/types.js';
+import { PLAIN_NAMES, showVote } from '../../../model/types.js';
+import { plural } from '../../base/base.js';
+import type { Counterexample } from '../../prove/counterexample.js';
+import type { Sort } from '../../prove/formula/formula.js';
+import { show } from '../../prove/formula/formula.js';
+import { elementsOf } from '../../prove/formula/ground.js';
+import type { ObligationResult } from '../../prove/prove.js';
+import { atomsOf, clusterOf, splitUniversalPrefix } from '../../prove/system/structure.js';
+import type { Move, System } from '../../prove/system/system.js';
+
+const { acceptor: acceptorName, value: valueName } = PLAIN_NAMES;
+
+/**
+ * Returns the display name of an element of a sort. In register formulas, a value is identified by
+ * the ballot that produced it.
+ */
+export const nameOfElement = (
+  sort: Sort,
+  element: number,
+  { scope }: Pick<Counterexample, 'scope'>,
+  system: System,
+): string => {
+  switch (sort === 'value' && modelProfileOf(system).hasDerivedValues ? 'ballot' : sort) {
+    case 'acceptor':
+      return acceptorName(element);
+    case 'ballot':
+      return element === 0 ? 'none' : String(element);
+    case 'value':
+      return valueName(element);
+    default:
+      return `{${membersOf((sort === 'quorum1' ? scope.phase1 : scope.phase2)[element]!)
+        .map(acceptorName)
+        .join(', ')}}`;
+  }
+};
+
+const formatSentMessages = ({ prepares, accepts }: Cluster, names: Names): string =>
+  [
+    ...prepares.map((ballot) => `prepare(${ballot})`),
+    ...accepts.map(({ ballot, value }) => `accept(${ballot}, ${names.value(value)})`),
+  ].join(', ') || 'nothing';
+
+function describeAcceptor({ state, history }: Acceptor, names: Names): string {
+  const { promised, vote } = state as AcceptorState;
+  const replies = [
+    ...history.promises.map(
+      (promise) => `promised ${promise.ballot}, reporting ${showVote(promise.vote, names)}`,
+    ),
+    ...history.votes.map((castVote) => `voted for ${showVote(castVote, names)}`),
+  ];
+  return `stores promise ${promised === 0 ? 'of no ballot' : promised} and ${showVote(vote, names)}; said: ${replies.join('; ') || 'nothing'}`;
+}
+
+const CLUSTER_RELATIONS = new Set([
+  'prepared',
+  'promised',
+  'quiet',
+  'reported',
+  'proposed',
+  'voted',
+  'left',
+  'barred',
+  'never',
+  'stored',
+  'contains',
+]);
+
+/** Lists the true relations of a variant that the reference cluster state does not represent. */
+function extraRelations(system: System, { scope, before }: Counterexample): string[] {
+  const trueAtoms = [...atomsOf(system, scope)].filter(
+    ({ relation, args }) => !CLUSTER_RELATIONS.has(relation) && before(relation, args),
+  );
+  return trueAtoms.map(
+    ({ relation, args }) =>
+      `${relation}(${args.map((arg, index) => nameOfElement(system.relations[relation]!.sorts[index]!, arg, { scope }, system)).join(', ')})`,
+  );
+}
+
+export const describeMove = (
+  system: System,
+  { name, parameters }: Move,
+  counterexample: Counterexample,
+): string =>
+  `${name}: ${parameters.map((parameter) => `${parameter.name} = ${nameOfElement(parameter.sort, counterexample.moveArguments[parameter.name]!, counterexample, system)}`).join(', ')}`;
+
+const clusterLines = (cluster: Cluster, names: Names): string[] => [
+  `sent  ${formatSentMessages(cluster, names)}`,
+  ...cluster.acceptors.map(
+    (acceptor, index) => `${acceptorName(index).padEnd(5)} ${describeAcceptor(acceptor, names)}`,
+  ),
+];
+
+/** Returns the lines of the cluster description that the move changed. */
+function changedLines(before: Cluster, after: Cluster, names: Names): string[] {
+  const linesAfter = clusterLines(after, names);
+  return clusterLines(before, names).flatMap((line, index) =>
+    line === linesAfter[index] ? [] : [linesAfter[index]!],
+  );
+}
+
+/** Describes the counterexample to an obligation as unindented lines. */
+export function describeProofCounterexample(
+  system: System,
+  { obligation: { clause, move }, counterexample }: ObligationResult,
+): string[] {
+  if (!counterexample)
+    return [
+      'no state of a cluster of up to 3 acceptors, 4 ballots and 2 values shows it: the one that Z3 has is larger, or its relations fit together in no cluster',
+    ];
+  const { scope, quorums, before, after, falsifyingAssignment } = counterexample;
+  const [clusterBefore, clusterAfter] = [clusterOf(scope, before), clusterOf(scope, after)];
+  const names = namesOf(system);
+  const extras = extraRelations(system, counterexample);
+  const quantifiedClause = clause && splitUniversalPrefix(clause.formula);
+  const witness =
+    falsifyingAssignment === null
+      ? ''
+      : (quantifiedClause?.variables ?? [])
+          .map(
+            (variable) =>
+              `${variable.name} = ${nameOfElement(variable.sort, falsifyingAssignment[variable.name]!, counterexample, system)}`,
+          )
+          .join(', ');
+  return [
+    `a state of ${plural(elementsOf(scope, 'acceptor').length, 'acceptor')} (quorums: ${quorums.name}) that ${move === null ? 'the invariant allows' : 'satisfies every clause'}:`,
+    ...clusterLines(clusterBefore, names).map((line) => `  ${line}`),
+    ...(extras.length > 0 ? [`  also  ${extras.join(', ')}`] : []),
+    ...(move === null
+      ? []
+      : [
+          `move ${describeMove(system, move, counterexample)}`,
+          ...changedLines(clusterBefore, clusterAfter, names).map((line) => `  ${line}`),
+        ]),
+    ...(quantifiedClause === null
+      ? []
+      : [
+          `breaks ${clause!.name}: ${clause!.sentence}`,
+          `  ${show(quantifiedClause.of)}${witness && `   [${witness}]`}`,
+        ]),
+  ];
+}

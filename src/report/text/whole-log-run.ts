@@ -1,0 +1,72 @@
+/** Describes a run of the whole-log model, with one line per step. */
+import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whole-log/cluster.js';
+import { chosenLogIn, chosenLogs } from '../../../model/whole-log/cluster.js';
+import type { WholeLog } from '../../../model/whole-log/whole-log.js';
+import { arePrefixRelated, ballotOfEntry, commonPrefixLength, formatLogEnd } from '../../../model/whole-log/whole-log.js';
+import type { Names } from '../../../model/types.js';
+import { count } from '../../base/base.js';
+import type { ProtocolRun } from '../../engine/protocol.js';
+import type { StepDescription } from './run.js';
+
+interface WholeLogRun {
+  readonly run: ProtocolRun<WholeState, WholeAction>;
+  readonly rules: WholeLogRules;
+  readonly names: Names;
+}
+
+export const formatEntryCount = (length: number): string =>
+  length === 1 ? '1 entry' : `${count(length)} entries`;
+
+/** Describes each step of a whole-log run, with the entries that become chosen as a result. */
+export function describeWholeLogSteps({
+  run: { start, transitions },
+  rules,
+  names,
+}: WholeLogRun): StepDescription[] {
+  const describeLogEnd = ({ runs, length }: WholeLog): string =>
+    length === 0
+      ? 'is empty'
+      : `has ${formatLogEnd({ ballot: ballotOfEntry({ runs, length }, length), length }, names)}`;
+  return transitions.map(({ action, next }, index): StepDescription => {
+    const before = transitions[index - 1]?.next ?? start;
+    const ballot = names.ballot(action.ballot);
+    const leader = next.leaders.find((candidate) => candidate.ballot === action.ballot);
+    switch (action.kind) {
+      case 'promise':
+        return {
+          text: `${names.acceptor(action.acceptor)} promises ballot ${ballot}, its log ${describeLogEnd(before.acceptors[action.acceptor]!.log)}`,
+          outcomes: [],
+        };
+      case 'lead':
+        return {
+          text: `the leader of ballot ${ballot} begins, promised by ${action.quorum.map(names.acceptor).join(', ')}, with the log of ${names.acceptor(action.from)}`,
+          outcomes: [],
+        };
+      case 'append':
+        return {
+          text: `the leader of ballot ${ballot} writes entry ${leader!.log.length}`,
+          outcomes: [],
+        };
+      case 'vote': {
+        const [chosenBefore, chosenAfter] = [before, next].map((state) =>
+          chosenLogIn(state, action.ballot, rules.quorums.phase2),
+        ) as [WholeLog, WholeLog];
+        const decidedLogs = [...chosenLogs(next, rules.quorums.phase2), ...(next.believed ?? [])];
+        const conflictingLog = decidedLogs.find((candidate) => !arePrefixRelated(candidate, chosenAfter));
+        const conflictSuffix =
+          conflictingLog === undefined
+            ? ''
+            : `, and entry ${commonPrefixLength(conflictingLog, chosenAfter) + 1} was chosen before with another content`;
+        return {
+          text: `${names.acceptor(action.acceptor)} votes in ballot ${ballot} for ${formatEntryCount(action.upto)}`,
+          outcomes:
+            chosenAfter.length > chosenBefore.length
+              ? [
+                  `${formatEntryCount(chosenAfter.length)} ${chosenAfter.length === 1 ? 'is' : 'are'} chosen in ballot ${ballot}${conflictSuffix}`,
+                ]
+              : [],
+        };
+      }
+    }
+  });
+}

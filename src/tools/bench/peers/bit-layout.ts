@@ -1,0 +1,74 @@
+/**
+ * Bit-mask helpers for generating models that pack many flags into one integer. They are exact up
+ * to 53 bits.
+ */
+import type { Workload } from './workloads.js';
+
+/** Returns the integers from `first` up to, but excluding, `end`. */
+export const range = (first: number, end: number): number[] =>
+  Array.from({ length: Math.max(0, end - first) }, (_, index) => first + index);
+
+/** Returns the mask with these distinct bit positions set. */
+export const maskOfBits = (positions: readonly number[]): number =>
+  positions.reduce((sum, position) => sum + 2 ** position, 0);
+
+/**
+ * The bit layout of a cluster: each acceptor has a column of 2B bits, with a promise bit and a vote
+ * bit per ballot.
+ */
+export class ColumnLayout {
+  readonly width: number;
+  readonly acceptors: readonly number[];
+  readonly ballots: readonly number[];
+  readonly values: readonly number[];
+  readonly majority: number;
+  /** Whether columns are kept sorted and values are numbered in order of first use. */
+  readonly hasFullSymmetry: boolean;
+
+  /** Acceptors and ballots count from 0. Values count from 1, and 0 means none. */
+  constructor({ acceptors, ballots, values, symmetry }: Workload) {
+    this.hasFullSymmetry = symmetry === 'full';
+    this.width = 2 * ballots;
+    this.acceptors = range(0, acceptors);
+    this.ballots = range(0, ballots);
+    this.values = range(1, values + 1);
+    this.majority = Math.floor(acceptors / 2) + 1;
+  }
+
+  start = (acceptor: number): number => acceptor * this.width;
+  promise = (acceptor: number, ballot: number): number => this.start(acceptor) + 2 * ballot;
+  vote = (acceptor: number, ballot: number): number => this.promise(acceptor, ballot) + 1;
+  /** Returns the mask of the acceptor's column from this bit position upwards. */
+  upFrom = (acceptor: number, position: number): number =>
+    maskOfBits(range(position, this.start(acceptor + 1)));
+
+  /**
+   * Returns the mask and expected bits for "the acceptor promised `ballot` and reports no vote in
+   * `lowest` or above".
+   */
+  reportsNoneFrom = (
+    acceptor: number,
+    ballot: number,
+    lowest: number,
+  ): readonly [mask: number, bits: number] => {
+    const promise = maskOfBits([this.promise(acceptor, ballot)]);
+    return [
+      promise + maskOfBits(range(lowest, ballot).map((votedBallot) => this.vote(acceptor, votedBallot))),
+      promise,
+    ];
+  };
+
+  /**
+   * Returns the mask and expected bits for "the acceptor promised `ballot` and reports its vote in
+   * `votedBallot`".
+   */
+  reports = (
+    acceptor: number,
+    ballot: number,
+    votedBallot: number,
+  ): readonly [mask: number, bits: number] => {
+    const [mask, promise] = this.reportsNoneFrom(acceptor, ballot, votedBallot + 1);
+    const vote = maskOfBits([this.vote(acceptor, votedBallot)]);
+    return [mask + vote, promise + vote];
+  };
+}

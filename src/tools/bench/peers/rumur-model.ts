@@ -1,0 +1,183 @@
+/**
+ * Generates the hand-packed model for rumur: the whole state is one integer, every guard is a mask,
+ * and there are no loops.
+ */
+import type { Workload } from './workloads.js';
+import { ColumnLayout, maskOfBits, range } from './bit-layout.js';
+
+const rule = (name: string, guard: string, next: string): string =>
+  `rule "${name}" ${guard} ==> begin s := ${next}; end;`;
+const routine = (head: string, locals: readonly string[], lines: readonly string[]): string =>
+  `function ${head}; var ${locals.map((name) => `${name}: Word;`).join(' ')}\nbegin\n${lines.join('\n')}\nend;`;
+
+/**
+ * The mask must come first: rumur parses `w & mask` as a logical AND, but `mask & w` as a bitwise
+ * one.
+ */
+const matches = (word: string, [mask, expectedBits]: readonly [number, number]): string =>
+  `(${mask} & ${word}) = ${expectedBits}`;
+
+/**
+ * The state has the acceptors' columns, one bit per prepare, and two bits for each ballot's value.
+ * With symmetry, columns are kept sorted and values are numbered in order of first use, which is as
+ * exact as rumur's own reduction and much faster.
+ */
+class RumurModelWriter {
+  readonly #columns: ColumnLayout;
+
+  constructor(bounds: Workload) {
+    this.#columns = new ColumnLayout(bounds);
+  }
+
+  #preparePosition = (ballot: number): number =>
+    this.#columns.start(this.#columns.acceptors.length) + ballot;
+  #valuePosition = (ballot: number): number =>
+    this.#preparePosition(this.#columns.ballots.length) + 2 * ballot;
+  #valueIn = (ballot: number): string => `((w >> ${this.#valuePosition(ballot)}) & 3)`;
+  #count = (positions: readonly number[]): string =>
+    positions.map((position) => `((w >> ${position}) & 1)`).join(' + ');
+
+  text(): string {
+    const { acceptors, ballots } = this.#columns;
+    return [
+      // Use a full machine word, which rumur reads faster than only the bits in use.
+      'type Word: 0..9223372036854775806;',
+      'var s: Word;',
+      ...ballots.map((ballot) => this.#showsSafe(ballot)),
+      this.#agreement(),
+      ...(this.#columns.hasFullSymmetry
+        ? [...acceptors.map((acceptor) => this.#sortColumns(acceptor)), this.#numberValues()]
+        : []),
+      'startstate begin s := 0; end;',
+      ...ballots.flatMap((ballot) => [
+        this.#prepare(ballot),
+        ...this.#acceptorRules(ballot),
+        ...this.#accepts(ballot),
+      ]),
+      'invariant "Agreement" agreement(s);',
+      '',
+    ].join('\n');
+  }
+
+  #prepare(ballot: number): string {
+    const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
+    return rule(`prepare ${ballot}`, matches('s', [prepareMask, 0]), `s + ${prepareMask}`);
+  }
+
+  #acceptorRules(ballot: number): string[] {
+    const { acceptors, promise, vote, upFrom } = this.#columns;
+    const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
+    const valueMask = maskOfBits([this.#valuePosition(ballot), this.#valuePosition(ballot) + 1]);
+    const withBitSet = (acceptor: number, position: number): string =>
+      this.#columns.hasFullSymmetry ? `settle${acceptor}(s + ${maskOfBits([position])})` : `s + ${maskOfBits([position])}`;
+    return acceptors.flatMap((acceptor) => [
+      rule(
+        `promise ${acceptor} ${ballot}`,
+        matches('s', [upFrom(acceptor, promise(acceptor, ballot)) + prepareMask, prepareMask]),
+        withBitSet(acceptor, promise(acceptor, ballot)),
+      ),
+      rule(
+        `vote ${acceptor} ${ballot}`,
+        `(${valueMask} & s) != 0 & ${matches('s', [upFrom(acceptor, vote(acceptor, ballot)), 0])}`,
+        withBitSet(acceptor, vote(acceptor, ballot)),
+      ),
+    ]);
+  }
+
+  #accepts(ballot: number): string[] {
+    const position = this.#valuePosition(ballot);
+    const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
+    const isOpen = matches('s', [maskOfBits([position, position + 1]) + prepareMask, prepareMask]);
+    const next = (value: number): string =>
+      this.#columns.hasFullSymmetry
+        ? `numberValues(s + ${value * 2 ** position})`
+        : `s + ${value * 2 ** position}`;
+    return this.#columns.values.map((value) =>
+      rule(`accept ${ballot} ${value}`, `${isOpen} & showsSafe${ballot}(s, ${value})`, next(value)),
+    );
+  }
+
+  /**
+   * Generates the check that a quorum promised the ballot, and reports either no vote or its
+   * highest vote for the value.
+   */
+  #showsSafe(ballot: number): string {
+    const { acceptors, majority, promise, reports, reportsNoneFrom } = this.#columns;
+    const noneFrom = (lowest: number): string[] =>
+      acceptors.map(
+        (acceptor) =>
+          `if ${matches('w', reportsNoneFrom(acceptor, ballot, lowest))} then n := n + 1; end;`,
+      );
+    const highestIn = (votedBallot: number): string[] => [
+      `if ${this.#valueIn(votedBallot)} = v then n := 0; hit := 0;`,
+      ...noneFrom(votedBallot + 1),
+      ...acceptors.map(
+        (acceptor) =>
+          `if ${matches('w', reports(acceptor, ballot, votedBallot))} then hit := 1; end;`,
+      ),
+      `if n >= ${majority} & hit = 1 then return true; end; end;`,
+    ];
+    return routine(
+      `showsSafe${ballot}(w: Word; v: Word): boolean`,
+      ['n', 'hit'],
+      [
+        `if ${this.#count(acceptors.map((acceptor) => promise(acceptor, ballot)))} < ${majority} then return false; end;`,
+        'n := 0;',
+        ...noneFrom(0),
+        `if n >= ${majority} then return true; end;`,
+        ...range(0, ballot).flatMap(highestIn),
+        'return false;',
+      ],
+    );
+  }
+
+  #agreement(): string {
+    const { acceptors, ballots, majority, vote } = this.#columns;
+    const isChosen = (ballot: number): string =>
+      `${this.#count(acceptors.map((acceptor) => vote(acceptor, ballot)))} >= ${majority}`;
+    const lines = ballots.map(
+      (ballot) =>
+        `if ${isChosen(ballot)} then if chosen = 0 then chosen := ${this.#valueIn(ballot)}; elsif chosen != ${this.#valueIn(ballot)} then return false; end; end;`,
+    );
+    return routine(
+      'agreement(w: Word): boolean',
+      ['chosen'],
+      ['chosen := 0;', ...lines, 'return true;'],
+    );
+  }
+
+  /**
+   * Generates the routine that re-sorts the columns. Only this acceptor's column grew, so one pass
+   * to the right is enough.
+   */
+  #sortColumns(acceptor: number): string {
+    const { acceptors, start, width } = this.#columns;
+    const column = (index: number): string => `(w >> ${start(index)}) & ${2 ** width - 1}`;
+    const step = (index: number): string =>
+      `x := ${column(index)}; y := ${column(index + 1)}; if x <= y then return w; end; w := w + ((x - y) << ${start(index + 1)}) - ((x - y) << ${start(index)});`;
+    return routine(
+      `settle${acceptor}(grown: Word): Word`,
+      ['w', 'x', 'y'],
+      ['w := grown;', ...range(acceptor, acceptors.length - 1).map(step), 'return w;'],
+    );
+  }
+
+  #numberValues(): string {
+    const { ballots, values } = this.#columns;
+    const renumberBallot = (ballot: number): string => {
+      const cases = values.map(
+        (value) =>
+          `x = ${value} then if number${value} = 0 then number${value} := next; next := next + 1; end; w := w + (number${value} << ${this.#valuePosition(ballot)});`,
+      );
+      return `x := ${this.#valueIn(ballot)}; w := w - (x << ${this.#valuePosition(ballot)}); if ${cases.join(' elsif ')} end;`;
+    };
+    const start = values.map((value) => `number${value} := 0;`).join(' ');
+    return routine(
+      'numberValues(grown: Word): Word',
+      ['w', 'x', 'next', ...values.map((value) => `number${value}`)],
+      [`w := grown; next := 1; ${start}`, ...ballots.map(renumberBallot), 'return w;'],
+    );
+  }
+}
+
+export const generatePackedRumurModel = (bounds: Workload): string => new RumurModelWriter(bounds).text();

@@ -1,0 +1,138 @@
+/**
+ * Generates the hand-packed model for spin: the state is two integers, and every guard is a mask.
+ */
+import type { Workload } from './workloads.js';
+import { ColumnLayout, maskOfBits, range } from './bit-layout.js';
+import { ToolError } from './tools.js';
+
+const sum = (terms: readonly string[]): string => terms.map((term) => `(${term})`).join(' + ');
+
+/**
+ * In the generated model, `said` has one column per acceptor, and `asked` has one bit per prepare
+ * and two bits for each ballot's value. With symmetry, columns are kept sorted and values are
+ * numbered in order of first use.
+ */
+class SpinModelWriter {
+  readonly #columns: ColumnLayout;
+
+  constructor(bounds: Workload) {
+    this.#columns = new ColumnLayout(bounds);
+    if (this.#columns.start(bounds.acceptors) > 31)
+      throw new ToolError(
+        'these bounds do not fit into the text for spin: too many acceptors and ballots',
+      );
+  }
+
+  #valuePosition = (ballot: number): number => this.#columns.ballots.length + 2 * ballot;
+  #valueIn = (ballot: number): string => `((asked >> ${this.#valuePosition(ballot)}) & 3)`;
+  #isMajority = (count: string): string => `(${count} >= ${this.#columns.majority})`;
+  #matchesBits = ([mask, expectedBits]: readonly [number, number]): string =>
+    `(said & ${mask}) == ${expectedBits}`;
+
+  text(): string {
+    const options = this.#columns.ballots.flatMap((ballot) => [
+      this.#prepare(ballot),
+      ...this.#acceptorActions(ballot),
+      ...this.#accepts(ballot),
+    ]);
+    const lines = options.map((option) => `  :: d_step { ${option} }`);
+    return [
+      'int said, asked;',
+      ...(this.#columns.hasFullSymmetry ? [this.#canonicalForm()] : []),
+      'active proctype cluster() {',
+      'end: do',
+      ...lines,
+      '  od',
+      '}',
+      '',
+    ].join('\n');
+  }
+
+  #prepare = (ballot: number): string =>
+    `!(asked & ${maskOfBits([ballot])}) -> asked = asked | ${maskOfBits([ballot])}`;
+
+  #acceptorActions(ballot: number): string[] {
+    const { acceptors, promise, vote, upFrom } = this.#columns;
+    const valueMask = maskOfBits([this.#valuePosition(ballot), this.#valuePosition(ballot) + 1]);
+    const sortColumns = (acceptor: number): string =>
+      this.#columns.hasFullSymmetry ? `; c_code { settle(${acceptor}); }` : '';
+    return acceptors.flatMap((acceptor) => [
+      `(asked & ${maskOfBits([ballot])}) && !(said & ${upFrom(acceptor, promise(acceptor, ballot))}) -> said = said | ${maskOfBits([promise(acceptor, ballot)])}${sortColumns(acceptor)}`,
+      `(asked & ${valueMask}) && !(said & ${upFrom(acceptor, vote(acceptor, ballot))}) -> said = said | ${maskOfBits([vote(acceptor, ballot)])}${sortColumns(acceptor)}; assert(${this.#agreesWith(ballot)})`,
+    ]);
+  }
+
+  #accepts(ballot: number): string[] {
+    const position = this.#valuePosition(ballot);
+    const rename = this.#columns.hasFullSymmetry ? '; c_code { numberValues(); }' : '';
+    return this.#columns.values.map(
+      (value) =>
+        `(asked & ${maskOfBits([ballot, position, position + 1])}) == ${maskOfBits([ballot])} && ${this.#showsSafe(ballot, value)} -> asked = asked | ${value * 2 ** position}${rename}`,
+    );
+  }
+
+  /**
+   * Generates the condition that a quorum promised the ballot, and reports either no vote or its
+   * highest vote for `value`.
+   */
+  #showsSafe(ballot: number, value: number): string {
+    const { acceptors, promise, reports, reportsNoneFrom } = this.#columns;
+    const quorum = this.#isMajority(
+      sum(acceptors.map((acceptor) => `(said & ${maskOfBits([promise(acceptor, ballot)])}) != 0`)),
+    );
+    const noneFrom = (lowest: number): string =>
+      this.#isMajority(
+        sum(acceptors.map((acceptor) => this.#matchesBits(reportsNoneFrom(acceptor, ballot, lowest)))),
+      );
+    const highestIn = (otherBallot: number): string =>
+      `(${this.#valueIn(otherBallot)} == ${value} && ${noneFrom(otherBallot + 1)} && (${acceptors.map((acceptor) => this.#matchesBits(reports(acceptor, ballot, otherBallot))).join(' || ')}))`;
+    return `${quorum} && (${[noneFrom(0), ...range(0, ballot).map(highestIn)].join(' || ')})`;
+  }
+
+  /**
+   * Generates the agreement assertion that follows each vote. No other step can violate agreement.
+   */
+  #agreesWith(ballot: number): string {
+    const { acceptors, ballots, vote } = this.#columns;
+    const chosenIn = (otherBallot: number): string =>
+      this.#isMajority(
+        sum(acceptors.map((acceptor) => `(said & ${maskOfBits([vote(acceptor, otherBallot)])}) != 0`)),
+      );
+    const otherBallotTerms = ballots
+      .filter((otherBallot) => otherBallot !== ballot)
+      .map(
+        (otherBallot) =>
+          `(${this.#valueIn(ballot)} == ${this.#valueIn(otherBallot)} || !${chosenIn(otherBallot)})`,
+      );
+    return otherBallotTerms.length === 0
+      ? 'true'
+      : `!${chosenIn(ballot)} || (${otherBallotTerms.join(' && ')})`;
+  }
+
+  /**
+   * Generates the canonicalization in embedded C, so that no helper variable becomes part of the
+   * state. Only one column grew, so one pass re-sorts them.
+   */
+  #canonicalForm(): string {
+    const { acceptors, ballots, width } = this.#columns;
+    return `c_code {
+static void settle(int a) {
+  for (; a < ${acceptors.length - 1}; a++) {
+    int place = a * ${width}, x = now.said >> place & ${2 ** width - 1}, y = now.said >> (place + ${width}) & ${2 ** width - 1};
+    if (x <= y) return;
+    now.said ^= (x ^ y) << place ^ (x ^ y) << (place + ${width});
+  }
+}
+static void numberValues(void) {
+  int number[4] = {0}, next = 1, b;
+  for (b = 0; b < ${ballots.length}; b++) {
+    int place = ${ballots.length} + 2 * b, value = now.asked >> place & 3;
+    if (value && !number[value]) number[value] = next++;
+    now.asked ^= (value ^ number[value]) << place;
+  }
+}
+};`;
+  }
+}
+
+export const generatePackedSpinModel = (bounds: Workload): string => new SpinModelWriter(bounds).text();

@@ -1,0 +1,84 @@
+/**
+ * Defines and runs the `paxcheck live` checks of the reference protocol and of the bugs that no
+ * safety invariant catches. The results are recorded because the checks are slow.
+ */
+import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
+import type { Duel } from '../../../model/dueling-leaders.js';
+import { RETRY_POLICIES } from '../../../model/dueling-leaders.js';
+import { synodWith } from '../../../model/mutants/mutant.js';
+import { mutantNamed } from '../../../model/mutants/mutants.js';
+import { synod } from '../../../model/synod.js';
+import { checkLiveness } from '../../engine/liveness/liveness.js';
+import { plural } from '../../base/base.js';
+
+/** A mutant and a retry policy, named as in the options of `paxcheck live`. */
+export interface LivenessCase {
+  readonly acceptors: number;
+  readonly mutant?: string;
+  readonly retry?: 'never' | 'own';
+}
+
+export interface RecordedLiveness extends LivenessCase {
+  readonly states: number;
+  /**
+   * The number of steps after which a lone leader with a live quorum may fail to decide, or null if
+   * it always decides.
+   */
+  readonly stuckAfter: number | null;
+  /** The stem and cycle lengths of an infinite run without a decision, or null if there is none. */
+  readonly endless: readonly [stem: number, cycle: number] | null;
+}
+
+/**
+ * Each case uses the smallest cluster that shows its result. A test compares the list with the
+ * mutant catalogue.
+ */
+export const LIVENESS_CASES: readonly LivenessCase[] = [
+  { acceptors: 2, mutant: 'A23' },
+  { acceptors: 2, retry: 'never' },
+  { acceptors: 2, retry: 'own' },
+  { acceptors: 3 },
+  { acceptors: 3, mutant: 'A24' },
+];
+
+export const isSameLivenessCase = (left: LivenessCase, right: LivenessCase): boolean =>
+  left.acceptors === right.acceptors && left.mutant === right.mutant && left.retry === right.retry;
+
+/** Runs the liveness check with two leaders. */
+export function runLivenessCase(livenessCase: LivenessCase): RecordedLiveness {
+  const { acceptors, mutant, retry = 'higher' } = livenessCase;
+  const { machines, quorums, leader } =
+    mutant === undefined
+      ? synod(acceptors, 1, 2)
+      : synodWith(mutantNamed(mutant)!, acceptors, 1, 2);
+  const duel: Duel = {
+    leaders: 2,
+    values: 2,
+    quorums,
+    machine: machines[0] as AcceptorMachine<AcceptorState>,
+    leader,
+    retry: RETRY_POLICIES[retry],
+  };
+  const { states, stuck, endless } = checkLiveness(duel);
+  return {
+    ...livenessCase,
+    states,
+    stuckAfter: stuck?.steps.length ?? null,
+    endless: endless && [endless.lasso.stem.length, endless.lasso.cycle.length],
+  };
+}
+
+export const describeLiveness = ({ acceptors, stuckAfter, endless }: RecordedLiveness): string =>
+  [
+    stuckAfter === null
+      ? 'live'
+      : stuckAfter === 0
+        ? 'stuck from the start'
+        : `stuck after ${plural(stuckAfter, 'step')}`,
+    ...(endless === null
+      ? []
+      : [
+          `a run without end or decision: ${plural(endless[0], 'step')}, then ${endless[1]} again and again`,
+        ]),
+    plural(acceptors, 'acceptor'),
+  ].join('; ');

@@ -1,0 +1,271 @@
+/**
+ * Defines and runs the `paxcheck explore` searches of every mutant and safe variant. The results
+ * are recorded because some searches have millions of states.
+ */
+import { leaseProtocol } from '../../../model/lease/lease.js';
+import { LEASE_MUTANTS } from '../../../model/lease/mutants.js';
+import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
+import { BALLOTS_OF_FAST_MUTANTS, FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
+import { BALLOTS_OF_LOG_MUTANTS, LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
+import type { Mutant } from '../../../model/mutants/mutant.js';
+import { synodWith } from '../../../model/mutants/mutant.js';
+import { MUTANTS, mutantNamed } from '../../../model/mutants/mutants.js';
+import {
+  BOUNDS_OF_RECONFIGURATION,
+  RECONFIGURATION_MUTANTS,
+} from '../../../model/mutants/reconfiguration-mutants.js';
+import { ballotsForRegisterMutant, REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
+import type { WholeLogMutantId } from '../../../model/whole-log/mutants.js';
+import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
+import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';
+import { replicas } from '../../../model/replica/replica.js';
+import { synod } from '../../../model/synod.js';
+import { wholeCluster } from '../../../model/whole-log/cluster.js';
+import type { Exploration } from '../../engine/engine.js';
+import { explore } from '../../engine/engine.js';
+import type { ProtocolFamily } from '../../engine/model-config.js';
+import { buildProtocol } from '../../engine/model-config.js';
+import { exploreProtocol } from '../../engine/protocol.js';
+
+/** The bounds of a search. Each family's `boundsLegend` says what the numbers mean. */
+export type SearchBounds = readonly number[];
+
+/** The fields that the mutants of all protocol families share. */
+type MutantSummary = Pick<Mutant, 'id' | 'title' | 'breaks'>;
+
+interface SearchOutcome extends Pick<Exploration, 'distinct' | 'depth'> {
+  readonly properties: readonly {
+    readonly name: string;
+    readonly holds: boolean | null;
+    readonly run?: { readonly transitions: readonly unknown[] };
+  }[];
+}
+
+interface Family {
+  /** The family's heading in spec/results.md. */
+  readonly title: string;
+  /** The meaning of the numbers in the family's bounds. */
+  readonly boundsLegend: string;
+  readonly mutants: readonly MutantSummary[];
+  /** Returns the bounds at which a mutant is explored. */
+  readonly bounds: (id: string) => readonly SearchBounds[];
+  readonly explore: (id: string, bounds: SearchBounds) => SearchOutcome;
+}
+
+const findMutant = <M extends MutantSummary>(mutants: readonly M[], id: string): M =>
+  mutants.find((candidate) => candidate.id === id)!;
+
+/**
+ * Extra bounds: A24 violates nothing in two ballots, A25 violates more in three, and H8 has few
+ * states.
+ */
+const EXTRA_BOUNDS: Readonly<Record<string, readonly SearchBounds[]>> = {
+  A24: [[3, 2, 2]],
+  A25: [[3, 3, 2]],
+  H8: [[3, 4, 2]],
+};
+
+/** Returns the three-acceptor bounds that have a known result for this mutant. */
+const threeAcceptorBounds = (id: string): readonly SearchBounds[] => {
+  const knownBounds = KNOWN_LENGTHS.filter((row) => row.id === id && row.acceptors === 3).map(
+    ({ acceptors, ballots, values }) => [acceptors, ballots, values],
+  );
+  return [
+    ...new Map(
+      [...knownBounds, ...(EXTRA_BOUNDS[id] ?? [])].map((bounds) => [bounds.join(), bounds]),
+    ).values(),
+  ].sort(([, left], [, right]) => left! - right!);
+};
+
+const RECONFIGURATION_BOUNDS = [
+  BOUNDS_OF_RECONFIGURATION.acceptors,
+  BOUNDS_OF_RECONFIGURATION.ballots,
+  2,
+  2,
+];
+const LEASE_TITLES = Object.keys(LEASE_MUTANTS) as (keyof typeof LEASE_MUTANTS)[];
+
+/**
+ * Returns a function that explores a mutant with the packed engine. Bounds are acceptors, ballots,
+ * then slots and values where they apply.
+ */
+const exploreWithEngine =
+  (protocol?: ProtocolFamily): Family['explore'] =>
+  (mutant, [acceptors = 0, ballots = 0, ...otherBounds]) =>
+    explore(
+      buildProtocol({
+        ...(protocol !== undefined && { protocol }),
+        mutant,
+        acceptors,
+        ballots,
+        values: otherBounds.at(-1) ?? 0,
+        ...(otherBounds.length > 1 && { slots: otherBounds[0]! }),
+      }),
+    );
+
+export const FAMILIES = {
+  synod: {
+    title: 'One decision',
+    boundsLegend: 'acceptors, ballots, values',
+    mutants: MUTANTS,
+    bounds: threeAcceptorBounds,
+    explore: exploreWithEngine(),
+  },
+  register: {
+    title: 'Registers',
+    boundsLegend: 'acceptors, ballots',
+    mutants: REGISTER_MUTANTS,
+    bounds: (id) => [[3, ballotsForRegisterMutant(findMutant(REGISTER_MUTANTS, id))]],
+    explore: exploreWithEngine('register'),
+  },
+  multi: {
+    title: 'Logs of many decisions',
+    boundsLegend: 'acceptors, ballots, slots, values of each slot',
+    mutants: LOG_MUTANTS,
+    bounds: () => [[3, BALLOTS_OF_LOG_MUTANTS, 2, 2]],
+    explore: exploreWithEngine('multi'),
+  },
+  execution: {
+    title: 'Nodes that execute a log',
+    boundsLegend: 'nodes, slots',
+    mutants: REPLICA_MUTANTS.map(({ id, title }) => ({ id, title, breaks: 'agreement' })),
+    bounds: () => [[2, 2]],
+    explore: (id, [nodes, slots]) =>
+      exploreProtocol(
+        replicas(nodes!, slots!, REPLICA_MUTANTS.find((mutant) => mutant.id === id)!.parts),
+      ),
+  },
+  reconfiguration: {
+    title: 'Logs that decide about their members',
+    boundsLegend: 'acceptors, ballots, slots, values of each slot',
+    mutants: RECONFIGURATION_MUTANTS,
+    // With five acceptors, {a1, a2, a3} is replaced by {a3, a4, a5}.
+    bounds: (id) => [RECONFIGURATION_BOUNDS, ...(id === 'R1' ? [[5, 2, 1, 2]] : [])],
+    explore: exploreWithEngine('reconfiguration'),
+  },
+  fast: {
+    title: 'Fast ballots',
+    boundsLegend: 'acceptors, ballots, values',
+    mutants: FAST_MUTANTS,
+    bounds: (id) => [[findMutant(FAST_MUTANTS, id).acceptors, BALLOTS_OF_FAST_MUTANTS, 2]],
+    explore: exploreWithEngine('fast'),
+  },
+  lease: {
+    title: 'Reads under a lease',
+    boundsLegend: 'ticks of the term and of the drift',
+    // Lease mutants have no ids, so their titles are used.
+    mutants: LEASE_TITLES.map((title) => ({ id: title, title, breaks: 'agreement' })),
+    bounds: () => [[3, 1]],
+    explore: (id, [term, drift]) =>
+      exploreProtocol(
+        leaseProtocol(
+          { term: term!, drift: drift!, bounds: { time: 3, slots: 1 } },
+          LEASE_MUTANTS[id as keyof typeof LEASE_MUTANTS],
+        ),
+      ),
+  },
+  whole: {
+    title: 'Logs that are adopted as a whole',
+    boundsLegend: 'acceptors, ballots, entries',
+    mutants: WHOLE_LOG_MUTANTS.map(({ id }) => ({ id, title: id, breaks: 'agreement' })),
+    bounds: (id) =>
+      WHOLE_LOG_MUTANTS.filter((mutant) => mutant.id === id).map(({ ballots, length }) => [
+        3,
+        ballots,
+        length,
+      ]),
+    explore: (id, [acceptors, ballots, length]) =>
+      exploreProtocol(
+        wholeCluster({
+          stamp: 'entry',
+          acceptors: acceptors!,
+          ballots: ballots!,
+          length: length!,
+          without: id as WholeLogMutantId,
+        }),
+        { maxStates: Infinity },
+      ),
+  },
+} satisfies Readonly<Record<string, Family>>;
+
+export type FamilyName = keyof typeof FAMILIES;
+
+export interface SearchSpec {
+  readonly protocol: FamilyName;
+  /** The mutant's id. If absent, the reference protocol is explored with `--reduce`. */
+  readonly id?: string;
+  readonly bounds: SearchBounds;
+}
+
+export interface RecordedSearch extends SearchSpec {
+  /**
+   * The counterexample length of each violated property, shortest first. Null marks an unreachable
+   * possibility.
+   */
+  readonly breaks: Readonly<Record<string, number | null>>;
+  /** For a safe variant, the number of states. `renamed` is the number up to symmetry. */
+  readonly states?: number;
+  readonly renamed?: number;
+  readonly depth?: number;
+}
+
+const REDUCED_BOUNDS: readonly SearchBounds[] = [
+  [3, 3, 2],
+  [3, 4, 2],
+  [5, 3, 2],
+  [7, 3, 2],
+  [5, 4, 2],
+];
+
+const isFaulty = ({ breaks }: MutantSummary): boolean => breaks !== 'nothing';
+
+/** Returns the family's mutants. Safe variants are included only for single-decree Paxos. */
+const mutantsToExplore = (protocol: FamilyName): readonly MutantSummary[] =>
+  FAMILIES[protocol].mutants.filter((mutant) => isFaulty(mutant) || protocol === 'synod');
+
+export const SEARCHES: readonly SearchSpec[] = [
+  ...(Object.keys(FAMILIES) as FamilyName[]).flatMap((protocol) =>
+    mutantsToExplore(protocol).flatMap(({ id }) =>
+      FAMILIES[protocol].bounds(id).map((bounds) => ({ protocol, id, bounds })),
+    ),
+  ),
+  ...REDUCED_BOUNDS.map((bounds) => ({ protocol: 'synod' as const, bounds })),
+];
+
+export const isSameSearch = (left: SearchSpec, right: SearchSpec): boolean =>
+  left.protocol === right.protocol &&
+  left.id === right.id &&
+  left.bounds.join() === right.bounds.join();
+
+export function runSearch(search: SearchSpec): RecordedSearch {
+  const { protocol, id, bounds } = search;
+  const [acceptors, ballots, values] = bounds as [number, number, number];
+  if (id === undefined)
+    return {
+      ...search,
+      breaks: {},
+      renamed: explore(synod(acceptors, ballots, values), {
+        properties: [],
+        exhaust: true,
+        reduce: true,
+      }).distinct,
+    };
+  const { properties, distinct, depth } = FAMILIES[protocol].explore(id, bounds);
+  const violations = properties
+    .filter(({ holds }) => holds === false)
+    .map(({ name, run }) => [name, run?.transitions.length ?? null] as const);
+  const breaks = Object.fromEntries(
+    violations.sort(([, left], [, right]) => (left ?? Infinity) - (right ?? Infinity)),
+  );
+  if (violations.length > 0) return { ...search, breaks };
+  return {
+    ...search,
+    breaks,
+    states: explore(synodWith(mutantNamed(id)!, acceptors, ballots, values), {
+      properties: [],
+      symmetry: 'none',
+    }).distinct,
+    renamed: distinct,
+    depth,
+  };
+}

@@ -1,0 +1,186 @@
+/**
+ * Decompresses input. The format is recognized by the first bytes, not by the file name. Requires
+ * Node.
+ */
+import { spawn } from 'node:child_process';
+import type { ChildProcessByStdio } from 'node:child_process';
+import { once } from 'node:events';
+import type { Readable as Output, Transform, Writable } from 'node:stream';
+import { Readable, pipeline } from 'node:stream';
+import * as zlib from 'node:zlib';
+import type { TraceError } from '../parse/errors.js';
+import { traceError } from '../parse/errors.js';
+import { showText } from '../parse/show.js';
+import { peekInput } from './peek.js';
+import { isZstd, splitAtFrameEnds } from './zstd-frames.js';
+
+const GZIP_MAGIC = [0x1f, 0x8b];
+const MAGIC_BYTES = 4;
+
+/** Node supports zstd from version 22.15. */
+const { createZstdDecompress } = zlib as { createZstdDecompress?: () => Transform };
+
+/**
+ * Decompresses gzip and zstd input and passes other input through. It uses the `zstd` program if
+ * Node lacks zstd support. Throws TraceSyntaxError DAMAGED_ARCHIVE for truncated or corrupt data
+ * and INVALID_UTF8 if no zstd decoder is available, and rethrows errors of the input.
+ */
+export async function* decompressInput(
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+): AsyncGenerator<Uint8Array> {
+  const { head, fullInput } = await peekInput(input, MAGIC_BYTES);
+  if (GZIP_MAGIC.every((byte, index) => head[index] === byte)) yield* gunzip(fullInput, file);
+  else if (isZstd(head)) yield* unzstd(fullInput, file);
+  else yield* fullInput;
+}
+
+/**
+ * Yields the input but holds back trailing zeros until more data or the end arrives. Before each
+ * chunk, it reports the offset after the last non-zero byte.
+ */
+async function* trackNonZeroEnd(
+  input: AsyncIterable<Uint8Array>,
+  onNonZeroEnd: (end: number) => void,
+): AsyncGenerator<Uint8Array> {
+  let [nonZeroEnd, pendingZeros] = [0, 0];
+  for await (const chunk of input) {
+    let length = chunk.length;
+    while (length > 0 && chunk[length - 1] === 0) length--;
+    if (length > 0) {
+      nonZeroEnd += pendingZeros + length;
+      onNonZeroEnd(nonZeroEnd);
+      yield* zeroBytes(pendingZeros);
+      yield chunk.subarray(0, length);
+      pendingZeros = 0;
+    }
+    pendingZeros += chunk.length - length;
+  }
+  yield* zeroBytes(pendingZeros);
+}
+
+function* zeroBytes(count: number): Generator<Uint8Array> {
+  const zeroChunk = new Uint8Array(Math.min(count, 65_536));
+  for (let remaining = count; remaining > 0; remaining -= zeroChunk.length)
+    yield zeroChunk.subarray(0, remaining);
+}
+
+/**
+ * Pipes the input into a decompressor, which reports its own errors. Returns a function that gives
+ * the input's error, if it failed.
+ */
+function pipeInto(
+  input: AsyncIterable<Uint8Array>,
+  destination: Writable,
+): () => Error | undefined {
+  let inputError: Error | undefined;
+  const source = Readable.from(input).once('error', (error: Error) => (inputError = error));
+  pipeline(source, destination, () => {
+    // Errors surface on the decompressor's output stream.
+  });
+  return () => inputError;
+}
+
+async function* decompressWith(
+  decompressor: Transform,
+  format: string,
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+): AsyncGenerator<Uint8Array> {
+  const getInputError = pipeInto(input, decompressor);
+  try {
+    yield* decompressor as AsyncIterable<Uint8Array>;
+  } catch (error) {
+    throw getInputError() ?? damagedArchiveError(format, file, (error as Error).message);
+  }
+}
+
+async function* gunzip(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
+  const decompressor = zlib.createGunzip();
+  let end = 0;
+  yield* decompressWith(
+    decompressor,
+    'gzip',
+    trackNonZeroEnd(input, (offset) => (end = offset)),
+    file,
+  );
+  // Node treats a zero byte after a gzip member as padding and silently drops everything after it.
+  if (decompressor.bytesWritten < end)
+    throw damagedArchiveError('gzip', file, 'bytes that do not belong to it after its end');
+}
+
+async function* unzstd(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
+  const frames = splitAtFrameEnds(input, (reason) => damagedArchiveError('zstd', file, reason));
+  if (createZstdDecompress !== undefined) {
+    yield* decompressWith(createZstdDecompress(), 'zstd', frames, file);
+    return;
+  }
+  const program = await spawnZstd();
+  if (program === null) throw zstdUnavailableError(file);
+  yield* decompressWithProgram(program, frames, file);
+}
+
+type ZstdProcess = ChildProcessByStdio<Writable, Output, Output>;
+
+/**
+ * Starts the `zstd` program, or returns null if it is not installed. The program rejects data that
+ * needs more than 128 MB of memory.
+ */
+async function spawnZstd(): Promise<ZstdProcess | null> {
+  const program = spawn('zstd', ['--decompress', '--stdout', '--quiet'], {
+    stdio: ['pipe', 'pipe', 'pipe'],
+  });
+  try {
+    await once(program, 'spawn');
+    return program;
+  } catch {
+    return null;
+  }
+}
+
+const MAX_STDERR_LENGTH = 500;
+
+async function* decompressWithProgram(
+  program: ZstdProcess,
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+): AsyncGenerator<Uint8Array> {
+  const closed = once(program, 'close') as Promise<[code: number | null]>;
+  let stderrText = '';
+  program.stderr
+    .setEncoding('utf8')
+    .on('data', (text: string) => (stderrText = (stderrText + text).slice(0, MAX_STDERR_LENGTH)));
+  const getInputError = pipeInto(input, program.stdin);
+  try {
+    yield* program.stdout as AsyncIterable<Uint8Array>;
+    const [code] = await closed;
+    const inputError = getInputError();
+    if (inputError !== undefined) throw inputError;
+    if (code !== 0)
+      throw damagedArchiveError(
+        'zstd',
+        file,
+        stderrText.trim() || `the program ended with ${code}`,
+      );
+  } finally {
+    program.kill('SIGKILL');
+  }
+}
+
+function damagedArchiveError(format: string, file: string, got: string): TraceError {
+  const details = {
+    expected: `a whole file compressed with ${format}`,
+    got: showText(got),
+    hint: `copy the file again; ${format} -t says whether it is whole, and ${format} -dc gives what is there of it`,
+  };
+  return traceError('DAMAGED_ARCHIVE', { file }, details);
+}
+
+function zstdUnavailableError(file: string): TraceError {
+  const details = {
+    expected: 'text, or Node 22.15 or the program zstd to read what is compressed with zstd',
+    got: 'neither of them',
+    hint: 'install zstd, or decompress the file elsewhere',
+  };
+  return traceError('INVALID_UTF8', { file }, details);
+}

@@ -1,0 +1,191 @@
+/**
+ * Extracts a trace that is embedded in a log file. Each log line becomes the trace line it
+ * contains, or a blank line, so that line numbers stay those of the log file.
+ * trace-line-extractor.ts handles single lines. Requires Node.
+ */
+import { Buffer } from 'node:buffer';
+import { TraceError } from '../parse/errors.js';
+import type { RawMember } from '../parse/members.js';
+import { splitObjectAt, decodeJsonString } from '../parse/members.js';
+import { TRACE_FORMAT } from '../wire/validate.js';
+import { peekInput } from './peek.js';
+import { EmbeddedTraceFilter } from './embedded-trace-filter.js';
+import { isLoggerField } from './trace-line-extractor.js';
+import { StrayLineDetector } from './stray-lines.js';
+
+/**
+ * The number of bytes used to tell a trace from a log file. The reader waits for all of them, so
+ * that the result does not depend on a pipe's chunk sizes.
+ */
+const SAMPLE_BYTES = 2 ** 16;
+/** The search for a header in a log file stops after this many bytes. */
+const MAX_BYTES_BEFORE_HEADER = 2 ** 24;
+
+/**
+ * Yields the trace embedded in the input. Input that is a plain trace, or contains no trace, passes
+ * through unchanged. Rethrows errors of the input, and throws TraceSyntaxError for lines that are
+ * too long or not UTF-8.
+ *
+ * `onSkippedLines` receives the number of non-trace lines at the end of a log file. With `isLive`,
+ * available bytes are processed without waiting for more. `header` is the header of an older
+ * rotated file whose trace this file may continue.
+ */
+export async function* extractEmbeddedTrace(
+  input: AsyncIterable<Uint8Array>,
+  file: string,
+  onSkippedLines: (lines: number) => void,
+  isLive = false,
+  header?: string,
+): AsyncGenerator<Uint8Array> {
+  const { head, fullInput } = await peekInput(input, isLive ? 1 : SAMPLE_BYTES);
+  const lines = firstLines(
+    Buffer.from(head.buffer, head.byteOffset, Math.min(head.length, SAMPLE_BYTES)),
+  );
+  const inputKind = classifyInput(lines);
+  if (header !== undefined && inputKind === 'log') {
+    yield* filterLog(new EmbeddedTraceFilter(file, 1, header, false), fullInput, onSkippedLines);
+    return;
+  }
+  if (inputKind === 'other')
+    yield* header === undefined
+      ? fullInput
+      : passUntilStrayLine(
+          fullInput,
+          (firstLineNumber) => new EmbeddedTraceFilter(file, firstLineNumber, header),
+          onSkippedLines,
+        );
+  if (inputKind === 'trace')
+    yield* passUntilStrayLine(
+      fullInput,
+      (firstLineNumber) => new EmbeddedTraceFilter(file, firstLineNumber, lines[0]),
+      onSkippedLines,
+    );
+  if (inputKind !== 'log') return;
+  const { chunks, hasHeader } = await readUntilHeader(fullInput, file);
+  if (!hasHeader) {
+    yield* chunks;
+    yield* fullInput;
+    return;
+  }
+  yield* filterLog(new EmbeddedTraceFilter(file), concatChunks(chunks, fullInput), onSkippedLines);
+}
+
+async function* concatChunks(
+  chunks: Iterable<Uint8Array>,
+  rest: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
+  yield* chunks;
+  yield* rest;
+}
+
+async function* filterLog(
+  filter: EmbeddedTraceFilter,
+  input: AsyncIterable<Uint8Array>,
+  onSkippedLines: (lines: number) => void,
+): AsyncGenerator<Uint8Array> {
+  try {
+    for await (const chunk of input) yield filter.push(chunk);
+    yield filter.end();
+  } catch (error) {
+    // The lines before the error still form a trace.
+    yield filter.flush();
+    throw error;
+  } finally {
+    onSkippedLines(filter.skippedLines);
+  }
+}
+
+/** Passes a plain trace through until its first stray line, and filters the rest as a log file. */
+async function* passUntilStrayLine(
+  input: AsyncGenerator<Uint8Array>,
+  createFilter: (line: number) => EmbeddedTraceFilter,
+  onSkippedLines: (detector: number) => void,
+): AsyncGenerator<Uint8Array> {
+  const detector = new StrayLineDetector();
+  for (let isLast = false; !isLast;) {
+    const next = await input.next();
+    isLast = next.done === true;
+    const chunk = detector.prependHeldBack(next.done === true ? new Uint8Array(0) : next.value);
+    const strayOffset = detector.findStrayLine(chunk, isLast);
+    if (strayOffset < 0) {
+      yield isLast ? chunk : detector.withoutHeldBack(chunk);
+      continue;
+    }
+    if (strayOffset > 0) yield chunk.subarray(0, strayOffset);
+    yield* filterLog(
+      createFilter(detector.lineNumber),
+      concatChunks([chunk.subarray(strayOffset)], input),
+      onSkippedLines,
+    );
+    return;
+  }
+}
+
+const NEWLINE = 0x0a;
+
+/** Returns up to two leading non-blank lines. */
+function firstLines(beginning: Buffer): string[] {
+  const nonBlankLines: string[] = [];
+  for (let start = 0; start < beginning.length && nonBlankLines.length < 2;) {
+    const newline = beginning.indexOf(NEWLINE, start);
+    const end = newline < 0 ? beginning.length : newline;
+    const line = beginning
+      .toString('utf8', start, end)
+      .replace(/^\ufeff/, '')
+      .trim();
+    if (line !== '') nonBlankLines.push(line);
+    start = end + 1;
+  }
+  return nonBlankLines;
+}
+
+/**
+ * Classifies an input by its first two lines. A plain trace has no logger fields in either. Other
+ * paxcheck documents and events without a header count as `other` and are left to their readers.
+ */
+function classifyInput(lines: readonly string[]): 'trace' | 'log' | 'other' {
+  const [members = [], secondLineMembers = []] = lines.map((line): readonly RawMember[] =>
+    line.startsWith('{') ? (splitObjectAt(line, 0)?.members ?? []) : [],
+  );
+  if (members.some(isLoggerField) || secondLineMembers.some(isLoggerField)) return 'log';
+  const format = decodeJsonString(members.find(({ name }) => name === 'format')?.raw);
+  if (format?.startsWith('pax') === true) return format.startsWith('paxcheck-') ? 'other' : 'trace';
+  return ['at', 'kind'].every((field) => members.some(({ name }) => name === field))
+    ? 'other'
+    : 'log';
+}
+
+/**
+ * Reads until a line contains a header, and returns the chunks read so that they can be replayed.
+ */
+async function readUntilHeader(
+  input: AsyncGenerator<Uint8Array>,
+  file: string,
+): Promise<{ readonly chunks: readonly Uint8Array[]; readonly hasHeader: boolean }> {
+  const chunks: Uint8Array[] = [];
+  const filter = new EmbeddedTraceFilter(file);
+  let parsedChunks = 0;
+  let hasFormatName = false;
+  try {
+    for (
+      let bytes = 0, previousTail = Buffer.alloc(0);
+      bytes < MAX_BYTES_BEFORE_HEADER && !filter.hasHeader;
+    ) {
+      const next = await input.next();
+      if (next.done === true) {
+        if (hasFormatName) filter.end();
+        break;
+      }
+      chunks.push(next.value);
+      bytes += next.value.length;
+      // Most log files have no trace, so lines are parsed only once the format name has appeared.
+      hasFormatName ||= Buffer.concat([previousTail, next.value]).includes(TRACE_FORMAT);
+      previousTail = Buffer.from(next.value.subarray(-TRACE_FORMAT.length));
+      while (hasFormatName && parsedChunks < chunks.length) filter.push(chunks[parsedChunks++]!);
+    }
+  } catch (error) {
+    // Unreadable lines are no reason to reject a log file that has no trace.
+    if (!(error instanceof TraceError)) throw error;
+  }
+  return { chunks, hasHeader: filter.hasHeader };
+}

@@ -1,0 +1,279 @@
+/**
+ * Extracts a trace line from a log line. The trace line may follow a prefix, be merged with the
+ * logger's fields, be nested in one of them, or be escaped inside a string.
+ */
+import { TRACE_FORMAT } from '../wire/validate.js';
+import { EVENT_FIELDS, HEADER_FIELDS, REQUIRED_FIELDS } from '../wire/fields.js';
+import { isExtensionKind, resemblesEventKind } from '../wire/kinds.js';
+import type { RawMember } from '../parse/members.js';
+import { splitObjectAt, stringEnd, decodeJsonString } from '../parse/members.js';
+import { findClosestWord } from '../parse/spelling.js';
+
+/**
+ * The fields that loggers add. An object with none of them is passed on unchanged, including any
+ * mistakes.
+ */
+const LOGGER_FIELDS = new Set([
+  'level',
+  'lvl',
+  'severity',
+  'levelname',
+  'levelno',
+  'level_value',
+  'time',
+  'timestamp',
+  'ts',
+  't',
+  '@timestamp',
+  '@t',
+  'datetime',
+  'asctime',
+  'msg',
+  'message',
+  'event',
+  'log',
+  'hostname',
+  'host',
+  'pid',
+  'name',
+  'v',
+  'caller',
+  'logger',
+  'logger_name',
+  'loggerName',
+  'thread',
+  'thread_name',
+  'threadName',
+  'stacktrace',
+  '@version',
+  'stream',
+  'MESSAGE',
+  'PRIORITY',
+  '_PID',
+  '_HOSTNAME',
+  '__REALTIME_TIMESTAMP',
+]);
+
+export const isLoggerField = ({ name }: RawMember): boolean => LOGGER_FIELDS.has(name);
+
+const ALL_EVENT_FIELDS = new Set([...EVENT_FIELDS.values()].flat());
+/**
+ * Trace field names that applications also use. They are kept only if the event's kind has such a
+ * field.
+ */
+const AMBIGUOUS_FIELDS = new Set(['op', 'count', 'from', 'of']);
+const PAXOS_FIELDS = ['ballot', 'votes', 'promised', 'slot', 'upto', 'quorum', 'value'];
+/**
+ * Fields that affect no verdict. A similar name is assumed to be an unrelated field and not a
+ * misspelling.
+ */
+const ANNOTATION_FIELDS = ['id', 'title', 'note', 'loc', 'i', 'op'];
+
+/** The maximum nesting depth, as of an event inside a message inside a log collector's record. */
+const MAX_DEPTH = 6;
+/**
+ * The number of braces per line that may fail to start an object. Each attempt can scan the whole
+ * line.
+ */
+const MAX_FAILED_BRACES = 8;
+
+/** Matches a fragment of a trace line that is not a complete object. */
+const TRACE_LINE_FRAGMENT = new RegExp(
+  `"(?:at|ballot|votes|promised)\\\\*"\\s*:|"kind\\\\*"\\s*:\\s*\\\\*"[a-z]|"format\\\\*"\\s*:\\s*\\\\*"${TRACE_FORMAT}`,
+);
+
+/** Data that a disk lost reads back as zeros. A single zero may just be a string terminator. */
+const ZEROED_BYTES = '\0'.repeat(4);
+
+/** Matches the end of an object whose start is missing. */
+const OBJECT_TAIL = /^[^{]*["\]\d]\}$/;
+
+export class TraceLineExtractor {
+  /** True once a header has been seen. */
+  hasHeader = false;
+  private nodes: ReadonlySet<string> = new Set();
+  /** True if the header was on a line of its own, in which case events are expected to be too. */
+  private isPlain = false;
+
+  /**
+   * Registers a header that was read elsewhere. `isPlain` is true if events are expected on lines
+   * of their own.
+   */
+  continueAfter(header: string, isPlain: boolean): void {
+    this.extract(header);
+    this.isPlain &&= isPlain;
+  }
+
+  /**
+   * Returns the trace line in a log line, or null if there is none. A damaged trace line is
+   * returned unchanged so that the reader rejects it.
+   */
+  extract(line: string): string | null {
+    const hadHeader = this.hasHeader;
+    const traceLines =
+      line.includes(ZEROED_BYTES) || OBJECT_TAIL.test(line) ? [line] : this.findInText(line, 0);
+    if (!hadHeader && this.hasHeader) this.isPlain = traceLines[0] === line;
+    if (
+      traceLines.length === 0 &&
+      this.isPlain &&
+      line.startsWith('{') &&
+      this.isNonstandardEvent(line)
+    )
+      return line;
+    // Two events on one line are invalid. A lone carriage return is kept so that the reader's hint
+    // can name it.
+    return traceLines.length === 0
+      ? null
+      : [...new Set(traceLines)].join(/\r[^\r]/.test(line) ? '\r' : ' ').replace(/\n/g, ' ');
+  }
+
+  private findInText(text: string, depth: number): string[] {
+    const traceLines: string[] = [];
+    let textOutsideObjects = '';
+    let offset = 0;
+    for (
+      let failedBraces = 0, start = text.indexOf('{');
+      start >= 0 && failedBraces < MAX_FAILED_BRACES;
+      start = text.indexOf('{', offset)
+    ) {
+      const quotedEnd =
+        text[start - 1] === '"' && text[start + 1] === '\\' ? stringEnd(text, start - 1) : -1;
+      const object = quotedEnd < 0 ? splitObjectAt(text, start) : null;
+      const end = object?.end ?? quotedEnd;
+      textOutsideObjects += text.slice(offset, end < 0 ? start + 1 : start);
+      offset = end < 0 ? start + 1 : end;
+      if (object !== null)
+        traceLines.push(...this.findInObject(text.slice(start, end), object.members, depth));
+      else if (quotedEnd >= 0) traceLines.push(...this.findInValue(text.slice(start - 1, end), depth));
+      else failedBraces++;
+    }
+    return traceLines.length === 0 &&
+      TRACE_LINE_FRAGMENT.test(textOutsideObjects + text.slice(offset))
+      ? [text]
+      : traceLines;
+  }
+
+  private findInObject(text: string, members: readonly RawMember[], depth: number): string[] {
+    const fields = new Map(members.map(({ name, raw }) => [name, raw]));
+    const format = decodeJsonString(fields.get('format'));
+    if (format !== undefined && findClosestWord(format, [TRACE_FORMAT]) !== undefined) {
+      this.hasHeader = true;
+      this.nodes = parseNodeIds(fields.get('nodes'));
+      return [members.some(isLoggerField) ? serializeMembers(headerMembers(members)) : text];
+    }
+    // Other paxcheck documents may quote traces and are ignored.
+    if (format?.startsWith('paxcheck-') === true) return [];
+    if (this.isEvent(fields, members))
+      return [
+        members.some(isLoggerField)
+          ? serializeMembers(eventMembers(members, decodeJsonString(fields.get('kind'))))
+          : text,
+      ];
+    return depth === MAX_DEPTH
+      ? []
+      : members.flatMap((member) => this.findInValue(rawValueOf(member), depth));
+  }
+
+  private findInValue(raw: string, depth: number): string[] {
+    if (depth === MAX_DEPTH) return [];
+    if (raw.startsWith('{')) return this.findInObject(raw, splitObjectAt(raw, 0)?.members ?? [], depth + 1);
+    return raw.startsWith('"') && raw.includes('{')
+      ? this.findInText(decodeJsonString(raw) ?? '', depth + 1)
+      : [];
+  }
+
+  /**
+   * Returns true if the object looks like an event, even an invalid one, which the reader then
+   * reports.
+   */
+  private isEvent(fields: ReadonlyMap<string, string>, members: readonly RawMember[]): boolean {
+    const [at, kind] = [decodeJsonString(fields.get('at')), decodeJsonString(fields.get('kind'))];
+    const isTraceNode = at !== undefined && this.nodes.has(at);
+    const hasPaxosField = PAXOS_FIELDS.some((name) => fields.has(name));
+    if (kind !== undefined)
+      return (
+        isTraceNode ||
+        ((resemblesEventKind(kind) || isExtensionKind(kind)) && (at !== undefined || hasPaxosField))
+      );
+    return (
+      isTraceNode &&
+      (members.some(({ name }) => findClosestWord(name, ['kind'], 1) !== undefined) ||
+        (hasPaxosField && !members.some(isLoggerField)))
+    );
+  }
+
+  /**
+   * Returns true for an object without logger fields that names a node of the trace. Skipping it
+   * could leave that node's action unchecked.
+   */
+  private isNonstandardEvent(line: string): boolean {
+    const members = splitObjectAt(line, 0)?.members ?? [];
+    return (
+      !members.some(isLoggerField) && members.some(({ raw }) => this.nodes.has(decodeJsonString(raw) ?? ''))
+    );
+  }
+}
+
+/**
+ * Returns a member's raw value. journald writes a message with control characters, such as colour
+ * codes, as a byte array, which is converted to a string.
+ */
+const rawValueOf = ({ name, raw }: RawMember): string =>
+  name === 'MESSAGE' && /^\[[\d\s,]+\]$/.test(raw)
+    ? JSON.stringify(new TextDecoder().decode(Uint8Array.from(raw.slice(1, -1).split(','), Number)))
+    : raw;
+
+const serializeMembers = (members: readonly RawMember[]): string =>
+  `{${members.map(({ name, raw }) => `${JSON.stringify(name)}:${raw}`).join(',')}}`;
+
+function parseNodeIds(raw = ''): ReadonlySet<string> {
+  try {
+    return new Set((JSON.parse(raw) as { id: string }[]).map(({ id }) => id));
+  } catch {
+    return new Set();
+  }
+}
+
+/**
+ * Returns the members that belong to the header. Go's slog adds its own `source` field, a code
+ * location, which is dropped.
+ */
+function headerMembers(members: readonly RawMember[]): RawMember[] {
+  const sources = members.filter(({ name }) => name === 'source');
+  const isCodeLocation = ({ name, raw }: RawMember): boolean =>
+    name === 'source' && sources.length > 1 && !raw.includes('"implementation"');
+  return keepTraceMembers(members, (name) => HEADER_FIELDS.includes(name), [
+    'linearized',
+    'events',
+    'noop',
+  ]).filter((member) => !isCodeLocation(member));
+}
+
+function eventMembers(members: readonly RawMember[], kind = ''): RawMember[] {
+  const fields = EVENT_FIELDS.get(kind) ?? [...ALL_EVENT_FIELDS];
+  const required = REQUIRED_FIELDS.get(kind) ?? [];
+  return keepTraceMembers(
+    members,
+    (name) => fields.includes(name) || (ALL_EVENT_FIELDS.has(name) && !AMBIGUOUS_FIELDS.has(name)),
+    fields.filter((name) => !required.includes(name) && !ANNOTATION_FIELDS.includes(name)),
+  );
+}
+
+/**
+ * Drops the members of the logger and the application. A likely misspelling of an absent optional
+ * field is kept, so that the reader reports it.
+ */
+function keepTraceMembers(
+  members: readonly RawMember[],
+  isTraceField: (name: string) => boolean,
+  optionalFields: readonly string[],
+): RawMember[] {
+  const absentFields = optionalFields.filter(
+    (field) => !members.some(({ name }) => name === field),
+  );
+  return members.filter(
+    (member) =>
+      isTraceField(member.name) ||
+      (!isLoggerField(member) && findClosestWord(member.name, absentFields, 1) !== undefined),
+  );
+}

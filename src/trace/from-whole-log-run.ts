@@ -1,0 +1,117 @@
+/** Converts a run of the whole-log model to a trace. */
+import type { Quorums } from '../../model/quorum.js';
+import type { WholeAction, WholeState } from '../../model/whole-log/cluster.js';
+import { chosenLogIn, logEndOf as endFor } from '../../model/whole-log/cluster.js';
+import type { Stamp, WholeLog } from '../../model/whole-log/whole-log.js';
+import { PLAIN_NAMES } from '../../model/types.js';
+import type { Ballot } from '../../model/types.js';
+
+interface Run {
+  readonly start: WholeState;
+  readonly transitions: readonly { readonly action: WholeAction; readonly next: WholeState }[];
+}
+
+type Line = Readonly<Record<string, unknown>>;
+
+/** Names the leader of a ballot. Each ballot has its own leader, which also counts its votes. */
+const leaderOf = (ballot: Ballot): string => `p${ballot}`;
+
+/**
+ * Returns the lines of a whole-log trace (spec/whole-logs.md). The format cannot express acceptors
+ * that start with a non-initial state.
+ */
+export function traceOfWholeLogRun(
+  { start, transitions }: Run,
+  {
+    stamp,
+    quorums,
+    id,
+  }: { readonly stamp: Stamp; readonly quorums: Pick<Quorums, 'phase2'>; readonly id: string },
+): Line[] {
+  const logEndOf = (log: WholeLog): readonly number[] => {
+    const { ballot, length } = endFor(log, stamp);
+    return [ballot, length];
+  };
+  const events = transitions.flatMap(({ action, next }, stepIndex): Line[] => {
+    const before = transitions[stepIndex - 1]?.next ?? start;
+    const { ballot } = action;
+    switch (action.kind) {
+      case 'promise':
+        return [
+          {
+            at: PLAIN_NAMES.acceptor(action.acceptor),
+            kind: 'promise',
+            ballot,
+            to: leaderOf(ballot),
+            last: logEndOf(before.acceptors[action.acceptor]!.log),
+          },
+        ];
+      case 'lead': {
+        const { log } = before.acceptors[action.from]!.reports.find(
+          (report) => report.ballot === ballot,
+        )!;
+        return [
+          {
+            at: leaderOf(ballot),
+            kind: 'accept',
+            ballot,
+            upto: log.length,
+            quorum: action.quorum.map(PLAIN_NAMES.acceptor),
+            last: logEndOf(log),
+          },
+        ];
+      }
+      case 'append':
+        return [
+          {
+            at: leaderOf(ballot),
+            kind: 'accept',
+            ballot,
+            upto: next.leaders.find((leader) => leader.ballot === ballot)!.log.length,
+          },
+        ];
+      case 'vote': {
+        const [{ length: previousLength }, { length }] = [before, next].map(
+          (state) => state.acceptors[action.acceptor]!.log,
+        ) as [WholeLog, WholeLog];
+        const [chosenBefore, chosenAfter] = [before, next].map(
+          (state) => chosenLogIn(state, ballot, quorums.phase2).length,
+        ) as [number, number];
+        const vote = {
+          at: PLAIN_NAMES.acceptor(action.acceptor),
+          kind: 'accepted',
+          ballot,
+          upto: action.upto,
+          ...(Math.max(previousLength, length) > action.upto && { last: length }),
+        };
+        return chosenAfter > chosenBefore
+          ? [vote, { at: leaderOf(ballot), kind: 'chosen', ballot, upto: chosenAfter }]
+          : [vote];
+      }
+    }
+  });
+  const leaders = [...new Set(transitions.map(({ action }) => leaderOf(action.ballot)))].sort();
+  const nodes = [
+    ...start.acceptors.map((_, acceptor) => ({
+      id: PLAIN_NAMES.acceptor(acceptor),
+      roles: ['acceptor'],
+    })),
+    ...leaders.map((leader) => ({ id: leader, roles: ['leader', 'learner'] })),
+  ];
+  return [
+    {
+      format: 'paxos-trace',
+      version: '1.2',
+      id,
+      profile: 'whole-log',
+      stamp,
+      nodes,
+      quorums: { kind: 'majority' },
+      ballots: { kind: 'integer' },
+      order: 'total',
+      source: { implementation: 'paxcheck explore' },
+      events: events.length,
+    },
+    ...events,
+  ];
+}

@@ -1,0 +1,228 @@
+/**
+ * The root component of the teaching page (`paxcheck web`). It renders a `PageState` and dispatches
+ * commands that produce the next one. The model, the model checker and the trace checker all run in
+ * the browser, bundled into one HTML file.
+ *
+ * The subfolders, from the lowest layer up: `run` (executing a run of the model), `playback` (a run
+ * or trace as rows for display), `lessons`, `diagram` (the sequence diagram and styles), `views`
+ * (the main screen) and `playground` (the Lab drawer).
+ */
+import { useEffect, useReducer, useRef, useState } from 'preact/hooks';
+import {
+  toggleBlankScreen,
+  hasUrlFlag,
+  useUrlSync,
+  useFileDrop,
+  useKeyCommands,
+  useAutoplay,
+  usePresenting,
+} from './browser.js';
+import type { StepControls } from './views/controls.js';
+import type { LessonFlow } from './views/flow.js';
+import { lessonFlowOf, openLesson, stateFromHash } from './views/flow.js';
+import { Header } from './views/header.js';
+import type { KeyCommand } from './views/keys.js';
+import { LabDrawer } from './playground/lab-drawer.js';
+import { OpenLogsView } from './playground/open-logs.js';
+import type { PageCommand } from './views/page-state.js';
+import { INITIAL_PAGE_STATE, currentRun, reducePageState } from './views/page-state.js';
+import { RunPage } from './views/run-page.js';
+import type { LogFile } from './playback/trace-file.js';
+import { loadLogs } from './playback/trace-file.js';
+import { TracePage } from './views/trace.js';
+
+/** The log files that `paxcheck web` embedded in the page. */
+export type EmbeddedLogs = readonly LogFile[];
+
+const initialState = (embeddedLogs: EmbeddedLogs | null) =>
+  embeddedLogs === null
+    ? (stateFromHash(location.hash) ?? reducePageState(INITIAL_PAGE_STATE, openLesson(1)))
+    : INITIAL_PAGE_STATE;
+
+export function App({ embeddedLogs }: { readonly embeddedLogs: EmbeddedLogs | null }) {
+  const [state, dispatch] = useReducer(reducePageState, embeddedLogs, initialState);
+  const [isPresenting, setPresenting] = usePresenting();
+  const [isLabOpen, setLabOpen] = useState(false);
+  const [isFreePlay, setFreePlay] = useState(false);
+  const filterBox = useRef<HTMLInputElement>(null);
+  const digitKeyHandler = useRef<(key: number) => void>(() => undefined);
+  const flow = lessonFlowOf(state);
+  const [isPlaying, setPlaying] = useAutoplay(state, flow, dispatch);
+  const { loadingLabel, readFiles } = useLogLoader(embeddedLogs, (command) => {
+    dispatch(command);
+    setLabOpen(false);
+  });
+  const onKey = (command: KeyCommand, isKeyRepeat: boolean): void => {
+    if (typeof command === 'object') digitKeyHandler.current(command.digit);
+    else if (command === 'forward') advance(flow, isKeyRepeat, dispatch);
+    else if (command === 'play') setPlaying(!isPlaying);
+    else if (command === 'present') setPresenting(!isPresenting);
+    else if (command === 'lab') setLabOpen(!isLabOpen);
+    else if (command === 'help') showHelp(setLabOpen);
+    else if (command === 'blank') toggleBlankScreen();
+    else if (command === 'leave') (isLabOpen ? setLabOpen : setPresenting)(false);
+    else if (command === 'filter') filterBox.current?.focus();
+    else dispatch(COMMAND_BY_KEY[command]);
+  };
+  useUrlSync(state, flow, isPresenting, (hash) => {
+    const linkedState = stateFromHash(hash);
+    setPresenting(hasUrlFlag('present', hash));
+    if (linkedState !== null)
+      dispatch({
+        kind: 'open',
+        run: currentRun(linkedState),
+        cursor: linkedState.cursor,
+        lesson: linkedState.lesson,
+        notice: linkedState.notice,
+      });
+  });
+  useKeyCommands(onKey);
+  useFileDrop(readFiles);
+  const openFilesView = <OpenLogsView readFiles={readFiles} />;
+  const stepControls: StepControls = {
+    forward: () => advance(flow, false, dispatch),
+    isPlaying,
+    toggleAutoplay: () => setPlaying(!isPlaying),
+  };
+  return (
+    <>
+      <Header
+        state={state}
+        dispatch={dispatch}
+        isFreePlay={isFreePlay}
+        setFreePlay={setFreePlay}
+        startPresenting={() => setPresenting(true)}
+        isLabOpen={isLabOpen}
+        setLabOpen={setLabOpen}
+      />
+      <main class="stage">
+        {state.trace === null ? (
+          <RunPage
+            state={state}
+            dispatch={dispatch}
+            flow={flow}
+            isFreePlay={isFreePlay}
+            stepControls={stepControls}
+            filterBox={filterBox}
+            digitKeyHandler={digitKeyHandler}
+          />
+        ) : (
+          <TracePage
+            key={state.trace.result}
+            trace={state.trace}
+            cursor={state.cursor}
+            dispatch={dispatch}
+            stepControls={stepControls}
+            next={flow.next}
+          >
+            {openFilesView}
+          </TracePage>
+        )}
+      </main>
+      {isLabOpen && state.trace === null && (
+        <LabDrawer
+          state={state}
+          dispatch={dispatch}
+          hidesSpoilers={flow.hidesSpoilers}
+          close={() => setLabOpen(false)}
+        >
+          {openFilesView}
+        </LabDrawer>
+      )}
+      {loadingLabel !== null && (
+        <p class="notice" role="status">
+          Reading and checking {loadingLabel} …
+        </p>
+      )}
+      {state.notice !== null && !flow.isRuleRestored && (
+        <div class="notice" role="alert">
+          <p>{state.notice}</p>
+          <button type="button" onClick={() => dispatch({ kind: 'warn', notice: null })}>
+            Close
+          </button>
+        </div>
+      )}
+    </>
+  );
+}
+
+/** Opens the Lab drawer and scrolls to the keyboard help at its end. */
+function showHelp(setLabOpen: (isLabOpen: boolean) => void): void {
+  setLabOpen(true);
+  void afterNextPaint().then(() => document.querySelector('.help')?.scrollIntoView());
+}
+
+/**
+ * Runs the flow's next command, so that one key or a remote control leads through all lessons. A
+ * held key stops at questions and answers.
+ */
+function advance({ next }: LessonFlow, isKeyRepeat: boolean, dispatch: (command: PageCommand) => void): void {
+  if (next !== null && !(isKeyRepeat && next.isPausePoint)) dispatch(next.command);
+}
+
+const COMMAND_BY_KEY: Readonly<
+  Record<'back' | 'first' | 'last' | 'branchBefore' | 'branchAfter' | 'nextBreak', PageCommand>
+> = {
+  back: { kind: 'move', by: -1 },
+  first: { kind: 'go', to: 0 },
+  last: { kind: 'go', to: Infinity },
+  branchBefore: { kind: 'branch', by: -1 },
+  branchAfter: { kind: 'branch', by: 1 },
+  nextBreak: { kind: 'nextBreak' },
+} satisfies Partial<Record<Extract<KeyCommand, string>, PageCommand>>;
+
+/**
+ * The limit on the total size of opened files, which keeps a browser tab from running out of
+ * memory.
+ */
+const MAX_UPLOAD_BYTES = 256 * 2 ** 20;
+
+const describeFiles = (files: readonly { readonly name: string }[]): string =>
+  files.length > 3 ? `${files.length} files` : files.map(({ name }) => name).join(', ');
+
+/**
+ * Loads and checks log files. Checking a long log blocks the page, so the progress notice is
+ * painted first.
+ */
+function useLogLoader(embeddedLogs: EmbeddedLogs | null, onLoaded: (command: PageCommand) => void) {
+  const [loadingLabel, setLoadingLabel] = useState<string | null>(
+    embeddedLogs && describeFiles(embeddedLogs),
+  );
+  const load = async (files: () => Promise<EmbeddedLogs>): Promise<void> => {
+    await afterNextPaint();
+    const loadResult = await loadLogs(await files());
+    setLoadingLabel(null);
+    onLoaded(
+      loadResult.kind === 'loaded'
+        ? { kind: 'load', trace: loadResult.trace }
+        : { kind: 'warn', notice: loadResult.message },
+    );
+  };
+  useEffect(() => {
+    if (embeddedLogs !== null) void load(() => Promise.resolve(embeddedLogs));
+  }, []);
+  const readFiles = (files: readonly File[]): void => {
+    const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
+    if (files.length === 0) return;
+    if (totalBytes > MAX_UPLOAD_BYTES) {
+      onLoaded({
+        kind: 'warn',
+        notice: `${describeFiles(files)}: ${totalBytes} bytes; at most ${MAX_UPLOAD_BYTES} fit here. paxcheck check reads logs of any length.`,
+      });
+      return;
+    }
+    setLoadingLabel(describeFiles(files));
+    void load(() =>
+      Promise.all(
+        files.map(async (file) => ({
+          name: file.name,
+          bytes: new Uint8Array(await file.arrayBuffer()),
+        })),
+      ),
+    );
+  };
+  return { loadingLabel, readFiles };
+}
+
+const afterNextPaint = (): Promise<void> =>
+  new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve, 20)));

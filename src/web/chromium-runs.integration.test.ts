@@ -1,0 +1,448 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Page } from 'playwright-core';
+import fc from 'fast-check';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { maxBal } from '../../model/history.js';
+import { PLAIN_NAMES } from '../../model/types.js';
+import type { OpenedPage } from './testing/chromium-node.js';
+import { PAGE_PATH, pageUrl, externalRequests, openPage, connectBrowser } from './testing/chromium-node.js';
+import { stateChecksum } from './run/link.js';
+import { runOfLesson } from './lessons/lesson.js';
+import { LESSON_OUTCOMES } from './lessons/testing/outcomes.js';
+import { LESSONS } from './lessons/lessons.js';
+import { writeLink } from './run/link.js';
+import { listChoices, stateChangingChoices } from './run/choices.js';
+import { randomRun } from './run/testing/random-run.js';
+import type { Run } from './run/run.js';
+import { clusterAt, executeRun } from './run/run.js';
+import { playbackOfRun } from './playback/run-playback.js';
+import { buildBallotTable } from './playback/ballot-table.js';
+import { propertyVerdicts } from './run/verdicts.js';
+
+/** The parts of the rendered page that can be compared with the model. */
+interface PageSnapshot {
+  readonly cells: readonly string[];
+  readonly promised: readonly string[];
+  readonly chosen: readonly string[];
+  readonly verdict: string;
+  /** The name of the first violated invariant, if the page shows one. */
+  readonly violatedInvariant: string | null;
+  readonly enabledChoices: readonly string[];
+  readonly steps: readonly string[];
+}
+
+const readPage = (page: Page): Promise<PageSnapshot> =>
+  page.evaluate((): PageSnapshot => {
+    const texts = (selector: string): string[] =>
+      [...document.querySelectorAll<HTMLElement>(selector)].map((element) =>
+        element.innerText.replace(/\s+/g, ' ').trim(),
+      );
+    const valueLetters = (element: Element, selector: string): string =>
+      [...element.querySelectorAll(selector)].map((value) => value.lastChild!.textContent).join('');
+    return {
+      cells: [...document.querySelectorAll('.ballots .cell')].map(
+        (cell) => valueLetters(cell, '.value') || (cell.firstChild as Text).data,
+      ),
+      promised: texts('.ballots thead .at').slice(0, -1),
+      chosen: [...document.querySelectorAll('.ballots tbody tr')].map((row) =>
+        valueLetters(row, '.outlook.chosen .value'),
+      ),
+      verdict: texts('.verdict').join(),
+      violatedInvariant: document.querySelector('.rule .dim')?.textContent ?? null,
+      enabledChoices: texts('.now-list .choice.new > button:first-child').map((label) =>
+        label.replace(/^[1-9] /, ''),
+      ),
+      steps: [...document.querySelectorAll('.step')].map(
+        (step) =>
+          `${step.getAttribute('aria-posinset')} ${step.querySelector('.head')!.textContent}`,
+      ),
+    };
+  });
+
+/**
+ * Asserts that the page shows the model's state at the cursor. A long run renders only its visible
+ * rows, so only those are compared.
+ */
+const expectPageShows = async (page: Page, run: Run, cursor: number): Promise<void> => {
+  const snapshot = await readPage(page);
+  const expected = expectedSnapshot(run, cursor);
+  expect(snapshot).toEqual({
+    ...expected,
+    steps: expected.steps.filter((step) => snapshot.steps.includes(step)),
+  });
+  expect(snapshot.steps.length).toBeGreaterThan(Math.min(9, run.actions.length));
+};
+
+/** Waits until the step counter reads `cursor/length`. */
+const waitForStep = (page: Page, cursor: number, length: number): Promise<void> =>
+  page.locator('.count', { hasText: new RegExp(`^${cursor}/${length}$`) }).waitFor();
+
+/** Computes from the model what the page should show at the cursor. */
+function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
+  const execution = executeRun(run);
+  const cluster = clusterAt(execution, cursor);
+  const table = buildBallotTable(
+    execution.protocol,
+    Array.from({ length: cursor + 1 }, (_, position) => clusterAt(execution, position)),
+  );
+  const playback = playbackOfRun(run);
+  const valueLetters = (values: readonly number[]): string =>
+    values.map(playback.names.value).join('');
+  const { chosen, lostUpdateBallot } = table;
+  const violations = propertyVerdicts(execution)
+    .filter(
+      ({ property, firstStep: firstViolation }) =>
+        property.kind !== 'possibility' && firstViolation !== null && firstViolation <= cursor,
+    )
+    .sort((a, b) => a.firstStep! - b.firstStep!);
+  return {
+    cells: table.rows.flatMap(({ cells }) =>
+      cells.map(({ kind, values }) => (kind === 'voted' ? valueLetters(values) : kind)),
+    ),
+    promised: cluster.acceptors.map(({ history }) =>
+      maxBal(history) > 0 ? `at ${PLAIN_NAMES.ballot(maxBal(history))}` : '',
+    ),
+    chosen: table.rows.map(({ chosen }) => valueLetters(chosen)),
+    verdict:
+      chosen.length === 0
+        ? 'Nothing is chosen yet.'
+        : run.config.isRegister
+          ? lostUpdateBallot === undefined
+            ? `✓ v${chosen.at(-1)} is chosen.`
+            : `✗ The update of ballot ${lostUpdateBallot} is lost.`
+          : chosen.length === 1
+            ? `✓ ${valueLetters(chosen)} is chosen.`
+            : `✗ Two values are chosen: ${chosen.map(PLAIN_NAMES.value).join(' and ')}.`,
+    violatedInvariant: violations[0]?.property.name ?? null,
+    enabledChoices: stateChangingChoices(listChoices(execution.protocol, cluster, run.config, playback.names)).map(
+      ({ label }) => label,
+    ),
+    steps: ['start', ...playback.rows.map(({ actionText }) => actionText)].map(
+      (head, position) => `${position + 1} ${head}`,
+    ),
+  };
+}
+
+/** Returns a seeded sequence of random numbers in [0, 1). */
+const seededNumbers = (seed: number, count: number): number[] =>
+  fc.sample(
+    fc.integer({ min: 0, max: 9999 }).map((integer) => integer / 10_000),
+    { seed, numRuns: count },
+  );
+
+const currentStep = async (page: Page): Promise<number> =>
+  Number((await page.locator('.count').innerText()).split('/')[0]);
+
+const urlFragment = (page: Page): string => new URL(page.url()).hash.slice(1);
+
+describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)', () => {
+  let browser: Browser;
+  let openedPage: OpenedPage;
+  let page: Page;
+
+  beforeAll(async () => {
+    browser = await connectBrowser();
+    openedPage = await openPage(browser, '', { viewport: { width: 1280, height: 2400 } });
+    page = openedPage.page;
+  });
+  afterAll(async () => browser.close());
+
+  /** Loads the page from scratch, discarding the state of the previous run. */
+  const loadFresh = async (hash: string): Promise<void> => {
+    await page.goto('about:blank');
+    await page.goto(pageUrl(hash));
+  };
+
+  it.each(LESSON_OUTCOMES)(
+    'lesson %i, run %i: one key plays its %i steps, and the violation (%s at step %i) appears after the answer',
+    async (lesson, runNumber, steps, firstViolation, position) => {
+      const lessonRun = LESSONS[lesson - 1]!.runs[runNumber - 1]!;
+      await loadFresh(
+        runNumber === 1 ? `lesson=${lesson}` : writeLink(runOfLesson(lessonRun), 0, lesson),
+      );
+      const pressForward = (): Promise<void> => page.keyboard.press('PageDown');
+      for (let step = 1; step <= steps; step++) {
+        await pressForward();
+        await waitForStep(page, step, steps);
+        expect([step, await page.locator('.asking').count()]).toEqual([
+          step,
+          step === lessonRun.questionStep ? 1 : 0,
+        ]);
+        // Neither future steps nor the violated invariant may be shown before the answer.
+        expect(await page.locator('.step.future, .rule').count()).toBe(0);
+        if (step === lessonRun.questionStep)
+          expect(
+            await page
+              .locator('.outlook, .verdict:not(.answers), .note')
+              .evaluateAll(
+                (elements) =>
+                  elements.filter((element) =>
+                    (element as HTMLElement).checkVisibility({ visibilityProperty: true }),
+                  ).length,
+              ),
+          ).toBe(0);
+      }
+      expect(await page.locator('.told-answer').count()).toBe(0);
+      await pressForward();
+      await page.locator('.told-answer').waitFor();
+      expect((await readPage(page)).violatedInvariant === null).toBe(firstViolation === null);
+      if (lessonRun.answerCell.step !== steps)
+        await page.getByRole('button', { name: `See step ${lessonRun.answerCell.step}` }).click();
+      expect(await page.locator('.cell.mark-answer .mark').allInnerTexts()).toEqual(['☚ here']);
+      expect(
+        await page
+          .locator('.ballots tbody tr')
+          .nth(lessonRun.answerCell.ballot - 1)
+          .locator('.cell')
+          .nth(lessonRun.answerCell.acceptor)
+          .getAttribute('class'),
+      ).toContain('mark-answer');
+      if (firstViolation === null) return;
+      await page.keyboard.press('Home');
+      await page.keyboard.press('n');
+      await waitForStep(page, position === 0 ? await currentStep(page) : position, steps);
+      await page.getByRole('button', { name: 'Put the rule back' }).click();
+      await page.getByRole('button', { name: 'Back to the lesson' }).waitFor();
+      await page.keyboard.press('End');
+      const { violatedInvariant, verdict } = await readPage(page);
+      expect([violatedInvariant, verdict.startsWith('✗')]).toEqual([null, false]);
+    },
+  );
+
+  it('advances to the next lesson with one key, and leaves the lesson when the user picks another step', async () => {
+    await loadFresh('');
+    for (let presses = 0; presses < 8; presses++) await page.keyboard.press('ArrowRight');
+    await page.getByRole('heading', { name: LESSONS[1]!.title }).waitFor();
+    await page.getByRole('button', { name: 'Your turn' }).click();
+    // Choice 1 would be the lesson's own next step.
+    await page.keyboard.press('2');
+    await page.getByText('This run is your own now').waitFor();
+    await page.getByRole('button', { name: 'Back to the lesson' }).first().click();
+    await waitForStep(page, 0, 8);
+    await page.getByRole('button', { name: 'Your turn' }).click();
+  });
+
+  it('prompts the user at the question, and reveals nothing before it', async () => {
+    await loadFresh('lesson=1');
+    expect(await page.locator('.note').innerText()).not.toContain('majority');
+    await loadFresh('lesson=1&at=4');
+    expect(await page.locator('.now-line').innerText()).toBe(
+      '4/6 Pick an answer, or see what happens.',
+    );
+    await loadFresh('lesson=9&at=17');
+    expect(await page.locator('.controls .main').innerText()).toBe('The answer ▶');
+  });
+
+  it('takes one step for a double click, and stops at a question while a key is held', async () => {
+    await loadFresh('lesson=9&at=8');
+    await page.locator('.controls .main').dblclick();
+    await waitForStep(page, 9, 17);
+    await page.keyboard.down('ArrowRight');
+    for (let repeat = 0; repeat < 5; repeat++) await page.keyboard.down('ArrowRight');
+    await page.keyboard.up('ArrowRight');
+    await waitForStep(page, 10, 17);
+  });
+
+  it('matches the model at every step of random walks', async () => {
+    let comparedSteps = 0;
+    for (let seed = 1; seed <= 8; seed++) {
+      const { config, actions } = randomRun(seededNumbers(seed, 3));
+      await loadFresh(writeLink({ config, actions }, 0));
+      let run: Run = { config, actions };
+      for (const pick of seededNumbers(100 + seed, 14)) {
+        const execution = executeRun(run);
+        const enabledChoices = stateChangingChoices(
+          listChoices(
+            execution.protocol,
+            clusterAt(execution, run.actions.length),
+            config,
+            playbackOfRun(run).names,
+          ),
+        );
+        if (enabledChoices.length === 0) break;
+        const index = Math.floor(pick * enabledChoices.length);
+        run = { config, actions: [...run.actions, enabledChoices[index]!.action] };
+        // The digest in the URL covers the whole state, of which the page shows only a part.
+        const state = `state=${stateChecksum(clusterAt(executeRun(run), run.actions.length))}`;
+        await page.evaluate(
+          async ([position, expected]) => {
+            const buttons = document.querySelectorAll<HTMLElement>(
+              '.now-list .choice.new > button:first-child',
+            );
+            buttons[position]!.click();
+            for (let attempt = 0; attempt < 500 && !location.hash.endsWith(expected); attempt++)
+              await new Promise((resolve) => setTimeout(resolve, 10));
+          },
+          [index, state] as const,
+        );
+        expect(urlFragment(page)).toContain(state);
+        await expectPageShows(page, run, run.actions.length);
+        comparedSteps++;
+      }
+    }
+    expect(comparedSteps).toBeGreaterThan(80);
+  });
+
+  it('restores the same run, step and state from every link (random runs)', async () => {
+    for (let seed = 1; seed <= 20; seed++) {
+      const run = randomRun(seededNumbers(1000 + seed, 20));
+      const cursor = seed % (run.actions.length + 1);
+      const link = writeLink(run, cursor);
+      // Some links are loaded from scratch, and the others are followed from an open page.
+      if (seed % 4 === 1) await loadFresh(link);
+      else await page.goto(pageUrl(link));
+      await waitForStep(page, cursor, run.actions.length);
+      await expectPageShows(page, run, cursor);
+      await expect.poll(() => urlFragment(page)).toBe(link);
+      expect(await page.locator('.notice').count()).toBe(0);
+    }
+  });
+
+  it('shows the valid prefix of a stale or corrupt link, and explains why it stops', async () => {
+    const validHash = 'cluster=3,2,3,2&run=prepare1,prepare1~a1,prepare1~a2,accept1x';
+    const cases: readonly (readonly [hash: string, steps: number, notice: RegExp])[] = [
+      [`${validHash}&state=00000000`, 4, /ends in another state/],
+      [validHash.replace('prepare1~a2,', ''), 2, /step 3 cannot be taken/],
+      [
+        validHash.replace('accept1x', '%3Cscript%3Ewindow.hit=1%3C/script%3E'),
+        3,
+        /cannot be read from step 4 on/,
+      ],
+      [`${validHash},${'prepare1~a1,'.repeat(2000)}`, 400, /cannot be read from step 401 on/],
+      ['cluster=9,9,99999,-4&run=prepare7,prepare7~a9', 1, /no such ballot, value or acceptor/],
+    ];
+    for (const [hash, steps, notice] of cases) {
+      await loadFresh(hash);
+      expect(await page.getByRole('alert').innerText()).toMatch(notice);
+      expect(await page.locator('.count').innerText()).toBe(`${steps}/${steps}`);
+    }
+    for (const hash of ['', '%%%', 'state=1', 'lesson=99', '\u0000\uffff']) {
+      await loadFresh(hash);
+      expect(await page.locator('.count').innerText()).toBe('0/6');
+    }
+    for (const hash of [
+      'lesson=99&cluster=3,2,3,2',
+      'cluster=&run=&at=NaN',
+      '__proto__=1&cluster=1e9,1,1,1',
+    ]) {
+      await loadFresh(hash);
+      expect(await page.locator('.count').innerText()).toBe('0/0');
+    }
+    expect(await page.evaluate(() => 'hit' in window)).toBe(false);
+  });
+
+  it('opens the lesson and step of a short link, and keeps the URL in the short form', async () => {
+    const run = runOfLesson(LESSONS[8]!.runs[0]);
+    await loadFresh('lesson=9&at=14');
+    await waitForStep(page, 14, run.actions.length);
+    await page.keyboard.press('ArrowLeft');
+    await expect.poll(() => urlFragment(page)).toBe('lesson=9&at=13');
+    await loadFresh(writeLink(run, 3, 9));
+    await waitForStep(page, 3, run.actions.length);
+    await expect.poll(() => urlFragment(page)).toBe('lesson=9&at=3');
+  });
+
+  it('finds the shortest agreement counterexample in its worker and shows it', async () => {
+    await loadFresh('cluster=3,2,2,2&mutants=D2');
+    await page.getByRole('button', { name: 'Lab' }).click();
+    await page.getByRole('button', { name: 'Search', exact: true }).click();
+    await page.getByRole('button', { name: 'Show the run' }).waitFor();
+    expect(await page.locator('.outcome').innerText()).toContain('has 13 steps');
+    await page.getByRole('button', { name: 'Show the run' }).click();
+    await page.keyboard.press('End');
+    await waitForStep(page, 13, 13);
+    expect(await page.locator('.ballots tr.split').count()).toBe(2);
+  });
+
+  it('exports the run as a self-contained SVG figure, and prints every step', async () => {
+    const run = runOfLesson(LESSONS[8]!.runs[0]);
+    await loadFresh(writeLink(run, run.actions.length));
+    await page.getByRole('button', { name: 'Lab' }).click();
+    const [file] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('button', { name: 'figure (SVG)' }).click(),
+    ]);
+    const svg = await text(await file.createReadStream());
+    const figure = await page.evaluate((figureText) => {
+      const parsed = new DOMParser().parseFromString(figureText, 'image/svg+xml');
+      const elements = [...parsed.querySelectorAll('*')];
+      return {
+        root: parsed.documentElement.tagName,
+        shapes: parsed.querySelectorAll('circle, rect').length,
+        outside: parsed.querySelectorAll('script, image, use, a, style, [href], [class], [style]')
+          .length,
+        variables: elements.filter((element) =>
+          [...element.attributes].some(({ value }) => value.includes('var(')),
+        ).length,
+      };
+    }, svg);
+    // The 18 shapes are one glyph per step and the background.
+    expect(figure).toEqual({ root: 'svg', shapes: 18, outside: 0, variables: 0 });
+    expect(svg).toContain('✗ ');
+    expect(svg).toContain('Two values are chosen: y in ballot 2, x in ballot 3.');
+    await page.setViewportSize({ width: 800, height: 500 });
+    await page.emulateMedia({ media: 'print' });
+    await page.locator('.step').nth(17).waitFor({ state: 'attached' });
+    expect(await page.locator('.step').count()).toBe(18);
+    await page.emulateMedia({ media: null });
+  });
+
+  it('downloads itself as one file that opens at any step', async () => {
+    await loadFresh('lesson=9&at=10');
+    await page.getByRole('button', { name: 'Lab' }).click();
+    const [file] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('button', { name: 'The page, one file' }).click(),
+    ]);
+    const copy = join(mkdtempSync(join(tmpdir(), 'paxcheck-copy-')), 'page.html');
+    await file.saveAs(copy);
+    const copiedPage = await openPage(browser);
+    await copiedPage.page.goto(`${pathToFileURL(copy).href}#lesson=4&at=12&present`);
+    await copiedPage.page.getByText('What would you do as p1?').waitFor();
+    expect([await copiedPage.page.locator('header').isVisible(), copiedPage.errors]).toEqual([
+      false,
+      [],
+    ]);
+    await copiedPage.page.context().close();
+    rmSync(dirname(copy), { recursive: true });
+  });
+
+  it('presentation mode follows remote control keys and stops autoplay at the question', async () => {
+    await loadFresh('lesson=12&at=3');
+    await page.getByRole('button', { name: 'Present' }).click();
+    await page.locator('header').waitFor({ state: 'hidden' });
+    await page.keyboard.press('a');
+    await page.locator('.answers').waitFor();
+    await page.waitForTimeout(2500);
+    await waitForStep(page, 4, 13);
+    await page.keyboard.press('b');
+    expect(await page.locator('.stage').isVisible()).toBe(false);
+    await page.keyboard.press('.');
+    await page.keyboard.press('PageDown');
+    await waitForStep(page, 5, 13);
+    await page.keyboard.press('p');
+    await page.locator('header').waitFor();
+  });
+
+  it('makes no network requests, and its content security policy blocks them', async () => {
+    expect(externalRequests(openedPage.requests)).toEqual([]);
+    expect(openedPage.errors).toEqual([]);
+    expect(openedPage.requests.length).toBeGreaterThan(1);
+    const blockedDirectives = await page.evaluate(async () => {
+      const directives: string[] = [];
+      document.addEventListener('securitypolicyviolation', ({ effectiveDirective }) =>
+        directives.push(effectiveDirective),
+      );
+      await fetch('http://127.0.0.1:9/').catch(() => undefined);
+      const image = new Image();
+      image.src = 'http://127.0.0.1:9/x.png';
+      await new Promise((resolve) => (image.onerror = resolve));
+      return directives.sort();
+    });
+    expect(blockedDirectives).toEqual(['connect-src', 'img-src']);
+  });
+});

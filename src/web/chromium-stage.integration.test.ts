@@ -1,0 +1,189 @@
+import { mkdirSync } from 'node:fs';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { PAGE_PATH, SCREENSHOT_DIR, connectBrowser, openPage } from './testing/chromium-node.js';
+import { runOfLesson } from './lessons/lesson.js';
+import { LESSONS } from './lessons/lessons.js';
+import { writeLink } from './run/link.js';
+
+/**
+ * The tested window sizes: projectors, laptops (one at 150% zoom), phones and an embedded iframe.
+ */
+const VIEWPORTS: readonly (readonly [width: number, height: number, flag: string])[] = [
+  [1280, 720, ''],
+  [1366, 650, ''],
+  [1920, 1080, ''],
+  [853, 480, ''],
+  [800, 450, ''],
+  [390, 664, ''],
+  [360, 640, ''],
+  [1280, 720, '&present'],
+  [1920, 1080, '&present'],
+  [800, 450, '&present'],
+  [390, 664, '&present'],
+];
+
+const LESSON_RUNS = LESSONS.flatMap(({ runs }, lesson) =>
+  runs.map((lessonRun, runIndex) => ({
+    name: `${lesson + 1}.${runIndex + 1}`,
+    steps: runOfLesson(lessonRun).actions.length,
+    answers: lessonRun.answerOptions.length,
+    link: writeLink(runOfLesson(lessonRun), 0, lesson + 1),
+  })),
+);
+
+interface LayoutReport {
+  /**
+   * Describes each element that was clipped, missing, out of view or displaced, and at which step.
+   */
+  readonly problems: readonly string[];
+  readonly checkedStates: number;
+}
+
+/**
+ * Steps through every lesson run to its answer, trying each answer on the way, and then steps back.
+ * At each step it checks that the main elements are fully visible and have not moved.
+ */
+const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> =>
+  page.evaluate(
+    async ([runs, hashSuffix]) => {
+      const problems: string[] = [];
+      let checkedStates = 0;
+      const nextTick = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
+      const press = async (key: string): Promise<void> => {
+        document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
+        await nextTick();
+      };
+      const boundingBox = (selector: string): DOMRect | undefined =>
+        document.querySelector(selector)?.getBoundingClientRect();
+      const checkLayout = (runLabel: string): string => {
+        checkedStates++;
+        const counterText = document.querySelector('.count')!.textContent;
+        const reportProblem = (problem: string): unknown =>
+          problems.push(`${runLabel} at ${counterText}: ${problem}`);
+        const checkInside = (
+          name: string,
+          inner: DOMRect | undefined,
+          outer: { top: number; bottom: number; left: number; right: number },
+          tolerancePx = 1.5,
+        ): void => {
+          if (inner === undefined || inner.height === 0) reportProblem(`${name} is missing`);
+          else if (
+            inner.top < outer.top - tolerancePx ||
+            inner.bottom > outer.bottom + tolerancePx ||
+            inner.left < outer.left - tolerancePx ||
+            inner.right > outer.right + tolerancePx
+          )
+            reportProblem(`${name} is outside`);
+        };
+        const viewportBox = { top: 0, left: 0, right: innerWidth, bottom: innerHeight };
+        checkInside('the large button', boundingBox('.controls .main'), viewportBox);
+        checkInside('the question', boundingBox('.words'), viewportBox);
+        checkInside('the step', boundingBox('.step.now'), boundingBox('.timeline')!);
+        checkInside('the table', boundingBox('.ballots'), boundingBox('.scene')!, 4);
+        checkInside('the verdict', boundingBox('.verdict'), boundingBox('.scene')!, 4);
+        for (const selector of ['.words', '.now-line']) {
+          const { scrollHeight, clientHeight } = document.querySelector(selector)!;
+          if (scrollHeight > clientHeight + 3) reportProblem(`${selector} is cut`);
+        }
+        for (const element of document.querySelectorAll<HTMLElement>(
+          '.step.now .what, .because, .cell .value',
+        ))
+          if (element.offsetWidth > 0 && element.scrollWidth > element.clientWidth + 1)
+            reportProblem(`${element.textContent} is cut`);
+        const { scrollHeight, scrollWidth } = document.documentElement;
+        if (scrollHeight > innerHeight + 1 || scrollWidth > innerWidth + 1)
+          reportProblem('the page scrolls');
+        return counterText;
+      };
+      const elementPositions = (): string =>
+        ['.timeline', '.ballots', '.ballots tbody tr:last-child', '.controls .main']
+          .map((selector) => `${selector} ${Math.round(boundingBox(selector)!.top)}`)
+          .join(', ');
+      for (const { name, steps, link } of runs) {
+        location.hash = link + hashSuffix;
+        for (
+          let attempt = 0;
+          attempt < 100 && document.querySelector('.count')!.textContent !== `0/${steps}`;
+          attempt++
+        )
+          await nextTick();
+        await nextTick();
+        const initialPositions = elementPositions();
+        if (checkLayout(name) !== `0/${steps}`) problems.push(`${name} does not open at its start`);
+        for (let step = 1; step <= steps; step++) {
+          await press('PageDown');
+          checkLayout(name);
+          if (elementPositions() !== initialPositions)
+            problems.push(`${name} at ${step}: ${elementPositions()} was ${initialPositions}`);
+          for (
+            let answer = 0;
+            answer < document.querySelectorAll('.answers button').length;
+            answer++
+          ) {
+            document.querySelectorAll<HTMLElement>('.answers button')[answer]!.click();
+            await nextTick();
+            await press('End');
+            checkLayout(`${name}, answer ${answer + 1}`);
+            if (document.querySelector('.controls .main')!.textContent.startsWith('Back'))
+              await press('PageDown');
+            else {
+              location.hash = `${link.replace(/&at=0/, '')}&at=${step}${hashSuffix}`;
+              for (
+                let attempt = 0;
+                attempt < 100 && document.querySelector('.answers') === null;
+                attempt++
+              )
+                await nextTick();
+            }
+            if (document.querySelector('.answers') === null)
+              problems.push(`${name}: answer ${answer + 1} does not lead back to the question`);
+          }
+        }
+        await press('PageDown');
+        for (
+          let attempt = 0;
+          attempt < 100 && document.querySelector('.answered') === null;
+          attempt++
+        )
+          await nextTick();
+        if (document.querySelector('.answered') === null)
+          problems.push(`${name} does not end in an answer`);
+        checkLayout(name);
+        for (let step = 1; step <= steps; step++) {
+          await press('PageUp');
+          checkLayout(name);
+        }
+      }
+      const report: LayoutReport = { problems, checkedStates };
+      return report;
+    },
+    [LESSON_RUNS, flag] as const,
+  );
+
+describe.skipIf(PAGE_PATH === undefined)('page layout in Chromium (npm run test:page)', () => {
+  let browser: Browser;
+
+  beforeAll(async () => {
+    browser = await connectBrowser();
+    mkdirSync(SCREENSHOT_DIR, { recursive: true });
+  });
+  afterAll(async () => browser.close());
+
+  it.each(VIEWPORTS)(
+    'every step of every lesson fits in the window, before and after the answer (%i x %i %s)',
+    async (width, height, flag) => {
+      const { page } = await openPage(browser, `lesson=1${flag}`, { viewport: { width, height } });
+      const { problems, checkedStates } = await checkAllLessonLayouts(page, flag);
+      expect(problems).toEqual([]);
+      expect(checkedStates).toBe(
+        LESSON_RUNS.reduce((sum, { steps, answers }) => sum + 2 * steps + 2 + answers, 0),
+      );
+      await page.goto(page.url().replace(/#.*/, `#lesson=9&at=10${flag}`));
+      await page.screenshot({
+        path: `${SCREENSHOT_DIR}stage-${width}x${height}${flag.replace('&', '-')}.png`,
+      });
+      await page.context().close();
+    },
+  );
+});

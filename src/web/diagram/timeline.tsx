@@ -1,0 +1,245 @@
+/**
+ * Renders the timeline: the list of steps and, beside it, the space-time diagram. Only the visible
+ * rows are rendered.
+ */
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { Glyph } from './glyph.js';
+import { ROW_HEIGHT, visibleArrows, createDiagramLayout, visiblePromiseBars } from './geometry.js';
+import type { Playback } from '../playback/playback.js';
+import { scrollOffsetForRow, visibleRowRange } from './visible-rows.js';
+
+/**
+ * The diagram's scale. `row` is the row height in rem, and `lane` is the lane width in diagram
+ * units (a row is 40 units high).
+ */
+interface Scale {
+  readonly row: number;
+  readonly lane: number;
+}
+const WIDE_SCALE: Scale = { row: 2.75, lane: 39 };
+const NARROW_SCALE: Scale = { row: 3, lane: 21 };
+/**
+ * The preferred total width of all lanes, in diagram units. With more lanes, each becomes narrower.
+ */
+const LANES_TOTAL_WIDTH = 260;
+const LANE_WIDTH_REDUCTION = 19;
+/** The height of the header that holds the lane names. */
+const LANE_HEADER_HEIGHT_REM = 2;
+/**
+ * The minimum width of a step's text. If the lanes need more room, the timeline scrolls
+ * horizontally.
+ */
+const MIN_TEXT_WIDTH_REM = 9;
+
+export interface TimelineProps {
+  readonly playback: Playback;
+  readonly cursor: number;
+  readonly goToStep: (targetStep: number) => void;
+}
+
+const pixelsPerRem = (): number =>
+  Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
+const toRem = (units: number, { row }: Scale): string => `${(units / ROW_HEIGHT) * row}rem`;
+const isNarrowScreen = (): boolean => matchMedia('(max-width: 47.99rem)').matches;
+/** Returns the scale for a number of lanes, narrowing the lanes to leave room for the text. */
+function scaleFor(laneCount: number, isNarrow: boolean): Scale {
+  const { row, lane } = isNarrow ? NARROW_SCALE : WIDE_SCALE;
+  return {
+    row,
+    lane: Math.min(
+      lane,
+      Math.max(NARROW_SCALE.lane, Math.round(LANES_TOTAL_WIDTH / laneCount) - LANE_WIDTH_REDUCTION),
+    ),
+  };
+}
+
+export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
+  const container = useRef<HTMLDivElement>(null);
+  const [viewport, setViewport] = useState({ top: 0, height: 600, isNarrow: isNarrowScreen() });
+  const scale = scaleFor(playback.lanes.length, viewport.isNarrow);
+  const rowCount = playback.rows.length + 1;
+  const measure = (): void => {
+    const { scrollTop, clientHeight } = container.current!;
+    const measured = { top: scrollTop, height: clientHeight, isNarrow: isNarrowScreen() };
+    setViewport((previous) =>
+      JSON.stringify(previous) === JSON.stringify(measured) ? previous : measured,
+    );
+  };
+  useLayoutEffect(() => {
+    measure();
+    // Printing makes all rows visible, so it needs a new measurement.
+    const printQuery = matchMedia('print');
+    const resizeObserver = new ResizeObserver(measure);
+    resizeObserver.observe(container.current!);
+    addEventListener('resize', measure);
+    printQuery.addEventListener('change', measure);
+    return () => {
+      resizeObserver.disconnect();
+      removeEventListener('resize', measure);
+      printQuery.removeEventListener('change', measure);
+    };
+  }, []);
+  useLayoutEffect(() => {
+    const { scrollTop, clientHeight } = container.current!;
+    container.current!.scrollTop = scrollOffsetForRow(
+      cursor,
+      scale.row * pixelsPerRem(),
+      scrollTop,
+      clientHeight - LANE_HEADER_HEIGHT_REM * pixelsPerRem(),
+    );
+    measure();
+  }, [cursor, playback, scale.row, viewport.height]);
+  const { lane } = scale;
+  const minWidth = `calc(${toRem(lane * playback.lanes.length, scale)} + ${MIN_TEXT_WIDTH_REM}rem)`;
+  const visibleRange = visibleRowRange(rowCount, scale.row * pixelsPerRem(), viewport.top, viewport.height);
+  return (
+    <div
+      class="timeline scroll"
+      ref={container}
+      onScroll={measure}
+      role="region"
+      aria-label="Steps and diagram"
+      tabIndex={0}
+    >
+      <div class="lanes" aria-hidden="true" style={{ minWidth }}>
+        <span class="lanes-label">step</span>
+        {playback.lanes.map(({ id, role }) => (
+          <span
+            class={`lane-name ${role}${id.length > 4 ? ' long' : ''}`}
+            style={{ width: toRem(lane, scale) }}
+            title={id}
+          >
+            {id}
+          </span>
+        ))}
+      </div>
+      <div class="rows" style={{ height: `${rowCount * scale.row}rem`, minWidth }}>
+        <ol class="steps" style={{ right: toRem(lane * playback.lanes.length, scale) }}>
+          {Array.from({ length: visibleRange.end - visibleRange.first }, (_, index) => (
+            <StepRow
+              key={visibleRange.first + index}
+              playback={playback}
+              rowIndex={visibleRange.first + index}
+              cursor={cursor}
+              rowCount={rowCount}
+              goToStep={goToStep}
+              scale={scale}
+            />
+          ))}
+        </ol>
+        <SpaceTimeDiagram
+          playback={playback}
+          cursor={cursor}
+          first={visibleRange.first}
+          end={visibleRange.end}
+          scale={scale}
+        />
+      </div>
+    </div>
+  );
+}
+
+function StepRow({
+  playback,
+  rowIndex,
+  cursor,
+  rowCount,
+  goToStep,
+  scale,
+}: TimelineProps & { readonly rowIndex: number; readonly rowCount: number; readonly scale: Scale }) {
+  const row = rowIndex === 0 ? null : playback.rows[rowIndex - 1]!;
+  const tense = rowIndex === cursor ? 'now' : rowIndex < cursor ? 'past' : 'future';
+  const hasViolation = row !== null && row.violations.length > 0;
+  return (
+    <li
+      class={`step ${tense}${hasViolation ? ' wrong' : ''}`}
+      style={{ top: `${rowIndex * scale.row}rem`, height: `${scale.row}rem` }}
+      aria-setsize={rowCount}
+      aria-posinset={rowIndex + 1}
+    >
+      <button
+        type="button"
+        tabIndex={rowIndex === cursor ? 0 : -1}
+        onClick={() => goToStep(rowIndex)}
+        {...(rowIndex === cursor && { 'aria-current': 'step' as const })}
+      >
+        <span class="number">{rowIndex}</span>
+        <span class="what">
+          <span class="head">{row === null ? 'start' : row.actionText}</span>
+          <span class="detail">{row === null ? playback.startText : row.resultText}</span>
+        </span>
+        {row !== null && (row.outcomes.length > 0 || hasViolation) && (
+          <span class="flag">
+            {hasViolation ? '✗' : '✓'}
+            <span class="hidden">
+              {[...row.outcomes, ...row.violations.map((name) => `breaks ${name}`)].join(', ')}
+            </span>
+          </span>
+        )}
+      </button>
+    </li>
+  );
+}
+
+interface SpaceTimeDiagramProps {
+  readonly playback: Playback;
+  readonly cursor: number;
+  readonly first: number;
+  readonly end: number;
+  readonly scale: Scale;
+}
+
+function SpaceTimeDiagram({ playback, cursor, first, end, scale }: SpaceTimeDiagramProps) {
+  const { lane } = scale;
+  const { rows, lanes, names } = playback;
+  const layout = createDiagramLayout(lane);
+  const [width, height] = [lanes.length * lane, (end - first) * ROW_HEIGHT];
+  const arrows = visibleArrows(rows, first, end - 1, layout);
+  return (
+    <svg
+      class="diagram"
+      aria-hidden="true"
+      viewBox={`0 ${first * ROW_HEIGHT} ${width} ${height}`}
+      style={{
+        top: `${first * scale.row}rem`,
+        width: toRem(width, scale),
+        height: toRem(height, scale),
+      }}
+    >
+      {cursor >= first && cursor < end && (
+        <rect class="now" x={0} y={cursor * ROW_HEIGHT} width={width} height={ROW_HEIGHT} />
+      )}
+      {lanes.map(({ role }, index) => (
+        <line
+          class={`lane ${role}`}
+          x1={layout.x(index)}
+          x2={layout.x(index)}
+          y1={first * ROW_HEIGHT}
+          y2={end * ROW_HEIGHT}
+        />
+      ))}
+      {visiblePromiseBars(rows, first, end - 1, layout).map(({ promiseRow: rowIndex, violatingRow, path }) => (
+        <path
+          key={`fence ${rowIndex} ${violatingRow}`}
+          class={`fence${rowIndex < cursor ? '' : ' future'}${violatingRow !== null && violatingRow < cursor ? ' wrong' : ''}`}
+          d={path}
+        />
+      ))}
+      {arrows.map(({ from, to, path }) => (
+        <path
+          key={`${from} ${to}`}
+          class={`arrow${to < cursor ? '' : ' future'}${to === cursor - 1 ? ' here' : ''}`}
+          d={path}
+        />
+      ))}
+      {rows.slice(Math.max(0, first - 1), Math.max(0, end - 1)).map((row, index) => {
+        const rowIndex = Math.max(0, first - 1) + index;
+        return (
+          <g key={rowIndex} class={rowIndex < cursor ? 'past' : 'future'}>
+            <Glyph row={row} x={layout.x(row.lane)} y={layout.y(rowIndex + 1)} names={names} />
+          </g>
+        );
+      })}
+    </svg>
+  );
+}

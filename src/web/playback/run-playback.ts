@@ -1,0 +1,259 @@
+/** Builds the playback of a run of the model. */
+import { includesQuorum, setOf } from '../../../model/quorum.js';
+import type { AcceptorSet } from '../../../model/quorum.js';
+import type { Synod, Transition } from '../../../model/synod.js';
+import { proposalContext } from '../../../model/synod.js';
+import type { Names, Reply } from '../../../model/types.js';
+import { describeRunSteps } from '../../report/text/run.js';
+import type { RunAction } from '../run/run-action.js';
+import { formatRunAction } from '../run/run-action.js';
+import { leaderName, leaderOf, namesOfConfig } from '../run/config.js';
+import type { ClusterConfig } from '../run/config.js';
+import { describeLostState, describeRestart } from '../run/restart-text.js';
+import type { Execution, Run, ExecutedStep } from '../run/run.js';
+import { clusterAt, executeRun } from '../run/run.js';
+import type { Lane, PlaybackRow, GlyphShape, Playback } from './playback.js';
+import { NO_MESSAGES_TEXT } from './playback.js';
+import { firstViolationsByStep } from '../run/verdicts.js';
+
+const playbackCache = new WeakMap<Run, Playback>();
+
+/** Returns the playback of a run, cached by the run object. */
+export function playbackOfRun(run: Run): Playback {
+  const cached = playbackCache.get(run);
+  if (cached !== undefined) return cached;
+  const execution = executeRun(run);
+  const names = namesOfConfig(run.config);
+  const violationsByStep = firstViolationsByStep(execution);
+  const causeTracker = new CauseTracker();
+  const rows = execution.steps.map((step, stepIndex): PlaybackRow => ({
+    ...rowOf(execution, step, run.config, names),
+    causes: causeTracker.record(execution.protocol, step, stepIndex),
+    violations: violationsByStep.get(stepIndex + 1) ?? [],
+  }));
+  const playback: Playback = {
+    protocol: execution.protocol,
+    names,
+    lanes: lanesOf(run.config, names),
+    rows,
+    startText: run.config.origin === undefined ? NO_MESSAGES_TEXT : `as after ${run.config.origin.title}`,
+    initialViolations: [...(run.config.origin?.violatedRules ?? []), ...(violationsByStep.get(0) ?? [])],
+    clusterAt: (cursor) => clusterAt(execution, cursor),
+  };
+  playbackCache.set(run, playback);
+  return playback;
+}
+
+function lanesOf(config: ClusterConfig, names: Names): Lane[] {
+  const createLanes = (
+    count: number,
+    role: Lane['role'],
+    name: (index: number) => string,
+  ): Lane[] => Array.from({ length: count }, (_, index) => ({ id: name(index), role }));
+  return [
+    ...createLanes(config.leaders, 'leader', (leader) => leaderName(config, leader)),
+    ...createLanes(config.acceptors, 'acceptor', names.acceptor),
+  ];
+}
+
+function rowOf(
+  { protocol }: Execution,
+  step: ExecutedStep,
+  config: ClusterConfig,
+  names: Names,
+): Omit<PlaybackRow, 'causes' | 'violations'> {
+  const { action: runAction, transition, before } = step;
+  const target = runAction.kind === 'lose' ? runAction.delivery : runAction;
+  const laneIndex =
+    'acceptor' in target ? config.leaders + target.acceptor : leaderOf(config, target.ballot);
+  const commonFields = {
+    lane: laneIndex,
+    ballot: 'ballot' in target ? target.ballot : null,
+    value: 'value' in target ? target.value : null,
+    shape: shapeOf(runAction, transition),
+  };
+  if (transition === null) {
+    const resultText = 'is lost; it can be sent again';
+    return {
+      ...commonFields,
+      actionText: formatRunAction(target, names),
+      resultText,
+      sentence: `${formatRunAction(target, names)} ${resultText}`,
+      outcomes: [],
+    };
+  }
+  const [description] = describeRunSteps(protocol, { start: before, transitions: [transition] }, names);
+  const stateLossText = describeStateLoss(step, names);
+  const resultText = stateLossText === '' ? describeResult(transition, names) : stateLossText;
+  // In a replicated log, the full sentence for a promise with several votes would not fit, so use
+  // the short form.
+  if (transition.replies.length > 1)
+    return {
+      ...commonFields,
+      actionText: formatRunAction(runAction, names),
+      resultText,
+      sentence: `${formatRunAction(runAction, names)}: ${resultText}`,
+      outcomes: description!.outcomes,
+    };
+  return {
+    ...commonFields,
+    actionText: formatRunAction(runAction, names),
+    resultText,
+    sentence: `${description!.text.replaceAll(' -> ', ' → ')}${stateLossText === '' ? '' : `, ${stateLossText}`}`,
+    outcomes: description!.outcomes,
+  };
+}
+
+/**
+ * Describes the state that an acceptor lost in a crash or another local step. Returns an empty
+ * string for other steps, or if there is nothing to report.
+ */
+function describeStateLoss(
+  { action: runAction, before, after, transition }: ExecutedStep,
+  names: Names,
+): string {
+  if (
+    (runAction.kind !== 'crash' && runAction.kind !== 'act' && runAction.kind !== 'learn') ||
+    transition!.replies.length > 0
+  )
+    return '';
+  const [stateBefore, stateAfter] = [before, after].map(
+    ({ acceptors }) => acceptors[runAction.acceptor]!.state,
+  );
+  if (runAction.kind === 'crash') return describeRestart(stateBefore, stateAfter, names);
+  const lossText = describeLostState(stateBefore, stateAfter, names);
+  return lossText ? `goes on ${lossText}` : '';
+}
+
+/** Describes the result of a step in a few words. */
+function describeResult(transition: Transition, names: Names): string {
+  const { action } = transition;
+  if (action.kind === 'prepare') return 'opens the ballot';
+  if (action.kind === 'accept') return `proposes ${names.value(action.value)}`;
+  if (action.kind === 'learn') return 'knows that it is chosen';
+  // In a replicated log, one promise reports several votes, so only the first keeps the "promises"
+  // prefix.
+  const texts = transition.replies.map((reply, index) =>
+    describeReply(reply, names).replace(index > 0 ? /^promises .*, had/ : '', ''),
+  );
+  // To save space, consecutive votes from the same ballot name that ballot only once.
+  return (
+    texts
+      .map((text, index) =>
+        texts[index + 1]?.endsWith(/ in \S+$/.exec(text)?.[0] ?? '-') === true
+          ? text.replace(/ in \S+$/, '')
+          : text,
+      )
+      .join(',') || 'no answer'
+  );
+}
+
+/** Describes an acceptor's reply briefly enough for a row of the step list. */
+function describeReply(reply: Reply, { ballot, value }: Names): string {
+  switch (reply.kind) {
+    case 'promise':
+      return `promises ${ballot(reply.ballot)}, ${reply.vote === null ? 'no vote' : `had ${value(reply.vote.value)} in ${ballot(reply.vote.ballot)}`}`;
+    case 'accepted':
+      return `votes for ${value(reply.value)} in ${ballot(reply.ballot)}`;
+    case 'nack':
+      return 'refuses';
+  }
+}
+
+const SHAPE_BY_ACTION: Readonly<Record<Exclude<RunAction['kind'], 'lose'>, GlyphShape>> = {
+  prepare: 'prepare',
+  promise: 'promise',
+  accept: 'accept',
+  vote: 'vote',
+  crash: 'crash',
+  act: 'act',
+  learn: 'other',
+};
+
+function shapeOf(runAction: RunAction, transition: Transition | null): GlyphShape {
+  if (runAction.kind === 'lose') return 'loss';
+  if (transition!.replies.some((reply) => reply.kind === 'nack')) return 'refusal';
+  if (runAction.kind === 'act' && transition!.replies.some((reply) => reply.kind === 'accepted'))
+    return 'vote';
+  return SHAPE_BY_ACTION[runAction.kind];
+}
+
+/** An acceptor's promise or nack, which a leader may count towards a quorum. */
+interface Phase1Reply {
+  readonly stepIndex: number;
+  readonly acceptor: number;
+  readonly ballot: number;
+}
+
+/** Tracks sent messages, to find the earlier steps that caused each step. */
+class CauseTracker {
+  private readonly stepByMessage = new Map<string, number>();
+  private readonly replies: Phase1Reply[] = [];
+
+  record(
+    protocol: Synod,
+    { action: runAction, before, transition }: ExecutedStep,
+    stepIndex: number,
+  ): number[] {
+    const causeSteps = this.causes(protocol, runAction, before);
+    if (runAction.kind === 'prepare' || runAction.kind === 'accept') {
+      const key = formatRunAction(runAction);
+      if (!this.stepByMessage.has(key)) this.stepByMessage.set(key, stepIndex);
+    }
+    if ('acceptor' in runAction)
+      for (const reply of transition!.replies)
+        if (reply.kind !== 'accepted')
+          this.replies.push({ stepIndex, acceptor: runAction.acceptor, ballot: reply.ballot });
+    return causeSteps;
+  }
+
+  private causes(protocol: Synod, runAction: RunAction, before: ExecutedStep['before']): number[] {
+    const target = runAction.kind === 'lose' ? runAction.delivery : runAction;
+    if (target.kind === 'promise')
+      return this.sendStepOf(formatRunAction({ kind: 'prepare', ballot: target.ballot }));
+    if (target.kind === 'vote')
+      return this.sendStepOf(formatRunAction({ kind: 'accept', ballot: target.ballot, value: target.value }));
+    if (target.kind !== 'accept') return [];
+    const { heard } = proposalContext(protocol, before, target);
+    const countedReplies = heard.flatMap((promises, acceptor) =>
+      promises.length === 0 ? [] : (this.findReply(acceptor, target.ballot) ?? []),
+    );
+    return earliestQuorum(countedReplies, protocol.quorums.phase1);
+  }
+
+  private sendStepOf(message: string): number[] {
+    const stepIndex = this.stepByMessage.get(message);
+    return stepIndex === undefined ? [] : [stepIndex];
+  }
+
+  /**
+   * Returns the acceptor's first reply in the ballot. Falls back to its latest reply, for mutant
+   * leaders that count other ballots.
+   */
+  private findReply(acceptor: number, ballot: number): Phase1Reply | undefined {
+    const acceptorReplies = this.replies.filter((candidate) => candidate.acceptor === acceptor);
+    return (
+      acceptorReplies.find((candidate) => candidate.ballot === ballot) ?? acceptorReplies.at(-1)
+    );
+  }
+}
+
+/**
+ * Returns the steps of the earliest replies that form a quorum, or of all replies if they form
+ * none.
+ */
+function earliestQuorum(
+  replies: readonly Phase1Reply[],
+  quorums: readonly AcceptorSet[],
+): number[] {
+  const sortedReplies = [...replies].sort((a, b) => a.stepIndex - b.stepIndex);
+  const lastNeededIndex = sortedReplies.findIndex((_, lastIndex) =>
+    includesQuorum(
+      quorums,
+      setOf(sortedReplies.slice(0, lastIndex + 1).map(({ acceptor }) => acceptor)),
+    ),
+  );
+  return (lastNeededIndex < 0 ? sortedReplies : sortedReplies.slice(0, lastNeededIndex + 1)).map(
+    ({ stepIndex }) => stepIndex,
+  );
+}

@@ -1,0 +1,197 @@
+/** Builds the playback of a trace, so that it can be drawn like a run of the model. */
+import { synod, initialCluster } from '../../../model/synod.js';
+import type { Cluster } from '../../../model/synod.js';
+import type { Names } from '../../../model/types.js';
+import { createCheckerContext } from '../../check/rules/context.js';
+import type { CheckerContext } from '../../check/rules/context.js';
+import type { CheckResult } from '../../check/pipeline.js';
+import { compileTrace } from '../../check/rules/compile.js';
+import type { CompiledTrace } from '../../check/rules/compile.js';
+import { checkEvent } from '../../check/rules/check-event.js';
+import { findSingleDecreeCauses } from '../../convert/causes.js';
+import { describeEvent, describeEventWithSource } from '../../report/text/event.js';
+import { formatLineReference } from '../../report/check/places.js';
+import type { Trace, TracedEvent } from '../../trace/trace.js';
+import { positionInTrace } from '../../trace/trace.js';
+import { toPrintable } from '../../trace/parse/show.js';
+import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
+import type { TraceOrigin } from '../run/origin.js';
+import { traceOriginOf } from '../run/origin.js';
+import type { Lane, PlaybackRow, GlyphShape, Playback } from './playback.js';
+import { NO_MESSAGES_TEXT, violationsUpTo } from './playback.js';
+
+/** The maximum number of node lanes that fit in the diagram. */
+const MAX_LANES = 24;
+
+const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], GlyphShape>>> = {
+  prepare: 'prepare',
+  promise: 'promise',
+  accept: 'accept',
+  accepted: 'vote',
+  nack: 'refusal',
+  crash: 'crash',
+  restart: 'act',
+};
+
+export interface TracePlayback extends Playback {
+  /**
+   * Returns the location and full JSON of the event at the cursor, which the page otherwise
+   * abbreviates.
+   */
+  readonly lineAt: (cursor: number) => string;
+  /**
+   * Returns the starting point for a run that continues from the cursor, or a message that explains
+   * why there is none.
+   */
+  readonly originAt: (cursor: number) => TraceOrigin | string;
+}
+
+/** Builds the playback of a single-decree trace, marking the lines of the given findings. */
+export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace): TracePlayback {
+  const compiled = compileTrace(trace);
+  const names = displayNames(compiled);
+  const lanes = lanesOf(trace);
+  const causes = findSingleDecreeCauses(compiled);
+  const violationsByLine = new Map<number, string[]>();
+  for (const { line, rule, severity } of findings)
+    violationsByLine.set(line, [
+      ...(violationsByLine.get(line) ?? []),
+      severity === 'deviation' ? `${rule} (a deviation)` : rule,
+    ]);
+  const laneByNode = new Map(lanes.map(({ id }, index) => [id, index]));
+  const rows = trace.events.map((traced, eventIndex): PlaybackRow => ({
+    ...rowOf(traced, compiled, trace),
+    lane: laneByNode.get(traced.event.at) ?? lanes.length - 1,
+    causes: causes[eventIndex]!,
+    violations: violationsByLine.get(traced.line) ?? [],
+  }));
+  const protocol = synod(
+    compiled.acceptors.length,
+    compiled.ballots,
+    Math.max(1, compiled.values),
+    { quorums: compiled.quorums },
+  );
+  const replay = new TraceReplay(compiled, initialCluster(protocol));
+  const basePlayback: Omit<Playback, 'clusterAt'> = {
+    protocol,
+    names,
+    lanes,
+    rows,
+    startText: NO_MESSAGES_TEXT,
+    initialViolations: violationsByLine.get(trace.headerLine) ?? [],
+  };
+  return {
+    ...basePlayback,
+    clusterAt: (cursor) => replay.clusterAt(cursor),
+    lineAt: (cursor) => fullLineText(trace, cursor),
+    originAt: (cursor) => {
+      const origin = replay.originAt(cursor);
+      return typeof origin === 'string'
+        ? origin
+        : { ...origin, violatedRules: violationsUpTo(basePlayback, cursor).map(({ name }) => name) };
+    },
+  };
+}
+
+/** Names a trace line, as in `line 15 of run.ndjson`. */
+export function titleOfLine(trace: Trace, line: number = trace.headerLine): string {
+  const place = positionInTrace(trace, line);
+  return `line ${place.line} of ${trace.places === undefined ? (trace.header.id ?? place.file) : place.file}`;
+}
+
+function fullLineText(trace: Trace, cursor: number): string {
+  const traced = trace.events[cursor - 1];
+  const { file, line } = positionInTrace(trace, traced?.line ?? trace.headerLine);
+  return `${file}, line ${line}:\n${toPrintable(JSON.stringify(traced?.event ?? trace.header))}`;
+}
+
+/** Returns the trace's display names, without the quotes around values that are a single word. */
+const displayNames = ({ names }: CompiledTrace): Names => ({
+  ...names,
+  value: (value) => toPrintable(names.value(value)).replace(/^"(\w+)"$/, '$1'),
+});
+
+function lanesOf({ header, events }: Trace): Lane[] {
+  const activeNodes = new Set(events.map(({ event }) => event.at));
+  const roleOf = (roles: readonly string[]): Lane['role'] =>
+    (['acceptor', 'leader', 'learner'] as const).find((role) => roles.includes(role)) ?? 'client';
+  const roleOrder = ['leader', 'acceptor', 'learner', 'client'];
+  const nodes = header.nodes
+    .map(({ id, roles }): Lane => ({ id, role: roleOf(roles) }))
+    .filter(({ id, role }) => role === 'acceptor' || activeNodes.has(id));
+  return nodes
+    .sort((a, b) => roleOrder.indexOf(a.role) - roleOrder.indexOf(b.role))
+    .slice(0, MAX_LANES);
+}
+
+function rowOf(
+  { event, line }: TracedEvent,
+  compiled: CompiledTrace,
+  trace: Trace,
+): Omit<PlaybackRow, 'lane' | 'causes' | 'violations'> {
+  const { ballot, value } = event as { readonly ballot?: BallotToken; readonly value?: unknown };
+  const shape = SHAPE_BY_EVENT[event.kind] ?? 'other';
+  const carriesValue = shape === 'accept' || shape === 'vote';
+  return {
+    actionText: toPrintable(describeEvent(event)),
+    resultText: formatLineReference(trace, line),
+    sentence: `${formatLineReference(trace, line)}: ${toPrintable(describeEventWithSource(event))}`,
+    outcomes:
+      event.kind === 'chosen' || event.kind === 'decided' ? [toPrintable(describeEvent(event))] : [],
+    shape,
+    ballot: ballot === undefined ? null : compiled.rankOf(ballot),
+    value: carriesValue && value !== undefined ? compiled.valueOf(value) : null,
+  };
+}
+
+/**
+ * Replays a trace through the checker to obtain the state after any event. Moving forward is
+ * incremental, and moving backward restarts from the first event.
+ */
+class TraceReplay {
+  private context: CheckerContext<CompiledTrace>;
+  private position = 0;
+  private readonly stateCache = new Map<number, Cluster>();
+
+  constructor(
+    private readonly compiled: CompiledTrace,
+    private readonly start: Cluster,
+  ) {
+    this.context = createCheckerContext(compiled);
+  }
+
+  /**
+   * Returns the starting point for a run that continues from the cursor, or a message that explains
+   * why there is none.
+   */
+  originAt(cursor: number): TraceOrigin | string {
+    this.goTo(cursor);
+    return traceOriginOf(
+      this.context,
+      titleOfLine(this.compiled.trace, this.compiled.trace.events[cursor - 1]?.line),
+    );
+  }
+
+  clusterAt(cursor: number): Cluster {
+    if (cursor === 0) return this.start;
+    const cached = this.stateCache.get(cursor);
+    if (cached !== undefined) return cached;
+    this.goTo(cursor);
+    const { cluster } = this.context.state;
+    if (this.stateCache.size >= MAX_CACHED_STATES) this.stateCache.clear();
+    this.stateCache.set(cursor, cluster);
+    return cluster;
+  }
+
+  private goTo(cursor: number): void {
+    if (cursor < this.position) {
+      this.context = createCheckerContext(this.compiled);
+      this.position = 0;
+    }
+    const { events } = this.compiled.trace;
+    for (; this.position < cursor; this.position++)
+      checkEvent(this.context, events[this.position]!.event, events[this.position]!.line);
+  }
+}
+
+const MAX_CACHED_STATES = 200;

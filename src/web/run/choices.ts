@@ -1,0 +1,140 @@
+/**
+ * Lists the actions that can be taken next, and the reasons why the others cannot. All answers come
+ * from the model.
+ */
+import type { FailedConjunct } from '../../../model/guard.js';
+import type { Action, Cluster, Synod } from '../../../model/synod.js';
+import { actionsOf, blockers, take } from '../../../model/synod.js';
+import type { Names } from '../../../model/types.js';
+import { formatRunAction } from './run-action.js';
+import type { ClusterConfig } from './config.js';
+import { leaderName, leaderOf } from './config.js';
+
+export interface ActionChoice {
+  readonly action: Action;
+  readonly label: string;
+  /**
+   * Whether the action changes the state (`new`), gets a nack (`refused`), changes nothing
+   * (`again`), or is not enabled (`blocked`).
+   */
+  readonly kind: 'new' | 'refused' | 'again' | 'blocked';
+  /** The false guard conjuncts of a blocked or refused action. */
+  readonly falseConjuncts: readonly FailedConjunct[];
+  /** The digit key from 1 to 9 that takes this action, if any. */
+  readonly key: number | null;
+}
+
+export interface ActorChoices {
+  readonly actor: string;
+  readonly choices: readonly ActionChoice[];
+}
+
+const ACTION_ORDER: Readonly<Record<Action['kind'], number>> = {
+  prepare: 0,
+  accept: 1,
+  promise: 2,
+  vote: 2,
+  act: 3,
+  learn: 3,
+  crash: 4,
+};
+/**
+ * Orders choices: prepares and then accepts by ballot, then deliveries, then local steps, and
+ * crashes last.
+ */
+const compareChoices = (
+  { action: a }: Omit<ActionChoice, 'key'>,
+  { action: b }: Omit<ActionChoice, 'key'>,
+): number =>
+  ACTION_ORDER[a.kind] - ACTION_ORDER[b.kind] ||
+  ((a.kind === 'prepare' || a.kind === 'accept') && 'ballot' in b ? a.ballot - b.ballot : 0);
+
+const DIGIT_KEYS = Array.from({ length: 9 }, (_, index) => index + 1);
+
+/** Returns the choices in a state, grouped by leader and acceptor. */
+export function listChoices(
+  protocol: Synod,
+  cluster: Cluster,
+  config: ClusterConfig,
+  names: Names,
+): ActorChoices[] {
+  const groups = new Map<string, Omit<ActionChoice, 'key'>[]>();
+  for (let leader = 0; leader < config.leaders; leader++)
+    groups.set(leaderName(config, leader), []);
+  for (const action of actionsOf(protocol)) {
+    const actor =
+      'acceptor' in action
+        ? names.acceptor(action.acceptor)
+        : leaderName(config, leaderOf(config, action.ballot));
+    groups.set(actor, [
+      ...(groups.get(actor) ?? []),
+      classifyAction(protocol, cluster, action, names),
+    ]);
+  }
+  const effectiveChoices = [...groups.values()]
+    .flat()
+    .filter(({ kind }) => kind === 'new')
+    .sort(compareChoices);
+  const keyOf = (choice: Omit<ActionChoice, 'key'>): number | null =>
+    effectiveChoices.indexOf(choice) in DIGIT_KEYS ? effectiveChoices.indexOf(choice) + 1 : null;
+  return [...groups].map(([actor, choices]) => ({
+    actor,
+    choices: choices.map((choice) => ({ ...choice, key: keyOf(choice) })),
+  }));
+}
+
+/** Returns the choices that change the state, in the order of their digit keys. */
+export const stateChangingChoices = (groups: readonly ActorChoices[]): ActionChoice[] =>
+  groups
+    .flatMap(({ choices }) => choices.filter(({ kind }) => kind === 'new'))
+    .sort(compareChoices);
+
+function classifyAction(
+  protocol: Synod,
+  cluster: Cluster,
+  action: Action,
+  names: Names,
+): Omit<ActionChoice, 'key'> {
+  const label = formatRunAction(action, names);
+  const falseConjuncts = blockers(protocol, cluster, action);
+  if (falseConjuncts.length > 0) return { action, label, kind: 'blocked', falseConjuncts };
+  const { next, replies } = take(protocol, cluster, action);
+  if (replies.some(({ kind }) => kind === 'nack'))
+    return {
+      action,
+      label,
+      kind: 'refused',
+      falseConjuncts: refusalReasons(protocol, cluster, action, names),
+    };
+  const isUnchanged = next === cluster || JSON.stringify(next) === JSON.stringify(cluster);
+  return { action, label, kind: isUnchanged && action.kind !== 'crash' ? 'again' : 'new', falseConjuncts: [] };
+}
+
+function refusalReasons(
+  protocol: Synod,
+  cluster: Cluster,
+  action: Action,
+  names: Names,
+): readonly FailedConjunct[] {
+  if (action.kind !== 'promise' && action.kind !== 'vote') return [];
+  const { state } = cluster.acceptors[action.acceptor]!;
+  const { ballot } = action;
+  const request =
+    action.kind === 'promise'
+      ? ({ kind: 'prepare', ballot } as const)
+      : ({ kind: 'accept', ballot, value: action.value } as const);
+  return protocol.machines[action.acceptor]!.refusal?.(state, request, names) ?? [];
+}
+
+/**
+ * Formats a false conjunct with its values, as in `b >= promised[a]: 0 >= 1 is false`. If the
+ * values form a sentence, "is false" is omitted.
+ */
+export const formatFalseConjunct = ({ formula, numbers }: FailedConjunct): string =>
+  `${formula}: ${numbers}${/ (<|<=|=|>=|>) /.test(numbers) ? ' is false' : ''}`;
+
+/** Returns true if an action is blocked because the message that it needs was never sent. */
+export const needsUnsentMessage = (falseConjuncts: readonly FailedConjunct[]): boolean =>
+  falseConjuncts.some(
+    ({ conjunct }) => conjunct === 'message-was-sent' || conjunct === 'ballot-opened',
+  );

@@ -1,0 +1,124 @@
+/**
+ * The main screen for a run of the model. From top to bottom it shows the lesson or challenge text,
+ * the timeline beside the ballot table, and the step controls. trace.tsx is the equivalent for a
+ * loaded trace.
+ */
+import { useMemo } from 'preact/hooks';
+import type { RefObject } from 'preact';
+import type { RunAction } from '../run/run-action.js';
+import type { StepControls } from './controls.js';
+import { Controls } from './controls.js';
+import type { LessonFlow } from './flow.js';
+import { openAnswer } from './flow.js';
+import { NO_FOCUS, tableFocusOf, stepDetailsAt } from '../playback/focus.js';
+import type { CellMark, TableFocus } from '../playback/focus.js';
+import { AnswerButtons, LessonView } from './lesson.js';
+import type { AnswerCell } from '../lessons/lesson.js';
+import { LESSONS } from '../lessons/lessons.js';
+import { NextStepPanel } from './next-step.js';
+import { listChoices, stateChangingChoices } from '../run/choices.js';
+import { CustomRunPanel } from './custom-run.js';
+import type { PageCommand, PageState } from './page-state.js';
+import { currentRun } from './page-state.js';
+import { clusterAt, executeRun } from '../run/run.js';
+import { RunView } from './run-view.js';
+import { playbackOfRun } from '../playback/run-playback.js';
+import { withoutSpoilers } from '../playback/playback.js';
+import { cellKey, buildBallotTable } from '../playback/ballot-table.js';
+
+interface RunPageProps {
+  readonly state: PageState;
+  readonly dispatch: (command: PageCommand) => void;
+  readonly flow: LessonFlow;
+  /** True if the user may pick the next step freely during a lesson. */
+  readonly isFreePlay: boolean;
+  readonly stepControls: StepControls;
+  readonly filterBox: RefObject<HTMLInputElement | null>;
+  /** A ref that this component sets to its handler for the digit keys. */
+  readonly digitKeyHandler: { current: (key: number) => void };
+}
+
+export function RunPage({ state, dispatch, flow, isFreePlay, stepControls, filterBox, digitKeyHandler }: RunPageProps) {
+  const { cursor, lesson, answerCell, furthestStep } = state;
+  const run = currentRun(state);
+  const execution = executeRun(run);
+  const fullPlayback = playbackOfRun(run);
+  const playback = useMemo(
+    () => (flow.hidesSpoilers ? withoutSpoilers(fullPlayback, furthestStep) : fullPlayback),
+    [fullPlayback, flow.hidesSpoilers, furthestStep],
+  );
+  const table = useMemo(
+    () =>
+      buildBallotTable(
+        execution.protocol,
+        Array.from({ length: cursor + 1 }, (_, index) => clusterAt(execution, index)),
+      ),
+    [execution, cursor],
+  );
+  const stepDetails = stepDetailsAt(playback, cursor);
+  const focus = withAnswerHighlight(
+    stepDetails === null ? NO_FOCUS : tableFocusOf(execution.protocol, stepDetails, playback.names),
+    answerCell,
+    cursor,
+  );
+  const choiceGroups = useMemo(
+    () => listChoices(execution.protocol, clusterAt(execution, cursor), run.config, playback.names),
+    [execution, cursor],
+  );
+  const canPickStep = lesson === null || isFreePlay || flow.lessonRun === null;
+  const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
+  const takeStep = (action: RunAction): void => dispatch({ kind: 'take', action });
+  digitKeyHandler.current = (key) => {
+    const choice = canPickStep
+      ? stateChangingChoices(choiceGroups).find((candidate) => candidate.key === key)
+      : undefined;
+    const answer = !canPickStep && flow.isAtQuestion ? flow.lessonRun.answerOptions[key - 1] : undefined;
+    if (choice !== undefined) takeStep(choice.action);
+    if (answer !== undefined) dispatch(openAnswer(lesson!, flow.lessonRun!, answer));
+  };
+  return (
+    <>
+      {lesson === null ? (
+        <CustomRunPanel state={state} dispatch={dispatch} />
+      ) : (
+        <LessonView state={state} lessonNumber={lesson} flow={flow} dispatch={dispatch} />
+      )}
+      <RunView
+        playback={playback}
+        cursor={cursor}
+        goToStep={goToStep}
+        table={table}
+        focus={focus}
+        namesViolation={!flow.hidesSpoilers}
+        answers={
+          flow.isAtQuestion ? (
+            <AnswerButtons lessonNumber={lesson!} run={flow.lessonRun!} dispatch={dispatch} />
+          ) : null
+        }
+        source={lesson === null || answerCell === null ? null : LESSONS[lesson - 1]!.source}
+      >
+        {canPickStep && <NextStepPanel groups={choiceGroups} takeStep={takeStep} filterBox={filterBox} />}
+      </RunView>
+      <Controls
+        playback={playback}
+        stepCount={run.actions.length}
+        cursor={cursor}
+        next={flow.next}
+        stepControls={stepControls}
+        goToStep={goToStep}
+      />
+    </>
+  );
+}
+
+/** Adds the highlight for the lesson's answer cell if the cursor is at the answer's step. */
+function withAnswerHighlight(focus: TableFocus, reveal: AnswerCell | null, cursor: number): TableFocus {
+  if (reveal?.step !== cursor) return focus;
+  return {
+    ...focus,
+    cells: new Map<string, CellMark>([
+      ...focus.cells,
+      [cellKey(reveal.acceptor, reveal.ballot), 'answer'],
+    ]),
+  };
+}
