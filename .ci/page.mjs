@@ -1,91 +1,68 @@
-// Builds the teaching page: one HTML file with everything in it, for dist/. It may ask nobody for anything.
+// Builds the teaching page: one self-contained HTML file that makes no network requests.
+// Run as `node .ci/page.mjs [FILE]`, it also checks the page's size budgets.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** A script that holds `</script` or `<!--` would end, or begin a comment, too early. */
-const inScript = (code) => code.replace(/<(?=\/script|!--)/gi, '\\x3C');
+/** Escapes `</script` and `<!--`, which change how the HTML parser ends an inline script. */
+const escapeInlineScript = (code) => code.replace(/<(?=\/script|!--)/gi, '\\x3C');
 
-const sha256 = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+/** Returns the Content Security Policy source that allows exactly this inline script. */
+const cspHash = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 
 /**
- * What the page goes without: what is only quicker than something else that is there, which are the sweep and the reduction of the engine,
- * its masks for registers, and the readers of plain lines and of alike ones; and logs that are adopted as a whole, or have fast ballots, of which the page
- * has none. Those who import them do not notice.
+ * Removes whitespace from the CSS in style modules, and documentation from the JSON schema. The
+ * whitespace patterns apply to a style module's whole source, including the code around the CSS.
  */
-const LEFT_OUT = new Set(
-  [
-    'src/engine/sweep/sheets',
-    'src/engine/sweep/sweep',
-    'src/engine/space/reduce',
-    'src/engine/space/leader-names',
-    'src/engine/invariants/register',
-    'src/trace/quick',
-    'src/check/profiles/multi/stream/alike-events',
-    'src/check/profiles/whole-log/whole-log',
-    'src/check/profiles/whole-log/core',
-
-    'src/report/check/whole',
-    'src/report/text/whole-run',
-    'src/trace/wire/whole-fields',
-    'model/rules/whole-rules',
-    'src/check/profiles/fast/fast',
-    'src/check/rules/fast-stages',
-    'src/trace/wire/fast',
-    'model/fast',
-  ].map((name) => `${root}${name}.js`),
-);
-const smaller = {
-  name: 'smaller',
-  enforce: 'pre',
-  resolveId: (id, importer = root) =>
-    id.startsWith('.') && LEFT_OUT.has(resolve(dirname(importer), id))
-      ? `${root}src/web/left-out.ts`
-      : null,
-};
-
-/** Styles without the spaces that people need, and the schema without what nobody reads here. What is around them in their modules does not need them either. */
-const tight = {
-  name: 'tight',
+const minifyAssetsPlugin = {
+  name: 'minify-assets',
   enforce: 'pre',
   transform(code, id) {
     if (/(style[\w-]*|palette)\.ts$/.test(id))
       return code.replace(/ *([{}])\s*|([;:,]) +/g, '$1$2').replaceAll(';}', '}');
     if (!id.endsWith('.schema.json')) return null;
-    // A description of an object is for people; messages have those of values.
+    // Keep the descriptions of non-object schemas, because validation errors quote them.
     return JSON.stringify(
-      JSON.parse(code, (_key, part) =>
-        typeof part?.title === 'string'
-          ? { ...part, title: undefined, ...(part.type === 'object' && { description: undefined }) }
-          : part,
+      JSON.parse(code, (_key, schema) =>
+        typeof schema?.title === 'string'
+          ? {
+              ...schema,
+              title: undefined,
+              ...(schema.type === 'object' && { description: undefined }),
+            }
+          : schema,
       ),
     );
   },
 };
 
-/** To see how large the rest is: these modules of src/web without what is in them. */
-const hollow = (modules) => ({
-  name: 'hollow',
+/**
+ * Replaces the exports of the given modules with placeholders, to measure the page without them.
+ * The resulting bundle cannot run.
+ */
+const omitModulesPlugin = (modules) => ({
+  name: 'omit-modules',
   load(id) {
     if (!modules.includes(id.slice(`${root}src/web/`.length))) return null;
-    const names = [
+    const exportNames = [
       ...readFileSync(id, 'utf8').matchAll(/^export (?:const|(?:async )?function) (\w+)/gm),
     ].map(([, name]) => name);
-    return names.map((name) => `export const ${name} = globalThis.nothing;`).join('\n');
+    return exportNames.map((name) => `export const ${name} = globalThis.nothing;`).join('\n');
   },
 });
 
-async function bundle(without = []) {
+/** Returns the page's script. `omittedModules` holds paths relative to src/web. */
+async function bundleScript(omittedModules = []) {
   const result = await build({
     root,
     configFile: false,
     logLevel: 'error',
-    plugins: [smaller, tight, hollow(without)],
+    plugins: [minifyAssetsPlugin, omitModulesPlugin(omittedModules)],
     build: {
       write: false,
       target: 'es2022',
@@ -98,14 +75,14 @@ async function bundle(without = []) {
     throw new Error(
       `the page must be one file, not ${output.map(({ fileName }) => fileName).join(', ')}`,
     );
-  return inScript(output[0].code.trim());
+  return escapeInlineScript(output[0].code.trim());
 }
 
-const page = (script) => `<!DOCTYPE html>
+const renderHtml = (script) => `<!DOCTYPE html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src ${sha256(script)}; worker-src blob:; connect-src 'none'; base-uri 'none'; form-action 'none'">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; script-src ${cspHash(script)}; worker-src blob:; connect-src 'none'; base-uri 'none'; form-action 'none'">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="referrer" content="no-referrer">
 <title>Paxos, step by step</title>
@@ -117,36 +94,44 @@ const page = (script) => `<!DOCTYPE html>
 </html>
 `;
 
-const packed = (text) => gzipSync(text, { level: 9 }).length;
+const gzipSize = (text) => gzipSync(text, { level: 9 }).length;
 
+/** The modules that contain the lessons. */
 const LESSONS = ['lessons/basic.ts', 'lessons/deep.ts', 'lessons/registers.ts', 'lessons/logs.ts'];
-/** Where the checker of traces comes in: the same that `paxcheck check` has, with all that it can say. */
+/** The modules that import the trace checker and its reports, shared with `paxcheck check`. */
 const CHECKER = ['playback/trace-file.ts', 'views/trace.tsx', 'views/report.tsx', 'run/origin.ts'];
 
-/** In bytes, packed: CONTRIBUTING.md says why. */
-const LIMITS = { proper: 75_600, withoutLessons: 172_000 };
+/**
+ * The size budgets, in gzipped bytes. Both exclude the lessons, and `core` also excludes the trace
+ * checker. See "Page size" in docs/internals/performance.md.
+ */
+const LIMITS = { core: 81_000, withoutLessons: 194_000 };
 
-/** Writes the page to the file, and returns it. */
+/** Writes the page to `file` and returns its HTML. */
 export async function buildPage(file) {
-  const text = page(await bundle());
+  const html = renderHtml(await bundleScript());
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, text);
-  return text;
+  writeFileSync(file, html);
+  return html;
 }
 
-/** How large it is, in a sentence. Throws if that is too much: for those who change the page, not for those who install it. */
-async function sizeOf(text) {
-  const withoutLessons = packed(page(await bundle(LESSONS)));
-  const proper = packed(page(await bundle([...LESSONS, ...CHECKER])));
-  const size = `the page: ${packed(text)} bytes with gzip; ${withoutLessons} without the lessons, ${proper} also without the checker of traces`;
-  if (proper > LIMITS.proper || withoutLessons > LIMITS.withoutLessons)
+/**
+ * Returns a one-line size summary, or throws if a budget is exceeded. It is separate from
+ * `buildPage` so that an exceeded budget fails CI but never an installation.
+ */
+async function checkSizeBudgets(html) {
+  const sizeWithout = async (modules) => gzipSize(renderHtml(await bundleScript(modules)));
+  const withoutLessons = await sizeWithout(LESSONS);
+  const core = await sizeWithout([...LESSONS, ...CHECKER]);
+  const summary = `the page: ${gzipSize(html)} bytes with gzip; ${withoutLessons} without the lessons, ${core} also without the checker of traces`;
+  if (core > LIMITS.core || withoutLessons > LIMITS.withoutLessons)
     throw new Error(
-      `${size}; at most ${LIMITS.withoutLessons} and ${LIMITS.proper}: see LIMITS in .ci/page.mjs`,
+      `${summary}; at most ${LIMITS.withoutLessons} and ${LIMITS.core}: see LIMITS in .ci/page.mjs`,
     );
-  return size;
+  return summary;
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url))
   console.log(
-    await sizeOf(await buildPage(process.argv[2] ?? `${root}dist/src/web/page.html`)),
+    await checkSizeBudgets(await buildPage(process.argv[2] ?? `${root}dist/src/web/page.html`)),
   );

@@ -6,6 +6,9 @@
  *   monitor   a profile's monitor checks each event against the model's rules (profiles/, rules/)
  *   diagnose  findings are classified (evidence/), and their impact is searched for (diagnosis/)
  *   verdict   verdict.ts applies the verdict table
+ *
+ * The `...With` variants take the profile as an argument. The teaching page uses only those, so that
+ * the bundler can drop the full profile table and the profiles that the page does not support.
  */
 import type { Trace } from '../trace/trace.js';
 import { positionInTrace } from '../trace/trace.js';
@@ -13,6 +16,7 @@ import { withCompleteLogging } from '../trace/wire/fields.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type {
   CheckContext,
+  CheckProfile,
   Diagnosis,
   Monitor,
   MonitorOptions,
@@ -29,12 +33,13 @@ import { decideVerdict } from './verdict.js';
 export type { CheckOptions, CheckResult } from './types/result.js';
 
 function createContext(
+  profile: CheckProfile,
   declaredHeader: TraceHeader,
   trust: Trust,
   options: CheckOptions,
 ): CheckContext {
   const header = applyTrust(declaredHeader, trust);
-  return { header, blindSpots: new BlindSpots(header, trust, checkProfileOf(header).unit), options };
+  return { header, blindSpots: new BlindSpots(header, trust, profile.unit), options };
 }
 
 const applyTrust = (header: TraceHeader, trust: Trust): TraceHeader =>
@@ -46,19 +51,20 @@ export interface PendingResult {
   readonly finish: () => CheckResult;
 }
 
-/** Checks one totally ordered trace incrementally, as its events arrive. */
-export class TraceCheck {
+/** A `TraceCheck` with an explicit profile. */
+class TraceCheckWith {
   private readonly context: CheckContext;
   private readonly monitor: Monitor;
 
   constructor(
+    profile: CheckProfile,
     header: TraceHeader,
     trust: Trust,
     options: CheckOptions = {},
     monitorOptions: MonitorOptions = {},
   ) {
-    this.context = createContext(header, trust, options);
-    this.monitor = checkProfileOf(header).createMonitor(this.context, monitorOptions);
+    this.context = createContext(profile, header, trust, options);
+    this.monitor = profile.createMonitor(this.context, monitorOptions);
   }
 
   get skip(): Monitor['skip'] {
@@ -74,7 +80,10 @@ export class TraceCheck {
   diagnose(trace: TraceInfo): PendingResult {
     const { header, blindSpots } = this.context;
     const diagnosis = this.monitor.diagnose({ ...trace, header });
-    return { replay: diagnosis.replay, finish: () => decideVerdict(diagnosis.finish(), blindSpots) };
+    return {
+      replay: diagnosis.replay,
+      finish: () => decideVerdict(diagnosis.finish(), blindSpots),
+    };
   }
 
   /** Returns the result for `trace`, which must contain all events that were pushed. */
@@ -85,28 +94,64 @@ export class TraceCheck {
   }
 }
 
+/** Checks one totally ordered trace incrementally, as its events arrive. */
+export class TraceCheck extends TraceCheckWith {
+  constructor(
+    header: TraceHeader,
+    trust: Trust,
+    options: CheckOptions = {},
+    monitorOptions: MonitorOptions = {},
+  ) {
+    super(checkProfileOf(header), header, trust, options, monitorOptions);
+  }
+}
+
 /** Checks a trace that is in memory. A violation is a finding, never an exception. */
 export function checkTrace(trace: Trace, trust: Trust, options: CheckOptions = {}): CheckResult {
-  if (trace.header.order !== 'total') return checkNodeTraces([trace], trust, options);
-  const check = new TraceCheck(trace.header, trust, options);
+  return checkTraceWith(checkProfileOf(trace.header), trace, trust, options);
+}
+
+export function checkTraceWith(
+  profile: CheckProfile,
+  trace: Trace,
+  trust: Trust,
+  options: CheckOptions = {},
+): CheckResult {
+  if (trace.header.order !== 'total') return checkNodeTracesWith(profile, [trace], trust, options);
+  const check = new TraceCheckWith(profile, trace.header, trust, options);
   for (const { event, line } of trace.events) check.push(event, line);
   return check.result(trace);
 }
 
 /** Checks the per-node traces of one run, in memory. Replicated logs need `checkNodeLogs`. */
 export function checkNodeTraces(
+  traces: readonly Trace[],
+  trust: Trust,
+  options: CheckOptions = {},
+  orderConsumer?: OrderedEventConsumer,
+): CheckResult {
+  return checkNodeTracesWith(
+    checkProfileOf(traces[0]!.header),
+    traces,
+    trust,
+    options,
+    orderConsumer,
+  );
+}
+
+function checkNodeTracesWith(
+  profile: CheckProfile,
   inputTraces: readonly Trace[],
   trust: Trust,
   options: CheckOptions = {},
   orderConsumer?: OrderedEventConsumer,
 ): CheckResult {
-  const context = createContext(inputTraces[0]!.header, trust, options);
+  const context = createContext(profile, inputTraces[0]!.header, trust, options);
   const traces = inputTraces.map((trace) => ({
     ...trace,
     header: applyTrust(trace.header, trust),
   }));
   surveyNodeTraces(traces, context.blindSpots);
-  const profile = checkProfileOf(context.header);
   const analysis = profile.analyzeNodeTraces(traces, context);
   if (orderConsumer !== undefined) {
     const ordered = profile.orderedTraceOf(analysis);
@@ -128,6 +173,22 @@ function surveyNodeTraces(traces: readonly Trace[], blindSpots: BlindSpots): voi
 
 /** Checks the per-node logs of one run. Throws TraceError if they do not fit together. */
 export async function checkNodeLogs(
+  logs: readonly NodeLog[],
+  trust: Trust,
+  options: CheckOptions = {},
+  orderConsumer?: OrderedEventConsumer,
+): Promise<CheckResult> {
+  return checkNodeLogsWith(
+    checkProfileOf(logs[0]!.trace.header),
+    logs,
+    trust,
+    options,
+    orderConsumer,
+  );
+}
+
+export async function checkNodeLogsWith(
+  profile: CheckProfile,
   inputLogs: readonly NodeLog[],
   trust: Trust,
   options: CheckOptions = {},
@@ -135,9 +196,10 @@ export async function checkNodeLogs(
 ): Promise<CheckResult> {
   const traces = inputLogs.map(({ trace }) => trace);
   const markingConsumer = orderConsumer && withOpenEndMarker(orderConsumer, traces, trust);
-  const { analyzeNodeLogs } = checkProfileOf(traces[0]!.header);
-  if (analyzeNodeLogs === undefined) return checkNodeTraces(traces, trust, options, markingConsumer);
-  const context = createContext(traces[0]!.header, trust, options);
+  const { analyzeNodeLogs } = profile;
+  if (analyzeNodeLogs === undefined)
+    return checkNodeTracesWith(profile, traces, trust, options, markingConsumer);
+  const context = createContext(profile, traces[0]!.header, trust, options);
   const logs = inputLogs.map((log) => ({
     ...log,
     trace: { ...log.trace, header: applyTrust(log.trace.header, trust) },

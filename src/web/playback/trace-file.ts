@@ -8,7 +8,8 @@ import { TraceReader, collectTrace } from '../../trace/trace.js';
 import type { TracePlayback } from './trace-playback.js';
 import { playbackOfTrace } from './trace-playback.js';
 import type { CheckResult } from '../../check/pipeline.js';
-import { checkNodeLogs, checkTrace, toNodeLogs } from '../../check/pipeline.js';
+import { checkNodeLogsWith, checkTraceWith, toNodeLogs } from '../../check/pipeline.js';
+import { pageProfileOf } from './profiles.js';
 
 export interface LogFile {
   readonly name: string;
@@ -112,9 +113,11 @@ function rejectRepeatedHeader(traces: readonly Trace[]): void {
 async function checkTraces(traces: readonly Trace[]): Promise<CheckResult[]> {
   const totalOrderResults = traces
     .filter(({ header }) => header.order === 'total')
-    .map((trace) => checkTrace(trace, 'log'));
+    .map((trace) => checkTraceWith(pageProfileOf(trace.header), trace, 'log'));
   const runs = groupParts(traces.filter(({ header }) => header.order !== 'total'));
-  const perNodeResults = runs.map((run) => checkNodeLogs(toNodeLogs(run), 'log'));
+  const perNodeResults = runs.map((run) =>
+    checkNodeLogsWith(pageProfileOf(run[0]!.header), toNodeLogs(run), 'log'),
+  );
   return [...totalOrderResults, ...(await Promise.all(perNodeResults))];
 }
 
@@ -154,9 +157,11 @@ const MAX_SLOTS = 200;
 
 function parseTraces(bytes: Uint8Array, name: string): Trace[] {
   const traces: Trace[] = [];
-  const reader = new TraceReader(name, (context, place) =>
-    collectTrace(context, place, MAX_EVENTS, (trace) => traces.push(trace)),
-  );
+  const reader = new TraceReader(name, (context, place) => {
+    // Reject an unsupported profile at its header, before any error in the events is reported.
+    pageProfileOf(context.header);
+    return collectTrace(context, place, MAX_EVENTS, (trace) => traces.push(trace));
+  });
   reader.push(bytes);
   reader.end();
   return traces;
@@ -168,7 +173,8 @@ function prepareForDisplay(
 ): Omit<LoadedTrace, 'slot' | 'choices' | 'selectedIndex'> {
   // A register trace is drawn in the form in which the checker sees it.
   const trace = isMultiPaxos(result.trace.header) ? result.slots?.get(slot ?? -1) : result.trace;
-  if (trace === undefined) return { result, playback: null, firstViolationStep: null, stepOfLine: () => null };
+  if (trace === undefined)
+    return { result, playback: null, firstViolationStep: null, stepOfLine: () => null };
   const stepOfLine = (traceLine: number): number | null => {
     const eventIndex = trace.events.findIndex((traced) => traced.line === traceLine);
     return eventIndex < 0 ? null : eventIndex + 1;

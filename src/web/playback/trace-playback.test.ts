@@ -11,7 +11,12 @@ import { runOfLesson } from '../lessons/lesson.js';
 import { LESSONS } from '../lessons/lessons.js';
 import type { TraceOrigin } from '../run/origin.js';
 import { impactRunOf } from '../run/origin.js';
-import { INITIAL_PAGE_STATE, stepCountOf, currentRun, reducePageState } from '../views/page-state.js';
+import {
+  INITIAL_PAGE_STATE,
+  stepCountOf,
+  currentRun,
+  reducePageState,
+} from '../views/page-state.js';
 import type { Run } from '../run/run.js';
 import { clusterAt, executeRun } from '../run/run.js';
 import { playbackOfRun } from './run-playback.js';
@@ -65,6 +70,30 @@ describe("loading a user's trace", () => {
     expect((await loadLogs([file('1.ndjson', 1), file('copy.ndjson', 1)])).kind).toBe('loaded');
   });
 
+  it.each([
+    [{ profile: 'whole-log', stamp: 'entry' }, 'logs that are adopted as a whole'],
+    [{ profile: 'fast', fastQuorums: { kind: 'majority' } }, 'ballots in which clients propose'],
+  ])('rejects an unsupported profile before reading its events (%j)', async (fields, got) => {
+    const header = {
+      format: 'paxos-trace',
+      version: '1.0',
+      nodes: [{ id: 'a1', roles: ['acceptor'] }],
+      quorums: { kind: 'majority' },
+      ballots: { kind: 'integer' },
+      order: 'total',
+      complete: [],
+      durable: 'before-send',
+      source: { implementation: 'mine' },
+      ...fields,
+    };
+    expect(await loadText(`${JSON.stringify(header)}\n{}\n`)).toEqual({
+      kind: 'error',
+      message: expect.stringContaining(
+        `UNSUPPORTED: field "profile": expected decisions, slot by slot, got ${got}`,
+      ),
+    });
+  });
+
   it("opens at the first violation, with the checker's state [A1]", async () => {
     const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     expect(trace.firstViolationStep).toBe(14);
@@ -79,10 +108,18 @@ describe("loading a user's trace", () => {
     expect(playback.lanes.map(({ id }) => id)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3', 'l1', 'l2']);
     const state = reducePageState(INITIAL_PAGE_STATE, { kind: 'load', trace });
     expect([state.cursor, stepCountOf(state)]).toEqual([14, playback.rows.length]);
-    expect(reducePageState(reducePageState(state, { kind: 'move', by: -1 }), { kind: 'nextBreak' }).cursor).toBe(14);
+    expect(
+      reducePageState(reducePageState(state, { kind: 'move', by: -1 }), { kind: 'nextBreak' })
+        .cursor,
+    ).toBe(14);
     // A loaded trace is fixed, so the user cannot take steps in it.
-    expect(reducePageState(state, { kind: 'take', action: parseRunAction('prepare1')! })).toBe(state);
-    expect(reducePageState(state, { kind: 'load', trace: null })).toMatchObject({ trace: null, cursor: 0 });
+    expect(reducePageState(state, { kind: 'take', action: parseRunAction('prepare1')! })).toBe(
+      state,
+    );
+    expect(reducePageState(state, { kind: 'load', trace: null })).toMatchObject({
+      trace: null,
+      cursor: 0,
+    });
   });
 
   it('shows each violating slot of a replicated log separately', async () => {
@@ -168,17 +205,16 @@ describe("loading a user's trace", () => {
       for (const file of readdirSync(new URL(folder, corpusUrl)).filter(
         (_, index) => index % CORPUS_STRIDE === 0,
       )) {
-        const {
-          playback,
-          result,
-          firstViolationStep,
-          stepOfLine,
-        } = await loadCorpusTrace(`${folder}/${file}`);
+        const { playback, result, firstViolationStep, stepOfLine } = await loadCorpusTrace(
+          `${folder}/${file}`,
+        );
         if (playback === null) continue;
         drawnCount++;
         if (firstViolationStep !== null) violatingCount++;
         if (result.log === undefined)
-          expect(firstViolationStep).toBe(result.first === undefined ? null : stepOfLine(result.first.line));
+          expect(firstViolationStep).toBe(
+            result.first === undefined ? null : stepOfLine(result.first.line),
+          );
         else
           expect(playback.rows.findIndex(({ violations }) => violations.length > 0)).toBe(
             (firstViolationStep ?? 0) - 1,
@@ -192,7 +228,8 @@ describe("loading a user's trace", () => {
         );
         if (playback.rows.length > 0)
           expect(
-            buildBallotTable(playback.protocol, [playback.clusterAt(playback.rows.length)]).rows.length,
+            buildBallotTable(playback.protocol, [playback.clusterAt(playback.rows.length)]).rows
+              .length,
           ).toBeGreaterThanOrEqual(0);
       }
     }
@@ -272,8 +309,12 @@ describe('per-node log files', () => {
         1,
         profile === 'multi' ? 7 : undefined,
       ]);
-      expect(trace.playback!.rows[trace.firstViolationStep! - 1]).toMatchObject({ resultText: 'n2.ndjson:4' });
-      expect(trace.playback!.originAt(trace.firstViolationStep!)).toMatchObject({ title: 'line 4 of n2.ndjson' });
+      expect(trace.playback!.rows[trace.firstViolationStep! - 1]).toMatchObject({
+        resultText: 'n2.ndjson:4',
+      });
+      expect(trace.playback!.originAt(trace.firstViolationStep!)).toMatchObject({
+        title: 'line 4 of n2.ndjson',
+      });
       // `lineAt` returns the event without abbreviation.
       expect(trace.playback!.lineAt(trace.firstViolationStep!)).toMatch(
         /^n2\.ndjson, line 4:\n\{"at":"n2","kind":"promise","ballot":2,"votes":\[\]/,
@@ -340,7 +381,8 @@ describe('verdicts shown for a trace', () => {
     const { playback } = result.trace;
     expect([
       result.trace.result.verdict,
-      buildBallotTable(playback!.protocol, [playback!.clusterAt(playback!.rows.length)]).chosen.length,
+      buildBallotTable(playback!.protocol, [playback!.clusterAt(playback!.rows.length)]).chosen
+        .length,
     ]).toEqual(['conforms', 1]);
     // These are the same events with decisions added, declared as a single-decree trace.
     const decided = (value: string): object => ({ at: 'p1', kind: 'decided', value });
@@ -362,9 +404,9 @@ describe('continuing from a trace', () => {
     const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     const origin = trace.playback!.originAt(trace.firstViolationStep!) as TraceOrigin;
     expect(origin.violatedRules).toContain('promise-reports-highest-vote');
-    expect(playbackOfRun({ config: configFromOrigin(origin), actions: [] }).initialViolations).toContain(
-      'promise-reports-highest-vote',
-    );
+    expect(
+      playbackOfRun({ config: configFromOrigin(origin), actions: [] }).initialViolations,
+    ).toContain('promise-reports-highest-vote');
     expect((trace.playback!.originAt(5) as TraceOrigin).violatedRules).toEqual([]);
     const impactRun = impactRunOf(trace.result.consequence!, 'line 15')!;
     const state = reducePageState(reducePageState(INITIAL_PAGE_STATE, { kind: 'load', trace }), {
@@ -374,7 +416,9 @@ describe('continuing from a trace', () => {
     const execution = executeRun(currentRun(state));
     expect([
       execution.steps.length,
-      chosenValues(messageHistoryOf(execution.protocol, clusterAt(execution, execution.steps.length))).length,
+      chosenValues(
+        messageHistoryOf(execution.protocol, clusterAt(execution, execution.steps.length)),
+      ).length,
     ]).toEqual([impactRun.actions.length, 2]);
   });
 
@@ -394,7 +438,10 @@ describe('continuing from a trace', () => {
         first!.line,
         'disagreement',
       ]);
-      const run: Run = { config: configFromOrigin(originAt(trace, trace.firstViolationStep!)), actions: [] };
+      const run: Run = {
+        config: configFromOrigin(originAt(trace, trace.firstViolationStep!)),
+        actions: [],
+      };
       const search = findShortestRun({ run, from: 0, goal: { kind: 'disagreement' } });
       let step = search.next();
       while (!step.done) step = search.next();
@@ -405,7 +452,10 @@ describe('continuing from a trace', () => {
       >;
       if (outcome.kind !== 'found') throw new Error(outcome.kind);
       expect(outcome.actions).toHaveLength(checkerRun.transitions.length);
-      const after = executeRun({ ...run, actions: outcome.actions.map((text) => parseRunAction(text)!) });
+      const after = executeRun({
+        ...run,
+        actions: outcome.actions.map((text) => parseRunAction(text)!),
+      });
       expect(
         chosenValues(messageHistoryOf(after.protocol, clusterAt(after, after.steps.length))),
       ).toHaveLength(2);
@@ -423,13 +473,19 @@ describe('continuing from a trace', () => {
     expect(origin.start.acceptors.map(({ history }) => history.votes)).toEqual(
       trace.playback!.clusterAt(14).acceptors.map(({ history }) => history.votes),
     );
-    const playback = playbackOfRun({ config: configFromOrigin(origin), actions: [parseRunAction('prepare4')!] });
+    const playback = playbackOfRun({
+      config: configFromOrigin(origin),
+      actions: [parseRunAction('prepare4')!],
+    });
     expect([playback.startText, playback.rows[0]!.actionText]).toEqual([
       'as after line 15 of mutant-A1',
       'prepare(4)',
     ]);
     expect(originAt(trace, 0).start.accepts).toEqual([]);
-    const state = reducePageState(reducePageState(INITIAL_PAGE_STATE, { kind: 'load', trace }), { kind: 'goOn', origin });
+    const state = reducePageState(reducePageState(INITIAL_PAGE_STATE, { kind: 'load', trace }), {
+      kind: 'goOn',
+      origin,
+    });
     expect([state.trace, state.cursor, stepCountOf(state)]).toEqual([null, 0, 0]);
     const searchedState = reducePageState(state, {
       kind: 'open',
@@ -514,6 +570,8 @@ describe('export', () => {
     expect(acceptorInputs(run, 0, 6)).toBe('prepare(1); crash and restart');
     expect(acceptorInputs(run, 0, 2)).toBe('prepare(1)');
     expect(acceptorInputs(run, 2, 6)).toBeNull();
-    expect(driveCommandFor('prepare(1)')).toBe('paxcheck drive --inputs "prepare(1)" -- ./my-adapter');
+    expect(driveCommandFor('prepare(1)')).toBe(
+      'paxcheck drive --inputs "prepare(1)" -- ./my-adapter',
+    );
   });
 });

@@ -11,7 +11,7 @@ export const PAGE_PATH = process.env.PAXCHECK_PAGE;
 const BROWSER_ENDPOINT = process.env.PAXCHECK_BROWSER;
 
 /** The folder that receives a screenshot of each view. */
-export const SCREENSHOT_DIR = fileURLToPath(new URL('../../screenshots/', import.meta.url));
+export const SCREENSHOT_DIR = fileURLToPath(new URL('../../../screenshots/', import.meta.url));
 
 export const pageUrl = (hash = ''): string =>
   `${pathToFileURL(PAGE_PATH!).href}${hash === '' ? '' : `#${hash}`}`;
