@@ -205,9 +205,13 @@ describe("loading a user's trace", () => {
       for (const file of readdirSync(new URL(folder, corpusUrl)).filter(
         (_, index) => index % CORPUS_STRIDE === 0,
       )) {
-        const { playback, result, firstViolationStep, stepOfLine } = await loadCorpusTrace(
-          `${folder}/${file}`,
-        );
+        const loaded = await loadLogs([{ bytes: bytesOf(`${folder}/${file}`), name: file }]);
+        if (loaded.kind === 'error') {
+          // The corpus includes profiles that the page does not support.
+          expect(loaded.message).toContain('UNSUPPORTED: field "profile"');
+          continue;
+        }
+        const { playback, result, firstViolationStep, stepOfLine } = loaded.trace;
         if (playback === null) continue;
         drawnCount++;
         if (firstViolationStep !== null) violatingCount++;
