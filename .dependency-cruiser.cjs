@@ -1,20 +1,9 @@
 const { readdirSync } = require('node:fs');
 
-// The direction of imports: conformance -> src -> model, and inside src from the top of this table to its bottom.
+// Imports run conformance -> src -> model. This table lists the folders that each src folder may use.
 const mayImport = {
   tools: ['cli', 'drive', 'report', 'prove', 'check', 'trace', 'engine'],
-  cli: [
-    'drive',
-    'map',
-    'web',
-    'corpus',
-    'convert',
-    'report',
-    'prove',
-    'check',
-    'trace',
-    'engine',
-  ],
+  cli: ['drive', 'map', 'web', 'corpus', 'convert', 'report', 'prove', 'check', 'trace', 'engine'],
   library: ['drive', 'report', 'check', 'trace', 'engine'],
   corpus: ['report', 'trace', 'engine'],
   convert: ['check', 'trace'],
@@ -29,10 +18,10 @@ const mayImport = {
 };
 
 /**
- * The direction of imports inside these folders, from the top of each list to its bottom; '.' are the files directly in the folder.
- * So there is no circle between rooms, and a new one needs a place here.
+ * The subfolders of each folder, in import order: each may import only later ones. '.' stands for
+ * the files directly in the folder. A new subfolder must be added here, unless it is `testing`.
  */
-const rooms = {
+const subfolderOrder = {
   model: ['whole-log', 'replica', 'mutants', 'refinement', 'properties', 'rules', 'lease', '.'],
   'src/engine': [
     'threads',
@@ -48,7 +37,6 @@ const rooms = {
   'src/trace': ['files', '.', 'wire', 'parse'],
   'src/prove': ['.', 'system', 'formula'],
   'src/check': [
-    'testing',
     '.',
     'profiles',
     'single-decree',
@@ -82,29 +70,29 @@ const rooms = {
   conformance: ['systems', 'mutation-score', 'subjects', 'adapters', 'starters'],
 };
 
-/** No folder holds more source files than one can take in. */
-const MOST_SOURCES = 20;
+/** Keeps folders small enough to survey. */
+const MAX_FILES_PER_FOLDER = 20;
 
-/** This folder and those in it, where they hold more. */
-function crowdedFrom(folder) {
+/** Returns the folders at or below `folder` that have too many source files. */
+function findOversizedFolders(folder) {
   const entries = readdirSync(folder, { withFileTypes: true });
   const sources = entries.filter(
     (entry) => entry.isFile() && /\.(tsx?|mjs)$/.test(entry.name) && !entry.name.includes('.test.'),
   );
   return [
-    ...(sources.length > MOST_SOURCES ? [folder] : []),
+    ...(sources.length > MAX_FILES_PER_FOLDER ? [folder] : []),
     ...entries
       .filter((entry) => entry.isDirectory())
-      .flatMap(({ name }) => crowdedFrom(`${folder}/${name}`)),
+      .flatMap(({ name }) => findOversizedFolders(`${folder}/${name}`)),
   ];
 }
 
-const test = '\\.test\\.ts$';
-const theirs = '^conformance/adapters/gryadka/';
-// The files directly in src are what users import.
-const face = '^src/[^/]+\\.ts$';
-// What all folders stand on, such as errors that several of them throw.
-const ground = '^src/base/';
+const test = '\\.test\\.ts$|/testing/';
+const thirdPartyAdapter = '^conformance/adapters/gryadka/';
+// The files directly in src are the package's entry points.
+const entryPoints = '^src/[^/]+\\.ts$';
+// Shared utilities and errors, which every folder may import.
+const baseFolder = '^src/base/';
 const nodeOnly = '^src/(engine/threads|prove/formula|web)/(worker[^/]*|[^/]*-node)\\.ts$';
 
 const folderRules = Object.entries(mayImport).map(([folder, targets]) => ({
@@ -113,32 +101,33 @@ const folderRules = Object.entries(mayImport).map(([folder, targets]) => ({
   from: { path: `^src/${folder}/`, pathNot: test },
   to: {
     path: '^src/',
-    pathNot: [ground, `^src/(${[folder, ...targets].join('|')})/`],
+    pathNot: [baseFolder, `^src/(${[folder, ...targets].join('|')})/`],
   },
 }));
 
-const inRoom = (folder, room) => (room === '.' ? `^${folder}/[^/]+$` : `^${folder}/${room}/`);
-const roomRules = Object.entries(rooms).flatMap(([folder, names]) => [
-  ...names.slice(1).map((room, index) => ({
-    name: `direction-inside-${folder}-from-${room}`,
-    from: { path: inRoom(folder, room), pathNot: test },
-    to: { path: names.slice(0, index + 1).map((above) => inRoom(folder, above)) },
+const inSubfolder = (folder, subfolder) =>
+  subfolder === '.' ? `^${folder}/[^/]+$` : `^${folder}/${subfolder}/`;
+const subfolderRules = Object.entries(subfolderOrder).flatMap(([folder, names]) => [
+  ...names.slice(1).map((subfolder, index) => ({
+    name: `direction-inside-${folder}-from-${subfolder}`,
+    from: { path: inSubfolder(folder, subfolder), pathNot: test },
+    to: { path: names.slice(0, index + 1).map((above) => inSubfolder(folder, above)) },
   })),
   {
-    name: `room-of-${folder}-has-a-place`,
+    name: `subfolder-of-${folder}-is-listed`,
     from: {
       path: `^${folder}/[^/]+/`,
-      pathNot: [test, ...names.map((room) => inRoom(folder, room))],
+      pathNot: [test, ...names.map((subfolder) => inSubfolder(folder, subfolder))],
     },
     to: {},
   },
 ]);
 
-const crowdRules = ['model', 'src', 'conformance/subjects', 'conformance/mutation-score']
-  .flatMap(crowdedFrom)
+const folderSizeRules = ['model', 'src', 'conformance/subjects', 'conformance/mutation-score']
+  .flatMap(findOversizedFolders)
   .map((folder) => ({
-    name: `more-than-${MOST_SOURCES}-sources-in-${folder}`,
-    comment: 'Join files that are one idea, or make two folders of it.',
+    name: `more-than-${MAX_FILES_PER_FOLDER}-sources-in-${folder}`,
+    comment: 'Merge closely related files, or split the folder.',
     from: { path: `^${folder}/[^/]+$` },
     to: {},
   }));
@@ -151,8 +140,8 @@ const rules = [
   },
   {
     name: 'resolvable',
-    comment: 'What adapters of packages that others wrote need is installed where they are.',
-    from: { pathNot: theirs },
+    comment: 'Third-party adapters install their dependencies in their own folders.',
+    from: { pathNot: thirdPartyAdapter },
     to: { couldNotResolve: true },
   },
   {
@@ -172,9 +161,9 @@ const rules = [
     to: { dependencyTypes: ['core'] },
   },
   {
-    name: 'conformance-imports-what-it-drives-with',
-    from: { path: '^conformance/', pathNot: [test, theirs] },
-    to: { path: '^src/', pathNot: ['^src/(drive|trace|report/text)/', ground, face] },
+    name: 'conformance-imports-drive-and-trace-only',
+    from: { path: '^conformance/', pathNot: [test, thirdPartyAdapter] },
+    to: { path: '^src/', pathNot: ['^src/(drive|trace|report/text)/', baseFolder, entryPoints] },
   },
   {
     name: 'src-does-not-import-conformance',
@@ -182,7 +171,7 @@ const rules = [
     to: { path: '^conformance/' },
   },
   {
-    name: 'cli-imports-the-face-of-drive',
+    name: 'cli-imports-the-entry-point-of-drive',
     from: { path: '^src/cli/', pathNot: test },
     to: { path: '^src/drive/', pathNot: '^src/drive/drive\\.ts$' },
   },
@@ -192,27 +181,30 @@ const rules = [
     to: { path: '^(traces|\\.ci)/' },
   },
   {
-    name: 'ground-of-src-imports-model-only',
-    from: { path: ground, pathNot: test },
-    to: { path: '^src/', pathNot: ground },
+    name: 'base-imports-model-only',
+    from: { path: baseFolder, pathNot: test },
+    to: { path: '^src/', pathNot: baseFolder },
   },
   {
-    name: 'face-of-src-hides-the-programs',
-    from: { path: face },
+    name: 'entry-points-import-no-programs',
+    from: { path: entryPoints },
     to: { path: '^src/(cli|tools|web)/' },
   },
   {
-    name: 'only-the-face-of-drive-needs-node',
-    comment: 'What `paxcheck` exports runs in a browser, too.',
-    from: { path: '^src/(index|model|deprecated|library/(?!drive)[^/]*)\\.ts$', pathNot: test },
+    name: 'only-the-drive-entry-point-needs-node',
+    comment: 'The exports of `paxcheck` also run in a browser.',
+    from: {
+      path: '^src/(index|model|deprecated[^/]*|library/(?!drive)[^/]*)\\.ts$',
+      pathNot: test,
+    },
     to: { path: '^src/(drive/|drive\\.ts|library/drive\\.ts)' },
   },
   {
-    name: 'folder-of-src-has-a-place',
+    name: 'folder-of-src-is-listed',
     comment: 'Add a new folder to the table above.',
     from: {
       path: '^src/[^/]+/',
-      pathNot: [test, ground, `^src/(${Object.keys(mayImport).join('|')})/`],
+      pathNot: [test, baseFolder, `^src/(${Object.keys(mayImport).join('|')})/`],
     },
     to: {},
   },
@@ -224,7 +216,7 @@ const rules = [
   {
     name: 'shipped-code-needs-shipped-packages',
     comment:
-      'The page is shipped as one file, with what it needs inside; a peer is one that users install where they want it; the loader does without ts-node where there is none.',
+      'Exceptions: the page bundles its packages, tools are not shipped, and ts-node is optional.',
     from: {
       path: '^(model|src|conformance)/',
       pathNot: [
@@ -240,7 +232,10 @@ const rules = [
 
 module.exports = {
   forbidden: [
-    ...[...rules, ...roomRules, ...crowdRules].map((rule) => ({ severity: 'error', ...rule })),
+    ...[...rules, ...subfolderRules, ...folderSizeRules].map((rule) => ({
+      severity: 'error',
+      ...rule,
+    })),
     ...folderRules,
   ],
   options: {

@@ -54,10 +54,8 @@ async function runPageTests(executablePath, page, extraArguments) {
     'run',
     '--config',
     '.ci/vitest.config.mjs',
-    '--testTimeout',
-    '300000',
-    '--hookTimeout',
-    '60000',
+    '--mode',
+    'integration',
     'src/web/chromium',
     ...extraArguments,
   ];
@@ -90,7 +88,8 @@ const chromium = findOrInstallChromium();
 const isFindOnly = process.argv.includes('--find');
 if (chromium === undefined) {
   console.log(
-    'skipped: no chromium; on Debian: apt-get install chromium, elsewhere: PAXCHECK_CHROMIUM=/path/to/chromium npm run test:page',
+    'skipped: no chromium; on Debian: apt-get install chromium, elsewhere: ' +
+      'PAXCHECK_CHROMIUM=/path/to/chromium npm run test:page',
   );
   process.exitCode = isFindOnly ? 1 : 0;
 } else if (!isFindOnly) {

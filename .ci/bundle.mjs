@@ -101,7 +101,9 @@ const readLicences = () =>
  */
 async function bundleCommandScript(folder, command) {
   const entry = `\0${command}`;
-  const entrySource = `import ${JSON.stringify(`${root}src/cli/${command}/${command}.ts`)}; export * from ${JSON.stringify(`${root}src/cli/start.ts`)};`;
+  const entrySource =
+    `import ${JSON.stringify(`${root}src/cli/${command}/${command}.ts`)}; ` +
+    `export * from ${JSON.stringify(`${root}src/cli/start.ts`)};`;
   const singleCommandPlugin = {
     name: 'alone',
     resolveId: (id, importer, { kind }) =>

@@ -3,7 +3,7 @@ import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
 const tests = ['**/*.test.ts'];
-const tool = ['.ci/*.mjs', '.dependency-cruiser.cjs'];
+const scripts = ['.ci/*.mjs', '.dependency-cruiser.cjs'];
 const nodeOnly = ['**/worker*.ts', '**/*-node.ts', ...tests];
 
 const nodeGlobals = ['Buffer', 'global', 'process', 'setImmediate'].map((name) => ({
@@ -11,7 +11,7 @@ const nodeGlobals = ['Buffer', 'global', 'process', 'setImmediate'].map((name) =
   message: 'This code also runs in a browser.',
 }));
 
-const typescript = {
+const typescriptRules = {
   '@typescript-eslint/consistent-type-imports': 'error',
   '@typescript-eslint/switch-exhaustiveness-check': [
     'error',
@@ -29,16 +29,16 @@ const typescript = {
   '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
   '@typescript-eslint/no-unnecessary-condition': ['error', { allowConstantLoopConditions: true }],
 
-  // An index into a typed array is in range by construction, and `!` costs nothing at run time.
+  // Indexes into typed arrays are in range by construction, and `!` costs nothing at run time.
   '@typescript-eslint/no-non-null-assertion': 'off',
-  // Taste: either form reads well.
+  // Both forms are acceptable.
   '@typescript-eslint/consistent-type-definitions': 'off',
   '@typescript-eslint/prefer-for-of': 'off',
-  // An interface may ask for a promise where one implementation has nothing to wait for.
+  // An interface can require a promise although one implementation has nothing to await.
   '@typescript-eslint/require-await': 'off',
 };
 
-// Tests read JSON that they have just written, and feed broken input on purpose.
+// Tests read untyped JSON that they have just written, and pass invalid input on purpose.
 const relaxedForTests = {
   '@typescript-eslint/no-unsafe-argument': 'off',
   '@typescript-eslint/no-unsafe-assignment': 'off',
@@ -47,6 +47,27 @@ const relaxedForTests = {
   '@typescript-eslint/no-unsafe-return': 'off',
   '@typescript-eslint/no-empty-function': 'off',
 };
+
+/** The only files that may branch on the name of a protocol family (see CONTRIBUTING.md). */
+const profileTables = [
+  'model/profiles.ts',
+  'src/{trace/wire,check/profiles,drive/adapter,report/text}/profiles.ts',
+];
+const profileName = 'Literal[value=/^(synod|multi|register|fast|whole-log)$/]';
+/** Selects nodes whose child `field` is a variable or property named like `profile`. */
+const readsProfile = (field) =>
+  `:matches(${['name', 'property.name', 'expression.property.name']
+    .map((path) => `[${field}.${path}=/[pP]rofile$/]`)
+    .join(', ')})`;
+const profileComparisons = [
+  `BinaryExpression${readsProfile('left')} > ${profileName}`,
+  `BinaryExpression${readsProfile('right')} > ${profileName}`,
+  `SwitchStatement${readsProfile('discriminant')}`,
+  `CallExpression${readsProfile('arguments.0')} > MemberExpression > ArrayExpression > ${profileName}`,
+].map((selector) => ({
+  selector,
+  message: "Do not compare profile names. Add a capability to this layer's profiles.ts table.",
+}));
 
 export default defineConfig(
   {
@@ -65,7 +86,7 @@ export default defineConfig(
     files: ['**/*.{ts,tsx}', 'src/cli/loader/*.mjs'],
     extends: [tseslint.configs.strictTypeChecked, tseslint.configs.stylisticTypeChecked],
     languageOptions: { parserOptions: { projectService: true } },
-    rules: typescript,
+    rules: typescriptRules,
   },
   {
     files: ['{model,src,conformance}/**'],
@@ -77,9 +98,14 @@ export default defineConfig(
     ignores: nodeOnly,
     rules: { 'no-restricted-globals': ['error', ...nodeGlobals] },
   },
+  {
+    files: ['{model,src}/**'],
+    ignores: [...profileTables, ...tests, '**/testing/**'],
+    rules: { 'no-restricted-syntax': ['error', ...profileComparisons] },
+  },
   { files: tests, rules: relaxedForTests },
   {
-    files: tool,
+    files: scripts,
     languageOptions: {
       globals: {
         console: 'readonly',

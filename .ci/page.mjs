@@ -123,7 +123,9 @@ async function checkSizeBudgets(html) {
   const sizeWithout = async (modules) => gzipSize(renderHtml(await bundleScript(modules)));
   const withoutLessons = await sizeWithout(LESSONS);
   const core = await sizeWithout([...LESSONS, ...CHECKER]);
-  const summary = `the page: ${gzipSize(html)} bytes with gzip; ${withoutLessons} without the lessons, ${core} also without the checker of traces`;
+  const summary =
+    `the page: ${gzipSize(html)} bytes with gzip; ${withoutLessons} without ` +
+    `the lessons, ${core} also without the checker of traces`;
   if (core > LIMITS.core || withoutLessons > LIMITS.withoutLessons)
     throw new Error(
       `${summary}; at most ${LIMITS.withoutLessons} and ${LIMITS.core}: see LIMITS in .ci/page.mjs`,

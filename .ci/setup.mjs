@@ -48,7 +48,8 @@ function install() {
 
 if (existsSync(lockFile) && !isLink && !isUpToDate()) {
   process.stderr.write(
-    'paxcheck: installing the dependencies in package-lock.json with npm ci (only when something is missing or has changed; about a minute) ...\n',
+    'paxcheck: installing the dependencies in package-lock.json with npm ci (only ' +
+      'when something is missing or has changed; about a minute) ...\n',
   );
   const { status, error, stdout, stderr } = install();
   if (status === 0) {

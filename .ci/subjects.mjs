@@ -70,7 +70,10 @@ function installSubject(name, { tools, install }) {
       timeout: 300_000,
     });
     if (status !== 0)
-      return `${[command, ...args].join(' ')} in conformance/adapters/${name}: ${(stderr || String(error ?? 'failed')).trim().split('\n').at(-1)}`;
+      return (
+        `${[command, ...args].join(' ')} in conformance/adapters/${name}: ` +
+        `${(stderr || String(error ?? 'failed')).trim().split('\n').at(-1)}`
+      );
   }
   return null;
 }
@@ -88,8 +91,8 @@ if (!process.argv.includes('--install')) {
     'run',
     '--config',
     '.ci/vitest.config.mjs',
-    '--testTimeout',
-    '300000',
+    '--mode',
+    'integration',
     'conformance/third-party.integration.test.ts',
     'conformance/whole-logs.integration.test.ts',
   ];

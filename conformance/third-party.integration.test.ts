@@ -168,7 +168,8 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
 
     testPackage(
       'essential-paxos/build/paxos',
-      'PyPI essential-paxos 2.0 is unsafe: it answers a duplicate prepare before saving (A=3 B=2 V=2) [restart-remembers]',
+      'PyPI essential-paxos 2.0 is unsafe: it answers a duplicate prepare ' +
+        'before saving (A=3 B=2 V=2) [restart-remembers]',
       async () => {
         const report = await driveCommandLine(
           ['python3', adapterPath('essential-paxos/adapter.py')],

@@ -130,7 +130,12 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
     for (const [at, line] of events.entries()) {
       if (line.kind !== 'accept' || ledBallots.has(JSON.stringify(line.ballot))) continue;
       if (ledBallots.size > 0)
-        yield { at, changed: { ...line, last: [0, 0] }, violationIndex: at, rule: 'adopts-most-up-to-date' };
+        yield {
+          at,
+          changed: { ...line, last: [0, 0] },
+          violationIndex: at,
+          rule: 'adopts-most-up-to-date',
+        };
       ledBallots.add(JSON.stringify(line.ballot));
     }
   },

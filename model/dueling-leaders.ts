@@ -214,7 +214,12 @@ function isDead(
 }
 
 /** Returns true if every live acceptor has replied and the leader cannot proceed. */
-function isRefused(duel: Duel, state: DuelState, leader: number, { alive }: DuelEnvironment): boolean {
+function isRefused(
+  duel: Duel,
+  state: DuelState,
+  leader: number,
+  { alive }: DuelEnvironment,
+): boolean {
   const { value, answers } = state.attempts[leader]!;
   return (
     answers.every((answer, acceptor) => answer !== null || ((alive >> acceptor) & 1) === 0) &&

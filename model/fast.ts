@@ -86,7 +86,9 @@ const reportedIn = (ballot: Ballot, votes: ReadonlyMap<number, Vote | null>): Va
  */
 const onlyOrChoosable: SelectionRule = (quorums, highest, votes) => {
   const reportedValues = reportedIn(highest, votes);
-  return reportedValues.length === 1 ? reportedValues : possiblyChosenValues(quorums, highest, votes);
+  return reportedValues.length === 1
+    ? reportedValues
+    : possiblyChosenValues(quorums, highest, votes);
 };
 
 /**
@@ -95,7 +97,9 @@ const onlyOrChoosable: SelectionRule = (quorums, highest, votes) => {
  * reported.
  */
 const onlyChoosable: SelectionRule = (quorums, highest, votes) =>
-  isFastIn(quorums, highest) ? possiblyChosenValues(quorums, highest, votes) : reportedIn(highest, votes);
+  isFastIn(quorums, highest)
+    ? possiblyChosenValues(quorums, highest, votes)
+    : reportedIn(highest, votes);
 
 /**
  * Returns whether the selection rule allows the proposed value, or null if the rule leaves the
@@ -157,7 +161,8 @@ function createFastLeader(allows: (context: ProposalContext) => boolean): Leader
   const hasPromiseQuorum = (context: ProposalContext): boolean =>
     isPhase1Quorum(acceptorsThatPromised(context), context);
   const formula =
-    'for some quorum of promises of b: v is what can have been chosen in the highest ballot that they report; or nothing can, and the leader is free';
+    'for some quorum of promises of b: v is what can have been chosen in the highest ' +
+    'ballot that they report; or nothing can, and the leader is free';
   const mayAccept = {
     ...otherConjuncts,
     'accept-has-quorum': { ...hasQuorum!, holds: hasPromiseQuorum },
@@ -203,7 +208,9 @@ export function fastPaxos(
   const machine = fastAcceptor(values);
   const machines = Array.from({ length: acceptors }, () => machine);
   const quorums = parts.quorums ?? majorities(acceptors);
-  const name = `${quorums.name}; in ${fast.ballots.length === 1 ? 'ballot' : 'ballots'} ${fast.ballots.join(', ')}, where clients propose, any ${sizeOf(fast.sets[0]!)}`;
+  const name =
+    `${quorums.name}; in ${fast.ballots.length === 1 ? 'ballot' : 'ballots'} ` +
+    `${fast.ballots.join(', ')}, where clients propose, any ${sizeOf(fast.sets[0]!)}`;
   return synod(acceptors, ballots, values + 1, {
     profile: 'fast',
     leader: fastLeader(values),
@@ -247,7 +254,10 @@ export const fastQuorumsIntersect: Guard<Quorums> = {
       const [phase1Quorum, first, second] = (findAmbiguousQuorums(quorums) ?? [0, 0, 0]).map(
         (set) => `{${membersOf(set).map(names.acceptor).join(', ')}}`,
       );
-      return `${phase1Quorum ?? ''} (phase 1) leaves open which of ${first ?? ''} and ${second ?? ''} has chosen in a fast ballot`;
+      return (
+        `${phase1Quorum ?? ''} (phase 1) leaves open which of ${first ?? ''} ` +
+        `and ${second ?? ''} has chosen in a fast ballot`
+      );
     },
   },
 };

@@ -53,11 +53,14 @@ function mutantRequirements({ id, title, role, rule, breaks, machine }: Mutant):
   return [
     [
       smallestBounds(id) !== undefined,
-      `model/mutants/known-lengths.ts, in SMALLEST or SAFE: ['${id}', acceptors, ballots, values, length] of the smallest cluster in which "npm start -- explore --mutant ${id}" finds a run, and its length`,
+      `model/mutants/known-lengths.ts, in SMALLEST or SAFE: ['${id}', acceptors, ` +
+        'ballots, values, length] of the smallest cluster in which "npm start -- ' +
+        `explore --mutant ${id}" finds a run, and its length`,
     ],
     [
       bugs.includes(`\n| ${id} | ${title} |`),
-      `spec/bugs.md, in the table of its role: | ${id} | ${title} | ${rule === undefined ? '-' : `\`${rule}\``} |${driveColumn}`,
+      `spec/bugs.md, in the table of its role: | ${id} | ${title} | ` +
+        `${rule === undefined ? '-' : `\`${rule}\``} |${driveColumn}`,
     ],
     [
       rule === undefined || new RegExp(`^- Mutants: .*\\b${id}\\b`, 'm').test(ruleSection(rule)),
@@ -65,7 +68,8 @@ function mutantRequirements({ id, title, role, rule, breaks, machine }: Mutant):
     ],
     [
       !isBug || new RegExp(`^- First to fail: .*\\b${id}\\b`, 'm').test(invariants),
-      `spec/invariants.md, under "First to fail" of the property that "npm start -- explore --mutant ${id}" finds broken first: ${id}`,
+      'spec/invariants.md, under "First to fail" of the property that "npm start ' +
+        `-- explore --mutant ${id}" finds broken first: ${id}`,
     ],
     [
       hasFormulas(id),
@@ -93,7 +97,8 @@ function mutantRequirements({ id, title, role, rule, breaks, machine }: Mutant):
 const propertyRequirements = ({ name }: Property): Requirement[] => [
   [
     invariants.includes(`\n## ${name}\n`),
-    `spec/invariants.md: a section "## ${name}" with its sentence, its formula, and the list that the others have; in the order of PROPERTIES`,
+    `spec/invariants.md: a section "## ${name}" with its sentence, its formula, and ` +
+      'the list that the others have; in the order of PROPERTIES',
   ],
   [
     name in RULES_BEHIND,
@@ -108,7 +113,8 @@ const ruleRequirements = ({ id }: Rule): Requirement[] => [
   ],
   [
     examples.has(`rule-${id}-kept`) && examples.has(`rule-${id}-broken`),
-    `src/corpus/rule-examples.ts: { rule: '${id}', keeps: [a log], breaks: [a log], line: the wrong one, verdict, because }`,
+    `src/corpus/rule-examples.ts: { rule: '${id}', keeps: [a log], breaks: ` +
+      '[a log], line: the wrong one, verdict, because }',
   ],
   [traces.has(`rule-${id}-kept`), 'traces/: run "npm run traces"'],
 ];
@@ -117,49 +123,53 @@ const ruleRequirements = ({ id }: Rule): Requirement[] => [
 const unmetInstructions = (requirements: readonly Requirement[]): string[] =>
   requirements.filter(([isMet]) => !isMet).map(([, instruction]) => instruction);
 
-describe('every non-draft entry is fully documented (add what the failure names, or wrap the entry in draft(...))', () => {
-  it.each(MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
-    'mutant %s is documented, proved and recorded',
-    (_id, mutant) => {
-      expect(unmetInstructions(mutantRequirements(mutant))).toEqual([]);
-    },
-  );
-
-  it.each(PROPERTIES.map((property) => [property.name, property] as const))(
-    'property %s is documented and derived from rules',
-    (_name, property) => {
-      expect(unmetInstructions(propertyRequirements(property))).toEqual([]);
-    },
-  );
-
-  it.each(RULES.map((rule) => [rule.id, rule] as const))(
-    'rule %s is documented and has example traces',
-    (_id, rule) => {
-      expect(unmetInstructions(ruleRequirements(rule))).toEqual([]);
-    },
-  );
-
-  it('lists every file to edit for a new mutant', () => {
-    const newMutant: Mutant = draft({
-      id: 'A99',
-      role: 'acceptor',
-      title: 'new',
-      breaks: 'agreement',
-      rule: 'promise-kept',
-    });
-    const files = unmetInstructions(mutantRequirements(newMutant)).map(
-      (instruction) => /^[\w./-]+/.exec(instruction)![0],
+describe(
+  'every non-draft entry is fully documented (add what the ' +
+    'failure names, or wrap the entry in draft(...))',
+  () => {
+    it.each(MUTANTS.map((mutant) => [mutant.id, mutant] as const))(
+      'mutant %s is documented, proved and recorded',
+      (_id, mutant) => {
+        expect(unmetInstructions(mutantRequirements(mutant))).toEqual([]);
+      },
     );
-    expect(files).toEqual([
-      'model/mutants/known-lengths.ts',
-      'spec/bugs.md',
-      'spec/synod.md',
-      'spec/invariants.md',
-      'src/prove/system/variants-acceptor.ts',
-      'spec/tla/AcceptorMutants.tla',
-      'traces/',
-      'spec/results.json',
-      'spec/tla/results.json',
-    ]);
-  });
-});
+
+    it.each(PROPERTIES.map((property) => [property.name, property] as const))(
+      'property %s is documented and derived from rules',
+      (_name, property) => {
+        expect(unmetInstructions(propertyRequirements(property))).toEqual([]);
+      },
+    );
+
+    it.each(RULES.map((rule) => [rule.id, rule] as const))(
+      'rule %s is documented and has example traces',
+      (_id, rule) => {
+        expect(unmetInstructions(ruleRequirements(rule))).toEqual([]);
+      },
+    );
+
+    it('lists every file to edit for a new mutant', () => {
+      const newMutant: Mutant = draft({
+        id: 'A99',
+        role: 'acceptor',
+        title: 'new',
+        breaks: 'agreement',
+        rule: 'promise-kept',
+      });
+      const files = unmetInstructions(mutantRequirements(newMutant)).map(
+        (instruction) => /^[\w./-]+/.exec(instruction)![0],
+      );
+      expect(files).toEqual([
+        'model/mutants/known-lengths.ts',
+        'spec/bugs.md',
+        'spec/synod.md',
+        'spec/invariants.md',
+        'src/prove/system/variants-acceptor.ts',
+        'spec/tla/AcceptorMutants.tla',
+        'traces/',
+        'spec/results.json',
+        'spec/tla/results.json',
+      ]);
+    });
+  },
+);

@@ -34,7 +34,11 @@ export function allows<C>(guard: Guard<C>, context: C): boolean {
 /**
  * Returns the false conjuncts in declaration order, or an empty list if the guard allows the step.
  */
-export function blockedBy<C>(guard: Guard<C>, context: C, names: Names = PLAIN_NAMES): FailedConjunct[] {
+export function blockedBy<C>(
+  guard: Guard<C>,
+  context: C,
+  names: Names = PLAIN_NAMES,
+): FailedConjunct[] {
   return Object.entries(guard)
     .filter(([, conjunct]) => !conjunct.holds(context))
     .map(([name, conjunct]) => ({

@@ -95,28 +95,35 @@ const isFeasible = ({ quiet, reporters }: AdoptionCase, { phase1 }: Quorums): bo
 const formatAcceptors = (set: AcceptorSet, names: Names): string =>
   `{${membersOf(set).map(names.acceptor).join(', ')}}`;
 
-export const hasJustification: Guard<{ readonly foundation: Justification; readonly quorums: Quorums }> =
-  {
-    'accept-has-quorum': {
-      formula:
-        'a quorum of phase 1 can have promised b before accept(b, v): it casts no vote below b afterwards, and does not forget the promise',
-      holds: ({ foundation: justification, quorums }) =>
-        includesQuorum(quorums.phase1, justification.possiblePromisers),
-      numbers: ({ foundation: { vote, possiblePromisers } }, names) =>
-        `only ${formatAcceptors(possiblePromisers, names)} can have promised ballot ${names.ballot(vote.ballot)} before ${names.value(vote.value)} was proposed in it`,
-    },
-    'accept-takes-highest-vote': {
-      formula:
-        'for some quorum of phase 1 that can have promised b: v can be the value of the highest vote that they reported, or they can have reported none',
-      holds: ({ foundation: justification, quorums }) =>
-        !includesQuorum(quorums.phase1, justification.possiblePromisers) ||
-        justification.adoptionCases.some((adoptionCase) => isFeasible(adoptionCase, quorums)),
-      numbers: ({ foundation: { vote, adoptionCases } }, names) =>
-        adoptionCases
-          .map(
-            ({ highest, quiet }) =>
-              `${highest === 0 ? 'no vote' : `none above ballot ${names.ballot(highest)}`} can have been reported by ${formatAcceptors(quiet, names)} only, when ${names.value(vote.value)} was proposed in ballot ${names.ballot(vote.ballot)}`,
-          )
-          .join('; '),
-    },
-  };
+export const hasJustification: Guard<{
+  readonly foundation: Justification;
+  readonly quorums: Quorums;
+}> = {
+  'accept-has-quorum': {
+    formula:
+      'a quorum of phase 1 can have promised b before accept(b, v): it casts no ' +
+      'vote below b afterwards, and does not forget the promise',
+    holds: ({ foundation: justification, quorums }) =>
+      includesQuorum(quorums.phase1, justification.possiblePromisers),
+    numbers: ({ foundation: { vote, possiblePromisers } }, names) =>
+      `only ${formatAcceptors(possiblePromisers, names)} can have promised ballot ` +
+      `${names.ballot(vote.ballot)} before ${names.value(vote.value)} was proposed in it`,
+  },
+  'accept-takes-highest-vote': {
+    formula:
+      'for some quorum of phase 1 that can have promised b: v can be the value of the ' +
+      'highest vote that they reported, or they can have reported none',
+    holds: ({ foundation: justification, quorums }) =>
+      !includesQuorum(quorums.phase1, justification.possiblePromisers) ||
+      justification.adoptionCases.some((adoptionCase) => isFeasible(adoptionCase, quorums)),
+    numbers: ({ foundation: { vote, adoptionCases } }, names) =>
+      adoptionCases
+        .map(
+          ({ highest, quiet }) =>
+            `${highest === 0 ? 'no vote' : `none above ballot ${names.ballot(highest)}`} can ` +
+            `have been reported by ${formatAcceptors(quiet, names)} only, when ` +
+            `${names.value(vote.value)} was proposed in ballot ${names.ballot(vote.ballot)}`,
+        )
+        .join('; '),
+  },
+};

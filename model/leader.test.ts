@@ -120,17 +120,21 @@ describe('the adoption rule', () => {
     { maxLength: 5 },
   );
 
-  it('allows a value exactly if no reported vote outranks all votes for it (B=5 V=3) [accept-takes-highest-vote]', () => {
-    fc.assert(
-      fc.property(promises, fc.nat({ max: 2 }), (promisesHeld, value) => {
-        const reported = promisesHeld.flatMap(({ vote }) => vote ?? []);
-        const isSupported = reported.every((vote) =>
-          reported.some((other) => other.value === value && other.ballot >= vote.ballot),
-        );
-        expect(adoptsHighest(promisesHeld, value, 5)).toBe(isSupported);
-      }),
-    );
-  });
+  it(
+    'allows a value exactly if no reported vote outranks all votes ' +
+      'for it (B=5 V=3) [accept-takes-highest-vote]',
+    () => {
+      fc.assert(
+        fc.property(promises, fc.nat({ max: 2 }), (promisesHeld, value) => {
+          const reported = promisesHeld.flatMap(({ vote }) => vote ?? []);
+          const isSupported = reported.every((vote) =>
+            reported.some((other) => other.value === value && other.ballot >= vote.ballot),
+          );
+          expect(adoptsHighest(promisesHeld, value, 5)).toBe(isSupported);
+        }),
+      );
+    },
+  );
 
   it('always allows at least one value (B=5 V=3)', () => {
     fc.assert(

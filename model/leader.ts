@@ -189,12 +189,14 @@ export function acceptGuard(
       formula: 'a quorum of phase 1 promised b',
       holds: (context) => isQuorum(acceptorsThatPromised(context), context.quorums),
       numbers: (context, names) =>
-        `${acceptorsThatPromised(context).length} of ${context.heard.length} acceptors promised ballot ${names.ballot(context.ballot)}; needed: ${describePhase1Quorum(context)}`,
+        `${acceptorsThatPromised(context).length} of ${context.heard.length} acceptors promised ` +
+        `ballot ${names.ballot(context.ballot)}; needed: ${describePhase1Quorum(context)}`,
     },
     'accept-takes-highest-vote': {
       formula:
         'for some quorum of promises of b: v is the value of the highest vote that they report, or they report none',
-      holds: (context) => !isQuorum(acceptorsThatPromised(context), context.quorums) || adopts(context),
+      holds: (context) =>
+        !isQuorum(acceptorsThatPromised(context), context.quorums) || adopts(context),
       numbers: (context, names) =>
         `${names.value(context.value)} is proposed, reported are: ${formatReports(context, names)}`,
     },

@@ -92,14 +92,18 @@ describe('learners (A=3 B=3 V=2)', () => {
     );
   });
 
-  it('the reference learner decides exactly the chosen values, all of them voted for [decision-has-quorum] [validity]', () => {
-    fc.assert(
-      fc.property(clusters, (cluster) => {
-        const messages = messagesOf(cluster.map((castVotes) => historyWith(...castVotes)));
-        expect(referenceLearner(messages)).toEqual(chosenValues(messages));
-        for (const value of referenceLearner(messages))
-          expect(votesCast(messages).map((vote) => vote.value)).toContain(value);
-      }),
-    );
-  });
+  it(
+    'the reference learner decides exactly the chosen values, all of ' +
+      'them voted for [decision-has-quorum] [validity]',
+    () => {
+      fc.assert(
+        fc.property(clusters, (cluster) => {
+          const messages = messagesOf(cluster.map((castVotes) => historyWith(...castVotes)));
+          expect(referenceLearner(messages)).toEqual(chosenValues(messages));
+          for (const value of referenceLearner(messages))
+            expect(votesCast(messages).map((vote) => vote.value)).toContain(value);
+        }),
+      );
+    },
+  );
 });

@@ -80,20 +80,24 @@ describe('quorums', () => {
     );
   });
 
-  it('the rows of a grid cover all acceptors, and each shares exactly one with each column (to 3x4) [quorums-intersect]', () => {
-    for (const [rows, columns] of [
-      [1, 1],
-      [2, 2],
-      [2, 3],
-      [3, 4],
-    ] as const) {
-      const quorums = grid(rows, columns);
-      expect(disjointQuorums(quorums)).toBeNull();
-      for (const row of quorums.phase1)
-        for (const column of quorums.phase2) expect(sizeOf(row & column)).toBe(1);
-      expect(quorums.phase1.reduce((bits, row) => bits | row)).toBe((1 << (rows * columns)) - 1);
-    }
-  });
+  it(
+    'the rows of a grid cover all acceptors, and each shares exactly one ' +
+      'with each column (to 3x4) [quorums-intersect]',
+    () => {
+      for (const [rows, columns] of [
+        [1, 1],
+        [2, 2],
+        [2, 3],
+        [3, 4],
+      ] as const) {
+        const quorums = grid(rows, columns);
+        expect(disjointQuorums(quorums)).toBeNull();
+        for (const row of quorums.phase1)
+          for (const column of quorums.phase2) expect(sizeOf(row & column)).toBe(1);
+        expect(quorums.phase1.reduce((bits, row) => bits | row)).toBe((1 << (rows * columns)) - 1);
+      }
+    },
+  );
 
   it('majority and flexible quorums are marked symmetric, and grid quorums are not', () => {
     const swapAcceptors = (set: number, first: number, second: number) =>

@@ -74,7 +74,11 @@ function quorumsBySlot(
   { window, inForce, decision, choosing }: ReconfigurationParts,
 ): Quorums {
   const allAcceptors = [(1 << acceptors) - 1];
-  const name = `majorities of ${formatAcceptors(members.old)}; of ${formatAcceptors(members.new)} ${window > 1 ? `from ${window} slots ` : ''}after a slot that chooses ${PLAIN_NAMES.value(valuesInSlot(layout) - 1)}`;
+  const name =
+    `majorities of ${formatAcceptors(members.old)}; of ` +
+    `${formatAcceptors(members.new)} ` +
+    `${window > 1 ? `from ${window} slots ` : ''}after a slot that chooses ` +
+    `${PLAIN_NAMES.value(valuesInSlot(layout) - 1)}`;
   const quorums: Quorums = {
     name,
     acceptors,
@@ -105,7 +109,10 @@ function quorumsBySlot(
    * Collects the configurations decided up to `lastSlot`, evaluating each slot with the quorums set
    * by earlier slots.
    */
-  const decidedBy = (observed: ObservedVotes, lastSlot: number): readonly Configuration[] | null => {
+  const decidedBy = (
+    observed: ObservedVotes,
+    lastSlot: number,
+  ): readonly Configuration[] | null => {
     const decided = [initialConfiguration];
     const votes = lastSlot < 0 ? [] : tally(observed);
     for (let slot = 0; slot <= lastSlot; slot++) {
@@ -180,7 +187,14 @@ function slotContext(context: ProposalContext): ProposalContext {
       slot,
     ),
   );
-  return { ballot, value, opened, proposed, heard: promises, quorums: quorumsKnownToLeader(context, slot) };
+  return {
+    ballot,
+    value,
+    opened,
+    proposed,
+    heard: promises,
+    quorums: quorumsKnownToLeader(context, slot),
+  };
 }
 
 const evaluatedInSlot = (conjunct: Conjunct<ProposalContext>): Conjunct<ProposalContext> => ({
@@ -210,7 +224,10 @@ export const reconfiguringLeader: Leader = {
  * Returns the one configuration that governs `slot`, or none while an earlier slot that could
  * change it is undecided.
  */
-export function configurationsInForce(slot: number, decidedBy: DecidedConfigurations): readonly Configuration[] {
+export function configurationsInForce(
+  slot: number,
+  decidedBy: DecidedConfigurations,
+): readonly Configuration[] {
   const activeConfigurations = configurationOf(slot, decidedBy(slot) ?? []);
   return activeConfigurations === undefined ? [] : [activeConfigurations];
 }

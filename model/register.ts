@@ -35,7 +35,8 @@ export function registerLeaderWith(adopts: Adopts): Leader {
     someQuorumAdopts(context, quorumOfPhase1, adopts),
   );
   const formula =
-    'for some quorum of promises of b: the new value is made from that of the highest vote that they report, or from the initial one';
+    'for some quorum of promises of b: the new value is made from that of the ' +
+    'highest vote that they report, or from the initial one';
   return {
     ...referenceLeader,
     mayAccept: {

@@ -3,14 +3,24 @@
  * own tests) and model checking (`explore`). The protocol is defined in `paxcheck/model`, and
  * implementations are tested with `paxcheck/drive`.
  */
-export type { ProtocolProperty as Claim, Protocol, ProtocolStep } from '../model/protocol.js';
+export type {
+  ProtocolProperty,
+  /** @deprecated Use `ProtocolProperty`. */
+  ProtocolProperty as Claim,
+  Protocol,
+  ProtocolStep,
+} from '../model/protocol.js';
 export type { Verdict } from '../model/rules/rules.js';
 export type { Synod } from '../model/synod.js';
 export { LimitError } from './base/base.js';
 export type { CheckOptions, CheckResult } from './check/pipeline.js';
 export type { Checker, CheckerHeader } from './check/checker.js';
 export type { Finding } from './check/rules/finding.js';
-export type { MinimizedTrace as Shrunk } from './check/shrink.js';
+export type {
+  MinimizedTrace,
+  /** @deprecated Use `MinimizedTrace`. */
+  MinimizedTrace as Shrunk,
+} from './check/shrink.js';
 export type { Exploration, PropertyResult } from './engine/engine.js';
 export type { ProtocolExploration, ProtocolRun } from './engine/protocol.js';
 export type { Run } from './engine/counterexample/run.js';
@@ -31,7 +41,14 @@ export {
   exploreJson,
   exploreProtocol,
 } from './library/explore.js';
-export type { ClusterParts, ExploreJson, ExploreOptions, CustomProperty as OwnProperty } from './library/explore.js';
+export type {
+  ClusterParts,
+  ExploreJson,
+  ExploreOptions,
+  CustomProperty,
+  /** @deprecated Use `CustomProperty`. */
+  CustomProperty as OwnProperty,
+} from './library/explore.js';
 export { describeEvent, readTraces, traceOfRun, writeTrace } from './library/traces.js';
 export type { TraceInput } from './library/traces.js';
 export { TraceError } from './trace/parse/errors.js';

@@ -31,3 +31,4 @@ export * from '../model/synod.js';
 export * from '../model/types.js';
 export { wholeCluster } from '../model/whole-log/cluster.js';
 export type { WholeAction, WholeBounds, WholeState } from '../model/whole-log/cluster.js';
+export * from './deprecated-model.js';

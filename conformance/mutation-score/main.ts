@@ -2,7 +2,13 @@
  * `npm run mutation-score [-- suites or ids]`: prints the mutation score of the test suites. Exits
  * with 1 if any implementation gets an unexpected verdict.
  */
-import { SUITES, describeScores, describeSummary, acceptorEntries as entries, scoreOf } from './mutation-score.js';
+import {
+  SUITES,
+  describeScores,
+  describeSummary,
+  acceptorEntries as entries,
+  scoreOf,
+} from './mutation-score.js';
 import type { Score } from './mutation-score.js';
 import { clusterEntries, roleEntries } from './roles.js';
 import type { SuiteEntry } from './roles.js';
@@ -27,7 +33,8 @@ const ids = requestedNames.filter((argument) => !SUITES.some((suite) => suite ==
 const unknownIds = ids.filter((id) => !allEntries.some((entry) => entry.id === id));
 if (unknownIds.length > 0) {
   process.stderr.write(
-    `paxcheck: no suite or subject is called ${unknownIds.join(' or ')}\n  hint: suites are ${SUITES.join(', ')}; without a name all subjects are run, and listed\n`,
+    `paxcheck: no suite or subject is called ${unknownIds.join(' or ')}\n  hint: suites are ` +
+      `${SUITES.join(', ')}; without a name all subjects are run, and listed\n`,
   );
   process.exit(64);
 }
@@ -54,6 +61,8 @@ for (const suite of SUITES) {
   scores.push(...suiteScores);
 }
 process.stdout.write(
-  `${isJson ? JSON.stringify({ format: 'paxcheck-mutation-score', version: 1, scores }) : describeSummary(scores).join('\n')}\n`,
+  (isJson
+    ? JSON.stringify({ format: 'paxcheck-mutation-score', version: 1, scores })
+    : describeSummary(scores).join('\n')) + '\n',
 );
 process.exitCode = scores.every(({ asExpected }) => asExpected) ? 0 : 1;

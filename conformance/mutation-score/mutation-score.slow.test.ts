@@ -9,7 +9,12 @@ import { clusterEntries, roleEntries } from './roles.js';
 import { mutantModule } from '../subjects/mutant.js';
 import { NODE_VARIANTS } from '../subjects/node-habits.js';
 import { ENCODING_ACCEPTORS } from '../subjects/ordinary.js';
-import { RARE_BUG_ACCEPTORS, strictCounterAcceptor, periodicallyWrongAcceptor, withRewrittenReplies } from '../subjects/occasional.js';
+import {
+  RARE_BUG_ACCEPTORS,
+  strictCounterAcceptor,
+  periodicallyWrongAcceptor,
+  withRewrittenReplies,
+} from '../subjects/occasional.js';
 
 const SLOW = process.env.PAXCHECK_SLOW !== undefined;
 /** Tests every implementation, which takes many minutes. */
@@ -57,9 +62,9 @@ describe('the mutation score of the acceptor suite', () => {
   });
 
   test.each(
-    ENCODING_ACCEPTORS.filter(({ id }) => SLOW || ['padded-text', 'owners-by-name'].includes(id)).map(
-      ({ id, title }) => [id, title],
-    ),
+    ENCODING_ACCEPTORS.filter(
+      ({ id }) => SLOW || ['padded-text', 'owners-by-name'].includes(id),
+    ).map(({ id, title }) => [id, title]),
   )('%s gets its expected verdict from unusual ballots and values: %s', async (id) => {
     expect(await scoreOf(entryById(id))).toMatchObject({ asExpected: true });
   });

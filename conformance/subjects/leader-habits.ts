@@ -303,7 +303,8 @@ class DoublePromiseLeader extends BaseLeader {
 
   override deliver(message: DriveReply, from: string): Message[] {
     const text = JSON.stringify([message.ballot, from]);
-    if (message.kind !== 'promise' || this.seenPromises.has(text)) return super.deliver(message, from);
+    if (message.kind !== 'promise' || this.seenPromises.has(text))
+      return super.deliver(message, from);
     this.seenPromises.add(text);
     return [];
   }

@@ -179,7 +179,11 @@ class LogNode extends BaseNode<Message, Disk> {
    * Sends a nack and returns true if a higher ballot is promised. Otherwise raises the promise to
    * this ballot.
    */
-  private refuseOrPromise(ballot: number, requestKind: 'prepare' | 'accept', requester: string): boolean {
+  private refuseOrPromise(
+    ballot: number,
+    requestKind: 'prepare' | 'accept',
+    requester: string,
+  ): boolean {
     const { promised } = this.disk;
     this.disk.promised = Math.max(promised, ballot);
     if (ballot >= promised) return false;
@@ -198,7 +202,9 @@ class LogNode extends BaseNode<Message, Disk> {
     leaderState.promises.set(from, votes);
     if (leaderState.promises.size < this.majority) return;
     leaderState.proposals = new Map();
-    const reportedVotes = [...leaderState.promises.values()].flat().sort((a, b) => b.ballot - a.ballot);
+    const reportedVotes = [...leaderState.promises.values()]
+      .flat()
+      .sort((a, b) => b.ballot - a.ballot);
     const lastSlot = Math.max(0, ...reportedVotes.map(({ slot }) => slot));
     for (let slot = 1; slot <= lastSlot; slot++)
       this.proposeAt(
@@ -225,7 +231,8 @@ class LogNode extends BaseNode<Message, Disk> {
   }
 
   private onAccepted(ballot: number, slot: number, from: string): void {
-    const proposal = this.leaderState?.ballot === ballot ? this.leaderState.proposals?.get(slot) : undefined;
+    const proposal =
+      this.leaderState?.ballot === ballot ? this.leaderState.proposals?.get(slot) : undefined;
     if (proposal === undefined || this.decided.has(slot)) return;
     proposal.voters.add(from);
     if (proposal.voters.size < this.majority) return;

@@ -83,7 +83,8 @@ class ModelLeader implements LocalLeader {
       majorities(init.nodes.length);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
     const durable = store.load(init.dir) as DurableState | undefined;
-    if (durable !== undefined && options.forgetsBallot !== true) this.highestSeenBallot = durable.ballot;
+    if (durable !== undefined && options.forgetsBallot !== true)
+      this.highestSeenBallot = durable.ballot;
   }
 
   propose(value: unknown): Announced {
@@ -103,7 +104,10 @@ class ModelLeader implements LocalLeader {
       message.promised !== undefined &&
       !(Array.isArray(message.promised) && message.promised.length === 0)
     ) {
-      this.highestSeenBallot = Math.max(this.highestSeenBallot, this.ballots.rankOf(message.promised));
+      this.highestSeenBallot = Math.max(
+        this.highestSeenBallot,
+        this.ballots.rankOf(message.promised),
+      );
     }
     this.histories = this.histories.map((history, index) =>
       index === acceptor ? addReply(history, this.toModelReply(message)) : history,

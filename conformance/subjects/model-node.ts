@@ -86,8 +86,18 @@ class ModelNode extends BaseNode<Message, Disk> {
   }
 
   state(): unknown {
-    const { acceptor, opened, seen, currentBallot, clientValue, histories, accepts, decided } = this;
-    return { acceptor, opened, seen, leading: currentBallot, wanted: clientValue ?? null, histories, accepts, decided };
+    const { acceptor, opened, seen, currentBallot, clientValue, histories, accepts, decided } =
+      this;
+    return {
+      acceptor,
+      opened,
+      seen,
+      leading: currentBallot,
+      wanted: clientValue ?? null,
+      histories,
+      accepts,
+      decided,
+    };
   }
 
   propose(value: unknown): Effects {

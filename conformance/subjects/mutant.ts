@@ -8,7 +8,10 @@ import { mutantNamed } from '../../model/mutants/mutants.js';
 import { fileStore } from './file-store.js';
 import type { AcceptorModule } from '../../src/drive/module/module.js';
 import { modelAcceptor } from '../../src/drive/module/model-acceptor.js';
-import type { ModelAcceptorOptions, InternalStepTiming } from '../../src/drive/module/model-acceptor.js';
+import type {
+  ModelAcceptorOptions,
+  InternalStepTiming,
+} from '../../src/drive/module/model-acceptor.js';
 import { isEntryScript, serve } from '../../src/drive/module/serve.js';
 
 /**

@@ -142,7 +142,10 @@ class IndependentSlotsNode implements LocalNode {
   ): Promise<StepEffects> {
     for (let newSlot = this.slots.length; newSlot <= slot; newSlot++)
       this.slots.push(
-        await this.singleDecreeModule.createNode({ ...this.init, dir: `${this.init.dir}/${newSlot}` }),
+        await this.singleDecreeModule.createNode({
+          ...this.init,
+          dir: `${this.init.dir}/${newSlot}`,
+        }),
       );
     const { out, events, timers } = await resolveEffects(step(this.slots[slot]!));
     return {

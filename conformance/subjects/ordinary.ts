@@ -68,13 +68,21 @@ export interface EncodingAcceptor {
   readonly module: () => AcceptorModule;
 }
 
-const unsafeAcceptor = (id: string, title: string, module: () => AcceptorModule): EncodingAcceptor => ({
+const unsafeAcceptor = (
+  id: string,
+  title: string,
+  module: () => AcceptorModule,
+): EncodingAcceptor => ({
   id,
   title,
   expected: 'unsafe',
   module,
 });
-const legitimateAcceptor = (id: string, title: string, module: () => AcceptorModule): EncodingAcceptor => ({
+const legitimateAcceptor = (
+  id: string,
+  title: string,
+  module: () => AcceptorModule,
+): EncodingAcceptor => ({
   id,
   title: `difference 5: ${title}`,
   expected: 'legitimate',

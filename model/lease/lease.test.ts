@@ -11,12 +11,16 @@ const leases = (time: number, slots: number): Leases => ({
 });
 
 describe('reads under a lease', () => {
-  it('are fresh under bounded drift, across two leases with decisions between them (term 3, drift 1, time 7, 2 slots)', () => {
-    expect(exploreProtocol(leaseProtocol(leases(7, 2)))).toMatchObject({
-      verdict: 'conforms',
-      complete: true,
-    });
-  });
+  it(
+    'are fresh under bounded drift, across two leases with decisions ' +
+      'between them (term 3, drift 1, time 7, 2 slots)',
+    () => {
+      expect(exploreProtocol(leaseProtocol(leases(7, 2)))).toMatchObject({
+        verdict: 'conforms',
+        complete: true,
+      });
+    },
+  );
 
   // Acquiring a lease takes ask, grant and hear; a stale read takes decide and read. A 3-tick grant
   // can expire after 2 ticks of the holder's clock.

@@ -130,7 +130,9 @@ function stepsFrom(
   return steps;
 }
 
-const leaseProperties = ({ mayRead }: LeaseRules): readonly ProtocolProperty<LeaseState, LeaseAction>[] => [
+const leaseProperties = ({
+  mayRead,
+}: LeaseRules): readonly ProtocolProperty<LeaseState, LeaseAction>[] => [
   // A read sees every slot decided before it.
   {
     name: 'ReadsAreFresh',

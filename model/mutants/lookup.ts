@@ -6,7 +6,7 @@ import { MUTANTS, mutantNamed } from './mutants.js';
 import { RECONFIGURATION_MUTANTS } from './reconfiguration-mutants.js';
 import { REGISTER_MUTANTS } from './register-mutants.js';
 
-interface Catalogue<M extends Mutant> {
+export interface MutantCatalogue<M extends Mutant> {
   readonly mutants: readonly M[];
   readonly find: (id: string) => M | undefined;
 }
@@ -14,7 +14,7 @@ interface Catalogue<M extends Mutant> {
 const catalogue = <M extends Mutant>(
   mutants: readonly M[],
   find = (id: string) => mutants.find((mutant) => mutant.id === id),
-): Catalogue<M> => ({ mutants, find });
+): MutantCatalogue<M> => ({ mutants, find });
 
 /**
  * The mutants of each protocol. `mutants` excludes drafts; `find` includes them for `synod` and

@@ -25,7 +25,9 @@ function countLowestBallotOwners(context: ProposalContext): number {
   const { slot } = context.log!;
   if (slot === 0) return 0;
   const oldQuorums = quorumsKnownToLeader(context, 0).phase1;
-  return quorumsKnownToLeader(context, slot).phase1.some((quorum) => !oldQuorums.includes(quorum)) ? 2 : 1;
+  return quorumsKnownToLeader(context, slot).phase1.some((quorum) => !oldQuorums.includes(quorum))
+    ? 2
+    : 1;
 }
 
 /**
@@ -105,7 +107,10 @@ const ALL_WITH_DRAFTS: readonly ReconfigurationMutant[] = [
     'configuration-of-slot',
     {
       inForce: (slot, decidedBy) =>
-        configurationsInForce(slot, (targetSlot) => decidedBy(targetSlot) ?? decidedBy(targetSlot - 1)),
+        configurationsInForce(
+          slot,
+          (targetSlot) => decidedBy(targetSlot) ?? decidedBy(targetSlot - 1),
+        ),
     },
   ),
 ];

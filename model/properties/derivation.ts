@@ -29,7 +29,8 @@ export const DERIVATION: readonly DerivationStep[] = [
     name: 'P1',
     formula: 'a promised and voted nothing and gets accept(b, v) => a may vote for v in b',
     sentence:
-      'An acceptor that has done nothing yet votes for the first proposal that it gets: one value proposed must be enough.',
+      'An acceptor that has done nothing yet votes for the first proposal ' +
+      'that it gets: one value proposed must be enough.',
     source: 'PMS 2.2, P1',
     needs: ['needless-refusal'],
     properties: ['CanChoose', 'FreshBallotDecides'],
@@ -66,7 +67,8 @@ export const DERIVATION: readonly DerivationStep[] = [
     name: 'P2b',
     formula: 'ChosenAt(b, v) and 2a(c, w) in msgs and b < c => v = w',
     sentence:
-      'Nobody proposes another value in a higher ballot than one in which a value is chosen. An acceptor that hears of it first cannot see to that; leaders can.',
+      'Nobody proposes another value in a higher ballot than one in which a value is chosen. ' +
+      'An acceptor that hears of it first cannot see to that; leaders can.',
     source: 'PMS 2.2, P2b',
     implies: 'P2a',
     needs: [...SAFE_PROPOSAL_RULES, 'vote-has-proposal', 'one-value-per-ballot'],
@@ -77,7 +79,8 @@ export const DERIVATION: readonly DerivationStep[] = [
     formula:
       '2a(b, v) in msgs => for some Q: nobody in Q voted below b, or v is the value of the highest vote below b in Q',
     sentence:
-      'A leader proposes what a quorum lets it: any value where the quorum voted for none below, otherwise that of the highest vote; and the quorum keeps to that.',
+      'A leader proposes what a quorum lets it: any value where the quorum voted for none ' +
+      'below, otherwise that of the highest vote; and the quorum keeps to that.',
     source: 'PMS 2.2, P2c',
     implies: 'P2b',
     needs: [...SAFE_PROPOSAL_RULES],
@@ -115,7 +118,8 @@ export const LEVELS: readonly PropertyDescription[] = [
     name: 'Voting',
     formula: 'VoteFor(a, b, v) or IncreaseMaxBal(a, b)',
     sentence:
-      'Acceptors vote only where some quorum shows that it is safe; each step is one of Consensus, or changes nothing there.',
+      'Acceptors vote only where some quorum shows that it is safe; each ' +
+      'step is one of Consensus, or changes nothing there.',
     source: 'Voting.tla',
   },
   {

@@ -36,8 +36,10 @@ export function protocolInSlot(protocol: Synod, cluster: Cluster, slot: number):
       .filter((value) => slotOf(protocol, value) === slot)
       .map((value) => value % valuesInSlot(protocol));
   const quorums =
-    protocol.quorums.inForce?.(messageHistoryOf(protocol, cluster), slot * valuesInSlot(protocol)) ??
-    protocol.quorums;
+    protocol.quorums.inForce?.(
+      messageHistoryOf(protocol, cluster),
+      slot * valuesInSlot(protocol),
+    ) ?? protocol.quorums;
   return {
     ...singleDecree,
     quorums,
@@ -55,7 +57,10 @@ function liftStateInvariant(property: StateInvariant): StateInvariant {
   const findViolatingSlot = (protocol: Synod, cluster: Cluster): number | undefined =>
     slotsOf(protocol).find(
       (slot) =>
-        !property.holds(protocolInSlot(protocol, cluster, slot), clusterInSlot(protocol, cluster, slot)),
+        !property.holds(
+          protocolInSlot(protocol, cluster, slot),
+          clusterInSlot(protocol, cluster, slot),
+        ),
     );
   return {
     ...property,

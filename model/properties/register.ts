@@ -57,7 +57,8 @@ const describeLostUpdate = (
 ): string =>
   lostPair === null
     ? ''
-    : `the update of ballot ${names.ballot(lostPair[0])} is lost: the value of ballot ${names.ballot(lostPair[1])} was made without it`;
+    : `the update of ballot ${names.ballot(lostPair[0])} is lost: the value of ` +
+      `ballot ${names.ballot(lostPair[1])} was made without it`;
 
 const proposedBallots = ({ accepts }: Cluster): Ballot[] =>
   distinct(accepts.map(({ ballot }) => ballot));
@@ -87,7 +88,10 @@ const MadeFromProposal: StateInvariant = {
   holds: (_protocol, cluster) => findOrphanProposal(cluster) === undefined,
   because: (_protocol, cluster, names = PLAIN_NAMES) => {
     const { ballot, value: origin } = findOrphanProposal(cluster)!;
-    return `the value of ballot ${names.ballot(ballot)} was made from that of ballot ${names.ballot(origin)}, in which nothing was proposed`;
+    return (
+      `the value of ballot ${names.ballot(ballot)} was made from that of ballot ` +
+      `${names.ballot(origin)}, in which nothing was proposed`
+    );
   },
 };
 
@@ -115,7 +119,10 @@ const SafeOrigin: StateInvariant = {
     const [{ ballot, value: origin }, skippedBallot] = choosableBetween(protocol, cluster)!;
     const originText =
       origin === NO_BALLOT ? 'the initial one' : `that of ballot ${names.ballot(origin)}`;
-    return `the value of ballot ${names.ballot(ballot)} was made from ${originText}, and another was or can still be chosen in ballot ${names.ballot(skippedBallot)}`;
+    return (
+      `the value of ballot ${names.ballot(ballot)} was made from ${originText}, and another ` +
+      `was or can still be chosen in ballot ${names.ballot(skippedBallot)}`
+    );
   },
 };
 
@@ -157,7 +164,9 @@ const ReadIsChosen: StateInvariant = {
   source: 'DecidedIsChosen, for one decision',
   holds: (protocol, cluster) => findUnchosenRead(protocol, cluster) === undefined,
   because: (protocol, cluster, names = PLAIN_NAMES) =>
-    `a client can be given the value of ballot ${names.ballot(findUnchosenRead(protocol, cluster)!)}, which is not chosen`,
+    'a client can be given the value of ballot ' +
+    `${names.ballot(findUnchosenRead(protocol, cluster)!)}, which is not ` +
+    'chosen',
 };
 
 const NoLostUpdate: StateInvariant = {
@@ -168,11 +177,18 @@ const NoLostUpdate: StateInvariant = {
   sentence: 'No update is lost: what is chosen was made from all that was chosen before it.',
   source: 'PMS 2.2, P2, for one decision',
   holds: (protocol, cluster) =>
-    lostUpdate(cluster.accepts, observedBallots(protocol, cluster), observedBallots(protocol, cluster)) ===
-    null,
+    lostUpdate(
+      cluster.accepts,
+      observedBallots(protocol, cluster),
+      observedBallots(protocol, cluster),
+    ) === null,
   because: (protocol, cluster, names) =>
     describeLostUpdate(
-      lostUpdate(cluster.accepts, observedBallots(protocol, cluster), observedBallots(protocol, cluster)),
+      lostUpdate(
+        cluster.accepts,
+        observedBallots(protocol, cluster),
+        observedBallots(protocol, cluster),
+      ),
       names,
     ),
 };
@@ -207,7 +223,10 @@ const AppliedOnce: StateInvariant = {
   because: (protocol, cluster, names = PLAIN_NAMES) => {
     const observedBallot = findDoubleApplication(protocol, cluster)!;
     const [first, second] = ballotsApplyingChange(protocol, cluster.accepts, observedBallot);
-    return `the value of ballot ${names.ballot(observedBallot)} has a change twice, if ballot ${names.ballot(second!)} tried that of ballot ${names.ballot(first!)} again`;
+    return (
+      `the value of ballot ${names.ballot(observedBallot)} has a change twice, if ballot ` +
+      `${names.ballot(second!)} tried that of ballot ${names.ballot(first!)} again`
+    );
   },
 };
 
@@ -228,10 +247,16 @@ export const SetIsKept: StateInvariant = {
   formula: 'ChosenAt(b, set) and ChosenAt(c, v) and b < c => v = set',
   sentence: 'Once a write is chosen, nothing is chosen that was made without it.',
   source: 'NoLostUpdate, for a register of one bit',
-  holds: (protocol, cluster) => findClearedBit(chosenVotes(messageHistoryOf(protocol, cluster))) === null,
+  holds: (protocol, cluster) =>
+    findClearedBit(chosenVotes(messageHistoryOf(protocol, cluster))) === null,
   because: (protocol, cluster, names = PLAIN_NAMES) => {
     const [setVote, laterVote] = findClearedBit(chosenVotes(messageHistoryOf(protocol, cluster)))!;
-    return `the update of ballot ${names.ballot(setVote.ballot)} is lost: it wrote ${names.value(setVote.value)}, and the value of ballot ${names.ballot(laterVote.ballot)}, ${names.value(laterVote.value)}, was made without it`;
+    return (
+      `the update of ballot ${names.ballot(setVote.ballot)} is lost: it wrote ` +
+      `${names.value(setVote.value)}, and the value of ballot ` +
+      `${names.ballot(laterVote.ballot)}, ${names.value(laterVote.value)}, was made ` +
+      'without it'
+    );
   },
 };
 

@@ -140,7 +140,9 @@ function firstImpossible(id: string, ballots: number): { voting: string[]; conse
   const protocol = synodWith(mutantNamed(id)!, 3, ballots, 2);
   const run = explore(protocol).properties.find(({ name }) => name === 'Agreement')!.run!;
   const states = [run.start, ...run.transitions.map(({ next }) => next)];
-  const firstFailure = (step: (before: Cluster, after: Cluster) => MappedStep<unknown>): string[] => {
+  const firstFailure = (
+    step: (before: Cluster, after: Cluster) => MappedStep<unknown>,
+  ): string[] => {
     const mapped = states
       .slice(1)
       .map((after, index) => step(states[index]!, after))
@@ -174,9 +176,13 @@ describe('a counterexample to agreement contains a step that is impossible in Vo
     expect(firstImpossible('P10', 1).voting.at(-1)).toBe('no-other-value-in-ballot');
   });
 
-  it('except for Q3 (A=3 B=2 V=2), whose disjoint quorums break only the mapping to Consensus [quorums-intersect]', () => {
-    expect(firstImpossible('Q3', 2)).toEqual({ voting: [], consensus: ['nothing-chosen-yet'] });
-  });
+  it(
+    'except for Q3 (A=3 B=2 V=2), whose disjoint quorums break only ' +
+      'the mapping to Consensus [quorums-intersect]',
+    () => {
+      expect(firstImpossible('Q3', 2)).toEqual({ voting: [], consensus: ['nothing-chosen-yet'] });
+    },
+  );
 });
 
 describe('state changes that are not Voting steps (A=2 B=2 V=2)', () => {

@@ -22,7 +22,11 @@ import { sameVote } from '../types.js';
 export type MappedStep<A> =
   | { readonly kind: 'stutters' }
   | { readonly kind: 'step'; readonly action: A }
-  | { readonly kind: 'impossible'; readonly action: A | null; readonly why: readonly FailedConjunct[] };
+  | {
+      readonly kind: 'impossible';
+      readonly action: A | null;
+      readonly why: readonly FailedConjunct[];
+    };
 
 const impossible = <A>(action: A, ...failures: readonly FailedConjunct[]) =>
   ({ kind: 'impossible', action, why: failures }) as const;
@@ -49,8 +53,11 @@ export const asConsensus = (voting: Voting, state: VotingState): Consensus => ({
 });
 
 /** Maps a step of Synod to Voting. */
-export const synodStep = (protocol: Synod, before: Cluster, after: Cluster): MappedStep<VotingAction> =>
-  votingStep(votingOf(protocol), asVoting(before), asVoting(after));
+export const synodStep = (
+  protocol: Synod,
+  before: Cluster,
+  after: Cluster,
+): MappedStep<VotingAction> => votingStep(votingOf(protocol), asVoting(before), asVoting(after));
 
 /** Identifies the Voting action that leads from `before` to `after`, if there is one. */
 export function votingStep(

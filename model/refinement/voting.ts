@@ -183,7 +183,8 @@ const formatVotes = (
     .join(', ');
 
 const formatAcceptor = ({ votes, maxBal }: VotingState, a: AcceptorIndex, names: Names): string =>
-  `${names.acceptor(a)} is at ballot ${names.ballot(maxBal[a]!)}, voted for ${votes[a]!.map((vote) => showVote(vote, names)).join(', ') || 'nothing'}`;
+  `${names.acceptor(a)} is at ballot ${names.ballot(maxBal[a]!)}, voted for ` +
+  `${votes[a]!.map((vote) => showVote(vote, names)).join(', ') || 'nothing'}`;
 
 /** Applies `evaluate` (`allows` or `blockedBy`) to the action's guard. */
 export const guardedVoting = <R>(

@@ -31,7 +31,8 @@ const promise = (ballot: number, reported: Vote | null = null) => ({
   vote: reported,
 });
 const accepted = (ballot: number, value: number) => ({ kind: 'accepted' as const, ballot, value });
-const historyOf = (...replies: readonly Reply[]): History => replies.reduce(addReply, EMPTY_HISTORY);
+const historyOf = (...replies: readonly Reply[]): History =>
+  replies.reduce(addReply, EMPTY_HISTORY);
 const falseConjuncts = <C>(guard: Guard<C>, context: C): string[] =>
   blockedBy(guard, context).map(({ conjunct }) => conjunct);
 
@@ -92,16 +93,20 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
     ).toEqual(['reported-vote-was-cast']);
   });
 
-  it('a promise of a lower ballot may truthfully report a higher vote [promise-reports-highest-vote] [promise-monotone]', () => {
-    const context = {
-      history: historyOf(promise(3), accepted(3, x)),
-      promise: promise(2, vote(3, x)),
-    };
-    expect([
-      falseConjuncts(promiseReportsHighestVote, context),
-      falseConjuncts(promiseMonotone, context),
-    ]).toEqual([[], ['promise-monotone']]);
-  });
+  it(
+    'a promise of a lower ballot may truthfully report a higher vote ' +
+      '[promise-reports-highest-vote] [promise-monotone]',
+    () => {
+      const context = {
+        history: historyOf(promise(3), accepted(3, x)),
+        promise: promise(2, vote(3, x)),
+      };
+      expect([
+        falseConjuncts(promiseReportsHighestVote, context),
+        falseConjuncts(promiseMonotone, context),
+      ]).toEqual([[], ['promise-monotone']]);
+    },
+  );
 
   it('allows repeating an old promise after a higher one, but not making a new lower one [promise-monotone]', () => {
     const history = historyOf(promise(2), promise(3));
@@ -347,23 +352,27 @@ describe('an acceptor that does whatever the rules allow', () => {
     );
   });
 
-  it('is unsafe if a leader proposes two values in a ballot, even if acceptors vote only once [one-value-per-ballot]', () => {
-    expect(
-      exploreLax(synod(1, 1, 2, twoValuesPerBallot), {
-        ...ALL_ENFORCED,
-        'one-vote-per-ballot': false,
-      }).violation,
-    ).toBe('Agreement 6');
-    expect(exploreLax(synod(2, 2, 2, twoValuesPerBallot)).violation).toBeNull();
-    expect(
-      agreementLength(
-        synod(3, 2, 2, {
-          ...twoValuesPerBallot,
-          machines: [voteOnceAcceptor, voteOnceAcceptor, voteOnceAcceptor],
-        }),
-      ),
-    ).toBe(14);
-  });
+  it(
+    'is unsafe if a leader proposes two values in a ballot, even if ' +
+      'acceptors vote only once [one-value-per-ballot]',
+    () => {
+      expect(
+        exploreLax(synod(1, 1, 2, twoValuesPerBallot), {
+          ...ALL_ENFORCED,
+          'one-vote-per-ballot': false,
+        }).violation,
+      ).toBe('Agreement 6');
+      expect(exploreLax(synod(2, 2, 2, twoValuesPerBallot)).violation).toBeNull();
+      expect(
+        agreementLength(
+          synod(3, 2, 2, {
+            ...twoValuesPerBallot,
+            machines: [voteOnceAcceptor, voteOnceAcceptor, voteOnceAcceptor],
+          }),
+        ),
+      ).toBe(14);
+    },
+  );
 });
 
 /** The reference acceptor, restricted to one value per ballot even if several are proposed. */

@@ -55,13 +55,15 @@ export const hiddenVoteWasPossible: Guard<HiddenVoteContext> = {
           promise.ballot <= vote.ballot || (promise.vote?.ballot ?? NO_BALLOT) >= vote.ballot,
       ),
     numbers: ({ history, vote }, names) =>
-      `${showVote(vote, names)} comes to light after a promise of ballot ${names.ballot(highestPromise(history))} that does not report it`,
+      `${showVote(vote, names)} comes to light after a promise of ballot ` +
+      `${names.ballot(highestPromise(history))} that does not report it`,
   },
   'proposed-in-time': {
     formula: 'accept(b, v) was sent before every promise above b, or the vote is known',
     holds: ({ history, vote, cameLate }) => !cameLate || hasVote(history, vote),
     numbers: ({ vote }, names) =>
-      `accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent after a promise above ballot ${names.ballot(vote.ballot)}`,
+      `accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent ` +
+      `after a promise above ballot ${names.ballot(vote.ballot)}`,
   },
 };
 
@@ -82,7 +84,9 @@ export const promiseReportsHighestVote: Guard<PromiseContext> = {
       (promise.vote?.ballot ?? NO_BALLOT) >=
       (highestVoteBelow(history, promise.ballot)?.ballot ?? NO_BALLOT),
     numbers: ({ history, promise }, names) =>
-      `${showVote(promise.vote, names)} is reported; the highest below ballot ${names.ballot(promise.ballot)}: ${showVote(highestVoteBelow(history, promise.ballot), names)}`,
+      `${showVote(promise.vote, names)} is reported; the highest below ballot ` +
+      `${names.ballot(promise.ballot)}: ` +
+      `${showVote(highestVoteBelow(history, promise.ballot), names)}`,
   },
 };
 
@@ -110,7 +114,8 @@ export const voteHasProposal: Guard<{
     holds: ({ accepts, vote, any }) =>
       accepts.some((proposal) => isProposalOf(proposal, vote, any)),
     numbers: ({ accepts, vote }, names) =>
-      `${showVote(vote, names)} is not among the proposals: ${accepts.map((proposal) => showVote(proposal, names)).join(', ') || 'none'}`,
+      `${showVote(vote, names)} is not among the proposals: ` +
+      `${accepts.map((proposal) => showVote(proposal, names)).join(', ') || 'none'}`,
   },
 };
 

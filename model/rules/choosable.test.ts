@@ -24,34 +24,38 @@ const votesOf = ({ ballots, values }: Synod) =>
   }));
 
 describe('choosableAt', () => {
-  it('holds initially and for chosen values, and never where NoneOtherChoosableAt excludes the value (A=2 B=2 V=2)', () => {
-    const protocol = synod(2, 2, 2, { quorums: flexible(2, 1, 2) });
-    const states = reachable(protocol);
-    let [choosableCount, unchoosableCount] = [0, 0];
-    for (const cluster of states) {
-      const messages = messageHistoryOf(protocol, cluster);
-      for (const vote of votesOf(protocol)) {
-        const isChoosable = choosableAt(messages, vote);
-        if (isChoosable) choosableCount++;
-        else unchoosableCount++;
-        // This follows because every phase 1 quorum intersects every phase 2 quorum.
-        if (isChoosable)
-          expect(noneOtherChoosableAt(messages, vote.ballot, 1 - vote.value)).toBe(false);
-        if (
-          chosenVotes(messages).some(
-            ({ ballot, value }) => ballot === vote.ballot && value === vote.value,
+  it(
+    'holds initially and for chosen values, and never where ' +
+      'NoneOtherChoosableAt excludes the value (A=2 B=2 V=2)',
+    () => {
+      const protocol = synod(2, 2, 2, { quorums: flexible(2, 1, 2) });
+      const states = reachable(protocol);
+      let [choosableCount, unchoosableCount] = [0, 0];
+      for (const cluster of states) {
+        const messages = messageHistoryOf(protocol, cluster);
+        for (const vote of votesOf(protocol)) {
+          const isChoosable = choosableAt(messages, vote);
+          if (isChoosable) choosableCount++;
+          else unchoosableCount++;
+          // This follows because every phase 1 quorum intersects every phase 2 quorum.
+          if (isChoosable)
+            expect(noneOtherChoosableAt(messages, vote.ballot, 1 - vote.value)).toBe(false);
+          if (
+            chosenVotes(messages).some(
+              ({ ballot, value }) => ballot === vote.ballot && value === vote.value,
+            )
           )
-        )
-          expect(isChoosable).toBe(true);
+            expect(isChoosable).toBe(true);
+        }
       }
-    }
-    expect(
-      votesOf(protocol).every((vote) =>
-        choosableAt(messageHistoryOf(protocol, initialCluster(protocol)), vote),
-      ),
-    ).toBe(true);
-    expect([choosableCount > 0, unchoosableCount > 0]).toEqual([true, true]);
-  });
+      expect(
+        votesOf(protocol).every((vote) =>
+          choosableAt(messageHistoryOf(protocol, initialCluster(protocol)), vote),
+        ),
+      ).toBe(true);
+      expect([choosableCount > 0, unchoosableCount > 0]).toEqual([true, true]);
+    },
+  );
 
   it('never changes from false to true (A=3 B=2 V=1)', () => {
     const protocol = synod(3, 2, 1);

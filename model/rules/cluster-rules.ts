@@ -103,7 +103,15 @@ export const decisionWasPossible: Guard<{
     formula: 'some quorum of phase 2 can have voted for v in one ballot, with all promises kept',
     holds: ({ possible }) => possible.length > 0,
     numbers: ({ value, able }, names) =>
-      `can have voted for ${names.value(value)}: ${able.map(({ vote, voters }) => `${membersOf(voters).map(names.acceptor).join(', ') || 'nobody'} in ballot ${names.ballot(vote.ballot)}`).join('; ') || 'nobody'}`,
+      `can have voted for ${names.value(value)}: ` +
+      `${
+        able
+          .map(
+            ({ vote, voters }) =>
+              `${membersOf(voters).map(names.acceptor).join(', ') || 'nobody'} in ballot ${names.ballot(vote.ballot)}`,
+          )
+          .join('; ') || 'nobody'
+      }`,
   },
 };
 
@@ -125,7 +133,8 @@ export const agreement: Guard<{
     formula: 'v, w in chosen or decided => v = w',
     holds: ({ chosen, decided }) => distinct([...chosen, ...decided]).length <= 1,
     numbers: ({ chosen, decided }, names) =>
-      `chosen: ${formatValues(distinct(chosen), names) || 'nothing'}; decided: ${formatValues(distinct(decided), names) || 'nothing'}`,
+      `chosen: ${formatValues(distinct(chosen), names) || 'nothing'}; decided: ` +
+      `${formatValues(distinct(decided), names) || 'nothing'}`,
   },
 };
 

@@ -80,7 +80,8 @@ export const readIsFresh: Guard<{ readonly upto: number; readonly acknowledgedSl
     formula:
       'the state that is read has every slot of which a client was told before the read began',
     holds: ({ upto, acknowledgedSlot }) => upto >= acknowledgedSlot,
-    numbers: ({ upto, acknowledgedSlot }) => `the state after slot ${upto}; a client was told of slot ${acknowledgedSlot}`,
+    numbers: ({ upto, acknowledgedSlot }) =>
+      `the state after slot ${upto}; a client was told of slot ${acknowledgedSlot}`,
   },
 };
 
@@ -119,13 +120,16 @@ export const configurationOfSlot: Guard<ConfigureContext> = {
     formula: 'whatever was said of the epoch before: the same members, quorums and first slot',
     holds: ({ announced, first }) => first === undefined || sameConfiguration(announced, first),
     numbers: ({ announced, first }, names) =>
-      `${formatConfiguration(announced, names)}; said before: ${first === undefined ? 'nothing' : formatConfiguration(first, names)}`,
+      `${formatConfiguration(announced, names)}; said before: ` +
+      `${first === undefined ? 'nothing' : formatConfiguration(first, names)}`,
   },
   'epochs-in-order': {
     formula: 'a lower epoch begins in no later slot, a higher one in no earlier slot',
     holds: ({ announced, others }) =>
       others.every(({ epoch, from }) =>
-        epoch < announced.epoch ? from <= announced.from : epoch === announced.epoch || from >= announced.from,
+        epoch < announced.epoch
+          ? from <= announced.from
+          : epoch === announced.epoch || from >= announced.from,
       ),
     numbers: ({ announced, others }) =>
       [announced, ...others]
@@ -135,7 +139,8 @@ export const configurationOfSlot: Guard<ConfigureContext> = {
   },
   'known-before-use': {
     formula:
-      'no slot from the first on was used without it: nothing proposed, voted for, or decided there before anybody had adopted it, nothing proposed there by this node before it did',
+      'no slot from the first on was used without it: nothing proposed, voted for, or decided ' +
+      'there before anybody had adopted it, nothing proposed there by this node before it did',
     holds: ({ prematureSlot }) => prematureSlot === undefined,
     numbers: ({ announced, prematureSlot }) =>
       `in force from slot ${announced.from}; slot ${prematureSlot ?? '?'} was used before`,

@@ -31,14 +31,14 @@ function statesWithFutureLineages(
     {
       cluster: initialCluster(protocol),
       before: [] as number[],
-      lines: new Map<string, Lineage>(),
+      lineages: new Map<string, Lineage>(),
     },
   ];
   for (let index = 0; index < states.length; index++) {
     for (const { next } of successors(protocol, states[index]!.cluster)) {
       const key = JSON.stringify(next);
       if (!indexByState.has(key))
-        indexByState.set(key, states.push({ cluster: next, before: [], lines: new Map() }) - 1);
+        indexByState.set(key, states.push({ cluster: next, before: [], lineages: new Map() }) - 1);
       states[indexByState.get(key)!]!.before.push(index);
     }
   }
@@ -46,8 +46,8 @@ function statesWithFutureLineages(
     const key = JSON.stringify(lineage);
     for (const todo = [from]; todo.length > 0;) {
       const state = states[todo.pop()!]!;
-      if (state.lines.has(key)) continue;
-      state.lines.set(key, lineage);
+      if (state.lineages.has(key)) continue;
+      state.lineages.set(key, lineage);
       todo.push(...state.before);
     }
   };
@@ -60,7 +60,7 @@ function statesWithFutureLineages(
       }),
     ),
   );
-  return states.map(({ cluster, lines }) => ({ cluster, lines: [...lines.values()] }));
+  return states.map(({ cluster, lineages }) => ({ cluster, lineages: [...lineages.values()] }));
 }
 
 describe('findLosableUpdate', () => {
@@ -90,7 +90,10 @@ describe('findLosableUpdate', () => {
                 ? matchingLineages.some(({ updates }) => !updates.includes(update))
                 : update > ballot && !lineageOf(cluster.accepts, update).includes(ballot),
             );
-            const reportedUpdate = findLosableUpdate(obstacleOf, observed, { ballot, value: origin });
+            const reportedUpdate = findLosableUpdate(obstacleOf, observed, {
+              ballot,
+              value: origin,
+            });
             losableCount += lostUpdates.length;
             const isCorrect =
               lostUpdates.length === 0

@@ -120,7 +120,8 @@ const ALL_WITH_DRAFTS: readonly Rule[] = [
 export const LINEARIZABILITY_RULE: Rule = rule(
   'consensus',
   'linearizable',
-  'Operations of clients take effect one after the other, each between its beginning and its end, and find what the one before left.',
+  'Operations of clients take effect one after the other, each between its ' +
+    'beginning and its end, and find what the one before left.',
 );
 
 export const RULES: readonly Rule[] = ALL_WITH_DRAFTS.filter(isFinished);

@@ -8,7 +8,15 @@ import { includesQuorum, majorities, membersOf, setOf, setsOfSize } from '../quo
 import type { Ballot } from '../types.js';
 import { NO_BALLOT } from '../types.js';
 import type { LogEnd, Stamp, WholeLog } from './whole-log.js';
-import { arePrefixRelated, logPrefix, isLogPrefixOf, compareEnds, EMPTY_LOG, endOf, commonPrefixLength } from './whole-log.js';
+import {
+  arePrefixRelated,
+  logPrefix,
+  isLogPrefixOf,
+  compareEnds,
+  EMPTY_LOG,
+  endOf,
+  commonPrefixLength,
+} from './whole-log.js';
 
 export interface WholeLogAcceptor {
   readonly promised: Ballot;
@@ -209,7 +217,10 @@ export function vote(
 /**
  * Returns the greatest length that all members of some quorum reach, given each acceptor's length.
  */
-export const longestQuorumPrefix = (quorums: readonly AcceptorSet[], lengths: readonly number[]): number =>
+export const longestQuorumPrefix = (
+  quorums: readonly AcceptorSet[],
+  lengths: readonly number[],
+): number =>
   Math.max(
     0,
     ...quorums.map((quorum) =>

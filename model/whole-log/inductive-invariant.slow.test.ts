@@ -47,7 +47,9 @@ it.each(['entry', 'history'] as const)(
   (stamp) => {
     const rules = { stamp, quorums: majorities(3) };
     expect(
-      statesOf({ ...SMALL_BOUNDS, stamp }, maxStates).filter((state) => !holdsInductiveInvariant(rules, state)),
+      statesOf({ ...SMALL_BOUNDS, stamp }, maxStates).filter(
+        (state) => !holdsInductiveInvariant(rules, state),
+      ),
     ).toEqual([]);
   },
 );

@@ -7,7 +7,14 @@ import type { AcceptorSet } from '../quorum.js';
 import { includesQuorum, membersOf, setOf } from '../quorum.js';
 import type { Ballot } from '../types.js';
 import type { BallotLog, WholeLogAcceptor, WholeLogRules, WholeState } from './cluster.js';
-import { ballotOfLeader, chosenLogs, logEndOf, areLogsConsistent, longestQuorumPrefix, votedLengthIn } from './cluster.js';
+import {
+  ballotOfLeader,
+  chosenLogs,
+  logEndOf,
+  areLogsConsistent,
+  longestQuorumPrefix,
+  votedLengthIn,
+} from './cluster.js';
 import type { WholeLog } from './whole-log.js';
 import { logPrefix, isLogPrefixOf, compareEnds, endOf } from './whole-log.js';
 
@@ -52,11 +59,15 @@ function isContainedInHigherLogs(
   if (choosableLength === 0) return true;
   const higherLogs = [
     ...state.leaders
-      .filter((other) => other.ballot !== ballot && ballotOfLeader(other.ballot) >= ballotOfLeader(ballot))
+      .filter(
+        (other) =>
+          other.ballot !== ballot && ballotOfLeader(other.ballot) >= ballotOfLeader(ballot),
+      )
       .map((other) => other.log),
     ...adoptableLogs(state).filter(
       (other) =>
-        endOf(other, stamp).ballot !== ballot && logEndOf(other, stamp).ballot >= ballotOfLeader(ballot),
+        endOf(other, stamp).ballot !== ballot &&
+        logEndOf(other, stamp).ballot >= ballotOfLeader(ballot),
     ),
   ];
   return choosableLength === Infinity
@@ -174,7 +185,10 @@ function hasOneLeaderPerBallot(
   }));
   return candidacies.every((candidacy, position) =>
     candidacies.slice(position + 1).every((rival) => {
-      if (ballotOfLeader(candidacy.leader) !== ballotOfLeader(rival.leader) || (candidacy.isLeading && rival.isLeading))
+      if (
+        ballotOfLeader(candidacy.leader) !== ballotOfLeader(rival.leader) ||
+        (candidacy.isLeading && rival.isLeading)
+      )
         return true;
       const unpromised = setOf(
         acceptors.flatMap(({ promised }, index) =>

@@ -21,7 +21,8 @@ export const WHOLE_LOG_MUTANTS: readonly WholeLogMutant[] = [
   {
     id: 'vote-keeps-promise',
     title:
-      'votes in a ballot below the one that it promised: a view that is not durable, or a report that is older than the promise',
+      'votes in a ballot below the one that it promised: a view that is not ' +
+      'durable, or a report that is older than the promise',
     ballots: 2,
     length: 1,
   },

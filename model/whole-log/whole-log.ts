@@ -228,7 +228,8 @@ export const decidedIsChosen: Guard<{ readonly log: WholeLog; readonly chosen: W
   'decided-is-chosen': {
     formula: 'it is a beginning of a chosen log',
     holds: ({ log, chosen }) => isLogPrefixOf(log, chosen),
-    numbers: ({ log, chosen }) => `${commonPrefixLength(log, chosen)} of ${log.length} entries are chosen`,
+    numbers: ({ log, chosen }) =>
+      `${commonPrefixLength(log, chosen)} of ${log.length} entries are chosen`,
   },
 };
 
@@ -249,7 +250,9 @@ export const restartRemembersLog: Guard<{
       isLogPrefixOf(voted, log) &&
       (votedEnd.length === 0 || compareEnds(end, votedEnd) >= 0),
     numbers: ({ log, voted, end, votedEnd, promised, before }, names) =>
-      `promised ${names.ballot(before)}, back with ${names.ballot(promised)}; voted for ${formatLogEnd(votedEnd, names)}, back with ${commonPrefixLength(voted, log)} of them${end.ballot < votedEnd.ballot ? `, the last ballot ${names.ballot(end.ballot)}` : ''}`,
+      `promised ${names.ballot(before)}, back with ${names.ballot(promised)}; voted for ` +
+      `${formatLogEnd(votedEnd, names)}, back with ${commonPrefixLength(voted, log)} of them` +
+      `${end.ballot < votedEnd.ballot ? `, the last ballot ${names.ballot(end.ballot)}` : ''}`,
   },
 };
 
@@ -262,7 +265,10 @@ export const logsAgree: Guard<{ readonly one: WholeLog; readonly other: WholeLog
     holds: ({ one: first, other: second }) => arePrefixRelated(first, second),
     numbers: ({ one: first, other: second }, names) => {
       const entry = commonPrefixLength(first, second) + 1;
-      return `entry ${entry} is of ballot ${names.ballot(ballotOfEntry(first, entry))} in one, and of ballot ${names.ballot(ballotOfEntry(second, entry))} in the other`;
+      return (
+        `entry ${entry} is of ballot ${names.ballot(ballotOfEntry(first, entry))} in one, and ` +
+        `of ballot ${names.ballot(ballotOfEntry(second, entry))} in the other`
+      );
     },
   },
 };

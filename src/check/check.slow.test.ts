@@ -176,20 +176,26 @@ describe('incomplete traces', () => {
         message: expect.stringContaining(expectedText) as string,
         hint: expect.stringContaining('"profile": "multi"') as string,
       }) as Error;
-    const prepares = Array.from({ length: MAX_BALLOTS_PER_DECISION.all + 1 }, (_, ballot): TraceEvent => ({
-      at: 'p1',
-      kind: 'prepare',
-      ballot,
-    }));
+    const prepares = Array.from(
+      { length: MAX_BALLOTS_PER_DECISION.all + 1 },
+      (_, ballot): TraceEvent => ({
+        at: 'p1',
+        kind: 'prepare',
+        ballot,
+      }),
+    );
     expect(() => check(toTrace([header(ALL_KINDS), ...prepares]))).toThrow(
       limitError(String(MAX_BALLOTS_PER_DECISION.all + 1)),
     );
-    const votes = Array.from({ length: MAX_BALLOTS_PER_DECISION.voted + 1 }, (_, ballot): TraceEvent => ({
-      at: 'a1',
-      kind: 'accepted',
-      ballot,
-      value: 'x',
-    }));
+    const votes = Array.from(
+      { length: MAX_BALLOTS_PER_DECISION.voted + 1 },
+      (_, ballot): TraceEvent => ({
+        at: 'a1',
+        kind: 'accepted',
+        ballot,
+        value: 'x',
+      }),
+    );
     expect(() => check(toTrace([header(ALL_KINDS), ...votes]))).toThrow(
       limitError(`${MAX_BALLOTS_PER_DECISION.voted + 1} with votes`),
     );

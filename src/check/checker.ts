@@ -4,7 +4,12 @@ import type { JsonObject } from '../trace/parse/parse.js';
 import { parseLine } from '../trace/parse/parse.js';
 import type { TracedEvent } from '../trace/trace.js';
 import type { TraceContext } from '../trace/wire/validate.js';
-import { TRACE_FORMAT, validateEvent, validateHeader, TRACE_VERSION } from '../trace/wire/validate.js';
+import {
+  TRACE_FORMAT,
+  validateEvent,
+  validateHeader,
+  TRACE_VERSION,
+} from '../trace/wire/validate.js';
 import type { TraceEvent, TraceHeader } from '../trace/wire/wire.js';
 import type { CheckOptions, CheckResult } from './pipeline.js';
 import { TraceCheck } from './pipeline.js';

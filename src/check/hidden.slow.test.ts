@@ -185,14 +185,22 @@ function findViolations(trace: Trace): string[] | undefined {
   const violations = findingsIn(compiled, ordered.events)
     .filter(({ severity }) => severity === 'safety' || severity === 'consensus')
     .map(({ rule, line }) => `${rule} ${line}`);
-  if (violations.length > 0 || !needsExplanationSearch(extractFacts(compiled, ordered.events))) return violations;
+  if (violations.length > 0 || !needsExplanationSearch(extractFacts(compiled, ordered.events)))
+    return violations;
   const { kind } = findExplanation(compiled, ordered.events, { left: MAX_EXPLANATION_STEPS });
   return kind === 'spent'
     ? undefined
     : kind === 'explained'
       ? []
       : [
-          `${contradictionFinding(compiled, firstContradiction(compiled, MAX_EXPLANATION_STEPS), [], MAX_EXPLANATION_STEPS).rule} ${firstContradiction(compiled, MAX_EXPLANATION_STEPS).line.line}`,
+          `${
+            contradictionFinding(
+              compiled,
+              firstContradiction(compiled, MAX_EXPLANATION_STEPS),
+              [],
+              MAX_EXPLANATION_STEPS,
+            ).rule
+          }` + ` ${firstContradiction(compiled, MAX_EXPLANATION_STEPS).line.line}`,
         ];
 }
 
@@ -325,30 +333,35 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
     expect(decidedCount).toBeGreaterThan(numRuns * 0.9);
   });
 
-  it('reports a violation exactly if no run explains a trace with votes lost in crashes (15, 250 or 1,000 traces)', () => {
-    const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
-    const voteLostInCrash = fc.record({
-      mutationKind: fc.constant('swallow'),
-      at: fc.nat(MAX_EVENTS - 1),
-      other: fc.constant(0),
-    });
-    const property = fc.property(
-      hiddenRunsOf(CORRECT_PROTOCOLS),
-      fc.array(voteLostInCrash, { minLength: 1, maxLength: 6 }),
-      (hiddenRun, mutations) =>
-        compareWithBruteForce(
-          buildTrace(
-            { ...hiddenRun, hidden: hiddenRun.hidden.filter((kind) => kind !== 'accepted') },
-            mutations,
+  it(
+    'reports a violation exactly if no run explains a trace with ' +
+      'votes lost in crashes (15, 250 or 1,000 traces)',
+    () => {
+      const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
+      const voteLostInCrash = fc.record({
+        mutationKind: fc.constant('swallow'),
+        at: fc.nat(MAX_EVENTS - 1),
+        other: fc.constant(0),
+      });
+      const property = fc.property(
+        hiddenRunsOf(CORRECT_PROTOCOLS),
+        fc.array(voteLostInCrash, { minLength: 1, maxLength: 6 }),
+        (hiddenRun, mutations) =>
+          compareWithBruteForce(
+            buildTrace(
+              { ...hiddenRun, hidden: hiddenRun.hidden.filter((kind) => kind !== 'accepted') },
+              mutations,
+            ),
+            counts,
           ),
-          counts,
-        ),
-    );
-    const numRuns = traceCount(15, 250, 1000);
-    fc.assert(property, { numRuns });
-    expect(counts.explained).toBeGreaterThan(numRuns / 2);
-    expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 10);
-  }, 600_000);
+      );
+      const numRuns = traceCount(15, 250, 1000);
+      fc.assert(property, { numRuns });
+      expect(counts.explained).toBeGreaterThan(numRuns / 2);
+      expect(counts.unknown + counts.exhausted).toBeLessThan(numRuns / 10);
+    },
+    600_000,
+  );
 
   it('reports a violation exactly if no run explains a buggy or mutated trace (30, 500 or 2,000 traces)', () => {
     const counts = { explained: 0, unexplained: 0, unknown: 0, exhausted: 0 };
@@ -381,7 +394,10 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
 });
 
 describe('the brute-force reference', () => {
-  const header: TraceHeader = { ...traceFromChoices(CORRECT_PROTOCOLS.A3B3!, [])[0], order: 'total' };
+  const header: TraceHeader = {
+    ...traceFromChoices(CORRECT_PROTOCOLS.A3B3!, [])[0],
+    order: 'total',
+  };
   const traceFromTexts = (complete: readonly string[], ...texts: readonly string[]): Trace =>
     toTrace({ ...header, complete: [...complete] }, texts.map(eventFrom));
   /** Parses an event, also accepting a restart without recovered state. */

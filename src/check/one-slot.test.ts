@@ -190,7 +190,11 @@ describe('a file that changes between the two passes', () => {
       ...phase2(0, 1, 'y'),
     ];
     const firstPasses: ReadTrace[] = [];
-    for await (const firstPass of consumeTraces(bytes(...violatingLines), 'log', createCheckingConsumer('log')))
+    for await (const firstPass of consumeTraces(
+      bytes(...violatingLines),
+      'log',
+      createCheckingConsumer('log'),
+    ))
       firstPasses.push(firstPass);
     const shiftedFile = async function* (): AsyncGenerator<Uint8Array> {
       yield Buffer.from('\n');

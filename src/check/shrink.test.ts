@@ -111,7 +111,9 @@ describe('the causes of a finding (`because`)', () => {
           );
         if (line === trace.headerLine || !events.some((event) => event.line === line)) continue;
         expect(reproduces([...because, line])).toBe(true);
-        for (const removed of because.filter((cause) => !insufficientQuorumLines(finding).includes(cause)))
+        for (const removed of because.filter(
+          (cause) => !insufficientQuorumLines(finding).includes(cause),
+        ))
           expect(
             reproduces([...because.filter((otherLine) => otherLine !== removed), line]),
             `line ${removed} can go`,

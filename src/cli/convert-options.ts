@@ -12,7 +12,10 @@ const splitNames = (text: string): string[] => text.split(',').map((name) => nam
  * Parses both options. Throws UsageError. The names and sizes are validated later, as part of the
  * trace header.
  */
-export const parseClusterOptions = (acceptors: string | undefined, quorums: string | undefined): ImportOptions => ({
+export const parseClusterOptions = (
+  acceptors: string | undefined,
+  quorums: string | undefined,
+): ImportOptions => ({
   ...(acceptors !== undefined && { acceptors: parseAcceptors(acceptors) }),
   ...(quorums !== undefined && { quorums: parseQuorums(quorums) }),
 });

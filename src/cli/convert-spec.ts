@@ -23,7 +23,11 @@ export function saveTraceSpec(file: string, trace: Trace, recordsFile: string | 
   const recordsName = basename(recordsFile ?? '');
   saveText(
     file,
-    formatTraceSpec(trace, moduleName, /^[\w .@+-]+$/.test(recordsName) ? recordsName : 'trace.ndjson'),
+    formatTraceSpec(
+      trace,
+      moduleName,
+      /^[\w .@+-]+$/.test(recordsName) ? recordsName : 'trace.ndjson',
+    ),
   );
   saveText(file.replace(/\.tla$/, '.cfg'), TRACE_CONFIG);
 }

@@ -101,7 +101,8 @@ export const convertCommand = () =>
     .option('--acceptors <names>', 'of a run in itf or tlc, if it does not tell: a1,a2,a3')
     .option(
       '--quorums <rule>',
-      'of a run in itf or tlc: majority, two sizes such as 3,2 (phase 1, phase 2), or {a1,a2},{a2,a3} (default: its constant Quorum, or majority)',
+      'of a run in itf or tlc: majority, two sizes such as 3,2 (phase 1, phase 2), or ' +
+        '{a1,a2},{a2,a3} (default: its constant Quorum, or majority)',
     )
     .addHelpText('after', EXAMPLES)
     .action(async (files, { from, to, output, spec, line, slot, acceptors, quorums }) => {
@@ -149,7 +150,9 @@ function selectSlot(trace: Trace, to: OutputFormat, slot: number | undefined): T
       'name it: --slot 7',
     );
   if (slot === undefined) return trace;
-  return to === 'shiviz' || to === 'mermaid' ? projectSlot(trace, slot) : projectSlotForExport(trace, slot);
+  return to === 'shiviz' || to === 'mermaid'
+    ? projectSlot(trace, slot)
+    : projectSlotForExport(trace, slot);
 }
 
 /**
@@ -158,7 +161,10 @@ function selectSlot(trace: Trace, to: OutputFormat, slot: number | undefined): T
  */
 function looksLikeModelCheckerRun(path: string): boolean {
   const text = peekText(path);
-  return isTlcConsoleOutput(text) || (/\.json(\.gz|\.zst)?$/i.test(path) && !TRACE_FILES.matchesStart(text));
+  return (
+    isTlcConsoleOutput(text) ||
+    (/\.json(\.gz|\.zst)?$/i.test(path) && !TRACE_FILES.matchesStart(text))
+  );
 }
 
 /** Reads the single trace that the files contain, importing it from TLC or ITF if necessary. */
@@ -194,7 +200,8 @@ async function importRun(
 ): Promise<Trace> {
   for await (const { file, input } of openInputFiles(path, MODEL_CHECKER_RUN_FILES)) {
     const text = await readDocumentText(input, file);
-    if (from !== 'itf' && isTlcConsoleOutput(text)) return fromTlcConsole(text, file, clusterOptions);
+    if (from !== 'itf' && isTlcConsoleOutput(text))
+      return fromTlcConsole(text, file, clusterOptions);
     const document = parseJsonDocument(text, file);
     return (from ?? (isItf(document) ? 'itf' : 'tlc')) === 'itf'
       ? fromItf(document, file, clusterOptions)

@@ -10,7 +10,10 @@ test('paxcheck map try reports a log that seems to start mid-run, and suggests a
   try {
     writeFileSync(
       join(folder, 'map.yaml'),
-      `format: paxcheck-map\nversion: 1\nheader: { profile: multi }\nfile: '^%{word:at}'\nlines:\n  - { match: 'open %{int:b}', events: [{ kind: prepare, ballot: '{b}' }] }\n  - { match: 'propose %{int:b}', events: [{ kind: accept, ballot: '{b}', slot: 1, value: x }] }\n`,
+      `format: paxcheck-map\nversion: 1\nheader: { profile: multi }\nfile: '^%{word:at}'\n` +
+        `lines:\n  - { match: 'open %{int:b}', events: [{ kind: prepare, ballot: '{b}' }] }\n  - ` +
+        `{ match: 'propose %{int:b}', events: [{ kind: accept, ballot: '{b}', slot: 1, value: x ` +
+        '}] }\n',
     );
     writeFileSync(join(folder, 'n1.log'), 'open 1\npropose 1\n');
     writeFileSync(join(folder, 'n2.log'), 'propose 2\nopen 4\npropose 4\n');

@@ -6,7 +6,11 @@ import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Command } from '@commander-js/extra-typings';
 import { plural } from '../base/base.js';
-import { builtInMap, builtInMapText as knownMapText, builtInMapNames } from '../map/built-in-maps.js';
+import {
+  builtInMap,
+  builtInMapText as knownMapText,
+  builtInMapNames,
+} from '../map/built-in-maps.js';
 import { mapLogs } from '../map/map.js';
 import type { LogMap } from '../map/map-file.js';
 import { distinguishingNames } from '../map/file-names.js';
@@ -98,7 +102,10 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
     map,
     openLogFiles(logs),
     (file, record, mappedRecord) => {
-      if (mappedRecord.missingCapture !== undefined && !sampleByMissingField.has(mappedRecord.missingCapture))
+      if (
+        mappedRecord.missingCapture !== undefined &&
+        !sampleByMissingField.has(mappedRecord.missingCapture)
+      )
         sampleByMissingField.set(mappedRecord.missingCapture, record);
       for (const { kind, at, ballot } of mappedRecord.events) {
         if (kind === 'prepare') preparedBallots.add(`${at} ${ballot}`);
@@ -112,7 +119,11 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
         print(`${toPrintable(file)}:${record.line}: ${toPrintable(joinRecordLines(record.text))}`);
         for (const { loc: _, 'x-line': __, order: ___, ...event } of mappedRecord.events)
           print(
-            `    ${mappedRecord.missingCapture === undefined ? '' : `{${mappedRecord.missingCapture}} is not known here: `}${JSON.stringify(event)}`,
+            '    ' +
+              (mappedRecord.missingCapture === undefined
+                ? ''
+                : `{${mappedRecord.missingCapture}} is not known here: `) +
+              `${JSON.stringify(event)}`,
           );
       }
     },
@@ -124,19 +135,24 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
     print(`  ${String(count).padStart(8)}  line ${rule.line}: ${rule.match}`);
   for (const [name, count] of missingCaptureCounts)
     print(
-      `  {${name}} was missing ${plural(count, 'time')}: no line before said it${describeAvailableFields(sampleByMissingField.get(name)!)}`,
+      `  {${name}} was missing ${plural(count, 'time')}: no line before said ` +
+        `it${describeAvailableFields(sampleByMissingField.get(name)!)}`,
     );
   for (const [reason, count] of unreadable)
     print(`  ${plural(count, 'unreadable record')}: ${reason}`);
   if (events === 0 && sampleByMissingField.has(''))
     print(
-      `  Many lines have nothing in "${map.source.text ?? 'msg'}", where the patterns look ("text" in the map)${describeAvailableFields(sampleByMissingField.get('')!)}`,
+      `  Many lines have nothing in "${map.source.text ?? 'msg'}", where the patterns look ` +
+        `("text" in the map)${describeAvailableFields(sampleByMissingField.get('')!)}`,
     );
   if (preparedBallots.size > 0 && firstUnpreparedAccept !== undefined)
     print(
-      `${firstUnpreparedAccept}, and no line before says that it prepared it.\n  If this log begins in the middle, add its older rotated files or set "since" in the header.`,
+      `${firstUnpreparedAccept}, and no line before says that it prepared it.\n  If this log ` +
+        'begins in the middle, add its older rotated files or set "since" in the header.',
     );
-  const candidates = unmatchedShapes.sortedPatterns.filter(({ kind }) => kind !== undefined).slice(0, 10);
+  const candidates = unmatchedShapes.sortedPatterns
+    .filter(({ kind }) => kind !== undefined)
+    .slice(0, 10);
   if (candidates.length > 0) print('Lines that fit nothing, and sound like steps of the protocol:');
   for (const { count, kind, sample } of candidates)
     print(`  ${String(count).padStart(8)}  ${kind}?  ${toPrintable(sample.slice(0, 200))}`);
@@ -164,7 +180,9 @@ const newCommand = () =>
       const input = guessInputFormat(lines.slice(0, 100));
       const recordStartPattern = input === 'lines' ? guessRecordStart(lines) : undefined;
       const fields =
-        input === 'lines' ? null : guessFieldRoles(await sampleRecords(logs, { source: { input } }));
+        input === 'lines'
+          ? null
+          : guessFieldRoles(await sampleRecords(logs, { source: { input } }));
       const nodes = logs.map(nodeIdFromFile);
       const shapes = new MessagePatternCounter(logs.length > 1 ? nodes : guessNodeNames(lines));
       const recordFormat = {
@@ -183,7 +201,8 @@ const newCommand = () =>
     });
 
 /** Guesses the node ID from a log file's name. */
-const nodeIdFromFile = (file: string): string => distinguishingNames([file])[0]!.replace(/\..*/, '');
+const nodeIdFromFile = (file: string): string =>
+  distinguishingNames([file])[0]!.replace(/\..*/, '');
 
 /** The number of records sampled to detect the log format. */
 const SAMPLE_RECORDS = 20_000;

@@ -25,7 +25,9 @@ async function withDelayedOptimization(action: () => Promise<unknown>): Promise<
   if (!process.versions.node.startsWith('20.')) return action();
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET.raised}`);
-  return action().finally(() => setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET.nodeDefault}`));
+  return action().finally(() =>
+    setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET.nodeDefault}`),
+  );
 }
 
 /** Parses the arguments, runs the named command and sets the exit code. */

@@ -38,7 +38,10 @@ function exploreReference(): Exploration {
   const exploration = explore(protocol, { symmetry: 'none' });
   const satisfiedCount = exploration.properties.filter(({ holds }) => holds).length;
   console.log(
-    `  ${paintVerdict(exploration.verdict)}: ${count(exploration.distinct)} states, ${count(exploration.transitions)} steps, runs of up to ${exploration.depth - 1} actions; ${satisfiedCount} of ${exploration.properties.length} properties hold (${formatElapsed(startMs)})`,
+    `  ${paintVerdict(exploration.verdict)}: ${count(exploration.distinct)} states, ` +
+      `${count(exploration.transitions)} steps, runs of up to ${exploration.depth - 1} actions; ` +
+      `${satisfiedCount} of ${exploration.properties.length} properties hold ` +
+      `(${formatElapsed(startMs)})`,
   );
   console.log('  TLC finds the same number of states for the TLA+ text of Lamport.');
   return exploration;
@@ -53,7 +56,8 @@ function exploreSeed(): Exploration {
   );
   const twoBallotResult = explore(protocolWithBallots(2));
   console.log(
-    `  with 2 ballots  ${paintVerdict(twoBallotResult.verdict)}: safe within those bounds: ${formatBounds(protocolWithBallots(2))}`,
+    `  with 2 ballots  ${paintVerdict(twoBallotResult.verdict)}: safe within ` +
+      `those bounds: ${formatBounds(protocolWithBallots(2))}`,
   );
   const threeBallotResult = explore(protocolWithBallots(3));
   const agreement = threeBallotResult.properties.find(({ name }) => name === 'Agreement')!;

@@ -61,7 +61,10 @@ export function corpusFiles(entries: readonly CorpusEntry[]): Map<string, string
       sha256: createHash('sha256').update(files.get(file)!).digest('hex'),
     };
   });
-  const manifest = `{"format":"paxcheck-corpus","version":1,"traces":[\n${manifestEntries.map((trace) => JSON.stringify(trace)).join(',\n')}\n]}\n`;
+  const manifest =
+    '{"format":"paxcheck-corpus","version":1,"traces":[\n' +
+    `${manifestEntries.map((trace) => JSON.stringify(trace)).join(',\n')}\n` +
+    ']}\n';
   return new Map([...files, ['manifest.json', manifest]]);
 }
 

@@ -112,7 +112,10 @@ describe('paxcheck web', () => {
         [Buffer.from([0xff, 0xfe, 0]), Buffer.from([0xff, 0xfe, 0])],
       ] as const) {
         writeFileSync(file, text);
-        expect(await loadExtractedTrace(file)).toEqual({ name: 'n1.log', bytes: Buffer.from(embeddedText) });
+        expect(await loadExtractedTrace(file)).toEqual({
+          name: 'n1.log',
+          bytes: Buffer.from(embeddedText),
+        });
       }
     } finally {
       rmSync(folder, { recursive: true });
@@ -138,7 +141,10 @@ describe('paxcheck web', () => {
   });
 
   it('shuts down on Ctrl-C', async () => {
-    const code = `const { servePage } = await import('./src/cli/terminal/web-server.ts'); const { address, close, closed } = await servePage(''); process.once('SIGINT', close); console.log(address); await closed; console.log('closed');`;
+    const code =
+      `const { servePage } = await import('./src/cli/terminal/web-server.ts'); const { ` +
+      `address, close, closed } = await servePage(''); process.once('SIGINT', close); ` +
+      `console.log(address); await closed; console.log('closed');`;
     const child = spawn(
       process.execPath,
       ['--import', './src/cli/loader/register.mjs', '--input-type=module', '--eval', code],

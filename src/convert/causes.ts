@@ -111,7 +111,8 @@ function messageCauses(
   }
 }
 
-const ballotKey = (event: ConvertedEventFields, { rankOf }: CompiledTrace): string => String(rankOf(event.ballot!));
+const ballotKey = (event: ConvertedEventFields, { rankOf }: CompiledTrace): string =>
+  String(rankOf(event.ballot!));
 const voteKey = (event: ConvertedEventFields, compiled: CompiledTrace): string =>
   `${ballotKey(event, compiled)} ${compiled.valueOf(event.value)}`;
 

@@ -90,7 +90,9 @@ export const readDocumentText = async (
  * Parses a JSON document with the restrictions of scan.ts, and throws that module's error codes.
  */
 export function parseJsonDocument(text: string, file: string): unknown {
-  scanJson(text, (code, offset, expected, end) => syntaxError(text, file, code, offset, expected, end));
+  scanJson(text, (code, offset, expected, end) =>
+    syntaxError(text, file, code, offset, expected, end),
+  );
   return JSON.parse(text);
 }
 

@@ -141,9 +141,14 @@ describe('importing runs of Paxos.tla', () => {
     };
     const states = [...MESSAGES, {}].map(
       (_, index) =>
-        `State ${index + 1}: <Next line 1>\n/\\ maxBal = (a1 :> -1 @@ a2 :> -1 @@ a3 :> -1)\n/\\ msgs = { ${MESSAGES.slice(0, index).map(formatTla).join(',\n  ')} }\n/\\ other = <<{}, TRUE, "a \\"b\\"">>\n`,
+        `State ${index + 1}: <Next line 1>\n/\\ maxBal = (a1 :> -1 @@ a2 :> -1 @@ a3 ` +
+        ':> -1)\n/\\ msgs = { ' +
+        `${MESSAGES.slice(0, index).map(formatTla).join(',\n  ')} }\n/\\ other = ` +
+        '<<{}, TRUE, "a \\"b\\"">>\n',
     );
-    const consoleOutput = `TLC2 Version 2.18\nError: Invariant Inv is violated.\nError: The behavior up to this point is:\n${states.join('\n')}\n10 states generated\n`;
+    const consoleOutput =
+      'TLC2 Version 2.18\nError: Invariant Inv is violated.\nError: The behavior up to ' +
+      `this point is:\n${states.join('\n')}\n10 states generated\n`;
     expect(isTlcConsoleOutput(consoleOutput)).toBe(true);
     expect(eventsOf(fromTlcConsole(consoleOutput, 'out.txt'))).toEqual(EVENTS);
     expect(eventsOf(fromTlcConsole(consoleOutput.replaceAll('\n', '\r\n'), 'out.txt'))).toEqual(

@@ -39,7 +39,10 @@ export interface StatesFile {
 const MAX_STATES = 1_000_000;
 
 const SHAPE_HINT =
-  'the specification must be in the form of Lamport\'s Paxos.tla: a variable msgs, a set of records [type |-> "1a", bal], ["1b", acc, bal, mbal, mval], ["2a", bal, val], ["2b", acc, bal, val] or of variants such as Msg1a({ bal }), and maxBal, a function of the acceptors; give others an ALIAS of that form';
+  "the specification must be in the form of Lamport's Paxos.tla: a variable msgs, a set " +
+  'of records [type |-> "1a", bal], ["1b", acc, bal, mbal, mval], ["2a", bal, val], ' +
+  '["2b", acc, bal, val] or of variants such as Msg1a({ bal }), and maxBal, a function of ' +
+  'the acceptors; give others an ALIAS of that form';
 
 function invalidStateError(
   { file }: StatesFile,
@@ -104,11 +107,7 @@ const normalizeMessage = (message: Message): Message =>
     ]),
   );
 
-function readBallot(
-  message: Message,
-  name: string,
-  { statesFile, path }: MessageLocation,
-): Index {
+function readBallot(message: Message, name: string, { statesFile, path }: MessageLocation): Index {
   const digits = tlaIntegerOf(message[name]);
   if (digits === undefined || digits.startsWith('-'))
     throw invalidStateError(
@@ -132,11 +131,7 @@ function readAcceptor(message: Message, { statesFile, path }: MessageLocation): 
   return name;
 }
 
-function readValue(
-  message: Message,
-  name: string,
-  { statesFile, path }: MessageLocation,
-): unknown {
+function readValue(message: Message, name: string, { statesFile, path }: MessageLocation): unknown {
   if (message[name] === undefined)
     throw invalidStateError(statesFile, `${path}.${name}`, 'a value', undefined);
   return toTraceValue(message[name]);
@@ -264,7 +259,9 @@ function acceptorsOf(
   if (givenAcceptors !== undefined) return givenAcceptors;
   const { maxBal, Acceptor } = statesFile.states[0]!;
   const names = (
-    maxBal === undefined ? tlaMembersOf(Acceptor) : tlaEntriesOf(maxBal)?.map(([acceptor]) => acceptor)
+    maxBal === undefined
+      ? tlaMembersOf(Acceptor)
+      : tlaEntriesOf(maxBal)?.map(([acceptor]) => acceptor)
   )?.map(tlaNameOf);
   const field = `${statesFile.pathOf(0)}.maxBal`;
   if (names === undefined || names.length === 0)

@@ -49,9 +49,13 @@ class TlaValueParser {
       case '<<':
         return { '#tup': this.parseList('>>', () => this.parseValue()) };
       case '[':
-        return Object.fromEntries(this.parseList(']', () => this.parsePair('|->', () => this.nextToken())));
+        return Object.fromEntries(
+          this.parseList(']', () => this.parsePair('|->', () => this.nextToken())),
+        );
       case '(':
-        return { '#map': this.parseList(')', () => this.parsePair(':>', () => this.parseValue()), '@@') };
+        return {
+          '#map': this.parseList(')', () => this.parsePair(':>', () => this.parseValue()), '@@'),
+        };
       default:
     }
     if (token.startsWith('"')) return JSON.parse(token) as unknown;

@@ -20,7 +20,9 @@ const unknownFormatError = (
     {
       expected,
       got: showJson(got),
-      hint: 'TLC 1.8 or later writes the file with -dumpTrace json FILE, and what any version prints is read as well; --from itf reads the traces of Apalache and Quint',
+      hint:
+        'TLC 1.8 or later writes the file with -dumpTrace json FILE, and what any version ' +
+        'prints is read as well; --from itf reads the traces of Apalache and Quint',
     },
   );
 

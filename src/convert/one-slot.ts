@@ -5,7 +5,10 @@ import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 
 /** Returns the single-decree trace of one slot, with the quorums in force in that slot. */
-export function projectSlot({ header, events, warnings, ...traceSource }: Trace, slot: number): Trace {
+export function projectSlot(
+  { header, events, warnings, ...traceSource }: Trace,
+  slot: number,
+): Trace {
   const projector = new SlotProjector(header, [slot], undefined, Infinity);
   const configurations = new Configurations(header);
   for (const { event, line } of events) {

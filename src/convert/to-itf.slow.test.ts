@@ -90,7 +90,10 @@ function itfProblem(document: Json): string | null {
 
 const exportToItf = (trace: Trace): Json => JSON.parse([...formatItf(trace)].join(''));
 const roundTrip = async (trace: Trace): Promise<Trace> =>
-  fromItf(await readDocument(stream([...formatItf(trace)].join('')), 'run.itf.json'), 'run.itf.json');
+  fromItf(
+    await readDocument(stream([...formatItf(trace)].join('')), 'run.itf.json'),
+    'run.itf.json',
+  );
 
 let acceptedTraces: Trace[] = [];
 let rejectedTraces: Trace[] = [];

@@ -125,7 +125,10 @@ export function* formatItf(trace: Trace, maxCharacters = MAX_CHARACTERS): Genera
     const text = JSON.stringify({
       '#meta': {
         index,
-        ...(state.lastEvent !== undefined && { line: state.lastEvent.line, event: state.lastEvent.event }),
+        ...(state.lastEvent !== undefined && {
+          line: state.lastEvent.line,
+          event: state.lastEvent.event,
+        }),
       },
       ...variables,
     });

@@ -15,7 +15,8 @@ const isSafeId = (id: string): boolean => /^[a-z]{1,16}[0-9]{1,16}$/i.test(id);
 export const escapeMermaid = (text: string): string =>
   text.replace(/[^\p{L}\p{N} "'()[\].,=/_+-]/gu, (character) => `#${character.codePointAt(0)!};`);
 
-const labelOf = (id: string): string => escapeMermaid(/^[\w.-]+$/.test(id) ? id : JSON.stringify(id));
+const labelOf = (id: string): string =>
+  escapeMermaid(/^[\w.-]+$/.test(id) ? id : JSON.stringify(id));
 
 /** Returns the kind of request that the event answers, if any. */
 function requestKindOf(event: TraceEvent): 'prepare' | 'accept' | undefined {
@@ -33,7 +34,8 @@ export function* formatMermaid(trace: Trace): Generator<string> {
     'node',
   );
   const causes = findCauses(trace);
-  const eventLabel = (event: TraceEvent): string => escapeMermaid(formatEventLabel(event, compiled));
+  const eventLabel = (event: TraceEvent): string =>
+    escapeMermaid(formatEventLabel(event, compiled));
   yield 'sequenceDiagram\n';
   for (const [id, name] of names) yield `  participant ${name} as ${labelOf(id)}\n`;
   for (const [eventIndex, { event }] of trace.events.entries()) {

@@ -54,6 +54,9 @@ export function* formatShiviz(trace: Trace): Generator<string> {
         .filter(([, count]) => count > 0)
         .map(([nodeIndex, count]) => [hosts[nodeIndex]!, count]),
     );
-    yield `${escapeClockLookalike(formatEventLabel(event, compiled))}\n${hosts[nodes.indexOf(event.at)]!} ${JSON.stringify(clock)}\n`;
+    yield (
+      `${escapeClockLookalike(formatEventLabel(event, compiled))}\n` +
+      `${hosts[nodes.indexOf(event.at)]!} ${JSON.stringify(clock)}\n`
+    );
   }
 }

@@ -18,7 +18,8 @@ const traceOf = (events: readonly object[], headerOverrides: object = {}): Trace
   traceIn(
     [{ ...header, ...headerOverrides }, ...events].map((line) => JSON.stringify(line)).join('\n'),
   );
-const recordsOf = (trace: Trace): Json[] => [...formatTlaRecords(trace)].map((line) => JSON.parse(line));
+const recordsOf = (trace: Trace): Json[] =>
+  [...formatTlaRecords(trace)].map((line) => JSON.parse(line));
 const corpusTrace = (id: string): Trace =>
   traceIn(readFileSync(new URL(`../../traces/${id}.ndjson`, import.meta.url), 'utf8'));
 
@@ -166,7 +167,10 @@ describe.skipIf(TLC_CLASSPATH === undefined)('validating traces with TLC', () =>
     const folder = mkdtempSync(join(tmpdir(), 'paxcheck-tlc-'));
     try {
       writeFileSync(join(folder, 'trace.ndjson'), [...formatTlaRecords(trace)].join(''));
-      writeFileSync(join(folder, 'TraceSpec.tla'), formatTraceSpec(trace, 'TraceSpec', 'trace.ndjson'));
+      writeFileSync(
+        join(folder, 'TraceSpec.tla'),
+        formatTraceSpec(trace, 'TraceSpec', 'trace.ndjson'),
+      );
       writeFileSync(join(folder, 'TraceSpec.cfg'), TRACE_CONFIG);
       return spawnSync(
         JAVA,

@@ -45,7 +45,10 @@ interface TlaRecord {
 /** Converts a value's index to its number in the records, where 0 means no value. */
 export const tlaValueNumber = (value: number): number => value + 1;
 
-function highestReportedVote({ votes }: ConvertedEventFields, compiled: CompiledTrace): Vote | null | undefined {
+function highestReportedVote(
+  { votes }: ConvertedEventFields,
+  compiled: CompiledTrace,
+): Vote | null | undefined {
   return votes && highestVoteAmong(translateVotes(compiled, votes));
 }
 

@@ -55,7 +55,9 @@ const EXAMPLES: readonly Example[] = [
     id: `rule-${rule}-broken`,
     expected: 'unsafe',
     wrong: { line: 14, rule },
-    about: `breaks ${rule}: p1 goes by a3, a4 and a5 from slot 2 on and p2 by a1, a2 and a3, so that one may choose with a4 and a5 and the other with a1 and a2`,
+    about:
+      `breaks ${rule}: p1 goes by a3, a4 and a5 from slot 2 on and p2 by a1, a2 and a3, so ` +
+      'that one may choose with a4 and a5 and the other with a1 and a2',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
@@ -82,7 +84,8 @@ const EXAMPLES: readonly Example[] = [
     expected: 'unsafe',
     wrong: { line: 18, rule: 'decision-has-quorum' },
     about:
-      'slot 2 is decided by a1 and a2, who were a quorum before: a3 and a4, or a4 and a5, may choose another value there',
+      'slot 2 is decided by a1 and a2, who were a quorum before: a3 and ' +
+      'a4, or a4 and a5, may choose another value there',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
@@ -95,7 +98,8 @@ const EXAMPLES: readonly Example[] = [
     expected: 'unsafe',
     wrong: { line: 18, rule },
     about:
-      'p1 proposes in slot 2 before anybody knows who counts there: by the quorums of old another leader may choose another value with a1 and a2',
+      'p1 proposes in slot 2 before anybody knows who counts there: by the quorums of ' +
+      'old another leader may choose another value with a1 and a2',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),
@@ -108,7 +112,8 @@ const EXAMPLES: readonly Example[] = [
     expected: 'deviates',
     wrong: { line: 19, rule },
     about:
-      'p1 proposes in slot 2 before it knows that a4 counts there, too: any two of three and any three of four have one in common',
+      'p1 proposes in slot 2 before it knows that a4 counts there, too: any ' +
+      'two of three and any three of four have one in common',
     events: [
       ...PHASE_1,
       ...decide(0, 'x', ['a1', 'a2']),

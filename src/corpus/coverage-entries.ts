@@ -93,7 +93,9 @@ export function coverageEntries(): CorpusEntry[] {
   const protocol = synod(BOUNDS.acceptors, BOUNDS.ballots, BOUNDS.values);
   return coveringRuns(protocol).map((run, index) => {
     const id = `run-${String(index + 1).padStart(2, '0')}`;
-    const about = `a correct run to a decision, number ${index + 1} of those that together deliver every message in every acceptor state`;
+    const about =
+      `a correct run to a decision, number ${index + 1} of those that ` +
+      'together deliver every message in every acceptor state';
     return {
       id,
       about,

@@ -152,7 +152,8 @@ const EXAMPLES: readonly Example[] = [
     wrong: { line: 9, rule: 'vote-has-proposal' },
     acceptors: 3,
     about:
-      'a3 votes for the value of a client where the leader did not let them: a1 and a2 may choose x, and the next leader hears x from one and y from the other',
+      'a3 votes for the value of a client where the leader did not let them: a1 and a2 may ' +
+      'choose x, and the next leader hears x from one and y from the other',
     events: [
       'c1 propose x',
       'c1 propose y',
@@ -221,7 +222,8 @@ const EXAMPLES: readonly Example[] = [
     acceptors: 3,
     fastQuorums: quorumsOfSize(2),
     about:
-      'a majority is enough where clients propose: of three acceptors two may report x and y, and the third has made one of them chosen',
+      'a majority is enough where clients propose: of three acceptors two may ' +
+      'report x and y, and the third has made one of them chosen',
     events: [...FAST_BALLOT_START, 'a1 accepted 1 x'],
   },
   {

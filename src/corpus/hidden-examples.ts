@@ -24,7 +24,8 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     line: 4,
     verdict: 'unsafe',
     because:
-      'the leader of ballot 2 heard a2 or a3; both voted for y in ballot 1 before they promised ballot 2, and it proposed x; y is chosen, and x can be',
+      'the leader of ballot 2 heard a2 or a3; both voted for y in ballot 1 before they ' +
+      'promised ballot 2, and it proposed x; y is chosen, and x can be',
   },
   {
     id: 'hidden-votes-decide',
@@ -34,7 +35,8 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     line: 4,
     verdict: 'unsafe',
     because:
-      'a quorum voted for x in ballot 1, the only one that proposed it, and the leader of ballot 3 heard one of them; y can be chosen after x',
+      'a quorum voted for x in ballot 1, the only one that proposed it, and the ' +
+      'leader of ballot 3 heard one of them; y can be chosen after x',
   },
   {
     id: 'hidden-promises-of-a-quorum-named',
@@ -48,7 +50,8 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     line: 4,
     verdict: 'unsafe',
     because:
-      'the leader of ballot 2 says that a2 promised it, and a2 votes in ballot 1 afterwards; so may a3, which need not have promised, and then x is chosen, and y can be',
+      'the leader of ballot 2 says that a2 promised it, and a2 votes in ballot 1 afterwards; so ' +
+      'may a3, which need not have promised, and then x is chosen, and y can be',
   },
   {
     id: 'hidden-promises-forgotten',
@@ -66,6 +69,8 @@ export const HIDDEN_EXAMPLES: readonly HiddenExample[] = [
     order: 'per-node',
     verdict: 'inconclusive',
     because:
-      'the leader of ballot 2 heard a1 or a2, before they voted in it, and both say afterwards that they promised nothing; what else was promised is not in the log, nor what that costs',
+      'the leader of ballot 2 heard a1 or a2, before they voted in it, and ' +
+      'both say afterwards that they promised nothing; what else was ' +
+      'promised is not in the log, nor what that costs',
   },
 ];

@@ -59,7 +59,8 @@ const LOG_EXAMPLES: readonly LogExample[] = [
     ],
     line: 14,
     because:
-      'a2 voted in slot 1, where y is chosen, and leaves the slot out, so that the leader of ballot 2 may choose another value there with a3',
+      'a2 voted in slot 1, where y is chosen, and leaves the slot out, so that the ' +
+      'leader of ballot 2 may choose another value there with a3',
   },
   {
     rule: 'applied-is-decided',

@@ -32,7 +32,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 9,
     verdict: 'unsafe',
     because:
-      'a1 may still vote, so that x is chosen in ballot 1, while the promises of ballot 2 leave its leader free to choose y',
+      'a1 may still vote, so that x is chosen in ballot 1, while the ' +
+      'promises of ballot 2 leave its leader free to choose y',
   },
   {
     rule: 'promise-reports-highest-vote',
@@ -66,7 +67,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 7,
     verdict: 'unsafe',
     because:
-      'the votes that a2 and a3 invent choose y, while ballot 1 was for x and a new leader that hears a1 only of its voters may choose x',
+      'the votes that a2 and a3 invent choose y, while ballot 1 was for x and a ' +
+      'new leader that hears a1 only of its voters may choose x',
   },
   {
     rule: 'one-vote-per-ballot',
@@ -101,7 +103,8 @@ export const RULE_EXAMPLES: readonly RuleExample[] = [
     line: 11,
     verdict: 'deviates',
     because:
-      'a3 promised nothing, and ballot 1 can reach no quorum any more; the vote does no harm as long as a3 keeps its vote in ballot 2',
+      'a3 promised nothing, and ballot 1 can reach no quorum any more; the vote ' +
+      'does no harm as long as a3 keeps its vote in ballot 2',
   },
   {
     rule: 'restart-remembers',

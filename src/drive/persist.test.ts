@@ -14,7 +14,7 @@ interface DurableState {
  * answers a duplicate prepare before the promise is on disk, like the PyPI package essential-paxos.
  */
 class DeferredWriteAcceptor implements LocalAcceptor {
-  private state: DurableState;
+  private currentState: DurableState;
   private pendingReplies: DriveReply[] = [];
 
   constructor(
@@ -22,12 +22,12 @@ class DeferredWriteAcceptor implements LocalAcceptor {
     private readonly dir: string,
     private readonly answersBeforeWrite: boolean,
   ) {
-    this.state = disk.get(dir) ?? { promised: 0, votes: [] };
+    this.currentState = disk.get(dir) ?? { promised: 0, votes: [] };
   }
 
   deliver(message: DriveRequest): DriveReply[] {
     const ballot = Number(message.ballot);
-    const { promised, votes } = this.state;
+    const { promised, votes } = this.currentState;
     if (message.kind === 'prepare' && ballot === promised && this.answersBeforeWrite)
       return [{ kind: 'promise', ballot, votes: [...votes] }];
     if (message.kind === 'prepare' ? ballot <= promised : ballot < promised)
@@ -35,7 +35,7 @@ class DeferredWriteAcceptor implements LocalAcceptor {
     // Only one write of each kind is pending. Messages that arrive meanwhile are dropped.
     const kind = message.kind === 'accept' ? 'accepted' : 'promise';
     if (this.pendingReplies.some((pendingReply) => pendingReply.kind === kind)) return [];
-    this.state = {
+    this.currentState = {
       promised: ballot,
       votes: message.kind === 'accept' ? [{ ballot, value: message.value }] : votes,
     };
@@ -45,12 +45,15 @@ class DeferredWriteAcceptor implements LocalAcceptor {
         : { kind: 'promise', ballot, votes: [...votes] };
     // Release the newest reply first, so a promise precedes the vote that it reports. An older
     // reply of the same kind is dropped.
-    this.pendingReplies = [answer, ...this.pendingReplies.filter(({ kind }) => kind !== answer.kind)];
+    this.pendingReplies = [
+      answer,
+      ...this.pendingReplies.filter(({ kind }) => kind !== answer.kind),
+    ];
     return [];
   }
 
   persist(): DriveReply[] {
-    this.disk.set(this.dir, this.state);
+    this.disk.set(this.dir, this.currentState);
     const releasedReplies = this.pendingReplies;
     this.pendingReplies = [];
     return releasedReplies;
@@ -71,18 +74,23 @@ function driveDeferredAcceptor(
 }
 
 describe('acceptors with a separate persist step', () => {
-  test('accepts a promise released in the same answer as, but before, its reported vote (A=3 B=2 V=1) [promise-kept]', async () => {
-    const report = await driveDeferredAcceptor(false, { length: 2, values: 1 });
+  test(
+    'accepts a promise released in the same answer as, but before, ' +
+      'its reported vote (A=3 B=2 V=1) [promise-kept]',
+    async () => {
+      const report = await driveDeferredAcceptor(false, { length: 2, values: 1 });
 
-    expect(report.rules.filter(({ result }) => result === 'broken')).toEqual([]);
-    expect(report).toMatchObject({
-      verdict: 'conforms',
-      bounds: { restarts: 'crash', safeAtAnyLength: true, cluster: { complete: true } },
-    });
-  });
+      expect(report.rules.filter(({ result }) => result === 'broken')).toEqual([]);
+      expect(report).toMatchObject({
+        verdict: 'conforms',
+        bounds: { restarts: 'crash', safeAtAnyLength: true, cluster: { complete: true } },
+      });
+    },
+  );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'finds a promise sent before its write even if three copies exceed the state limit (A=3 B=2 V=2) [restart-remembers]',
+    'finds a promise sent before its write even if three copies exceed ' +
+      'the state limit (A=3 B=2 V=2) [restart-remembers]',
     async () => {
       const report = await driveDeferredAcceptor(true, { length: 2, maxStates: 50_000 });
       expect(report).toMatchObject({

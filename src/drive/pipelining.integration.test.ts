@@ -70,7 +70,11 @@ async function runSession(command: readonly string[], lockStep: boolean): Promis
     record: (line) => lines.push(JSON.stringify(line)),
   });
   try {
-    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), { ballots: 3, values: 2, seed: 1 });
+    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), {
+      ballots: 3,
+      values: 2,
+      seed: 1,
+    });
     for (let round = 0; round < 2; round++) {
       await subject.startFresh(INPUTS);
       for (const input of INPUTS) await subject.sendInput(input);
@@ -112,7 +116,11 @@ describe('pipelining: sending commands before the previous answer arrives', () =
     expect((await runSession(bufferingAdapter({ pipelining: true }), false)).error).toBeNull();
     const timeoutError = { code: 'ADAPTER_TIMEOUT', command: expect.stringContaining('"init"') };
     const driver = new AdapterProcess(bufferingAdapter({}), { startTimeout: 1500 });
-    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), { ballots: 3, values: 2, seed: 1 });
+    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), {
+      ballots: 3,
+      values: 2,
+      seed: 1,
+    });
     await expect(subject.startFresh(INPUTS)).rejects.toMatchObject(timeoutError);
     await driver.close();
   });
@@ -190,7 +198,11 @@ describe('pipelining: sending commands before the previous answer arrives', () =
       );
       const driver = new AdapterProcess(prematureAdapter);
       try {
-        const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), { ballots: 3, values: 2, seed: 1 });
+        const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), {
+          ballots: 3,
+          values: 2,
+          seed: 1,
+        });
         await subject.startFresh();
         await subject.sendInput(prepare(1));
         // Wait until both lines have arrived.

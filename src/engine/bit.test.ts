@@ -16,7 +16,9 @@ const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 const acceptorMutants = REGISTER_MUTANTS.filter(
   ({ machine, id }) =>
     machine !== undefined &&
-    (RUN_SLOW_TESTS || ballotsForRegisterMutant({ id, breaks: 'agreement' } as Mutant) === 2 || id === 'A9'),
+    (RUN_SLOW_TESTS ||
+      ballotsForRegisterMutant({ id, breaks: 'agreement' } as Mutant) === 2 ||
+      id === 'A9'),
 );
 
 /** Returns the verdict and the length of the counterexample that loses an update. */

@@ -40,7 +40,12 @@ import type { Run } from './counterexample/run.js';
 import { replayActions, buildCounterexample } from './counterexample/run.js';
 import type { AppliedReductions } from './space/reduce.js';
 import { IRREDUCIBLE_PROPERTIES } from './space/reduce.js';
-import { adaptToProtocol, propertiesToCheck, soundSymmetryFor, withBuiltInProperties } from './invariants/selection.js';
+import {
+  adaptToProtocol,
+  propertiesToCheck,
+  soundSymmetryFor,
+  withBuiltInProperties,
+} from './invariants/selection.js';
 import { buildStateSpace } from './space/space.js';
 import type { StateSpace } from './space/space.js';
 import type { Symmetry } from './space/symmetry.js';
@@ -140,7 +145,10 @@ export function explore(
   countStrategy?: CountStrategy,
 ): Exploration {
   const plan = planExploration(protocol, options);
-  return buildExploration(plan, runToCompletion(runStrategies(plan, options, { count: countStrategy })));
+  return buildExploration(
+    plan,
+    runToCompletion(runStrategies(plan, options, { count: countStrategy })),
+  );
 }
 
 /**
@@ -219,7 +227,10 @@ export function* runStrategies(
 }
 
 /** Adds the findings of an interrupted sweep to a search result that is also incomplete. */
-function addPartialSweep(searchOutcome: StrategyOutcome, partialSweep: PartialSweep | null): StrategyOutcome {
+function addPartialSweep(
+  searchOutcome: StrategyOutcome,
+  partialSweep: PartialSweep | null,
+): StrategyOutcome {
   const { result, filterInLevel } = searchOutcome;
   if (partialSweep === null || result.limit === null) return searchOutcome;
   const extraFindings = partialSweep.findings.filter(
@@ -229,7 +240,10 @@ function addPartialSweep(searchOutcome: StrategyOutcome, partialSweep: PartialSw
     ...searchOutcome,
     partialSweepStates: partialSweep.visitedCount,
     result: { ...result, findings: [...result.findings, ...extraFindings] },
-    filterInLevel: (keys, level) => [...filterInLevel(keys, level), ...partialSweep.filterInLevel(keys, level)],
+    filterInLevel: (keys, level) => [
+      ...filterInLevel(keys, level),
+      ...partialSweep.filterInLevel(keys, level),
+    ],
   };
 }
 
@@ -252,7 +266,9 @@ export function* sweepOnOneThread(
   if (sweepLayout === null) return null;
   const sweep = new Sweep(plan.space, plan.goal, sweepLayout);
   const sweepTally = yield* runUntilInterrupted(sweep.run(), limits);
-  return sweepTally === null ? sweep.partialResult([sweep.threadResult]) : sweep.combine([sweepTally]);
+  return sweepTally === null
+    ? sweep.partialResult([sweep.threadResult])
+    : sweep.combine([sweepTally]);
 }
 
 /** Runs a generator to completion. Returns null if it is interrupted or runs out of memory. */
@@ -301,7 +317,8 @@ export function planExploration(protocol: Synod, options: ExploreOptions): Explo
     options.reduce,
   );
   const isSkippedByReduction = (property: Property): boolean =>
-    isReduced(space) && (IRREDUCIBLE_PROPERTIES.has(property.name) || !builtInProperties.includes(property));
+    isReduced(space) &&
+    (IRREDUCIBLE_PROPERTIES.has(property.name) || !builtInProperties.includes(property));
   const properties = checkedProperties.filter((property) => !isSkippedByReduction(property));
   const stoppingProperties = options.until ?? safetyPropertyNames(protocol);
   const shouldStopAt = (name: string): boolean =>
@@ -377,7 +394,13 @@ function buildPropertyResult(
     space.protocol,
     isReduced(space) ? dropUnneededActions(space, rawRun, property) : rawRun,
   );
-  return { name, kind, holds: false, run, because: describeViolation(space.protocol, property, run) };
+  return {
+    name,
+    kind,
+    holds: false,
+    run,
+    because: describeViolation(space.protocol, property, run),
+  };
 }
 
 /**
@@ -390,7 +413,11 @@ function dropUnneededActions(
   property: StateInvariant | StepInvariant,
 ): Run {
   const actions = transitions.map(({ action }) => action);
-  return replayActions(space, start, shortenCounterexample(space.protocol, start, actions, property));
+  return replayActions(
+    space,
+    start,
+    shortenCounterexample(space.protocol, start, actions, property),
+  );
 }
 
 /** Describes the violation at the end of a counterexample. */

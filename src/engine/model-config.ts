@@ -6,15 +6,13 @@ import { propertyNamed } from '../../model/properties/invariants.js';
 import { synodWith } from '../../model/mutants/mutant.js';
 import { fastPaxos } from '../../model/fast.js';
 import { log } from '../../model/log.js';
-import { FAST_MUTANTS, fastWith } from '../../model/mutants/fast-mutants.js';
-import { LOG_MUTANTS, logMutantNamed, logWith } from '../../model/mutants/log-mutants.js';
+import { fastWith } from '../../model/mutants/fast-mutants.js';
+import { logWith } from '../../model/mutants/log-mutants.js';
 import type { Mutant } from '../../model/mutants/mutant.js';
-import { MUTANTS, mutantNamed } from '../../model/mutants/mutants.js';
-import { REGISTER_MUTANTS, registerWith } from '../../model/mutants/register-mutants.js';
-import {
-  RECONFIGURATION_MUTANTS,
-  reconfigurationWith,
-} from '../../model/mutants/reconfiguration-mutants.js';
+import type { MutantCatalogue } from '../../model/mutants/lookup.js';
+import { MUTANT_CATALOGUES } from '../../model/mutants/lookup.js';
+import { registerWith } from '../../model/mutants/register-mutants.js';
+import { reconfigurationWith } from '../../model/mutants/reconfiguration-mutants.js';
 import type { Quorums } from '../../model/quorum.js';
 import { reconfiguration } from '../../model/reconfiguration.js';
 import { register } from '../../model/register.js';
@@ -52,17 +50,11 @@ export interface ModelConfig {
 
 /** Returns the mutants of a protocol family. */
 export const mutantsOf = (protocol?: ProtocolFamily): readonly Mutant[] =>
-  protocol === undefined
-    ? MUTANTS
-    : {
-        register: REGISTER_MUTANTS,
-        multi: LOG_MUTANTS,
-        fast: FAST_MUTANTS,
-        reconfiguration: RECONFIGURATION_MUTANTS,
-      }[protocol];
+  MUTANT_CATALOGUES[protocol ?? 'synod'].mutants;
 
-/** Returns `mutant`, or throws if the lookup of `id` found none. */
-function requireMutant<M extends Mutant>(id: string, mutant: M | undefined): M {
+/** Returns the mutant with this id, or throws if the catalogue has none. */
+function requireMutant<M extends Mutant>(catalogue: MutantCatalogue<M>, id: string): M {
+  const mutant = catalogue.find(id);
   if (mutant === undefined) throw new Error(`there is no mutant ${id}`);
   return mutant;
 }
@@ -83,10 +75,7 @@ export function buildProtocol({
       return mutant === undefined
         ? register(acceptors, ballots, overrides)
         : registerWith(
-            requireMutant(
-              mutant,
-              REGISTER_MUTANTS.find(({ id }) => id === mutant),
-            ),
+            requireMutant(MUTANT_CATALOGUES.register, mutant),
             acceptors,
             ballots,
             overrides,
@@ -95,7 +84,7 @@ export function buildProtocol({
       return mutant === undefined
         ? log(acceptors, ballots, slots, values, overrides)
         : logWith(
-            requireMutant(mutant, logMutantNamed(mutant)),
+            requireMutant(MUTANT_CATALOGUES.multi, mutant),
             acceptors,
             ballots,
             slots,
@@ -106,10 +95,7 @@ export function buildProtocol({
       return mutant === undefined
         ? fastPaxos(acceptors, ballots, values, overrides)
         : fastWith(
-            requireMutant(
-              mutant,
-              FAST_MUTANTS.find(({ id }) => id === mutant),
-            ),
+            requireMutant(MUTANT_CATALOGUES.fast, mutant),
             acceptors,
             ballots,
             values,
@@ -119,10 +105,7 @@ export function buildProtocol({
       return mutant === undefined
         ? reconfiguration(acceptors, ballots, slots, values, { window })
         : reconfigurationWith(
-            requireMutant(
-              mutant,
-              RECONFIGURATION_MUTANTS.find(({ id }) => id === mutant),
-            ),
+            requireMutant(MUTANT_CATALOGUES.reconfiguration, mutant),
             acceptors,
             ballots,
             slots,
@@ -133,7 +116,7 @@ export function buildProtocol({
       return mutant === undefined
         ? synod(acceptors, ballots, values, overrides)
         : synodWith(
-            requireMutant(mutant, mutantNamed(mutant)),
+            requireMutant(MUTANT_CATALOGUES.synod, mutant),
             acceptors,
             ballots,
             values,
@@ -142,7 +125,12 @@ export function buildProtocol({
   }
 }
 
-export function exploreOptionsOf({ properties, symmetry, exhaust, reduce }: ModelConfig): ExploreOptions {
+export function exploreOptionsOf({
+  properties,
+  symmetry,
+  exhaust,
+  reduce,
+}: ModelConfig): ExploreOptions {
   return {
     ...(properties !== undefined && {
       properties: properties.flatMap((name) => propertyNamed(name) ?? []),

@@ -5,7 +5,9 @@ import type { ProtocolProperty, Protocol } from '../../model/protocol.js';
  * Returns a function that maps a state to the key of its symmetry class: the smallest JSON text in
  * its orbit under the given generators.
  */
-export function createSymmetryKey<S>(exchanges: readonly ((state: S) => S)[]): (state: S) => string {
+export function createSymmetryKey<S>(
+  exchanges: readonly ((state: S) => S)[],
+): (state: S) => string {
   if (exchanges.length === 0) return (state) => JSON.stringify(state);
   return (state) => {
     const images = new Map([[JSON.stringify(state), state]]);
@@ -43,7 +45,8 @@ export function assertSymmetries<S, A>(
       (successorKeys(state) === successorKeys(image) ? undefined : 'what can happen next');
     if (difference !== undefined)
       throw new Error(
-        `exchanges[${index}] exchanges names that are told apart: ${difference} differs between ${JSON.stringify(state)} and ${JSON.stringify(image)}`,
+        `exchanges[${index}] exchanges names that are told apart: ${difference} differs ` +
+          `between ${JSON.stringify(state)} and ${JSON.stringify(image)}`,
       );
   }
 }
@@ -52,7 +55,8 @@ export function assertSymmetries<S, A>(
 export function assertPlainData(state: unknown): void {
   if (!isPlainData(state))
     throw new Error(
-      `a state is plain data (numbers, text, lists, objects), so that states can be compared: not ${describeNonPlainPart(state)}`,
+      'a state is plain data (numbers, text, lists, objects), so that states ' +
+        `can be compared: not ${describeNonPlainPart(state)}`,
     );
 }
 

@@ -126,7 +126,9 @@ describe('a custom protocol', () => {
   it('is rejected if its states contain a Set, which JSON cannot compare', () => {
     const protocolWithSets: Protocol<{ readonly members: ReadonlySet<number> }, string> = {
       initial: { members: new Set() },
-      next: ({ members }) => [{ action: 'see', next: { members: new Set([...members, members.size]) } }],
+      next: ({ members }) => [
+        { action: 'see', next: { members: new Set([...members, members.size]) } },
+      ],
       properties: [],
     };
     expect(() => exploreProtocol(protocolWithSets)).toThrow('not Set in seen');

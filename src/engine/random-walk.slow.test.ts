@@ -198,9 +198,9 @@ describe('counterexample shortening', () => {
       action,
       { kind: 'crash', acceptor: 0 },
     ]);
-    expect(shortenCounterexample(protocol, initialCluster(protocol), paddedActions, agreement)).toEqual(
-      actions,
-    );
+    expect(
+      shortenCounterexample(protocol, initialCluster(protocol), paddedActions, agreement),
+    ).toEqual(actions);
   });
 });
 

@@ -166,7 +166,9 @@ class RandomWalker implements StepVisitor {
     this.key = new Uint32Array(this.layout.words);
     this.pendingStateChecks = this.properties
       .flatMap((property) =>
-        property.kind === 'step' ? [] : [{ property, check: createStateCheck(this.space, property) }],
+        property.kind === 'step'
+          ? []
+          : [{ property, check: createStateCheck(this.space, property) }],
       )
       .filter(({ check }) => check !== ALWAYS_HOLDS);
     this.pendingStepChecks = steps.map((property, index) => ({ property, bit: 1 << index }));
@@ -183,7 +185,9 @@ class RandomWalker implements StepVisitor {
       limit,
       firstFindings,
       distinct: { count: visitedStates.size, exact: visitedStates.size < maxDistinct },
-      timesTaken: new Map(this.stateChangingCodes.map((code) => [this.actionFor(code), this.counts[code]!])),
+      timesTaken: new Map(
+        this.stateChangingCodes.map((code) => [this.actionFor(code), this.counts[code]!]),
+      ),
     };
   }
 
@@ -215,7 +219,8 @@ class RandomWalker implements StepVisitor {
   private step(choice: number): void {
     const code = this.enabledCodes[choice]!;
     if (code < this.sentBitCount) this.sentMessages |= 1 << code;
-    else this.rows[Math.floor((code - this.sentBitCount) / this.inputCount)] = this.rowsAfter[choice]!;
+    else
+      this.rows[Math.floor((code - this.sentBitCount) / this.inputCount)] = this.rowsAfter[choice]!;
     this.counts[code]!++;
     this.path.push(code);
     this.steps++;
@@ -234,7 +239,9 @@ class RandomWalker implements StepVisitor {
     for (const { property, check } of this.pendingStateChecks)
       if (check(this.sentMessages, this.rows) === (property.kind === 'possibility'))
         this.recordFinding(property, this.path);
-    this.pendingStateChecks = this.pendingStateChecks.filter(({ property }) => !this.firstFindings.has(property));
+    this.pendingStateChecks = this.pendingStateChecks.filter(
+      ({ property }) => !this.firstFindings.has(property),
+    );
   }
 
   /**
@@ -248,16 +255,24 @@ class RandomWalker implements StepVisitor {
     } = this.space;
     for (let acceptor = 0; acceptor < tables.length; acceptor++) {
       for (
-        let inputs = tables[acceptor]!.violatingInputs[this.rows[acceptor]!]! & (this.sentMessages | spontaneous);
+        let inputs =
+          tables[acceptor]!.violatingInputs[this.rows[acceptor]!]! &
+          (this.sentMessages | spontaneous);
         inputs !== 0;
         inputs &= inputs - 1
       ) {
         const input = lowestBit(inputs);
-        const violatedMask = tables[acceptor]!.stepViolations[this.rows[acceptor]! * this.inputCount + input]!;
+        const violatedMask =
+          tables[acceptor]!.stepViolations[this.rows[acceptor]! * this.inputCount + input]!;
         for (const { property, bit } of this.pendingStepChecks)
           if ((violatedMask & bit) !== 0)
-            this.recordFinding(property, [...this.path, this.sentBitCount + acceptor * this.inputCount + input]);
-        this.pendingStepChecks = this.pendingStepChecks.filter(({ property }) => !this.firstFindings.has(property));
+            this.recordFinding(property, [
+              ...this.path,
+              this.sentBitCount + acceptor * this.inputCount + input,
+            ]);
+        this.pendingStepChecks = this.pendingStepChecks.filter(
+          ({ property }) => !this.firstFindings.has(property),
+        );
       }
     }
   }
@@ -267,13 +282,20 @@ class RandomWalker implements StepVisitor {
       walk: this.walks,
       actions: path.map((code) => this.actionFor(code)),
     });
-    if (safetyPropertyNames(this.space.protocol).includes(property.name) && this.options.exhaust !== true)
+    if (
+      safetyPropertyNames(this.space.protocol).includes(property.name) &&
+      this.options.exhaust !== true
+    )
       this.hasEnded = true;
   }
 
   private shouldContinue(): boolean {
     this.limit ??= this.options.interrupted?.() ?? null;
-    this.options.progress?.({ walks: this.walks, steps: this.steps, distinct: this.visitedStates.size });
+    this.options.progress?.({
+      walks: this.walks,
+      steps: this.steps,
+      distinct: this.visitedStates.size,
+    });
     return this.limit === null;
   }
 
@@ -281,7 +303,11 @@ class RandomWalker implements StepVisitor {
     const acceptorCode = code - this.sentBitCount;
     return acceptorCode < 0
       ? leaderAction(this.space, code)
-      : inputAction(this.space, Math.floor(acceptorCode / this.inputCount), acceptorCode % this.inputCount);
+      : inputAction(
+          this.space,
+          Math.floor(acceptorCode / this.inputCount),
+          acceptorCode % this.inputCount,
+        );
   }
 
   private canChange(code: number): boolean {

@@ -93,9 +93,9 @@ describe('shortest agreement violations in the reference implementation [agreeme
     acceptorCount: number,
     ballots: number,
   ): number | undefined =>
-    explore(synodWith(mutantNamed(id)!, acceptorCount, ballots, 2), [agreement]).shortestLengths.get(
-      'Agreement',
-    );
+    explore(synodWith(mutantNamed(id)!, acceptorCount, ballots, 2), [
+      agreement,
+    ]).shortestLengths.get('Agreement');
 
   it.each([
     ['P10', 1, 6],

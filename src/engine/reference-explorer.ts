@@ -18,7 +18,10 @@ export interface ReferenceResult extends Pick<
   readonly shortestLengths: ReadonlyMap<string, number>;
 }
 
-const toGenericProperty = (protocol: Synod, property: Property): ProtocolProperty<Cluster, Action> =>
+const toGenericProperty = (
+  protocol: Synod,
+  property: Property,
+): ProtocolProperty<Cluster, Action> =>
   property.kind === 'step'
     ? {
         name: property.name,

@@ -53,7 +53,10 @@ export const MAX_GRAPH_STATES = 200_000;
  * states and transitions of `explore` (see state-graph.test.ts). Throws LimitError if there are
  * more than `maxStates` states.
  */
-export function buildStateGraph(space: StateSpace, { maxStates = MAX_GRAPH_STATES }: GraphLimits = {}): StateGraph {
+export function buildStateGraph(
+  space: StateSpace,
+  { maxStates = MAX_GRAPH_STATES }: GraphLimits = {},
+): StateGraph {
   const registry = new StateRegistry(space, maxStates);
   const edges: GraphEdge[] = [];
   registry.idOf(space.start, 0);
@@ -85,7 +88,9 @@ class StateRegistry {
     private readonly maxStates: number,
   ) {
     this.checks = propertiesOf(space.protocol).flatMap((property) =>
-      property.kind === 'state' ? [{ name: property.name, holds: createStateCheck(space, property) }] : [],
+      property.kind === 'state'
+        ? [{ name: property.name, holds: createStateCheck(space, property) }]
+        : [],
     );
   }
 

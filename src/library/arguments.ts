@@ -46,7 +46,10 @@ function describeValue(actual: unknown): string {
   if (typeof actual !== 'object' || actual === null) return showJson(actual);
   return Array.isArray(actual)
     ? `a list of ${actual.length}`
-    : `an object${Object.keys(actual).length === 0 ? '' : ` with ${showChoice(Object.keys(actual)).replace(/ or (?=[^ ]+$)/, ' and ')}`}`;
+    : 'an object' +
+        (Object.keys(actual).length === 0
+          ? ''
+          : ` with ${showChoice(Object.keys(actual)).replace(/ or (?=[^ ]+$)/, ' and ')}`);
 }
 
 const hintFor = (actual: unknown): string | undefined =>
@@ -63,8 +66,14 @@ export const isObject = (actual: unknown): actual is Readonly<Record<string, unk
   typeof actual === 'object' && actual !== null && !Array.isArray(actual);
 
 export const stringValidator = createValidator('a string', (actual) => typeof actual === 'string');
-export const booleanValidator = createValidator('true or false', (actual) => typeof actual === 'boolean');
-export const functionValidator = createValidator('a function', (actual) => typeof actual === 'function');
+export const booleanValidator = createValidator(
+  'true or false',
+  (actual) => typeof actual === 'boolean',
+);
+export const functionValidator = createValidator(
+  'a function',
+  (actual) => typeof actual === 'function',
+);
 export const acceptAnyValue: Validator = () => null;
 
 export const integerInRange = (min: number, max = Infinity): Validator =>
@@ -196,7 +205,10 @@ const isMisspelled = (name: string, names: readonly string[]): boolean =>
  * Drops unrelated fields, but keeps likely misspellings of known fields so that validation reports
  * them.
  */
-export const pickKnownFields = (actual: object, names: readonly string[]): Record<string, unknown> =>
+export const pickKnownFields = (
+  actual: object,
+  names: readonly string[],
+): Record<string, unknown> =>
   Object.fromEntries(
     Object.entries(actual).filter(([name]) => names.includes(name) || isMisspelled(name, names)),
   );
@@ -210,7 +222,9 @@ export const lenientOptions =
   (fields: FieldValidators): Validator =>
   (actual) => {
     if (typeof actual === 'number') return null;
-    return strictOptions(fields)(isObject(actual) ? pickKnownFields(actual, Object.keys(fields)) : actual);
+    return strictOptions(fields)(
+      isObject(actual) ? pickKnownFields(actual, Object.keys(fields)) : actual,
+    );
   };
 
 /** Throws ArgumentError for the first invalid argument. */

@@ -6,7 +6,10 @@ import { mergeIntoTotalOrder } from '../check/run-in-order.js';
 import type { MinimizedTrace } from '../check/shrink.js';
 import { shrink as shrinkTrace } from '../check/shrink.js';
 import type { CheckTextOptions } from '../report/check/check-report.js';
-import { checkJson as reportJson, describeCheck as reportLines } from '../report/check/check-report.js';
+import {
+  checkJson as reportJson,
+  describeCheck as reportLines,
+} from '../report/check/check-report.js';
 import { groupParts } from '../trace/parts.js';
 import type { Trace } from '../trace/trace.js';
 import {
@@ -64,7 +67,10 @@ function markResultValidated(result: CheckResult): CheckResult {
  * ```
  */
 export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
-  validateArguments('check', { trace: [trace, traceValidator], options: [options, checkOptionsValidator] });
+  validateArguments('check', {
+    trace: [trace, traceValidator],
+    options: [options, checkOptionsValidator],
+  });
   assertValidTrace(trace);
   return markResultValidated(checkTrace(trace, 'log', omitUndefined(options)));
 }
@@ -154,7 +160,14 @@ export function createChecker(header: CheckerHeader, options: CheckOptions = {})
 export function describeCheck(result: CheckResult, options: CheckTextOptions = {}): string[] {
   validateArguments('describeCheck', {
     result: [result, resultValidator],
-    options: [options, lenientOptions({ verbose: booleanValidator, paint: functionValidator, width: limitValidator })],
+    options: [
+      options,
+      lenientOptions({
+        verbose: booleanValidator,
+        paint: functionValidator,
+        width: limitValidator,
+      }),
+    ],
   });
   return reportLines(result, omitUndefined(options));
 }
@@ -194,7 +207,10 @@ export interface CheckJsonAbout {
 export function checkJson(result: CheckResult, about?: CheckJsonAbout): CheckJson {
   validateArguments('checkJson', {
     result: [result, resultValidator],
-    about: [about ?? { checker: '', sha256: '' }, objectWithFields({ checker: stringValidator, sha256: stringValidator })],
+    about: [
+      about ?? { checker: '', sha256: '' },
+      objectWithFields({ checker: stringValidator, sha256: stringValidator }),
+    ],
   });
   return reportJson(result, about) as CheckJson;
 }

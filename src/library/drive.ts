@@ -75,8 +75,15 @@ const validatorsFromDefaults = (defaults: object): Record<string, Validator> =>
           : createValidator(`a ${typeof value}`, (actual) => typeof actual === typeof value),
     ]),
   );
-const commonOptions = { name: stringValidator, progress: functionValidator, transcript: functionValidator };
-const acceptorOptions = strictOptions({ ...validatorsFromDefaults(SUITE_DEFAULTS), ...commonOptions });
+const commonOptions = {
+  name: stringValidator,
+  progress: functionValidator,
+  transcript: functionValidator,
+};
+const acceptorOptions = strictOptions({
+  ...validatorsFromDefaults(SUITE_DEFAULTS),
+  ...commonOptions,
+});
 const roleOptions = strictOptions({
   length: integerInRange(1),
   maxStates: integerInRange(1),
@@ -96,7 +103,8 @@ const nodeOptions = strictOptions({
 const moduleValidator = (factoryName: string): Validator =>
   objectWithFields({
     [factoryName]: functionValidator,
-    capabilities: (actual) => (actual === undefined ? null : createValidator('an object', isObject)(actual)),
+    capabilities: (actual) =>
+      actual === undefined ? null : createValidator('an object', isObject)(actual),
   });
 
 /** Validates the arguments and separates the name from the other options. */

@@ -39,7 +39,13 @@ import {
   integerInRange,
   objectWithFields,
 } from './arguments.js';
-import { leaderValidator, acceptorValidator, runValidator, protocolValidator, quorumsValidator } from './validators.js';
+import {
+  leaderValidator,
+  acceptorValidator,
+  runValidator,
+  protocolValidator,
+  quorumsValidator,
+} from './validators.js';
 
 /** The configuration of a cluster to model-check. */
 export interface ClusterParts {
@@ -207,7 +213,11 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
  */
 export function describeRun(protocol: Synod, run: Run, names?: Names): string[] {
   const namesValidator = optional(
-    objectWithFields({ acceptor: functionValidator, ballot: functionValidator, value: functionValidator }),
+    objectWithFields({
+      acceptor: functionValidator,
+      ballot: functionValidator,
+      value: functionValidator,
+    }),
   );
   validateArguments('describeRun', {
     protocol: [protocol, protocolValidator],
@@ -294,7 +304,10 @@ export function exploreProtocol<S, A>(
   options: { readonly maxStates?: number } = {},
 ): ProtocolExploration<S, A> {
   validateArguments('exploreProtocol', {
-    protocol: [protocol, objectWithFields({ next: functionValidator, properties: listOf(propertyValidator) })],
+    protocol: [
+      protocol,
+      objectWithFields({ next: functionValidator, properties: listOf(propertyValidator) }),
+    ],
     options: [options, strictOptions({ maxStates: limitValidator })],
   });
   return exploreAny(protocol, omitUndefined(options));

@@ -82,7 +82,10 @@ export function readTraces(
   validateArguments('readTraces', {
     input: [input, inputValidator],
     file: [file, stringValidator],
-    limits: [limits, lenientOptions({ lineBytes: limitValidator, events: limitValidator, live: booleanValidator })],
+    limits: [
+      limits,
+      lenientOptions({ lineBytes: limitValidator, events: limitValidator, live: booleanValidator }),
+    ],
   });
   return markAllValidated(read(toByteChunks(input), file, omitUndefined(limits)));
 }
@@ -138,7 +141,10 @@ export function traceOfRun(
   validateArguments('traceOfRun', {
     protocol: [protocol, protocolValidator],
     run: [run, runValidator],
-    options: [options, lenientOptions({ id: stringValidator, title: stringValidator, quorums: acceptAnyValue })],
+    options: [
+      options,
+      lenientOptions({ id: stringValidator, title: stringValidator, quorums: acceptAnyValue }),
+    ],
   });
   return traceOf(protocol, run, omitUndefined(options));
 }

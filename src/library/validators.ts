@@ -28,7 +28,11 @@ export const leaderValidator = describedObject(
 );
 export const quorumsValidator = describedObject(
   'quorums',
-  { acceptors: integerInRange(1), phase1: listOf(integerInRange(0)), phase2: listOf(integerInRange(0)) },
+  {
+    acceptors: integerInRange(1),
+    phase1: listOf(integerInRange(0)),
+    phase2: listOf(integerInRange(0)),
+  },
   'majorities, flexible and grid of paxcheck/model make them',
 );
 
@@ -51,7 +55,10 @@ export const protocolValidator: Validator = (actual) =>
 
 export const runValidator = describedObject(
   'a run',
-  { start: createValidator('a state', isObject), transitions: listOf(createValidator('a step', isObject)) },
+  {
+    start: createValidator('a state', isObject),
+    transitions: listOf(createValidator('a step', isObject)),
+  },
   'explore has one for each property that is broken',
 );
 
@@ -60,7 +67,9 @@ export const traceValidator = describedObject(
   {
     file: stringValidator,
     header: createValidator('a header', isObject),
-    events: listOf(objectWithFields({ line: integerInRange(0), event: createValidator('an event', isObject) })),
+    events: listOf(
+      objectWithFields({ line: integerInRange(0), event: createValidator('an event', isObject) }),
+    ),
   },
   'readTraces reads them',
 );
@@ -90,4 +99,6 @@ export function assertValidTrace(trace: Trace): void {
 
 /** Returns a JSON copy of `value` without the unrelated fields that callers may attach. */
 const toJsonObject = (value: object, fields?: readonly string[]): JsonObject =>
-  JSON.parse(JSON.stringify(fields === undefined ? value : pickKnownFields(value, fields))) as JsonObject;
+  JSON.parse(
+    JSON.stringify(fields === undefined ? value : pickKnownFields(value, fields)),
+  ) as JsonObject;

@@ -57,7 +57,11 @@ export async function detectMap(file: string, firstBytes: Uint8Array): Promise<L
  * Counts the events that a map finds in the start of a log file. An error counts as 0, except that
  * a line the map explicitly refuses counts as 1, because it identifies the system.
  */
-export async function countMappedEvents(map: LogMap, file: string, firstBytes: Uint8Array): Promise<number> {
+export async function countMappedEvents(
+  map: LogMap,
+  file: string,
+  firstBytes: Uint8Array,
+): Promise<number> {
   try {
     let count = 0;
     await mapLogs(

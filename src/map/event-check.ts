@@ -48,7 +48,9 @@ export function validateMappedEvent(
       {
         expected: `a whole number in ${kind}`,
         got: showJson(invalidBallot),
-        hint: 'write "ballots: numbers" in the map to order such ballots by the numbers in them, the first one first; or capture the number alone',
+        hint:
+          'write "ballots: numbers" in the map to order such ballots by the numbers in ' +
+          'them, the first one first; or capture the number alone',
       },
     );
   const invalidSlot = [
@@ -66,7 +68,9 @@ export function validateMappedEvent(
       {
         expected: `a whole number in ${kind}`,
         got: showJson(invalidSlot),
-        hint: 'capture the number alone, such as %{int:slot}; a log of one decision is of the profile synod, and one of many keys has a trace for each ("trace")',
+        hint:
+          'capture the number alone, such as %{int:slot}; a log of one decision is of the ' +
+          'profile synod, and one of many keys has a trace for each ("trace")',
       },
     );
 }

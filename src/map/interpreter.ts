@@ -10,7 +10,14 @@ import type { LineRule, LogMap } from './map-file.js';
 import type { MemberList } from './members.js';
 import type { LogRecord } from './records.js';
 import type { Captures, CaptureLayers, ListCaptures } from './templates.js';
-import { fillTemplate, fillNestedTemplates, tryFillTemplate, capturesPerInstance, MissingCaptureError, findCapture } from './templates.js';
+import {
+  fillTemplate,
+  fillNestedTemplates,
+  tryFillTemplate,
+  capturesPerInstance,
+  MissingCaptureError,
+  findCapture,
+} from './templates.js';
 
 /** An event as a map produces it. Its numbers are still strings, and its value may be missing. */
 export interface MappedEvent {
@@ -135,7 +142,10 @@ export class MapInterpreter {
     if (matches === NO_MATCHES) return EMPTY_RESULT;
     const sharedCaptures = [matches.prefix, record.fields, this.fileNameCaptures];
     const result = this.applyRules(record, matches, sharedCaptures);
-    if (matches.isDamaged !== true || (result.rules.length > 0 && result.missingCapture === undefined))
+    if (
+      matches.isDamaged !== true ||
+      (result.rules.length > 0 && result.missingCapture === undefined)
+    )
       return result;
     return this.unreadableResult(
       record,
@@ -144,7 +154,11 @@ export class MapInterpreter {
     );
   }
 
-  private applyRules(record: LogRecord, { rules }: RecordMatches, sharedCaptures: CaptureLayers): RecordResult {
+  private applyRules(
+    record: LogRecord,
+    { rules }: RecordMatches,
+    sharedCaptures: CaptureLayers,
+  ): RecordResult {
     let result = EMPTY_RESULT;
     for (const { rule, captured, lists } of rules) {
       const retained = this.retainedCapturesFor(sharedCaptures, captured);
@@ -182,7 +196,12 @@ export class MapInterpreter {
     return retained;
   }
 
-  private applyRule(rule: LineRule, record: LogRecord, captures: CaptureLayers, lists: ListCaptures): RecordResult {
+  private applyRule(
+    rule: LineRule,
+    record: LogRecord,
+    captures: CaptureLayers,
+    lists: ListCaptures,
+  ): RecordResult {
     const rules = [rule];
     if (rule.events === undefined && rule.members === undefined) return { ...EMPTY_RESULT, rules };
     try {
@@ -206,10 +225,20 @@ export class MapInterpreter {
   }
 
   /** Turns the record into a gap in its node's trace, if the node is known. */
-  private unreadableResult(record: LogRecord, captures: CaptureLayers, reason: string, node = '{at}'): RecordResult {
+  private unreadableResult(
+    record: LogRecord,
+    captures: CaptureLayers,
+    reason: string,
+    node = '{at}',
+  ): RecordResult {
     const trace = tryFillTemplate(this.map.source.trace ?? '', captures);
     const at = tryFillTemplate(node, captures) ?? '';
-    const gap = { kind: 'lost', at, 'x-gap': 'unreadable', ...this.sourceFieldsOf(record, captures) };
+    const gap = {
+      kind: 'lost',
+      at,
+      'x-gap': 'unreadable',
+      ...this.sourceFieldsOf(record, captures),
+    };
     const events = at === '' ? [] : [gap];
     return { rules: [], events, trace, unreadable: reason };
   }
@@ -319,7 +348,8 @@ function updateCaptures(
   { set, forget }: LineRule,
   captures: CaptureLayers,
 ): void {
-  if (set !== undefined) for (const name in set) retained[name] = tryFillTemplate(set[name]!, captures);
+  if (set !== undefined)
+    for (const name in set) retained[name] = tryFillTemplate(set[name]!, captures);
   if (forget !== undefined) for (const name of forget) retained[name] = undefined;
 }
 
@@ -348,12 +378,21 @@ function parseInteger(text: string): bigint {
   return BigInt(text);
 }
 
-const isApplicable = ({ when, known: requiredCaptures = [] }: LineRule, captures: CaptureLayers): boolean =>
+const isApplicable = (
+  { when, known: requiredCaptures = [] }: LineRule,
+  captures: CaptureLayers,
+): boolean =>
   requiredCaptures.every((name) => findCapture(name, captures) !== undefined) &&
   (when === undefined || isConditionTrue(when, captures));
 
-function isConditionTrue([left, relation, right]: readonly string[], captures: CaptureLayers): boolean {
-  const [leftValue, rightValue] = [tryFillTemplate(left!, captures), tryFillTemplate(right!, captures)];
+function isConditionTrue(
+  [left, relation, right]: readonly string[],
+  captures: CaptureLayers,
+): boolean {
+  const [leftValue, rightValue] = [
+    tryFillTemplate(left!, captures),
+    tryFillTemplate(right!, captures),
+  ];
   if (leftValue === undefined || rightValue === undefined) return false;
   if (relation === '<') return parseInteger(leftValue) < parseInteger(rightValue);
   if (relation === '>') return parseInteger(leftValue) > parseInteger(rightValue);

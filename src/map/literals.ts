@@ -62,7 +62,11 @@ function parseSequence(source: string, cursor: Cursor): Literals {
     if (literalRun !== '') keepIfBetter([literalRun]);
     literalRun = '';
   };
-  while (cursor.offset < source.length && source[cursor.offset] !== '|' && source[cursor.offset] !== ')') {
+  while (
+    cursor.offset < source.length &&
+    source[cursor.offset] !== '|' &&
+    source[cursor.offset] !== ')'
+  ) {
     const atom = parseAtom(source, cursor);
     const quantifier = matchAt(QUANTIFIER, source, cursor);
     const isRequired =

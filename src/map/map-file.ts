@@ -174,7 +174,12 @@ class MapCompiler {
         `the pattern is ${showJson(match)}`,
       );
     for (const [eventIndex, event] of (events ?? []).entries())
-      this.validateEventTemplate([...path, 'events', eventIndex], event, header.profile, Object.keys(lists ?? {}));
+      this.validateEventTemplate(
+        [...path, 'events', eventIndex],
+        event,
+        header.profile,
+        Object.keys(lists ?? {}),
+      );
     if (members !== undefined) this.members([...path, 'members'], members, lists ?? {}, source);
     const itemPatterns = Object.entries(lists ?? {}).map(
       ([name, item]) =>
@@ -210,7 +215,10 @@ class MapCompiler {
         'add it, or remove "from"',
       );
     const hasMajorities = (quorums?.kind ?? 'majority') === 'majority';
-    if (epoch !== undefined && (!isMultiPaxos({ profile }) || trace !== undefined || !hasMajorities))
+    if (
+      epoch !== undefined &&
+      (!isMultiPaxos({ profile }) || trace !== undefined || !hasMajorities)
+    )
       throw this.createError(
         [...path, 'epoch'],
         'a map with the profile multi, majority quorums and no "trace"',
@@ -273,7 +281,8 @@ class MapCompiler {
         path,
         `${requiredFields.join(', ')}: ${kind} needs ${requiredFields.length === 1 ? 'it' : 'them'}`,
         `no ${missingField}`,
-        `add it, such as ${missingField}: '{${missingField}}', with a pattern that captures {${missingField}} in this line or one before`,
+        `add it, such as ${missingField}: '{${missingField}}', with a pattern that ` +
+          `captures {${missingField}} in this line or one before`,
       );
   }
 

@@ -36,7 +36,10 @@ const HEADER = 'header: { profile: multi }\n';
 
 describe('mapping log lines to events', () => {
   it('keeps a capture until it is captured again, separately for each file and scope', async () => {
-    const map = `${HEADER}file: '^(?<at>\\w+)'\nscope: [thread]\nprefix: 't%{int:thread} '\nlines:\n  - match: 'ballot %{int:b}'\n  - { match: 'vote %{int:s}', events: [{ kind: accepted, ballot: '{b}', slot: '{s+1}' }] }`;
+    const map =
+      `${HEADER}file: '^(?<at>\\w+)'\nscope: [thread]\nprefix: 't%{int:thread} '\n` +
+      `lines:\n  - match: 'ballot %{int:b}'\n  - { match: 'vote %{int:s}', events: [{ ` +
+      `kind: accepted, ballot: '{b}', slot: '{s+1}' }] }`;
     const files = {
       'logs/n1.log': 't1 ballot 5\nt2 ballot 6\nt1 vote 1\r\nt2 vote 1\n',
       'logs/n2.log': 't1 ballot 7\nt1 vote 1',
@@ -51,14 +54,19 @@ describe('mapping log lines to events', () => {
   });
 
   it('turns a line that needs a missing capture into a gap instead of guessing', async () => {
-    const map = `${HEADER}lines: [{ match: '%{word:at} vote %{int:s}', events: [{ kind: accepted, ballot: '{b}', slot: '{s}' }] }]`;
+    const map =
+      `${HEADER}lines: [{ match: '%{word:at} vote %{int:s}', events: [{ ` +
+      `kind: accepted, ballot: '{b}', slot: '{s}' }] }]`;
     expect(await eventsOf(map, { log: 'n1 vote 1\n' })).toEqual({
       '': [{ at: 'n1', kind: 'lost', 'x-gap': 'unreadable' }],
     });
   });
 
   it('supports multi-line records, conditions, `once` and one trace per key', async () => {
-    const map = `${HEADER}begin: '^\\['\ntrace: '{key}'\nlines:\n  - { match: '\\[%{word:at}\\] %{word:key}\\n.*b=%{int:b} of %{int:mine}', when: ['{b}', '=', '{mine}'], once: true, events: [{ kind: prepare, ballot: '{b}' }] }`;
+    const map =
+      `${HEADER}begin: '^\\['\ntrace: '{key}'\nlines:\n  - { match: '\\[%{word:at}\\] ` +
+      `%{word:key}\\n.*b=%{int:b} of %{int:mine}', when: ['{b}', '=', '{mine}'], once: ` +
+      `true, events: [{ kind: prepare, ballot: '{b}' }] }`;
     const files = {
       log: '[n1] x\n  b=1 of 1\n[n1] x\n  b=1 of 1\n[n1] y\n  b=1 of 1\n[n1] y\n  b=2 of 1\n',
     };
@@ -85,7 +93,12 @@ describe('mapping log lines to events', () => {
   });
 
   it('creates one event, or one reported vote, for each item of a list', async () => {
-    const map = `${HEADER}ballots: numbers\nlines:\n  - { match: '^%{word:at} voted in \\[(?<slots>[^\\]]*)', lists: { slots: '%{int:slot}' }, events: [{ each: slots, kind: accepted, ballot: 1, slot: '{slot}' }] }\n  - { match: '^%{word:at} promised, has %{rest:old}', lists: { old: '%{int:s}@%{name:b}' }, events: [{ kind: promise, ballot: 2, votes: [{ each: old, slot: '{s}', ballot: '{b}' }] }] }`;
+    const map =
+      `${HEADER}ballots: numbers\nlines:\n  - { match: '^%{word:at} voted in ` +
+      `\\[(?<slots>[^\\]]*)', lists: { slots: '%{int:slot}' }, events: [{ each: slots, kind: ` +
+      `accepted, ballot: 1, slot: '{slot}' }] }\n  - { match: '^%{word:at} promised, has ` +
+      `%{rest:old}', lists: { old: '%{int:s}@%{name:b}' }, events: [{ kind: promise, ballot: ` +
+      `2, votes: [{ each: old, slot: '{s}', ballot: '{b}' }] }] }`;
     expect(
       await eventsOf(map, {
         log: 'n1 voted in [3, 4]\nn1 voted in []\nn1 promised, has 3@1.2, 4@1.1\nn2 promised, has nothing\n',
@@ -109,7 +122,10 @@ describe('mapping log lines to events', () => {
   });
 
   it('exposes JSON objects and arrays by name, and keeps long integers exact', async () => {
-    const map = `${HEADER}input: json\nlines: [{ match: vote, lists: { slots: '[0-9]+' }, events: [{ each: slots, at: '{node}', kind: accepted, ballot: '{ballot}', slot: 1, value: '{cmd}' }] }]`;
+    const map =
+      `${HEADER}input: json\nlines: [{ match: vote, lists: { slots: '[0-9]+' }, events: [{ ` +
+      `each: slots, at: '{node}', kind: accepted, ballot: '{ballot}', slot: 1, value: '{cmd}' ` +
+      '}] }]';
     const line =
       '{"msg":"vote 1234567890123456789","node":"a","ballot":1741089601000640671,"slots":[7],"cmd":{"set":"x","to":0.12345678901234567}}';
     expect(await eventsOf(map, { log: line })).toEqual({
@@ -126,7 +142,9 @@ describe('mapping log lines to events', () => {
   });
 
   it('reads a message that precedes the JSON fields, as zap writes it', async () => {
-    const map = `${HEADER}input: json\nlines: [{ match: 'opened\\s+$', events: [{ at: '{node}', kind: prepare, ballot: '{b}' }] }]`;
+    const map =
+      `${HEADER}input: json\nlines: [{ match: 'opened\\s+$', events: [{ ` +
+      `at: '{node}', kind: prepare, ballot: '{b}' }] }]`;
     expect(await eventsOf(map, { log: '12:00\tINFO\topened\t{"node":"a","b":1}\n' })).toEqual({
       '': [{ at: 'a', kind: 'prepare', ballot: '1' }],
     });
@@ -134,7 +152,9 @@ describe('mapping log lines to events', () => {
 
   it("takes an unlogged value from the ballot's proposal in another node's log file", async () => {
     const map = mapOf(
-      `${HEADER}file: '^(?<at>\\w+)'\nlines:\n  - { match: 'propose %{word:v}', events: [{ kind: accept, ballot: 1, slot: 1, value: '{v}' }] }\n  - { match: vote, events: [{ kind: accepted, ballot: 1, slot: 1 }] }`,
+      `${HEADER}file: '^(?<at>\\w+)'\nlines:\n  - { match: 'propose %{word:v}', ` +
+        `events: [{ kind: accept, ballot: 1, slot: 1, value: '{v}' }] }\n  - { match: ` +
+        'vote, events: [{ kind: accepted, ballot: 1, slot: 1 }] }',
     );
     const [trace] = await collectAll(
       readTraces(
@@ -150,7 +170,12 @@ describe('mapping log lines to events', () => {
 
   it('omits the reported votes of a promise that does not log them', async () => {
     const map = mapOf(
-      `header: { profile: multi, complete: [promise, accepted] }\nprefix: '^%{word:at} '\nlines:\n  - { match: 'vote %{int:b} %{int:s} %{word:v}', events: [{ kind: accepted, ballot: '{b}', slot: '{s}', value: '{v}' }] }\n  - { match: 'promise %{int:b} in %{int:s}', events: [{ kind: promise, ballot: '{b}', slot: '{s}' }] }\n  - { match: 'promise %{int:b} from %{int:s}', events: [{ kind: promise, ballot: '{b}', from: '{s}' }] }`,
+      `header: { profile: multi, complete: [promise, accepted] }\nprefix: '^%{word:at} '\n` +
+        `lines:\n  - { match: 'vote %{int:b} %{int:s} %{word:v}', events: [{ kind: accepted, ` +
+        `ballot: '{b}', slot: '{s}', value: '{v}' }] }\n  - { match: 'promise %{int:b} in ` +
+        `%{int:s}', events: [{ kind: promise, ballot: '{b}', slot: '{s}' }] }\n  - { match: ` +
+        `'promise %{int:b} from %{int:s}', events: [{ kind: promise, ballot: '{b}', from: '{s}' ` +
+        '}] }',
     );
     const log =
       'a vote 1 1 x\na vote 1 2 y\nb vote 1 2 y\na promise 2 in 2\na promise 3 from 2\nb promise 3 in 1\n';
@@ -170,7 +195,11 @@ describe('mapping log lines to events', () => {
   });
 
   it("inserts `first` events before each node's first event, and adds two captures", async () => {
-    const map = `header: { profile: whole-log, stamp: entry }\nfirst: [{ kind: restart, log: [[1, '{had}']] }]\nlines:\n  - { match: '^%{word:at} had %{int:had} got %{int:more}', events: [{ kind: accepted, ballot: 2, upto: '{had+more}', last: '{had-1}' }] }\n  - { match: '^%{word:at} waits' }`;
+    const map =
+      'header: { profile: whole-log, stamp: entry }\nfirst: [{ kind: restart, log: ' +
+      `[[1, '{had}']] }]\nlines:\n  - { match: '^%{word:at} had %{int:had} got ` +
+      `%{int:more}', events: [{ kind: accepted, ballot: 2, upto: '{had+more}', last: ` +
+      `'{had-1}' }] }\n  - { match: '^%{word:at} waits' }`;
     const vote = (at: string, upto: string, last: string) => ({
       at,
       kind: 'accepted',
@@ -201,7 +230,9 @@ describe('mapping log lines to events', () => {
 
   it('gives non-voting nodes no acceptor role, and sorts text events by a capture', async () => {
     const map = mapOf(
-      `header: { profile: multi, quorums: { of: '^a' } }\nsort: when\nprefix: '^(?<when>\\S+) %{word:at}'\nlines: [{ match: prepare, events: [{ kind: prepare, ballot: 1 }] }, { match: back, events: [{ kind: restart }] }]`,
+      `header: { profile: multi, quorums: { of: '^a' } }\nsort: when\nprefix: ` +
+        `'^(?<when>\\S+) %{word:at}'\nlines: [{ match: prepare, events: [{ kind: prepare, ` +
+        'ballot: 1 }] }, { match: back, events: [{ kind: restart }] }]',
     );
     const [trace] = await collectAll(
       readTraces(
@@ -234,7 +265,11 @@ describe('mapping log lines to events', () => {
   });
 
   it('orders ballots by their numbers, and UUIDs by their time', () => {
-    expect(sortBallotNames(['10.n1', '9.n2', '9.n1'], 'numbers')).toEqual(['9.n1', '9.n2', '10.n1']);
+    expect(sortBallotNames(['10.n1', '9.n2', '9.n1'], 'numbers')).toEqual([
+      '9.n1',
+      '9.n2',
+      '10.n1',
+    ]);
     expect(sortBallotNames(['2.a', '1.b', '1.a'], 'numbers')).toEqual(['1.a', '1.b', '2.a']);
     // The timestamp 0x1ea5d3c... is later than 0x1ea5d3b..., although its UUID sorts first as text.
     expect(
@@ -369,7 +404,9 @@ describe('built-in maps', () => {
       const [trace] = await collectAll(
         readTraces(asTraceFile(await mapLogs(map, openLogs(files)), map), 'log'),
       );
-      expect((await checkMultiPaxosNodeLogs([{ trace: trace!, open: null }], {})).verdict).toBe(verdict);
+      expect((await checkMultiPaxosNodeLogs([{ trace: trace!, open: null }], {})).verdict).toBe(
+        verdict,
+      );
     },
   );
 
@@ -408,7 +445,8 @@ test.each([
 
 test('reads every line once even if matching all of them takes more than a second', async () => {
   const map = mapOf(
-    `${HEADER}lines: [{ match: '^(?:a+)+b|%{word:at} vote', once: true, events: [{ kind: accepted, ballot: 1, slot: 1 }] }]`,
+    `${HEADER}lines: [{ match: '^(?:a+)+b|%{word:at} vote', once: true, ` +
+      'events: [{ kind: accepted, ballot: 1, slot: 1 }] }]',
   );
   const { records, events } = await mapLogs(
     map,

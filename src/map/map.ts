@@ -138,7 +138,10 @@ function matchWithTimeout(
     // The machine may just have been busy, so retry the interrupted record with the full time
     // limit.
     const recordIndex = matches.length;
-    if (recordIndex === records.length || runWithTimeout(matchUpTo(recordIndex + 1), MATCH_TIMEOUT_MS))
+    if (
+      recordIndex === records.length ||
+      runWithTimeout(matchUpTo(recordIndex + 1), MATCH_TIMEOUT_MS)
+    )
       continue;
     const { line, text } = records[recordIndex]!;
     throw traceError(
@@ -147,7 +150,9 @@ function matchWithTimeout(
       {
         expected: `a line that the patterns of ${map.name} are done with in a second`,
         got: showJson(text.slice(0, 80)),
-        hint: 'a pattern in which something repeated is repeated, such as (a+)+, goes over the line again and again: write it without',
+        hint:
+          'a pattern in which something repeated is repeated, such as (a+)+, ' +
+          'goes over the line again and again: write it without',
       },
     );
   }
@@ -175,10 +180,9 @@ export function sortRecords(
       },
     );
   const ranks = new Map(
-    sortBallotNames(new Set(records.map(({ fields }) => fields[sort]!)), 'moments').map((name, rank) => [
-      name,
-      rank,
-    ]),
+    sortBallotNames(new Set(records.map(({ fields }) => fields[sort]!)), 'moments').map(
+      (name, rank) => [name, rank],
+    ),
   );
   return [...records].sort((a, b) => ranks.get(a.fields[sort]!)! - ranks.get(b.fields[sort]!)!);
 }

@@ -50,7 +50,10 @@ describe('the x-log header field', () => {
   });
 
   it('counts a kind as logged if any key has it', async () => {
-    const map = `trace: '{key}'\nheader: { profile: multi, complete: [chosen], nodes: [a] }\nprefix: '^%{word:at} %{word:key}:'\nlines:\n${VOTE_RULE}  - { match: done, events: [{ kind: chosen, ballot: 1, slot: 1 }] }`;
+    const map =
+      `trace: '{key}'\nheader: { profile: multi, complete: [chosen], nodes: [a] }\n` +
+      `prefix: '^%{word:at} %{word:key}:'\nlines:\n${VOTE_RULE}  - { match: done, ` +
+      'events: [{ kind: chosen, ballot: 1, slot: 1 }] }';
     const [x] = await tracesOf(map, 'a x: vote 1\na y: done\n');
     expect(provenanceOf(x!.header)).toMatchObject({ neverLogged: [], hasInferredMembers: false });
   });
@@ -66,12 +69,16 @@ describe('unreadable records', () => {
   });
 
   it('count against their own key, or against every key if it is unknown', async () => {
-    const map = `trace: '{key}'\nheader: { profile: multi }\nprefix: '^(?:%{word:at})?/(?:%{word:key})?:'\nlines:\n${VOTE_RULE}`;
+    const map =
+      `trace: '{key}'\nheader: { profile: multi }\nprefix: ` +
+      `'^(?:%{word:at})?/(?:%{word:key})?:'\nlines:\n${VOTE_RULE}`;
     const traces = await tracesOf(map, 'a/x: vote 1\na/y: vote 1\n/y: vote 2\na/: vote 3\n');
     expect(traces.map(unreadableCounts)).toEqual([[1], [1, 1]]);
   });
 
-  const JSON_MAP = `input: json\nheader: { profile: multi }\nlines: [{ match: '^has voted$', events: [{ kind: accepted, ballot: 1, slot: 1 }] }]`;
+  const JSON_MAP =
+    `input: json\nheader: { profile: multi }\nlines: [{ match: '^has voted$', ` +
+    'events: [{ kind: accepted, ballot: 1, slot: 1 }] }]';
   const VALID_RECORD = '{"msg":"has voted","at":"a"}';
 
   it.each([

@@ -69,7 +69,8 @@ export class MappingPass {
     private readonly map: LogMap,
     private readonly sink: EventSink,
   ) {
-    if (map.lines.some(({ members }) => members !== undefined)) this.members = new MembershipTracker();
+    if (map.lines.some(({ members }) => members !== undefined))
+      this.members = new MembershipTracker();
   }
 
   /** Starts the next file, and returns the interpreter for its records. */
@@ -89,7 +90,10 @@ export class MappingPass {
     if (missingCapture !== undefined) increment(this.missingCaptureCounts, missingCapture);
     if (unreadable !== undefined) {
       increment(this.unreadable, unreadable);
-      increment(key === undefined ? this.unattributedCounts : this.traceOf(key).unreadable, unreadable);
+      increment(
+        key === undefined ? this.unattributedCounts : this.traceOf(key).unreadable,
+        unreadable,
+      );
     }
     if (key !== undefined && events.length > 0) this.addEvents(key, events);
     else

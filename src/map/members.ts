@@ -71,11 +71,14 @@ export class MembershipTracker {
       return lists.length === 0 ? undefined : this.buildMembership(namesIn(lists), [], false);
     const initialList = epochs.filter(({ slot }) => slot <= this.firstSlot).at(-1);
     const laterLists = epochs.filter(({ slot }) => slot > this.firstSlot);
-    if (initialList !== undefined) return this.buildMembership(initialList.names, laterLists, false);
+    if (initialList !== undefined)
+      return this.buildMembership(initialList.names, laterLists, false);
     const earlierLists = listsWithoutEpoch.filter(({ slot }) => slot < firstEpoch.slot);
-    if (earlierLists.length > 0) return this.buildMembership(namesIn(earlierLists), laterLists, false);
+    if (earlierLists.length > 0)
+      return this.buildMembership(namesIn(earlierLists), laterLists, false);
     // Nothing suggests that the earliest list was a change.
-    if (firstEpoch.from === undefined) return this.buildMembership(firstEpoch.names, laterLists, false);
+    if (firstEpoch.from === undefined)
+      return this.buildMembership(firstEpoch.names, laterLists, false);
     const voters = [...this.firstVotes].filter(([, slot]) => slot < firstEpoch.slot);
     return this.buildMembership(
       voters.length > 0 ? voters.map(([at]) => at) : firstEpoch.names,

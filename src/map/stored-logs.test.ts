@@ -108,7 +108,10 @@ describe('streaming and in-memory mapping yield the same events', () => {
 
   it('for self-contained events, with a node in two files and two traces', async () => {
     const map = readMap(
-      "format: paxcheck-map\nversion: 1\nheader: { profile: multi }\ntrace: '{key}'\nprefix: '^%{word:at} %{word:key} '\nlines:\n  - { match: 'opens %{int:b}', events: [{ kind: prepare, ballot: '{b}', from: 1 }] }\n  - { match: 'votes %{int:s} %{int:v}', events: [{ kind: accepted, ballot: '{b}', slot: '{s}', value: '{v}' }] }",
+      "format: paxcheck-map\nversion: 1\nheader: { profile: multi }\ntrace: '{key}'\nprefix: " +
+        "'^%{word:at} %{word:key} '\nlines:\n  - { match: 'opens %{int:b}', events: [{ kind: " +
+        "prepare, ballot: '{b}', from: 1 }] }\n  - { match: 'votes %{int:s} %{int:v}', events: [{ " +
+        "kind: accepted, ballot: '{b}', slot: '{s}', value: '{v}' }] }",
       'mine.yaml',
     );
     const logs = {
@@ -125,11 +128,16 @@ describe('streaming and in-memory mapping yield the same events', () => {
 
   it('for JSON lines with escapes and numbers, in a register', async () => {
     const map = readMap(
-      'format: paxcheck-map\nversion: 1\nheader: { profile: register }\ninput: json\nlines:\n  - { match: "^has promised", events: [{ kind: promise, ballot: "{b}", votes: [] }] }\n  - { match: "^has voted: \\"", events: [{ kind: accepted, ballot: "{b}", value: "{v}" }] }\n  - { match: "^has decided", events: [{ kind: decided, ballot: "{b}" }] }',
+      'format: paxcheck-map\nversion: 1\nheader: { profile: register }\ninput: json\nlines:\n  ' +
+        '- { match: "^has promised", events: [{ kind: promise, ballot: "{b}", votes: [] }] }\n  - ' +
+        '{ match: "^has voted: \\"", events: [{ kind: accepted, ballot: "{b}", value: "{v}" }] ' +
+        '}\n  - { match: "^has decided", events: [{ kind: decided, ballot: "{b}" }] }',
       'mine.yaml',
     );
     const log =
-      '{"msg":"has promised","at":"a","b":1}\n{"msg":"h\\u0061s voted: \\"","at":"a","b":1,"v":"é"}\nnone\n{"msg":"has decided","at":"a","b":1}\n{"msg":"has promised","at":"a","b":2}\n{"msg":"has voted: \\"","at":"a","b":2,"v":"y"}';
+      '{"msg":"has promised","at":"a","b":1}\n{"msg":"h\\u0061s voted: ' +
+      '\\"","at":"a","b":1,"v":"é"}\nnone\n{"msg":"has decided","at":"a","b":1}\n{"msg":"has ' +
+      'promised","at":"a","b":2}\n{"msg":"has voted: \\"","at":"a","b":2,"v":"y"}';
     const [inMemory, stored] = await mapBothWays(map, { log }, 10);
     expect(stored).toEqual(inMemory);
     expect(Object.values(inMemory)[0]).toHaveLength(5);

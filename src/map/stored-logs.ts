@@ -16,7 +16,12 @@ import type { LineRule, LogMap } from './map-file.js';
 import { MappingPass } from './mapping-pass.js';
 import type { LogRecord } from './records.js';
 import { MAX_RECORD_LENGTH, parseRecord, readRecords } from './records.js';
-import { hasSelfContainedEvents, MappedTraceWriter, needsSorting, serializeSelfContainedEvent } from './trace-lines.js';
+import {
+  hasSelfContainedEvents,
+  MappedTraceWriter,
+  needsSorting,
+  serializeSelfContainedEvent,
+} from './trace-lines.js';
 import { traceProfileOf } from '../trace/wire/profiles.js';
 
 /** The events of one trace that come from the log files of a group of nodes. */
@@ -133,7 +138,11 @@ function buildParts(
     .flatMap(([key, lists]) => {
       let cachedWriter: MappedTraceWriter | undefined;
       const getWriter = (): MappedTraceWriter =>
-        (cachedWriter ??= new MappedTraceWriter(eventsOfLists(lists), map.source, pass.factsOf(key)));
+        (cachedWriter ??= new MappedTraceWriter(
+          eventsOfLists(lists),
+          map.source,
+          pass.factsOf(key),
+        ));
       return groupByNodes(lists, contributions, map).map((group): StoredPart => ({
         files: group.map((list) => contributions.get(list)!.file),
         open: storesFinalLines

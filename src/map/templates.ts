@@ -94,11 +94,17 @@ function evaluateSum(name: string, addend: string, layers: CaptureLayers): strin
  * Fills in every string within a value. An array item with `each` is repeated once for every item
  * of that list.
  */
-export function fillNestedTemplates(template: unknown, layers: CaptureLayers, lists: ListCaptures = NO_LISTS): unknown {
+export function fillNestedTemplates(
+  template: unknown,
+  layers: CaptureLayers,
+  lists: ListCaptures = NO_LISTS,
+): unknown {
   if (typeof template === 'string') return fillTemplate(template, layers);
   if (Array.isArray(template))
     return template.flatMap((item: unknown) =>
-      capturesPerInstance(item, layers, lists).map((itemLayers) => fillNestedTemplates(item, itemLayers, lists)),
+      capturesPerInstance(item, layers, lists).map((itemLayers) =>
+        fillNestedTemplates(item, itemLayers, lists),
+      ),
     );
   if (typeof template !== 'object' || template === null) return template;
   return Object.fromEntries(
@@ -112,7 +118,11 @@ export function fillNestedTemplates(template: unknown, layers: CaptureLayers, li
  * Returns the captures for each instance of a template: one per list item if it has `each`, and
  * otherwise just one.
  */
-export function capturesPerInstance(template: unknown, layers: CaptureLayers, lists: ListCaptures): readonly CaptureLayers[] {
+export function capturesPerInstance(
+  template: unknown,
+  layers: CaptureLayers,
+  lists: ListCaptures,
+): readonly CaptureLayers[] {
   const { each } = (template ?? {}) as { readonly each?: string };
   return each === undefined ? [layers] : (lists[each] ?? []).map((item) => [item, ...layers]);
 }

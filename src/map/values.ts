@@ -62,7 +62,8 @@ export class ValueResolver {
     if (slotProposals instanceof Map)
       return this.resolve(slot, slotProposals).valueFor(ballot, loggedValue);
     if (loggedValue !== undefined) return loggedValue;
-    if (ballot === undefined) return slotProposals?.loggedValue ?? this.nameOfSoleProposal(slotProposals);
+    if (ballot === undefined)
+      return slotProposals?.loggedValue ?? this.nameOfSoleProposal(slotProposals);
     return slotProposals?.ballot === ballot
       ? (slotProposals.loggedValue ?? this.nameIfNew(slotProposals))
       : undefined;
@@ -98,7 +99,7 @@ export class ValueResolver {
       existing.sameAs ??= sameAs;
       return;
     }
-    const proposal = { ballot, logged: loggedValue, sameAs };
+    const proposal = { ballot, loggedValue, sameAs };
     if (slotProposals === undefined) this.slots.set(slot, proposal);
     else if (slotProposals instanceof Map) slotProposals.set(ballot, proposal);
     else
@@ -130,7 +131,9 @@ class SlotValues {
     { ballots = 'integer', header }: MapFile,
   ) {
     const ballotNames = [...proposals.keys()].filter((ballot) => ballot !== NO_BALLOT);
-    this.groupBySameAs(sortBallotNames(ballotNames, ballots).map((ballot) => proposals.get(ballot)!));
+    this.groupBySameAs(
+      sortBallotNames(ballotNames, ballots).map((ballot) => proposals.get(ballot)!),
+    );
     for (const [origin, group] of this.groups) this.assignName(group, this.nameOf(origin, group));
     // A register's value may change in any ballot, so other ballots say nothing about this one.
     if (!isRegister(header)) this.nameUnknownValues();

@@ -103,7 +103,8 @@ async function solveInScope(
   if (answer !== 'sat') return null;
   const bindings = choices.find((_, index) => truePropositions.has(`chosen!${index}`))!;
   const before: Interpretation = (relation, args) =>
-    fixedAtom(system, scope, relation, args) ?? truePropositions.has(propositionName(relation, args));
+    fixedAtom(system, scope, relation, args) ??
+    truePropositions.has(propositionName(relation, args));
   const after =
     obligation.move === null
       ? before
@@ -113,7 +114,8 @@ async function solveInScope(
     before,
     after,
     moveArguments: bindings,
-    falsifyingAssignment: obligation.clause && findFalsifyingAssignment(obligation.clause.formula, scope, after),
+    falsifyingAssignment:
+      obligation.clause && findFalsifyingAssignment(obligation.clause.formula, scope, after),
   };
 }
 

@@ -8,7 +8,12 @@ import { and, not } from './formula/formula.js';
 import { alternations, findCyclicSort } from './formula/fragment.js';
 import type { QuorumRule } from './system/invariant.js';
 import type { SortNames } from './formula/smt.js';
-import { SHARED_QUORUM_SORT, SEPARATE_QUORUM_SORTS, smtFile, valuesAreBallots } from './formula/smt.js';
+import {
+  SHARED_QUORUM_SORT,
+  SEPARATE_QUORUM_SORTS,
+  smtFile,
+  valuesAreBallots,
+} from './formula/smt.js';
 import { refinementClaims } from './system/refinement.js';
 import type { Clause, Conditions, Move, Refinement, System } from './system/system.js';
 import { afterMove, initially, signatureOf } from './system/system.js';

@@ -22,7 +22,7 @@ import { guardOf, signatureOf } from './system/system.js';
 import { registerSystemNamed, quorumRuleFor, systemNamed } from './system/variants.js';
 import { z3Solver } from './formula/z3-node.js';
 
-const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+const PROVES_EVERYTHING = process.env.PAXCHECK_SLOW === 'all';
 let solver: Solver;
 beforeAll(async () => {
   solver = cachingSolver(await z3Solver());
@@ -67,7 +67,7 @@ function checkCounterexample(
 
 describe('the proof', () => {
   // .ci/run also checks the majority case through the command line.
-  test.runIf(RUNS_SLOW_TESTS).each(['majority', 'flexible'] as const)(
+  test.runIf(PROVES_EVERYTHING).each(['majority', 'flexible'] as const)(
     'reference: every obligation holds for any number of acceptors, ballots and values (%s)',
     async (rule) => {
       const proof = await prove(systemNamed(undefined, rule), rule, solver);
@@ -90,7 +90,7 @@ describe('the proof', () => {
     },
   );
 
-  test.runIf(RUNS_SLOW_TESTS)(
+  test.runIf(PROVES_EVERYTHING)(
     'with non-intersecting quorums, SafeAt fails on a proposal and a counterexample shows it',
     async () => {
       const proof = await prove(systemNamed(undefined, 'any'), 'any', solver);
@@ -106,7 +106,7 @@ describe('the proof', () => {
     },
   );
 
-  test.runIf(RUNS_SLOW_TESTS).each(['majority', 'flexible'] as const)(
+  test.runIf(PROVES_EVERYTHING).each(['majority', 'flexible'] as const)(
     'register: every obligation holds for any number of acceptors and ballots (%s)',
     async (rule) => {
       const system = registerSystemNamed(undefined, rule);
@@ -126,7 +126,7 @@ describe('the proof', () => {
     fastIds: readonly string[],
   ) =>
     mutants
-      .filter(({ id }) => RUNS_SLOW_TESTS || fastIds.includes(id))
+      .filter(({ id }) => PROVES_EVERYTHING || fastIds.includes(id))
       .map((mutant) => ({ ...mutant, protocol, of: createSystem }));
 
   test.each([
@@ -160,7 +160,7 @@ describe('the proof', () => {
   test.each(
     invariants.filter(
       ({ name, system }) =>
-        RUNS_SLOW_TESTS || (name === 'NoVoteAboveReport' && system.profile === undefined),
+        PROVES_EVERYTHING || (name === 'NoVoteAboveReport' && system.profile === undefined),
     ),
   )(
     '$level: the clause $name is necessary, because an obligation fails without it',
@@ -189,7 +189,7 @@ describe('the proof', () => {
     const undecidedSolver: Solver = {
       name: 'silent',
       close: () => undefined,
-      solve: () => Promise.resolve({ answer: 'unknown', truths: new Set() }),
+      solve: () => Promise.resolve({ answer: 'unknown', truePropositions: new Set() }),
     };
     const proof = await prove(systemNamed(undefined, 'majority'), 'majority', undecidedSolver, {
       counterexamples: 0,
@@ -205,7 +205,7 @@ describe('the proof', () => {
       solve: (text) =>
         Promise.resolve({
           answer: text.includes('; expected: sat') ? 'sat' : 'unsat',
-          truths: new Set(),
+          truePropositions: new Set(),
         }),
     };
     expect((await prove(systemNamed('P4', 'majority'), 'majority', agreeableSolver)).verdict).toBe(
@@ -262,7 +262,10 @@ function structureAsSmt(formula: Formula, truth: (name: string) => boolean): str
     )
     .filter((line) => line.split(' ').length > 3);
   const facts = [...atomsOf(system, SCOPE)].map(({ relation, args }) => {
-    const text = `(${relation} ${args.map((arg, index) => nameOf(system.relations[relation]!.sorts[index]!, arg)).join(' ')})`;
+    const text =
+      `(${relation} ` +
+      args.map((arg, index) => nameOf(system.relations[relation]!.sorts[index]!, arg)).join(' ') +
+      ')';
     return `(assert ${truth([relation, ...args].join()) ? text : `(not ${text})`})`;
   });
   const members = elementsOf(SCOPE, 'acceptor').map(
@@ -292,7 +295,7 @@ describe('the evaluator and Z3 agree on the value of a formula', () => {
         [true, 0],
         [false, 0],
       ]);
-      for (let round = 0; round < (RUNS_SLOW_TESTS ? 12 : 2); round++) {
+      for (let round = 0; round < (PROVES_EVERYTHING ? 12 : 2); round++) {
         const density = [0.05, 0.3, 0.8][round % 3]!;
         const facts = new Set(
           [...atomsOf(system, SCOPE)]

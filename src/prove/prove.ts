@@ -102,7 +102,8 @@ async function checkObligation(
   const cycle = undecidableSort(obligation, names);
   if (cycle !== null)
     throw new Error(
-      `${system.id}: ${obligation.id} is not in the decidable fragment: Skolem functions lead from ${cycle} to ${cycle}`,
+      `${system.id}: ${obligation.id} is not in the decidable fragment: ` +
+        `Skolem functions lead from ${cycle} to ${cycle}`,
     );
   const startTime = now();
   const { answer, reason } = await solver.solve(smtOf(obligation, names), milliseconds);

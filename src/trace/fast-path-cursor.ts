@@ -9,7 +9,9 @@ export const COMMA = 0x2c;
 export const COLON = 0x3a;
 export const NEWLINE = 0x0a;
 export const CARRIAGE_RETURN = 0x0d;
-export const [OPEN_BRACKET, CLOSE_BRACKET, OPEN_BRACE, CLOSE_BRACE] = [0x5b, 0x5d, 0x7b, 0x7d] as const;
+export const [OPEN_BRACKET, CLOSE_BRACKET, OPEN_BRACE, CLOSE_BRACE] = [
+  0x5b, 0x5d, 0x7b, 0x7d,
+] as const;
 const SPACE = 0x20;
 const [ZERO, NINE] = [0x30, 0x39];
 
@@ -77,7 +79,8 @@ export class FastPathCursor {
       digit = bytes[++at] ?? 0;
     } while (digit >= ZERO && digit <= NINE && number <= MAX_INTEGER);
     if (number > MAX_INTEGER || (firstDigit === ZERO && at - start > 1)) throw FAST_PATH_BAILOUT;
-    if (digit !== COMMA && digit !== CLOSE_BRACE && digit !== CLOSE_BRACKET && digit !== SPACE) throw FAST_PATH_BAILOUT;
+    if (digit !== COMMA && digit !== CLOSE_BRACE && digit !== CLOSE_BRACKET && digit !== SPACE)
+      throw FAST_PATH_BAILOUT;
     this.offset = at;
     return number;
   }

@@ -66,7 +66,17 @@ export function buildEvent(fields: LineFields, seenBits: number): EventFields {
   if ((seenBits & FIELD_BITS.value) !== 0) event.value = value;
   if ((seenBits & FIELD_BITS.slot) !== 0) event.slot = slot;
   if ((seenBits & FIELD_BITS.votes) !== 0) event.votes = fields.votes;
-  if ((seenBits & ~(AT_AND_KIND_BITS | FIELD_BITS.ballot | FIELD_BITS.value | FIELD_BITS.slot | FIELD_BITS.votes)) !== 0)
+  if (
+    (seenBits &
+      ~(
+        AT_AND_KIND_BITS |
+        FIELD_BITS.ballot |
+        FIELD_BITS.value |
+        FIELD_BITS.slot |
+        FIELD_BITS.votes
+      )) !==
+    0
+  )
     addRareFields(event, fields, seenBits);
   return event;
 }

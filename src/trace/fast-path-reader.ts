@@ -87,7 +87,10 @@ interface PartialVote {
 }
 
 const bitsOf = (names: readonly string[]): number =>
-  names.reduce((bits, name) => bits | ((FIELD_BITS as Readonly<Record<string, number>>)[name] ?? 0), 0);
+  names.reduce(
+    (bits, name) => bits | ((FIELD_BITS as Readonly<Record<string, number>>)[name] ?? 0),
+    0,
+  );
 
 export class FastPathReader extends FastPathCursor {
   /** The offset at which the line after the last one read starts. */
@@ -272,7 +275,8 @@ export class FastPathReader extends FastPathCursor {
     )
       throw FAST_PATH_BAILOUT;
     this.checkSlots(fields, seenBits);
-    if (kind === 'nack' && fields.of !== 'prepare' && fields.of !== 'accept') throw FAST_PATH_BAILOUT;
+    if (kind === 'nack' && fields.of !== 'prepare' && fields.of !== 'accept')
+      throw FAST_PATH_BAILOUT;
     if ((seenBits & FIELD_BITS.op) !== 0 && (fields.op === '' || fields.op.length > MAX_ID_LENGTH))
       throw FAST_PATH_BAILOUT;
   }
@@ -280,12 +284,16 @@ export class FastPathReader extends FastPathCursor {
   /** Checks the slot fields, which Multi-Paxos traces require and other traces forbid. */
   private checkSlots({ kind, votes }: LineFields, seenBits: number): void {
     if (!this.hasSlots) {
-      if ((seenBits & (FIELD_BITS.slot | FIELD_BITS.from | FIELD_BITS.floor)) !== 0 || kind === 'applied')
+      if (
+        (seenBits & (FIELD_BITS.slot | FIELD_BITS.from | FIELD_BITS.floor)) !== 0 ||
+        kind === 'applied'
+      )
         throw FAST_PATH_BAILOUT;
     } else {
       const hasSlot = (seenBits & FIELD_BITS.slot) !== 0;
       if (!hasSlot && SLOT_KINDS.has(kind)) throw FAST_PATH_BAILOUT;
-      if (hasSlot && (seenBits & (FIELD_BITS.from | FIELD_BITS.floor)) !== 0) throw FAST_PATH_BAILOUT;
+      if (hasSlot && (seenBits & (FIELD_BITS.from | FIELD_BITS.floor)) !== 0)
+        throw FAST_PATH_BAILOUT;
       if (!hasSlot && votes.some(({ slot }) => slot === undefined)) throw FAST_PATH_BAILOUT;
     }
     if (!this.hasSlots || (seenBits & FIELD_BITS.slot) !== 0)
@@ -313,7 +321,8 @@ export class FastPathReader extends FastPathCursor {
       if (this.readByte() !== COMMA) throw FAST_PATH_BAILOUT;
       const owner = this.readString();
       if (this.readByte() !== CLOSE_BRACKET) throw FAST_PATH_BAILOUT;
-      if (this.lastPairBallot[0] === counter && this.lastPairBallot[1] === owner) return this.lastPairBallot;
+      if (this.lastPairBallot[0] === counter && this.lastPairBallot[1] === owner)
+        return this.lastPairBallot;
       token = [counter, owner];
     } else token = this.readInteger();
     if (
@@ -357,7 +366,8 @@ export class FastPathReader extends FastPathCursor {
       if (nextByte === CLOSE_BRACE) break;
       if (nextByte !== COMMA) throw FAST_PATH_BAILOUT;
     }
-    if ((seenBits & FIELD_BITS.ballot) === 0 || (seenBits & FIELD_BITS.value) === 0) throw FAST_PATH_BAILOUT;
+    if ((seenBits & FIELD_BITS.ballot) === 0 || (seenBits & FIELD_BITS.value) === 0)
+      throw FAST_PATH_BAILOUT;
     return vote as ReportedVote;
   }
 
@@ -392,7 +402,7 @@ const KEYS_BY_FIRST_CHARACTER: readonly (readonly FieldKey[])[] = Array.from(
     Object.entries(FIELD_BITS)
       .filter(([name]) => name.charCodeAt(0) === firstCode)
       .map(([name, bit]) => ({
-        codes: Array.from(name, (character) => character.charCodeAt(0)),
+        charCodes: Array.from(name, (character) => character.charCodeAt(0)),
         bit,
       })),
 );

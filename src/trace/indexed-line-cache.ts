@@ -55,8 +55,14 @@ export class IndexedLineCache<PrefixData> {
     this.cache.cacheSuffix();
   }
 
-  learnPrefix(bytes: Uint8Array, start: number, event: TraceEvent, createData: () => PrefixData): void {
-    if (this.copyWithZeroIndex(bytes, start)) this.cache.learnPrefix(this.lineCopy, 0, event, createData);
+  learnPrefix(
+    bytes: Uint8Array,
+    start: number,
+    event: TraceEvent,
+    createData: () => PrefixData,
+  ): void {
+    if (this.copyWithZeroIndex(bytes, start))
+      this.cache.learnPrefix(this.lineCopy, 0, event, createData);
   }
 
   /**
@@ -103,7 +109,8 @@ export class IndexedLineCache<PrefixData> {
     }
     const end = start + Math.min(INDEX_SEARCH_BYTES, length - 4);
     for (offset = start + 1; offset < end; offset++)
-      if (view.getInt32(offset) === INDEX_KEY) return (this.leadingIndexOffset = offset + 4 - start);
+      if (view.getInt32(offset) === INDEX_KEY)
+        return (this.leadingIndexOffset = offset + 4 - start);
     return 0;
   }
 }

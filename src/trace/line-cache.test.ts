@@ -155,7 +155,7 @@ it.each([
           }
         },
       ),
-      { numRuns: process.env.PAXCHECK_SLOW === undefined ? 2_000 : 50_000 },
+      { numRuns: { '1': 10_000, all: 50_000 }[process.env.PAXCHECK_SLOW ?? ''] ?? 2_000 },
     );
     expect(Math.min(acceptedLines, cacheHits)).toBeGreaterThan(1_000);
   },

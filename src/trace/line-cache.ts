@@ -90,7 +90,9 @@ export class LineCache<PrefixData> extends FastPathCursor {
     this.isCacheHit = this.findSuffix();
     if (!this.isCacheHit) prefix.hasSimpleSuffix = this.parseSuffix();
     const indexCount = Number(prefix.hasIndex) + Number(this.hasIndex);
-    return prefix.hasSimpleSuffix && indexCount === Number(this.isIndexed) ? prefix.data : undefined;
+    return prefix.hasSimpleSuffix && indexCount === Number(this.isIndexed)
+      ? prefix.data
+      : undefined;
   }
 
   /** Looks up the current suffix in the cache and loads its fields on a hit. */
@@ -109,8 +111,11 @@ export class LineCache<PrefixData> extends FastPathCursor {
     if (this.suffixLengths[bucket] !== length) return false;
     const start = bucket * MAX_CACHED_BYTES;
     for (let offset = 0; offset < lastWordOffset; offset += 4)
-      if (view.getInt32(suffixStart + offset) !== suffixBytes.getInt32(start + offset)) return false;
-    if (view.getInt32(suffixStart + lastWordOffset) !== suffixBytes.getInt32(start + lastWordOffset))
+      if (view.getInt32(suffixStart + offset) !== suffixBytes.getInt32(start + offset))
+        return false;
+    if (
+      view.getInt32(suffixStart + lastWordOffset) !== suffixBytes.getInt32(start + lastWordOffset)
+    )
       return false;
     this.slot = this.slots[bucket]!;
     this.value = this.values[bucket];
@@ -162,7 +167,12 @@ export class LineCache<PrefixData> extends FastPathCursor {
    * Caches the prefix of a line that another parser has read, if the rest is only a slot and a
    * value. `createData` returns the data to store with the prefix.
    */
-  learnPrefix(bytes: Uint8Array, start: number, event: TraceEvent, createData: () => PrefixData): void {
+  learnPrefix(
+    bytes: Uint8Array,
+    start: number,
+    event: TraceEvent,
+    createData: () => PrefixData,
+  ): void {
     if (
       this.learningFailures > MAX_LEARNING_FAILURES ||
       !('slot' in event && 'value' in event) ||

@@ -89,7 +89,8 @@ export class BufferedPart {
   someAhead(node: string, count: number, test: (event: TraceEvent) => boolean): boolean {
     const { events, consumedCount } = this.queues.get(node) ?? { events: [], consumedCount: 0 };
     const end = Math.min(events.length, consumedCount + count);
-    for (let index = consumedCount; index < end; index++) if (test(events[index]!.event)) return true;
+    for (let index = consumedCount; index < end; index++)
+      if (test(events[index]!.event)) return true;
     return false;
   }
 
@@ -97,7 +98,11 @@ export class BufferedPart {
     const queue = this.queues.get(node)!;
     queue.consumedCount += 1;
     this.bufferedCount -= 1;
-    if (queue.consumedCount < MIN_EVENTS_TO_COMPACT || queue.consumedCount * 2 < queue.events.length) return;
+    if (
+      queue.consumedCount < MIN_EVENTS_TO_COMPACT ||
+      queue.consumedCount * 2 < queue.events.length
+    )
+      return;
     queue.events.splice(0, queue.consumedCount);
     queue.consumedCount = 0;
   }
@@ -122,7 +127,12 @@ export class PartReader extends BufferedPart {
    * `headerLine` selects one of the file's traces. `skip` may consume lines so that they need not
    * be buffered.
    */
-  constructor(file: string, headerLine: number, input: AsyncIterable<Uint8Array>, skip?: LineSkipper) {
+  constructor(
+    file: string,
+    headerLine: number,
+    input: AsyncIterable<Uint8Array>,
+    skip?: LineSkipper,
+  ) {
     super(file, { events: [] });
     this.isEnded = false;
     this.chunks = input[Symbol.asyncIterator]();
@@ -149,7 +159,8 @@ export class PartReader extends BufferedPart {
     const { size } = this;
     this.targetSize = size + this.batchSize;
     this.batchSize = Math.min(2 * this.batchSize, MAX_BATCH_EVENTS);
-    if (this.unparsedBytes.length > 0) this.unparsedBytes = this.unparsedBytes.subarray(this.reader.push(this.unparsedBytes));
+    if (this.unparsedBytes.length > 0)
+      this.unparsedBytes = this.unparsedBytes.subarray(this.reader.push(this.unparsedBytes));
     return this.size > size;
   }
 

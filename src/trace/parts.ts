@@ -40,7 +40,12 @@ export const groupParts = (traces: readonly Trace[]): [Trace, ...Trace[]][] => {
 };
 
 /** The header fields that may differ between the parts of one run. */
-export const PER_PART_HEADER_FIELDS: ReadonlySet<string> = new Set(['events', 'title', 'note', 'source']);
+export const PER_PART_HEADER_FIELDS: ReadonlySet<string> = new Set([
+  'events',
+  'title',
+  'note',
+  'source',
+]);
 
 /**
  * Joins the parts of one run. Throws TraceSchemaError HEADERS_DIFFER, INDEX_TWICE or INDEX_GAP, and
@@ -50,7 +55,8 @@ export function joinParts(traces: readonly Trace[]): JoinedParts {
   const [first] = traces as [Trace, ...Trace[]];
   if (!traceProfileOf(first.header).canJoinInMemory) {
     const hint =
-      'logs of many decisions without an order between nodes are read by the commands of paxcheck (check, shrink, convert), which take all files of a run';
+      'logs of many decisions without an order between nodes are read by the commands of ' +
+      'paxcheck (check, shrink, convert), which take all files of a run';
     throw traceError(
       'UNSUPPORTED',
       { file: first.file, line: first.headerLine, field: 'profile' },
@@ -75,7 +81,9 @@ export function joinParts(traces: readonly Trace[]): JoinedParts {
     header: first.header,
     first: { file: first.file, line: first.headerLine },
     byNode: new Map([...byNode].map(([node, indexed]) => [node, indexed.flatMap(toPartEvents)])),
-    lastIndexByNode: new Map([...byNode].map(([node, indexed]) => [node, String(indexed.length - 1)])),
+    lastIndexByNode: new Map(
+      [...byNode].map(([node, indexed]) => [node, String(indexed.length - 1)]),
+    ),
     warnings: traces.flatMap(({ file, warnings }) =>
       warnings.map((warning) => ({ ...warning, file })),
     ),
@@ -106,7 +114,9 @@ export function assertSameRun(first: Trace, other: Trace): void {
       {
         expected: `the same as in ${first.file}:${first.headerLine}, ${showJson(firstValue)}`,
         got: showJson(otherValue),
-        hint: 'parts of one run have the same header; give runs that have nothing to do with each other different "id"s',
+        hint:
+          'parts of one run have the same header; give runs that have ' +
+          'nothing to do with each other different "id"s',
       },
     );
   }
@@ -123,14 +133,18 @@ function sortAndCheckIndices(node: string, lines: IndexedLine[]): void {
       throw traceError('INDEX_TWICE', location, {
         expected: `another index than in ${previous.file}:${previous.line}`,
         got: showJson(index),
-        hint: 'give each event of a node its own index; name each file once; if these are logs of two runs, check them separately or give them different "id"s',
+        hint:
+          'give each event of a node its own index; name each file once; if these are logs of ' +
+          'two runs, check them separately or give them different "id"s',
       });
     }
     if (BigInt(index) !== BigInt(expectedIndex)) {
       throw traceError('INDEX_GAP', location, {
         expected: `the event ${expectedIndex} of ${showJson(node)}`,
         got: `event ${showJson(index)}`,
-        hint: 'count the events of each node from 0 without gaps; if a file of this node was not given, give it; if lines are lost, write an event of the kind "lost"',
+        hint:
+          'count the events of each node from 0 without gaps; if a file of this node was not ' +
+          'given, give it; if lines are lost, write an event of the kind "lost"',
       });
     }
   }

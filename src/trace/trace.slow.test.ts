@@ -67,7 +67,8 @@ describe('reading traces', () => {
 
   test('x- fields and kinds are ignored without a warning, and count as events', async () => {
     const trace = await traceOf(
-      `${headerWith({ events: 2, 'x-host': 'h', complete: ['x-tick'] })}{"kind":"x-tick","anything":1}\n{"at":"a1","kind":"crash","x-why":null}\n`,
+      `${headerWith({ events: 2, 'x-host': 'h', complete: ['x-tick'] })}` +
+        '{"kind":"x-tick","anything":1}\n{"at":"a1","kind":"crash","x-why":null}\n',
     );
     expect(trace.events).toEqual([{ line: 3, event: { at: 'a1', kind: 'crash', 'x-why': null } }]);
     expect(trace.warnings).toEqual([]);
@@ -75,7 +76,8 @@ describe('reading traces', () => {
 
   test('warns about unknown kinds and a later minor version, with a line number and a suggestion', async () => {
     const trace = await traceOf(
-      `${headerWith({ version: '1.4', events: 4, complete: ['acepted'] })}{"kind":"acepted"}\n${CRASH}{"kind":"acepted"}\n{"kind":"reticulate"}\n`,
+      `${headerWith({ version: '1.4', events: 4, complete: ['acepted'] })}` +
+        `{"kind":"acepted"}\n${CRASH}{"kind":"acepted"}\n{"kind":"reticulate"}\n`,
     );
     expect(trace.events.map(({ line }) => line)).toEqual([3]);
     expect(trace.warnings).toMatchObject([
@@ -274,34 +276,41 @@ describe('invalid files', () => {
     expect(await tracesOf(bytes.subarray(0, -1))).toHaveLength(1);
   });
 
-  test('throws nothing but TraceError on arbitrary bytes (2000 files with 1 to 5 mutations, 500 random files)', async () => {
-    const bytes = new TextEncoder().encode(EXAMPLE);
-    const mutationByte = fc.oneof(
-      fc.nat(255),
-      fc.constantFrom(...Buffer.from('"{}[],:\\0-9eunx\n\r_')),
-    );
-    const mutation = fc.record({
-      at: fc.nat(bytes.length - 1),
-      byte: mutationByte,
-      how: fc.constantFrom('replace', 'insert', 'remove', 'cut'),
-    });
-    const expectTracesOrTraceError = async (data: Uint8Array): Promise<void> => {
-      const result: unknown = await tracesOf(data).catch((reason: unknown) => reason);
-      if (!(result instanceof TraceError)) expect(result).toBeInstanceOf(Array);
-    };
-    const mutatedFile = fc.array(mutation, { minLength: 1, maxLength: 5 }).map((mutations) => {
-      let data = [...bytes];
-      for (const { at, byte, how } of mutations) {
-        if (how === 'cut') data = data.slice(0, at);
-        else data.splice(at, how === 'insert' ? 0 : 1, ...(how === 'remove' ? [] : [byte]));
-      }
-      return Uint8Array.from(data);
-    });
-    await fc.assert(fc.asyncProperty(mutatedFile, expectTracesOrTraceError), { numRuns: 2000 });
-    await fc.assert(fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), expectTracesOrTraceError), {
-      numRuns: 500,
-    });
-  });
+  test(
+    'throws nothing but TraceError on arbitrary bytes (2000 files ' +
+      'with 1 to 5 mutations, 500 random files)',
+    async () => {
+      const bytes = new TextEncoder().encode(EXAMPLE);
+      const mutationByte = fc.oneof(
+        fc.nat(255),
+        fc.constantFrom(...Buffer.from('"{}[],:\\0-9eunx\n\r_')),
+      );
+      const mutation = fc.record({
+        at: fc.nat(bytes.length - 1),
+        byte: mutationByte,
+        how: fc.constantFrom('replace', 'insert', 'remove', 'cut'),
+      });
+      const expectTracesOrTraceError = async (data: Uint8Array): Promise<void> => {
+        const result: unknown = await tracesOf(data).catch((reason: unknown) => reason);
+        if (!(result instanceof TraceError)) expect(result).toBeInstanceOf(Array);
+      };
+      const mutatedFile = fc.array(mutation, { minLength: 1, maxLength: 5 }).map((mutations) => {
+        let data = [...bytes];
+        for (const { at, byte, how } of mutations) {
+          if (how === 'cut') data = data.slice(0, at);
+          else data.splice(at, how === 'insert' ? 0 : 1, ...(how === 'remove' ? [] : [byte]));
+        }
+        return Uint8Array.from(data);
+      });
+      await fc.assert(fc.asyncProperty(mutatedFile, expectTracesOrTraceError), { numRuns: 2000 });
+      await fc.assert(
+        fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), expectTracesOrTraceError),
+        {
+          numRuns: 500,
+        },
+      );
+    },
+  );
 });
 
 test('the specification lists exactly the defined error codes, each with its class', () => {

@@ -7,9 +7,20 @@ import type { JsonObject } from './parse/parse.js';
 import { CONVERT_HINT, MAP_HINT, parseLine } from './parse/parse.js';
 import { FastPathReader } from './fast-path-reader.js';
 import { showJson } from './parse/show.js';
-import { isExtensionKind, isUnknownKind, rejectMisspelledKind, describeUnknownKind } from './wire/kinds.js';
+import {
+  isExtensionKind,
+  isUnknownKind,
+  rejectMisspelledKind,
+  describeUnknownKind,
+} from './wire/kinds.js';
 import type { TraceContext } from './wire/validate.js';
-import { TRACE_FORMAT, isKnownVersion, validateEvent, validateHeader, TRACE_VERSION } from './wire/validate.js';
+import {
+  TRACE_FORMAT,
+  isKnownVersion,
+  validateEvent,
+  validateHeader,
+  TRACE_VERSION,
+} from './wire/validate.js';
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
 import { isMultiPaxos } from './wire/profiles.js';
 
@@ -75,7 +86,10 @@ export interface Segment extends Required<SourcePosition> {
   readonly isInserted?: true;
 }
 
-export function positionInSegments(segments: readonly Segment[], lineNumber: number): Required<SourcePosition> {
+export function positionInSegments(
+  segments: readonly Segment[],
+  lineNumber: number,
+): Required<SourcePosition> {
   const { start, file, line, isInserted } =
     segments.filter((segment) => segment.start <= lineNumber).at(-1) ?? segments[0]!;
   return { file, line: isInserted ? line : line + lineNumber - start };
@@ -122,7 +136,10 @@ export interface TraceConsumer {
 }
 
 /** Creates the consumer for a trace when its header has been read. */
-export type TraceOpener = (context: TraceContext, position: Required<SourcePosition>) => TraceConsumer;
+export type TraceOpener = (
+  context: TraceContext,
+  position: Required<SourcePosition>,
+) => TraceConsumer;
 
 /**
  * Parses traces incrementally and passes their events on without storing them. Every method throws
@@ -254,7 +271,8 @@ export const readTraces = (
   );
 
 const USE_SLOTS_HINT =
-  'if these are many decisions, log them as such: "profile": "multi", and a "slot" in each event; of these "paxcheck check" reads any number';
+  'if these are many decisions, log them as such: "profile": "multi", and a "slot" ' +
+  'in each event; of these "paxcheck check" reads any number';
 const USE_FILES_HINT =
   'name the files for "paxcheck check", not a pipe: of these it reads logs of any length';
 
@@ -290,7 +308,10 @@ export function collectTrace(
   };
 }
 
-const HEADER_HINT = `begin with a line {"format":"${TRACE_FORMAT}","version":"${TRACE_VERSION}",...}: spec/trace-format.md has an example; ${MAP_HINT}`;
+const HEADER_HINT =
+  'begin with a line ' +
+  `{"format":"${TRACE_FORMAT}","version":"${TRACE_VERSION}",...}: ` +
+  `spec/trace-format.md has an example; ${MAP_HINT}`;
 
 interface KindOccurrences {
   readonly line: number;
@@ -311,7 +332,11 @@ interface OpenTrace {
   lastLine: number;
 }
 
-function openTrace(data: JsonObject, position: Required<SourcePosition>, open: TraceOpener): OpenTrace {
+function openTrace(
+  data: JsonObject,
+  position: Required<SourcePosition>,
+  open: TraceOpener,
+): OpenTrace {
   const context = validateHeader(data, position);
   const { version, complete } = context.header;
   const warnings: TraceWarning[] = [];
@@ -341,7 +366,11 @@ function openTrace(data: JsonObject, position: Required<SourcePosition>, open: T
   };
 }
 
-function addEventLine(trace: OpenTrace, data: JsonObject, position: Required<SourcePosition>): void {
+function addEventLine(
+  trace: OpenTrace,
+  data: JsonObject,
+  position: Required<SourcePosition>,
+): void {
   const { events: announcedEvents } = trace.context.header;
   if (trace.lineCount === announcedEvents) {
     const details = {
@@ -390,11 +419,25 @@ function recordIgnoredLine(
 
 /** Ends the trace. Throws EVENTS_MISSING if it has fewer events than its header announces. */
 function closeTrace(
-  { context, headerPosition: position, consumer, warnings, ignored, unknownKinds, lineCount, lastLine }: OpenTrace,
+  {
+    context,
+    headerPosition: position,
+    consumer,
+    warnings,
+    ignored,
+    unknownKinds,
+    lineCount,
+    lastLine,
+  }: OpenTrace,
   live = false,
 ): void {
   const { header } = context;
-  if (!live && consumer.skip === undefined && header.events !== undefined && lineCount < header.events) {
+  if (
+    !live &&
+    consumer.skip === undefined &&
+    header.events !== undefined &&
+    lineCount < header.events
+  ) {
     const details = {
       expected: `${header.events} events after the header on line ${position.line}`,
       got: String(lineCount),
@@ -407,7 +450,9 @@ function closeTrace(
   }
   const unknownKindWarnings = [...unknownKinds].map(
     ([kind, { line, count: occurrenceCount }]): TraceWarning => {
-      const message = `${occurrenceCount === 1 ? 'ignored' : `ignored here and ${occurrenceCount - 1} more times`}: ${describeUnknownKind(kind)}`;
+      const message =
+        (occurrenceCount === 1 ? 'ignored' : `ignored here and ${occurrenceCount - 1} more times`) +
+        `: ${describeUnknownKind(kind)}`;
       return { line, code: 'UNKNOWN_KIND', message };
     },
   );

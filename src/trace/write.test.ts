@@ -125,7 +125,8 @@ describe('writeTrace', () => {
       events,
     );
     expect(text).toBe(
-      '{"format":"paxos-trace","source":{"implementation":"i"}}\n{"at":"a1","kind":"accepted","ballot":1,"value":"v","loc":"l","x-z":1}\n',
+      '{"format":"paxos-trace","source":{"implementation":"i"}}\n' +
+        '{"at":"a1","kind":"accepted","ballot":1,"value":"v","loc":"l","x-z":1}\n',
     );
   });
 

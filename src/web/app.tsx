@@ -156,7 +156,11 @@ function showHelp(setLabOpen: (isLabOpen: boolean) => void): void {
  * Runs the flow's next command, so that one key or a remote control leads through all lessons. A
  * held key stops at questions and answers.
  */
-function advance({ next }: LessonFlow, isKeyRepeat: boolean, dispatch: (command: PageCommand) => void): void {
+function advance(
+  { next }: LessonFlow,
+  isKeyRepeat: boolean,
+  dispatch: (command: PageCommand) => void,
+): void {
   if (next !== null && !(isKeyRepeat && next.isPausePoint)) dispatch(next.command);
 }
 
@@ -207,7 +211,9 @@ function useLogLoader(embeddedLogs: EmbeddedLogs | null, onLoaded: (command: Pag
     if (totalBytes > MAX_UPLOAD_BYTES) {
       onLoaded({
         kind: 'warn',
-        notice: `${describeFiles(files)}: ${totalBytes} bytes; at most ${MAX_UPLOAD_BYTES} fit here. paxcheck check reads logs of any length.`,
+        notice:
+          `${describeFiles(files)}: ${totalBytes} bytes; at most ` +
+          `${MAX_UPLOAD_BYTES} fit here. paxcheck check reads logs of any length.`,
       });
       return;
     }

@@ -9,7 +9,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { maxBal } from '../../model/history.js';
 import { PLAIN_NAMES } from '../../model/types.js';
 import type { OpenedPage } from './testing/chromium-node.js';
-import { PAGE_PATH, pageUrl, externalRequests, openPage, connectBrowser } from './testing/chromium-node.js';
+import {
+  PAGE_PATH,
+  pageUrl,
+  externalRequests,
+  openPage,
+  connectBrowser,
+} from './testing/chromium-node.js';
 import { stateChecksum } from './run/link.js';
 import { runOfLesson } from './lessons/lesson.js';
 import { LESSON_OUTCOMES } from './lessons/testing/outcomes.js';
@@ -118,9 +124,9 @@ function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
             ? `✓ ${valueLetters(chosen)} is chosen.`
             : `✗ Two values are chosen: ${chosen.map(PLAIN_NAMES.value).join(' and ')}.`,
     violatedInvariant: violations[0]?.property.name ?? null,
-    enabledChoices: stateChangingChoices(listChoices(execution.protocol, cluster, run.config, playback.names)).map(
-      ({ label }) => label,
-    ),
+    enabledChoices: stateChangingChoices(
+      listChoices(execution.protocol, cluster, run.config, playback.names),
+    ).map(({ label }) => label),
     steps: ['start', ...playback.rows.map(({ actionText }) => actionText)].map(
       (head, position) => `${position + 1} ${head}`,
     ),

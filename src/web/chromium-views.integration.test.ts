@@ -40,7 +40,9 @@ const VIEWS: readonly ViewCase[] = [
       name: `lesson-${String(lesson + 1).padStart(2, '0')}${runs.length > 1 ? `-${runIndex + 1}` : ''}`,
       hash: writeLink(runOfLesson(lessonRun), lessonRun.questionStep, lesson + 1),
       show: async (page) => {
-        await page.screenshot({ path: `${SCREENSHOT_DIR}question-${lesson + 1}-${runIndex + 1}.png` });
+        await page.screenshot({
+          path: `${SCREENSHOT_DIR}question-${lesson + 1}-${runIndex + 1}.png`,
+        });
         await page.getByRole('button', { name: 'The answer', exact: true }).click();
       },
     })),

@@ -7,7 +7,13 @@ import { REGISTER_NAMES } from '../../model/register.js';
 import { blockers, isEnabled, take } from '../../model/synod.js';
 import { PLAIN_NAMES } from '../../model/types.js';
 import { parseRunAction } from './run/run-action.js';
-import { DEFAULT_CONFIG, componentOf, protocolOf, withMutant, normalizeConfig } from './run/config.js';
+import {
+  DEFAULT_CONFIG,
+  componentOf,
+  protocolOf,
+  withMutant,
+  normalizeConfig,
+} from './run/config.js';
 import { tableFocusOf } from './playback/focus.js';
 import { visibleArrows, createDiagramLayout, visiblePromiseBars } from './diagram/geometry.js';
 import { lessonFlowOf, hashOfState, openLesson, stateFromHash, openAnswer } from './views/flow.js';
@@ -42,7 +48,9 @@ const parseRun = (text: string, mutants: readonly string[] = []): Run => ({
  * its promise.
  */
 const BLOG_POST_RUN = parseRun(
-  'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 prepare2~a3 accept2y accept2y~a2 accept2y~a1 accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
+  'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 ' +
+    'prepare2~a3 accept2y accept2y~a2 accept2y~a1 accept1x~a2 prepare3 ' +
+    'prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
   ['A1'],
 );
 const statesOf = (run: Run, cursor = run.actions.length) =>
@@ -66,7 +74,8 @@ describe('next-step choices', () => {
         ).flatMap(({ choices }) => choices)) {
           kindCounts[kind]++;
           expect(kind !== 'blocked').toBe(isEnabled(protocol, cluster, action));
-          if (kind === 'blocked') expect(falseConjuncts).toEqual(blockers(protocol, cluster, action));
+          if (kind === 'blocked')
+            expect(falseConjuncts).toEqual(blockers(protocol, cluster, action));
           if (kind === 'again') expect(take(protocol, cluster, action).next).toEqual(cluster);
           if (kind === 'refused')
             expect(
@@ -92,12 +101,16 @@ describe('next-step choices', () => {
       kind: 'refused',
       key: null,
     });
-    expect(allChoices.find(({ label }) => label === 'prepare(1) → a1')!.falseConjuncts.map(formatFalseConjunct)).toEqual([
-      'b > promised[a]: 1 > 2 is false',
-    ]);
-    expect(allChoices.find(({ label }) => label === 'accept(2, x)')!.falseConjuncts.map(formatFalseConjunct)).toEqual([
-      'a quorum of phase 1 promised b: 1 of 3 acceptors promised ballot 2; needed: 2',
-    ]);
+    expect(
+      allChoices
+        .find(({ label }) => label === 'prepare(1) → a1')!
+        .falseConjuncts.map(formatFalseConjunct),
+    ).toEqual(['b > promised[a]: 1 > 2 is false']);
+    expect(
+      allChoices
+        .find(({ label }) => label === 'accept(2, x)')!
+        .falseConjuncts.map(formatFalseConjunct),
+    ).toEqual(['a quorum of phase 1 promised b: 1 of 3 acceptors promised ballot 2; needed: 2']);
     expect(stateChangingChoices(groups).map(({ key, label }) => `${key} ${label}`)).toEqual([
       '1 prepare(3)',
       '2 prepare(1) → a2',
@@ -245,8 +258,11 @@ describe('registers', () => {
       sentence: 'a2 learns that its vote was chosen, goes on without its promise',
     });
     const noteAt = (shownRun: Run, cursor: number) =>
-      tableFocusOf(protocolOf(shownRun.config), stepDetailsAt(playbackOfRun(shownRun), cursor)!, REGISTER_NAMES)
-        .note;
+      tableFocusOf(
+        protocolOf(shownRun.config),
+        stepDetailsAt(playbackOfRun(shownRun), cursor)!,
+        REGISTER_NAMES,
+      ).note;
     expect(noteAt(run, 9)).toBe(
       'Counted: the promises of a1, a2. They report no vote: the new value is made from v0. f(v0) is safe in ballot 2.',
     );
@@ -263,7 +279,10 @@ describe('registers', () => {
 
   it('stay safe once the mutant is removed, and derive their number of values from the ballots', () => {
     const restoredState = reducePageState(
-      reducePageState(lostUpdateState, { kind: 'reveal', answerCell: { step: 13, acceptor: 1, ballot: 1 } }),
+      reducePageState(lostUpdateState, {
+        kind: 'reveal',
+        answerCell: { step: 13, acceptor: 1, ballot: 1 },
+      }),
       { kind: 'configure', config: { ...run.config, mutants: [] } },
     );
     expect([
@@ -373,7 +392,10 @@ describe('playback', () => {
     expect(rows[7]!.violations).toContain('PromiseKept');
     const fences = visiblePromiseBars(rows, 0, rows.length, createDiagramLayout(40));
     expect(
-      fences.map(({ promiseRow: index, violatingRow }) => [index + 1, violatingRow === null ? null : violatingRow + 1]),
+      fences.map(({ promiseRow: index, violatingRow }) => [
+        index + 1,
+        violatingRow === null ? null : violatingRow + 1,
+      ]),
     ).toEqual([
       [2, null],
       [3, null],
@@ -435,8 +457,12 @@ describe('configuration', () => {
     expect(describeMutantChange(mutantNamed('P1')!)).toContain(
       'Drops the conjunct accept-takes-highest-vote. ',
     );
-    expect(describeMutantChange(mutantNamed('A1')!)).toMatch(/^Breaks promise-reports-highest-vote/);
-    expect(describeMutantChange(mutantNamed('A23')!)).toBe('Agreement holds, but the cluster can get stuck.');
+    expect(describeMutantChange(mutantNamed('A1')!)).toMatch(
+      /^Breaks promise-reports-highest-vote/,
+    );
+    expect(describeMutantChange(mutantNamed('A23')!)).toBe(
+      'Agreement holds, but the cluster can get stuck.',
+    );
   });
 
   it('clamps out-of-range settings and drops unknown or conflicting mutants', () => {
@@ -461,8 +487,12 @@ describe('configuration', () => {
 });
 
 describe('page state', () => {
-  const takeCommand = (text: string): PageCommand => ({ kind: 'take', action: parseRunAction(text)! });
-  const stateAfter = (...commands: PageCommand[]): PageState => commands.reduce(reducePageState, INITIAL_PAGE_STATE);
+  const takeCommand = (text: string): PageCommand => ({
+    kind: 'take',
+    action: parseRunAction(text)!,
+  });
+  const stateAfter = (...commands: PageCommand[]): PageState =>
+    commands.reduce(reducePageState, INITIAL_PAGE_STATE);
 
   it('keeps a branch for each alternative run and can switch back to it', () => {
     const branchedState = stateAfter(
@@ -477,14 +507,20 @@ describe('page state', () => {
     const returnedState = reducePageState(branchedState, { kind: 'branch', by: 1 });
     expect([returnedState.branch, returnedState.cursor]).toEqual([0, 2]);
     expect(
-      reducePageState(reducePageState(returnedState, { kind: 'go', to: 1 }), { kind: 'branch', by: -1 }),
+      reducePageState(reducePageState(returnedState, { kind: 'go', to: 1 }), {
+        kind: 'branch',
+        by: -1,
+      }),
     ).toMatchObject({
       branch: 1,
       cursor: 1,
     });
     // Repeating an existing step does not create a branch.
     expect(
-      reducePageState(reducePageState(branchedState, { kind: 'go', to: 1 }), takeCommand('prepare1~a1')),
+      reducePageState(
+        reducePageState(branchedState, { kind: 'go', to: 1 }),
+        takeCommand('prepare1~a1'),
+      ),
     ).toMatchObject({
       branch: 0,
       cursor: 2,
@@ -503,7 +539,10 @@ describe('page state', () => {
       lesson: 9,
       notice: null,
     });
-    const correctState = reducePageState(openedState, { kind: 'configure', config: DEFAULT_CONFIG });
+    const correctState = reducePageState(openedState, {
+      kind: 'configure',
+      config: DEFAULT_CONFIG,
+    });
     expect(currentRun(correctState).actions).toHaveLength(14);
     expect([
       correctState.cursor,
@@ -547,7 +586,10 @@ describe('lesson flow', () => {
       next = lessonFlowOf(state).next
     ) {
       const { isAtQuestion, hidesSpoilers } = lessonFlowOf(state);
-      expect([isAtQuestion, isAtQuestion && !hidesSpoilers]).toEqual([next.label === 'See what happens', false]);
+      expect([isAtQuestion, isAtQuestion && !hidesSpoilers]).toEqual([
+        next.label === 'See what happens',
+        false,
+      ]);
       labels.push(next.label);
       state = reducePageState(state, next.command);
     }
@@ -567,30 +609,39 @@ describe('lesson flow', () => {
   it('plays the consequences of an answer and returns to the question', () => {
     const questionState = stateFromHash('#lesson=9&at=10')!;
     const { lessonRun } = lessonFlowOf(questionState);
-    const refusedState = reducePageState(questionState, openAnswer(9, lessonRun!, lessonRun!.answerOptions[1]!));
+    const refusedState = reducePageState(
+      questionState,
+      openAnswer(9, lessonRun!, lessonRun!.answerOptions[1]!),
+    );
     expect([
       refusedState.cursor,
       lessonFlowOf(refusedState).triedAnswer?.label,
       lessonFlowOf(refusedState).hidesSpoilers,
     ]).toEqual([11, 'refuse', true]);
     const endState = reducePageState(refusedState, { kind: 'go', to: Infinity });
-    expect(lessonFlowOf(endState).next).toMatchObject({ label: 'Back to the question', isPausePoint: true });
+    expect(lessonFlowOf(endState).next).toMatchObject({
+      label: 'Back to the question',
+      isPausePoint: true,
+    });
     const returnedState = reducePageState(endState, lessonFlowOf(endState).next!.command);
-    expect([returnedState.cursor, lessonFlowOf(returnedState).isAtQuestion, currentRun(returnedState)]).toEqual([
-      10,
-      true,
-      currentRun(questionState),
-    ]);
+    expect([
+      returnedState.cursor,
+      lessonFlowOf(returnedState).isAtQuestion,
+      currentRun(returnedState),
+    ]).toEqual([10, true, currentRun(questionState)]);
     // The other answer continues the lesson's own run.
     expect(
-      lessonFlowOf(reducePageState(questionState, openAnswer(9, lessonRun!, lessonRun!.answerOptions[0]!))),
+      lessonFlowOf(
+        reducePageState(questionState, openAnswer(9, lessonRun!, lessonRun!.answerOptions[0]!)),
+      ),
     ).toMatchObject({
       triedAnswer: null,
       next: { label: 'Step' },
     });
     expect(hashOfState(refusedState, lessonFlowOf(refusedState))).toContain('lesson=9&cluster=');
     expect(
-      lessonFlowOf(stateFromHash(`#${hashOfState(refusedState, lessonFlowOf(refusedState))!}`)!).triedAnswer?.label,
+      lessonFlowOf(stateFromHash(`#${hashOfState(refusedState, lessonFlowOf(refusedState))!}`)!)
+        .triedAnswer?.label,
     ).toBe('refuse');
   });
 
@@ -617,7 +668,10 @@ describe('lesson flow', () => {
       kind: 'configure',
       config: { ...currentRun(endState).config, mutants: [] },
     });
-    expect(lessonFlowOf(restoredState)).toMatchObject({ isRuleRestored: true, isAtQuestion: false });
+    expect(lessonFlowOf(restoredState)).toMatchObject({
+      isRuleRestored: true,
+      isAtQuestion: false,
+    });
     const divergedState = reducePageState(reducePageState(endState, { kind: 'go', to: 2 }), {
       kind: 'take',
       action: parseRunAction('prepare3')!,

@@ -59,7 +59,11 @@ class FastNode extends SingleDecreeNode<Message, FastVote> {
       free: openFastBallot,
       decided,
       highest: highestSeenBallot,
-      lead: leaderState && { ...leaderState, promises: [...leaderState.promises].sort(), votes: [...leaderState.votes].sort() },
+      lead: leaderState && {
+        ...leaderState,
+        promises: [...leaderState.promises].sort(),
+        votes: [...leaderState.votes].sort(),
+      },
     };
   }
 
@@ -151,7 +155,10 @@ class FastNode extends SingleDecreeNode<Message, FastVote> {
    * Returns a vote for the value that may have been chosen in the highest reported ballot, if there
    * is one.
    */
-  private findVoteToAdopt(reported: readonly FastVote[], promiseCount: number): FastVote | undefined {
+  private findVoteToAdopt(
+    reported: readonly FastVote[],
+    promiseCount: number,
+  ): FastVote | undefined {
     const highestVotes = reported.filter(
       ({ ballot }) => ballot === Math.max(...reported.map((vote) => vote.ballot)),
     );
@@ -159,7 +166,8 @@ class FastNode extends SingleDecreeNode<Message, FastVote> {
     const silentCount = this.init.nodes.length - promiseCount;
     return highestVotes.find(
       ({ value }) =>
-        highestVotes.filter((vote) => vote.value === value).length + silentCount >= this.fastQuorumSize,
+        highestVotes.filter((vote) => vote.value === value).length + silentCount >=
+        this.fastQuorumSize,
     );
   }
 

@@ -18,7 +18,10 @@ import type { DriveAnnouncement, DriveReply, InitCommand } from '../../../src/tr
 import { SLOT_LAYOUT, NOOP, repliesOf, slotValue, tokenOf, valueAt } from './slot-encoding.js';
 
 /** Returns the promises as the leader interprets them for one slot. */
-export type PromiseInterpreter = (promises: ProposalContext['heard'], slot: number) => ProposalContext['heard'];
+export type PromiseInterpreter = (
+  promises: ProposalContext['heard'],
+  slot: number,
+) => ProposalContext['heard'];
 
 /** Configures how the leader interprets promises and handles trimmed slots. */
 export interface LogLeaderOptions {
@@ -128,7 +131,11 @@ class LogLeader implements LocalLeader {
       const hasLaterReport = reportedValues.some((value) => slotOf(SLOT_LAYOUT, value) >= slot);
       if (nextRequest === undefined && !hasLaterReport) break;
       const value =
-        this.chooseValue(slot, this.fillsGaps && hasLaterReport ? undefined : nextRequest, promises) ??
+        this.chooseValue(
+          slot,
+          this.fillsGaps && hasLaterReport ? undefined : nextRequest,
+          promises,
+        ) ??
         this.fallbackValues().find((fallbackValue) => slotOf(SLOT_LAYOUT, fallbackValue) === slot);
       if (value === undefined && slot < floor && trimmedSlotPolicy !== 'waits') continue;
       if (value === undefined) break;

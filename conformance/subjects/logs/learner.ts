@@ -24,7 +24,10 @@ export const logLearner = (
   createLearner: (init) => new LogLearner(init, learner),
 });
 
-const inFirstSlot = (vote: Vote): Vote => ({ ...vote, value: vote.value % valuesInSlot(SLOT_LAYOUT) });
+const inFirstSlot = (vote: Vote): Vote => ({
+  ...vote,
+  value: vote.value % valuesInSlot(SLOT_LAYOUT),
+});
 
 /** Counts votes in any slot as votes in the first slot. */
 export const slotMixingLearner: Learner = (messages) =>

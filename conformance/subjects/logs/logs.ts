@@ -63,7 +63,9 @@ const MISREADINGS: readonly Misreading[] = [
 ];
 
 const reportedSlots = (received: PromisesByAcceptor): number[] =>
-  distinct(received.flat().flatMap(({ vote }) => (vote === null ? [] : [slotOf(SLOT_LAYOUT, vote.value)])));
+  distinct(
+    received.flat().flatMap(({ vote }) => (vote === null ? [] : [slotOf(SLOT_LAYOUT, vote.value)])),
+  );
 
 /**
  * Returns the promises with each reported vote moved to `slotFor(slot)`, or removed if that is
@@ -115,12 +117,14 @@ const M13 = logMutantNamed('M13')!;
 export const LOG_SUBJECTS: Readonly<Record<RoleName, readonly LogSubject[]>> = {
   leader: [
     ...['M4', 'M5', 'M7', 'M9'].map(mutantLeaderSubject),
-    ...[...MISREADINGS, ...LONG_LOG_MISREADINGS].map(([id, title, interpretPromises]): LogSubject => ({
-      id,
-      title: `of a log: ${title}`,
-      expected: 'unsafe',
-      module: () => logLeader(undefined, true, { interpretPromises }),
-    })),
+    ...[...MISREADINGS, ...LONG_LOG_MISREADINGS].map(
+      ([id, title, interpretPromises]): LogSubject => ({
+        id,
+        title: `of a log: ${title}`,
+        expected: 'unsafe',
+        module: () => logLeader(undefined, true, { interpretPromises }),
+      }),
+    ),
     {
       id: 'log-insists',
       title: 'of a log: proposes below a floor what it has proposed there before',

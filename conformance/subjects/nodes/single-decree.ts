@@ -85,10 +85,10 @@ export abstract class OneVoteNode<ExtraMessage, Vote extends NodeVote = NodeVote
 }
 
 /** A node that learns one decision. */
-export abstract class SingleDecreeNode<ExtraMessage, Vote extends NodeVote = NodeVote> extends OneVoteNode<
-  ExtraMessage | DecideMessage,
-  Vote
-> {
+export abstract class SingleDecreeNode<
+  ExtraMessage,
+  Vote extends NodeVote = NodeVote,
+> extends OneVoteNode<ExtraMessage | DecideMessage, Vote> {
   protected decided: { readonly value: unknown } | null = null;
 
   protected learn(value: unknown): void {

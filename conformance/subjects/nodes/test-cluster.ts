@@ -13,10 +13,14 @@ export const createThreeNodeHarness = async (
   module: NodeModule,
   options: Partial<ClusterOptions> = {},
 ): Promise<ClusterHarness> =>
-  new ClusterHarness(await openHosts(nodeIds(3), () => new LocalClusterConnection(module, 'a node')), createDisksFor(module), {
-    ...CLUSTER_DEFAULTS,
-    ...options,
-  });
+  new ClusterHarness(
+    await openHosts(nodeIds(3), () => new LocalClusterConnection(module, 'a node')),
+    createDisksFor(module),
+    {
+      ...CLUSTER_DEFAULTS,
+      ...options,
+    },
+  );
 
 /** Creates nodes that are correct except that `distort` rewrites every message they receive. */
 export function withDistortedMessages(distort: (message: unknown) => unknown): NodeModule {

@@ -104,7 +104,10 @@ class RegisterLeader implements LocalLeader {
       this.bug === 'cached-value' && this.cachedValue !== undefined
         ? this.cachedValue
         : (adoptedVote?.value ?? null);
-    this.proposal = { ballot: this.ballot, value: applyRegisterRequest(this.request!, currentValue) };
+    this.proposal = {
+      ballot: this.ballot,
+      value: applyRegisterRequest(this.request!, currentValue),
+    };
     return [{ kind: 'accept', ...this.proposal }];
   }
 }

@@ -84,7 +84,11 @@ class RegisterNode extends OneVoteNode<Message> {
       disk,
       waiting: waitingRequests,
       highest: highestSeenBallot,
-      lead: leaderState && { ...leaderState, promises: [...leaderState.promises].sort(), votes: [...leaderState.votes].sort() },
+      lead: leaderState && {
+        ...leaderState,
+        promises: [...leaderState.promises].sort(),
+        votes: [...leaderState.votes].sort(),
+      },
     };
   }
 
@@ -134,7 +138,13 @@ class RegisterNode extends OneVoteNode<Message> {
   private startNextRequest(): void {
     const request = this.leaderState === null ? this.waitingRequests.shift() : undefined;
     if (request !== undefined)
-      this.startBallot({ request, ballot: 0, promises: new Map(), votes: new Set(), proposal: null });
+      this.startBallot({
+        request,
+        ballot: 0,
+        promises: new Map(),
+        votes: new Set(),
+        proposal: null,
+      });
   }
 
   private startBallot(lead: LeaderState): void {
@@ -164,7 +174,11 @@ class RegisterNode extends OneVoteNode<Message> {
 
   private onPromise(ballot: number, vote: NodeVote | null, from: string): void {
     const { leaderState } = this;
-    if (leaderState?.ballot !== ballot || leaderState.votes.size > 0 || leaderState.promises.size >= this.majority)
+    if (
+      leaderState?.ballot !== ballot ||
+      leaderState.votes.size > 0 ||
+      leaderState.promises.size >= this.majority
+    )
       return;
     leaderState.promises.set(from, vote);
     if (leaderState.promises.size === this.majority) this.proposeUpdate(leaderState);

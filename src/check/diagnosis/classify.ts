@@ -221,7 +221,10 @@ export interface ClassifyingContext extends CheckerContext<CompiledTrace> {
  * Creates a checker context that classifies each finding. Without `visibility`, every finding is
  * definite.
  */
-export function createClassifyingContext(compiled: CompiledTrace, visibility?: Visibility): ClassifyingContext {
+export function createClassifyingContext(
+  compiled: CompiledTrace,
+  visibility?: Visibility,
+): ClassifyingContext {
   const resolutions = new Map<Finding, Resolution>();
   const classifier = visibility && new FindingClassifier(compiled, visibility);
   const onFinding = (finding: Finding, needs: readonly Prerequisite[]): void => {

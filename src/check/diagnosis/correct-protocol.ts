@@ -48,7 +48,9 @@ const correctAcceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
       holds: ({ state: { vote }, ballot, value }) =>
         vote?.ballot !== ballot || sameVote(vote, { ballot, value }),
       numbers: ({ state: { vote }, ballot, value }, names) =>
-        `in ballot ${names.ballot(ballot)}: ${vote === null ? 'nothing' : names.value(vote.value)} = ${names.value(value)}`,
+        `in ballot ${names.ballot(ballot)}: ` +
+        `${vote === null ? 'nothing' : names.value(vote.value)} = ` +
+        `${names.value(value)}`,
     },
   },
 });

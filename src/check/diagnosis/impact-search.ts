@@ -18,7 +18,11 @@ import type { SearchBounds, ContinuationOptions } from './correct-protocol.js';
 import { renumberFastBallots, withAnyValue } from '../rules/fast-renumbering.js';
 import { createCorrectProtocol } from './correct-protocol.js';
 import { hasBallotBetween } from './unseen-ballots.js';
-import { relevantBallotFloor, withLatestBallots, withoutSettledBallots } from './relevant-ballots.js';
+import {
+  relevantBallotFloor,
+  withLatestBallots,
+  withoutSettledBallots,
+} from './relevant-ballots.js';
 import type { ImpactSearchLimits, StateSnapshot } from './snapshot.js';
 import {
   usedBallotsAndValues,
@@ -123,7 +127,10 @@ export interface ContinuationStart {
  * can exist. Returns null if the state is too large to explore, or has fast ballots, which the
  * teaching page does not support.
  */
-export function continuationStartOf(original: CompiledTrace, snapshot: StateSnapshot): ContinuationStart | null {
+export function continuationStartOf(
+  original: CompiledTrace,
+  snapshot: StateSnapshot,
+): ContinuationStart | null {
   if (original.fast !== undefined) return null;
   const { compiled, reduced } = withoutIrrelevantParts(original, snapshot);
   return (
@@ -132,7 +139,10 @@ export function continuationStartOf(original: CompiledTrace, snapshot: StateSnap
   );
 }
 
-function buildContinuationStart(compiled: CompiledTrace, reduced: StateSnapshot): ContinuationStart | null {
+function buildContinuationStart(
+  compiled: CompiledTrace,
+  reduced: StateSnapshot,
+): ContinuationStart | null {
   const { ballots, values: seenValues } = usedBallotsAndValues(reduced);
   const { stages } = planSearchStages(compiled, ballots, lowestPromise(reduced));
   const stage = stages.find((candidate) => candidate.length > ballots.length) ?? stages[0];
@@ -205,7 +215,10 @@ function isTooLarge(compiled: CompiledTrace, snapshot: StateSnapshot): boolean {
 }
 
 /** Searches without the ballots that cannot matter; if too many remain, with the latest ones only. */
-export function searchRelevantBallots(compiled: CompiledTrace, reduced: StateSnapshot): Consequence {
+export function searchRelevantBallots(
+  compiled: CompiledTrace,
+  reduced: StateSnapshot,
+): Consequence {
   const relevant = withoutSettledBallots(reduced, compiled.quorums);
   const outcome = searchInStages(
     compiled,
@@ -257,7 +270,9 @@ function searchInStages(
   if (acceptors > MAX_ACCEPTORS || ballots.length > MAX_BALLOTS || values > MAX_VALUES) {
     return {
       kind: 'unknown',
-      reason: `${acceptors} acceptors, ${ballots.length} ballots and ${values} values are more than is explored (${MAX_ACCEPTORS}, ${MAX_BALLOTS}, ${MAX_VALUES})`,
+      reason:
+        `${acceptors} acceptors, ${ballots.length} ballots and ${values} values are more ` +
+        `than is explored (${MAX_ACCEPTORS}, ${MAX_BALLOTS}, ${MAX_VALUES})`,
     };
   }
   const indicesOf = (subset: readonly Value[]): Value[] =>
@@ -337,7 +352,9 @@ function exploreContinuation(
   if (!result.complete)
     return {
       kind: 'unknown',
-      reason: `more than ${maxStates} states with ${bounds.acceptors} acceptors, ${bounds.ballots} ballots, ${bounds.values} values`,
+      reason:
+        `more than ${maxStates} states with ${bounds.acceptors} acceptors, ` +
+        `${bounds.ballots} ballots, ${bounds.values} values`,
     };
   return { kind: 'none', bounds };
 }

@@ -21,7 +21,10 @@ const MAX_EXAMINED_EVENTS = 50_000;
  * Returns a minimal set of later lines that would have satisfied the rule had they come before the
  * finding, or an empty list.
  */
-export function findLatePrerequisites(compiled: CompiledTrace, finding: Finding): readonly number[] {
+export function findLatePrerequisites(
+  compiled: CompiledTrace,
+  finding: Finding,
+): readonly number[] {
   const { events } = compiled.trace;
   const kinds = PREREQUISITE_KINDS_BY_RULE[finding.rule];
   const findingIndex = events.findIndex(({ line }) => line === finding.line);

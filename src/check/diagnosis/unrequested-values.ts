@@ -20,7 +20,9 @@ import type { Finding } from '../rules/finding.js';
 export function checkUnrequestedValues(checker: CheckerContext<CompiledTrace>): void {
   const { state, compiled, findings } = checker;
   if (!isComplete(checker, 'propose') || findings.some(isSafetyFinding)) return;
-  const pendingValues = unrequestedValues(checker).filter((value) => !state.chosenOrDecided.includes(value));
+  const pendingValues = unrequestedValues(checker).filter(
+    (value) => !state.chosenOrDecided.includes(value),
+  );
   const proposals = state.accepts.flatMap(({ ballot, value }) =>
     pendingValues.includes(value)
       ? [{ value, line: state.lineOf('accept', ballot, value) ?? Infinity }]

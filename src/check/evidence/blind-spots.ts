@@ -45,7 +45,8 @@ export class BlindSpots {
     this.provenance = provenanceOf(header);
     this.isTotalOrder = header.order === 'total' && header.linearized !== true;
     const isCounted = header.order === 'total' && header.events !== undefined;
-    this.closedNodes = trust !== 'log' || (isCounted && !('x-open-ended' in header)) ? 'all' : new Set();
+    this.closedNodes =
+      trust !== 'log' || (isCounted && !('x-open-ended' in header)) ? 'all' : new Set();
   }
 
   /** Notes one file of a per-node run, and the nodes that have events in it. */

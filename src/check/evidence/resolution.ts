@@ -83,7 +83,10 @@ function excuse(missing: MissingEvents, spots: BlindSpots): Resolution | undefin
       fitsBeforeStart(missing, candidate, spots) &&
       !startsBelowPromise(missing, candidate.node, spots),
   );
-  const excuseBy = (reason: Excuse, candidates: readonly CandidateNode[]): Resolution | undefined => {
+  const excuseBy = (
+    reason: Excuse,
+    candidates: readonly CandidateNode[],
+  ): Resolution | undefined => {
     const nodes = candidates.map(({ node }) => node);
     if (nodes.length === 0 || !missing.suffices(nodes, false)) return undefined;
     const blindSpots = nodes.map((node) => spots.describeOpenStart(node));
@@ -144,7 +147,11 @@ const distinct = (spots: readonly BlindSpot[]): BlindSpot[] => [
   ...new Map(spots.map((spot) => [JSON.stringify(spot), spot])).values(),
 ];
 
-function spotsFor(missing: MissingEvents, candidate: CandidateNode, spots: BlindSpots): BlindSpot[] {
+function spotsFor(
+  missing: MissingEvents,
+  candidate: CandidateNode,
+  spots: BlindSpots,
+): BlindSpot[] {
   const { node } = candidate;
   if (spots.isNeverLogged(missing.kind)) return [{ kind: 'never-logged', eventKind: missing.kind }];
   if (spots.isAbsent(node)) return [{ kind: 'absent-member', node }];

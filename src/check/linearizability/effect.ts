@@ -26,10 +26,15 @@ export const UNCHANGED = -1;
 /** Stands for any value that no operation reads. All such values are equivalent. */
 export const UNOBSERVED_VALUE = -2;
 
-export const canApply = ({ requiredValue, forbiddenValue }: RegisterEffect, value: number): boolean =>
-  (requiredValue === ANY_VALUE || requiredValue === value) && (forbiddenValue === NO_VALUE || forbiddenValue !== value);
+export const canApply = (
+  { requiredValue, forbiddenValue }: RegisterEffect,
+  value: number,
+): boolean =>
+  (requiredValue === ANY_VALUE || requiredValue === value) &&
+  (forbiddenValue === NO_VALUE || forbiddenValue !== value);
 
 export const isReadOnly = ({ writtenValue }: RegisterEffect): boolean => writtenValue === UNCHANGED;
 
 /** Returns true for a write that does not depend on the previous value. */
-export const isBlindWrite = ({ requiredValue, writtenValue }: RegisterEffect): boolean => requiredValue === ANY_VALUE && writtenValue !== UNCHANGED;
+export const isBlindWrite = ({ requiredValue, writtenValue }: RegisterEffect): boolean =>
+  requiredValue === ANY_VALUE && writtenValue !== UNCHANGED;

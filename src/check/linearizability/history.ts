@@ -99,13 +99,16 @@ export class ClientHistory {
       Infinity,
     );
     const possibleValues = new Set([initial ?? UNOBSERVED_VALUE]);
-    const observedValues = new Set(effects.flatMap(({ requiredValue, forbiddenValue }) => [requiredValue, forbiddenValue]));
+    const observedValues = new Set(
+      effects.flatMap(({ requiredValue, forbiddenValue }) => [requiredValue, forbiddenValue]),
+    );
     for (const [value, writeLine] of firstWriteLines) {
       if (writeLine >= line || possibleValues.has(UNOBSERVED_VALUE)) break;
       if (!observedValues.has(value)) possibleValues.add(UNOBSERVED_VALUE);
     }
     for (const { requiredValue, startLine } of effects)
-      if (startLine < firstCertainEnd && requiredValue !== ANY_VALUE && isPossible(requiredValue)) possibleValues.add(requiredValue);
+      if (startLine < firstCertainEnd && requiredValue !== ANY_VALUE && isPossible(requiredValue))
+        possibleValues.add(requiredValue);
     return possibleValues;
   }
 }

@@ -28,7 +28,10 @@ export interface ClientsSaw {
  * Checks the client events, which must be in real-time order. `initial` is the register's initial
  * value, or undefined if it is unknown.
  */
-export function checkLinearizability(events: readonly TracedEvent[], initial?: unknown): ClientsSaw {
+export function checkLinearizability(
+  events: readonly TracedEvent[],
+  initial?: unknown,
+): ClientsSaw {
   const valueIds = new ValueIds();
   const history = new ClientHistory(
     parseOperations(events, valueIds),

@@ -20,7 +20,10 @@ const MAX_SUSPECTS = 200;
  * `fromLine` must be explainable. If the budget runs out, the last response is still wrong, but may
  * not be the first, and the set may be incomplete.
  */
-export function findMinimalViolation(history: ClientHistory, fromLine: number): readonly RegisterOperation[] {
+export function findMinimalViolation(
+  history: ClientHistory,
+  fromLine: number,
+): readonly RegisterOperation[] {
   const { completedOperations } = history;
   const budget = history.newBudget();
   const violatingIndex = findFirstViolation(
@@ -82,12 +85,20 @@ const isDefiniteFailure = (failureLine: number | null): boolean =>
  * and then binary search. The linearization search prunes ahead, so it may have stopped at an
  * earlier response.
  */
-function findFirstViolation(history: ClientHistory, startIndex: number, budget: LinearizationBudget): number {
+function findFirstViolation(
+  history: ClientHistory,
+  startIndex: number,
+  budget: LinearizationBudget,
+): number {
   const { completedOperations } = history;
   const isViolation = (index: number): boolean =>
     isDefiniteFailure(history.findFailureLine(budget, completedOperations[index]!.endLine));
   let [validIndex, violatingIndex] = [startIndex - 1, startIndex];
-  for (let step = 1; violatingIndex < completedOperations.length - 1 && !isViolation(violatingIndex); step *= 2)
+  for (
+    let step = 1;
+    violatingIndex < completedOperations.length - 1 && !isViolation(violatingIndex);
+    step *= 2
+  )
     [validIndex, violatingIndex] = [
       violatingIndex,
       Math.min(violatingIndex + step, completedOperations.length - 1),

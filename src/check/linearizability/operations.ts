@@ -40,7 +40,10 @@ export class ValueIds {
  * Returns the operations in order of invocation. A response is matched to its request by `op`, or
  * else by the client's node.
  */
-export function parseOperations(events: readonly TracedEvent[], valueIds: ValueIds): RegisterOperation[] {
+export function parseOperations(
+  events: readonly TracedEvent[],
+  valueIds: ValueIds,
+): RegisterOperation[] {
   const optionalIdOf = (value: unknown): number | undefined =>
     value === undefined ? undefined : valueIds.idOf(value);
   const operations: RegisterOperation[] = [];
@@ -88,21 +91,52 @@ export function parseOperations(events: readonly TracedEvent[], valueIds: ValueI
  * have had. Returns null if the effect is unobservable.
  */
 export function effectOf(
-  { type, value, expected = ANY_VALUE, startLine, endLine, outcome, observedValue = ANY_VALUE }: RegisterOperation,
+  {
+    type,
+    value,
+    expected = ANY_VALUE,
+    startLine,
+    endLine,
+    outcome,
+    observedValue = ANY_VALUE,
+  }: RegisterOperation,
   isTrusted: boolean,
 ): RegisterEffect | null {
   if (isTrusted && outcome === 'failed') return null;
   const isCertain = isTrusted && outcome === 'done';
   if (type === 'read' || (isTrusted && outcome === 'refused')) {
     const forbiddenValue = type === 'compare-and-set' ? expected : NO_VALUE;
-    return !isTrusted || outcome === 'none' || (observedValue === ANY_VALUE && forbiddenValue === NO_VALUE)
+    return !isTrusted ||
+      outcome === 'none' ||
+      (observedValue === ANY_VALUE && forbiddenValue === NO_VALUE)
       ? null
-      : { requiredValue: observedValue, forbiddenValue, writtenValue: UNCHANGED, startLine, endLine, isCertain: true };
+      : {
+          requiredValue: observedValue,
+          forbiddenValue,
+          writtenValue: UNCHANGED,
+          startLine,
+          endLine,
+          isCertain: true,
+        };
   }
   const requiredValue = type === 'write' ? ANY_VALUE : expected;
   if (requiredValue !== value)
-    return { requiredValue, forbiddenValue: NO_VALUE, writtenValue: value, startLine, endLine, isCertain };
+    return {
+      requiredValue,
+      forbiddenValue: NO_VALUE,
+      writtenValue: value,
+      startLine,
+      endLine,
+      isCertain,
+    };
   return isCertain
-    ? { requiredValue, forbiddenValue: NO_VALUE, writtenValue: UNCHANGED, startLine, endLine, isCertain }
+    ? {
+        requiredValue,
+        forbiddenValue: NO_VALUE,
+        writtenValue: UNCHANGED,
+        startLine,
+        endLine,
+        isCertain,
+      }
     : null;
 }

@@ -25,7 +25,9 @@ export class PendingOperations {
 
   /** The line of the previous response. */
   get currentLine(): number {
-    return this.position === 0 ? -Infinity : this.effects[this.responseOrder[this.position - 1]!]!.endLine;
+    return this.position === 0
+      ? -Infinity
+      : this.effects[this.responseOrder[this.position - 1]!]!.endLine;
   }
 
   moveTo(position: number): void {
@@ -35,7 +37,11 @@ export class PendingOperations {
     }
     while (this.position > position) {
       const reopened = this.responseOrder[--this.position]!;
-      for (; this.effects[this.startedCount - 1]!.startLine > this.effects[reopened]!.endLine; this.startedCount--)
+      for (
+        ;
+        this.effects[this.startedCount - 1]!.startLine > this.effects[reopened]!.endLine;
+        this.startedCount--
+      )
         this.remove(this.startedCount - 1);
       this.add(reopened);
     }
@@ -48,7 +54,8 @@ export class PendingOperations {
       nextResponse === undefined ? Infinity : this.effects[nextResponse]!.endLine;
     for (
       ;
-      this.startedCount < this.effects.length && this.effects[this.startedCount]!.startLine < nextResponseLine;
+      this.startedCount < this.effects.length &&
+      this.effects[this.startedCount]!.startLine < nextResponseLine;
       this.startedCount++
     )
       this.add(this.startedCount);

@@ -97,7 +97,8 @@ class LinearizationSearch {
     const { pending, stack, visited } = this;
     const { responseOrder } = pending;
     if (responseOrder.length === 0) return Infinity;
-    for (const value of initialValues) this.pushUnlessDominated({ value, applied: NO_OPERATIONS, lastOverwriteLine: -Infinity });
+    for (const value of initialValues)
+      this.pushUnlessDominated({ value, applied: NO_OPERATIONS, lastOverwriteLine: -Infinity });
     let freedCount = 0;
     let furthestPosition = 0;
     for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
@@ -130,7 +131,8 @@ class LinearizationSearch {
     const { pending, lookahead, effects } = this;
     const { currentLine, position } = pending;
     const newReaders = pending.readers.filter(
-      (operation) => effects[operation]!.startLine > currentLine && canApply(effects[operation]!, currentValue),
+      (operation) =>
+        effects[operation]!.startLine > currentLine && canApply(effects[operation]!, currentValue),
     );
     const state: StackEntry = {
       value: lookahead.canonicalValue(currentValue, currentLine),
@@ -154,7 +156,8 @@ class LinearizationSearch {
     if (state.applied.includes(ending)) return [withoutOperation(state, ending)];
     const results: Configuration[] = [];
     if (!this.applyUntil(state, ending, results)) return null;
-    if (!effect.isCertain || (isBlindWrite(effect) && state.lastOverwriteLine > effect.startLine)) results.push(state);
+    if (!effect.isCertain || (isBlindWrite(effect) && state.lastOverwriteLine > effect.startLine))
+      results.push(state);
     return results;
   }
 
@@ -205,7 +208,13 @@ class LinearizationSearch {
    * only the one whose response comes first is returned.
    */
   private usefulWrites(state: IntermediateConfiguration, ending: number): number[] {
-    const { effects, effectClasses, certainClassRounds, uncertainClassRounds, requiredValueRounds } = this;
+    const {
+      effects,
+      effectClasses,
+      certainClassRounds,
+      uncertainClassRounds,
+      requiredValueRounds,
+    } = this;
     const { readers, writers } = this.pending;
     const responseLine = effects[ending]!.endLine;
     const round = ++this.round;
@@ -213,7 +222,11 @@ class LinearizationSearch {
     for (const list of [readers, writers]) {
       for (const operation of list) {
         const { requiredValue, forbiddenValue } = effects[operation]!;
-        if ((requiredValue === ANY_VALUE && forbiddenValue === NO_VALUE) || state.applied.includes(operation)) continue;
+        if (
+          (requiredValue === ANY_VALUE && forbiddenValue === NO_VALUE) ||
+          state.applied.includes(operation)
+        )
+          continue;
         if (requiredValue !== ANY_VALUE) requiredValueRounds[requiredValue] = round;
         hasForbiddenValue ||= forbiddenValue !== NO_VALUE;
       }
@@ -221,8 +234,17 @@ class LinearizationSearch {
     return writers.filter((writer) => {
       const effect = effects[writer]!;
       const kind = effectClasses[writer]!;
-      if (certainClassRounds[kind] === round || (uncertainClassRounds[kind] === round && !effect.isCertain)) return false;
-      if (effect.requiredValue === ANY_VALUE ? state.isLastWriteUnobserved : effect.requiredValue !== state.value) return false;
+      if (
+        certainClassRounds[kind] === round ||
+        (uncertainClassRounds[kind] === round && !effect.isCertain)
+      )
+        return false;
+      if (
+        effect.requiredValue === ANY_VALUE
+          ? state.isLastWriteUnobserved
+          : effect.requiredValue !== state.value
+      )
+        return false;
       if (
         writer !== ending &&
         !hasForbiddenValue &&
@@ -266,7 +288,9 @@ class LinearizationSearch {
       )
         return false;
     }
-    return a.applied.every((operation) => isReadOnly(effects[operation]!) || b.applied.includes(operation));
+    return a.applied.every(
+      (operation) => isReadOnly(effects[operation]!) || b.applied.includes(operation),
+    );
   }
 }
 
@@ -279,5 +303,9 @@ const withoutOperation = (
   applied: applied.length === 1 ? NO_OPERATIONS : applied.filter((other) => other !== operation),
 });
 
-const configurationKey = ({ value, applied, isLastWriteUnobserved }: IntermediateConfiguration): string =>
+const configurationKey = ({
+  value,
+  applied,
+  isLastWriteUnobserved,
+}: IntermediateConfiguration): string =>
   `${value} ${isLastWriteUnobserved} ${[...applied].sort((a, b) => a - b).join()}`;

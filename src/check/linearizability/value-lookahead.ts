@@ -18,16 +18,24 @@ export class ValueLookahead {
   constructor(private readonly effects: readonly RegisterEffect[]) {
     this.valueCount =
       1 +
-      effects.reduce((highest, { requiredValue, forbiddenValue, writtenValue }) => Math.max(highest, requiredValue, forbiddenValue, writtenValue), -1);
+      effects.reduce(
+        (highest, { requiredValue, forbiddenValue, writtenValue }) =>
+          Math.max(highest, requiredValue, forbiddenValue, writtenValue),
+        -1,
+      );
     this.lastObserverEnd = new Float64Array(this.valueCount).fill(-Infinity);
     this.lastReaderStart = new Float64Array(this.valueCount).fill(-Infinity);
     this.writersByValue = Array.from({ length: this.valueCount }, () => []);
     for (const [operation, effect] of effects.entries()) {
       const { requiredValue, forbiddenValue, writtenValue, startLine, endLine, isCertain } = effect;
       for (const value of [requiredValue, forbiddenValue])
-        if (value >= 0) this.lastObserverEnd[value] = Math.max(this.lastObserverEnd[value]!, endLine);
+        if (value >= 0)
+          this.lastObserverEnd[value] = Math.max(this.lastObserverEnd[value]!, endLine);
       if (requiredValue !== ANY_VALUE && isCertain)
-        this.lastReaderStart[requiredValue] = Math.max(this.lastReaderStart[requiredValue]!, startLine);
+        this.lastReaderStart[requiredValue] = Math.max(
+          this.lastReaderStart[requiredValue]!,
+          startLine,
+        );
       if (!isReadOnly(effect)) this.writersByValue[writtenValue]!.push(operation);
     }
     for (const writers of this.writersByValue)

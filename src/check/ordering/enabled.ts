@@ -31,7 +31,11 @@ export const isSafetyRule: RuleFilter = (rule) => isSafetySeverity(ruleNamed(rul
  * Returns true if the messages that the selected rules require for the event have been sent. Only
  * complete kinds of event are required.
  */
-export function isEventEnabled(checker: CheckerContext, event: TraceEvent, isRuleRelevant: RuleFilter): boolean {
+export function isEventEnabled(
+  checker: CheckerContext,
+  event: TraceEvent,
+  isRuleRelevant: RuleFilter,
+): boolean {
   const { compiled, state } = checker;
   switch (event.kind) {
     case 'promise': {
@@ -74,7 +78,12 @@ export function isEventEnabled(checker: CheckerContext, event: TraceEvent, isRul
     case 'restart':
     case 'state':
       return (
-        areVotesEnabled(checker, event.at, translateVotes(compiled, event.votes ?? []), isRuleRelevant) &&
+        areVotesEnabled(
+          checker,
+          event.at,
+          translateVotes(compiled, event.votes ?? []),
+          isRuleRelevant,
+        ) &&
         (event.kind !== 'state' ||
           (event.decided ?? []).every(({ value }) => isDecisionEnabled(checker, { value })))
       );

@@ -109,49 +109,53 @@ describe('per-node logs', () => {
     expect(completeRuns).toBeGreaterThan(2);
   });
 
-  it('merge without a violation exactly if some interleaving has none (up to 7 events; 80 runs; slow: 200; all: 5,000)', () => {
-    const counts = { right: 0, wrong: 0 };
-    const numRuns =
-      process.env.PAXCHECK_SLOW === 'all' ? 5000 : process.env.PAXCHECK_SLOW ? 200 : 80;
-    const mutation = fc.record({
-      at: fc.nat(),
-      ballot: fc.integer({ min: 1, max: 2 }),
-      value: fc.constantFrom('x', 'y'),
-      what: fc.constantFrom('ballot', 'value', 'drop', 'swap', 'none'),
-    });
-    const property = fc.property(
-      fc.constantFrom<ProtocolName>('A2B2', 'A1B2'),
-      fc.array(fc.nat(1000), { minLength: 3, maxLength: 9 }),
-      fc.array(mutation, { minLength: 1, maxLength: 2 }),
-      (name, choices, mutations) => {
-        const [header, ...original] = traceFromChoices(protocols[name], choices);
-        const events = original.slice(0, 7);
-        for (const { at, what, ballot, value } of mutations) {
-          const index = at % Math.max(1, events.length);
-          const event = events[index];
-          if (event === undefined) continue;
-          if (what === 'ballot' && 'ballot' in event) events[index] = { ...event, ballot };
-          if (what === 'value' && 'value' in event) events[index] = { ...event, value };
-          if (what === 'drop') events.splice(index, 1);
-          if (what === 'swap' && index > 0)
-            [events[index - 1], events[index]] = [event, events[index - 1]!];
-        }
-        const parts = splitByNode(header, events);
-        if (parts.length === 0) return;
-        const lists = parts.map((part) => part.events.map(({ event }) => event));
-        let hasValidOrder = false;
-        for (const order of interleavings(lists))
-          if ((hasValidOrder = violatedRules(traceOf(header, order)).length === 0)) break;
-        expect({
-          events,
-          isRight: violatedRules(linearize(joinParts(parts)).trace).length === 0,
-        }).toEqual({ events, isRight: hasValidOrder });
-        counts[hasValidOrder ? 'right' : 'wrong']++;
-      },
-    );
-    fc.assert(property, { numRuns });
-    expect(Math.min(counts.right, counts.wrong)).toBeGreaterThan(numRuns / 10);
-  });
+  it(
+    'merge without a violation exactly if some interleaving has none ' +
+      '(up to 7 events; 80 runs; slow: 200; all: 5,000)',
+    () => {
+      const counts = { right: 0, wrong: 0 };
+      const numRuns =
+        process.env.PAXCHECK_SLOW === 'all' ? 5000 : process.env.PAXCHECK_SLOW ? 200 : 80;
+      const mutation = fc.record({
+        at: fc.nat(),
+        ballot: fc.integer({ min: 1, max: 2 }),
+        value: fc.constantFrom('x', 'y'),
+        what: fc.constantFrom('ballot', 'value', 'drop', 'swap', 'none'),
+      });
+      const property = fc.property(
+        fc.constantFrom<ProtocolName>('A2B2', 'A1B2'),
+        fc.array(fc.nat(1000), { minLength: 3, maxLength: 9 }),
+        fc.array(mutation, { minLength: 1, maxLength: 2 }),
+        (name, choices, mutations) => {
+          const [header, ...original] = traceFromChoices(protocols[name], choices);
+          const events = original.slice(0, 7);
+          for (const { at, what, ballot, value } of mutations) {
+            const index = at % Math.max(1, events.length);
+            const event = events[index];
+            if (event === undefined) continue;
+            if (what === 'ballot' && 'ballot' in event) events[index] = { ...event, ballot };
+            if (what === 'value' && 'value' in event) events[index] = { ...event, value };
+            if (what === 'drop') events.splice(index, 1);
+            if (what === 'swap' && index > 0)
+              [events[index - 1], events[index]] = [event, events[index - 1]!];
+          }
+          const parts = splitByNode(header, events);
+          if (parts.length === 0) return;
+          const lists = parts.map((part) => part.events.map(({ event }) => event));
+          let hasValidOrder = false;
+          for (const order of interleavings(lists))
+            if ((hasValidOrder = violatedRules(traceOf(header, order)).length === 0)) break;
+          expect({
+            events,
+            isRight: violatedRules(linearize(joinParts(parts)).trace).length === 0,
+          }).toEqual({ events, isRight: hasValidOrder });
+          counts[hasValidOrder ? 'right' : 'wrong']++;
+        },
+      );
+      fc.assert(property, { numRuns });
+      expect(Math.min(counts.right, counts.wrong)).toBeGreaterThan(numRuns / 10);
+    },
+  );
 
   it('are unsafe if their votes choose two values, whatever else is hidden (corpus)', () => {
     let unsafeCount = 0;
@@ -173,8 +177,9 @@ describe('per-node logs', () => {
         ? [[], ['promise'], ['accept'], ['promise', 'accept']]
         : [['promise'], ['promise', 'accept']]) {
         expect(
-          checkNodeTraces(splitByNode(trace.header, events, hiddenKinds), { explorations: { left: 0 } })
-            .verdict,
+          checkNodeTraces(splitByNode(trace.header, events, hiddenKinds), {
+            explorations: { left: 0 },
+          }).verdict,
           `${stored.file} without ${hiddenKinds.join()}`,
         ).toBe('unsafe');
         unsafeCount++;
@@ -217,7 +222,9 @@ describe('reports for per-node logs', () => {
     );
     expect(text).toContain('a1.ndjson:3: wrong: vote-has-proposal at a1');
     expect(text).toContain(
-      'order     no interleaving of these traces makes this event valid: it needs p1.ndjson:4 (accept), which comes after p1.ndjson:3 (prepare), which needs a1.ndjson:4 (promise), which comes after a1.ndjson:3 (accepted)',
+      'order     no interleaving of these traces makes this event valid: it needs ' +
+        'p1.ndjson:4 (accept), which comes after p1.ndjson:3 (prepare), which needs ' +
+        'a1.ndjson:4 (promise), which comes after a1.ndjson:3 (accepted)',
     );
   });
 
@@ -235,7 +242,8 @@ describe('reports for per-node logs', () => {
     );
     expect([result.verdict, result.findings]).toEqual(['inconclusive', []]);
     expect(describeCheck(result)[0]).toContain(
-      'a1.ndjson:2: no interleaving of these traces makes this event valid: it needs a2.ndjson:2 (promise), which needs a1.ndjson:3 (promise)',
+      'a1.ndjson:2: no interleaving of these traces makes this event valid: it needs ' +
+        'a2.ndjson:2 (promise), which needs a1.ndjson:3 (promise)',
     );
   });
 

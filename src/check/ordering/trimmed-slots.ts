@@ -39,7 +39,9 @@ export class TrimmedPromiseGate {
     if (Number(floor) === 0) return true;
     const existing = this.waitingByNode.get(at);
     const waitingPromise =
-      existing?.event === event ? existing : this.startWaiting(event, this.slotsUpTo(Number(floor) - 1));
+      existing?.event === event
+        ? existing
+        : this.startWaiting(event, this.slotsUpTo(Number(floor) - 1));
     const acceptor = this.acceptors.indexOf(at);
     for (
       ;

@@ -156,7 +156,11 @@ const omitsNoVoteGuard = {
   'no-higher-vote-was-cast': promiseReportsHighestVote['no-higher-vote-was-cast']!,
 };
 
-function firstPromiseAbove({ state }: CheckerContext, acceptor: number, ballot: number): number | undefined {
+function firstPromiseAbove(
+  { state }: CheckerContext,
+  acceptor: number,
+  ballot: number,
+): number | undefined {
   const promise = state.acceptors[acceptor]!.history.promises.find(
     (candidate) => candidate.ballot > ballot,
   );
@@ -167,7 +171,11 @@ function firstPromiseAbove({ state }: CheckerContext, acceptor: number, ballot: 
  * Returns the unlogged earlier vote that would explain a finding. It must precede the acceptor's
  * first promise or vote in a higher ballot.
  */
-function earlierVotePrerequisite(checker: CheckerContext, acceptor: number, vote: Vote): Prerequisite[] {
+function earlierVotePrerequisite(
+  checker: CheckerContext,
+  acceptor: number,
+  vote: Vote,
+): Prerequisite[] {
   const { history } = checker.state.acceptors[acceptor]!;
   if (!didNotVoteAt(history, vote.ballot)) return [];
   const higherVote = history.votes.find(({ ballot }) => ballot > vote.ballot) ?? null;
@@ -184,7 +192,10 @@ function earlierVotePrerequisite(checker: CheckerContext, acceptor: number, vote
   ];
 }
 
-export const highestPromiseLine = ({ state }: CheckerContext, acceptor: number): number | undefined =>
+export const highestPromiseLine = (
+  { state }: CheckerContext,
+  acceptor: number,
+): number | undefined =>
   state.lineOf('promise', acceptor, highestPromise(state.acceptors[acceptor]!.history));
 
 /**
@@ -230,7 +241,12 @@ function checkReportedVotes(
  * Records a vote that was not logged when it was cast, and checks the rules that do not depend on
  * exactly when that was.
  */
-export function revealVote(checker: CheckerContext, acceptor: number, vote: Vote, site: EventSite): void {
+export function revealVote(
+  checker: CheckerContext,
+  acceptor: number,
+  vote: Vote,
+  site: EventSite,
+): void {
   const { state, compiled } = checker;
   const { history } = state.acceptors[acceptor]!;
   if (hasVote(history, vote)) return;
@@ -322,7 +338,12 @@ function recordVote(
  * Checks the rules that apply to a vote whenever it was cast: one value per ballot, and a matching
  * proposal.
  */
-function checkVoteValue(checker: CheckerContext, acceptor: number, vote: Vote, site: EventSite): void {
+function checkVoteValue(
+  checker: CheckerContext,
+  acceptor: number,
+  vote: Vote,
+  site: EventSite,
+): void {
   const { compiled, state } = checker;
   const { names } = compiled;
   const { at, line, got } = site;

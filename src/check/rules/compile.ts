@@ -164,16 +164,26 @@ export const acceptorsOf = (header: TraceHeader): string[] =>
 export const MAX_BALLOTS_PER_DECISION = { all: 100_000, voted: 10_000 } as const;
 
 const MULTI_PAXOS_LIMIT_HINT =
-  'log all proposals and votes, and say so ("accept" and "accepted" in "complete"): then elections in which nothing was proposed there do not count; or cut the log: spec/evidence.md, "Cutting a long log"';
+  'log all proposals and votes, and say so ("accept" and "accepted" in ' +
+  '"complete"): then elections in which nothing was proposed there do not count; ' +
+  'or cut the log: spec/evidence.md, "Cutting a long log"';
 
 function enforceBallotLimits(trace: Trace, ballots: number, votedBallots: number): void {
-  if (ballots <= MAX_BALLOTS_PER_DECISION.all && votedBallots <= MAX_BALLOTS_PER_DECISION.voted) return;
+  if (ballots <= MAX_BALLOTS_PER_DECISION.all && votedBallots <= MAX_BALLOTS_PER_DECISION.voted)
+    return;
   throw traceError('LIMIT', positionInTrace(trace, trace.headerLine), {
-    expected: `at most ${MAX_BALLOTS_PER_DECISION.all} ballots about one decision, and ${MAX_BALLOTS_PER_DECISION.voted} with votes`,
-    got: votedBallots > MAX_BALLOTS_PER_DECISION.voted ? `${votedBallots} with votes` : String(ballots),
+    expected:
+      `at most ${MAX_BALLOTS_PER_DECISION.all} ballots about one decision, ` +
+      `and ${MAX_BALLOTS_PER_DECISION.voted} with votes`,
+    got:
+      votedBallots > MAX_BALLOTS_PER_DECISION.voted
+        ? `${votedBallots} with votes`
+        : String(ballots),
     hint: traceProfileOf(trace.header).hasSlots
       ? MULTI_PAXOS_LIMIT_HINT
-      : 'if these are many decisions, log them as such: "profile": "multi", and a "slot" in each event; otherwise leave out elections in which nothing was proposed, all but the first and the last of those that follow each other: nothing depends on them',
+      : 'if these are many decisions, log them as such: "profile": "multi", and a "slot" in ' +
+        'each event; otherwise leave out elections in which nothing was proposed, all but the ' +
+        'first and the last of those that follow each other: nothing depends on them',
   });
 }
 
@@ -228,7 +238,8 @@ export function compileTrace(trace: Trace): CompiledTrace {
     names: {
       ballot: (rank) =>
         rank === 0 ? 'none' : (ballotKeysByRank.get(rank) ?? 'a new, higher ballot'),
-      value: (value) => (value === any ? 'any' : shortenWithDigest(valueTexts[value] ?? 'another value')),
+      value: (value) =>
+        value === any ? 'any' : shortenWithDigest(valueTexts[value] ?? 'another value'),
       acceptor: (index) => acceptors[index] ?? `acceptor ${index}`,
     },
     rankOf,

@@ -105,8 +105,10 @@ export function checkRule<C>(
 }
 
 /** Returns true if the trace so far contains every event of this kind. */
-export const isComplete = ({ compiled, state }: CheckerContext, kind: TraceEvent['kind']): boolean =>
-  compiled.isComplete(kind) && !state.nodes.lostKinds.has(kind);
+export const isComplete = (
+  { compiled, state }: CheckerContext,
+  kind: TraceEvent['kind'],
+): boolean => compiled.isComplete(kind) && !state.nodes.lostKinds.has(kind);
 
 /** Returns the line at which the acceptor first voted in the ballot of `vote`. */
 export const voteLine = (

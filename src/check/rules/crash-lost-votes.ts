@@ -19,7 +19,10 @@ export const NO_CRASH_LOST_VOTES: CrashLostVotes = { votes: [], upTo: 0 };
  * if `proposals` holds every proposal so far.
  */
 export function crashLostVotesAfterCrash(
-  { crashLostVotes, history }: { readonly crashLostVotes: CrashLostVotes; readonly history: History },
+  {
+    crashLostVotes,
+    history,
+  }: { readonly crashLostVotes: CrashLostVotes; readonly history: History },
   proposals: readonly Vote[],
   areProposalsKnown: boolean,
 ): CrashLostVotes {

@@ -32,4 +32,5 @@ export interface Finding {
 }
 
 /** Returns true if the finding is a disagreement or may lead to one. */
-export const isSafetyFinding = ({ severity }: Pick<Finding, 'severity'>): boolean => isSafetySeverity(severity);
+export const isSafetyFinding = ({ severity }: Pick<Finding, 'severity'>): boolean =>
+  isSafetySeverity(severity);

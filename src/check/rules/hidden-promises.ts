@@ -22,13 +22,19 @@ import type { TrackedFoundation } from './state.js';
 import { anyPhase2Event } from './prerequisites.js';
 
 /**
- * The conjuncts of `hasFoundation` as separate guards, because each one is reported as its own
+ * The conjuncts of `hasJustification` as separate guards, because each one is reported as its own
  * rule.
  */
 const FOUNDATION_RULES: readonly (readonly [
   ruleId: string,
-  guard: Guard<{ readonly foundation: Justification; readonly quorums: CheckerContext['state']['quorums'] }>,
-])[] = Object.entries(hasJustification).map(([ruleId, conjunct]) => [ruleId, { [ruleId]: conjunct }]);
+  guard: Guard<{
+    readonly foundation: Justification;
+    readonly quorums: CheckerContext['state']['quorums'];
+  }>,
+])[] = Object.entries(hasJustification).map(([ruleId, conjunct]) => [
+  ruleId,
+  { [ruleId]: conjunct },
+]);
 
 /**
  * Returns true if hidden promises are inferred. That needs the real order: in a reconstructed
@@ -58,8 +64,8 @@ export function inferHiddenPromises(
   const foundation = {
     vote,
     used: usableAcceptors,
-    able: usableAcceptors,
-    ways: isComplete(checker, 'accepted')
+    possiblePromisers: usableAcceptors,
+    adoptionCases: isComplete(checker, 'accepted')
       ? [...adoptionCases(context)]
       : adoptionsWithHiddenVotes(checker, vote, usableAcceptors),
     proposed: state.accepts.length,
@@ -129,7 +135,12 @@ export function narrowFoundationsByVote(
 }
 
 /** Narrows the stored foundations after an acceptor logs `promised` as its highest promise. */
-export function narrowFoundationsByPromise(checker: CheckerContext, acceptor: number, promised: Ballot, site: EventSite): void {
+export function narrowFoundationsByPromise(
+  checker: CheckerContext,
+  acceptor: number,
+  promised: Ballot,
+  site: EventSite,
+): void {
   narrowFoundations(checker, site, (foundation) =>
     foundation.vote.ballot > promised ? withoutPromise(foundation, acceptor) : foundation,
   );
@@ -146,7 +157,9 @@ function narrowFoundations(
     const narrowed = { ...original, ...change(original) };
     const isUnchanged =
       narrowed.possiblePromisers === original.possiblePromisers &&
-      narrowed.adoptionCases.every(({ quiet }, index) => quiet === original.adoptionCases[index]!.quiet);
+      narrowed.adoptionCases.every(
+        ({ quiet }, index) => quiet === original.adoptionCases[index]!.quiet,
+      );
     return isUnchanged || checkFoundation(checker, narrowed, true, site)
       ? [isUnchanged ? original : narrowed]
       : [];
@@ -170,7 +183,9 @@ function checkFoundation(
     checkRule(checker, ruleId, guard, context, isExercised, line, () => ({
       at,
       got: got(),
-      expected: `that a quorum can have promised ballot ${compiled.names.ballot(vote.ballot)} before ${compiled.names.value(vote.value)} was proposed in it`,
+      expected:
+        `that a quorum can have promised ballot ${compiled.names.ballot(vote.ballot)} ` +
+        `before ${compiled.names.value(vote.value)} was proposed in it`,
       because: [state.lineOf('accept', vote.ballot, vote.value)],
       needs: () => anyPhase2Event(checker),
     }));

@@ -41,17 +41,29 @@ export function mayBeUnloggedVote(checker: CheckerContext, acceptor: number, vot
  * Returns the votes of this acceptor that a past or future crash may leave unlogged. A future crash
  * counts because promises can report a stored vote long before the crash.
  */
-export function crashLostVotesOf(checker: CheckerContext, acceptor: number, line: number): CrashLostVotes {
+export function crashLostVotesOf(
+  checker: CheckerContext,
+  acceptor: number,
+  line: number,
+): CrashLostVotes {
   const { state, compiled } = checker;
   const record = state.acceptors[acceptor]!;
   const crashesLater =
     isComplete(checker, 'accepted') && compiled.crashesAfter?.(acceptor, line) === true;
   return crashesLater
-    ? crashLostVotesAfterCrash(record, state.accepts, isComplete(checker, 'accept') && compiled.isInOrder)
+    ? crashLostVotesAfterCrash(
+        record,
+        state.accepts,
+        isComplete(checker, 'accept') && compiled.isInOrder,
+      )
     : record.crashLostVotes;
 }
 
-export const hiddenVoteContext = (checker: CheckerContext, acceptor: number, vote: Vote): HiddenVoteContext => ({
+export const hiddenVoteContext = (
+  checker: CheckerContext,
+  acceptor: number,
+  vote: Vote,
+): HiddenVoteContext => ({
   history: checker.state.acceptors[acceptor]!.history,
   vote,
   cameLate:

@@ -33,7 +33,11 @@ export interface ReplayedPrepare {
   readonly leader?: string;
 }
 
-export function onPrepare(checker: CheckerContext, event: PrepareEvent & ReplayedPrepare, line: number): void {
+export function onPrepare(
+  checker: CheckerContext,
+  event: PrepareEvent & ReplayedPrepare,
+  line: number,
+): void {
   const ballot = checker.compiled.rankOf(event.ballot);
   checkOwnership(
     checker,
@@ -81,7 +85,12 @@ function checkOwnership(
       because: [state.lineOf('owner', ballot)],
     }),
   );
-  if (hasRestarted && !keepsBallot && value === undefined && valuesProposedIn(checker, ballot).length > 0)
+  if (
+    hasRestarted &&
+    !keepsBallot &&
+    value === undefined &&
+    valuesProposedIn(checker, ballot).length > 0
+  )
     state.recordReopenedBallot(ballot);
   state.recordOwner(ballot, { node, at }, site.line);
 }
@@ -90,7 +99,11 @@ function checkOwnership(
  * Returns true if a restarted leader may continue its ballot: it had proposed nothing in it, or it
  * proposes the same value again.
  */
-function mayResumeBallot(checker: CheckerContext, ballot: number, value: number | undefined): boolean {
+function mayResumeBallot(
+  checker: CheckerContext,
+  ballot: number,
+  value: number | undefined,
+): boolean {
   const proposed = valuesProposedIn(checker, ballot);
   return proposed.length === 0
     ? isComplete(checker, 'accept')
@@ -121,7 +134,11 @@ export function onAccept(checker: CheckerContext, event: AcceptEvent, line: numb
  * It may then propose the value without promises, in any ballot that has no other value. Acceptors
  * that have trimmed the slot would not report it.
  */
-const hasDecidedChosenValue = (checker: CheckerContext, { ballot, value }: Vote, node: string): boolean =>
+const hasDecidedChosenValue = (
+  checker: CheckerContext,
+  { ballot, value }: Vote,
+  node: string,
+): boolean =>
   traceProfileOf(checker.compiled.header).hasSlots &&
   checker.state.decisionOf(node) === value &&
   checker.state.chosen.includes(value) &&
@@ -151,7 +168,11 @@ export function checkProposal(
 ): void {
   const { state } = checker;
   const context = proposalContextOf(checker, vote, site.line, usedAcceptors);
-  for (const { id, isExercised } of applicableRules(checker, context, usedAcceptors !== undefined)) {
+  for (const { id, isExercised } of applicableRules(
+    checker,
+    context,
+    usedAcceptors !== undefined,
+  )) {
     checkRule(checker, id, leaderGuard(checker, id), context, isExercised, site.line, () => {
       const promiseLines = state.acceptors.flatMap((_, acceptor) => [
         state.lineOf('promise', acceptor, vote.ballot),
@@ -249,7 +270,10 @@ function proposalContextOf(
     const loggedPromises = lenientLeader.hears(record.history, vote.ballot);
     return arePromisesComplete
       ? loggedPromises
-      : [...loggedPromises, ...hiddenPromises(record, crashLostVotesOf(checker, index, line), vote)];
+      : [
+          ...loggedPromises,
+          ...hiddenPromises(record, crashLostVotesOf(checker, index, line), vote),
+        ];
   };
   return {
     ballot: vote.ballot,
@@ -301,7 +325,9 @@ function applicableRules(
   { ballot, proposed, heard }: ProposalContext,
   namesQuorum: boolean,
 ): ApplicableRule[] {
-  const rules: ApplicableRule[] = [{ id: 'one-value-per-ballot', isExercised: proposed.length > 0 }];
+  const rules: ApplicableRule[] = [
+    { id: 'one-value-per-ballot', isExercised: proposed.length > 0 },
+  ];
   if (!checker.compiled.needsPhase1(ballot)) return rules;
   const [arePromisesComplete, areVotesComplete] = [
     isComplete(checker, 'promise'),
@@ -309,7 +335,8 @@ function applicableRules(
   ];
   const hasReportedVote = heard.some((messages) => messages.some(({ vote }) => vote !== null));
   if (isComplete(checker, 'prepare')) rules.unshift({ id: 'ballot-opened', isExercised: true });
-  if (arePromisesComplete || namesQuorum) rules.push({ id: 'accept-has-quorum', isExercised: true });
+  if (arePromisesComplete || namesQuorum)
+    rules.push({ id: 'accept-has-quorum', isExercised: true });
   if (arePromisesComplete || areVotesComplete)
     rules.push({ id: 'accept-takes-highest-vote', isExercised: hasReportedVote });
   return rules;
@@ -328,7 +355,12 @@ function describeExpectedProposal(
     const trimmedAcceptors = compiled.acceptors.filter(
       (_, acceptor) => state.lineOf('floor', acceptor, context.ballot) !== undefined,
     );
-    return `promises of ballot ${names.ballot(context.ballot)} from a quorum before it${trimmedAcceptors.length === 0 ? '' : `; that of ${trimmedAcceptors.join(', ')} says nothing of this slot, which is below its floor`}`;
+    return (
+      `promises of ballot ${names.ballot(context.ballot)} from a quorum before it` +
+      (trimmedAcceptors.length === 0
+        ? ''
+        : `; that of ${trimmedAcceptors.join(', ')} says nothing of this slot, which is below its floor`)
+    );
   }
   const safeValues = Array.from(
     { length: Math.min(compiled.values, MAX_EXPECTED_VALUES) },

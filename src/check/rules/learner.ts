@@ -74,7 +74,11 @@ export function checkAgreement(checker: CheckerContext, site: EventSite): void {
 }
 
 /** Checks validity and agreement after a vote, which may have chosen a new value. */
-export function checkChosenAfterVote(checker: CheckerContext, previouslyChosen: readonly Value[], site: EventSite): void {
+export function checkChosenAfterVote(
+  checker: CheckerContext,
+  previouslyChosen: readonly Value[],
+  site: EventSite,
+): void {
   const { state, compiled } = checker;
   for (const value of state.chosen.slice(previouslyChosen.length)) {
     if (compiled.isProposedLater?.(value) !== true)
@@ -137,7 +141,8 @@ export function onDecided(
     line,
     at,
     got: () =>
-      `${event.kind}: ${compiled.names.value(value)}${ballot === undefined ? '' : ` in ballot ${compiled.names.ballot(ballot)}`}`,
+      `${event.kind}: ${compiled.names.value(value)}` +
+      `${ballot === undefined ? '' : ` in ballot ${compiled.names.ballot(ballot)}`}`,
   };
   const { tallies, quorums } = state;
   if (isComplete(checker, 'accepted')) {
@@ -276,7 +281,11 @@ function checkDecisionWasPossible(
 export function onApplied(checker: CheckerContext, event: AppliedEvent, line: number): void {
   const { compiled, state } = checker;
   const value = compiled.valueOf(event.value);
-  const site: EventSite = { line, at: event.at, got: () => `applied: ${compiled.names.value(value)}` };
+  const site: EventSite = {
+    line,
+    at: event.at,
+    got: () => `applied: ${compiled.names.value(value)}`,
+  };
   const [areVotesComplete, areDecisionsComplete] = [
     isComplete(checker, 'accepted'),
     isComplete(checker, 'decided'),
@@ -303,7 +312,12 @@ export function onApplied(checker: CheckerContext, event: AppliedEvent, line: nu
 }
 
 /** Records that a node treats the value as chosen, and checks validity, stability and agreement. */
-function recordDecision(checker: CheckerContext, value: number, site: EventSite, ballot?: Ballot): void {
+function recordDecision(
+  checker: CheckerContext,
+  value: number,
+  site: EventSite,
+  ballot?: Ballot,
+): void {
   const { state } = checker;
   const { at, line } = site;
   checkValidity(checker, value, site, ballot);
@@ -353,7 +367,11 @@ function checkValidity(
 }
 
 /** The missing accept is in the decision's ballot, or else in that of a vote for the value. */
-const proposalOfValue = (checker: CheckerContext, value: Value, ballot: Ballot | undefined): Prerequisite =>
+const proposalOfValue = (
+  checker: CheckerContext,
+  value: Value,
+  ballot: Ballot | undefined,
+): Prerequisite =>
   leaderMessage(
     checker,
     'accept',
@@ -361,10 +379,10 @@ const proposalOfValue = (checker: CheckerContext, value: Value, ballot: Ballot |
   );
 
 /** Returns the values that clients have requested so far, plus `value` if it needs no request. */
-export const requestedValues = ({ state, compiled }: CheckerContext, value: number): readonly number[] => [
-  ...state.proposed,
-  ...(compiled.proposed?.(value) ?? []),
-];
+export const requestedValues = (
+  { state, compiled }: CheckerContext,
+  value: number,
+): readonly number[] => [...state.proposed, ...(compiled.proposed?.(value) ?? [])];
 
 /**
  * Returns the values in proposals, votes and reports that no client requested. A correct leader may

@@ -36,7 +36,10 @@ export function onRestart(checker: CheckerContext, event: RestartEvent, line: nu
     mayBeUnloggedVote(checker, acceptor, vote),
   );
   if (acceptor >= 0)
-    state.recordRestart(acceptor, recovered.votes && highestVoteAmong(translateVotes(compiled, recovered.votes)));
+    state.recordRestart(
+      acceptor,
+      recovered.votes && highestVoteAmong(translateVotes(compiled, recovered.votes)),
+    );
   if (restored !== undefined) checker.state.acceptors[restored.acceptor]!.state = restored.state;
 }
 
@@ -67,7 +70,8 @@ export function checkRecoveredState(
   const votes = loggedState.votes && translateVotes(compiled, loggedState.votes);
   const vote = votes && highestVoteAmong(votes);
   const got = (): string =>
-    `${verb} promise ${promised === undefined ? 'not logged' : names.ballot(promised)} and ${vote === undefined ? 'votes not logged' : showVote(vote, names)}`;
+    `${verb} promise ${promised === undefined ? 'not logged' : names.ballot(promised)} and ` +
+    `${vote === undefined ? 'votes not logged' : showVote(vote, names)}`;
   const wasPossible = vote == null || hasVote(record.history, vote) || isPossible(vote);
   // A recovered vote was cast, even if the crash prevented it from being logged.
   for (const recoveredVote of votes ?? [])
@@ -103,7 +107,8 @@ export function checkRecoveredState(
       ],
     }),
   );
-  if (promised !== undefined) narrowFoundationsByPromise(checker, acceptor, promised, { line, at, got });
+  if (promised !== undefined)
+    narrowFoundationsByPromise(checker, acceptor, promised, { line, at, got });
   return {
     acceptor,
     state: {

@@ -97,7 +97,9 @@ describe('CheckState', () => {
           else if (step.kind === 'propose') state.propose(step.vote, 1);
         }
         const visitedBallots = new Set<number>();
-        state.withRenumberedBallots((visitedBallot) => (visitedBallots.add(visitedBallot), visitedBallot));
+        state.withRenumberedBallots(
+          (visitedBallot) => (visitedBallots.add(visitedBallot), visitedBallot),
+        );
         expect(new Set([0, ...ballotsInState(state)])).toEqual(visitedBallots.add(0));
       }),
     );

@@ -170,7 +170,10 @@ export class CheckState {
     state.foundations = this.foundations.map((foundation) => ({
       ...foundation,
       vote: renumberItem(foundation.vote),
-      adoptionCases: foundation.adoptionCases.map((way) => ({ ...way, highest: renumber(way.highest) })),
+      adoptionCases: foundation.adoptionCases.map((way) => ({
+        ...way,
+        highest: renumber(way.highest),
+      })),
     }));
     state.tallies = this.tallies.map(tally);
     return state;
@@ -290,7 +293,8 @@ export class CheckState {
     };
     if (existing === undefined) this.tallies = this.grow(this.tallies, tally);
     else {
-      if (!this.unsharedLists.has(this.tallies)) this.unsharedLists.add((this.tallies = [...this.tallies]));
+      if (!this.unsharedLists.has(this.tallies))
+        this.unsharedLists.add((this.tallies = [...this.tallies]));
       (this.tallies as Tally[])[index] = tally;
     }
     if (
@@ -303,7 +307,8 @@ export class CheckState {
   }
 
   private addChosenOrDecided(value: Value): void {
-    if (!this.chosenOrDecided.includes(value)) this.chosenOrDecided = [...this.chosenOrDecided, value];
+    if (!this.chosenOrDecided.includes(value))
+      this.chosenOrDecided = [...this.chosenOrDecided, value];
   }
 
   decide(node: string, value: Value, line: number): void {

@@ -59,8 +59,10 @@ export interface FastPaxosSettings {
 export const isNoBallot = (promised: BallotToken | []): promised is [] =>
   Array.isArray(promised) && promised.length === 0;
 
-export const translateVotes = ({ rankOf, valueOf }: SymbolTable, votes: readonly ReportedVote[]): Vote[] =>
-  votes.map((vote) => ({ ballot: rankOf(vote.ballot), value: valueOf(vote.value) }));
+export const translateVotes = (
+  { rankOf, valueOf }: SymbolTable,
+  votes: readonly ReportedVote[],
+): Vote[] => votes.map((vote) => ({ ballot: rankOf(vote.ballot), value: valueOf(vote.value) }));
 
 /** Returns the vote with the highest ballot, or null if there are no votes. */
 export const highestVoteAmong = (votes: readonly Vote[]): Vote | null =>

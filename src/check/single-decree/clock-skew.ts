@@ -147,11 +147,14 @@ function reorderByNode(trace: Trace): MergedTrace {
     header,
     first: { file, line: headerLine },
     byNode,
-    lastIndexByNode: new Map([...byNode].map(([node, nodeEvents]) => [node, String(nodeEvents.length - 1)])),
+    lastIndexByNode: new Map(
+      [...byNode].map(([node, nodeEvents]) => [node, String(nodeEvents.length - 1)]),
+    ),
     warnings,
   });
 }
 
 /** Returns true if the merge forced no event and violates no safety rule. */
 const isExplained = ({ trace, unexplained }: MergedTrace): boolean =>
-  unexplained.size === 0 && !findViolations(compileTrace(trace), trace.events).some(isSafetyFinding);
+  unexplained.size === 0 &&
+  !findViolations(compileTrace(trace), trace.events).some(isSafetyFinding);

@@ -23,8 +23,15 @@ import { compileTrace } from '../rules/compile.js';
 import type { Consequence, ImpactSearchLimits } from '../diagnosis/impact-search.js';
 import { searchImpact } from '../diagnosis/impact-search.js';
 import { findViolations } from '../diagnosis/contradiction.js';
-import type { ExplanationBudget, ExplanationOutcome } from '../diagnosis/explain/find-explanation.js';
-import { findExplanation, needsExplanationSearch, MAX_EXPLAINED_EVENTS } from '../diagnosis/explain/find-explanation.js';
+import type {
+  ExplanationBudget,
+  ExplanationOutcome,
+} from '../diagnosis/explain/find-explanation.js';
+import {
+  findExplanation,
+  needsExplanationSearch,
+  MAX_EXPLAINED_EVENTS,
+} from '../diagnosis/explain/find-explanation.js';
 import { extractFacts } from '../diagnosis/explain/facts.js';
 import type { Witness } from '../diagnosis/explain/witness.js';
 import type { Finding } from '../rules/finding.js';
@@ -57,7 +64,8 @@ export function withHiddenEvents(
 ): Analysis {
   const { trace } = result;
   const hasSafetyFinding =
-    result.findings.some(isSafetyFinding) || result.unresolved.some(({ finding }) => isSafetyFinding(finding));
+    result.findings.some(isSafetyFinding) ||
+    result.unresolved.some(({ finding }) => isSafetyFinding(finding));
   if (hasSafetyFinding || isFastPaxos(trace.header)) return result;
   const compiled = compileTrace(trace);
   const facts = extractFacts(compiled, trace.events);
@@ -87,7 +95,8 @@ export function withHiddenEvents(
   const contradiction = firstContradiction(compiled, maxSteps);
   const finding = contradictionFinding(compiled, contradiction, hiddenKinds, maxSteps);
   const resolution =
-    visibility && new FindingClassifier(compiled, visibility).classify(finding, anyCompleteEvent(compiled));
+    visibility &&
+    new FindingClassifier(compiled, visibility).classify(finding, anyCompleteEvent(compiled));
   if (resolution !== undefined)
     return { ...result, unresolved: [...result.unresolved, { finding, resolution, count: 1 }] };
   const consequence =
@@ -165,8 +174,13 @@ export function firstContradiction(compiled: CompiledTrace, maxSteps: number): C
     ({ kind }) => kind === 'contradiction',
   );
   const prefixWitness =
-    witness ?? (before === 0 ? witnessIn(findExplanation(compiled, [], { left: maxSteps })) : undefined);
-  return { line: events[before]!, precedingEvents: events.slice(0, before), witness: prefixWitness };
+    witness ??
+    (before === 0 ? witnessIn(findExplanation(compiled, [], { left: maxSteps })) : undefined);
+  return {
+    line: events[before]!,
+    precedingEvents: events.slice(0, before),
+    witness: prefixWitness,
+  };
 }
 
 const witnessIn = (outcome: ExplanationOutcome): Witness | undefined =>
@@ -228,9 +242,13 @@ function identifyViolatedRule(
 ): string {
   if (DECISION_KINDS.has(offendingEvent.event.kind)) return 'decision-has-quorum';
   const lines = [...core, offendingEvent];
-  if (findExplanation(compiled, lines, { left: maxSteps }, { ignoresPromises: true }).kind !== 'explained')
+  if (
+    findExplanation(compiled, lines, { left: maxSteps }, { ignoresPromises: true }).kind !==
+    'explained'
+  )
     return RULE_BY_EVENT_KIND[offendingEvent.event.kind] ?? 'promise-kept';
-  return findExplanation(compiled, lines, { left: maxSteps }, { allowsAnyValue: true }).kind === 'explained'
+  return findExplanation(compiled, lines, { left: maxSteps }, { allowsAnyValue: true }).kind ===
+    'explained'
     ? 'accept-takes-highest-vote'
     : 'accept-has-quorum';
 }
@@ -239,7 +257,10 @@ function describeEvent(compiled: CompiledTrace, event: TraceEvent): string {
   const { names, rankOf, valueOf } = compiled;
   switch (event.kind) {
     case 'promise':
-      return `promise of ballot ${names.ballot(rankOf(event.ballot))} that reports ${showVote(highestVoteAmong(translateVotes(compiled, event.votes ?? [])), names)}`;
+      return (
+        `promise of ballot ${names.ballot(rankOf(event.ballot))} that reports ` +
+        `${showVote(highestVoteAmong(translateVotes(compiled, event.votes ?? [])), names)}`
+      );
     case 'accept':
       return `accept(${names.ballot(rankOf(event.ballot))}, ${names.value(valueOf(event.value))})`;
     case 'accepted':
@@ -308,6 +329,8 @@ function searchImpactOfContradiction(
   const { acceptors, ballots, values } = consequence.bounds;
   return {
     kind: 'unknown',
-    reason: `after one of the runs that explain the lines before it nothing breaks agreement (${acceptors} acceptors, ${ballots} ballots, ${values} values); there may be others`,
+    reason:
+      'after one of the runs that explain the lines before it nothing breaks agreement ' +
+      `(${acceptors} acceptors, ${ballots} ballots, ${values} values); there may be others`,
   };
 }

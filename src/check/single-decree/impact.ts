@@ -32,7 +32,9 @@ export class ImpactSearch {
   update(): void {
     const { findings, resolutions } = this.checker;
     if (findings.length === this.processedCount) return;
-    const newFindings = findings.slice(this.processedCount).filter((finding) => !resolutions.has(finding));
+    const newFindings = findings
+      .slice(this.processedCount)
+      .filter((finding) => !resolutions.has(finding));
     this.processedCount = findings.length;
     const safetyFindings = newFindings.filter(isSafetyFinding);
     if (safetyFindings[0] !== undefined && this.needsSearch(safetyFindings))
@@ -105,7 +107,12 @@ export class ImpactSearch {
   }
 
   /** True if an acceptor falls below its promise after a restart that does not log the recovered promise. */
-  private followsRestartWithoutState({ rule, at, line, because: [promiseLine = 0] }: Finding): boolean {
+  private followsRestartWithoutState({
+    rule,
+    at,
+    line,
+    because: [promiseLine = 0],
+  }: Finding): boolean {
     const { header, events } = this.checker.compiled.trace;
     if (!BELOW_PROMISE_RULES.has(rule) || header.durable === 'none') return false;
     const crashesAndRestarts = events.filter(

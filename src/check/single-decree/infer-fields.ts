@@ -114,7 +114,10 @@ export function inferOmittedFields(trace: Trace, visibility?: Visibility): Trace
 }
 
 /** Merges per-node logs into one trace and fills in their omitted fields. */
-export function linearizeWithInferredFields(parts: JoinedParts, visibility?: Visibility): MergedTrace {
+export function linearizeWithInferredFields(
+  parts: JoinedParts,
+  visibility?: Visibility,
+): MergedTrace {
   const bareEvents = [...parts.byNode.values()].flat().map(({ event }) => event);
   const build = ({ header, fillIn }: Completion): MergedTrace =>
     linearize(
@@ -157,7 +160,11 @@ function fitOf(trace: Trace, visibility: Visibility | undefined): GuessFit {
   const checker = createClassifyingContext(compileTrace(trace), visibility);
   for (const { event, line } of trace.events) checkEvent(checker, event, line);
   checkUnrequestedValues(checker);
-  if (checker.findings.some((finding) => isSafetyFinding(finding) && !checker.resolutions.has(finding)))
+  if (
+    checker.findings.some(
+      (finding) => isSafetyFinding(finding) && !checker.resolutions.has(finding),
+    )
+  )
     return 'invalid';
   return checker.findings.some(isSafetyFinding) ? 'unresolved' : 'valid';
 }

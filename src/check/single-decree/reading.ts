@@ -5,7 +5,12 @@ import type { Trace } from '../../trace/trace.js';
 import type { Analysis } from '../types/analysis.js';
 import { impactOfSearch } from '../types/analysis.js';
 import type { CheckOptions } from '../types/result.js';
-import { isTested, MAX_REPORTED_VIOLATIONS, createImpactBudget, findUntestedRules } from '../types/result.js';
+import {
+  isTested,
+  MAX_REPORTED_VIOLATIONS,
+  createImpactBudget,
+  findUntestedRules,
+} from '../types/result.js';
 import type { ClassifyingContext, Visibility } from '../diagnosis/classify.js';
 import { createClassifyingContext } from '../diagnosis/classify.js';
 import { findLatePrerequisites } from '../diagnosis/late-prerequisites.js';
@@ -105,7 +110,11 @@ function analysisOf(
 
 function withCore(compiled: CompiledTrace, finding: Finding): Finding {
   const later = findLatePrerequisites(compiled, finding);
-  return { ...finding, because: minimalCoreOf(compiled, finding), ...(later.length > 0 && { later }) };
+  return {
+    ...finding,
+    because: minimalCoreOf(compiled, finding),
+    ...(later.length > 0 && { later }),
+  };
 }
 
 /** The number of safety findings that are examined for independent causes. */

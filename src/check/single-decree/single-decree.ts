@@ -16,7 +16,10 @@ export function analyzeInOrder(trace: Trace, { blindSpots, options }: CheckConte
   );
 }
 
-export function analyzeUnordered(parts: JoinedParts, { blindSpots, options }: CheckContext): Analysis {
+export function analyzeUnordered(
+  parts: JoinedParts,
+  { blindSpots, options }: CheckContext,
+): Analysis {
   const visibility = { spots: blindSpots };
   const { trace, unexplained } = linearizeWithInferredFields(parts, visibility);
   const analysis = analyzeDecision(trace, { ...options, visibility, unexplained });

@@ -208,7 +208,11 @@ function search(input: SearchInput, maxSteps: number): boolean | undefined {
     isDown: false,
   };
   const stack: SearchState[] = [
-    { progress: input.sequences.map(() => 0), accepts: {}, acceptors: input.ids.map(() => acceptor) },
+    {
+      progress: input.sequences.map(() => 0),
+      accepts: {},
+      acceptors: input.ids.map(() => acceptor),
+    },
   ];
   for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
     if (state.progress.every((count, list) => count === input.sequences[list]!.length)) return true;
@@ -234,14 +238,21 @@ function createKeyFunction(input: SearchInput): (state: SearchState) => string {
     keyCache.set(item, key);
     return key;
   };
-  const describeAcceptor = ({ votes, announcedVotes, reportableVotes, promised, isDown }: Acceptor): unknown => [
+  const describeAcceptor = ({
+    votes,
+    announcedVotes,
+    reportableVotes,
+    promised,
+    isDown,
+  }: Acceptor): unknown => [
     votes,
     input.hides('accepted') || [announcedVotes, reportableVotes],
     promised,
     isDown,
   ];
   return ({ progress, accepts, acceptors }) =>
-    `${progress.join()} ${cachedKey(accepts, (proposed) => proposed)} ${acceptors.map((acceptor) => cachedKey(acceptor, describeAcceptor)).join(' ')}`;
+    `${progress.join()} ${cachedKey(accepts, (proposed) => proposed)} ` +
+    `${acceptors.map((acceptor) => cachedKey(acceptor, describeAcceptor)).join(' ')}`;
 }
 
 /** Checks rule S15, including against values that are decided later in the trace. */
@@ -295,7 +306,11 @@ function applyEvent(
     case 'accepted': {
       const [ballot, value] = [toNumber(event.ballot), toJson(event.value)];
       const { votes, reportableVotes } = state.acceptors[acceptorIndex]!;
-      if (!input.hides('accepted') && votes[ballot] === value && reportableVotes[ballot] === undefined)
+      if (
+        !input.hides('accepted') &&
+        votes[ballot] === value &&
+        reportableVotes[ballot] === undefined
+      )
         return [];
       const votedStates =
         votes[ballot] === value
@@ -588,7 +603,11 @@ const mayCrashBeforeLogging = (
  * Returns true if an unlogged vote cannot be postponed: the next event is its acceptor's, a
  * decision, or one that may need unlogged promises.
  */
-function mustVoteNow(input: SearchInput, { progress }: SearchState, acceptorIndex: number): boolean {
+function mustVoteNow(
+  input: SearchInput,
+  { progress }: SearchState,
+  acceptorIndex: number,
+): boolean {
   return input.sequences.some((list, index) => {
     const event = list[progress[index]!];
     return (

@@ -28,7 +28,10 @@ export const checkMultiPaxosNodeLogs = (
 ): Promise<CheckResult> => pipeline.checkNodeLogs(logs, 'harness', options, orderConsumer);
 
 /** Checks a totally ordered Multi-Paxos trace. `options` may disable optimisations. */
-export function checkMultiPaxos(trace: Trace, options: CheckOptions & StreamingCheckerOptions = {}): CheckResult {
+export function checkMultiPaxos(
+  trace: Trace,
+  options: CheckOptions & StreamingCheckerOptions = {},
+): CheckResult {
   const blindSpots = new BlindSpots(trace.header, 'harness', 'slot');
   const monitor = createMultiPaxosMonitor(
     { header: trace.header, blindSpots, options },

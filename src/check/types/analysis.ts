@@ -49,7 +49,8 @@ export interface Analysis extends Omit<CheckResult, DerivedField> {
   readonly inferredKinds?: readonly string[];
 }
 
-export const isExcused = ({ resolution }: UnresolvedFinding): boolean => resolution.excuse !== undefined;
+export const isExcused = ({ resolution }: UnresolvedFinding): boolean =>
+  resolution.excuse !== undefined;
 
 /** Returns true if the analysis has no violation and no evidence gap that prevents a pass. */
 export const isClean = ({ first, impact, gaps, unresolved }: Analysis): boolean =>

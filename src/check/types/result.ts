@@ -197,7 +197,8 @@ export const createImpactBudget = (): ImpactSearchBudget => ({ left: DEFAULT_MAX
 /** Returns true if some safety rule other than `quorums-intersect` was exercised. */
 export const isTested = (exercised: CheckResult['exercised']): boolean =>
   RULES.some(
-    ({ id, severity }) => isSafetySeverity(severity) && id !== 'quorums-intersect' && exercised[id]! > 0,
+    ({ id, severity }) =>
+      isSafetySeverity(severity) && id !== 'quorums-intersect' && exercised[id]! > 0,
   );
 
 export const findUntestedRules = (exercised: CheckResult['exercised']): string[] =>

@@ -185,7 +185,7 @@ export async function* checkFile(
     const hashedInput = contents.hashStream(input);
     const shardInput =
       shard === null
-        ? { input: hashedInput, last: Infinity }
+        ? { input: hashedInput, lastHeaderLine: Infinity }
         : await selectShardInput(hashedInput, contents, shard);
     if (shardInput !== null) {
       for await (const firstPass of consumeTraces(shardInput.input, file, shareFilter.next)) {
@@ -203,7 +203,8 @@ export async function* checkFile(
                 kind: 'part',
                 content,
                 ...firstPass,
-                ...(firstPass.deferredEvents !== undefined && canAlwaysReopen === true && { reopen }),
+                ...(firstPass.deferredEvents !== undefined &&
+                  canAlwaysReopen === true && { reopen }),
               };
           }
         }
@@ -325,7 +326,8 @@ class PendingTraces {
 export const checkOptionsOf = ({ maxErrors }: Pick<CheckTask, 'maxErrors'>): CheckOptions =>
   maxErrors === undefined ? {} : { maxErrors };
 
-export const trustOf = ({ strict }: Pick<CheckTask, 'strict'>): Trust => (strict ? 'strict' : 'log');
+export const trustOf = ({ strict }: Pick<CheckTask, 'strict'>): Trust =>
+  strict ? 'strict' : 'log';
 
 /**
  * Returns true if `--strict` turns the trace's warnings, such as an unknown event kind or a newer
@@ -334,17 +336,28 @@ export const trustOf = ({ strict }: Pick<CheckTask, 'strict'>): Trust => (strict
 const isRefused = ({ warnings }: Pick<Trace, 'warnings'>, { strict }: CheckTask): boolean =>
   strict && warnings.length > 0;
 
-export function toCheckedTrace(result: CheckResult, identity: TraceIdentity, reporter: CheckReporter): CheckedTrace {
+export function toCheckedTrace(
+  result: CheckResult,
+  identity: TraceIdentity,
+  reporter: CheckReporter,
+): CheckedTrace {
   return {
     kind: 'judged',
     file: result.trace.file,
     line: result.trace.headerLine,
     ...toTallyEntry(result),
-    reportFragment: reporter.fragments === null ? result : reporter.fragments.render(result, identity),
+    reportFragment:
+      reporter.fragments === null ? result : reporter.fragments.render(result, identity),
   };
 }
 
-export const toInputFailure = ({ code, location, expected, got, hint }: TraceError): InputFailure => ({
+export const toInputFailure = ({
+  code,
+  location,
+  expected,
+  got,
+  hint,
+}: TraceError): InputFailure => ({
   kind: 'misread',
   code,
   location,

@@ -48,15 +48,18 @@ const defineCheckCommand = () =>
     .argument('<files...>', 'trace files, folders, or - for standard input')
     .option(
       '--map <map>',
-      'logs in other words: a file that says which lines are which events, or the name of one that comes along (paxcheck map); none: traces only (default: the one that fits)',
+      'logs in other words: a file that says which lines are which events, or the name of one ' +
+        'that comes along (paxcheck map); none: traces only (default: the one that fits)',
     )
     .option(
       '--strict',
-      'take logs for complete: what a node did and is not there did not happen; exit 1 for "deviates", too; unknown kinds of event are errors',
+      'take logs for complete: what a node did and is not there did not happen; exit ' +
+        '1 for "deviates", too; unknown kinds of event are errors',
     )
     .option(
       '--linearize <file>',
-      'of logs with "order": "per-node": write the order in which they were checked, as a trace with "order": "total" and "linearized": true',
+      'of logs with "order": "per-node": write the order in which they were checked, ' +
+        'as a trace with "order": "total" and "linearized": true',
     )
     .option('--quiet', 'only what does not conform, and the summary')
     .option('--verbose', 'list the rules that a trace did not exercise')
@@ -64,14 +67,16 @@ const defineCheckCommand = () =>
     .addOption(
       new Option(
         '-f, --format <format>',
-        'text; json: one object a line for each trace or file not understood; junit, sarif, github: for what shows test results, findings, annotations; html: a page with charts',
+        'text; json: one object a line for each trace or file not understood; junit, sarif, ' +
+          'github: for what shows test results, findings, annotations; html: a page with charts',
       )
         .choices(OUTPUT_FORMATS)
         .default('text' as const),
     )
     .option(
       '--follow',
-      'what is still being written, one trace or logs that a map reads: tell what is wrong when it is there, until Ctrl-C',
+      'what is still being written, one trace or logs that a map reads: ' +
+        'tell what is wrong when it is there, until Ctrl-C',
     )
     .option(
       '--shard <i/n>',
@@ -209,7 +214,12 @@ async function checkLive(
   const tally = emptyTally();
   for (const result of await (map === undefined
     ? followTraceFile(file!, options, createInterruptSignal())
-    : (await import('./follow-logs.js')).followLogs(files, map, options, createInterruptSignal()))) {
+    : (await import('./follow-logs.js')).followLogs(
+        files,
+        map,
+        options,
+        createInterruptSignal(),
+      ))) {
     printLiveResult(result, options);
     addToTally(tally, toTallyEntry(result));
   }

@@ -33,7 +33,8 @@ export async function detectFormat(path: string, tracesOnly = false): Promise<In
     if (beginsWithHeader(path)) return { as: 'trace' };
     const beginning = await readPrefix(openTrace(path).input, DETECTION_BYTES);
     const text = new TextDecoder().decode(beginning);
-    if (TRACE_FILES.matchesStart(text.trimStart().slice(0, HEADER_SEARCH_BYTES))) return { as: 'trace' };
+    if (TRACE_FILES.matchesStart(text.trimStart().slice(0, HEADER_SEARCH_BYTES)))
+      return { as: 'trace' };
     if (tracesOnly) return { as: 'unknown' };
     if (isJepsenHistory(text)) return { as: 'history' };
     const map = await (await import('../../map/built-in-maps.js')).detectMap(path, beginning);

@@ -15,7 +15,13 @@ import { TraceError, traceError } from '../../trace/parse/errors.js';
 import type { InputFailure } from './check-file.js';
 import { toInputFailure } from './check-file.js';
 import type { InputFileFormat } from './detect-format.js';
-import { detectFormat, hasTraceEvents, isFile, mapWithEvents, timestampOf } from './detect-format.js';
+import {
+  detectFormat,
+  hasTraceEvents,
+  isFile,
+  mapWithEvents,
+  timestampOf,
+} from './detect-format.js';
 import type { CheckSource } from './sources.js';
 
 /** Returns the sources at these paths, reading every file as a trace (`--map none`). */
@@ -104,7 +110,10 @@ class SourceDiscovery {
   }
 
   /** Each file of no known format is given to a map, read as a trace for the error, or skipped. */
-  private async resolveUnknownFormats(candidates: readonly InputFile[], logs: Rotations): Promise<void> {
+  private async resolveUnknownFormats(
+    candidates: readonly InputFile[],
+    logs: Rotations,
+  ): Promise<void> {
     const maps = [...groupByMap(candidates).values()].map(({ map }) => map);
     for (const candidate of candidates) {
       const { file, folder, format } = candidate;
@@ -246,7 +255,10 @@ async function* mappedLogsIn(candidates: readonly InputFile[]): AsyncGenerator<C
 }
 
 /** Returns the sources at these paths, reading every file through this map (`--map NAME`). */
-export async function* sourcesByMap(paths: readonly string[], map: LogMap): AsyncGenerator<CheckSource> {
+export async function* sourcesByMap(
+  paths: readonly string[],
+  map: LogMap,
+): AsyncGenerator<CheckSource> {
   const { listFilesRecursively, mappedSources } = await import('./mapped.js');
   const files = paths.flatMap(listFilesRecursively);
   yield {

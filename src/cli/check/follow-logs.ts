@@ -79,9 +79,9 @@ async function checkCurrentContents(
   };
   const reporter = {
     result: (result: CheckResult) => void results.push(result),
-    pieces: null,
+    fragments: null,
     error: rethrow,
-    refused: () => undefined,
+    strictError: () => undefined,
     end: () => '',
   };
   const run = new CheckRun(

@@ -135,10 +135,7 @@ async function resultOf(
 ): Promise<CheckResult> {
   const traceInfo = { file, header, headerLine, warnings: [] };
   const pendingDiagnosis = check.diagnose(traceInfo);
-  await replayAll(
-    [{ traceInfo, lastLine, ...pendingDiagnosis }],
-    () => openTrace(file).input,
-  );
+  await replayAll([{ traceInfo, lastLine, ...pendingDiagnosis }], () => openTrace(file).input);
   return pendingDiagnosis.finish();
 }
 

@@ -48,7 +48,8 @@ async function checkPaths(
 }
 
 const writeThenRead = (key: number, readValue: number): string =>
-  `0\t:invoke\t:write\t[${key} 1]\n0\t:ok\t:write\t[${key} 1]\n1\t:invoke\t:read\t[${key} nil]\n1\t:ok\t:read\t[${key} ${readValue}]\n`;
+  `0\t:invoke\t:write\t[${key} 1]\n0\t:ok\t:write\t[${key} 1]\n` +
+  `1\t:invoke\t:read\t[${key} nil]\n1\t:ok\t:read\t[${key} ${readValue}]\n`;
 
 it('checks each history file in a folder with one verdict per register, even if one file is truncated', async () => {
   const store = join(folder, 'store');
@@ -89,7 +90,9 @@ it("quotes the history's lines in the report, including a failed write whose val
   const file = join(folder, 'failed.edn');
   writeFileSync(
     file,
-    '{:process 0, :type :invoke, :f :write, :value 3}\n{:process 0, :type :fail, :f :write, :value 3, :error :timeout}\n{:process 1, :type :invoke, :f :read, :value nil}\n{:process 1, :type :ok, :f :read, :value 3}\n',
+    '{:process 0, :type :invoke, :f :write, :value 3}\n{:process 0, :type :fail, :f ' +
+      ':write, :value 3, :error :timeout}\n{:process 1, :type :invoke, :f :read, :value ' +
+      'nil}\n{:process 1, :type :ok, :f :read, :value 3}\n',
   );
   const { text } = await checkPaths([file], { format: 'text', width: Infinity });
   for (const line of [

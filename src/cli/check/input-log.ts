@@ -15,7 +15,8 @@ export class InputLog {
   add({ read = [], skipped = [], notes = [] }: Partial<InputSummary>): void {
     for (const entry of read) this.readFiles.set(entry.file, entry);
     for (const entry of skipped)
-      if (this.skippedFiles.get(entry.file)?.hasEvents !== true) this.skippedFiles.set(entry.file, entry);
+      if (this.skippedFiles.get(entry.file)?.hasEvents !== true)
+        this.skippedFiles.set(entry.file, entry);
     for (const note of notes) this.notes.set(JSON.stringify(note), note);
   }
 

@@ -216,7 +216,8 @@ describe.skipIf(!RUN_SLOW_TESTS)('commands on per-node Multi-Paxos logs', () => 
     expect([code, stderr]).toEqual([
       0,
       expect.stringContaining(
-        'breaks restart-remembers; by themselves these lines are "deviates": for what it costs in the whole log, see paxcheck check',
+        'breaks restart-remembers; by themselves these lines are "deviates": for ' +
+          'what it costs in the whole log, see paxcheck check',
       ),
     ]);
   });

@@ -39,7 +39,11 @@ export function loadMap(name: string): LogMap {
   if (map === undefined)
     throw new UsageError(
       `there is no file ${toPrintable(name)}, and no map of that name`,
-      didYouMean(name, builtInMapNames(), `the maps that come along are ${builtInMapNames().join(', ')}`),
+      didYouMean(
+        name,
+        builtInMapNames(),
+        `the maps that come along are ${builtInMapNames().join(', ')}`,
+      ),
     );
   return map;
 }

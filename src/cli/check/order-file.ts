@@ -50,7 +50,8 @@ export class OrderFile implements OrderedEventConsumer {
     const { target, writePath } = this.withUsageErrors(() => resolveOutputPaths(file));
     this.target = target;
     this.isDeviceOrPipe = writePath === target;
-    if (this.isDeviceOrPipe && statSync(target).isDirectory()) throw this.notWritableError('EISDIR');
+    if (this.isDeviceOrPipe && statSync(target).isDirectory())
+      throw this.notWritableError('EISDIR');
     this.tempPath = this.isDeviceOrPipe
       ? join(tmpdir(), `paxcheck-${process.pid}-${randomBytes(4).toString('hex')}`)
       : writePath;
@@ -82,7 +83,10 @@ export class OrderFile implements OrderedEventConsumer {
     this.flush();
     const reservedBytes = Buffer.byteLength(this.headerText(MAX_EVENTS)) - 1;
     const text = this.headerText(this.eventCount).trimEnd();
-    this.writeAt(Buffer.from(text + ' '.repeat(reservedBytes - Buffer.byteLength(text))), this.traceStartOffset);
+    this.writeAt(
+      Buffer.from(text + ' '.repeat(reservedBytes - Buffer.byteLength(text))),
+      this.traceStartOffset,
+    );
     this.traceStartOffset = this.bytesWritten;
     this.traceCount += 1;
   }

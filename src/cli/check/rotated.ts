@@ -24,9 +24,14 @@ export const repeatedHeaderError = (
     'HEADER_AGAIN',
     { file, line, field: 'id' },
     {
-      expected: `another id than that of the trace in line ${repeats}${earlierFile === file ? '' : ` of ${showText(earlierFile)}`}`,
+      expected:
+        'another id than that of the trace in line ' +
+        `${repeats}${earlierFile === file ? '' : ` of ${showText(earlierFile)}`}`,
       got: showJson(id),
-      hint: 'if the program was restarted, it is one run: write the header once, and a line {"at":"a1","kind":"restart"} for each node that came back; if these are two runs, give each an "id" of its own',
+      hint:
+        'if the program was restarted, it is one run: write the header once, and a ' +
+        'line {"at":"a1","kind":"restart"} for each node that came back; if these ' +
+        'are two runs, give each an "id" of its own',
     },
   );
 

@@ -15,7 +15,13 @@ import { hashOfParts } from '../../trace/files/hashes.js';
 import type { JoinedSource } from '../../trace/files/joined.js';
 import { groupParts } from '../../trace/parts.js';
 import type { Trace } from '../../trace/trace.js';
-import type { FileSummary, CheckedTrace, FileOutcome, NodeLogPart, CheckTask } from './check-file.js';
+import type {
+  FileSummary,
+  CheckedTrace,
+  FileOutcome,
+  NodeLogPart,
+  CheckTask,
+} from './check-file.js';
 import { checkFile, toCheckedTrace, checkOptionsOf, trustOf } from './check-file.js';
 import { reporterFor } from './formats.js';
 import type { CheckSource } from './sources.js';
@@ -36,7 +42,8 @@ import type { CheckResult } from '../../check/pipeline.js';
 import { checkNodeLogs } from '../../check/pipeline.js';
 
 export const describeSkippedLines = (file: string, lines: number): string =>
-  `paxcheck: ${showText(file)}: a trace within a log: ${plural(lines, 'line')} passed over that ${lines === 1 ? 'has' : 'have'} no event`;
+  `paxcheck: ${showText(file)}: a trace within a log: ${plural(lines, 'line')} ` +
+  `passed over that ${lines === 1 ? 'has' : 'have'} no event`;
 
 /**
  * The warning printed when an input error prevents checking per-node logs. `paxcheck merge` prints
@@ -51,7 +58,10 @@ const toReadFileEntry = (file: string, passedOver: number): ReadFile =>
 export class CheckRun {
   readonly tally = emptyTally();
   readonly reporter: CheckReporter;
-  private readonly parts = new Map<Trace, Omit<NodeLogPart, 'trace'> & { readonly content: TraceFingerprint }>();
+  private readonly parts = new Map<
+    Trace,
+    Omit<NodeLogPart, 'trace'> & { readonly content: TraceFingerprint }
+  >();
   /** The number of totally ordered traces in all shards. */
   private traceCount = 0;
   private readonly runKeys = new Set<string>();
@@ -114,7 +124,9 @@ export class CheckRun {
     const { shard } = this.task;
     return shard === null
       ? formatTally(this.tally)
-      : `shard ${shard.number} of ${shard.shardCount}: ${formatCount(countTraces(this.tally))} of ${formatTally(this.tally, this.totalTraceCount)}`;
+      : `shard ${shard.number} of ${shard.shardCount}: ` +
+          `${formatCount(countTraces(this.tally))} of ` +
+          `${formatTally(this.tally, this.totalTraceCount)}`;
   }
 
   /**
@@ -188,7 +200,9 @@ export class CheckRun {
     );
     if (file !== null) {
       const maxThreads = requestedThreads ?? maxUsableThreads();
-      return maxThreads === 1 ? this.checkInMainThread(sources) : checkSharedFile(file, this.task, maxThreads);
+      return maxThreads === 1
+        ? this.checkInMainThread(sources)
+        : checkSharedFile(file, this.task, maxThreads);
     }
     const plan =
       requestedThreads === undefined
@@ -199,7 +213,9 @@ export class CheckRun {
       : checkInThreads(plan.sources, this.task, plan.threads, (source) => this.outcomesOf(source));
   }
 
-  private async *checkInMainThread(sources: AsyncGenerator<CheckSource>): AsyncGenerator<FileOutcome> {
+  private async *checkInMainThread(
+    sources: AsyncGenerator<CheckSource>,
+  ): AsyncGenerator<FileOutcome> {
     for await (const source of sources) yield* this.outcomesOf(source);
   }
 
@@ -254,7 +270,9 @@ export class CheckRun {
     else if (!this.hasNotedRepeatedHeader) {
       this.hasNotedRepeatedHeader = true;
       const locationPrefix = earlierPlace.file === place.file ? 'line ' : `${earlierPlace.file}:`;
-      const message = `the header of ${locationPrefix}${earlierPlace.line} is repeated without an "id", so what follows is checked as a separate run`;
+      const message =
+        `the header of ${locationPrefix}${earlierPlace.line} is repeated without ` +
+        'an "id", so what follows is checked as a separate run';
       this.inputs.add({ notes: [{ ...place, message, hint: error.hint }] });
     }
   }
@@ -325,7 +343,10 @@ export class CheckRun {
     );
   }
 
-  private async checkRun(group: readonly [Trace, ...Trace[]], identity: TraceIdentity): Promise<void> {
+  private async checkRun(
+    group: readonly [Trace, ...Trace[]],
+    identity: TraceIdentity,
+  ): Promise<void> {
     try {
       const logs = group.map((trace) => this.toNodeLog(trace));
       const result = await checkNodeLogs(
@@ -335,7 +356,9 @@ export class CheckRun {
         this.orderOutput,
       );
       this.orderOutput?.end();
-      this.recordCheckedTrace(toCheckedTrace(await withLogLines(result), identity, this.relocatingReporter));
+      this.recordCheckedTrace(
+        toCheckedTrace(await withLogLines(result), identity, this.relocatingReporter),
+      );
     } catch (error) {
       if (!(error instanceof TraceError)) throw error;
       this.reportRelocatedError(error);
@@ -344,7 +367,9 @@ export class CheckRun {
 
   private toNodeLog(trace: Trace): NodeLog {
     const { deferredEvents, reopen = () => openTrace(trace.file).input } = this.parts.get(trace)!;
-    return deferredEvents === undefined ? { trace, open: null } : { trace, open: reopen, ...deferredEvents };
+    return deferredEvents === undefined
+      ? { trace, open: null }
+      : { trace, open: reopen, ...deferredEvents };
   }
 
   private print(text: string): void {

@@ -38,7 +38,7 @@ async function outcomesOf(
 }
 
 const shardsOf = (shardCount: number): Shard[] =>
-  Array.from({ length: shardCount }, (_, index) => ({ number: index + 1, of: shardCount }));
+  Array.from({ length: shardCount }, (_, index) => ({ number: index + 1, shardCount }));
 
 const checkedFragments = (outcomes: readonly FileOutcome[]): unknown[] =>
   outcomes.flatMap((outcome) => (outcome.kind === 'judged' ? [outcome.reportFragment] : []));
@@ -65,7 +65,8 @@ const corpus = storedTraces()
   .slice(0, process.env.PAXCHECK_SLOW ? 30 : 10);
 const [firstTrace, secondTrace, thirdTrace] = corpus as [string, string, string];
 const PER_NODE_HEADER =
-  '{"format":"paxos-trace","version":"1.0","profile":"synod","nodes":[{"id":"a1","roles":["acceptor"]}],"quorums":{"kind":"majority"},"ballots":{"kind":"integer"},"order":"per-node","durable":"before-send","source":{"implementation":"by hand"},"complete":[]}\n';
+  '{"format":"paxos-trace","version":"1.0","profile":"synod","nodes":[{"id":"a1","roles":["acceptor"]}],"quorums":{"kind":"majority"},"ballots":{"kind":"integer"},"order":"per-node","durable":"before-send","source":{"implementation":"by ' +
+  'hand"},"complete":[]}\n';
 
 describe('sharding', () => {
   test('parses i/n only for 1 <= i <= n', () => {

@@ -12,7 +12,9 @@ export interface Shard {
 /** Parses a shard such as `2/4`. Returns null if the text is not a valid shard. */
 export function parseShard(text: string): Shard | null {
   const [, number, shardCount] = /^([1-9]\d{0,8})\/([1-9]\d{0,8})$/.exec(text)?.map(Number) ?? [];
-  return number === undefined || shardCount === undefined || number > shardCount ? null : { number, shardCount };
+  return number === undefined || shardCount === undefined || number > shardCount
+    ? null
+    : { number, shardCount };
 }
 
 /** Parses the `--shard` option. Throws UsageError. */
@@ -39,7 +41,10 @@ export const isInShard = (shard: Shard | null, sha256: string): boolean =>
  * Returns true if the trace may belong to the shard. Per-node logs are assigned by run ID. Without
  * an ID, the assignment depends on all logs of the run, so every shard reads them.
  */
-export function mayBeInShard(shard: Shard | null, { isPart, id, sha256 }: TraceFingerprint): boolean {
+export function mayBeInShard(
+  shard: Shard | null,
+  { isPart, id, sha256 }: TraceFingerprint,
+): boolean {
   if (!isPart) return isInShard(shard, sha256);
   return id === undefined || isInShard(shard, hashOfText(id));
 }
@@ -80,11 +85,15 @@ export async function selectShardInput(
     return { input: concatChunks(chunks, failingStream(error)), lastHeaderLine: Infinity };
   }
   // Input without any trace is passed on, so that the reader reports the error.
-  if (contents.fingerprints.length === 0) return { input: concatChunks(chunks), lastHeaderLine: Infinity };
+  if (contents.fingerprints.length === 0)
+    return { input: concatChunks(chunks), lastHeaderLine: Infinity };
   const lastTrace = contents.fingerprints.filter((content) => mayBeInShard(shard, content)).at(-1);
   return lastTrace === undefined
     ? null
-    : { input: concatChunks(takeBytes(chunks, lastTrace.bytesUntilEndKnown)), lastHeaderLine: lastTrace.line };
+    : {
+        input: concatChunks(takeBytes(chunks, lastTrace.bytesUntilEndKnown)),
+        lastHeaderLine: lastTrace.line,
+      };
 }
 
 async function* concatChunks(

@@ -25,7 +25,8 @@ Examples:
 export const shrinkCommand = () =>
   new Command('shrink')
     .description(
-      'Leave out of a log whatever the first wrong line can do without: the same line breaks the same rule, in as few lines as possible.',
+      'Leave out of a log whatever the first wrong line can do without: the same ' +
+        'line breaks the same rule, in as few lines as possible.',
     )
     .argument(
       '<files...>',
@@ -45,7 +46,10 @@ export const shrinkCommand = () =>
       if (output === undefined) process.stdout.write(text);
       else saveText(output, text);
       console.error(
-        `${plural(shrunk.events.length, 'event')} of ${shrunk.whole} ${shrunk.events.length === 1 ? 'is' : 'are'} left; ${shrunk.place.file}:${shrunk.place.line} breaks ${shrunk.finding.rule}${describeReducedImpact(shrunk)}`,
+        `${plural(shrunk.events.length, 'event')} of ${shrunk.whole} ` +
+          `${shrunk.events.length === 1 ? 'is' : 'are'} left; ` +
+          `${shrunk.place.file}:${shrunk.place.line} breaks ` +
+          `${shrunk.finding.rule}${describeReducedImpact(shrunk)}`,
       );
     });
 
@@ -106,7 +110,8 @@ async function shrinkFirstViolation(
     );
   if (disjointQuorumLocation !== undefined)
     throw new UsageError(
-      `${disjointQuorumLocation}: the quorums of this header break quorums-intersect, whatever the lines after it say: there is nothing to shrink`,
+      `${disjointQuorumLocation}: the quorums of this header break quorums-intersect, ` +
+        'whatever the lines after it say: there is nothing to shrink',
       'paxcheck check shows a run in which two values are chosen',
     );
   throw new UsageError(

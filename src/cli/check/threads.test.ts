@@ -61,29 +61,35 @@ function writeWorkerScript(statement: string): URL {
   const path = join(folder, `worker-${statement.length}.mjs`);
   writeFileSync(
     path,
-    `import { parentPort } from 'node:worker_threads';\nparentPort.on('message', ({ id, file }) => { if (file.endsWith('/7.ndjson')) { ${statement} } else parentPort.postMessage([{ id, outcomes: [], isLast: true }]); });\n`,
+    `import { parentPort } from 'node:worker_threads';\nparentPort.on('message', ({ id, ` +
+      `file }) => { if (file.endsWith('/7.ndjson')) { ${statement} } else ` +
+      'parentPort.postMessage([{ id, outcomes: [], isLast: true }]); });\n',
   );
   return pathToFileURL(path);
 }
 
 describe('checking files in threads', () => {
-  test('yields the same outcomes in the same order as one thread, despite unreadable files (20 files, 1 to 3 threads)', async () => {
-    const paths = [
-      join(folder, '3.ndjson'),
-      join(folder, 'missing.ndjson'),
-      folder,
-      join(folder, '3.ndjson'),
-    ];
-    const expected: FileOutcome[] = [];
-    for await (const source of traceSources(paths))
-      expected.push(...(await collectAll(checkLocally(source))));
-    expect(expected.filter(({ kind }) => kind === 'misread')).toHaveLength(2);
-    expect(expected.filter(({ kind }) => kind === 'judged')).toHaveLength(21);
-    for (const threads of RUN_SLOW_TESTS ? [1, 3] : [2])
-      expect(
-        await collectAll(checkInThreads(traceSources(paths), task, threads, checkLocally)),
-      ).toEqual(expected);
-  });
+  test(
+    'yields the same outcomes in the same order as one thread, despite ' +
+      'unreadable files (20 files, 1 to 3 threads)',
+    async () => {
+      const paths = [
+        join(folder, '3.ndjson'),
+        join(folder, 'missing.ndjson'),
+        folder,
+        join(folder, '3.ndjson'),
+      ];
+      const expected: FileOutcome[] = [];
+      for await (const source of traceSources(paths))
+        expected.push(...(await collectAll(checkLocally(source))));
+      expect(expected.filter(({ kind }) => kind === 'misread')).toHaveLength(2);
+      expect(expected.filter(({ kind }) => kind === 'judged')).toHaveLength(21);
+      for (const threads of RUN_SLOW_TESTS ? [1, 3] : [2])
+        expect(
+          await collectAll(checkInThreads(traceSources(paths), task, threads, checkLocally)),
+        ).toEqual(expected);
+    },
+  );
 
   test.each([
     ['throws', 'throw new Error("out of luck")', 'out of luck'],
@@ -148,7 +154,9 @@ describe('checking files in threads', () => {
         const [source] = await collectAll(traceSources([file]));
         const expected = await collectAll(checkLocally(source!));
         expect(expected.length).toBeGreaterThan(0);
-        expect(await collectAll(checkSharedFile(source as TraceSourceFile, task, 3))).toEqual(expected);
+        expect(await collectAll(checkSharedFile(source as TraceSourceFile, task, 3))).toEqual(
+          expected,
+        );
       },
     );
 

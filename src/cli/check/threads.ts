@@ -89,14 +89,22 @@ export async function* checkSharedFile(
 ): AsyncGenerator<FileOutcome> {
   const pool = new WorkerPool(task, threads, worker);
   try {
-    const shares = pool.splitFile(source).map((entry) => ({ entry, outcomes: [] as FileOutcome[], nextIndex: 0 }));
+    const shares = pool
+      .splitFile(source)
+      .map((entry) => ({ entry, outcomes: [] as FileOutcome[], nextIndex: 0 }));
     for (;;) {
       for (const { entry, outcomes } of shares)
         for (const outcome of pool.drainOutcomes(entry)) outcomes.push(outcome);
       // The next outcome in file order is known once every share has an outcome pending or has
       // finished.
-      while (shares.every(({ entry, outcomes, nextIndex }) => nextIndex < outcomes.length || entry.isDone)) {
-        const pendingShares = shares.filter(({ outcomes, nextIndex }) => nextIndex < outcomes.length);
+      while (
+        shares.every(
+          ({ entry, outcomes, nextIndex }) => nextIndex < outcomes.length || entry.isDone,
+        )
+      ) {
+        const pendingShares = shares.filter(
+          ({ outcomes, nextIndex }) => nextIndex < outcomes.length,
+        );
         if (pendingShares.length === 0) return;
         const earliestShare = pendingShares.reduce((a, b) =>
           lineOf(b.outcomes[b.nextIndex]!) < lineOf(a.outcomes[a.nextIndex]!) ? b : a,
@@ -250,7 +258,10 @@ class WorkerPool {
     }
   }
 
-  private receiveMessage({ id, outcomes, isLast }: WorkerMessage, jobs: Map<number, SourceEntry>): void {
+  private receiveMessage(
+    { id, outcomes, isLast }: WorkerMessage,
+    jobs: Map<number, SourceEntry>,
+  ): void {
     const entry = jobs.get(id)!;
     for (const outcome of outcomes) entry.outcomes.push(outcome);
     if (isLast) {

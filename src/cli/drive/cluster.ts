@@ -135,7 +135,8 @@ export function reportFailedSchedule(
     .map((action, index) => `    ${firstShownIndex + index + 1}. ${formatNodeAction(action)}`);
   console.error(
     [
-      `  this happened in action ${schedule.actions.length} of a schedule${firstShownIndex > 0 ? `, of which these are the last ${MAX_SHOWN_ACTIONS}` : ''}:`,
+      `  this happened in action ${schedule.actions.length} of a schedule` +
+        `${firstShownIndex > 0 ? `, of which these are the last ${MAX_SHOWN_ACTIONS}` : ''}:`,
       ...steps,
     ]
       .map(toPrintable)
@@ -170,7 +171,11 @@ export function clusterOutput(report: ClusterReport): DriveOutput {
     findings: findings.map((finding): SubjectFinding => ({
       id: finding.rule,
       gravity: finding.severity === 'liveness' ? 1 : severityRankOf(finding.severity),
-      title: `${finding.actions.length} actions, and ${finding.severity === 'liveness' ? 'nothing gets decided' : `the last breaks ${finding.rule}`}`,
+      title:
+        `${finding.actions.length} actions, and ` +
+        (finding.severity === 'liveness'
+          ? 'nothing gets decided'
+          : `the last breaks ${finding.rule}`),
       lines: describeSchedule(finding),
       facts: [
         ['expected', finding.expected],

@@ -24,33 +24,39 @@ function moduleFile(name: string, deliver: string): string {
   const file = join(tempFolder, name);
   writeFileSync(
     file,
-    `export function createAcceptor() { return { deliver(message: { kind: string; ballot: number }) { ${deliver} } }; }\n`,
+    'export function createAcceptor() { return { deliver(message: { kind: ' +
+      `string; ballot: number }) { ${deliver} } }; }\n`,
   );
   return file;
 }
 
 describe('paxcheck drive', () => {
-  test('exits with 1 for the seed acceptor, printing the verdict first, then the symptom and the counterexample', () => {
-    const { status, stdout } = runDrive(
-      '--length',
-      '3',
-      '--module',
-      bundled('conformance/subjects/seed.js'),
-    );
-    expect(status).toBe(1);
-    expect(stdout).toMatch(
-      /^unsafe: the blog post's acceptor \(JavaScript\): a cluster with this acceptor can choose two values\n/,
-    );
-    expect(stdout).toContain(
-      'symptom: 2 deliveries, and the last answer breaks vote-monotone\n  1. accept(2, y) -> a1: votes for y in ballot 2\n  2. accept(1, x) -> a1: votes for x in ballot 1\n',
-    );
-    expect(stdout).toContain('consequence: 17 actions break Agreement');
-    // Several shortest runs exist, so either value may be chosen first.
-    expect(stdout).toMatch(
-      /=> ([xy]) is chosen in ballot 2\n[^]*\n {2}17\. .*\n {6}=> (?!\1)[xy] is chosen in ballot 3\n/,
-    );
-    expect(stdout).toMatch(/restart-remembers +not tested/);
-  });
+  test(
+    'exits with 1 for the seed acceptor, printing the verdict ' +
+      'first, then the symptom and the counterexample',
+    () => {
+      const { status, stdout } = runDrive(
+        '--length',
+        '3',
+        '--module',
+        bundled('conformance/subjects/seed.js'),
+      );
+      expect(status).toBe(1);
+      expect(stdout).toMatch(
+        /^unsafe: the blog post's acceptor \(JavaScript\): a cluster with this acceptor can choose two values\n/,
+      );
+      expect(stdout).toContain(
+        'symptom: 2 deliveries, and the last answer breaks vote-monotone\n  1. accept(2, y) -> ' +
+          'a1: votes for y in ballot 2\n  2. accept(1, x) -> a1: votes for x in ballot 1\n',
+      );
+      expect(stdout).toContain('consequence: 17 actions break Agreement');
+      // Several shortest runs exist, so either value may be chosen first.
+      expect(stdout).toMatch(
+        /=> ([xy]) is chosen in ballot 2\n[^]*\n {2}17\. .*\n {6}=> (?!\1)[xy] is chosen in ballot 3\n/,
+      );
+      expect(stdout).toMatch(/restart-remembers +not tested/);
+    },
+  );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
     'exits with 0 for a correct adapter, prints one object for --json and records a --transcript',

@@ -26,7 +26,9 @@ import { appendSummary } from '../terminal/save-text.js';
 import { VERSION } from '../terminal/version.js';
 
 export const FORMAT_HELP =
-  'text; json: one object; junit, sarif, github: for what shows test results, findings, annotations; html: a page; badge: a picture for a README, or badge-json for a service that draws it';
+  'text; json: one object; junit, sarif, github: for what shows test results, findings, ' +
+  'annotations; html: a page; badge: a picture for a README, or badge-json for a service that ' +
+  'draws it';
 
 /** The settings for printing a report. */
 export interface DriveOutputOptions {
@@ -73,7 +75,10 @@ export function createFormatter({
 }
 
 /** Prints a report in the selected format. */
-export function printDriveOutput({ report, subject, text }: DriveOutput, outputOptions: DriveOutputOptions): void {
+export function printDriveOutput(
+  { report, subject, text }: DriveOutput,
+  outputOptions: DriveOutputOptions,
+): void {
   const { format } = outputOptions;
   const formatter = createFormatter(outputOptions);
   if (formatter === null) {
@@ -173,7 +178,12 @@ function findingsOf({
     lines: [],
     facts: [['because', because]],
   }));
-  return [...cases, ...counterexampleFindings, ...deviationFindings, ...nondeterminismFindings(nondeterministic)];
+  return [
+    ...cases,
+    ...counterexampleFindings,
+    ...deviationFindings,
+    ...nondeterminismFindings(nondeterministic),
+  ];
 }
 
 /** Returns a finding for two different answers to the same inputs, if there were any. */

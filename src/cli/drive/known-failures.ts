@@ -71,7 +71,10 @@ export interface KnownFailureMatch {
  * Attaches issue links to known findings. A violated safety property counts as known if every
  * violated rule is known.
  */
-export function applyKnownFailures(report: SubjectReport, knownFailures: KnownFailures): KnownFailureMatch {
+export function applyKnownFailures(
+  report: SubjectReport,
+  knownFailures: KnownFailures,
+): KnownFailureMatch {
   const ruleIds = new Set(report.rules.map(({ id }) => id));
   const ruleFindings = report.findings.filter(({ id }) => ruleIds.has(id));
   const causeIssue =

@@ -19,7 +19,13 @@ import {
 } from '../../drive/drive.js';
 import { exitCodeForReport, reportAdapterFailure, openTranscript } from './drive.js';
 import type { DriveOutputOptions } from './formats.js';
-import { adapterFile, finishFormat, createFormatter, printDriveOutput, subjectReport } from './formats.js';
+import {
+  adapterFile,
+  finishFormat,
+  createFormatter,
+  printDriveOutput,
+  subjectReport,
+} from './formats.js';
 import { readTextFile } from '../../trace/files/encoding.js';
 import { EXIT } from '../terminal/exit-code.js';
 import { parseFileName, integerParser } from '../terminal/options.js';
@@ -184,7 +190,11 @@ function saveIfLearned(file: string, text: string | null): void {
  * Reports an adapter failure or an invalid machine file, and returns the exit code. Rethrows other
  * errors.
  */
-function reportLearnFailure(error: unknown, file: string, outputOptions: DriveOutputOptions): number {
+function reportLearnFailure(
+  error: unknown,
+  file: string,
+  outputOptions: DriveOutputOptions,
+): number {
   if (error instanceof DriverError) {
     reportAdapterFailure(error, outputOptions, file, 'acceptor', 'paxcheck-learn');
     return EXIT.adapterFailed;

@@ -36,7 +36,10 @@ const EXPECTED_FINDINGS: Readonly<Record<string, readonly string[]>> = {
 };
 const outputBySuite = new Map<string, DriveOutput>();
 beforeAll(async () => {
-  outputBySuite.set('leader', roleOutput(await driveRoleModule('leader', mutantLeader('P1'), 'P1')));
+  outputBySuite.set(
+    'leader',
+    roleOutput(await driveRoleModule('leader', mutantLeader('P1'), 'P1')),
+  );
   outputBySuite.set(
     'learner',
     roleOutput(await driveRoleModule('learner', mutantLearner('L7'), 'L7')),
@@ -79,7 +82,8 @@ describe.each(Object.entries(EXPECTED_FINDINGS))('%s in all formats', (name, exp
     const { report, subject } = outputBySuite.get(name)!;
     expect(report.verdict).toBe('unsafe');
     expect(suite).toContain(
-      `tests="${attributesOf(xml, 'testcase').length}" failures="${types.length}" errors="0" skipped="${attributesOf(xml, 'skipped').length}"`,
+      `tests="${attributesOf(xml, 'testcase').length}" failures="${types.length}" ` +
+        `errors="0" skipped="${attributesOf(xml, 'skipped').length}"`,
     );
     expect(attributesOf(xml, 'skipped').length).toBe(
       subject.rules.filter(({ result }) => result === 'not tested').length,
@@ -133,7 +137,9 @@ describe('known failures of a leader', () => {
   it('cover the report if every violated rule is listed, including the resulting agreement violation', () => {
     const { subject } = outputBySuite.get('leader')!;
     const rules = subject.rules.filter(({ result }) => result === 'broken').map(({ id }) => id);
-    expect(applyKnownFailures(subject, new Map(rules.map((id) => [id, 'issue']))).areAllKnown).toBe(true);
+    expect(applyKnownFailures(subject, new Map(rules.map((id) => [id, 'issue']))).areAllKnown).toBe(
+      true,
+    );
     expect(applyKnownFailures(subject, new Map()).areAllKnown).toBe(false);
   });
 });

@@ -19,7 +19,8 @@ import { serializeTrace, nondeterminismFindings } from './formats.js';
 import { paintVerdict } from '../terminal/terminal.js';
 import { prepareSubjectModule } from './subject-module.js';
 
-export const isLeaderOrLearner = (role: string): role is RoleName => role === 'leader' || role === 'learner';
+export const isLeaderOrLearner = (role: string): role is RoleName =>
+  role === 'leader' || role === 'learner';
 
 export async function driveRole(
   role: RoleName,
@@ -49,7 +50,9 @@ export function roleOutput(report: RoleReport): DriveOutput {
     verdict,
     tested,
     summary,
-    boundsText: `${plural(sequences, 'sequence')} in ${plural(situations.filter(({ reached }) => reached).length, 'situation')}`,
+    boundsText:
+      `${plural(sequences, 'sequence')} in ` +
+      `${plural(situations.filter(({ reached }) => reached).length, 'situation')}`,
     findings: findingsOf(report).sort((a, b) => a.gravity - b.gravity),
     rules: rules.map(({ id, result }) => ({ id, sentence: ruleNamed(id).sentence, result })),
     textLines: describeRoleReport(report),
@@ -84,7 +87,12 @@ function findingsOf({
           {
             id: consequence.property,
             gravity: 0,
-            title: `${consequence.actions} more actions to a ${modelProfileOf({ profile: profile ?? 'synod' }).allowsUpdates ? 'lost update' : 'disagreement'} (${consequence.cluster})`,
+            title:
+              `${consequence.actions} more actions to a ` +
+              (modelProfileOf({ profile: profile ?? 'synod' }).allowsUpdates
+                ? 'lost update'
+                : 'disagreement') +
+              ` (${consequence.cluster})`,
             lines: consequence.run,
             facts: [['because', consequence.because]],
           },

@@ -45,7 +45,10 @@ function listLines(): string[] {
 }
 
 /** Searches for the shortest counterexample in a model without the rule, and formats it. */
-function counterexampleLines({ checkedProperties }: TopicExplanation, { id, shortestMutant }: SupportingRule): string[] {
+function counterexampleLines(
+  { checkedProperties }: TopicExplanation,
+  { id, shortestMutant }: SupportingRule,
+): string[] {
   if (shortestMutant === undefined) return [];
   const { mutant, run } = shortestMutant;
   const properties = PROPERTIES.filter(
@@ -59,7 +62,8 @@ function counterexampleLines({ checkedProperties }: TopicExplanation, { id, shor
     .filter((result) => result.run !== undefined)
     .sort(
       (result, otherResult) =>
-        Number(checkedProperties.includes(otherResult.name)) - Number(checkedProperties.includes(result.name)),
+        Number(checkedProperties.includes(otherResult.name)) -
+        Number(checkedProperties.includes(result.name)),
     );
   const firstViolation = violatedProperties[0];
   return [
@@ -74,7 +78,8 @@ function counterexampleLines({ checkedProperties }: TopicExplanation, { id, shor
 export const explainCommand = () =>
   new Command('explain')
     .description(
-      'Say why an invariant holds: formula, source, the rules it rests on, what it costs to drop them, which checks support it.',
+      'Say why an invariant holds: formula, source, the rules it rests on, ' +
+        'what it costs to drop them, which checks support it.',
     )
     .argument(
       '[invariant]',

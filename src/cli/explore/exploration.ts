@@ -40,7 +40,8 @@ export function requireMutant(id: string, protocol?: ProtocolFamily): Mutant {
     `there is no mutant ${id}${existsInOtherProtocol ? ` ${protocolRowOf(protocol).phrase}` : ''}`,
     caseInsensitiveMatch
       ? `did you mean ${caseInsensitiveMatch.id}?`
-      : `one of ${protocolMutants.map((candidate) => candidate.id).join(' ')}; "paxcheck mutants${protocol === undefined ? '' : ` -p ${protocol}`}" says what they are`,
+      : `one of ${protocolMutants.map((candidate) => candidate.id).join(' ')}; "paxcheck ` +
+          `mutants${protocol === undefined ? '' : ` -p ${protocol}`}" says what they are`,
   );
 }
 
@@ -57,7 +58,9 @@ function propertiesFor(names: readonly string[], protocol?: ProtocolFamily): rea
     if (property === undefined || isOfOtherProtocol)
       throw new UsageError(
         `there is no invariant ${name}${isOfOtherProtocol ? ` ${protocolRowOf(protocol).phrase}` : ''}`,
-        `${isOfOtherProtocol && !modelProfileOf({ profile }).hasDerivedValues ? 'it is one of registers: --protocol register; here ' : ''}one of ${protocolProperties.map((candidate) => candidate.name).join(', ')}`,
+        (isOfOtherProtocol && !modelProfileOf({ profile }).hasDerivedValues
+          ? 'it is one of registers: --protocol register; here '
+          : '') + `one of ${protocolProperties.map((candidate) => candidate.name).join(', ')}`,
       );
     return property;
   });
@@ -192,7 +195,8 @@ export async function runExploration(
       // With a time limit, avoid the sweep, so that the report can say up to which length all runs
       // were explored.
       sweep: options.maxSeconds === undefined,
-      interrupted: () => (interruption.wasInterrupted() ? 'interrupt' : isPastDeadline() ? 'time' : null),
+      interrupted: () =>
+        interruption.wasInterrupted() ? 'interrupt' : isPastDeadline() ? 'time' : null,
       warn: (message) => console.error(`paxcheck: ${message}`),
       progress: (currentProgress) =>
         progressLine.update(() => formatProgress(currentProgress, performance.now() - startMs)),

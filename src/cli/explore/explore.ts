@@ -76,7 +76,8 @@ const defineExploreCommand = () =>
     .addOption(
       new Option(
         '-p, --protocol <name>',
-        `${PROTOCOLS_HELP}, as in lightweight transactions; whole-log: logs that are adopted as a whole (Raft); execution: nodes that execute a log, and take snapshots`,
+        `${PROTOCOLS_HELP}, as in lightweight transactions; whole-log: logs that are adopted as ` +
+          'a whole (Raft); execution: nodes that execute a log, and take snapshots',
       )
         .choices([...PROTOCOL_NAMES, 'whole-log', 'execution'] as const)
         .default('synod' as const),
@@ -110,7 +111,8 @@ const defineExploreCommand = () =>
     .addOption(
       new Option(
         '--stamp <kind>',
-        'of a whole-log: when a log is of a ballot, with its first entry (Raft) or with all that its leader began with (default: entry)',
+        'of a whole-log: when a log is of a ballot, with its first entry (Raft) or ' +
+          'with all that its leader began with (default: entry)',
       ).choices(['entry', 'history'] as const),
     )
     .option(
@@ -124,7 +126,8 @@ const defineExploreCommand = () =>
     )
     .option(
       '-i, --invariant <name>',
-      'check this one only (repeatable); Agreement and Validity decide the verdict in any case, and the search ends where one of them breaks',
+      'check this one only (repeatable); Agreement and Validity decide the verdict ' +
+        'in any case, and the search ends where one of them breaks',
       collectRepeated,
       [] as string[],
     )

@@ -57,7 +57,9 @@ const linesOf = (
 function writeAtomically<T>(file: string, fill: (write: (text: string) => void) => T): T {
   const { target, writePath } = withUsageErrors(file, () => resolveOutputPaths(file));
   // Open the file first, so that a bad path fails before the graph is built.
-  const descriptor = withUsageErrors(file, () => openSync(writePath, writePath === target ? 'w' : 'wx'));
+  const descriptor = withUsageErrors(file, () =>
+    openSync(writePath, writePath === target ? 'w' : 'wx'),
+  );
   try {
     const result = fill((text) => withUsageErrors(file, () => writeFileSync(descriptor, text)));
     closeSync(descriptor);

@@ -83,7 +83,10 @@ function formatRow({ mutant, bounds, exploration }: MutantRow): string {
     violation?.run === undefined
       ? ''
       : ` ${violation.name} after ${violation.run.transitions.length}`;
-  return `${prefix} ${Object.values(bounds).join('x').padEnd(6)} ${paintVerdict(exploration.verdict)}${violationText}: ${mutant.title}`;
+  return (
+    `${prefix} ${Object.values(bounds).join('x').padEnd(6)} ` +
+    `${paintVerdict(exploration.verdict)}${violationText}: ${mutant.title}`
+  );
 }
 
 const rowJson = ({ mutant, bounds, exploration }: MutantRow): object => {

@@ -1,14 +1,11 @@
 /** The table of protocols that `--protocol` selects: their mutants, default bounds and wording. */
-import { BALLOTS_OF_FAST_MUTANTS, FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
+import { BALLOTS_OF_FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
-import { BALLOTS_OF_LOG_MUTANTS, logMutantNamed } from '../../../model/mutants/log-mutants.js';
+import { BALLOTS_OF_LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import { mutantNamed } from '../../../model/mutants/mutants.js';
-import {
-  BOUNDS_OF_RECONFIGURATION,
-  RECONFIGURATION_MUTANTS,
-} from '../../../model/mutants/reconfiguration-mutants.js';
-import { REGISTER_MUTANTS, ballotsForRegisterMutant } from '../../../model/mutants/register-mutants.js';
+import { MUTANT_CATALOGUES } from '../../../model/mutants/lookup.js';
+import { BOUNDS_OF_RECONFIGURATION } from '../../../model/mutants/reconfiguration-mutants.js';
+import { ballotsForRegisterMutant } from '../../../model/mutants/register-mutants.js';
 import type { ModelProfileId } from '../../../model/profiles.js';
 import type { ProtocolFamily } from '../../engine/model-config.js';
 
@@ -17,7 +14,8 @@ export type ProtocolName = 'synod' | ProtocolFamily;
 /** The protocols that the main model checker supports, in the order of the help text. */
 export const PROTOCOL_NAMES = ['synod', 'register', 'multi', 'reconfiguration', 'fast'] as const;
 export const PROTOCOLS_HELP =
-  'synod: one decision; multi: a log (Multi-Paxos); reconfiguration: a log that decides about its members; fast: clients propose in ballot 1 (Fast Paxos); register: a value that changes';
+  'synod: one decision; multi: a log (Multi-Paxos); reconfiguration: a log that decides about ' +
+  'its members; fast: clients propose in ballot 1 (Fast Paxos); register: a value that changes';
 
 /** The size of a model. `paxcheck mutants` prints the fields in the order in which they are set. */
 export interface ModelBounds {
@@ -46,8 +44,6 @@ interface ProtocolRow {
 const DEFAULT_ACCEPTORS = 3;
 const DEFAULT_BALLOTS = 3;
 
-const findFastMutant = (id: string) => FAST_MUTANTS.find((mutant) => mutant.id === id);
-
 const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   synod: {
     profile: 'synod',
@@ -56,7 +52,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) =>
       Math.max(DEFAULT_BALLOTS, (mutant && smallestBounds(mutant.id)?.ballots) ?? 0),
-    findMutant: mutantNamed,
+    findMutant: MUTANT_CATALOGUES.synod.find,
     mutantBounds: ({ id }) => {
       const { acceptors, ballots, values } = smallestBounds(id) ?? {
         acceptors: 3,
@@ -71,8 +67,9 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     phrase: 'of registers',
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
-    defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : ballotsForRegisterMutant(mutant)),
-    findMutant: (id) => REGISTER_MUTANTS.find((mutant) => mutant.id === id),
+    defaultBallots: (mutant) =>
+      mutant === undefined ? DEFAULT_BALLOTS : ballotsForRegisterMutant(mutant),
+    findMutant: MUTANT_CATALOGUES.register.find,
     mutantBounds: (mutant) => ({ acceptors: 3, ballots: ballotsForRegisterMutant(mutant) }),
   },
   multi: {
@@ -81,7 +78,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_LOG_MUTANTS),
-    findMutant: logMutantNamed,
+    findMutant: MUTANT_CATALOGUES.multi.find,
     mutantBounds: () => ({ acceptors: 3, ballots: BALLOTS_OF_LOG_MUTANTS, slots: 2, values: 2 }),
   },
   reconfiguration: {
@@ -90,7 +87,7 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     hasWindow: true,
     defaultAcceptors: BOUNDS_OF_RECONFIGURATION.acceptors,
     defaultBallots: () => BOUNDS_OF_RECONFIGURATION.ballots,
-    findMutant: (id) => RECONFIGURATION_MUTANTS.find((mutant) => mutant.id === id),
+    findMutant: MUTANT_CATALOGUES.reconfiguration.find,
     mutantBounds: () => ({ ...BOUNDS_OF_RECONFIGURATION, slots: 2, values: 2 }),
   },
   fast: {
@@ -99,9 +96,9 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
     hasWindow: false,
     defaultAcceptors: DEFAULT_ACCEPTORS,
     defaultBallots: (mutant) => (mutant === undefined ? DEFAULT_BALLOTS : BALLOTS_OF_FAST_MUTANTS),
-    findMutant: findFastMutant,
+    findMutant: MUTANT_CATALOGUES.fast.find,
     mutantBounds: ({ id }) => ({
-      acceptors: findFastMutant(id)!.acceptors,
+      acceptors: MUTANT_CATALOGUES.fast.find(id)!.acceptors,
       ballots: BALLOTS_OF_FAST_MUTANTS,
       values: 2,
     }),

@@ -14,7 +14,12 @@ import type { Proof } from '../../prove/prove.js';
 import { prove, cachingSolver as remembering } from '../../prove/prove.js';
 import type { Solver } from '../../prove/formula/solver.js';
 import { logSystem } from '../../prove/system/log.js';
-import { hasFormulas, registerSystemNamed, quorumRuleFor, systemNamed } from '../../prove/system/variants.js';
+import {
+  hasFormulas,
+  registerSystemNamed,
+  quorumRuleFor,
+  systemNamed,
+} from '../../prove/system/variants.js';
 import type { System } from '../../prove/system/system.js';
 import { SolverMissing, z3Solver } from '../../prove/formula/z3-node.js';
 import { describeProof, proofJson } from '../../report/explore/prove-report.js';
@@ -95,11 +100,13 @@ export const proveCommand = () =>
           'what mutants of a log change crosses slots, and is not in the formulas',
           'paxcheck mutants -p multi --run explores them',
         );
-      const mutant = options.mutant === undefined ? undefined : requireMutant(options.mutant, protocol);
+      const mutant =
+        options.mutant === undefined ? undefined : requireMutant(options.mutant, protocol);
       if (mutant !== undefined && protocol === undefined && !hasFormulas(mutant.id))
         throw new UsageError(
           `${mutant.id} is a draft, and has no formulas yet`,
-          `use "paxcheck explore --mutant ${mutant.id}", or write them into src/prove/system/variants-acceptor.ts or variants-leader.ts`,
+          `use "paxcheck explore --mutant ${mutant.id}", or write them into ` +
+            'src/prove/system/variants-acceptor.ts or variants-leader.ts',
         );
       const rule = quorumRuleFor(mutant?.id, options.quorums);
       const system = systemFor(protocol, mutant?.id, rule);

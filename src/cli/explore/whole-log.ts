@@ -11,7 +11,11 @@ import { count } from '../../base/base.js';
 import type { ProtocolExploration } from '../../engine/protocol.js';
 import { exploreByKey } from '../../engine/protocol.js';
 import { createSymmetryKey } from '../../engine/protocol-symmetry.js';
-import { describeWholeLogExploration, wholeLogJson, wholeLogCounterexampleTrace } from '../../report/explore/whole-log-report.js';
+import {
+  describeWholeLogExploration,
+  wholeLogJson,
+  wholeLogCounterexampleTrace,
+} from '../../report/explore/whole-log-report.js';
 import { exitCodeOf } from '../terminal/exit-code.js';
 import { createProgressLine } from '../terminal/progress.js';
 import { paintVerdict } from '../terminal/terminal.js';
@@ -85,7 +89,11 @@ export function exploreWholeLog({
     length: entries ?? mutant?.length ?? 1,
     ...(mutant && { without: mutant.id }),
   };
-  const report = { bounds, mutant, ...exploreGenericProtocol(wholeCluster(bounds), { maxStates, json }) };
+  const report = {
+    bounds,
+    mutant,
+    ...exploreGenericProtocol(wholeCluster(bounds), { maxStates, json }),
+  };
   if (trace !== undefined)
     saveCounterexample(
       wholeLogCounterexampleTrace(report)
@@ -94,7 +102,9 @@ export function exploreWholeLog({
       trace,
     );
   console.log(
-    json ? JSON.stringify(wholeLogJson(report)) : describeWholeLogExploration(report, paintVerdict).join('\n'),
+    json
+      ? JSON.stringify(wholeLogJson(report))
+      : describeWholeLogExploration(report, paintVerdict).join('\n'),
   );
   process.exitCode = exitCodeOf(report.exploration.verdict, strict);
 }

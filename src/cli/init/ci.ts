@@ -23,7 +23,8 @@ export interface CiJob {
 const GITHUB_TOOLS: Readonly<Record<string, (relativePath: string) => string>> = {
   python: () => "      - uses: actions/setup-python@v6\n        with: { python-version: '3.x' }\n",
   go: (relativePath) =>
-    `      - uses: actions/setup-go@v6\n        with: { go-version-file: ${relativePath === '.' ? '' : `${relativePath}/`}go.mod }\n`,
+    '      - uses: actions/setup-go@v6\n        with: { go-version-file: ' +
+    `${relativePath === '.' ? '' : `${relativePath}/`}go.mod }\n`,
   java: () =>
     "      - uses: actions/setup-java@v5\n        with: { distribution: temurin, java-version: '21' }\n",
 };

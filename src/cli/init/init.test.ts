@@ -175,9 +175,9 @@ describe('the output of paxcheck init', () => {
   });
 
   it('uses npx if paxcheck is installed in the project, and a full command otherwise', async () => {
-    expect((await initProject({ dir: createProject({ 'go.mod': '' }), what: 'logs' })).next[1]).toMatch(
-      /^(export |\$env:)PAXCHECK.*(--prefix|main\.js)/,
-    );
+    expect(
+      (await initProject({ dir: createProject({ 'go.mod': '' }), what: 'logs' })).next[1],
+    ).toMatch(/^(export |\$env:)PAXCHECK.*(--prefix|main\.js)/);
     const { next } = await initProject({
       dir: createProject({ 'setup.py': '', 'node_modules/.bin/paxcheck': '' }),
       what: 'acceptor',

@@ -61,7 +61,8 @@ export const initCommand = () =>
       else printResult(result);
       if (result.missesUrl === true)
         console.error(
-          `paxcheck: nothing here tells where others get paxcheck from: write that into the job, in the place of ${URL_PLACEHOLDER}`,
+          'paxcheck: nothing here tells where others get paxcheck from: write ' +
+            `that into the job, in the place of ${URL_PLACEHOLDER}`,
         );
     });
 
@@ -145,7 +146,11 @@ export async function initProject(
  * Detects the project's language. If there are several and the terminal is interactive, it asks the
  * user.
  */
-async function chooseLanguage(folder: string, kind: StarterKind, canPrompt: boolean): Promise<string> {
+async function chooseLanguage(
+  folder: string,
+  kind: StarterKind,
+  canPrompt: boolean,
+): Promise<string> {
   const detectedLanguages = detectLanguages(folder, kind);
   if (detectedLanguages.length === 1) return detectedLanguages[0]!;
   const supportedLanguages = languagesFor(kind).join(', ');

@@ -15,7 +15,8 @@ beforeAll(() => {
   cpSync(fileURLToPath(new URL('.', import.meta.url)), join(folder, 'loader'), { recursive: true });
   writeFileSync(
     join(folder, 'types.ts'),
-    'enum Answer { right = 42 }\nclass Asked { constructor(readonly answer: Answer) {} }\nconsole.log(new Asked(Answer.right).answer);\n',
+    'enum Answer { right = 42 }\nclass Asked { constructor(readonly answer: ' +
+      'Answer) {} }\nconsole.log(new Asked(Answer.right).answer);\n',
   );
 });
 afterAll(() => rmSync(folder, { recursive: true }));

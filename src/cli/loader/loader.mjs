@@ -139,7 +139,11 @@ function compile(compiler, source, path) {
       );
     // eslint-disable-next-line preserve-caught-error -- nor does it as a cause
     throw new SyntaxError(
-      `${path} does not compile\n${diagnosticText ?? (snippet === undefined ? message : `line ${String(startLine)}: ${message}\n${snippet}`)}`,
+      `${path} does not compile\n` +
+        `${
+          diagnosticText ??
+          (snippet === undefined ? message : `line ${String(startLine)}: ${message}\n${snippet}`)
+        }`,
     );
   }
 }

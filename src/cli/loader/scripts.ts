@@ -102,6 +102,9 @@ export class CachedScriptLoader {
   }
 
   private cacheFileOf(name: string): URL {
-    return new URL(`${name}-${process.version}-${process.platform}-${process.arch}`, this.cacheFolder);
+    return new URL(
+      `${name}-${process.version}-${process.platform}-${process.arch}`,
+      this.cacheFolder,
+    );
   }
 }

@@ -79,5 +79,6 @@ export async function serveUntilInterrupted(
 export async function showRunInBrowser(name: string, trace: string | undefined): Promise<void> {
   const print = (text: string): void => console.error(text);
   if (trace === undefined) print('paxcheck: --open: there is no run to show');
-  else await serveUntilInterrupted(loadPageHtml(), [{ name, bytes: Buffer.from(trace) }], { print });
+  else
+    await serveUntilInterrupted(loadPageHtml(), [{ name, bytes: Buffer.from(trace) }], { print });
 }

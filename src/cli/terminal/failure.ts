@@ -25,7 +25,8 @@ export function reportFailure(error: unknown): number {
     return error.isFull ? EXIT.inconclusive : EXIT.usage;
   }
   console.error(
-    `paxcheck: a fault of paxcheck itself, please report it: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
+    'paxcheck: a fault of paxcheck itself, please report it: ' +
+      `${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
   );
   return EXIT.inconclusive;
 }

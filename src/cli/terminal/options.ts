@@ -36,7 +36,8 @@ export const parsePositive = (text: string): number => {
 };
 
 /** Parses a number that is zero or greater. */
-export const parseNonNegative = (text: string): number => (text.trim() === '0' ? 0 : parsePositive(text));
+export const parseNonNegative = (text: string): number =>
+  text.trim() === '0' ? 0 : parsePositive(text);
 
 const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   '': 2 ** 20,
@@ -74,7 +75,8 @@ export function quorumsFor(text: string, acceptors: number): Quorums {
   if (gridMatch && Number(gridMatch[1]) * Number(gridMatch[2]) === acceptors)
     return grid(Number(gridMatch[1]), Number(gridMatch[2]));
   throw new UsageError(
-    `--quorums ${text}: expected majority, two sizes such as 3,2, or a grid such as 2x2 with as many cells as acceptors (${acceptors})`,
+    `--quorums ${text}: expected majority, two sizes such as 3,2, or a grid such ` +
+      `as 2x2 with as many cells as acceptors (${acceptors})`,
     'leave it out for majorities',
   );
 }

@@ -113,7 +113,11 @@ const withTraces = (page: string, traces: readonly EmbeddedTrace[]): string =>
   page.replace(
     '<script id="code">',
     () =>
-      `<script type="application/json" id="given">${JSON.stringify(traces.map(({ name, bytes }) => ({ name, base64: bytes.toString('base64') }))).replaceAll('<', '\\u003c')}</script>\n<script id="code">`,
+      '<script type="application/json" id="given">' +
+      `${JSON.stringify(
+        traces.map(({ name, bytes }) => ({ name, base64: bytes.toString('base64') })),
+      ).replaceAll('<', '\\u003c')}` +
+      '</script>\n<script id="code">',
   );
 
 function handleRequest(
@@ -168,5 +172,10 @@ const SECURITY_HEADERS = {
 /** Returns the page's content security policy, which also forbids embedding it in a frame. */
 function contentSecurityPolicy(body: string): string {
   const script = /<script id="code">([\s\S]*?)<\/script>/.exec(body)?.[1] ?? '';
-  return `default-src 'none'; script-src 'sha256-${createHash('sha256').update(script).digest('base64')}'; worker-src blob:; connect-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`;
+  return (
+    `default-src 'none'; script-src ` +
+    `'sha256-${createHash('sha256').update(script).digest('base64')}'; ` +
+    `worker-src blob:; connect-src 'none'; base-uri 'none'; form-action 'none'; ` +
+    `frame-ancestors 'none'`
+  );
 }

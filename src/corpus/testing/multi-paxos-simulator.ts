@@ -147,7 +147,8 @@ class MultiPaxosSimulator {
    * catch up on configurations.
    */
   private configure(): void {
-    const from = Math.max(this.highestUsedSlot + 1, this.configurations.at(-1)!.from) + this.randomBelow(2);
+    const from =
+      Math.max(this.highestUsedSlot + 1, this.configurations.at(-1)!.from) + this.randomBelow(2);
     if (this.configurations.length < 4 && from < this.options.slots)
       this.configurations.push({ from, members: this.randomMembers() });
     this.adopt(this.pick([...this.acceptorIds, ...LEADERS, ...LEARNERS]), this.options.slots);
@@ -191,7 +192,9 @@ class MultiPaxosSimulator {
     const currentEpoch = this.configurations.filter(({ from }) => from <= slot).length - 1;
     const { members } =
       this.configurations[
-        this.hasBug('goes by the configuration before') ? Math.max(0, currentEpoch - 1) : currentEpoch
+        this.hasBug('goes by the configuration before')
+          ? Math.max(0, currentEpoch - 1)
+          : currentEpoch
       ]!;
     return [...acceptors].filter((id) => members.includes(id)).length > members.length / 2;
   }
@@ -249,7 +252,9 @@ class MultiPaxosSimulator {
     )
       return;
     const floor = Math.max(0, ...[...promises.values()].map((promise) => promise.floor));
-    const lowestSlot = this.hasBug('leader uses promises of later slots') ? 0 : Math.max(from, floor);
+    const lowestSlot = this.hasBug('leader uses promises of later slots')
+      ? 0
+      : Math.max(from, floor);
     const slot = lowestSlot + this.randomBelow(Math.max(1, this.options.slots - lowestSlot));
     if (slot >= this.options.slots || proposed.has(slot)) return;
     if (!this.isQuorum(slot, promises.keys()) && !this.hasBug('leader does not wait for promises'))

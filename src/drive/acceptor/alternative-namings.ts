@@ -96,7 +96,10 @@ function highestBallots({ kind, ballots, maxBallot }: NamingOptions): BallotToke
   return Array.from({ length: ballots }, (_, index): BallotToken =>
     kind === 'integer'
       ? encodeCounter(maxBallot - steps(index))
-      : [encodeCounter(maxBallot - steps(index) / 2n), BALLOT_OWNERS[(steps(index) + 1n) % 2n === 0n ? 0 : 1]],
+      : [
+          encodeCounter(maxBallot - steps(index) / 2n),
+          BALLOT_OWNERS[(steps(index) + 1n) % 2n === 0n ? 0 : 1],
+        ],
   );
 }
 
@@ -131,7 +134,9 @@ function alternativeBallotSets(options: NamingOptions): BallotToken[][] {
     counterOf(tokens.at(-1)!) <= maxBallot &&
     counterOf(tokens[0]!) > 0n &&
     tokens.join() !== defaults;
-  const sorted = candidates.filter(isUsable).sort((a, b) => compareBallotTokens(a.at(-1)!, b.at(-1)!));
+  const sorted = candidates
+    .filter(isUsable)
+    .sort((a, b) => compareBallotTokens(a.at(-1)!, b.at(-1)!));
   return [...new Map(sorted.map((tokens) => [tokens.join(), tokens])).values()];
 }
 

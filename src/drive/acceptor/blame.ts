@@ -12,7 +12,11 @@ export interface RuleViolationInRun {
 }
 
 /** Returns the first violation of each rule by the given acceptors, in the order of the run. */
-export function findViolationsInRun(run: Run, acceptors: readonly number[], alphabet: Alphabet): RuleViolationInRun[] {
+export function findViolationsInRun(
+  run: Run,
+  acceptors: readonly number[],
+  alphabet: Alphabet,
+): RuleViolationInRun[] {
   const violations = acceptors.flatMap((acceptor) => {
     let context = INITIAL_ACCEPTOR_CONTEXT;
     return run.transitions.flatMap(({ action, replies }, index): RuleViolationInRun[] => {

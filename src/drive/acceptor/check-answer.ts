@@ -33,7 +33,11 @@ export interface AcceptorContext extends AcceptorHistory {
   readonly reservedPromise?: BallotMention;
 }
 
-export const INITIAL_ACCEPTOR_CONTEXT: AcceptorContext = { history: EMPTY_HISTORY, prepares: [], accepts: [] };
+export const INITIAL_ACCEPTOR_CONTEXT: AcceptorContext = {
+  history: EMPTY_HISTORY,
+  prepares: [],
+  accepts: [],
+};
 
 /** A rule that an answer violates, with the conjunct that is false. */
 export interface AcceptorViolation extends FailedConjunct {
@@ -75,7 +79,11 @@ function guardsOf(
 }
 
 /** Returns the rules that this reply would violate, given the earlier history. */
-export const findReplyViolations = (context: AcceptorContext, reply: Reply, names?: Names): AcceptorViolation[] =>
+export const findReplyViolations = (
+  context: AcceptorContext,
+  reply: Reply,
+  names?: Names,
+): AcceptorViolation[] =>
   guardsOf(context, reply, names).flatMap(([rule, findFalseConjuncts]) =>
     findFalseConjuncts().map((conjunct) => ({ rule, ...conjunct })),
   );
@@ -84,11 +92,17 @@ export const findReplyViolations = (context: AcceptorContext, reply: Reply, name
  * Returns a violation if the acceptor reports a decision for a value that is not known to be
  * chosen.
  */
-export const checkDecisionIsChosen = (value: Value, chosenValues: readonly Value[], names: Names): AcceptorViolation[] =>
+export const checkDecisionIsChosen = (
+  value: Value,
+  chosenValues: readonly Value[],
+  names: Names,
+): AcceptorViolation[] =>
   blockedBy(appliedIsDecided, { value, decided: chosenValues }, names).map((conjunct) => ({
     ...conjunct,
     rule: 'decision-has-quorum',
-    numbers: `it tells ${names.value(value)} as decided; known to be chosen: ${chosenValues.map(names.value).join(', ') || 'nothing'}`,
+    numbers:
+      `it tells ${names.value(value)} as decided; known to be chosen: ` +
+      `${chosenValues.map(names.value).join(', ') || 'nothing'}`,
   }));
 
 /** Returns the context with this input recorded as sent. */
@@ -148,9 +162,14 @@ const highestUsedBallot = ({ prepares, accepts }: AcceptorContext): Ballot =>
  * Finds a nack that reports a promise for a ballot not used yet. The acceptor must honour that
  * promise.
  */
-const findReservedPromise = (context: AcceptorContext, { mentions }: AcceptorAnswer): BallotMention | undefined =>
+const findReservedPromise = (
+  context: AcceptorContext,
+  { mentions }: AcceptorAnswer,
+): BallotMention | undefined =>
   mentions.find(
-    ({ minAllowedBallot = 0 }) => minAllowedBallot > Math.max(highestUsedBallot(context), context.reservedPromise?.minAllowedBallot ?? 0),
+    ({ minAllowedBallot = 0 }) =>
+      minAllowedBallot >
+      Math.max(highestUsedBallot(context), context.reservedPromise?.minAllowedBallot ?? 0),
   );
 
 /** Checks that a reply honours a promise that an earlier nack reported for an unused ballot. */
@@ -159,7 +178,11 @@ function checkReservedPromise(
   reply: Reply,
   names: Names = PLAIN_NAMES,
 ): AcceptorViolation[] {
-  if (reservedPromise?.minAllowedBallot === undefined || reply.kind === 'nack' || reply.ballot >= reservedPromise.minAllowedBallot)
+  if (
+    reservedPromise?.minAllowedBallot === undefined ||
+    reply.kind === 'nack' ||
+    reply.ballot >= reservedPromise.minAllowedBallot
+  )
     return [];
   if (reply.kind === 'accepted' && history.votes.some(({ ballot }) => ballot === reply.ballot))
     return [];
@@ -169,13 +192,21 @@ function checkReservedPromise(
       rule: TYPE_OK_RULE,
       conjunct: TYPE_OK_RULE,
       formula: 'what a refusal says to be promised is promised',
-      numbers: `it refused for a promise of ballot ${names.ballot(reservedPromise.ballot)}, which nobody has used, and now ${replyDescription}`,
+      numbers:
+        'it refused for a promise of ballot ' +
+        `${names.ballot(reservedPromise.ballot)}, which nobody has used, and now ` +
+        `${replyDescription}`,
     },
   ];
 }
 
 /** Checks that the answer mentions only ballots used so far and values that can be proposed. */
-function checkTypeOk(context: AcceptorContext, answer: AcceptorAnswer, values: number, names: Names): AcceptorViolation[] {
+function checkTypeOk(
+  context: AcceptorContext,
+  answer: AcceptorAnswer,
+  values: number,
+  names: Names,
+): AcceptorViolation[] {
   const claims = answer.mentions.filter(({ minAllowedBallot }) => minAllowedBallot === undefined);
   if (claims.length === 0) return [];
   const { prepares, accepts } = context;
@@ -192,7 +223,9 @@ function checkTypeOk(context: AcceptorContext, answer: AcceptorAnswer, values: n
       rule: TYPE_OK_RULE,
       conjunct: TYPE_OK_RULE,
       formula: typeOk.formula,
-      numbers: `${typeOk.because(protocol, cluster, names)}; ballots used so far: ${highestBallot === 0 ? 'none' : `${names.ballot(1)} to ${names.ballot(highestBallot)}`}`,
+      numbers:
+        `${typeOk.because(protocol, cluster, names)}; ballots used so far: ` +
+        (highestBallot === 0 ? 'none' : `${names.ballot(1)} to ${names.ballot(highestBallot)}`),
     },
   ];
 }

@@ -37,8 +37,8 @@ function possibleRepliesBySlot(
   input: Input,
 ): { readonly slot: number; readonly context: AcceptorContext; readonly reply: Reply }[] {
   const affectedSlots = slotsAffectedBy(alphabet, input);
-  const projections = projectOntoSlots(alphabet, recordInput(contextBefore, input), []).filter(({ slot }) =>
-    affectedSlots.includes(slot),
+  const projections = projectOntoSlots(alphabet, recordInput(contextBefore, input), []).filter(
+    ({ slot }) => affectedSlots.includes(slot),
   );
   const values = valuesInSlot(alphabet);
   const slotInput: Input =
@@ -53,7 +53,11 @@ function possibleRepliesBySlot(
 }
 
 /** Returns the ids of the rules that the input exercises. */
-export const findExercisedRules = (alphabet: Alphabet, contextBefore: AcceptorContext, input: Input): Set<string> =>
+export const findExercisedRules = (
+  alphabet: Alphabet,
+  contextBefore: AcceptorContext,
+  input: Input,
+): Set<string> =>
   new Set(
     possibleRepliesBySlot(alphabet, contextBefore, input).flatMap(({ context, reply }) =>
       findReplyViolations(context, reply).map((violation) => violation.rule),
@@ -61,7 +65,11 @@ export const findExercisedRules = (alphabet: Alphabet, contextBefore: AcceptorCo
   );
 
 /** Returns the replies, other than a nack, that violate no rule in this context. */
-export function permittedReplies(alphabet: Alphabet, contextBefore: AcceptorContext, input: Input): Reply[] {
+export function permittedReplies(
+  alphabet: Alphabet,
+  contextBefore: AcceptorContext,
+  input: Input,
+): Reply[] {
   const validReplies = possibleRepliesBySlot(alphabet, contextBefore, input)
     .filter(({ context, reply }) => findReplyViolations(context, reply).length === 0)
     .map(({ slot, reply }) => liftReplyFromSlot(alphabet, reply, slot));

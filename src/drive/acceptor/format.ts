@@ -44,7 +44,11 @@ export function formatAcceptorInput(input: Input, names: Names = PLAIN_NAMES): s
 }
 
 /** Formats an input and its answer in the style of the model checker's counterexamples. */
-export function formatAcceptorStep(input: Input, answer: AcceptorAnswer, names: Names = PLAIN_NAMES): string {
+export function formatAcceptorStep(
+  input: Input,
+  answer: AcceptorAnswer,
+  names: Names = PLAIN_NAMES,
+): string {
   if (answer.skipped !== undefined)
     return `${formatAcceptorInput(input, names)} -> a1: not given to it (${answer.skipped})`;
   if (input.kind === 'decided' && input.upto !== undefined)
@@ -57,7 +61,10 @@ export function formatAcceptorStep(input: Input, answer: AcceptorAnswer, names: 
     },
     names,
   );
-  return `${'from' in input ? step.replace(/^\S+/, formatAcceptorInput(input, names)) : step}${answer.reportedDecisions === undefined ? '' : `; ${formatDecisions(answer, names)}`}`;
+  return (
+    `${'from' in input ? step.replace(/^\S+/, formatAcceptorInput(input, names)) : step}` +
+    `${answer.reportedDecisions === undefined ? '' : `; ${formatDecisions(answer, names)}`}`
+  );
 }
 
 export const formatDecisions = ({ reportedDecisions }: AcceptorAnswer, names: Names): string =>
@@ -82,7 +89,10 @@ export function formatAcceptorReply(reply: Reply, names: Names = PLAIN_NAMES): s
   return `promise(${names.ballot(reply.ballot)}) that reports ${showVote(reply.vote, names)}`;
 }
 
-export const formatAcceptorReplies = (replies: readonly Reply[], names: Names = PLAIN_NAMES): string =>
+export const formatAcceptorReplies = (
+  replies: readonly Reply[],
+  names: Names = PLAIN_NAMES,
+): string =>
   replies.length === 0
     ? 'no answer'
     : replies.map((reply) => formatAcceptorReply(reply, names)).join(' and ');

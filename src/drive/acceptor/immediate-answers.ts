@@ -65,7 +65,8 @@ class ExpandingSubject implements AcceptorSubject {
     const firstAnswer = await this.subject.sendInput(input);
     if (input.kind === 'restart') return firstAnswer;
     const allAnswers = [firstAnswer];
-    for (const followUp of this.followUps(input)) allAnswers.push(await this.subject.sendInput(followUp));
+    for (const followUp of this.followUps(input))
+      allAnswers.push(await this.subject.sendInput(followUp));
     // Drop nacks and duplicate replies, since neither affects the model.
     const nonNackReplies = allAnswers
       .flatMap((answer) => answer.replies)

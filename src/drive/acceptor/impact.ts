@@ -85,7 +85,10 @@ export function mixWithReferenceAcceptors(
   const names = Array.from({ length: faulty }, (_, index) => `a${index + 1}`).join(', ');
   return {
     machines,
-    members: `${names} ${description ?? (faulty === 1 ? 'is one like this' : 'are like this one')}; the other ${acceptors - faulty} are correct`,
+    members:
+      `${names} ` +
+      `${description ?? (faulty === 1 ? 'is one like this' : 'are like this one')}` +
+      `; the other ${acceptors - faulty} are correct`,
   };
 }
 
@@ -135,7 +138,10 @@ export function exploreCluster(
  * Retries with state-space reduction, and returns the original result if that also hits a limit.
  * Earlier findings are kept, because their counterexamples are the shortest.
  */
-function retryWithReduction(cluster: ImpactSearchResult, { maxStates }: ImpactSearchOptions): ImpactSearchResult {
+function retryWithReduction(
+  cluster: ImpactSearchResult,
+  { maxStates }: ImpactSearchOptions,
+): ImpactSearchResult {
   const exploration = explore(cluster.protocol, { maxStates, reduce: true });
   if (exploration.limit !== null) return cluster;
   const properties = exploration.properties.map(
@@ -256,7 +262,11 @@ export const findProperty = (protocol: Synod, name: string): Property =>
   propertiesOf(protocol).find((property) => property.name === name)!;
 
 /** Returns the first safety property that the cluster violates, or null if there is none. */
-export function findSafetyViolation({ exploration, protocol, clientValueCount }: ImpactSearchResult): SafetyViolation | null {
+export function findSafetyViolation({
+  exploration,
+  protocol,
+  clientValueCount,
+}: ImpactSearchResult): SafetyViolation | null {
   const validityProperty = chosenValueWasRequested(clientValueCount);
   for (const { name, holds, run } of exploration.properties) {
     const property =

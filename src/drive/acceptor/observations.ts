@@ -5,7 +5,12 @@
  */
 import type { Alphabet, InputWord } from './alphabet.js';
 import type { ValueRenaming } from './value-symmetry.js';
-import { canonicalizeWord, canonicalizeInput, initialRenaming, translateAnswer } from './value-symmetry.js';
+import {
+  canonicalizeWord,
+  canonicalizeInput,
+  initialRenaming,
+  translateAnswer,
+} from './value-symmetry.js';
 import type { SequenceRunner } from './runner.js';
 import type { AcceptorAnswer } from './acceptor.js';
 
@@ -97,7 +102,8 @@ export class Observations {
     const uncachedWords: InputWord[] = [];
     for (const word of inputWords) {
       const canonicalWord = canonicalizeWord(this.alphabet, word, this.useValueSymmetry);
-      if (coveredPrefixes.has(canonicalWord.join()) || this.cachedAnswers(canonicalWord) !== null) continue;
+      if (coveredPrefixes.has(canonicalWord.join()) || this.cachedAnswers(canonicalWord) !== null)
+        continue;
       for (let end = 1; end <= canonicalWord.length; end++)
         coveredPrefixes.add(canonicalWord.slice(0, end).join());
       uncachedWords.push(canonicalWord);
@@ -165,9 +171,16 @@ export class Observations {
    * Returns up to `limit` observed sequences, in canonical form, that are not a prefix of another
    * one.
    */
-  maximalSequences(limit: number): { readonly word: InputWord; readonly answers: readonly AcceptorAnswer[] }[] {
-    const sequences: { readonly word: InputWord; readonly answers: readonly AcceptorAnswer[] }[] = [];
-    const visit = (node: ObservationNode, word: readonly number[], answers: readonly AcceptorAnswer[]): void => {
+  maximalSequences(
+    limit: number,
+  ): { readonly word: InputWord; readonly answers: readonly AcceptorAnswer[] }[] {
+    const sequences: { readonly word: InputWord; readonly answers: readonly AcceptorAnswer[] }[] =
+      [];
+    const visit = (
+      node: ObservationNode,
+      word: readonly number[],
+      answers: readonly AcceptorAnswer[],
+    ): void => {
       if (sequences.length >= limit) return;
       if (node.edges.size === 0) sequences.push({ word, answers });
       for (const [index, edge] of node.edges)

@@ -56,7 +56,11 @@ function writeAdapter(readCondition: string, value = "rest.join('|')"): string[]
  */
 async function probeAfterRestart(command: readonly string[]) {
   const disks = createTemporaryDisks();
-  const subject = await openAcceptorSubject(new AdapterProcess(command), disks, { ballots: 4, values: 1, seed: 1 });
+  const subject = await openAcceptorSubject(new AdapterProcess(command), disks, {
+    ballots: 4,
+    values: 1,
+    seed: 1,
+  });
   try {
     const alphabet = new Alphabet({ ballots: 4, values: 1, restart: true, persist: false });
     const runner = new SequenceRunner(subject, alphabet);
@@ -128,25 +132,29 @@ test.runIf(process.env.PAXCHECK_SLOW)(
   },
 );
 
-test('reports an acceptor that answers before writing as unsafe, even when most restarts are only suspensions', async () => {
-  const [node = '', file = ''] = writeAdapter('true');
-  writeFileSync(
-    file,
-    readFileSync(file, 'utf8')
-      .replace('writeFileSync(file, [', 'const [to, text] = [file, [')
-      .replace(
-        ".join('|'));",
-        ".join('|')];\n  setTimeout(() => { try { writeFileSync(to, text); } catch {} }, 1000);",
-      ),
-  );
-  const report = await driveCommandLine([node, file], {
-    ballots: 2,
-    values: 2,
-    length: 2,
-    walks: { count: 1, length: 4 },
-  });
-  expect(report).toMatchObject({ verdict: 'unsafe', symptom: { rule: 'restart-remembers' } });
-});
+test(
+  'reports an acceptor that answers before writing as unsafe, ' +
+    'even when most restarts are only suspensions',
+  async () => {
+    const [node = '', file = ''] = writeAdapter('true');
+    writeFileSync(
+      file,
+      readFileSync(file, 'utf8')
+        .replace('writeFileSync(file, [', 'const [to, text] = [file, [')
+        .replace(
+          ".join('|'));",
+          ".join('|')];\n  setTimeout(() => { try { writeFileSync(to, text); } catch {} }, 1000);",
+        ),
+    );
+    const report = await driveCommandLine([node, file], {
+      ballots: 2,
+      values: 2,
+      length: 2,
+      walks: { count: 1, length: 4 },
+    });
+    expect(report).toMatchObject({ verdict: 'unsafe', symptom: { rule: 'restart-remembers' } });
+  },
+);
 
 test.runIf(process.env.PAXCHECK_SLOW)(
   'reports a value that a restart truncates at a space as unsafe, without learning a machine',

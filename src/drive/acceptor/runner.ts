@@ -33,7 +33,10 @@ export class SequenceRunner {
    * For each prefix that ends in a restart: the disk copy at that point, and the restart count of
    * the process that wrote it.
    */
-  private readonly diskCopies = new Map<string, { readonly disk: DiskCopy; readonly processes: number }>();
+  private readonly diskCopies = new Map<
+    string,
+    { readonly disk: DiskCopy; readonly processes: number }
+  >();
   /** The number of sequences run. */
   runs = 0;
   /** The number of inputs sent. */
@@ -64,7 +67,10 @@ export class SequenceRunner {
       answers.push(await this.subject.sendInput(this.alphabet.input(word[position]!)));
       if (this.alphabet.isRestart(word[position]!)) this.noteRestart(word.slice(0, position + 1));
       if (useSnapshots && position < word.length - 1)
-        this.snapshotTrail.push({ index: word[position]!, snapshot: await this.subject.snapshot() });
+        this.snapshotTrail.push({
+          index: word[position]!,
+          snapshot: await this.subject.snapshot(),
+        });
     }
     return { from, answers };
   }
@@ -123,7 +129,8 @@ export class SequenceRunner {
       results.push({ word, answers: (await this.run(word, true)).answers });
       // The last prefix includes the restart, which kills the process and copies its disk.
       const disk = isLast ? undefined : subject.copyDisk();
-      if (disk !== undefined) this.diskCopies.set(prefix.join(), { disk, processes: subject.restartCount! });
+      if (disk !== undefined)
+        this.diskCopies.set(prefix.join(), { disk, processes: subject.restartCount! });
     }
     return results;
   }
@@ -164,7 +171,8 @@ export class SequenceRunner {
    */
   private async testDiskCopies(): Promise<DiskCopySupport> {
     const { subject, alphabet } = this;
-    if (subject.restartFrom === undefined) return { worksAfterKill: false, worksAfterSuspend: false };
+    if (subject.restartFrom === undefined)
+      return { worksAfterKill: false, worksAfterSuspend: false };
     const votingPrefix = [alphabet.prepare(1), alphabet.accept(1, 0)];
     const probeInput = alphabet.input(alphabet.prepare(alphabet.ballots));
     await this.run(votingPrefix, true);
@@ -201,7 +209,8 @@ export class SequenceRunner {
     )
       commonLength++;
     this.snapshotTrail.length = commonLength;
-    if (commonLength > 0) await this.subject.restore(this.snapshotTrail[commonLength - 1]!.snapshot);
+    if (commonLength > 0)
+      await this.subject.restore(this.snapshotTrail[commonLength - 1]!.snapshot);
     return commonLength;
   }
 }

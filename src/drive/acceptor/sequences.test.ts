@@ -36,9 +36,9 @@ describe('input sequence enumeration', () => {
   test.each([1, 2, 3, 4])(
     'yields one sequence of length %i per value-symmetry class, never two values in a ballot (B=3 V=2, restarts)',
     (length) => {
-      const generatedWords = [...enumerateSequences(alphabet, { length, useValueSymmetry: true })].map((word) =>
-        word.join(),
-      );
+      const generatedWords = [
+        ...enumerateSequences(alphabet, { length, useValueSymmetry: true }),
+      ].map((word) => word.join());
       const validWords = allWords(length).filter((word) => !sendsTwoValuesInABallot(word));
       const classes = new Set(
         validWords.map((word) => [word.join(), swapValues(word).join()].sort().join(' ')),
@@ -56,7 +56,9 @@ describe('input sequence enumeration', () => {
   );
 
   test('without value symmetry, yields every sequence with one value per ballot (B=3 V=2, length 3)', () => {
-    const generatedWords = [...enumerateSequences(alphabet, { length: 3, useValueSymmetry: false })];
+    const generatedWords = [
+      ...enumerateSequences(alphabet, { length: 3, useValueSymmetry: false }),
+    ];
     expect(generatedWords.length).toBe(
       allWords(3).filter((word) => !sendsTwoValuesInABallot(word)).length,
     );
@@ -72,7 +74,9 @@ describe('input sequence enumeration', () => {
 
   test('swapping values keeps the canonical form, and examples name values in ballot order', () => {
     for (const word of allWords(3).filter((candidate) => !sendsTwoValuesInABallot(candidate))) {
-      expect(canonicalizeWord(alphabet, swapValues(word), true)).toEqual(canonicalizeWord(alphabet, word, true));
+      expect(canonicalizeWord(alphabet, swapValues(word), true)).toEqual(
+        canonicalizeWord(alphabet, word, true),
+      );
       expect(canonicalizeWord(alphabet, renameValuesByBallot(alphabet, word), true)).toEqual(
         canonicalizeWord(alphabet, word, true),
       );

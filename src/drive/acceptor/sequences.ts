@@ -22,7 +22,11 @@ export function* enumerateSequences(
   const usableInputs = [...alphabet.inputs.keys()].filter(
     (index) => !(withoutRestarts && alphabet.isRestart(index)),
   );
-  function* extend(word: number[], proposals: ProposalCode, renaming: ValueRenaming): Generator<InputWord> {
+  function* extend(
+    word: number[],
+    proposals: ProposalCode,
+    renaming: ValueRenaming,
+  ): Generator<InputWord> {
     if (word.length === length) {
       yield [...word];
       return;
@@ -43,7 +47,10 @@ export function* enumerateSequences(
  * Yields every sequence of this length with exactly one restart, neither first nor last. Used for
  * acceptors whose restarts need a new process.
  */
-export function* restartSequences(alphabet: Alphabet, options: SequenceOptions): Generator<InputWord> {
+export function* restartSequences(
+  alphabet: Alphabet,
+  options: SequenceOptions,
+): Generator<InputWord> {
   const restart = alphabet.indexOfKind('restart');
   if (restart < 0) return;
   for (const word of enumerateSequences(alphabet, {

@@ -32,7 +32,11 @@ export interface SlotProjection {
 }
 
 /** Splits the history and replies into one projection per slot. */
-export function projectOntoSlots(bounds: CheckingBounds, context: AcceptorHistory, replies: readonly Reply[]): SlotProjection[] {
+export function projectOntoSlots(
+  bounds: CheckingBounds,
+  context: AcceptorHistory,
+  replies: readonly Reply[],
+): SlotProjection[] {
   if (bounds.slots === 1) return [{ slot: 0, context, replies, names: bounds.names }];
   return slotsOf(bounds).map((slot) => ({
     slot,

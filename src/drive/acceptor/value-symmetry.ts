@@ -34,7 +34,11 @@ export function canonicalizeInput(
 }
 
 /** Returns the canonical representative of the sequence's symmetry class. */
-export function canonicalizeWord(alphabet: Alphabet, word: InputWord, useValueSymmetry: boolean): InputWord {
+export function canonicalizeWord(
+  alphabet: Alphabet,
+  word: InputWord,
+  useValueSymmetry: boolean,
+): InputWord {
   let renaming = initialRenaming(alphabet, useValueSymmetry);
   return word.map((index) => {
     const canonicalInput = canonicalizeInput(alphabet, renaming, index);
@@ -66,7 +70,11 @@ const isIdentity = (renaming: ValueRenaming): boolean =>
   renaming.every((value, index) => value === index);
 
 /** Translates an answer from canonical values back to the caller's values. */
-export function translateAnswer(answer: AcceptorAnswer, renaming: ValueRenaming, values: number): AcceptorAnswer {
+export function translateAnswer(
+  answer: AcceptorAnswer,
+  renaming: ValueRenaming,
+  values: number,
+): AcceptorAnswer {
   if (isIdentity(renaming)) return answer;
   const unusedValues = Array.from({ length: values }, (_, value) => value).filter(
     (value) => !renaming.includes(value),

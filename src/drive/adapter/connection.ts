@@ -84,7 +84,9 @@ export function validateAnswer(
   if (id !== command.id)
     throw fail(
       'ADAPTER_WRONG_ID',
-      `answered ${id === undefined ? 'without an id' : `with id ${JSON.stringify(id)}`} to command ${command.id} (${command.command})`,
+      'answered ' +
+        `${id === undefined ? 'without an id' : `with id ${JSON.stringify(id)}`} ` +
+        `to command ${command.id} (${command.command})`,
     );
   const problem = findAnswerProblem(command.command, answer, role ?? inferAnsweringRole(command));
   if (problem !== null)

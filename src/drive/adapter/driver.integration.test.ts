@@ -66,7 +66,11 @@ async function runSession(
 ): Promise<DriverError | null> {
   const driver = new AdapterProcess(command, { timeout: 20_000, startTimeout: 40_000, ...options });
   try {
-    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), { ballots: 3, values: 2, seed: 1 });
+    const subject = await openAcceptorSubject(driver, createNameOnlyDisks(), {
+      ballots: 3,
+      values: 2,
+      seed: 1,
+    });
     await subject.startFresh();
     await subject.sendInput({ kind: 'prepare', ballot: 1 });
     await subject.sendInput({ kind: 'accept', ballot: 1, value: 0 });
@@ -117,9 +121,12 @@ describe('adapter failures are reported as adapter errors, not as violations', (
   test.runIf(process.env.PAXCHECK_SLOW)(
     'does not time out on an answer that arrived while paxcheck was suspended',
     async () => {
-      const driver = new AdapterProcess(['sh', '-c', `read command; echo '${HELLO}'; exec sleep 60`], {
-        startTimeout: 1000,
-      });
+      const driver = new AdapterProcess(
+        ['sh', '-c', `read command; echo '${HELLO}'; exec sleep 60`],
+        {
+          startTimeout: 1000,
+        },
+      );
       try {
         const hello = driver.start();
         // Block this process while the clock advances, as Ctrl-Z followed by `fg` would.
@@ -164,11 +171,14 @@ describe('adapter failures are reported as adapter errors, not as violations', (
     'kills, without hanging, a child that left the process group with its pipes open while the adapter %s',
     async (_, followUpCode) => {
       const marker = createMarker();
-      const spawnDetachedCode = `require('node:child_process').spawn('sh', ['-c', 'sleep 60; exit', '${marker}'], { detached: true, stdio: 'inherit' }).unref()`;
+      const spawnDetachedCode =
+        `require('node:child_process').spawn('sh', ['-c', 'sleep 60; exit', ` +
+        `'${marker}'], { detached: true, stdio: 'inherit' }).unref()`;
       const detachingAdapter = [
         process.execPath,
         '-e',
-        `process.stdin.once('data', () => { ${spawnDetachedCode}; console.log('${HELLO}'); ${followUpCode} }); process.stdin.resume()`,
+        `process.stdin.once('data', () => { ${spawnDetachedCode}; ` +
+          `console.log('${HELLO}'); ${followUpCode} }); process.stdin.resume()`,
       ];
       const driver = new AdapterProcess(detachingAdapter, { startTimeout: 40_000 });
       await driver.start();
@@ -191,7 +201,10 @@ describe('adapter failures are reported as adapter errors, not as violations', (
     const error = await runSession([
       process.execPath,
       '-e',
-      `process.stdin.once('data', () => console.log('${answer.length < 1000 ? answer : ''}' || '{"id":1,"version":' + '['.repeat(200000) + ']'.repeat(200000) + '}')); process.stdin.resume()`,
+      `process.stdin.once('data', () => ` +
+        `console.log('${answer.length < 1000 ? answer : ''}' || ` +
+        `'{"id":1,"version":' + '['.repeat(200000) + ']'.repeat(200000) + '}')); ` +
+        'process.stdin.resume()',
     ]);
     expect(error).toMatchObject({
       code: 'ADAPTER_INVALID_ANSWER',
@@ -307,7 +320,8 @@ describe('cleanup of adapter processes and temporary folders', () => {
           '--',
           process.execPath,
           '-e',
-          `process.stdin.once('data', () => console.log(JSON.stringify({ id: 1, error: { message: '\\x1b[2J' + 'm'.repeat(500_000) } }))); process.stdin.resume()`,
+          `process.stdin.once('data', () => console.log(JSON.stringify({ id: 1, error: { ` +
+            `message: '\\x1b[2J' + 'm'.repeat(500_000) } }))); process.stdin.resume()`,
         ],
         tempDir,
       );

@@ -66,7 +66,9 @@ function describeExit({ exitCode, signalCode }: ProcessGroup['child']): string |
 }
 
 const PIPELINING_HINT =
-  'it claims pipelining: one read may bring several commands, and each wants its answer, flushed and in order; if it cannot do that, leave caps.pipelining out of the answer to hello; if it is only slow, raise --timeout';
+  'it claims pipelining: one read may bring several commands, and each wants its ' +
+  'answer, flushed and in order; if it cannot do that, leave caps.pipelining out of ' +
+  'the answer to hello; if it is only slow, raise --timeout';
 
 /**
  * Maximum JSON nesting depth of an answer, as for traces, because later code traverses answers
@@ -88,7 +90,9 @@ export class AdapterProcess implements Connection {
   private lines = new LineBuffer();
   private stderr = '';
   private pendingCall: PendingCall | undefined;
-  private readonly deadline = new Deadline(() => this.fail('ADAPTER_TIMEOUT', this.describeTimeout()));
+  private readonly deadline = new Deadline(() =>
+    this.fail('ADAPTER_TIMEOUT', this.describeTimeout()),
+  );
   private failure: DriverError | undefined;
   private lastCommand: string | undefined;
   private readonly groupMarker = randomUUID();
@@ -216,7 +220,10 @@ export class AdapterProcess implements Connection {
     if (this.pendingCall === undefined) this.group = undefined;
     if (this.failure === undefined && group.child.exitCode === null) {
       group.child.stdin.end(
-        `${JSON.stringify({ id: this.lastCommandId + this.sentAhead.length + 1, command: 'stop' } satisfies DriveCommand)}\n`,
+        `${JSON.stringify({
+          id: this.lastCommandId + this.sentAhead.length + 1,
+          command: 'stop',
+        } satisfies DriveCommand)}` + '\n',
       );
       await Promise.race([
         exited,
@@ -243,7 +250,9 @@ export class AdapterProcess implements Connection {
 
   private describeTimeout(): string {
     const { command } = this.pendingCall!;
-    const partialLineNote = this.lines.hasPartialLine ? ', but half a line, without its newline' : '';
+    const partialLineNote = this.lines.hasPartialLine
+      ? ', but half a line, without its newline'
+      : '';
     return `gave no answer to ${command.command} within ${this.timeoutMsFor(command) / 1000} s${partialLineNote}`;
   }
 
@@ -284,7 +293,11 @@ export class AdapterProcess implements Connection {
     this.lines.push(chunk);
     this.takeLine();
     // `takeLine` checks the size of output that a pending or pipelined call will consume.
-    if (this.pendingCall === undefined && this.sentAhead.length === 0 && this.lines.bufferedBytes > this.maxBytes)
+    if (
+      this.pendingCall === undefined &&
+      this.sentAhead.length === 0 &&
+      this.lines.bufferedBytes > this.maxBytes
+    )
       this.failWithFlood();
   }
 
@@ -293,7 +306,10 @@ export class AdapterProcess implements Connection {
   }
 
   private failWithFlood(): DriverError {
-    return this.fail('ADAPTER_FLOOD', `sent more than ${this.maxBytes} bytes where one answer was due`);
+    return this.fail(
+      'ADAPTER_FLOOD',
+      `sent more than ${this.maxBytes} bytes where one answer was due`,
+    );
   }
 
   /**

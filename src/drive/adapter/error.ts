@@ -16,7 +16,8 @@ const HINTS: Readonly<Record<DriverErrorCode, string>> = {
   ADAPTER_NOT_FOUND:
     'check the spelling and the path; everything after -- is the command, relative to the current folder',
   ADAPTER_TIMEOUT:
-    'flush stdout after every answer, and end every answer with a newline; --timeout and --start-timeout give it more time',
+    'flush stdout after every answer, and end every answer with a newline; ' +
+    '--timeout and --start-timeout give it more time',
   ADAPTER_EXITED:
     'run the adapter by hand and paste the last command; if the implementation does not expect this input, answer skip',
   ADAPTER_GARBAGE: 'stdout is for answers only, one JSON object a line in UTF-8; log to stderr',

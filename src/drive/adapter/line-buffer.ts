@@ -17,7 +17,9 @@ export class LineBuffer {
     ) {
       const lastChunk = chunk.subarray(lineStart, newlineIndex);
       this.completeLines.push(
-        this.partialLineChunks.length === 0 ? lastChunk : Buffer.concat([...this.partialLineChunks.splice(0), lastChunk]),
+        this.partialLineChunks.length === 0
+          ? lastChunk
+          : Buffer.concat([...this.partialLineChunks.splice(0), lastChunk]),
       );
       lineStart = newlineIndex + 1;
     }

@@ -90,12 +90,22 @@ function getValidator(definition: string): ValidateFunction {
 const describeSchemaError = ({ instancePath, message, params }: ErrorObject): string => {
   const { tag, tagValue } = params as { readonly tag?: string; readonly tagValue?: unknown };
   if (tagValue !== undefined)
-    return `${instancePath || 'the answer'} has the ${tag} ${JSON.stringify(tagValue)}, which there is not${tagValue === 'decided' ? '; an acceptor of a log tells decisions beside "out": "decided": [{"slot": 1, "value": "x"}], a module by its method tells' : ''}`;
+    return (
+      `${instancePath || 'the answer'} has the ${tag} ${JSON.stringify(tagValue)}, which there ` +
+      'is not' +
+      (tagValue === 'decided'
+        ? '; an acceptor of a log tells decisions beside "out": "decided": ' +
+          '[{"slot": 1, "value": "x"}], a module by its method tells'
+        : '')
+    );
   const detail =
     (params as Record<string, unknown>).additionalProperty ??
     (params as Record<string, unknown>).allowedValues ??
     (params as Record<string, unknown>).allowedValue;
-  return `${instancePath || 'the answer'} ${message ?? 'is wrong'}${detail === undefined ? '' : `: ${JSON.stringify(detail)}`}`;
+  return (
+    `${instancePath || 'the answer'} ` +
+    `${message ?? 'is wrong'}${detail === undefined ? '' : `: ${JSON.stringify(detail)}`}`
+  );
 };
 
 /** Describes why the answer is invalid for this command, or returns null if it is valid. */

@@ -126,12 +126,19 @@ export class ClusterHarness {
    * Builds a register request of the preferred type, or of a supported one. Each write has a unique
    * value, so that a read identifies it.
    */
-  registerRequest(preferredType: ClientDeed, { proposalCount, lastWrittenValue: expected }: DrivenCluster): ClientRequest {
+  registerRequest(
+    preferredType: ClientDeed,
+    { proposalCount, lastWrittenValue: expected }: DrivenCluster,
+  ): ClientRequest {
     const { operationTypes } = this.hosts;
     const does = operationTypes.has(preferredType) ? preferredType : [...operationTypes][0]!;
     return does === 'read'
       ? { value: null, does }
-      : { value: clientValueAt(proposalCount), does, ...(does === 'compare-and-set' && { expected }) };
+      : {
+          value: clientValueAt(proposalCount),
+          does,
+          ...(does === 'compare-and-set' && { expected }),
+        };
   }
 
   /**
@@ -183,9 +190,19 @@ export class ClusterHarness {
         completedActions.push(action);
       } else if (await cluster.apply(action)) completedActions.push(action);
       else if (!skipImpossible) impossibleActionIndex ??= actionIndex;
-      if (cluster.recorder.shouldStop(stopCondition) || stuckNode !== null || impossibleActionIndex !== null) break;
+      if (
+        cluster.recorder.shouldStop(stopCondition) ||
+        stuckNode !== null ||
+        impossibleActionIndex !== null
+      )
+        break;
     }
-    return this.recordStatistics({ cluster, stuckNode, impossibleActionIndex, actions: completedActions });
+    return this.recordStatistics({
+      cluster,
+      stuckNode,
+      impossibleActionIndex,
+      actions: completedActions,
+    });
   }
 
   private recordStatistics(run: ClusterRun): ClusterRun {

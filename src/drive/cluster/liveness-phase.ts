@@ -48,7 +48,8 @@ export async function runLivenessPhase(
   const isDecision = (kind: string): boolean => profile.completionKinds.includes(kind);
   await cluster.apply({ do: 'heal' });
   for (const memberNode of cluster.nodes)
-    if (cluster.crashedNodes.has(memberNode)) await cluster.apply({ do: 'restart', node: memberNode });
+    if (cluster.crashedNodes.has(memberNode))
+      await cluster.apply({ do: 'restart', node: memberNode });
   // In single-decree Paxos, a node that has decided since its last restart has nothing left to do.
   const nodeEvents = recorder.events.filter((event) => event.at === node);
   const alreadyDecided =

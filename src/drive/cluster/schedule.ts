@@ -142,7 +142,9 @@ function findActionProblem(action: unknown, nodes: readonly string[]): string | 
     default:
       return (
         checkPresent('do') ??
-        `"do" is ${formatTruncated(action.do)} (${didYouMean(String(action.do), ACTION_KINDS, `it can be ${ACTION_KINDS.join(', ')}`)})`
+        `"do" is ${formatTruncated(action.do)} (` +
+          `${didYouMean(String(action.do), ACTION_KINDS, `it can be ${ACTION_KINDS.join(', ')}`)}` +
+          ')'
       );
   }
 }

@@ -198,11 +198,18 @@ export class TraceRecorder {
     this.cachedResult = undefined;
     this.events.push(event);
     this.eventSteps.push(step);
-    this.historyByNode.set(event.at, `${this.historyByNode.get(event.at) ?? ''}${JSON.stringify(event)}\n`);
+    this.historyByNode.set(
+      event.at,
+      `${this.historyByNode.get(event.at) ?? ''}${JSON.stringify(event)}\n`,
+    );
     this.noteFindings(findings);
     // After a violation, the incremental checker does not revisit the slot, so compute the full
     // result to detect a disagreement.
-    if (this.isNewDecision(event) && this.firstViolation !== undefined && this.consensusViolation === undefined)
+    if (
+      this.isNewDecision(event) &&
+      this.firstViolation !== undefined &&
+      this.consensusViolation === undefined
+    )
       this.currentResult();
   }
 
@@ -215,12 +222,16 @@ export class TraceRecorder {
     if (event.kind !== 'decided' && event.kind !== 'chosen' && event.kind !== 'applied')
       return false;
     const countBefore = this.reportedDecisions.size;
-    return this.reportedDecisions.add(canonicalJson([event.slot ?? null, event.value])).size > countBefore;
+    return (
+      this.reportedDecisions.add(canonicalJson([event.slot ?? null, event.value])).size >
+      countBefore
+    );
   }
 
   /** Returns the check result so far, without searching for the safety impact of violations. */
   currentResult(): CheckResult {
-    if (this.cachedResult === undefined) this.noteFindings((this.cachedResult = this.checker.result()).findings);
+    if (this.cachedResult === undefined)
+      this.noteFindings((this.cachedResult = this.checker.result()).findings);
     return this.cachedResult;
   }
 
@@ -228,7 +239,10 @@ export class TraceRecorder {
    * Checks the trace, searching for the safety impact of up to `maxImpactSearches` violations
    * within the limits.
    */
-  analyze({ isLate, maxStates }: ImpactSearchLimits, maxImpactSearches = DEFAULT_MAX_IMPACT_SEARCHES): CheckResult {
+  analyze(
+    { isLate, maxStates }: ImpactSearchLimits,
+    maxImpactSearches = DEFAULT_MAX_IMPACT_SEARCHES,
+  ): CheckResult {
     const explorations = { left: 0, isLate, maxStates };
     const checker = createChecker(this.header, { explorations });
     for (const event of this.events) checker.add(event);

@@ -61,11 +61,16 @@ function searchForWitness(
   firstWord: InputWord,
   secondWord: InputWord,
 ): InputWord | null {
-  const [firstCursor, secondCursor] = [observations.cursorAt(firstWord), observations.cursorAt(secondWord)];
-  if (firstCursor === null || secondCursor === null) return null;
-  let pairs: { readonly firstCursor: ObservationCursor; readonly secondCursor: ObservationCursor; readonly word: InputWord }[] = [
-    { firstCursor, secondCursor, word: [] },
+  const [firstCursor, secondCursor] = [
+    observations.cursorAt(firstWord),
+    observations.cursorAt(secondWord),
   ];
+  if (firstCursor === null || secondCursor === null) return null;
+  let pairs: {
+    readonly firstCursor: ObservationCursor;
+    readonly secondCursor: ObservationCursor;
+    readonly word: InputWord;
+  }[] = [{ firstCursor, secondCursor, word: [] }];
   while (pairs.length > 0) {
     const nextPairs: typeof pairs = [];
     for (const pair of pairs) {

@@ -34,7 +34,8 @@ function findDifference(
         firstMachine[a]!.moves.get(index)!,
         secondMachine[b]!.moves.get(index)!,
       ];
-      if (answerKey(firstTransition.answer) !== answerKey(secondTransition.answer)) return [...word, index];
+      if (answerKey(firstTransition.answer) !== answerKey(secondTransition.answer))
+        return [...word, index];
       const key = [firstTransition.to, secondTransition.to, nextProposals].join();
       if (visited.has(key)) continue;
       visited.add(key);
@@ -51,8 +52,11 @@ function findDifference(
 
 const answersKey = (machine: Hypothesis, word: InputWord): string =>
   runMachine(machine, word)!.answers.map(answerKey).join();
-const passesSuite = (subject: Hypothesis, machine: Hypothesis, words: readonly InputWord[]): boolean =>
-  words.every((word) => answersKey(subject, word) === answersKey(machine, word));
+const passesSuite = (
+  subject: Hypothesis,
+  machine: Hypothesis,
+  words: readonly InputWord[],
+): boolean => words.every((word) => answersKey(subject, word) === answersKey(machine, word));
 
 interface TransitionChange {
   readonly state: number;
@@ -114,7 +118,7 @@ function countMissedFaults(
   const allowedInputs = allInputs.filter(
     (index) => !(withoutRestarts && alphabet.isRestart(index)),
   );
-  const count = { different: 0, missed: 0 };
+  const count = { faultyCount: 0, missedCount: 0 };
   fc.assert(
     fc.property(
       fc.array(fc.nat(29), { minLength: extraStates, maxLength: extraStates }),
@@ -123,8 +127,8 @@ function countMissedFaults(
         const subject = mutateMachine(machine, duplicatedStates, transitionChanges);
         const word = findDifference(subject, machine, allowedInputs);
         if (word === null) return;
-        count.different++;
-        if (passesSuite(subject, machine, suite.words)) count.missed++;
+        count.faultyCount++;
+        if (passesSuite(subject, machine, suite.words)) count.missedCount++;
       },
     ),
     { numRuns, seed: 11 },
@@ -167,7 +171,9 @@ describe('the complete test suite for n + k states', () => {
     const sizes = [0, 1, 2].map((extraStates) =>
       generateCompleteSuite(alphabet, reference, { extraStates, withoutRestarts: false }),
     );
-    expect(sizes.map(({ states, cover, isComplete }) => [states, cover.length, isComplete])).toEqual([
+    expect(
+      sizes.map(({ states, cover, isComplete }) => [states, cover.length, isComplete]),
+    ).toEqual([
       [10, 10, true],
       [10, 10, true],
       [10, 10, true],
@@ -192,7 +198,13 @@ describe('the complete test suite for n + k states', () => {
   ])(
     'detects every faulty acceptor of n + %i states that the product search detects (suite for k = %i)',
     (extraStates, k, numRuns) => {
-      const { faultyCount, missedCount } = countMissedFaults(reference, extraStates, k, false, numRuns);
+      const { faultyCount, missedCount } = countMissedFaults(
+        reference,
+        extraStates,
+        k,
+        false,
+        numRuns,
+      );
       expect(missedCount).toBe(0);
       expect(faultyCount).toBeGreaterThan(numRuns / 2);
     },
@@ -247,15 +259,18 @@ describe('the complete test suite for n + k states', () => {
         passesSuite(
           subject,
           reference,
-          generateCompleteSuite(alphabet, reference, { extraStates: depth, withoutRestarts: false }).words,
+          generateCompleteSuite(alphabet, reference, { extraStates: depth, withoutRestarts: false })
+            .words,
         ),
       ).toBe(false);
       expect(
         passesSuite(
           subject,
           reference,
-          generateCompleteSuite(alphabet, reference, { extraStates: depth - 1, withoutRestarts: false })
-            .words,
+          generateCompleteSuite(alphabet, reference, {
+            extraStates: depth - 1,
+            withoutRestarts: false,
+          }).words,
         ),
       ).toBe(true);
     },

@@ -70,7 +70,8 @@ class HypothesisBuilder {
         const transition =
           this.states[state]!.moves.get(index) ??
           (await this.defineTransition(state, index, extendedWord, nextProposals));
-        if (this.states.length > this.options.maxStates || this.options.isBudgetExhausted()) return null;
+        if (this.states.length > this.options.maxStates || this.options.isBudgetExhausted())
+          return null;
         const key = `${transition.to}/${nextProposals}`;
         if (!visited.has(key)) {
           visited.add(key);
@@ -101,7 +102,8 @@ class HypothesisBuilder {
     const { alphabet } = this.observations;
     const mustMatchBindings = this.options.mergePolicy === 'separate';
     const eligibleStates = [...this.states.keys()].filter(
-      (state) => !mustMatchBindings || alphabet.proposalsIn(this.states[state]!.access) === proposals,
+      (state) =>
+        !mustMatchBindings || alphabet.proposalsIn(this.states[state]!.access) === proposals,
     );
     let [candidate] = await this.narrowCandidates(word, eligibleStates);
     for (
@@ -119,7 +121,10 @@ class HypothesisBuilder {
   /**
    * Runs separating queries after the sequence, and returns the states that it may still lead to.
    */
-  private async narrowCandidates(word: InputWord, eligibleStates: readonly number[]): Promise<number[]> {
+  private async narrowCandidates(
+    word: InputWord,
+    eligibleStates: readonly number[],
+  ): Promise<number[]> {
     const compatibleStates = (stateNumbers: readonly number[]): number[] =>
       stateNumbers.filter(
         (state) => findWitness(this.observations, word, this.states[state]!.access) === null,
@@ -142,7 +147,8 @@ class HypothesisBuilder {
    */
   private async probeSuccessors(word: InputWord, access: InputWord): Promise<void> {
     const { observations } = this;
-    const isLegal = (sequence: InputWord): boolean => observations.alphabet.proposalsIn(sequence) !== null;
+    const isLegal = (sequence: InputWord): boolean =>
+      observations.alphabet.proposalsIn(sequence) !== null;
     for (const index of observations.alphabet.inputs.keys()) {
       const [extendedWord, extendedAccess] = [
         [...word, index],
@@ -219,7 +225,11 @@ export interface MachineRun {
   readonly answers: readonly AcceptorAnswer[];
 }
 
-export function runMachineFrom(machine: Hypothesis, state: number, word: InputWord): MachineRun | null {
+export function runMachineFrom(
+  machine: Hypothesis,
+  state: number,
+  word: InputWord,
+): MachineRun | null {
   const states = [state];
   const answers: AcceptorAnswer[] = [];
   for (const index of word) {
@@ -235,10 +245,15 @@ export function runMachineFrom(machine: Hypothesis, state: number, word: InputWo
  * Returns the shortest observed sequence that the machine answers differently, or null if the
  * machine agrees with all observations.
  */
-export function findDisagreement(observations: Observations, machine: Hypothesis): InputWord | null {
-  let frontier: { readonly node: ObservationNode; readonly state: number; readonly word: InputWord }[] = [
-    { node: observations.root, state: 0, word: [] },
-  ];
+export function findDisagreement(
+  observations: Observations,
+  machine: Hypothesis,
+): InputWord | null {
+  let frontier: {
+    readonly node: ObservationNode;
+    readonly state: number;
+    readonly word: InputWord;
+  }[] = [{ node: observations.root, state: 0, word: [] }];
   while (frontier.length > 0) {
     const nextFrontier: typeof frontier = [];
     for (const { node, state, word } of frontier) {

@@ -72,18 +72,22 @@ describe('comparing a learned machine with the reference acceptor', () => {
 });
 
 describe('paxcheck learn: dialect probes', () => {
-  test('adds prepares for an acceptor that votes only in promised ballots, and skips probes that forbid them', async () => {
-    const { dialect } = (await learn(mutantModule('H8'), { maxStates: 1, length: 2 })).report;
-    expect(dialect.find(({ id }) => id === 'duplicate-accept')).toMatchObject({
-      answer: 'acknowledged again',
-      inputs: ['prepare(1)', 'accept(1, x)', 'accept(1, x)'],
-    });
-    expect(traitsById({ dialect } as unknown as LearnReport)).toMatchObject({
-      'accept-unprepared': 'refused: a nack',
-      report: 'one vote',
-      'vote-raises-promise': 'not to be seen: it refuses what comes before',
-    });
-  });
+  test(
+    'adds prepares for an acceptor that votes only in promised ' +
+      'ballots, and skips probes that forbid them',
+    async () => {
+      const { dialect } = (await learn(mutantModule('H8'), { maxStates: 1, length: 2 })).report;
+      expect(dialect.find(({ id }) => id === 'duplicate-accept')).toMatchObject({
+        answer: 'acknowledged again',
+        inputs: ['prepare(1)', 'accept(1, x)', 'accept(1, x)'],
+      });
+      expect(traitsById({ dialect } as unknown as LearnReport)).toMatchObject({
+        'accept-unprepared': 'refused: a nack',
+        report: 'one vote',
+        'vote-raises-promise': 'not to be seen: it refuses what comes before',
+      });
+    },
+  );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
     'distinguishes the reference, an acceptor that repeats promises, and one whose votes do not raise its promise',
@@ -235,7 +239,9 @@ describe('machine files', () => {
     '%s: writing, reading and relearning a machine yields the same machine',
     async (id) => {
       const file = await learnMachineFile(mutantModule(id, { ownStep: 'persist' }));
-      const repeatedResult = await learnMachineFile(storedAcceptor(readMachine(formatMachineFile(file))));
+      const repeatedResult = await learnMachineFile(
+        storedAcceptor(readMachine(formatMachineFile(file))),
+      );
       expect({ ...repeatedResult, implementation: file.implementation }).toEqual(file);
       expect(repeatedResult.implementation.name).toBe(
         `the stored machine of ${file.implementation.name}`,

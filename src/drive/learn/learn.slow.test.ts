@@ -135,7 +135,9 @@ describe('the learned machine', () => {
     const { machine, alphabet } = await learnAcceptor(referenceAcceptor);
     expect(countMinimalStates(referenceAcceptor, alphabet)).toEqual({ reachable: 16, classes: 10 });
     expect(machine?.length).toBe(10);
-    expect(findDifference(referenceAcceptor, toModelAcceptor(alphabet, machine!), alphabet)).toBeNull();
+    expect(
+      findDifference(referenceAcceptor, toModelAcceptor(alphabet, machine!), alphabet),
+    ).toBeNull();
   });
 
   test.each([
@@ -160,60 +162,66 @@ describe('the learned machine', () => {
     const machine = mutantNamed(id)!.machine!(0, 3);
     const { machine: learnedMachine, alphabet } = await learnAcceptor(machine);
     expect(learnedMachine).not.toBeNull();
-    expect(findDifference(machine, toModelAcceptor(alphabet, learnedMachine!), alphabet)).toBeNull();
+    expect(
+      findDifference(machine, toModelAcceptor(alphabet, learnedMachine!), alphabet),
+    ).toBeNull();
   });
 
-  test('is equivalent to random 3-state acceptors, value-symmetric or not (B=2 V=2; 3 machines, 12 in slow tests)', async () => {
-    const arbitraryReplies = (ballot: number): fc.Arbitrary<Reply[]> =>
-      fc.constantFrom<Reply[]>(
-        [],
-        [{ kind: 'nack', ballot, of: 'prepare' }],
-        [{ kind: 'promise', ballot, vote: null }],
-        [{ kind: 'promise', ballot, vote: { ballot: 1, value: 1 } }],
-        [{ kind: 'accepted', ballot: 1, value: 0 }],
+  test(
+    'is equivalent to random 3-state acceptors, value-symmetric or ' +
+      'not (B=2 V=2; 3 machines, 12 in slow tests)',
+    async () => {
+      const arbitraryReplies = (ballot: number): fc.Arbitrary<Reply[]> =>
+        fc.constantFrom<Reply[]>(
+          [],
+          [{ kind: 'nack', ballot, of: 'prepare' }],
+          [{ kind: 'promise', ballot, vote: null }],
+          [{ kind: 'promise', ballot, vote: { ballot: 1, value: 1 } }],
+          [{ kind: 'accepted', ballot: 1, value: 0 }],
+        );
+      // The 7 inputs are prepare(1), prepare(2), accept(1..2, x..y) and restart.
+      const row = fc.tuple(
+        ...Array.from({ length: 7 }, (_, input) =>
+          fc.record({
+            state: fc.nat(2),
+            replies: input === 6 ? fc.constant([]) : arbitraryReplies((input % 2) + 1),
+          }),
+        ),
       );
-    // The 7 inputs are prepare(1), prepare(2), accept(1..2, x..y) and restart.
-    const row = fc.tuple(
-      ...Array.from({ length: 7 }, (_, input) =>
-        fc.record({
-          state: fc.nat(2),
-          replies: input === 6 ? fc.constant([]) : arbitraryReplies((input % 2) + 1),
+      await fc.assert(
+        fc.asyncProperty(fc.array(row, { minLength: 3, maxLength: 3 }), async (table) => {
+          const lookUpStep = (state: unknown, input: number): Step<unknown> =>
+            table[state as number]![input]!;
+          const machine: AcceptorMachine = {
+            initial: 0,
+            prepare: (state, ballot) => lookUpStep(state, ballot - 1),
+            accept: (state, ballot, value) => lookUpStep(state, 2 + (ballot - 1) * 2 + value),
+            restart: (state) => lookUpStep(state, 6).state,
+          };
+          const {
+            machine: learnedMachine,
+            alphabet,
+            review,
+          } = await learnAcceptor(machine, { ballots: 2, walks: { count: 20, length: 12 } });
+          if (review.promises + review.votes === 0) return;
+          expect(learnedMachine).not.toBeNull();
+          // A reply with a higher ballot than the request counts as a refusal, so normalize such
+          // replies before comparing.
+          const normalizedMachine: AcceptorMachine = {
+            ...machine,
+            prepare: (state, ballot) =>
+              normalizeRefusals(machine.prepare(state, ballot), ballot, 'prepare'),
+            accept: (state, ballot, value) =>
+              normalizeRefusals(machine.accept(state, ballot, value), ballot, 'accept'),
+          };
+          expect(
+            findDifference(normalizedMachine, toModelAcceptor(alphabet, learnedMachine!), alphabet),
+          ).toBeNull();
         }),
-      ),
-    );
-    await fc.assert(
-      fc.asyncProperty(fc.array(row, { minLength: 3, maxLength: 3 }), async (table) => {
-        const lookUpStep = (state: unknown, input: number): Step<unknown> =>
-          table[state as number]![input]!;
-        const machine: AcceptorMachine = {
-          initial: 0,
-          prepare: (state, ballot) => lookUpStep(state, ballot - 1),
-          accept: (state, ballot, value) => lookUpStep(state, 2 + (ballot - 1) * 2 + value),
-          restart: (state) => lookUpStep(state, 6).state,
-        };
-        const {
-          machine: learnedMachine,
-          alphabet,
-          review,
-        } = await learnAcceptor(machine, { ballots: 2, walks: { count: 20, length: 12 } });
-        if (review.promises + review.votes === 0) return;
-        expect(learnedMachine).not.toBeNull();
-        // A reply with a higher ballot than the request counts as a refusal, so normalize such
-        // replies before comparing.
-        const normalizedMachine: AcceptorMachine = {
-          ...machine,
-          prepare: (state, ballot) =>
-            normalizeRefusals(machine.prepare(state, ballot), ballot, 'prepare'),
-          accept: (state, ballot, value) =>
-            normalizeRefusals(machine.accept(state, ballot, value), ballot, 'accept'),
-        };
-        expect(
-          findDifference(normalizedMachine, toModelAcceptor(alphabet, learnedMachine!), alphabet),
-        ).toBeNull();
-      }),
-      { numRuns: RUN_SLOW_TESTS ? 12 : 3, seed: 7 },
-    );
-  });
+        { numRuns: RUN_SLOW_TESTS ? 12 : 3, seed: 7 },
+      );
+    },
+  );
 });
 
 const normalizeRefusals = (

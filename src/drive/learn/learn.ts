@@ -56,7 +56,8 @@ export async function learnMachine(
       mergePolicy: mergePolicies[0]!,
       isBudgetExhausted,
     });
-    if (machine === null) return { failure: isBudgetExhausted() ? 'too many questions' : 'too many states' };
+    if (machine === null)
+      return { failure: isBudgetExhausted() ? 'too many questions' : 'too many states' };
     const mismatch =
       findDisagreement(observations, machine) ??
       requiredWords.find((word) => !agreesWithObservation(observations, machine, word)) ??
@@ -74,7 +75,11 @@ export async function learnMachine(
  * Returns true if the machine answers the sequence as the acceptor did, or if the sequence has not
  * been observed.
  */
-export function agreesWithObservation(observations: Observations, machine: Hypothesis, word: InputWord): boolean {
+export function agreesWithObservation(
+  observations: Observations,
+  machine: Hypothesis,
+  word: InputWord,
+): boolean {
   const observedAnswers = observations.cachedAnswers(word);
   const machineRun = runMachine(machine, word);
   return (

@@ -40,7 +40,12 @@ export function checkMachine(
   // promise-has-prepare could notice.
   const prepares = Array.from({ length: alphabet.ballots }, (_, index) => index + 1);
   const nodes: SearchNode[] = [
-    { state: 0, proposals: NO_PROPOSALS, context: { ...INITIAL_ACCEPTOR_CONTEXT, prepares }, word: [] },
+    {
+      state: 0,
+      proposals: NO_PROPOSALS,
+      context: { ...INITIAL_ACCEPTOR_CONTEXT, prepares },
+      word: [],
+    },
   ];
   const visited = new Set<string>();
   for (const { state, proposals, context, word } of nodes) {
@@ -65,8 +70,7 @@ export function checkMachine(
         return { violations, isComplete: false, nodeCount: nodes.length };
       const key = `${transition.to} ${nextProposals} ${JSON.stringify(stepResult.context.history)}`;
       if (visited.has(key)) continue;
-      if (nodes.length >= limit)
-        return { violations, isComplete: false, nodeCount: nodes.length };
+      if (nodes.length >= limit) return { violations, isComplete: false, nodeCount: nodes.length };
       visited.add(key);
       nodes.push({
         state: transition.to,

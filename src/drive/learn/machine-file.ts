@@ -169,7 +169,9 @@ function assertAllTransitionsDefined(alphabet: Alphabet, machine: Hypothesis): v
       const move = machine[state]!.moves.get(index);
       if (move === undefined)
         throw new MachineFileError(
-          `states[${state}] has no move for ${formatAcceptorInput(alphabet.input(index))}, which a correct cluster can give it there`,
+          `states[${state}] has no move for ` +
+            `${formatAcceptorInput(alphabet.input(index))}, which a correct cluster ` +
+            'can give it there',
         );
       if (visited.has(`${move.to}/${nextProposals}`)) continue;
       visited.add(`${move.to}/${nextProposals}`);

@@ -91,7 +91,7 @@ export function computeMinimalMachine(machine: AcceptorMachine, alphabet: Alphab
           index,
           {
             to: classes[successors[stateIndex]![index]!]!,
-            answer: { replies: steps[stateIndex]![index]!.replies, claims: [] },
+            answer: { replies: steps[stateIndex]![index]!.replies, mentions: [] },
           },
         ] as const,
     );

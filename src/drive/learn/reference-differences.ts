@@ -31,7 +31,10 @@ const withoutNacks = (replies: readonly Reply[]): readonly Reply[] =>
 type Reaction =
   'promises' | 'votes' | 'refuses' | 'does more than one thing' | 'cannot be given it';
 
-function classifyReaction({ replies, skipped }: Pick<AcceptorAnswer, 'replies' | 'skipped'>): Reaction {
+function classifyReaction({
+  replies,
+  skipped,
+}: Pick<AcceptorAnswer, 'replies' | 'skipped'>): Reaction {
   if (skipped !== undefined) return 'cannot be given it';
   const [firstReply, secondReply] = withoutNacks(replies);
   if (secondReply !== undefined) return 'does more than one thing';
@@ -42,7 +45,11 @@ function classifyReaction({ replies, skipped }: Pick<AcceptorAnswer, 'replies' |
       : 'votes';
 }
 
-function describeDifferenceKind(input: Input, answer: AcceptorAnswer, expected: readonly Reply[]): string {
+function describeDifferenceKind(
+  input: Input,
+  answer: AcceptorAnswer,
+  expected: readonly Reply[],
+): string {
   const [actualReaction, expectedReaction] = [
     classifyReaction(answer),
     classifyReaction({ replies: expected }),
@@ -56,7 +63,12 @@ function describeDifferenceKind(input: Input, answer: AcceptorAnswer, expected: 
           ? 'a prepare'
           : 'an accept';
   if (actualReaction !== expectedReaction)
-    return `${actualReaction}, given ${inputName}, where the reference ${expectedReaction === 'refuses' && (input.kind === 'restart' || input.kind === 'persist') ? 'says nothing' : expectedReaction}`;
+    return (
+      `${actualReaction}, given ${inputName}, where the reference ` +
+      (expectedReaction === 'refuses' && (input.kind === 'restart' || input.kind === 'persist')
+        ? 'says nothing'
+        : expectedReaction)
+    );
   const [reply] = withoutNacks(answer.replies);
   if (reply?.kind === 'promise') return 'reports another vote in a promise';
   return reply?.kind === 'accepted' ? 'announces another vote' : 'says something else';

@@ -46,7 +46,8 @@ function findSeparatingWord(
       if (!leftTransition || !rightTransition || leftProposals === null || rightProposals === null)
         continue;
       const extendedWord = [...word, index];
-      if (answerKey(leftTransition.answer) !== answerKey(rightTransition.answer)) return extendedWord;
+      if (answerKey(leftTransition.answer) !== answerKey(rightTransition.answer))
+        return extendedWord;
       const key = `${leftTransition.to} ${rightTransition.to} ${leftProposals} ${rightProposals}`;
       if (leftTransition.to === rightTransition.to || visited.has(key)) continue;
       visited.add(key);
@@ -82,7 +83,10 @@ export class StateIdentifiers {
     reachedStates: readonly StateWithBindings[],
   ) {
     for (const { state, proposals } of reachedStates)
-      this.bindingsByState.set(state, new Set([...(this.bindingsByState.get(state) ?? []), proposals]));
+      this.bindingsByState.set(
+        state,
+        new Set([...(this.bindingsByState.get(state) ?? []), proposals]),
+      );
     const states = [...this.bindingsByState.keys()].sort(
       (firstState, secondState) => firstState - secondState,
     );
@@ -135,7 +139,9 @@ export class StateIdentifiers {
    */
   private findAcceptFreeWords(pairs: readonly (readonly [number, number])[]): InputWord[] {
     const { alphabet, machine } = this;
-    const nonAcceptInputs = this.allowedInputs.filter((index) => alphabet.input(index).kind !== 'accept');
+    const nonAcceptInputs = this.allowedInputs.filter(
+      (index) => alphabet.input(index).kind !== 'accept',
+    );
     const acceptFreeWords: InputWord[] = [];
     for (const [firstState, secondState] of pairs) {
       if (acceptFreeWords.some((word) => this.separates(word, firstState, secondState))) continue;
@@ -179,7 +185,8 @@ export class StateIdentifiers {
       for (const secondProposals of this.bindingsByState.get(secondState)!) {
         if (
           separatingWords.some(
-            (word) => this.isLegalAfter(firstProposals, word) && this.isLegalAfter(secondProposals, word),
+            (word) =>
+              this.isLegalAfter(firstProposals, word) && this.isLegalAfter(secondProposals, word),
           )
         )
           continue;

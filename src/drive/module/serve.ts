@@ -14,14 +14,19 @@ import { NodeResponder } from './node.js';
 /** Serves an acceptor module. Resolves after `stop` or the end of input. */
 export const serve = (module: AcceptorModule, name: string): Promise<void> =>
   serveStdin(
-    new ModuleResponder({ ...module, capabilities: { ...module.capabilities, pipelining: true } }, name),
+    new ModuleResponder(
+      { ...module, capabilities: { ...module.capabilities, pipelining: true } },
+      name,
+    ),
   );
 
 /** Serves all nodes of a cluster. */
 export const serveNodes = (module: NodeModule, name: string): Promise<void> =>
   serveStdin(new NodeResponder(module, name));
 
-async function serveStdin(responder: Pick<ModuleResponder | NodeResponder, 'answer'>): Promise<void> {
+async function serveStdin(
+  responder: Pick<ModuleResponder | NodeResponder, 'answer'>,
+): Promise<void> {
   for await (const line of createInterface({ input: process.stdin })) {
     const command = JSON.parse(line) as DriveCommand;
     process.stdout.write(`${JSON.stringify(await responder.answer(command))}\n`);

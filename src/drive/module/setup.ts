@@ -12,7 +12,9 @@ export const createDisksFor = ({
   capabilities,
   disks,
 }: Pick<NodeModule, 'capabilities' | 'disks'>): Disks =>
-  capabilities?.crash === true && disks !== 'names' ? createTemporaryDisks() : createNameOnlyDisks();
+  capabilities?.crash === true && disks !== 'names'
+    ? createTemporaryDisks()
+    : createNameOnlyDisks();
 
 /** Options with a callback that receives every command and answer as a line of NDJSON. */
 export interface TranscriptOptions {
@@ -23,7 +25,11 @@ export interface TranscriptOptions {
  * Creates a recorder that writes the transcript. It replaces the disks' root folder with `DISK`, so
  * that the text does not depend on the machine. `of` names the node that owns the process.
  */
-export function createRecorder({ transcript }: TranscriptOptions, { root }: Disks, of?: string): TranscriptRecorder {
+export function createRecorder(
+  { transcript }: TranscriptOptions,
+  { root }: Disks,
+  of?: string,
+): TranscriptRecorder {
   if (transcript === undefined) return () => undefined;
   const folder = JSON.stringify(root).slice(1, -1);
   return (line) =>

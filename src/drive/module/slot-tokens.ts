@@ -95,7 +95,9 @@ export class SlotTokenCodec extends TokenCodec {
   }
 
   override decodeMentions(message: DriveReply): BallotMention[] {
-    return message.kind === 'nack' ? super.decodeMentions(message) : (this.decodeReplies(message) as BallotMention[]);
+    return message.kind === 'nack'
+      ? super.decodeMentions(message)
+      : (this.decodeReplies(message) as BallotMention[]);
   }
 
   /**
@@ -112,7 +114,9 @@ export class SlotTokenCodec extends TokenCodec {
   }
 
   /** Decodes decisions, numbering slots from 0. */
-  decodeDecisions(decided: readonly DriveDecision[]): { readonly slot: number; readonly value: Value }[] {
+  decodeDecisions(
+    decided: readonly DriveDecision[],
+  ): { readonly slot: number; readonly value: Value }[] {
     return decided.flatMap((decision) =>
       this.decodeVotes([{ ...decision, ballot: this.ballot(1) }]).map(({ value }) => ({
         slot: decision.slot - 1,

@@ -82,7 +82,11 @@ describe('temporary disks', () => {
 
   test('reports a full file system instead of the adapter failure that it caused', async () => {
     const removeSpy = vi.fn();
-    const disks = (checkFreeSpace: () => void) => ({ ...createNameOnlyDisks(), checkFreeSpace, remove: removeSpy });
+    const disks = (checkFreeSpace: () => void) => ({
+      ...createNameOnlyDisks(),
+      checkFreeSpace,
+      remove: removeSpy,
+    });
     const failingWork = (): Promise<never> =>
       Promise.reject(new DriverError('ADAPTER_EXITED', 'it ended'));
     const diskFullError = new TempFolderError('/tmp', 'ENOSPC');

@@ -17,7 +17,12 @@ import { inputsOf } from '../scenario/scenario.js';
 import { highestReportedValue } from '../scenario/lineages.js';
 import { toCheckedScenario } from '../scenario/check-scenario.js';
 import type { RoleName } from '../scenario/subject.js';
-import { withWireBallots, formatOutcomes, formatRoleInput, formatScenario } from '../scenario/format.js';
+import {
+  withWireBallots,
+  formatOutcomes,
+  formatRoleInput,
+  formatScenario,
+} from '../scenario/format.js';
 
 /** The rules that each role's answers can exercise. */
 const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {
@@ -45,7 +50,8 @@ export function composeRoleReport(session: RoleSession): RoleReport {
   const { subject, findings, situationResults, runners, seed } = session;
   const violations = [...findings.shortestViolations.values()].sort(
     (a, b) =>
-      inputsOf(a.scenario).length - inputsOf(b.scenario).length || severityRank(a) - severityRank(b),
+      inputsOf(a.scenario).length - inputsOf(b.scenario).length ||
+      severityRank(a) - severityRank(b),
   );
   const { unsafeViolation } = findings;
   // If the unsafe case is also the shortest violation of its rule, show it as the symptom instead
@@ -56,10 +62,15 @@ export function composeRoleReport(session: RoleSession): RoleReport {
     unsafeViolation.scenario.length <= violations[0].scenario.length
       ? unsafeViolation
       : violations[0];
-  const needsSeparateProof = unsafeViolation !== undefined && unsafeViolation.scenario !== primaryViolation?.scenario;
+  const needsSeparateProof =
+    unsafeViolation !== undefined && unsafeViolation.scenario !== primaryViolation?.scenario;
   const symptom = primaryViolation && buildRoleCase(primaryViolation, subject.implementation.name);
-  const proof = needsSeparateProof ? buildRoleCase(unsafeViolation, subject.implementation.name) : undefined;
-  const wasTested = REQUIRED_OUTPUT_KINDS[subject.role].some((kind) => findings.outputCounts.has(kind));
+  const proof = needsSeparateProof
+    ? buildRoleCase(unsafeViolation, subject.implementation.name)
+    : undefined;
+  const wasTested = REQUIRED_OUTPUT_KINDS[subject.role].some((kind) =>
+    findings.outputCounts.has(kind),
+  );
   const verdict = decideVerdict(session, wasTested);
   const consequence = unsafeViolation && describeImpact(unsafeViolation);
   const nondeterministic = describeNondeterminism(session);
@@ -119,12 +130,16 @@ function describeLimitsReached({ findings, situationResults, maxStates }: RoleSe
       ),
     ...(findings.skippedImpactSearches > 0
       ? [
-          `it breaks a rule of safety in ${findings.skippedImpactSearches} more ways than were followed to what they can cost: a higher --max-states than ${limit} follows more`,
+          `it breaks a rule of safety in ${findings.skippedImpactSearches} more ways than were ` +
+            `followed to what they can cost: a higher --max-states than ${limit} follows more`,
         ]
       : []),
     ...[...findings.inconclusiveReasons].map(
       (reason) =>
-        `what a broken rule can cost could not be told (${reason})${isStateLimitReason(reason) ? ': --max-states raises that' : ', and no option raises that limit: mend what is broken, and drive it again'}`,
+        `what a broken rule can cost could not be told (${reason})` +
+        (isStateLimitReason(reason)
+          ? ': --max-states raises that'
+          : ', and no option raises that limit: mend what is broken, and drive it again'),
     ),
   ];
 }
@@ -150,14 +165,26 @@ function summarize(session: RoleSession, verdict: Verdict, wasTested: boolean): 
   if (runners.some(({ nondeterminism }) => nondeterminism !== undefined))
     return 'it is not deterministic: the same inputs were answered in two ways';
   if (!wasTested)
-    return `nothing was tested: it ${role === 'leader' ? 'proposed nothing, though majorities promised its ballots, be it that each promise came twice' : 'decided nothing, whatever was voted'}`;
+    return (
+      'nothing was tested: it ' +
+      (role === 'leader'
+        ? 'proposed nothing, though majorities promised its ballots, be it that each promise came twice'
+        : 'decided nothing, whatever was voted')
+    );
   if (verdict === 'deviates')
-    return `it breaks a rule, and no run within the stated bounds ${session.isRegister ? 'loses an update' : 'chooses or decides two values'} because of it`;
+    return (
+      'it breaks a rule, and no run within the stated bounds ' +
+      `${session.isRegister ? 'loses an update' : 'chooses or decides two values'} ` +
+      'because of it'
+    );
   if (verdict === 'conforms') return 'it keeps the rules in everything that was tried';
   return describeLimitsReached(session)[0]!;
 }
 
-function buildRoleCase({ config, scenario, finding }: RoleViolation, implementation: string): RoleCase {
+function buildRoleCase(
+  { config, scenario, finding }: RoleViolation,
+  implementation: string,
+): RoleCase {
   const { trace } = scenarioToTrace(config, toCheckedScenario(config, scenario), implementation);
   const [falseConjunct] = finding.blocked;
   return {
@@ -192,7 +219,11 @@ const stripInferredBallot = (description: string): string =>
  * Rewrites a register's accept-takes-highest-vote finding with the real values from the scenario,
  * because the checked trace has lineages instead of values (lineages.ts).
  */
-function registerCaseDetails(config: ScenarioConfig, scenario: Scenario, { rule }: Finding): Partial<RoleCase> {
+function registerCaseDetails(
+  config: ScenarioConfig,
+  scenario: Scenario,
+  { rule }: Finding,
+): Partial<RoleCase> {
   const lastStep = scenario.at(-1);
   if (
     config.isRegister !== true ||
@@ -202,7 +233,11 @@ function registerCaseDetails(config: ScenarioConfig, scenario: Scenario, { rule 
     return {};
   const proposal = lastStep.outcome.out.find((message) => message.kind === 'accept')!;
   const highestValue = formatWireValue(
-    highestReportedValue(config.ballots.rankOf(proposal.ballot), lastStep.receivedReplies, config.values),
+    highestReportedValue(
+      config.ballots.rankOf(proposal.ballot),
+      lastStep.receivedReplies,
+      config.values,
+    ),
   );
   const formula = registerLeader.mayAccept[rule]!.formula;
   return {
@@ -223,8 +258,15 @@ function describeImpact({
   finding: { slot },
 }: RoleViolation): NonNullable<RoleReport['consequence']> | undefined {
   const consequence = impact?.consequence?.consequence;
-  const cluster = `${slot === undefined ? '' : `in slot ${slot}, `}after the case above, with everybody correct from there on, ${config.acceptors} acceptors${consequence?.kind === 'disagreement' ? `, ${plural(consequence.bounds.ballots, 'ballot')} and ${plural(consequence.bounds.values, 'value')}` : ''}`;
-  const consensusFinding = impact?.findings.find(({ severity }: Finding) => severity === 'consensus');
+  const cluster =
+    `${slot === undefined ? '' : `in slot ${slot}, `}after the case above, with ` +
+    `everybody correct from there on, ${config.acceptors} acceptors` +
+    (consequence?.kind === 'disagreement'
+      ? `, ${plural(consequence.bounds.ballots, 'ballot')} and ${plural(consequence.bounds.values, 'value')}`
+      : '');
+  const consensusFinding = impact?.findings.find(
+    ({ severity }: Finding) => severity === 'consensus',
+  );
   if (consequence?.kind !== 'disagreement')
     return (
       consensusFinding && {
@@ -251,7 +293,9 @@ function describeImpact({
 }
 
 function describeNondeterminism({ runners }: RoleSession): RoleReport['nondeterministic'] {
-  const evidence = runners.find(({ nondeterminism }) => nondeterminism !== undefined)?.nondeterminism;
+  const evidence = runners.find(
+    ({ nondeterminism }) => nondeterminism !== undefined,
+  )?.nondeterminism;
   return (
     evidence && {
       inputs: evidence.inputs.map(formatRoleInput),
@@ -266,7 +310,10 @@ function summarizeRules({ findings, subject }: RoleSession): RoleRule[] {
     (rule) => !RULES_BY_ROLE[subject.role].includes(rule),
   );
   return [...RULES_BY_ROLE[subject.role], ...otherViolatedRules].map((id) => {
-    const [exercised, broken] = [findings.exercisedCounts.get(id) ?? 0, findings.violationCounts.get(id) ?? 0];
+    const [exercised, broken] = [
+      findings.exercisedCounts.get(id) ?? 0,
+      findings.violationCounts.get(id) ?? 0,
+    ];
     return {
       id,
       severity: severityOf(id),
@@ -284,11 +331,17 @@ function listAssumptions({ subject, runners, findings }: RoleSession): string[] 
       skipCounts.set(reason, (skipCounts.get(reason) ?? 0) + skipCount);
   return [
     'acceptors and other leaders are correct: it was told nothing that a correct cluster cannot tell',
-    `acceptors are alike but for their names: the first that is spoken to is a1${subject.role === 'leader' ? '; a promise reports the highest vote, a refusal says what was promised' : ''}`,
+    'acceptors are alike but for their names: the first that is spoken to is ' +
+      'a1' +
+      (subject.role === 'leader'
+        ? '; a promise reports the highest vote, a refusal says what was promised'
+        : ''),
     'the same inputs are answered in the same way; every answer was compared with those of the same inputs before',
     ...(findings.unsafeViolation?.config.allowsRepeatedPromises === true
       ? [
-          'in the case that costs agreement acceptors promise a ballot again when they are asked again, as they may where each ballot has one leader; where they refuse, two leaders of a ballot do less harm',
+          'in the case that costs agreement acceptors promise a ballot again when they ' +
+            'are asked again, as they may where each ballot has one leader; where they ' +
+            'refuse, two leaders of a ballot do less harm',
         ]
       : []),
     ...(subject.role === 'leader' && subject.ballots.kind === 'integer'
@@ -326,7 +379,9 @@ function listUnchecked({
     ...omissions,
     ...(subject.role === 'leader'
       ? [
-          `more than ${maxFaults} of these after the beginning of a situation, unless ballots follow one another: a rival's ballot, another client, a time-out, a restart, a message that is late or comes again`,
+          `more than ${maxFaults} of these after the beginning of a situation, unless ` +
+            `ballots follow one another: a rival's ballot, another client, a time-out, a ` +
+            'restart, a message that is late or comes again',
           'whether it gets a value chosen in the end',
           uncheckedBallots,
           `values other than x, y, z${subject.valueKind === 'word' || isRegister ? '' : ' and an empty one'}`,
@@ -337,8 +392,18 @@ function listUnchecked({
           uncheckedBallots,
           `values other than x and y${subject.valueKind === 'json' ? ', as words and within objects' : ''}`,
         ]),
-    ...(subject.isMultiPaxos && !findings.hasNamedSlots ? ['several slots: its answers name none'] : []),
-    `quorums other than majorities${subject.profile.hasFastBallots ? ' and the smallest that are safe where clients propose' : ''}, ${findings.hasNamedSlots ? `more than ${subject.role === 'leader' ? 'three' : 'two'} slots` : 'several slots'}, reconfiguration`,
+    ...(subject.isMultiPaxos && !findings.hasNamedSlots
+      ? ['several slots: its answers name none']
+      : []),
+    'quorums other than majorities' +
+      (subject.profile.hasFastBallots
+        ? ' and the smallest that are safe where clients propose'
+        : '') +
+      ', ' +
+      (findings.hasNamedSlots
+        ? `more than ${subject.role === 'leader' ? 'three' : 'two'} slots`
+        : 'several slots') +
+      ', reconfiguration',
   ];
 }
 
@@ -346,11 +411,14 @@ const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
   'ballot-owned': 'use ballots of its own only',
   'ballot-opened': 'send prepare before accept',
   'one-value-per-ballot':
-    'propose once in a ballot; after a restart take a ballot that was never used, so write the ballot to disk before its prepare is sent',
+    'propose once in a ballot; after a restart take a ballot that was never used, ' +
+    'so write the ballot to disk before its prepare is sent',
   'accept-has-quorum':
-    'count each acceptor once, and only promises of the very ballot that is to be proposed in; a refusal is none; a majority is more than half',
+    'count each acceptor once, and only promises of the very ballot that is to be ' +
+    'proposed in; a refusal is none; a majority is more than half',
   'accept-takes-highest-vote':
-    'take the value of the vote with the highest ballot among the promises, whatever the client asked for, and compare ballots as numbers',
+    'take the value of the vote with the highest ballot among the promises, ' +
+    'whatever the client asked for, and compare ballots as numbers',
   'decision-has-quorum':
     'count the votes of one ballot for one value, each acceptor once, and wait for more than half of the acceptors',
   'decision-stable': 'decide once',
@@ -362,19 +430,25 @@ const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
 /** Advice that replaces the general advice for Fast Paxos. */
 const FAST_PAXOS_ADVICE: Readonly<Record<string, string>> = {
   'decision-has-quorum':
-    'count the votes of one ballot for one value, each acceptor once; where clients propose ("fast" in the message), wait for as many as fastQuorums in init says, elsewhere for more than half of the acceptors',
+    'count the votes of one ballot for one value, each acceptor once; where clients ' +
+    'propose ("fast" in the message), wait for as many as fastQuorums in init says, ' +
+    'elsewhere for more than half of the acceptors',
   'accept-takes-highest-vote':
-    'look at the highest ballot among the promises; if clients proposed there, propose the value that a fast quorum can have voted for, should all who have not promised have voted for it, too; only if there is none, propose anything, or let clients propose',
+    'look at the highest ballot among the promises; if clients proposed there, propose the ' +
+    'value that a fast quorum can have voted for, should all who have not promised have voted ' +
+    'for it, too; only if there is none, propose anything, or let clients propose',
 };
 
 const REGISTER_VALUE_ADVICE =
-  'make the new value from that of the vote with the highest ballot among the promises; where the adapter does not know what "does" asks for, let it answer "unsupported"';
+  'make the new value from that of the vote with the highest ballot among the promises; where ' +
+  'the adapter does not know what "does" asks for, let it answer "unsupported"';
 
 const DECLARE_NOOP_ADVICE =
   'if this is the no-op that fills gaps in the log, let the answer to hello name it: "noop"';
 
 const RESPECT_FLOOR_ADVICE =
-  'in slots below the "floor" of a promise take it for no promise: they were decided, and may be proposed in only with what a majority tells of or is known to have voted for';
+  'in slots below the "floor" of a promise take it for no promise: they were decided, and may ' +
+  'be proposed in only with what a majority tells of or is known to have voted for';
 
 function suggestNextSteps(
   verdict: Verdict,
@@ -406,7 +480,8 @@ function suggestNextSteps(
   ];
   if (isMultiPaxos && role === 'leader' && rules.includes('accept-has-quorum'))
     advice.push(RESPECT_FLOOR_ADVICE);
-  if (isMultiPaxos && noop === undefined && rules.includes('validity')) advice.push(DECLARE_NOOP_ADVICE);
+  if (isMultiPaxos && noop === undefined && rules.includes('validity'))
+    advice.push(DECLARE_NOOP_ADVICE);
   if (advice.length > 0) return advice;
   return [
     verdict === 'inconclusive'

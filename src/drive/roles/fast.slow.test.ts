@@ -1,6 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import type { FastLeaderOptions, QuorumSizeRule } from '../../../conformance/subjects/fast/roles.js';
+import type {
+  FastLeaderOptions,
+  QuorumSizeRule,
+} from '../../../conformance/subjects/fast/roles.js';
 import { fastLeader, fastLearner, majority } from '../../../conformance/subjects/fast/roles.js';
 import type { NodeModule } from '../drive.js';
 import { driveRoleModule, loadRoleModule } from '../drive.js';

@@ -52,7 +52,10 @@ export function takeSnapshot(
  */
 export type ImpactLikelihood = 'likely' | 'open' | 'unlikely';
 
-export function estimateImpact({ environment: { protocol, cluster }, decidedValues }: ViolationSnapshot): ImpactLikelihood {
+export function estimateImpact({
+  environment: { protocol, cluster },
+  decidedValues,
+}: ViolationSnapshot): ImpactLikelihood {
   const messageHistory = messageHistoryOf(protocol, cluster);
   const hasChoosableRival = (ballot: Ballot, value: Value): boolean =>
     cluster.accepts.some(
@@ -84,7 +87,10 @@ export function estimateImpact({ environment: { protocol, cluster }, decidedValu
  * be billions): those with a proposal, and the highest without one, which the fewest acceptors have
  * promised to reject.
  */
-function relevantBallotsBelow(ballot: Ballot, { accepts }: SimulatedEnvironment['cluster']): Ballot[] {
+function relevantBallotsBelow(
+  ballot: Ballot,
+  { accepts }: SimulatedEnvironment['cluster'],
+): Ballot[] {
   const proposedBallots = accepts.map((proposal) => proposal.ballot);
   let highestUnusedBallot = ballot - 1;
   while (proposedBallots.includes(highestUnusedBallot)) highestUnusedBallot--;
@@ -121,7 +127,10 @@ const canBeOverwritten = (
   });
 
 /** Returns a key that is equal for snapshots that differ only in acceptor names. */
-export const snapshotKey = ({ environment: { cluster }, decidedValues }: ViolationSnapshot): string =>
+export const snapshotKey = ({
+  environment: { cluster },
+  decidedValues,
+}: ViolationSnapshot): string =>
   JSON.stringify([
     cluster.prepares,
     cluster.accepts,

@@ -57,7 +57,11 @@ const voteOfClient =
         };
   };
 
-export function fastSituations(ballots: BallotNumbering, values: ValueTable, canFire: boolean): Situation[] {
+export function fastSituations(
+  ballots: BallotNumbering,
+  values: ValueTable,
+  canFire: boolean,
+): Situation[] {
   const situation = (
     name: string,
     acceptors: number,

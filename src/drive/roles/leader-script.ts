@@ -32,7 +32,9 @@ export const deliverLatest =
   (state) => {
     const sentMessage = latestSent(state, kind);
     const acceptor = sentMessage?.to
-      .filter((candidate) => !state.deliveryKeys.includes(`${candidate} ${messageKey(sentMessage)}`))
+      .filter(
+        (candidate) => !state.deliveryKeys.includes(`${candidate} ${messageKey(sentMessage)}`),
+      )
       .at(position);
     return sentMessage === undefined || acceptor === undefined
       ? null
@@ -75,7 +77,9 @@ export const promiseWithRivalVote: LeaderScriptStep = (state) => {
     .find((members) =>
       members.every((candidate) => candidate === move.acceptor || nonVoters.includes(candidate)),
     );
-  return quorum === undefined ? null : { ...move, interference: { kind: 'rival', quorum, votes: true } };
+  return quorum === undefined
+    ? null
+    : { ...move, interference: { kind: 'rival', quorum, votes: true } };
 };
 
 /**
@@ -191,7 +195,9 @@ export function retryUntilAboveRivals(maxRetries: number, canFire: boolean): Lea
 const voteIfProposed =
   (position: 0 | -1): LeaderScriptStep =>
   (state) =>
-    latestSent(state, 'accept') === undefined ? 'not needed' : deliverLatest('accept', position)(state);
+    latestSent(state, 'accept') === undefined
+      ? 'not needed'
+      : deliverLatest('accept', position)(state);
 
 /**
  * Runs both phases with only half of four acceptors. `position` selects the first or the last half.

@@ -40,7 +40,10 @@ export const withExtraFault = (
 ): Situation => ({
   ...situation,
   name: `${name}, ${allowRepeatedPromises ? 'acceptors promise a ballot again, ' : ''}and more happens`,
-  setting: { ...setting, allowsRepeatedPromises: allowRepeatedPromises && setting.slots === undefined },
+  setting: {
+    ...setting,
+    allowsRepeatedPromises: allowRepeatedPromises && setting.slots === undefined,
+  },
   budget: { ...budget, maxTotalFaults: budget.maxTotalFaults + 1, allowsDelayedRivalVotes: true },
 });
 
@@ -429,7 +432,15 @@ function rivalSituations({
       ? [
           situation(
             'it takes over the value of a rival, after a vote for its own',
-            [propose, promise, promise, vote, retry, promiseWithRivalVote, deliverLatest('prepare', -1)],
+            [
+              propose,
+              promise,
+              promise,
+              vote,
+              retry,
+              promiseWithRivalVote,
+              deliverLatest('prepare', -1),
+            ],
             2,
             { repeats: 1 },
           ),

@@ -21,7 +21,10 @@ function duplicateLastPromise({ receivedReplies }: LeaderState): LeaderMove | nu
     : null;
 }
 
-export const leaderStateSpace = (setting: LeaderSetting, budget: FaultBudget): LeaderStateSpace => ({
+export const leaderStateSpace = (
+  setting: LeaderSetting,
+  budget: FaultBudget,
+): LeaderStateSpace => ({
   setting,
   config: {
     role: 'leader',
@@ -36,12 +39,15 @@ export const leaderStateSpace = (setting: LeaderSetting, budget: FaultBudget): L
   endScript: (state) => ({ ...state, scriptedFaults: countFaults(state) }),
   moves: (state) => leaderMoves(state, budget),
   prepare: (state, move) => prepareLeaderMove(setting, state, move),
-  applyOutcome: ({ state, input }, outcome) => applyLeaderOutcome(setting, { state, input }, outcome),
+  applyOutcome: ({ state, input }, outcome) =>
+    applyLeaderOutcome(setting, { state, input }, outcome),
   ...(setting.duplicatesPromises === true && { forcedMove: duplicateLastPromise }),
   scenarioOf: ({ scenario }) => scenario,
   environmentOf: ({ environment }) => environment,
   key: ({ scenario, environment, delayedReplies, deliveryKeys, duplicateCount }) =>
-    `${inputsKeyOf(scenario)} ${cachedJson(environment.cluster)} ${delayedReplies.map(cachedJson).join()} ${[...deliveryKeys].sort().join()} ${duplicateCount}`,
+    `${inputsKeyOf(scenario)} ${cachedJson(environment.cluster)} ` +
+    `${delayedReplies.map(cachedJson).join()} ${[...deliveryKeys].sort().join()} ` +
+    `${duplicateCount}`,
 });
 
 /**

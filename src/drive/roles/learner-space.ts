@@ -78,7 +78,12 @@ export interface LearnerSetting {
 }
 
 const openBallot = (): LearnerMove => ({ kind: 'open', quorum: [0, 1] });
-const deliverVote = (): LearnerMove => ({ kind: 'vote', acceptor: 0, rival: 0, isDeliveredNow: true });
+const deliverVote = (): LearnerMove => ({
+  kind: 'vote',
+  acceptor: 0,
+  rival: 0,
+  isDeliveredNow: true,
+});
 const redeliverVote = (): LearnerMove => ({ kind: 'again', replyIndex: 0 });
 const restartLearner = (): LearnerMove => ({ kind: 'restart' });
 
@@ -203,12 +208,17 @@ export function learnerStateSpace(
         ? state
         : {
             ...state,
-            scenario: [...state.scenario, { kind: 'input', input, receivedReplies: state.receivedReplies, outcome }],
+            scenario: [
+              ...state.scenario,
+              { kind: 'input', input, receivedReplies: state.receivedReplies, outcome },
+            ],
           },
     scenarioOf: ({ scenario }) => scenario,
     environmentOf: ({ environment }) => environment,
     key: ({ scenario, environment, delayedReplies, duplicateCount }) =>
-      `${inputsKeyOf(scenario)} ${environments.numberOf(cachedJson(environment.cluster))} ${delayedReplies.map(cachedJson).join()} ${duplicateCount}`,
+      `${inputsKeyOf(scenario)} ` +
+      `${environments.numberOf(cachedJson(environment.cluster))} ` +
+      `${delayedReplies.map(cachedJson).join()} ${duplicateCount}`,
   };
 }
 
@@ -226,7 +236,8 @@ function learnerMoves(
       ? []
       : acceptors
           .filter(
-            (acceptor) => promisedBy(environment, acceptor) > 0 || acceptor === firstUntouchedAcceptor,
+            (acceptor) =>
+              promisedBy(environment, acceptor) > 0 || acceptor === firstUntouchedAcceptor,
           )
           .map((acceptor): VoteMove => ({ kind: 'vote', acceptor, rival, isDeliveredNow: true })),
   );
@@ -250,7 +261,10 @@ function learnerMoves(
  * Returns true for a first vote for y in a fast ballot, which is skipped because it is symmetric to
  * one for x.
  */
-const isSymmetricFastVote = ({ protocol, cluster }: SimulatedEnvironment, { ballot, value }: Vote): boolean =>
+const isSymmetricFastVote = (
+  { protocol, cluster }: SimulatedEnvironment,
+  { ballot, value }: Vote,
+): boolean =>
   value === Y &&
   isFastIn(protocol.quorums, ballot) &&
   !cluster.acceptors.some(({ history }) => history.votes.some((vote) => vote.ballot === ballot));
@@ -273,7 +287,9 @@ type ClusterMove = Extract<LearnerMove, { kind: 'open' | 'vote' }>;
  */
 class EnvironmentCache {
   private readonly environmentsByKey = new Map<string, SimulatedEnvironment>();
-  private readonly moveResultsOf = memoizeByKey((_: SimulatedEnvironment) => new Map<string, ClusterMoveResult | null>());
+  private readonly moveResultsOf = memoizeByKey(
+    (_: SimulatedEnvironment) => new Map<string, ClusterMoveResult | null>(),
+  );
   private clusterCount = 0;
   /** Maps a serialized cluster to a small number, to keep state keys short. */
   readonly numberOf = memoizeByKey((_: string) => this.clusterCount++);
@@ -304,7 +320,10 @@ class EnvironmentCache {
     return this.inputsByReply.get(reply)!;
   }
 
-  private applyOpen(environment: SimulatedEnvironment, quorum: readonly number[]): ClusterMoveResult | null {
+  private applyOpen(
+    environment: SimulatedEnvironment,
+    quorum: readonly number[],
+  ): ClusterMoveResult | null {
     const {
       ballots,
       setting: { spacedBallots, hasFastFirstBallot = false },
@@ -331,14 +350,19 @@ class EnvironmentCache {
     acceptor: number,
     proposal: Vote | undefined,
   ): ClusterMoveResult | null {
-    const update = proposal === undefined ? null : voteFor(emptyUpdate(environment), acceptor, proposal);
+    const update =
+      proposal === undefined ? null : voteFor(emptyUpdate(environment), acceptor, proposal);
     const replies = update?.steps.at(-1)?.replies ?? [];
     if (update === null || replies[0]?.kind !== 'accepted') return null;
     const reply: AcceptorReply = { from: acceptor, replies, promised: 0 };
     this.inputsByReply.set(reply, {
       kind: 'deliver',
       from: acceptorId(acceptor),
-      message: encodeAcceptorReply({ ballots: this.ballots, values: this.values }, update.environment, reply),
+      message: encodeAcceptorReply(
+        { ballots: this.ballots, values: this.values },
+        update.environment,
+        reply,
+      ),
     });
     return { ...this.toMoveResult(update), reply };
   }
@@ -358,7 +382,10 @@ function prepareLearnerMove(
   move: LearnerMove,
   environments: EnvironmentCache,
 ): PreparedMove<LearnerState> | null {
-  const deliverVote = (baseState: LearnerState, reply: AcceptorReply): PreparedMove<LearnerState> => ({
+  const deliverVote = (
+    baseState: LearnerState,
+    reply: AcceptorReply,
+  ): PreparedMove<LearnerState> => ({
     state: { ...baseState, receivedReplies: [...baseState.receivedReplies, reply] },
     input: environments.inputOf(reply),
   });
@@ -372,7 +399,10 @@ function prepareLearnerMove(
       if (move.kind === 'open') return { state: nextState, input: null };
       return move.isDeliveredNow
         ? deliverVote(nextState, reply!)
-        : { state: { ...nextState, delayedReplies: [...nextState.delayedReplies, reply!] }, input: null };
+        : {
+            state: { ...nextState, delayedReplies: [...nextState.delayedReplies, reply!] },
+            input: null,
+          };
     }
     case 'again': {
       const reply = state.receivedReplies[move.replyIndex];
@@ -384,9 +414,15 @@ function prepareLearnerMove(
       const reply = state.delayedReplies[move.replyIndex];
       return reply === undefined
         ? null
-        : deliverVote({ ...state, delayedReplies: state.delayedReplies.filter((other) => other !== reply) }, reply);
+        : deliverVote(
+            { ...state, delayedReplies: state.delayedReplies.filter((other) => other !== reply) },
+            reply,
+          );
     }
     case 'restart':
-      return { state: { ...state, restartCount: state.restartCount + 1 }, input: { kind: 'restart' } };
+      return {
+        state: { ...state, restartCount: state.restartCount + 1 },
+        input: { kind: 'restart' },
+      };
   }
 }

@@ -37,28 +37,32 @@ describe('register leaders', () => {
     },
   );
 
-  test('an undeclared register that never announces a chosen value is unsafe, with advice to declare the profile', async () => {
-    const { createLeader } = registerLeader('plain');
-    const leaderWithoutChosen: NodeModule = {
-      createLeader: async (init) => {
-        const leader = await createLeader!(init);
-        return {
-          propose: (value) => leader.propose(value),
-          fire: (timer) => leader.fire!(timer),
-          deliver: async (message, from) =>
-            ([await leader.deliver(message, from)].flat() as readonly { kind: string }[]).filter(
-              ({ kind }) => kind !== 'chosen',
-            ) as never,
-        };
-      },
-    };
-    const report = await driveRoleModule('leader', leaderWithoutChosen, 'silent', { length: 2 });
-    expect(report).toMatchObject({
-      verdict: 'unsafe',
-      symptom: { rule: 'accept-takes-highest-vote' },
-    });
-    expect(report.next.join()).toContain('"profiles": ["register"]');
-  });
+  test(
+    'an undeclared register that never announces a chosen value is ' +
+      'unsafe, with advice to declare the profile',
+    async () => {
+      const { createLeader } = registerLeader('plain');
+      const leaderWithoutChosen: NodeModule = {
+        createLeader: async (init) => {
+          const leader = await createLeader!(init);
+          return {
+            propose: (value) => leader.propose(value),
+            fire: (timer) => leader.fire!(timer),
+            deliver: async (message, from) =>
+              ([await leader.deliver(message, from)].flat() as readonly { kind: string }[]).filter(
+                ({ kind }) => kind !== 'chosen',
+              ) as never,
+          };
+        },
+      };
+      const report = await driveRoleModule('leader', leaderWithoutChosen, 'silent', { length: 2 });
+      expect(report).toMatchObject({
+        verdict: 'unsafe',
+        symptom: { rule: 'accept-takes-highest-vote' },
+      });
+      expect(report.next.join()).toContain('"profiles": ["register"]');
+    },
+  );
 
   test.runIf(RUN_SLOW_TESTS)(
     'an undeclared register is inconclusive, not unsafe, and the report says that it looks like a register',

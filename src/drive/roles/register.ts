@@ -39,7 +39,9 @@ const TYPED_REQUEST_PAIRS: readonly RequestPair[] = [
  * Returns the first request pair that the leader supports, or undefined if it does not declare a
  * register.
  */
-export async function findSupportedRequests(subject: RoleSubject): Promise<RequestPair | undefined> {
+export async function findSupportedRequests(
+  subject: RoleSubject,
+): Promise<RequestPair | undefined> {
   if (subject.isRegister !== true) return undefined;
   for (const requests of TYPED_REQUEST_PAIRS) {
     await subject.startFresh(placementOf({ node: 'p1', acceptors: 3 }));
@@ -63,7 +65,10 @@ async function probeValueChange(
     PLAIN_PROPOSALS,
     subject.caps.timers !== false,
   );
-  const [space, runner] = [leaderStateSpace(setting, budget), new ScenarioRunner(subject, placementOf(setting))];
+  const [space, runner] = [
+    leaderStateSpace(setting, budget),
+    new ScenarioRunner(subject, placementOf(setting)),
+  ];
   let state = initialLeaderState(setting);
   for (const scriptStep of script) {
     const move = scriptStep(state);
@@ -90,7 +95,9 @@ async function probeValueChange(
 
 /** Advice on how to declare the register profile. */
 const DECLARE_REGISTER_ADVICE =
-  'if it is a register, let the answer to hello say "profiles": ["register"] (of a module: export const profiles = ["register"]), and it is driven as one; if its value was to stay, it chooses two';
+  'if it is a register, let the answer to hello say "profiles": ["register"] ' +
+  '(of a module: export const profiles = ["register"]), and it is driven as ' +
+  'one; if its value was to stay, it chooses two';
 
 /**
  * Returns the report, unless it is unsafe and the leader behaves like an undeclared register. In
@@ -119,7 +126,9 @@ export async function retestIfUndeclaredRegister(
  * Adapts the report of a rerun as a register for an implementation that did not declare that
  * profile.
  */
-export function asUndeclaredRegisterReport<R extends Pick<RoleReport, 'verdict' | 'summary' | 'next'>>(
+export function asUndeclaredRegisterReport<
+  R extends Pick<RoleReport, 'verdict' | 'summary' | 'next'>,
+>(
   registerReport: R,
   hasNoViolation: (registerReport: R) => boolean,
 ): R & { readonly changes: true } {

@@ -21,7 +21,8 @@ export function describeRoleReport(
     ...(consequence
       ? [
           '',
-          `consequence: ${plural(consequence.actions, 'more action')} to a ${driveProfileNamed(report.profile).failureWording.noun} (${consequence.cluster})`,
+          `consequence: ${plural(consequence.actions, 'more action')} to a ` +
+            `${driveProfileNamed(report.profile).failureWording.noun} (${consequence.cluster})`,
           ...indent(consequence.run),
           `  ${consequence.because}`,
         ]
@@ -50,7 +51,14 @@ export function describeRoleReport(
     ...indent(
       report.rules.map(
         ({ id, result, exercised, broken }) =>
-          `${id.padEnd(29)} ${{ kept: `kept, put to the test by ${plural(exercised, 'answer')}`, broken: `broken by ${plural(broken, 'answer')}`, 'not tested': 'not tested' }[result]}`,
+          `${id.padEnd(29)} ` +
+          `${
+            {
+              kept: `kept, put to the test by ${plural(exercised, 'answer')}`,
+              broken: `broken by ${plural(broken, 'answer')}`,
+              'not tested': 'not tested',
+            }[result]
+          }`,
       ),
     ),
     '',
@@ -78,7 +86,9 @@ export const describeRoleCase = (
   readonly lines: string[];
   readonly facts: (readonly [string, string])[];
 } => ({
-  title: `${plural(roleCase.inputs.length, 'input')} where there are ${countAcceptors(roleCase)} acceptors, and the last answer breaks ${roleCase.rule}${formatSlotSuffix(roleCase)}`,
+  title:
+    `${plural(roleCase.inputs.length, 'input')} where there are ${countAcceptors(roleCase)} ` +
+    `acceptors, and the last answer breaks ${roleCase.rule}${formatSlotSuffix(roleCase)}`,
   lines: numberLines(roleCase.steps),
   facts: [
     ['expected', roleCase.expected],
@@ -108,12 +118,15 @@ function formatBounds({ bounds }: RoleReport): string[] {
     none: 'no restarts',
   }[bounds.restarts];
   return [
-    `${plural(bounds.sequences, 'sequence')} run, ${count(bounds.observed)} with their beginnings; ${restartDescription}`,
+    `${plural(bounds.sequences, 'sequence')} run, ` +
+      `${count(bounds.observed)} with their beginnings; ` +
+      `${restartDescription}`,
     ...bounds.situations
       .filter(({ reached }) => reached)
       .map(
         ({ name, acceptors, length, sequences, complete }) =>
-          `${name} (${acceptors} acceptors): up to ${plural(length, 'more input')}, ${plural(sequences, 'new sequence')}${complete ? '' : '; ended early'}`,
+          `${name} (${acceptors} acceptors): up to ${plural(length, 'more input')}, ` +
+          `${plural(sequences, 'new sequence')}${complete ? '' : '; ended early'}`,
       ),
   ];
 }

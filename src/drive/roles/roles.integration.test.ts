@@ -7,13 +7,20 @@ import { driveRoleCommandLine, driveRoleModule } from '../drive.js';
 import type { LocalLeader } from '../module/module.js';
 import { modelLeader } from '../../../conformance/subjects/model-leader.js';
 import { modelLearner } from '../../../conformance/subjects/model-learner.js';
-import { UNSAFE_LEADER_VARIANTS, CORRECT_LEADER_VARIANTS } from '../../../conformance/subjects/leader-habits.js';
+import {
+  UNSAFE_LEADER_VARIANTS,
+  CORRECT_LEADER_VARIANTS,
+} from '../../../conformance/subjects/leader-habits.js';
 import { UNSAFE_LEARNER_VARIANTS } from '../../../conformance/subjects/learner-habits.js';
 import {
   UNSAFE_STATEFUL_LEADERS,
   CORRECT_STATEFUL_LEADERS,
 } from '../../../conformance/subjects/remembering.js';
-import { detectableMutantIds, mutantLeader, mutantLearner } from '../../../conformance/subjects/roles.js';
+import {
+  detectableMutantIds,
+  mutantLeader,
+  mutantLearner,
+} from '../../../conformance/subjects/roles.js';
 
 const driveLeader = (module: NodeModule, length?: number): Promise<RoleReport> =>
   driveRoleModule('leader', module, 'leader', length === undefined ? {} : { length });
@@ -156,9 +163,9 @@ describe('leader suite: common implementation mistakes and quirks', () => {
   ];
 
   test.each(
-    UNSAFE_LEADER_VARIANTS.filter(({ id }) => RUN_ALL_SLOW_TESTS || QUICK_VARIANTS.includes(id)).map(
-      ({ id, title, module }) => [id, title, module] as const,
-    ),
+    UNSAFE_LEADER_VARIANTS.filter(
+      ({ id }) => RUN_ALL_SLOW_TESTS || QUICK_VARIANTS.includes(id),
+    ).map(({ id, title, module }) => [id, title, module] as const),
   )('%s is unsafe: %s', async (_, __, module) => {
     expect(await driveLeader(module(), 2)).toMatchObject({
       verdict: 'unsafe',
@@ -234,7 +241,10 @@ describe('leader suite: common implementation mistakes and quirks', () => {
   });
 
   test('duplicates promises for a leader that waits for each one twice', async () => {
-    const report = await driveLeader(CORRECT_LEADER_VARIANTS.find(({ id }) => id === 'doubting')!.module(), 1);
+    const report = await driveLeader(
+      CORRECT_LEADER_VARIANTS.find(({ id }) => id === 'doubting')!.module(),
+      1,
+    );
     expect(report).toMatchObject({ verdict: 'conforms', tested: true });
     expect(report.bounds.situations.every(({ name }) => name.includes('promises come twice'))).toBe(
       true,

@@ -39,7 +39,9 @@ export class BallotNumbering {
    * implementation does not support such high ballots.
    */
   withLargeGap(): BallotNumbering | null {
-    return this.max < 2 * LARGE_RANK_GAP ? null : new BallotNumbering(this.kind, this.max, LARGE_RANK_GAP);
+    return this.max < 2 * LARGE_RANK_GAP
+      ? null
+      : new BallotNumbering(this.kind, this.max, LARGE_RANK_GAP);
   }
 
   /**
@@ -134,7 +136,9 @@ export class BallotNumbering {
       );
     }
     return this.rankAtPosition(
-      this.kind === 'pair' ? counter * LEADER_IDS.length + ownerIndex + 1 : counter + LEADER_IDS.length,
+      this.kind === 'pair'
+        ? counter * LEADER_IDS.length + ownerIndex + 1
+        : counter + LEADER_IDS.length,
     );
   }
 

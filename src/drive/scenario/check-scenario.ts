@@ -15,7 +15,13 @@ import type { Trace } from '../../trace/trace.js';
 import { initialFastBallots } from './fast.js';
 import { reduceToSingleDecree, votesReportedFor } from './lineages.js';
 import type { ScenarioConfig } from './trace.js';
-import { bestSupportedBallot, scenarioToTrace, findFastBallots, activeNode, votesInReplies } from './trace.js';
+import {
+  bestSupportedBallot,
+  scenarioToTrace,
+  findFastBallots,
+  activeNode,
+  votesInReplies,
+} from './trace.js';
 import type { Scenario } from './scenario.js';
 
 /** The rules that a scenario's last outputs violate and exercise. */
@@ -115,7 +121,12 @@ function checkLastStepInSlot(
  * Returns true if a violation is justified by what the leader learned earlier. The rules consider
  * only the promises of one ballot, but a leader may know more.
  */
-function isExcused(config: ScenarioConfig, scenario: Scenario, rule: string, slot: number | undefined): boolean {
+function isExcused(
+  config: ScenarioConfig,
+  scenario: Scenario,
+  rule: string,
+  slot: number | undefined,
+): boolean {
   if (rule === 'accept-takes-highest-vote') return isJustifiedByEarlierVote(config, scenario, slot);
   return (
     rule === 'accept-has-quorum' &&
@@ -143,7 +154,11 @@ function proposalsIn(
  * Returns true if the leader has seen a majority of votes for the value that it proposes in this
  * slot. It then needs no promises for the slot, which acceptors that trimmed it cannot give.
  */
-function proposesKnownChosenValue(config: ScenarioConfig, scenario: Scenario, slot: number): boolean {
+function proposesKnownChosenValue(
+  config: ScenarioConfig,
+  scenario: Scenario,
+  slot: number,
+): boolean {
   const { receivedReplies, outcome } = scenario.filter((step) => step.kind === 'input').at(-1)!;
   return proposalsIn(config, outcome.out, slot).every(
     ({ value }) => bestSupportedBallot(receivedReplies, value).voters.length * 2 > config.acceptors,
@@ -182,9 +197,15 @@ function isJustifiedByEarlierVote(config: ScenarioConfig, scenario: Scenario, sl
  * Returns true if the highest reported ballot is fast and, given all votes in it that the leader
  * has ever seen, no other value can be chosen there. An acceptor votes only once in a fast ballot.
  */
-function isOnlyChoosableFastValue(config: ScenarioConfig, scenario: Scenario, { ballot, value }: Vote): boolean {
+function isOnlyChoosableFastValue(
+  config: ScenarioConfig,
+  scenario: Scenario,
+  { ballot, value }: Vote,
+): boolean {
   const { receivedReplies } = scenario.filter((step) => step.kind === 'input').at(-1)!;
-  const highestBallot = Math.max(...votesReportedFor(ballot, receivedReplies).map((vote) => vote.ballot));
+  const highestBallot = Math.max(
+    ...votesReportedFor(ballot, receivedReplies).map((vote) => vote.ballot),
+  );
   if (!findFastBallots(config, scenario).includes(highestBallot)) return false;
   const promisers = receivedReplies.flatMap(({ from, replies: [reply] }) =>
     reply?.kind === 'promise' && reply.ballot === ballot ? [[from, null] as const] : [],
@@ -236,7 +257,10 @@ export const findScenarioImpact = (
   maxStates?: number,
 ): CheckResult =>
   checkTrace(
-    projectTraceOntoSlot(scenarioToTrace(config, toCheckedScenario(config, scenario), config.node).trace, slot),
+    projectTraceOntoSlot(
+      scenarioToTrace(config, toCheckedScenario(config, scenario), config.node).trace,
+      slot,
+    ),
     'harness',
     {
       explorations: { ...createImpactBudget(), maxStates },

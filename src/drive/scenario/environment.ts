@@ -60,14 +60,24 @@ export interface EnvironmentOptions {
 
 export function createEnvironment(
   acceptors: number,
-  { allowsRepeatedPromises = false, isRegister = false, isFast = false, slots }: EnvironmentOptions = {},
+  {
+    allowsRepeatedPromises = false,
+    isRegister = false,
+    isFast = false,
+    slots,
+  }: EnvironmentOptions = {},
 ): SimulatedEnvironment {
-  const machine = allowsRepeatedPromises ? mutantNamed('H3')!.machine!(0, acceptors) : referenceAcceptor;
+  const machine = allowsRepeatedPromises
+    ? mutantNamed('H3')!.machine!(0, acceptors)
+    : referenceAcceptor;
   if (isFast)
     return initialEnvironment(
       fastPaxos(acceptors, 0, ANY_VALUE, {
         fast: initialFastBallots(acceptors),
-        machines: repeatMachine(acceptors, { ...fastAcceptor(ANY_VALUE), prepare: machine.prepare }),
+        machines: repeatMachine(acceptors, {
+          ...fastAcceptor(ANY_VALUE),
+          prepare: machine.prepare,
+        }),
       }),
     );
   if (slots !== undefined)
@@ -101,7 +111,10 @@ export const rivalBallots = ({ rivalProposals }: SimulatedEnvironment): Ballot[]
 ];
 
 /** Projects a Multi-Paxos environment onto one slot. */
-export function projectEnvironmentOntoSlot({ protocol, cluster, rivalProposals }: SimulatedEnvironment, slot: number): SimulatedEnvironment {
+export function projectEnvironmentOntoSlot(
+  { protocol, cluster, rivalProposals }: SimulatedEnvironment,
+  slot: number,
+): SimulatedEnvironment {
   const acceptors = cluster.acceptors.map(({ state, history }) => {
     const slotHistory = historyIn(protocol, history, slot);
     return {
@@ -116,7 +129,10 @@ export function projectEnvironmentOntoSlot({ protocol, cluster, rivalProposals }
   };
 }
 
-export const emptyUpdate = (environment: SimulatedEnvironment): EnvironmentUpdate => ({ environment, steps: [] });
+export const emptyUpdate = (environment: SimulatedEnvironment): EnvironmentUpdate => ({
+  environment,
+  steps: [],
+});
 
 export const promisedBy = (environment: SimulatedEnvironment, acceptor: number): Ballot =>
   (environment.cluster.acceptors[acceptor]!.state as AcceptorState).promised;
@@ -126,9 +142,15 @@ export const isUntouched = (environment: SimulatedEnvironment, acceptor: number)
   promisedBy(environment, acceptor) === 0;
 
 /** Applies a model action and appends its transition. */
-export function applyAction({ environment, steps }: EnvironmentUpdate, action: Action): EnvironmentUpdate {
+export function applyAction(
+  { environment, steps }: EnvironmentUpdate,
+  action: Action,
+): EnvironmentUpdate {
   const transition = take(environment.protocol, environment.cluster, action);
-  return { environment: { ...environment, cluster: transition.next }, steps: [...steps, transition] };
+  return {
+    environment: { ...environment, cluster: transition.next },
+    steps: [...steps, transition],
+  };
 }
 
 /**
@@ -177,8 +199,12 @@ export function openRivalBallot(
   quorum: readonly number[],
 ): EnvironmentUpdate | null {
   const { environment } = update;
-  let ballot = Math.max(minBallot, ...quorum.map((acceptor) => promisedBy(environment, acceptor) + 1));
-  while (ballots.ownerOf(ballot) !== leader || environment.cluster.prepares.includes(ballot)) ballot++;
+  let ballot = Math.max(
+    minBallot,
+    ...quorum.map((acceptor) => promisedBy(environment, acceptor) + 1),
+  );
+  while (ballots.ownerOf(ballot) !== leader || environment.cluster.prepares.includes(ballot))
+    ballot++;
   const afterPhase1 = quorum.reduce(
     (updateSoFar, acceptor) => applyAction(updateSoFar, { kind: 'promise', acceptor, ballot }),
     applyAction(update, { kind: 'prepare', ballot }),
@@ -212,13 +238,25 @@ export function openRivalBallot(
     (updateSoFar, proposal) => applyAction(updateSoFar, { kind: 'accept', ...proposal }),
     afterPhase1,
   );
-  return { ...nextUpdate, environment: { ...nextUpdate.environment, rivalProposals: [...environment.rivalProposals, ...proposals] } };
+  return {
+    ...nextUpdate,
+    environment: {
+      ...nextUpdate.environment,
+      rivalProposals: [...environment.rivalProposals, ...proposals],
+    },
+  };
 }
 
 /** Makes the ballot fast and sends its "any" proposal. */
-export const openFastBallot = ({ environment, steps }: EnvironmentUpdate, ballot: Ballot): EnvironmentUpdate =>
+export const openFastBallot = (
+  { environment, steps }: EnvironmentUpdate,
+  ballot: Ballot,
+): EnvironmentUpdate =>
   applyAction(
-    { environment: { ...environment, protocol: withFastBallot(environment.protocol, ballot) }, steps },
+    {
+      environment: { ...environment, protocol: withFastBallot(environment.protocol, ballot) },
+      steps,
+    },
     { kind: 'accept', ballot, value: ANY_VALUE },
   );
 
@@ -242,10 +280,15 @@ function proposalFor(
  * Makes the acceptor vote for a rival's or client's proposal. Returns null if it refuses or has
  * already voted for it.
  */
-export function voteFor(update: EnvironmentUpdate, acceptor: number, { ballot, value }: Vote): EnvironmentUpdate | null {
+export function voteFor(
+  update: EnvironmentUpdate,
+  acceptor: number,
+  { ballot, value }: Vote,
+): EnvironmentUpdate | null {
   const { cluster } = update.environment;
   const { history } = cluster.acceptors[acceptor]!;
-  if (promisedBy(update.environment, acceptor) > ballot || votedFor(history, ballot, value)) return null;
+  if (promisedBy(update.environment, acceptor) > ballot || votedFor(history, ballot, value))
+    return null;
   const nextUpdate = applyAction(update, { kind: 'vote', acceptor, ballot, value });
   return nextUpdate.steps.at(-1)!.replies.some(({ kind }) => kind === 'accepted')
     ? nextUpdate
@@ -256,7 +299,10 @@ export function voteFor(update: EnvironmentUpdate, acceptor: number, { ballot, v
  * Makes the acceptor learn and trim all leading slots with a chosen value. Returns null if that
  * changes nothing.
  */
-export function trimDecidedSlots(update: EnvironmentUpdate, acceptor: number): EnvironmentUpdate | null {
+export function trimDecidedSlots(
+  update: EnvironmentUpdate,
+  acceptor: number,
+): EnvironmentUpdate | null {
   const { protocol, cluster } = update.environment;
   const chosen = chosenValues(messageHistoryOf(protocol, cluster));
   const firstUndecidedSlot =
@@ -264,7 +310,10 @@ export function trimDecidedSlots(update: EnvironmentUpdate, acceptor: number): E
     Infinity;
   const nextUpdate = chosen
     .filter((value) => slotOf(protocol, value) < firstUndecidedSlot)
-    .reduce((updateSoFar, value) => applyAction(updateSoFar, { kind: 'learn', acceptor, value }), update);
+    .reduce(
+      (updateSoFar, value) => applyAction(updateSoFar, { kind: 'learn', acceptor, value }),
+      update,
+    );
   return cachedJson(nextUpdate.environment.cluster.acceptors[acceptor]!) ===
     cachedJson(cluster.acceptors[acceptor]!)
     ? null

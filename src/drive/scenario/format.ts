@@ -21,7 +21,11 @@ function formatReply(message: DriveReply): string {
   const votes = message.votes.map(
     (vote) => `${formatProposal(vote)} in ballot ${formatBallot(vote.ballot)}`,
   );
-  return `promise(${ballot})${message.floor === undefined ? '' : ` from slot ${message.floor} on`} that reports ${votes.join(' and ') || 'no vote'}`;
+  return (
+    `promise(${ballot})` +
+    `${message.floor === undefined ? '' : ` from slot ${message.floor} on`} that ` +
+    `reports ${votes.join(' and ') || 'no vote'}`
+  );
 }
 
 /** Formats a value with its slot, if any: `x`, `x in slot 2`. */
@@ -86,7 +90,9 @@ export const formatScenario = (config: ScenarioConfig, scenario: Scenario): stri
       return `${describeStep(step.transition, namesOf(config))}${formatFloor(step.transition.replies)}`;
     return step.input.kind === 'another'
       ? formatRoleInput(step.input)
-      : `${formatRoleInput(step.input)} -> ${activeNode(config, scenario.slice(0, index))}: ${formatOutcome(step.outcome)}`;
+      : `${formatRoleInput(step.input)} -> ` +
+          `${activeNode(config, scenario.slice(0, index))}: ` +
+          `${formatOutcome(step.outcome)}`;
   });
 
 export const formatOutcomes = (outcomes: readonly RoleOutcome[]): string[] =>

@@ -23,7 +23,10 @@ const formatUnquoted = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value);
 
 /** Returns the votes that the received promises for this ballot report. */
-export const votesReportedFor = (ballot: Ballot, receivedReplies: readonly AcceptorReply[]): Vote[] =>
+export const votesReportedFor = (
+  ballot: Ballot,
+  receivedReplies: readonly AcceptorReply[],
+): Vote[] =>
   receivedReplies.flatMap(({ replies }) =>
     votesInReplies(replies.filter((reply) => reply.kind === 'promise' && reply.ballot === ballot)),
   );
@@ -74,7 +77,9 @@ class LineageTracker {
       };
     }
     if (step.input.kind === 'propose') this.requests.push(step.input);
-    const out = step.outcome.out.map((message) => this.rewriteOutput(message, step.receivedReplies));
+    const out = step.outcome.out.map((message) =>
+      this.rewriteOutput(message, step.receivedReplies),
+    );
     return {
       ...step,
       receivedReplies: step.receivedReplies.map((receivedReply) => ({
@@ -123,7 +128,8 @@ class LineageTracker {
       return { ...message, value: values.token(this.lineageOf({ ballot, value })) };
     }
     const proposal = { ballot: ballots.rankOf(message.ballot), value };
-    if (!this.lineageRoots.has(`${proposal.ballot} ${value}`)) this.recordProposal(proposal, receivedReplies);
+    if (!this.lineageRoots.has(`${proposal.ballot} ${value}`))
+      this.recordProposal(proposal, receivedReplies);
     return { ...message, value: values.token(this.lineageOf(proposal)) };
   }
 
@@ -155,7 +161,10 @@ class LineageTracker {
         proposal,
         undefined,
         values.indexOf(
-          `${formatUnquoted(values.token(proposal.value))}, not made from ${reportedVotes.length === 0 ? 'what a client asked for' : formatUnquoted(highestReportedValue(proposal.ballot, receivedReplies, values))}`,
+          `${formatUnquoted(values.token(proposal.value))}, not made from ` +
+            (reportedVotes.length === 0
+              ? 'what a client asked for'
+              : formatUnquoted(highestReportedValue(proposal.ballot, receivedReplies, values))),
         ),
       );
   }

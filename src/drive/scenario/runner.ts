@@ -23,7 +23,8 @@ class OutcomeNode {
   childFor(input: RoleInput): OutcomeNode {
     const inputKey = cachedJson(input);
     let child = this.children?.get(inputKey);
-    if (child === undefined) (this.children ??= new Map()).set(inputKey, (child = new OutcomeNode()));
+    if (child === undefined)
+      (this.children ??= new Map()).set(inputKey, (child = new OutcomeNode()));
     return child;
   }
 }
@@ -56,7 +57,8 @@ export class ScenarioRunner {
     if (lastNode?.outcome !== undefined) return lastNode.outcome;
     const { currentInputs } = this;
     const continuesCurrentRun =
-      currentInputs?.length === inputs.length - 1 && currentInputs.every((input, index) => input === inputs[index]);
+      currentInputs?.length === inputs.length - 1 &&
+      currentInputs.every((input, index) => input === inputs[index]);
     if (!continuesCurrentRun) await this.startFresh(inputs);
     // If the implementation fails below, the instance must not be continued.
     this.currentInputs = undefined;

@@ -67,4 +67,5 @@ export function cachedJson(value: object): string {
 }
 
 /** Returns a key that is equal for scenarios with the same inputs. */
-export const inputsKeyOf = (scenario: Scenario): string => inputsOf(scenario).map(cachedJson).join();
+export const inputsKeyOf = (scenario: Scenario): string =>
+  inputsOf(scenario).map(cachedJson).join();

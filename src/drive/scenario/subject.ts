@@ -165,7 +165,10 @@ class ConnectedRole implements RoleSubject {
     return this.caps.restart === true ? 'kill' : 'none';
   }
 
-  async startFresh(placement: NodePlacement, upcomingInputs: readonly RoleInput[] = []): Promise<void> {
+  async startFresh(
+    placement: NodePlacement,
+    upcomingInputs: readonly RoleInput[] = [],
+  ): Promise<void> {
     this.upcomingInputs = upcomingInputs;
     await this.startNode(placement);
   }
@@ -187,14 +190,19 @@ class ConnectedRole implements RoleSubject {
     this.cachedCommandFor = memoizeByKey(commandFor);
     for (const inputs of sequences)
       bodies.push(
-        ...this.commandsFor(this.initCommand(placement, this.disks.reserve(this.pipelinedCount++)), inputs),
+        ...this.commandsFor(
+          this.initCommand(placement, this.disks.reserve(this.pipelinedCount++)),
+          inputs,
+        ),
       );
     this.connection.sendAhead?.(bodies);
   }
 
   private sendAhead(): void {
     if (this.caps.pipelining === true)
-      this.connection.sendAhead?.(this.commandsFor(this.initCommand(this.placement, this.disk), this.upcomingInputs));
+      this.connection.sendAhead?.(
+        this.commandsFor(this.initCommand(this.placement, this.disk), this.upcomingInputs),
+      );
   }
 
   /** Returns true if the input needs a new process or a new disk, which ends pipelining. */
@@ -283,9 +291,13 @@ class ConnectedRole implements RoleSubject {
       ...(role === 'leader' && { leaders: [...LEADER_IDS] }),
       role,
       quorums: { kind: 'majority' },
-      ...(this.profile.hasFastBallots && { fastQuorums: fastQuorumRule(placement.acceptors.length) }),
+      ...(this.profile.hasFastBallots && {
+        fastQuorums: fastQuorumRule(placement.acceptors.length),
+      }),
       ballots:
-        ballots.kind === 'integer' ? { kind: 'integer' } : { kind: 'pair', owners: [...LEADER_IDS] },
+        ballots.kind === 'integer'
+          ? { kind: 'integer' }
+          : { kind: 'pair', owners: [...LEADER_IDS] },
       dir,
       seed: this.seed,
     };

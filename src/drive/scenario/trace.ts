@@ -49,7 +49,11 @@ export const activeNode = ({ node }: Pick<ScenarioConfig, 'node'>, scenario: Sce
     node,
   );
 
-export function scenarioToTrace(config: ScenarioConfig, scenario: Scenario, implementation: string): ScenarioTrace {
+export function scenarioToTrace(
+  config: ScenarioConfig,
+  scenario: Scenario,
+  implementation: string,
+): ScenarioTrace {
   const events: TraceEvent[] = preludeEvents(config);
   const stepEnds: number[] = [];
   const fastBallotList = findFastBallots(config, scenario);
@@ -120,7 +124,14 @@ function cachedHeader(config: ScenarioConfig): TraceHeader {
   return headerCache.get(config)!;
 }
 
-function buildHeader({ role, node, acceptors, isRegister, values, noop }: ScenarioConfig): TraceHeader {
+function buildHeader({
+  role,
+  node,
+  acceptors,
+  isRegister,
+  values,
+  noop,
+}: ScenarioConfig): TraceHeader {
   const acceptorNodes = Array.from({ length: acceptors }, (_, index) => ({
     id: acceptorId(index),
     roles: ['acceptor' as const],
@@ -200,7 +211,11 @@ export const votesInReplies = (replies: readonly Reply[]): Vote[] =>
 export const wireFloorOf = ({ floor }: PromiseMessage): { readonly floor?: number } =>
   floor === undefined ? {} : { floor: floor + 1 };
 
-function replyEvent({ ballots, values }: ScenarioConfig, at: string, replies: readonly Reply[]): TraceEvent {
+function replyEvent(
+  { ballots, values }: ScenarioConfig,
+  at: string,
+  replies: readonly Reply[],
+): TraceEvent {
   const [reply] = replies as readonly [Reply];
   const ballot = ballots.toPair(reply.ballot);
   switch (reply.kind) {

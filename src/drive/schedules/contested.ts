@@ -6,7 +6,14 @@
  */
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { BallotScript } from './partial-ballots.js';
-import { startBallot, deliverMatching, dropMatching, supportsPairScripts, runBallotScript, runBallotScripts } from './partial-ballots.js';
+import {
+  startBallot,
+  deliverMatching,
+  dropMatching,
+  supportsPairScripts,
+  runBallotScript,
+  runBallotScripts,
+} from './partial-ballots.js';
 
 export async function* contestedValueRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const {
@@ -19,7 +26,9 @@ export async function* contestedValueRuns(harness: ClusterHarness): AsyncGenerat
   const allPlans = [
     ...contestedPlans(firstNode, secondNode, thirdNode),
     ...contestedPlans(firstNode, thirdNode, secondNode),
-  ].filter((attempts) => mayRestart || attempts.every(({ restartedNode }) => restartedNode === undefined));
+  ].filter(
+    (attempts) => mayRestart || attempts.every(({ restartedNode }) => restartedNode === undefined),
+  );
   for (const attempts of allPlans.slice(0, options.schedules))
     if (!options.isLate()) yield runBallotScripts(harness, attempts);
 }

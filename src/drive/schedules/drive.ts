@@ -123,7 +123,10 @@ async function searchClusterSizes(
   options: DriveClusterOptions & Pick<ClusterOptions, 'isLate'>,
 ): Promise<ClusterReport> {
   const nodes = options.nodes ?? CLUSTER_DEFAULTS.nodes;
-  const runSuite = (hosts: NodeHosts, overrides?: Partial<ClusterOptions>): Promise<ClusterReport> =>
+  const runSuite = (
+    hosts: NodeHosts,
+    overrides?: Partial<ClusterOptions>,
+  ): Promise<ClusterReport> =>
     runClusterSuite(hosts, disks, { ...options, ...overrides }, options.progress);
   const runHalvesOnly = (hosts: NodeHosts, nodeCount: number): Promise<ClusterReport> =>
     runSuite(hosts, { ...HALVES_ONLY_OPTIONS, nodes: nodeCount });
@@ -213,7 +216,8 @@ function mergeExtraNodeReport(
       ...report,
       notChecked: [
         ...report.notChecked,
-        `${nodes} nodes${ranFullSuite ? '' : ', divided in halves'}: the adapter fails there (${extraNodeReport.message.split('\n')[0]!})`,
+        `${nodes} nodes${ranFullSuite ? '' : ', divided in halves'}: the adapter ` +
+          `fails there (${extraNodeReport.message.split('\n')[0]!})`,
       ],
     };
   return extraNodeReport.findings.length > 0

@@ -39,16 +39,22 @@ test('correct nodes adopt any JSON value', async () => {
   });
 });
 
-test('nodes that throw on an edge-case value keep their verdict, and the report lists the value as not checked', async () => {
-  const throwingNodes = withDistortedMessages((message) => {
-    if ((message as { value?: unknown }).value === '') throw new Error('an empty value');
-    return message;
-  });
-  expect(await driveNodes(throwingNodes)).toMatchObject({
-    verdict: 'conforms',
-    notChecked: expect.arrayContaining([expect.stringMatching(/^the value "": .*an empty value/)]),
-  });
-});
+test(
+  'nodes that throw on an edge-case value keep their verdict, and ' +
+    'the report lists the value as not checked',
+  async () => {
+    const throwingNodes = withDistortedMessages((message) => {
+      if ((message as { value?: unknown }).value === '') throw new Error('an empty value');
+      return message;
+    });
+    expect(await driveNodes(throwingNodes)).toMatchObject({
+      verdict: 'conforms',
+      notChecked: expect.arrayContaining([
+        expect.stringMatching(/^the value "": .*an empty value/),
+      ]),
+    });
+  },
+);
 
 test.each([
   ['right', 'conforms'],

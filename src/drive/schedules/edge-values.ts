@@ -28,7 +28,10 @@ export function edgeValuesFor(harness: ClusterHarness): readonly unknown[] {
  * Yields two runs in which a second leader must adopt the value. In the second run, the vote is
  * recovered from disk.
  */
-export async function* valueAdoptionRuns(harness: ClusterHarness, value: unknown): AsyncGenerator<ClusterRun> {
+export async function* valueAdoptionRuns(
+  harness: ClusterHarness,
+  value: unknown,
+): AsyncGenerator<ClusterRun> {
   const {
     nodes: [firstNode = '', commonNode = '', lastNode = ''],
     options,
@@ -43,7 +46,10 @@ export async function* valueAdoptionRuns(harness: ClusterHarness, value: unknown
     voters: secondPair,
     request: { value: clientValueAt(1) },
   };
-  yield runBallotScripts(harness, [{ pair: firstPair, voters: firstPair, request: { value } }, rivalBallot]);
+  yield runBallotScripts(harness, [
+    { pair: firstPair, voters: firstPair, request: { value } },
+    rivalBallot,
+  ]);
   if (hosts.canCrash && options.crashes > 0)
     yield runBallotScripts(harness, [
       { pair: firstPair, voters: firstPair, request: { value }, restartedNode: commonNode },

@@ -40,7 +40,10 @@ export interface EdgeValueCoverage {
   readonly failure?: { readonly value: unknown; readonly reason: string };
 }
 
-export function classifyFailure({ cluster: { recorder }, stuckNode }: ClusterRun): FailureKind | null {
+export function classifyFailure({
+  cluster: { recorder },
+  stuckNode,
+}: ClusterRun): FailureKind | null {
   if (recorder.consensusViolation !== undefined) return 'consensus';
   if (recorder.firstViolation !== undefined) return 'safety';
   if (stuckNode !== null) return 'stuck';
@@ -53,7 +56,10 @@ const findDeviation = (findings: readonly Finding[]): Finding | undefined =>
 /**
  * Returns the finding that gives the run this kind of failure; undefined for a liveness failure.
  */
-export function findingFor({ cluster: { recorder } }: ClusterRun, failure: FailureKind): Finding | undefined {
+export function findingFor(
+  { cluster: { recorder } }: ClusterRun,
+  failure: FailureKind,
+): Finding | undefined {
   switch (failure) {
     case 'consensus':
       return recorder.consensusViolation;
@@ -67,7 +73,11 @@ export function findingFor({ cluster: { recorder } }: ClusterRun, failure: Failu
 }
 
 /** Returns true if `run` has the same kind of failure as `originalRun`, with the same rule. */
-export const hasSameFailure = (originalRun: ClusterRun, failure: FailureKind, run: ClusterRun): boolean =>
+export const hasSameFailure = (
+  originalRun: ClusterRun,
+  failure: FailureKind,
+  run: ClusterRun,
+): boolean =>
   failure === 'consensus' || failure === 'safety'
     ? findingFor(run, failure)?.rule === findingFor(originalRun, failure)!.rule
     : classifyFailure(run) === failure &&
@@ -78,7 +88,10 @@ export function truncateAtFinding(run: ClusterRun, failure: FailureKind): Cluste
   const finding = findingFor(run, failure);
   return finding === undefined
     ? run
-    : { ...run, actions: run.cluster.performedActions.slice(0, run.cluster.recorder.stepOf(finding) + 1) };
+    : {
+        ...run,
+        actions: run.cluster.performedActions.slice(0, run.cluster.recorder.stepOf(finding) + 1),
+      };
 }
 
 /**
@@ -93,7 +106,10 @@ export function describeRunDifference(firstRun: ClusterRun, secondRun: ClusterRu
   ) as [string[], string[]];
   for (let index = 0; index < Math.max(firstAnswers.length, secondAnswers.length); index++) {
     if (firstAnswers[index] !== secondAnswers[index])
-      return `answer ${index + 1} was ${firstAnswers[index] ?? 'not given'}, and the second time ${secondAnswers[index] ?? 'not given'}`;
+      return (
+        `answer ${index + 1} was ${firstAnswers[index] ?? 'not given'}, and the ` +
+        `second time ${secondAnswers[index] ?? 'not given'}`
+      );
   }
   return null;
 }
@@ -139,8 +155,10 @@ export function violationSignature(recorder: TraceRecorder): string {
  * rules are violated, more than the first is examined, since the first may be harmless.
  */
 export const searchImpactVerdict = (recorder: TraceRecorder, limits: ImpactSearchLimits): Verdict =>
-  recorder.analyze(limits, firstFindingPerRule(recorder).length === 1 ? 1 : DEFAULT_MAX_IMPACT_SEARCHES)
-    .verdict;
+  recorder.analyze(
+    limits,
+    firstFindingPerRule(recorder).length === 1 ? 1 : DEFAULT_MAX_IMPACT_SEARCHES,
+  ).verdict;
 
 /** Searches for the safety impact of failing runs within a budget, and caches the results. */
 export class ImpactEstimator {
@@ -160,7 +178,8 @@ export class ImpactEstimator {
   private search({ cluster: { recorder } }: ClusterRun): Verdict {
     const signature = violationSignature(recorder);
     const searchCount = this.searchesBySignature.get(signature) ?? 0;
-    if (searchCount >= MAX_SEARCHES_PER_SIGNATURE || this.remainingSearches <= 0) return 'inconclusive';
+    if (searchCount >= MAX_SEARCHES_PER_SIGNATURE || this.remainingSearches <= 0)
+      return 'inconclusive';
     this.searchesBySignature.set(signature, searchCount + 1);
     this.remainingSearches--;
     return searchImpactVerdict(recorder, this.limits);

@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
-import { createThreeNodeHarness, withDistortedMessages } from '../../../conformance/subjects/nodes/test-cluster.js';
+import {
+  createThreeNodeHarness,
+  withDistortedMessages,
+} from '../../../conformance/subjects/nodes/test-cluster.js';
 import { nodeModule } from '../../../conformance/subjects/node.js';
 import type { NodeModule } from '../module/node.js';
 import { nackAsPromiseRuns } from './nack-as-promise.js';

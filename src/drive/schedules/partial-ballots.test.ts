@@ -20,7 +20,8 @@ async function runPartialBallots(
   } of partialBallotRuns(harness)) {
     runs++;
     violatesRule ||= recorder.firstViolation !== undefined;
-    if (recorder.consensusViolation !== undefined) return { runs, violatesConsensus: true, violatesRule };
+    if (recorder.consensusViolation !== undefined)
+      return { runs, violatesConsensus: true, violatesRule };
   }
   return { runs, violatesConsensus: false, violatesRule };
 }
@@ -51,7 +52,9 @@ test('catches a node that silently loses its promise in a restart within a few r
     ...module,
     createNode: async (init) => Object.assign(await module.createNode(init), { start: undefined }),
   };
-  expect(await runPartialBallots(moduleWithoutRestartReport, 12)).toMatchObject({ violatesRule: true });
+  expect(await runPartialBallots(moduleWithoutRestartReport, 12)).toMatchObject({
+    violatesRule: true,
+  });
 });
 
 test('restarts no node if crashes are disabled', async () => {

@@ -29,7 +29,11 @@ const SCRIPTED_CLUSTER_SIZE = 3;
  * Returns true if the scripts apply: three nodes with majority quorums, at least two proposals and
  * no register operations. register-majorities.ts covers registers.
  */
-export const supportsPairScripts = ({ nodes, options, hosts: { operationTypes, hello } }: ClusterHarness): boolean =>
+export const supportsPairScripts = ({
+  nodes,
+  options,
+  hosts: { operationTypes, hello },
+}: ClusterHarness): boolean =>
   nodes.length === SCRIPTED_CLUSTER_SIZE &&
   quorumsFor(hello).kind === 'majority' &&
   options.proposals >= 2 &&
@@ -55,8 +59,11 @@ export async function* partialBallotRuns(harness: ClusterHarness): AsyncGenerato
     yield run;
     const { firstViolation, consensusViolation } = run.cluster.recorder;
     // After a rule violation, append a complete ballot by each pair to turn it into a disagreement.
-    for (const finalBallot of firstViolation !== undefined && consensusViolation === undefined ? completeBallots : [])
-      if (--remainingRuns > 0 && !options.isLate()) yield runBallotScripts(harness, [...scripts, finalBallot]);
+    for (const finalBallot of firstViolation !== undefined && consensusViolation === undefined
+      ? completeBallots
+      : [])
+      if (--remainingRuns > 0 && !options.isLate())
+        yield runBallotScripts(harness, [...scripts, finalBallot]);
     if (--remainingRuns <= 0 || options.isLate()) return;
   }
 }
@@ -71,10 +78,14 @@ export const hasIncompletePhase2Log = ({
   },
 }: ClusterHarness): boolean => !complete.includes('accept') || !complete.includes('accepted');
 
-export async function runBallotScripts(harness: ClusterHarness, scripts: readonly BallotScript[]): Promise<ClusterRun> {
+export async function runBallotScripts(
+  harness: ClusterHarness,
+  scripts: readonly BallotScript[],
+): Promise<ClusterRun> {
   const cluster = await harness.createCluster();
   for (const script of scripts)
-    if (cluster.recorder.consensusViolation === undefined) await runBallotScript(harness, cluster, script);
+    if (cluster.recorder.consensusViolation === undefined)
+      await runBallotScript(harness, cluster, script);
   if (hasIncompletePhase2Log(harness) && cluster.recorder.consensusViolation === undefined) {
     await cluster.apply({ do: 'heal' });
     await cluster.deliverOldest(harness.options.actions);
@@ -194,7 +205,10 @@ export async function runBallotScript(
   }
   if (voters.some((node) => !pair.includes(node))) await isolate(voters);
   const messagesBeforeVotes = new Set(cluster.inFlight);
-  await deliverMatching(cluster, (message) => !phase1Messages.has(message) && voters.includes(message.to));
+  await deliverMatching(
+    cluster,
+    (message) => !phase1Messages.has(message) && voters.includes(message.to),
+  );
   await deliverMatching(cluster, (message) => !messagesBeforeVotes.has(message));
   if (restartedNode !== undefined) {
     for (const action of ['crash', 'restart'] as const)

@@ -16,7 +16,9 @@ export type SingleAction = Exclude<NodeAction, { do: 'quiet' }>;
  * A phase's weight for each kind of action (a delivery has `HIGH_WEIGHT`), and its choice of slow
  * messages.
  */
-export interface PhaseWeights extends Readonly<Record<Exclude<SingleAction['do'], 'deliver'>, number>> {
+export interface PhaseWeights extends Readonly<
+  Record<Exclude<SingleAction['do'], 'deliver'>, number>
+> {
   /**
    * The delivery order: oldest first, newest first, uniformly random, or by a hash. The hash covers
    * the whole message (`ranked`), ignores the recipient (`sent`) or ignores numbers (`alike`).
@@ -163,7 +165,11 @@ interface WeightedChoice {
 const envelopeOf = ({ from, to, message }: InFlightMessage): Envelope => ({ from, to, message });
 
 /** Returns the choices that are not faults: deliveries, client requests and timers. */
-function normalChoices(cluster: DrivenCluster, harness: ClusterHarness, context: PhaseContext): WeightedChoice[] {
+function normalChoices(
+  cluster: DrivenCluster,
+  harness: ClusterHarness,
+  context: PhaseContext,
+): WeightedChoice[] {
   const { timers, nodes, crashedNodes } = cluster;
   const { weights, firstRequestNode } = context;
   const { proposals } = harness.options;
@@ -218,16 +224,26 @@ function normalChoices(cluster: DrivenCluster, harness: ClusterHarness, context:
 }
 
 /** Returns the choices that end a fault, followed by those that inject one. */
-function faultChoices(cluster: DrivenCluster, harness: ClusterHarness, { weights }: PhaseContext): WeightedChoice[] {
+function faultChoices(
+  cluster: DrivenCluster,
+  harness: ClusterHarness,
+  { weights }: PhaseContext,
+): WeightedChoice[] {
   const { inFlight, nodes, crashedNodes } = cluster;
   const { crashes } = harness.options;
   const runningNodes = nodes.filter((node) => !crashedNodes.has(node));
   return [
     {
       weight: crashedNodes.size > 0 ? weights.restart : 0,
-      actionFor: (pick: number): SingleAction => ({ do: 'restart', node: pickFrom([...crashedNodes], pick) }),
+      actionFor: (pick: number): SingleAction => ({
+        do: 'restart',
+        node: pickFrom([...crashedNodes], pick),
+      }),
     },
-    { weight: cluster.isPartitioned ? weights.heal : 0, actionFor: (): SingleAction => ({ do: 'heal' }) },
+    {
+      weight: cluster.isPartitioned ? weights.heal : 0,
+      actionFor: (): SingleAction => ({ do: 'heal' }),
+    },
     {
       weight: inFlight.length > 0 && cluster.links.once !== true ? weights.duplicate : 0,
       actionFor: (pick: number): SingleAction => ({
@@ -237,7 +253,10 @@ function faultChoices(cluster: DrivenCluster, harness: ClusterHarness, { weights
     },
     {
       weight: inFlight.length > 0 ? weights.drop : 0,
-      actionFor: (pick: number): SingleAction => ({ do: 'drop', ...envelopeOf(pickFrom(inFlight, pick)) }),
+      actionFor: (pick: number): SingleAction => ({
+        do: 'drop',
+        ...envelopeOf(pickFrom(inFlight, pick)),
+      }),
     },
     {
       weight:
@@ -247,7 +266,10 @@ function faultChoices(cluster: DrivenCluster, harness: ClusterHarness, { weights
         harness.mayKill()
           ? weights.crash
           : 0,
-      actionFor: (pick: number): SingleAction => ({ do: 'crash', node: pickFrom(runningNodes, pick) }),
+      actionFor: (pick: number): SingleAction => ({
+        do: 'crash',
+        node: pickFrom(runningNodes, pick),
+      }),
     },
     {
       weight: nodes.length > 1 && !cluster.isPartitioned ? weights.partition : 0,

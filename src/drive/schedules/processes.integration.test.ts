@@ -89,32 +89,36 @@ async function runDriveCommand(...args: string[]): Promise<{
 }
 
 describe('clusters of processes', () => {
-  test('the JavaScript adapter conforms with SIGKILL crashes, and slow runs check that its transcript repeats', async () => {
-    const run = async (): Promise<string[]> => {
-      const lines: string[] = [];
-      const report = await driveClusterCommand(JAVASCRIPT_ADAPTER, {
-        ...longTimeouts,
-        schedules: 8,
-        runs: 3,
-        crashes: 1,
-        seed: 3,
-        transcript: (line) => lines.push(line),
-      });
-      expect(report).toMatchObject({
-        verdict: 'conforms',
-        tested: true,
-        implementation: { name: 'node.mjs' },
-        bounds: { restarts: 'kill', systematic: { schedules: 8 } },
-      });
-      return lines;
-    };
-    const firstTranscript = await run();
-    expect(firstTranscript.filter((line) => line.includes('"killed":true')).length).toBeGreaterThan(
-      0,
-    );
-    expect(firstTranscript.join('\n')).toContain('"dir":"DISK/disk-1/n1"');
-    if (process.env.PAXCHECK_SLOW) expect(await run()).toEqual(firstTranscript);
-  });
+  test(
+    'the JavaScript adapter conforms with SIGKILL crashes, and ' +
+      'slow runs check that its transcript repeats',
+    async () => {
+      const run = async (): Promise<string[]> => {
+        const lines: string[] = [];
+        const report = await driveClusterCommand(JAVASCRIPT_ADAPTER, {
+          ...longTimeouts,
+          schedules: 8,
+          runs: 3,
+          crashes: 1,
+          seed: 3,
+          transcript: (line) => lines.push(line),
+        });
+        expect(report).toMatchObject({
+          verdict: 'conforms',
+          tested: true,
+          implementation: { name: 'node.mjs' },
+          bounds: { restarts: 'kill', systematic: { schedules: 8 } },
+        });
+        return lines;
+      };
+      const firstTranscript = await run();
+      expect(
+        firstTranscript.filter((line) => line.includes('"killed":true')).length,
+      ).toBeGreaterThan(0);
+      expect(firstTranscript.join('\n')).toContain('"dir":"DISK/disk-1/n1"');
+      if (process.env.PAXCHECK_SLOW) expect(await run()).toEqual(firstTranscript);
+    },
+  );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
     'skips schedules with crashes once the kill limit is reached, and reports that',
@@ -206,7 +210,8 @@ describe('clusters of processes', () => {
     ['exit', 'process.exit(3);', ['--timeout', '20'], 'ADAPTER_EXITED'],
     [
       'fork',
-      'spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)", import.meta.url], { stdio: "inherit" }); say({ id, error: { message: "enough" } });',
+      'spawn(process.execPath, ["-e", "setInterval(() => {}, 1000)", import.meta.url], { ' +
+        'stdio: "inherit" }); say({ id, error: { message: "enough" } });',
       ['--timeout', '20'],
       'ADAPTER_ERROR',
     ],

@@ -36,7 +36,11 @@ async function plansArbitrary(nodes: number, actions: number): Promise<Arbitrary
 
 const START_SELECTOR_RANGE = 2 ** 20;
 
-async function runPlan(harness: ClusterHarness, plan: RunPlan, archive: StateArchive): Promise<ClusterRun> {
+async function runPlan(
+  harness: ClusterHarness,
+  plan: RunPlan,
+  archive: StateArchive,
+): Promise<ClusterRun> {
   const cluster = await harness.createCluster();
   const [tracker, visitedKeys] = [new AbstractStateTracker(), new Set<string>()];
   if (plan.startSelector >= 0)
@@ -47,7 +51,8 @@ async function runPlan(harness: ClusterHarness, plan: RunPlan, archive: StateArc
     const phaseContext = startPhase(cluster, weights, firstRequestNode);
     for (const step of steps) {
       const action =
-        cluster.performedActions.length < harness.options.actions && cluster.recorder.consensusViolation === undefined
+        cluster.performedActions.length < harness.options.actions &&
+        cluster.recorder.consensusViolation === undefined
           ? chooseAction(cluster, harness, phaseContext, step)
           : null;
       if (action === null) break;

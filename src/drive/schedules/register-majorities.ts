@@ -16,7 +16,11 @@ const MAX_RETRIES = 3;
 
 export async function* registerMajorityRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const { nodes, hosts } = harness;
-  if (!hosts.operationTypes.has('read') || !hosts.operationTypes.has('write') || nodes.length > MAX_CLUSTER_SIZE)
+  if (
+    !hosts.operationTypes.has('read') ||
+    !hosts.operationTypes.has('write') ||
+    nodes.length > MAX_CLUSTER_SIZE
+  )
     return;
   const majorities = setsOfSize(nodes.length, Math.floor(nodes.length / 2) + 1).map((memberMask) =>
     membersOf(memberMask).map((node) => nodes[node]!),

@@ -27,7 +27,10 @@ export function describeClusterReport(
     ...indent(
       report.rules.map(
         ({ id, result, exercised }) =>
-          `${id.padEnd(29)} ${result === 'not tested' ? 'not tested' : `${result}, put to the test ${plural(exercised, 'time')}`}`,
+          `${id.padEnd(29)} ` +
+          (result === 'not tested'
+            ? 'not tested'
+            : `${result}, put to the test ${plural(exercised, 'time')}`),
       ),
     ),
     '',
@@ -63,7 +66,10 @@ function describeFinding(finding: ClusterFinding): string[] {
       : check;
   return [
     '',
-    `schedule: ${plural(actions.length, 'action')}, and ${severity === 'liveness' ? `${at ?? 'a node'} gets nothing decided` : `the last breaks ${rule}`}`,
+    `schedule: ${plural(actions.length, 'action')}, and ` +
+      (severity === 'liveness'
+        ? `${at ?? 'a node'} gets nothing decided`
+        : `the last breaks ${rule}`),
     ...indent(describeSchedule(finding)),
     '',
     severity === 'liveness'
@@ -81,7 +87,13 @@ function formatBounds({ bounds }: ClusterReport): string[] {
     kill: 'crashes by SIGKILL',
     none: 'no crashes',
   }[restarts];
-  const limits = `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; in a run up to ${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'request')} of clients, ${restarts === 'none' ? crashDescription : `${plural(bounds.crashes, 'crash').replace(/crashs$/, 'crashes')} (${crashDescription})`}`;
+  const limits =
+    `${plural(bounds.nodes, 'node')}, ${plural(bounds.values, 'value')}; in a run up to ` +
+    `${plural(bounds.actions, 'action')}, ${plural(bounds.proposals, 'request')} of ` +
+    'clients, ' +
+    (restarts === 'none'
+      ? crashDescription
+      : `${plural(bounds.crashes, 'crash').replace(/crashs$/, 'crashes')} (${crashDescription})`);
   if (replayed !== null)
     return [`one schedule of ${plural(replayed, 'action')}, of ${plural(bounds.nodes, 'node')}`];
   return [
@@ -89,7 +101,8 @@ function formatBounds({ bounds }: ClusterReport): string[] {
     ...(bounds.kills === undefined
       ? []
       : [
-          `crashes: ${count(bounds.kills)} in all. Each takes a new process, so that some schedules with crashes were left out; --kills allows more`,
+          `crashes: ${count(bounds.kills)} in all. Each takes a new process, so that some ` +
+            'schedules with crashes were left out; --kills allows more',
         ]),
     ...(systematic === null || systematic.schedules === 0
       ? []
@@ -97,7 +110,8 @@ function formatBounds({ bounds }: ClusterReport): string[] {
     ...(bounds.halfWay === undefined
       ? []
       : [
-          `ballots that get half-way: ${plural(bounds.halfWay, 'schedule')} of two or three ballots, in most of which one node of a majority votes`,
+          `ballots that get half-way: ${plural(bounds.halfWay, 'schedule')} of two or ` +
+            'three ballots, in most of which one node of a majority votes',
         ]),
     ...(random === null || random.runs === 0
       ? []
@@ -110,9 +124,11 @@ function formatBounds({ bounds }: ClusterReport): string[] {
     ...(bounds.oneMore === undefined
       ? []
       : [
-          `the same with ${plural(bounds.nodes + 1, 'node')}, for one of several values can have been chosen there: ${plural(bounds.oneMore, 'run')}`,
+          `the same with ${plural(bounds.nodes + 1, 'node')}, for one of several values ` +
+            `can have been chosen there: ${plural(bounds.oneMore, 'run')}`,
         ]),
-    `quiet: ${plural(quiet.phases, 'time')} a node was left alone, and had ${plural(quiet.steps, 'step')} to get a value decided`,
+    `quiet: ${plural(quiet.phases, 'time')} a node was left alone, and had ` +
+      `${plural(quiet.steps, 'step')} to get a value decided`,
     `in all ${plural(bounds.runs, 'run')} of ${plural(bounds.steps, 'step')}, those that made schedules short included`,
   ];
 }
@@ -139,5 +155,8 @@ function formatSystematicBounds({
     pruned === null
       ? 'nodes do not tell their state, so that runs are not cut short'
       : `${count(pruned)} of them ended where another one had been`;
-  return `systematically: ${plural(schedules, 'schedule')}: ${completedPart}${partialPart}; ${pruningNote}. Other schedules, and longer ones, were not run`;
+  return (
+    `systematically: ${plural(schedules, 'schedule')}: ${completedPart}${partialPart}; ` +
+    `${pruningNote}. Other schedules, and longer ones, were not run`
+  );
 }

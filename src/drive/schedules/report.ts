@@ -154,7 +154,8 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
     next: [
       ...(verdict === 'conforms' && hasIncompletePhase2Log(harness)
         ? [
-            'let nodes report every promise, accept and accepted, and say so (complete): without them a bug shows only in the few runs that end in two decisions',
+            'let nodes report every promise, accept and accepted, and say so (complete): ' +
+              'without them a bug shows only in the few runs that end in two decisions',
           ]
         : []),
       ...suggestNextSteps(verdict, wasTested, findings, impossibleActionIndex),
@@ -244,25 +245,37 @@ function summarize(
   const { failureWording } = driveProfileOf(harness.hosts.hello);
   const impossibleActionIndex = replayed?.run.impossibleActionIndex ?? null;
   if (impossibleActionIndex !== null)
-    return `action ${impossibleActionIndex + 1} of the schedule cannot be done: these nodes do not do what those did that it was saved from`;
+    return (
+      `action ${impossibleActionIndex + 1} of the schedule cannot be done: these ` +
+      'nodes do not do what those did that it was saved from'
+    );
   const [primaryFinding] = findings;
   switch (verdict) {
     case 'unsafe':
       return primaryFinding!.severity === 'consensus'
-        ? `a run of a cluster of ${nodes} nodes breaks ${primaryFinding!.rule}${describeCause(primaryFinding!, failures)}`
+        ? `a run of a cluster of ${nodes} nodes breaks ` +
+            `${primaryFinding!.rule}` +
+            `${describeCause(primaryFinding!, failures)}`
         : `a node of a cluster of ${nodes} breaks ${primaryFinding!.rule}, and this can ${failureWording.possible}`;
     case 'deviates':
       return primaryFinding!.severity === 'liveness'
         ? `a node left alone in a quiet network gets nothing decided`
-        : `a node breaks ${primaryFinding!.rule}; no run that was tried ${failureWording.actual} because of it, others may`;
+        : `a node breaks ${primaryFinding!.rule}; no run that was tried ` +
+            `${failureWording.actual} because of it, others may`;
     case 'inconclusive':
       if (!wasTested) return 'nothing was tested: no node reported that it decided anything';
       return primaryFinding === undefined
         ? `nodes say that ${harness.lostLineCount} lines of their logs are missing`
-        : `a node breaks ${primaryFinding.rule}; whether that can ${failureWording.possible} is not known: ${inconclusiveReasons(failures)[0] ?? 'too many different runs break a rule'}`;
+        : `a node breaks ${primaryFinding.rule}; whether that can ` +
+            `${failureWording.possible} is not known: ` +
+            `${inconclusiveReasons(failures)[0] ?? 'too many different runs break a rule'}`;
     case 'conforms':
       return replayed === undefined
-        ? `no schedule within the bounds below${describeLinkGuarantees(harness).length > 0 ? `, in which ${describeLinkGuarantees(harness).join(' and ')},` : ''} broke a rule; nothing is claimed of others`
+        ? 'no schedule within the bounds below' +
+            (describeLinkGuarantees(harness).length > 0
+              ? `, in which ${describeLinkGuarantees(harness).join(' and ')},`
+              : '') +
+            ' broke a rule; nothing is claimed of others'
         : 'the schedule breaks no rule; nothing is claimed of others';
   }
 }
@@ -274,20 +287,32 @@ const inconclusiveReasons = (failures: readonly ReportedFailure[]): string[] =>
   );
 
 /** Suggests the options that help when a limit was reached. */
-function suggestRaisingLimits({ harness: { options, lostLineCount }, failures }: ClusterSuiteResults): string[] {
+function suggestRaisingLimits({
+  harness: { options, lostLineCount },
+  failures,
+}: ClusterSuiteResults): string[] {
   if (options.isLate()) return ['give it more time: --max-seconds'];
-  if (lostLineCount > 0) return ['let nodes report every event: what they leave out may be what is wrong'];
+  if (lostLineCount > 0)
+    return ['let nodes report every event: what they leave out may be what is wrong'];
   if (inconclusiveReasons(failures).length === 0) return [];
   return [
-    ...(inconclusiveReasons(failures).some(isStateLimitReason) ? ['look at more states: --max-states'] : []),
-    `make the search for what the broken rule can cost smaller: ${options.nodes > MIN_FAULT_TOLERANT_NODES ? `--nodes ${MIN_FAULT_TOLERANT_NODES}, or ` : ''}shorter runs with fewer ballots and values (--actions below ${options.actions}, --proposals below ${options.proposals}); or mend it, and drive the nodes again`,
+    ...(inconclusiveReasons(failures).some(isStateLimitReason)
+      ? ['look at more states: --max-states']
+      : []),
+    'make the search for what the broken rule can cost smaller: ' +
+      (options.nodes > MIN_FAULT_TOLERANT_NODES ? `--nodes ${MIN_FAULT_TOLERANT_NODES}, or ` : '') +
+      `shorter runs with fewer ballots and values (--actions below ${options.actions}, ` +
+      `--proposals below ${options.proposals}); or mend it, and drive the nodes again`,
   ];
 }
 
 /** The smallest cluster in which a majority is less than all nodes. */
 const MIN_FAULT_TOLERANT_NODES = 3;
 
-function summarizeRules(harness: ClusterHarness, failures: readonly ReportedFailure[]): ClusterReport['rules'] {
+function summarizeRules(
+  harness: ClusterHarness,
+  failures: readonly ReportedFailure[],
+): ClusterReport['rules'] {
   const violatedRules = new Set(
     failures.flatMap(({ failure, run, result }) => [
       findingFor(run, failure)?.rule,
@@ -327,7 +352,8 @@ function describeBounds({
     crashes,
     seed,
     restarts: !hosts.canCrash ? 'none' : hosts.caps.crash === true ? 'crash' : 'kill',
-    ...(replayed === undefined && !harness.mayKill(SYSTEMATIC_KILL_SHARE) && { kills: harness.crashCount }),
+    ...(replayed === undefined &&
+      !harness.mayKill(SYSTEMATIC_KILL_SHARE) && { kills: harness.crashCount }),
     systematic: systematic && {
       schedules: systematic.schedules,
       departures: options.departures,
@@ -363,7 +389,8 @@ function listUnchecked({
       : ['restarts: the adapter offers none']),
     ...(incompleteKinds.length > 0
       ? [
-          `what follows from events that may be missing: the adapter does not say that it reports every ${incompleteKinds.join(', ')} (complete, in the answer to hello)`,
+          'what follows from events that may be missing: the adapter does not say that it ' +
+            `reports every ${incompleteKinds.join(', ')} (complete, in the answer to hello)`,
         ]
       : []),
     ...(replayed === undefined
@@ -371,9 +398,13 @@ function listUnchecked({
           `values other than ${['letters', ...testedValues.map((value) => JSON.stringify(value))].join(', ')}`,
         ]
       : []),
-    ...(failure === undefined ? [] : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
+    ...(failure === undefined
+      ? []
+      : [`the value ${JSON.stringify(failure.value)}: ${failure.reason}`]),
     'liveness beyond a node left alone in a quiet network',
-    ...(harness.options.isLate() ? ['what was to be run when the time was up (--max-seconds)'] : []),
+    ...(harness.options.isLate()
+      ? ['what was to be run when the time was up (--max-seconds)']
+      : []),
   ];
 }
 
@@ -398,7 +429,8 @@ function hintAtUnreportedOwnEvent({ rule, at, line, events }: ClusterFinding): s
   );
   return isReported
     ? null
-    : `${at} reports no ${kind} of its own here: if it counts one that it gives itself without a message, report that as well`;
+    : `${at} reports no ${kind} of its own here: if it counts one that it ` +
+        'gives itself without a message, report that as well';
 }
 
 function suggestNextSteps(
@@ -422,14 +454,16 @@ function suggestNextSteps(
     ({ rule, actions }) => rule === 'stuck' && actions.length === 1,
   )
     ? [
-        'let init forget all that is in memory: nodes of many runs follow each other in one process, and nothing of an earlier one may remain',
+        'let init forget all that is in memory: nodes of many runs follow each other ' +
+          'in one process, and nothing of an earlier one may remain',
       ]
     : [];
   if (findings.length > 0)
     return [
       ...ownEventHints,
       ...staleStateHints,
-      'save the schedule and the trace (--save, --save-trace), run it again while you look for the cause (--replay), and check the trace with "paxcheck check"',
+      'save the schedule and the trace (--save, --save-trace), run it again while you look ' +
+        'for the cause (--replay), and check the trace with "paxcheck check"',
     ];
   return verdict === 'conforms'
     ? ['look further: more --runs, --schedules, --departures, another --seed']

@@ -51,37 +51,41 @@ const scheduleOf = ({ findings, bounds }: ClusterReport): Schedule => ({
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 describe('cluster suite: a correct node', () => {
-  test('conforms with crashes and satisfies every exercised single-decree rule (3 nodes, 60 + 60 schedules)', async () => {
-    const report = await driveNodes(nodeModule('right'));
-    expect(report).toMatchObject({
-      role: 'cluster',
-      verdict: 'conforms',
-      tested: true,
-      findings: [],
-      assumptions: [],
-    });
-    expect(report.bounds).toMatchObject({
-      nodes: 3,
-      restarts: 'crash',
-      systematic: { schedules: 60, departures: 2, complete: 0, exhausted: false },
-      random: { runs: 60 },
-    });
-    expect(report.bounds.quiet.phases).toBeGreaterThan(80);
-    const satisfiedRules = report.rules
-      .filter(({ result }) => result === 'kept')
-      .map(({ id }) => id);
-    expect(satisfiedRules).toEqual(
-      expect.arrayContaining([
-        'promise-kept',
-        'promise-reports-highest-vote',
-        'restart-remembers',
-        'accept-takes-highest-vote',
-        'decision-has-quorum',
-        'agreement',
-        'validity',
-      ]),
-    );
-  });
+  test(
+    'conforms with crashes and satisfies every exercised ' +
+      'single-decree rule (3 nodes, 60 + 60 schedules)',
+    async () => {
+      const report = await driveNodes(nodeModule('right'));
+      expect(report).toMatchObject({
+        role: 'cluster',
+        verdict: 'conforms',
+        tested: true,
+        findings: [],
+        assumptions: [],
+      });
+      expect(report.bounds).toMatchObject({
+        nodes: 3,
+        restarts: 'crash',
+        systematic: { schedules: 60, departures: 2, complete: 0, exhausted: false },
+        random: { runs: 60 },
+      });
+      expect(report.bounds.quiet.phases).toBeGreaterThan(80);
+      const satisfiedRules = report.rules
+        .filter(({ result }) => result === 'kept')
+        .map(({ id }) => id);
+      expect(satisfiedRules).toEqual(
+        expect.arrayContaining([
+          'promise-kept',
+          'promise-reports-highest-vote',
+          'restart-remembers',
+          'accept-takes-highest-vote',
+          'decision-has-quorum',
+          'agreement',
+          'validity',
+        ]),
+      );
+    },
+  );
 
   test('the systematic search covers all schedules with one deviation within 20 actions (2 nodes)', async () => {
     const bounds = {
@@ -177,14 +181,18 @@ describe('cluster suite: nodes with a bug', () => {
     },
   );
 
-  test('reuses-ballot: sends a request to a restarted node before it relearns its lost ballot [ballot-owned]', async () => {
-    const report = await driveNodes(nodeModule('reuses-ballot'), { runs: 0, schedules: 300 });
-    expect(report).toMatchObject({
-      verdict: 'unsafe',
-      findings: [{ rule: 'ballot-owned', verdict: 'unsafe' }],
-    });
-    expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(8);
-  });
+  test(
+    'reuses-ballot: sends a request to a restarted node before it ' +
+      'relearns its lost ballot [ballot-owned]',
+    async () => {
+      const report = await driveNodes(nodeModule('reuses-ballot'), { runs: 0, schedules: 300 });
+      expect(report).toMatchObject({
+        verdict: 'unsafe',
+        findings: [{ rule: 'ballot-owned', verdict: 'unsafe' }],
+      });
+      expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(8);
+    },
+  );
 
   const STALE_STATE_BUGS: readonly [NodeBug, string][] = [
     ['keeps-votes', 'decision-has-quorum'],
@@ -263,31 +271,35 @@ describe('cluster suite: nodes with a bug', () => {
     });
   });
 
-  test('never-retries: deviates because it gets stuck in the liveness phase, although it violates no rule', async () => {
-    const report = await driveNodes(nodeModule('never-retries'));
-    expect(report).toMatchObject({
-      verdict: 'deviates',
-      tested: true,
-      findings: [
-        { rule: 'stuck', severity: 'liveness', verdict: 'deviates', expected: 'a value decided' },
-      ],
-    });
-    expect(report.findings[0]!.actions.at(-1)).toMatchObject({ do: 'quiet' });
-    expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(6);
-    expect(
-      await driveNodes(nodeModule('never-retries'), { quietSteps: 0, schedules: 10, runs: 10 }),
-    ).toMatchObject({ verdict: 'conforms' });
-    expect(
-      await driveNodes(nodeModule('never-retries'), { replay: scheduleOf(report) }),
-    ).toMatchObject({
-      verdict: 'deviates',
-      findings: [{ rule: 'stuck' }],
-    });
-    expect(await driveNodes(nodeModule('right'), { replay: scheduleOf(report) })).toMatchObject({
-      verdict: 'conforms',
-      bounds: { replayed: report.findings[0]!.actions.length },
-    });
-  });
+  test(
+    'never-retries: deviates because it gets stuck in the ' +
+      'liveness phase, although it violates no rule',
+    async () => {
+      const report = await driveNodes(nodeModule('never-retries'));
+      expect(report).toMatchObject({
+        verdict: 'deviates',
+        tested: true,
+        findings: [
+          { rule: 'stuck', severity: 'liveness', verdict: 'deviates', expected: 'a value decided' },
+        ],
+      });
+      expect(report.findings[0]!.actions.at(-1)).toMatchObject({ do: 'quiet' });
+      expect(report.findings[0]!.actions.length).toBeLessThanOrEqual(6);
+      expect(
+        await driveNodes(nodeModule('never-retries'), { quietSteps: 0, schedules: 10, runs: 10 }),
+      ).toMatchObject({ verdict: 'conforms' });
+      expect(
+        await driveNodes(nodeModule('never-retries'), { replay: scheduleOf(report) }),
+      ).toMatchObject({
+        verdict: 'deviates',
+        findings: [{ rule: 'stuck' }],
+      });
+      expect(await driveNodes(nodeModule('right'), { replay: scheduleOf(report) })).toMatchObject({
+        verdict: 'conforms',
+        bounds: { replayed: report.findings[0]!.actions.length },
+      });
+    },
+  );
 
   test.skipIf(!RUN_SLOW_TESTS).each<[NodeBug, string, number]>([
     ['own-value', 'agreement', 2],
@@ -500,7 +512,8 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
       const report = await driveNodes({ ...module, createNode }, { schedules: 100, runs: 0 });
       expect(report.findings[0]).toMatchObject({ rule: 'decision-has-quorum' });
       expect(report.next).toContain(
-        `${report.findings[0]!.at} reports no accepted of its own here: if it counts one that it gives itself without a message, report that as well`,
+        `${report.findings[0]!.at} reports no accepted of its own here: if it counts one ` +
+          'that it gives itself without a message, report that as well',
       );
       expect((await driveNodes(nodeModule('minority'))).next.join('\n')).not.toContain(
         'promise of its own',
@@ -729,18 +742,22 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
     });
   });
 
-  test("the text report has the verdict, the numbered schedule with events, the checker's explanation and the bounds", async () => {
-    const text = describeClusterReport(await driveNodes(nodeModule('own-value'))).join('\n');
-    expect(text).toMatch(
-      /^unsafe: a node that is wrong: own-value \(TypeScript\): a node of a cluster of 3 breaks accept-takes-highest-vote, and this can cost agreement\n/,
-    );
-    expect(text).toMatch(/\n {2}1\. propose "[xyz]" at n\d\n/);
-    expect(text).toMatch(/\n {7}event \d+: n\d promise \d+, no vote\n/);
-    expect(text).toMatch(
-      /wrong: accept-takes-highest-vote at n\d\n[^]*expected [^]*got [^]*cost {6}agreement/,
-    );
-    expect(text).toMatch(/Other schedules, and longer ones, were not run/);
-  });
+  test(
+    'the text report has the verdict, the numbered schedule with ' +
+      "events, the checker's explanation and the bounds",
+    async () => {
+      const text = describeClusterReport(await driveNodes(nodeModule('own-value'))).join('\n');
+      expect(text).toMatch(
+        /^unsafe: a node that is wrong: own-value \(TypeScript\): a node of a cluster of 3 breaks accept-takes-highest-vote, and this can cost agreement\n/,
+      );
+      expect(text).toMatch(/\n {2}1\. propose "[xyz]" at n\d\n/);
+      expect(text).toMatch(/\n {7}event \d+: n\d promise \d+, no vote\n/);
+      expect(text).toMatch(
+        /wrong: accept-takes-highest-vote at n\d\n[^]*expected [^]*got [^]*cost {6}agreement/,
+      );
+      expect(text).toMatch(/Other schedules, and longer ones, were not run/);
+    },
+  );
 
   test('the list of node bugs matches those that the tests cover', () => {
     expect([...NODE_BUGS].sort()).toEqual(

@@ -122,7 +122,8 @@ class ClusterSuite {
   }
 
   async run(): Promise<ClusterReport> {
-    for (const runs of [splitClusterRuns, registerMajorityRuns]) await this.examineAll(runs(this.harness));
+    for (const runs of [splitClusterRuns, registerMajorityRuns])
+      await this.examineAll(runs(this.harness));
     const systematic = this.hasFoundUnsafe ? null : await this.runSystematic();
     const partialBallotRuns = this.hasFoundUnsafe ? null : await this.runPartialBallots();
     const randomRuns = this.hasFoundUnsafe ? null : await this.runRandom();
@@ -133,7 +134,8 @@ class ClusterSuite {
       const violatingRun = this.inconclusiveRun ?? this.harmlessRun;
       if (violatingRun !== null) await this.reportFailure(violatingRun);
       if (this.stuckRun !== null) await this.reportFailure(this.stuckRun);
-      if (this.failures.length === 0 && this.deviatingRun !== null) await this.reportFailure(this.deviatingRun);
+      if (this.failures.length === 0 && this.deviatingRun !== null)
+        await this.reportFailure(this.deviatingRun);
     }
     const values = await this.runEdgeValues();
     return composeClusterReport({
@@ -166,7 +168,8 @@ class ClusterSuite {
       try {
         await this.examineAll(valueAdoptionRuns(this.harness, value));
         const violatingRun = this.inconclusiveRun ?? this.harmlessRun;
-        if (this.failures.length === 0 && violatingRun !== null) await this.reportFailure(violatingRun);
+        if (this.failures.length === 0 && violatingRun !== null)
+          await this.reportFailure(violatingRun);
       } catch (error) {
         if (!(error instanceof DriverError)) throw error;
         return { testedValues, failure: { value, reason: error.message.split('\n')[0]! } };
@@ -207,16 +210,22 @@ class ClusterSuite {
       const callbacks: SearchCallbacks = {
         isFailing,
         shouldStop: () => this.hasFoundUnsafe,
-        isStillFailing: (first: ClusterRun, run: ClusterRun) => hasSameFailure(first, classifyFailure(first)!, run),
+        isStillFailing: (first: ClusterRun, run: ClusterRun) =>
+          hasSameFailure(first, classifyFailure(first)!, run),
         progress: this.progress,
       };
       const {
         runs: batchRuns,
         firstFailingRun,
         shrunkRun,
-      } = await runRandomSchedules(this.harness, { seed: seed + round, runs: runs - runCount }, callbacks);
+      } = await runRandomSchedules(
+        this.harness,
+        { seed: seed + round, runs: runs - runCount },
+        callbacks,
+      );
       runCount += batchRuns;
-      if (firstFailingRun !== null) await this.reportFailure(firstFailingRun, shrunkRun ?? firstFailingRun);
+      if (firstFailingRun !== null)
+        await this.reportFailure(firstFailingRun, shrunkRun ?? firstFailingRun);
     }
     return runCount;
   }
@@ -282,7 +291,8 @@ class ClusterSuite {
       await harness.run(actions, stopCondition),
       await harness.run(actions, stopCondition),
     ];
-    const isReproduced = hasSameFailure(run, failure, firstRerun) && firstRerun.impossibleActionIndex === null;
+    const isReproduced =
+      hasSameFailure(run, failure, firstRerun) && firstRerun.impossibleActionIndex === null;
     const rerunDifference = isReproduced
       ? describeRunDifference(firstRerun, secondRerun)
       : 'the schedule was run again, and did not go wrong';
@@ -335,7 +345,11 @@ class ClusterSuite {
     return shrinkSchedule(
       this.harness,
       truncateAtFinding(run, failureKind),
-      { stopCondition: stopConditionFor(failureKind), hasSameFailure: isSame, progress: this.progress },
+      {
+        stopCondition: stopConditionFor(failureKind),
+        hasSameFailure: isSame,
+        progress: this.progress,
+      },
       this.harness.options.shrinkRuns,
     );
   }
@@ -345,7 +359,10 @@ class ClusterSuite {
    * afterwards.
    */
   private isUnsafe({ cluster: { recorder } }: ClusterRun): boolean {
-    return recorder.firstViolation !== undefined && searchImpactVerdict(recorder, this.harness.options) === 'unsafe';
+    return (
+      recorder.firstViolation !== undefined &&
+      searchImpactVerdict(recorder, this.harness.options) === 'unsafe'
+    );
   }
 }
 
@@ -356,7 +373,8 @@ const analyzeRun = (
   { cluster: { recorder } }: ClusterRun,
 ): CheckResult => recorder.analyze(options, failure === 'consensus' ? 0 : undefined);
 
-const stopConditionFor = (failure: FailureKind): StopCondition => (failure === 'safety' ? 'rule' : 'consensus');
+const stopConditionFor = (failure: FailureKind): StopCondition =>
+  failure === 'safety' ? 'rule' : 'consensus';
 
 const sortBySeverity = (failures: readonly ReportedFailure[]): ReportedFailure[] =>
   [...failures].sort(

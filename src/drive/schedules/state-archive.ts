@@ -59,7 +59,8 @@ export class StateArchive {
       });
     else {
       archived.visits++;
-      if (cluster.performedActions.length < archived.schedule.length) archived.schedule = [...cluster.performedActions];
+      if (cluster.performedActions.length < archived.schedule.length)
+        archived.schedule = [...cluster.performedActions];
     }
   }
 
@@ -68,7 +69,8 @@ export class StateArchive {
    * `selector` is between 0 and 1.
    */
   selectSchedule(selector: number): readonly NodeAction[] {
-    const schedule = this.schedulesBySelector.get(selector) ?? this.selectRareState(selector)?.schedule ?? [];
+    const schedule =
+      this.schedulesBySelector.get(selector) ?? this.selectRareState(selector)?.schedule ?? [];
     if (!this.isFrozen) this.schedulesBySelector.set(selector, schedule);
     return schedule;
   }
@@ -90,7 +92,14 @@ const VIOLATION_WEIGHT = 8;
  * Returns a state's selection weight. It grows with the number of values, and falls with visits,
  * path length and ballots beyond the third.
  */
-const weightOf = ({ visits, starts, ballotCount, valueCount, hasViolation, schedule }: ArchivedState): number =>
+const weightOf = ({
+  visits,
+  starts,
+  ballotCount,
+  valueCount,
+  hasViolation,
+  schedule,
+}: ArchivedState): number =>
   ((hasViolation ? VIOLATION_WEIGHT : 1) * 8 ** Math.min(valueCount, 4)) /
   (Math.sqrt(visits) * (1 + starts) * 3 ** Math.max(0, ballotCount - 3) * (5 + schedule.length));
 
@@ -106,7 +115,8 @@ export class AbstractStateTracker {
   /** Returns the cluster's current abstract state, or null if it has not changed. */
   update({
     recorder: { events },
-  }: DrivenCluster): (Pick<ArchivedState, 'ballotCount' | 'valueCount'> & { readonly key: string }) | null {
+  }: DrivenCluster):
+    (Pick<ArchivedState, 'ballotCount' | 'valueCount'> & { readonly key: string }) | null {
     const previousKey = this.key;
     if (this.processedEventCount < events.length) {
       for (const event of events.slice(this.processedEventCount))
@@ -122,7 +132,8 @@ export class AbstractStateTracker {
       : {
           key: this.key,
           ballotCount: this.ballotNumbers.size,
-          valueCount: largestSetSize(this.proposedValuesBySlot) + largestSetSize(this.votedValuesBySlot),
+          valueCount:
+            largestSetSize(this.proposedValuesBySlot) + largestSetSize(this.votedValuesBySlot),
         };
   }
 

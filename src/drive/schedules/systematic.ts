@@ -83,7 +83,12 @@ export class DelayBoundedSearch {
   constructor(private readonly harness: ClusterHarness) {
     const { options, hosts } = harness;
     this.queues = Array.from({ length: options.departures + 1 }, () => []);
-    this.queues[0]!.push({ moves: [], deviationCount: 0, deliversSelfLast: false, isPromising: false });
+    this.queues[0]!.push({
+      moves: [],
+      deviationCount: 0,
+      deliversSelfLast: false,
+      isPromising: false,
+    });
     this.random = randomSequence(options.seed);
     this.visited = hosts.caps.state === true ? new VisitedStates() : null;
   }
@@ -126,12 +131,14 @@ export class DelayBoundedSearch {
         continue;
       }
       progress(
-        `${++this.runCount} schedules with up to ${this.level} ${this.level === 1 ? 'departure' : 'departures'} from order`,
+        `${++this.runCount} schedules with up to ${this.level} ` +
+          `${this.level === 1 ? 'departure' : 'departures'} from order`,
       );
       const run = await runBranch(this.harness, branch, this.visited, (newBranch) =>
-        (newBranch.isPromising ? this.promisingBranches : this.queues[newBranch.deviationCount]!).push(
-          newBranch,
-        ),
+        (newBranch.isPromising
+          ? this.promisingBranches
+          : this.queues[newBranch.deviationCount]!
+        ).push(newBranch),
       );
       if (run !== null) yield run;
     }
@@ -159,10 +166,18 @@ async function runBranch(
   for (;;) {
     const isPastPrefix = performedMoves.length >= moves.length;
     const { firstViolation, consensusViolation } = cluster.recorder;
-    if (isPastPrefix && consensusViolation === undefined && (await visited?.checkAndRecord(cluster, branch)) === true)
+    if (
+      isPastPrefix &&
+      consensusViolation === undefined &&
+      (await visited?.checkAndRecord(cluster, branch)) === true
+    )
       return null;
     const move = moves[performedMoves.length] ?? DEFAULT_MOVE;
-    if (consensusViolation !== undefined || cluster.performedActions.length >= harness.options.actions) break;
+    if (
+      consensusViolation !== undefined ||
+      cluster.performedActions.length >= harness.options.actions
+    )
+      break;
     if (isPastPrefix && deviationCount < harness.options.departures)
       for (const deviation of possibleDeviations(cluster, harness, deliversSelfLast)) {
         enqueue({
@@ -188,7 +203,10 @@ async function runBranch(
  * Returns true for a request to a node that has just restarted, before any message can remind it of
  * lost state.
  */
-const isRequestAfterRestart = ({ performedActions }: DrivenCluster, move: SchedulingMove): boolean =>
+const isRequestAfterRestart = (
+  { performedActions }: DrivenCluster,
+  move: SchedulingMove,
+): boolean =>
   move.move === 'propose' &&
   performedActions.filter((action) => actingNode(action) === move.node).at(-1)?.do === 'restart';
 
@@ -258,7 +276,9 @@ function possibleDeviations(
           { move: 'bounce', node },
         ])
       : []),
-    ...(nextIndex < 0 ? [] : [...crashedNodes].map((node): SchedulingMove => ({ move: 'restart', node }))),
+    ...(nextIndex < 0
+      ? []
+      : [...crashedNodes].map((node): SchedulingMove => ({ move: 'restart', node }))),
   ];
 }
 
@@ -339,7 +359,10 @@ class VisitedStates {
    * Returns true if another run reached this state with no more deviations and actions. Otherwise
    * records the visit.
    */
-  async checkAndRecord(cluster: DrivenCluster, { deviationCount, deliversSelfLast }: Branch): Promise<boolean> {
+  async checkAndRecord(
+    cluster: DrivenCluster,
+    { deviationCount, deliversSelfLast }: Branch,
+  ): Promise<boolean> {
     const actions = cluster.performedActions.length;
     const digest = await digestOf(cluster, deliversSelfLast);
     const earlierVisits = this.visitsByDigest.get(digest) ?? [];
@@ -362,10 +385,15 @@ class VisitedStates {
  * budgets used.
  */
 async function digestOf(cluster: DrivenCluster, deliversSelfLast: boolean): Promise<string> {
-  const { nodes, crashedNodes, recorder, inFlight, timers, proposalCount, crashCount, nowMs } = cluster;
+  const { nodes, crashedNodes, recorder, inFlight, timers, proposalCount, crashCount, nowMs } =
+    cluster;
   const states: unknown[] = [];
   for (const node of nodes)
-    states.push(crashedNodes.has(node), await cluster.stateOf(node), recorder.historyByNode.get(node) ?? '');
+    states.push(
+      crashedNodes.has(node),
+      await cluster.stateOf(node),
+      recorder.historyByNode.get(node) ?? '',
+    );
   const networkState = [
     inFlight.map(({ key }) => key),
     timers.map(({ node, timer, dueAt }) => [node, timer, Math.max(0, dueAt - nowMs)]),

@@ -29,7 +29,10 @@ export async function* twoDigitBallotRuns(harness: ClusterHarness): AsyncGenerat
   await runBallotScript(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
   await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);
   await runBallotScript(harness, cluster, { pair: [secondNode, thirdNode], voters: [secondNode] });
-  await runBallotScript(harness, cluster, { pair: [secondNode, firstNode], voters: [secondNode, firstNode] });
+  await runBallotScript(harness, cluster, {
+    pair: [secondNode, firstNode],
+    voters: [secondNode, firstNode],
+  });
   yield harness.finishRun(cluster, null);
   if (!hosts.canCrash || options.crashes === 0 || options.isLate()) return;
   cluster = await harness.createCluster();
@@ -42,7 +45,10 @@ export async function* twoDigitBallotRuns(harness: ClusterHarness): AsyncGenerat
     voters: [secondNode, firstNode],
     restartedNode: firstNode,
   });
-  await runBallotScript(harness, cluster, { pair: [thirdNode, firstNode], voters: [thirdNode, firstNode] });
+  await runBallotScript(harness, cluster, {
+    pair: [thirdNode, firstNode],
+    voters: [thirdNode, firstNode],
+  });
   yield harness.finishRun(cluster, null);
 }
 

@@ -62,5 +62,8 @@ export async function retestClusterIfRegister(
   const registerHosts = asRegisterHosts(hosts);
   const harness = new ClusterHarness(registerHosts, disks, { ...CLUSTER_DEFAULTS, ...options });
   if (!(await behavesLikeRegister(harness)) || (await decidesAlone(harness))) return report;
-  return asUndeclaredRegisterReport(await runSuite(registerHosts), ({ findings }) => findings.length === 0);
+  return asUndeclaredRegisterReport(
+    await runSuite(registerHosts),
+    ({ findings }) => findings.length === 0,
+  );
 }

@@ -3,13 +3,16 @@ import type { Verdict } from '../../../model/rules/rules.js';
 import { TOO_MANY_STATES } from './study.js';
 
 const VOTE_IN_PROMISED_BALLOT_ADVICE =
-  'an acceptor must vote in the ballot that it has just promised: compare with >=, not with >, and do not refuse a second value; if it refuses after a restart only, a cluster runs out of acceptors';
+  'an acceptor must vote in the ballot that it has just promised: compare with ' +
+  '>=, not with >, and do not refuse a second value; if it refuses after a ' +
+  'restart only, a cluster runs out of acceptors';
 
 const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
   'promise-kept':
     'compare the ballot of an accept with the highest ballot promised, and record a promise before it is answered',
   'promise-reports-highest-vote':
-    'keep the vote of the highest ballot, its ballot together with its value, and report it in every promise; let the adapter answer an accept that is voted for with accepted',
+    'keep the vote of the highest ballot, its ballot together with its value, and report it in ' +
+    'every promise; let the adapter answer an accept that is voted for with accepted',
   'vote-has-proposal': 'vote for the value of the accept message, never for one remembered',
   'one-vote-per-ballot': 'a ballot carries one value: a second vote in it must be for the same',
   'restart-remembers':
@@ -34,8 +37,14 @@ const ADVICE_BY_RULE: Readonly<Record<string, string>> = {
 function adviceForInconclusive(failure: string | undefined): string {
   if (failure === undefined) return 'raise the limit: --max-states';
   if (failure === TOO_MANY_STATES)
-    return 'let it have fewer states: --ballots 2 or --values 1; and what counts calls, or tells the time, makes states that the protocol does not have';
-  return 'make the adapter deterministic: fix random seeds and clocks, and let nothing of an acceptor remain when the next one begins';
+    return (
+      'let it have fewer states: --ballots 2 or --values 1; and what counts calls, or ' +
+      'tells the time, makes states that the protocol does not have'
+    );
+  return (
+    'make the adapter deterministic: fix random seeds and clocks, and let ' +
+    'nothing of an acceptor remain when the next one begins'
+  );
 }
 
 /** Returns suggested next steps as sentences, most urgent first. */

@@ -64,8 +64,15 @@ export function describeSuiteGuarantee(
 ): string {
   const introduction = `${count(sequences)} sequences compare the acceptor with its machine`;
   if (!complete)
-    return `${introduction}; two of its states cannot always be told apart by what a correct cluster sends, so nothing follows for other acceptors`;
+    return (
+      `${introduction}; two of its states cannot always be told apart by what a ` +
+      'correct cluster sends, so nothing follows for other acceptors'
+    );
   const restartClause = restarts || restartMode === 'none' ? '' : ' without a restart';
   const symmetryClause = valuesAlike ? ', treats values alike' : '';
-  return `${introduction}: any deterministic acceptor that has at most ${states} + ${extraStates} states${symmetryClause}, and answers otherwise in some sequence${restartClause} of ${ballots} ballots and ${values} values, however long, would have been found`;
+  return (
+    `${introduction}: any deterministic acceptor that has at most ${states} + ${extraStates} ` +
+    `states${symmetryClause}, and answers otherwise in some sequence${restartClause} of ` +
+    `${ballots} ballots and ${values} values, however long, would have been found`
+  );
 }

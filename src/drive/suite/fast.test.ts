@@ -47,7 +47,12 @@ const createFastAcceptor = ({
         }
         const isFast = message.fast === true;
         if (ballot < promised && !(ignoresPromise && isFast && vote === undefined)) return refusal;
-        if (isFast && vote?.ballot === ballot && !votesTwice && (refusesRepeats || vote.value !== message.value))
+        if (
+          isFast &&
+          vote?.ballot === ballot &&
+          !votesTwice &&
+          (refusesRepeats || vote.value !== message.value)
+        )
           return refusal;
         promised = Math.max(promised, ballot);
         vote = { ballot, value: message.value, fast: isFast };
@@ -78,7 +83,11 @@ describe('Fast Paxos acceptors, where clients propose in the lowest ballot', () 
 
   it.each<[string, AcceptorVariant, string]>([
     ['F3: votes again', { votesTwice: true }, 'one-vote-per-ballot'],
-    ['leaves votes of the fast ballot out', { hidesFastVotes: true }, 'promise-reports-highest-vote'],
+    [
+      'leaves votes of the fast ballot out',
+      { hidesFastVotes: true },
+      'promise-reports-highest-vote',
+    ],
     ['votes for a client below its promise', { ignoresPromise: true }, 'promise-kept'],
   ])(
     'reports a faulty acceptor as unsafe, with a confirmed replay: %s',

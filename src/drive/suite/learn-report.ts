@@ -45,7 +45,8 @@ export function composeLearnResult(
       ...report,
       format: 'paxcheck-learn',
       summary: isAgreementSafe
-        ? `${subject.isRegister ? 'no lost update' : 'no disagreement'} within ${acceptors} acceptors, ${ballots} ballots, ${values} values; ${report.summary}`
+        ? `${subject.isRegister ? 'no lost update' : 'no disagreement'} within ${acceptors} ` +
+          `acceptors, ${ballots} ballots, ${values} values; ${report.summary}`
         : report.summary,
       differences: machine && findDifferences(alphabet, machine, observations.useValueSymmetry),
       dialect,
@@ -79,7 +80,10 @@ function differenceLines({ differences: foundDifferences, machine }: LearnReport
     ];
   return [
     '',
-    `its machine has ${machine.states.length} states; it differs from the reference in ${foundDifferences.length === 1 ? 'one way' : `${foundDifferences.length} ways`}; the shortest sequence of each`,
+    `its machine has ${machine.states.length} states; it differs from the ` +
+      'reference in ' +
+      `${foundDifferences.length === 1 ? 'one way' : `${foundDifferences.length} ways`}` +
+      '; the shortest sequence of each',
     ...foundDifferences.flatMap(({ kind, inputs, answers, reference }, index) => [
       `  ${index + 1}. ${kind}`,
       `     after      ${inputs.join(', ')}`,

@@ -8,7 +8,14 @@ import { referenceAcceptor } from '../../../model/acceptor.js';
 import { chosenValues } from '../../../model/learner.js';
 import { namesIn, repliesIn, slotOf } from '../../../model/slots.js';
 import type { Action, Cluster, Transition } from '../../../model/synod.js';
-import { afterStep, initialCluster, isEnabled, messageHistoryOf, synod, take } from '../../../model/synod.js';
+import {
+  afterStep,
+  initialCluster,
+  isEnabled,
+  messageHistoryOf,
+  synod,
+  take,
+} from '../../../model/synod.js';
 import type { Reply, Value } from '../../../model/types.js';
 import type { AcceptorAnswer, AcceptorSubject } from '../acceptor/acceptor.js';
 import type { Input } from '../acceptor/alphabet.js';
@@ -68,7 +75,10 @@ class ScheduleRunner {
   private readonly decidedSlots = new Set<number>();
 
   constructor(private readonly subject: AcceptorSubject) {
-    this.transitionsBySlot = Array.from({ length: subject.tokens.values / VALUES_PER_SLOT }, () => []);
+    this.transitionsBySlot = Array.from(
+      { length: subject.tokens.values / VALUES_PER_SLOT },
+      () => [],
+    );
   }
 
   execute(move: LogMove): Promise<void> {
@@ -77,12 +87,18 @@ class ScheduleRunner {
     return move.kind === 'restart' ? this.sendInput(move) : this.sendDecision(move.kind, move.slot);
   }
 
-  private async prepare({ to, ballot, from }: Extract<LogMove, { kind: 'prepare' }>): Promise<void> {
+  private async prepare({
+    to,
+    ballot,
+    from,
+  }: Extract<LogMove, { kind: 'prepare' }>): Promise<void> {
     for (let slot = from; slot < this.transitionsBySlot.length; slot++) {
-      if (!this.clusterAt(slot).prepares.includes(ballot)) this.applyAction(slot, { kind: 'prepare', ballot });
+      if (!this.clusterAt(slot).prepares.includes(ballot))
+        this.applyAction(slot, { kind: 'prepare', ballot });
       if (to !== SUBJECT_INDEX) this.applyAction(slot, { kind: 'promise', acceptor: to, ballot });
     }
-    if (to === SUBJECT_INDEX) await this.sendInput({ kind: 'prepare', ballot, ...(from > 0 && { from }) });
+    if (to === SUBJECT_INDEX)
+      await this.sendInput({ kind: 'prepare', ballot, ...(from > 0 && { from }) });
   }
 
   private async accept({
@@ -97,11 +113,16 @@ class ScheduleRunner {
     const value =
       proposedValue ??
       [preferredValue, (preferredValue + 1) % VALUES_PER_SLOT].find((candidate) =>
-        isEnabled(SINGLE_SLOT_PROTOCOL, this.clusterAt(slot), { kind: 'accept', ballot, value: candidate }),
+        isEnabled(SINGLE_SLOT_PROTOCOL, this.clusterAt(slot), {
+          kind: 'accept',
+          ballot,
+          value: candidate,
+        }),
       );
     if (value === undefined) return;
     if (proposedValue === undefined) this.applyAction(slot, { kind: 'accept', ballot, value });
-    if (to === SUBJECT_INDEX) await this.sendInput({ kind: 'accept', ballot, value: slot * VALUES_PER_SLOT + value });
+    if (to === SUBJECT_INDEX)
+      await this.sendInput({ kind: 'accept', ballot, value: slot * VALUES_PER_SLOT + value });
     else this.applyAction(slot, { kind: 'vote', acceptor: to, ballot, value });
   }
 
@@ -113,7 +134,11 @@ class ScheduleRunner {
     const slotsUpTo = Array.from({ length: slot + 1 }, (_, coveredSlot) => coveredSlot);
     const slots = kind === 'decided' ? [slot] : slotsUpTo;
     if (slots.some((coveredSlot) => this.chosenValuesAt(coveredSlot).length === 0)) return;
-    if (kind === 'decided' && (decidedSlots.has(slot) || (caps.gaps !== true && decidedSlots.size < slot))) return;
+    if (
+      kind === 'decided' &&
+      (decidedSlots.has(slot) || (caps.gaps !== true && decidedSlots.size < slot))
+    )
+      return;
     if (
       kind === 'trim' &&
       caps.decided === true &&
@@ -137,7 +162,11 @@ class ScheduleRunner {
       const reportedDecision = value - slot * VALUES_PER_SLOT;
       this.recordViolation(
         slot,
-        checkDecisionIsChosen(reportedDecision, this.chosenValuesAt(slot), namesIn(tokens, tokens.names, slot)),
+        checkDecisionIsChosen(
+          reportedDecision,
+          this.chosenValuesAt(slot),
+          namesIn(tokens, tokens.names, slot),
+        ),
         { reportedDecision },
       );
     }
@@ -184,9 +213,15 @@ class ScheduleRunner {
         ? afterStep(SINGLE_SLOT_PROTOCOL.leader, history, { state: null, replies: [reply] })
         : acceptor,
     );
-    this.transitionsBySlot[slot]!.push({ action, replies: [reply], next: { ...previousCluster, acceptors } });
+    this.transitionsBySlot[slot]!.push({
+      action,
+      replies: [reply],
+      next: { ...previousCluster, acceptors },
+    });
     const safetyViolations = (names?: AcceptorSubject['tokens']['names']): AcceptorViolation[] =>
-      findReplyViolations({ ...previousCluster, history }, reply, names).filter(({ rule }) => isSafetyRule(rule));
+      findReplyViolations({ ...previousCluster, history }, reply, names).filter(({ rule }) =>
+        isSafetyRule(rule),
+      );
     if (safetyViolations().length > 0)
       this.recordViolation(slot, safetyViolations(namesIn(tokens, tokens.names, slot)));
   }

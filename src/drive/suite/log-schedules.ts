@@ -116,7 +116,8 @@ export function generateSchedule(slots: number, caps: DriveCaps, random: RandomN
       : []),
   ];
   return Array.from({ length: LOG_TEST_BALLOTS }, (_, index) => index + 1).flatMap((ballot) => {
-    const quorum = QUORUM_CHOICES[ballot === LOG_TEST_BALLOTS ? 0 : randomBelow(random, QUORUM_CHOICES.length)]!;
+    const quorum =
+      QUORUM_CHOICES[ballot === LOG_TEST_BALLOTS ? 0 : randomBelow(random, QUORUM_CHOICES.length)]!;
     const from = caps.from === true && chanceInTen(4) ? randomBelow(random, slots) : 0;
     const phase1Moves = [
       ...quorum.map((acceptor): LogMove => ({ kind: 'prepare', to: acceptor, ballot, from })),

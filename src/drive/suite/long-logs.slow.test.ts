@@ -7,7 +7,13 @@ import {
 import { check } from '../../check/testing/harness.js';
 import { openAcceptorSubject } from '../acceptor/acceptor.js';
 import type { AcceptorModule, AcceptorReport, NamedInputs } from '../drive.js';
-import { SUITE_DEFAULTS, driveModule, driveModuleOnce, parseInputs, learnModule } from '../drive.js';
+import {
+  SUITE_DEFAULTS,
+  driveModule,
+  driveModuleOnce,
+  parseInputs,
+  learnModule,
+} from '../drive.js';
 import { createNameOnlyDisks } from '../adapter/temp-folder.js';
 import { LocalConnection } from '../module/module.js';
 import { runLongLogs, withLongLogs } from './long-logs.js';
@@ -26,7 +32,11 @@ const testLongLogs = async (module: AcceptorModule): Promise<AcceptorReport> =>
   withLongLogs(
     BASE_REPORT,
     await runLongLogs(
-      await openAcceptorSubject(new LocalConnection(module, 'log'), createNameOnlyDisks(), SUITE_DEFAULTS),
+      await openAcceptorSubject(
+        new LocalConnection(module, 'log'),
+        createNameOnlyDisks(),
+        SUITE_DEFAULTS,
+      ),
       SUITE_DEFAULTS,
     ),
   );

@@ -19,14 +19,25 @@ import { traceOfRun } from '../../trace/from-run.js';
 import type { AcceptorSubject } from '../acceptor/acceptor.js';
 import type { ViolationCase } from '../acceptor/case.js';
 import { findSafetyViolation } from '../acceptor/impact.js';
-import { formatDecisions, formatAcceptorInput, formatAcceptorReplies, formatAcceptorStep } from '../acceptor/format.js';
+import {
+  formatDecisions,
+  formatAcceptorInput,
+  formatAcceptorReplies,
+  formatAcceptorStep,
+} from '../acceptor/format.js';
 import { DriverError } from '../adapter/error.js';
 import { defaultNaming } from '../module/tokens.js';
 import type { AcceptorReport, Consequence, RuleResult } from './acceptor-report.js';
 import { adviceFor } from './advice.js';
 import type { SuiteOptions } from './findings.js';
 import type { LogMove } from './log-schedules.js';
-import { LOG_TEST_BALLOTS, LOG_TEST_SIZES, VALUES_PER_SLOT, generateSchedule, scriptedSchedules } from './log-schedules.js';
+import {
+  LOG_TEST_BALLOTS,
+  LOG_TEST_SIZES,
+  VALUES_PER_SLOT,
+  generateSchedule,
+  scriptedSchedules,
+} from './log-schedules.js';
 import type { LogViolation } from './log-schedule-runner.js';
 import { SINGLE_SLOT_PROTOCOL, runLogSchedule } from './log-schedule-runner.js';
 
@@ -79,7 +90,8 @@ export async function runLongLogs(
         logIndex++
       ) {
         const moves =
-          scripts[logIndex] ?? generateSchedule(slots, subject.caps, randomNumbers(seed, testedBounds.count));
+          scripts[logIndex] ??
+          generateSchedule(slots, subject.caps, randomNumbers(seed, testedBounds.count));
         const violation = await runLogSchedule(subject, moves);
         [testedBounds.count, testedBounds.slots] = [testedBounds.count + 1, slots];
         if (
@@ -125,7 +137,8 @@ export function withLongLogs(
     bounds: { ...report.bounds, ...(testedBounds.count > 0 && { logs: testedBounds }) },
     notChecked: [...report.notChecked, ...notChecked],
   };
-  return failure === undefined || (failure.consequence === undefined && report.verdict !== 'conforms')
+  return failure === undefined ||
+    (failure.consequence === undefined && report.verdict !== 'conforms')
     ? extendedReport
     : reportWithFailure(extendedReport, failure);
 }
@@ -192,26 +205,41 @@ function findSafetyImpact(
   const protocol: Synod =
     reportedDecision === undefined
       ? SINGLE_SLOT_PROTOCOL
-      : { ...SINGLE_SLOT_PROTOCOL, learner: (messages) => distinct([...referenceLearner(messages), reportedDecision]) };
-  const members = `in slot ${slot + 1}; a1 does what it was seen to do above, and nothing else; the other 2 are correct`;
+      : {
+          ...SINGLE_SLOT_PROTOCOL,
+          learner: (messages) => distinct([...referenceLearner(messages), reportedDecision]),
+        };
+  const members =
+    `in slot ${slot + 1}; a1 does what it was seen to do above, ` +
+    'and nothing else; the other 2 are correct';
   const exploration = explore(protocol, {
     start: transitions.at(-1)?.next ?? start,
     properties: [],
     symmetry: 'none',
     sweep: false,
   });
-  const safetyViolation = findSafetyViolation({ protocol, members, clientValueCount: VALUES_PER_SLOT, exploration });
+  const safetyViolation = findSafetyViolation({
+    protocol,
+    members,
+    clientValueCount: VALUES_PER_SLOT,
+    exploration,
+  });
   if (safetyViolation === null) return undefined;
   const names = namesIn(tokens, tokens.names, slot);
   const run = { start, transitions: [...transitions, ...safetyViolation.run.transitions] };
   return {
     property: safetyViolation.name,
-    because: `${reportedDecision === undefined ? '' : `after action ${transitions.length} a1 tells ${names.value(reportedDecision)} as decided, so `}${safetyViolation.because(names)}`,
+    because:
+      (reportedDecision === undefined
+        ? ''
+        : `after action ${transitions.length} a1 tells ${names.value(reportedDecision)} as decided, so `) +
+      `${safetyViolation.because(names)}`,
     cluster: members,
     actions: run.transitions.length,
     run: describeRun(SINGLE_SLOT_PROTOCOL, run, names),
     trace: toTrace(run, transitions.length, reportedDecision),
-    breaks: reportedDecision === undefined ? [{ rule, acceptor: 'a1', action: transitions.length }] : [],
+    breaks:
+      reportedDecision === undefined ? [{ rule, acceptor: 'a1', action: transitions.length }] : [],
   };
 }
 
@@ -227,8 +255,10 @@ function toTrace(
   const [header, ...events] = traceOfRun(SINGLE_SLOT_PROTOCOL, run, { id: 'Agreement' });
   if (reportedDecision === undefined) return [header, ...events];
   const insertionIndex =
-    traceOfRun(SINGLE_SLOT_PROTOCOL, { ...run, transitions: run.transitions.slice(0, observedActions) })
-      .length - 1;
+    traceOfRun(SINGLE_SLOT_PROTOCOL, {
+      ...run,
+      transitions: run.transitions.slice(0, observedActions),
+    }).length - 1;
   events.splice(insertionIndex, 0, {
     at: `l${(reportedDecision % VALUES_PER_SLOT) + 1}`,
     kind: 'decided',
@@ -281,8 +311,12 @@ function reportWithFailure(
     ...(consequence && { consequence }),
     summary:
       consequence === undefined
-        ? `it breaks a rule in a log of ${slots} slots; no run that was tried chooses two values because of it, others may`
-        : `a cluster with this acceptor can ${consequence.property === 'Validity' ? 'decide a value that nobody proposed' : 'choose or decide two values in a slot'}`,
+        ? `it breaks a rule in a log of ${slots} slots; no run that was tried ` +
+          'chooses two values because of it, others may'
+        : 'a cluster with this acceptor can ' +
+          (consequence.property === 'Validity'
+            ? 'decide a value that nobody proposed'
+            : 'choose or decide two values in a slot'),
     besides: {
       slots: report.slots ?? 1,
       verdict: report.verdict,

@@ -11,7 +11,11 @@ import type { Run } from '../../engine/counterexample/run.js';
 import type { Alphabet } from '../acceptor/alphabet.js';
 import type { ObservedSequence } from '../acceptor/case.js';
 import type { ImpactSearchResult } from '../acceptor/impact.js';
-import { CLUSTER_SIZE, mixWithReferenceAcceptors, createReplayMachine } from '../acceptor/impact.js';
+import {
+  CLUSTER_SIZE,
+  mixWithReferenceAcceptors,
+  createReplayMachine,
+} from '../acceptor/impact.js';
 import { actionOf } from '../acceptor/format.js';
 
 /**
@@ -24,7 +28,10 @@ const [FIRST_QUORUM_PARTNER, SECOND_QUORUM_PARTNER] = [1, 2];
  * Returns a cluster result containing a single run that chooses two values, or null if the observed
  * sequence does not lead to one.
  */
-export function buildLostVoteCounterexample(alphabet: Alphabet, { word, answers }: ObservedSequence): ImpactSearchResult | null {
+export function buildLostVoteCounterexample(
+  alphabet: Alphabet,
+  { word, answers }: ObservedSequence,
+): ImpactSearchResult | null {
   const { values } = alphabet;
   const inputs = word.map((index) => alphabet.input(index));
   const [lostAccept, lastInput] = [

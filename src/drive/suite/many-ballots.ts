@@ -46,7 +46,7 @@ export async function withManyBallots(
   );
   const findings: SuiteFindings = hasSafetyViolation
     ? baseline
-    : { ...baseline, risingBallotCase: violation?.observedCase.shown ?? null };
+    : { ...baseline, risingBallotCase: violation?.observedCase.violationCase ?? null };
   // Usually only the order of ballots matters, in which case the lowest ballots reproduce the bug.
   for (const ballots of hasSafetyViolation
     ? [ballotTokens.slice(0, BALLOTS_TO_LOSE_VALUE)]
@@ -79,7 +79,9 @@ async function confirmLostVote(
   if (cluster === null || run === undefined) return null;
   subject.setNaming(defaultNaming(subject.tokens.kind, alphabet.ballots, alphabet.values));
   const replay = await replayRun(observations, run, [...cluster.protocol.machines.keys()]);
-  return replay.confirmed ? { cluster: withAllAcceptorsFaulty(cluster), replay, counterexampleAlphabet: alphabet } : null;
+  return replay.confirmed
+    ? { cluster: withAllAcceptorsFaulty(cluster), replay, counterexampleAlphabet: alphabet }
+    : null;
 }
 
 /**
@@ -106,7 +108,7 @@ interface ViolatingSequence {
   /** The ballots that occur in the sequence, in ascending order. */
   readonly ballots: readonly number[];
   readonly observations: Observations;
-  readonly observedCase: ObservedSequence & { readonly shown: ViolationCase };
+  readonly observedCase: ObservedSequence & { readonly violationCase: ViolationCase };
 }
 
 /**
@@ -141,8 +143,8 @@ async function findViolatingSequence(
     for (let position = word.length - 2; position >= 0; position--)
       word = (await violatingPrefix(word.filter((_, index) => index !== position))) ?? word;
     await observations.query(word);
-    const safetyViolation = [...reviewObservations(observations).violations.values()].find(({ violation }) =>
-      isSafetyRule(violation.rule),
+    const safetyViolation = [...reviewObservations(observations).violations.values()].find(
+      ({ violation }) => isSafetyRule(violation.rule),
     );
     const observedCase = safetyViolation && (await reproduceCase(observations, safetyViolation));
     if (observedCase == null) continue;

@@ -1,7 +1,13 @@
 /** Parses an input sequence written in the notation that reports use. */
 import type { BallotToken } from '../../trace/wire/wire.js';
 import type { Input } from '../acceptor/alphabet.js';
-import { compareBallotTokens, parseBallotToken, parseWireValue, jsonValueKey, formatBallotToken } from '../module/token-text.js';
+import {
+  compareBallotTokens,
+  parseBallotToken,
+  parseWireValue,
+  jsonValueKey,
+  formatBallotToken,
+} from '../module/token-text.js';
 import type { TokenNaming } from '../module/tokens.js';
 
 /** An input sequence with the tokens of its ballots and values. */
@@ -95,7 +101,8 @@ function toRankedInputs(steps: readonly ParsedInput[]): NamedInputs {
     if (kind === 'trim' || kind === 'install')
       return { kind: 'decided', value: slot * values.length, upto: kind };
     const value =
-      slot * values.length + (kind === 'prepare' ? 0 : indexOfToken(values, step.value, jsonValueKey));
+      slot * values.length +
+      (kind === 'prepare' ? 0 : indexOfToken(values, step.value, jsonValueKey));
     if (kind === 'decided') return { kind, value };
     const ballot = indexOfToken(ballots, step.ballot!, formatBallotToken) + 1;
     return kind === 'prepare'

@@ -99,7 +99,8 @@ describe('the acceptor suite plan', () => {
         ]),
       );
     expect(describePlan(plan).join('\n')).toContain(
-      `${reference.states} of ${reference.states} states, ${reference.transitions} of ${reference.transitions} transitions`,
+      `${reference.states} of ${reference.states} states, ` +
+        `${reference.transitions} of ${reference.transitions} transitions`,
     );
   });
 

@@ -59,7 +59,9 @@ export function planSuite(options: PlanOptions): SuitePlan {
   const suite = generateCompleteSuite(alphabet, machine, { extraStates, withoutRestarts: false });
   const words = [
     ...new Map(
-      suite.words.map((word) => canonicalizeWord(alphabet, word, true)).map((word) => [word.join(), word]),
+      suite.words
+        .map((word) => canonicalizeWord(alphabet, word, true))
+        .map((word) => [word.join(), word]),
     ).values(),
   ];
   return {
@@ -77,7 +79,9 @@ export function planSuite(options: PlanOptions): SuitePlan {
       states: machine.length,
       transitions: countReachableTransitions(alphabet, machine),
     },
-    all: measureCoverage(alphabet, machine, [...enumerateSequences(alphabet, { length, useValueSymmetry: true })]),
+    all: measureCoverage(alphabet, machine, [
+      ...enumerateSequences(alphabet, { length, useValueSymmetry: true }),
+    ]),
     complete: { ...measureCoverage(alphabet, machine, words), cover: suite.cover.length },
   };
 }
@@ -190,17 +194,26 @@ export function describePlan({
   ): string[] => [
     '',
     title,
-    `  sequences    ${count(sequences)}: ${byLength.flatMap((sequenceCount, position) => (sequenceCount === 0 ? [] : [`${count(sequenceCount)} of ${position + 1}`])).join(', ')} inputs; ${count(withRestart)} with a restart`,
+    `  sequences    ${count(sequences)}: ` +
+      byLength
+        .flatMap((sequenceCount, position) =>
+          sequenceCount === 0 ? [] : [`${count(sequenceCount)} of ${position + 1}`],
+        )
+        .join(', ') +
+      ` inputs; ${count(withRestart)} with a restart`,
     `  reference    ${states} of ${reference.states} states, ${transitions} of ${reference.transitions} transitions`,
     ...Object.entries(rules).map(
       ([rule, times]) => `  ${rule.padEnd(29)} tempted ${count(times)} times`,
     ),
   ];
   return [
-    `acceptor suite: ${ballots} ballots, ${values} values, ${restarts ? 'with' : 'without'} restarts; sequences that differ in the names of the values count once, and beginnings of others do not count`,
+    `acceptor suite: ${ballots} ballots, ${values} values, ` +
+      `${restarts ? 'with' : 'without'} restarts; sequences that differ in the ` +
+      'names of the values count once, and beginnings of others do not count',
     ...formatCoverage(`all sequences of ${length} inputs`, all),
     ...formatCoverage(
-      `complete for the reference's ${reference.states} states and ${extraStates} more (state cover: ${complete.cover})`,
+      `complete for the reference's ${reference.states} states and ` +
+        `${extraStates} more (state cover: ${complete.cover})`,
       complete,
     ),
     '',

@@ -13,14 +13,20 @@ function repeatsPromises({ observations, alphabet }: SuiteFindings['study']): bo
   );
 }
 
-export function listAssumptions({ study, subject, renaming, needsHigherBallots }: SuiteFindings): string[] {
+export function listAssumptions({
+  study,
+  subject,
+  renaming,
+  needsHigherBallots,
+}: SuiteFindings): string[] {
   const {
     alphabet: { ballots, names },
   } = study;
   const pairBallotNotes =
     subject.tokens.kind === 'pair'
       ? [
-          `ballots are pairs, some of which tie in the counter: ${Array.from({ length: ballots }, (_, index) => names.ballot(index + 1)).join(', ')}`,
+          'ballots are pairs, some of which tie in the counter: ' +
+            `${Array.from({ length: ballots }, (_, index) => names.ballot(index + 1)).join(', ')}`,
         ]
       : [];
   const skippedInputNotes = [...study.review.skipped].map(
@@ -29,25 +35,32 @@ export function listAssumptions({ study, subject, renaming, needsHigherBallots }
   );
   return [
     subject.isFast
-      ? 'a ballot has one leader, which proposes one value, but for the lowest, where clients propose: no sequence has two accepts of another ballot with different values'
-      : 'a ballot has one leader, which proposes one value: no sequence has two accepts of one ballot with different values',
+      ? 'a ballot has one leader, which proposes one value, but for the lowest, where clients ' +
+        'propose: no sequence has two accepts of another ballot with different values'
+      : 'a ballot has one leader, which proposes one value: no sequence has ' +
+        'two accepts of one ballot with different values',
     ...(repeatsPromises(study)
       ? [
-          'two leaders never share a ballot: it promises an equal ballot again, which is safe then, and unsafe if they do',
+          'two leaders never share a ballot: it promises an equal ballot ' +
+            'again, which is safe then, and unsafe if they do',
         ]
       : []),
     study.observations.useValueSymmetry
       ? 'values are opaque: of sequences that differ in their names only one was run (the walks use both)'
       : 'values are not treated alike by their names, so every sequence was run with each of them',
-    'the acceptor is deterministic, and what it does beyond the sequences and walks follows the machine that was learned from them',
+    'the acceptor is deterministic, and what it does beyond the sequences and ' +
+      'walks follows the machine that was learned from them',
     ...(needsHigherBallots
       ? [
-          'leaders that are refused go on to higher ballots, and ask again: for a while it refuses all ballots within these bounds, and takes later ones',
+          'leaders that are refused go on to higher ballots, and ask again: for a while it ' +
+            'refuses all ballots within these bounds, and takes later ones',
         ]
       : []),
     ...pairBallotNotes,
     ...((renaming?.namingsWithOtherAnswers ?? []).length > 0
-      ? [`it answers otherwise, and breaks no more rules, with ${renaming!.namingsWithOtherAnswers.join('; ')}`]
+      ? [
+          `it answers otherwise, and breaks no more rules, with ${renaming!.namingsWithOtherAnswers.join('; ')}`,
+        ]
       : []),
     ...skippedInputNotes,
   ];
@@ -59,8 +72,10 @@ function describeDelayedReplyLimit(
 ): string {
   const exceptClause = `but in ${count(sequences)} sequences of up to ${length} inputs and ${walks} walks`;
   return alphabet.options.persist
-    ? `messages that come before a write has ended, ${exceptClause}: any number of answers can wait, which makes too many states for a machine`
-    : `messages that come once, ${exceptClause}: it refuses some until they come again, and to remember which makes too many states for a machine`;
+    ? `messages that come before a write has ended, ${exceptClause}: any number of ` +
+        'answers can wait, which makes too many states for a machine'
+    : `messages that come once, ${exceptClause}: it refuses some until they come ` +
+        'again, and to remember which makes too many states for a machine';
 }
 
 export function listUncheckedAspects({
@@ -74,7 +89,9 @@ export function listUncheckedAspects({
   return [
     ...(cluster?.exploration.reduced
       ? [
-          `whether a new ballot can always decide, beyond the first ${count(options.maxStates)} states of the cluster (--max-states): of the others only those were explored that can lead to harm`,
+          'whether a new ballot can always decide, beyond the first ' +
+            `${count(options.maxStates)} states of the cluster (--max-states): of ` +
+            'the others only those were explored that can lead to harm',
         ]
       : []),
     ...(study.restarts === 'none'
@@ -90,7 +107,8 @@ export function listUncheckedAspects({
     ...(renaming === null
       ? []
       : [
-          `ballots above ${subject.maxBallot}: "ballots": {"kind": "${subject.tokens.kind}", "max": ...} in the answer to hello asks for them`,
+          `ballots above ${subject.maxBallot}: "ballots": {"kind": ` +
+            `"${subject.tokens.kind}", "max": ...} in the answer to hello asks for them`,
         ]),
     ...(renaming === null ? ['ballots and values that are called otherwise'] : []),
     ...(subject.tokens.kind === 'integer'
@@ -103,7 +121,9 @@ export function listUncheckedAspects({
         ]),
     'races: commands come one at a time, the next after the answer to the last',
     'time: what changes when nothing comes for a while, such as a promise that lapses, which would be unsafe',
-    ...(delayedReplyStudy === undefined ? [] : [describeDelayedReplyLimit(delayedReplyStudy, options)]),
+    ...(delayedReplyStudy === undefined
+      ? []
+      : [describeDelayedReplyLimit(delayedReplyStudy, options)]),
     ...(subject.caps.persist === true || delayedReplyStudy?.alphabet.options.persist === true
       ? []
       : [

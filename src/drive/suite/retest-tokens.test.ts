@@ -64,7 +64,10 @@ describe('retesting with other tokens: token-dependent bugs', () => {
     ],
     [
       'keeps the promise in 7 bits and a sign',
-      createAcceptorModule({ ...numericBallots, storeBallot: (ballot) => (Number(ballot) << 24) >> 24 }),
+      createAcceptorModule({
+        ...numericBallots,
+        storeBallot: (ballot) => (Number(ballot) << 24) >> 24,
+      }),
       ['prepare(128)', 'accept(127, x)'],
     ],
     [
@@ -75,7 +78,10 @@ describe('retesting with other tokens: token-dependent bugs', () => {
     [
       'compares pairs by text',
       createAcceptorModule(
-        { storeBallot: String, compare: (received, stored) => compareText(String(received), stored) },
+        {
+          storeBallot: String,
+          compare: (received, stored) => compareText(String(received), stored),
+        },
         { ballots: { kind: 'pair' } },
       ),
       ['prepare([10,p1])', 'accept([9,p2], x)'],
@@ -125,7 +131,7 @@ describe('retesting with other tokens: correct acceptors', () => {
           ? { a: (value as { a?: unknown }).a, b: value.b }
           : value,
       {
-        keep: BigInt as (ballot: unknown) => bigint,
+        storeBallot: BigInt as (ballot: unknown) => bigint,
         compare: (received: unknown, stored: bigint) => Number(BigInt(received as string) - stored),
       },
     ];

@@ -174,8 +174,10 @@ class TokenRetester {
       outcome = how;
       if (outcome === 'refused')
         this.recordUnsupported(names, 'it refuses some of them, also as a new acceptor');
-      else if (!renaming.testedNamings.includes(tokensText)) renaming.testedNamings.push(tokensText);
-      if (outcome === 'as before' && names.variedTokens === 'ballots') this.largestSupportedBallots = names;
+      else if (!renaming.testedNamings.includes(tokensText))
+        renaming.testedNamings.push(tokensText);
+      if (outcome === 'as before' && names.variedTokens === 'ballots')
+        this.largestSupportedBallots = names;
       if (outcome === 'as before' || outcome === 'refused') return false;
       if (await this.ordersOwnersByName(names))
         renaming.namingsWithOtherAnswers.push(
@@ -253,7 +255,11 @@ class TokenRetester {
    * Returns true if the acceptor only orders ballot owners by name. Any order is valid as long as
    * all nodes share it.
    */
-  private async ordersOwnersByName({ variedTokens, ballots, values }: AlternativeNaming): Promise<boolean> {
+  private async ordersOwnersByName({
+    variedTokens,
+    ballots,
+    values,
+  }: AlternativeNaming): Promise<boolean> {
     const sorted = [...ballots].sort((a, b) =>
       counterOf(a) === counterOf(b) ? (String(a) < String(b) ? -1 : 1) : 0,
     );
@@ -312,7 +318,11 @@ class TokenRetester {
       differingAnswers.push(`${word.join()}:${answers.map(answerKey).join()}`);
     }
     const answers = differingAnswers.join(';');
-    const toResult = (outcome: RetestResult['outcome']): RetestResult => ({ outcome, answers, observations });
+    const toResult = (outcome: RetestResult['outcome']): RetestResult => ({
+      outcome,
+      answers,
+      observations,
+    });
     if (mismatches.length === 0) return toResult('as before');
     if (hasSafetyViolation(reviewObservations(observations))) return toResult('unsafe');
     for (const { word, at: position } of mismatches)

@@ -14,7 +14,14 @@ import type { Input } from '../acceptor/alphabet.js';
 import { Alphabet } from '../acceptor/alphabet.js';
 import type { NamedInputs } from './parse-inputs.js';
 import type { AcceptorViolation } from '../acceptor/check-answer.js';
-import { INITIAL_ACCEPTOR_CONTEXT, TYPE_OK_RULE, findReplyViolations, checkAnswer, recordInput, checkDecisionIsChosen } from '../acceptor/check-answer.js';
+import {
+  INITIAL_ACCEPTOR_CONTEXT,
+  TYPE_OK_RULE,
+  findReplyViolations,
+  checkAnswer,
+  recordInput,
+  checkDecisionIsChosen,
+} from '../acceptor/check-answer.js';
 import { isSafetyRule } from '../acceptor/review.js';
 import type { AcceptorHistory, CheckingBounds } from '../acceptor/slot-projection.js';
 import { projectOntoSlots } from '../acceptor/slot-projection.js';
@@ -118,7 +125,10 @@ const violatedRules = (steps: readonly CaseStep[]): string[] =>
   steps.flatMap(({ broken: violations }) => violations.map(({ rule }) => rule));
 
 /** Adds one ballot above the highest named ballot, if the acceptor supports it. */
-function withHigherBallot({ maxBallot }: AcceptorSubject, { ballots, values }: TokenNaming): TokenNaming {
+function withHigherBallot(
+  { maxBallot }: AcceptorSubject,
+  { ballots, values }: TokenNaming,
+): TokenNaming {
   const higherBallot = ballots.length === 0 ? null : incrementCounter(ballots.at(-1)!);
   return {
     ballots:
@@ -148,7 +158,11 @@ async function runAndCheck(
     const violations = [
       ...(answer.reportedDecisions === undefined
         ? stepResult.violations
-        : checkRepliesWithDecisions(recordInput(context, input), answer.reportedDecisions, { values, names, slots })),
+        : checkRepliesWithDecisions(recordInput(context, input), answer.reportedDecisions, {
+            values,
+            names,
+            slots,
+          })),
       ...(answer.reportedDecisions?.decisions ?? []).flatMap(({ value }) =>
         checkDecisionIsChosen(value, chosenValues, names),
       ),
@@ -172,16 +186,17 @@ const checkRepliesWithDecisions = (
   { decisions, replies: allReplies }: NonNullable<AcceptorAnswer['reportedDecisions']>,
   checkOptions: CheckingBounds,
 ): AcceptorViolation[] =>
-  projectOntoSlots(checkOptions, exchange, allReplies).flatMap(({ slot, context, replies, names }) =>
-    replies.flatMap((reply, index) =>
-      reply.kind === 'promise' && decisions.some((decision) => decision.slot === slot)
-        ? []
-        : findReplyViolations(
-            { ...context, history: replies.slice(0, index).reduce(addReply, context.history) },
-            reply,
-            names,
-          ),
-    ),
+  projectOntoSlots(checkOptions, exchange, allReplies).flatMap(
+    ({ slot, context, replies, names }) =>
+      replies.flatMap((reply, index) =>
+        reply.kind === 'promise' && decisions.some((decision) => decision.slot === slot)
+          ? []
+          : findReplyViolations(
+              { ...context, history: replies.slice(0, index).reduce(addReply, context.history) },
+              reply,
+              names,
+            ),
+      ),
   );
 
 /**
@@ -236,7 +251,8 @@ export function describeCaseReport({
   ];
   const impactText = breaksSafety
     ? 'a cluster may lose agreement: drive without --inputs looks for such a run'
-    : 'no rule that agreement needs is, by these inputs or one more; drive without --inputs judges the acceptor as a whole';
+    : 'no rule that agreement needs is, by these inputs or one more; drive ' +
+      'without --inputs judges the acceptor as a whole';
   return [
     ...steps.flatMap((step, index) => formatStep(step, index + 1)),
     ...(followUp === undefined

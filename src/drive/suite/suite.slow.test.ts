@@ -488,30 +488,34 @@ describe('acceptor suite: nondeterminism', () => {
     expect(report.nondeterministic?.inputs.length).toBe(report.nondeterministic?.first.length);
   });
 
-  test('reports a flaky acceptor as unsafe if one observed violation breaks agreement among correct acceptors', async () => {
-    let calls = 0;
-    const innerModule = mutantModule('A2');
-    const module: AcceptorModule = {
-      ...innerModule,
-      capabilities: {},
-      createAcceptor: async (init) => {
-        const acceptor = await innerModule.createAcceptor(init);
-        return {
-          deliver: async (message) =>
-            message.kind === 'prepare' && message.ballot === 3 && ++calls % 2 === 0
-              ? undefined
-              : acceptor.deliver(message),
-        };
-      },
-    };
-    const report = await driveModule(module, 'flaky', { length: 3 });
-    expect(report).toMatchObject({
-      verdict: 'unsafe',
-      symptom: { inputs: ['prepare(2)', 'accept(1, x)'] },
-    });
-    expect(report.nondeterministic).toBeDefined();
-    expect(report.consequence?.cluster).toContain('seen once');
-  });
+  test(
+    'reports a flaky acceptor as unsafe if one observed violation ' +
+      'breaks agreement among correct acceptors',
+    async () => {
+      let calls = 0;
+      const innerModule = mutantModule('A2');
+      const module: AcceptorModule = {
+        ...innerModule,
+        capabilities: {},
+        createAcceptor: async (init) => {
+          const acceptor = await innerModule.createAcceptor(init);
+          return {
+            deliver: async (message) =>
+              message.kind === 'prepare' && message.ballot === 3 && ++calls % 2 === 0
+                ? undefined
+                : acceptor.deliver(message),
+          };
+        },
+      };
+      const report = await driveModule(module, 'flaky', { length: 3 });
+      expect(report).toMatchObject({
+        verdict: 'unsafe',
+        symptom: { inputs: ['prepare(2)', 'accept(1, x)'] },
+      });
+      expect(report.nondeterministic).toBeDefined();
+      expect(report.consequence?.cluster).toContain('seen once');
+    },
+  );
 });
 
 describe('acceptor suite: the seed acceptor', () => {

@@ -50,11 +50,18 @@ const safetyFailurePhrases = (
 ): readonly [failureInfinitive: string, failureThirdPerson: string] =>
   isRegister ? ['lose an update', 'loses an update'] : ['choose two values', 'chooses two values'];
 
-export function summarizeVerdict(findings: SuiteFindings, verdict: Verdict, tested: boolean): string {
+export function summarizeVerdict(
+  findings: SuiteFindings,
+  verdict: Verdict,
+  tested: boolean,
+): string {
   const { subject, study, cases, cluster, options, replay, renaming } = findings;
   const [failureInfinitive, failureThirdPerson] = safetyFailurePhrases(subject.isRegister);
   const values = options.values / (options.slots ?? 1);
-  const boundsText = `${options.acceptors} acceptors, ${options.ballots} ballots${options.slots === undefined ? '' : `, ${options.slots} slots`} and ${plural(values, 'value')}${options.slots === undefined ? '' : ' in each'}`;
+  const boundsText =
+    `${options.acceptors} acceptors, ${options.ballots} ` +
+    `ballots${options.slots === undefined ? '' : `, ${options.slots} slots`} and ` +
+    `${plural(values, 'value')}${options.slots === undefined ? '' : ' in each'}`;
   if (!tested)
     return `nothing was tested: ${study.failure ?? 'it promised nothing and voted for nothing'}`;
   switch (verdict) {
@@ -64,23 +71,47 @@ export function summarizeVerdict(findings: SuiteFindings, verdict: Verdict, test
         : `a cluster with this acceptor can ${failureInfinitive}`;
     case 'deviates':
       if (verdictWithinBounds(findings) === 'conforms')
-        return `it keeps the rules, and does not take all of ${renaming!.lowestUnsupportedBallots!}: a cluster of it would stop deciding there`;
+        return (
+          'it keeps the rules, and does not take all of ' +
+          `${renaming!.lowestUnsupportedBallots!}: a cluster of it would stop ` +
+          'deciding there'
+        );
       if (cluster?.exploration.complete !== true)
         return cases.length > 0
           ? 'it breaks a rule that agreement does not need, and keeps those that it needs'
           : 'it can keep a cluster from deciding, and keeps all rules that agreement needs';
-      return `${cases.length > 0 ? 'it breaks a rule' : 'it can keep a cluster from deciding'}, and no run of ${boundsText} ${failureThirdPerson} because of it`;
+      return (
+        `${cases.length > 0 ? 'it breaks a rule' : 'it can keep a cluster from deciding'}, ` +
+        `and no run of ${boundsText} ${failureThirdPerson} because of it`
+      );
     case 'conforms':
       if (cluster?.exploration.complete === false)
-        return `it keeps the rules in sequences of any length, which is enough for agreement; of the runs of ${boundsText} only those within --max-states were explored`;
-      return `it keeps the rules, and no run of ${boundsText} goes wrong${renaming?.lowestUnsupportedBallots === undefined ? '' : `; it does not take all of ${renaming.lowestUnsupportedBallots}`}`;
+        return (
+          'it keeps the rules in sequences of any length, which is enough for agreement; of the ' +
+          `runs of ${boundsText} only those within --max-states were explored`
+        );
+      return (
+        `it keeps the rules, and no run of ${boundsText} goes wrong` +
+        (renaming?.lowestUnsupportedBallots === undefined
+          ? ''
+          : `; it does not take all of ${renaming.lowestUnsupportedBallots}`)
+      );
     case 'inconclusive':
       if (findings.risingBallotCase)
-        return `it breaks a rule of safety after ${findings.risingBallotCase.inputs.length - 1} inputs; what that costs was looked for with ${Math.max(options.ballots, BALLOTS_TO_LOSE_VALUE)} ballots, and not found: --ballots looks with more`;
+        return (
+          `it breaks a rule of safety after ${findings.risingBallotCase.inputs.length - 1} ` +
+          'inputs; what that costs was looked for with ' +
+          `${Math.max(options.ballots, BALLOTS_TO_LOSE_VALUE)} ballots, and not found: ` +
+          '--ballots looks with more'
+        );
       if (replay?.confirmed === false)
-        return `its machine ${failureThirdPerson} in a cluster, and the implementation did not repeat its part: the machine is wrong, or it is not deterministic`;
+        return (
+          `its machine ${failureThirdPerson} in a cluster, and the implementation did not ` +
+          'repeat its part: the machine is wrong, or it is not deterministic'
+        );
       return study.failure === undefined
-        ? `the exploration of ${boundsText} did not come to its end: --max-states ${options.maxStates} was the limit, and a larger one goes on`
+        ? `the exploration of ${boundsText} did not come to its end: --max-states ` +
+            `${options.maxStates} was the limit, and a larger one goes on`
         : `it was not learned: ${study.failure}`;
   }
 }

@@ -99,7 +99,8 @@ export class LevelQueue {
     readonly count: number;
   } {
     const level = this.levels[this.levels.length - 2];
-    if (level === undefined || this.unreadCount === 0) return { chunk: EMPTY_CHUNK, from: 0, count: 0 };
+    if (level === undefined || this.unreadCount === 0)
+      return { chunk: EMPTY_CHUNK, from: 0, count: 0 };
     if (this.readIndex * this.words === level.chunks[this.chunk]!.length) {
       if (!this.retainsLevels) this.releaseChunk(level, this.chunk);
       this.chunk++;

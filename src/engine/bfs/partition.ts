@@ -96,7 +96,11 @@ export class Partition {
 
   /** Queues the start state if this partition owns it. */
   begin(key: Uint32Array): void {
-    if (ownerOf(key[0]! & this.ownershipMask, this.partitionConfig.partitionCount) === this.partitionConfig.id) this.receive(key, 0);
+    if (
+      ownerOf(key[0]! & this.ownershipMask, this.partitionConfig.partitionCount) ===
+      this.partitionConfig.id
+    )
+      this.receive(key, 0);
     this.flush();
   }
 
@@ -125,7 +129,9 @@ export class Partition {
    */
   reserve(levels: readonly number[]): void {
     if (!this.levels.retainsLevels)
-      this.table.reserve(levels.reduce((sum, states) => sum + states, 0) / this.partitionConfig.partitionCount);
+      this.table.reserve(
+        levels.reduce((sum, states) => sum + states, 0) / this.partitionConfig.partitionCount,
+      );
   }
 
   /**
@@ -133,7 +139,11 @@ export class Partition {
    * the queue retains levels, states must be restored in level order.
    */
   restoreState(keys: Uint32Array, offset: number, resumeLevel: number): void {
-    if (ownerOf(keys[offset]! & this.ownershipMask, this.partitionConfig.partitionCount) !== this.partitionConfig.id) return;
+    if (
+      ownerOf(keys[offset]! & this.ownershipMask, this.partitionConfig.partitionCount) !==
+      this.partitionConfig.id
+    )
+      return;
     const level = (keys[offset + this.words - 1]! >>> LEVEL_SHIFT) - 1;
     for (let word = 0; word < this.words; word++) this.scratchKey[word] = keys[offset + word]!;
     this.scratchKey[this.words - 1]! &= STATE_MASK;
@@ -194,7 +204,8 @@ export class Partition {
       }
     }
     const availableInputs =
-      (inputs.anyProposalBits === 0 ? sentMessages : deliverableInputs(inputs, sentMessages)) | spontaneous;
+      (inputs.anyProposalBits === 0 ? sentMessages : deliverableInputs(inputs, sentMessages)) |
+      spontaneous;
     const learnInputs =
       learn === 0
         ? null
@@ -210,7 +221,11 @@ export class Partition {
       // Interchangeable acceptors in the same row have symmetric steps, so only the first is
       // expanded.
       let multiplicity = 1;
-      for (let peer = nextPeer[acceptor]!; peer >= 0 && entries[peer] === entry; peer = nextPeer[peer]!)
+      for (
+        let peer = nextPeer[acceptor]!;
+        peer >= 0 && entries[peer] === entry;
+        peer = nextPeer[peer]!
+      )
         multiplicity++;
       if ((violatingInputs[entry]! & availableInputs) !== 0)
         this.monitor.checkSteps(
@@ -258,13 +273,19 @@ export class Partition {
   }
 
   /** Emits the successor in which one acceptor has moved to another row of the block. */
-  private emitAcceptorStep(keys: Uint32Array, offset: number, acceptor: number, rowOffset: number): void {
+  private emitAcceptorStep(
+    keys: Uint32Array,
+    offset: number,
+    acceptor: number,
+    rowOffset: number,
+  ): void {
     const { batch, words } = this;
     const { word, shift } = this.space.layout;
     const target = this.batchSize * words;
     for (let wordIndex = 0; wordIndex < words; wordIndex++)
       batch[target + wordIndex] = keys[offset + wordIndex]!;
-    batch[target + word[acceptor]!]! ^= (rowOffset ^ this.rowOffsets[acceptor]!) << shift[acceptor]!;
+    batch[target + word[acceptor]!]! ^=
+      (rowOffset ^ this.rowOffsets[acceptor]!) << shift[acceptor]!;
     this.commitSuccessor();
   }
 
@@ -276,7 +297,11 @@ export class Partition {
     for (let acceptorIndex = 0; acceptorIndex < rowOffsets.length; acceptorIndex++)
       successorOffsets[acceptorIndex] = rowOffsets[acceptorIndex]!;
     let target = acceptor;
-    for (let peer = nextPeer[target]!; peer >= 0 && rowOffsets[peer]! < rowOffset; peer = nextPeer[target]!) {
+    for (
+      let peer = nextPeer[target]!;
+      peer >= 0 && rowOffsets[peer]! < rowOffset;
+      peer = nextPeer[target]!
+    ) {
       successorOffsets[target] = rowOffsets[peer]!;
       target = peer;
     }
@@ -289,7 +314,13 @@ export class Partition {
       target = peer;
     }
     successorOffsets[target] = rowOffset;
-    packState(this.space.layout, sentMessages, successorOffsets, this.batch, this.batchSize * this.words);
+    packState(
+      this.space.layout,
+      sentMessages,
+      successorOffsets,
+      this.batch,
+      this.batchSize * this.words,
+    );
     this.commitSuccessor();
   }
 
@@ -338,7 +369,12 @@ export class Partition {
     const canonicalMessages = canonical.canonicalize(sentMessages, rows);
     const block = blockOf(blocks, canonicalMessages >>> inputs.ballots);
     for (let acceptorIndex = 0; acceptorIndex < rows.length; acceptorIndex++)
-      successorOffsets[acceptorIndex] = rowOffsetInBlock(blocks, acceptorIndex, block, rows[acceptorIndex]!);
+      successorOffsets[acceptorIndex] = rowOffsetInBlock(
+        blocks,
+        acceptorIndex,
+        block,
+        rows[acceptorIndex]!,
+      );
     packState(layout, canonicalMessages, successorOffsets, this.batch, this.batchSize * this.words);
     this.commitSuccessor();
   }
@@ -349,7 +385,8 @@ export class Partition {
     // A cached state is already in the table, in the batch, or with its owner.
     if (this.recentCache.testAndSet(this.batch, offset)) return;
     const { id, partitionCount, post } = this.partitionConfig;
-    const owner = partitionCount === 1 ? id : ownerOf(this.batch[offset]! & this.ownershipMask, partitionCount);
+    const owner =
+      partitionCount === 1 ? id : ownerOf(this.batch[offset]! & this.ownershipMask, partitionCount);
     if (owner !== id) {
       post!(owner, this.batch, offset);
       this.postedCount++;
@@ -373,7 +410,12 @@ export class Partition {
       const offset = newIndices[i]! * words;
       this.levels.push(batch, offset);
       const sentMessages = unpackState(layout, batch, offset, checkedOffsets);
-      offsetsToEntries(blocks, blockOf(blocks, sentMessages >>> inputs.ballots), checkedOffsets, checkedEntries);
+      offsetsToEntries(
+        blocks,
+        blockOf(blocks, sentMessages >>> inputs.ballots),
+        checkedOffsets,
+        checkedEntries,
+      );
       this.checkedKeyOffset = offset;
       this.monitor.checkState(sentMessages, checkedEntries, this.level + 1, this.checkedState);
     }

@@ -93,7 +93,8 @@ export interface StrategyOutcome {
 }
 
 /** The findings of an interrupted sweep, and the number of states that it visited. */
-export interface PartialSweep extends Pick<SearchResult, 'findings'>, Pick<StrategyOutcome, 'filterInLevel'> {
+export interface PartialSweep
+  extends Pick<SearchResult, 'findings'>, Pick<StrategyOutcome, 'filterInLevel'> {
   readonly visitedCount: number;
 }
 
@@ -145,7 +146,8 @@ export class Search {
    * restore the partition's states first.
    */
   *run(resumePoint?: ResumePoint): Generator<undefined, SearchResult> {
-    if (resumePoint === undefined) this.partition.begin(canonicalKeyOf(this.space, this.space.searchStart)!);
+    if (resumePoint === undefined)
+      this.partition.begin(canonicalKeyOf(this.space, this.space.searchStart)!);
     else this.resume(resumePoint);
     for (;;) {
       const statuses = yield* this.expandLevel();
@@ -154,7 +156,8 @@ export class Search {
       const nextLevelCount = sum(statuses, ({ nextLevelCount: states }) => states);
       if (nextLevelCount > 0) this.levels.push(nextLevelCount);
       if (this.levels.length >= MAX_TAG) this.limit = 'levels';
-      if (nextLevelCount === 0 || this.hasStoppingFinding || this.limit !== null) return this.result(statuses);
+      if (nextLevelCount === 0 || this.hasStoppingFinding || this.limit !== null)
+        return this.result(statuses);
       this.partition.nextLevel();
       if (statuses.some(({ wantsCheckpoint }) => wantsCheckpoint)) this.options.save?.(this);
       yield;
@@ -178,7 +181,8 @@ export class Search {
       try {
         this.group.collect((keys, offset) => this.partition.receive(keys, offset));
         this.partition.flush();
-        if (this.group.hasBacklog !== true) postedCount = this.partition.expandSome(STATES_PER_ROUND);
+        if (this.group.hasBacklog !== true)
+          postedCount = this.partition.expandSome(STATES_PER_ROUND);
       } catch (error) {
         if (!isOutOfMemory(error)) throw error;
         isOutOfSpace = true;
@@ -188,7 +192,8 @@ export class Search {
       const statuses = this.group.statuses();
       this.limit = this.limitOf(statuses);
       if (this.group.id === 0) this.reportProgress(statuses);
-      if (this.limit !== null || sum(statuses, ({ unexpandedCount }) => unexpandedCount) === 0) return statuses;
+      if (this.limit !== null || sum(statuses, ({ unexpandedCount }) => unexpandedCount) === 0)
+        return statuses;
       yield;
     }
   }
@@ -222,7 +227,10 @@ export class Search {
     this.limits.progress?.({
       states: sum(statuses, ({ storedCount }) => storedCount),
       length: this.length,
-      queue: sum(statuses, ({ unexpandedCount, nextLevelCount }) => unexpandedCount + nextLevelCount),
+      queue: sum(
+        statuses,
+        ({ unexpandedCount, nextLevelCount }) => unexpandedCount + nextLevelCount,
+      ),
       bytes: sum(statuses, ({ bytes }) => bytes),
     });
   }
@@ -254,7 +262,10 @@ export class Search {
 
   private result(statuses: readonly PartitionStatus[]): SearchResult {
     const { levels, findings, limit, hasStoppingFinding } = this;
-    const frontier = sum(statuses, ({ unexpandedCount, nextLevelCount }) => unexpandedCount + nextLevelCount);
+    const frontier = sum(
+      statuses,
+      ({ unexpandedCount, nextLevelCount }) => unexpandedCount + nextLevelCount,
+    );
     return {
       distinct: sum(statuses, ({ storedCount }) => storedCount),
       levels,

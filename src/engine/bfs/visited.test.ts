@@ -119,7 +119,9 @@ describe('StateTable is a set', () => {
       expect(addedCount).toEqual([3_000_000, 0]);
       expect(table.size).toBe(3_000_000);
       expect(
-        StateTable.fromSnapshot(table.snapshot).tagOf(Uint32Array.from([999, 2999, 0].slice(0, words))),
+        StateTable.fromSnapshot(table.snapshot).tagOf(
+          Uint32Array.from([999, 2999, 0].slice(0, words)),
+        ),
       ).toBe(1);
       expect(table.tagOf(Uint32Array.from([999, 3000, 0].slice(0, words)))).toBe(0);
     },

@@ -13,7 +13,13 @@
  */
 import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
 import type { Segment } from './visited-segment.js';
-import { HASH_RANGE, hashOf, hashPair, rehashTwoWordStates, rehashWideStates } from './visited-segment.js';
+import {
+  HASH_RANGE,
+  hashOf,
+  hashPair,
+  rehashTwoWordStates,
+  rehashWideStates,
+} from './visited-segment.js';
 
 /** The initial size of a segment. A segment that would exceed MAX_SEGMENT_SLOTS is split. */
 const INITIAL_SEGMENT_SLOTS = 1 << 10;
@@ -114,7 +120,8 @@ export class StateTable {
   }
 
   private prepareBatch(keys: Uint32Array, count: number, tag: number): void {
-    if (this.forgetsOldLevels && tag !== this.tag) for (const segment of this.segments) segment.count = 0;
+    if (this.forgetsOldLevels && tag !== this.tag)
+      for (const segment of this.segments) segment.count = 0;
     this.tag = tag;
     if (this.slotOf.length < count)
       [this.slotOf, this.segmentOf] = [new Int32Array(count), new Int32Array(count)];
@@ -140,7 +147,9 @@ export class StateTable {
 
   /** Returns whether the slot with this last word is empty or holds a forgotten state. */
   private isFree(lastWord: number): boolean {
-    return this.forgetsOldLevels ? lastWord >>> LEVEL_SHIFT !== this.tag : lastWord >>> LEVEL_SHIFT === 0;
+    return this.forgetsOldLevels
+      ? lastWord >>> LEVEL_SHIFT !== this.tag
+      : lastWord >>> LEVEL_SHIFT === 0;
   }
 
   private segmentAt(hash: number): number {
@@ -265,7 +274,10 @@ export class StateTable {
     this.segments[segmentId] = segment;
     this.data[segmentId] = segment.data;
     if (segmentId >= this.scale.length)
-      [this.scale, this.firstSlot] = [withDoubledCapacity(this.scale), withDoubledCapacity(this.firstSlot)];
+      [this.scale, this.firstSlot] = [
+        withDoubledCapacity(this.scale),
+        withDoubledCapacity(this.firstSlot),
+      ];
     this.scale[segmentId] = (segment.slots * 2 ** segment.depth) / HASH_RANGE;
     this.firstSlot[segmentId] = segment.prefix * segment.slots;
   }
@@ -278,7 +290,11 @@ export class StateTable {
       oldSegment.slots * (this.bytes < SMALL_TABLE_BYTES ? 2 : GROWTH_FACTOR),
     );
     if (slots > MAX_SEGMENT_SLOTS) this.split(segmentId, slots);
-    else this.setSegment(segmentId, this.copySegment(oldSegment, slots, oldSegment.depth, oldSegment.prefix));
+    else
+      this.setSegment(
+        segmentId,
+        this.copySegment(oldSegment, slots, oldSegment.depth, oldSegment.prefix),
+      );
     this.bytes -= oldSegment.data.byteLength;
   }
 
@@ -286,7 +302,10 @@ export class StateTable {
     const oldSegment = this.segments[segmentId]!;
     const depth = oldSegment.depth + 1;
     const halfSlots = slots >>> 1;
-    this.setSegment(segmentId, this.copySegment(oldSegment, halfSlots, depth, oldSegment.prefix * 2));
+    this.setSegment(
+      segmentId,
+      this.copySegment(oldSegment, halfSlots, depth, oldSegment.prefix * 2),
+    );
     this.setSegment(
       this.segments.length,
       this.copySegment(oldSegment, halfSlots, depth, oldSegment.prefix * 2 + 1),
@@ -302,7 +321,12 @@ export class StateTable {
       segment.count =
         this.words === 2
           ? rehashTwoWordStates(oldSegment.data, segment, this.forgetsOldLevels ? this.tag : 0)
-          : rehashWideStates(oldSegment.data, segment, this.forgetsOldLevels ? this.tag : 0, this.words);
+          : rehashWideStates(
+              oldSegment.data,
+              segment,
+              this.forgetsOldLevels ? this.tag : 0,
+              this.words,
+            );
       if (segment.count >= 0) return segment;
       this.bytes -= segment.data.byteLength;
       slots = Math.ceil(slots * GROWTH_FACTOR);

@@ -87,12 +87,21 @@ export class BallotCounter {
   *totals(): Generator<CountProgress, CountTotals> {
     const initialCounts = this.createCounts(0, 1);
     initialCounts.add(new Int32Array(this.cycleLengths.length).fill(this.order.start), 0, 1);
-    yield* this.countFromBallot(0, initialCounts, { bits: 0, distinctValues: 0, enabledProposals: 0 }, { workFraction: 1, bytes: 0 });
+    yield* this.countFromBallot(
+      0,
+      initialCounts,
+      { bits: 0, distinctValues: 0, enabledProposals: 0 },
+      { workFraction: 1, bytes: 0 },
+    );
     return this.result;
   }
 
   private createCounts(stage: number, lengthCount: number): MultisetCounts {
-    return new MultisetCounts(this.cycleLengths, this.order.stages[stage]!.rows.length, lengthCount);
+    return new MultisetCounts(
+      this.cycleLengths,
+      this.order.stages[stage]!.rows.length,
+      lengthCount,
+    );
   }
 
   private *countFromBallot(
@@ -113,7 +122,9 @@ export class BallotCounter {
     }
     if (ballot === ballots - 1) this.runChecks(stateCounts, leaderChoices.bits);
     const [prepare, accept] = [2 * ballot, 2 * ballot + 1];
-    const valueOptions = this.mergesValues ? Math.min(leaderChoices.distinctValues + 1, values) : values;
+    const valueOptions = this.mergesValues
+      ? Math.min(leaderChoices.distinctValues + 1, values)
+      : values;
     const childBudget = (extraBytes: number, branchCount = 1): BranchBudget => ({
       workFraction: budget.workFraction / (valueOptions + 2) / branchCount,
       bytes: bytes + extraBytes,
@@ -127,7 +138,11 @@ export class BallotCounter {
     const preparedCounts = this.applyStage(prepare, stateCounts, 0);
     if (preparedCounts.total > Number.MAX_SAFE_INTEGER) throw new UncountableError();
     const bitsWithPrepare = leaderChoices.bits | (1 << ballot);
-    const proposableMasks = this.proposableValues(ballot, preparedCounts, leaderChoices.bits >>> ballots);
+    const proposableMasks = this.proposableValues(
+      ballot,
+      preparedCounts,
+      leaderChoices.bits >>> ballots,
+    );
     const proposalCounts = [...new Set(proposableMasks.map(popCount))];
     for (const enabledProposals of proposalCounts) {
       const nextCounts = this.applyStage(
@@ -201,7 +216,11 @@ export class BallotCounter {
    * Returns the mask of proposable values for each class list. Throws UncountableError if one of
    * them is unsafe.
    */
-  private proposableValues(ballot: number, stateCounts: MultisetCounts, proposals: number): number[] {
+  private proposableValues(
+    ballot: number,
+    stateCounts: MultisetCounts,
+    proposals: number,
+  ): number[] {
     const { rows } = this.order.stages[2 * ballot + 1]!;
     const oracle = this.proposalOracles[ballot]!;
     const promiseCounts = new Int32Array(oracle.classCount);
@@ -209,7 +228,8 @@ export class BallotCounter {
     stateCounts.forEach((classList) => {
       promiseCounts.fill(0);
       for (let position = 0; position < classList.length; position++)
-        promiseCounts[oracle.promiseClassByRow[rows[classList[position]!]!]!]! += this.cycleLengths[position]!;
+        promiseCounts[oracle.promiseClassByRow[rows[classList[position]!]!]!]! +=
+          this.cycleLengths[position]!;
       const values = oracle.allowedValues(promiseCounts);
       for (let remainingBits = values; remainingBits !== 0; remainingBits &= remainingBits - 1)
         oracle.assertSafe(promiseCounts, lowestBit(remainingBits), proposals);

@@ -220,6 +220,8 @@ describe('cycle types', () => {
       { cycleLengths: [2, 1], permutationCount: 3n },
       { cycleLengths: [3], permutationCount: 2n },
     ]);
-    expect(cycleTypes(7).reduce((sum, { permutationCount }) => sum + permutationCount, 0n)).toBe(5040n);
+    expect(cycleTypes(7).reduce((sum, { permutationCount }) => sum + permutationCount, 0n)).toBe(
+      5040n,
+    );
   });
 });

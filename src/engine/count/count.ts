@@ -136,7 +136,8 @@ function findBallotOrder({
  */
 function freshBallotCheck(space: StateSpace, property: Property): StateCheck {
   const check = createStateCheck(space, property);
-  if (check !== ALWAYS_HOLDS && property.name !== 'FreshBallotDecides') throw new UncountableError();
+  if (check !== ALWAYS_HOLDS && property.name !== 'FreshBallotDecides')
+    throw new UncountableError();
   return check;
 }
 
@@ -219,7 +220,9 @@ function* countByCycleType(
       peakBytes = Math.max(peakBytes, bytes);
       if (peakBytes > maxBytes) throw new UncountableError();
       yield {
-        states: Number((weightedStates + permutationCount * BigInt(counter.statesSoFar)) / permutationTotal),
+        states: Number(
+          (weightedStates + permutationCount * BigInt(counter.statesSoFar)) / permutationTotal,
+        ),
         bytes,
         done: (index + done) / types.length,
       };
@@ -233,7 +236,10 @@ function* countByCycleType(
  * Combines partial counts that together cover each work item once. Returns null if a count is too
  * large to be exact.
  */
-export function combinePartialCounts(space: StateSpace, partialCounts: readonly PartialCount[]): StrategyOutcome | null {
+export function combinePartialCounts(
+  space: StateSpace,
+  partialCounts: readonly PartialCount[],
+): StrategyOutcome | null {
   const types = cycleTypesOf(space);
   const permutationTotal = totalPermutations(types);
   const totalsByType = types.map((_, type): CountTotals => {

@@ -121,7 +121,8 @@ export class MultisetCounts {
 
   get total(): number {
     let total = 0;
-    for (let index = 0; index < this.slots.size * this.lengthCount; index++) total += this.sums[index]!;
+    for (let index = 0; index < this.slots.size * this.lengthCount; index++)
+      total += this.sums[index]!;
     return total;
   }
 }

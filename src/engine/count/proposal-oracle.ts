@@ -77,7 +77,10 @@ export class ProposalOracle {
   }
 
   /** Expands the class counts to one element of `valueByClass` per acceptor. */
-  private byAcceptor(promiseCounts: PromiseClassCounts, valueByClass: readonly number[]): Int32Array {
+  private byAcceptor(
+    promiseCounts: PromiseClassCounts,
+    valueByClass: readonly number[],
+  ): Int32Array {
     return Int32Array.from(
       [...promiseCounts].flatMap((count, classId) =>
         new Array<number>(count).fill(valueByClass[classId]!),

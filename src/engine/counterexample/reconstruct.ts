@@ -113,7 +113,8 @@ function unmergeRows(
     blockOf(blocks, renaming.image),
   ];
   const choices = Array.from(rows, (row, acceptor) => {
-    const representatives = blocks.representatives![blocks.machineIdOf[acceptor]! * blocks.count + block]!;
+    const representatives =
+      blocks.representatives![blocks.machineIdOf[acceptor]! * blocks.count + block]!;
     const memberByOffset = new Map<number, number>();
     representatives.forEach(
       (representative, member) =>

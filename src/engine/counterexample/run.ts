@@ -22,7 +22,11 @@ export interface Run {
  * Returns a shortest run from the start state to the finding, including the violating step. If the
  * exploration started with all prepares sent, the run begins with them.
  */
-export function buildCounterexample(space: StateSpace, filterInLevel: LevelFilter, finding: SearchFinding): Run {
+export function buildCounterexample(
+  space: StateSpace,
+  filterInLevel: LevelFilter,
+  finding: SearchFinding,
+): Run {
   const { start, searchStart } = space;
   const actions: Action[] = decodeCluster(
     space,
@@ -63,7 +67,9 @@ function findViolatingStep(
     const input = actions.findIndex(
       (_, index) =>
         ((availableInputs >>> index) & 1) === 1 &&
-        ((table.stepViolations[rows[acceptor]! * actions.length + index]! >>> invariantIndex) & 1) === 1,
+        ((table.stepViolations[rows[acceptor]! * actions.length + index]! >>> invariantIndex) &
+          1) ===
+          1,
     );
     if (input >= 0) return inputAction(space, acceptor, input);
   }

@@ -12,7 +12,10 @@ import type { StateSpace } from '../space/space.js';
 import { chosenValuesReader } from './masks.js';
 
 /** Returns whether no message has been sent in the highest ballot. */
-export const isHighestBallotUnused = ({ ballots, values }: InputAlphabet, sentMessages: number): boolean =>
+export const isHighestBallotUnused = (
+  { ballots, values }: InputAlphabet,
+  sentMessages: number,
+): boolean =>
   (sentMessages &
     ((1 << (ballots - 1)) | (((1 << values) - 1) << (ballots + (ballots - 1) * values)))) ===
   0;

@@ -11,7 +11,13 @@ import { flexible, grid, setsOfSize } from '../../../model/quorum.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import { initialCluster, successors, synod } from '../../../model/synod.js';
 import type { Reply } from '../../../model/types.js';
-import { createCombinedCheck, createStateCheck, isInCombinedCheck, loadAcceptorMasks, createAcceptorMasks } from './invariants.js';
+import {
+  createCombinedCheck,
+  createStateCheck,
+  isInCombinedCheck,
+  loadAcceptorMasks,
+  createAcceptorMasks,
+} from './invariants.js';
 import { bitsInAtLeast, bitsInListedQuorum } from './masks.js';
 import { blockOf, firstEntry, rowOffsetInBlock } from '../space/blocks.js';
 import type { TabulatedState, StateSpace } from '../space/space.js';
@@ -32,10 +38,14 @@ function* allStates(protocol: Synod): Generator<Cluster> {
   }
 }
 
-function entriesOf({ blocks, inputs }: StateSpace, { sentMessages, rows }: TabulatedState): Int32Array {
+function entriesOf(
+  { blocks, inputs }: StateSpace,
+  { sentMessages, rows }: TabulatedState,
+): Int32Array {
   const block = blockOf(blocks, sentMessages >>> inputs.ballots);
   return rows.map(
-    (row, acceptor) => firstEntry(blocks, acceptor, block) + rowOffsetInBlock(blocks, acceptor, block, row),
+    (row, acceptor) =>
+      firstEntry(blocks, acceptor, block) + rowOffsetInBlock(blocks, acceptor, block, row),
   );
 }
 
@@ -43,16 +53,25 @@ function entriesOf({ blocks, inputs }: StateSpace, { sentMessages, rows }: Tabul
  * Compares every check with its definition in all reachable states. Returns the mismatches, and the
  * names of the properties that are false in some state.
  */
-function compareWithDefinitions(protocol: Synod): { mismatches: string[]; falseProperties: Set<string> } {
+function compareWithDefinitions(protocol: Synod): {
+  mismatches: string[];
+  falseProperties: Set<string>;
+} {
   const space = buildStateSpace(protocol, 'none', []);
   const properties = propertiesOf(protocol).filter((property) => property.kind !== 'step');
-  const checks = properties.map((property) => ({ property, check: createStateCheck(space, property) }));
+  const checks = properties.map((property) => ({
+    property,
+    check: createStateCheck(space, property),
+  }));
   const combinedCheck = createCombinedCheck(space);
   const mismatches: string[] = [];
   const falseProperties = new Set<string>();
   for (const cluster of allStates(protocol)) {
     const packed = encodeCluster(space, cluster)!;
-    if (JSON.stringify(decodeCluster(space, packed.sentMessages, packed.rows)) !== JSON.stringify(cluster))
+    if (
+      JSON.stringify(decodeCluster(space, packed.sentMessages, packed.rows)) !==
+      JSON.stringify(cluster)
+    )
       mismatches.push(`decoding of ${JSON.stringify(cluster)}`);
     const combinedProperties = properties.filter((property) => isInCombinedCheck(space, property));
     const allHoldByDefinition = combinedProperties.every((property) =>
@@ -61,8 +80,10 @@ function compareWithDefinitions(protocol: Synod): { mismatches: string[]; falseP
     // With a custom learner, the combined check does not cover Agreement and Validity, although the
     // votes may violate them.
     if (
-      combinedCheck(packed.sentMessages, loadAcceptorMasks(space, entriesOf(space, packed), createAcceptorMasks(space))) !==
-        allHoldByDefinition &&
+      combinedCheck(
+        packed.sentMessages,
+        loadAcceptorMasks(space, entriesOf(space, packed), createAcceptorMasks(space)),
+      ) !== allHoldByDefinition &&
       combinedProperties.length === 6
     )
       mismatches.push(`all at once at ${JSON.stringify(cluster)}`);
@@ -129,7 +150,9 @@ describe('checks on packed states match their definitions in every state', () =>
       reply: Reply,
     ): Step<DeferringState> => ({
       state:
-        state.pendingReply !== null || ballot < state.promised ? state : { promised: ballot, pendingReply: reply },
+        state.pendingReply !== null || ballot < state.promised
+          ? state
+          : { promised: ballot, pendingReply: reply },
       replies: [],
     });
     const deferringAcceptor: AcceptorMachine<DeferringState> = {

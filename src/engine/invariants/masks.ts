@@ -121,7 +121,11 @@ export function memoizeByMask(
 }
 
 /** Returns a combiner that finds the chosen proposals, using fast quorums in fast ballots. */
-export function createChosenCombiner({ protocol: { quorums }, tables, inputs }: StateSpace): MaskCombiner {
+export function createChosenCombiner({
+  protocol: { quorums },
+  tables,
+  inputs,
+}: StateSpace): MaskCombiner {
   const { phase2, fast } = quorums;
   const inClassicQuorum = bitsInQuorum(phase2, tables.length);
   if (fast === undefined) return inClassicQuorum;

@@ -58,9 +58,12 @@ export class PropertyMonitor {
       property.kind === 'step' ? [] : [{ index, property, ...monitorChecksOf(space, property) }],
     );
     this.findingLengths = new Float64Array(properties.length).fill(Infinity);
-    this.combinedProperties = monitored.filter(({ property }) => isInCombinedCheck(space, property));
+    this.combinedProperties = monitored.filter(({ property }) =>
+      isInCombinedCheck(space, property),
+    );
     this.individualProperties = monitored.filter(
-      (candidate) => !this.combinedProperties.includes(candidate) && candidate.check !== ALWAYS_HOLDS,
+      (candidate) =>
+        !this.combinedProperties.includes(candidate) && candidate.check !== ALWAYS_HOLDS,
     );
     this.combinedCheck = createCombinedCheck(space);
     this.masks = createAcceptorMasks(space);
@@ -92,20 +95,30 @@ export class PropertyMonitor {
     this.masks.votes[acceptor] = votes;
     this.masks.settled[acceptor] = settled;
     for (const candidate of this.individualProperties)
-      if (length <= this.findingLengths[candidate.index]! && !candidate.canSkip(sentMessages, this.masks))
+      if (
+        length <= this.findingLengths[candidate.index]! &&
+        !candidate.canSkip(sentMessages, this.masks)
+      )
         return false;
     return length > this.combinedMaxLength || this.combinedCheck(sentMessages, this.masks);
   }
 
   /** Checks a new state that is `length` actions from the start. */
-  checkState(sentMessages: number, entries: Int32Array, length: number, currentState: CurrentState): void {
+  checkState(
+    sentMessages: number,
+    entries: Int32Array,
+    length: number,
+    currentState: CurrentState,
+  ): void {
     const passesCombinedCheck =
-      length > this.combinedMaxLength || this.combinedCheck(sentMessages, loadAcceptorMasks(this.space, entries, this.masks));
+      length > this.combinedMaxLength ||
+      this.combinedCheck(sentMessages, loadAcceptorMasks(this.space, entries, this.masks));
     if (passesCombinedCheck && length > this.individualMaxLength) return;
     const { row } = this.space.blocks;
     for (let acceptor = 0; acceptor < entries.length; acceptor++)
       this.rows[acceptor] = row[entries[acceptor]!]!;
-    if (!passesCombinedCheck) this.runChecks(this.combinedProperties, sentMessages, length, currentState);
+    if (!passesCombinedCheck)
+      this.runChecks(this.combinedProperties, sentMessages, length, currentState);
     this.runChecks(this.individualProperties, sentMessages, length, currentState);
   }
 
@@ -140,9 +153,11 @@ export class PropertyMonitor {
       inputs: { actions },
     } = this.space;
     for (; inputs !== 0; inputs &= inputs - 1) {
-      const violatedMask = tables[acceptor]!.stepViolations[row * actions.length + lowestBit(inputs)]!;
+      const violatedMask =
+        tables[acceptor]!.stepViolations[row * actions.length + lowestBit(inputs)]!;
       for (const [invariantIndex, index] of this.pendingStepInvariants)
-        if (((violatedMask >>> invariantIndex) & 1) === 1) this.recordFinding(index, length, currentState);
+        if (((violatedMask >>> invariantIndex) & 1) === 1)
+          this.recordFinding(index, length, currentState);
     }
   }
 
@@ -167,14 +182,19 @@ export class PropertyMonitor {
   }
 
   private maxFindingLength(monitored: readonly MonitoredProperty[]): number {
-    return monitored.reduce((length, { index }) => Math.max(length, this.findingLengths[index]!), -1);
+    return monitored.reduce(
+      (length, { index }) => Math.max(length, this.findingLengths[index]!),
+      -1,
+    );
   }
 
   /** Stops monitoring these properties, and clears the current findings. */
   retire(indices: Iterable<number>): void {
     const retired = new Set(indices);
     this.combinedProperties = this.combinedProperties.filter(({ index }) => !retired.has(index));
-    this.individualProperties = this.individualProperties.filter(({ index }) => !retired.has(index));
+    this.individualProperties = this.individualProperties.filter(
+      ({ index }) => !retired.has(index),
+    );
     for (const [invariantIndex, index] of this.pendingStepInvariants)
       if (retired.has(index)) this.pendingStepInvariants.delete(invariantIndex);
     this.findingKeys.clear();

@@ -91,7 +91,8 @@ export const REGISTER_MASK_CHECKS: Readonly<Record<string, (space: StateSpace) =
     const chosenOf = createChosenCombiner(space);
     const isAppliedOnce = memoizePair((proposals, votes) =>
       ballotsIn(votesInMask(space, votes)).every(
-        (ballot) => ballotsApplyingChange(space.protocol, votesInMask(space, proposals), ballot).length <= 1,
+        (ballot) =>
+          ballotsApplyingChange(space.protocol, votesInMask(space, proposals), ballot).length <= 1,
       ),
     );
     return (sentMessages, acceptorMasks) =>

@@ -42,7 +42,9 @@ const CUSTOM_PROPERTIES = [neverProposesSecondValue, allPromise, noVoteReported]
 
 describe('custom properties', () => {
   const protocol = synod(2, 2, 2);
-  const expected = Object.fromEntries(exploreReference(protocol, CUSTOM_PROPERTIES).shortestLengths);
+  const expected = Object.fromEntries(
+    exploreReference(protocol, CUSTOM_PROPERTIES).shortestLengths,
+  );
 
   it('have equally long counterexamples in the search, sweep and reference implementation (A=2 B=2 V=2)', () => {
     expect(Object.keys(expected).sort()).toEqual(['AllPromise', 'NeverSecond', 'NoVoteReported']);

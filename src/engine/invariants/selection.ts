@@ -2,7 +2,11 @@
  * Selects the properties to check: the protocol's own, plus any draft or custom properties that the
  * caller requests.
  */
-import { PROPERTIES, safetyPropertyNames, propertiesOf } from '../../../model/properties/invariants.js';
+import {
+  PROPERTIES,
+  safetyPropertyNames,
+  propertiesOf,
+} from '../../../model/properties/invariants.js';
 import { modelProfileOf } from '../../../model/profiles.js';
 import type { Property } from '../../../model/properties/properties.js';
 import type { Synod } from '../../../model/synod.js';
@@ -15,7 +19,10 @@ type ProtocolProfile = Pick<Synod, 'profile'> & Partial<Slots>;
  * In a replicated log, replaces each single-decree property with the version that checks every
  * slot.
  */
-export const adaptToProtocol = (protocol: ProtocolProfile, properties: readonly Property[]): Property[] =>
+export const adaptToProtocol = (
+  protocol: ProtocolProfile,
+  properties: readonly Property[],
+): Property[] =>
   properties.map((property) =>
     modelProfileOf(protocol).hasSlots && PROPERTIES.includes(property)
       ? propertiesOf(protocol).find(({ name }) => name === property.name)!
@@ -26,7 +33,10 @@ export const adaptToProtocol = (protocol: ProtocolProfile, properties: readonly 
  * Returns the protocol's properties followed by the additional requested ones. Throws if two share
  * a name, because findings are reported by name.
  */
-export function withBuiltInProperties(protocol: ProtocolProfile, requested: readonly Property[]): Property[] {
+export function withBuiltInProperties(
+  protocol: ProtocolProfile,
+  requested: readonly Property[],
+): Property[] {
   const allProperties = [...new Set([...propertiesOf(protocol), ...requested])];
   const duplicate = allProperties.find(
     ({ name }, index) => allProperties.findIndex((other) => other.name === name) !== index,
@@ -37,7 +47,10 @@ export function withBuiltInProperties(protocol: ProtocolProfile, requested: read
 }
 
 /** Returns the requested properties and the safety properties, in a fixed order. */
-export const propertiesToCheck = (protocol: ProtocolProfile, requested: readonly Property[]): Property[] => {
+export const propertiesToCheck = (
+  protocol: ProtocolProfile,
+  requested: readonly Property[],
+): Property[] => {
   const safetyNames = safetyPropertyNames(protocol);
   return withBuiltInProperties(protocol, requested).filter(
     (property) => safetyNames.includes(property.name) || requested.includes(property),

@@ -35,7 +35,11 @@ const MAX_STATES = 2_000_000;
  * Builds the graph. With `mergesStates`, states that differ only in the order of acceptors or in
  * dead leader attempts count as one. Throws LimitError if there are too many states.
  */
-export function buildDuelGraph(duel: Duel, environment: DuelEnvironment, mergesStates: boolean): DuelGraph {
+export function buildDuelGraph(
+  duel: Duel,
+  environment: DuelEnvironment,
+  mergesStates: boolean,
+): DuelGraph {
   const simplify = (state: DuelState): DuelState =>
     mergesStates ? dropDeadAttempts(duel, state) : state;
   const states = [initialDuel(duel)];
@@ -66,7 +70,11 @@ export function buildDuelGraph(duel: Duel, environment: DuelEnvironment, mergesS
 /** Returns the steps of a shortest run to this state. */
 export function shortestPathTo({ edges, parentEdge }: DuelGraph, state: number): DuelEdge[] {
   const path: DuelEdge[] = [];
-  for (let edge = edges[parentEdge[state]!]; edge !== undefined; edge = edges[parentEdge[edge.from]!])
+  for (
+    let edge = edges[parentEdge[state]!];
+    edge !== undefined;
+    edge = edges[parentEdge[edge.from]!]
+  )
     path.unshift(edge);
   return path;
 }
@@ -84,13 +92,20 @@ const voteKey = (vote: { readonly ballot: number; readonly value: number } | nul
  * Returns a key that identifies the state, up to the order of acceptors if `mergesStates` is set.
  * All decided states share one key.
  */
-export function duelStateKey({ acceptors, attempts, decided }: DuelState, mergesStates: boolean): string {
+export function duelStateKey(
+  { acceptors, attempts, decided }: DuelState,
+  mergesStates: boolean,
+): string {
   if (decided) return 'decided';
   const columns = acceptors.map(
     ({ promised, vote }, index) =>
-      `${promised} ${voteKey(vote)} ${attempts.map(({ answers }: LeaderAttempt) => replyKey(answers[index]!)).join(' ')}`,
+      `${promised} ${voteKey(vote)} ` +
+      `${attempts.map(({ answers }: LeaderAttempt) => replyKey(answers[index]!)).join(' ')}`,
   );
-  return `${(mergesStates ? columns.sort() : columns).join('; ')}; ${attempts.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')}`;
+  return (
+    `${(mergesStates ? columns.sort() : columns).join('; ')}; ` +
+    `${attempts.map(({ ballot, value }) => `${ballot}.${value}`).join(' ')}`
+  );
 }
 
 /** Returns the first state from which no run decides, or undefined if there is none. */

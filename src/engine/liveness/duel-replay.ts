@@ -96,7 +96,7 @@ function concretizeState(
   newBallot: Ballot,
 ): DuelState {
   const acceptors = cluster.acceptors.map(({ state }) => state as DuelState['acceptors'][number]);
-  const campaigns = graphState.attempts.map((attempt, leader) => {
+  const attempts = graphState.attempts.map((attempt, leader) => {
     const previousAttempt = previousState.attempts[leader]!;
     const ballot =
       action.kind === 'prepare' && action.leader === leader ? newBallot : previousAttempt.ballot;
@@ -108,7 +108,7 @@ function concretizeState(
     });
     return { ...attempt, ballot, answers };
   });
-  const concreteState = { acceptors, campaigns, decided: graphState.decided };
+  const concreteState = { acceptors, attempts, decided: graphState.decided };
   const ballotMap = mapToConcreteBallots(graphState, concreteState);
   if (
     JSON.stringify(mapBallots(graphState, (ballot) => ballotMap.get(ballot)!)) !==

@@ -27,7 +27,12 @@ const toJson = (value: unknown): string => JSON.stringify(value);
  * Returns the reason why the liveness checker cannot use this protocol, or undefined if it can.
  * Acceptors must be identical, store only a promise and a vote, and only compare ballots.
  */
-export function whyUnsupportedForLiveness({ machines, leader, quorums, values }: Synod): string | undefined {
+export function whyUnsupportedForLiveness({
+  machines,
+  leader,
+  quorums,
+  values,
+}: Synod): string | undefined {
   const machine = machines[0]!;
   if (machines.some((other) => other !== machine)) return 'its acceptors are not alike';
   if (

@@ -3,7 +3,13 @@ import { describe, expect, it } from 'vitest';
 import type { AcceptorMachine, AcceptorState } from '../../../model/acceptor.js';
 import { referenceAcceptor } from '../../../model/acceptor.js';
 import type { Duel, DuelState, DuelEnvironment } from '../../../model/dueling-leaders.js';
-import { duelSteps, initialDuel, mapBallots, renumberBallots, dropDeadAttempts } from '../../../model/dueling-leaders.js';
+import {
+  duelSteps,
+  initialDuel,
+  mapBallots,
+  renumberBallots,
+  dropDeadAttempts,
+} from '../../../model/dueling-leaders.js';
 import { referenceLeader } from '../../../model/leader.js';
 import { chosenValues } from '../../../model/learner.js';
 import { synodWith } from '../../../model/mutants/mutant.js';
@@ -34,7 +40,11 @@ const WITH_FAULTS = { leaders: [0, 1], alive: 0b111, patient: false, crashes: tr
 const FAULT_FREE = { leaders: [0, 1], alive: 0b111, patient: true, crashes: false };
 
 /** Returns the state reached by taking the steps that `choices` selects. */
-function stateAfter(duel: Duel, environment: DuelEnvironment, choices: readonly number[]): DuelState {
+function stateAfter(
+  duel: Duel,
+  environment: DuelEnvironment,
+  choices: readonly number[],
+): DuelState {
   return choices.reduce((state, choice) => {
     const steps = duelSteps(duel, state, environment);
     return steps.length === 0 ? state : steps[choice % steps.length]!.next;
@@ -100,7 +110,9 @@ describe('ballot renumbering', () => {
           duelSteps(duel, duelState, environment).filter(
             ({ action: { kind } }) => kind === 'accept',
           ).length;
-        expect(countAccepts(dropDeadAttempts(duel, state))).toBeLessThanOrEqual(countAccepts(state));
+        expect(countAccepts(dropDeadAttempts(duel, state))).toBeLessThanOrEqual(
+          countAccepts(state),
+        );
       }
     },
   );
@@ -111,7 +123,11 @@ describe('liveness with unbounded ballots', () => {
     'the reference can always decide, a lone leader does, and two may compete forever (A=3)',
     () => {
       const result = checkLiveness(createDuel(3, 2));
-      expect([result.undecidableRun, result.stuck, result.minAcceptorsFromStart]).toEqual([null, null, 2]);
+      expect([result.undecidableRun, result.stuck, result.minAcceptorsFromStart]).toEqual([
+        null,
+        null,
+        2,
+      ]);
       // One quorum member has voted and the other has promised, so its vote alone decides. A leader
       // must have proposed first, so no shorter run exists.
       expect([result.fewest!.alive, result.fewest!.steps.length]).toEqual([0b010, 5]);
@@ -125,12 +141,12 @@ describe('liveness with unbounded ballots', () => {
 
   it('the reference with two acceptors needs both, and two leaders can livelock (A=2)', () => {
     const result = checkLiveness(createDuel(2, 2));
-    expect([result.undecidableRun, result.stuck, result.minAcceptorsFromStart, result.endless!.leaders]).toEqual([
-      null,
-      null,
-      2,
-      2,
-    ]);
+    expect([
+      result.undecidableRun,
+      result.stuck,
+      result.minAcceptorsFromStart,
+      result.endless!.leaders,
+    ]).toEqual([null, null, 2, 2]);
     // In one cycle, each of the two leaders opens a ballot, gets two promises, proposes, and is
     // rejected twice.
     expect(result.endless!.lasso.cycle.length).toBe(2 * (1 + 2 + 1 + 2));
@@ -165,7 +181,9 @@ describe('liveness with unbounded ballots', () => {
   );
 
   it('a phase 1 quorum of all acceptors makes every acceptor necessary (A=3, 3 and 1)', () => {
-    expect(checkLiveness(createDuel(3, 1, { quorums: flexible(3, 3, 1) })).minAcceptorsFromStart).toBe(3);
+    expect(
+      checkLiveness(createDuel(3, 1, { quorums: flexible(3, 3, 1) })).minAcceptorsFromStart,
+    ).toBe(3);
   });
 
   it('a single leader cannot livelock (A=3)', () => {
@@ -226,7 +244,11 @@ describe('a livelock', () => {
     'replays in the model for 100 rounds without a decision, in ever higher ballots (%s, A=3)',
     (_, machine, leaders) => {
       const duel = createDuel(3, 2, { machine });
-      const graph = buildDuelGraph(duel, { ...FAULT_FREE, leaders: [0, 1].slice(0, leaders) }, false);
+      const graph = buildDuelGraph(
+        duel,
+        { ...FAULT_FREE, leaders: [0, 1].slice(0, leaders) },
+        false,
+      );
       const lasso = findLasso(graph)!;
       const { protocol, actions, clusters } = replayLasso(duel, graph, lasso, 100);
       expect(actions).toHaveLength(lasso.stem.length + 100 * lasso.cycle.length);

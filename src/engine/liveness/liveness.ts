@@ -112,7 +112,11 @@ const runToState = (graph: DuelGraph, state: number): DuelRun => ({
   state: graph.states[state]!,
 });
 
-function findStuckLeader(duel: Duel, graph: DuelGraph, soloAnalysis: SoloLeaderAnalysis): LivenessResult['stuck'] {
+function findStuckLeader(
+  duel: Duel,
+  graph: DuelGraph,
+  soloAnalysis: SoloLeaderAnalysis,
+): LivenessResult['stuck'] {
   const acceptorSets = liveSets(duel);
   for (const [index, state] of graph.states.entries()) {
     for (let leader = 0; leader < duel.leaders; leader++) {

@@ -37,7 +37,11 @@ export class SoloLeaderAnalysis {
   private explore(start: Situation, startKey: string): void {
     const nodes = new Map([[startKey, createNode(start)]]);
     for (const [key, node] of nodes) {
-      for (const { next } of duelSteps(this.duel, node.situation.state, node.situation.environment)) {
+      for (const { next } of duelSteps(
+        this.duel,
+        node.situation.state,
+        node.situation.environment,
+      )) {
         node.stepCount++;
         const target: Situation = { state: next, environment: node.situation.environment };
         const targetKey = keyOfSituation(target);
@@ -140,7 +144,10 @@ function normalizeSituation(
     decided: false,
   });
   const liveSet = setOf([...acceptors.keys()].filter(isAlive).map((_, index) => index));
-  return { state, environment: { leaders: [leader], alive: liveSet, patient: true, crashes: false } };
+  return {
+    state,
+    environment: { leaders: [leader], alive: liveSet, patient: true, crashes: false },
+  };
 }
 
 const keyOfSituation = ({ state, environment }: Situation): string =>

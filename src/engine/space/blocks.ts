@@ -122,7 +122,8 @@ function buildBlocksByProposals(sources: BlockSources): Blocks | null {
       const rows = reachableRows(
         table,
         roots,
-        deliverableInputs(inputs, inputs.prepares | (proposals << inputs.ballots)) | inputs.spontaneous,
+        deliverableInputs(inputs, inputs.prepares | (proposals << inputs.ballots)) |
+          inputs.spontaneous,
         inputs.actions.length,
       );
       // Rows are not merged if a ballot can carry two values, because the proposals then do not
@@ -202,13 +203,7 @@ function assembleBlocks(
    */
   const rowOffsets = new Int32Array(Math.max(...machines.map(({ rows }) => rows.length)) + 1);
   let base = 0;
-  for (const {
-    machineId,
-    block,
-    proposals,
-    rows,
-    representatives,
-  } of machineBlocks) {
+  for (const { machineId, block, proposals, rows, representatives } of machineBlocks) {
     const table = machines[machineId]!;
     blocks.base[machineId * count + block] = base;
     blocks.size[machineId * count + block] = rows.length;

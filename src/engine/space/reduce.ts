@@ -182,12 +182,16 @@ class Dominance {
 
   private observationKey(row: number, proposals: number, inputs: readonly number[]): string {
     const { settled, stepViolations } = this.table;
-    const violations = inputs.map((input) => stepViolations[row * this.inputCount + lowestBit(input)]!);
+    const violations = inputs.map(
+      (input) => stepViolations[row * this.inputCount + lowestBit(input)]!,
+    );
     return [
       this.voteClasses[row]!,
       settled[row]!,
       this.typeOkByRow[row]!,
-      ...this.environmentFor(proposals).promiseDependentBallots.map((ballotIndex) => this.promiseClasses[ballotIndex]![row]!),
+      ...this.environmentFor(proposals).promiseDependentBallots.map(
+        (ballotIndex) => this.promiseClasses[ballotIndex]![row]!,
+      ),
       ...violations,
     ].join();
   }
@@ -227,7 +231,13 @@ class Dominance {
       const unproposedValues = valuesInMask(~mask, values);
       const outcomes = unproposedValues.map((value) =>
         this.openedStatuses.map((opened) =>
-          evaluateWithoutPromises(this.protocol, ballotIndex + 1, value, valuesInMask(mask, values), opened),
+          evaluateWithoutPromises(
+            this.protocol,
+            ballotIndex + 1,
+            value,
+            valuesInMask(mask, values),
+            opened,
+          ),
         ),
       );
       if (outcomes.flat().includes('depends')) promiseDependentBallots.push(ballotIndex);
@@ -262,7 +272,8 @@ class Dominance {
     for (let pair = pendingPairs.pop(); pair !== undefined; pair = pendingPairs.pop()) {
       if (dominanceCache.has(pair) || assumedPairs.has(pair)) continue;
       const [weakerRow, strongerRow] = [Math.floor(pair / rowCount), pair % rowCount];
-      if (!this.dominatesLocally(proposals, weakerRow, strongerRow)) dominanceCache.set(pair, false);
+      if (!this.dominatesLocally(proposals, weakerRow, strongerRow))
+        dominanceCache.set(pair, false);
       else {
         assumedPairs.add(pair);
         for (const alternatives of this.simulationObligations(proposals, weakerRow, strongerRow))
@@ -274,8 +285,8 @@ class Dominance {
       assumedPairs.has(pair) ||
       dominanceCache.get(pair) === true;
     const meetsObligations = (pair: number): boolean =>
-      this.simulationObligations(proposals, Math.floor(pair / rowCount), pair % rowCount).every((alternatives) =>
-        alternatives.some(holds),
+      this.simulationObligations(proposals, Math.floor(pair / rowCount), pair % rowCount).every(
+        (alternatives) => alternatives.some(holds),
       );
     let failedPairs: number[];
     do {
@@ -290,11 +301,16 @@ class Dominance {
   }
 
   /** For each input that changes `dominated`, returns the pairs of which at least one must hold. */
-  private simulationObligations(proposals: number, dominated: number, dominant: number): number[][] {
+  private simulationObligations(
+    proposals: number,
+    dominated: number,
+    dominant: number,
+  ): number[][] {
     const rowCount = this.table.rows.length;
     const obligations: number[][] = [];
     for (
-      let pendingInputs = this.table.changes[dominated]! & this.environmentFor(proposals).availableInputs;
+      let pendingInputs =
+        this.table.changes[dominated]! & this.environmentFor(proposals).availableInputs;
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {
@@ -329,14 +345,13 @@ class Dominance {
       this.typeOkByRow[dominated]! < this.typeOkByRow[dominant]!
     )
       return false;
-    const {
-      availableInputs,
-      futureProposals,
-      promiseDependentBallots,
-    } = this.environmentFor(proposals);
+    const { availableInputs, futureProposals, promiseDependentBallots } =
+      this.environmentFor(proposals);
     if (
       promiseDependentBallots.some(
-        (ballotIndex) => this.promiseClasses[ballotIndex]![dominated] !== this.promiseClasses[ballotIndex]![dominant],
+        (ballotIndex) =>
+          this.promiseClasses[ballotIndex]![dominated] !==
+          this.promiseClasses[ballotIndex]![dominant],
       )
     )
       return false;
@@ -346,7 +361,11 @@ class Dominance {
       pendingInputs &= pendingInputs - 1
     ) {
       const input = lowestBit(pendingInputs);
-      if ((stepViolations[dominated * this.inputCount + input]! & ~stepViolations[dominant * this.inputCount + input]!) !== 0)
+      if (
+        (stepViolations[dominated * this.inputCount + input]! &
+          ~stepViolations[dominant * this.inputCount + input]!) !==
+        0
+      )
         return false;
     }
     return futureProposals.every((proposalBit) =>

@@ -68,7 +68,9 @@ class HistoryInterner {
 
   /** Maps each history to its image under a permutation of values, or to -1 if there is none. */
   permuteValues(permutation: readonly Value[]): number[] {
-    const chars = this.singletonHistories.map((history) => this.keyOf(renameHistory(history, permutation)));
+    const chars = this.singletonHistories.map((history) =>
+      this.keyOf(renameHistory(history, permutation)),
+    );
     return this.interner.keys.map((key) => {
       let image = '';
       for (let index = 0; index < key.length; index++)
@@ -85,9 +87,7 @@ class HistoryInterner {
           { promises: [promise] },
         ),
       ),
-      ...votes.map((vote) =>
-        this.charFor(`vote ${vote.ballot} ${vote.value}`, { votes: [vote] }),
-      ),
+      ...votes.map((vote) => this.charFor(`vote ${vote.ballot} ${vote.value}`, { votes: [vote] })),
       ...nacks.map((ballot) => this.charFor(`nack ${ballot}`, { nacks: [ballot] })),
     ];
     return chars.sort().join('');
@@ -98,7 +98,9 @@ class HistoryInterner {
     if (char === undefined)
       this.charByMessage.set(
         messageKey,
-        (char = String.fromCharCode(this.singletonHistories.push({ ...EMPTY_HISTORY, ...message }) - 1)),
+        (char = String.fromCharCode(
+          this.singletonHistories.push({ ...EMPTY_HISTORY, ...message }) - 1,
+        )),
       );
     return char;
   }
@@ -144,7 +146,9 @@ export class RowInterner {
   private readonly ids = new PairMap();
   private readonly states = new Interner<unknown>((state) => JSON.stringify(state));
   private readonly histories = new HistoryInterner();
-  private readonly replyLists = new Interner<readonly Reply[]>((replies) => JSON.stringify(replies));
+  private readonly replyLists = new Interner<readonly Reply[]>((replies) =>
+    JSON.stringify(replies),
+  );
   /** By reply id, the encoded messages that the replies add to a history. */
   private readonly messages: string[] = [];
   /** The local state id of each row. `historyOf` has its history id. */
@@ -238,7 +242,9 @@ export class RowInterner {
         ? historyId
         : (this.extendedHistories.get(replyId, historyId) ??
           this.extendedHistories.set(replyId, historyId, this.extendHistory(historyId, replyId)));
-    return history === historyId && state === this.stateOf[row] ? row : this.internRow(state, history);
+    return history === historyId && state === this.stateOf[row]
+      ? row
+      : this.internRow(state, history);
   }
 
   private localStep(state: number, input: number): StepIds {

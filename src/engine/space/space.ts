@@ -16,7 +16,12 @@ import { LimitError } from '../../base/base.js';
 import type { Symmetry } from './symmetry.js';
 import { Canonicalizer } from './symmetry.js';
 import type { AppliedReductions } from './reduce.js';
-import { withAllPrepares, hasReferenceLearner, canSendPreparesFirst, createReduction } from './reduce.js';
+import {
+  withAllPrepares,
+  hasReferenceLearner,
+  canSendPreparesFirst,
+  createReduction,
+} from './reduce.js';
 import type { MachineTable } from './acceptor-table.js';
 import { addsOneMessage, tabulateMachine } from './acceptor-table.js';
 
@@ -67,7 +72,10 @@ export function buildStateSpace(
     protocol.machines.map((machine) => [machine, null as MachineTable | null]),
   );
   for (const machine of tableByMachine.keys())
-    tableByMachine.set(machine, tabulateMachine(machine, protocol, inputs, stepInvariants, startCluster));
+    tableByMachine.set(
+      machine,
+      tabulateMachine(machine, protocol, inputs, stepInvariants, startCluster),
+    );
   const tables = protocol.machines.map((machine) => tableByMachine.get(machine)!);
   const start = encodeCluster({ inputs, tables }, startCluster);
   if (start === null)
@@ -104,7 +112,8 @@ export function buildStateSpace(
     : start;
   const layout = buildStateLayout(inputs.ballots + inputs.proposals.length, maxBlockSizes(blocks));
   const isGraded =
-    blocks.representatives === null && [...new Set(tables)].every((table) => addsOneMessage(table, inputs));
+    blocks.representatives === null &&
+    [...new Set(tables)].every((table) => addsOneMessage(table, inputs));
   return {
     protocol,
     inputs,
@@ -176,7 +185,11 @@ export function canonicalKeyOf(
 }
 
 /** Converts the packed state at `offset` to its tabulated form. */
-export function stateFromKey({ layout, blocks, inputs }: StateSpace, words: Uint32Array, offset = 0): TabulatedState {
+export function stateFromKey(
+  { layout, blocks, inputs }: StateSpace,
+  words: Uint32Array,
+  offset = 0,
+): TabulatedState {
   const rowOffsets = new Int32Array(blocks.machineIdOf.length);
   const sentMessages = unpackState(layout, words, offset, rowOffsets);
   const block = blockOf(blocks, sentMessages >>> inputs.ballots);

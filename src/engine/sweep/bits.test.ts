@@ -4,7 +4,8 @@ import { setBitIndices, readBits, setBits, setBitsAtomically } from './bits.js';
 
 const WORDS = 8;
 const arbitraryWords = fc.uint32Array({ minLength: WORDS, maxLength: WORDS });
-const hasBit = (bits: Uint32Array, bitIndex: number): boolean => setBitIndices(bits).includes(bitIndex);
+const hasBit = (bits: Uint32Array, bitIndex: number): boolean =>
+  setBitIndices(bits).includes(bitIndex);
 
 it('readBits at any offset matches reading bit by bit', () => {
   fc.assert(

@@ -79,7 +79,9 @@ export class EnabledProposalCache {
     const { leader, blocks } = this.space;
     return classifyByJson(
       Array.from(entry, (blockEntry) =>
-        this.proposals.map(({ ballot }) => leader.promiseClassOf(ballot, acceptor, blocks.row[blockEntry]!)),
+        this.proposals.map(({ ballot }) =>
+          leader.promiseClassOf(ballot, acceptor, blocks.row[blockEntry]!),
+        ),
       ),
     );
   }
@@ -103,7 +105,11 @@ export class EnabledProposalCache {
       entries[this.firstAcceptor] = this.rowTables[0]!.entry[this.representativeRows[classId]!]!;
       for (const { ballot, moveByValue } of this.proposals) {
         for (
-          let values = this.space.leader.newProposableValues(ballot, this.bitset.sentMessages, entries);
+          let values = this.space.leader.newProposableValues(
+            ballot,
+            this.bitset.sentMessages,
+            entries,
+          );
           values !== 0;
           values &= values - 1
         ) {

@@ -45,15 +45,17 @@ export class LevelCounter {
     for (let position = 1; position < rowTables.length; position++) {
       const { visitCounts, entry } = rowTables[position]!;
       for (
-        let extraMessages = 0, index = (otherMessages + minMessages) * entry.length + line.row[position]!;
+        let extraMessages = 0,
+          index = (otherMessages + minMessages) * entry.length + line.row[position]!;
         extraMessages < states.length;
         extraMessages++, index += entry.length
       )
         visitCounts[index]! += states[extraMessages]!;
     }
     for (let index = 0; index < degreeGroups.length; index += 3)
-      degrees[degreeIndex(otherMessages + degreeGroups[index]!, otherSteps + degreeGroups[index + 1]!)]! +=
-        degreeGroups[index + 2]!;
+      degrees[
+        degreeIndex(otherMessages + degreeGroups[index]!, otherSteps + degreeGroups[index + 1]!)
+      ]! += degreeGroups[index + 2]!;
     if (enabledProposals !== null)
       this.countProposals(otherMessages, otherSteps, pattern, enabledProposals);
   }
@@ -113,7 +115,8 @@ export class LevelCounter {
         }
         for (const bit of rowIndices)
           firstVisitCounts[
-            (this.baseLength + otherMessages + messagesByRow[firstRow + bit]!) * messagesByRow.length +
+            (this.baseLength + otherMessages + messagesByRow[firstRow + bit]!) *
+              messagesByRow.length +
               firstRow +
               bit
           ]! += occurrences;

@@ -65,13 +65,15 @@ export class LinePatterns {
   patternAt(bits: Uint32Array, start: number, width: number, firstRow: number): LinePattern {
     const words = (width - firstRow + 31) >>> 5;
     readBits(bits, start + firstRow, width - firstRow, this.lineBits);
-    if (this.lastPattern !== null && this.matchesLine(this.lastPattern, width, firstRow)) return this.lastPattern;
+    if (this.lastPattern !== null && this.matchesLine(this.lastPattern, width, firstRow))
+      return this.lastPattern;
     let hash = width * 0x10001 + firstRow;
     for (let word = 0; word < words; word++)
       hash = Math.imul(hash ^ this.lineBits[word]!, 0x9e3779b1) ^ (hash >>> 15);
     const bucket = this.byHash.get(hash);
     const existing = bucket?.find((pattern) => this.matchesLine(pattern, width, firstRow));
-    this.lastPattern = existing ?? this.buildPattern(this.copy(this.lineBits, words), width, firstRow);
+    this.lastPattern =
+      existing ?? this.buildPattern(this.copy(this.lineBits, words), width, firstRow);
     if (bucket === undefined) this.byHash.set(hash, [this.lastPattern]);
     else if (existing === undefined) bucket.push(this.lastPattern);
     return this.lastPattern;

@@ -64,11 +64,13 @@ export class LineCursor {
       entries[positions.acceptor[position]!] = entry[positionRow]!;
       this.messageCount += messageCounts[positionRow]!;
       this.stepCount += firstStep[positionRow + 1]! - firstStep[positionRow]!;
-      if (proposalCache !== null) this.promiseKey += proposalCache.promiseWeights[position]![positionRow]!;
+      if (proposalCache !== null)
+        this.promiseKey += proposalCache.promiseWeights[position]![positionRow]!;
       this.hasViolatingStep ||= violatingInputs[positionRow] !== 0;
     }
     this.start = state - remainder;
-    this.end = this.start + (positions.isLastInGroup[0] === 1 ? rowTables[0]!.entry.length : row[1]! + 1);
+    this.end =
+      this.start + (positions.isLastInGroup[0] === 1 ? rowTables[0]!.entry.length : row[1]! + 1);
   }
 
   /**

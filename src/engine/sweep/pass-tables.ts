@@ -38,7 +38,12 @@ export interface PassContext extends SweepTables {
    * Marks states as reached, by ORing the first `words` words of `states` into the bitset at
    * `firstState`.
    */
-  readonly markReached: (bitset: StateBitset, firstState: number, states: Uint32Array, words: number) => void;
+  readonly markReached: (
+    bitset: StateBitset,
+    firstState: number,
+    states: Uint32Array,
+    words: number,
+  ) => void;
 }
 
 /** The effect of one leader message: the target bitset, and how rows map into it. */
@@ -82,7 +87,11 @@ export interface RowTable {
 }
 
 /** Builds the row table of each machine. `lengthCount` is the number of possible run lengths. */
-export const buildRowTables = (sources: SweepTables, bitset: StateBitset, lengthCount: number): RowTable[] =>
+export const buildRowTables = (
+  sources: SweepTables,
+  bitset: StateBitset,
+  lengthCount: number,
+): RowTable[] =>
   bitset.rowOffsets.map((_, machineId) => buildRowTable(sources, bitset, machineId, lengthCount));
 
 function buildRowTable(
@@ -120,7 +129,9 @@ function buildRowTable(
     messageCounts: entry.map((blockEntry) => messageCounts[machineId]![blocks.row[blockEntry]!]!),
     votes: entry.map((blockEntry) => blocks.votes[blockEntry]!),
     settled: entry.map((blockEntry) => blocks.settled[blockEntry]!),
-    violatingInputs: entry.map((blockEntry) => blocks.violatingInputs[blockEntry]! & availableInputs),
+    violatingInputs: entry.map(
+      (blockEntry) => blocks.violatingInputs[blockEntry]! & availableInputs,
+    ),
     firstStep,
     stepTarget: Int32Array.from(stepTargets),
     stepInput: Int32Array.from(input),
@@ -160,7 +171,9 @@ export function buildLeaderMoves(
   }));
   return {
     prepares: moves.filter((_, moveIndex) => messages[moveIndex]!.bit < ballots),
-    proposals: proposals.filter((ballotMoves) => ballotMoves.moveByValue.some((move) => move !== null)),
+    proposals: proposals.filter((ballotMoves) =>
+      ballotMoves.moveByValue.some((move) => move !== null),
+    ),
   };
 }
 

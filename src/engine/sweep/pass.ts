@@ -63,7 +63,10 @@ export class BitsetPass {
       },
     } = context;
     const tableByMachine = buildRowTables(context, bitset, length);
-    this.rowTables = Array.from(sweepLayout.positions.machineId, (machineId) => tableByMachine[machineId]!);
+    this.rowTables = Array.from(
+      sweepLayout.positions.machineId,
+      (machineId) => tableByMachine[machineId]!,
+    );
     const { prepares, proposals } = buildLeaderMoves(context, bitset);
     this.prepareMoves = prepares;
     this.proposalCache =
@@ -73,7 +76,13 @@ export class BitsetPass {
     this.patterns = new LinePatterns(this.rowTables[0]!, length);
     this.line = new LineCursor(bitset, sweepLayout.positions, this.rowTables, this.proposalCache);
     this.baseLength = popCount(bitset.sentMessages) - startLength;
-    this.counter = new LevelCounter(context, this.rowTables, this.proposalCache, prepares.length, this.baseLength);
+    this.counter = new LevelCounter(
+      context,
+      this.rowTables,
+      this.proposalCache,
+      prepares.length,
+      this.baseLength,
+    );
     this.movedRows = new Uint32Array((sweepLayout.maxRows >>> 5) + 1);
     this.targetRows = new Int32Array(this.rowTables.length);
   }
@@ -94,7 +103,9 @@ export class BitsetPass {
 
   /** Returns the number of rows that the second-to-last position can have in this stripe. */
   widthOf(stripe: number): number {
-    return areLastTwoInterchangeable(this.context.sweepLayout.positions) ? stripe + 1 : this.rowTables.at(-2)!.entry.length;
+    return areLastTwoInterchangeable(this.context.sweepLayout.positions)
+      ? stripe + 1
+      : this.rowTables.at(-2)!.entry.length;
   }
 
   /** Starts on the states of the stripe whose second-to-last row is in [`firstRow`, `endRow`). */
@@ -102,7 +113,8 @@ export class BitsetPass {
     const { rankTerms, maxRows, size } = this.bitset;
     const lastPosition = this.rowTables.length - 1;
     const startOf = (lastRow: number, secondLastRow: number): number =>
-      rankTerms[lastPosition * maxRows + lastRow]! + rankTerms[(lastPosition - 1) * maxRows + secondLastRow]!;
+      rankTerms[lastPosition * maxRows + lastRow]! +
+      rankTerms[(lastPosition - 1) * maxRows + secondLastRow]!;
     const stripeEnd =
       stripe + 1 === this.rowTables[lastPosition]!.entry.length ? size : startOf(stripe + 1, 0);
     [this.cursor, this.end] = [
@@ -149,7 +161,12 @@ export class BitsetPass {
       line.moveTo(this.cursor);
       this.countPages();
       states += this.processLine(
-        this.patterns.patternAt(bits, line.start, line.end - line.start, (this.cursor - line.start) & -32),
+        this.patterns.patternAt(
+          bits,
+          line.start,
+          line.end - line.start,
+          (this.cursor - line.start) & -32,
+        ),
         maxLength,
       );
       this.cursor = line.end;
@@ -171,7 +188,8 @@ export class BitsetPass {
     this.counter.count(line, pattern, enabledProposals);
     if (rows !== pattern.reachedRows) this.markReached(line.start + firstRow, rows);
     this.stepOtherPositions(pattern);
-    for (let i = 0; i < overflowRows.length; i++) this.markReached(line.successorIndex(0, overflowRows[i]!), SINGLE_BIT);
+    for (let i = 0; i < overflowRows.length; i++)
+      this.markReached(line.successorIndex(0, overflowRows[i]!), SINGLE_BIT);
     for (let moveIndex = 0; moveIndex < prepareMoves.length; moveIndex++)
       this.applyMove(prepareMoves[moveIndex]!, pattern, null);
     if (enabledProposals !== null)
@@ -203,7 +221,8 @@ export class BitsetPass {
     for (const bit of setBitIndices(pattern.rows)) {
       line.selectRow(pattern.firstRow + bit);
       const length = otherMessages + this.rowTables[0]!.messageCounts[pattern.firstRow + bit]!;
-      if (!canSkip) monitor.checkState(bitset.sentMessages, line.entries, length, this.currentState);
+      if (!canSkip)
+        monitor.checkState(bitset.sentMessages, line.entries, length, this.currentState);
       if (hasViolatingStep) this.checkSteps(length + 1);
     }
   }
@@ -257,7 +276,11 @@ export class BitsetPass {
    * Marks the states that a leader message leads to from this line, limited to `enabledRows` if
    * given.
    */
-  private applyMove(move: LeaderMove, { rows, firstRow }: LinePattern, enabledRows: Uint32Array | null): void {
+  private applyMove(
+    move: LeaderMove,
+    { rows, firstRow }: LinePattern,
+    enabledRows: Uint32Array | null,
+  ): void {
     const {
       line: { row },
       movedRows,

@@ -21,7 +21,8 @@ const SHARE_FACTOR = 2;
 const SPIN_COUNT = 2000;
 
 /** Returns whether the last two positions are interchangeable. */
-export const areLastTwoInterchangeable = ({ isLastInGroup }: AcceptorPositions): boolean => isLastInGroup.at(-2) === 0;
+export const areLastTwoInterchangeable = ({ isLastInGroup }: AcceptorPositions): boolean =>
+  isLastInGroup.at(-2) === 0;
 
 /**
  * Returns, for each row of the last position, the rows with a step to it. Its stripe depends on
@@ -30,7 +31,8 @@ export const areLastTwoInterchangeable = ({ isLastInGroup }: AcceptorPositions):
 export function predecessorRows({ entry, firstStep, stepTarget }: RowTable): number[][] {
   const dependencies = Array.from(entry, (): number[] => []);
   for (let row = 0; row < entry.length; row++)
-    for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++) dependencies[stepTarget[step]!]!.push(row);
+    for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++)
+      dependencies[stepTarget[step]!]!.push(row);
   return dependencies;
 }
 
@@ -51,18 +53,26 @@ export interface StripeScheduler {
 }
 
 /** Returns the number of stripes in the bitset. */
-export const countStripes = ({ rowOffsets }: StateBitset, { machineId }: AcceptorPositions): number =>
-  rowOffsets[machineId.at(-1)!]!.length;
+export const countStripes = (
+  { rowOffsets }: StateBitset,
+  { machineId }: AcceptorPositions,
+): number => rowOffsets[machineId.at(-1)!]!.length;
 
 /** Returns whether the bitset is large enough, and has enough acceptors, for several threads. */
-export const canStripe = ({ size }: StateBitset, { rank }: AcceptorPositions, minStates = MIN_STRIPED_STATES): boolean =>
-  rank.length > 2 && size >= minStates;
+export const canStripe = (
+  { size }: StateBitset,
+  { rank }: AcceptorPositions,
+  minStates = MIN_STRIPED_STATES,
+): boolean => rank.length > 2 && size >= minStates;
 
 /**
  * Returns the bitsets of a layer that could keep other threads waiting: the largest and the last
  * ones.
  */
-export function findBottlenecks(reachedBitsets: readonly StateBitset[], threads: number): StateBitset[] {
+export function findBottlenecks(
+  reachedBitsets: readonly StateBitset[],
+  threads: number,
+): StateBitset[] {
   const totalSize = reachedBitsets.reduce((sum, { size }) => sum + size, 0);
   return reachedBitsets.filter(
     ({ size }, index) =>

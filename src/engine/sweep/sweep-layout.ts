@@ -54,7 +54,9 @@ class LayoutPlanner {
     this.messageCounts = messageCountsByRow(space);
     this.blockTransitions = new BlockTransitions(space.blocks, space.inputs, space.canonical);
     this.machineCount = this.messageCounts.length;
-    this.acceptorByMachine = Array.from({ length: this.machineCount }, (_, machineId) => machineIdOf.indexOf(machineId));
+    this.acceptorByMachine = Array.from({ length: this.machineCount }, (_, machineId) =>
+      machineIdOf.indexOf(machineId),
+    );
   }
 
   plan(maxBytes: number): SweepLayout | null {
@@ -67,7 +69,8 @@ class LayoutPlanner {
     );
     const reachableRows = this.emptyReachableRows(sentMessages);
     rowOffsets.forEach(
-      (rowOffset, acceptor) => (reachableRows[this.space.blocks.machineIdOf[acceptor]!]![rowOffset] = 1),
+      (rowOffset, acceptor) =>
+        (reachableRows[this.space.blocks.machineIdOf[acceptor]!]![rowOffset] = 1),
     );
     let layer = new Map<number, ReachableRows>([[sentMessages, reachableRows]]);
     const layers: StateBitset[][] = [];
@@ -91,7 +94,9 @@ class LayoutPlanner {
     }
     const bitsetByMessages = new Map(layers.flat().map((bitset) => [bitset.sentMessages, bitset]));
     const startBitset = bitsetByMessages.get(sentMessages)!;
-    const maxMessages = layers.flat().reduce((max, bitset) => Math.max(max, this.maxMessagesIn(bitset)), 0);
+    const maxMessages = layers
+      .flat()
+      .reduce((max, bitset) => Math.max(max, this.maxMessagesIn(bitset)), 0);
     const maxRows = layers.flat().reduce((max, bitset) => Math.max(max, bitset.maxRows), 0);
     return {
       positions: this.positions,
@@ -99,7 +104,8 @@ class LayoutPlanner {
       maxMessages,
       maxRows,
       startRows: rowOffsets.map(
-        (rowOffset, acceptor) => startBitset.rowByOffset[this.space.blocks.machineIdOf[acceptor]!]![rowOffset]!,
+        (rowOffset, acceptor) =>
+          startBitset.rowByOffset[this.space.blocks.machineIdOf[acceptor]!]![rowOffset]!,
       ),
       layers,
       bitsetByMessages,
@@ -116,10 +122,10 @@ class LayoutPlanner {
           blocks.row[firstEntry(blocks, this.acceptorByMachine[machineId]!, block) + rows.at(-1)!]!
         ]!,
     );
-    return Array.from(this.positions.machineId, (machineId) => messagesByMachine[machineId]!).reduce(
-      (sum, messages) => sum + messages,
-      popCount(sentMessages),
-    );
+    return Array.from(
+      this.positions.machineId,
+      (machineId) => messagesByMachine[machineId]!,
+    ).reduce((sum, messages) => sum + messages, popCount(sentMessages));
   }
 
   private emptyReachableRows(sentMessages: number): ReachableRows {
@@ -168,15 +174,22 @@ class LayoutPlanner {
    * than each row alone.
    */
   private markSuccessorRows(bitset: StateBitset, nextLayer: Map<number, ReachableRows>): boolean {
-    const leaderMessages = possibleLeaderMessages(this.space, this.blockTransitions, bitset.sentMessages);
+    const leaderMessages = possibleLeaderMessages(
+      this.space,
+      this.blockTransitions,
+      bitset.sentMessages,
+    );
     if (leaderMessages === null) return false;
     for (const { sentMessages, rowOffsets } of leaderMessages) {
-      if (!nextLayer.has(sentMessages)) nextLayer.set(sentMessages, this.emptyReachableRows(sentMessages));
+      if (!nextLayer.has(sentMessages))
+        nextLayer.set(sentMessages, this.emptyReachableRows(sentMessages));
       bitset.rowOffsets.forEach((rows, machineId) => {
         const reachableRows = nextLayer.get(sentMessages)![machineId]!;
         for (const rowOffset of rows) {
           const targetOffset =
-            rowOffsets === null ? rowOffset : rowOffsets[this.acceptorByMachine[machineId]!]![rowOffset]!;
+            rowOffsets === null
+              ? rowOffset
+              : rowOffsets[this.acceptorByMachine[machineId]!]![rowOffset]!;
           if (targetOffset >= 0) reachableRows[targetOffset] = 1;
         }
       });

@@ -49,7 +49,8 @@ const OPTION_SETS = SYMMETRIES.flatMap((symmetry) =>
 ).filter(({ symmetry, exhaust }) => RUN_SLOW_TESTS || symmetry === (exhaust ? 'none' : 'full'));
 
 const canBeSwept = (id: string): boolean =>
-  planSweepLayout(planExploration(synodWith(mutantNamed(id)!, 2, 2, 2), {}).space, Infinity) !== null;
+  planSweepLayout(planExploration(synodWith(mutantNamed(id)!, 2, 2, 2), {}).space, Infinity) !==
+  null;
 const SWEEPABLE_IDS = MUTANTS.map(({ id }) => id).filter(canBeSwept);
 /** The mutants and bounds with a known shortest agreement violation. */
 const UNSAFE_CASES = KNOWN_LENGTHS.filter(

@@ -18,7 +18,13 @@ import { BlockTransitions } from '../space/block-transitions.js';
 import type { LevelTally, PassContext } from './pass-tables.js';
 import { BitsetPass } from './pass.js';
 import { MAX_DEGREE } from '../bfs/partition.js';
-import type { StrategyOutcome, SearchFinding, PartialSweep, Progress, SearchGoal } from '../bfs/search.js';
+import type {
+  StrategyOutcome,
+  SearchFinding,
+  PartialSweep,
+  Progress,
+  SearchGoal,
+} from '../bfs/search.js';
 import { sumArrays } from '../bfs/search.js';
 import type { StateBitset } from './state-bitset.js';
 import { messageCountsByRow } from './state-bitset.js';
@@ -100,7 +106,12 @@ function estimateSchedule({ layers }: SweepLayout): {
 }
 
 /** Marks states as reached, and allocates the bitset on first use. */
-function markReached(bitset: StateBitset, firstState: number, states: Uint32Array, words: number): void {
+function markReached(
+  bitset: StateBitset,
+  firstState: number,
+  states: Uint32Array,
+  words: number,
+): void {
   bitset.bits ??= new Uint32Array(bitset.words);
   setBits(bitset.bits, firstState, states, words);
 }
@@ -134,9 +145,13 @@ export class Sweep {
   }
 
   /** Processes the bitsets that this thread claims, yielding progress periodically. */
-  *run(scheduler: SweepScheduler = singleThreadScheduler(this.sweepLayout)): Generator<Progress, ThreadSweepResult> {
+  *run(
+    scheduler: SweepScheduler = singleThreadScheduler(this.sweepLayout),
+  ): Generator<Progress, ThreadSweepResult> {
     const { space, sweepLayout, messageCounts, monitor, tally } = this;
-    const visitCounts = messageCounts.map(() => new Float64Array(tally.states.length * sweepLayout.maxRows));
+    const visitCounts = messageCounts.map(
+      () => new Float64Array(tally.states.length * sweepLayout.maxRows),
+    );
     const context: PassContext = {
       space,
       sweepLayout,
@@ -147,7 +162,12 @@ export class Sweep {
       markReached: scheduler.markReached,
       blockTransitions: new BlockTransitions(space.blocks, space.inputs, space.canonical),
     };
-    scheduler.markReached(sweepLayout.startBitset, this.indexOf(sweepLayout.startBitset, sweepLayout.startRows), SINGLE_BIT, 1);
+    scheduler.markReached(
+      sweepLayout.startBitset,
+      this.indexOf(sweepLayout.startBitset, sweepLayout.startRows),
+      SINGLE_BIT,
+      1,
+    );
     const { workBefore, totalWork } = estimateSchedule(sweepLayout);
     for (const layerIndex of sweepLayout.layers.keys()) {
       for (
@@ -188,7 +208,10 @@ export class Sweep {
     return {
       ...tally,
       findings: new Map(
-        [...monitor.findingKeys].map(([index, key]) => [index, { length: monitor.findingLengths[index]!, key }]),
+        [...monitor.findingKeys].map(([index, key]) => [
+          index,
+          { length: monitor.findingLengths[index]!, key },
+        ]),
       ),
       bytes,
       visitedCount,
@@ -312,7 +335,9 @@ export class Sweep {
     const { properties, shouldStopAt } = this.goal;
     return properties.reduce(
       (shortestLength, { name }, index) =>
-        shouldStopAt?.(name) ? Math.min(shortestLength, this.monitor.findingLengths[index]!) : shortestLength,
+        shouldStopAt?.(name)
+          ? Math.min(shortestLength, this.monitor.findingLengths[index]!)
+          : shortestLength,
       Infinity,
     );
   }
@@ -328,10 +353,7 @@ export class Sweep {
   }
 
   /** Returns the total number of messages in the state in which each acceptor has the given row. */
-  private lengthOf(
-    { sentMessages, block, rowOffsets }: StateBitset,
-    rows: Int32Array,
-  ): number {
+  private lengthOf({ sentMessages, block, rowOffsets }: StateBitset, rows: Int32Array): number {
     const { blocks } = this.space;
     return rows.reduce((sum, row, acceptor) => {
       const machineId = blocks.machineIdOf[acceptor]!;
@@ -363,7 +385,9 @@ export class Sweep {
 }
 
 /** Picks each property's shortest finding. Ties go to the largest state. */
-function pickShortestFindings(threadResults: readonly ThreadSweepResult[]): ThreadSweepResult['findings'] {
+function pickShortestFindings(
+  threadResults: readonly ThreadSweepResult[],
+): ThreadSweepResult['findings'] {
   const best = new Map<number, { readonly length: number; readonly key: Uint32Array }>();
   for (const [index, finding] of threadResults.flatMap(({ findings }) => [...findings])) {
     const current = best.get(index);

@@ -91,7 +91,12 @@ export function prepareCheckpointFolder(dir: string): void {
 }
 
 /** Writes a partition's states, each tagged with its level. File system errors propagate. */
-export function writePartition(dir: string, serial: number, id: number, partition: Partition): SavedPartition {
+export function writePartition(
+  dir: string,
+  serial: number,
+  id: number,
+  partition: Partition,
+): SavedPartition {
   const file = `states-${serial}-${id}.bin`;
   const descriptor = openSync(join(dir, file), 'w');
   const hash = createHash('sha256');
@@ -253,7 +258,11 @@ function forEachChunk(
 }
 
 /** Loads the saved states that the partition owns. */
-export function restorePartition(dir: string, { files, words, levels }: Checkpoint, partition: Partition): void {
+export function restorePartition(
+  dir: string,
+  { files, words, levels }: Checkpoint,
+  partition: Partition,
+): void {
   const lastLevel = levels.length - 1;
   const stateBytes = words * 4;
   partition.reserve(levels);

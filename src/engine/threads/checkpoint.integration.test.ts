@@ -57,7 +57,10 @@ describe('a checkpointed search', () => {
           bytes: __,
           threads: __t,
           ...resumedResult
-        } = await exploreConfig(config, { threads, checkpoint: { dir, intervalMs: 1e9, resume: true } });
+        } = await exploreConfig(config, {
+          threads,
+          checkpoint: { dir, intervalMs: 1e9, resume: true },
+        });
         expect(resumedResult).toEqual(expected);
       }
     },

@@ -40,7 +40,11 @@ export function countOnWorker(
 /**
  * Returns a strategy that counts with worker threads. With `isEager`, they get their tasks at once.
  */
-export const createThreadedCount = (workers: WorkerPool, threads: number, isEager: boolean): CountStrategy =>
+export const createThreadedCount = (
+  workers: WorkerPool,
+  threads: number,
+  isEager: boolean,
+): CountStrategy =>
   function* (space, goal, maxBytes) {
     const task: CountTask = {
       kind: 'count',

@@ -41,7 +41,10 @@ export function createPartitionSearch(
   onSaved: (saveResult: SaveResult) => void,
   hooks: Pick<ThreadOptions, 'interrupted' | 'progress'> & { wantsToSave?: () => boolean } = {},
 ): PartitionSearch {
-  const group = task.sharedMemory === null ? null : new SharedPartitionGroup(task.sharedMemory, task.id, maxWaitMs);
+  const group =
+    task.sharedMemory === null
+      ? null
+      : new SharedPartitionGroup(task.sharedMemory, task.id, maxWaitMs);
   let { serial } = task;
   const search: Search = new Search({
     space: plan.space,
@@ -75,7 +78,12 @@ export function createPartitionSearch(
   return { search, rounds, report };
 }
 
-function trySavePartition(dir: string, serial: number, id: number, partition: Partition): SaveResult {
+function trySavePartition(
+  dir: string,
+  serial: number,
+  id: number,
+  partition: Partition,
+): SaveResult {
   try {
     return writePartition(dir, serial, id, partition);
   } catch (error) {
@@ -103,7 +111,9 @@ export class SearchCoordinator {
     const resumedCheckpoint = checkpoint?.resume ? this.checkpointToResume(checkpoint.dir) : null;
     const { layout } = this.plan.space;
     const sharedMemory =
-      threads > 1 ? allocateSearchMemory(threads, layout.words, this.plan.goal.properties.length) : null;
+      threads > 1
+        ? allocateSearchMemory(threads, layout.words, this.plan.goal.properties.length)
+        : null;
     const task: Omit<SearchTask, 'id'> = {
       kind: 'search',
       sharedMemory,
@@ -183,7 +193,9 @@ export class SearchCoordinator {
   private onSaved(saveResult: SaveResult): void {
     this.saveResults.push(saveResult);
     if (this.saveResults.length < this.options.threads) return;
-    const savedPartitions = this.saveResults.flatMap((part) => (part.kind === 'saved' ? [part] : []));
+    const savedPartitions = this.saveResults.flatMap((part) =>
+      part.kind === 'saved' ? [part] : [],
+    );
     const failure = this.saveResults.find((part) => part.kind === 'unsaved');
     this.saveResults = [];
     try {

@@ -27,7 +27,10 @@ export function snapshotSearch({ partition, levels, findings }: Search): SearchS
 }
 
 /** Loads the snapshot's states that the partition owns. */
-export function restoreFromSnapshot({ states, levels, counts, degrees }: SearchSnapshot, partition: Partition): void {
+export function restoreFromSnapshot(
+  { states, levels, counts, degrees }: SearchSnapshot,
+  partition: Partition,
+): void {
   const lastLevel = levels.length - 1;
   partition.reserve(levels);
   let offset = 0;

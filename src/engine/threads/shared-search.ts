@@ -36,7 +36,11 @@ export interface SharedSearchMemory {
   readonly mailboxCounts: SharedArrayBuffer;
 }
 
-export function allocateSearchMemory(partitionCount: number, words: number, propertyCount: number): SharedSearchMemory {
+export function allocateSearchMemory(
+  partitionCount: number,
+  words: number,
+  propertyCount: number,
+): SharedSearchMemory {
   return {
     partitionCount,
     words,
@@ -44,8 +48,12 @@ export function allocateSearchMemory(partitionCount: number, words: number, prop
     barrier: new SharedArrayBuffer(12),
     statusFields: new SharedArrayBuffer(2 * partitionCount * STATUS_FIELDS * 8),
     findingKeys: new SharedArrayBuffer(2 * partitionCount * propertyCount * (1 + words) * 4),
-    mailboxes: new SharedArrayBuffer(2 * partitionCount * partitionCount * MAILBOX_STATES * words * 4),
-    mailboxCounts: new SharedArrayBuffer(2 * partitionCount * partitionCount * COUNTER_STRIDE_WORDS * 4),
+    mailboxes: new SharedArrayBuffer(
+      2 * partitionCount * partitionCount * MAILBOX_STATES * words * 4,
+    ),
+    mailboxCounts: new SharedArrayBuffer(
+      2 * partitionCount * partitionCount * COUNTER_STRIDE_WORDS * 4,
+    ),
   };
 }
 
@@ -96,7 +104,8 @@ export class SharedPartitionGroup implements PartitionGroup {
    */
   private get backlog(): number {
     return (
-      this.overflow.reduce((sum, words) => sum + words.length, 0) / this.sharedMemory.words + this.resentCount
+      this.overflow.reduce((sum, words) => sum + words.length, 0) / this.sharedMemory.words +
+      this.resentCount
     );
   }
 
@@ -170,10 +179,25 @@ export class SharedPartitionGroup implements PartitionGroup {
     return Atomics.load(this.barrier, ROUNDS) !== this.arrivedAt;
   }
 
-  private writeStatus({ unexpandedCount, nextLevelCount, storedCount, bytes, stopCode, wantsCheckpoint, findingKeys }: PartitionStatus): void {
+  private writeStatus({
+    unexpandedCount,
+    nextLevelCount,
+    storedCount,
+    bytes,
+    stopCode,
+    wantsCheckpoint,
+    findingKeys,
+  }: PartitionStatus): void {
     const statusIndex = (this.round & 1) * this.partitionCount + this.id;
     this.statusFields.set(
-      [unexpandedCount + this.backlog, nextLevelCount, storedCount, bytes, stopCode, wantsCheckpoint ? 1 : 0],
+      [
+        unexpandedCount + this.backlog,
+        nextLevelCount,
+        storedCount,
+        bytes,
+        stopCode,
+        wantsCheckpoint ? 1 : 0,
+      ],
       statusIndex * STATUS_FIELDS,
     );
     const width = 1 + this.sharedMemory.words;
@@ -193,10 +217,11 @@ export class SharedPartitionGroup implements PartitionGroup {
   }
 
   private readStatus(statusIndex: number): PartitionStatus {
-    const [unexpandedCount, nextLevelCount, storedCount, bytes, stopCode, save] = this.statusFields.subarray(
-      statusIndex * STATUS_FIELDS,
-      (statusIndex + 1) * STATUS_FIELDS,
-    ) as unknown as [number, number, number, number, number, number];
+    const [unexpandedCount, nextLevelCount, storedCount, bytes, stopCode, save] =
+      this.statusFields.subarray(
+        statusIndex * STATUS_FIELDS,
+        (statusIndex + 1) * STATUS_FIELDS,
+      ) as unknown as [number, number, number, number, number, number];
     const findingKeys = new Map<number, Uint32Array>();
     const { propertyCount, words } = this.sharedMemory;
     for (let index = 0; index < propertyCount; index++) {
@@ -204,6 +229,14 @@ export class SharedPartitionGroup implements PartitionGroup {
       if (this.findingKeys[offset] === 1)
         findingKeys.set(index, this.findingKeys.slice(offset + 1, offset + 1 + words));
     }
-    return { unexpandedCount, nextLevelCount, storedCount, bytes, stopCode, wantsCheckpoint: save === 1, findingKeys };
+    return {
+      unexpandedCount,
+      nextLevelCount,
+      storedCount,
+      bytes,
+      stopCode,
+      wantsCheckpoint: save === 1,
+      findingKeys,
+    };
   }
 }

@@ -58,7 +58,9 @@ export const allocateSweepMemory = (
   stripeMemory: layers
     .flat()
     .map((bitset) =>
-      canStripe(bitset, positions, minStripedStates) ? allocateStripeMemory(countStripes(bitset, positions)) : null,
+      canStripe(bitset, positions, minStripedStates)
+        ? allocateStripeMemory(countStripes(bitset, positions))
+        : null,
     ),
 });
 
@@ -96,7 +98,10 @@ function planLayer(
   layer: readonly StateBitset[],
   threads: number,
   stripeMemory: ReadonlyMap<StateBitset, SharedArrayBuffer | null>,
-): { readonly stripedBitsets: ReadonlyMap<StateBitset, SharedArrayBuffer>; readonly workItems: number } {
+): {
+  readonly stripedBitsets: ReadonlyMap<StateBitset, SharedArrayBuffer>;
+  readonly workItems: number;
+} {
   const stripedBitsets = new Map(
     findBottlenecks(layer.filter(isReached), threads)
       .filter((bitset) => stripeMemory.get(bitset) !== null)
@@ -144,13 +149,23 @@ export function joinSweep(
       // often.
       const unclaimedBitset = layers[layer]![Atomics.add(view, claimedIndex(layer), 1)];
       const bitset =
-        unclaimedBitset ?? [...stripedBitsets].find(([, memory]) => hasUnclaimedStripes(memory))?.[0] ?? null;
+        unclaimedBitset ??
+        [...stripedBitsets].find(([, memory]) => hasUnclaimedStripes(memory))?.[0] ??
+        null;
       if (bitset !== null) Atomics.store(new Int32Array(hasWorked), id, 1);
       return bitset;
     },
     stripeSchedulerOf: (layer, bitset) => {
       const memory = layerPlan(layer).stripedBitsets.get(bitset) ?? null;
-      return memory && createStripeScheduler(memory, areLastTwoInterchangeable(positions), maxWaitMs, throwIfFailed);
+      return (
+        memory &&
+        createStripeScheduler(
+          memory,
+          areLastTwoInterchangeable(positions),
+          maxWaitMs,
+          throwIfFailed,
+        )
+      );
     },
     finish: (layer) => {
       Atomics.add(view, finishedIndex(layer), 1);
@@ -159,7 +174,8 @@ export function joinSweep(
     isDone: (layer) => {
       throwIfFailed();
       const done = Atomics.load(view, finishedIndex(layer));
-      if (done < layerPlan(layer).workItems) Atomics.wait(view, finishedIndex(layer), done, maxWaitMs);
+      if (done < layerPlan(layer).workItems)
+        Atomics.wait(view, finishedIndex(layer), done, maxWaitMs);
       return Atomics.load(view, finishedIndex(layer)) === layerPlan(layer).workItems;
     },
     shareProgress: (states, bytes) => {

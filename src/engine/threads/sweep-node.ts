@@ -18,7 +18,10 @@ import { DEFAULT_SOLO_STATES, MAIN_WAIT_MS, WORKER_WAIT_MS } from './thread-opti
 const SWEEP_SPEEDUP = 1 << 6;
 
 /** Runs a worker's share of a sweep. If the sweep is aborted, returns the results so far. */
-export function sweepOnWorker(plan: ExplorationPlan, { sharedMemory, id }: SweepTask): ThreadSweepResult {
+export function sweepOnWorker(
+  plan: ExplorationPlan,
+  { sharedMemory, id }: SweepTask,
+): ThreadSweepResult {
   const sweepLayout = planSweep(plan, { maxBytes: Infinity })!;
   const sweep = new Sweep(plan.space, plan.goal, sweepLayout);
   try {
@@ -44,7 +47,10 @@ export function* sweepWithWorkers(
   if (sweepLayout === null || sharedMemory === null)
     return yield* sweepOnOneThread(plan, sweepLayout, options);
   const workerResults = new Map<number, ThreadSweepResult>();
-  const areWorkersAvailable = workers.createStartTrigger(threads - 1, options.soloStates !== undefined);
+  const areWorkersAvailable = workers.createStartTrigger(
+    threads - 1,
+    options.soloStates !== undefined,
+  );
   let isShared = false;
   const assignWorkersIfDue = (done: number): void => {
     if (isShared || !areWorkersAvailable(done)) return;

@@ -8,7 +8,13 @@ import { createThreadedCount } from './count-node.js';
 import type { SearchSnapshot } from './search-snapshot.js';
 import { snapshotSearch } from './search-snapshot.js';
 import type { Exploration, ExplorationPlan, SweepStrategy } from '../engine.js';
-import { runStrategies, buildExploration, canSweep, nullIfOutOfMemory, planExploration } from '../engine.js';
+import {
+  runStrategies,
+  buildExploration,
+  canSweep,
+  nullIfOutOfMemory,
+  planExploration,
+} from '../engine.js';
 import type { ModelConfig } from '../model-config.js';
 import { exploreOptionsOf, buildProtocol } from '../model-config.js';
 import type { StrategyOutcome } from '../bfs/search.js';
@@ -46,16 +52,11 @@ async function exploreWithWorkers(
   plan: ExplorationPlan,
   options: ThreadOptions,
 ): Promise<StrategyOutcome> {
-  const {
-    threads,
-    checkpoint,
-    interrupted,
-    progress,
-    soloStates = DEFAULT_SOLO_STATES,
-  } = options;
+  const { threads, checkpoint, interrupted, progress, soloStates = DEFAULT_SOLO_STATES } = options;
   const coordinator = new SearchCoordinator(workers, config, plan, options);
   if (checkpoint !== undefined) return coordinator.run();
-  if (threads === 1) return runInTimeSlices(runStrategies(plan, options, { count: countStates }), workers);
+  if (threads === 1)
+    return runInTimeSlices(runStrategies(plan, options, { count: countStates }), workers);
   const isEager = options.soloStates !== undefined;
   let [isSwept, isLarge] = [canSweep(options), false];
   let snapshot: SearchSnapshot | undefined;

@@ -44,7 +44,9 @@ describe('a multi-threaded search has the same counts, findings and runs as one 
       );
       for (const threads of process.env.PAXCHECK_SLOW ? [2, 3] : [2])
         expect(
-          comparableFields(await exploreConfig(config, { threads, soloStates: 1000, sweep: false })),
+          comparableFields(
+            await exploreConfig(config, { threads, soloStates: 1000, sweep: false }),
+          ),
         ).toEqual(singleThreadResult);
     },
   );
@@ -94,9 +96,9 @@ describe('worker threads', () => {
     const partialCounts = [0, 1, 2].map((workItem) =>
       runToCompletion(countShare(plan.space, plan.goal, Infinity, () => workItem++ % 3 === 0))!,
     );
-    expect(comparableFields(buildExploration(plan, combinePartialCounts(plan.space, partialCounts)!))).toEqual(
-      comparableFields(explore(protocol)),
-    );
+    expect(
+      comparableFields(buildExploration(plan, combinePartialCounts(plan.space, partialCounts)!)),
+    ).toEqual(comparableFields(explore(protocol)));
   });
 
   it.each([
@@ -169,7 +171,9 @@ describe('the shared partition group', () => {
       expect(first.arriveAtBarrier({ ...status, unexpandedCount: posted })).toBe(false);
       expect(second.arriveAtBarrier(status)).toBe(true);
       expect(first.arriveAtBarrier(status)).toBe(true);
-      open = first.statuses().reduce((sum, partitionStatus) => sum + partitionStatus.unexpandedCount, 0);
+      open = first
+        .statuses()
+        .reduce((sum, partitionStatus) => sum + partitionStatus.unexpandedCount, 0);
       expect(second.statuses()).toEqual(first.statuses());
     }
     expect(rounds).toBeGreaterThan(3);
@@ -179,7 +183,8 @@ describe('the shared partition group', () => {
   it('does not pass the barrier on a late notification from an earlier round', async () => {
     const sharedMemory = allocateSearchMemory(2, 2, 0);
     const notifier = new Worker(
-      'const { workerData: gate, parentPort } = require("node:worker_threads"); parentPort.postMessage(0); for (;;) Atomics.notify(new Int32Array(gate), 1);',
+      'const { workerData: gate, parentPort } = require("node:worker_threads"); ' +
+        'parentPort.postMessage(0); for (;;) Atomics.notify(new Int32Array(gate), 1);',
       { eval: true, workerData: sharedMemory.barrier },
     );
     try {
@@ -194,7 +199,8 @@ describe('the shared partition group', () => {
         wantsCheckpoint: false,
         findingKeys: new Map(),
       };
-      for (let attempt = 0; attempt < 5; attempt++) expect(group.arriveAtBarrier(status)).toBe(false);
+      for (let attempt = 0; attempt < 5; attempt++)
+        expect(group.arriveAtBarrier(status)).toBe(false);
     } finally {
       await notifier.terminate();
     }

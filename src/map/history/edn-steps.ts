@@ -94,7 +94,15 @@ export class EdnStepReader {
     if (typeof process !== 'number' && typeof process !== 'string')
       throw this.invalidStepError('one without :process');
     return typeof process === 'number'
-      ? [{ line: this.line, process, type: type as HistoryStep['type'], f: String(f), value: stepValue }]
+      ? [
+          {
+            line: this.line,
+            process,
+            type: type as HistoryStep['type'],
+            f: String(f),
+            value: stepValue,
+          },
+        ]
       : [];
   }
 

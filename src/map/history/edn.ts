@@ -131,7 +131,8 @@ export class EdnReader {
 }
 
 function itemsToObject(items: readonly unknown[], offset: number): object {
-  if (items.length % 2 === 1) throw new EdnSyntaxError('a map with a key that has no value', offset);
+  if (items.length % 2 === 1)
+    throw new EdnSyntaxError('a map with a key that has no value', offset);
   const entries: [string, unknown][] = [];
   for (let index = 0; index < items.length; index += 2) {
     const key = items[index];

@@ -107,7 +107,8 @@ describe('histories of one register', () => {
 describe('histories of many registers', () => {
   it('yields one trace for each key', async () => {
     const keyedHistory =
-      '0 :invoke :write [:x 1]\n0 :ok :write [:x 1]\n1 :invoke :cas [:y [0 1]]\n1 :ok :cas [:y [0 1]]\n0 :invoke :read [:x nil]\n0 :ok :read [:x 2]\n';
+      '0 :invoke :write [:x 1]\n0 :ok :write [:x 1]\n1 :invoke :cas [:y [0 1]]\n1 :ok ' +
+      ':cas [:y [0 1]]\n0 :invoke :read [:x nil]\n0 :ok :read [:x 2]\n';
     expect(await checkHistory(keyedHistory)).toEqual([':x unsafe history.edn:6', ':y conforms']);
   });
 

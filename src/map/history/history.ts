@@ -63,7 +63,10 @@ export async function readJepsenHistory(
 }
 
 /** Groups the steps into events by register key. */
-function groupByRegister(steps: readonly HistoryStep[], file: string): Map<string, RegisterHistory> {
+function groupByRegister(
+  steps: readonly HistoryStep[],
+  file: string,
+): Map<string, RegisterHistory> {
   const registers = new Map<string, RegisterHistory>();
   const pendingByProcess = new Map<number, Operation | null>();
   const isKeyed = isKeyedHistory(steps);

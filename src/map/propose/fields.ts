@@ -110,8 +110,8 @@ export function guessFieldRoles(records: readonly LogRecord[]): LogFieldRoles | 
     fieldsOf: (message) =>
       [
         ...new Set(
-          [...(columns.get(text)?.fieldSetsByValue.get(withoutNumbers(message)) ?? [])].flatMap((fields) =>
-            fields.split('\n'),
+          [...(columns.get(text)?.fieldSetsByValue.get(withoutNumbers(message)) ?? [])].flatMap(
+            (fields) => fields.split('\n'),
           ),
         ),
       ].filter(
@@ -140,9 +140,13 @@ const isEventField = (field: string, { values, isNumber }: ColumnStatistics): bo
  * Scores how likely a column is to hold the message: by its name, and by whether each of its values
  * comes with one fixed set of fields.
  */
-function messageColumnScore([field, { fieldSetsByValue }]: readonly [string, ColumnStatistics]): number {
+function messageColumnScore([field, { fieldSetsByValue }]: readonly [
+  string,
+  ColumnStatistics,
+]): number {
   const fixedFieldsShare =
-    [...fieldSetsByValue.values()].filter((fieldSets) => fieldSets.size === 1).length / fieldSetsByValue.size;
+    [...fieldSetsByValue.values()].filter((fieldSets) => fieldSets.size === 1).length /
+    fieldSetsByValue.size;
   return fixedFieldsShare + (MESSAGE_FIELD_NAME.test(lastSegment(field)) ? 1 : 0);
 }
 

@@ -106,7 +106,8 @@ export class MessagePatternCounter {
     );
     const messagePattern = this.countsByPattern.get(pattern);
     if (messagePattern !== undefined) messagePattern.count++;
-    else if (this.countsByPattern.size < MAX_PATTERNS) this.countsByPattern.set(pattern, { sample: message, count: 1 });
+    else if (this.countsByPattern.size < MAX_PATTERNS)
+      this.countsByPattern.set(pattern, { sample: message, count: 1 });
   }
 
   /** The message patterns, with likely protocol steps first and then by descending frequency. */
@@ -399,12 +400,14 @@ function formatDraft(
   return [
     ...(protocolPatterns.length > 0
       ? [
-          '# A first guess. For each line: is it the event that it says, and are the names in {...} those that the line tells?',
+          '# A first guess. For each line: is it the event that it says, and ' +
+            'are the names in {...} those that the line tells?',
         ]
       : [
           '# No message sounds like a step of Paxos. Keep those that are one, and say which:',
           "#   events: [{ kind: accepted, ballot: '{term}', slot: '{index}', value: '{digest}' }]",
-          '# with kinds prepare, promise, accept, accepted, decided (spec/trace-format.md), and in {...} what the line tells.',
+          '# with kinds prepare, promise, accept, accepted, decided ' +
+            '(spec/trace-format.md), and in {...} what the line tells.',
         ]),
     '# Then list in "complete" the kinds that the log never leaves out: what is missing is held against it only then.',
     ...(fieldRoles === null
@@ -423,7 +426,9 @@ function formatDraft(
           '# Other messages, the most frequent first:',
           ...otherPatterns.map(
             (messagePattern) =>
-              `#   ${messagePattern.count} x ${messagePattern.sample.slice(0, 150).replace(/\s+/g, ' ')}${formatFields(messagePattern)}`,
+              `#   ${messagePattern.count} x ` +
+              `${messagePattern.sample.slice(0, 150).replace(/\s+/g, ' ')}` +
+              `${formatFields(messagePattern)}`,
           ),
         ]),
   ].join('\n');

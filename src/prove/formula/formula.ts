@@ -90,7 +90,10 @@ export function mapFormula(formula: Formula, transform: (formula: Formula) => Fo
  * Returns the weakest precondition: the formula over the old state that is true if `formula` holds
  * after the updates.
  */
-export const applyUpdates = (formula: Formula, updates: Readonly<Record<string, Update>>): Formula =>
+export const applyUpdates = (
+  formula: Formula,
+  updates: Readonly<Record<string, Update>>,
+): Formula =>
   mapFormula(formula, (part) =>
     part.op === 'atom' ? (updates[part.relation]?.(...part.args) ?? part) : part,
   );
@@ -123,7 +126,11 @@ export function show(formula: Formula): string {
     case 'or':
       return formatDisjunction(formula.of);
     default:
-      return `${formula.op === 'all' ? 'for all' : 'for some'} ${formula.variables.map(({ name }) => name).join(', ')}: ${formatOperand(formula.of)}`;
+      return (
+        `${formula.op === 'all' ? 'for all' : 'for some'} ` +
+        `${formula.variables.map(({ name }) => name).join(', ')}: ` +
+        `${formatOperand(formula.of)}`
+      );
   }
 }
 

@@ -23,7 +23,8 @@ describe('the decidable fragment', () => {
       const obligations = obligationsOf(system);
       expect(obligations.length).toBeGreaterThan(100);
       for (const { id: name, assertions } of obligations)
-        for (const { formula } of assertions) expect(findShadowedVariable(formula), name).toBeNull();
+        for (const { formula } of assertions)
+          expect(findShadowedVariable(formula), name).toBeNull();
       expect(
         obligations
           .map((obligation) => undecidableSort(obligation, sortNamesFor(rule, system)))
@@ -55,7 +56,9 @@ describe('the decidable fragment', () => {
       all([B], some([A], atom('r', A, B))),
     ];
     expect(findCyclicSort(alternations(cyclicFormulas, SEPARATE_QUORUM_SORTS))).toBe('Acceptor');
-    expect(findCyclicSort(alternations(cyclicFormulas.slice(0, 1), SEPARATE_QUORUM_SORTS))).toBeNull();
+    expect(
+      findCyclicSort(alternations(cyclicFormulas.slice(0, 1), SEPARATE_QUORUM_SORTS)),
+    ).toBeNull();
   });
 
   test('finds a variable that is bound again within its own scope', () => {
@@ -64,9 +67,11 @@ describe('the decidable fragment', () => {
   });
 
   test('negation swaps universal and existential quantifiers', () => {
-    expect([...alternations([not(some([A], all([B], atom('r', A, B))))], SHARED_QUORUM_SORT)]).toEqual([
-      'Acceptor -> Ballot',
-    ]);
-    expect([...alternations([and(some([A], all([B], atom('r', A, B))))], SHARED_QUORUM_SORT)]).toEqual([]);
+    expect([
+      ...alternations([not(some([A], all([B], atom('r', A, B))))], SHARED_QUORUM_SORT),
+    ]).toEqual(['Acceptor -> Ballot']);
+    expect([
+      ...alternations([and(some([A], all([B], atom('r', A, B))))], SHARED_QUORUM_SORT),
+    ]).toEqual([]);
   });
 });

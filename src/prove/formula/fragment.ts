@@ -73,7 +73,10 @@ export function findShadowedVariable(
     case 'some':
       return (
         formula.variables.find(({ name }) => bound.has(name))?.name ??
-        findShadowedVariable(formula.of, new Set([...bound, ...formula.variables.map(({ name }) => name)]))
+        findShadowedVariable(
+          formula.of,
+          new Set([...bound, ...formula.variables.map(({ name }) => name)]),
+        )
       );
     default:
       return null;

@@ -115,7 +115,10 @@ export function ground(
   }
 }
 
-function* mapLazily<T>(items: Iterable<T>, groundItem: (item: T) => GroundFormula): Generator<GroundFormula> {
+function* mapLazily<T>(
+  items: Iterable<T>,
+  groundItem: (item: T) => GroundFormula,
+): Generator<GroundFormula> {
   for (const item of items) yield groundItem(item);
 }
 
@@ -148,7 +151,10 @@ export function groundToSmt(formula: GroundFormula): string {
 }
 
 /** Collects the names of the propositions in a formula. */
-export function propositionsIn(formula: GroundFormula, propositions = new Set<string>()): Set<string> {
+export function propositionsIn(
+  formula: GroundFormula,
+  propositions = new Set<string>(),
+): Set<string> {
   if (typeof formula === 'string') propositions.add(formula);
   else if (typeof formula === 'object') {
     if (formula.op === 'not') propositionsIn(formula.of, propositions);

@@ -15,7 +15,11 @@ export const SEPARATE_QUORUM_SORTS: SortNames = {
   quorum1: 'Quorum1',
   quorum2: 'Quorum2',
 };
-export const SHARED_QUORUM_SORT: SortNames = { ...SEPARATE_QUORUM_SORTS, quorum1: 'Quorum', quorum2: 'Quorum' };
+export const SHARED_QUORUM_SORT: SortNames = {
+  ...SEPARATE_QUORUM_SORTS,
+  quorum1: 'Quorum',
+  quorum2: 'Quorum',
+};
 
 /** Merges the value sort into the ballot sort, as the register model requires. */
 export const valuesAreBallots = (names: SortNames): SortNames => ({
@@ -50,7 +54,11 @@ export function toSmt(formula: Formula, names: SortNames): string {
         ? print(formula.of[0]!)
         : `(${formula.op} ${formula.of.map(print).join(' ')})`;
     default:
-      return `(${formula.op === 'all' ? 'forall' : 'exists'} (${formula.variables.map(({ name, sort }) => `(${name} ${names[sort]})`).join(' ')}) ${print(formula.of)})`;
+      return (
+        `(${formula.op === 'all' ? 'forall' : 'exists'} ` +
+        `(${formula.variables.map(({ name, sort }) => `(${name} ${names[sort]})`).join(' ')}) ` +
+        `${print(formula.of)})`
+      );
   }
 }
 

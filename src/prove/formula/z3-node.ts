@@ -66,7 +66,11 @@ async function solve(Z3: Z3Api, text: string, timeoutMs: number): Promise<Solver
       );
     const answer = answerOf(await Z3.solver_check(context, solver));
     if (answer === 'unknown')
-      return { answer, reason: Z3.solver_get_reason_unknown(context, solver), truePropositions: new Set() };
+      return {
+        answer,
+        reason: Z3.solver_get_reason_unknown(context, solver),
+        truePropositions: new Set(),
+      };
     return {
       answer,
       truePropositions:
@@ -80,7 +84,8 @@ async function solve(Z3: Z3Api, text: string, timeoutMs: number): Promise<Solver
 }
 
 /** Converts a Z3_lbool to an answer. */
-const answerOf = (code: number): SolverAnswer => (code === 1 ? 'sat' : code === -1 ? 'unsat' : 'unknown');
+const answerOf = (code: number): SolverAnswer =>
+  code === 1 ? 'sat' : code === -1 ? 'unsat' : 'unknown';
 
 /** Extracts the true propositions from model lines such as `voted!0!1!0 -> true`. */
 const parseTruePropositions = (model: string): Set<string> =>

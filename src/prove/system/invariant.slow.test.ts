@@ -64,9 +64,10 @@ describe('the invariant of the prover', () => {
     expect(states.length).toBeGreaterThan(60);
     for (const state of states) {
       for (const { name, formula } of [...system.clauses, ...system.goals])
-        expect(holds(formula, scopeOf(protocol), interpretationOf(system, protocol, state)), name).toBe(
-          true,
-        );
+        expect(
+          holds(formula, scopeOf(protocol), interpretationOf(system, protocol, state)),
+          name,
+        ).toBe(true);
       for (const name of ['SafeAt', 'VotesSafe', 'Agreement'])
         expect(property(name).holds(protocol, state), name).toBe(true);
     }
@@ -87,7 +88,11 @@ describe('the invariant of the prover', () => {
         for (const { name, formula } of system.goals.filter((goal) =>
           ['Agreement', 'Validity', 'DecidedIsChosen', 'OneValuePerBallot'].includes(goal.name),
         )) {
-          const isTrue = holds(formula, scopeOf(protocol), interpretationOf(system, protocol, state));
+          const isTrue = holds(
+            formula,
+            scopeOf(protocol),
+            interpretationOf(system, protocol, state),
+          );
           expect(isTrue, `${name} ${JSON.stringify(state)}`).toBe(
             property(name).holds(protocol, state),
           );
@@ -112,8 +117,8 @@ describe('the invariant of the prover', () => {
       for (const state of randomWalkStates(protocol, RUNS_ALL_SLOW_TESTS ? 60 : 10, 40, 5)) {
         const truth = interpretationOf(system, protocol, state);
         for (const v of [0, 1]) {
-          const decides = [LEARNER_FORMULAS[id]!(decidedValue), chosen(decidedValue)].some((formula) =>
-            holds(formula, scopeOf(protocol), truth, { one: v }),
+          const decides = [LEARNER_FORMULAS[id]!(decidedValue), chosen(decidedValue)].some(
+            (formula) => holds(formula, scopeOf(protocol), truth, { one: v }),
           );
           expect(decides, `${v} in ${JSON.stringify(state)}`).toBe(
             [...protocol.learner(messageHistoryOf(protocol, state))].includes(v) ||
@@ -126,37 +131,42 @@ describe('the invariant of the prover', () => {
     },
   );
 
-  test('SafeAt in ballot 2 holds for no value before the promise, and only the chosen value after (A=1 B=2 V=2)', () => {
-    const protocol = synod(1, 2, 2);
-    const system = systemNamed(undefined, 'majority');
-    const takeSteps = (from: Cluster, kinds: readonly string[], ballot: number): Cluster =>
-      kinds.reduce(
-        (state, kind) =>
-          successors(protocol, state).find(
-            ({ action }) => action.kind === kind && 'ballot' in action && action.ballot === ballot,
-          )!.next,
-        from,
+  test(
+    'SafeAt in ballot 2 holds for no value before the promise, and ' +
+      'only the chosen value after (A=1 B=2 V=2)',
+    () => {
+      const protocol = synod(1, 2, 2);
+      const system = systemNamed(undefined, 'majority');
+      const takeSteps = (from: Cluster, kinds: readonly string[], ballot: number): Cluster =>
+        kinds.reduce(
+          (state, kind) =>
+            successors(protocol, state).find(
+              ({ action }) =>
+                action.kind === kind && 'ballot' in action && action.ballot === ballot,
+            )!.next,
+          from,
+        );
+      const safeIn2 = (state: Cluster): boolean[] =>
+        [0, 1].map((v) =>
+          holds(
+            safeAt(ballot('b'), proposedValue),
+            scopeOf(protocol),
+            interpretationOf(system, protocol, state),
+            {
+              b: 2,
+              other: v,
+            },
+          ),
+        );
+      const afterBallot1 = takeSteps(
+        initialCluster(protocol),
+        ['prepare', 'promise', 'accept', 'vote'],
+        1,
       );
-    const safeIn2 = (state: Cluster): boolean[] =>
-      [0, 1].map((v) =>
-        holds(
-          safeAt(ballot('b'), proposedValue),
-          scopeOf(protocol),
-          interpretationOf(system, protocol, state),
-          {
-            b: 2,
-            other: v,
-          },
-        ),
-      );
-    const afterBallot1 = takeSteps(
-      initialCluster(protocol),
-      ['prepare', 'promise', 'accept', 'vote'],
-      1,
-    );
-    expect(safeIn2(afterBallot1)).toEqual([false, false]);
-    expect(safeIn2(takeSteps(afterBallot1, ['prepare', 'promise'], 2))).toEqual([true, false]);
-  });
+      expect(safeIn2(afterBallot1)).toEqual([false, false]);
+      expect(safeIn2(takeSteps(afterBallot1, ['prepare', 'promise'], 2))).toEqual([true, false]);
+    },
+  );
 });
 
 describe('the invariant of registers', () => {
@@ -167,9 +177,10 @@ describe('the invariant of registers', () => {
     expect(states.length).toBeGreaterThan(60);
     for (const state of states)
       for (const { name, formula } of [...system.clauses, ...system.goals])
-        expect(holds(formula, scopeOf(protocol), interpretationOf(system, protocol, state)), name).toBe(
-          true,
-        );
+        expect(
+          holds(formula, scopeOf(protocol), interpretationOf(system, protocol, state)),
+          name,
+        ).toBe(true);
   });
 
   test.each(RUNS_ALL_SLOW_TESTS ? ['C2', 'C4', 'Q1', 'A2', 'A9'] : ['C4', 'Q1'])(
@@ -186,7 +197,11 @@ describe('the invariant of registers', () => {
         for (const { name, formula } of system.goals.filter(
           (goal) => goal.name === goal.property,
         )) {
-          const isTrue = holds(formula, scopeOf(protocol), interpretationOf(system, protocol, state));
+          const isTrue = holds(
+            formula,
+            scopeOf(protocol),
+            interpretationOf(system, protocol, state),
+          );
           expect(isTrue, `${name} ${JSON.stringify(state)}`).toBe(
             property(name).holds(protocol, state),
           );

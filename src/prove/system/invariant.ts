@@ -77,7 +77,8 @@ export const MESSAGE_CLAUSES: readonly Clause[] = [
     name: 'SafeAt',
     property: 'SafeAt',
     sentence:
-      'What a leader proposes is safe: in every quorum of phase 2 somebody has left each lower ballot without a vote for another value.',
+      'What a leader proposes is safe: in every quorum of phase 2 somebody has ' +
+      'left each lower ballot without a vote for another value.',
     formula: all([B, V], implies(proposed(B, V), safeAt(B, V))),
   },
   {

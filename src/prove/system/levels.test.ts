@@ -11,7 +11,14 @@ import { refinesVoting, votingWith } from './levels.js';
 import { obligationsOf, smtOf } from '../obligations.js';
 import { SHARED_QUORUM_SORT } from '../formula/smt.js';
 import type { Solver } from '../formula/solver.js';
-import { atomsOf, isMoveEnabled, interpretationKey, scopeOf, interpretationAfter, interpretationOf } from './structure.js';
+import {
+  atomsOf,
+  isMoveEnabled,
+  interpretationKey,
+  scopeOf,
+  interpretationAfter,
+  interpretationOf,
+} from './structure.js';
 import { systemNamed } from './variants.js';
 import { z3Solver } from '../formula/z3-node.js';
 
@@ -68,7 +75,12 @@ describe('Voting as formulas', () => {
             .filter((bindings) => isMoveEnabled(move, scope, interpretation, bindings))
             .map(
               (bindings) =>
-                `${move.name} ${interpretationKey(system, scope, interpretationAfter(system, move, scope, interpretation, bindings))}`,
+                `${move.name} ` +
+                `${interpretationKey(
+                  system,
+                  scope,
+                  interpretationAfter(system, move, scope, interpretation, bindings),
+                )}`,
             ),
         );
         const modelSteps = votingSuccessors(voting, state).map(

@@ -54,7 +54,8 @@ const CONSENSUS: System = {
     isChosen: {
       sorts: ['value'],
       initially: false,
-      holdsIn: (cluster, [x], protocol) => chosenValues(messageHistoryOf(protocol, cluster)).includes(x!),
+      holdsIn: (cluster, [x], protocol) =>
+        chosenValues(messageHistoryOf(protocol, cluster)).includes(x!),
     },
   },
   axioms: [],

@@ -67,13 +67,15 @@ export const RELATIONS: Readonly<Record<string, Relation>> = {
   proposed: {
     sorts: ['ballot', 'value'],
     initially: false,
-    holdsIn: ({ accepts }, [b, v]) => accepts.some(({ ballot, value }) => ballot === b && value === v),
+    holdsIn: ({ accepts }, [b, v]) =>
+      accepts.some(({ ballot, value }) => ballot === b && value === v),
   },
   /** voted(a, b, v): acceptor a announced a vote for v in b. */
   voted: {
     sorts: ['acceptor', 'ballot', 'value'],
     initially: false,
-    holdsIn: (cluster, [a, b, v]) => hasVote(cluster.acceptors[a!]!.history, { ballot: b!, value: v! }),
+    holdsIn: (cluster, [a, b, v]) =>
+      hasVote(cluster.acceptors[a!]!.history, { ballot: b!, value: v! }),
   },
   /** left(a, b): acceptor a promised a ballot above b. */
   left: {

@@ -11,7 +11,13 @@ import { initialCluster, successors, synod } from '../../../model/synod.js';
 import { flexible } from '../../../model/quorum.js';
 import { explore } from '../../engine/reference-explorer.js';
 import { assignments } from '../formula/ground.js';
-import { isMoveEnabled, interpretationKey, scopeOf, interpretationAfter, interpretationOf } from './structure.js';
+import {
+  isMoveEnabled,
+  interpretationKey,
+  scopeOf,
+  interpretationAfter,
+  interpretationOf,
+} from './structure.js';
 import { logSystem } from './log.js';
 import type { Move, System } from './system.js';
 import { registerSystemNamed, systemNamed } from './variants.js';
@@ -211,7 +217,11 @@ describe('Multi-Paxos projected onto one slot', () => {
       const observedSteps = new Set<string>();
       for (const cluster of reachable(protocol, Infinity)) {
         for (const slot of [0, 1]) {
-          const interpretation = interpretationOf(system, singleDecree, projectOntoSlot(slot, cluster));
+          const interpretation = interpretationOf(
+            system,
+            singleDecree,
+            projectOntoSlot(slot, cluster),
+          );
           const currentKey = interpretationKey(system, scope, interpretation);
           const next =
             allowedByState.get(currentKey) ??
@@ -259,7 +269,9 @@ describe('the formulas of a register allow exactly the steps of the model', () =
 
   test('reference: same steps from all states (A=2 B=2)', { timeout: 600_000 }, () => {
     const { distinct, transitions } = explore(withNone(2, 2), []);
-    expect(compareSteps(registerSystemNamed(undefined, 'majority'), withNone(2, 2), Infinity)).toEqual({
+    expect(
+      compareSteps(registerSystemNamed(undefined, 'majority'), withNone(2, 2), Infinity),
+    ).toEqual({
       states: distinct,
       steps: transitions,
     });
@@ -296,7 +308,8 @@ describe('the formulas of a register allow exactly the steps of the model', () =
     { timeout: 600_000 },
     (id, mutant) => {
       expect(
-        compareSteps(registerSystemNamed(id, 'majority'), registerWith(mutant, 3, 3), 4000, 40).steps,
+        compareSteps(registerSystemNamed(id, 'majority'), registerWith(mutant, 3, 3), 4000, 40)
+          .steps,
       ).toBeGreaterThan(40);
     },
   );

@@ -73,7 +73,11 @@ function* tuples(scope: Scope, sorts: readonly Sort[]): Generator<number[]> {
 }
 
 /** Encodes an interpretation as a bit string, for comparison. */
-export const interpretationKey = (system: System, scope: Scope, interpretation: Interpretation): string =>
+export const interpretationKey = (
+  system: System,
+  scope: Scope,
+  interpretation: Interpretation,
+): string =>
   [...atomsOf(system, scope)]
     .map(({ relation, args }) => (interpretation(relation, args) ? '1' : '0'))
     .join('');

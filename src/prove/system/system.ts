@@ -117,7 +117,8 @@ export const initially = (formula: Formula, { relations }: System): Formula =>
   );
 
 /** Returns the weakest precondition of the formula for the move. */
-export const afterMove = (formula: Formula, { updates }: Move): Formula => applyUpdates(formula, updates);
+export const afterMove = (formula: Formula, { updates }: Move): Formula =>
+  applyUpdates(formula, updates);
 
 /** Returns a function that builds atoms of the named relation. */
 export const relation =

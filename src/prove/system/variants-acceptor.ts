@@ -403,7 +403,9 @@ const raisesStoredVote: Updates = {
 };
 const STORED_VOTE_CLAUSES: readonly Clause[] = [
   ...MESSAGE_CLAUSES,
-  ...ACCEPTOR_CLAUSES.filter(({ name }) => name !== 'VoteRaisesPromise' && name !== 'StoredIsHighest'),
+  ...ACCEPTOR_CLAUSES.filter(
+    ({ name }) => name !== 'VoteRaisesPromise' && name !== 'StoredIsHighest',
+  ),
   {
     name: 'StoredNotBelowVotes',
     property: 'PromiseReportsHighestVote',

@@ -6,7 +6,11 @@ import { systemOf } from './parts.js';
 import type { SystemParts } from './parts.js';
 import { registerOf } from './register.js';
 import type { System } from './system.js';
-import { ACCEPTOR_FORMULAS, DURABILITY_FORMULAS, SAFE_VARIANT_FORMULAS } from './variants-acceptor.js';
+import {
+  ACCEPTOR_FORMULAS,
+  DURABILITY_FORMULAS,
+  SAFE_VARIANT_FORMULAS,
+} from './variants-acceptor.js';
 import { LEADER_FORMULAS, LEARNER_FORMULAS } from './variants-leader.js';
 import { REGISTER_FORMULAS } from './variants-register.js';
 

@@ -11,7 +11,11 @@ import { toPrintable, showText } from '../../trace/parse/show.js';
 import { describeEvent, describeEventWithSource, originalLogLine } from '../text/event.js';
 import { contextEvents, eventAt, traceOfFinding } from './event-lookup.js';
 import { impactJson, findingWithImpact, describeImpact } from './impact.js';
-import { describePossibleFailure, describeObservedFailure, registerJson } from './safety-failure.js';
+import {
+  describePossibleFailure,
+  describeObservedFailure,
+  registerJson,
+} from './safety-failure.js';
 import { describeCoverage, describeGap } from './evidence.js';
 import { evidenceJson } from './evidence-json.js';
 import { describeEvidence } from './evidence-text.js';
@@ -34,7 +38,9 @@ export function describeVerdict(result: CheckResult): string {
   const { verdict, first, log } = result;
   if (verdict === 'conforms') {
     const unsearched = log?.unsearched ?? 0;
-    const caveat = `; in ${plural(unsearched, 'slot')}, unlogged events were inferred line by line, without a search for a complete run`;
+    const caveat =
+      `; in ${plural(unsearched, 'slot')}, unlogged events were inferred ` +
+      'line by line, without a search for a complete run';
     return `no violations; ${describeCoverage(result)}${unsearched === 0 ? '' : caveat}`;
   }
   if (first === undefined) {
@@ -52,11 +58,18 @@ export function describeVerdict(result: CheckResult): string {
       if (hasConsensusFinding(result)) return describeConsensusViolation(result);
       return impactFinding === undefined || impactFinding.line === first.line
         ? `${firstViolation}, and ${describePossibleFailure(result)}`
-        : `${firstViolation}; ${formatLineReference(traceOfFinding(result, impactFinding), impactFinding.line)} breaks ${impactFinding.rule}, and ${describePossibleFailure(result)}`;
+        : `${firstViolation}; ` +
+            `${formatLineReference(traceOfFinding(result, impactFinding), impactFinding.line)} ` +
+            `breaks ${impactFinding.rule}, and ` +
+            `${describePossibleFailure(result)}`;
     case 'deviates':
       if (result.whole !== undefined)
         return `${firstViolation}; no run breaks agreement because of it`;
-      return `${firstViolation}; no run within the stated bounds ${result.register === true ? 'loses an update' : 'breaks agreement'} because of it`;
+      return (
+        `${firstViolation}; no run within the stated bounds ` +
+        `${result.register === true ? 'loses an update' : 'breaks agreement'} because ` +
+        'of it'
+      );
     case 'inconclusive':
       return isImpactUnknown(result) || (result.evidence?.gaps.length ?? 0) === 0
         ? `${firstViolation}; whether that can cost agreement is not known`
@@ -65,7 +78,8 @@ export function describeVerdict(result: CheckResult): string {
 }
 
 const REGISTER_HINT =
-  'The trace would be valid for a register, whose value may change: if it is one, declare "profile": "register" in the header';
+  'The trace would be valid for a register, whose value may change: if it ' +
+  'is one, declare "profile": "register" in the header';
 
 const isImpactUnknown = ({ consequence, whole }: CheckResult): boolean =>
   (consequence?.consequence ?? whole?.cost)?.kind === 'unknown';
@@ -73,7 +87,10 @@ const isImpactUnknown = ({ consequence, whole }: CheckResult): boolean =>
 function describeViolation(result: CheckResult, finding: Finding): string {
   const { line, rule, slot, unresolved } = finding;
   const verb = unresolved === true ? 'probably breaks' : 'breaks';
-  return `${formatLineReference(traceOfFinding(result, finding), line)} ${verb} ${rule}${slot === undefined ? '' : ` in slot ${slot}`}`;
+  return (
+    `${formatLineReference(traceOfFinding(result, finding), line)} ${verb} ` +
+    `${rule}${slot === undefined ? '' : ` in slot ${slot}`}`
+  );
 }
 
 /**
@@ -86,7 +103,11 @@ function describeConsensusViolation(result: CheckResult): string {
   const mainFinding =
     consensusFindings.find(({ rule }) => rule === 'agreement') ?? consensusFindings[0]!;
   const isFirst = first === undefined || first.line === mainFinding.line;
-  return `${describeViolation(result, mainFinding)}; ${describeObservedFailure(result, mainFinding.rule)} in this very log${isFirst ? '' : `, and ${describeViolation(result, first)} before`}`;
+  return (
+    `${describeViolation(result, mainFinding)}; ` +
+    `${describeObservedFailure(result, mainFinding.rule)} in this very ` +
+    `log${isFirst ? '' : `, and ${describeViolation(result, first)} before`}`
+  );
 }
 
 const hasConsensusFinding = ({ findings }: CheckResult): boolean =>
@@ -114,7 +135,8 @@ export function describeFinding(result: CheckResult, finding: Finding): string[]
   const { line, blocked, expected, got, because, later = [] } = finding;
   const waitChain = result.unexplained.get(line);
   const event = eventAt(trace, line);
-  const logLine = originalLogLine(event) ?? (event?.loc === undefined ? undefined : showText(event.loc));
+  const logLine =
+    originalLogLine(event) ?? (event?.loc === undefined ? undefined : showText(event.loc));
   return [
     `${formatPlace(trace, line)}: ${findingLabel(finding)}: ${formatFindingSubject(finding)}`,
     `    rule      ${ruleNamed(finding.rule).sentence}`,
@@ -127,7 +149,8 @@ export function describeFinding(result: CheckResult, finding: Finding): string[]
       .map((earlierLine) => `    see       ${describeTraceLine(trace, earlierLine)}`),
     ...(because.length > MAX_RELATED_LINES
       ? [
-          `    see       ${plural(because.length - MAX_RELATED_LINES, 'more line')}, up to ${formatLineReference(trace, because.at(-1)!)}`,
+          `    see       ${plural(because.length - MAX_RELATED_LINES, 'more line')}, ` +
+            `up to ${formatLineReference(trace, because.at(-1)!)}`,
         ]
       : []),
     ...later
@@ -160,7 +183,12 @@ const MAX_CONTEXT_EVENTS = 3;
 function describeTraceLine(trace: CheckResult['trace'], line: number): string {
   const event = eventAt(trace, line);
   const logLine = originalLogLine(event);
-  return `${formatLineReference(trace, line)}${event === undefined ? '' : `: ${logLine === undefined ? describeEventWithSource(event) : `${describeEvent(event)}, from: ${logLine}`}`}`;
+  return (
+    `${formatLineReference(trace, line)}` +
+    (event === undefined
+      ? ''
+      : `: ${logLine === undefined ? describeEventWithSource(event) : `${describeEvent(event)}, from: ${logLine}`}`)
+  );
 }
 
 export interface CheckTextOptions {

@@ -1,7 +1,12 @@
 /** The `evidence` field of a verdict in JSON output; see spec/json.md. */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { BlindSpot, Evidence, EvidenceGap } from '../../check/evidence/types.js';
-import { describeCoverage, describeAssumption, describeBlindSpots, describeGap } from './evidence.js';
+import {
+  describeCoverage,
+  describeAssumption,
+  describeBlindSpots,
+  describeGap,
+} from './evidence.js';
 import { traceOfFinding } from './event-lookup.js';
 import { inputPlace } from './places.js';
 

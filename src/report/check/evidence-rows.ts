@@ -27,7 +27,10 @@ export interface EvidenceRow extends EvidenceNote {
 export const MAX_EVIDENCE_ROWS = 20;
 
 /** Labels the notes, and replaces those beyond `MAX_ROWS` with their count. */
-export function labelNotes(label: EvidenceRow['label'], notes: readonly EvidenceNote[]): EvidenceRow[] {
+export function labelNotes(
+  label: EvidenceRow['label'],
+  notes: readonly EvidenceNote[],
+): EvidenceRow[] {
   const omittedCount = notes.length - MAX_EVIDENCE_ROWS;
   return [
     ...notes.slice(0, MAX_EVIDENCE_ROWS).map((note) => ({ label, ...note })),
@@ -79,7 +82,10 @@ export function evidenceRows(result: CheckResult): EvidenceRow[] {
   return [
     ...scopeRows(result),
     ...limitationRows(result),
-    ...labelNotes('untested', untestedRules.length === 0 ? [] : [{ text: untestedRules.join(', ') }]),
+    ...labelNotes(
+      'untested',
+      untestedRules.length === 0 ? [] : [{ text: untestedRules.join(', ') }],
+    ),
   ];
 }
 

@@ -184,7 +184,8 @@ describe('the text report', () => {
       blindSpots: [absentMember],
     });
     expect(describeVerdict(result)).toBe(
-      'cannot check vote-has-proposal at line 7 (and 2 more like it), because the accept events that it needs may be missing: the input has no events from n1',
+      'cannot check vote-has-proposal at line 7 (and 2 more like it), because the accept ' +
+        'events that it needs may be missing: the input has no events from n1',
     );
     expect(describeCheck(result).slice(1)).toEqual([
       '    fix       supply the log of n1',

@@ -28,7 +28,10 @@ export interface EvidenceNote {
 
 /** One wording function for each kind, so that a new kind fails compilation until it has one. */
 type WordingByKind<Item extends { readonly kind: string }, Context> = {
-  readonly [Kind in Item['kind']]: (item: Item & { readonly kind: Kind }, context: Context) => EvidenceNote;
+  readonly [Kind in Item['kind']]: (
+    item: Item & { readonly kind: Kind },
+    context: Context,
+  ) => EvidenceNote;
 };
 
 const dispatchByKind =
@@ -84,7 +87,11 @@ function neverLoggedNote(kinds: readonly string[], result: CheckResult): Evidenc
     remedy:
       absentNodes.length > 0
         ? `supply ${formatNodeLogs(absentNodes)}`
-        : `supply every node's log, at a log level that records ${formatList(kinds)} events${result.evidence?.map === undefined ? '' : ', and check that the map matches those lines'}`,
+        : `supply every node's log, at a log level that records ` +
+          `${formatList(kinds)} events` +
+          (result.evidence?.map === undefined
+            ? ''
+            : ', and check that the map matches those lines'),
   };
 }
 
@@ -121,7 +128,10 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
   'open-start': (_, { result, blindSpots }) => {
     const starts = blindSpots.flatMap((blindSpot) =>
       blindSpot.kind === 'open-start'
-        ? `${blindSpot.node}${blindSpot.beginning === undefined ? '' : ` (${positionUnit(result)} ${blindSpot.beginning})`}`
+        ? `${blindSpot.node}` +
+          (blindSpot.beginning === undefined
+            ? ''
+            : ` (${positionUnit(result)} ${blindSpot.beginning})`)
         : [],
     );
     const canDeclareSince = traceProfileOf(result.trace.header).hasSlots;
@@ -132,7 +142,10 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
   },
   'open-end': (_, { result, nodes }) => ({
     text: `${formatNodeLogs(nodes)} may end early`,
-    remedy: `copy the logs after the cluster is quiet, then ${result.evidence?.map === undefined ? 'give "events" in each header or ' : ''}pass --strict`,
+    remedy:
+      'copy the logs after the cluster is quiet, then ' +
+      `${result.evidence?.map === undefined ? 'give "events" in each header or ' : ''}` +
+      'pass --strict',
   }),
   gap: ({ cause }, { nodes, blindSpots }) => {
     const total = blindSpots.reduce(
@@ -155,7 +168,9 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
   }),
   'never-logged': (_, { result, blindSpots }) =>
     neverLoggedNote(
-      blindSpots.flatMap((blindSpot) => (blindSpot.kind === 'never-logged' ? blindSpot.eventKind : [])),
+      blindSpots.flatMap((blindSpot) =>
+        blindSpot.kind === 'never-logged' ? blindSpot.eventKind : [],
+      ),
       result,
     ),
   lossy: () => ({
@@ -169,7 +184,10 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
 });
 
 /** Describes a group of blind spots that have the same kind and cause. */
-export function describeBlindSpots(blindSpots: readonly BlindSpot[], result: CheckResult): EvidenceNote {
+export function describeBlindSpots(
+  blindSpots: readonly BlindSpot[],
+  result: CheckResult,
+): EvidenceNote {
   const nodes = blindSpots.flatMap((blindSpot) => ('node' in blindSpot ? blindSpot.node : []));
   return blindSpotNote(blindSpots[0]!, { result, nodes, blindSpots });
 }
@@ -191,7 +209,9 @@ export const describeAssumption = dispatchByKind<Assumption, CheckResult>({
     remedy: 'log the values or their hashes',
   }),
   'omitted-fields': ({ events, hasUnknownValues }) => ({
-    text: `the values or reported votes omitted from ${plural(events, 'event')} obey the rules${hasUnknownValues ? "; some ballots' values are in no event and were not compared" : ''}`,
+    text:
+      `the values or reported votes omitted from ${plural(events, 'event')} obey the rules` +
+      (hasUnknownValues ? "; some ballots' values are in no event and were not compared" : ''),
     remedy: 'log "value" in every proposal and "votes" in every promise',
   }),
   'inferred-members': ({ nodes }) => ({
@@ -212,11 +232,16 @@ export const describeAssumption = dispatchByKind<Assumption, CheckResult>({
     };
   },
   since: ({ since, slots }) => ({
-    text: `the logs are complete from slot ${since} ("since"); ${plural(slots, 'lower slot')} ${slots === 1 ? 'was' : 'were'} not checked`,
+    text:
+      `the logs are complete from slot ${since} ("since"); ` +
+      `${plural(slots, 'lower slot')} ${slots === 1 ? 'was' : 'were'} not ` +
+      'checked',
     remedy: 'supply the older rotated files and lower "since"',
   }),
   reordered: ({ nodes }) => ({
-    text: `clock skew${nodes.length === 0 ? '' : ` at ${formatList(nodes)}`} put the lines out of causal order, so they were reordered, keeping each node's own order`,
+    text:
+      `clock skew${nodes.length === 0 ? '' : ` at ${formatList(nodes)}`} put the lines out of ` +
+      `causal order, so they were reordered, keeping each node's own order`,
     remedy: REMEDY_DECLARE_PER_NODE,
   }),
   'map-limit': ({ text }) => ({ text: `limit of the map: ${text}` }),
@@ -230,7 +255,9 @@ function unresolvedNote(gap: UnresolvedPrerequisite, result: CheckResult): Evide
   const repeatSuffix = gap.count > 1 ? ` (and ${count(gap.count - 1)} more like it)` : '';
   const causeSuffix = causes.length === 0 ? '' : `: ${causes.map(({ text }) => text).join('; ')}`;
   return {
-    text: `cannot check ${gap.rule}${slotSuffix(gap.slot)} at ${location}${repeatSuffix}, because the ${neededKinds} events that it needs may be missing${causeSuffix}`,
+    text:
+      `cannot check ${gap.rule}${slotSuffix(gap.slot)} at ${location}${repeatSuffix}, because ` +
+      `the ${neededKinds} events that it needs may be missing${causeSuffix}`,
     ...(remedies.size > 0 && { remedy: [...remedies].join('; ') }),
   };
 }
@@ -238,12 +265,15 @@ function unresolvedNote(gap: UnresolvedPrerequisite, result: CheckResult): Evide
 function searchLimitNote(result: CheckResult): EvidenceNote {
   const { steps = 0, line, hidden = [], slot } = result.explanation ?? {};
   const progress =
-    line === undefined ? '' : `; the events up to ${formatLineReference(result.trace, line)} are explained`;
+    line === undefined
+      ? ''
+      : `; the events up to ${formatLineReference(result.trace, line)} are explained`;
   return {
     text:
       steps === 0
         ? 'the trace is too long to search for the events that it omits'
-        : `the search for unlogged events${slotSuffix(slot)} reached its limit after ${plural(steps, 'step')}${progress}`,
+        : `the search for unlogged events${slotSuffix(slot)} reached its ` +
+          `limit after ${plural(steps, 'step')}${progress}`,
     // If no event kinds are hidden, the search was only for votes that a crash left unlogged.
     remedy: hidden.length === 0 ? REMEDY_SHORTEN_TRACE : missingEventsRemedy(hidden, result),
   };
@@ -266,7 +296,9 @@ function clockSkewNote({ trace, clocks }: CheckResult): EvidenceNote {
   const example =
     clocks === undefined
       ? ''
-      : `: ${formatLineReference(trace, clocks.line)} uses a message that is sent ${plural(clocks.lines, 'line')} later, which suggests clock skew at ${formatList(clocks.nodes)}`;
+      : `: ${formatLineReference(trace, clocks.line)} uses a message that is sent ` +
+        `${plural(clocks.lines, 'line')} later, which suggests clock skew at ` +
+        `${formatList(clocks.nodes)}`;
   return { text: `the lines are not in causal order${example}`, remedy: REMEDY_DECLARE_PER_NODE };
 }
 
@@ -277,31 +309,43 @@ export const describeGap = dispatchByKind<EvidenceGap, CheckResult>({
     remedy: INTERRUPTION_NOTES.lost.remedy,
   }),
   'unreadable-records': (gap) => ({
-    text: `${plural(gap.count, 'record')} could not be read${gap.reasons.length === 0 ? '' : `: ${gap.reasons.slice(0, MAX_LISTED_ITEMS).join('; ')}`}`,
+    text:
+      `${plural(gap.count, 'record')} could not be read` +
+      (gap.reasons.length === 0 ? '' : `: ${gap.reasons.slice(0, MAX_LISTED_ITEMS).join('; ')}`),
     remedy: INTERRUPTION_NOTES.unreadable.remedy,
   }),
   'never-logged': ({ eventKinds }, result) => neverLoggedNote(eventKinds, result),
   'values-not-comparable': ({ slot }) => ({
-    text: `a value was chosen${slotSuffix(slot)} and a later ballot proposed again, but the logs do not show whether the values are equal`,
+    text:
+      `a value was chosen${slotSuffix(slot)} and a later ballot proposed again, ` +
+      'but the logs do not show whether the values are equal',
     remedy: REMEDY_LOG_VALUES,
   }),
   'mostly-excused': ({ excused, checked }, result) => ({
-    text: `the logs start in mid-run: ${plural(excused, positionUnit(result))} may have begun before them, and only ${count(checked)} could be checked`,
+    text:
+      `the logs start in mid-run: ${plural(excused, positionUnit(result))} may have ` +
+      `begun before them, and only ${count(checked)} could be checked`,
     remedy:
       'supply the older rotated files or longer logs; if nothing precedes them, pass --strict',
   }),
   'decisions-only': ({ eventKinds }, result) => ({
-    text: `only decisions were compared, because ${formatList(eventKinds)} events may be missing and cannot be inferred in fast ballots`,
+    text:
+      `only decisions were compared, because ${formatList(eventKinds)} events ` +
+      'may be missing and cannot be inferred in fast ballots',
     remedy:
       result.lost > 0 ? INTERRUPTION_NOTES.lost.remedy : missingEventsRemedy(eventKinds, result),
   }),
   'search-limit': (_, result) => searchLimitNote(result),
   'unsearched-slots': (gap, result) => ({
-    text: `${plural(gap.count, 'slot')} could not be searched for unlogged events: the trace is too long, trims slots or changes its configuration`,
+    text:
+      `${plural(gap.count, 'slot')} could not be searched for unlogged events: the ` +
+      'trace is too long, trims slots or changes its configuration',
     remedy: missingEventsRemedy(['promise', 'accepted'], result),
   }),
   'unexamined-slots': (gap) => ({
-    text: `there were too many suspicious slots, so ${count(gap.count)} of them ${gap.count === 1 ? 'was' : 'were'} not examined`,
+    text:
+      `there were too many suspicious slots, so ${count(gap.count)} of them ` +
+      `${gap.count === 1 ? 'was' : 'were'} not examined`,
     remedy: `resolve the other reported problems, or ${REMEDY_SHORTEN_TRACE}`,
   }),
   'trimmed-slots': (gap) => ({

@@ -30,7 +30,10 @@ const findingAt = (line: number, because: readonly number[] = []): Finding => ({
 /** Returns each line of the finding's chart with the lines that it answers. */
 function answeredLines(trace: Trace, finding: Finding): [line: number, answers: number[]][] {
   const { rows } = buildFindingChart(trace, finding)!;
-  return rows.map(({ line, answeredRows }) => [line, answeredRows.map((rowIndex) => rows[rowIndex]!.line)]);
+  return rows.map(({ line, answeredRows }) => [
+    line,
+    answeredRows.map((rowIndex) => rows[rowIndex]!.line),
+  ]);
 }
 
 describe('the chart of a finding', () => {

@@ -34,7 +34,8 @@ function describeSingleDecreeImpact(consequence: Consequence): string[] {
   switch (consequence.kind) {
     case 'none':
       return [
-        `    cost      none: from here, with everybody correct, no run chooses two values (${formatImpactBounds(consequence.bounds)})`,
+        '    cost      none: from here, with everybody correct, no run chooses ' +
+          `two values (${formatImpactBounds(consequence.bounds)})`,
       ];
     case 'unknown':
       return [`    cost      not known: ${consequence.reason}`];
@@ -44,7 +45,10 @@ function describeSingleDecreeImpact(consequence: Consequence): string[] {
       if (run.transitions.length === 0)
         return ['    cost      two values are chosen or decided already'];
       return [
-        `    cost      ${breaks}: with everybody correct from here on, ${plural(run.transitions.length, 'more action')} ${run.transitions.length === 1 ? 'chooses' : 'choose'} ${outcome} (${formatImpactBounds(bounds)}):`,
+        `    cost      ${breaks}: with everybody correct from here on, ` +
+          `${plural(run.transitions.length, 'more action')} ` +
+          `${run.transitions.length === 1 ? 'chooses' : 'choose'} ${outcome} ` +
+          `(${formatImpactBounds(bounds)}):`,
         ...describeRun(protocol, run, names).map((line) => `      ${line}`),
       ];
     }

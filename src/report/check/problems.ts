@@ -38,7 +38,10 @@ export function listProblems(result: CheckResult): Problem[] {
     id: finding.rule,
     gravity: finding.unresolved === true ? 1 : severityRankOf(finding.severity),
     line: finding.line,
-    text: `${finding.unresolved === true ? `${findingLabel(finding)}\n` : ''}${finding.slot === undefined ? '' : `slot      ${finding.slot}\n`}${describeFindingDetails(result, finding)}`,
+    text:
+      `${finding.unresolved === true ? `${findingLabel(finding)}\n` : ''}` +
+      `${finding.slot === undefined ? '' : `slot      ${finding.slot}\n`}` +
+      `${describeFindingDetails(result, finding)}`,
     relatedLines: finding.because,
     trace: traceOfFinding(result, finding),
   }));
@@ -46,7 +49,10 @@ export function listProblems(result: CheckResult): Problem[] {
 }
 
 /** Returns the place in the user's files at which to show the problem. */
-export const placeOfProblem = (result: CheckResult, { trace, line }: Problem): Required<SourcePosition> =>
+export const placeOfProblem = (
+  result: CheckResult,
+  { trace, line }: Problem,
+): Required<SourcePosition> =>
   line === result.trace.headerLine ? headerPlace(result) : inputPlace(trace, line);
 
 const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
@@ -83,7 +89,8 @@ function inconclusiveProblems(result: CheckResult): Problem[] {
   const { verdict, first, evidence } = result;
   if (verdict !== 'inconclusive') return [];
   const gaps = evidence?.gaps ?? [];
-  if (gaps.length === 0 && first === undefined) return [headerProblem(result, describeVerdict(result))];
+  if (gaps.length === 0 && first === undefined)
+    return [headerProblem(result, describeVerdict(result))];
   return gaps.slice(0, MAX_EVIDENCE_ROWS).map((gap) => gapProblem(gap, result));
 }
 

@@ -25,7 +25,10 @@ export interface StateChange {
  * Returns the state change caused by each of the given lines. Lines without a retained event are
  * omitted.
  */
-export function stateChangesAt(trace: Trace, lines: readonly number[]): ReadonlyMap<number, StateChange> {
+export function stateChangesAt(
+  trace: Trace,
+  lines: readonly number[],
+): ReadonlyMap<number, StateChange> {
   const eventLines = new Set(lines.filter((line) => eventAt(trace, line) !== undefined));
   const changes = new Map<number, StateChange>();
   // The single-decree checker cannot replay whole-log traces.

@@ -6,12 +6,14 @@ import { describeWholeLogSteps } from '../text/whole-log-run.js';
 
 type Disagreement = Extract<WholeLogImpact, { kind: 'disagreement' }>;
 
-export const NO_WHOLE_LOG_IMPACT = 'whatever follows, with everybody correct from here on, chosen logs agree';
+export const NO_WHOLE_LOG_IMPACT =
+  'whatever follows, with everybody correct from here on, chosen logs agree';
 
 export const describeWholeLogDisagreement = ({ run: { transitions } }: Disagreement): string =>
   transitions.length === 0
     ? 'two logs are chosen or decided already that differ'
-    : `with everybody correct from here on, ${plural(transitions.length, 'more action')} ${transitions.length === 1 ? 'chooses' : 'choose'} two logs that differ`;
+    : `with everybody correct from here on, ${plural(transitions.length, 'more action')} ` +
+      `${transitions.length === 1 ? 'chooses' : 'choose'} two logs that differ`;
 
 export function describeWholeLogImpact(impact: WholeLogImpact): string[] {
   if (impact.kind === 'none') return [`    cost      none: ${NO_WHOLE_LOG_IMPACT}`];

@@ -2,7 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { DERIVATION, RULES_BEHIND } from '../../../model/properties/derivation.js';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
 import { ruleNamed } from '../../../model/rules/rules.js';
-import { describeTopicExplanation, listExplainTopics, explainTopic, topicExplanationJson } from './explain-report.js';
+import {
+  describeTopicExplanation,
+  listExplainTopics,
+  explainTopic,
+  topicExplanationJson,
+} from './explain-report.js';
 
 describe('explain', () => {
   test('every property lists its supporting rules, and each of them exists', () => {
@@ -39,7 +44,10 @@ describe('explain', () => {
           explanation.invariants.length,
       ).toBeGreaterThan(0);
       expect(describeTopicExplanation(explanation)[0]).toBe(`${name}: ${explanation.sentence}`);
-      expect(topicExplanationJson(explanation)).toMatchObject({ format: 'paxcheck-explanation', name });
+      expect(topicExplanationJson(explanation)).toMatchObject({
+        format: 'paxcheck-explanation',
+        name,
+      });
     },
   );
 
@@ -53,7 +61,9 @@ describe('explain', () => {
 
   test('each level is supported by the obligations that it refines the level above', () => {
     const obligationKinds = (name: string): string[] => [
-      ...new Set(explainTopic(name)!.obligations.map((id) => id.split(': ').slice(0, -1).join(': '))),
+      ...new Set(
+        explainTopic(name)!.obligations.map((id) => id.split(': ').slice(0, -1).join(': ')),
+      ),
     ];
     expect(explainTopic('Synod')!.obligations).toContain(
       'refinement: vote is voteFor: some-quorum-shows-it-safe',
@@ -65,11 +75,13 @@ describe('explain', () => {
   });
 
   test('a rule is shown with the shortest counterexample of a mutant that drops it', () => {
-    const supportingRule = explainTopic('PromiseKept')!.rules.find(({ id }) => id === 'promise-kept')!;
-    expect([supportingRule.shortestMutant?.mutant.id, supportingRule.shortestMutant?.run.length]).toEqual([
-      'A2',
-      8,
-    ]);
+    const supportingRule = explainTopic('PromiseKept')!.rules.find(
+      ({ id }) => id === 'promise-kept',
+    )!;
+    expect([
+      supportingRule.shortestMutant?.mutant.id,
+      supportingRule.shortestMutant?.run.length,
+    ]).toEqual(['A2', 8]);
     expect(describeTopicExplanation(explainTopic('promisekept')!).join('\n')).toContain(
       'Agreement is lost after 8 actions, in 1 acceptor and 2 ballots',
     );

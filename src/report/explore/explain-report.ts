@@ -124,7 +124,9 @@ const explainLevel = (level: PropertyDescription): TopicExplanation => ({
  * Lists all topics of `paxcheck explain`: the refinement levels, the derivation steps of "Paxos
  * Made Simple", and the properties.
  */
-export const listExplainTopics = (): readonly (PropertyDescription & { readonly kind: TopicExplanation['kind'] })[] => [
+export const listExplainTopics = (): readonly (PropertyDescription & {
+  readonly kind: TopicExplanation['kind'];
+})[] => [
   ...LEVELS.map((level) => ({ ...level, kind: 'level' as const })),
   ...DERIVATION.map((step) => ({ ...step, kind: 'step' as const })),
   ...PROPERTIES.map((property) => ({ ...property, kind: 'property' as const })),
@@ -152,11 +154,20 @@ function ruleLines({ id, sentence, shortestMutant }: SupportingRule): string[] {
   const impact =
     shortestMutant === undefined
       ? 'no mutant of the catalogue breaks agreement for want of it alone'
-      : `without it (${shortestMutant.mutant.id}: ${shortestMutant.mutant.title}) ${shortestMutant.run.property ?? 'Agreement'} is lost after ${plural(shortestMutant.run.length!, 'action')}, in ${plural(shortestMutant.run.acceptors, 'acceptor')} and ${plural(shortestMutant.run.ballots, 'ballot')}`;
+      : `without it (${shortestMutant.mutant.id}: ${shortestMutant.mutant.title}) ` +
+        `${shortestMutant.run.property ?? 'Agreement'} is lost after ` +
+        `${plural(shortestMutant.run.length!, 'action')}, in ` +
+        `${plural(shortestMutant.run.acceptors, 'acceptor')} and ` +
+        `${plural(shortestMutant.run.ballots, 'ballot')}`;
   return [`  ${id}: ${sentence}`, `    ${impact}`];
 }
 
-function supportLines({ obligations, checkedProperties: properties, name, kind }: TopicExplanation): string[] {
+function supportLines({
+  obligations,
+  checkedProperties: properties,
+  name,
+  kind,
+}: TopicExplanation): string[] {
   const isInvariant = properties.some(
     (property) =>
       PROPERTIES.find((candidate) => candidate.name === property)?.kind !== 'possibility',
@@ -165,7 +176,8 @@ function supportLines({ obligations, checkedProperties: properties, name, kind }
     ...(obligations.length === 0
       ? []
       : [
-          `  paxcheck prove    ${plural(obligations.length, 'obligation')}, for any number of acceptors, ballots and values:`,
+          `  paxcheck prove    ${plural(obligations.length, 'obligation')}, ` +
+            'for any number of acceptors, ballots and values:',
           ...truncateList(obligations).map((id) => `    ${id}`),
         ]),
     ...(kind === 'level' && name !== 'Consensus'
@@ -174,7 +186,12 @@ function supportLines({ obligations, checkedProperties: properties, name, kind }
     ...(VERIFIED_BOUNDS === undefined || properties.length === 0
       ? []
       : [
-          `  paxcheck explore  ${properties.join(', ')}${isInvariant ? ' in all states' : ''} of ${plural(VERIFIED_BOUNDS.acceptors, 'acceptor')}, ${plural(VERIFIED_BOUNDS.ballots, 'ballot')} and ${plural(VERIFIED_BOUNDS.values, 'value')}${name === 'P2c' ? ', as what follows from it' : ''}`,
+          '  paxcheck explore  ' +
+            `${properties.join(', ')}${isInvariant ? ' in all states' : ''} of ` +
+            `${plural(VERIFIED_BOUNDS.acceptors, 'acceptor')}, ` +
+            `${plural(VERIFIED_BOUNDS.ballots, 'ballot')} and ` +
+            `${plural(VERIFIED_BOUNDS.values, 'value')}` +
+            `${name === 'P2c' ? ', as what follows from it' : ''}`,
         ]),
   ];
 }

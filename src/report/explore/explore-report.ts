@@ -86,9 +86,18 @@ export function describeExplorationVerdict({ exploration, protocol }: ExploreRep
     case 'deviates':
       return `${wordingOf(protocol).safe} within those bounds: ${bounds}; but other properties do not hold`;
     case 'unsafe':
-      return `a run of ${violation?.run?.transitions.length ?? '?'} actions ${wordingOf(protocol).describeFailure(violation?.name)} within those bounds: ${bounds}`;
+      return (
+        `a run of ${violation?.run?.transitions.length ?? '?'} actions ` +
+        `${wordingOf(protocol).describeFailure(violation?.name)} within those bounds: ` +
+        `${bounds}`
+      );
     case 'inconclusive':
-      return `${LIMIT_DESCRIPTIONS[exploration.limit ?? 'interrupt']}: every run of at most ${exploration.exploredLength} actions${exploration.reduced?.prepares ? ' after the prepares' : ''} within ${bounds} was seen, longer ones were not`;
+      return (
+        `${LIMIT_DESCRIPTIONS[exploration.limit ?? 'interrupt']}: every run of at most ` +
+        `${exploration.exploredLength} ` +
+        `actions${exploration.reduced?.prepares ? ' after the prepares' : ''} within ${bounds} ` +
+        'was seen, longer ones were not'
+      );
   }
 }
 

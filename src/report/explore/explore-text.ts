@@ -7,7 +7,13 @@ import { IRREDUCIBLE_PROPERTIES } from '../../engine/space/reduce.js';
 import type { ActionCounts } from '../../engine/bfs/search.js';
 import { count, plural } from '../../base/base.js';
 import type { ExploreReport } from './explore-report.js';
-import { describeSetup, untakenActionKinds, outDegreeStatistics, describeExplorationVerdict, mainViolationOf } from './explore-report.js';
+import {
+  describeSetup,
+  untakenActionKinds,
+  outDegreeStatistics,
+  describeExplorationVerdict,
+  mainViolationOf,
+} from './explore-report.js';
 import { describeRun } from '../text/run.js';
 
 export interface ExploreTextOptions {
@@ -24,7 +30,11 @@ function describePropertyResult(
     return 'not checked: it cannot be with --reduce';
   if (holds === null && complete) return 'not shown';
   if (holds === null)
-    return `not ${kind === 'possibility' ? 'seen' : 'broken'} in runs of up to ${plural(exploredLength, 'action')}${reduced?.prepares ? ' after the prepares' : ''}; the search ended there`;
+    return (
+      `not ${kind === 'possibility' ? 'seen' : 'broken'} in runs of up to ` +
+      `${plural(exploredLength, 'action')}${reduced?.prepares ? ' after the prepares' : ''}; ` +
+      'the search ended there'
+    );
   if (holds) return kind === 'possibility' ? 'possible' : 'holds';
   return run === undefined
     ? 'impossible'
@@ -73,20 +83,28 @@ export function describeExploration(
     `${paint(exploration.verdict)}: ${describeExplorationVerdict(report)}`,
     '',
     ...describeSetup(report),
-    `  states   ${count(exploration.distinct)} distinct, depth ${exploration.depth}, ${count(exploration.transitions)} transitions, ${seconds.toFixed(2)} s; ${describeSymmetry(report)}`,
+    `  states   ${count(exploration.distinct)} distinct, depth ${exploration.depth}, ` +
+      `${count(exploration.transitions)} transitions, ${seconds.toFixed(2)} s; ` +
+      `${describeSymmetry(report)}`,
     ...(exploration.reduced === null
       ? []
       : [`  reduced  ${describeReductions(exploration.reduced)}`]),
-    `  steps    ${formatActionCounts(exploration.actions)}; out of a state ${degree.least} to ${degree.most}, ${degree.mean} on average`,
-    `  memory   ${(exploration.bytes / 2 ** 20).toFixed(1)} MB for states, which are counted exactly; ${plural(report.threads ?? 1, 'thread')}`,
+    `  steps    ${formatActionCounts(exploration.actions)}; out of a state ` +
+      `${degree.least} to ${degree.most}, ${degree.mean} on average`,
+    `  memory   ${(exploration.bytes / 2 ** 20).toFixed(1)} MB for states, which are ` +
+      `counted exactly; ${plural(report.threads ?? 1, 'thread')}`,
     ...(exploration.frontier > 0
       ? [
-          `  open     ${count(exploration.frontier)} state${exploration.frontier === 1 ? ' was' : 's were'} found but not expanded`,
+          `  open     ${count(exploration.frontier)} ` +
+            `state${exploration.frontier === 1 ? ' was' : 's were'} found but not ` +
+            'expanded',
         ]
       : []),
     ...(exploration.glimpsed > 0
       ? [
-          `  besides  ${count(exploration.glimpsed)} states were met out of order until then: what broke in them is told, but they are not counted here; with --max-seconds all is in order`,
+          `  besides  ${count(exploration.glimpsed)} states were met out of ` +
+            'order until then: what broke in them is told, but they are not ' +
+            'counted here; with --max-seconds all is in order',
         ]
       : []),
     ...(untakenActions.length > 0

@@ -8,7 +8,8 @@ import { buildStateGraph } from '../../engine/state-graph.js';
 import { buildStateSpace } from '../../engine/space/space.js';
 import { formatActionLabel, graphDot, quoteDotString } from './graph-dot.js';
 
-const graphFor = (protocol: Synod): StateGraph => buildStateGraph(buildStateSpace(protocol, 'none', []));
+const graphFor = (protocol: Synod): StateGraph =>
+  buildStateGraph(buildStateSpace(protocol, 'none', []));
 const countMatches = (text: string, pattern: RegExp): number => [...text.matchAll(pattern)].length;
 
 /** Removes the comments and empties the strings of a DOT text. */

@@ -85,14 +85,19 @@ const GREEN = '#cdeccd';
 function colourAttributes(protocol: Synod, state: GraphState): string {
   if (isUnsafe(protocol, state)) return `, fillcolor="${RED}", penwidth=3`;
   if (state.broken.length > 0) return `, fillcolor="${YELLOW}"`;
-  return chosenValues(messageHistoryOf(protocol, state.cluster)).length > 0 ? `, fillcolor="${GREEN}"` : '';
+  return chosenValues(messageHistoryOf(protocol, state.cluster)).length > 0
+    ? `, fillcolor="${GREEN}"`
+    : '';
 }
 
 function stateLine(protocol: Synod, state: GraphState): string {
   const violationSuffix = state.broken.length > 0 ? `; broken: ${state.broken.join(', ')}` : '';
   // The tooltip holds the full state, including the acceptor variables that the label omits.
   const tooltip = `state ${state.id}, level ${state.level}${violationSuffix}; ${JSON.stringify(state.cluster)}`;
-  return `  s${state.id} [label=${quoteDotString(formatState(state.cluster, namesOf(protocol)))}${colourAttributes(protocol, state)}, tooltip=${quoteDotString(tooltip)}];\n`;
+  return (
+    `  s${state.id} [label=${quoteDotString(formatState(state.cluster, namesOf(protocol)))}` +
+    `${colourAttributes(protocol, state)}, tooltip=${quoteDotString(tooltip)}];\n`
+  );
 }
 
 /** Yields DOT statements that put states of the same depth in the same rank. */
@@ -112,12 +117,21 @@ function* rankStatements(states: readonly GraphState[]): Generator<string> {
  */
 export function* graphDot(graph: StateGraph, { mutant }: GraphMetadata = {}): Generator<string> {
   const { protocol, states, edges } = graph;
-  const title = `${mutant ?? 'the reference'}: ${formatBounds(protocol)}; quorums: ${protocol.quorums.name}; ${states.length} states, ${edges.length} steps`;
-  yield `// ${title}\n// labels call acceptors a1, a2, ... and values x, y, ...; in the JSON of the tooltips ${graphNote(graph)}\n`;
+  const title =
+    `${mutant ?? 'the reference'}: ${formatBounds(protocol)}; quorums: ` +
+    `${protocol.quorums.name}; ${states.length} states, ${edges.length} steps`;
+  yield (
+    `// ${title}\n// labels call acceptors a1, a2, ... and values x, y, ...; ` +
+    `in the JSON of the tooltips ${graphNote(graph)}\n`
+  );
   const { valueLegend, unsafeStateLegend } = wordingOf(protocol);
   if (valueLegend !== undefined) yield `// ${valueLegend}\n`;
   yield `// red: ${unsafeStateLegend}; yellow: another invariant is; green: a value is chosen\n`;
-  yield `digraph paxcheck {\n  label=${quoteDotString(title)};\n  rankdir=TB;\n  node [shape=box, style="rounded,filled", fillcolor=white, fontname="monospace", fontsize=10];\n  edge [fontname="sans-serif", fontsize=9];\n`;
+  yield (
+    `digraph paxcheck {\n  label=${quoteDotString(title)};\n  rankdir=TB;\n  node ` +
+    '[shape=box, style="rounded,filled", fillcolor=white, fontname="monospace", ' +
+    'fontsize=10];\n  edge [fontname="sans-serif", fontsize=9];\n'
+  );
   for (const state of states) yield stateLine(protocol, state);
   yield* rankStatements(states);
   for (const { from, to, action } of edges)

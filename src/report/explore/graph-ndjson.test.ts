@@ -33,9 +33,12 @@ describe('NDJSON graph export', () => {
 
   it('names the mutant, the symmetry reduction and the violated invariants (A7 A=1 B=2 V=2)', () => {
     const [header, ...records] = parseLines(
-      graphNdjson(buildStateGraph(buildStateSpace(synodWith(mutantNamed('A7')!, 1, 2, 2), 'full', [])), {
-        mutant: 'A7',
-      }),
+      graphNdjson(
+        buildStateGraph(buildStateSpace(synodWith(mutantNamed('A7')!, 1, 2, 2), 'full', [])),
+        {
+          mutant: 'A7',
+        },
+      ),
     );
     expect(header).toMatchObject({ mutant: 'A7', merged: { acceptors: false, values: true } });
     expect(header!.note).toContain('up to renaming');

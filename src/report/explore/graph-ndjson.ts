@@ -12,9 +12,11 @@ export interface GraphMetadata {
 }
 
 const NUMBERING_NOTE =
-  'acceptors and values are numbered from 0, ballots from 1; state 0 is the first; level is the length of a shortest run to the state';
+  'acceptors and values are numbered from 0, ballots from 1; state 0 is the ' +
+  'first; level is the length of a shortest run to the state';
 const SYMMETRY_NOTE =
-  'states that differ only in names are one state: an action bears the names of the state in "from", and "to" is what it leads to, up to renaming';
+  'states that differ only in names are one state: an action bears the names of the ' +
+  'state in "from", and "to" is what it leads to, up to renaming';
 
 /**
  * Returns the note that explains the numbering and any symmetry reduction to readers of the export.

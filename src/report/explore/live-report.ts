@@ -29,11 +29,18 @@ export function describeLivenessStep(
     case 'prepare':
       return `${leaderName(action.leader)} opens a new ballot`;
     case 'promise':
-      return `prepare of ${leaderName(action.leader)} -> ${PLAIN_NAMES.acceptor(action.acceptor)}: ${action.refused ? 'refused' : 'promised'}`;
+      return (
+        `prepare of ${leaderName(action.leader)} -> ` +
+        `${PLAIN_NAMES.acceptor(action.acceptor)}: ` +
+        `${action.refused ? 'refused' : 'promised'}`
+      );
     case 'accept':
       return `${leaderName(action.leader)} proposes ${value(action.value)}`;
     case 'vote':
-      return `accept of ${leaderName(action.leader)} -> ${PLAIN_NAMES.acceptor(action.acceptor)}: ${action.refused ? 'refused' : `votes for ${value(action.value)}`}`;
+      return (
+        `accept of ${leaderName(action.leader)} -> ${PLAIN_NAMES.acceptor(action.acceptor)}: ` +
+        `${action.refused ? 'refused' : `votes for ${value(action.value)}`}`
+      );
     case 'crash':
       return `${PLAIN_NAMES.acceptor(action.acceptor)} crashes and comes back`;
   }
@@ -41,7 +48,8 @@ export function describeLivenessStep(
 
 const numberSteps = (steps: readonly DuelEdge[], firstNumber = 1): string[] =>
   steps.map(
-    ({ action }, index) => `      ${String(index + firstNumber).padStart(3)}. ${describeLivenessStep(action)}`,
+    ({ action }, index) =>
+      `      ${String(index + firstNumber).padStart(3)}. ${describeLivenessStep(action)}`,
   );
 
 /** The formatting functions that the sections of the text report share. */
@@ -64,7 +72,10 @@ function describeDecidability(
     : [
         ...labelledLines(
           paint('broken', false),
-          `A decision does not stay possible: ${undecidableRun.steps.length === 0 ? 'from the start no run decides.' : 'after these steps no run decides.'}`,
+          'A decision does not stay possible: ' +
+            (undecidableRun.steps.length === 0
+              ? 'from the start no run decides.'
+              : 'after these steps no run decides.'),
         ),
         ...numberSteps(undecidableRun.steps),
       ];
@@ -78,12 +89,17 @@ function describeSoleLeader(
   return stuck === null
     ? labelledLines(
         paint('holds', true),
-        `From every state, if one leader is left alone and all it needs is a quorum of each phase that answers, every run decides, whatever the order (${count(situations)} situations). Partitions that heal and acceptors that come back are among them.`,
+        'From every state, if one leader is left alone and all it needs is a quorum of each ' +
+          `phase that answers, every run decides, whatever the order (${count(situations)} ` +
+          'situations). Partitions that heal and acceptors that come back are among them.',
       )
     : [
         ...labelledLines(
           paint('broken', false),
-          `${leaderName(stuck.leader)} left alone with ${formatAcceptorSet(stuck.alive)}, which are enough, ${stuck.outcome === 'never' ? 'never decides' : 'does not always decide'}${stuck.steps.length === 0 ? ', from the start.' : ', after:'}`,
+          `${leaderName(stuck.leader)} left alone with ${formatAcceptorSet(stuck.alive)}, which ` +
+            'are enough, ' +
+            `${stuck.outcome === 'never' ? 'never decides' : 'does not always decide'}` +
+            `${stuck.steps.length === 0 ? ', from the start.' : ', after:'}`,
         ),
         ...numberSteps(stuck.steps),
       ];
@@ -99,7 +115,8 @@ function describeNeededAcceptors(
     ...labelledLines(
       'needed',
       Number.isFinite(minAcceptorsFromStart)
-        ? `From the start, nothing is decided while fewer than ${minAcceptorsFromStart} of ${acceptorCount} acceptors answer.`
+        ? 'From the start, nothing is decided while fewer than ' +
+            `${minAcceptorsFromStart} of ${acceptorCount} acceptors answer.`
         : 'No number of acceptors is enough to decide anything.',
     ),
     ...(fewest === null || membersOf(fewest.alive).length >= minAcceptorsFromStart
@@ -107,7 +124,9 @@ function describeNeededAcceptors(
       : [
           ...labelledLines(
             '',
-            `Later fewer may be enough: ${plural(membersOf(fewest.alive).length, 'acceptor')}, ${formatAcceptorSet(fewest.alive)}, after:`,
+            'Later fewer may be enough: ' +
+              `${plural(membersOf(fewest.alive).length, 'acceptor')}, ` +
+              `${formatAcceptorSet(fewest.alive)}, after:`,
           ),
           ...numberSteps(fewest.steps),
         ]),
@@ -124,7 +143,11 @@ function describeLivelock({ endless }: LivenessResult, { labelledLines }: Sectio
     : [
         ...labelledLines(
           'endless',
-          `No promise that something is ever decided, ${endless.leaders === 1 ? 'by one leader alone' : 'while leaders compete'}: no message is lost, nobody crashes, a leader opens a ballot only when it was refused, and these ${plural(endless.lasso.cycle.length, 'step')} come round for ever, in ever higher ballots:`,
+          'No promise that something is ever decided, ' +
+            `${endless.leaders === 1 ? 'by one leader alone' : 'while leaders compete'}: no ` +
+            'message is lost, nobody crashes, a leader opens a ballot only when it was refused, ' +
+            `and these ${plural(endless.lasso.cycle.length, 'step')} come round for ever, in ever ` +
+            'higher ballots:',
         ),
         ...(endless.lasso.stem.length === 0
           ? []
@@ -148,7 +171,9 @@ export function describeLiveness(
   const style = { paint, labelledLines };
   return [
     ...wrapLine(
-      `${duel.quorums.acceptors} acceptors, ${duel.leaders} leaders, ${duel.quorums.name}${mutant === undefined ? '' : `, mutant ${mutant}`}; ballots without end, of which only the order matters: ${count(states)} states up to renaming`,
+      `${duel.quorums.acceptors} acceptors, ${duel.leaders} leaders, ` +
+        `${duel.quorums.name}${mutant === undefined ? '' : `, mutant ${mutant}`}; ballots ` +
+        `without end, of which only the order matters: ${count(states)} states up to renaming`,
       width,
     ),
     '',
@@ -159,7 +184,9 @@ export function describeLiveness(
     '',
     ...wrapLine(
       isLive(liveness)
-        ? `${paint('live', true)}: what a cluster can promise. With no more than one leader at work in the end, and a quorum that answers, a value is decided; without these, it need not be.`
+        ? `${paint('live', true)}: what a cluster can promise. With no more than ` +
+            'one leader at work in the end, and a quorum that answers, a value is ' +
+            'decided; without these, it need not be.'
         : `${paint('stuck', false)}: this cluster may be safe, and it gets nowhere.`,
       width,
     ),
@@ -170,8 +197,17 @@ const stepsJson = (steps: readonly DuelEdge[]): object[] => steps.map(({ action 
 
 /** Returns the liveness result in the versioned `paxcheck-live` JSON format. */
 export function liveJson({ liveness, mutant }: LiveReport): object {
-  const { duel, states, steps, situations, undecidableRun, stuck, minAcceptorsFromStart, fewest, endless } =
-    liveness;
+  const {
+    duel,
+    states,
+    steps,
+    situations,
+    undecidableRun,
+    stuck,
+    minAcceptorsFromStart,
+    fewest,
+    endless,
+  } = liveness;
   const leaderSettings: Pick<Duel, 'retry' | 'leaders' | 'values'> = {
     leaders: duel.leaders,
     values: duel.values,
@@ -186,7 +222,10 @@ export function liveJson({ liveness, mutant }: LiveReport): object {
     states,
     steps,
     situations,
-    possible: { holds: undecidableRun === null, ...(undecidableRun && { after: stepsJson(undecidableRun.steps) }) },
+    possible: {
+      holds: undecidableRun === null,
+      ...(undecidableRun && { after: stepsJson(undecidableRun.steps) }),
+    },
     alone: {
       holds: stuck === null,
       ...(stuck && {

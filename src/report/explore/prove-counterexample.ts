@@ -58,7 +58,10 @@ function describeAcceptor({ state, history }: Acceptor, names: Names): string {
     ),
     ...history.votes.map((castVote) => `voted for ${showVote(castVote, names)}`),
   ];
-  return `stores promise ${promised === 0 ? 'of no ballot' : promised} and ${showVote(vote, names)}; said: ${replies.join('; ') || 'nothing'}`;
+  return (
+    `stores promise ${promised === 0 ? 'of no ballot' : promised} and ` +
+    `${showVote(vote, names)}; said: ${replies.join('; ') || 'nothing'}`
+  );
 }
 
 const CLUSTER_RELATIONS = new Set([
@@ -82,7 +85,13 @@ function extraRelations(system: System, { scope, before }: Counterexample): stri
   );
   return trueAtoms.map(
     ({ relation, args }) =>
-      `${relation}(${args.map((arg, index) => nameOfElement(system.relations[relation]!.sorts[index]!, arg, { scope }, system)).join(', ')})`,
+      `${relation}(` +
+      args
+        .map((arg, index) =>
+          nameOfElement(system.relations[relation]!.sorts[index]!, arg, { scope }, system),
+        )
+        .join(', ') +
+      ')',
   );
 }
 
@@ -91,7 +100,19 @@ export const describeMove = (
   { name, parameters }: Move,
   counterexample: Counterexample,
 ): string =>
-  `${name}: ${parameters.map((parameter) => `${parameter.name} = ${nameOfElement(parameter.sort, counterexample.moveArguments[parameter.name]!, counterexample, system)}`).join(', ')}`;
+  `${name}: ` +
+  parameters
+    .map(
+      (parameter) =>
+        `${parameter.name} = ` +
+        `${nameOfElement(
+          parameter.sort,
+          counterexample.moveArguments[parameter.name]!,
+          counterexample,
+          system,
+        )}`,
+    )
+    .join(', ');
 
 const clusterLines = (cluster: Cluster, names: Names): string[] => [
   `sent  ${formatSentMessages(cluster, names)}`,
@@ -115,7 +136,8 @@ export function describeProofCounterexample(
 ): string[] {
   if (!counterexample)
     return [
-      'no state of a cluster of up to 3 acceptors, 4 ballots and 2 values shows it: the one that Z3 has is larger, or its relations fit together in no cluster',
+      'no state of a cluster of up to 3 acceptors, 4 ballots and 2 values shows it: the one ' +
+        'that Z3 has is larger, or its relations fit together in no cluster',
     ];
   const { scope, quorums, before, after, falsifyingAssignment } = counterexample;
   const [clusterBefore, clusterAfter] = [clusterOf(scope, before), clusterOf(scope, after)];
@@ -128,11 +150,19 @@ export function describeProofCounterexample(
       : (quantifiedClause?.variables ?? [])
           .map(
             (variable) =>
-              `${variable.name} = ${nameOfElement(variable.sort, falsifyingAssignment[variable.name]!, counterexample, system)}`,
+              `${variable.name} = ` +
+              `${nameOfElement(
+                variable.sort,
+                falsifyingAssignment[variable.name]!,
+                counterexample,
+                system,
+              )}`,
           )
           .join(', ');
   return [
-    `a state of ${plural(elementsOf(scope, 'acceptor').length, 'acceptor')} (quorums: ${quorums.name}) that ${move === null ? 'the invariant allows' : 'satisfies every clause'}:`,
+    `a state of ${plural(elementsOf(scope, 'acceptor').length, 'acceptor')} (quorums: ` +
+      `${quorums.name}) that ` +
+      `${move === null ? 'the invariant allows' : 'satisfies every clause'}:`,
     ...clusterLines(clusterBefore, names).map((line) => `  ${line}`),
     ...(extras.length > 0 ? [`  also  ${extras.join(', ')}`] : []),
     ...(move === null

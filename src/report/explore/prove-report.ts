@@ -46,8 +46,16 @@ function describeVerdict(proof: Proof): string {
 
 const OUTCOME_LABELS = { holds: 'holds', fails: 'FAILS', unknown: 'unknown' } as const;
 
-export const formatObligationResult = ({ obligation, answer, outcome, milliseconds, reason }: ObligationResult): string =>
-  `${OUTCOME_LABELS[outcome].padEnd(7)} ${answer.padEnd(7)} ${milliseconds.toFixed(0).padStart(6)} ms  ${obligation.id}${reason === undefined ? '' : ` (${reason})`}`;
+export const formatObligationResult = ({
+  obligation,
+  answer,
+  outcome,
+  milliseconds,
+  reason,
+}: ObligationResult): string =>
+  `${OUTCOME_LABELS[outcome].padEnd(7)} ${answer.padEnd(7)} ` +
+  `${milliseconds.toFixed(0).padStart(6)} ms  ` +
+  `${obligation.id}${reason === undefined ? '' : ` (${reason})`}`;
 
 /**
  * Returns the text report of a proof: the verdict, every obligation, and then the counterexamples.
@@ -61,7 +69,10 @@ export function describeProof(proof: Proof, options: ProveTextOptions = {}): str
     '',
     `  subject      ${describeSubject(proof)}`,
     `  quorums      ${QUORUM_RULE_DESCRIPTIONS[rule]}`,
-    `  obligations  ${count(results.length)}: ${system.clauses.length} clauses, ${system.moves.length} moves${system.refines === undefined ? '' : ', and the levels above'}; ${(totalMs / 1000).toFixed(1)} s, ${solver}`,
+    `  obligations  ${count(results.length)}: ${system.clauses.length} clauses, ` +
+      `${system.moves.length} ` +
+      `moves${system.refines === undefined ? '' : ', and the levels above'}; ` +
+      `${(totalMs / 1000).toFixed(1)} s, ${solver}`,
     ...(system.partial === undefined
       ? []
       : [`  left out     ${system.partial}: what fails is real, what holds proves nothing`]),
@@ -88,14 +99,16 @@ function counterexampleHint({ system, verdict }: Proof): string[] {
   if (modelProfileOf(system).hasDerivedValues && mutant !== undefined)
     return [
       '',
-      `The shortest run that does harm: paxcheck explore --protocol register --mutant ${mutant.id} -b ${ballotsForRegisterMutant(mutant)}`,
+      'The shortest run that does harm: paxcheck explore --protocol register ' +
+        `--mutant ${mutant.id} -b ${ballotsForRegisterMutant(mutant)}`,
     ];
   const run = knownCounterexample(system.id);
   return [
     '',
     run === undefined
       ? 'No run need lead to such a state: the proof fails, which is not yet a disagreement.'
-      : `The shortest run that breaks ${run.property ?? 'Agreement'} has ${run.length} actions: paxcheck explore --mutant ${system.id} -a ${run.acceptors} -b ${run.ballots}`,
+      : `The shortest run that breaks ${run.property ?? 'Agreement'} has ${run.length} actions: ` +
+        `paxcheck explore --mutant ${system.id} -a ${run.acceptors} -b ${run.ballots}`,
   ];
 }
 

@@ -55,10 +55,16 @@ function describeVerdict(report: ReplicaReport): string {
     counterexampleSteps(report),
   ];
   if (steps !== undefined)
-    return `in a run of ${plural(steps.length, 'step')} a node executes out of order, within those bounds: ${boundsText}`;
+    return (
+      `in a run of ${plural(steps.length, 'step')} a node executes out ` +
+      `of order, within those bounds: ${boundsText}`
+    );
   if (!complete)
     return `--max-states ended the search: ${count(distinct)} states within ${boundsText} were seen, others were not`;
-  return `nodes execute each slot once, in order, within those bounds: ${boundsText}; every reachable state was seen, nothing is claimed beyond them`;
+  return (
+    `nodes execute each slot once, in order, within those bounds: ${boundsText}; ` +
+    'every reachable state was seen, nothing is claimed beyond them'
+  );
 }
 
 export function replicaJson(report: ReplicaReport): object {
@@ -92,7 +98,8 @@ export function describeReplicas(
     `${paint(verdict)}: ${describeVerdict(report)}`,
     '',
     `  subject  ${describeVariant(mutant)}`,
-    `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} transitions, ${seconds.toFixed(2)} s`,
+    `  states   ${count(distinct)} distinct, depth ${depth}, ` +
+      `${count(transitions)} transitions, ${seconds.toFixed(2)} s`,
     ...(steps === undefined
       ? []
       : ['', `${ORDER_INVARIANT} is broken. A shortest run:`, ...indent(numberLines(steps))]),

@@ -19,7 +19,9 @@ describe('reports of random walks', () => {
     'text and JSON give the bounds, seed and rerun command, and say "not exhaustive" (%s A=3 B=2 V=2)',
     (id) => {
       const report = reportOf(id, OPTIONS);
-      const rerunCommand = `paxcheck explore ${id === undefined ? '' : `--mutant ${id} `}--acceptors 3 --ballots 2 --values 2 --random 500 --depth 30 --seed 9`;
+      const rerunCommand =
+        `paxcheck explore ${id === undefined ? '' : `--mutant ${id} `}--acceptors 3 ` +
+        '--ballots 2 --values 2 --random 500 --depth 30 --seed 9';
       for (const text of [describeWalk(report).join('\n'), JSON.stringify(walkJson(report))]) {
         for (const phrase of [
           'not exhaustive',

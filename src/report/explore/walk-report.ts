@@ -72,10 +72,17 @@ export function formatReproduceCommand({
  * search was not exhaustive.
  */
 export function describeWalkVerdict({ protocol, options, result }: WalkReport): string {
-  const scope = `${plural(result.walks, 'random run')} of at most ${plural(options.depth, 'action')}, ${formatBounds(protocol)}`;
+  const scope =
+    `${plural(result.walks, 'random run')} of at most ` +
+    `${plural(options.depth, 'action')}, ${formatBounds(protocol)}`;
   const violation = walkViolationOf(result);
   if (result.verdict === 'unsafe') {
-    return `random run ${violation?.walk ?? '?'} ${wordingOf(protocol).describeFailure(violation?.name)}; shortened, it has ${plural(violation?.run?.transitions.length ?? 0, 'action')} (${scope}; not exhaustive)`;
+    return (
+      `random run ${violation?.walk ?? '?'} ` +
+      `${wordingOf(protocol).describeFailure(violation?.name)}; shortened, it has ` +
+      `${plural(violation?.run?.transitions.length ?? 0, 'action')} (${scope}; not ` +
+      'exhaustive)'
+    );
   }
   const outcomeText =
     violation === undefined ? 'nothing was broken' : wordingOf(protocol).safeDespiteViolations;
@@ -150,11 +157,21 @@ export interface WalkTextOptions {
   readonly selectedInvariants?: readonly string[];
 }
 
-function describePropertyResult({ holds, kind, run, walk, foundLength }: WalkPropertyResult): string {
+function describePropertyResult({
+  holds,
+  kind,
+  run,
+  walk,
+  foundLength,
+}: WalkPropertyResult): string {
   if (holds === null)
     return kind === 'possibility' ? 'not seen in these runs' : 'not broken in these runs';
   if (holds) return `possible: seen in run ${walk ?? '?'}`;
-  return `broken in run ${walk ?? '?'} after ${plural(foundLength ?? 0, 'action')}; shortened to ${run?.transitions.length ?? '?'}`;
+  return (
+    `broken in run ${walk ?? '?'} after ` +
+    `${plural(foundLength ?? 0, 'action')}; shortened to ` +
+    `${run?.transitions.length ?? '?'}`
+  );
 }
 
 const MAX_LISTED_ACTIONS = 5;
@@ -169,7 +186,9 @@ function warningLines({ protocol, result: { never, kinds, limit } }: WalkReport)
     ...(never.length === 0
       ? []
       : [
-          `  warning  never taken: ${never.length} of ${kinds} actions (${names}${never.length > MAX_LISTED_ACTIONS ? ', ...' : ''}); what was never exercised proves nothing`,
+          `  warning  never taken: ${never.length} of ${kinds} actions ` +
+            `(${names}${never.length > MAX_LISTED_ACTIONS ? ', ...' : ''}); what was never ` +
+            'exercised proves nothing',
         ]),
   ];
 }
@@ -187,8 +206,11 @@ export function describeWalk(
     `${paint(result.verdict)}: ${describeWalkVerdict(report)}`,
     '',
     ...describeSetup(report),
-    `  runs     ${count(result.walks)} of ${count(options.runs)}, at most ${plural(options.depth, 'action')} each, seed ${options.seed}; ${seconds.toFixed(2)} s; not exhaustive`,
-    `  states   ${result.distinct.exact ? '' : 'at least '}${count(result.distinct.count)} distinct, ${plural(result.steps, 'step')}, longest run ${plural(result.longest, 'action')}`,
+    `  runs     ${count(result.walks)} of ${count(options.runs)}, at most ` +
+      `${plural(options.depth, 'action')} each, seed ${options.seed}; ${seconds.toFixed(2)} s; ` +
+      'not exhaustive',
+    `  states   ${result.distinct.exact ? '' : 'at least '}${count(result.distinct.count)} ` +
+      `distinct, ${plural(result.steps, 'step')}, longest run ${plural(result.longest, 'action')}`,
     `  actions  ${takenActions.map(([kind, actionCount]) => `${kind} ${count(actionCount)}`).join(', ') || 'none'}`,
     ...warningLines(report),
     `  again    ${formatReproduceCommand(report)}`,
@@ -210,7 +232,8 @@ function describeViolation(
     `  ${name}: ${propertyNamed(name)?.sentence ?? ''}`,
     length === 0
       ? '  in the initial state'
-      : `  random run ${walk ?? '?'}, ${plural(length, 'action')} of its ${foundLength ?? '?'} (a shortest run may be shorter):`,
+      : `  random run ${walk ?? '?'}, ${plural(length, 'action')} of its ` +
+        `${foundLength ?? '?'} (a shortest run may be shorter):`,
     ...describeRun(protocol, run!).map((line) => `  ${line}`),
   ];
 }

@@ -34,10 +34,19 @@ function describeVerdict(report: WholeLogReport): string {
   } = report;
   const counterexample = agreementCounterexample(report);
   if (counterexample !== undefined)
-    return `a run of ${plural(counterexample.transitions.length, 'step')} chooses two logs that differ, within those bounds: ${formatBounds(bounds)}`;
+    return (
+      `a run of ${plural(counterexample.transitions.length, 'step')} chooses two logs ` +
+      `that differ, within those bounds: ${formatBounds(bounds)}`
+    );
   if (!complete)
-    return `the limit on states ended the search: ${count(distinct)} states within ${formatBounds(bounds)} were seen, others were not`;
-  return `chosen logs agree within those bounds: ${formatBounds(bounds)}; every reachable state was seen, nothing is claimed beyond them`;
+    return (
+      `the limit on states ended the search: ${count(distinct)} states within ` +
+      `${formatBounds(bounds)} were seen, others were not`
+    );
+  return (
+    `chosen logs agree within those bounds: ${formatBounds(bounds)}; every ` +
+    'reachable state was seen, nothing is claimed beyond them'
+  );
 }
 
 /** Returns the agreement counterexample as trace lines, or undefined if there is none. */
@@ -136,8 +145,12 @@ export function describeWholeLogExploration(
     '',
     `  subject  ${mutant === undefined ? 'the reference' : `without ${mutant.id}: ${mutant.title}`}`,
     `  cluster  ${formatBounds(bounds)}; quorums: majorities`,
-    `  logs     ${bounds.stamp === 'entry' ? 'are of a ballot once they have an entry of it, as in Raft' : 'are of a ballot once they have all that its leader began with, as in Viewstamped Replication'}`,
-    `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} transitions, ${seconds.toFixed(2)} s; states counted up to renaming of acceptors`,
+    '  logs     ' +
+      (bounds.stamp === 'entry'
+        ? 'are of a ballot once they have an entry of it, as in Raft'
+        : 'are of a ballot once they have all that its leader began with, as in Viewstamped Replication'),
+    `  states   ${count(distinct)} distinct, depth ${depth}, ${count(transitions)} ` +
+      `transitions, ${seconds.toFixed(2)} s; states counted up to renaming of acceptors`,
     '',
     ...properties.map(
       ({ name, kind, holds }) => `  ${name.padEnd(9)}  ${describePropertyResult(holds, kind)}`,

@@ -47,9 +47,17 @@ function renderSvg({ label, message, colour }: Badge): string {
     (text) => Math.ceil(text.length * CHARACTER_WIDTH_PX) + 2 * PADDING_PX,
   ) as [number, number];
   const renderSegment = (text: string, x: number, width: number, fill: string): string =>
-    `<rect x="${x}" width="${width}" height="${HEIGHT_PX}" fill="${fill}"/><text x="${x + PADDING_PX}" y="14" textLength="${width - 2 * PADDING_PX}">${escapeXmlText(text)}</text>`;
+    `<rect x="${x}" width="${width}" height="${HEIGHT_PX}" fill="${fill}"/><text ` +
+    `x="${x + PADDING_PX}" y="14" ` +
+    `textLength="${width - 2 * PADDING_PX}">${escapeXmlText(text)}</text>`;
   const title = escapeXmlText(`${label}: ${message}`);
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${labelWidth + messageWidth}" height="${HEIGHT_PX}" role="img"><title>${title}</title><g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11">${renderSegment(label, 0, labelWidth, '#3c4043')}${renderSegment(message, labelWidth, messageWidth, colour)}</g></svg>`;
+  return (
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${labelWidth + messageWidth}" ` +
+    `height="${HEIGHT_PX}" role="img"><title>${title}</title><g fill="#fff" ` +
+    'font-family="Verdana,DejaVu Sans,sans-serif" ' +
+    `font-size="11">${renderSegment(label, 0, labelWidth, '#3c4043')}` +
+    `${renderSegment(message, labelWidth, messageWidth, colour)}</g></svg>`
+  );
 }
 
 /** Renders a badge in the endpoint JSON schema of badge services. */

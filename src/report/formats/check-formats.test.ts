@@ -22,7 +22,8 @@ const parseError = traceError(
 );
 
 function renderReport(reporter: CheckReporter): string {
-  for (const result of results) reporter.fragments!.add(structuredClone(reporter.fragments!.render(result)));
+  for (const result of results)
+    reporter.fragments!.add(structuredClone(reporter.fragments!.render(result)));
   reporter.result({ ...results[0]!, trace: { ...results[0]!.trace, file: hostileFileName } });
   reporter.error(parseError);
   return reporter.end();
@@ -53,7 +54,8 @@ describe('JUnit reporter', () => {
     const deviationCount = results.filter(({ verdict }) => verdict === 'deviates').length;
     expect(deviationCount).toBeGreaterThan(0);
     expect(
-      parseXmlElements(renderReport(junitReporter(false))).filter(({ name }) => name === 'failure').length,
+      parseXmlElements(renderReport(junitReporter(false))).filter(({ name }) => name === 'failure')
+        .length,
     ).toBe(xmlElements.filter(({ name }) => name === 'failure').length - deviationCount);
   });
 });
@@ -113,6 +115,8 @@ it('GitHub output has nine one-line annotations, most severe first, and every tr
   const errorOnlyReporter = githubReporter();
   errorOnlyReporter.error(parseError);
   expect(errorOnlyReporter.end()).toBe(
-    '::error file=a%2Cb%3Ac%25"<&]]>\u0007%0A.ndjson,line=3,title=INVALID_JSON::expected JSON, got <nothing> & more%0Alook at it',
+    '::error ' +
+      'file=a%2Cb%3Ac%25"<&]]>\u0007%0A.ndjson,line=3,title=INVALID_JSON::expected ' +
+      'JSON, got <nothing> & more%0Alook at it',
   );
 });

@@ -12,7 +12,12 @@ import { evidenceRows, formatNote, formatEvidenceRow } from '../check/evidence-r
 import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { headerPlace } from '../check/places.js';
 import type { Annotation, SummaryRow } from './github-actions.js';
-import { createAnnotation, escapeMarkdownCell, selectAnnotations, summaryTable } from './github-actions.js';
+import {
+  createAnnotation,
+  escapeMarkdownCell,
+  selectAnnotations,
+  summaryTable,
+} from './github-actions.js';
 
 interface TraceFragment {
   readonly annotations: readonly Annotation[];
@@ -27,7 +32,9 @@ const summaryRow = (
   ...lines: string[]
 ): SummaryRow => ({
   weight: (VERDICTS as readonly string[]).indexOf(verdict),
-  text: `| ${escapeMarkdownCell(toPrintable(file))} | ${verdict} | ${lines.map((line) => escapeMarkdownCell(toPrintable(line))).join('<br>')} |`,
+  text:
+    `| ${escapeMarkdownCell(toPrintable(file))} | ${verdict} | ` +
+    `${lines.map((line) => escapeMarkdownCell(toPrintable(line))).join('<br>')} |`,
 });
 
 /**
@@ -64,7 +71,9 @@ export function githubReporter(): GithubReporter {
           ),
         ),
         row: summaryRow(`${file}:${line}`, verdict, describeVerdict(result), ...evidence),
-        evidence: [`${formatTraceTitle(result)}: ${verdict}`, ...evidence].map(toPrintable).join('\n  '),
+        evidence: [`${formatTraceTitle(result)}: ${verdict}`, ...evidence]
+          .map(toPrintable)
+          .join('\n  '),
       };
     },
     add: (fragment) => {
@@ -96,7 +105,10 @@ export function githubReporter(): GithubReporter {
     inputs: (summary) => {
       inputLines = inputRows(summary).map(formatEvidenceRow).map(toPrintable);
       if (inputLines.length > 0)
-        rows.push({ weight: -1, text: `| input files | | ${inputLines.map(escapeMarkdownCell).join('<br>')} |` });
+        rows.push({
+          weight: -1,
+          text: `| input files | | ${inputLines.map(escapeMarkdownCell).join('<br>')} |`,
+        });
       for (const skippedFile of skippedWithEvents(summary)) {
         const message = toPrintable(`skipped ${formatNote(skippedNote(skippedFile))}`);
         annotations.push(createAnnotation(1, skippedFile, 'inconclusive', message));

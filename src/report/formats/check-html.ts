@@ -148,7 +148,9 @@ function renderPage(
     version,
     title: `paxcheck: ${statusCounts.join(', ') || 'no trace'}`,
     heading: 'paxcheck: what the logs show',
-    summary: `${plural(traces, 'trace')}: ${statusCounts.join(', ') || 'nothing was checked'}. A log proves something about its own run, and nothing about others.`,
+    summary:
+      `${plural(traces, 'trace')}: ${statusCounts.join(', ') || 'nothing was checked'}. A ` +
+      'log proves something about its own run, and nothing about others.',
     main: html`${summaryTable(rows, traces, details)}
 ${inputs}
 ${[...details.values()].map(({ section }) => section)}

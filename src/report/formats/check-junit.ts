@@ -25,7 +25,9 @@ interface TestCase {
 }
 
 const testCaseXml = (file: string, name: string, milliseconds: number, content: string): string =>
-  `  <testcase classname="${escapeXmlAttribute(file)}" name="${escapeXmlAttribute(name)}" time="${formatJunitTime(milliseconds)}">${content}</testcase>`;
+  `  <testcase classname="${escapeXmlAttribute(file)}" ` +
+  `name="${escapeXmlAttribute(name)}" ` +
+  `time="${formatJunitTime(milliseconds)}">${content}</testcase>`;
 
 /** Creates the JUnit reporter. With `strict`, deviations count as failures. */
 export function junitReporter(strict: boolean): CheckReporter {
@@ -84,7 +86,9 @@ export function junitReporter(strict: boolean): CheckReporter {
       addTestCase(
         error.location.file,
         'file',
-        `<error type="${error.name} ${error.code}" message="${escapeXmlAttribute(error.message)}">${escapeXmlText(describeError(error))}</error>`,
+        `<error type="${error.name} ${error.code}" ` +
+          `message="${escapeXmlAttribute(error.message)}">` +
+          `${escapeXmlText(describeError(error))}</error>`,
       );
     },
     strictError: (trace) => {
@@ -96,21 +100,31 @@ export function junitReporter(strict: boolean): CheckReporter {
       addTestCase(
         trace.file,
         testCaseName(trace),
-        `<error type="${strictErrors[0]!.code}" message="${escapeXmlAttribute(strictErrors[0]!.message)}">${escapeXmlText(fullText)}</error>`,
+        `<error type="${strictErrors[0]!.code}" ` +
+          `message="${escapeXmlAttribute(strictErrors[0]!.message)}">` +
+          `${escapeXmlText(fullText)}</error>`,
       );
     },
     inputs: (summary) => {
       inputs = inputRows(summary).map(formatEvidenceRow).map(toPrintable).join('\n');
       for (const skippedFile of skippedWithEvents(summary)) {
         counts.skipped++;
-        const message = toPrintable(`inconclusive: skipped ${formatNote(skippedNote(skippedFile))}`);
-        addTestCase(skippedFile.file, 'file', `<skipped message="${escapeXmlAttribute(message)}"/>`);
+        const message = toPrintable(
+          `inconclusive: skipped ${formatNote(skippedNote(skippedFile))}`,
+        );
+        addTestCase(
+          skippedFile.file,
+          'file',
+          `<skipped message="${escapeXmlAttribute(message)}"/>`,
+        );
       }
     },
     end: () =>
       [
         '<?xml version="1.0" encoding="UTF-8"?>',
-        `<testsuite name="paxcheck" tests="${cases.length}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${formatJunitTime(totalMs)}">`,
+        `<testsuite name="paxcheck" tests="${cases.length}" failures="${counts.failures}" ` +
+          `errors="${counts.errors}" skipped="${counts.skipped}" ` +
+          `time="${formatJunitTime(totalMs)}">`,
         ...cases,
         ...(inputs === '' ? [] : [`  <system-out>${escapeXmlText(inputs)}</system-out>`]),
         '</testsuite>',

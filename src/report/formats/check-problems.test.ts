@@ -160,7 +160,9 @@ describe('warnings under --strict are errors in every format', () => {
     const xml = reporter.end().replace(/ time="\d+\.\d{3}"/g, '');
     expect(xml).toContain('tests="1" failures="0" errors="1" skipped="0"');
     expect(xml).toContain(
-      `<testcase classname="test.ndjson" name="${header.id} (line 1)"><error type="UNKNOWN_KIND" message="ignored: &quot;vote&quot; &amp; &lt;more&gt; (an error under --strict)">test.ndjson:3: UNKNOWN_KIND`,
+      `<testcase classname="test.ndjson" name="${header.id} (line 1)"><error ` +
+        'type="UNKNOWN_KIND" message="ignored: &quot;vote&quot; &amp; &lt;more&gt; ' +
+        '(an error under --strict)">test.ndjson:3: UNKNOWN_KIND',
     );
     expect(xml).toContain('other.ndjson:4: UNKNOWN_KIND');
   });

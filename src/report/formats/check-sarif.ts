@@ -12,7 +12,13 @@ import { evidenceRows, formatNote, formatEvidenceRow } from '../check/evidence-r
 import { inputRows, skippedNote, skippedWithEvents } from './input-rows.js';
 import { headerPlace, inputPlace } from '../check/places.js';
 import type { SarifNotification, SarifResult } from './sarif.js';
-import { SARIF_LEVELS, sarifLocation, MAX_LOCATIONS, formatSarif, parseSourceLocation } from './sarif.js';
+import {
+  SARIF_LEVELS,
+  sarifLocation,
+  MAX_LOCATIONS,
+  formatSarif,
+  parseSourceLocation,
+} from './sarif.js';
 
 /**
  * Returns a problem's related locations: the contradicted lines and the source lines that logged
@@ -103,7 +109,9 @@ export function sarifReporter(version: string): CheckReporter {
       void results.push(errorResult(error.location, error.code, `${error.message}\n${error.hint}`)),
     strictError: (trace) =>
       void results.push(
-        ...listStrictErrors(trace).map(({ place, code, message }) => errorResult(place, code, message)),
+        ...listStrictErrors(trace).map(({ place, code, message }) =>
+          errorResult(place, code, message),
+        ),
       ),
     inputs: (summary) => {
       const text = inputRows(summary).map(formatEvidenceRow).join('\n');
@@ -120,7 +128,8 @@ export function sarifReporter(version: string): CheckReporter {
     },
     end: () => {
       const text = `The evidence of ${plural(omittedCount, 'more trace')} is omitted; --format json has all.`;
-      const omissionNotices = omittedCount === 0 ? [] : [{ level: SARIF_LEVELS[2], message: { text } }];
+      const omissionNotices =
+        omittedCount === 0 ? [] : [{ level: SARIF_LEVELS[2], message: { text } }];
       return formatSarif(version, results, [...notifications, ...omissionNotices]);
     },
   };

@@ -34,7 +34,10 @@ export function createAnnotation(
         ];
   return {
     gravity,
-    text: `::${LEVELS[gravity]} ${[...locationProperties, `title=${escapeProperty(title)}`].join(',')}::${escapeData(message)}`,
+    text:
+      `::${LEVELS[gravity]} ` +
+      `${[...locationProperties, `title=${escapeProperty(title)}`].join(',')}` +
+      `::${escapeData(message)}`,
   };
 }
 
@@ -103,7 +106,8 @@ export function summaryTable(
     ...headingLines,
     ...rows.filter((row) => keptRows.has(row)).map(({ text }) => text),
     '',
-    `${count(rows.length - keptRows.size)} more rows have no room here: the log of this step, or another format, has all.`,
+    `${count(rows.length - keptRows.size)} more rows have no room here: ` +
+      'the log of this step, or another format, has all.',
     '',
   ].join('\n');
 }

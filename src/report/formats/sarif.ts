@@ -65,8 +65,10 @@ const RULE_DESCRIPTORS = new Map(
  */
 function fallbackDescriptor({ ruleId, level }: SarifResult): object {
   const sentence =
-    (ruleId === LINEARIZABILITY_RULE.id ? LINEARIZABILITY_RULE : PROPERTIES.find(({ name }) => name === ruleId))
-      ?.sentence ?? `${ruleId}: nothing can be said of the subject before this is mended.`;
+    (ruleId === LINEARIZABILITY_RULE.id
+      ? LINEARIZABILITY_RULE
+      : PROPERTIES.find(({ name }) => name === ruleId)
+    )?.sentence ?? `${ruleId}: nothing can be said of the subject before this is mended.`;
   return ruleDescriptor(
     ruleId,
     sentence,
@@ -99,7 +101,9 @@ export interface SarifNotification {
 const omittedResultsNotice = (omittedCount: number): SarifNotification => ({
   level: 'warning',
   message: {
-    text: `${count(omittedCount)} more results are left out, the least grave first: code scanning takes ${count(MAX_RESULTS)}. All are in the other formats.`,
+    text:
+      `${count(omittedCount)} more results are left out, the least grave first: code ` +
+      `scanning takes ${count(MAX_RESULTS)}. All are in the other formats.`,
   },
 });
 

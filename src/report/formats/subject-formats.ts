@@ -8,7 +8,12 @@ import { formatSubjectFinding } from './subject-report.js';
 import type { SarifResult } from './sarif.js';
 import { SARIF_LEVELS, sarifLocation, formatSarif } from './sarif.js';
 import type { SummaryRow } from './github-actions.js';
-import { createAnnotation, escapeMarkdownCell, selectAnnotations, summaryTable } from './github-actions.js';
+import {
+  createAnnotation,
+  escapeMarkdownCell,
+  selectAnnotations,
+  summaryTable,
+} from './github-actions.js';
 import { formatJunitTime, escapeXmlAttribute, escapeXmlText } from './xml.js';
 
 /**
@@ -37,7 +42,9 @@ const testCaseXml = (
   milliseconds: number,
   content: string,
 ): string =>
-  `  <testcase classname="${escapeXmlAttribute(`${subject} (${role})`)}" name="${escapeXmlAttribute(name)}" time="${formatJunitTime(milliseconds)}">${content}</testcase>`;
+  `  <testcase classname="${escapeXmlAttribute(`${subject} (${role})`)}" ` +
+  `name="${escapeXmlAttribute(name)}" ` +
+  `time="${formatJunitTime(milliseconds)}">${content}</testcase>`;
 
 const testSuiteXml = (
   name: string,
@@ -48,7 +55,9 @@ const testSuiteXml = (
 ): string =>
   [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuite name="${escapeXmlAttribute(`paxcheck drive: ${name} (${role})`)}" tests="${testCount}" failures="${counts.failures}" errors="${counts.errors}" skipped="${counts.skipped}" time="${formatJunitTime(performance.now())}">`,
+    `<testsuite name="${escapeXmlAttribute(`paxcheck drive: ${name} (${role})`)}" ` +
+      `tests="${testCount}" failures="${counts.failures}" errors="${counts.errors}" ` +
+      `skipped="${counts.skipped}" time="${formatJunitTime(performance.now())}">`,
     ...cases,
     '</testsuite>',
   ].join('\n');
@@ -63,7 +72,9 @@ export function junitFormat(strict: boolean): SubjectFormat {
       const namedCase = (id: string, content: string, milliseconds = 0): string =>
         testCaseXml(name, role, id, milliseconds, content);
       const failureXml = (type: string, message: string, text: string): string =>
-        `<failure type="${escapeXmlAttribute(type)}" message="${escapeXmlAttribute(message)}">${escapeXmlText(text)}</failure>`;
+        `<failure type="${escapeXmlAttribute(type)}" ` +
+        `message="${escapeXmlAttribute(message)}">${escapeXmlText(text)}` +
+        '</failure>';
       const counts = { failures: 0, errors: 0, skipped: 0 };
       const findingsXml = (id: string): string | undefined => {
         const matchingFindings = findings.filter((finding) => finding.id === id);
@@ -109,7 +120,9 @@ export function junitFormat(strict: boolean): SubjectFormat {
           role,
           'adapter',
           performance.now(),
-          `<error type="${escapeXmlAttribute(code)}" message="${escapeXmlAttribute(message)}">${escapeXmlText(lines.join('\n'))}</error>`,
+          `<error type="${escapeXmlAttribute(code)}" ` +
+            `message="${escapeXmlAttribute(message)}">` +
+            `${escapeXmlText(lines.join('\n'))}</error>`,
         ),
       ]),
   };
@@ -130,7 +143,9 @@ export function sarifFormat(version: string, file: string): SubjectFormat {
     ruleId,
     level: SARIF_LEVELS[gravity],
     message: { text },
-    locations: [{ ...sarifLocation({ file, line: 1 }), logicalLocations: [{ name, kind: 'module' }] }],
+    locations: [
+      { ...sarifLocation({ file, line: 1 }), logicalLocations: [{ name, kind: 'module' }] },
+    ],
     ...extraFields,
   });
   return {
@@ -170,7 +185,8 @@ export function githubFormat(): SubjectGithubFormat {
         `| ${escapeMarkdownCell(name)} (${role}) | ${verdict} | ${escapeMarkdownCell(summary)} |`,
         ...findings.map(
           ({ id, title, issue }) =>
-            `| | ${escapeMarkdownCell(id)} | ${escapeMarkdownCell(title)}${issue === undefined ? '' : `; known: ${escapeMarkdownCell(issue)}`} |`,
+            `| | ${escapeMarkdownCell(id)} | ${escapeMarkdownCell(title)}` +
+            `${issue === undefined ? '' : `; known: ${escapeMarkdownCell(issue)}`} |`,
         ),
       ];
       for (const text of rowTexts) rows.push({ weight: 0, text });
@@ -191,7 +207,9 @@ export function githubFormat(): SubjectGithubFormat {
     failure({ name, role, code, message, lines }) {
       rows.push({
         weight: 0,
-        text: `| ${escapeMarkdownCell(name)} (${role}) | the adapter failed | ${escapeMarkdownCell(`${code}: ${message}`)} |`,
+        text:
+          `| ${escapeMarkdownCell(name)} (${role}) | the adapter failed | ` +
+          `${escapeMarkdownCell(`${code}: ${message}`)} |`,
       });
       return createAnnotation(0, null, code, [message, ...lines].join('\n')).text;
     },

@@ -16,5 +16,8 @@ export function arrowPath(from: Point, to: Point, gap = 9): string {
   const formatPoint = (x: number, y: number): string => `${x.toFixed(1)} ${y.toFixed(1)}`;
   const arrowheadCorner = (side: 1 | -1): string =>
     formatPoint(endX - 7 * dx + side * 4 * dy, endY - 7 * dy - side * 4 * dx);
-  return `M${formatPoint(from.x + gap * dx, from.y + gap * dy)}L${formatPoint(endX, endY)}M${arrowheadCorner(1)}L${formatPoint(endX, endY)}L${arrowheadCorner(-1)}`;
+  return (
+    `M${formatPoint(from.x + gap * dx, from.y + gap * dy)}L${formatPoint(endX, endY)}M` +
+    `${arrowheadCorner(1)}L${formatPoint(endX, endY)}L${arrowheadCorner(-1)}`
+  );
 }

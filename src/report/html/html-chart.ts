@@ -80,7 +80,8 @@ export function renderChart(trace: Trace, chart: FindingChart, id: string): Html
   const width = Math.max(...labels.map((label) => label.length));
   const texts = rows.map(
     ({ event, role }, rowIndex) =>
-      `${ROLE_SYMBOLS[role]} ${labels[rowIndex]!.padStart(width)}  ${truncateText(describeEvent(event), MAX_EVENT_CHARS)}`,
+      `${ROLE_SYMBOLS[role]} ${labels[rowIndex]!.padStart(width)}  ` +
+      `${truncateText(describeEvent(event), MAX_EVENT_CHARS)}`,
   );
   const layout = computeLayout(chart, texts);
   const violatingRow = rows.find(({ role }) => role === 'wrong')!;
@@ -103,7 +104,8 @@ function describeRow(
   const answerSuffix =
     answeredRows.length === 0
       ? ''
-      : `, an answer to line ${answeredRows.map((answeredIndex) => lineLabel(trace, rows[answeredIndex]!.line)).join(', ')}`;
+      : ', an answer to line ' +
+        answeredRows.map((answeredIndex) => lineLabel(trace, rows[answeredIndex]!.line)).join(', ');
   return `Line ${lineLabel(trace, line)} (${ROLE_DESCRIPTIONS[role]}): ${describeEvent(event)}${answerSuffix}.`;
 }
 

@@ -10,7 +10,11 @@ import type { Finding } from '../../check/rules/finding.js';
 import { plural } from '../../base/base.js';
 import type { Trace } from '../../trace/trace.js';
 import { showText } from '../../trace/parse/show.js';
-import { findingLabel, formatFindingSubject, UNRESOLVED_FINDING_NOTE } from '../check/check-report.js';
+import {
+  findingLabel,
+  formatFindingSubject,
+  UNRESOLVED_FINDING_NOTE,
+} from '../check/check-report.js';
 import { formatLineReference, describeWaitChain } from '../check/places.js';
 import { formatImpactBounds } from '../check/impact.js';
 import { describeWholeLogDisagreement, NO_WHOLE_LOG_IMPACT } from '../check/whole-log-impact.js';
@@ -80,7 +84,9 @@ ${waitChain === undefined ? EMPTY_HTML : definitionItem('order', describeWaitCha
 
 function renderEventText(trace: Trace, line: number): HtmlContent {
   const event = eventAt(trace, line);
-  return event === undefined ? EMPTY_HTML : html`: <span class="said">${describeEventWithSource(event)}</span>`;
+  return event === undefined
+    ? EMPTY_HTML
+    : html`: <span class="said">${describeEventWithSource(event)}</span>`;
 }
 
 /** Explains why a finding has no chart. A finding about the header needs no explanation. */

@@ -92,9 +92,9 @@ describe('describing an event', () => {
   });
 
   it('appends the source location if it was logged', () => {
-    expect(describeEventWithSource({ at: 'p1', kind: 'prepare', ballot: 2, loc: 'leader.go:7' })).toBe(
-      'p1 prepare 2 (leader.go:7)',
-    );
+    expect(
+      describeEventWithSource({ at: 'p1', kind: 'prepare', ballot: 2, loc: 'leader.go:7' }),
+    ).toBe('p1 prepare 2 (leader.go:7)');
     expect(describeEventWithSource({ at: 'p1', kind: 'prepare', ballot: 2 })).toBe('p1 prepare 2');
   });
 

@@ -67,7 +67,10 @@ function stateSuffix({
   readonly promised?: PromisedBallot;
   readonly votes?: readonly ReportedVote[];
 }): string {
-  return `${promised === undefined ? '' : `, ${formatPromised(promised)}`}${votes === undefined ? '' : `, ${formatVotes(votes)}`}`;
+  return (
+    `${promised === undefined ? '' : `, ${formatPromised(promised)}`}` +
+    `${votes === undefined ? '' : `, ${formatVotes(votes)}`}`
+  );
 }
 
 /** Describes the operation that a client requests. */
@@ -89,8 +92,16 @@ function describeAction(event: TraceEvent): string {
       return `prepare ${formatBallot(event.ballot)}${fromSlotSuffix(event.from)}${slotSuffix(event.slot)}`;
     case 'promise':
       if (event.last !== undefined)
-        return `promise ${formatBallot(event.ballot)}${event.to === undefined ? '' : ` to ${event.to}`}, its log has ${formatLogEnd(event.last)}`;
-      return `promise ${formatBallot(event.ballot)}${fromSlotSuffix(event.from)}${slotSuffix(event.slot)}, ${event.votes === undefined ? 'votes not logged' : formatVotes(event.votes)}`;
+        return (
+          'promise ' +
+          `${formatBallot(event.ballot)}${event.to === undefined ? '' : ` to ${event.to}`}` +
+          `, its log has ${formatLogEnd(event.last)}`
+        );
+      return (
+        'promise ' +
+        `${formatBallot(event.ballot)}${fromSlotSuffix(event.from)}${slotSuffix(event.slot)}, ` +
+        `${event.votes === undefined ? 'votes not logged' : formatVotes(event.votes)}`
+      );
     case 'trim':
     case 'snapshot':
     case 'read':
@@ -98,26 +109,46 @@ function describeAction(event: TraceEvent): string {
     case 'configure':
       return `configure epoch ${event.epoch}: ${formatList(event.members, String)}${fromSlotSuffix(event.from)}`;
     case 'accept':
-      return `accept ${formatVote(event)}${event.any === undefined ? '' : ' any'}${uptoEntrySuffix(event.upto)}${event.quorum === undefined ? '' : `, promises${quorumSuffix(event.quorum)}`}`;
+      return (
+        `accept ${formatVote(event)}${event.any === undefined ? '' : ' any'}` +
+        `${uptoEntrySuffix(event.upto)}` +
+        `${event.quorum === undefined ? '' : `, promises${quorumSuffix(event.quorum)}`}`
+      );
     case 'accepted':
       return `accepted ${formatVote(event)}${uptoSlotSuffix(event.upto)}`;
     case 'nack':
       return `nack of ${event.of} ${formatBallot(event.ballot)}${stateSuffix(event)}`;
     case 'chosen':
     case 'decided':
-      return `${event.kind}${event.value === undefined ? '' : ` ${formatValue(event.value)}`}${uptoEntrySuffix(event.upto)}${ballotSuffix(event.ballot)}${slotSuffix(event.slot)}${event.quorum === undefined ? '' : `, votes${quorumSuffix(event.quorum)}`}`;
+      return (
+        `${event.kind}${event.value === undefined ? '' : ` ${formatValue(event.value)}`}` +
+        `${uptoEntrySuffix(event.upto)}${ballotSuffix(event.ballot)}${slotSuffix(event.slot)}` +
+        `${event.quorum === undefined ? '' : `, votes${quorumSuffix(event.quorum)}`}`
+      );
     case 'restart':
       return `restart${stateSuffix(event)}${slotSuffix(event.slot)}`;
     case 'state':
-      return `state${stateSuffix(event)}${event.decided === undefined ? '' : `, decided ${formatList(event.decided, ({ value, slot }) => `${formatValue(value)}${slotSuffix(slot)}`)}`}`;
+      return (
+        `state${stateSuffix(event)}` +
+        (event.decided === undefined
+          ? ''
+          : `, decided ${formatList(event.decided, ({ value, slot }) => `${formatValue(value)}${slotSuffix(slot)}`)}`)
+      );
     case 'lost':
       return event.count === 0 ? 'may have lost lines' : `lost ${event.count ?? 'some'} lines`;
     case 'propose':
       return `${describeOperation(event)}${slotSuffix(event.slot)}`;
     case 'returned':
-      return `returned${event.value === undefined ? '' : ` ${formatValue(event.value)}`}${event.applied === false ? ', not applied' : ''}${slotSuffix(event.slot)}`;
+      return (
+        `returned${event.value === undefined ? '' : ` ${formatValue(event.value)}`}` +
+        `${event.applied === false ? ', not applied' : ''}${slotSuffix(event.slot)}`
+      );
     default:
-      return `${event.kind}${'value' in event ? ` ${formatValue(event.value)}` : ''}${'slot' in event ? slotSuffix(event.slot) : ''}`;
+      return (
+        `${event.kind}` +
+        `${'value' in event ? ` ${formatValue(event.value)}` : ''}` +
+        `${'slot' in event ? slotSuffix(event.slot) : ''}`
+      );
   }
 }
 

@@ -43,17 +43,27 @@ export function describeStep({ action, replies }: Transition, names: Names = PLA
     case 'prepare':
       return `the leader of ballot ${ballot(action.ballot)} sends prepare(${ballot(action.ballot)})`;
     case 'accept':
-      return `the leader of ballot ${ballot(action.ballot)} sends accept(${ballot(action.ballot)}, ${value(action.value)})`;
+      return (
+        `the leader of ballot ${ballot(action.ballot)} sends ` +
+        `accept(${ballot(action.ballot)}, ${value(action.value)})`
+      );
     case 'promise':
       return `prepare(${ballot(action.ballot)}) -> ${acceptor(action.acceptor)}: ${repliesText || 'no answer'}`;
     case 'vote':
-      return `accept(${ballot(action.ballot)}, ${value(action.value)}) -> ${acceptor(action.acceptor)}: ${repliesText || 'no answer'}`;
+      return (
+        `accept(${ballot(action.ballot)}, ${value(action.value)}) -> ` +
+        `${acceptor(action.acceptor)}: ${repliesText || 'no answer'}`
+      );
     case 'crash':
       return `${acceptor(action.acceptor)} crashes and restarts`;
     case 'act':
       return `${acceptor(action.acceptor)} goes on by itself${repliesText && `: ${repliesText}`}`;
     case 'learn':
-      return `${acceptor(action.acceptor)} learns that ${action.value === undefined ? 'its vote' : value(action.value)} was chosen`;
+      return (
+        `${acceptor(action.acceptor)} learns that ` +
+        `${action.value === undefined ? 'its vote' : value(action.value)} was ` +
+        'chosen'
+      );
   }
 }
 
@@ -67,7 +77,11 @@ export interface StepDescription {
 }
 
 /** Describes each step of a run. */
-export function describeRunSteps(protocol: Synod, run: Run, names: Names = namesOf(protocol)): StepDescription[] {
+export function describeRunSteps(
+  protocol: Synod,
+  run: Run,
+  names: Names = namesOf(protocol),
+): StepDescription[] {
   let before: Cluster = run.start;
   return run.transitions.map((transition): StepDescription => {
     const outcomes = describeOutcomes(protocol, before, transition.next, names);
@@ -98,7 +112,10 @@ function describeOutcomes(
   after: Cluster,
   names: Names,
 ): string[] {
-  const [historyBefore, historyAfter] = [messageHistoryOf(protocol, before), messageHistoryOf(protocol, after)];
+  const [historyBefore, historyAfter] = [
+    messageHistoryOf(protocol, before),
+    messageHistoryOf(protocol, after),
+  ];
   const chosenBefore = new Set(chosenVotes(historyBefore).map((vote) => showVote(vote)));
   const newlyChosen = chosenVotes(historyAfter).filter((vote) => !chosenBefore.has(showVote(vote)));
   const validDecisions = modelProfileOf(protocol).hasDerivedValues

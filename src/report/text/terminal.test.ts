@@ -4,7 +4,9 @@ import { wrapLine } from './terminal.js';
 
 describe('wrapping a line', () => {
   it('leaves a line that fits unchanged, including repeated spaces', () => {
-    expect(wrapLine('    false     a  b   [1 >= 2]', 29)).toEqual(['    false     a  b   [1 >= 2]']);
+    expect(wrapLine('    false     a  b   [1 >= 2]', 29)).toEqual([
+      '    false     a  b   [1 >= 2]',
+    ]);
     expect(wrapLine('x '.repeat(500), Infinity)).toHaveLength(1);
   });
 

@@ -2,7 +2,12 @@
 import type { WholeAction, WholeLogRules, WholeState } from '../../../model/whole-log/cluster.js';
 import { chosenLogIn, chosenLogs } from '../../../model/whole-log/cluster.js';
 import type { WholeLog } from '../../../model/whole-log/whole-log.js';
-import { arePrefixRelated, ballotOfEntry, commonPrefixLength, formatLogEnd } from '../../../model/whole-log/whole-log.js';
+import {
+  arePrefixRelated,
+  ballotOfEntry,
+  commonPrefixLength,
+  formatLogEnd,
+} from '../../../model/whole-log/whole-log.js';
 import type { Names } from '../../../model/types.js';
 import { count } from '../../base/base.js';
 import type { ProtocolRun } from '../../engine/protocol.js';
@@ -34,12 +39,17 @@ export function describeWholeLogSteps({
     switch (action.kind) {
       case 'promise':
         return {
-          text: `${names.acceptor(action.acceptor)} promises ballot ${ballot}, its log ${describeLogEnd(before.acceptors[action.acceptor]!.log)}`,
+          text:
+            `${names.acceptor(action.acceptor)} promises ballot ${ballot}, its log ` +
+            `${describeLogEnd(before.acceptors[action.acceptor]!.log)}`,
           outcomes: [],
         };
       case 'lead':
         return {
-          text: `the leader of ballot ${ballot} begins, promised by ${action.quorum.map(names.acceptor).join(', ')}, with the log of ${names.acceptor(action.from)}`,
+          text:
+            `the leader of ballot ${ballot} begins, promised by ` +
+            `${action.quorum.map(names.acceptor).join(', ')}, with the log of ` +
+            `${names.acceptor(action.from)}`,
           outcomes: [],
         };
       case 'append':
@@ -52,17 +62,23 @@ export function describeWholeLogSteps({
           chosenLogIn(state, action.ballot, rules.quorums.phase2),
         ) as [WholeLog, WholeLog];
         const decidedLogs = [...chosenLogs(next, rules.quorums.phase2), ...(next.believed ?? [])];
-        const conflictingLog = decidedLogs.find((candidate) => !arePrefixRelated(candidate, chosenAfter));
+        const conflictingLog = decidedLogs.find(
+          (candidate) => !arePrefixRelated(candidate, chosenAfter),
+        );
         const conflictSuffix =
           conflictingLog === undefined
             ? ''
-            : `, and entry ${commonPrefixLength(conflictingLog, chosenAfter) + 1} was chosen before with another content`;
+            : ', and entry ' +
+              `${commonPrefixLength(conflictingLog, chosenAfter) + 1} was ` +
+              'chosen before with another content';
         return {
           text: `${names.acceptor(action.acceptor)} votes in ballot ${ballot} for ${formatEntryCount(action.upto)}`,
           outcomes:
             chosenAfter.length > chosenBefore.length
               ? [
-                  `${formatEntryCount(chosenAfter.length)} ${chosenAfter.length === 1 ? 'is' : 'are'} chosen in ballot ${ballot}${conflictSuffix}`,
+                  `${formatEntryCount(chosenAfter.length)} ` +
+                    `${chosenAfter.length === 1 ? 'is' : 'are'} chosen in ballot ` +
+                    `${ballot}${conflictSuffix}`,
                 ]
               : [],
         };

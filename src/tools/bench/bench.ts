@@ -31,7 +31,12 @@ import type { Stopwatch } from './stopwatch.js';
 import type { BenchTask } from './task.js';
 import { a1ViolationTask, explorationTask } from './task.js';
 import { createTlcPeer } from './peers/tlc.js';
-import { LARGE_WORKLOADS, THREADING_WORKLOAD, QUICK_WORKLOADS, STANDARD_WORKLOADS } from './peers/workloads.js';
+import {
+  LARGE_WORKLOADS,
+  THREADING_WORKLOAD,
+  QUICK_WORKLOADS,
+  STANDARD_WORKLOADS,
+} from './peers/workloads.js';
 
 /** A contender whose first run takes longer than this is not run again. */
 const MAX_REPEAT_SECONDS = 120;
@@ -80,7 +85,9 @@ function tasksFor(
       : [currentBuild, { name: OTHER_CHECKOUT_NAME, main: join(beside, CLI_ENTRY), root: beside }];
   const paxcheckOnlyTasks = quick
     ? []
-    : [...LARGE_WORKLOADS, THREADING_WORKLOAD].map((bounds) => explorationTask(bounds, [], [], [currentBuild]));
+    : [...LARGE_WORKLOADS, THREADING_WORKLOAD].map((bounds) =>
+        explorationTask(bounds, [], [], [currentBuild]),
+      );
   const explorations = [
     ...(quick ? QUICK_WORKLOADS : STANDARD_WORKLOADS).map((bounds) =>
       explorationTask(bounds, peers, ENCODINGS[text], builds),

@@ -46,7 +46,8 @@ export function describeChange(baseline: BenchResults, current: BenchResults): s
     baseline.machine.cpu === current.machine.cpu && baseline.machine.node === current.machine.node
       ? []
       : [
-          `  warning: the old results are of another machine or Node: ${baseline.machine.cpu}, ${baseline.machine.node}`,
+          '  warning: the old results are of another machine or Node: ' +
+            `${baseline.machine.cpu}, ${baseline.machine.node}`,
         ];
   const unmatchedNote =
     unmatchedCount === 0 ? [] : [`  ${unmatchedCount} rows have no counterpart in the old results`];

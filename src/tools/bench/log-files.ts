@@ -113,7 +113,11 @@ function formatPlainTextLines(
     slot === undefined
       ? `ballot ${ballot![0]} from slot ${from}`
       : `slot ${slot}${ballot === undefined ? '' : `, ballot ${ballot[0]}`}: ${value}`;
-  return `2026-01-01T00:00:00.000Z ${nodeId} ${VERB_BY_KIND[kind]} ${details}\n2026-01-01T00:00:00.001Z ${nodeId} sent 3 messages, 2 of them at once, and waits for the others`;
+  return (
+    `2026-01-01T00:00:00.000Z ${nodeId} ${VERB_BY_KIND[kind]} ${details}\n` +
+    `2026-01-01T00:00:00.001Z ${nodeId} sent 3 messages, 2 of them at once, and waits for the ` +
+    'others'
+  );
 }
 
 export interface LogFiles {

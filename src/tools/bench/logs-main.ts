@@ -60,7 +60,12 @@ function benchCases(
       exitCode: 0,
       expectedOutput: '',
     },
-    { name: 'check, real order', args: [main, 'check', log], exitCode: 0, expectedOutput: 'conforms' },
+    {
+      name: 'check, real order',
+      args: [main, 'check', log],
+      exitCode: 0,
+      expectedOutput: 'conforms',
+    },
     {
       name: 'check, one line wrong',
       args: [main, 'check', invalidTrace],
@@ -108,7 +113,9 @@ async function measure(stopwatch: Stopwatch, benchCase: LogBenchCase): Promise<M
   });
   if (run.exitCode !== benchCase.exitCode || !run.output.includes(benchCase.expectedOutput))
     throw new Error(
-      `${benchCase.name}: expected exit code ${benchCase.exitCode} and "${benchCase.expectedOutput}", got ${run.exitCode}: ${run.output.slice(0, 200)}${run.stderrTail}`,
+      `${benchCase.name}: expected exit code ${benchCase.exitCode} and ` +
+        `"${benchCase.expectedOutput}", got ${run.exitCode}: ` +
+        `${run.output.slice(0, 200)}${run.stderrTail}`,
     );
   return run;
 }
@@ -147,14 +154,23 @@ async function runComparison(
     for (const [name, times] of measurements) {
       const medianSeconds = seconds.get(name)!;
       print(
-        `  ${name.padEnd(22)} ${medianSeconds.toFixed(2).padStart(7)} s  ${(files.events / medianSeconds / 1e6).toFixed(2)} M events/s  ${(seconds.get('JSON.parse')! / medianSeconds).toFixed(2)} of the speed of JSON.parse  ${formatMegabytes(times[0]!.peakBytes)}`,
+        `  ${name.padEnd(22)} ${medianSeconds.toFixed(2).padStart(7)} s  ` +
+          `${(files.events / medianSeconds / 1e6).toFixed(2)} M events/s  ` +
+          `${(seconds.get('JSON.parse')! / medianSeconds).toFixed(2)} of the speed of JSON.parse  ` +
+          `${formatMegabytes(times[0]!.peakBytes)}`,
       );
     }
     print(
-      `  a wrong line costs ${(seconds.get('check, one line wrong')! / seconds.get('check, real order')!).toFixed(2)} times the time of the right log`,
+      '  a wrong line costs ' +
+        `${(seconds.get('check, one line wrong')! / seconds.get('check, real order')!).toFixed(
+          2,
+        )}` +
+        ' times the time of the right log',
     );
     print(
-      `  a map takes ${(seconds.get('check, by a map')! / seconds.get('check, node by node')!).toFixed(2)} times the time of the same events as traces of single nodes`,
+      '  a map takes ' +
+        `${(seconds.get('check, by a map')! / seconds.get('check, node by node')!).toFixed(2)} ` +
+        'times the time of the same events as traces of single nodes',
     );
     return seconds;
   } finally {
@@ -165,7 +181,8 @@ async function runComparison(
 try {
   const options = new Command('npm run bench:logs --')
     .description(
-      'Measure the checking of generated logs (five acceptors, many slots) beside JSON.parse of the same lines, as whole processes.',
+      'Measure the checking of generated logs (five acceptors, many slots) ' +
+        'beside JSON.parse of the same lines, as whole processes.',
     )
     .option(
       '--events <n>',
@@ -192,7 +209,9 @@ try {
   const largeTraceSeconds = await runComparison(options.events, options.runs, options.maxSeconds);
   for (const name of ['check, real order', 'check, node by node', 'check, many elections'])
     print(
-      `ten times the events take ${(largeTraceSeconds.get(name)! / smallTraceSeconds.get(name)!).toFixed(1)} times the time (${name})`,
+      'ten times the events take ' +
+        `${(largeTraceSeconds.get(name)! / smallTraceSeconds.get(name)!).toFixed(1)} ` +
+        `times the time (${name})`,
     );
 } catch (error) {
   if (!(error instanceof CommanderError)) throw error;

@@ -44,8 +44,17 @@ const MAX_QUIET_LOAD = 0.5;
 /** Returns a warning if the load is too high for reliable timings, else undefined. */
 export const loadWarning = ({ load, cores }: HostInfo): string | undefined =>
   load > MAX_QUIET_LOAD
-    ? `warning: load average ${load.toFixed(2)} on ${cores} cores: others are at work here, and times will be too long, those of 2 threads most of all`
+    ? `warning: load average ${load.toFixed(2)} on ${cores} cores: others are at work ` +
+      'here, and times will be too long, those of 2 threads most of all'
     : undefined;
 
-export const describeMachine = ({ cpu, cores, memoryBytes, system, node, load }: HostInfo): string =>
-  `${cpu}, ${cores} cores, ${(memoryBytes / 2 ** 30).toFixed(1)} GB; ${system}; Node ${node}; load average ${load.toFixed(2)}`;
+export const describeMachine = ({
+  cpu,
+  cores,
+  memoryBytes,
+  system,
+  node,
+  load,
+}: HostInfo): string =>
+  `${cpu}, ${cores} cores, ${(memoryBytes / 2 ** 30).toFixed(1)} GB; ` +
+  `${system}; Node ${node}; load average ${load.toFixed(2)}`;

@@ -68,7 +68,8 @@ const DEFAULT_RUNS = 3;
 export function parseBenchOptions(args: readonly string[]): BenchOptions {
   const command = new Command('npm run bench --')
     .description(
-      'Measure the explorer beside Stateright, rumur, spin, TLC and a search by hand in C, on the same model, and its inner loops.',
+      'Measure the explorer beside Stateright, rumur, spin, TLC and a search by ' +
+        'hand in C, on the same model, and its inner loops.',
     )
     .option('--quick', 'small bounds, one run each')
     .option(

@@ -25,7 +25,9 @@ const formatCount = (count: number): string => count.toLocaleString('en');
  */
 const baselineSeconds = ({ results }: TaskResults): number | undefined => {
   const [first] = results;
-  return first?.who === PAXCHECK_NAME && first.status === 'measured' ? median(first.times) : undefined;
+  return first?.who === PAXCHECK_NAME && first.status === 'measured'
+    ? median(first.times)
+    : undefined;
 };
 
 export function describeTask(task: TaskResults): string[] {
@@ -75,7 +77,8 @@ function describeGoal({ goal, results }: TaskResults, baseline: number | undefin
   const unit = reference === 'seconds' ? 's' : `of ${reference.who}, ${reference.mode}`;
   const outcome = achieved <= limit ? 'met' : 'missed';
   return [
-    `  goal: at most ${limit} ${unit}; ${outcome} with ${achieved.toFixed(2)}${outcome === 'missed' && reason !== undefined ? `: ${reason}` : ''}`,
+    `  goal: at most ${limit} ${unit}; ${outcome} with ` +
+      `${achieved.toFixed(2)}${outcome === 'missed' && reason !== undefined ? `: ${reason}` : ''}`,
   ];
 }
 
@@ -87,7 +90,8 @@ const TWO_THREAD_GOAL = { maxRatio: 0.6, minSeconds: 2 };
 function describeThreads({ results }: TaskResults): string[] {
   const [oneThread, twoThreads] = THREAD_MODES.map((threadMode) =>
     results.find(
-      ({ who, mode, status }) => who === PAXCHECK_NAME && mode === threadMode && status === 'measured',
+      ({ who, mode, status }) =>
+        who === PAXCHECK_NAME && mode === threadMode && status === 'measured',
     ),
   );
   if (oneThread === undefined || twoThreads === undefined) return [];
@@ -98,11 +102,13 @@ function describeThreads({ results }: TaskResults): string[] {
   const busyCoresNote =
     oneThread.cores === undefined
       ? ''
-      : `, and with V8's compiler and collector one thread keeps ${median(oneThread.cores).toFixed(2)} cores busy already`;
+      : `, and with V8's compiler and collector one thread keeps ` +
+        `${median(oneThread.cores).toFixed(2)} cores busy already`;
   const reason =
     twoThreads.answer?.threads === 1
       ? 'the run is too short for a second thread, and none was started'
-      : `each thread of Node makes its own tables and compiles its own code, writes to shared memory are atomic${busyCoresNote}`;
+      : 'each thread of Node makes its own tables and compiles its own code, ' +
+        `writes to shared memory are atomic${busyCoresNote}`;
   return [`${goal}; missed with ${achieved.toFixed(2)}: ${reason}`];
 }
 

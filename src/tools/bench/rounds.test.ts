@@ -24,7 +24,11 @@ const taskWith = (...contenders: Contender[]): BenchTask => ({
   contenders,
 });
 
-async function runRounds(task: BenchTask, runs = 1, seconds: Readonly<Record<string, number>> = {}) {
+async function runRounds(
+  task: BenchTask,
+  runs = 1,
+  seconds: Readonly<Record<string, number>> = {},
+) {
   const order: string[] = [];
   const run = async ({ command }: { command: string }): Promise<ProcessRun> => {
     order.push(command);

@@ -47,7 +47,11 @@ interface Participant {
 }
 
 /** Measures all contenders of the task, and returns their results in the task's order. */
-export async function measureInRounds(task: BenchTask, options: RoundOptions, harness: BenchHarness): Promise<ContenderResult[]> {
+export async function measureInRounds(
+  task: BenchTask,
+  options: RoundOptions,
+  harness: BenchHarness,
+): Promise<ContenderResult[]> {
   const results: ContenderResult[] = [];
   const participants: Participant[] = [];
   for (const contender of task.contenders) {
@@ -95,7 +99,8 @@ function recordRun(
   { program, result }: Participant,
   run: ProcessRun,
 ): void {
-  const answer = run.exitCode === (program.exitCode ?? 0) ? program.parseOutput(run.output) : undefined;
+  const answer =
+    run.exitCode === (program.exitCode ?? 0) ? program.parseOutput(run.output) : undefined;
   if (run.hasTimedOut) fail(result, 'gave up', `no answer after ${run.seconds.toFixed(0)} s`);
   else if (answer === undefined)
     fail(

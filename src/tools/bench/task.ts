@@ -69,7 +69,8 @@ export const explorationTask = (
     ...peers
       .filter(
         ({ supportsAllProtocols }) =>
-          supportsAllProtocols === true || (bounds.slots === undefined && bounds.isRegister !== true),
+          supportsAllProtocols === true ||
+          (bounds.slots === undefined && bounds.isRegister !== true),
       )
       .flatMap((peer) => encodings.flatMap((encoding) => peer.contenders(bounds, encoding))),
   ],

@@ -27,7 +27,10 @@ function describeTimingOrigins(allOrigins: readonly (TimingOrigin | undefined)[]
   const origins = allOrigins.filter((candidate) => candidate !== undefined);
   const dates = origins.map(({ date }) => date).sort();
   const [first, last] = [dates[0], dates.at(-1)];
-  return `${[...new Set(origins.map(({ machine }) => machine))].join('; ')}; ${first === last ? first : `${first} to ${last}`}`;
+  return (
+    `${[...new Set(origins.map(({ machine }) => machine))].join('; ')}; ` +
+    `${first === last ? first : `${first} to ${last}`}`
+  );
 }
 
 function modelLines({ searches, tlc: { tlc, rows, graphs } }: RecordedResults): string[] {
@@ -36,7 +39,9 @@ function modelLines({ searches, tlc: { tlc, rows, graphs } }: RecordedResults): 
   return [
     '## The model',
     '',
-    `States and depth, as \`paxcheck explore --symmetry none\` and TLC count them. TLC is ${tlc}, with one worker. It was not asked about flexible quorums, grids and weights in the reference.`,
+    `States and depth, as \`paxcheck explore --symmetry none\` and TLC count ` +
+      `them. TLC is ${tlc}, with one worker. It was not asked about flexible ` +
+      'quorums, grids and weights in the reference.',
     '',
     ...markdownTable(
       ['what', 'paxcheck', 'TLC'],
@@ -64,7 +69,9 @@ function proofLines(proofs: readonly RecordedProof[]): string[] {
   return [
     '## The proof',
     '',
-    `\`paxcheck prove\`, for any number of acceptors, ballots and values, by ${[...new Set(proofs.map(({ solver }) => solver))].join(', ')}. What the obligations are: [proof.md](proof.md); each with its time: [results.json](results.json).`,
+    `\`paxcheck prove\`, for any number of acceptors, ballots and values, by ` +
+      `${[...new Set(proofs.map(({ solver }) => solver))].join(', ')}. What the obligations ` +
+      'are: [proof.md](proof.md); each with its time: [results.json](results.json).',
     '',
     ...markdownTable(
       ['obligations', 'majorities', 'flexible quorums'],
@@ -106,7 +113,9 @@ export const renderResultsPage = (results: RecordedResults): string =>
   `${[
     '# Results',
     '',
-    '`npm run results` writes this page from recorded answers. `npm run results -- --record` asks `paxcheck explore`, Z3 and `paxcheck live` what they have not been asked yet, `npm run tla -- --record` asks TLC.',
+    '`npm run results` writes this page from recorded answers. `npm run results -- ' +
+      '--record` asks `paxcheck explore`, Z3 and `paxcheck live` what they have not ' +
+      'been asked yet, `npm run tla -- --record` asks TLC.',
     '',
     '| written | is |',
     '|---|---|',
@@ -115,7 +124,11 @@ export const renderResultsPage = (results: RecordedResults): string =>
     '| Agreement 17 | the invariant Agreement, broken by a shortest run of 17 actions |',
     '| the same, 14 s | TLC gives the same answer, and takes 14 s |',
     '',
-    `Times are CPU time, each of one run: ${describeTimingOrigins([...results.tlc.rows, ...results.proofs].map(({ taken }) => taken))}.`,
+    'Times are CPU time, each of one run: ' +
+      `${describeTimingOrigins(
+        [...results.tlc.rows, ...results.proofs].map(({ taken }) => taken),
+      )}` +
+      '.',
     '',
     ...modelLines(results),
     '',
@@ -124,7 +137,8 @@ export const renderResultsPage = (results: RecordedResults): string =>
     '',
     '## Who else catches them',
     '',
-    '- *prove*: the obligations that fail, as "move: clauses". A failing obligation is a hole in the proof; a run that comes of it is for the explorer to find.',
+    '- *prove*: the obligations that fail, as "move: clauses". A failing obligation is a ' +
+      'hole in the proof; a run that comes of it is for the explorer to find.',
     '- *TLC*: the same run, or of safe variants the same states up to renaming.',
     '',
     ...markdownTable(['mutant', 'prove', 'TLC'], mutantRows(results)),
@@ -133,7 +147,9 @@ export const renderResultsPage = (results: RecordedResults): string =>
     '',
     ...results.lives.map(
       (livenessResult) =>
-        `- ${livenessResult.mutant ?? RETRY_DESCRIPTIONS[livenessResult.retry ?? 'higher']}: ${describeLiveness(livenessResult)}.`,
+        '- ' +
+        `${livenessResult.mutant ?? RETRY_DESCRIPTIONS[livenessResult.retry ?? 'higher']}` +
+        `: ${describeLiveness(livenessResult)}.`,
     ),
     '',
     ...proofLines(results.proofs),

@@ -89,7 +89,8 @@ export async function proveMissing(
   );
   for (const target of PROOF_TARGETS) {
     const sha256 = fingerprint(target);
-    if (records.some((proof) => isSameProofTarget(target, proof) && proof.sha256 === sha256)) continue;
+    if (records.some((proof) => isSameProofTarget(target, proof) && proof.sha256 === sha256))
+      continue;
     // Only the reference protocol is timed, so it must bypass the cache.
     const proof = await prove(
       systemFor(target),

@@ -51,7 +51,8 @@ export function registerLines({
   return [
     '## Registers',
     '',
-    'Bounds are (acceptors, ballots), with the fewest ballots that show the bug. What must hold: [registers.md](registers.md).',
+    'Bounds are (acceptors, ballots), with the fewest ballots that show the ' +
+      'bug. What must hold: [registers.md](registers.md).',
     '',
     ...markdownTable(
       ['what', 'paxcheck', 'TLC'],

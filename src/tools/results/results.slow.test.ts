@@ -74,7 +74,11 @@ describe('the recorded results (spec/results.json)', () => {
     expect(
       livenessResults.map(({ acceptors, mutant, retry }) => ({ acceptors, mutant, retry })),
     ).toEqual(
-      LIVENESS_CASES.map((livenessCase) => ({ mutant: undefined, retry: undefined, ...livenessCase })),
+      LIVENESS_CASES.map((livenessCase) => ({
+        mutant: undefined,
+        retry: undefined,
+        ...livenessCase,
+      })),
     );
     expect(livenessResults.flatMap(({ mutant }) => mutant ?? []).sort()).toEqual(
       MUTANTS.filter(({ breaks }) => breaks === 'progress')
@@ -96,9 +100,9 @@ describe('the recorded results (spec/results.json)', () => {
     'match the current liveness checker: $mutant $retry (A=$acceptors, two leaders)',
     (livenessResult) => {
       const { acceptors, mutant, retry } = livenessResult;
-      expect(runLivenessCase({ acceptors, ...(mutant && { mutant }), ...(retry && { retry }) })).toEqual(
-        livenessResult,
-      );
+      expect(
+        runLivenessCase({ acceptors, ...(mutant && { mutant }), ...(retry && { retry }) }),
+      ).toEqual(livenessResult);
     },
   );
 });

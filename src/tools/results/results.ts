@@ -9,7 +9,12 @@ import type { RecordedComparisons } from '../tla/comparison.js';
 import type { RecordedSearch } from './searches.js';
 import { runSearch, isSameSearch, SEARCHES } from './searches.js';
 import type { RecordedLiveness } from './liveness-cases.js';
-import { LIVENESS_CASES, runLivenessCase, isSameLivenessCase, describeLiveness } from './liveness-cases.js';
+import {
+  LIVENESS_CASES,
+  runLivenessCase,
+  isSameLivenessCase,
+  describeLiveness,
+} from './liveness-cases.js';
 import { renderResultsPage } from './page.js';
 import type { RecordedProof } from './proofs.js';
 import { proveMissing } from './proofs.js';
@@ -73,7 +78,8 @@ async function record(): Promise<void> {
     solver.close();
   }
   for (const pending of LIVENESS_CASES.filter(
-    (candidate) => !livenessResults.some((livenessResult) => isSameLivenessCase(candidate, livenessResult)),
+    (candidate) =>
+      !livenessResults.some((livenessResult) => isSameLivenessCase(candidate, livenessResult)),
   )) {
     const livenessResult = runLivenessCase(pending);
     livenessResults = LIVENESS_CASES.flatMap((candidate) =>

@@ -14,7 +14,10 @@ import {
   BOUNDS_OF_RECONFIGURATION,
   RECONFIGURATION_MUTANTS,
 } from '../../../model/mutants/reconfiguration-mutants.js';
-import { ballotsForRegisterMutant, REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
+import {
+  ballotsForRegisterMutant,
+  REGISTER_MUTANTS,
+} from '../../../model/mutants/register-mutants.js';
 import type { WholeLogMutantId } from '../../../model/whole-log/mutants.js';
 import { WHOLE_LOG_MUTANTS } from '../../../model/whole-log/mutants.js';
 import { REPLICA_MUTANTS } from '../../../model/replica/mutants.js';

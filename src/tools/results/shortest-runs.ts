@@ -68,11 +68,16 @@ export const shortestRunsSection = (
 ): string[] => [
   '## Shortest runs',
   '',
-  'What breaks in each of the [known bugs](bugs.md), and after how many actions. Prepare, promise, accept, vote, crash and act count as one action each; learning is free. `npx paxcheck explore --mutant A1` finds them again.',
+  'What breaks in each of the [known bugs](bugs.md), and after how many actions. ' +
+    'Prepare, promise, accept, vote, crash and act count as one action each; learning is ' +
+    'free. `npx paxcheck explore --mutant A1` finds them again.',
   '',
   '### One decision',
   '',
-  'Bounds are (acceptors, ballots, values): three acceptors, and the fewest ballots that show the bug. If it loses agreement with fewer acceptors, the smallest such cluster is given, too. In a cluster smaller than that it keeps agreement: with fewer acceptors in up to four ballots, with fewer ballots in up to three acceptors.',
+  'Bounds are (acceptors, ballots, values): three acceptors, and the fewest ballots that show ' +
+    'the bug. If it loses agreement with fewer acceptors, the smallest such cluster is given, ' +
+    'too. In a cluster smaller than that it keeps agreement: with fewer acceptors in up to four ' +
+    'ballots, with fewer ballots in up to three acceptors.',
   '',
   ...markdownTable(
     ['bug', 'what it does', 'breaks', 'with other numbers of acceptors'],
@@ -107,7 +112,8 @@ export const shortestRunsSection = (
 export const safeVariantsSection = (searches: readonly RecordedSearch[]): string[] => [
   '## Safe variants',
   '',
-  'Every property holds in all states. H4 has too many in (3,3,2) to see them all: no run of up to 28 actions breaks anything there.',
+  'Every property holds in all states. H4 has too many in (3,3,2) to see them ' +
+    'all: no run of up to 28 actions breaks anything there.',
   '',
   ...markdownTable(
     ['variant', 'what it does', 'bounds', 'states', 'up to renaming', 'depth'],

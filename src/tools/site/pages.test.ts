@@ -25,7 +25,8 @@ it('a link to a missing page or heading is reported with its source page', () =>
   const pages = new Map([
     [
       'index.html',
-      '<a href="spec/a.html#here">a</a> <a href="spec/a.html#gone">a</a> <a href="b.html">b</a> <a href="https://example.org/">c</a>',
+      '<a href="spec/a.html#here">a</a> <a href="spec/a.html#gone">a</a> <a ' +
+        'href="b.html">b</a> <a href="https://example.org/">c</a>',
     ],
     ['spec/a.html', '<h2 id="here">x</h2><a href="../index.html">up</a>'],
   ]);

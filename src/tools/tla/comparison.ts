@@ -28,7 +28,11 @@ export interface RecordedComparisons {
  * Compares states and depth, or the violated invariant and counterexample length. Generated-state
  * totals are not compared, because the tools count steps differently.
  */
-export function compareOutcomes(name: string, engineOutcome: EngineOutcome, tlc: TlcOutcome): Comparison {
+export function compareOutcomes(
+  name: string,
+  engineOutcome: EngineOutcome,
+  tlc: TlcOutcome,
+): Comparison {
   if (tlc.kind === 'not finished')
     return {
       name,

@@ -77,7 +77,13 @@ export function formatTlcConfig(query: TlcQuery): string {
   } = query;
   const [size1, size2] = quorumSizes(query);
   const constants = [
-    `Value = {${isRegister ? inclusiveRange(0, ballots).join(', ') : slots === undefined ? numberedNames('v', values) : inclusiveRange(0, slots * values - 1).join(', ')}}`,
+    'Value = {' +
+      (isRegister
+        ? inclusiveRange(0, ballots).join(', ')
+        : slots === undefined
+          ? numberedNames('v', values)
+          : inclusiveRange(0, slots * values - 1).join(', ')) +
+      '}',
     ...(slots === undefined ? [] : [`Slots = ${slots}`, 'Agreement <- AgreementInSlots']),
     ...(module === 'Consensus'
       ? []

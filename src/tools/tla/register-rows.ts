@@ -4,7 +4,10 @@
  */
 import { REGISTER_INVARIANTS } from '../../../model/properties/register.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';
-import { ballotsForRegisterMutant, REGISTER_MUTANTS } from '../../../model/mutants/register-mutants.js';
+import {
+  ballotsForRegisterMutant,
+  REGISTER_MUTANTS,
+} from '../../../model/mutants/register-mutants.js';
 import type { TlcQuery, NamedQuery } from './query.js';
 import { registerOverrides } from './mutants.js';
 

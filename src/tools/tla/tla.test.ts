@@ -106,14 +106,17 @@ describe("TLC's output", () => {
   it('parses as a success, a violation or a failure', () => {
     expect(
       parseTlcOutput(
-        'Model checking completed. No error has been found.\n23,563 states generated, 3,921 distinct states found, 0 states left on queue.\nThe depth of the complete state graph search is 17.\n',
+        'Model checking completed. No error has been found.\n23,563 states ' +
+          'generated, 3,921 distinct states found, 0 states left on queue.\nThe ' +
+          'depth of the complete state graph search is 17.\n',
         '',
         2,
       ),
     ).toEqual({ kind: 'holds', generated: 23563, distinct: 3921, depth: 17, seconds: 2 });
     expect(
       parseTlcOutput(
-        'Error: Invariant Agreement is violated.\nState 1: <Initial predicate>\n...\nState 2: <Prepare ...>\nState 3: <Promise ...>\n',
+        'Error: Invariant Agreement is violated.\nState 1: <Initial predicate>\n' +
+          '...\nState 2: <Prepare ...>\nState 3: <Promise ...>\n',
         '',
         2,
       ),
@@ -126,7 +129,8 @@ describe("TLC's output", () => {
     // The search is incomplete, because states are left on the queue.
     expect(
       parseTlcOutput(
-        'No error has been found.\n9 states generated, 8 distinct states found, 1 states left on queue.\nThe depth of the complete state graph search is 3.\n',
+        'No error has been found.\n9 states generated, 8 distinct states found, 1 states left ' +
+          'on queue.\nThe depth of the complete state graph search is 3.\n',
         '',
         2,
       ).kind,
@@ -150,7 +154,9 @@ describe('comparing results', () => {
   it('requires the same invariant and length for counterexamples', () => {
     const violation = { kind: 'broken', invariant: 'Agreement', length: 8 } as const;
     expect(compareOutcomes('x', violation, { ...violation, seconds: 1 }).agrees).toBe(true);
-    expect(compareOutcomes('x', violation, { ...violation, length: 9, seconds: 1 }).agrees).toBe(false);
+    expect(compareOutcomes('x', violation, { ...violation, length: 9, seconds: 1 }).agrees).toBe(
+      false,
+    );
     expect(
       compareOutcomes('x', violation, { ...violation, invariant: 'Validity', seconds: 1 }).agrees,
     ).toBe(false);
@@ -159,8 +165,12 @@ describe('comparing results', () => {
 
 describe('state graphs (A=1 B=1 V=1)', () => {
   const idleAcceptorLabel =
-    '/\\\\ memory = <<[promised |-> 0, vote |-> [ballot |-> 0, value |-> None]]>>\\n/\\\\ promises = {}\\n/\\\\ accepts = {}\\n/\\\\ votes = {}\\n/\\\\ nacks = {}\\n/\\\\ prepares = ';
-  const dump = `strict digraph DiskGraph {\n1 [label="${idleAcceptorLabel}{}",style = filled]\n1 -> 1 [label="Crash"];\n1 -> -2 [label="Prepare"];\n-2 [label="${idleAcceptorLabel}{1}"];\n}`;
+    '/\\\\ memory = <<[promised |-> 0, vote |-> [ballot |-> 0, value |-> None]]>>\\n/\\\\ ' +
+    'promises = {}\\n/\\\\ accepts = {}\\n/\\\\ votes = {}\\n/\\\\ nacks = {}\\n/\\\\ prepares ' +
+    '= ';
+  const dump =
+    `strict digraph DiskGraph {\n1 [label="${idleAcceptorLabel}{}",style = filled]\n1 -> 1 ` +
+    `[label="Crash"];\n1 -> -2 [label="Prepare"];\n-2 [label="${idleAcceptorLabel}{1}"];\n}`;
 
   it('are parsed from a dump, without self-loops', () => {
     const { states, edges } = parseDotDump(dump);

@@ -41,7 +41,9 @@ const command = new Command('npm run tla --')
   .exitOverride()
   .addHelpText(
     'after',
-    '\nExamples:\n  npm run tla -- --tlc ~/tla2tools.jar\n  npm run tla -- --only "Voting" --seconds 600\n\nExit codes: 0 all agree, or TLC did not finish; 1 they differ; 3 TLC is missing.',
+    '\nExamples:\n  npm run tla -- --tlc ~/tla2tools.jar\n  npm run tla -- ' +
+      '--only "Voting" --seconds 600\n\nExit codes: 0 all agree, or TLC did ' +
+      'not finish; 1 they differ; 3 TLC is missing.',
   );
 
 async function main(): Promise<number> {
@@ -78,14 +80,24 @@ async function main(): Promise<number> {
       const allRows = allQueries().flatMap(({ name }) => recordedByName.get(name) ?? []);
       writeFileSync(
         RESULTS_FILE,
-        `${JSON.stringify({ tlc: tlcVersion(jar), seconds: options.seconds, rows: allRows, graphs: graphs.length > 0 ? graphs : recorded.graphs }, null, 1)}\n`,
+        `${JSON.stringify(
+          {
+            tlc: tlcVersion(jar),
+            seconds: options.seconds,
+            rows: allRows,
+            graphs: graphs.length > 0 ? graphs : recorded.graphs,
+          },
+          null,
+          1,
+        )}` + '\n',
       );
     }
     const mismatchCount =
       comparisons.filter(({ agrees }) => agrees === false).length +
       graphs.filter(({ same }) => !same).length;
     print(
-      `${comparisons.filter(({ agrees }) => agrees === true).length} agree, ${mismatchCount} differ, ${comparisons.filter(({ agrees }) => agrees === null).length} not compared`,
+      `${comparisons.filter(({ agrees }) => agrees === true).length} agree, ${mismatchCount} ` +
+        `differ, ${comparisons.filter(({ agrees }) => agrees === null).length} not compared`,
     );
     return mismatchCount === 0 ? EXIT_CODES.done : EXIT_CODES.wrongAnswer;
   } finally {
@@ -107,7 +119,11 @@ async function compareRow(
       ...(query.mutant === undefined && { ours: runEngineQuery(query) }),
     };
   return {
-    ...compareOutcomes(name, runEngineQuery(query), await runTlc({ jar, folder, maxSeconds }, query)),
+    ...compareOutcomes(
+      name,
+      runEngineQuery(query),
+      await runTlc({ jar, folder, maxSeconds }, query),
+    ),
     taken: currentTimingOrigin(),
   };
 }
@@ -129,7 +145,10 @@ async function compareGraphs(
       { acceptors, ballots, values },
     );
     print(
-      `graph of ${name}: ${differences.length === 0 ? 'the same, state by state and edge by edge' : differences.slice(0, 3).join('; ')}`,
+      `graph of ${name}: ` +
+        (differences.length === 0
+          ? 'the same, state by state and edge by edge'
+          : differences.slice(0, 3).join('; ')),
     );
     comparisons.push({ name, same: differences.length === 0 });
   }

@@ -55,14 +55,13 @@ export async function runTlc(
     join(folder, `${query.module}.tla`),
     extraArgs,
   );
-  const {
-    output,
-    stderrTail,
-    hasTimedOut,
-    seconds,
-    cpuSeconds,
-  } = await new Stopwatch(folder, maxSeconds).run({ command: 'java', args, parseOutput: () => undefined });
-  return hasTimedOut ? { kind: 'not finished', seconds } : parseTlcOutput(output, stderrTail, cpuSeconds);
+  const { output, stderrTail, hasTimedOut, seconds, cpuSeconds } = await new Stopwatch(
+    folder,
+    maxSeconds,
+  ).run({ command: 'java', args, parseOutput: () => undefined });
+  return hasTimedOut
+    ? { kind: 'not finished', seconds }
+    : parseTlcOutput(output, stderrTail, cpuSeconds);
 }
 
 /** Returns the state graph in the DOT format that TLC dumps. */
@@ -76,7 +75,11 @@ export async function dumpStateGraph(tlc: TlcSetup, query: TlcQuery): Promise<st
   return readFile(join(tlc.folder, 'graph.dot'), 'utf8');
 }
 
-export function parseTlcOutput(output: string, stderrTail: string, cpuSeconds?: number): TlcOutcome {
+export function parseTlcOutput(
+  output: string,
+  stderrTail: string,
+  cpuSeconds?: number,
+): TlcOutcome {
   const seconds = cpuSeconds === undefined ? {} : { seconds: cpuSeconds };
   const invariant = /^Error: Invariant (\w+) is violated/m.exec(output)?.[1];
   if (invariant !== undefined)

@@ -40,7 +40,9 @@ class TlaValueParser {
 
   expectEnd(): void {
     if (this.text.slice(this.position).trim() !== '')
-      throw new SyntaxError(`the end expected, got "${this.text.slice(this.position, this.position + 20)}"`);
+      throw new SyntaxError(
+        `the end expected, got "${this.text.slice(this.position, this.position + 20)}"`,
+      );
   }
 
   private parseList(closingToken: string): TlaValue[] {
@@ -53,7 +55,11 @@ class TlaValueParser {
     return members;
   }
 
-  private parseFields(arrow: string, separator: string, closingToken: string): Record<string, TlaValue> {
+  private parseFields(
+    arrow: string,
+    separator: string,
+    closingToken: string,
+  ): Record<string, TlaValue> {
     const fields: [string, TlaValue][] = [];
     while (this.peek() !== closingToken) {
       if (fields.length > 0) this.expect(separator);
@@ -76,7 +82,9 @@ class TlaValueParser {
     TOKEN.lastIndex = this.position;
     const token = TOKEN.exec(this.text)?.[1];
     if (token === undefined)
-      throw new SyntaxError(`nothing known at "${this.text.slice(this.position, this.position + 20)}"`);
+      throw new SyntaxError(
+        `nothing known at "${this.text.slice(this.position, this.position + 20)}"`,
+      );
     this.position = TOKEN.lastIndex;
     return token;
   }

@@ -55,7 +55,8 @@ async function readUntilItFails(bytes: Uint8Array): Promise<void> {
     yield await Promise.resolve(bytes.subarray(0, 100));
     throw new Error('the disk is gone');
   }
-  for await (const chunk of decompressInput(failingInput(), 'log')) expect(chunk.length).toBeGreaterThan(0);
+  for await (const chunk of decompressInput(failingInput(), 'log'))
+    expect(chunk.length).toBeGreaterThan(0);
 }
 
 describe('compressed input', () => {
@@ -197,29 +198,34 @@ describe.skipIf(!canReadZstd)('zstd input (needs the zstd program or Node 22.15)
     }
   });
 
-  it('with a corrupted byte is rejected or yields the original text (400 corruptions if slow, otherwise 15)', async () => {
-    const numRuns = IS_SLOW ? 400 : 15;
-    let rejectedCount = 0;
-    await fc.assert(
-      fc.asyncProperty(
-        fc.constantFrom(ZSTD_LEVEL_3, ZSTD_LEVEL_19, ZSTD_NEWLINES),
-        fc.nat(),
-        fc.integer({ min: 1, max: 255 }),
-        async (archive, offset, xorMask) => {
-          const bytes = Uint8Array.from(archive);
-          bytes[4 + (offset % (archive.length - 4))]! ^= xorMask;
-          try {
-            expect([TEXT, '\n'.repeat(300_000)]).toContain(await textOf(bytes));
-          } catch (error) {
-            if (!(error instanceof TraceError)) throw error;
-            rejectedCount++;
-          }
-        },
-      ),
-      { numRuns },
-    );
-    expect(rejectedCount).toBeGreaterThan(numRuns * 0.7);
-  }, 600_000);
+  it(
+    'with a corrupted byte is rejected or yields the original text ' +
+      '(400 corruptions if slow, otherwise 15)',
+    async () => {
+      const numRuns = IS_SLOW ? 400 : 15;
+      let rejectedCount = 0;
+      await fc.assert(
+        fc.asyncProperty(
+          fc.constantFrom(ZSTD_LEVEL_3, ZSTD_LEVEL_19, ZSTD_NEWLINES),
+          fc.nat(),
+          fc.integer({ min: 1, max: 255 }),
+          async (archive, offset, xorMask) => {
+            const bytes = Uint8Array.from(archive);
+            bytes[4 + (offset % (archive.length - 4))]! ^= xorMask;
+            try {
+              expect([TEXT, '\n'.repeat(300_000)]).toContain(await textOf(bytes));
+            } catch (error) {
+              if (!(error instanceof TraceError)) throw error;
+              rejectedCount++;
+            }
+          },
+        ),
+        { numRuns },
+      );
+      expect(rejectedCount).toBeGreaterThan(numRuns * 0.7);
+    },
+    600_000,
+  );
 
   it.each([
     ['bytes after it', Buffer.concat([ZSTD_LEVEL_3, Uint8Array.of(1, 2, 3, 4)])],

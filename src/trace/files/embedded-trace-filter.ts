@@ -26,7 +26,9 @@ const DROPPED_RECORDS = [
   {
     pattern: /Suppressed \d+ messages from /,
     got: 'a notice that journald dropped messages',
-    hint: 'set LogRateLimitIntervalSec=0 for the service and record again; if the notice concerns another service, remove the line',
+    hint:
+      'set LogRateLimitIntervalSec=0 for the service and record again; if the ' +
+      'notice concerns another service, remove the line',
   },
   {
     pattern: /messages[^"]{0,60} due to rate-limiting/,

@@ -78,7 +78,8 @@ describe('opening input files', () => {
 
   test("passes a model checker's run through unchanged although it quotes a trace", async () => {
     const run =
-      '{"#meta":{"paxos-trace":{"format":"paxos-trace","version":"1.0"}},\n"states":[{"event":{"at":"a1","kind":"crash"}}]}\n';
+      '{"#meta":{"paxos-trace":{"format":"paxos-trace","version":"1.0"}},\n' +
+      '"states":[{"event":{"at":"a1","kind":"crash"}}]}\n';
     writeFileSync(join(folder, 'run.itf.json'), run);
     for (const [path, stdin] of [[join(folder, 'run.itf.json')], ['-', bytesOf(run)]] as const) {
       for await (const { input, reopen } of openTraces(path, {

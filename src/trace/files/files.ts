@@ -158,7 +158,9 @@ async function* openDecoded(
 ): AsyncGenerator<Uint8Array> {
   try {
     const text = asUtf8(decompressInput(open(), file), file);
-    yield* onSkippedLines === null ? text : extractEmbeddedTrace(text, file, onSkippedLines, false, header);
+    yield* onSkippedLines === null
+      ? text
+      : extractEmbeddedTrace(text, file, onSkippedLines, false, header);
   } catch (error) {
     throw error instanceof TraceError ? error : notReadableError(file, error);
   }

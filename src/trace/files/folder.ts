@@ -200,4 +200,7 @@ export const VERDICT_FILES: InputFileKind = {
 };
 
 /** The output of another model checker. It may quote a trace, which must not be extracted. */
-export const MODEL_CHECKER_RUN_FILES: InputFileKind = { description: 'a run of a model checker', matchesStart: () => false };
+export const MODEL_CHECKER_RUN_FILES: InputFileKind = {
+  description: 'a run of a model checker',
+  matchesStart: () => false,
+};

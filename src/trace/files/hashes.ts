@@ -138,7 +138,12 @@ export class TraceHasher {
 
   private finishTrace(bytesUntilEndKnown: number): void {
     if (this.currentTrace === undefined) return;
-    this.fingerprints.push({ ...this.currentTrace, header: this.header, sha256: this.hash.digest('hex'), bytesUntilEndKnown });
+    this.fingerprints.push({
+      ...this.currentTrace,
+      header: this.header,
+      sha256: this.hash.digest('hex'),
+      bytesUntilEndKnown,
+    });
     this.hash = createHash('sha256');
     this.currentTrace = undefined;
   }

@@ -83,7 +83,8 @@ export async function joinRotated(
       ? 'unrelated'
       : relationOf(header, eventCount, fileScan.sections[0]!.header);
     const continuesTrace = relation === 'continues';
-    if (relation === 'unrelated') chains.push([{ ...fileScan, inheritedHeader: undefined, continuesTrace }]);
+    if (relation === 'unrelated')
+      chains.push([{ ...fileScan, inheritedHeader: undefined, continuesTrace }]);
     else chain!.push({ ...fileScan, continuesTrace });
     const lastSection = fileScan.sections.at(-1)!;
     if (continuesTrace && fileScan.sections.length === 1) eventCount += lastSection.events;
@@ -118,13 +119,18 @@ function relationOf(
 const identityOf = ({ fields }: Header): string =>
   canonicalJson(
     Object.fromEntries(
-      Object.entries(fields).filter(([name]) => !PER_PART_HEADER_FIELDS.has(name) && !name.startsWith('x-')),
+      Object.entries(fields).filter(
+        ([name]) => !PER_PART_HEADER_FIELDS.has(name) && !name.startsWith('x-'),
+      ),
     ),
   );
 
 const NEWLINE = 0x0a;
 
-async function scanFile(rotated: RotatedFile, inheritedHeader: Header | undefined): Promise<FileScan> {
+async function scanFile(
+  rotated: RotatedFile,
+  inheritedHeader: Header | undefined,
+): Promise<FileScan> {
   const { input, countSkippedLines } = openTrace(rotated.file, inheritedHeader?.text);
   const sections: Section[] = [];
   const skipUnindexed = createLineSkipper(['"i"']);
@@ -310,7 +316,7 @@ function createJoinedSource(chain: readonly ChainedFile[]): JoinedSource {
     isPipe: true,
     canAlwaysReopen: true,
     segments,
-    files: chain.map(({ file, skippedLines }) => ({ file, passedOver: skippedLines })),
+    files: chain.map(({ file, skippedLines }) => ({ file, skippedLines })),
   };
 }
 

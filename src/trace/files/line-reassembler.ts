@@ -18,10 +18,17 @@ function parseFragment(line: string): LineFragment | null {
   // Treating the line as a fragment would lose any text after the object.
   if (object === null || line.slice(object.end).trim() !== '') return null;
   const fields = new Map(object.members.map(({ name, raw }) => [name, raw]));
-  const [text, streamName] = [decodeJsonString(fields.get('log')), decodeJsonString(fields.get('stream'))];
+  const [text, streamName] = [
+    decodeJsonString(fields.get('log')),
+    decodeJsonString(fields.get('stream')),
+  ];
   return text === undefined || streamName === undefined
     ? null
-    : { stream: streamName, text, isPartial: !text.endsWith('\n') && !endsWithCompleteObject(text) };
+    : {
+        stream: streamName,
+        text,
+        isPartial: !text.endsWith('\n') && !endsWithCompleteObject(text),
+      };
 }
 
 /**

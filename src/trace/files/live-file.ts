@@ -38,7 +38,8 @@ export async function* followFile(
         throw unreadableError(
           file,
           'another file of that name, or none',
-          'what was followed was moved away, as logs are that are rotated: check it where it is now, and follow the new file',
+          'what was followed was moved away, as logs are that are rotated: ' +
+            'check it where it is now, and follow the new file',
         );
       await onIdle();
       await sleep(pollIntervalMs, undefined, { signal: stop }).catch(() => undefined);

@@ -6,7 +6,10 @@ export interface PeekedInput {
   readonly fullInput: AsyncGenerator<Uint8Array>;
 }
 
-export async function peekInput(input: AsyncIterable<Uint8Array>, minBytes: number): Promise<PeekedInput> {
+export async function peekInput(
+  input: AsyncIterable<Uint8Array>,
+  minBytes: number,
+): Promise<PeekedInput> {
   const chunks = input[Symbol.asyncIterator]();
   let head: Uint8Array = new Uint8Array(0);
   while (head.length < minBytes) {

@@ -36,7 +36,9 @@ interface SuffixedFile<File> {
  * Returns one list for each log, with its files oldest first. A file that was never rotated is a
  * list of one. The logs are in the order in which `files` first mentions them.
  */
-export function groupRotatedLogs<File extends LogFile>(files: readonly File[]): RotatedFile<File>[][] {
+export function groupRotatedLogs<File extends LogFile>(
+  files: readonly File[],
+): RotatedFile<File>[][] {
   return groupByName(files).map((members) => {
     members.sort((a, b) => compareSuffixes(a.suffix, b.suffix));
     return markMissingFiles(sortByTimestamp(members));

@@ -79,7 +79,8 @@ const MAX_FAILED_BRACES = 8;
 
 /** Matches a fragment of a trace line that is not a complete object. */
 const TRACE_LINE_FRAGMENT = new RegExp(
-  `"(?:at|ballot|votes|promised)\\\\*"\\s*:|"kind\\\\*"\\s*:\\s*\\\\*"[a-z]|"format\\\\*"\\s*:\\s*\\\\*"${TRACE_FORMAT}`,
+  '"(?:at|ballot|votes|promised)\\\\*"\\s*:|"kind\\\\*"\\s*:\\s*\\\\*"[a-z]|"format\\\\*"\\s*:\\s*\\\\*"' +
+    `${TRACE_FORMAT}`,
 );
 
 /** Data that a disk lost reads back as zeros. A single zero may just be a string terminator. */
@@ -144,7 +145,8 @@ export class TraceLineExtractor {
       offset = end < 0 ? start + 1 : end;
       if (object !== null)
         traceLines.push(...this.findInObject(text.slice(start, end), object.members, depth));
-      else if (quotedEnd >= 0) traceLines.push(...this.findInValue(text.slice(start - 1, end), depth));
+      else if (quotedEnd >= 0)
+        traceLines.push(...this.findInValue(text.slice(start - 1, end), depth));
       else failedBraces++;
     }
     return traceLines.length === 0 &&
@@ -176,7 +178,8 @@ export class TraceLineExtractor {
 
   private findInValue(raw: string, depth: number): string[] {
     if (depth === MAX_DEPTH) return [];
-    if (raw.startsWith('{')) return this.findInObject(raw, splitObjectAt(raw, 0)?.members ?? [], depth + 1);
+    if (raw.startsWith('{'))
+      return this.findInObject(raw, splitObjectAt(raw, 0)?.members ?? [], depth + 1);
     return raw.startsWith('"') && raw.includes('{')
       ? this.findInText(decodeJsonString(raw) ?? '', depth + 1)
       : [];
@@ -209,7 +212,8 @@ export class TraceLineExtractor {
   private isNonstandardEvent(line: string): boolean {
     const members = splitObjectAt(line, 0)?.members ?? [];
     return (
-      !members.some(isLoggerField) && members.some(({ raw }) => this.nodes.has(decodeJsonString(raw) ?? ''))
+      !members.some(isLoggerField) &&
+      members.some(({ raw }) => this.nodes.has(decodeJsonString(raw) ?? ''))
     );
   }
 }

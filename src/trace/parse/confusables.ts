@@ -21,7 +21,8 @@ const GREEK_LOOKALIKES = 'ΑΒΕΖΗΙΚΜΝΟΡΤΥΧονϲϳ';
 const LOOKALIKE_LETTER = new RegExp(`[${CYRILLIC_LOOKALIKES}${GREEK_LOOKALIKES}]`, 'g');
 /** Matches words that look Latin but contain Cyrillic or Greek letters. */
 const PSEUDO_LATIN_WORD = new RegExp(
-  `(?<!\\p{L})[A-Za-z${CYRILLIC_LOOKALIKES}${GREEK_LOOKALIKES}]*[${CYRILLIC_LOOKALIKES}${GREEK_LOOKALIKES}][A-Za-z${CYRILLIC_LOOKALIKES}${GREEK_LOOKALIKES}]*(?!\\p{L})`,
+  `(?<!\\p{L})[A-Za-z${CYRILLIC_LOOKALIKES}${GREEK_LOOKALIKES}]*[${CYRILLIC_LOOKALIKES}` +
+    `${GREEK_LOOKALIKES}][A-Za-z${CYRILLIC_LOOKALIKES}${GREEK_LOOKALIKES}]*(?!\\p{L})`,
   'gu',
 );
 /**
@@ -45,6 +46,8 @@ export function escapeConfusables(text: string): string {
     )
     .replace(CONFUSABLE_CHARACTER, escapeCodeUnits)
     .replace(PSEUDO_LATIN_WORD, (word) =>
-      isNonLatinText && !/[A-Za-z]/.test(word) ? word : word.replace(LOOKALIKE_LETTER, escapeCodeUnits),
+      isNonLatinText && !/[A-Za-z]/.test(word)
+        ? word
+        : word.replace(LOOKALIKE_LETTER, escapeCodeUnits),
     );
 }

@@ -88,14 +88,20 @@ export class LineSplitter {
         start = skipped.next;
         continue;
       }
-      const nextLineStart = isWholeLineInChunk && this.consumer.tryFastPath(lines, start, this.lineNumber);
+      const nextLineStart =
+        isWholeLineInChunk && this.consumer.tryFastPath(lines, start, this.lineNumber);
       if (nextLineStart) {
         this.lineNumber += 1;
         start = nextLineStart;
         continue;
       }
       const end = lines.indexOf(NEWLINE, start);
-      const bytes = completeLine(this.partialLine, lines.subarray(start, end), this.maxBytes, this.position);
+      const bytes = completeLine(
+        this.partialLine,
+        lines.subarray(start, end),
+        this.maxBytes,
+        this.position,
+      );
       this.decodeAndEmit(bytes, true);
       this.lineNumber += 1;
       start = end + 1;

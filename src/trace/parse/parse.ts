@@ -11,7 +11,8 @@ export type JsonObject = Readonly<Record<string, unknown>>;
 
 const HINTS: Readonly<Record<ScanCode, string>> = {
   INVALID_JSON:
-    'write each event as one line of JSON: double quotes, no comments, no trailing commas, no NaN, no line breaks inside',
+    'write each event as one line of JSON: double quotes, no comments, no ' +
+    'trailing commas, no NaN, no line breaks inside',
   TOO_DEEP: 'write a deep value as a string or as a digest',
   FORBIDDEN_KEY: 'rename the key: it would change how the object behaves in some languages',
   DUPLICATE_KEY: 'remove one of them: parsers differ in which of the two they keep',
@@ -26,12 +27,17 @@ export const CONVERT_HINT =
 export const MAP_HINT =
   'for a log in other words, "paxcheck map new FILE" begins a map that says which lines are which events';
 
-const MULTILINE_JSON_HINT = `write each object on one line, without brackets or commas around it: jq -c ".[]" FILE does that to an array; ${CONVERT_HINT}`;
+const MULTILINE_JSON_HINT =
+  'write each object on one line, without brackets or commas around it: jq ' +
+  `-c ".[]" FILE does that to an array; ${CONVERT_HINT}`;
 
 /** Returns the hint for a scan error, using the whole line to recognize common causes. */
 function hintFor({ number, text }: Line, code: ScanCode): string {
   if (code === 'INVALID_JSON' && text.includes('\0'))
-    return 'the line has zero bytes in it, as a disk leaves them where it lost data: remove the line, and say in the header which kinds are no longer complete';
+    return (
+      'the line has zero bytes in it, as a disk leaves them where it lost data: remove the ' +
+      'line, and say in the header which kinds are no longer complete'
+    );
   if (code === 'INVALID_JSON' && /\r[^\r]/.test(text))
     return 'lines end with a carriage return alone: write them with LF, or CR LF; tr "\\r" "\\n" < FILE does it';
   if (code === 'INVALID_JSON' && number === 1 && /^\s*[^\s{]/.test(text))
@@ -52,7 +58,11 @@ export function parseLine(line: Line, file: string): JsonObject {
     const details: ErrorDetails = {
       expected,
       got: offset === text.length ? 'the end of the line' : showText(text.slice(offset, end)),
-      hint: isMultilineJson ? MULTILINE_JSON_HINT : isTruncated ? TRUNCATED_FILE_HINT : hintFor(line, code),
+      hint: isMultilineJson
+        ? MULTILINE_JSON_HINT
+        : isTruncated
+          ? TRUNCATED_FILE_HINT
+          : hintFor(line, code),
     };
     return traceError(
       isTruncated ? 'TRACE_CUT' : code,

@@ -12,7 +12,12 @@ export type ScanCode =
  * Creates the error for the text from `offset` up to `end`, or to the end of the line. `offset`
  * equals the text's length if the text ends too early.
  */
-export type ScanErrorFactory = (code: ScanCode, offset: number, expected: string, end?: number) => Error;
+export type ScanErrorFactory = (
+  code: ScanCode,
+  offset: number,
+  expected: string,
+  end?: number,
+) => Error;
 
 /** The maximum nesting depth of objects and arrays. */
 export const MAX_JSON_DEPTH = 64;
@@ -179,7 +184,8 @@ function scanScalar(cursor: Cursor): void {
 }
 
 function expectCharacter(cursor: Cursor, character: string, expected: string): void {
-  if (skipSpace(cursor) !== character) throw cursor.createError('INVALID_JSON', cursor.offset, expected);
+  if (skipSpace(cursor) !== character)
+    throw cursor.createError('INVALID_JSON', cursor.offset, expected);
   cursor.offset += 1;
 }
 

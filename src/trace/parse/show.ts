@@ -20,7 +20,8 @@ export function showText(text: string): string {
 }
 
 /** Returns the full text with unsafe and confusable characters written as \uXXXX. */
-export const toPrintable = (text: string): string => escapeConfusables(text.replace(UNSAFE_CHARACTER, escapeCodeUnits));
+export const toPrintable = (text: string): string =>
+  escapeConfusables(text.replace(UNSAFE_CHARACTER, escapeCodeUnits));
 
 /**
  * Truncates a long value and appends a digest, so that values with the same start remain
@@ -63,7 +64,11 @@ export type FieldPath = readonly (string | number)[];
 /** Formats a path: ['votes', 0, 'ballot'] becomes `votes[0].ballot`. */
 export function showPath(path: FieldPath): string {
   const steps = path.map((step) =>
-    typeof step === 'number' ? `[${step}]` : /^[\w-]+$/.test(step) ? `.${step}` : `[${showJson(step)}]`,
+    typeof step === 'number'
+      ? `[${step}]`
+      : /^[\w-]+$/.test(step)
+        ? `.${step}`
+        : `[${showJson(step)}]`,
   );
   return showText(steps.join('').replace(/^\./, ''));
 }

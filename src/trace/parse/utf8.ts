@@ -26,7 +26,11 @@ export function decodeLine(
   }
 }
 
-function invalidUtf8Error(bytes: Uint8Array, isTerminated: boolean, position: SourcePosition): TraceError {
+function invalidUtf8Error(
+  bytes: Uint8Array,
+  isTerminated: boolean,
+  position: SourcePosition,
+): TraceError {
   const validLength = validPrefixLength(bytes);
   const got =
     validLength === bytes.length
@@ -87,7 +91,9 @@ const UNSUPPORTED_FORMATS: readonly {
   {
     magic: [0x28, 0xb5, 0x2f, 0xfd],
     got: 'a file compressed with zstd',
-    hint: 'decompress it first: zstd -dc; where that program is installed, or Node is 22.15 or later, the file is read as it is',
+    hint:
+      'decompress it first: zstd -dc; where that program is installed, or ' +
+      'Node is 22.15 or later, the file is read as it is',
   },
   ...[
     [0xff, 0xfe],

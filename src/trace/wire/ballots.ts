@@ -74,7 +74,8 @@ function counterAsNumber(counter: Index): number | null {
 
 const EXPECTED_INTEGER = 'an integer from 0 to 2147483647, or a larger one as a decimal string';
 const INTEGER_HINT =
-  'write the integer as a number or, over 31 bits, as a string of digits without leading zeros; the header may declare other ballots';
+  'write the integer as a number or, over 31 bits, as a string of digits ' +
+  'without leading zeros; the header may declare other ballots';
 const PAIR_HINT =
   'for ballots of a counter and the id of a node, write "ballots":{"kind":"pair"} in the header';
 

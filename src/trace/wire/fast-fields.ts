@@ -16,7 +16,8 @@ export function checkFastQuorums(
   if (isRequired === (fastQuorums !== undefined)) return;
   if (fastQuorums !== undefined) throw fastOnlyFieldError('fastQuorums', profile, position);
   const hint =
-    'say how many acceptors suffice where clients propose, as for "quorums": of 4 acceptors {"kind":"flexible","phase1":3,"phase2":3}';
+    'say how many acceptors suffice where clients propose, as for "quorums": of ' +
+    '4 acceptors {"kind":"flexible","phase1":3,"phase2":3}';
   throw traceError(
     'MISSING_FIELD',
     { ...position, field: 'fastQuorums' },
@@ -36,7 +37,11 @@ const fastOnlyFieldError = (field: string, profile: string, position: SourcePosi
   );
 
 /** Throws TraceSchemaError NOT_IN_PROFILE if the event has the Fast Paxos field `any`. */
-export function rejectFastFields(event: TraceEvent, position: SourcePosition, profile: string): void {
+export function rejectFastFields(
+  event: TraceEvent,
+  position: SourcePosition,
+  profile: string,
+): void {
   if ('any' in event) throw fastOnlyFieldError('any', profile, position);
 }
 

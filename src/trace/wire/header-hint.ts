@@ -41,7 +41,12 @@ export function completeHeader(partialHeader: JsonObject): JsonObject {
 export function incompleteHeaderHint(partialHeader: JsonObject): string {
   const missingFields = Object.keys(MINIMAL_HEADER).filter((field) => !(field in partialHeader));
   const text = JSON.stringify(completeHeader(partialHeader));
-  return `it lacks ${missingFields.join(', ')}. ${text.length > MAX_SUGGESTED_HEADER_LENGTH ? 'spec/trace-format.md has a table of the fields' : `This one works:\n${printableJson(text)}`}`;
+  return (
+    `it lacks ${missingFields.join(', ')}. ` +
+    (text.length > MAX_SUGGESTED_HEADER_LENGTH
+      ? 'spec/trace-format.md has a table of the fields'
+      : `This one works:\n${printableJson(text)}`)
+  );
 }
 
 /** A longer header is not printed in the hint. */

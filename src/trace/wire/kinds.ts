@@ -16,7 +16,9 @@ export const isUnknownKind = (kind: string): boolean =>
   !isExtensionKind(kind) && !(EVENT_KINDS as readonly string[]).includes(kind);
 
 export const describeUnknownKind = (kind: string): string =>
-  `${showJson(kind)}, which is no kind of event (${didYouMean(kind, EVENT_KINDS, `the kinds are ${EVENT_KINDS.join(', ')}`)})`;
+  `${showJson(kind)}, which is no kind of event ` +
+  `(${didYouMean(kind, EVENT_KINDS, `the kinds are ${EVENT_KINDS.join(', ')}`)}` +
+  ')';
 
 /** Reduces a kind to its letters, in lower case and normalized form. */
 const lettersOf = (kind: string): string =>

@@ -22,7 +22,10 @@ export interface DeclaredNodes {
  * Validates and indexes the header's nodes. Throws TraceSchemaError DUPLICATE_NODE, NO_ACCEPTOR or
  * LIMIT.
  */
-export function nodesOf({ nodes }: Pick<TraceHeader, 'nodes'>, position: SourcePosition): DeclaredNodes {
+export function nodesOf(
+  { nodes }: Pick<TraceHeader, 'nodes'>,
+  position: SourcePosition,
+): DeclaredNodes {
   const roles = new Map<string, ReadonlySet<Role>>();
   for (const [index, node] of nodes.entries()) {
     if (roles.has(node.id)) {

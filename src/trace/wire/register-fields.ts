@@ -7,7 +7,11 @@ import type { TraceEvent } from './wire.js';
 const REGISTER_FIELDS = ['does', 'expected', 'applied'] as const;
 
 /** Throws TraceSchemaError NOT_IN_PROFILE if the event has a field of a register operation. */
-export function rejectRegisterFields(event: TraceEvent, position: SourcePosition, profile: string): void {
+export function rejectRegisterFields(
+  event: TraceEvent,
+  position: SourcePosition,
+  profile: string,
+): void {
   const field = REGISTER_FIELDS.find((name) => Object.hasOwn(event, name));
   if (field === undefined) return;
   throw traceError(

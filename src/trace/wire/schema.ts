@@ -55,7 +55,10 @@ const TYPE_TESTS: Readonly<Record<string, (data: unknown) => boolean>> = {
 const codePointLength = (text: string): number => Array.from(text).length;
 
 /** Prefixes the error's path with the enclosing property name or array index. */
-function prefixPath(name: string | number, violation: SchemaViolation | null): SchemaViolation | null {
+function prefixPath(
+  name: string | number,
+  violation: SchemaViolation | null,
+): SchemaViolation | null {
   if (violation !== null)
     violation.instancePath = `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}${violation.instancePath}`;
   return violation;
@@ -69,7 +72,8 @@ export class SchemaCompiler {
   /** Returns the validator for the schema definition with this name. */
   validatorFor(name: string): SchemaValidator {
     let validate = this.validators.get(name);
-    if (validate === undefined) this.validators.set(name, (validate = this.compile(this.definition(name))));
+    if (validate === undefined)
+      this.validators.set(name, (validate = this.compile(this.definition(name))));
     return validate;
   }
 
@@ -142,7 +146,10 @@ export class SchemaCompiler {
           return createViolation(schema, data, 'required', { missingProperty });
       // Like ajv, report an undeclared property first, and otherwise the invalid property that the
       // schema lists first.
-      let firstViolation: { readonly schemaOrder: number; readonly violation: SchemaViolation } | null = null;
+      let firstViolation: {
+        readonly schemaOrder: number;
+        readonly violation: SchemaViolation;
+      } | null = null;
       for (const name of Object.keys(data)) {
         const property = declaredProperties.get(name);
         if (property === undefined) {
@@ -156,7 +163,10 @@ export class SchemaCompiler {
         } else if (data[name] !== undefined) {
           const violation = property.check(data[name]);
           if (violation !== null && property.place < (firstViolation?.schemaOrder ?? Infinity))
-            firstViolation = { schemaOrder: property.place, violation: prefixPath(name, violation)! };
+            firstViolation = {
+              schemaOrder: property.place,
+              violation: prefixPath(name, violation)!,
+            };
         }
       }
       return (

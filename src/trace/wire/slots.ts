@@ -136,7 +136,11 @@ function checkDecisionValue(event: TraceEvent & SlotFields, position: SourcePosi
 }
 
 /** Throws TraceSchemaError LIMIT unless a slot or epoch can be represented exactly as a number. */
-export function checkSafeInteger(index: Index | undefined, path: FieldPath, position: SourcePosition): void {
+export function checkSafeInteger(
+  index: Index | undefined,
+  path: FieldPath,
+  position: SourcePosition,
+): void {
   if (index === undefined || typeof index === 'number' || Number(index) <= Number.MAX_SAFE_INTEGER)
     return;
   throw traceError(

@@ -412,8 +412,10 @@ test('requires an index on every event of a per-node trace', () => {
 describe('error messages', () => {
   test('give the location, the expected and actual values, and a hint', () => {
     expect(describeError(eventError({ ...PREPARE, ballot: 'x7' }))).toBe(
-      'log.ndjson:3: TraceSchemaError BALLOT_NOT_ALLOWED: field "ballot": expected an integer from 0 to 2147483647, or a larger one as a decimal string, got "x7"\n' +
-        '  hint: write the integer as a number or, over 31 bits, as a string of digits without leading zeros; the header may declare other ballots',
+      'log.ndjson:3: TraceSchemaError BALLOT_NOT_ALLOWED: field "ballot": expected an integer ' +
+        'from 0 to 2147483647, or a larger one as a decimal string, got "x7"\n' +
+        '  hint: write the integer as a number or, over 31 bits, as a string of digits ' +
+        'without leading zeros; the header may declare other ballots',
     );
   });
 

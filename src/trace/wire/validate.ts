@@ -67,7 +67,11 @@ export function validateHeader(data: JsonObject, position: SourcePosition): Trac
 
 function checkFormat({ format }: JsonObject, position: SourcePosition): void {
   if (format === TRACE_FORMAT) return;
-  const hint = didYouMean(format, [TRACE_FORMAT], 'only the header of a trace has a field "format"');
+  const hint = didYouMean(
+    format,
+    [TRACE_FORMAT],
+    'only the header of a trace has a field "format"',
+  );
   throw traceError(
     'UNKNOWN_FORMAT',
     { ...position, field: 'format' },
@@ -81,7 +85,9 @@ function checkFormat({ format }: JsonObject, position: SourcePosition): void {
  */
 function checkVersion({ version }: JsonObject, position: SourcePosition): void {
   if (version === undefined || (typeof version === 'string' && /^1\.[0-9]+$/.test(version))) return;
-  const hint = `write "version": "${TRACE_VERSION}" if that is what it is, or use a version of paxcheck that knows this one`;
+  const hint =
+    `write "version": "${TRACE_VERSION}" if that is what it is, or ` +
+    'use a version of paxcheck that knows this one';
   throw traceError(
     'UNKNOWN_VERSION',
     { ...position, field: 'version' },
@@ -221,7 +227,9 @@ function checkRole(
   const details = {
     expected: `${kind} at a node with the role ${showChoice(allowedRoles)}`,
     got: `${showJson(at)} with ${actualRoles.size === 0 ? 'none' : [...actualRoles].map(showJson).join(', ')}`,
-    hint: 'add the role to the node in the header, or correct "at": it is the node that did this, not the one that it was sent to',
+    hint:
+      'add the role to the node in the header, or correct "at": it is the ' +
+      'node that did this, not the one that it was sent to',
   };
   throw traceError('WRONG_ROLE', { ...position, field: 'at' }, details);
 }

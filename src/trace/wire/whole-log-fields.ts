@@ -19,14 +19,22 @@ export const KINDS_WITH_LOG_LENGTH: ReadonlySet<string> = new Set([
 /**
  * Throws TraceSchemaError NOT_IN_PROFILE if the event has a field that only whole-log traces allow.
  */
-export function rejectWholeLogFields(event: TraceEvent, position: SourcePosition, profile: string): void {
+export function rejectWholeLogFields(
+  event: TraceEvent,
+  position: SourcePosition,
+  profile: string,
+): void {
   const wholeLogField =
     (['last', 'to', 'log'] as const).find((name) => Object.hasOwn(event, name)) ??
-    (event.kind !== 'accepted' && KINDS_WITH_LOG_LENGTH.has(event.kind) && Object.hasOwn(event, 'upto')
+    (event.kind !== 'accepted' &&
+    KINDS_WITH_LOG_LENGTH.has(event.kind) &&
+    Object.hasOwn(event, 'upto')
       ? 'upto'
       : undefined);
   if (wholeLogField === undefined) return;
-  const hint = `if nodes adopt the log of another one as a whole, as in Raft, Viewstamped Replication or Sequence Paxos, write "profile": "${WHOLE_LOG_PROFILE}" into the header`;
+  const hint =
+    'if nodes adopt the log of another one as a whole, as in Raft, Viewstamped Replication or ' +
+    `Sequence Paxos, write "profile": "${WHOLE_LOG_PROFILE}" into the header`;
   throw traceError(
     'NOT_IN_PROFILE',
     { ...position, field: wholeLogField },
@@ -60,7 +68,10 @@ export function checkStamp(
     {
       expected: '"entry" or "history"',
       got: 'no such field',
-      hint: '"entry" for Raft, where a log is of a term with its first entry there; "history" for Viewstamped Replication, Sequence Paxos and others that adopt a log by a message of its own',
+      hint:
+        '"entry" for Raft, where a log is of a term with its first entry ' +
+        'there; "history" for Viewstamped Replication, Sequence Paxos and ' +
+        'others that adopt a log by a message of its own',
     },
   );
 }
@@ -100,7 +111,10 @@ export function checkWholeLogEvent(event: TraceEvent, position: SourcePosition):
       {
         expected: `no such field in the profile "${WHOLE_LOG_PROFILE}"`,
         got: 'one',
-        hint: 'say how long the log is: "upto", and in a promise "last": [ballot, length]; if each slot is decided by itself, as in Multi-Paxos, write "profile": "multi" into the header',
+        hint:
+          'say how long the log is: "upto", and in a promise "last": [ballot, ' +
+          'length]; if each slot is decided by itself, as in Multi-Paxos, ' +
+          'write "profile": "multi" into the header',
       },
     );
   if (KINDS_WITH_LOG_LENGTH.has(event.kind) && !Object.hasOwn(event, 'upto'))

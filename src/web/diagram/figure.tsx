@@ -116,7 +116,10 @@ function Figure({ playback, cursor }: { readonly playback: Playback; readonly cu
           y={layout.y(rowIndex + 1) + 13}
         >
           {violations.length > 0 ? '✗ ' : ''}
-          {truncateText(outcomes.length > 0 ? `${resultText}: ${outcomes.join(', ')}` : resultText, 50)}
+          {truncateText(
+            outcomes.length > 0 ? `${resultText}: ${outcomes.join(', ')}` : resultText,
+            50,
+          )}
         </text>,
       ])}
       <text

@@ -47,7 +47,8 @@ export function visibleArrows(
     rowIndex < Math.min(rows.length, lastRow);
     rowIndex++
   ) {
-    for (const from of rows[rowIndex]!.causes) endpoints.set(`${from} ${rowIndex}`, [from, rowIndex]);
+    for (const from of rows[rowIndex]!.causes)
+      endpoints.set(`${from} ${rowIndex}`, [from, rowIndex]);
     for (const to of followersByRow[rowIndex]!) endpoints.set(`${rowIndex} ${to}`, [rowIndex, to]);
   }
   return [...endpoints.values()]
@@ -91,7 +92,9 @@ export function visiblePromiseBars(
     return {
       promiseRow: rowIndex,
       violatingRow,
-      path: `M${lane - BAR_HALF_WIDTH} ${top}h${2 * BAR_HALF_WIDTH}${violatingRow === null ? '' : `M${lane} ${top}V${y(violatingRow + 1) - GLYPH_CLEARANCE}`}`,
+      path:
+        `M${lane - BAR_HALF_WIDTH} ${top}h${2 * BAR_HALF_WIDTH}` +
+        (violatingRow === null ? '' : `M${lane} ${top}V${y(violatingRow + 1) - GLYPH_CLEARANCE}`),
     };
   };
   const visibleRows = rows

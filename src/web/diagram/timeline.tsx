@@ -91,7 +91,12 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
   }, [cursor, playback, scale.row, viewport.height]);
   const { lane } = scale;
   const minWidth = `calc(${toRem(lane * playback.lanes.length, scale)} + ${MIN_TEXT_WIDTH_REM}rem)`;
-  const visibleRange = visibleRowRange(rowCount, scale.row * pixelsPerRem(), viewport.top, viewport.height);
+  const visibleRange = visibleRowRange(
+    rowCount,
+    scale.row * pixelsPerRem(),
+    viewport.top,
+    viewport.height,
+  );
   return (
     <div
       class="timeline scroll"
@@ -146,7 +151,11 @@ function StepRow({
   rowCount,
   goToStep,
   scale,
-}: TimelineProps & { readonly rowIndex: number; readonly rowCount: number; readonly scale: Scale }) {
+}: TimelineProps & {
+  readonly rowIndex: number;
+  readonly rowCount: number;
+  readonly scale: Scale;
+}) {
   const row = rowIndex === 0 ? null : playback.rows[rowIndex - 1]!;
   const tense = rowIndex === cursor ? 'now' : rowIndex < cursor ? 'past' : 'future';
   const hasViolation = row !== null && row.violations.length > 0;
@@ -218,13 +227,18 @@ function SpaceTimeDiagram({ playback, cursor, first, end, scale }: SpaceTimeDiag
           y2={end * ROW_HEIGHT}
         />
       ))}
-      {visiblePromiseBars(rows, first, end - 1, layout).map(({ promiseRow: rowIndex, violatingRow, path }) => (
-        <path
-          key={`fence ${rowIndex} ${violatingRow}`}
-          class={`fence${rowIndex < cursor ? '' : ' future'}${violatingRow !== null && violatingRow < cursor ? ' wrong' : ''}`}
-          d={path}
-        />
-      ))}
+      {visiblePromiseBars(rows, first, end - 1, layout).map(
+        ({ promiseRow: rowIndex, violatingRow, path }) => (
+          <path
+            key={`fence ${rowIndex} ${violatingRow}`}
+            class={
+              `fence${rowIndex < cursor ? '' : ' future'}` +
+              `${violatingRow !== null && violatingRow < cursor ? ' wrong' : ''}`
+            }
+            d={path}
+          />
+        ),
+      )}
       {arrows.map(({ from, to, path }) => (
         <path
           key={`${from} ${to}`}

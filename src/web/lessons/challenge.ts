@@ -51,7 +51,8 @@ export function shortestCounterexampleLength({
  */
 export function stepsToDisagreement(run: Run, cursor: number): number | null {
   const violationStep =
-    propertyVerdicts(executeRun(run)).find(({ property }) => property.name === 'Agreement')?.firstStep ?? null;
+    propertyVerdicts(executeRun(run)).find(({ property }) => property.name === 'Agreement')
+      ?.firstStep ?? null;
   return violationStep === null || violationStep > cursor
     ? null
     : run.actions.slice(0, violationStep).filter(({ kind }) => kind !== 'lose').length;

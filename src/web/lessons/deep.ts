@@ -7,11 +7,13 @@ import type { Lesson } from './lesson.js';
 export const ADVANCED_LESSONS: readonly Lesson[] = [
   {
     title: 'What if an acceptor forgets?',
-    introduction: 'x is going to be chosen by a1 and a2. Then a1 crashes, and its vote was not on disk.',
+    introduction:
+      'x is going to be chosen by a1 and a2. Then a1 crashes, and its vote was not on disk.',
     question:
       'p2 has heard from a3, which never voted. With a1 it has a majority. What will a1 say?',
     answer:
-      'That it never voted. So p2 is free to propose y, and a second value is chosen. An acceptor writes its vote to disk before it answers.',
+      'That it never voted. So p2 is free to propose y, and a second value is ' +
+      'chosen. An acceptor writes its vote to disk before it answers.',
     source: {
       section: '2.5',
       text: 'An acceptor records its intended response in stable storage before it sends the response.',
@@ -20,7 +22,9 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { ballots: 2, mutants: ['D2'] },
-        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 crash~a1 prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a2 accept2y~a1',
+        actions:
+          'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 crash~a1 ' +
+          'prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a2 accept2y~a1',
         questionStep: 9,
         answerOptions: [
           { label: 'that it never voted' },
@@ -40,7 +44,8 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     question:
       'a1 reports y in ballot 2, a3 reports x in ballot 1. What would you propose as the leader of ballot 3?',
     answer:
-      'y, from the higher ballot: it could be proposed there only because x had no chance in ballot 1 any more. This leader takes x, and makes it two.',
+      'y, from the higher ballot: it could be proposed there only because x had no chance ' +
+      'in ballot 1 any more. This leader takes x, and makes it two.',
     source: {
       section: '2.2, P2c',
       text: 'It is the highest-numbered proposal accepted by the quorum that fixes the value, not any accepted one.',
@@ -49,7 +54,10 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
       {
         label: 'the run',
         config: { mutants: ['P3'] },
-        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a3 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2 prepare3 prepare3~a1 prepare3~a3 accept3x accept3x~a2 accept3x~a1',
+        actions:
+          'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a3 prepare2 ' +
+          'prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2 prepare3 ' +
+          'prepare3~a1 prepare3~a3 accept3x accept3x~a2 accept3x~a1',
         questionStep: 14,
         answerOptions: [
           { label: 'x' },
@@ -65,26 +73,36 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
   },
   {
     title: 'An acceptor from a blog post',
-    introduction: 'Its code compares every prepare and every accept with its promise. It looks right.',
+    introduction:
+      'Its code compares every prepare and every accept with its promise. It looks right.',
     question:
-      'y is chosen. a2 has promised ballot 1 and voted in ballot 2. Now the old accept(1, x) arrives. What would you do as a2?',
+      'y is chosen. a2 has promised ballot 1 and voted in ballot 2. Now the ' +
+      'old accept(1, x) arrives. What would you do as a2?',
     answer:
-      'Refuse: who votes in ballot 2 is past ballot 1. This code raises its promise only for a prepare. So x overwrites y, a2 tells ballot 3 of x alone, and x is chosen, too. With two ballots nobody would notice; it takes three.',
+      'Refuse: who votes in ballot 2 is past ballot 1. This code raises its promise only ' +
+      'for a prepare. So x overwrites y, a2 tells ballot 3 of x alone, and x is chosen, ' +
+      'too. With two ballots nobody would notice; it takes three.',
     source: {
       section: '2.2, phase 1(b)',
-      text: 'A response to a prepare holds the highest-numbered proposal that the acceptor has accepted; the one accepted last will not do.',
+      text:
+        'A response to a prepare holds the highest-numbered proposal that the ' +
+        'acceptor has accepted; the one accepted last will not do.',
     },
     runs: [
       {
         label: 'the run',
         config: { mutants: ['A1'] },
-        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 prepare2~a3 accept2y accept2y~a2 accept2y~a1 accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
+        actions:
+          'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 ' +
+          'prepare2~a3 accept2y accept2y~a2 accept2y~a1 accept1x~a2 prepare3 ' +
+          'prepare3~a2 prepare3~a3 accept3x accept3x~a1 accept3x~a3',
         questionStep: 10,
         answerOptions: [
           { label: 'vote for x' },
           {
             label: 'refuse',
-            actions: 'accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3y accept3y~a1 accept3y~a3',
+            actions:
+              'accept1x~a2 prepare3 prepare3~a2 prepare3~a3 accept3y accept3y~a1 accept3y~a3',
             explanation: 'a2 can tell ballot 3 of y, its highest vote, and y stays chosen.',
           },
         ],
@@ -98,16 +116,22 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     question:
       'a3 voted for x in ballot 1, and a2 in ballot 3. That makes two of three acceptors. Is x chosen?',
     answer:
-      'No: in no row of the table is there a majority. This learner adds up votes of different ballots and decides x. Ballot 4 is still free to go for y, and does.',
+      'No: in no row of the table is there a majority. This learner adds up votes of different ' +
+      'ballots and decides x. Ballot 4 is still free to go for y, and does.',
     source: {
       section: '2.3',
-      text: 'To learn that a value is chosen, a learner must find out that a proposal, one number with one value, was accepted by a majority.',
+      text:
+        'To learn that a value is chosen, a learner must find out that a proposal, ' +
+        'one number with one value, was accepted by a majority.',
     },
     runs: [
       {
         label: 'the run',
         config: { ballots: 4, mutants: ['L2'] },
-        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a3 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a3 prepare4 prepare4~a3 prepare3 prepare3~a1 prepare3~a2 accept3x accept3x~a2 prepare4~a1 accept4y accept4y~a2',
+        actions:
+          'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a3 prepare2 prepare2~a1 ' +
+          'prepare2~a2 accept2y accept2y~a3 prepare4 prepare4~a3 prepare3 prepare3~a1 ' +
+          'prepare3~a2 accept3x accept3x~a2 prepare4~a1 accept4y accept4y~a2',
         questionStep: 17,
         answerOptions: [
           { label: 'yes' },
@@ -126,21 +150,27 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     introduction: 'Four acceptors: a leader needs three promises, but only two votes.',
     question: 'x is chosen by a1 and a2. Can ballot 2 choose y, with the votes of a3 and a4?',
     answer:
-      'No. Any three who promise include a1 or a2, and that one reports x. A quorum of promises must meet every quorum of votes; two quorums of votes need not meet.',
+      'No. Any three who promise include a1 or a2, and that one reports x. A quorum of promises ' +
+      'must meet every quorum of votes; two quorums of votes need not meet.',
     source: {
       section: '2.2',
-      text: 'It speaks of majorities. That only quorums of promises must meet quorums of votes was found later: Flexible Paxos, Howard, Malkhi and Spiegelman, 2016.',
+      text:
+        'It speaks of majorities. That only quorums of promises must meet quorums of votes was ' +
+        'found later: Flexible Paxos, Howard, Malkhi and Spiegelman, 2016.',
     },
     runs: [
       {
         label: '3 promises, 2 votes',
         config: { acceptors: 4, ballots: 2, quorums: [3, 2] },
-        actions: 'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 accept1x accept1x~a1 accept1x~a2 prepare2 prepare2~a2 prepare2~a3 prepare2~a4 accept2x accept2x~a3 accept2x~a4',
+        actions:
+          'prepare1 prepare1~a1 prepare1~a2 prepare1~a3 accept1x accept1x~a1 accept1x~a2 ' +
+          'prepare2 prepare2~a2 prepare2~a3 prepare2~a4 accept2x accept2x~a3 accept2x~a4',
         questionStep: 7,
         answerOptions: [
           {
             label: 'yes',
-            actions: 'prepare2 prepare2~a3 prepare2~a4 prepare2~a1 accept2x accept2x~a3 accept2x~a4',
+            actions:
+              'prepare2 prepare2~a3 prepare2~a4 prepare2~a1 accept2x accept2x~a3 accept2x~a4',
             explanation:
               'Two promises are not enough, and the third, of a1, tells of x. So ballot 2 is for x.',
           },
@@ -151,7 +181,8 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
       {
         label: '2 promises, 1 vote',
         config: { ballots: 2, quorums: [2, 1] },
-        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a2 prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a1',
+        actions:
+          'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a2 prepare2 prepare2~a3 prepare2~a1 accept2y accept2y~a1',
         questionStep: 5,
         answerOptions: [
           { label: 'of a1 and a3' },
@@ -176,16 +207,21 @@ export const ADVANCED_LESSONS: readonly Lesson[] = [
     question:
       'a1 and a2 have promised ballot 1. Now accept(1, x) comes to them. What will they do?',
     answer:
-      'They refuse, for 1 > 1 is false. Two values will never be chosen here, and neither will one. To be safe is half of it: something good must be possible, too.',
+      'They refuse, for 1 > 1 is false. Two values will never be chosen here, and neither will ' +
+      'one. To be safe is half of it: something good must be possible, too.',
     source: {
       section: '2.2, phase 2(b)',
-      text: 'An acceptor that receives an accept for the number that it has promised accepts it; it refuses only if it has responded to a higher one.',
+      text:
+        'An acceptor that receives an accept for the number that it has promised ' +
+        'accepts it; it refuses only if it has responded to a higher one.',
     },
     runs: [
       {
         label: 'the run',
         config: { ballots: 2, mutants: ['A23'] },
-        actions: 'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 accept1x~a3 prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
+        actions:
+          'prepare1 prepare1~a1 prepare1~a2 accept1x accept1x~a1 accept1x~a2 accept1x~a3 ' +
+          'prepare2 prepare2~a1 prepare2~a2 accept2y accept2y~a1 accept2y~a2',
         questionStep: 4,
         answerOptions: [
           {

@@ -5,7 +5,12 @@ import type { MessageHistory } from '../../../model/learner.js';
 import type { Synod } from '../../../model/synod.js';
 import type { ClusterConfig } from '../run/config.js';
 import { enabledMutants, namesOfConfig, protocolOf } from '../run/config.js';
-import { CHALLENGE_MUTANT_IDS, runOfChallenge, shortestCounterexampleLength, stepsToDisagreement } from './challenge.js';
+import {
+  CHALLENGE_MUTANT_IDS,
+  runOfChallenge,
+  shortestCounterexampleLength,
+  stepsToDisagreement,
+} from './challenge.js';
 import { runOfLesson, runOfAnswer } from './lesson.js';
 import { LESSON_OUTCOMES } from './testing/outcomes.js';
 import { LESSONS } from './lessons.js';
@@ -152,9 +157,9 @@ describe('lessons', () => {
       for (const lessonRun of runs) {
         const execution = executeRun(runOfLesson(lessonRun));
         for (let cursor = 0; cursor < lessonRun.questionStep; cursor++) {
-          const kinds = buildBallotTable(execution.protocol, [clusterAt(execution, cursor)]).rows.flatMap(
-            ({ outlooks }) => outlooks.map(({ kind }) => kind),
-          );
+          const kinds = buildBallotTable(execution.protocol, [
+            clusterAt(execution, cursor),
+          ]).rows.flatMap(({ outlooks }) => outlooks.map(({ kind }) => kind));
           expect([title, cursor, kinds]).toEqual([
             title,
             cursor,
@@ -168,7 +173,9 @@ describe('lessons', () => {
   it('in both runs of lesson 6, a1 votes against its promise in a cell marked never', () => {
     for (const lessonRun of LESSONS[5]!.runs) {
       const execution = executeRun(runOfLesson(lessonRun));
-      const table = buildBallotTable(execution.protocol, [clusterAt(execution, lessonRun.answerCell.step - 1)]);
+      const table = buildBallotTable(execution.protocol, [
+        clusterAt(execution, lessonRun.answerCell.step - 1),
+      ]);
       const { cells, proposed } = table.rows[0]!;
       expect([cells[0]!.kind, proposed, table.rows[1]!.proposed]).toEqual(['never', [0], [1]]);
       expect(execution.steps[lessonRun.answerCell.step - 1]!.action).toEqual({
@@ -202,7 +209,9 @@ describe('lessons', () => {
       const lasso = findLasso(graph)!;
       expect(lessonRun.cycle).toEqual([lasso.stem.length, lasso.stem.length + lasso.cycle.length]);
       // `replay` throws unless the cycle returns to the same state up to ballot renaming.
-      expect(actions.slice(0, lessonRun.cycle![1])).toEqual(replayLasso(duel, graph, lasso, 1).actions);
+      expect(actions.slice(0, lessonRun.cycle![1])).toEqual(
+        replayLasso(duel, graph, lasso, 1).actions,
+      );
       expect(replayLasso(duel, graph, lasso, 2).actions).toHaveLength(
         lessonRun.cycle![1] + lasso.cycle.length,
       );
@@ -216,7 +225,8 @@ describe('lessons', () => {
 
   it("the duel chooses nothing for 23 steps, and removing a lesson's mutant removes its violations", () => {
     const duel = executeRun(runOfLesson(lessonRunAt(4, 1)));
-    const chosenAt = (cursor: number) => buildBallotTable(duel.protocol, [clusterAt(duel, cursor)]).chosen;
+    const chosenAt = (cursor: number) =>
+      buildBallotTable(duel.protocol, [clusterAt(duel, cursor)]).chosen;
     expect([chosenAt(23), chosenAt(24)]).toEqual([[], [0]]);
     for (const { runs } of LESSONS) {
       for (const lessonRun of runs) {
@@ -235,16 +245,19 @@ describe('lessons', () => {
   it('each alternative answer is a valid, safe run whose explanation names the chosen value', () => {
     for (const { title, runs } of LESSONS) {
       for (const lessonRun of runs) {
-        const alternativeAnswers = lessonRun.answerOptions.filter(({ actions }) => actions !== undefined);
-        expect([title, alternativeAnswers.length]).toEqual([title, lessonRun.answerOptions.length - 1]);
+        const alternativeAnswers = lessonRun.answerOptions.filter(
+          ({ actions }) => actions !== undefined,
+        );
+        expect([title, alternativeAnswers.length]).toEqual([
+          title,
+          lessonRun.answerOptions.length - 1,
+        ]);
         for (const answer of alternativeAnswers) {
           const execution = executeRun(runOfAnswer(lessonRun, answer));
           const text = execution.steps.map(({ action }) => serializeRunAction(action)).join(' ');
-          expect([answer.label, execution.invalidStep, lessonRun.actions.startsWith(text)]).toEqual([
-            answer.label,
-            null,
-            false,
-          ]);
+          expect([answer.label, execution.invalidStep, lessonRun.actions.startsWith(text)]).toEqual(
+            [answer.label, null, false],
+          );
           const { chosen } = buildBallotTable(execution.protocol, [
             clusterAt(execution, execution.steps.length),
           ]);
@@ -258,12 +271,16 @@ describe('lessons', () => {
             expect.any(Array),
           ]);
           expect(
-            hasDisagreement(buildBallotTable(execution.protocol, [clusterAt(execution, execution.steps.length)])),
+            hasDisagreement(
+              buildBallotTable(execution.protocol, [clusterAt(execution, execution.steps.length)]),
+            ),
           ).toBe(false);
           // The answer's run must share the lesson's steps up to the question.
-          expect(text.startsWith(lessonRun.actions.split(' ').slice(0, lessonRun.questionStep).join(' '))).toBe(
-            true,
-          );
+          expect(
+            text.startsWith(
+              lessonRun.actions.split(' ').slice(0, lessonRun.questionStep).join(' '),
+            ),
+          ).toBe(true);
         }
       }
     }
@@ -312,16 +329,20 @@ describe('lessons', () => {
         ...lesson.actions,
       ],
     };
-    expect([stepsToDisagreement(lesson, 16), stepsToDisagreement(lesson, 17), shortestCounterexampleLength(lesson.config)]).toEqual([
-      null,
-      17,
-      17,
-    ]);
+    expect([
+      stepsToDisagreement(lesson, 16),
+      stepsToDisagreement(lesson, 17),
+      shortestCounterexampleLength(lesson.config),
+    ]).toEqual([null, 17, 17]);
     expect(
       stepsToDisagreement(
         {
           ...runWithLoss,
-          actions: [runWithLoss.actions[1]!, runWithLoss.actions[0]!, ...runWithLoss.actions.slice(2)],
+          actions: [
+            runWithLoss.actions[1]!,
+            runWithLoss.actions[0]!,
+            ...runWithLoss.actions.slice(2),
+          ],
         },
         18,
       ),

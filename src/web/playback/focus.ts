@@ -44,7 +44,10 @@ export interface StepDetails {
 }
 
 /** Returns the details of the step that led to the cursor, or null at the start. */
-export function stepDetailsAt({ rows, lanes, clusterAt }: Playback, cursor: number): StepDetails | null {
+export function stepDetailsAt(
+  { rows, lanes, clusterAt }: Playback,
+  cursor: number,
+): StepDetails | null {
   const row = rows[cursor - 1];
   if (row === undefined) return null;
   const { shape, ballot, value } = row;
@@ -81,7 +84,10 @@ export function tableFocusOf(protocol: Synod, step: StepDetails, names: Names): 
  * Highlights cells in a replicated log's table, whose rows are slots: the slot of a vote, or the
  * slots of the votes that a promise reports.
  */
-function focusInLog(protocol: Synod, { kind, acceptor, ballot, value, after }: StepDetails): TableFocus {
+function focusInLog(
+  protocol: Synod,
+  { kind, acceptor, ballot, value, after }: StepDetails,
+): TableFocus {
   const cellOfValue = (votedValue: number): string =>
     cellKey(acceptor!, slotOf(protocol, votedValue) + 1);
   if (kind === 'vote') return { ...NO_FOCUS, cells: new Map([[cellOfValue(value!), 'here']]) };
@@ -96,10 +102,19 @@ function focusInLog(protocol: Synod, { kind, acceptor, ballot, value, after }: S
 }
 
 /** Explains a vote that violates a promise. Returns an empty string for any other vote. */
-function explainVote({ before }: StepDetails, acceptor: number, ballot: number, names: Names): string {
+function explainVote(
+  { before }: StepDetails,
+  acceptor: number,
+  ballot: number,
+  names: Names,
+): string {
   const { history } = before.acceptors[acceptor]!;
   if (!cannotVoteAt(history, ballot)) return '';
-  return `Before this vote the cell read never: ${names.acceptor(acceptor)} was at ballot ${names.ballot(maxBal(history))} already, and the leaders of higher ballots may rely on that.`;
+  return (
+    `Before this vote the cell read never: ${names.acceptor(acceptor)} was at ballot ` +
+    `${names.ballot(maxBal(history))} already, and the leaders of higher ballots may rely on ` +
+    'that.'
+  );
 }
 
 function focusOnAccept(
@@ -150,11 +165,20 @@ function explainAccept(
   const promisesSentence =
     promiserNames === ''
       ? 'No promise was counted.'
-      : `Counted: the promises of ${promiserNames}. ${highestVote === null ? `They report no vote: ${names === REGISTER_NAMES ? 'the new value is made from v0' : 'any value may be proposed'}.` : `The highest vote that they report is ${showVote(highestVote, names)}.`}`;
+      : `Counted: the promises of ${promiserNames}. ` +
+        (highestVote === null
+          ? 'They report no vote: ' +
+            (names === REGISTER_NAMES
+              ? 'the new value is made from v0'
+              : 'any value may be proposed') +
+            '.'
+          : `The highest vote that they report is ${showVote(highestVote, names)}.`);
   const safetySentence =
     unsafeBallots.size === 0
       ? `${value} is safe in ballot ${names.ballot(vote.ballot)}.`
-      : `${value} is not safe: in ballot ${[...unsafeBallots].map(names.ballot).join(', ')} another value was chosen, or still can be.`;
+      : `${value} is not safe: in ballot ` +
+        `${[...unsafeBallots].map(names.ballot).join(', ')} another value was ` +
+        'chosen, or still can be.';
   return `${promisesSentence} ${safetySentence}`;
 }
 
@@ -184,6 +208,11 @@ function focusOnPromise(
   if (!isAccurate && actualVote !== null) cells.set(cellKey(acceptor, actualVote.ballot), 'wrong');
   const actualVoteText =
     actualVote === null ? 'it has no vote' : `its highest vote is ${showVote(actualVote, names)}`;
-  const note = `${names.acceptor(acceptor)} ${isAccurate ? 'says what the table shows:' : `reports ${showVote(newPromise.vote, names)}, but`} below ballot ${names.ballot(ballot)} ${actualVoteText}.`;
+  const note =
+    `${names.acceptor(acceptor)} ` +
+    (isAccurate
+      ? 'says what the table shows:'
+      : `reports ${showVote(newPromise.vote, names)}, but`) +
+    ` below ballot ${names.ballot(ballot)} ${actualVoteText}.`;
   return { cells, unsafeBallots: new Set(), note };
 }

@@ -59,7 +59,9 @@ export interface Playback {
 /** Returns, for each row, the indexes of the later rows that it caused. */
 export function followersOf(rows: readonly PlaybackRow[]): number[][] {
   const followers: number[][] = rows.map(() => []);
-  rows.forEach(({ causes }, rowIndex) => causes.forEach((cause) => followers[cause]!.push(rowIndex)));
+  rows.forEach(({ causes }, rowIndex) =>
+    causes.forEach((cause) => followers[cause]!.push(rowIndex)),
+  );
   return followers;
 }
 
@@ -73,7 +75,9 @@ export const violationsUpTo = (
   ...initialViolations.map((name) => ({ name, step: 0 })),
   ...rows
     .slice(0, cursor)
-    .flatMap(({ violations }, rowIndex) => violations.map((name) => ({ name, step: rowIndex + 1 }))),
+    .flatMap(({ violations }, rowIndex) =>
+      violations.map((name) => ({ name, step: rowIndex + 1 })),
+    ),
 ];
 
 /**

@@ -36,8 +36,12 @@ export function playbackOfRun(run: Run): Playback {
     names,
     lanes: lanesOf(run.config, names),
     rows,
-    startText: run.config.origin === undefined ? NO_MESSAGES_TEXT : `as after ${run.config.origin.title}`,
-    initialViolations: [...(run.config.origin?.violatedRules ?? []), ...(violationsByStep.get(0) ?? [])],
+    startText:
+      run.config.origin === undefined ? NO_MESSAGES_TEXT : `as after ${run.config.origin.title}`,
+    initialViolations: [
+      ...(run.config.origin?.violatedRules ?? []),
+      ...(violationsByStep.get(0) ?? []),
+    ],
     clusterAt: (cursor) => clusterAt(execution, cursor),
   };
   playbackCache.set(run, playback);
@@ -82,7 +86,11 @@ function rowOf(
       outcomes: [],
     };
   }
-  const [description] = describeRunSteps(protocol, { start: before, transitions: [transition] }, names);
+  const [description] = describeRunSteps(
+    protocol,
+    { start: before, transitions: [transition] },
+    names,
+  );
   const stateLossText = describeStateLoss(step, names);
   const resultText = stateLossText === '' ? describeResult(transition, names) : stateLossText;
   // In a replicated log, the full sentence for a promise with several votes would not fit, so use
@@ -152,7 +160,12 @@ function describeResult(transition: Transition, names: Names): string {
 function describeReply(reply: Reply, { ballot, value }: Names): string {
   switch (reply.kind) {
     case 'promise':
-      return `promises ${ballot(reply.ballot)}, ${reply.vote === null ? 'no vote' : `had ${value(reply.vote.value)} in ${ballot(reply.vote.ballot)}`}`;
+      return (
+        `promises ${ballot(reply.ballot)}, ` +
+        (reply.vote === null
+          ? 'no vote'
+          : `had ${value(reply.vote.value)} in ${ballot(reply.vote.ballot)}`)
+      );
     case 'accepted':
       return `votes for ${value(reply.value)} in ${ballot(reply.ballot)}`;
     case 'nack':
@@ -212,7 +225,9 @@ class CauseTracker {
     if (target.kind === 'promise')
       return this.sendStepOf(formatRunAction({ kind: 'prepare', ballot: target.ballot }));
     if (target.kind === 'vote')
-      return this.sendStepOf(formatRunAction({ kind: 'accept', ballot: target.ballot, value: target.value }));
+      return this.sendStepOf(
+        formatRunAction({ kind: 'accept', ballot: target.ballot, value: target.value }),
+      );
     if (target.kind !== 'accept') return [];
     const { heard } = proposalContext(protocol, before, target);
     const countedReplies = heard.flatMap((promises, acceptor) =>

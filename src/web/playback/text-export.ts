@@ -23,7 +23,9 @@ export function runOutcomeAt({ protocol, names, clusterAt }: Playback, cursor: n
   if (lostUpdateBallots !== null)
     return {
       isUnsafe: true,
-      text: `The update of ballot ${lostUpdateBallots[0]} is lost: the value of ballot ${lostUpdateBallots[1]} was made without it.`,
+      text:
+        `The update of ballot ${lostUpdateBallots[0]} is lost: the value of ` +
+        `ballot ${lostUpdateBallots[1]} was made without it.`,
     };
   const isUnsafe =
     !modelProfileOf(protocol).allowsUpdates &&
@@ -70,7 +72,12 @@ const ESCAPE_BY_FORMAT: Readonly<Record<MarkupFormat, (text: string) => string>>
 /**
  * Returns the steps up to the cursor as a table. `title` is a sentence that describes the cluster.
  */
-export function formatRunTable(playback: Playback, cursor: number, title: string, markup: MarkupFormat): string {
+export function formatRunTable(
+  playback: Playback,
+  cursor: number,
+  title: string,
+  markup: MarkupFormat,
+): string {
   const escape = ESCAPE_BY_FORMAT[markup];
   const rows = playback.rows
     .slice(0, cursor)

@@ -101,7 +101,9 @@ function rejectRepeatedHeader(traces: readonly Trace[]): void {
         {
           expected: `another header than that of ${previousTrace.file}`,
           got: 'the same',
-          hint: 'if this is one log that was rotated, put its files into one, with the first header only; if these are several runs, give each an "id" of its own',
+          hint:
+            'if this is one log that was rotated, put its files into one, with the first header ' +
+            'only; if these are several runs, give each an "id" of its own',
         },
       );
     }

@@ -88,7 +88,10 @@ export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace)
       const origin = replay.originAt(cursor);
       return typeof origin === 'string'
         ? origin
-        : { ...origin, violatedRules: violationsUpTo(basePlayback, cursor).map(({ name }) => name) };
+        : {
+            ...origin,
+            violatedRules: violationsUpTo(basePlayback, cursor).map(({ name }) => name),
+          };
     },
   };
 }
@@ -137,7 +140,9 @@ function rowOf(
     resultText: formatLineReference(trace, line),
     sentence: `${formatLineReference(trace, line)}: ${toPrintable(describeEventWithSource(event))}`,
     outcomes:
-      event.kind === 'chosen' || event.kind === 'decided' ? [toPrintable(describeEvent(event))] : [],
+      event.kind === 'chosen' || event.kind === 'decided'
+        ? [toPrintable(describeEvent(event))]
+        : [],
     shape,
     ballot: ballot === undefined ? null : compiled.rankOf(ballot),
     value: carriesValue && value !== undefined ? compiled.valueOf(value) : null,

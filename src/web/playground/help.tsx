@@ -8,7 +8,8 @@ const GLYPH_LEGEND: readonly (readonly [shape: GlyphShape, meaning: string])[] =
   ['prepare', 'a leader sends prepare; in it the ballot'],
   [
     'promise',
-    'an acceptor promises the ballot; below it a fence, for no vote in a lower ballot may come after it: to one that does a red line leads down',
+    'an acceptor promises the ballot; below it a fence, for no vote in a lower ' +
+      'ballot may come after it: to one that does a red line leads down',
   ],
   ['accept', 'a leader sends accept; in it the value'],
   ['vote', 'an acceptor votes for the value'],

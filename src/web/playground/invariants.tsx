@@ -30,7 +30,8 @@ export function InvariantsView({ verdicts, cursor, goToStep }: InvariantsProps) 
   const [selectedName, selectProperty] = useState<string | null>(null);
   const firstViolated = [...verdicts]
     .filter(
-      ({ property, firstStep }) => property.kind !== 'possibility' && firstStep !== null && firstStep <= cursor,
+      ({ property, firstStep }) =>
+        property.kind !== 'possibility' && firstStep !== null && firstStep <= cursor,
     )
     .sort((a, b) => a.firstStep! - b.firstStep!)[0];
   const shownVerdict =

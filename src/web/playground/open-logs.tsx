@@ -1,7 +1,11 @@
 /** The panel for opening or pasting the user's own log files, which never leave the browser. */
 import { useState } from 'preact/hooks';
 
-export function OpenLogsView({ readFiles }: { readonly readFiles: (files: readonly File[]) => void }) {
+export function OpenLogsView({
+  readFiles,
+}: {
+  readonly readFiles: (files: readonly File[]) => void;
+}) {
   const [text, setText] = useState('');
   return (
     <section class="panel" aria-labelledby="open-title">

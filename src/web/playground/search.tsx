@@ -150,7 +150,10 @@ export function SearchView({ run, cursor, blockedActions, showRun }: SearchProps
             type="button"
             onClick={() =>
               showRun(
-                [...request.run.actions.slice(0, request.from).map(serializeRunAction), ...status.actions],
+                [
+                  ...request.run.actions.slice(0, request.from).map(serializeRunAction),
+                  ...status.actions,
+                ],
                 request.from,
               )
             }
@@ -203,8 +206,8 @@ function OutcomeText({
     case 'limit':
       return (
         <p>
-          Not found within {plural(status.states, 'state')}: no run of up to {status.length}{' '}
-          steps leads to {goalDescription}; longer ones were not all seen.
+          Not found within {plural(status.states, 'state')}: no run of up to {status.length} steps
+          leads to {goalDescription}; longer ones were not all seen.
         </p>
       );
     case 'found':
@@ -212,7 +215,8 @@ function OutcomeText({
         <p>
           {status.actions.length === 0
             ? `${goalDescription}: it is so already.`
-            : `The shortest run to ${goalDescription} has ${status.actions.length} steps${request.from > 0 ? ` from step ${request.from} on` : ''}.`}{' '}
+            : `The shortest run to ${goalDescription} has ${status.actions.length} ` +
+              `steps${request.from > 0 ? ` from step ${request.from} on` : ''}.`}{' '}
           {plural(status.states, 'state')} seen, up to names.
         </p>
       );

@@ -107,7 +107,12 @@ function classifyAction(
       falseConjuncts: refusalReasons(protocol, cluster, action, names),
     };
   const isUnchanged = next === cluster || JSON.stringify(next) === JSON.stringify(cluster);
-  return { action, label, kind: isUnchanged && action.kind !== 'crash' ? 'again' : 'new', falseConjuncts: [] };
+  return {
+    action,
+    label,
+    kind: isUnchanged && action.kind !== 'crash' ? 'again' : 'new',
+    falseConjuncts: [],
+  };
 }
 
 function refusalReasons(

@@ -95,14 +95,21 @@ export const enabledMutants = (config: ClusterConfig): Mutant[] =>
   );
 
 /** Replaces the mutant of one protocol component. A null ID makes the component correct again. */
-export function withMutant(config: ClusterConfig, component: ProtocolComponent, id: string | null): ClusterConfig {
+export function withMutant(
+  config: ClusterConfig,
+  component: ProtocolComponent,
+  id: string | null,
+): ClusterConfig {
   const otherMutantIds = enabledMutants(config)
     .filter((mutant) => componentOf(mutant) !== component)
     .map((mutant) => mutant.id);
   return { ...config, mutants: id === null ? otherMutantIds : [...otherMutantIds, id] };
 }
 
-export function quorumsFor({ acceptors, quorums }: Pick<ClusterConfig, 'acceptors' | 'quorums'>): Quorums {
+export function quorumsFor({
+  acceptors,
+  quorums,
+}: Pick<ClusterConfig, 'acceptors' | 'quorums'>): Quorums {
   return quorums === 'majority'
     ? majorities(acceptors)
     : flexible(acceptors, quorums[0], quorums[1]);
@@ -140,7 +147,10 @@ export function protocolOf(config: ClusterConfig): Synod {
  * Builds a replicated log whose acceptors can learn chosen values. A correct acceptor keeps its
  * votes when it does.
  */
-function buildLogProtocol({ acceptors, ballots, mutants, quorums }: ClusterConfig, slots: number): Synod {
+function buildLogProtocol(
+  { acceptors, ballots, mutants, quorums }: ClusterConfig,
+  slots: number,
+): Synod {
   const logBounds = { slots, values: slots * VALUES_PER_SLOT };
   const machine = { ...logAcceptor(logBounds), learn: <State>(state: State): State => state };
   const overrides = LOG_MUTANTS.filter(({ id }) => mutants.includes(id)).map((mutant) =>
@@ -172,7 +182,10 @@ const clamp = (number: number, [min, max]: readonly [number, number]): number =>
  */
 export function normalizeConfig(config: ClusterConfig): ClusterConfig {
   const acceptors = clamp(config.acceptors, CONFIG_LIMITS.acceptors);
-  const ballots = clamp(config.ballots, config.isRegister ? REGISTER_BALLOT_RANGE : CONFIG_LIMITS.ballots);
+  const ballots = clamp(
+    config.ballots,
+    config.isRegister ? REGISTER_BALLOT_RANGE : CONFIG_LIMITS.ballots,
+  );
   const clampQuorumSize = (quorum: number): number => clamp(quorum, [1, acceptors]);
   return {
     acceptors,
@@ -203,7 +216,16 @@ export const describeCluster = ({
   isRegister,
   slots,
 }: ClusterConfig): string =>
-  `${acceptors} acceptors, ${leaders} leaders, ${ballots} ballots, ${isRegister ? 'a register' : slots !== undefined ? `a log of ${slots} slots` : `${values} values`}, ${quorums === 'majority' ? 'majorities' : `any ${quorums[0]} for phase 1, any ${quorums[1]} for phase 2`}`;
+  `${acceptors} acceptors, ${leaders} leaders, ${ballots} ballots, ` +
+  (isRegister
+    ? 'a register'
+    : slots !== undefined
+      ? `a log of ${slots} slots`
+      : `${values} values`) +
+  ', ' +
+  (quorums === 'majority'
+    ? 'majorities'
+    : `any ${quorums[0]} for phase 1, any ${quorums[1]} for phase 2`);
 
 /**
  * Returns the leader that owns a ballot. Leaders alternate, unless the run continues from a trace

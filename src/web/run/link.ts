@@ -74,11 +74,15 @@ function parseConfig(fields: URLSearchParams): ClusterConfig {
 }
 
 /** Parses a link's steps up to the first invalid or excess one, which is returned as `unparsed`. */
-function parseSteps(text: string): { readonly actions: RunAction[]; readonly unparsed: string | null } {
+function parseSteps(text: string): {
+  readonly actions: RunAction[];
+  readonly unparsed: string | null;
+} {
   const actions: RunAction[] = [];
   for (const token of text === '' ? [] : text.split(',')) {
     const runAction = parseRunAction(token);
-    if (runAction === null || actions.length === MAX_LINK_STEPS) return { actions, unparsed: token };
+    if (runAction === null || actions.length === MAX_LINK_STEPS)
+      return { actions, unparsed: token };
     actions.push(runAction);
   }
   return { actions, unparsed: null };
@@ -97,7 +101,9 @@ export function readLink(hash: string): ParsedLink | null {
   const run = validPrefix(requestedRun);
   const requestedCursor = Number(fields.get('at') ?? run.actions.length);
   const cursor =
-    Number.isInteger(requestedCursor) && requestedCursor >= 0 && requestedCursor <= run.actions.length
+    Number.isInteger(requestedCursor) &&
+    requestedCursor >= 0 &&
+    requestedCursor <= run.actions.length
       ? requestedCursor
       : run.actions.length;
   const lesson = Number(fields.get('lesson') ?? 'none');
@@ -127,11 +133,20 @@ function describeLinkProblem(
       ? 'None of its steps is shown.'
       : `Its first ${actions.length === 1 ? 'step is' : `${actions.length} steps are`} shown.`;
   if (stopped !== null)
-    return `The run in this link is not possible in this version: step ${stopped.stepIndex + 1} cannot be taken (${stopped.reason}). ${shownSentence}`;
+    return (
+      'The run in this link is not possible in this version: step ' +
+      `${stopped.stepIndex + 1} cannot be taken (${stopped.reason}). ${shownSentence}`
+    );
   if (unparsed !== null)
-    return `The link cannot be read from step ${actions.length + 1} on (${JSON.stringify(unparsed.slice(0, 40))}). ${shownSentence}`;
+    return (
+      `The link cannot be read from step ${actions.length + 1} on ` +
+      `(${JSON.stringify(unparsed.slice(0, 40))}). ${shownSentence}`
+    );
   const expectedChecksum = fields.get('state');
   if (expectedChecksum !== null && expectedChecksum !== checksum)
-    return 'The run in this link ends in another state than when the link was made. Its steps are possible, and are shown.';
+    return (
+      'The run in this link ends in another state than when the link was ' +
+      'made. Its steps are possible, and are shown.'
+    );
   return null;
 }

@@ -20,7 +20,12 @@ export function describeMutantChange({ machine, leader, rule, breaks }: Mutant):
   const droppedSentence =
     droppedConjuncts.length > 0 ? `Drops the conjunct ${droppedConjuncts.join(', ')}. ` : '';
   if (rule !== undefined) return `${droppedSentence}Breaks ${rule}: ${ruleNamed(rule).sentence}`;
-  return `${droppedSentence}${breaks === 'progress' ? 'Agreement holds, but the cluster can get stuck.' : 'Every invariant holds.'}`;
+  return (
+    `${droppedSentence}` +
+    (breaks === 'progress'
+      ? 'Agreement holds, but the cluster can get stuck.'
+      : 'Every invariant holds.')
+  );
 }
 
 const PROBE_BALLOTS = [0, 1, 2];

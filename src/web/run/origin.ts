@@ -63,14 +63,21 @@ const REQUIRED_EVENT_KINDS: readonly TraceEvent['kind'][] = ['promise', 'accept'
 function describeMissingEvents(context: CheckerContext<CompiledTrace>): string | null {
   const missingKinds = REQUIRED_EVENT_KINDS.filter((kind) => !isComplete(context, kind));
   if (missingKinds.length === 0) return null;
-  return `The log may leave out lines of the kind ${missingKinds.join(', ')}, so that nobody knows for certain what its nodes had at this line. If none is missing, say so in its header: "complete": ${JSON.stringify(REQUIRED_EVENT_KINDS)}.`;
+  return (
+    `The log may leave out lines of the kind ${missingKinds.join(', ')}, so that nobody ` +
+    'knows for certain what its nodes had at this line. If none is missing, say so in its ' +
+    `header: "complete": ${JSON.stringify(REQUIRED_EVENT_KINDS)}.`
+  );
 }
 
 /**
  * Returns the starting point after the last event that the checker context has seen, or a message
  * that explains why there is none.
  */
-export function traceOriginOf(context: CheckerContext<CompiledTrace>, title: string): TraceOrigin | string {
+export function traceOriginOf(
+  context: CheckerContext<CompiledTrace>,
+  title: string,
+): TraceOrigin | string {
   const { compiled, state } = context;
   const missingEventsMessage = describeMissingEvents(context);
   if (missingEventsMessage !== null) return missingEventsMessage;
@@ -79,7 +86,10 @@ export function traceOriginOf(context: CheckerContext<CompiledTrace>, title: str
     decided: [...state.chosen, ...state.decided],
   });
   if (searchStart === null)
-    return 'Too much is under way at this line: a run can go on with up to 5 acceptors, 6 ballots in which something can still happen, and 3 values.';
+    return (
+      'Too much is under way at this line: a run can go on with up to 5 acceptors, 6 ' +
+      'ballots in which something can still happen, and 3 values.'
+    );
   const { start, decided, bounds, quorums } = searchStart;
   return {
     title,

@@ -39,7 +39,10 @@ export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES
     case 'act':
       return `${names.acceptor(runAction.acceptor)} goes on`;
     case 'learn':
-      return `${names.acceptor(runAction.acceptor)} learns${runAction.value === undefined ? '' : ` ${names.value(runAction.value)}`}`;
+      return (
+        `${names.acceptor(runAction.acceptor)} ` +
+        `learns${runAction.value === undefined ? '' : ` ${names.value(runAction.value)}`}`
+      );
     case 'lose':
       return `lose ${formatRunAction(runAction.delivery, names)}`;
   }
@@ -63,7 +66,11 @@ export function serializeRunAction(runAction: RunAction): string {
     case 'act':
       return `${runAction.kind}~${acceptorName(runAction.acceptor)}`;
     case 'learn':
-      return `learn${runAction.value === undefined ? '' : valueName(runAction.value)}~${acceptorName(runAction.acceptor)}`;
+      return (
+        'learn' +
+        `${runAction.value === undefined ? '' : valueName(runAction.value)}` +
+        `~${acceptorName(runAction.acceptor)}`
+      );
     case 'lose':
       return `lose:${serializeRunAction(runAction.delivery)}`;
   }
@@ -104,4 +111,5 @@ export function parseRunAction(text: string): RunAction | null {
     : { kind: 'vote', acceptor, ballot, value };
 }
 
-export const isSameRunAction = (a: RunAction, b: RunAction): boolean => serializeRunAction(a) === serializeRunAction(b);
+export const isSameRunAction = (a: RunAction, b: RunAction): boolean =>
+  serializeRunAction(a) === serializeRunAction(b);

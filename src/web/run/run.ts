@@ -30,7 +30,11 @@ export interface Execution {
   readonly start: Cluster;
   readonly steps: readonly ExecutedStep[];
   /** The first invalid step with its index and the reason, or null if all steps are valid. */
-  readonly invalidStep: { readonly stepIndex: number; readonly action: RunAction; readonly reason: string } | null;
+  readonly invalidStep: {
+    readonly stepIndex: number;
+    readonly action: RunAction;
+    readonly reason: string;
+  } | null;
 }
 
 const executionCache = new WeakMap<Run, Execution>();
@@ -66,7 +70,8 @@ export const clusterAt = (
 ): Cluster => (cursor === 0 ? start : steps[cursor - 1]!.after);
 
 function executeStep(protocol: Synod, before: Cluster, runAction: RunAction): ExecutedStep {
-  if (runAction.kind === 'lose') return { action: runAction, before, after: before, transition: null };
+  if (runAction.kind === 'lose')
+    return { action: runAction, before, after: before, transition: null };
   const transition = take(protocol, before, runAction);
   return { action: runAction, before, after: transition.next, transition };
 }
@@ -108,5 +113,7 @@ export const withoutUnsupportedSteps = ({ config, actions }: Run): Run => {
 /** Returns the run truncated before its first invalid step. */
 export const validPrefix = (run: Run): Run => {
   const { invalidStep } = executeRun(run);
-  return invalidStep === null ? run : { ...run, actions: run.actions.slice(0, invalidStep.stepIndex) };
+  return invalidStep === null
+    ? run
+    : { ...run, actions: run.actions.slice(0, invalidStep.stepIndex) };
 };

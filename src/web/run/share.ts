@@ -30,7 +30,12 @@ export const shareLink = (pageLocation: PageLocation): string =>
 
 /** Returns an `<iframe>` snippet that embeds the current step in presentation mode. */
 export const iframeSnippet = (pageLocation: PageLocation): string =>
-  `<iframe src="${`${embeddableUrl(pageLocation)}${fragmentOf(pageLocation)}&present`.replaceAll('&', '&amp;').replaceAll('"', '&quot;')}" title="Paxos, step by step" width="800" height="450" style="border: 0" allowfullscreen></iframe>`;
+  '<iframe src="' +
+  `${`${embeddableUrl(pageLocation)}${fragmentOf(pageLocation)}&present`
+    .replaceAll('&', '&amp;')
+    .replaceAll('"', '&quot;')}` +
+  '" title="Paxos, step by step" width="800" height="450" style="border: 0" ' +
+  'allowfullscreen></iframe>';
 
 /**
  * Rebuilds the page's HTML file without embedded logs. The script is copied exactly, because the
@@ -38,5 +43,8 @@ export const iframeSnippet = (pageLocation: PageLocation): string =>
  */
 export function serializePage(page: Document): string {
   const code = page.getElementById('code')!.textContent;
-  return `<!DOCTYPE html>\n<html lang="en">\n<head>${page.head.innerHTML}</head>\n<body>\n<div id="page"></div>\n<script id="code">${code}</script>\n</body>\n</html>\n`;
+  return (
+    `<!DOCTYPE html>\n<html lang="en">\n<head>${page.head.innerHTML}</head>\n<body>\n<div ` +
+    `id="page"></div>\n<script id="code">${code}</script>\n</body>\n</html>\n`
+  );
 }

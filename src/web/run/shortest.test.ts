@@ -67,11 +67,15 @@ describe('searching for the shortest run', () => {
     const searchResult = searchFor({ mutants: ['A1'] }, { kind: 'disagreement' });
     const run: Run = {
       config: { ...DEFAULT_CONFIG, mutants: ['A1'] },
-      actions: searchResult.kind === 'found' ? searchResult.actions.map((text) => parseRunAction(text)!) : [],
+      actions:
+        searchResult.kind === 'found'
+          ? searchResult.actions.map((text) => parseRunAction(text)!)
+          : [],
     };
-    expect(propertyVerdicts(executeRun(run)).find(({ property }) => property.name === 'Agreement')!.firstStep).toBe(
-      17,
-    );
+    expect(
+      propertyVerdicts(executeRun(run)).find(({ property }) => property.name === 'Agreement')!
+        .firstStep,
+    ).toBe(17);
   });
 
   it('finds a run from the cursor that enables an action with a specific acceptor and value', () => {

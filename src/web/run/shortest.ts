@@ -77,7 +77,11 @@ function* search(
       : { kind: 'limit', states: result.distinct, length: result.exploredLength };
   const foundRun = reorderForReading(
     protocol,
-    buildCounterexample(space, (keys, level) => engine.partition.filterInLevel(keys, level), shortestFinding),
+    buildCounterexample(
+      space,
+      (keys, level) => engine.partition.filterInLevel(keys, level),
+      shortestFinding,
+    ),
   );
   return {
     kind: 'found',

@@ -63,7 +63,9 @@ function checkStep(
 /**
  * Maps each step number to the properties that it is the first to violate, ignoring possibilities.
  */
-export function firstViolationsByStep(execution: Execution): ReadonlyMap<number, readonly string[]> {
+export function firstViolationsByStep(
+  execution: Execution,
+): ReadonlyMap<number, readonly string[]> {
   const violations = new Map<number, string[]>();
   for (const { property, firstStep } of propertyVerdicts(execution)) {
     if (firstStep === null || property.kind === 'possibility') continue;

@@ -3,7 +3,12 @@
  * navigation.
  */
 import { mutantNamed } from '../../../model/mutants/mutants.js';
-import { CHALLENGE_MUTANT_IDS, runOfChallenge, shortestCounterexampleLength, stepsToDisagreement } from '../lessons/challenge.js';
+import {
+  CHALLENGE_MUTANT_IDS,
+  runOfChallenge,
+  shortestCounterexampleLength,
+  stepsToDisagreement,
+} from '../lessons/challenge.js';
 import type { Run } from '../run/run.js';
 import { openRun } from './flow.js';
 import type { PageCommand, PageState } from './page-state.js';
@@ -73,13 +78,36 @@ const shortMutantTitle = (id: string): string => mutantNamed(id)!.title.replace(
 function describeChallenge(run: Run, cursor: number): string {
   const { origin, mutants, isRegister } = run.config;
   if (origin !== undefined)
-    return `This run goes on from ${origin.title}, with everybody correct from there on.${(origin.violatedRules ?? []).length === 0 ? '' : ` Broken before: ${[...new Set(origin.violatedRules)].join(', ')}.`}`;
-  const [steps, shortestLength] = [stepsToDisagreement(run, cursor), shortestCounterexampleLength(run.config)];
+    return (
+      `This run goes on from ${origin.title}, with everybody correct from there ` +
+      'on.' +
+      ((origin.violatedRules ?? []).length === 0
+        ? ''
+        : ` Broken before: ${[...new Set(origin.violatedRules)].join(', ')}.`)
+    );
+  const [steps, shortestLength] = [
+    stepsToDisagreement(run, cursor),
+    shortestCounterexampleLength(run.config),
+  ];
   if (steps !== null && shortestLength !== null)
-    return `Two values are chosen, in ${steps} steps. ${steps <= shortestLength ? 'No run is shorter.' : `The shortest run has ${shortestLength}: can you find it?`}`;
+    return (
+      `Two values are chosen, in ${steps} steps. ` +
+      (steps <= shortestLength
+        ? 'No run is shorter.'
+        : `The shortest run has ${shortestLength}: can you find it?`)
+    );
   if (shortestLength !== null)
-    return `One rule is dropped: ${shortMutantTitle(mutants[0]!)}. Can you get two values chosen? The shortest run has ${shortestLength} steps.`;
-  return `Pick what happens next. Messages may come late, twice or never: can you ${isRegister ? 'lose an update? If not, drop a rule in the lab' : 'get two values chosen? If not, drop a rule'}.`;
+    return (
+      `One rule is dropped: ${shortMutantTitle(mutants[0]!)}. Can you get two ` +
+      `values chosen? The shortest run has ${shortestLength} steps.`
+    );
+  return (
+    'Pick what happens next. Messages may come late, twice or never: can you ' +
+    (isRegister
+      ? 'lose an update? If not, drop a rule in the lab'
+      : 'get two values chosen? If not, drop a rule') +
+    '.'
+  );
 }
 
 const BranchSwitcher = ({

@@ -131,11 +131,19 @@ function nextActionOf(
     };
   return lesson < LESSONS.length
     ? { label: 'Next lesson', command: openLesson(lesson + 1), isPausePoint: true }
-    : { label: 'Now you', command: openRun(runOfChallenge(CHALLENGE_MUTANT_IDS[0])), isPausePoint: true };
+    : {
+        label: 'Now you',
+        command: openRun(runOfChallenge(CHALLENGE_MUTANT_IDS[0])),
+        isPausePoint: true,
+      };
 }
 
 /** Returns the command that opens an answer's run at its first step after the question. */
-export const openAnswer = (lesson: number, lessonRun: LessonRun, answer: AnswerOption): PageCommand => ({
+export const openAnswer = (
+  lesson: number,
+  lessonRun: LessonRun,
+  answer: AnswerOption,
+): PageCommand => ({
   kind: 'open',
   run: runOfAnswer(lessonRun, answer),
   cursor: lessonRun.questionStep + 1,

@@ -62,7 +62,12 @@ interface LessonPickerProps {
 }
 
 /** Renders a button for each lesson on wide screens, and a drop-down list on narrow ones. */
-const LessonPicker = ({ lessonNumber, isCustomRun, onSelectLesson, onSelectCustomRun }: LessonPickerProps) => (
+const LessonPicker = ({
+  lessonNumber,
+  isCustomRun,
+  onSelectLesson,
+  onSelectCustomRun,
+}: LessonPickerProps) => (
   <>
     <nav class="numbers wide" aria-label="lessons">
       {LESSONS.map(({ title }, index) => (
@@ -77,7 +82,11 @@ const LessonPicker = ({ lessonNumber, isCustomRun, onSelectLesson, onSelectCusto
           {index + 1}
         </button>
       ))}
-      <button type="button" {...(isCustomRun && { 'aria-current': 'page' as const })} onClick={onSelectCustomRun}>
+      <button
+        type="button"
+        {...(isCustomRun && { 'aria-current': 'page' as const })}
+        onClick={onSelectCustomRun}
+      >
         your own run
       </button>
     </nav>
@@ -86,7 +95,9 @@ const LessonPicker = ({ lessonNumber, isCustomRun, onSelectLesson, onSelectCusto
       <select
         value={lessonNumber ?? (isCustomRun ? '' : 'trace')}
         onChange={({ currentTarget }) =>
-          currentTarget.value === '' ? onSelectCustomRun() : onSelectLesson(Number(currentTarget.value))
+          currentTarget.value === ''
+            ? onSelectCustomRun()
+            : onSelectLesson(Number(currentTarget.value))
         }
       >
         {LESSONS.map(({ title }, index) => (

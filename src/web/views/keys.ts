@@ -35,7 +35,11 @@ export const KEY_BINDINGS: readonly {
   { key: 'PageUp', description: 'a step back, with a remote control', command: 'back' },
   { key: 'a', description: 'play by itself, up to the question', command: 'play' },
   { key: 'p', description: 'present: larger, and nothing else on the page', command: 'present' },
-  { key: 'b', description: 'while presenting: hide the picture, and show it again', command: 'blank' },
+  {
+    key: 'b',
+    description: 'while presenting: hide the picture, and show it again',
+    command: 'blank',
+  },
   { key: '.', description: 'the same, with a remote control', command: 'blank' },
   { key: ' ', description: 'on, where no button has the focus', command: 'forward' },
   { key: 'Escape', description: 'close what is open, or end presenting', command: 'leave' },

@@ -52,7 +52,10 @@ export function LessonView({ state, lessonNumber, flow, dispatch }: LessonProps)
             Back to the question
           </button>
         ) : lessonRun === null || flow.isRuleRestored ? (
-          <button type="button" onClick={() => dispatch(openLesson(lessonNumber, lessonRun ?? runs[0]))}>
+          <button
+            type="button"
+            onClick={() => dispatch(openLesson(lessonNumber, lessonRun ?? runs[0]))}
+          >
             Back to the lesson
           </button>
         ) : answerCell !== null ? (

@@ -92,8 +92,12 @@ function UnavailableChoices({
 }: ActorChoices & { readonly takeStep: (runAction: RunAction) => void }) {
   const choicesOfKind = (kind: ActionChoice['kind']): readonly ActionChoice[] =>
     choices.filter((choice) => choice.kind === kind);
-  const blockedChoices = choicesOfKind('blocked').filter(({ falseConjuncts }) => !needsUnsentMessage(falseConjuncts));
-  const unsentChoices = choicesOfKind('blocked').filter(({ falseConjuncts }) => needsUnsentMessage(falseConjuncts));
+  const blockedChoices = choicesOfKind('blocked').filter(
+    ({ falseConjuncts }) => !needsUnsentMessage(falseConjuncts),
+  );
+  const unsentChoices = choicesOfKind('blocked').filter(({ falseConjuncts }) =>
+    needsUnsentMessage(falseConjuncts),
+  );
   if (choices.length === 0) return null;
   return (
     <div class="actor">
@@ -147,7 +151,11 @@ function UnavailableChoices({
 function UnsentChoices({ choices }: { readonly choices: readonly ActionChoice[] }) {
   if (choices.length === 0) return null;
   const conjuncts = [
-    ...new Set(choices.flatMap(({ falseConjuncts }) => falseConjuncts.slice(0, 1).map(({ formula }) => formula))),
+    ...new Set(
+      choices.flatMap(({ falseConjuncts }) =>
+        falseConjuncts.slice(0, 1).map(({ formula }) => formula),
+      ),
+    ),
   ];
   return (
     <p class="unsent">

@@ -131,7 +131,9 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
     case 'goOn':
       return {
         ...INITIAL_PAGE_STATE,
-        branches: [validPrefix({ config: configFromOrigin(command.origin), actions: command.actions ?? [] })],
+        branches: [
+          validPrefix({ config: configFromOrigin(command.origin), actions: command.actions ?? [] }),
+        ],
         sourceTrace: state.trace && { trace: state.trace, cursor: state.cursor },
       };
     case 'goBack':
@@ -152,7 +154,9 @@ function applyCommand(state: PageState, command: PageCommand): PageState {
 
 /** Returns the number of steps in the current run or trace. */
 export const stepCountOf = (state: PageState): number =>
-  state.trace === null ? currentRun(state).actions.length : (state.trace.playback?.rows.length ?? 0);
+  state.trace === null
+    ? currentRun(state).actions.length
+    : (state.trace.playback?.rows.length ?? 0);
 
 const clampCursor = (cursor: number, state: PageState): number =>
   Math.min(stepCountOf(state), Math.max(0, cursor));
@@ -201,7 +205,8 @@ function openRun(
 
 const commonPrefixLength = (a: Run, b: Run): number => {
   const firstDifference = a.actions.findIndex(
-    (runAction, index) => b.actions[index] === undefined || !isSameRunAction(runAction, b.actions[index]),
+    (runAction, index) =>
+      b.actions[index] === undefined || !isSameRunAction(runAction, b.actions[index]),
   );
   return firstDifference < 0 ? a.actions.length : firstDifference;
 };
@@ -254,7 +259,9 @@ function switchBranch(state: PageState, offset: number): PageState {
     ...state,
     branch: nextBranch,
     cursor:
-      cursor <= sharedSteps ? cursor : Math.min(sharedSteps + 1, branches[nextBranch]!.actions.length),
+      cursor <= sharedSteps
+        ? cursor
+        : Math.min(sharedSteps + 1, branches[nextBranch]!.actions.length),
   };
 }
 
@@ -267,7 +274,10 @@ function configure(state: PageState, config: ClusterConfig): PageState {
   const notice =
     invalidStep === null
       ? null
-      : `In this cluster step ${invalidStep.stepIndex + 1} of the run cannot be taken (${invalidStep.reason}); the ${actions.length - invalidStep.stepIndex} steps from there on were left out.`;
+      : `In this cluster step ${invalidStep.stepIndex + 1} of the run cannot be ` +
+        `taken (${invalidStep.reason}); the ` +
+        `${actions.length - invalidStep.stepIndex} steps from there on were left ` +
+        'out.';
   return {
     ...INITIAL_PAGE_STATE,
     branches: [run],

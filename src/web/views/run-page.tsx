@@ -38,7 +38,15 @@ interface RunPageProps {
   readonly digitKeyHandler: { current: (key: number) => void };
 }
 
-export function RunPage({ state, dispatch, flow, isFreePlay, stepControls, filterBox, digitKeyHandler }: RunPageProps) {
+export function RunPage({
+  state,
+  dispatch,
+  flow,
+  isFreePlay,
+  stepControls,
+  filterBox,
+  digitKeyHandler,
+}: RunPageProps) {
   const { cursor, lesson, answerCell, furthestStep } = state;
   const run = currentRun(state);
   const execution = executeRun(run);
@@ -72,7 +80,8 @@ export function RunPage({ state, dispatch, flow, isFreePlay, stepControls, filte
     const choice = canPickStep
       ? stateChangingChoices(choiceGroups).find((candidate) => candidate.key === key)
       : undefined;
-    const answer = !canPickStep && flow.isAtQuestion ? flow.lessonRun.answerOptions[key - 1] : undefined;
+    const answer =
+      !canPickStep && flow.isAtQuestion ? flow.lessonRun.answerOptions[key - 1] : undefined;
     if (choice !== undefined) takeStep(choice.action);
     if (answer !== undefined) dispatch(openAnswer(lesson!, flow.lessonRun!, answer));
   };
@@ -97,7 +106,9 @@ export function RunPage({ state, dispatch, flow, isFreePlay, stepControls, filte
         }
         source={lesson === null || answerCell === null ? null : LESSONS[lesson - 1]!.source}
       >
-        {canPickStep && <NextStepPanel groups={choiceGroups} takeStep={takeStep} filterBox={filterBox} />}
+        {canPickStep && (
+          <NextStepPanel groups={choiceGroups} takeStep={takeStep} filterBox={filterBox} />
+        )}
       </RunView>
       <Controls
         playback={playback}
@@ -112,7 +123,11 @@ export function RunPage({ state, dispatch, flow, isFreePlay, stepControls, filte
 }
 
 /** Adds the highlight for the lesson's answer cell if the cursor is at the answer's step. */
-function withAnswerHighlight(focus: TableFocus, reveal: AnswerCell | null, cursor: number): TableFocus {
+function withAnswerHighlight(
+  focus: TableFocus,
+  reveal: AnswerCell | null,
+  cursor: number,
+): TableFocus {
   if (reveal?.step !== cursor) return focus;
   return {
     ...focus,

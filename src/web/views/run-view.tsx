@@ -79,7 +79,8 @@ export const RunView = ({
 const SINGLE_DECREE_NOTE =
   'A row for each ballot, a cell for each acceptor: open, as long as it can vote there.';
 const LOG_NOTE =
-  'A row for each slot of the log, a cell for each acceptor: its last vote there. x2 is the command for slot 2, and n2 a no-op.';
+  'A row for each slot of the log, a cell for each acceptor: its last vote ' +
+  'there. x2 is the command for slot 2, and n2 a no-op.';
 const REGISTER_NOTE =
   'v0 is the initial value, and f(v0) what a leader makes of it: each ballot changes the value in its own way.';
 
@@ -99,7 +100,9 @@ function VerdictBox({
   cursor,
   note,
   namesViolation,
-}: Pick<RunViewProps, 'table' | 'playback' | 'cursor' | 'namesViolation'> & { readonly note: string }) {
+}: Pick<RunViewProps, 'table' | 'playback' | 'cursor' | 'namesViolation'> & {
+  readonly note: string;
+}) {
   const { chosen, lostUpdateBallot } = table;
   const { value } = playback.names;
   const violation = namesViolation
@@ -156,7 +159,11 @@ function VerdictBox({
   );
 }
 
-const LEGEND_ENTRIES: readonly (readonly [shape: GlyphShape, messageName: string, meaning: string])[] = [
+const LEGEND_ENTRIES: readonly (readonly [
+  shape: GlyphShape,
+  messageName: string,
+  meaning: string,
+])[] = [
   ['prepare', 'prepare', 'a leader opens ballot 1'],
   ['promise', 'promise', 'an acceptor joins it, and tells its last vote'],
   ['accept', 'accept', 'the leader proposes '],

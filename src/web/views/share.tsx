@@ -41,7 +41,12 @@ export function ShareView({ playback, cursor, run }: ShareProps) {
   const title =
     run === null
       ? 'A run of Paxos, from a log.'
-      : `A run of Paxos with ${[describeCluster(run.config), ...enabledMutants(run.config).map((mutant) => mutant.title)].join('; ')}.`;
+      : 'A run of Paxos with ' +
+        [
+          describeCluster(run.config),
+          ...enabledMutants(run.config).map((mutant) => mutant.title),
+        ].join('; ') +
+        '.';
   return (
     <section class="panel" aria-labelledby="share-title">
       <h2 id="share-title">Take it with you</h2>
@@ -103,7 +108,8 @@ function PageLinkButtons({
   readonly copy: (text: string, label: string, statusSuffix: string) => Promise<void>;
 }) {
   const localUrlWarning = isLocalUrl(location)
-    ? ' Only this machine can open this address. For others, put page.html (The page, one file) on any web server or beside your slides: what follows # works there, too.'
+    ? ' Only this machine can open this address. For others, put page.html (The page, one file) ' +
+      'on any web server or beside your slides: what follows # works there, too.'
     : '';
   return (
     <div class="fields">
@@ -121,7 +127,10 @@ function PageLinkButtons({
       >
         Frame for slides
       </button>
-      <button type="button" onClick={() => download(serializePage(document), 'page.html', 'text/html')}>
+      <button
+        type="button"
+        onClick={() => download(serializePage(document), 'page.html', 'text/html')}
+      >
         The page, one file
       </button>
     </div>

@@ -31,7 +31,10 @@ export function BallotTableView({ table, focus, names }: TableProps) {
   return (
     <section class="table-panel" aria-label="Ballot table" tabIndex={0}>
       <table
-        class={`ballots${isCompact ? ' many' : ''}${table.isLog ? ' slots' : ''}${names === REGISTER_NAMES ? ' register' : ''}`}
+        class={
+          `ballots${isCompact ? ' many' : ''}${table.isLog ? ' slots' : ''}` +
+          `${names === REGISTER_NAMES ? ' register' : ''}`
+        }
       >
         <thead>
           <tr>
@@ -160,7 +163,8 @@ function describeOutlook(
   names: Names,
 ): string {
   if (kind === 'chosen') return 'is chosen';
-  if (kind === 'second') return losesUpdateOf === undefined ? 'can be, too!' : `loses v${losesUpdateOf}!`;
+  if (kind === 'second')
+    return losesUpdateOf === undefined ? 'can be, too!' : `loses v${losesUpdateOf}!`;
   // In a replicated log, the reason differs from ballot to ballot, so none is given for the slot.
   if (isLog && obstacle !== null) return 'no';
   const otherChosenValue =

@@ -39,7 +39,14 @@ const CSS_CLASS_BY_VERDICT = {
   inconclusive: 'odd',
 } as const;
 
-export function TracePage({ trace, cursor, dispatch, stepControls, next, children }: TracePageProps) {
+export function TracePage({
+  trace,
+  cursor,
+  dispatch,
+  stepControls,
+  next,
+  children,
+}: TracePageProps) {
   const { playback, stepOfLine, result, slot, choices, selectedIndex, firstViolationStep } = trace;
   const [isReportOpen, setReportOpen] = useState(playback === null);
   const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
@@ -81,7 +88,11 @@ export function TracePage({ trace, cursor, dispatch, stepControls, next, childre
             </select>
           )}
           {firstViolationStep !== null && (
-            <button type="button" disabled={cursor === firstViolationStep} onClick={() => goToStep(firstViolationStep)}>
+            <button
+              type="button"
+              disabled={cursor === firstViolationStep}
+              onClick={() => goToStep(firstViolationStep)}
+            >
               First wrong line
             </button>
           )}
@@ -130,7 +141,12 @@ function VerdictSummary({ trace: { result } }: { readonly trace: LoadedTrace }) 
   const impactText =
     consequence?.consequence.kind === 'disagreement' &&
     consequence.consequence.run.transitions.length > 0
-      ? `With everybody correct from there on, ${plural(consequence.consequence.run.transitions.length, 'more step')} ${consequence.consequence.breaks === 'agreement' ? 'choose two values' : 'choose a value that nobody put forward'}.`
+      ? 'With everybody correct from there on, ' +
+        `${plural(consequence.consequence.run.transitions.length, 'more step')} ` +
+        (consequence.consequence.breaks === 'agreement'
+          ? 'choose two values'
+          : 'choose a value that nobody put forward') +
+        '.'
       : '';
   return (
     <>
@@ -147,8 +163,11 @@ interface TraceStepsProps extends Omit<TracePageProps, 'children'> {
 function TraceSteps({ trace, playback, cursor, stepControls, next, dispatch }: TraceStepsProps) {
   const stepDetails = stepDetailsAt(playback, cursor);
   const states =
-    cursor === 0 ? [playback.clusterAt(0)] : [playback.clusterAt(cursor - 1), playback.clusterAt(cursor)];
-  const focus = stepDetails === null ? NO_FOCUS : tableFocusOf(playback.protocol, stepDetails, playback.names);
+    cursor === 0
+      ? [playback.clusterAt(0)]
+      : [playback.clusterAt(cursor - 1), playback.clusterAt(cursor)];
+  const focus =
+    stepDetails === null ? NO_FOCUS : tableFocusOf(playback.protocol, stepDetails, playback.names);
   const goToStep = (targetStep: number): void => dispatch({ kind: 'go', to: targetStep });
   return (
     <>

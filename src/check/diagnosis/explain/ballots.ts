@@ -28,9 +28,16 @@ const RANK_BELOW_ALL = 0.5;
  * Yields the sets of unmentioned ballots to try, smallest first. If all proposals or all votes are
  * logged, unmentioned ballots have no effect.
  */
-export function* unseenBallotOptions({ hides, acceptors, compiled }: TraceFacts): Generator<UnseenBallots> {
+export function* unseenBallotOptions({
+  hides,
+  acceptors,
+  compiled,
+}: TraceFacts): Generator<UnseenBallots> {
   yield { gapCapacities: [], lowestBallot: 1 };
-  if (!hides.proposals || (!hides.votes && acceptors.every(({ crashIndices }) => crashIndices.length === 0)))
+  if (
+    !hides.proposals ||
+    (!hides.votes && acceptors.every(({ crashIndices }) => crashIndices.length === 0))
+  )
     return;
   const { ballots, header, tokenOf } = compiled;
   const gapCapacities = Array.from({ length: ballots + 1 }, (_, gapIndex) =>
@@ -40,7 +47,8 @@ export function* unseenBallotOptions({ hides, acceptors, compiled }: TraceFacts)
     const cappedCapacities = gapCapacities.map((count, gapIndex) =>
       gapIndex === 0 ? 0 : Math.min(count, maxPerGap),
     );
-    if (cappedCapacities.some((count) => count > 0)) yield { gapCapacities: cappedCapacities, lowestBallot: 1 };
+    if (cappedCapacities.some((count) => count > 0))
+      yield { gapCapacities: cappedCapacities, lowestBallot: 1 };
     if (ballots === 0 || gapCapacities[0]! > 0)
       yield { gapCapacities: [1, ...cappedCapacities.slice(1)], lowestBallot: RANK_BELOW_ALL };
   }

@@ -11,7 +11,10 @@
  * - A decision follows a quorum of votes. A logged acceptor state follows the promises and votes
  *   that it covers, and precedes all higher ones.
  */
-import { promiseForbidsVote, promiseRulesOutVote } from '../../../../model/rules/unlogged-step-rules.js';
+import {
+  promiseForbidsVote,
+  promiseRulesOutVote,
+} from '../../../../model/rules/unlogged-step-rules.js';
 import type { Ballot, Value, Vote } from '../../../../model/types.js';
 import type { ConflictSet } from './partial-order.js';
 import { EMPTY_CONFLICT_SET, StepOrder } from './partial-order.js';
@@ -121,7 +124,9 @@ export class CandidateRun {
       .predecessors()
       .forEach((predecessors, eventIndex) =>
         predecessors.forEach((position) =>
-          this.recordInitialConflict(this.order.requireBefore(this.eventSteps[position]!, this.eventSteps[eventIndex]!, 0)),
+          this.recordInitialConflict(
+            this.order.requireBefore(this.eventSteps[position]!, this.eventSteps[eventIndex]!, 0),
+          ),
         ),
       );
     this.readProposals();
@@ -186,7 +191,9 @@ export class CandidateRun {
     }
     for (const { ballot, value, at: eventIndex, usedQuorum } of proposals) {
       if (hides.proposals)
-        this.recordInitialConflict(this.order.requireBefore(this.proposals.get(ballot)!, this.eventSteps[eventIndex]!, 0));
+        this.recordInitialConflict(
+          this.order.requireBefore(this.proposals.get(ballot)!, this.eventSteps[eventIndex]!, 0),
+        );
       if (usedQuorum !== undefined)
         this.addProposalObligation({ ballot, value }, this.eventSteps[eventIndex]!, usedQuorum, 0);
     }
@@ -196,7 +203,8 @@ export class CandidateRun {
     const crashIndex = this.facts.acceptors[acceptor]!.crashIndices.filter(
       (eventIndex) => eventIndex <= vote.firstMentionIndex,
     ).at(-1);
-    if (this.facts.hides.votes) this.recordInitialConflict(this.castBefore(acceptor, vote, vote.firstMentionIndex, 0));
+    if (this.facts.hides.votes)
+      this.recordInitialConflict(this.castBefore(acceptor, vote, vote.firstMentionIndex, 0));
     else if (crashIndex === undefined)
       this.recordInitialConflict(
         vote.isCast
@@ -204,7 +212,14 @@ export class CandidateRun {
           : this.castBefore(acceptor, vote, vote.firstMentionIndex, 0),
       );
     else if (vote.isCast)
-      this.loggedObligations.push({ kind: 'cast', decision: 0, ballot: vote.ballot, acceptor, vote, crashIndex });
+      this.loggedObligations.push({
+        kind: 'cast',
+        decision: 0,
+        ballot: vote.ballot,
+        acceptor,
+        vote,
+        crashIndex,
+      });
     else this.recordInitialConflict(this.castBefore(acceptor, vote, crashIndex, 0));
   }
 
@@ -232,7 +247,8 @@ export class CandidateRun {
 
   /** Marks the obligation returned by `nextObligation` as met. */
   markMet(obligation: Obligation): void {
-    if (this.assumedObligations.delete(obligation)) this.undoLog.push(() => this.assumedObligations.add(obligation));
+    if (this.assumedObligations.delete(obligation))
+      this.undoLog.push(() => this.assumedObligations.add(obligation));
     else {
       this.metCount++;
       this.undoLog.push(() => this.metCount--);
@@ -260,7 +276,8 @@ export class CandidateRun {
    */
   private setValue({ ballot, value }: Vote, decision: number): ConflictSet | null {
     const existing = this.values.get(ballot);
-    if (existing !== undefined) return existing.value === value ? null : conflictWith(existing.decision);
+    if (existing !== undefined)
+      return existing.value === value ? null : conflictWith(existing.decision);
     const chosen = this.chosen.find(
       (chosenVote) => chosenVote.ballot < ballot && chosenVote.value !== value,
     );
@@ -283,7 +300,12 @@ export class CandidateRun {
   }
 
   /** Adds a vote that was cast at some point before the event with this index. */
-  castBefore(acceptor: number, vote: Vote, eventIndex: number, decision: number): ConflictSet | null {
+  castBefore(
+    acceptor: number,
+    vote: Vote,
+    eventIndex: number,
+    decision: number,
+  ): ConflictSet | null {
     const step = decision === 0 ? this.stepBefore(eventIndex) : this.order.add();
     return (
       this.cast(acceptor, vote, step, decision) ??
@@ -298,14 +320,21 @@ export class CandidateRun {
       return existing.value === vote.value ? null : conflictWith(existing.decision);
     if (this.facts.hides.votes) return this.cast(acceptor, vote, this.order.add(), decision);
     const stop = this.facts.acceptors[acceptor]!.crashIndices.at(-1);
-    return stop === undefined ? EMPTY_CONFLICT_SET : this.castBefore(acceptor, vote, stop, decision);
+    return stop === undefined
+      ? EMPTY_CONFLICT_SET
+      : this.castBefore(acceptor, vote, stop, decision);
   }
 
   /**
    * Casts the vote at the given step and orders it before the promises of higher ballots. Fails if
    * one of them should have reported it.
    */
-  cast(acceptor: number, { ballot, value }: Vote, step: number, decision: number): ConflictSet | null {
+  cast(
+    acceptor: number,
+    { ballot, value }: Vote,
+    step: number,
+    decision: number,
+  ): ConflictSet | null {
     const { promises, loggedStates } = this.facts.acceptors[acceptor]!;
     const proposalConflict = this.propose({ ballot, value }, decision);
     if (proposalConflict !== null) return proposalConflict;
@@ -339,7 +368,9 @@ export class CandidateRun {
     highest: Ballot,
     decision: number,
   ): ConflictSet | null {
-    const votes = [...this.votes[acceptor]!.values()].filter((vote) => promiseForbidsVote({ ballot }, vote));
+    const votes = [...this.votes[acceptor]!.values()].filter((vote) =>
+      promiseForbidsVote({ ballot }, vote),
+    );
     const unreportedVotes = votes.filter((vote) => vote.ballot > highest);
     if (unreportedVotes.length > 0)
       return conflictWith(Math.min(...unreportedVotes.map((vote) => vote.decision)));
@@ -379,4 +410,5 @@ export class CandidateRun {
   }
 }
 
-export const conflictWith = (decision: number): ConflictSet => (decision === 0 ? EMPTY_CONFLICT_SET : new Set([decision]));
+export const conflictWith = (decision: number): ConflictSet =>
+  decision === 0 ? EMPTY_CONFLICT_SET : new Set([decision]);

@@ -317,8 +317,9 @@ function promisesUpTo(
     );
     const precedesProposal =
       logged !== undefined &&
-      probe(steps, () => steps.order.requireBefore(obligation.step, steps.eventSteps[logged.at]!, 0))?.size ===
-        0;
+      probe(steps, () =>
+        steps.order.requireBefore(obligation.step, steps.eventSteps[logged.at]!, 0),
+      )?.size === 0;
     const receivedPromises = [
       ...(logged === undefined ? [] : [logged]),
       ...(precedesProposal || !steps.facts.hides.promises ? [] : [null]),

@@ -23,40 +23,44 @@ import { shrink } from '../../shrink.js';
 const isSlow = process.env.PAXCHECK_SLOW !== undefined;
 
 describe('StepOrder', () => {
-  it('stays topological and refuses exactly the edges that close a cycle, also after undo (500 random sequences)', () => {
-    const pair = fc.record({ one: fc.nat(7), other: fc.nat(7), undo: fc.boolean() });
-    fc.assert(
-      fc.property(fc.array(pair, { maxLength: 30 }), (pairs) => {
-        const order = new StepOrder();
-        for (let step = 0; step < 8; step++) order.add();
-        let edges: (readonly [number, number])[] = [];
-        pairs.forEach(({ one, other, undo }, index) => {
-          const mark = order.mark();
-          const isReachable = (from: number, to: number, visited = new Set<number>()): boolean =>
-            from === to ||
-            (!visited.has(from) &&
-              edges.some(
-                ([before, after]) => before === from && isReachable(after, to, visited.add(from)),
-              ));
-          const conflict = order.requireBefore(one, other, index + 1);
-          expect(conflict !== null).toBe(isReachable(other, one));
-          // The conflict set may contain only earlier decisions.
-          if (conflict !== null)
-            edges.forEach(() =>
-              expect([...conflict].every((decision) => decision <= index)).toBe(true),
-            );
-          else edges = [...edges, [one, other]];
-          if (!undo) return;
-          order.undo(mark);
-          if (conflict === null) edges = edges.slice(0, -1);
-        });
-        const sorted = order.sorted();
-        for (const [one, other] of edges)
-          expect(sorted.indexOf(one)).toBeLessThan(sorted.indexOf(other));
-      }),
-      { numRuns: 500 },
-    );
-  });
+  it(
+    'stays topological and refuses exactly the edges that close a ' +
+      'cycle, also after undo (500 random sequences)',
+    () => {
+      const pair = fc.record({ one: fc.nat(7), other: fc.nat(7), undo: fc.boolean() });
+      fc.assert(
+        fc.property(fc.array(pair, { maxLength: 30 }), (pairs) => {
+          const order = new StepOrder();
+          for (let step = 0; step < 8; step++) order.add();
+          let edges: (readonly [number, number])[] = [];
+          pairs.forEach(({ one, other, undo }, index) => {
+            const mark = order.mark();
+            const isReachable = (from: number, to: number, visited = new Set<number>()): boolean =>
+              from === to ||
+              (!visited.has(from) &&
+                edges.some(
+                  ([before, after]) => before === from && isReachable(after, to, visited.add(from)),
+                ));
+            const conflict = order.requireBefore(one, other, index + 1);
+            expect(conflict !== null).toBe(isReachable(other, one));
+            // The conflict set may contain only earlier decisions.
+            if (conflict !== null)
+              edges.forEach(() =>
+                expect([...conflict].every((decision) => decision <= index)).toBe(true),
+              );
+            else edges = [...edges, [one, other]];
+            if (!undo) return;
+            order.undo(mark);
+            if (conflict === null) edges = edges.slice(0, -1);
+          });
+          const sorted = order.sorted();
+          for (const [one, other] of edges)
+            expect(sorted.indexOf(one)).toBeLessThan(sorted.indexOf(other));
+        }),
+        { numRuns: 500 },
+      );
+    },
+  );
 });
 
 const KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided', 'crash', 'restart'];

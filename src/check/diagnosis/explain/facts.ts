@@ -122,7 +122,10 @@ const toLoggedProposal = (
 });
 
 /** Returns the decisions that an event reports. */
-function decisionsIn(compiled: CompiledTrace, event: TraceEvent): ReturnType<typeof translateDecision>[] {
+function decisionsIn(
+  compiled: CompiledTrace,
+  event: TraceEvent,
+): ReturnType<typeof translateDecision>[] {
   switch (event.kind) {
     case 'chosen':
     case 'decided':
@@ -227,12 +230,16 @@ function recordLoggedState(
   recordVotes(loggedVotes ?? [], false);
   acceptorFacts.loggedStates.push({
     at: eventIndex,
-    promised: promised === undefined ? undefined : isNoBallot(promised) ? 0 : compiled.rankOf(promised),
+    promised:
+      promised === undefined ? undefined : isNoBallot(promised) ? 0 : compiled.rankOf(promised),
     highest: loggedVotes && (highestVoteAmong(loggedVotes)?.ballot ?? 0),
   });
 }
 
-function computePredecessors({ isInOrder }: CompiledTrace, lines: readonly TracedEvent[]): number[][] {
+function computePredecessors(
+  { isInOrder }: CompiledTrace,
+  lines: readonly TracedEvent[],
+): number[][] {
   if (isInOrder) return lines.map((_, eventIndex) => (eventIndex === 0 ? [] : [eventIndex - 1]));
   const eventsByNode = new Map<string, { readonly i: bigint; readonly at: number }[]>();
   // A reconstructed order may have been written without indices. Causes are then ignored.

@@ -80,7 +80,9 @@ export function findExplanation(
     if (leniency.ignoresPromises === true || leniency.allowsAnyValue === true)
       return { kind: 'explained', witness: buildWitness(steps) };
     const witness = buildWitness(steps);
-    return violationsInWitness(witness).length === 0 ? { kind: 'explained', witness } : { kind: 'spent' };
+    return violationsInWitness(witness).length === 0
+      ? { kind: 'explained', witness }
+      : { kind: 'spent' };
   }
   return { kind: 'contradiction' };
 }

@@ -35,7 +35,9 @@ export class StepOrder {
 
   /** Returns all steps in a topological order. */
   sorted(): number[] {
-    return this.positions.map((_, step) => step).sort((a, b) => this.positions[a]! - this.positions[b]!);
+    return this.positions
+      .map((_, step) => step)
+      .sort((a, b) => this.positions[a]! - this.positions[b]!);
   }
 
   /** Returns a checkpoint for `undo`. */
@@ -49,7 +51,8 @@ export class StepOrder {
       this.predecessors[this.successors[from]!.pop()!]!.pop();
       this.edgeDecisions[from]!.pop();
     }
-    for (const list of [this.successors, this.predecessors, this.edgeDecisions, this.positions]) list.length = steps;
+    for (const list of [this.successors, this.predecessors, this.edgeDecisions, this.positions])
+      list.length = steps;
   }
 
   /**

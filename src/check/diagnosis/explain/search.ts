@@ -55,7 +55,8 @@ export function searchHiddenSteps(
       const frame = frames.at(-1)!;
       const choice = frame.choices.next();
       if (choice.done === true) {
-        if (!backjump(frames, steps)) return { isExplained: false, steps, usedBudget: usedBudget() };
+        if (!backjump(frames, steps))
+          return { isExplained: false, steps, usedBudget: usedBudget() };
         continue;
       }
       const failure = choice.value(frames.length);
@@ -67,7 +68,12 @@ export function searchHiddenSteps(
   }
 }
 
-function pushFrame(frames: SearchFrame[], steps: CandidateRun, obligation: Obligation, options: ChoiceOptions): void {
+function pushFrame(
+  frames: SearchFrame[],
+  steps: CandidateRun,
+  obligation: Obligation,
+  options: ChoiceOptions,
+): void {
   const conflicts = new Set<number>();
   const markBeforeFrame = steps.mark();
   steps.markMet(obligation);

@@ -28,7 +28,9 @@ const MAX_BUFFERED_EVENTS = 20_000;
 const MIN_FAST_PATH_EVENTS = 500;
 
 const createProjector = ({ checker, examinedSlots }: FirstPass): SlotProjector =>
-  new SlotProjector(checker.symbols.header, examinedSlots, (slot) => checker.configurations.headerForSlot(slot));
+  new SlotProjector(checker.symbols.header, examinedSlots, (slot) =>
+    checker.configurations.headerForSlot(slot),
+  );
 
 /**
  * Creates the monitor. `logOptions` disables optimisations, for tests that compare them with the
@@ -93,10 +95,12 @@ export function findMultiPaxosViolations(trace: Trace): Finding[] {
   const projector = createProjector(firstPass);
   if (firstPass.examinedSlots.length > 0)
     for (const { event, line } of trace.events) projector.feed(event, line);
-  const slotFindings = projector.traces(trace).flatMap(({ slot, trace: slotTrace, implicitPromiseLines }) =>
-    findViolations(compileTrace(slotTrace), slotTrace.events)
-      .filter(isSlotFinding)
-      .map((finding) => withSlot(finding, slot, implicitPromiseLines)),
-  );
+  const slotFindings = projector
+    .traces(trace)
+    .flatMap(({ slot, trace: slotTrace, implicitPromiseLines }) =>
+      findViolations(compileTrace(slotTrace), slotTrace.events)
+        .filter(isSlotFinding)
+        .map((finding) => withSlot(finding, slot, implicitPromiseLines)),
+    );
   return deduplicateFindings([...checker.findings, ...slotFindings]);
 }

@@ -19,7 +19,9 @@ export const multiProfile: CheckProfile = {
       {
         expected: '"synod", or "order": "total"',
         got: showJson(header.profile),
-        hint: 'per-node replicated logs are read by checkAll and by the commands of paxcheck (check, shrink, convert), which take all files of a run',
+        hint:
+          'per-node replicated logs are read by checkAll and by the commands of paxcheck ' +
+          '(check, shrink, convert), which take all files of a run',
       },
     );
   },

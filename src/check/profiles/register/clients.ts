@@ -30,7 +30,12 @@ export function withLinearizability(
   const isRealOrder =
     otherTraces.length === 0 && header.order === 'total' && header.linearized !== true;
   if (!isRealOrder || !header.complete.includes('propose')) return analysis;
-  const { operations, isLinearizable, line, because = [] } = checkLinearizability(events, header.initial);
+  const {
+    operations,
+    isLinearizable,
+    line,
+    because = [],
+  } = checkLinearizability(events, header.initial);
   if (operations === 0) return analysis;
   const exercised = { ...analysis.exercised, [LINEARIZABILITY_RULE.id]: operations };
   const checkedAnalysis = {
@@ -108,7 +113,10 @@ const describeReturn = (event: TraceEvent): string =>
     : event.kind !== 'returned'
       ? event.kind
       : event.applied === false
-        ? `not applied${event.value === undefined ? '' : `, for the value is ${shortenWithDigest(canonicalJson(event.value))}`}`
+        ? 'not applied' +
+          (event.value === undefined
+            ? ''
+            : `, for the value is ${shortenWithDigest(canonicalJson(event.value))}`)
         : event.value === undefined
           ? 'done'
           : `the value ${shortenWithDigest(canonicalJson(event.value))}`;

@@ -22,7 +22,8 @@ const SECOND_VALUE_LABEL = 'another value in the same ballot';
 const UNPROPOSED_VALUE_LABEL = 'a value of no ballot';
 
 /** Gives all ballots the same value, so that only a second value within one ballot differs. */
-export const uniformLabel: ValueLabeller = (_, isFirst) => (isFirst ? BALLOT_VALUE_LABEL : SECOND_VALUE_LABEL);
+export const uniformLabel: ValueLabeller = (_, isFirst) =>
+  isFirst ? BALLOT_VALUE_LABEL : SECOND_VALUE_LABEL;
 
 /** Applies `uniformLabel` to one event at a time, for incremental checking. */
 export class IncrementalRelabeller {
@@ -137,7 +138,8 @@ export class BallotValues {
     }): string | null =>
       label(
         ballot,
-        value === undefined || this.firstValueByBallot.get(this.keyOf(ballot)) === canonicalJson(value),
+        value === undefined ||
+          this.firstValueByBallot.get(this.keyOf(ballot)) === canonicalJson(value),
       );
     const relabelVotes = (votes: readonly ReportedVote[]): ReportedVote[] =>
       votes.flatMap((vote) => (labelOf(vote) === null ? [] : [{ ...vote, value: labelOf(vote) }]));

@@ -2,7 +2,10 @@
 import type { CheckContext, CheckProfile, MonitorOptions } from '../../types/profile.js';
 import { withClockSkew } from '../../single-decree/clock-skew.js';
 import type { Detector } from '../multi/single-decree-monitor.js';
-import { createClassicDetector, createSingleDecreeMonitor } from '../multi/single-decree-monitor.js';
+import {
+  createClassicDetector,
+  createSingleDecreeMonitor,
+} from '../multi/single-decree-monitor.js';
 import { restoreRegisterTrace, IncrementalRelabeller } from './labels.js';
 import { analyzeRegister } from './register.js';
 import { findSingleDecreeViolations } from '../synod/findings.js';

@@ -23,7 +23,11 @@ import { isSafetyFinding } from '../../rules/finding.js';
 import { isClientEvent, withLinearizability } from './clients.js';
 import type { ValueLabeller } from './labels.js';
 import { BallotValues, uniformLabel, toSingleDecreeHeader } from './labels.js';
-import { resolveUnloggedDecision, findUnattributedDecisions, withUnattributedDecisions } from './unlogged.js';
+import {
+  resolveUnloggedDecision,
+  findUnattributedDecisions,
+  withUnattributedDecisions,
+} from './unlogged.js';
 import { RegisterUpdates } from './updates.js';
 
 /** The number of updates before a violation that are tested for being lost. */
@@ -73,7 +77,8 @@ class RegisterRun {
     const events = traced.map(({ event }) => event);
     this.values = new BallotValues(header, events);
     this.unattributedDecisions = findUnattributedDecisions(traced, this.values, context.blindSpots);
-    for (const event of this.unattributedDecisions.keys()) this.values.unattributedDecisions.add(event);
+    for (const event of this.unattributedDecisions.keys())
+      this.values.unattributedDecisions.add(event);
     this.uniformTraces = this.relabel(uniformLabel);
     this.compiled = compileTrace({
       ...this.uniformTraces[0]!,

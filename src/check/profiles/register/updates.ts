@@ -138,8 +138,12 @@ export class RegisterUpdates {
     }
     if (event.kind !== 'accepted') return;
     const record = this.acceptors[acceptor]!;
-    if (!record.votes.has(ballot)) record.votes.set(ballot, { eventIndex: index, priorBallot: record.highestBallot });
-    [record.highestBallot, record.highestVoted] = [Math.max(record.highestBallot, ballot), Math.max(record.highestVoted, ballot)];
+    if (!record.votes.has(ballot))
+      record.votes.set(ballot, { eventIndex: index, priorBallot: record.highestBallot });
+    [record.highestBallot, record.highestVoted] = [
+      Math.max(record.highestBallot, ballot),
+      Math.max(record.highestVoted, ballot),
+    ];
     const voters = (this.voters.get(ballot) ?? 0) | (1 << acceptor);
     this.voters.set(ballot, voters);
     if (includesQuorum(quorums.phase2, voters)) this.decided.add(ballot);
@@ -154,7 +158,11 @@ export class RegisterUpdates {
    * Returns the ballots up to `upTo` whose values can contain `update`. With `requireCertainty`,
    * returns only those that must contain it.
    */
-  ballotsContaining(update: Ballot, upTo = Infinity, requireCertainty = false): ReadonlySet<Ballot> {
+  ballotsContaining(
+    update: Ballot,
+    upTo = Infinity,
+    requireCertainty = false,
+  ): ReadonlySet<Ballot> {
     const withUpdate = new Set([update]);
     const withoutUpdate = new Set([NO_BALLOT]);
     for (
@@ -223,6 +231,9 @@ export class RegisterUpdates {
    * ballot's proposal.
    */
   private canPrecedePromise({ priorBallot, eventIndex }: CastVote, ballot: Ballot): boolean {
-    return priorBallot < ballot && (!this.completeness.order || eventIndex < this.proposedAt.get(ballot)!);
+    return (
+      priorBallot < ballot &&
+      (!this.completeness.order || eventIndex < this.proposedAt.get(ballot)!)
+    );
   }
 }

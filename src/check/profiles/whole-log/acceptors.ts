@@ -31,7 +31,9 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
   const to = event.to ?? '';
   const describePromise = (): string => `a promise of ${checkerState.formatBallot(ballot)}`;
   const previousLeader =
-    node.lastPromise.ballot === ballot && node.lastPromise.to !== '' ? node.lastPromise.to : undefined;
+    node.lastPromise.ballot === ballot && node.lastPromise.to !== ''
+      ? node.lastPromise.to
+      : undefined;
   const isNew = node.log.length === 0 && node.promised === checkerState.initialBallot;
   checkerState.checkRule(promiseIsHighest, { ballot, promised: node.promised }, event, () => ({
     expected: 'no promise below an earlier one',
@@ -75,7 +77,8 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
   const node = checkerState.node(event.at);
   const ballotState = checkerState.ballots.of(rankOf(event.ballot));
   const [upto, { ballot }] = [Number(event.upto), ballotState];
-  const describeVote = (): string => `a vote in ${checkerState.formatBallot(ballot)} for ${upto} entries`;
+  const describeVote = (): string =>
+    `a vote in ${checkerState.formatBallot(ballot)} for ${upto} entries`;
   checkerState.checkRule(voteKeepsPromise, { ballot, promised: node.promised }, event, () => ({
     expected: `no vote below ${checkerState.formatBallot(node.promised)}`,
     got: describeVote(),
@@ -100,7 +103,8 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
   // A Raft follower keeps a longer log that matches the leader's. In the other protocols it does so
   // only within the same ballot.
   const keepsOwnLog =
-    isLogPrefixOf(...toComparableLogs(leaderPrefix, node.log)) && (stamp === 'entry' || node.followedBallot === ballot);
+    isLogPrefixOf(...toComparableLogs(leaderPrefix, node.log)) &&
+    (stamp === 'entry' || node.followedBallot === ballot);
   const log = keepsOwnLog ? node.log : leaderPrefix;
   const length = event.last === undefined ? log.length : Number(event.last);
   const requiredLength = keepsOwnLog
@@ -116,10 +120,13 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
   node.log = logPrefix(log, length);
   node.followedBallot = ballot;
   node.votedPrefix =
-    keepsOwnLog && node.votedPrefix.length > upto ? logPrefix(node.votedPrefix, length) : logPrefix(leaderPrefix, length);
+    keepsOwnLog && node.votedPrefix.length > upto
+      ? logPrefix(node.votedPrefix, length)
+      : logPrefix(leaderPrefix, length);
   // A log that still ends in an older ballot holds copies of the entries, which do not count as
   // votes.
-  if (endOfSharedLog(leaderPrefix, stamp).ballot === ballot) recordVote(checkerState, event, ballotState, upto);
+  if (endOfSharedLog(leaderPrefix, stamp).ballot === ballot)
+    recordVote(checkerState, event, ballotState, upto);
 }
 
 /**

@@ -5,7 +5,8 @@ import { BallotStates } from './ballot-states.js';
 import type { SharedLog } from './shared-log.js';
 import { logPrefix, toComparableLogs, SharedLogFactory } from './shared-log.js';
 
-const hasPrefix = (log: SharedLog, prefix: SharedLog): boolean => isLogPrefixOf(...toComparableLogs(prefix, log));
+const hasPrefix = (log: SharedLog, prefix: SharedLog): boolean =>
+  isLogPrefixOf(...toComparableLogs(prefix, log));
 
 /**
  * Random steps in which leaders start in any ballot order and some of their entries are chosen
@@ -40,7 +41,8 @@ it('finds the longest chosen log and the leaders that lack it, as a scan of all 
           ballotStates.startLeader(ballotState, 'n1', { ...log, length: log.length + step.writes });
         } else {
           const ballotState = ledBallots()[step.choose % ledBallots().length];
-          if (ballotState === undefined || ballotState.log!.length <= ballotState.chosenLength) continue;
+          if (ballotState === undefined || ballotState.log!.length <= ballotState.chosenLength)
+            continue;
           const log = ballotStates.choose(
             ballotState,
             Math.min(ballotState.log!.length, ballotState.chosenLength + step.more),

@@ -73,7 +73,8 @@ export class BallotStates {
     if (leader !== undefined) ballotState.leader = leader;
     this.ledBallots.push(ballotState);
     // If this is the highest ballot, all earlier leaders are lower and need no comparison.
-    if (ballotState.ballot > this.highestLedBallot) ballotState.comparedLeaders = this.ledBallots.length;
+    if (ballotState.ballot > this.highestLedBallot)
+      ballotState.comparedLeaders = this.ledBallots.length;
     this.highestLedBallot = Math.max(this.highestLedBallot, ballotState.ballot);
   }
 
@@ -124,6 +125,8 @@ export class BallotStates {
         ballotState.mostDivergentLog = log!;
       }
     }
-    return ballotState.chosenLength > ballotState.commonPrefixLength ? ballotState.mostDivergentLog : undefined;
+    return ballotState.chosenLength > ballotState.commonPrefixLength
+      ? ballotState.mostDivergentLog
+      : undefined;
   }
 }

@@ -5,11 +5,18 @@ import type { WholeLogCheckerState } from './state.js';
 import { onAccept } from './leaders.js';
 import { onChosen, onDecided } from './learners.js';
 
-export function checkWholeLogEvent(checkerState: WholeLogCheckerState, event: TraceEvent, line: number): void {
+export function checkWholeLogEvent(
+  checkerState: WholeLogCheckerState,
+  event: TraceEvent,
+  line: number,
+): void {
   checkerState.line = line;
   checkerState.seenKinds.add(event.kind);
   if (event.kind === 'prepare' || event.kind === 'promise' || event.kind === 'accept')
-    checkerState.lowestBallot = Math.min(checkerState.lowestBallot, checkerState.symbols.rankOf(event.ballot));
+    checkerState.lowestBallot = Math.min(
+      checkerState.lowestBallot,
+      checkerState.symbols.rankOf(event.ballot),
+    );
   switch (event.kind) {
     case 'promise':
       onPromise(checkerState, event);

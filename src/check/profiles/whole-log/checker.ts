@@ -74,7 +74,8 @@ export class WholeLogChecker {
     const mayConfirm = checkerState.findings.length > 0 && !checkerState.seenKinds.has(event.kind);
     checkWholeLogEvent(checkerState, event, line);
     this.classifier.afterEvent({ event, line });
-    if ('upto' in event) this.longestLogLength = Math.max(this.longestLogLength, Number(event.upto));
+    if ('upto' in event)
+      this.longestLogLength = Math.max(this.longestLogLength, Number(event.upto));
     if (event.kind === 'restart' && event.promised !== undefined)
       this.unreportedRestarts.delete(event.at);
     else if (event.kind === 'restart')
@@ -105,9 +106,12 @@ export class WholeLogChecker {
    */
   analyze(trace: Trace, completeUpTo = Infinity): Analysis {
     const { seenKinds, exercised: exercisedSoFar } = this.checkerState;
-    const { definite: findings, unresolved } = this.classifier.finish(confirmedFindings(this.checkerState));
+    const { definite: findings, unresolved } = this.classifier.finish(
+      confirmedFindings(this.checkerState),
+    );
     const exercised = { ...exercisedSoFar };
-    for (const { rule, missingKinds } of findings) if (missingKinds.length > 0) exercised[rule]! += 1;
+    for (const { rule, missingKinds } of findings)
+      if (missingKinds.length > 0) exercised[rule]! += 1;
     const tested = Object.values(exercised).some((times) => times > 0);
     const notTested = Object.keys(exercised).filter((id) => exercised[id] === 0);
     const worstImpact = this.impacts

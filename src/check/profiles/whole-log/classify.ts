@@ -87,7 +87,8 @@ export class WholeLogClassifier {
       prerequisiteResolution?.blindSpots.some(({ kind }) => PROVISIONAL_BLIND_SPOTS.has(kind)) ===
         true;
     const resolution =
-      (isProvisional ? undefined : prerequisiteResolution) ?? this.resolveByLogContents(finding, traced);
+      (isProvisional ? undefined : prerequisiteResolution) ??
+      this.resolveByLogContents(finding, traced);
     if (resolution === undefined) {
       if (this.retries.size <= this.checkerState.findings.length) this.retries.set(finding, retry);
       return false;
@@ -133,7 +134,8 @@ export class WholeLogClassifier {
       fitsAfterEnd: (node: string) =>
         hasEnded(node) && (kind === 'accepted' || !nodesWithHigherPromise.has(node)),
     };
-    return () => resolveFinding(describeMissingEvents(traced, checkerState.symbols, situation), blindSpots);
+    return () =>
+      resolveFinding(describeMissingEvents(traced, checkerState.symbols, situation), blindSpots);
   }
 
   private ballotStateOf({ event }: TracedEvent): BallotState | undefined {
@@ -142,12 +144,19 @@ export class WholeLogClassifier {
       : undefined;
   }
 
-  private resolveByLogContents({ rule }: WholeLogFinding, { event }: TracedEvent): Resolution | undefined {
+  private resolveByLogContents(
+    { rule }: WholeLogFinding,
+    { event }: TracedEvent,
+  ): Resolution | undefined {
     if (!LOG_CONTENT_RULES.has(rule)) return undefined;
     const needs = ['accepted'];
     // A node's first report of its log is taken on trust.
     if (rule === 'promise-reports-log' && this.isLogUnknown(event.at))
-      return { needs, blindSpots: [this.blindSpots.describeOpenStart(event.at)], excuse: 'early-slot' };
+      return {
+        needs,
+        blindSpots: [this.blindSpots.describeOpenStart(event.at)],
+        excuse: 'early-slot',
+      };
     const blindSpots = this.relevantBlindSpots();
     return blindSpots.length === 0 ? undefined : { needs, blindSpots };
   }
@@ -181,7 +190,8 @@ export class WholeLogClassifier {
   private addPendingBlindSpots(newBlindSpots: readonly BlindSpot[]): void {
     for (const spot of newBlindSpots) {
       const isListed = spot.kind === 'open-start' && this.hasUnknownStart(spot.node);
-      if (!isListed) this.pendingBlindSpots.set(`${spot.kind} ${'node' in spot ? spot.node : ''}`, spot);
+      if (!isListed)
+        this.pendingBlindSpots.set(`${spot.kind} ${'node' in spot ? spot.node : ''}`, spot);
     }
   }
 
@@ -197,7 +207,8 @@ export class WholeLogClassifier {
       this.prepares.set(this.ballotStateOf(traced)!, traced);
     if (event.kind === 'accept' && !this.firstAccepts.has(this.ballotStateOf(traced)!))
       this.recordFirstAccept(this.ballotStateOf(traced)!, traced);
-    if (event.kind !== 'accepted' || (this.wereLogsFixed && this.pendingBlindSpots.size === 0)) return;
+    if (event.kind !== 'accepted' || (this.wereLogsFixed && this.pendingBlindSpots.size === 0))
+      return;
     const ballotState = this.ballotStateOf(traced)!;
     if (Number(event.upto) >= (ballotState.log?.length ?? 0)) this.nodesAfterGap.delete(event.at);
     if (!this.fixesLogs(ballotState)) return;
@@ -233,7 +244,9 @@ export class WholeLogClassifier {
       (ballotState.votes.get(id) ?? 0) > Number(first.upto);
     return (
       symbols.acceptors.every(hasNewEntries) &&
-      [chosen, believedChosen].every(({ log }) => isLogPrefixOf(...toComparableLogs(log, ballotState.log!)))
+      [chosen, believedChosen].every(({ log }) =>
+        isLogPrefixOf(...toComparableLogs(log, ballotState.log!)),
+      )
     );
   }
 
@@ -244,7 +257,8 @@ export class WholeLogClassifier {
   } {
     const { seenKinds } = this.checkerState;
     const unresolved: UnresolvedFinding[] = [...this.groups.values()].filter(
-      ({ finding: { missingKinds } }) => missingKinds.length === 0 || missingKinds.some((kind) => seenKinds.has(kind)),
+      ({ finding: { missingKinds } }) =>
+        missingKinds.length === 0 || missingKinds.some((kind) => seenKinds.has(kind)),
     );
     const definite: WholeLogFinding[] = [];
     let inheritedResolution: Resolution | undefined;

@@ -29,7 +29,10 @@ export function findImpactAt(
   const { ballot } = event as { readonly ballot?: BallotToken };
   const snapshot = takeSnapshot(checkerState, ballot === undefined ? undefined : rankOf(ballot));
   if (snapshot === null)
-    return { kind: 'unknown', reason: `more than ${MAX_ACTIVE_BALLOTS} ballots are under way at once` };
+    return {
+      kind: 'unknown',
+      reason: `more than ${MAX_ACTIVE_BALLOTS} ballots are under way at once`,
+    };
   const { rules, state, openBallots, names } = snapshot;
   if (hasDisagreement(rules, state))
     return { kind: 'disagreement', run: { start: state, transitions: [] }, rules, names };
@@ -39,11 +42,19 @@ export function findImpactAt(
       kind: 'unknown',
       reason: `only the first ${DEFAULT_MAX_IMPACT_SEARCHES} wrong lines that may cost something are explored`,
     };
-  const counterexample = findDisagreement(rules, state, openBallots, MAX_MACRO_STEPS, impactBudget.isLate);
+  const counterexample = findDisagreement(
+    rules,
+    state,
+    openBallots,
+    MAX_MACRO_STEPS,
+    impactBudget.isLate,
+  );
   return counterexample === undefined
     ? {
         kind: 'unknown',
-        reason: `no run was found that loses agreement, and perhaps there is one (${MAX_MACRO_STEPS} elections and votes at most)`,
+        reason:
+          'no run was found that loses agreement, and perhaps there is one ' +
+          `(${MAX_MACRO_STEPS} elections and votes at most)`,
       }
     : { kind: 'disagreement', run: counterexample, rules, names };
 }

@@ -28,7 +28,9 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
       { node: event.at, leader: ballotState.leader },
       event,
       () => ({
-        expected: `${ballotState.leader ?? 'one node'} as the leader of ${checkerState.formatBallot(ballotState.ballot)}`,
+        expected:
+          `${ballotState.leader ?? 'one node'} as the leader of ` +
+          `${checkerState.formatBallot(ballotState.ballot)}`,
         got: 'another one',
       }),
     )
@@ -96,7 +98,10 @@ function checkFirstAccept(
   if (needsNoPromises(checkerState, ballotState)) {
     if (checkerState.startsAtFirstBallot()) checkerState.initialBallot = ballot;
     for (const id of checkerState.symbols.acceptors)
-      checkerState.node(id).promised = Math.max(checkerState.node(id).promised, checkerState.initialBallot);
+      checkerState.node(id).promised = Math.max(
+        checkerState.node(id).promised,
+        checkerState.initialBallot,
+      );
   } else checkElection(checkerState, event, usablePromises, adopted, description);
   const chosenBefore = ballots.chosenBelow(ballot);
   const adoptedLog =
@@ -117,7 +122,10 @@ function checkFirstAccept(
   }
   checkLeaderLength(checkerState, event);
   ballots.startLeader(ballotState, event.at, log);
-  node.votedPrefix = logPrefix(node.votedPrefix, commonPrefixLength(...toComparableLogs(node.votedPrefix, log)));
+  node.votedPrefix = logPrefix(
+    node.votedPrefix,
+    commonPrefixLength(...toComparableLogs(node.votedPrefix, log)),
+  );
 }
 
 /** Checks that a quorum promised the leader, and that it adopted the best log they reported. */
@@ -157,8 +165,10 @@ function checkElection(
  * Returns true if the ballot needs no promises, because it is the lowest and no node can have voted
  * below it.
  */
-const needsNoPromises = ({ lowestBallot, symbols }: WholeLogCheckerState, { ballot, promises }: BallotState): boolean =>
-  promises.size === 0 && ballot <= lowestBallot && !symbols.isComplete('promise');
+const needsNoPromises = (
+  { lowestBallot, symbols }: WholeLogCheckerState,
+  { ballot, promises }: BallotState,
+): boolean => promises.size === 0 && ballot <= lowestBallot && !symbols.isComplete('promise');
 
 /**
  * Returns the promises that a leader may use. A leader implicitly promises its own ballot, unless
@@ -191,25 +201,36 @@ function bestKnownLog(
   ballotState: BallotState,
 ): SharedLog {
   const reportedLogs = [...ballotState.promises.values()].map(({ log }) => log);
-  const decidedLogs = endOfSharedLog(believedChosen.log, stamp).ballot < ballotState.ballot ? [believedChosen.log] : [];
+  const decidedLogs =
+    endOfSharedLog(believedChosen.log, stamp).ballot < ballotState.ballot
+      ? [believedChosen.log]
+      : [];
   return [
     ...reportedLogs,
     ballots.chosenBelow(ballotState.ballot)?.log ?? logs.empty,
     ...decidedLogs,
   ].reduce((best, candidate) =>
-    compareEnds(endOfSharedLog(candidate, stamp), endOfSharedLog(best, stamp)) > 0 ? candidate : best,
+    compareEnds(endOfSharedLog(candidate, stamp), endOfSharedLog(best, stamp)) > 0
+      ? candidate
+      : best,
   );
 }
 
 /** Infers a leader's log from a vote, where its `accept` is not logged. */
-export function inferLeaderLog(checkerState: WholeLogCheckerState, ballotState: BallotState, upto: number): void {
+export function inferLeaderLog(
+  checkerState: WholeLogCheckerState,
+  ballotState: BallotState,
+  upto: number,
+): void {
   const { symbols, nodes, logs, ballots, seenKinds } = checkerState;
   if (ballotState.log === undefined) {
     const leader = [...ballotState.promises.values()].find(({ to }) => to !== '')?.to;
     // If leaders do log their messages, this leader's are in a blind spot, and its latest votes may
     // be too.
     const leaderLog =
-      symbols.stamp === 'entry' && !seenKinds.has('accept') ? nodes.get(leader ?? '')?.log : undefined;
+      symbols.stamp === 'entry' && !seenKinds.has('accept')
+        ? nodes.get(leader ?? '')?.log
+        : undefined;
     ballots.startLeader(
       ballotState,
       leader,

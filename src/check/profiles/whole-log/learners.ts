@@ -18,7 +18,11 @@ import type { SharedLog } from './shared-log.js';
 import { logPrefix, endOfSharedLog, toComparableLogs } from './shared-log.js';
 import { checkChosenLength } from './lengths.js';
 
-const votersOf = (checkerState: WholeLogCheckerState, { votes }: BallotState, upto: number): AcceptorSet =>
+const votersOf = (
+  checkerState: WholeLogCheckerState,
+  { votes }: BallotState,
+  upto: number,
+): AcceptorSet =>
   checkerState.setOf([...votes].filter(([, length]) => length >= upto).map(([id]) => id));
 
 /** Records a vote, and checks agreement if it makes further entries chosen. */
@@ -71,7 +75,11 @@ const copiesOf = (checkerState: WholeLogCheckerState, log: SharedLog): AcceptorS
  * Records a leader's vote for its own entries, which its `chosen` event implies whether or not the
  * vote is logged.
  */
-function recordLeaderVote(checkerState: WholeLogCheckerState, event: ChosenEvent, ballotState: BallotState): void {
+function recordLeaderVote(
+  checkerState: WholeLogCheckerState,
+  event: ChosenEvent,
+  ballotState: BallotState,
+): void {
   const node = checkerState.node(event.at);
   const upto = Number(event.upto);
   const canHaveVoted =
@@ -81,7 +89,8 @@ function recordLeaderVote(checkerState: WholeLogCheckerState, event: ChosenEvent
     event.quorum?.includes(event.at) !== false;
   if (
     !canHaveVoted ||
-    endOfSharedLog(logPrefix(ballotState.log!, upto), checkerState.symbols.stamp).ballot !== ballotState.ballot
+    endOfSharedLog(logPrefix(ballotState.log!, upto), checkerState.symbols.stamp).ballot !==
+      ballotState.ballot
   )
     return;
   if (node.votedPrefix.length < upto) node.votedPrefix = logPrefix(ballotState.log!, upto);
@@ -126,7 +135,8 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
  */
 function inferVote({ symbols }: WholeLogCheckerState, node: NodeState, decided: SharedLog): void {
   const { ballot } = endOfSharedLog(decided, symbols.stamp);
-  if (ballot <= node.followedBallot || isLogPrefixOf(...toComparableLogs(decided, node.log))) return;
+  if (ballot <= node.followedBallot || isLogPrefixOf(...toComparableLogs(decided, node.log)))
+    return;
   node.log = decided;
   node.followedBallot = ballot;
 }
@@ -140,7 +150,8 @@ export function onDecided(checkerState: WholeLogCheckerState, event: DecidedEven
   if (!checkerState.seenKinds.has('accepted') && knownChosen.length >= upto)
     inferVote(checkerState, node, logPrefix(knownChosen, upto));
   const nodePrefix = logPrefix(node.log, upto);
-  if (nodePrefix.length === upto && isLogPrefixOf(...toComparableLogs(nodePrefix, node.initialLog))) return;
+  if (nodePrefix.length === upto && isLogPrefixOf(...toComparableLogs(nodePrefix, node.initialLog)))
+    return;
   // A node may have learned more entries than it voted for.
   const log =
     nodePrefix.length < upto && isLogPrefixOf(...toComparableLogs(nodePrefix, knownChosen))
@@ -159,7 +170,11 @@ export function onDecided(checkerState: WholeLogCheckerState, event: DecidedEven
   recordBelievedChosen(checkerState, event, log);
 }
 
-function recordBelievedChosen(checkerState: WholeLogCheckerState, event: TraceEvent, log: SharedLog): void {
+function recordBelievedChosen(
+  checkerState: WholeLogCheckerState,
+  event: TraceEvent,
+  log: SharedLog,
+): void {
   const [one, other] = toComparableLogs(log, checkerState.believedChosen.log);
   checkerState.checkRule(logsAgree, { one, other }, event, () => ({
     expected: 'what others took for decided',

@@ -38,6 +38,8 @@ export function withMinimalCauses({ header, events }: Trace, finding: Finding): 
     ? finding
     : {
         ...finding,
-        because: minimizeList(earlierEvents, reproduces, MINIMIZE_BUDGET_EVENTS).map(({ line }) => line),
+        because: minimizeList(earlierEvents, reproduces, MINIMIZE_BUDGET_EVENTS).map(
+          ({ line }) => line,
+        ),
       };
 }

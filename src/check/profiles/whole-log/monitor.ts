@@ -42,7 +42,8 @@ export class WholeLogMonitor implements Monitor {
     }
     if (this.checker.eventCount === MAX_KEPT_EVENTS + 1) {
       this.completeUpTo = this.violationCount === 0 ? 0 : this.keptEvents.at(-1)!.line;
-      if (this.violationCount === 0) this.recentEvents = this.keptEvents.splice(0).slice(-CONTEXT_EVENTS);
+      if (this.violationCount === 0)
+        this.recentEvents = this.keptEvents.splice(0).slice(-CONTEXT_EVENTS);
     }
     this.recentEvents.push({ event, line });
     if (hasFinding && this.violationCount <= MAX_VIOLATIONS_WITH_CONTEXT)

@@ -125,7 +125,8 @@ class WholeLogMerger {
       // ballots.
       pendingQueues.sort((a, b) => (headOf(a).ballot ?? 0) - (headOf(b).ballot ?? 0));
       const queue =
-        pendingQueues.find((entry) => this.isReady(headOf(entry))) ?? this.pickForcedQueue(pendingQueues);
+        pendingQueues.find((entry) => this.isReady(headOf(entry))) ??
+        this.pickForcedQueue(pendingQueues);
       const head = headOf(queue);
       queue.next += 1;
       this.sentMessages.add(head);
@@ -135,7 +136,10 @@ class WholeLogMerger {
   }
 
   /** Returns the acceptors whose promises or votes the event can count. A leader counts itself. */
-  private countedAcceptors({ event, ballot = 0, upto }: QueuedEvent, messages: SentMessages): AcceptorSet {
+  private countedAcceptors(
+    { event, ballot = 0, upto }: QueuedEvent,
+    messages: SentMessages,
+  ): AcceptorSet {
     const supporters =
       event.kind === 'accept'
         ? this.supporters(event, ballot, messages)
@@ -165,7 +169,9 @@ class WholeLogMerger {
    * leader's own log.
    */
   private adoptedBy({ at, last }: AcceptEvent, ballot: Ballot): LogEnd | undefined {
-    const ownReport = this.allMessages.promises.get(ballot)?.find((promise) => promise.at === at)?.last;
+    const ownReport = this.allMessages.promises
+      .get(ballot)
+      ?.find((promise) => promise.at === at)?.last;
     const end = last ?? (this.symbols.stamp === 'entry' ? ownReport : undefined);
     return end && this.symbols.endOf(end);
   }
@@ -185,7 +191,8 @@ class WholeLogMerger {
         );
       case 'accept': {
         const needsNoPromises =
-          !allMessages.kinds.has('promise') || (ballot === allMessages.lowestBallot && !allMessages.promises.has(ballot));
+          !allMessages.kinds.has('promise') ||
+          (ballot === allMessages.lowestBallot && !allMessages.promises.has(ballot));
         return (
           needsNoPromises ||
           this.sentMessages.lengths.has(ballot) ||
@@ -218,10 +225,12 @@ class WholeLogMerger {
   private awaitsPromise(head: QueuedEvent): boolean {
     const { event, ballot = 0 } = head;
     if (event.kind !== 'accept' || this.sentMessages.lengths.has(ballot)) return false;
-    const isAmbiguous = this.symbols.stamp === 'entry' && this.adoptedBy(event, ballot) === undefined;
+    const isAmbiguous =
+      this.symbols.stamp === 'entry' && this.adoptedBy(event, ballot) === undefined;
     return (
       (event.quorum !== undefined || isAmbiguous) &&
-      this.countedAcceptors(head, this.sentMessages) !== this.countedAcceptors(head, this.allMessages)
+      this.countedAcceptors(head, this.sentMessages) !==
+        this.countedAcceptors(head, this.allMessages)
     );
   }
 
@@ -232,7 +241,9 @@ class WholeLogMerger {
    */
   private pickForcedQueue(pendingQueues: readonly NodeQueue[]): NodeQueue {
     const sorted = [...pendingQueues].sort((a, b) => compareCausally(headOf(a), headOf(b)));
-    const neverSatisfied = sorted.filter((queue) => !this.isSatisfied(headOf(queue), this.allMessages));
+    const neverSatisfied = sorted.filter(
+      (queue) => !this.isSatisfied(headOf(queue), this.allMessages),
+    );
     const isUnresolved = (queue: NodeQueue): boolean =>
       this.isUnresolved(headOf(queue), pendingQueues);
     const isVote = (queue: NodeQueue): boolean => headOf(queue).event.kind === 'accepted';

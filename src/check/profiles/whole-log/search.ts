@@ -5,7 +5,7 @@
  * The search is breadth-first over macro steps: a quorum elects a leader, or a quorum or single
  * acceptor votes for a leader's full log. Each macro step is a sequence of ordinary model steps, so
  * every counterexample is a run of the model. States that satisfy the inductive invariant
- * `isSecure` are pruned, and symmetric states are visited once. The search is incomplete: it skips
+ * `holdsInductiveInvariant` are pruned, and symmetric states are visited once. The search is incomplete: it skips
  * partial votes and stops after a fixed number of states, so finding nothing proves nothing.
  * whole-log.test.ts checks the resulting verdict for each rule.
  */
@@ -55,7 +55,8 @@ class MacroStep {
    * of its own ballot yet.
    */
   leaderOf(ballot: Ballot, appends: boolean): BallotLog {
-    const findLeader = (): BallotLog => this.state.leaders.find((leader) => leader.ballot === ballot)!;
+    const findLeader = (): BallotLog =>
+      this.state.leaders.find((leader) => leader.ballot === ballot)!;
     const { log } = findLeader();
     if (appends || log.runs.at(-1)!.start === log.length)
       this.take(append(this.state, findLeader()));

@@ -9,7 +9,12 @@ import {
   commonPrefixLength,
 } from '../../../../model/whole-log/whole-log.js';
 import type { SharedLog } from './shared-log.js';
-import { logPrefix as cut, endOfSharedLog, toComparableLogs, SharedLogFactory } from './shared-log.js';
+import {
+  logPrefix as cut,
+  endOfSharedLog,
+  toComparableLogs,
+  SharedLogFactory,
+} from './shared-log.js';
 
 /** Random leaders, each of which truncates an earlier log and appends some entries. */
 const elections = fc.array(fc.record({ from: fc.nat(), drop: fc.nat(3), writes: fc.nat(3) }), {
@@ -53,10 +58,10 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
           log: cut(firstPair.log, upto),
           plain: logPrefix(firstPair.plain, upto),
         };
-        expect([endOfSharedLog(firstPair.log, stamp), endOfSharedLog(truncated.log, stamp)]).toEqual([
-          endOf(firstPair.plain, stamp),
-          endOf(truncated.plain, stamp),
-        ]);
+        expect([
+          endOfSharedLog(firstPair.log, stamp),
+          endOfSharedLog(truncated.log, stamp),
+        ]).toEqual([endOf(firstPair.plain, stamp), endOf(truncated.plain, stamp)]);
         for (const pair of [firstPair, truncated]) {
           const [a, b] = toComparableLogs(pair.log, secondPair.log);
           expect([commonPrefixLength(a, b), isLogPrefixOf(a, b), isLogPrefixOf(b, a)]).toEqual([

@@ -57,7 +57,8 @@ export function lastCommonSegment(a: LogSegment, b: LogSegment): LogSegment {
   const depth = Math.min(a.depth, b.depth);
   let [left, right] = [ancestorAtDepth(a, depth), ancestorAtDepth(b, depth)];
   while (left !== right)
-    [left, right] = left.jump === right.jump ? [left.parent, right.parent] : [left.jump, right.jump];
+    [left, right] =
+      left.jump === right.jump ? [left.parent, right.parent] : [left.jump, right.jump];
   return left;
 }
 
@@ -71,7 +72,8 @@ const comparisonBallot = ({ ballot, rivalIndex }: LogSegment): Ballot => ballot 
 export function toComparableLogs(a: SharedLog, b: SharedLog): readonly [WholeLog, WholeLog] {
   const last = lastCommonSegment(a.last, b.last);
   const toModelLog = ({ last: lastSegment, length }: SharedLog): WholeLog => {
-    const segments = lastSegment === last ? [last] : [last, ancestorAtDepth(lastSegment, last.depth + 1)];
+    const segments =
+      lastSegment === last ? [last] : [last, ancestorAtDepth(lastSegment, last.depth + 1)];
     return {
       runs: segments
         .filter(({ depth }) => depth > 0)

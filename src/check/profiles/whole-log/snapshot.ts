@@ -63,7 +63,10 @@ function isBallotActive(
 /**
  * Returns the active ballots, the ballot of the longest chosen log, and that of the current event.
  */
-function selectActiveBallots(checkerState: WholeLogCheckerState, currentBallot: Ballot | undefined): BallotState[] {
+function selectActiveBallots(
+  checkerState: WholeLogCheckerState,
+  currentBallot: Ballot | undefined,
+): BallotState[] {
   const ballotStates = [...checkerState.ballots.all];
   const ledBallots = ballotStates.filter(({ log }) => log !== undefined);
   const lowest = ledBallots
@@ -117,7 +120,9 @@ function simplifyLogs(logs: readonly SharedLog[]): {
     for (const b of lastSegments.slice(index + 1)) {
       const last = lastCommonSegment(a, b);
       for (const topSegment of [a, b])
-        segments.add(last).add(topSegment === last ? last : ancestorAtDepth(topSegment, last.depth + 1));
+        segments
+          .add(last)
+          .add(topSegment === last ? last : ancestorAtDepth(topSegment, last.depth + 1));
     }
   }
   const keptSegments = [...segments]
@@ -128,7 +133,8 @@ function simplifyLogs(logs: readonly SharedLog[]): {
     toModelLog: ({ last, length }, nameOf) => ({
       runs: keptSegments
         .filter(
-          (segment) => segment.depth <= last.depth && ancestorAtDepth(last, segment.depth) === segment,
+          (segment) =>
+            segment.depth <= last.depth && ancestorAtDepth(last, segment.depth) === segment,
         )
         .map((segment) => ({ ballot: nameOf(segment), start: segment.start })),
       length,
@@ -181,7 +187,9 @@ export function takeSnapshot(
     promised: numberOf(promised),
     log: toNumberedLog(log),
     follows:
-      symbols.stamp === 'entry' || !allBallots.includes(followedBallot) ? NO_BALLOT : numberOf(followedBallot),
+      symbols.stamp === 'entry' || !allBallots.includes(followedBallot)
+        ? NO_BALLOT
+        : numberOf(followedBallot),
     reports: numberedCandidates.flatMap(({ leader, promises }): ModelLeader[] =>
       promises
         .filter(({ node }) => node === symbols.acceptors[index])
@@ -265,7 +273,12 @@ function namesOf(
         : 'new';
     const isRival = number !== ballotOfLeader(number);
     if (Number.isInteger(position))
-      return `${names.ballot(allBallots[position]!)}${isRival && leaders.get(number) !== '' ? ` (${leaders.get(number) ?? 'another leader'})` : ''}`;
+      return (
+        `${names.ballot(allBallots[position]!)}` +
+        (isRival && leaders.get(number) !== ''
+          ? ` (${leaders.get(number) ?? 'another leader'})`
+          : '')
+      );
     const [below, above] = [allBallots[Math.floor(position)], allBallots[Math.ceil(position)]!];
     return hasBallotBetween(header, tokenOf(below ?? NO_BALLOT), tokenOf(above))
       ? `new, below ${names.ballot(above)}`

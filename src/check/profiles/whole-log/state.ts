@@ -89,8 +89,8 @@ export class WholeLogCheckerState {
    */
   initialBallot = NO_BALLOT;
   /** Returns true for a finding that a blind spot may explain. Such a finding is not kept here. */
-  isUnresolved: (finding: WholeLogFinding, event: TraceEvent, counted: AcceptorSet) => boolean = () =>
-    false;
+  isUnresolved: (finding: WholeLogFinding, event: TraceEvent, counted: AcceptorSet) => boolean =
+    () => false;
   /**
    * True if the last finding was unresolved. Its missing events are then assumed to have happened.
    */
@@ -162,7 +162,9 @@ export class WholeLogCheckerState {
 
   setOf(ids: Iterable<string>): AcceptorSet {
     return setOf(
-      [...new Set(ids)].map((id) => this.symbols.acceptors.indexOf(id)).filter((index) => index >= 0),
+      [...new Set(ids)]
+        .map((id) => this.symbols.acceptors.indexOf(id))
+        .filter((index) => index >= 0),
     );
   }
 
@@ -182,14 +184,20 @@ export class WholeLogCheckerState {
     const leaderLog = this.ballots.of(end.ballot).log;
     if (leaderLog !== undefined) return logPrefix(leaderLog, end.length);
     const chosenBefore = this.ballots.chosenBelow(end.ballot)?.log ?? this.logs.empty;
-    return { ...this.logs.ledBy(end.ballot, logPrefix(chosenBefore, end.length)), length: end.length };
+    return {
+      ...this.logs.ledBy(end.ballot, logPrefix(chosenBefore, end.length)),
+      length: end.length,
+    };
   }
 }
 
 /**
  * Returns the findings, except those that depend on an event kind that the trace never contains.
  */
-export const confirmedFindings = ({ findings, seenKinds }: WholeLogCheckerState): WholeLogFinding[] =>
+export const confirmedFindings = ({
+  findings,
+  seenKinds,
+}: WholeLogCheckerState): WholeLogFinding[] =>
   findings.filter(
     ({ missingKinds }) =>
       missingKinds.length === 0 || missingKinds.some((kind) => seenKinds.has(kind)),

@@ -27,7 +27,8 @@ nothing passes.`;
 export const mergeCommand = () =>
   new Command('merge')
     .description(
-      'Put the verdicts of several "paxcheck check --json" together: the summary and the exit code of one check of everything.',
+      'Put the verdicts of several "paxcheck check --json" together: the ' +
+        'summary and the exit code of one check of everything.',
     )
     .argument(
       '<files...>',
@@ -47,7 +48,8 @@ export const mergeCommand = () =>
     .action(async (files, options) => {
       const merger = new VerdictMerger(options.strict === true);
       for (const path of files)
-        for await (const source of openInputFiles(path, VERDICT_FILES)) await mergeFile(source, merger);
+        for await (const source of openInputFiles(path, VERDICT_FILES))
+          await mergeFile(source, merger);
       printWarnings(merger);
       console.log(
         options.json || options.format === 'json'
@@ -64,7 +66,8 @@ async function mergeFile({ file, input }: TraceSourceFile, merger: VerdictMerger
   try {
     for await (const { number, line } of readVerdicts(input, file)) {
       merger.add(line, { file, line: number });
-      if (line.kind === 'summary') declaredCounts = addLineCounts(declaredCounts ?? ZERO_LINE_COUNTS, line.declaredCounts);
+      if (line.kind === 'summary')
+        declaredCounts = addLineCounts(declaredCounts ?? ZERO_LINE_COUNTS, line.declaredCounts);
       else
         actualCounts = addLineCounts(actualCounts, {
           ...ZERO_LINE_COUNTS,
@@ -92,7 +95,9 @@ function printWarnings(merger: VerdictMerger): void {
     );
   if (merger.duplicates > 0)
     console.error(
-      `paxcheck: ${plural(merger.duplicates, 'verdict')} of ${merger.duplicates === 1 ? 'a trace' : 'traces'} that had one already: each trace is counted once`,
+      `paxcheck: ${plural(merger.duplicates, 'verdict')} of ` +
+        `${merger.duplicates === 1 ? 'a trace' : 'traces'} that had one already: each trace is ` +
+        'counted once',
     );
   if (merger.runsNotChecked) console.error(RUNS_NOT_CHECKED_WARNING);
 }

@@ -14,7 +14,10 @@ import { addToTally as addTo, emptyTally } from '../tally.js';
 import type { LineCounts, ErrorLine, SummaryLine, VerdictLine } from './verdict-lines.js';
 
 interface RecordedVerdict
-  extends TallyEntry, Pick<VerdictLine, 'checker' | 'isRun' | 'filesWithWarnings'>, Required<SourcePosition> {}
+  extends
+    TallyEntry,
+    Pick<VerdictLine, 'checker' | 'isRun' | 'filesWithWarnings'>,
+    Required<SourcePosition> {}
 
 const LINE_KINDS = ['unsafe', 'inconclusive', 'deviates', 'conforms', 'notUnderstood'] as const;
 const LINE_KIND_LABELS: Readonly<Record<(typeof LINE_KINDS)[number], string>> = {
@@ -78,7 +81,8 @@ export class VerdictMerger {
       this.fileProblems.push(`${name} has no summary line: the job may have died`);
     else if (declaredCounts.lines !== actualCounts.lines)
       this.fileProblems.push(
-        `${name} has ${plural(actualCounts.lines, 'line')} where its summaries count ${count(declaredCounts.lines)}: a job may have died, or lines are lost`,
+        `${name} has ${plural(actualCounts.lines, 'line')} where its summaries count ` +
+          `${count(declaredCounts.lines)}: a job may have died, or lines are lost`,
       );
     else {
       // The totals match, but the counts per verdict differ if some lines were lost and others
@@ -88,7 +92,8 @@ export class VerdictMerger {
       );
       if (kind !== undefined)
         this.fileProblems.push(
-          `${name} has ${count(actualCounts[kind])} ${LINE_KIND_LABELS[kind]} where its summaries count ${count(declaredCounts[kind])}: lines are lost, or were changed`,
+          `${name} has ${count(actualCounts[kind])} ${LINE_KIND_LABELS[kind]} where its ` +
+            `summaries count ${count(declaredCounts[kind])}: lines are lost, or were changed`,
         );
     }
   }
@@ -99,7 +104,9 @@ export class VerdictMerger {
       ...this.fileProblems,
       ...[...this.shards.keys()].flatMap((shardCount) => this.shardProblems(shardCount)),
       ...this.strictnessWarnings,
-      ...(this.jobCount === 0 && this.fileProblems.length === 0 ? ['there is no summary line'] : []),
+      ...(this.jobCount === 0 && this.fileProblems.length === 0
+        ? ['there is no summary line']
+        : []),
     ];
   }
 
@@ -110,7 +117,9 @@ export class VerdictMerger {
   private get strictnessWarnings(): readonly string[] {
     return this.strict && this.nonStrictJobCount > 0
       ? [
-          `${plural(this.nonStrictJobCount, 'job')} ran without --strict: what a strict one says of the same traces is not known; run ${this.nonStrictJobCount === 1 ? 'it' : 'them'} again with --strict`,
+          `${plural(this.nonStrictJobCount, 'job')} ran without --strict: what a ` +
+            'strict one says of the same traces is not known; run ' +
+            `${this.nonStrictJobCount === 1 ? 'it' : 'them'} again with --strict`,
         ]
       : [];
   }
@@ -136,7 +145,10 @@ export class VerdictMerger {
     const { badFiles } = this;
     const tally = { ...emptyTally(), badFiles, skippedWithEvents: this.inputs.skippedWithEvents };
     for (const recordedVerdict of this.verdictByHash.values()) {
-      if (!(recordedVerdict.isRun && badFiles > 0) && !this.isRefused(recordedVerdict.filesWithWarnings))
+      if (
+        !(recordedVerdict.isRun && badFiles > 0) &&
+        !this.isRefused(recordedVerdict.filesWithWarnings)
+      )
         addTo(tally, recordedVerdict);
     }
     return tally;
@@ -144,7 +156,8 @@ export class VerdictMerger {
 
   private get badFiles(): number {
     let files = this.errors.size;
-    for (const { filesWithWarnings } of this.verdictByHash.values()) if (this.isRefused(filesWithWarnings)) files += filesWithWarnings;
+    for (const { filesWithWarnings } of this.verdictByHash.values())
+      if (this.isRefused(filesWithWarnings)) files += filesWithWarnings;
     return files;
   }
 
@@ -170,9 +183,14 @@ export class VerdictMerger {
         'BAD_VALUE',
         { ...place, field: 'verdict' },
         {
-          expected: `"${earlierVerdict.verdict}", as in ${showText(earlierVerdict.file)}:${earlierVerdict.line} for the trace with the same sha256`,
+          expected:
+            `"${earlierVerdict.verdict}", as in ` +
+            `${showText(earlierVerdict.file)}:${earlierVerdict.line} for the trace ` +
+            'with the same sha256',
           got: `"${verdictLine.verdict}"`,
-          hint: 'the same version says the same of the same trace: one of the files was changed, or a job ran with other options; check the trace again',
+          hint:
+            'the same version says the same of the same trace: one of the files was ' +
+            'changed, or a job ran with other options; check the trace again',
         },
       );
     }
@@ -187,10 +205,16 @@ export class VerdictMerger {
     this.strict ||= strict;
     if (!strict) this.nonStrictJobCount++;
     if (shard === null) return;
-    const shardGroup = this.shards.get(shard.shardCount) ?? { reportedShards: new Set(), traceSets: new Map() };
+    const shardGroup = this.shards.get(shard.shardCount) ?? {
+      reportedShards: new Set(),
+      traceSets: new Map(),
+    };
     this.shards.set(shard.shardCount, shardGroup);
     shardGroup.reportedShards.add(shard.number);
-    shardGroup.traceSets.set(`${totalTraces} ${contents}`, { traceCount: totalTraces, shard: formatShard(shard) });
+    shardGroup.traceSets.set(`${totalTraces} ${contents}`, {
+      traceCount: totalTraces,
+      shard: formatShard(shard),
+    });
   }
 
   /** Interns a version string, so that all verdicts share one copy. */
@@ -209,7 +233,10 @@ export class VerdictMerger {
     return [
       ...(missingCount > 0
         ? [
-            `no summary of ${missingCount === 1 ? 'shard' : 'shards'} ${listedShards.join(', ')}${unlistedCount > 0 ? ` and ${count(unlistedCount)} more` : ''}: the ${missingCount === 1 ? 'job' : 'jobs'} may have died`,
+            `no summary of ${missingCount === 1 ? 'shard' : 'shards'} ` +
+              `${listedShards.join(', ')}` +
+              `${unlistedCount > 0 ? ` and ${count(unlistedCount)} more` : ''}: the ` +
+              `${missingCount === 1 ? 'job' : 'jobs'} may have died`,
           ]
         : []),
       ...(traces.size > 1
@@ -218,7 +245,9 @@ export class VerdictMerger {
               .slice(0, 8)
               .map(
                 ({ traceCount, shard }, index) =>
-                  `${index > 0 && traceCount === traceSets[0]!.traceCount ? `${count(traceCount)} others` : plural(traceCount, 'trace')} in ${shard}`,
+                  (index > 0 && traceCount === traceSets[0]!.traceCount
+                    ? `${count(traceCount)} others`
+                    : plural(traceCount, 'trace')) + ` in ${shard}`,
               )
               .join(', ')}`,
           ]

@@ -106,8 +106,7 @@ function successorLoops(): MicroBenchmark[] {
       id: 'successorsOf',
       per: 'state, A3 B3 V2 none',
       run: () => {
-        for (const { sentMessages, rows } of sampleStates)
-          successorsOf(space, sentMessages, rows);
+        for (const { sentMessages, rows } of sampleStates) successorsOf(space, sentMessages, rows);
         return sampleStates.length;
       },
     },

@@ -53,7 +53,8 @@ export class ColumnLayout {
   ): readonly [mask: number, bits: number] => {
     const promise = maskOfBits([this.promise(acceptor, ballot)]);
     return [
-      promise + maskOfBits(range(lowest, ballot).map((votedBallot) => this.vote(acceptor, votedBallot))),
+      promise +
+        maskOfBits(range(lowest, ballot).map((votedBallot) => this.vote(acceptor, votedBallot))),
       promise,
     ];
   };

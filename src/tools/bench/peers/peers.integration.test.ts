@@ -57,10 +57,13 @@ describe('generated peer models', () => {
     ? ['packed', 'faithful']
     : ['packed'];
   const cases = installedPeers.flatMap((peer) =>
-    [synodWorkload, ...(peer.supportsAllProtocols ? [logWorkload, registerWorkload] : [])].flatMap((bounds) =>
-      encodings.flatMap((text) =>
-        peer.contenders(bounds, text).map((contender) => ({ ...contender, states: bounds.states })),
-      ),
+    [synodWorkload, ...(peer.supportsAllProtocols ? [logWorkload, registerWorkload] : [])].flatMap(
+      (bounds) =>
+        encodings.flatMap((text) =>
+          peer
+            .contenders(bounds, text)
+            .map((contender) => ({ ...contender, states: bounds.states })),
+        ),
     ),
   );
   it.runIf(installedPeers.length > 0).each(cases)(

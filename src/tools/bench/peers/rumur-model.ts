@@ -69,7 +69,9 @@ class RumurModelWriter {
     const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
     const valueMask = maskOfBits([this.#valuePosition(ballot), this.#valuePosition(ballot) + 1]);
     const withBitSet = (acceptor: number, position: number): string =>
-      this.#columns.hasFullSymmetry ? `settle${acceptor}(s + ${maskOfBits([position])})` : `s + ${maskOfBits([position])}`;
+      this.#columns.hasFullSymmetry
+        ? `settle${acceptor}(s + ${maskOfBits([position])})`
+        : `s + ${maskOfBits([position])}`;
     return acceptors.flatMap((acceptor) => [
       rule(
         `promise ${acceptor} ${ballot}`,
@@ -121,7 +123,9 @@ class RumurModelWriter {
       `showsSafe${ballot}(w: Word; v: Word): boolean`,
       ['n', 'hit'],
       [
-        `if ${this.#count(acceptors.map((acceptor) => promise(acceptor, ballot)))} < ${majority} then return false; end;`,
+        'if ' +
+          `${this.#count(acceptors.map((acceptor) => promise(acceptor, ballot)))} ` +
+          `< ${majority} then return false; end;`,
         'n := 0;',
         ...noneFrom(0),
         `if n >= ${majority} then return true; end;`,
@@ -137,7 +141,8 @@ class RumurModelWriter {
       `${this.#count(acceptors.map((acceptor) => vote(acceptor, ballot)))} >= ${majority}`;
     const lines = ballots.map(
       (ballot) =>
-        `if ${isChosen(ballot)} then if chosen = 0 then chosen := ${this.#valueIn(ballot)}; elsif chosen != ${this.#valueIn(ballot)} then return false; end; end;`,
+        `if ${isChosen(ballot)} then if chosen = 0 then chosen := ${this.#valueIn(ballot)}; ` +
+        `elsif chosen != ${this.#valueIn(ballot)} then return false; end; end;`,
     );
     return routine(
       'agreement(w: Word): boolean',
@@ -154,7 +159,8 @@ class RumurModelWriter {
     const { acceptors, start, width } = this.#columns;
     const column = (index: number): string => `(w >> ${start(index)}) & ${2 ** width - 1}`;
     const step = (index: number): string =>
-      `x := ${column(index)}; y := ${column(index + 1)}; if x <= y then return w; end; w := w + ((x - y) << ${start(index + 1)}) - ((x - y) << ${start(index)});`;
+      `x := ${column(index)}; y := ${column(index + 1)}; if x <= y then return w; end; w := w ` +
+      `+ ((x - y) << ${start(index + 1)}) - ((x - y) << ${start(index)});`;
     return routine(
       `settle${acceptor}(grown: Word): Word`,
       ['w', 'x', 'y'],
@@ -167,9 +173,13 @@ class RumurModelWriter {
     const renumberBallot = (ballot: number): string => {
       const cases = values.map(
         (value) =>
-          `x = ${value} then if number${value} = 0 then number${value} := next; next := next + 1; end; w := w + (number${value} << ${this.#valuePosition(ballot)});`,
+          `x = ${value} then if number${value} = 0 then number${value} := next; next := next + ` +
+          `1; end; w := w + (number${value} << ${this.#valuePosition(ballot)});`,
       );
-      return `x := ${this.#valueIn(ballot)}; w := w - (x << ${this.#valuePosition(ballot)}); if ${cases.join(' elsif ')} end;`;
+      return (
+        `x := ${this.#valueIn(ballot)}; w := w - (x << ` +
+        `${this.#valuePosition(ballot)}); if ${cases.join(' elsif ')} end;`
+      );
     };
     const start = values.map((value) => `number${value} := 0;`).join(' ');
     return routine(
@@ -180,4 +190,5 @@ class RumurModelWriter {
   }
 }
 
-export const generatePackedRumurModel = (bounds: Workload): string => new RumurModelWriter(bounds).text();
+export const generatePackedRumurModel = (bounds: Workload): string =>
+  new RumurModelWriter(bounds).text();

@@ -15,7 +15,10 @@ const MAX_LOAD_FACTOR = 0.75;
 const MIN_CAPACITY_BYTES = 2 ** 20;
 
 async function loadFaithfulModel({ acceptors, ballots, values }: Workload): Promise<string> {
-  return `const A: ${acceptors}; B: ${ballots}; V: ${values};\n${await readFile(new URL('synod-faithful.m', import.meta.url), 'utf8')}`;
+  return (
+    `const A: ${acceptors}; B: ${ballots}; V: ${values};\n` +
+    `${await readFile(new URL('synod-faithful.m', import.meta.url), 'utf8')}`
+  );
 }
 
 function parseOutput(output: string): BenchAnswer | undefined {
@@ -23,7 +26,11 @@ function parseOutput(output: string): BenchAnswer | undefined {
   return output.includes('No error found') && count !== undefined ? { count } : undefined;
 }
 
-async function prepare(bounds: Workload, encoding: ModelEncoding, folder: string): Promise<Program> {
+async function prepare(
+  bounds: Workload,
+  encoding: ModelEncoding,
+  folder: string,
+): Promise<Program> {
   await writeFile(
     join(folder, 'model.m'),
     encoding === 'packed' ? generatePackedRumurModel(bounds) : await loadFaithfulModel(bounds),

@@ -50,15 +50,23 @@ function agreement({ acceptors, ballots, values }: Workload, ballot: number): st
 
 function ballotActions(bounds: Workload, ballot: number): string[] {
   const promise = (acceptor: number): string =>
-    `prepares[${ballot}] && promised[${acceptor}] < ${ballot + 1} -> promised[${acceptor}] = ${ballot + 1}; promises[${acceptor}].by[${ballot}] = ${encodePromise(`votedIn[${acceptor}]`, `votedFor[${acceptor}]`)}`;
+    `prepares[${ballot}] && promised[${acceptor}] < ${ballot + 1} -> ` +
+    `promised[${acceptor}] = ${ballot + 1}; promises[${acceptor}].by[${ballot}] = ` +
+    `${encodePromise(`votedIn[${acceptor}]`, `votedFor[${acceptor}]`)}`;
   const vote = (acceptor: number): string =>
-    `accepts[${ballot}] && !votes[${acceptor}].by[${ballot}] && promised[${acceptor}] <= ${ballot + 1} -> promised[${acceptor}] = ${ballot + 1}; votedIn[${acceptor}] = ${ballot + 1}; votedFor[${acceptor}] = accepts[${ballot}]; votes[${acceptor}].by[${ballot}] = accepts[${ballot}]; assert(${agreement(bounds, ballot)})`;
+    `accepts[${ballot}] && !votes[${acceptor}].by[${ballot}] && promised[${acceptor}] <= ` +
+    `${ballot + 1} -> promised[${acceptor}] = ${ballot + 1}; votedIn[${acceptor}] = ` +
+    `${ballot + 1}; votedFor[${acceptor}] = accepts[${ballot}]; ` +
+    `votes[${acceptor}].by[${ballot}] = accepts[${ballot}]; ` +
+    `assert(${agreement(bounds, ballot)})`;
   return [
     `!prepares[${ballot}] -> prepares[${ballot}] = 1`,
     ...range(0, bounds.acceptors).flatMap((acceptor) => [promise(acceptor), vote(acceptor)]),
     ...range(1, bounds.values + 1).map(
       (value) =>
-        `!accepts[${ballot}] && prepares[${ballot}] && ${showsSafe(bounds, ballot, value)} -> accepts[${ballot}] = ${value}`,
+        `!accepts[${ballot}] && prepares[${ballot}] && ` +
+        `${showsSafe(bounds, ballot, value)} -> accepts[${ballot}] = ` +
+        `${value}`,
     ),
   ];
 }

@@ -57,8 +57,13 @@ class SpinModelWriter {
     const sortColumns = (acceptor: number): string =>
       this.#columns.hasFullSymmetry ? `; c_code { settle(${acceptor}); }` : '';
     return acceptors.flatMap((acceptor) => [
-      `(asked & ${maskOfBits([ballot])}) && !(said & ${upFrom(acceptor, promise(acceptor, ballot))}) -> said = said | ${maskOfBits([promise(acceptor, ballot)])}${sortColumns(acceptor)}`,
-      `(asked & ${valueMask}) && !(said & ${upFrom(acceptor, vote(acceptor, ballot))}) -> said = said | ${maskOfBits([vote(acceptor, ballot)])}${sortColumns(acceptor)}; assert(${this.#agreesWith(ballot)})`,
+      `(asked & ${maskOfBits([ballot])}) && !(said & ` +
+        `${upFrom(acceptor, promise(acceptor, ballot))}) -> said = said | ` +
+        `${maskOfBits([promise(acceptor, ballot)])}${sortColumns(acceptor)}`,
+      `(asked & ${valueMask}) && !(said & ` +
+        `${upFrom(acceptor, vote(acceptor, ballot))}) -> said = said | ` +
+        `${maskOfBits([vote(acceptor, ballot)])}${sortColumns(acceptor)}; ` +
+        `assert(${this.#agreesWith(ballot)})`,
     ]);
   }
 
@@ -67,7 +72,9 @@ class SpinModelWriter {
     const rename = this.#columns.hasFullSymmetry ? '; c_code { numberValues(); }' : '';
     return this.#columns.values.map(
       (value) =>
-        `(asked & ${maskOfBits([ballot, position, position + 1])}) == ${maskOfBits([ballot])} && ${this.#showsSafe(ballot, value)} -> asked = asked | ${value * 2 ** position}${rename}`,
+        `(asked & ${maskOfBits([ballot, position, position + 1])}) == ` +
+        `${maskOfBits([ballot])} && ${this.#showsSafe(ballot, value)} -> ` +
+        `asked = asked | ${value * 2 ** position}${rename}`,
     );
   }
 
@@ -82,10 +89,17 @@ class SpinModelWriter {
     );
     const noneFrom = (lowest: number): string =>
       this.#isMajority(
-        sum(acceptors.map((acceptor) => this.#matchesBits(reportsNoneFrom(acceptor, ballot, lowest)))),
+        sum(
+          acceptors.map((acceptor) => this.#matchesBits(reportsNoneFrom(acceptor, ballot, lowest))),
+        ),
       );
     const highestIn = (otherBallot: number): string =>
-      `(${this.#valueIn(otherBallot)} == ${value} && ${noneFrom(otherBallot + 1)} && (${acceptors.map((acceptor) => this.#matchesBits(reports(acceptor, ballot, otherBallot))).join(' || ')}))`;
+      `(${this.#valueIn(otherBallot)} == ${value} && ` +
+      `${noneFrom(otherBallot + 1)} && (` +
+      acceptors
+        .map((acceptor) => this.#matchesBits(reports(acceptor, ballot, otherBallot)))
+        .join(' || ') +
+      '))';
     return `${quorum} && (${[noneFrom(0), ...range(0, ballot).map(highestIn)].join(' || ')})`;
   }
 
@@ -96,7 +110,9 @@ class SpinModelWriter {
     const { acceptors, ballots, vote } = this.#columns;
     const chosenIn = (otherBallot: number): string =>
       this.#isMajority(
-        sum(acceptors.map((acceptor) => `(said & ${maskOfBits([vote(acceptor, otherBallot)])}) != 0`)),
+        sum(
+          acceptors.map((acceptor) => `(said & ${maskOfBits([vote(acceptor, otherBallot)])}) != 0`),
+        ),
       );
     const otherBallotTerms = ballots
       .filter((otherBallot) => otherBallot !== ballot)
@@ -135,4 +151,5 @@ static void numberValues(void) {
   }
 }
 
-export const generatePackedSpinModel = (bounds: Workload): string => new SpinModelWriter(bounds).text();
+export const generatePackedSpinModel = (bounds: Workload): string =>
+  new SpinModelWriter(bounds).text();

@@ -65,7 +65,9 @@ export const stateright: Peer = {
   supportsAllProtocols: true,
   findMissingTools: () => missingPrograms({ cargo: 'cargo' }),
   version: () =>
-    `Stateright ${versionIn(readFileSync(join(CRATE_DIR, 'Cargo.lock'), 'utf8'))}, ${firstLineOf('cargo', ['--version'])}`,
+    'Stateright ' +
+    `${versionIn(readFileSync(join(CRATE_DIR, 'Cargo.lock'), 'utf8'))}, ` +
+    `${firstLineOf('cargo', ['--version'])}`,
   contenders: (bounds, encoding): readonly Contender[] =>
     encoding === 'packed'
       ? [1, 2].map((threads) => ({

@@ -11,7 +11,10 @@ import type { Workload } from './workloads.js';
 import { resolveUserPath } from './files.js';
 import { firstLineOf, missingPrograms, matchNumber } from './tools.js';
 
-const MODULES: Readonly<Record<ModelEncoding, string>> = { packed: 'SynodPacked', faithful: 'Synod' };
+const MODULES: Readonly<Record<ModelEncoding, string>> = {
+  packed: 'SynodPacked',
+  faithful: 'Synod',
+};
 const JAR_URL = 'https://github.com/tlaplus/tlaplus/releases/latest/download/tla2tools.jar';
 
 const numberedNames = (prefix: string, count: number): string =>

@@ -30,7 +30,10 @@ const isInstalled = (program: string): boolean =>
 export function missingPrograms(packages: Readonly<Record<string, string>>): string | undefined {
   const missing = Object.keys(packages).filter((program) => !isInstalled(program));
   if (missing.length === 0) return undefined;
-  return `no ${missing.join(', ')} here; on Debian: apt-get install ${missing.map((program) => packages[program]).join(' ')}`;
+  return (
+    `no ${missing.join(', ')} here; on Debian: apt-get install ` +
+    `${missing.map((program) => packages[program]).join(' ')}`
+  );
 }
 
 const execFileAsync = promisify(execFile);

@@ -49,7 +49,10 @@ export const LARGE_WORKLOADS: readonly Workload[] = [
 ];
 
 /** A workload long enough to show the gain from a second thread. Peers would take minutes. */
-export const THREADING_WORKLOAD: Workload = { ...workload(5, 3, 'none', 196_430_945), isRegister: true };
+export const THREADING_WORKLOAD: Workload = {
+  ...workload(5, 3, 'none', 196_430_945),
+  isRegister: true,
+};
 
 /** Workloads that take seconds, to check that every peer is installed and counts correctly. */
 export const QUICK_WORKLOADS: readonly Workload[] = [
@@ -71,7 +74,8 @@ export const workloadId = ({
   values,
   symmetry,
 }: Workload): string =>
-  `A${acceptors}-B${ballots}-${slots === undefined ? '' : `S${slots}-`}${isRegister ? 'register' : `V${values}`}-${symmetry}`;
+  `A${acceptors}-B${ballots}-${slots === undefined ? '' : `S${slots}-`}` +
+  `${isRegister ? 'register' : `V${values}`}-${symmetry}`;
 
 /**
  * Returns the expected depth as TLC reports it. In the deepest state, every message has been sent

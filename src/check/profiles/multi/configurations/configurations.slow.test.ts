@@ -3,7 +3,11 @@ import { describe, expect, it } from 'vitest';
 import { configurationOf } from '../../../../../model/configuration.js';
 import { isSafetySeverity } from '../../../../../model/rules/rules.js';
 import type { ConfigurationBug } from '../../../../corpus/testing/multi-paxos-simulator.js';
-import { CONFIGURATION_BUGS, configuredHeader, logRun } from '../../../../corpus/testing/multi-paxos-simulator.js';
+import {
+  CONFIGURATION_BUGS,
+  configuredHeader,
+  logRun,
+} from '../../../../corpus/testing/multi-paxos-simulator.js';
 import { randomNumbers } from '../../../../base/random.js';
 import type { Trace } from '../../../../trace/trace.js';
 import type { ConfigureEvent, TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
@@ -131,34 +135,38 @@ describe('Multi-Paxos traces with reconfiguration', () => {
     expect(conformingCount).toBeGreaterThan(RUNS / 4);
   });
 
-  it(`reports only slots that violate a rule under their own configuration (${RUNS} runs, with and without bugs)`, () => {
-    let violatingSlotCount = 0;
-    fc.assert(
-      fc.property(cases, (testCase) => {
-        const run = generateRun({
-          ...testCase,
-          hidden: [...testCase.hidden].filter((kind) => kind !== 'propose'),
-        });
-        // Drop `trim` events, because the checker skips trimmed slots and the reference does not.
-        const untrimmedRun = { ...run, events: run.events.filter(({ kind }) => kind !== 'trim') };
-        const expected = findViolatingSlots(untrimmedRun);
-        const { findings } = checkMultiPaxos(toTrace(untrimmedRun), {
-          explorations: { left: 0 },
-          maxErrors: Infinity,
-        });
-        const reportedSlots = new Set(
-          findings
-            .filter(({ severity, slot }) => slot !== undefined && isSafetySeverity(severity))
-            .map(({ slot }) => slot),
-        );
-        expect(reportedSlots.size > 0).toBe(expected.length > 0);
-        for (const slot of reportedSlots) expect(expected).toContain(slot);
-        violatingSlotCount += expected.length;
-      }),
-      { numRuns: RUNS },
-    );
-    expect(violatingSlotCount).toBeGreaterThan(RUNS / 20);
-  });
+  it(
+    'reports only slots that violate a rule under their own ' +
+      `configuration (${RUNS} runs, with and without bugs)`,
+    () => {
+      let violatingSlotCount = 0;
+      fc.assert(
+        fc.property(cases, (testCase) => {
+          const run = generateRun({
+            ...testCase,
+            hidden: [...testCase.hidden].filter((kind) => kind !== 'propose'),
+          });
+          // Drop `trim` events, because the checker skips trimmed slots and the reference does not.
+          const untrimmedRun = { ...run, events: run.events.filter(({ kind }) => kind !== 'trim') };
+          const expected = findViolatingSlots(untrimmedRun);
+          const { findings } = checkMultiPaxos(toTrace(untrimmedRun), {
+            explorations: { left: 0 },
+            maxErrors: Infinity,
+          });
+          const reportedSlots = new Set(
+            findings
+              .filter(({ severity, slot }) => slot !== undefined && isSafetySeverity(severity))
+              .map(({ slot }) => slot),
+          );
+          expect(reportedSlots.size > 0).toBe(expected.length > 0);
+          for (const slot of reportedSlots) expect(expected).toContain(slot);
+          violatingSlotCount += expected.length;
+        }),
+        { numRuns: RUNS },
+      );
+      expect(violatingSlotCount).toBeGreaterThan(RUNS / 20);
+    },
+  );
 
   it(`gives the same result with and without the transition cache (${RUNS} runs)`, () => {
     fc.assert(
@@ -207,7 +215,8 @@ describe('Multi-Paxos traces with reconfiguration', () => {
       const seed =
         seeds.find(
           (candidateSeed) =>
-            checkMultiPaxos(toTrace(generateRun(caseWithBug(candidateSeed, bug)))).verdict === 'unsafe',
+            checkMultiPaxos(toTrace(generateRun(caseWithBug(candidateSeed, bug)))).verdict ===
+            'unsafe',
         ) ?? -1;
       const { first, consequence, findings } = checkMultiPaxos(
         toTrace(generateRun(caseWithBug(seed, bug))),

@@ -131,7 +131,12 @@ export class Configurations {
           )
         : [];
     const isConflicting =
-      recordClaim(epochRecord.claims, configuration, event.at, this.conflicts.length < MAX_CONFLICTS) &&
+      recordClaim(
+        epochRecord.claims,
+        configuration,
+        event.at,
+        this.conflicts.length < MAX_CONFLICTS,
+      ) &&
       first !== undefined &&
       !sameConfiguration(first, configuration);
     const earlyUse = this.findEarlyUse(checkerContext, epochRecord, event.at, first === undefined);
@@ -157,10 +162,13 @@ export class Configurations {
               neighbor.from !== configuration.from,
           )
           .map((neighbor) => mergeQuorums(neighbor.quorums, configuration.quorums)),
-        ...(earlyUse === undefined ? [] : [mergeQuorums(this.previousQuorums(epochRecord), epochRecord.quorums)]),
+        ...(earlyUse === undefined
+          ? []
+          : [mergeQuorums(this.previousQuorums(epochRecord), epochRecord.quorums)]),
       ],
     );
-    if (first === undefined) this.checkQuorumIntersection(checkerContext, epochRecord, event.at, line);
+    if (first === undefined)
+      this.checkQuorumIntersection(checkerContext, epochRecord, event.at, line);
     return first === undefined;
   }
 

@@ -37,7 +37,9 @@ export function recordClaim(
   node: string,
   canStore: boolean,
 ): boolean {
-  const existingClaim = claims.find((claim) => sameConfiguration(claim.configuration, configuration));
+  const existingClaim = claims.find((claim) =>
+    sameConfiguration(claim.configuration, configuration),
+  );
   existingClaim?.holders.add(node);
   if (existingClaim === undefined && canStore)
     claims.push({ configuration, holders: new Set([node]) });
@@ -77,19 +79,26 @@ export function findQuorumMixes(
     isHolder(claim, roles) ||
     (claim === defaultClaim &&
       silentNodes.some((node) => node.roles.some((role) => roles.includes(role))));
-  const startSlots = [...new Set(claims.map(({ configuration }) => configuration.from))].sort((a, b) => a - b);
+  const startSlots = [...new Set(claims.map(({ configuration }) => configuration.from))].sort(
+    (a, b) => a - b,
+  );
   return startSlots.map((slot) => {
     const quorumsOf = ({ configuration }: EpochClaim): Quorums =>
       configuration.from <= slot ? configuration.quorums : previousQuorums;
     return {
-      phase1: mergeQuorums(...claims.filter((claim) => hasRole(claim, ['leader'])).map(quorumsOf)).phase1,
-      phase2: mergeQuorums(...claims.filter((claim) => hasRole(claim, VOTE_COUNTING_ROLES)).map(quorumsOf))
-        .phase2,
+      phase1: mergeQuorums(...claims.filter((claim) => hasRole(claim, ['leader'])).map(quorumsOf))
+        .phase1,
+      phase2: mergeQuorums(
+        ...claims.filter((claim) => hasRole(claim, VOTE_COUNTING_ROLES)).map(quorumsOf),
+      ).phase2,
     };
   });
 }
 
-export const toExplicitSetsRule = ({ phase1, phase2 }: QuorumMix, acceptors: readonly string[]): QuorumRule => {
+export const toExplicitSetsRule = (
+  { phase1, phase2 }: QuorumMix,
+  acceptors: readonly string[],
+): QuorumRule => {
   const toNodeIds = (sets: readonly AcceptorSet[]): string[][] =>
     sets.map((set) => membersOf(set).map((member) => acceptors[member]!));
   return { kind: 'sets', phase1: toNodeIds(phase1), phase2: toNodeIds(phase2) };

@@ -73,45 +73,53 @@ const cases = fc.record({
   chunkBytes: fc.constantFrom(1_000, 1_000_000),
 });
 
-it(`gives the same result with and without the fast path (${RUNS} per-node runs, three field orders, some buggy)`, async () => {
-  const feedSpy = vi.spyOn(StreamingChecker.prototype, 'feed');
-  let [fedCount, totalCount] = [0, 0];
-  await fc.assert(
-    fc.asyncProperty(
-      cases,
-      async ({ seed, anomalyRate, arePairs, values, fieldOrder, chunkBytes }) => {
-        const nextRandom = randomNumbers(seed, 0);
-        const events = regularRun(SLOTS, anomalyRate, values, () => nextRandom() / 2 ** 32).filter(
-          ({ kind }) => kind !== 'lost' && kind !== 'configure',
-        );
-        const header: TraceHeader = {
-          ...logHeader('a run', logHeader('').complete),
-          order: 'per-node',
-          ...(arePairs && { ballots: { kind: 'pair' } }),
-        };
-        const parts = writeNodeLogs(
-          arePairs ? withPairBallots(events) : events,
-          header,
-          fieldOrder,
-          chunkBytes,
-        );
-        feedSpy.mockClear();
-        const withFastPath = summarize(await checkMultiPaxosNodeLogs(parts, NO_IMPACT_SEARCH));
-        fedCount += feedSpy.mock.calls.length;
-        totalCount += events.length;
-        // An order consumer disables the fast path.
-        const withoutFastPath = summarize(
-          await checkMultiPaxosNodeLogs(parts, NO_IMPACT_SEARCH, {
-            begin: () => undefined,
-            event: () => undefined,
-          }),
-        );
-        if (!isDeepStrictEqual(withFastPath, withoutFastPath))
-          expect(withFastPath).toEqual(withoutFastPath);
-      },
-    ),
-    { numRuns: RUNS },
-  );
-  feedSpy.mockRestore();
-  expect(fedCount).toBeLessThan(totalCount * 0.9);
-}, 600_000);
+it(
+  `gives the same result with and without the fast path (${RUNS} ` +
+    'per-node runs, three field orders, some buggy)',
+  async () => {
+    const feedSpy = vi.spyOn(StreamingChecker.prototype, 'feed');
+    let [fedCount, totalCount] = [0, 0];
+    await fc.assert(
+      fc.asyncProperty(
+        cases,
+        async ({ seed, anomalyRate, arePairs, values, fieldOrder, chunkBytes }) => {
+          const nextRandom = randomNumbers(seed, 0);
+          const events = regularRun(
+            SLOTS,
+            anomalyRate,
+            values,
+            () => nextRandom() / 2 ** 32,
+          ).filter(({ kind }) => kind !== 'lost' && kind !== 'configure');
+          const header: TraceHeader = {
+            ...logHeader('a run', logHeader('').complete),
+            order: 'per-node',
+            ...(arePairs && { ballots: { kind: 'pair' } }),
+          };
+          const parts = writeNodeLogs(
+            arePairs ? withPairBallots(events) : events,
+            header,
+            fieldOrder,
+            chunkBytes,
+          );
+          feedSpy.mockClear();
+          const withFastPath = summarize(await checkMultiPaxosNodeLogs(parts, NO_IMPACT_SEARCH));
+          fedCount += feedSpy.mock.calls.length;
+          totalCount += events.length;
+          // An order consumer disables the fast path.
+          const withoutFastPath = summarize(
+            await checkMultiPaxosNodeLogs(parts, NO_IMPACT_SEARCH, {
+              begin: () => undefined,
+              event: () => undefined,
+            }),
+          );
+          if (!isDeepStrictEqual(withFastPath, withoutFastPath))
+            expect(withFastPath).toEqual(withoutFastPath);
+        },
+      ),
+      { numRuns: RUNS },
+    );
+    feedSpy.mockRestore();
+    expect(fedCount).toBeLessThan(totalCount * 0.9);
+  },
+  600_000,
+);

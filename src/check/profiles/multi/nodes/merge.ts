@@ -200,7 +200,9 @@ export class NodeLogMerger {
     if (cursor === undefined) return false;
     // Move the node behind its peers, so that they go first next time.
     turnOrder.splice(turnOrder.indexOf(cursor), 1);
-    const insertionIndex = turnOrder.findIndex(({ senderLevel }) => senderLevel > cursor.senderLevel);
+    const insertionIndex = turnOrder.findIndex(
+      ({ senderLevel }) => senderLevel > cursor.senderLevel,
+    );
     turnOrder.splice(insertionIndex < 0 ? turnOrder.length : insertionIndex, 0, cursor);
     return true;
   }
@@ -230,7 +232,9 @@ export class NodeLogMerger {
   /** Returns the index of each node's last event. */
   lastIndices(): Map<string, string> {
     return new Map(
-      this.cursors.filter(({ nextIndex }) => nextIndex > 0).map(({ node, nextIndex }) => [node, String(nextIndex - 1)]),
+      this.cursors
+        .filter(({ nextIndex }) => nextIndex > 0)
+        .map(({ node, nextIndex }) => [node, String(nextIndex - 1)]),
     );
   }
 
@@ -271,7 +275,11 @@ export class NodeLogMerger {
         ? (constraints === undefined ? rootBlockers : this.findRootBlockers(blocked))[0]!
         : blocked[lines.indexOf(dueLine)]!;
     const line = this.head(cursor)!;
-    this.consumer.force?.(line, cursor.part, this.isCauseTaken(line) ? null : this.describeAwaitedCause(line));
+    this.consumer.force?.(
+      line,
+      cursor.part,
+      this.isCauseTaken(line) ? null : this.describeAwaitedCause(line),
+    );
     this.take(cursor);
   }
 
@@ -294,7 +302,10 @@ export class NodeLogMerger {
   private describeAwaitedCause({ event: { cause } }: PartLine): AwaitedCause {
     const owner = this.byNode.get(cause!.at)!;
     const line = this.head(owner);
-    return { next: line && { line, part: owner.part }, isNext: Number(cause!.i) === owner.nextIndex };
+    return {
+      next: line && { line, part: owner.part },
+      isNext: Number(cause!.i) === owner.nextIndex,
+    };
   }
 
   private withLowestBallot(candidates: readonly NodeCursor[]): NodeCursor {
@@ -311,14 +322,21 @@ export class NodeLogMerger {
     this.consumer.feed(line, cursor.part);
   }
 
-  private duplicateIndexError({ node, nextIndex }: NodeCursor, part: number, { event, line }: PartLine): Error {
+  private duplicateIndexError(
+    { node, nextIndex }: NodeCursor,
+    part: number,
+    { event, line }: PartLine,
+  ): Error {
     return traceError(
       'INDEX_TWICE',
       { file: this.parts[part]!.file, line, field: 'i' },
       {
         expected: `event ${nextIndex} of ${showJson(node)} or a later one`,
         got: showJson(event.i),
-        hint: 'give each event of a node its own index, ascending in each file; name each file once; if these are logs of two runs, check them separately or give them different "id"s',
+        hint:
+          'give each event of a node its own index, ascending in each file; name each file ' +
+          'once; if these are logs of two runs, check them separately or give them different ' +
+          '"id"s',
       },
     );
   }
@@ -333,7 +351,9 @@ export class NodeLogMerger {
         {
           expected: `the event ${nextIndex} of ${showJson(node)}`,
           got: `event ${showJson(leftover.event.i)}`,
-          hint: 'count the events of each node from 0 without gaps; if a file of this node was not given, give it; if lines are lost, write an event of the kind "lost"',
+          hint:
+            'count the events of each node from 0 without gaps; if a file of this node was not ' +
+            'given, give it; if lines are lost, write an event of the kind "lost"',
         },
       );
     }

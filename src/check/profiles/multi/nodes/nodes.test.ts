@@ -147,7 +147,8 @@ function hasViolation({ header, byNode }: NodeLogSet): boolean {
     const compiled = compileTrace(trace);
     return (
       findViolations(compiled, trace.events).some(({ severity }) => isSafetySeverity(severity)) ||
-      (slot >= firstSearchedSlot && isContradiction(compiled, trace.events, { left: MAX_EXPLANATION_STEPS }))
+      (slot >= firstSearchedSlot &&
+        isContradiction(compiled, trace.events, { left: MAX_EXPLANATION_STEPS }))
     );
   });
 }
@@ -166,31 +167,40 @@ const cases = fc.record({
 });
 
 describe('per-node Multi-Paxos logs', () => {
-  it(`finds no safety violation in correct clusters, for any hidden kinds and number of files (${RUNS} runs)`, async () => {
-    let conformingCount = 0;
-    await fc.assert(
-      fc.asyncProperty(cases, async (testCase) => {
-        const result = await checkMultiPaxosNodeLogs(generateNodeLogs({ ...testCase, bug: undefined }).parts);
-        expect(result.findings.filter(({ severity }) => isSafetySeverity(severity))).toEqual([]);
-        // A valid order exists, so `inconclusive` is allowed only if nothing was exercised or a
-        // slot was not searched.
-        expect([
-          result.verdict === 'inconclusive' && result.tested && result.log?.unsearched === 0,
-          result.log?.wrongSlots,
-        ]).toEqual([false, 0]);
-        if (result.verdict === 'conforms') conformingCount++;
-      }),
-      { numRuns: RUNS },
-    );
-    expect(conformingCount).toBeGreaterThan(RUNS / 5);
-  }, 600_000);
+  it(
+    'finds no safety violation in correct clusters, for any hidden ' +
+      `kinds and number of files (${RUNS} runs)`,
+    async () => {
+      let conformingCount = 0;
+      await fc.assert(
+        fc.asyncProperty(cases, async (testCase) => {
+          const result = await checkMultiPaxosNodeLogs(
+            generateNodeLogs({ ...testCase, bug: undefined }).parts,
+          );
+          expect(result.findings.filter(({ severity }) => isSafetySeverity(severity))).toEqual([]);
+          // A valid order exists, so `inconclusive` is allowed only if nothing was exercised or a
+          // slot was not searched.
+          expect([
+            result.verdict === 'inconclusive' && result.tested && result.log?.unsearched === 0,
+            result.log?.wrongSlots,
+          ]).toEqual([false, 0]);
+          if (result.verdict === 'conforms') conformingCount++;
+        }),
+        { numRuns: RUNS },
+      );
+      expect(conformingCount).toBeGreaterThan(RUNS / 5);
+    },
+    600_000,
+  );
 
   it(`reports a violation exactly if some slot has one on its own (${RUNS} runs, with and without bugs)`, async () => {
     const counts = { wrong: 0, right: 0 };
     await fc.assert(
       fc.asyncProperty(cases, async (testCase) => {
         const logs = generateNodeLogs(testCase);
-        const { findings } = await checkMultiPaxosNodeLogs(logs.parts, { explorations: { left: 0 } });
+        const { findings } = await checkMultiPaxosNodeLogs(logs.parts, {
+          explorations: { left: 0 },
+        });
         const hasSlotViolation = findings.some(
           ({ severity, slot }) => slot !== undefined && isSafetySeverity(severity),
         );
@@ -202,34 +212,40 @@ describe('per-node Multi-Paxos logs', () => {
     expect(Math.min(counts.wrong, counts.right)).toBeGreaterThan(RUNS / 25);
   }, 600_000);
 
-  it(`keeps a conforms or unsafe verdict when the merged trace is rechecked (${IMPACT_RUNS} runs, buggy and corrupted)`, async () => {
-    const counts = { same: 0, graver: 0 };
-    const verdicts = new Map<string, number>();
-    await fc.assert(
-      fc.asyncProperty(cases, fc.integer({ min: 0, max: 2 }), async (testCase, changes) => {
-        const logs = generateNodeLogs({ ...testCase, changes });
-        const { lines, orderConsumer } = createOrderCollector();
-        // Only the slowest test mode searches for the safety impact.
-        const options = (): CheckOptions =>
-          process.env.PAXCHECK_SLOW === 'all' ? {} : { explorations: { left: 0 } };
-        const { verdict } = await checkMultiPaxosNodeLogs(logs.parts, options(), orderConsumer);
-        const [header, ...events] = lines as [TraceHeader, ...TraceEvent[]];
-        for (const [node, nodeEvents] of logs.byNode)
-          expect(events.filter(({ at }) => at === node)).toEqual(nodeEvents);
-        expect(events).toHaveLength([...logs.byNode.values()].flat().length);
-        const rechecked = check(traceIn(writeTrace(header, events)), options());
-        expect(rechecked.log?.notJudged).toBe(0);
-        if (verdict === 'conforms' || verdict === 'unsafe') expect(rechecked.verdict).toBe(verdict);
-        counts[rechecked.verdict === verdict ? 'same' : 'graver']++;
-        verdicts.set(verdict, (verdicts.get(verdict) ?? 0) + 1);
-      }),
-      { numRuns: IMPACT_RUNS },
-    );
-    expect(counts.graver).toBeLessThan(IMPACT_RUNS / 25);
-    expect(
-      Math.min(...['conforms', 'inconclusive'].map((verdict) => verdicts.get(verdict) ?? 0)),
-    ).toBeGreaterThan(IMPACT_RUNS / 10);
-  }, 600_000);
+  it(
+    'keeps a conforms or unsafe verdict when the merged trace is ' +
+      `rechecked (${IMPACT_RUNS} runs, buggy and corrupted)`,
+    async () => {
+      const counts = { same: 0, graver: 0 };
+      const verdicts = new Map<string, number>();
+      await fc.assert(
+        fc.asyncProperty(cases, fc.integer({ min: 0, max: 2 }), async (testCase, changes) => {
+          const logs = generateNodeLogs({ ...testCase, changes });
+          const { lines, orderConsumer } = createOrderCollector();
+          // Only the slowest test mode searches for the safety impact.
+          const options = (): CheckOptions =>
+            process.env.PAXCHECK_SLOW === 'all' ? {} : { explorations: { left: 0 } };
+          const { verdict } = await checkMultiPaxosNodeLogs(logs.parts, options(), orderConsumer);
+          const [header, ...events] = lines as [TraceHeader, ...TraceEvent[]];
+          for (const [node, nodeEvents] of logs.byNode)
+            expect(events.filter(({ at }) => at === node)).toEqual(nodeEvents);
+          expect(events).toHaveLength([...logs.byNode.values()].flat().length);
+          const rechecked = check(traceIn(writeTrace(header, events)), options());
+          expect(rechecked.log?.notJudged).toBe(0);
+          if (verdict === 'conforms' || verdict === 'unsafe')
+            expect(rechecked.verdict).toBe(verdict);
+          counts[rechecked.verdict === verdict ? 'same' : 'graver']++;
+          verdicts.set(verdict, (verdicts.get(verdict) ?? 0) + 1);
+        }),
+        { numRuns: IMPACT_RUNS },
+      );
+      expect(counts.graver).toBeLessThan(IMPACT_RUNS / 25);
+      expect(
+        Math.min(...['conforms', 'inconclusive'].map((verdict) => verdicts.get(verdict) ?? 0)),
+      ).toBeGreaterThan(IMPACT_RUNS / 10);
+    },
+    600_000,
+  );
 
   it('merges logs that have no valid order into a trace with the same violations', async () => {
     const { lines, orderConsumer } = createOrderCollector();
@@ -257,40 +273,48 @@ describe('per-node Multi-Paxos logs', () => {
     ).toEqual(rules.sort());
   });
 
-  it(`merges complete logs into a valid real-time order, except for votes unlogged in a crash (${2 * RUNS} runs)`, async () => {
-    const counts = { kept: 0, swallowed: 0 };
-    await fc.assert(
-      fc.asyncProperty(cases, async (testCase) => {
-        const { lines, orderConsumer } = createOrderCollector();
-        const { verdict } = await checkMultiPaxosNodeLogs(
-          generateNodeLogs({ ...testCase, bug: undefined, hidden: [] }).parts,
-          {},
-          orderConsumer,
-        );
-        const [{ linearized, ...header }, ...events] = lines as [TraceHeader, ...TraceEvent[]];
-        const realTimeResult = check(traceIn(writeTrace(header, events)), {
-          explorations: { left: 0 },
-        });
-        // Only the real order shows whether such a vote had been proposed before the crash.
-        const hasUnloggedVote =
-          realTimeResult.findings[0]?.rule === 'promise-reports-highest-vote' &&
-          events.some(({ kind }) => kind === 'crash');
-        expect([linearized, hasUnloggedVote ? [] : realTimeResult.findings]).toEqual([true, []]);
-        // Events in slots that every acceptor had trimmed are not checked.
-        if (!hasUnloggedVote)
-          expect(realTimeResult.verdict).toBe(
-            realTimeResult.log!.notJudged > 0 ? 'inconclusive' : verdict,
+  it(
+    'merges complete logs into a valid real-time order, except for ' +
+      `votes unlogged in a crash (${2 * RUNS} runs)`,
+    async () => {
+      const counts = { kept: 0, swallowed: 0 };
+      await fc.assert(
+        fc.asyncProperty(cases, async (testCase) => {
+          const { lines, orderConsumer } = createOrderCollector();
+          const { verdict } = await checkMultiPaxosNodeLogs(
+            generateNodeLogs({ ...testCase, bug: undefined, hidden: [] }).parts,
+            {},
+            orderConsumer,
           );
-        counts[hasUnloggedVote ? 'swallowed' : 'kept']++;
-      }),
-      { numRuns: 2 * RUNS },
-    );
-    expect(counts.swallowed).toBeLessThan(RUNS / 8);
-  }, 600_000);
+          const [{ linearized, ...header }, ...events] = lines as [TraceHeader, ...TraceEvent[]];
+          const realTimeResult = check(traceIn(writeTrace(header, events)), {
+            explorations: { left: 0 },
+          });
+          // Only the real order shows whether such a vote had been proposed before the crash.
+          const hasUnloggedVote =
+            realTimeResult.findings[0]?.rule === 'promise-reports-highest-vote' &&
+            events.some(({ kind }) => kind === 'crash');
+          expect([linearized, hasUnloggedVote ? [] : realTimeResult.findings]).toEqual([true, []]);
+          // Events in slots that every acceptor had trimmed are not checked.
+          if (!hasUnloggedVote)
+            expect(realTimeResult.verdict).toBe(
+              realTimeResult.log!.notJudged > 0 ? 'inconclusive' : verdict,
+            );
+          counts[hasUnloggedVote ? 'swallowed' : 'kept']++;
+        }),
+        { numRuns: 2 * RUNS },
+      );
+      expect(counts.swallowed).toBeLessThan(RUNS / 8);
+    },
+    600_000,
+  );
 });
 
 /** Returns a consumer that collects the header and then the merged events. */
-function createOrderCollector(): { lines: (TraceHeader | TraceEvent)[]; orderConsumer: OrderedEventConsumer } {
+function createOrderCollector(): {
+  lines: (TraceHeader | TraceEvent)[];
+  orderConsumer: OrderedEventConsumer;
+} {
   const lines: (TraceHeader | TraceEvent)[] = [];
   return {
     lines,
@@ -553,7 +577,11 @@ describe('the merged order of per-node logs', () => {
       ignored: [{ at: 'a1', i: 1, line: 3 }],
     };
     const { lines, orderConsumer } = createOrderCollector();
-    const { findings } = await checkMultiPaxosNodeLogs([{ ...a1, trace }, ...otherLogs], {}, orderConsumer);
+    const { findings } = await checkMultiPaxosNodeLogs(
+      [{ ...a1, trace }, ...otherLogs],
+      {},
+      orderConsumer,
+    );
     expect([findings, lines.slice(1).map((line) => (line as TraceEvent).kind)]).toEqual([
       [],
       ['crash', 'restart', 'prepare', 'promise'],

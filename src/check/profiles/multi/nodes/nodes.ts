@@ -45,15 +45,19 @@ export async function analyzeNodeLogs(
   for (const { trace } of parts) assertSameRun(first.trace, trace);
   const header = mergedHeaderOf(parts);
   const lineNumbers = new LineNumbers(parts.map(({ trace }) => trace.file));
-  const {
-    checker,
-    lastIndices,
-    tooEarly,
-  } = await mergeNodeLogs(parts, header, lineNumbers, blindSpots, orderConsumer);
+  const { checker, lastIndices, tooEarly } = await mergeNodeLogs(
+    parts,
+    header,
+    lineNumbers,
+    blindSpots,
+    orderConsumer,
+  );
   const firstPass = finishFirstPass(checker, blindSpots);
   const implicitPromises = new Set<TraceEvent>();
   const horizon =
-    blindSpots.mayExist && firstPass.suspectSlots.length > 0 ? new CausalHorizon(header) : undefined;
+    blindSpots.mayExist && firstPass.suspectSlots.length > 0
+      ? new CausalHorizon(header)
+      : undefined;
   const eventsInSlot = await collectSlotEvents(parts, firstPass.examinedSlots, header, {
     implicitPromises,
     cumulativeVotes: checker.cumulativeVotes,
@@ -62,7 +66,9 @@ export async function analyzeNodeLogs(
   if (horizon !== undefined)
     for (const part of parts) await forEachEvent(part, ({ event }) => horizon.seeMessage(event));
 
-  const places: Required<SourcePosition>[] = [{ file: first.trace.file, line: first.trace.headerLine }];
+  const places: Required<SourcePosition>[] = [
+    { file: first.trace.file, line: first.trace.headerLine },
+  ];
   const slots = firstPass.examinedSlots.map((slot): SlotTrace => {
     const slotHeader = checker.configurations.headerForSlot(slot);
     const { trace, unexplained } = linearizeWithInferredFields(
@@ -101,7 +107,10 @@ export async function analyzeNodeLogs(
     { slots, horizon, tooEarly: prematureEvents },
     context,
   );
-  if (orderConsumer !== undefined && (firstPass.suspectSlots.length > 0 || analysis.findings.length > 0))
+  if (
+    orderConsumer !== undefined &&
+    (firstPass.suspectSlots.length > 0 || analysis.findings.length > 0)
+  )
     await mergeInReportedOrder(
       parts,
       header,
@@ -136,7 +145,12 @@ function buildOrderConstraints(
         lineNumbers.ofPlace(trace!.places![placeIndex]!);
       return trace === undefined
         ? []
-        : [{ lines: trace.events.map((traced) => numberOf(traced.line)), violatingLine: numberOf(line) }];
+        : [
+            {
+              lines: trace.events.map((traced) => numberOf(traced.line)),
+              violatingLine: numberOf(line),
+            },
+          ];
     }),
   );
 }
@@ -155,7 +169,14 @@ async function mergeInReportedOrder(
   // Use fresh blind spots, because the events have been surveyed once already.
   const createBlindSpots = (): BlindSpots => new BlindSpots(header, trust, unit);
   try {
-    return await mergeNodeLogs(parts, header, lineNumbers, createBlindSpots(), orderConsumer, constraints);
+    return await mergeNodeLogs(
+      parts,
+      header,
+      lineNumbers,
+      createBlindSpots(),
+      orderConsumer,
+      constraints,
+    );
   } catch (error) {
     // The constraints may require buffering too many events. Fall back to an unconstrained order.
     if (!(error instanceof TraceError) || error.code !== 'LIMIT') throw error;
@@ -181,7 +202,9 @@ async function collectSlotEvents(
   header: TraceHeader,
   { implicitPromises, cumulativeVotes, horizon }: ProjectionInputs,
 ): Promise<(slot: number, slotHeader: TraceHeader) => EventsByNode> {
-  const eventsBySlot = new Map(slots.map((slot): [number, SlotEvent<Required<SourcePosition>>[]] => [slot, []]));
+  const eventsBySlot = new Map(
+    slots.map((slot): [number, SlotEvent<Required<SourcePosition>>[]] => [slot, []]),
+  );
   const elections = new Elections<Required<SourcePosition>>(header);
   const nodes = new Set<string>();
   const collect = (event: TraceEvent, place: Required<SourcePosition>): void => {
@@ -206,7 +229,8 @@ async function collectSlotEvents(
   return (slot, slotHeader) => {
     const slotEvents = eventsBySlot.get(slot)!;
     const electionEvents = elections.eventsForSlot(slot, slotHeader, slotEvents);
-    for (const { event } of electionEvents) if (event.kind === 'promise') implicitPromises.add(event);
+    for (const { event } of electionEvents)
+      if (event.kind === 'promise') implicitPromises.add(event);
     const byNode: EventsByNode = new Map([...nodes].map((node) => [node, []]));
     for (const { event, place, timeline } of [...slotEvents, ...electionEvents].sort(
       (a, b) => a.order - b.order,
@@ -241,7 +265,11 @@ async function forEachEvent(
  * proposals in this slot. If the ballot did not propose in slot order, the slot may not have been
  * proposed yet, so the vote is unknown.
  */
-function expandCumulativeVotes(events: EventsByNode, ranks: BallotRanks, upto: CumulativeVotes): void {
+function expandCumulativeVotes(
+  events: EventsByNode,
+  ranks: BallotRanks,
+  upto: CumulativeVotes,
+): void {
   const proposals = [...events.values()]
     .flat()
     .flatMap(({ event }) => (event.kind === 'accept' ? [event] : []));
@@ -259,7 +287,9 @@ function expandCumulativeVotes(events: EventsByNode, ranks: BallotRanks, upto: C
         const impliedVotes = proposals
           .filter(hasBallot(event.ballot))
           .map(({ value }) =>
-            upto.isAscending(ranks.of(event.ballot)) ? impliedVoteOf(event, value) : unknownVotesMarker(event),
+            upto.isAscending(ranks.of(event.ballot))
+              ? impliedVoteOf(event, value)
+              : unknownVotesMarker(event),
           );
         return impliedVotes.map((projected) => ({
           ...entry,

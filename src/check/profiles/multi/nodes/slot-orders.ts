@@ -29,13 +29,17 @@ export class OrderConstraints {
   constructor(slots: readonly SlotOrder[]) {
     this.constraints = slots.map(({ lines, violatingLine }): SlotConstraint => {
       const violationIndex = lines.indexOf(violatingLine);
-      const linesBefore = new Set(lines.slice(0, violationIndex).filter((line) => line !== violatingLine));
+      const linesBefore = new Set(
+        lines.slice(0, violationIndex).filter((line) => line !== violatingLine),
+      );
       return {
         violatingLine,
         linesBefore,
         isPastViolation: false,
         linesAfter: new Set(
-          lines.slice(violationIndex + 1).filter((line) => line !== violatingLine && !linesBefore.has(line)),
+          lines
+            .slice(violationIndex + 1)
+            .filter((line) => line !== violatingLine && !linesBefore.has(line)),
         ),
       };
     });
@@ -64,8 +68,13 @@ export class OrderConstraints {
    * it is ready.
    */
   nextInSlotOrder(lines: readonly number[]): number | undefined {
-    const nextLines = this.constraints.map(({ violatingLine, linesBefore, linesAfter, isPastViolation }) =>
-      isPastViolation ? firstOf(linesAfter) : linesBefore.size > 0 ? firstOf(linesBefore) : violatingLine,
+    const nextLines = this.constraints.map(
+      ({ violatingLine, linesBefore, linesAfter, isPastViolation }) =>
+        isPastViolation
+          ? firstOf(linesAfter)
+          : linesBefore.size > 0
+            ? firstOf(linesBefore)
+            : violatingLine,
     );
     return nextLines.find(
       (line) => line !== undefined && lines.includes(line) && this.allows(line),

@@ -69,9 +69,7 @@ export class CumulativeVotes {
     );
     yield* lateSlots.filter((slot) => slot <= upto);
     for (
-      let index = proposals.isAscending
-        ? firstRangeEndingAfter(proposals.ranges, previousUpto)
-        : 0;
+      let index = proposals.isAscending ? firstRangeEndingAfter(proposals.ranges, previousUpto) : 0;
       index < proposals.ranges.length;
       index++
     ) {

@@ -63,41 +63,45 @@ function projectSlotZero(events: readonly TraceEvent[], maxUnfiltered: number): 
 }
 
 describe('a slot that sees many elections', () => {
-  it(`has the same first violation with and without election filtering (A=3, ${RUNS} runs of up to 40 elections)`, () => {
-    let [omittedCount, violationCount] = [0, 0];
-    fc.assert(
-      fc.property(fc.integer(), fc.integer({ min: 5, max: 40 }), (seed, count) => {
-        const events = generateElections(seed, count);
-        const [filtered, unfiltered] = [
-          projectSlotZero(events, 0),
-          projectSlotZero(events, Infinity),
-        ];
-        const [filteredResult, unfilteredResult] = [filtered, unfiltered].map(({ trace }) =>
-          readDecision(trace, { explorations: { left: 0 } }),
-        );
-        const [expectedFinding, actualFinding] = [unfilteredResult, filteredResult].map((result) =>
-          result!.findings.find(isSafetyFinding),
-        );
-        expect([
-          filteredResult!.impact,
-          actualFinding?.line,
-          actualFinding?.rule,
-          actualFinding?.got,
-        ]).toEqual([
-          unfilteredResult!.impact,
-          expectedFinding?.line,
-          expectedFinding?.rule,
-          expectedFinding?.got,
-        ]);
-        omittedCount += unfiltered.trace.events.length - filtered.trace.events.length;
-        violationCount += Number(expectedFinding !== undefined);
-      }),
-      { numRuns: RUNS },
-    );
-    expect(omittedCount).toBeGreaterThan(4 * RUNS);
-    expect(violationCount).toBeGreaterThan(RUNS / 10);
-    expect(violationCount).toBeLessThan((9 * RUNS) / 10);
-  });
+  it(
+    'has the same first violation with and without election ' +
+      `filtering (A=3, ${RUNS} runs of up to 40 elections)`,
+    () => {
+      let [omittedCount, violationCount] = [0, 0];
+      fc.assert(
+        fc.property(fc.integer(), fc.integer({ min: 5, max: 40 }), (seed, count) => {
+          const events = generateElections(seed, count);
+          const [filtered, unfiltered] = [
+            projectSlotZero(events, 0),
+            projectSlotZero(events, Infinity),
+          ];
+          const [filteredResult, unfilteredResult] = [filtered, unfiltered].map(({ trace }) =>
+            readDecision(trace, { explorations: { left: 0 } }),
+          );
+          const [expectedFinding, actualFinding] = [unfilteredResult, filteredResult].map(
+            (result) => result!.findings.find(isSafetyFinding),
+          );
+          expect([
+            filteredResult!.impact,
+            actualFinding?.line,
+            actualFinding?.rule,
+            actualFinding?.got,
+          ]).toEqual([
+            unfilteredResult!.impact,
+            expectedFinding?.line,
+            expectedFinding?.rule,
+            expectedFinding?.got,
+          ]);
+          omittedCount += unfiltered.trace.events.length - filtered.trace.events.length;
+          violationCount += Number(expectedFinding !== undefined);
+        }),
+        { numRuns: RUNS },
+      );
+      expect(omittedCount).toBeGreaterThan(4 * RUNS);
+      expect(violationCount).toBeGreaterThan(RUNS / 10);
+      expect(violationCount).toBeLessThan((9 * RUNS) / 10);
+    },
+  );
 
   it.runIf(process.env.PAXCHECK_SLOW)(
     'is checked however many elections there are (A=3, 100,001 elections) [vote-has-proposal]',

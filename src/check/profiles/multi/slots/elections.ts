@@ -95,7 +95,10 @@ export class Elections<Place> {
     });
     const owner =
       Array.isArray(event.ballot) && event.ballot[1] !== event.at ? event.ballot[1] : '';
-    election.signature += `${event.kind} ${event.at} ${owner} ${event.kind === 'promise' && event.votes === undefined}\n`;
+    election.signature +=
+      `${event.kind} ${event.at} ${owner} ` +
+      `${event.kind === 'promise' && event.votes === undefined}` +
+      '\n';
 
     this.runs = undefined;
     if (event.kind === 'prepare') return;
@@ -132,7 +135,10 @@ export class Elections<Place> {
     return electionEvents;
   }
 
-  private selectElections(slot: number, slotEvents: readonly SlotEvent<Place>[]): ReadonlySet<Election<Place>> {
+  private selectElections(
+    slot: number,
+    slotEvents: readonly SlotEvent<Place>[],
+  ): ReadonlySet<Election<Place>> {
     const selected = new Set<Election<Place>>();
     const select = (ballot: number): void => {
       const election = this.byBallot.get(ballot);

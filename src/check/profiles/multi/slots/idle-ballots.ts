@@ -126,7 +126,10 @@ function findIdleBallots({ prepares, owners, acceptors }: CheckState, keepCount:
     .filter((ballot) => !neededBallots.has(ballot));
 }
 
-const extractRecord = ({ prepares, owners, acceptors }: CheckState, ballot: Ballot): BallotRecord => ({
+const extractRecord = (
+  { prepares, owners, acceptors }: CheckState,
+  ballot: Ballot,
+): BallotRecord => ({
   ballot,
   isOpened: prepares.includes(ballot),
   owner: owners.find((owner) => owner.ballot === ballot),
@@ -145,7 +148,10 @@ function dropBallots(state: CheckState, idleBallots: ReadonlySet<Ballot>): void 
     };
 }
 
-export function findArchivedRecord(archive: BallotArchive | null, ballot: Ballot): BallotRecord | undefined {
+export function findArchivedRecord(
+  archive: BallotArchive | null,
+  ballot: Ballot,
+): BallotRecord | undefined {
   let node = archive;
   while (node !== null && node.record.ballot !== ballot)
     node = ballot < node.record.ballot ? node.low : node.high;

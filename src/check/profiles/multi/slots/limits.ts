@@ -16,7 +16,8 @@ export const LOG_LIMITS = {
 
 /** The hint shown when a trace exceeds one of these limits. */
 export const SPLIT_TRACE_HINT =
-  'cut the log, and let "since" in the header of the second part say from which slot on it is whole: spec/evidence.md, "Cutting a long log"';
+  'cut the log, and let "since" in the header of the second part say from which ' +
+  'slot on it is whole: spec/evidence.md, "Cutting a long log"';
 
 export interface StreamingCheckerOptions {
   /** The trace's blind spots. If omitted, it is assumed to have none. */

@@ -115,7 +115,10 @@ export function namedSlotsOf(event: TraceEvent & SlotFields): readonly number[] 
 }
 
 /** Returns the single-slot vote that a cumulative vote (`upto`) implies. */
-export const impliedVoteOf = ({ at: index, ballot, loc }: AcceptedEvent, value: unknown): TraceEvent => ({
+export const impliedVoteOf = (
+  { at: index, ballot, loc }: AcceptedEvent,
+  value: unknown,
+): TraceEvent => ({
   at: index,
   kind: 'accepted',
   ballot,

@@ -63,7 +63,8 @@ export class SlotProjector {
     if (slot !== undefined || isElectionEvent(event)) {
       for (const namedSlot of namedSlotsOf(event))
         this.add(this.bySlot.get(namedSlot), event, line);
-      if (isElectionEvent(event)) this.elections.add(event, line, { timeline: '', order: this.order });
+      if (isElectionEvent(event))
+        this.elections.add(event, line, { timeline: '', order: this.order });
     } else if (event.kind === 'accepted')
       for (const collected of this.slots) this.addCumulativeVote(collected, event, line);
     else for (const collected of this.slots) this.add(collected, event, line);
@@ -89,7 +90,8 @@ export class SlotProjector {
     event: TraceEvent & { kind: 'accepted' },
     line: number,
   ): void {
-    if (!this.header.complete.includes('accept')) this.push(collected, unknownVotesMarker(event), line);
+    if (!this.header.complete.includes('accept'))
+      this.push(collected, unknownVotesMarker(event), line);
     if (Number(event.upto) < collected.slot) return;
     const rank = this.ranks.of(event.ballot);
     for (const proposal of collected.proposals) {

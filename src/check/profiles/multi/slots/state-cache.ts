@@ -184,7 +184,11 @@ export class SlotStateCache {
   underQuorums(canonical: CanonicalState, quorums: Quorums): CanonicalState {
     const cached = canonical.underQuorums.get(quorums);
     if (cached !== undefined) return cached;
-    const variant = this.intern(canonical.state.copy(quorums), canonical.lowestBallot, canonical.assumedLowest);
+    const variant = this.intern(
+      canonical.state.copy(quorums),
+      canonical.lowestBallot,
+      canonical.assumedLowest,
+    );
     canonical.underQuorums.set(quorums, variant);
     return variant;
   }
@@ -202,14 +206,27 @@ export class SlotStateCache {
     if (this.store.owner !== this) throw new Error('another log has begun');
     const ballots = this.symbols.ballotsOf(event);
     const { canonical, slotBallots } = this.restoreArchived(slotState, ballots);
-    const transition = this.lookUpTransition(canonical, this.keys.of(event, slotBallots.active, ballots, values.indexOf), () =>
-      this.computeTransition({ canonical, slotBallots }, projectEvent(), ballots, values.allKeys()),
+    const transition = this.lookUpTransition(
+      canonical,
+      this.keys.of(event, slotBallots.active, ballots, values.indexOf),
+      () =>
+        this.computeTransition(
+          { canonical, slotBallots },
+          projectEvent(),
+          ballots,
+          values.allKeys(),
+        ),
     );
     return { transition, slotBallots: ballotsAfterTransition(transition, slotBallots, ballots) };
   }
 
-  private lookUpTransition(from: CanonicalState, key: TransitionKey, compute: () => SlotTransition): SlotTransition {
-    const cached = typeof key === 'number' ? from.transitions.get(key) : from.rareTransitions.get(key);
+  private lookUpTransition(
+    from: CanonicalState,
+    key: TransitionKey,
+    compute: () => SlotTransition,
+  ): SlotTransition {
+    const cached =
+      typeof key === 'number' ? from.transitions.get(key) : from.rareTransitions.get(key);
     if (cached !== undefined) {
       cached.useCount += 1;
       return cached;
@@ -237,7 +254,8 @@ export class SlotStateCache {
     const ballots = this.symbols.ballotsOf(event);
     const restored = this.restoreArchived(slotState, ballots);
     const eventKey = this.keys.of(event, restored.slotBallots.active, ballots, values.indexOf);
-    const key = typeof eventKey === 'number' ? readinessKey(eventKey, level) : `${level} ${eventKey}`;
+    const key =
+      typeof eventKey === 'number' ? readinessKey(eventKey, level) : `${level} ${eventKey}`;
     let isReady = restored.canonical.readiness.get(key);
     if (isReady === undefined)
       restored.canonical.readiness.set(
@@ -252,7 +270,11 @@ export class SlotStateCache {
     if (!isPartiallyLogged(event)) return { event, hasAssumedValue: false };
     const { symbols } = this;
     const ballots = symbols.ballotsOf(event);
-    const state = this.loadState(this.restoreArchived(slotState, ballots), ballots, values.allKeys());
+    const state = this.loadState(
+      this.restoreArchived(slotState, ballots),
+      ballots,
+      values.allKeys(),
+    );
     return fillOmittedValues(
       {
         state,
@@ -281,7 +303,10 @@ export class SlotStateCache {
     const { nextState, keptBallots } = this.canonicalize(state, true);
     return {
       canonical: nextState,
-      slotBallots: { active: keptBallots.map((localNumber) => allBallots[localNumber - 1]!), archive: slotBallots.archive },
+      slotBallots: {
+        active: keptBallots.map((localNumber) => allBallots[localNumber - 1]!),
+        archive: slotBallots.archive,
+      },
     };
   }
 
@@ -396,7 +421,8 @@ export class SlotStateCache {
       exercised: Object.entries(exercised).filter(([, times]) => times > 0),
       suspectedRules: [...suspectedRules].sort(
         (a, b) =>
-          Number(isSafetySeverity(ruleNamed(b).severity)) - Number(isSafetySeverity(ruleNamed(a).severity)),
+          Number(isSafetySeverity(ruleNamed(b).severity)) -
+          Number(isSafetySeverity(ruleNamed(a).severity)),
       ),
       isCertain,
       useCount: 1,

@@ -45,7 +45,10 @@ export class StreamingSymbols implements SymbolTable {
   readonly ranks: BallotRanks;
   readonly isInOrder: boolean;
   private readonly complete: ReadonlySet<string>;
-  private lastLookup: { readonly ballot: BallotToken | undefined; readonly ranks: readonly Ballot[] } = {
+  private lastLookup: {
+    readonly ballot: BallotToken | undefined;
+    readonly ranks: readonly Ballot[];
+  } = {
     ballot: undefined,
     ranks: EMPTY_BALLOTS,
   };

@@ -62,7 +62,8 @@ export const packTransitionKey = (
   value: number,
   isProposed: number,
 ): number =>
-  (((ballot * MAX_PACKED_NODES + node) * (MAX_PACKED_VALUES + 1) + value) * 2 + isProposed) * 8 + kind;
+  (((ballot * MAX_PACKED_NODES + node) * (MAX_PACKED_VALUES + 1) + value) * 2 + isProposed) * 8 +
+  kind;
 
 const isLeaderEvent = (event: TraceEvent): event is PrepareEvent | AcceptEvent =>
   event.kind === 'prepare' || event.kind === 'accept';
@@ -93,7 +94,8 @@ export class TransitionKeys {
     const fields = event as AnyEventFields;
     const kind = EVENT_KIND_CODES[event.kind];
     const value = fields.value === undefined ? 0 : indexOfValue(fields.value) + 1;
-    const ballotPosition = fields.ballot === undefined ? 0 : relativePositionOf(stateBallots, ballots[0]!);
+    const ballotPosition =
+      fields.ballot === undefined ? 0 : relativePositionOf(stateBallots, ballots[0]!);
     const node = this.nodes.get(event.at)!;
     const isPackable =
       kind !== undefined &&

@@ -56,7 +56,8 @@ export class UnnamedSlots {
   splitAt(slot: number): void {
     const index = this.indexOfRange(slot);
     const { from, canonical, slotBallots, appliedCount } = this.ranges[index]!;
-    if (from !== slot) this.ranges.splice(index + 1, 0, { from: slot, canonical, slotBallots, appliedCount });
+    if (from !== slot)
+      this.ranges.splice(index + 1, 0, { from: slot, canonical, slotBallots, appliedCount });
   }
 
   *states(): Generator<CanonicalState> {

@@ -7,7 +7,12 @@ import type { Analysis, Impact, UnresolvedFinding } from '../../../types/analysi
 import { worstImpact } from '../../../types/analysis.js';
 import type { CheckContext, TraceInfo } from '../../../types/profile.js';
 import type { CheckOptions, ImpactSearchBudget, SlotCounts } from '../../../types/result.js';
-import { isTested, MAX_REPORTED_VIOLATIONS, createImpactBudget, findUntestedRules } from '../../../types/result.js';
+import {
+  isTested,
+  MAX_REPORTED_VIOLATIONS,
+  createImpactBudget,
+  findUntestedRules,
+} from '../../../types/result.js';
 import { hasIncomparableValues } from '../../../single-decree/comparable.js';
 import { readDecision } from '../../../single-decree/reading.js';
 import { withoutAssumedCoverage } from '../../../single-decree/partial-events.js';
@@ -56,7 +61,9 @@ export function analyzeReplicatedLog(
     options,
   );
 
-  const assessedFindings = new Map(conflicts.map(({ originalFinding, finding }) => [originalFinding, finding]));
+  const assessedFindings = new Map(
+    conflicts.map(({ originalFinding, finding }) => [originalFinding, finding]),
+  );
   const unresolvedSlotSkips = unresolvedSkips(firstPass, blindSpots);
   const skipFindings = new Set(unresolvedSlotSkips.map(({ finding }) => finding));
   const nodeFindings = checker.findings
@@ -100,7 +107,8 @@ export function analyzeReplicatedLog(
     unresolved,
     extent: { excused: countExcusedSlots(unresolved), total: checker.slotCount },
     gaps: [
-      ...(first === undefined && hasNoValidOrder(firstPass, analyses, unexplained, blindSpots.latestSlot)
+      ...(first === undefined &&
+      hasNoValidOrder(firstPass, analyses, unexplained, blindSpots.latestSlot)
         ? [{ kind: 'no-valid-order' as const }]
         : []),
       ...gapsOf(firstPass, secondPass, analyses, counts, first),
@@ -225,7 +233,10 @@ function unresolvedSkips({ checker }: FirstPass, blindSpots: BlindSpots): Unreso
 /**
  * Returns the unresolved findings. Each examined slot also counts for its unexamined equivalents.
  */
-const unresolvedIn = ({ equivalentSlots }: FirstPass, analyses: readonly SlotAnalysis[]): UnresolvedFinding[] =>
+const unresolvedIn = (
+  { equivalentSlots }: FirstPass,
+  analyses: readonly SlotAnalysis[],
+): UnresolvedFinding[] =>
   analyses.flatMap(({ slot, unresolved }) =>
     unresolved.map((entry) => ({ ...entry, count: 1 + (equivalentSlots.get(slot)?.length ?? 0) })),
   );
@@ -240,7 +251,8 @@ function coverageWithoutExcused(
   );
   const excusedCount = (rule: string): number =>
     excusedAnalyses.reduce(
-      (sum, entry) => sum + entry.exercised[rule]! * (1 + (equivalentSlots.get(entry.slot)?.length ?? 0)),
+      (sum, entry) =>
+        sum + entry.exercised[rule]! * (1 + (equivalentSlots.get(entry.slot)?.length ?? 0)),
       0,
     );
   return Object.fromEntries(
@@ -318,7 +330,8 @@ function hasNoValidOrder(
   const wasInvalid = ({ slot }: SlotAnalysis): boolean =>
     slot > latestSlot && checker.candidateViolations.get(slot)?.isCertain === true;
   return (
-    checker.partialEvents.lines === 0 && analyses.some((entry) => wasInvalid(entry) && hasNoFinding(entry))
+    checker.partialEvents.lines === 0 &&
+    analyses.some((entry) => wasInvalid(entry) && hasNoFinding(entry))
   );
 }
 

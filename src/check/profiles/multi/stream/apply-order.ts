@@ -42,11 +42,14 @@ export class ApplyOrder {
     const applied = {
       next,
       mayRepeat:
-        previous.mayRepeat || (next !== undefined && slot < next && !isComplete(checkerContext, 'restart')),
+        previous.mayRepeat ||
+        (next !== undefined && slot < next && !isComplete(checkerContext, 'restart')),
     };
     // A gap proves nothing if an unlogged event may have filled it.
     const isExercised =
-      next !== undefined && isComplete(checkerContext, 'applied') && isComplete(checkerContext, 'snapshot');
+      next !== undefined &&
+      isComplete(checkerContext, 'applied') &&
+      isComplete(checkerContext, 'snapshot');
     const findingIndex = checkerContext.findings.length;
     checkRule(
       checkerContext,
@@ -66,7 +69,11 @@ export class ApplyOrder {
         because: [previous.line],
       }),
     );
-    if (checkerContext.findings.length > findingIndex && slot > next! && this.areNoOps(next!, slot, false))
+    if (
+      checkerContext.findings.length > findingIndex &&
+      slot > next! &&
+      this.areNoOps(next!, slot, false)
+    )
       this.possibleNoOpSkips.set(findingIndex, next!);
     const isAhead = applied.mayRepeat || slot >= (next ?? 0);
     this.byNode.set(at, isAhead ? { next: slot + 1, mayRepeat: false, line } : previous);

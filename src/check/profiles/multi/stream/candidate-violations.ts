@@ -38,7 +38,8 @@ const CONTRADICTION_RULES: ReadonlySet<string> = new Set([
   'configuration-of-slot',
 ]);
 
-type SuspectTransition = Pick<SlotTransition, 'suspectedRules' | 'isCertain'> & Partial<Pick<SlotTransition, 'nextState'>>;
+type SuspectTransition = Pick<SlotTransition, 'suspectedRules' | 'isCertain'> &
+  Partial<Pick<SlotTransition, 'nextState'>>;
 
 export class CandidateViolations {
   /** Each slot's first candidate for a safety rule, or else its first candidate. */
@@ -73,7 +74,9 @@ export class CandidateViolations {
       !suspectedRules.some((suspectedRule) => CONTRADICTION_RULES.has(suspectedRule));
     const isViolation = isSerious && !mayBeUnresolved;
     const history = mayBeUnresolved
-      ? this.historyId(`${previous?.history} ${nextState?.id} ${suspectedRules.join()} ${ballots.join()}`)
+      ? this.historyId(
+          `${previous?.history} ${nextState?.id} ${suspectedRules.join()} ${ballots.join()}`,
+        )
       : 0;
     const replacesPrevious = previous === undefined || (isSerious && !previous.isSerious);
     const first = replacesPrevious

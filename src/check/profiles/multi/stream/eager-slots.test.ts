@@ -13,40 +13,44 @@ const findingsSoFar = ({ candidateViolations, findings }: StreamingChecker): unk
 ];
 
 describe('eager checking of a growing trace', () => {
-  it(`finds each violation as early as applying every event to every slot (${RUNS} runs, with and without bugs)`, () => {
-    let violatingRuns = 0;
-    const cases = fc.record({
-      seed: fc.integer(),
-      steps: fc.integer({ min: 20, max: 200 }),
-      slots: fc.integer({ min: 1, max: 6 }),
-      bug: fc.option(fc.constantFrom(...LOG_BUGS), { nil: undefined }),
-    });
-    fc.assert(
-      fc.property(cases, ({ seed, steps, slots, bug }) => {
-        const nextRandom = randomNumbers(seed, 0);
-        const events = logRun({
-          steps,
-          slots,
-          random: () => nextRandom() / 2 ** 32,
-          ...(bug !== undefined && { bug }),
-        });
-        const [selective, exhaustive] = [
-          new StreamingChecker(logHeader('a run'), { isEager: true }),
-          new StreamingChecker(logHeader('a run'), { isEager: true, skipsFinishedSlots: false }),
-        ];
-        for (const [at, event] of events.entries()) {
-          for (const checker of [selective, exhaustive]) checker.feed(event, at + 2);
-          expect(findingsSoFar(selective)).toEqual(findingsSoFar(exhaustive));
-          if (at % 50 === 0) expect(selective.end()).toEqual(exhaustive.end());
-        }
-        expect(selective.end()).toEqual(exhaustive.end());
-        expect(selective.end()).toEqual(exhaustive.end());
-        violatingRuns += Number(selective.candidateViolations.size > 0);
-      }),
-      { numRuns: RUNS },
-    );
-    expect(violatingRuns).toBeGreaterThan(RUNS / 30);
-  });
+  it(
+    'finds each violation as early as applying every event to every ' +
+      `slot (${RUNS} runs, with and without bugs)`,
+    () => {
+      let violatingRuns = 0;
+      const cases = fc.record({
+        seed: fc.integer(),
+        steps: fc.integer({ min: 20, max: 200 }),
+        slots: fc.integer({ min: 1, max: 6 }),
+        bug: fc.option(fc.constantFrom(...LOG_BUGS), { nil: undefined }),
+      });
+      fc.assert(
+        fc.property(cases, ({ seed, steps, slots, bug }) => {
+          const nextRandom = randomNumbers(seed, 0);
+          const events = logRun({
+            steps,
+            slots,
+            random: () => nextRandom() / 2 ** 32,
+            ...(bug !== undefined && { bug }),
+          });
+          const [selective, exhaustive] = [
+            new StreamingChecker(logHeader('a run'), { isEager: true }),
+            new StreamingChecker(logHeader('a run'), { isEager: true, skipsFinishedSlots: false }),
+          ];
+          for (const [at, event] of events.entries()) {
+            for (const checker of [selective, exhaustive]) checker.feed(event, at + 2);
+            expect(findingsSoFar(selective)).toEqual(findingsSoFar(exhaustive));
+            if (at % 50 === 0) expect(selective.end()).toEqual(exhaustive.end());
+          }
+          expect(selective.end()).toEqual(exhaustive.end());
+          expect(selective.end()).toEqual(exhaustive.end());
+          violatingRuns += Number(selective.candidateViolations.size > 0);
+        }),
+        { numRuns: RUNS },
+      );
+      expect(violatingRuns).toBeGreaterThan(RUNS / 30);
+    },
+  );
 
   it(
     'takes time linear in the number of elections (A=3, 20,000 elections)',

@@ -56,7 +56,8 @@ export class EagerSlotSelector {
         // No acceptor can have promised more than the highest ballot so far.
         return event.votes === undefined &&
           !(event.kind === 'restart' && this.symbols.header.durable === 'none') &&
-          (event.promised === undefined || (ballots.length > 0 && ballots[0]! >= this.highestBallot))
+          (event.promised === undefined ||
+            (ballots.length > 0 && ballots[0]! >= this.highestBallot))
           ? Infinity
           : from;
       default:

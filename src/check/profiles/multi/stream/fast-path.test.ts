@@ -102,76 +102,86 @@ const cases = fc.record({
   chunkBytes: fc.constantFrom(500, 5_000, 1_000_000),
 });
 
-it(`reaches the same state with and without the fast path (${RUNS} traces with rare, invalid and hidden events)`, () => {
-  let [fastPathLines, totalLines] = [0, 0];
-  fc.assert(
-    fc.property(
-      cases,
-      ({
-        seed,
-        slots,
-        anomalyRate,
-        arePairs,
-        values,
-        hidden: hiddenKinds,
-        keepRate,
-        ballots: maxActiveBallots,
-        since,
-        chunkBytes,
-      }) => {
-        const nextRandom = randomNumbers(seed, 0);
-        const random = (): number => nextRandom() / 2 ** 32;
-        const events = regularRun(slots, anomalyRate, values, random);
-        const run = (arePairs ? withPairBallots(events) : events).filter(
-          ({ kind }) => !hiddenKinds.includes(kind) || random() < keepRate,
-        );
-        const complete = [...logHeader('').complete, 'configure'].filter(
-          (kind) => !hiddenKinds.includes(kind),
-        );
-        const text = writeTrace(
-          {
-            ...logHeader('', complete),
-            ...(arePairs && { ballots: { kind: 'pair' } }),
-            ...(since !== undefined && { since }),
-          },
-          run,
-        );
-        const withoutFastPath = readInChunks(
-          text,
+it(
+  `reaches the same state with and without the fast path (${RUNS} ` +
+    'traces with rare, invalid and hidden events)',
+  () => {
+    let [fastPathLines, totalLines] = [0, 0];
+    fc.assert(
+      fc.property(
+        cases,
+        ({
+          seed,
+          slots,
+          anomalyRate,
+          arePairs,
+          values,
+          hidden: hiddenKinds,
+          keepRate,
+          ballots: maxActiveBallots,
+          since,
           chunkBytes,
-          { maxActiveBallots },
-          (checker, seenEvents) => ({
-            event: (event, line) => {
-              checker.feed(event, line);
-              seenEvents.push({ event, line });
-            },
-          }),
-        );
-        const withFastPath = readInChunks(text, chunkBytes, { maxActiveBallots }, (checker, seenEvents) => {
-          const fastPath = new RepeatedLineFastPath(
-            checker,
-            (event, line) => void seenEvents.push({ event, line }),
+        }) => {
+          const nextRandom = randomNumbers(seed, 0);
+          const random = (): number => nextRandom() / 2 ** 32;
+          const events = regularRun(slots, anomalyRate, values, random);
+          const run = (arePairs ? withPairBallots(events) : events).filter(
+            ({ kind }) => !hiddenKinds.includes(kind) || random() < keepRate,
           );
-          return {
-            event: (event, line) => {
-              checker.feed(event, line);
-              fastPath.learn(event, line);
-              seenEvents.push({ event, line });
+          const complete = [...logHeader('').complete, 'configure'].filter(
+            (kind) => !hiddenKinds.includes(kind),
+          );
+          const text = writeTrace(
+            {
+              ...logHeader('', complete),
+              ...(arePairs && { ballots: { kind: 'pair' } }),
+              ...(since !== undefined && { since }),
             },
-            skip: (bytes, start, line) => {
-              const skipped = fastPath.skip(bytes, start, line);
-              fastPathLines += skipped?.lines ?? 0;
-              return skipped;
+            run,
+          );
+          const withoutFastPath = readInChunks(
+            text,
+            chunkBytes,
+            { maxActiveBallots },
+            (checker, seenEvents) => ({
+              event: (event, line) => {
+                checker.feed(event, line);
+                seenEvents.push({ event, line });
+              },
+            }),
+          );
+          const withFastPath = readInChunks(
+            text,
+            chunkBytes,
+            { maxActiveBallots },
+            (checker, seenEvents) => {
+              const fastPath = new RepeatedLineFastPath(
+                checker,
+                (event, line) => void seenEvents.push({ event, line }),
+              );
+              return {
+                event: (event, line) => {
+                  checker.feed(event, line);
+                  fastPath.learn(event, line);
+                  seenEvents.push({ event, line });
+                },
+                skip: (bytes, start, line) => {
+                  const skipped = fastPath.skip(bytes, start, line);
+                  fastPathLines += skipped?.lines ?? 0;
+                  return skipped;
+                },
+              };
             },
-          };
-        });
-        totalLines += run.length;
-        // `toEqual` is slow, so it runs only to print a difference.
-        if (!isDeepStrictEqual(withFastPath, withoutFastPath))
-          expect(withFastPath).toEqual(withoutFastPath);
-      },
-    ),
-    { numRuns: RUNS },
-  );
-  expect(fastPathLines).toBeGreaterThan(totalLines / 10);
-}, 600_000);
+          );
+          totalLines += run.length;
+          // `toEqual` is slow, so it runs only to print a difference.
+          if (!isDeepStrictEqual(withFastPath, withoutFastPath))
+            expect(withFastPath).toEqual(withoutFastPath);
+        },
+      ),
+      { numRuns: RUNS },
+    );
+    expect(fastPathLines).toBeGreaterThan(totalLines / 10);
+  },
+  600_000,
+);

@@ -31,7 +31,11 @@ interface EventTemplate {
    * Caches the last change of a slot's ballots. Consecutive slots start identically and can then
    * share one object.
    */
-  lastBallotChange: { readonly transition: SlotTransition; readonly ballotsBefore: SlotBallots; readonly ballotsAfter: SlotBallots } | null;
+  lastBallotChange: {
+    readonly transition: SlotTransition;
+    readonly ballotsBefore: SlotBallots;
+    readonly ballotsAfter: SlotBallots;
+  } | null;
 }
 
 const FAST_PATH_KINDS: ReadonlySet<string> = new Set([
@@ -73,7 +77,8 @@ export class RepeatedLineFastPath {
     // This line has already failed to match.
     if (this.line === line) return null;
     let next = start;
-    for (this.line = line; this.tryConsume(bytes, next); this.line++) next = this.lines.nextLineStart;
+    for (this.line = line; this.tryConsume(bytes, next); this.line++)
+      next = this.lines.nextLineStart;
     const lines = this.line - line;
     this.checker.eventCount += lines;
     [this.bytes, this.start] = [bytes, next];
@@ -99,7 +104,11 @@ export class RepeatedLineFastPath {
       return;
     const node = header.nodes.findIndex(({ id }) => id === at);
     // A proposal in another leader's ballot needs the full ownership check.
-    if (node >= MAX_PACKED_NODES || (kind === 'accept' && Array.isArray(ballot) && ballot[1] !== at)) return;
+    if (
+      node >= MAX_PACKED_NODES ||
+      (kind === 'accept' && Array.isArray(ballot) && ballot[1] !== at)
+    )
+      return;
     this.lines.learnPrefix(this.bytes, this.start, event, () => ({
       event,
       node,
@@ -154,7 +163,8 @@ export class RepeatedLineFastPath {
       lines.cacheSuffix();
     }
     const isProposed =
-      checker.symbols.isComplete('propose') && checker.values.wasProposed(page.firstValues[offset]!);
+      checker.symbols.isComplete('propose') &&
+      checker.values.wasProposed(page.firstValues[offset]!);
     const key = packTransitionKey(
       template.kind,
       template.node,
@@ -200,7 +210,8 @@ export class RepeatedLineFastPath {
     } = this;
     const { slotUsage } = checker.configurations;
     if (onEvent !== null) onEvent({ ...event, slot, value } as TraceEvent, line);
-    if (slot > slotUsage.highestSlot || slotUsage.tracksProposals) slotUsage.record(slot, event, line);
+    if (slot > slotUsage.highestSlot || slotUsage.tracksProposals)
+      slotUsage.record(slot, event, line);
     if (event.kind === 'accept') checker.cumulativeVotes.propose(ballots[0]!, slot);
     else if (event.kind === 'applied') checker.applyOrder.apply(event.at, slot, line);
   }
@@ -211,7 +222,10 @@ function cachedBallotsAfter(
   slotBallots: SlotBallots,
   template: EventTemplate,
 ): SlotBallots {
-  if (template.lastBallotChange?.transition !== transition || template.lastBallotChange.ballotsBefore !== slotBallots)
+  if (
+    template.lastBallotChange?.transition !== transition ||
+    template.lastBallotChange.ballotsBefore !== slotBallots
+  )
     template.lastBallotChange = {
       transition,
       ballotsBefore: slotBallots,

@@ -15,7 +15,10 @@ import type { SlotState } from '../slots/state-cache.js';
 
 /** Records which leader opened each ballot. */
 export class BallotOwners {
-  private readonly firstPrepares = new Map<Ballot, { readonly leader: string; readonly from: number }>();
+  private readonly firstPrepares = new Map<
+    Ballot,
+    { readonly leader: string; readonly from: number }
+  >();
   /** The ballots that were opened for a single slot. */
   private readonly singleSlotBallots = new Set<Ballot>();
 
@@ -123,7 +126,8 @@ export class LaterEventSummary {
       case 'prepare':
         this.openedBallots.add(ballots[0]!);
         if (ownership === 'owned') this.ownedPrepares.add(from);
-        if (ownership === 'open') this.firstUnskippableSlot = Math.min(this.firstUnskippableSlot, from);
+        if (ownership === 'open')
+          this.firstUnskippableSlot = Math.min(this.firstUnskippableSlot, from);
         return;
       case 'promise':
         this.firstUnskippableSlot = Math.min(this.firstUnskippableSlot, Math.max(from, floor));
@@ -149,14 +153,20 @@ export class LaterEventSummary {
     if (event.votes !== undefined || losesState) this.firstUnskippableSlot = 0;
     if (event.promised === undefined) return;
     summary.claimCount += 1;
-    summary.lowestBallot = Math.min(summary.lowestBallot, isNoBallot(event.promised) ? 0 : ballots[0]!);
+    summary.lowestBallot = Math.min(
+      summary.lowestBallot,
+      isNoBallot(event.promised) ? 0 : ballots[0]!,
+    );
   }
 
   /**
    * Returns the rule coverage that the events add in a slot that they do not name, or null if they
    * may cause a violation there.
    */
-  coverageIn(slot: number, { canonical: { state, assumedLowest }, slotBallots: { active } }: SlotState): CoverageCounts | null {
+  coverageIn(
+    slot: number,
+    { canonical: { state, assumedLowest }, slotBallots: { active } }: SlotState,
+  ): CoverageCounts | null {
     if (
       slot >= this.firstUnskippableSlot ||
       active.some((ballot) => this.openedBallots.has(ballot)) ||

@@ -66,7 +66,9 @@ function classifySlotBySlot(trace: Trace): string {
     )
   )
     return 'judged';
-  return slots.some((slot) => isContradiction(slot, slot.trace.events, { left: MAX_EXPLANATION_STEPS }))
+  return slots.some((slot) =>
+    isContradiction(slot, slot.trace.events, { left: MAX_EXPLANATION_STEPS }),
+  )
     ? 'none'
     : 'right';
 }
@@ -158,7 +160,8 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       yield text;
     };
     const reads: ReadTrace[] = [];
-    for await (const read of consumeTraces(bytes(), 'log.ndjson', createCheckingConsumer('log'))) reads.push(read);
+    for await (const read of consumeTraces(bytes(), 'log.ndjson', createCheckingConsumer('log')))
+      reads.push(read);
     expect(reads.map(({ replay }) => replay !== undefined)).toEqual([false, false]);
     const results = await finishAll(reads, () => expect.unreachable());
     expect(results.map(({ verdict, explanation }) => [verdict, explanation?.outcome])).toEqual([

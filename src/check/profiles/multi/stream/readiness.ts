@@ -6,10 +6,20 @@ import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { createExerciseCounts } from '../../../rules/context.js';
 import type { TrimmedPromiseGate } from '../../../ordering/trimmed-slots.js';
 import type { StreamingSymbols } from '../slots/streaming-symbols.js';
-import { projectOntoSlot, onlySlotOf, namedSlotsOf, firstUnnamedSlot } from '../slots/projection.js';
+import {
+  projectOntoSlot,
+  onlySlotOf,
+  namedSlotsOf,
+  firstUnnamedSlot,
+} from '../slots/projection.js';
 import { everyRule, isEventEnabled, isSafetyRule } from '../../../ordering/enabled.js';
 import { NO_SLOT_VALUES } from '../slots/state-cache.js';
-import type { SlotValues, CanonicalState, SlotStateCache, SlotState } from '../slots/state-cache.js';
+import type {
+  SlotValues,
+  CanonicalState,
+  SlotStateCache,
+  SlotState,
+} from '../slots/state-cache.js';
 import type { SlotPages } from '../slots/slot-pages.js';
 import type { CheckState } from '../../../rules/state.js';
 import type { SlotRange } from '../slots/unnamed-slots.js';
@@ -66,12 +76,18 @@ interface CheckerView {
   readonly canonicalStateOf: (slot: number) => CanonicalState | undefined;
 }
 
-export function isReadyInAllSlots(view: CheckerView, event: TraceEvent, level: ReadinessLevel): boolean {
+export function isReadyInAllSlots(
+  view: CheckerView,
+  event: TraceEvent,
+  level: ReadinessLevel,
+): boolean {
   const { symbols, cumulativeVotes, stateCache, lastRange } = view;
   const slot = onlySlotOf(event);
   if (slot !== undefined) return isReadyInSlot(view, Number(slot), event, level);
   if (event.kind === 'accepted')
-    return level !== 'all' || cumulativeVotes.reaches(symbols.ranks.of(event.ballot), Number(event.upto));
+    return (
+      level !== 'all' || cumulativeVotes.reaches(symbols.ranks.of(event.ballot), Number(event.upto))
+    );
   if (event.kind !== 'promise' && event.kind !== 'restart' && event.kind !== 'state') return true;
   if (event.kind === 'promise' && symbols.isComplete('accepted') && !view.floors.isReady(event))
     return false;
@@ -85,8 +101,12 @@ export function isReadyInAllSlots(view: CheckerView, event: TraceEvent, level: R
   );
   if (!isReadyInNamedSlots) return false;
   const unnamedSlotEvent = projectOntoSlot(event, firstUnnamedSlot(event, lastRange.from))!;
-  return stateCache.isReady(lastRange, unnamedSlotEvent, NO_SLOT_VALUES, READINESS_LEVELS.indexOf(level), (state) =>
-    isReadyInState(symbols, state, unnamedSlotEvent, level),
+  return stateCache.isReady(
+    lastRange,
+    unnamedSlotEvent,
+    NO_SLOT_VALUES,
+    READINESS_LEVELS.indexOf(level),
+    (state) => isReadyInState(symbols, state, unnamedSlotEvent, level),
   );
 }
 
@@ -99,11 +119,23 @@ function isReadyInSlot(
   const canonical = canonicalStateOf(slot);
   if (canonical === undefined) return true;
   const slotState: SlotState = { canonical, slotBallots: pages.ballotsOf(slot) };
-  const { event: completed, hasAssumedValue } = stateCache.inferValues(slotState, event, valuesOf(slot));
+  const { event: completed, hasAssumedValue } = stateCache.inferValues(
+    slotState,
+    event,
+    valuesOf(slot),
+  );
   // Another node's event may still reveal the value of this ballot.
-  if (hasAssumedValue && (symbols.isComplete('accept') || level === 'all') && event.kind !== 'accept')
+  if (
+    hasAssumedValue &&
+    (symbols.isComplete('accept') || level === 'all') &&
+    event.kind !== 'accept'
+  )
     return false;
-  return stateCache.isReady(slotState, completed, valuesOf(slot), READINESS_LEVELS.indexOf(level), (state) =>
-    isReadyInState(symbols, state, projectOntoSlot(completed, slot)!, level),
+  return stateCache.isReady(
+    slotState,
+    completed,
+    valuesOf(slot),
+    READINESS_LEVELS.indexOf(level),
+    (state) => isReadyInState(symbols, state, projectOntoSlot(completed, slot)!, level),
   );
 }

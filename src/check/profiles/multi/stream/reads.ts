@@ -38,7 +38,10 @@ export class ReadChecker {
     }
     const readKey = op === undefined ? `at ${at}` : `op ${op} ${scope}`;
     if (event.upto === undefined) {
-      this.pendingReads.set(readKey, { line, observed: this.observed.get(scope) ?? NOTHING_OBSERVED });
+      this.pendingReads.set(readKey, {
+        line,
+        observed: this.observed.get(scope) ?? NOTHING_OBSERVED,
+      });
       return;
     }
     const upto = Number(event.upto);
@@ -50,7 +53,7 @@ export class ReadChecker {
         this.checkerContext,
         'read-is-fresh',
         readIsFresh,
-        { upto, told: slot },
+        { upto, acknowledgedSlot: slot },
         slot >= 0,
         line,
         () => ({

@@ -57,7 +57,9 @@ export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpo
   const mayPass =
     seriousCandidates.length === 0 ||
     (violations.length === 0 && (blindSpots?.latestSlot ?? -1) >= 0);
-  const searchedSlots = new Set(mayPass ? checker.hiddenEventSlots.selectSlots(checker.eventCount) : []);
+  const searchedSlots = new Set(
+    mayPass ? checker.hiddenEventSlots.selectSlots(checker.eventCount) : [],
+  );
   const reproposedSlots = checker.slots.reproposedSlots();
   return {
     checker,
@@ -100,7 +102,8 @@ function groupEquivalentSlots(
     if (group === undefined) groups.set(key, [candidate]);
     else group.push(candidate);
   }
-  const isEarly = ([first]: readonly CandidateViolation[]): number => Number(first!.slot <= latestSlot);
+  const isEarly = ([first]: readonly CandidateViolation[]): number =>
+    Number(first!.slot <= latestSlot);
   return [...groups.values()].sort((a, b) => isEarly(a) - isEarly(b));
 }
 

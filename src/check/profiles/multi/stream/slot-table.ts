@@ -71,7 +71,11 @@ export class SlotTable {
     { firstSlot, isSingleDecree, skipsFinishedSlots, blindSpots }: SlotTableOptions,
     private readonly onNewSlot: (slot: number) => void,
   ) {
-    [this.firstSlot, this.isSingleDecree, this.skipsFinishedSlots] = [firstSlot, isSingleDecree, skipsFinishedSlots];
+    [this.firstSlot, this.isSingleDecree, this.skipsFinishedSlots] = [
+      firstSlot,
+      isSingleDecree,
+      skipsFinishedSlots,
+    ];
     this.unnamedSlots = new UnnamedSlots(stateCache.initialState);
     if (firstSlot > 0) this.unnamedSlots.splitAt(firstSlot);
     this.candidates = new CandidateViolations(configurations, blindSpots);
@@ -80,19 +84,31 @@ export class SlotTable {
   /** Applies an event to a slot, after the multi-slot events that the slot has not seen yet. */
   applyEvent(slot: number, event: TraceEvent, line: number): void {
     const { slotUsage } = this.configurations;
-    if (slot > slotUsage.highestSlot || slotUsage.tracksProposals) slotUsage.record(slot, event, line);
+    if (slot > slotUsage.highestSlot || slotUsage.tracksProposals)
+      slotUsage.record(slot, event, line);
     const canonical = this.advance(slot);
     if (canonical === undefined) return;
     const slotState: SlotState = { canonical, slotBallots: this.pages.ballotsOf(slot) };
     const values = this.valuesOf(slot);
-    const { event: completed, hasAssumedValue } = this.stateCache.inferValues(slotState, event, values);
-    if (hasAssumedValue) this.slotsWithAssumedValues.add(slot);
-    const { transition, slotBallots } = this.stateCache.applyEvent(slotState, completed, values, () =>
-      this.isSingleDecree ? completed : projectOntoSlot(completed, slot)!,
+    const { event: completed, hasAssumedValue } = this.stateCache.inferValues(
+      slotState,
+      event,
+      values,
     );
-    if (transition.suspectedRules.length > 0 && this.candidates.add(slot, line, transition, slotBallots.active))
+    if (hasAssumedValue) this.slotsWithAssumedValues.add(slot);
+    const { transition, slotBallots } = this.stateCache.applyEvent(
+      slotState,
+      completed,
+      values,
+      () => (this.isSingleDecree ? completed : projectOntoSlot(completed, slot)!),
+    );
+    if (
+      transition.suspectedRules.length > 0 &&
+      this.candidates.add(slot, line, transition, slotBallots.active)
+    )
       this.abandon(slot);
-    else this.pages.set(slot, transition.nextState.id + 1, this.multiSlotEvents.length, slotBallots);
+    else
+      this.pages.set(slot, transition.nextState.id + 1, this.multiSlotEvents.length, slotBallots);
     if (this.slotsWithAssumedValues.has(slot)) this.recordIfReproposed(slot);
   }
 
@@ -126,7 +142,10 @@ export class SlotTable {
    * Returns the slot's state under the configuration in force. If the slot was used under another
    * configuration, marks it for the second pass and returns undefined.
    */
-  private underCurrentConfiguration(slot: number, canonical: CanonicalState): CanonicalState | undefined {
+  private underCurrentConfiguration(
+    slot: number,
+    canonical: CanonicalState,
+  ): CanonicalState | undefined {
     const { quorums, firstLoggedBy } = this.configurations.inForce(slot);
     if (canonical.state.quorums === quorums) return canonical;
     if (canonical.state.dependsOnQuorums) {
@@ -139,7 +158,12 @@ export class SlotTable {
       return undefined;
     }
     const reconfigured = this.stateCache.underQuorums(canonical, quorums);
-    this.pages.set(slot, reconfigured.id + 1, this.pages.appliedCountOf(slot), this.pages.ballotsOf(slot));
+    this.pages.set(
+      slot,
+      reconfigured.id + 1,
+      this.pages.appliedCountOf(slot),
+      this.pages.ballotsOf(slot),
+    );
     return reconfigured;
   }
 
@@ -153,7 +177,9 @@ export class SlotTable {
     if (stateId === 0) this.beginSlot(slot);
     let appliedCount = this.pages.appliedCountOf(slot);
     const state = this.stateCache.byId(this.pages.stateOf(slot) - 1);
-    let canonical = this.configurations.hasReconfiguration ? this.underCurrentConfiguration(slot, state) : state;
+    let canonical = this.configurations.hasReconfiguration
+      ? this.underCurrentConfiguration(slot, state)
+      : state;
     if (canonical === undefined) return undefined;
     let slotBallots = this.pages.ballotsOf(slot);
     for (; appliedCount < end; appliedCount++) {
@@ -169,7 +195,12 @@ export class SlotTable {
       canonical = transition.nextState;
       if (
         transition.suspectedRules.length > 0 &&
-        this.candidates.add(slot, this.multiSlotEvents[appliedCount]!.line, transition, slotBallots.active)
+        this.candidates.add(
+          slot,
+          this.multiSlotEvents[appliedCount]!.line,
+          transition,
+          slotBallots.active,
+        )
       ) {
         this.abandon(slot);
         return undefined;
@@ -195,12 +226,10 @@ export class SlotTable {
         `more than ${LOG_LIMITS.slots} slots that were not trimmed`,
         `log what is trimmed, if the log has an order; or ${SPLIT_TRACE_HINT}`,
       );
-    const {
-      canonical,
-      slotBallots,
-      appliedCount,
-    } = this.unnamedSlots.advance(slot, this.multiSlotEvents.length, (range, eventIndex) =>
-      this.applyMultiSlotEvent(slot, range, eventIndex, NO_SLOT_VALUES),
+    const { canonical, slotBallots, appliedCount } = this.unnamedSlots.advance(
+      slot,
+      this.multiSlotEvents.length,
+      (range, eventIndex) => this.applyMultiSlotEvent(slot, range, eventIndex, NO_SLOT_VALUES),
     );
     this.pages.set(slot, canonical.id + 1, appliedCount, slotBallots);
   }
@@ -252,7 +281,10 @@ export class SlotTable {
     ) {
       laggingSlots = this.slotsNeedingEvents(laggingSlots, isLast);
       for (const slot of laggingSlots)
-        this.advance(slot, Math.min(this.multiSlotEvents.length, this.pages.appliedCountOf(slot) + batchSize));
+        this.advance(
+          slot,
+          Math.min(this.multiSlotEvents.length, this.pages.appliedCountOf(slot) + batchSize),
+        );
     }
     for (const slot of laggingSlots) this.advance(slot);
   }
@@ -261,7 +293,9 @@ export class SlotTable {
   private slotsNeedingEvents(slots: readonly number[], isLast: boolean): number[] {
     const laggingSlots = slots
       .filter(
-        (slot) => this.pages.stateOf(slot) !== ABANDONED_STATE && this.pages.appliedCountOf(slot) < this.multiSlotEvents.length,
+        (slot) =>
+          this.pages.stateOf(slot) !== ABANDONED_STATE &&
+          this.pages.appliedCountOf(slot) < this.multiSlotEvents.length,
       )
       .sort((a, b) => this.pages.appliedCountOf(b) - this.pages.appliedCountOf(a));
     if (laggingSlots.length === 0) return [];
@@ -273,7 +307,8 @@ export class SlotTable {
     );
     let eventIndex = this.multiSlotEvents.length;
     return laggingSlots.filter((slot) => {
-      while (eventIndex > this.pages.appliedCountOf(slot)) summary.add(this.multiSlotEvents[--eventIndex]!);
+      while (eventIndex > this.pages.appliedCountOf(slot))
+        summary.add(this.multiSlotEvents[--eventIndex]!);
       const coverage = summary.coverageIn(slot, {
         canonical: this.stateCache.byId(this.pages.stateOf(slot) - 1),
         slotBallots: this.pages.ballotsOf(slot),
@@ -293,7 +328,9 @@ export class SlotTable {
     if (state === ABANDONED_STATE || this.slotsWithAssumedValues.has(slot)) return null;
     return state === 0
       ? []
-      : this.stateCache.byId(state - 1).state.chosenOrDecided.map((value) => this.pages.valuesOf(slot)[value]!);
+      : this.stateCache
+          .byId(state - 1)
+          .state.chosenOrDecided.map((value) => this.pages.valuesOf(slot)[value]!);
   }
 
   /** Finishes and drops the slots up to `upto`, which every node has trimmed. */

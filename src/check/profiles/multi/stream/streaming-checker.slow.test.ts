@@ -53,8 +53,8 @@ function firstViolatingLines(trace: Trace, slots: readonly number[]): Map<number
   for (const { event, line } of trace.events) projector.feed(event, line);
   return new Map(
     projector.traces(trace).flatMap(({ slot, trace: slotTrace }): [number, number][] => {
-      const violation = findViolations(compileTrace(slotTrace), slotTrace.events).find(({ severity }) =>
-        isSafetySeverity(severity),
+      const violation = findViolations(compileTrace(slotTrace), slotTrace.events).find(
+        ({ severity }) => isSafetySeverity(severity),
       );
       return violation === undefined ? [] : [[slot, violation.line]];
     }),
@@ -223,7 +223,10 @@ describe('the streaming Multi-Paxos checker', () => {
     });
     const events = [1, 2, 3, 4].map((count) => prepareEvent(count, count === 3 ? 'p2' : 'p1'));
     const trace = toTrace(events);
-    const result = checkMultiPaxos({ ...trace, header: { ...trace.header, ballots: { kind: 'pair' } } });
+    const result = checkMultiPaxos({
+      ...trace,
+      header: { ...trace.header, ballots: { kind: 'pair' } },
+    });
     expect(result.findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([
       [3, 4, 'ballot-owned'],
     ]);
@@ -294,9 +297,9 @@ describe('the streaming Multi-Paxos checker', () => {
       buildEvent('a1', 'promise', { ballot: 2, votes: reportedVotes }),
     ];
     const trace = toTrace(events, ['prepare', 'propose'], 0);
-    expect(checkMultiPaxos(trace).findings.map(({ slot, line, rule }) => [slot, line, rule])).toEqual([
-      [2, 6, 'promise-reports-highest-vote'],
-    ]);
+    expect(
+      checkMultiPaxos(trace).findings.map(({ slot, line, rule }) => [slot, line, rule]),
+    ).toEqual([[2, 6, 'promise-reports-highest-vote']]);
   });
 
   it('exercises promise-covers-slots only at acceptors that have voted, in any event order', () => {
@@ -330,7 +333,8 @@ describe('the streaming Multi-Paxos checker', () => {
     const seed = seeds.find((candidateSeed) => {
       const { log } = runFirstPass(traceOfSeed(candidateSeed), true);
       return (
-        log.findings.length > 0 || [...log.candidateViolations.values()].some(({ isSerious }) => isSerious)
+        log.findings.length > 0 ||
+        [...log.candidateViolations.values()].some(({ isSerious }) => isSerious)
       );
     });
     const result = checkMultiPaxos(traceOfSeed(seed ?? -1));

@@ -38,7 +38,13 @@ import { ReadChecker } from './reads.js';
 import { ProposedValues, slotsWithUnproposedValues } from './slotless-values.js';
 import { TrimTracker } from './trim-tracker.js';
 import type { SlotRangeFields } from '../slots/projection.js';
-import { projectOntoSlot, onlySlotOf, namedSlotsOf, impliedVoteOf, firstUnnamedSlot } from '../slots/projection.js';
+import {
+  projectOntoSlot,
+  onlySlotOf,
+  namedSlotsOf,
+  impliedVoteOf,
+  firstUnnamedSlot,
+} from '../slots/projection.js';
 import type { CanonicalState } from '../slots/state-cache.js';
 import { NO_SLOT_VALUES, SlotStateCache } from '../slots/state-cache.js';
 import { localNumberOf } from '../slots/slot-ballots.js';
@@ -89,13 +95,21 @@ export class StreamingChecker {
 
   constructor(
     header: TraceHeader,
-    { cachesTransitions = true, isEager = false, skipsFinishedSlots = true, maxActiveBallots, sharedStore, blindSpots }: StreamingCheckerOptions = {},
+    {
+      cachesTransitions = true,
+      isEager = false,
+      skipsFinishedSlots = true,
+      maxActiveBallots,
+      sharedStore,
+      blindSpots,
+    }: StreamingCheckerOptions = {},
   ) {
     this.skipsFinishedSlots = skipsFinishedSlots;
     this.isSingleDecree = !traceProfileOf(header).hasSlots;
     this.excludedSlots = new ExcludedSlots(header);
     this.blindSpots = blindSpots;
-    if (blindSpots?.isLossy === true) for (const kind of NODE_RULE_KINDS) this.nodes.lostKinds.add(kind);
+    if (blindSpots?.isLossy === true)
+      for (const kind of NODE_RULE_KINDS) this.nodes.lostKinds.add(kind);
     this.values = new ProposedValues(header);
     const { wasProposed } = this.values;
     this.symbols = new StreamingSymbols(header, wasProposed);
@@ -121,11 +135,18 @@ export class StreamingChecker {
       this.checkerContext,
       stateCache,
       this.configurations,
-      { firstSlot: this.excludedSlots.firstCheckedSlot, isSingleDecree: this.isSingleDecree, skipsFinishedSlots, blindSpots },
+      {
+        firstSlot: this.excludedSlots.firstCheckedSlot,
+        isSingleDecree: this.isSingleDecree,
+        skipsFinishedSlots,
+        blindSpots,
+      },
       (slot) => this.eagerSelector?.beginSlot(slot),
     );
     const { slots } = this;
-    this.eagerSelector = isEager ? new EagerSlotSelector(this.symbols, slots.pages, stateCache) : undefined;
+    this.eagerSelector = isEager
+      ? new EagerSlotSelector(this.symbols, slots.pages, stateCache)
+      : undefined;
     this.hiddenEventSlots = new HiddenEventSlots(header, () => slots.pages.slots());
     this.floors = new TrimmedPromiseGate(
       (slot) => slots.pages.slots(slot),
@@ -133,7 +154,9 @@ export class StreamingChecker {
       (slot) => slots.advance(slot)?.state,
     );
     this.applyOrder = new ApplyOrder(this.checkerContext, (from, to, knowsVotes) =>
-      this.values.areNoOps(from, to, this.droppedUpTo, knowsVotes, (slot) => slots.settledValuesIn(slot)),
+      this.values.areNoOps(from, to, this.droppedUpTo, knowsVotes, (slot) =>
+        slots.settledValuesIn(slot),
+      ),
     );
     this.candidateViolations = slots.candidates.bySlot;
   }
@@ -172,7 +195,8 @@ export class StreamingChecker {
     if (event.kind === 'accepted' || ('votes' in event && (event.votes ?? []).length > 0))
       this.voters.add(event.at);
     if (this.isSingleDecree) {
-      if (event.kind !== 'promise' || !this.ignoresHiddenReport(event)) this.slots.applyEvent(0, event, line);
+      if (event.kind !== 'promise' || !this.ignoresHiddenReport(event))
+        this.slots.applyEvent(0, event, line);
       return;
     }
     if (event.kind === 'read' || event.kind === 'returned') this.reads.checkEvent(event, line);
@@ -188,7 +212,8 @@ export class StreamingChecker {
       if (event.kind === 'applied') this.applyOrder.apply(event.at, slotNumber, line);
       else if (event.kind === 'accept')
         this.cumulativeVotes.propose(this.symbols.ranks.of(event.ballot), slotNumber);
-      else if (event.kind === 'prepare') this.ballotOwners.recordSingleSlotPrepare(this.symbols.ranks.of(event.ballot));
+      else if (event.kind === 'prepare')
+        this.ballotOwners.recordSingleSlotPrepare(this.symbols.ranks.of(event.ballot));
       this.slots.applyEvent(slotNumber, event, line);
       return;
     }
@@ -243,7 +268,8 @@ export class StreamingChecker {
    * checked first while votes still count as complete.
    */
   private handleLostEvents(event: TraceEvent, line: number): void {
-    const makesVotesIncomplete = isUnknownVotesMarker(event) && !this.nodes.lostKinds.has('accepted');
+    const makesVotesIncomplete =
+      isUnknownVotesMarker(event) && !this.nodes.lostKinds.has('accepted');
     if (!isUnknownVotesMarker(event)) this.applyOrder.skipGap(event.at);
     if (makesVotesIncomplete) this.slots.catchUp();
     checkNodeEvent(this.checkerContext, event, line);
@@ -332,7 +358,11 @@ export class StreamingChecker {
     // Named slots get their own projection now, after their pending events, and skip the generic
     // one.
     for (const slot of namedSlotsOf(event)) {
-      if (slot < Math.max(Number(from), this.excludedSlots.firstCheckedSlot) || slot <= this.droppedUpTo) continue;
+      if (
+        slot < Math.max(Number(from), this.excludedSlots.firstCheckedSlot) ||
+        slot <= this.droppedUpTo
+      )
+        continue;
       slots.applyEvent(slot, { ...projectOntoSlot(event, slot), slot } as TraceEvent, line);
       if (slots.pages.stateOf(slot) !== ABANDONED_STATE)
         slots.pages.set(
@@ -361,19 +391,27 @@ export class StreamingChecker {
     slots.unnamedSlots.splitAt(Number(floor));
     const { last } = slots.unnamedSlots;
     const firstUnnamed = firstUnnamedSlot(event, last.from);
-    const outcome = slots.applyMultiSlotEvent(firstUnnamed, last, slots.multiSlotEvents.length - 1, NO_SLOT_VALUES);
+    const outcome = slots.applyMultiSlotEvent(
+      firstUnnamed,
+      last,
+      slots.multiSlotEvents.length - 1,
+      NO_SLOT_VALUES,
+    );
     last.appliedCount = slots.multiSlotEvents.length;
     if (outcome !== undefined) {
       const { transition, slotBallots } = outcome;
       last.canonical = transition.nextState;
       last.slotBallots = slotBallots;
       // A violation in all unnamed slots is reported for the first of them.
-      if (transition.suspectedRules.length > 0) slots.candidates.add(firstUnnamed, line, transition);
+      if (transition.suspectedRules.length > 0)
+        slots.candidates.add(firstUnnamed, line, transition);
     }
     slots.evictIfFull();
     if (this.eagerSelector === undefined) return;
     if (!this.skipsFinishedSlots || this.configurations.hasReconfiguration) slots.catchUp();
-    else for (const slot of this.eagerSelector.affectedSlots(slots.multiSlotEvents.at(-1)!)) slots.advance(slot);
+    else
+      for (const slot of this.eagerSelector.affectedSlots(slots.multiSlotEvents.at(-1)!))
+        slots.advance(slot);
   }
 
   private applyCumulativeVote(event: AcceptedEvent, line: number): void {
