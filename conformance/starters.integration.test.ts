@@ -39,7 +39,8 @@ const JUNIT_STUBS = {
     'package org.junit.jupiter.api; import java.lang.annotation.*; ' +
     '@Retention(RetentionPolicy.RUNTIME) public @interface Test {}',
   'lib/Run.java': `package paxostrace; public class Run { public static void main(String[] none) throws Throwable {
-    for (var each : PaxosTraceTest.class.getDeclaredMethods()) if (each.isAnnotationPresent(org.junit.jupiter.api.Test.class)) { each.setAccessible(true); each.invoke(new PaxosTraceTest()); } } }`,
+    for (var each : PaxosTraceTest.class.getDeclaredMethods()) if \
+(each.isAnnotationPresent(org.junit.jupiter.api.Test.class)) { each.setAccessible(true); each.invoke(new PaxosTraceTest()); } } }`,
 };
 
 const PROJECTS: readonly Project[] = [

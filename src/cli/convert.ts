@@ -41,7 +41,8 @@ Examples:
   paxcheck convert --to mermaid run.ndjson                       a sequence diagram; Mermaid shows a few hundred lines
   paxcheck convert --to mermaid n1.ndjson n2.ndjson n3.ndjson    a run that was logged node by node, in an order that explains it
   paxcheck convert --to itf --slot 7 n1.ndjson n2.ndjson n3.ndjson
-                                                                 one decision of a log of many; shiviz and mermaid can show all of a short one
+                                                                 one decision of a log of many; \
+shiviz and mermaid can show all of a short one
   paxcheck convert --to paxos-trace out.itf.json | paxcheck check -
   paxcheck convert --from tlc --to paxos-trace --quorums 3,2 dump.json
 

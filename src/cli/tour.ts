@@ -99,7 +99,9 @@ function explainLostVote({ transitions }: Run): string {
     ) + 1;
   if (lowerVote === undefined || lostVote === undefined) return '';
   const { acceptor, value } = PLAIN_NAMES;
-  return `See line ${lostVote.line}: ${acceptor(lostVote.acceptor)} votes for ${value(lostVote.value)}. In line ${lowerVote.line} it votes for ${value(lowerVote.value)} in a lower ballot, and forgets ${value(lostVote.value)};
+  return `See line ${lostVote.line}: ${acceptor(lostVote.acceptor)} \
+votes for ${value(lostVote.value)}. In line ${lowerVote.line} it votes for ${value(lowerVote.value)} \
+in a lower ballot, and forgets ${value(lostVote.value)};
 in line ${promiseLine} it tells the next leader of ${value(lowerVote.value)} only.`;
 }
 

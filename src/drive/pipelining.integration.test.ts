@@ -28,7 +28,8 @@ const adapterCommand = (caps: DriveCaps, faultCode = '', faultAt = 0): string[] 
   const say = (line) => process.stdout.write(line + '\\n');
   const load = () => { state = structuredClone(disks.get(dir) ?? { promised: 0, votes: [] }); };
   const answers = {
-    hello: () => ({ version: 1, implementation: { name: 'plain' }, roles: ['acceptor'], caps: ${JSON.stringify({ pipelining: true, ...caps })} }),
+    hello: () => ({ version: 1, implementation: { name: 'plain' }, roles: ['acceptor'], caps: \
+${JSON.stringify({ pipelining: true, ...caps })} }),
     init: (command) => { dir = command.dir; load(); return { ok: true }; },
     crash: () => { state = undefined; return { ok: true }; },
     state: () => ({ state: { votes: state.votes } }),
@@ -108,7 +109,8 @@ describe('pipelining: sending commands before the previous answer arrives', () =
       const held = [];
       require('node:readline').createInterface({ input: process.stdin }).on('line', (text) => {
         const { id, command } = JSON.parse(text);
-        if (command === 'hello') console.log(JSON.stringify({ id, version: 1, implementation: { name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
+        if (command === 'hello') console.log(JSON.stringify({ id, version: 1, implementation: { \
+name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
         else held.push(JSON.stringify({ id, ...(command === 'init' ? { ok: true } : { out: [] }) }));
         if (held.length === 1 + ${INPUTS.length}) console.log(held.splice(0).join('\\n'));
       });`,

@@ -85,14 +85,19 @@ export function check(trace: Trace, options: CheckOptions = {}): CheckResult {
  * import { checkAll, readTraces, writeTrace } from 'paxcheck';
  *
  * const header: TraceHeader = {
- *   format: 'paxos-trace', version: '1.0', profile: 'synod', nodes: [{ id: 'a1', roles: ['acceptor'] }, { id: 'a2', roles: ['acceptor'] }],
- *   quorums: { kind: 'flexible', phase1: 2, phase2: 1 }, ballots: { kind: 'integer' }, order: 'per-node', complete: ['promise', 'accepted'],
+ *   format: 'paxos-trace', version: '1.0', profile: 'synod',
+ *   nodes: [{ id: 'a1', roles: ['acceptor'] }, { id: 'a2', roles: ['acceptor'] }],
+ *   quorums: { kind: 'flexible', phase1: 2, phase2: 1 }, ballots: { kind: 'integer' },
+ *   order: 'per-node', complete: ['promise', 'accepted'],
  *   durable: 'before-send', source: { implementation: 'mine' },
  * };
  * const logs: Trace[] = [];
  * for (const at of ['a1', 'a2']) {
  *   // Each acceptor votes for a different value in the same ballot.
- *   const log = writeTrace(header, [{ at, i: 0, kind: 'promise', ballot: 1, votes: [] }, { at, i: 1, kind: 'accepted', ballot: 1, value: at }]);
+ *   const log = writeTrace(header, [
+ *     { at, i: 0, kind: 'promise', ballot: 1, votes: [] },
+ *     { at, i: 1, kind: 'accepted', ballot: 1, value: at },
+ *   ]);
  *   for await (const trace of readTraces(log, `${at}.ndjson`)) logs.push(trace);
  * }
  * const results = await checkAll(logs);

@@ -171,7 +171,11 @@ const withDefaultDescription = (property: CustomProperty): Property =>
  * import { clusterOf, explore } from 'paxcheck';
  *
  * const { verdict, properties } = explore(clusterOf({ ballots: 2 }), {
- *   properties: [{ name: 'NobodyVotes', kind: 'state', holds: (_protocol, { acceptors }) => acceptors.every(({ history }) => history.votes.length === 0) }],
+ *   properties: [{
+ *     name: 'NobodyVotes',
+ *     kind: 'state',
+ *     holds: (_protocol, { acceptors }) => acceptors.every(({ history }) => history.votes.length === 0),
+ *   }],
  * });
  * verdict; // => 'deviates'
  * properties[0]!.run!.transitions.map(({ action }) => action.kind); // => ['prepare', 'promise', 'promise', 'accept', 'vote']

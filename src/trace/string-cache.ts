@@ -12,7 +12,8 @@ const MAX_CACHED_LENGTH = 64;
 export class StringCache {
   /** The offset after the closing quote of the last string read. */
   endOffset = 0;
-  private readonly entries = new Array<string>(BUCKET_COUNT).fill(''); // Array.from is too slow here: every trace in a file has its own cache.
+  // Array.from is too slow here: every trace in a file has its own cache.
+  private readonly entries = new Array<string>(BUCKET_COUNT).fill('');
 
   constructor(private readonly intern: (text: string) => string) {}
 

@@ -65,7 +65,9 @@ const corpus = storedTraces()
   .slice(0, process.env.PAXCHECK_SLOW ? 30 : 10);
 const [firstTrace, secondTrace, thirdTrace] = corpus as [string, string, string];
 const PER_NODE_HEADER =
-  '{"format":"paxos-trace","version":"1.0","profile":"synod","nodes":[{"id":"a1","roles":["acceptor"]}],"quorums":{"kind":"majority"},"ballots":{"kind":"integer"},"order":"per-node","durable":"before-send","source":{"implementation":"by ' +
+  '{"format":"paxos-trace","version":"1.0","profile":"synod","nodes":[{"id":"a1","roles":["acceptor"]}],' +
+  '"quorums":{"kind":"majority"},"ballots":{"kind":"integer"},"order":"per-node",' +
+  '"durable":"before-send","source":{"implementation":"by ' +
   'hand"},"complete":[]}\n';
 
 describe('sharding', () => {

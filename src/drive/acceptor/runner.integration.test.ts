@@ -36,7 +36,8 @@ for await (const line of createInterface({ input: process.stdin })) {
       if (READ) [promised, vote] = [Number(p), b === '' ? null : { ballot: Number(b), value: VALUE }];
     }
   }
-  const answer = command === 'hello' ? { version: 1, implementation: { name: 'text' }, roles: ['acceptor'], caps: { restart: true } } : command === 'deliver' ? { out: [deliver(message)] } : { ok: true };
+  const answer = command === 'hello' ? { version: 1, implementation: { name: 'text' }, roles: \
+['acceptor'], caps: { restart: true } } : command === 'deliver' ? { out: [deliver(message)] } : { ok: true };
   console.log(JSON.stringify({ id, ...answer }));
 }`;
 

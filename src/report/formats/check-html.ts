@@ -154,7 +154,12 @@ function renderPage(
     main: html`${summaryTable(rows, traces, details)}
 ${inputs}
 ${[...details.values()].map(({ section }) => section)}
-${problemCount > details.size ? html`<p class="left-out">Of ${plural(problemCount, 'trace')} that do not conform, ${details.size} are told in full, the gravest; check the others by themselves, or use --format json.</p>` : EMPTY_HTML}`,
+${
+  problemCount > details.size
+    ? html`<p class="left-out">Of ${plural(problemCount, 'trace')} that do not conform, ${details.size} \
+are told in full, the gravest; check the others by themselves, or use --format json.</p>`
+    : EMPTY_HTML
+}`,
   });
 }
 
@@ -163,17 +168,20 @@ function summaryTable(
   traces: number,
   details: ReadonlyMap<string, unknown>,
 ): Html {
-  const row = ({
-    id,
-    status,
-    title,
-    statement,
-    evidence,
-  }: Row): Html => html`<tr><th scope="row">${details.has(id) ? html`<a href="#${id}">${title}</a>` : title}</th><td class="${cssClassOf(status)}">${status}</td><td>${statement}${details.has(id) ? EMPTY_HTML : evidence}</td></tr>
+  const row = ({ id, status, title, statement, evidence }: Row): Html => html`<tr><th scope="row">${
+    details.has(id)
+      ? html`<a href="#${id}">${title}</a>\
+`
+      : title
+  }</th><td class="${cssClassOf(status)}">${status}</td><td>${statement}${details.has(id) ? EMPTY_HTML : evidence}</td></tr>
 `;
   return html`<table><caption>What was checked, in the order of the files</caption>
 <thead><tr><th scope="col">trace</th><th scope="col">verdict</th><th scope="col">because</th></tr></thead>
 <tbody>
 ${rows.map(row)}</tbody></table>
-${traces > rows.length ? html`<p class="left-out">${plural(traces - rows.length, 'more trace')} have no room here; --format json has all.</p>` : EMPTY_HTML}`;
+${
+  traces > rows.length
+    ? html`<p class="left-out">${plural(traces - rows.length, 'more trace')} have no room here; --format json has all.</p>`
+    : EMPTY_HTML
+}`;
 }

@@ -244,7 +244,8 @@ ${report.findings.map((finding, index) => findingSection(finding, `f${index + 1}
         name,
         role,
         `the adapter failed: ${message}`,
-        html`<section aria-labelledby="e"><h2 id="e"><span class="not-understood">${code}</span></h2><pre class="scroll" tabindex="0">${lines.map(
+        html`<section aria-labelledby="e"><h2 id="e"><span class="not-understood">${code}</span>\
+</h2><pre class="scroll" tabindex="0">${lines.map(
           (line) => html`${line}
 `,
         )}</pre></section>`,
@@ -264,11 +265,12 @@ function rulesTable({ verdict, summary, rules, findings }: SubjectReport): Html 
 <thead><tr><th scope="col">rule</th><th scope="col">result</th><th scope="col">what it asks for</th></tr></thead>
 <tbody>
 ${rules.map(
-  ({
-    id,
-    sentence,
-    result,
-  }) => html`<tr><th scope="row">${ruleLink(id)}</th><td${result === 'broken' ? html` class="wrong-word"` : EMPTY_HTML}>${result}</td><td>${sentence}</td></tr>
+  ({ id, sentence, result }) => html`<tr><th scope="row">${ruleLink(id)}</th><td${
+    result === 'broken'
+      ? html` \
+class="wrong-word"`
+      : EMPTY_HTML
+  }>${result}</td><td>${sentence}</td></tr>
 `,
 )}</tbody></table>`;
 }
@@ -277,12 +279,15 @@ function findingSection(
   { id, gravity, title, lines, facts, issue }: SubjectFinding,
   anchor: string,
 ): Html {
-  return html`<section aria-labelledby="${anchor}"><h2 id="${anchor}"><span class="${gravity === 0 ? 'wrong-word' : 'deviates'}">${id}</span>: ${title}</h2>
+  return html`<section aria-labelledby="${anchor}"><h2 id="${anchor}">\
+<span class="${gravity === 0 ? 'wrong-word' : 'deviates'}">${id}</span>: ${title}</h2>
 <pre class="scroll" tabindex="0">${lines.map(
     (line) => html`${line}
 `,
   )}</pre>
-<dl>${facts.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}${issue === undefined ? EMPTY_HTML : html`<dt>known</dt><dd>${issue}</dd>`}</dl>
+<dl>${facts.map(([term, text]) => html`<dt>${term}</dt><dd>${text}</dd>`)}${
+    issue === undefined ? EMPTY_HTML : html`<dt>known</dt><dd>${issue}</dd>`
+  }</dl>
 </section>
 `;
 }

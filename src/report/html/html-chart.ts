@@ -86,14 +86,26 @@ export function renderChart(trace: Trace, chart: FindingChart, id: string): Html
   const layout = computeLayout(chart, texts);
   const violatingRow = rows.find(({ role }) => role === 'wrong')!;
   return html`<figure><div class="scroll" role="region" tabindex="0" aria-label="chart of line ${lineLabel(trace, violatingRow.line)}">
-<svg xmlns="http://www.w3.org/2000/svg" role="graphics-document document" aria-labelledby="${id}-title ${id}-desc" width="${layout.width}" height="${layout.height}" viewBox="0 0 ${layout.width} ${layout.height}">
+<svg xmlns="http://www.w3.org/2000/svg" role="graphics-document document" aria-labelledby="${id}-title \
+${id}-desc" width="${layout.width}" height="${layout.height}" viewBox="0 0 ${layout.width} ${layout.height}">
 <title id="${id}-title">What led to line ${lineLabel(trace, violatingRow.line)}: ${describeEvent(violatingRow.event)}</title>
-<desc id="${id}-desc">${rows.length} lines of ${lanes.join(', ')}, the earliest at the top. ${rows.map((row) => `${describeRow(trace, rows, row)} `)}</desc>
+<desc id="${id}-desc">${rows.length} lines of ${lanes.join(', ')}, the earliest at the top. \
+${rows.map((row) => `${describeRow(trace, rows, row)} `)}</desc>
 ${lanes.map((node) => renderLane(node, layout))}
 ${rows.map((row, rowIndex) => renderRow(row, texts[rowIndex]!, rowIndex, layout, id))}
-${rows.flatMap((row, rowIndex) => row.answeredRows.map((answeredIndex) => renderArrow(rows[answeredIndex]!, answeredIndex, row, rowIndex, layout)))}
+${rows.flatMap((row, rowIndex) =>
+  row.answeredRows.map((answeredIndex) =>
+    renderArrow(rows[answeredIndex]!, answeredIndex, row, rowIndex, layout),
+  ),
+)}
 </svg></div>
-<figcaption>${ROLE_SYMBOLS.wrong} the wrong line, ${ROLE_SYMBOLS.core} lines that it contradicts, ${ROLE_SYMBOLS.context} what else these nodes did, and what they answer. Arrows lead from a message to its answer; dashes mean that lines are left out.${chart.omittedRelatedLines > 0 ? ` Of the lines that it contradicts, ${chart.omittedRelatedLines} more are not shown.` : ''}</figcaption></figure>`;
+<figcaption>${ROLE_SYMBOLS.wrong} the wrong line, ${ROLE_SYMBOLS.core} \
+lines that it contradicts, ${ROLE_SYMBOLS.context} what else these nodes did, and what they answer. \
+Arrows lead from a message to its answer; dashes mean that lines are left out.${
+    chart.omittedRelatedLines > 0
+      ? ` Of the lines that it contradicts, ${chart.omittedRelatedLines} more are not shown.`
+      : ''
+  }</figcaption></figure>`;
 }
 
 function describeRow(
@@ -110,7 +122,9 @@ function describeRow(
 }
 
 function renderLane(node: string, { xOf, height }: Layout): Html {
-  return html`<g class="lane"><title>${node}</title><line x1="${xOf(node)}" y1="${HEADER_HEIGHT_PX - 8}" x2="${xOf(node)}" y2="${height}"/><text x="${xOf(node)}" y="${HEADER_HEIGHT_PX - 16}" text-anchor="middle">${truncateText(node, MAX_NODE_CHARS)}</text></g>
+  return html`<g class="lane"><title>${node}</title>\
+<line x1="${xOf(node)}" y1="${HEADER_HEIGHT_PX - 8}" x2="${xOf(node)}" y2="${height}"/>\
+<text x="${xOf(node)}" y="${HEADER_HEIGHT_PX - 16}" text-anchor="middle">${truncateText(node, MAX_NODE_CHARS)}</text></g>
 `;
 }
 
@@ -124,10 +138,21 @@ function renderRow(
   const y = yOf(rowIndex);
   const omissionLine =
     omittedBefore > 0 && rowIndex > 0
-      ? html`<line class="gap" x1="0" y1="${y - ROW_HEIGHT_PX / 2}" x2="${width}" y2="${y - ROW_HEIGHT_PX / 2}"><title>${plural(omittedBefore, 'line')} left out</title></line>`
+      ? html`<line class="gap" x1="0" y1="${y - ROW_HEIGHT_PX / 2}" x2="${width}" y2="${y - ROW_HEIGHT_PX / 2}">\
+<title>${plural(omittedBefore, 'line')} left out</title></line>`
       : EMPTY_HTML;
   const label = html`<text x="4" y="${y + 4}" xml:space="preserve">${text}</text>`;
-  return html`<g id="${id}-l${line}" class="${role}"><rect x="0" y="${y - ROW_HEIGHT_PX / 2}" width="${width}" height="${ROW_HEIGHT_PX}"/>${omissionLine}${role === 'context' ? label : html`<a href="#${id}-rule">${label}</a>`}<circle cx="${xOf(event.at)}" cy="${y}" r="${role === 'context' ? 4 : 7}"/>${role === 'wrong' ? html`<path class="cross" d="M${xOf(event.at) - 3} ${y - 3}l6 6m0-6l-6 6"/>` : EMPTY_HTML}</g>
+  return html`<g id="${id}-l${line}" class="${role}"><rect x="0" y="${y - ROW_HEIGHT_PX / 2}" \
+width="${width}" height="${ROW_HEIGHT_PX}"/>${omissionLine}${
+    role === 'context'
+      ? label
+      : html`\
+<a href="#${id}-rule">${label}</a>`
+  }<circle cx="${xOf(event.at)}" cy="${y}" r="${role === 'context' ? 4 : 7}"/>${
+    role === 'wrong'
+      ? html`<path class="cross" d="M${xOf(event.at) - 3} ${y - 3}l6 6m0-6l-6 6"/>`
+      : EMPTY_HTML
+  }</g>
 `;
 }
 

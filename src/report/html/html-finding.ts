@@ -47,11 +47,19 @@ export function findingSection(
   const { consequence, whole } = result;
   const { line, severity } = finding;
   const chart = buildFindingChart(trace, finding);
-  return html`<section aria-labelledby="${id}"><h3 id="${id}">${formatLineReference(trace, line)}: <span class="${severityRankOf(severity) === 0 ? 'wrong-word' : 'deviates'}">${findingLabel(finding)}</span>: ${formatFindingSubject(finding)}</h3>
+  return html`<section aria-labelledby="${id}"><h3 id="${id}">${formatLineReference(trace, line)}: \
+<span class="${severityRankOf(severity) === 0 ? 'wrong-word' : 'deviates'}">\
+${findingLabel(finding)}</span>: ${formatFindingSubject(finding)}</h3>
 ${renderDetails(result, finding, id, new Set(chart?.rows.map((row) => row.line)))}
 ${chart === null ? missingChartNote(result, finding) : renderChart(trace, chart, id)}
 ${change === undefined ? EMPTY_HTML : stateTable(change, formatLineReference(trace, line))}
-${finding === consequence?.finding ? renderImpact(consequence.consequence) : finding === whole?.finding ? renderWholeLogImpact(whole.cost) : EMPTY_HTML}
+${
+  finding === consequence?.finding
+    ? renderImpact(consequence.consequence)
+    : finding === whole?.finding
+      ? renderWholeLogImpact(whole.cost)
+      : EMPTY_HTML
+}
 </section>
 `;
 }
@@ -77,8 +85,22 @@ ${blocked.map(({ formula, numbers }) => definitionItem('false', html`${formula} 
 ${definitionItem('expected', expected)}
 ${definitionItem('got', got)}
 ${loc === undefined ? EMPTY_HTML : definitionItem('logged', html`<code>${showText(loc)}</code>`)}
-${because.length === 0 ? EMPTY_HTML : definitionItem('see', html`<ul class="plain">${because.slice(0, MAX_RELATED_LINES).map((earlierLine) => html`<li>${lineLink(earlierLine)}${renderEventText(trace, earlierLine)}</li>`)}${omittedCount > 0 ? html`<li class="left-out">and ${plural(omittedCount, 'more line')}</li>` : EMPTY_HTML}</ul>`)}
-${waitChain === undefined ? EMPTY_HTML : definitionItem('order', describeWaitChain(waitChain))}${finding.unresolved === true ? definitionItem('unproven', UNRESOLVED_FINDING_NOTE) : EMPTY_HTML}
+${
+  because.length === 0
+    ? EMPTY_HTML
+    : definitionItem(
+        'see',
+        html`<ul class="plain">${because
+          .slice(0, MAX_RELATED_LINES)
+          .map(
+            (earlierLine) =>
+              html`<li>${lineLink(earlierLine)}${renderEventText(trace, earlierLine)}</li>`,
+          )}${omittedCount > 0 ? html`<li class="left-out">and ${plural(omittedCount, 'more line')}</li>` : EMPTY_HTML}</ul>`,
+      )
+}
+${waitChain === undefined ? EMPTY_HTML : definitionItem('order', describeWaitChain(waitChain))}${
+    finding.unresolved === true ? definitionItem('unproven', UNRESOLVED_FINDING_NOTE) : EMPTY_HTML
+  }
 </dl>`;
 }
 
@@ -100,19 +122,28 @@ function stateTable({ before, after }: StateChange, lineReference: string): Html
     heading: string,
     textBefore: string,
     textAfter: string,
-  ): Html => html`<tr${textBefore === textAfter ? EMPTY_HTML : html` class="changed"`}><th scope="row">${heading}</th><td>${textBefore}</td><td>${textAfter}${textBefore === textAfter ? '' : ' (changed)'}</td></tr>
+  ): Html => html`<tr${textBefore === textAfter ? EMPTY_HTML : html` class="changed"`}>\
+<th scope="row">${heading}</th><td>${textBefore}</td><td>${textAfter}${textBefore === textAfter ? '' : ' (changed)'}</td></tr>
 `;
   const allNodes = [...after.nodes.keys()];
   const nodes = allNodes.slice(0, MAX_NODES);
-  return html`<table><caption>What the nodes had before and after ${lineReference}: acceptors as they must have been to say what they said</caption>
+  return html`<table><caption>What the nodes had before and after ${lineReference}: acceptors as \
+they must have been to say what they said</caption>
 <thead><tr><th scope="col">node</th><th scope="col">before</th><th scope="col">after</th></tr></thead>
-<tbody>${nodes.map((node) => row(node, before.nodes.get(node) ?? 'nothing', after.nodes.get(node)!))}${row('chosen', before.chosen, after.chosen)}</tbody></table>${allNodes.length > MAX_NODES ? html`<p class="left-out">${plural(allNodes.length - MAX_NODES, 'more node')} left out</p>` : EMPTY_HTML}`;
+<tbody>${nodes.map((node) =>
+    row(node, before.nodes.get(node) ?? 'nothing', after.nodes.get(node)!),
+  )}${row('chosen', before.chosen, after.chosen)}</tbody></table>${
+    allNodes.length > MAX_NODES
+      ? html`<p class="left-out">${plural(allNodes.length - MAX_NODES, 'more node')} left out</p>`
+      : EMPTY_HTML
+  }`;
 }
 
 function renderImpact(consequence: Consequence): Html {
   switch (consequence.kind) {
     case 'none':
-      return html`<h4>Cost: none</h4><p>From here, with everybody correct, no run chooses two values (${formatImpactBounds(consequence.bounds)}).</p>`;
+      return html`<h4>Cost: none</h4><p>From here, with everybody correct, no run chooses two \
+values (${formatImpactBounds(consequence.bounds)}).</p>`;
     case 'unknown':
       return html`<h4>Cost: not known</h4><p>${consequence.reason}</p>`;
     case 'disagreement': {
@@ -120,7 +151,8 @@ function renderImpact(consequence: Consequence): Html {
       const steps = describeRunSteps(protocol, run, names);
       if (steps.length === 0)
         return html`<h4>Cost: agreement</h4><p>Two values are chosen or decided already.</p>`;
-      return html`<h4>Cost: agreement</h4><p>With everybody correct from here on, ${plural(steps.length, 'more action')} ${steps.length === 1 ? 'chooses' : 'choose'} two values (${formatImpactBounds(bounds)}):</p>
+      return html`<h4>Cost: agreement</h4><p>With everybody correct from here on, \
+${plural(steps.length, 'more action')} ${steps.length === 1 ? 'chooses' : 'choose'} two values (${formatImpactBounds(bounds)}):</p>
 ${stepList(steps)}`;
     }
   }

@@ -19,7 +19,8 @@ export function renderHtmlPage({ version, title, heading, summary, main }: HtmlP
 <html lang="en">
 <head>
 <meta charset="utf-8"/>
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'sha256-${verbatim(styleHash)}'; base-uri 'none'; form-action 'none'"/>
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; \
+style-src 'sha256-${verbatim(styleHash)}'; base-uri 'none'; form-action 'none'"/>
 <meta name="viewport" content="width=device-width, initial-scale=1"/>
 <meta name="generator" content="paxcheck ${version}"/>
 <title>${title}</title>

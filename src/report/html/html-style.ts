@@ -36,9 +36,11 @@ dt:target, dd:target { outline: 3px solid var(--link); }
 `;
 
 export const REPORT_STYLE = `${PALETTE}
-@media print { figure, tr, li { break-inside: avoid; } h2, h3, h4 { break-after: avoid; } .scroll { overflow: visible; } svg { max-width: 100%; height: auto; } }
+@media print { figure, tr, li { break-inside: avoid; } h2, h3, h4 { break-after: avoid; } \
+.scroll { overflow: visible; } svg { max-width: 100%; height: auto; } }
 * { box-sizing: border-box; }
-body { margin: 0 auto; padding: 1rem; max-width: 70rem; background: var(--paper); color: var(--ink); font: 1rem/1.5 system-ui, sans-serif; overflow-wrap: anywhere; }
+body { margin: 0 auto; padding: 1rem; max-width: 70rem; background: var(--paper); color: var(--ink); \
+font: 1rem/1.5 system-ui, sans-serif; overflow-wrap: anywhere; }
 h1, h2, h3, h4 { line-height: 1.25; }
 h2 { margin-top: 3rem; border-top: 1px solid var(--line); padding-top: 1rem; }
 a { color: var(--link); }
@@ -49,5 +51,6 @@ caption { text-align: left; color: var(--dim); padding: .25rem 0; }
 th, td { text-align: left; vertical-align: top; padding: .3rem .6rem .3rem 0; border-bottom: 1px solid var(--line); font-weight: normal; }
 thead th { font-weight: bold; }
 td[class] { white-space: nowrap; }
-${TRACE_SECTION_STYLE}@media (max-width: 40rem) { dl { grid-template-columns: 1fr; gap: 0; } dd { margin: 0 0 .6rem; } body { padding: .6rem; } }
+${TRACE_SECTION_STYLE}@media (max-width: 40rem) { dl { grid-template-columns: 1fr; gap: 0; } \
+dd { margin: 0 0 .6rem; } body { padding: .6rem; } }
 `;

@@ -84,7 +84,11 @@ function stateChangesByFinding(
 
 function renderWarnings({ file, warnings }: Trace): Html {
   if (warnings.length === 0) return EMPTY_HTML;
-  return html`<h3>Warnings</h3><ul>${warnings.slice(0, MAX_LISTED_ITEMS).map((warning) => html`<li>${warning.file ?? file}:${warning.line}: ${warning.message}</li>`)}</ul>${omissionNote(warnings.length - MAX_LISTED_ITEMS, 'more warning')}`;
+  return html`<h3>Warnings</h3><ul>${warnings
+    .slice(0, MAX_LISTED_ITEMS)
+    .map(
+      (warning) => html`<li>${warning.file ?? file}:${warning.line}: ${warning.message}</li>`,
+    )}</ul>${omissionNote(warnings.length - MAX_LISTED_ITEMS, 'more warning')}`;
 }
 
 /**
@@ -95,7 +99,12 @@ function renderUnexplainedEvents({ trace, unexplained, findings }: CheckResult):
     ([line]) => !findings.some((finding) => finding.line === line),
   );
   if (lines.length === 0) return EMPTY_HTML;
-  return html`<h3>Lines without a place</h3><ul>${lines.slice(0, MAX_LISTED_ITEMS).map(([line, wait]) => html`<li>${formatLineReference(trace, line)}: ${describeWaitChain(wait)}</li>`)}</ul>${omissionNote(lines.length - MAX_LISTED_ITEMS, 'more line')}`;
+  return html`<h3>Lines without a place</h3><ul>${lines
+    .slice(0, MAX_LISTED_ITEMS)
+    .map(
+      ([line, wait]) =>
+        html`<li>${formatLineReference(trace, line)}: ${describeWaitChain(wait)}</li>`,
+    )}</ul>${omissionNote(lines.length - MAX_LISTED_ITEMS, 'more line')}`;
 }
 
 /** Renders the section for a file that could not be parsed as a trace. */
@@ -107,7 +116,8 @@ export const errorSection = (
     id,
     html`<span class="not-understood">not understood</span>: ${[file, line, column].filter((part) => part !== undefined).join(':')}`,
     html`<p>${message}.</p>
-<dl><dt>error</dt><dd><code>${name} ${code}</code></dd><dt>expected</dt><dd>${expected}</dd><dt>got</dt><dd>${got}</dd><dt>hint</dt><dd>${hint}</dd></dl>`,
+<dl><dt>error</dt><dd><code>${name} ${code}</code></dd><dt>expected</dt><dd>${expected}</dd><dt>\
+got</dt><dd>${got}</dd><dt>hint</dt><dd>${hint}</dd></dl>`,
   );
 
 /** Renders the section for a trace that `--strict` rejects. */

@@ -82,9 +82,12 @@ header: { profile: multi, complete: [prepare, promise, accept, accepted, decided
 prefix: '^\\S+ %{word:at} '
 lines:
   - { match: 'opens ballot %{int:ballot} from slot %{int:from}', events: [{ kind: prepare, ballot: '{ballot}', from: '{from}' }] }
-  - { match: 'promises ballot %{int:ballot} from slot %{int:from}', events: [{ kind: promise, ballot: '{ballot}', from: '{from}', votes: [] }] }
-  - { match: 'proposes in slot %{int:slot}, ballot %{int:ballot}: (?<value>command [0-9]+)', events: [{ kind: accept, ballot: '{ballot}', slot: '{slot}', value: '{value}' }] }
-  - { match: 'votes in slot %{int:slot}, ballot %{int:ballot}: (?<value>command [0-9]+)', events: [{ kind: accepted, ballot: '{ballot}', slot: '{slot}', value: '{value}' }] }
+  - { match: 'promises ballot %{int:ballot} from slot %{int:from}', events: [{ kind: promise, \
+ballot: '{ballot}', from: '{from}', votes: [] }] }
+  - { match: 'proposes in slot %{int:slot}, ballot %{int:ballot}: (?<value>\
+command [0-9]+)', events: [{ kind: accept, ballot: '{ballot}', slot: '{slot}', value: '{value}' }] }
+  - { match: 'votes in slot %{int:slot}, ballot %{int:ballot}: (?<value>\
+command [0-9]+)', events: [{ kind: accepted, ballot: '{ballot}', slot: '{slot}', value: '{value}' }] }
   - { match: 'decides slot %{int:slot}: (?<value>command [0-9]+)', events: [{ kind: decided, slot: '{slot}', value: '{value}' }] }
   - { match: 'applies slot %{int:slot}: (?<value>command [0-9]+)', events: [{ kind: applied, slot: '{slot}', value: '{value}' }] }
 `;

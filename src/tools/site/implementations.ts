@@ -225,7 +225,9 @@ export function implementationPages(root: string): Map<string, string> {
   const rows = [...folders.values()].flat().map(
     (
       entry,
-    ) => html`<tr><th scope="row"><a href="implementations/${entry.folder}.html#${entry.report.role}">${nameOf(entry)}</a></th><td>${entry.report.role}</td><td><span class="${entry.report.verdict}">${entry.report.verdict}</span></td><td>${toSubjectReport(entry.report).boundsText}</td></tr>
+    ) => html`<tr><th scope="row"><a href="implementations/${entry.folder}.html#${entry.report.role}">\
+${nameOf(entry)}</a></th><td>${entry.report.role}</td><td><span class="${entry.report.verdict}">\
+${entry.report.verdict}</span></td><td>${toSubjectReport(entry.report).boundsText}</td></tr>
 `,
   );
   pages.set(
@@ -234,8 +236,10 @@ export function implementationPages(root: string): Map<string, string> {
       root,
       'implementations.html',
       'Implementations and their verdicts',
-      html`<p>Each was driven through its adapter, or its logs were checked. A verdict is about what was asked, within the bounds beside it.</p>
-<table><thead><tr><th scope="col">implementation</th><th scope="col">as</th><th scope="col">verdict</th><th scope="col">within</th></tr></thead>
+      html`<p>Each was driven through its adapter, or its logs were checked. A verdict is about \
+what was asked, within the bounds beside it.</p>
+<table><thead><tr><th scope="col">implementation</th><th scope="col">as</th><th scope="col">\
+verdict</th><th scope="col">within</th></tr></thead>
 <tbody>${rows}</tbody></table>`,
     ),
   );

@@ -19,7 +19,8 @@ export const COMPONENT_STYLE = `
 .branches button { min-height: 0; }
 
 .timeline { position: relative; border: 1px solid var(--line); border-radius: .4rem; overflow: auto; }
-.lanes { position: sticky; top: 0; z-index: 1; display: flex; background: var(--paper); border-bottom: 1px solid var(--line); height: 2rem; align-items: center; padding-right: 2px; }
+.lanes { position: sticky; top: 0; z-index: 1; display: flex; background: var(--paper); \
+border-bottom: 1px solid var(--line); height: 2rem; align-items: center; padding-right: 2px; }
 .lanes-label { flex: 1; padding-left: .6rem; color: var(--dim); }
 .lane-name { flex: none; text-align: center; font-weight: 600; }
 .lane-name.long { font-size: .6875rem; line-height: 1; max-height: 2rem; overflow: hidden; overflow-wrap: anywhere; }
@@ -27,11 +28,13 @@ export const COMPONENT_STYLE = `
 .rows { position: relative; margin-right: 2px; }
 .steps { list-style: none; margin: 0; padding: 0; position: absolute; left: 0; top: 0; bottom: 0; }
 .step { position: absolute; left: 0; right: 0; }
-.step button { display: flex; gap: .5rem; align-items: center; width: 100%; height: 100%; min-height: 0; border: 0; border-radius: 0; background: none; text-align: left; padding: 0 .3rem 0 .4rem; overflow: hidden; }
+.step button { display: flex; gap: .5rem; align-items: center; width: 100%; height: 100%; \
+min-height: 0; border: 0; border-radius: 0; background: none; text-align: left; padding: 0 .3rem 0 .4rem; overflow: hidden; }
 .step:not(.now) button:hover:not(:disabled) { background: var(--soft); }
 .step.now button { background: var(--now); box-shadow: inset .3rem 0 0 var(--link); }
 .step .number { flex: none; width: 1.7em; text-align: right; color: var(--dim); font-variant-numeric: tabular-nums; }
-.step .what { flex: 1; min-width: 0; display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 2; overflow: hidden; line-height: 1.3; }
+.step .what { flex: 1; min-width: 0; display: -webkit-box; -webkit-box-orient: vertical; \
+-webkit-line-clamp: 2; overflow: hidden; line-height: 1.3; }
 .step .head { font-weight: 600; display: block; }
 .step .detail { color: var(--dim); }
 .step.future .head { color: var(--dim); font-weight: 400; }
@@ -68,7 +71,9 @@ tbody .at { white-space: normal; }
 .cell.mark-here, .cell.mark-deciding { border-color: var(--link); box-shadow: 0 0 0 2px var(--link); }
 .cell.mark-counted { border-color: var(--link); background: var(--counted); }
 .cell.mark-wrong, .cell.odd { border-color: var(--bad); background: var(--bad-soft); }
-.value { display: inline-block; max-width: calc(100% - .2em); overflow: hidden; text-overflow: ellipsis; vertical-align: top; white-space: nowrap; font-weight: 700; border-radius: .35rem; padding: 0 .4em; border: 2px solid currentColor; margin: 0 .1em; background: var(--paper); }
+.value { display: inline-block; max-width: calc(100% - .2em); overflow: hidden; text-overflow: ellipsis; \
+vertical-align: top; white-space: nowrap; font-weight: 700; border-radius: .35rem; padding: 0 .4em; \
+border: 2px solid currentColor; margin: 0 .1em; background: var(--paper); }
 .value.v0 { color: var(--v0); }
 .value.v1 { color: var(--v1); }
 .value.v2 { color: var(--v2); }
@@ -76,7 +81,8 @@ tbody .at { white-space: normal; }
 
 .filter input { width: 8rem; min-height: 1.9rem; }
 .next-panel { flex: 1 1 0; min-height: 7rem; display: flex; flex-direction: column; }
-.next { flex: 1 1 0; min-height: 0; display: grid; grid-template-columns: repeat(auto-fill, minmax(13.5rem, 1fr)); gap: 0 1rem; align-content: start; }
+.next { flex: 1 1 0; min-height: 0; display: grid; grid-template-columns: repeat(auto-fill, \
+minmax(13.5rem, 1fr)); gap: 0 1rem; align-content: start; }
 .next ul { list-style: none; margin: 0; padding: 0; }
 .next h3 { border-bottom: 1px solid var(--line); }
 .next .now-list { display: flex; flex-wrap: wrap; gap: .4rem .5rem; grid-column: 1 / -1; padding-bottom: .5rem; }
@@ -90,7 +96,8 @@ tbody .at { white-space: normal; }
 .why { display: block; font-size: .875rem; color: var(--dim); }
 .unsent { font-size: .875rem; color: var(--dim); }
 
-.invariants { list-style: none; margin: 0; padding: 0; display: grid; grid-template-columns: repeat(auto-fill, minmax(17rem, 1fr)); gap: .25rem .6rem; align-content: start; }
+.invariants { list-style: none; margin: 0; padding: 0; display: grid; \
+grid-template-columns: repeat(auto-fill, minmax(17rem, 1fr)); gap: .25rem .6rem; align-content: start; }
 .invariants button { width: 100%; text-align: left; padding: .2rem .35rem; font-size: .875rem; min-height: 0; border-color: var(--line); }
 .invariants .word { float: right; }
 .invariants .good .word, .invariants .good span:first-child { color: var(--good); }

@@ -18,7 +18,8 @@ header { display: flex; align-items: center; gap: .8rem; }
 .head-buttons { margin-left: auto; display: flex; gap: .5rem; }
 .stage { display: flex; flex-direction: column; gap: .5rem; min-height: 0; }
 
-.ask { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: .1rem 1rem; align-items: center; border-left: .35rem solid var(--line); background: var(--soft); border-radius: .3rem; padding: .45rem .9rem .5rem; }
+.ask { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: .1rem 1rem; align-items: center; \
+border-left: .35rem solid var(--line); background: var(--soft); border-radius: .3rem; padding: .45rem .9rem .5rem; }
 .ask.asked { border-color: var(--link); }
 .ask.answered { border-color: var(--good); }
 .ask.broken { border-color: var(--bad); }
@@ -51,7 +52,8 @@ header { display: flex; align-items: center; gap: .8rem; }
 .verdict.bad, .rule { color: var(--bad); }
 .rule, .note { margin: 0; }
 .beside:has(.next-panel) .note { display: none; }
-.signs-line { list-style: none; margin: auto 0 0; padding: .5rem 0 0; border-top: 1px solid var(--line); display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: .35rem 1rem; }
+.signs-line { list-style: none; margin: auto 0 0; padding: .5rem 0 0; border-top: 1px solid var(--line); \
+display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: .35rem 1rem; }
 .signs-line li { display: flex; align-items: center; gap: .6rem; line-height: 1.25; }
 .signs-line svg { flex: none; width: 1.9rem; height: 1.9rem; overflow: visible; }
 .source { display: block; color: var(--dim); }
@@ -69,18 +71,23 @@ header { display: flex; align-items: center; gap: .8rem; }
 .answers { display: flex; flex-wrap: wrap; gap: .5rem; }
 .answers button { font-size: 1.125rem; font-weight: 600; min-height: 2.4rem; border: 2px solid var(--link); }
 .asking .outlooks { position: relative; background: var(--soft); }
-.asking .outlooks::after { content: '?'; position: absolute; inset: 0; display: grid; place-items: center; font-size: 1.5rem; font-weight: 700; color: var(--dim); }
+.asking .outlooks::after { content: '?'; position: absolute; inset: 0; display: grid; \
+place-items: center; font-size: 1.5rem; font-weight: 700; color: var(--dim); }
 
 /* The controls stay visible if the page scrolls. */
-.controls { display: flex; align-items: center; gap: .7rem; height: 2.85rem; position: sticky; bottom: 0; z-index: 2; background: var(--paper); }
+.controls { display: flex; align-items: center; gap: .7rem; height: 2.85rem; position: sticky; \
+bottom: 0; z-index: 2; background: var(--paper); }
 .controls button { flex: none; min-height: 2.5rem; font-weight: 600; }
 .controls .main { min-width: 13rem; font-size: 1.125rem; }
-.now-line { flex: 1 1 0; min-width: 0; margin: 0; font-size: 1.125rem; line-height: 1.25; max-height: 2.5em; overflow: hidden; text-wrap: balance; }
+.now-line { flex: 1 1 0; min-width: 0; margin: 0; font-size: 1.125rem; line-height: 1.25; \
+max-height: 2.5em; overflow: hidden; text-wrap: balance; }
 .now-line .count { color: var(--dim); margin-right: .3em; }
 .track { flex: 0 1 9rem; min-width: 0; min-height: 0; padding: 0; border: 0; accent-color: var(--link); }
 .present .track, .present .controls .wide { display: none; }
 
-.drawer { position: fixed; z-index: 5; inset: 0 0 0 auto; width: min(54rem, 100vw); overflow: auto; background: var(--paper); border-left: 1px solid var(--dim); box-shadow: 0 0 3rem #0006; padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline: none; }
+.drawer { position: fixed; z-index: 5; inset: 0 0 0 auto; width: min(54rem, 100vw); overflow: auto; \
+background: var(--paper); border-left: 1px solid var(--dim); box-shadow: 0 0 3rem #0006; \
+padding: 0 1rem 2rem; display: flex; flex-direction: column; gap: .7rem; outline: none; }
 .drawer > * { flex: none; }
 .drawer > .panel-head { position: sticky; top: 0; background: var(--paper); z-index: 2; padding: .8rem 0 .4rem; align-items: center; }
 .notice { position: fixed; z-index: 6; inset: auto 1rem 4rem; max-height: 50vh; overflow: auto; margin: 0; }
@@ -94,7 +101,8 @@ header { display: flex; align-items: center; gap: .8rem; }
 @media (max-width: 47.99rem) {
   html, html.present { font-size: clamp(14px, min(4.1vw, 2.4vh), 24px); }
   #page, .present #page { height: max(100dvh, 41rem); padding: .35rem .5rem .45rem; }
-  .wide, .track, .because, .signs-line, .of-values .at, .verdict-box .note, .verdict-box .rule, .now-line strong, .beside .next-panel .panel-head { display: none; }
+  .wide, .track, .because, .signs-line, .of-values .at, .verdict-box .note, .verdict-box .rule, \
+.now-line strong, .beside .next-panel .panel-head { display: none; }
   .narrow { display: block; }
   header { gap: .4rem; }
   .lesson-picker { flex: 1 1 0; min-width: 0; }

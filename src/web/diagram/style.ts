@@ -18,7 +18,8 @@ h3 { font-size: 1rem; margin: .3rem 0; }
 p { margin: .3rem 0; overflow-wrap: anywhere; }
 code, kbd { font-family: ui-monospace, monospace; font-size: .9em; overflow-wrap: anywhere; }
 kbd { border: 1px solid var(--line); border-radius: .25rem; padding: 0 .3em; background: var(--soft); }
-button, select, input, textarea { font: inherit; color: inherit; background: var(--paper); border: 1px solid var(--dim); border-radius: .4rem; padding: .1rem .7rem; min-height: 2rem; }
+button, select, input, textarea { font: inherit; color: inherit; background: var(--paper); \
+border: 1px solid var(--dim); border-radius: .4rem; padding: .1rem .7rem; min-height: 2rem; }
 button, select { white-space: nowrap; }
 button { cursor: pointer; }
 button:hover:not(:disabled) { background: var(--now); }
@@ -36,14 +37,16 @@ a { color: var(--link); }
 .good-text { color: var(--good); }
 .bad-text { color: var(--bad); font-weight: 600; }
 .hidden { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); white-space: nowrap; }
-.notice { display: flex; gap: 1rem; align-items: center; justify-content: space-between; border: 2px solid var(--odd); background: var(--odd-soft); border-radius: .6rem; padding: .4rem .8rem; }
+.notice { display: flex; gap: 1rem; align-items: center; justify-content: space-between; \
+border: 2px solid var(--odd); background: var(--odd-soft); border-radius: .6rem; padding: .4rem .8rem; }
 .halves { display: grid; grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 0 1.6rem; }
 ${COMPONENT_STYLE}
 .report { overflow-wrap: anywhere;
 ${TRACE_SECTION_STYLE}
 svg text, .said { font-family: ui-monospace, monospace; }
 table { border-collapse: collapse; width: 100%; }
-caption, th, td { text-align: left; vertical-align: top; padding: .25rem .6rem .25rem 0; font-weight: normal; border-bottom: 1px solid var(--line); }
+caption, th, td { text-align: left; vertical-align: top; padding: .25rem .6rem .25rem 0; \
+font-weight: normal; border-bottom: 1px solid var(--line); }
 }
 @media (max-width: 62rem) { .halves { grid-template-columns: minmax(0, 1fr); } }
 @media (max-width: 47.99rem) {
