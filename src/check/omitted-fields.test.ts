@@ -42,7 +42,9 @@ const MULTI_ONLY_KINDS = ['applied', 'trim', 'snapshot'];
 /** Projects the events onto slot 0, as a single-decree trace. */
 const projectOntoFirstSlot = (events: readonly TraceEvent[]): TraceEvent[] =>
   events
-    .flatMap((event) => (MULTI_ONLY_KINDS.includes(event.kind) ? [] : (projectOntoSlot(event, 0) ?? [])))
+    .flatMap((event) =>
+      MULTI_ONLY_KINDS.includes(event.kind) ? [] : (projectOntoSlot(event, 0) ?? []),
+    )
     .filter((event) => !('floor' in event));
 
 /** Randomly omits an event's values and a promise's reported votes. */
@@ -70,39 +72,45 @@ describe.each<readonly [Profile, Order]>([
   ['multi', 'total'],
   ['multi', 'per-node'],
 ])('a trace with omitted fields: %s, %s', (profile, order) => {
-  test('never gets a worse verdict than the full trace, and passes an unsafe one only with the rule untested', async () => {
-    for (let run = 0; run < RUNS / 4; run++) {
-      const nextRandom = randomNumbers(SEED, run);
-      const random = (): number => nextRandom() / 2 ** 32;
-      const bug = random() < 0.3 ? undefined : LOG_BUGS[Math.floor(random() * LOG_BUGS.length)]!;
-      const complete = logHeader('').complete.filter(
-        (kind) => random() < 0.9 && !(profile === 'synod' && MULTI_ONLY_KINDS.includes(kind)),
-      );
-      const events = logRun({
-        steps: 60,
-        slots: profile === 'synod' ? 1 : 3,
-        random,
-        ...(bug !== undefined && { bug }),
-      }).filter(({ kind }) => complete.includes(kind) || kind === 'trim');
-      const header: TraceHeader = { ...logHeader('a run', complete), profile, order };
-      const fullEvents = profile === 'synod' ? projectOntoFirstSlot(events) : events;
-      const omissionRate = random();
-      const [fullResult, partialResult] = [
-        await checkEvents(header, fullEvents),
-        await checkEvents(
-          header,
-          fullEvents.map((event) => omitFields(event, () => random() < omissionRate)),
-        ),
-      ];
-      const description = `run ${run} of seed ${SEED}: ${fullResult.verdict}, ${fullResult.first?.rule}; in part ${partialResult.verdict}, ${partialResult.first?.rule}`;
-      if (fullResult.verdict !== 'unsafe')
-        expect(partialResult.verdict, description).not.toBe('unsafe');
-      if (fullResult.verdict === 'conforms')
-        expect(partialResult.verdict, description).not.toBe('deviates');
-      if (fullResult.verdict === 'unsafe' && partialResult.verdict === 'conforms')
-        expect(partialResult.notTested, description).toContain(fullResult.first!.rule);
-    }
-  });
+  test(
+    'never gets a worse verdict than the full trace, and passes ' +
+      'an unsafe one only with the rule untested',
+    async () => {
+      for (let run = 0; run < RUNS / 4; run++) {
+        const nextRandom = randomNumbers(SEED, run);
+        const random = (): number => nextRandom() / 2 ** 32;
+        const bug = random() < 0.3 ? undefined : LOG_BUGS[Math.floor(random() * LOG_BUGS.length)]!;
+        const complete = logHeader('').complete.filter(
+          (kind) => random() < 0.9 && !(profile === 'synod' && MULTI_ONLY_KINDS.includes(kind)),
+        );
+        const events = logRun({
+          steps: 60,
+          slots: profile === 'synod' ? 1 : 3,
+          random,
+          ...(bug !== undefined && { bug }),
+        }).filter(({ kind }) => complete.includes(kind) || kind === 'trim');
+        const header: TraceHeader = { ...logHeader('a run', complete), profile, order };
+        const fullEvents = profile === 'synod' ? projectOntoFirstSlot(events) : events;
+        const omissionRate = random();
+        const [fullResult, partialResult] = [
+          await checkEvents(header, fullEvents),
+          await checkEvents(
+            header,
+            fullEvents.map((event) => omitFields(event, () => random() < omissionRate)),
+          ),
+        ];
+        const description =
+          `run ${run} of seed ${SEED}: ${fullResult.verdict}, ${fullResult.first?.rule}; in ` +
+          `part ${partialResult.verdict}, ${partialResult.first?.rule}`;
+        if (fullResult.verdict !== 'unsafe')
+          expect(partialResult.verdict, description).not.toBe('unsafe');
+        if (fullResult.verdict === 'conforms')
+          expect(partialResult.verdict, description).not.toBe('deviates');
+        if (fullResult.verdict === 'unsafe' && partialResult.verdict === 'conforms')
+          expect(partialResult.notTested, description).toContain(fullResult.first!.rule);
+      }
+    },
+  );
 
   const header: TraceHeader = {
     format: 'paxos-trace',
@@ -175,6 +183,28 @@ describe.each<readonly [Profile, Order]>([
         'inconclusive',
       );
     }
+  });
+
+  test('prefers a guessed value that keeps agreement', async () => {
+    // Ballot 2 had to adopt "x", but guessing that it did would contradict the decision.
+    const events = [
+      { at: 'a', kind: 'prepare', ballot: 1 },
+      { at: 'a', kind: 'promise', ballot: 1, votes: [] },
+      { at: 'b', kind: 'promise', ballot: 1, votes: [] },
+      { at: 'a', kind: 'accept', ballot: 1, ...slot, value: 'x' },
+      { at: 'b', kind: 'accepted', ballot: 1, ...slot },
+      { at: 'c', kind: 'prepare', ballot: 2 },
+      { at: 'b', kind: 'promise', ballot: 2, ...reported },
+      { at: 'c', kind: 'promise', ballot: 2, votes: [] },
+      { at: 'a', kind: 'promise', ballot: 2, votes: [] },
+      { at: 'c', kind: 'accept', ballot: 2, ...slot, quorum: ['b', 'c'] },
+      { at: 'c', kind: 'accepted', ballot: 2, ...slot },
+      { at: 'b', kind: 'accepted', ballot: 2, ...slot },
+      { at: 'c', kind: 'decided', ...slot, value: 'y' },
+    ] as TraceEvent[];
+    const result = await checkEvents(header, events);
+    expect(result.first?.rule).toBe('accept-takes-highest-vote');
+    expect(result.verdict).not.toBe('unsafe');
   });
 
   test('is merged into a total order with its events unchanged', async () => {

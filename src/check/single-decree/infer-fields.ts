@@ -30,8 +30,13 @@ interface Completion {
 /** The number of guesses that are tried. */
 const MAX_GUESSES = 200;
 
-/** How well a guess at the omitted fields fits: without findings, with unresolved ones only, or with a violation. */
-type GuessFit = 'valid' | 'unresolved' | 'invalid';
+/**
+ * How well a guess at the omitted fields fits, from best to worst: without findings, with unresolved
+ * ones only, with a violation, or with a violation of consensus itself. The last two differ because
+ * a wrong guess can make up a disagreement in a trace that only violates a lesser rule.
+ */
+const GUESS_FITS = ['valid', 'unresolved', 'invalid', 'violates-consensus'] as const;
+type GuessFit = (typeof GUESS_FITS)[number];
 
 /**
  * Returns the first of the best-fitting guesses. Each node's events must be in that node's order.
@@ -45,8 +50,7 @@ function findBestGuess<T extends { readonly trace: Trace }>(
   const ballots = new BallotValueGuesser(header, events);
   const dropOptions = promiseDropOptions(header, events);
   const isOnlyGuess = ballots.unknownBallots.length === 0 && dropOptions.length === 1;
-  let firstGuess: T | undefined;
-  let firstUnresolved: T | undefined;
+  let best: { candidate: T; fit: GuessFit; dropsPromises: boolean } | undefined;
   let guessCount = 0;
   const withAssumptions = (candidate: T, promises: boolean, isOpen: boolean): T => ({
     ...candidate,
@@ -60,13 +64,14 @@ function findBestGuess<T extends { readonly trace: Trace }>(
       const candidate = build(completionOf(header, events, ballots, proposed, dropsPromises));
       const fit = isOnlyGuess ? 'valid' : fitOf(candidate);
       if (fit === 'valid') return withAssumptions(candidate, dropsPromises, !isOnlyGuess);
-      if (fit === 'unresolved') firstUnresolved ??= withAssumptions(candidate, dropsPromises, true);
-      firstGuess ??= withAssumptions(candidate, dropsPromises, false);
+      if (best === undefined || GUESS_FITS.indexOf(fit) < GUESS_FITS.indexOf(best.fit))
+        best = { candidate, fit, dropsPromises };
       if (++guessCount === MAX_GUESSES)
-        return firstUnresolved ?? withAssumptions(firstGuess, dropsPromises, true);
+        return withAssumptions(best.candidate, best.dropsPromises, true);
     }
   }
-  return firstUnresolved ?? firstGuess!;
+  const { candidate, fit, dropsPromises } = best!;
+  return withAssumptions(candidate, dropsPromises, fit === 'unresolved');
 }
 
 /**
@@ -160,12 +165,9 @@ function fitOf(trace: Trace, visibility: Visibility | undefined): GuessFit {
   const checker = createClassifyingContext(compileTrace(trace), visibility);
   for (const { event, line } of trace.events) checkEvent(checker, event, line);
   checkUnrequestedValues(checker);
-  if (
-    checker.findings.some(
-      (finding) => isSafetyFinding(finding) && !checker.resolutions.has(finding),
-    )
-  )
-    return 'invalid';
+  const violations = checker.findings.filter((finding) => !checker.resolutions.has(finding));
+  if (violations.some(({ severity }) => severity === 'consensus')) return 'violates-consensus';
+  if (violations.some(isSafetyFinding)) return 'invalid';
   return checker.findings.some(isSafetyFinding) ? 'unresolved' : 'valid';
 }
 
