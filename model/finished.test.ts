@@ -53,9 +53,9 @@ function mutantRequirements({ id, title, role, rule, breaks, machine }: Mutant):
   return [
     [
       smallestBounds(id) !== undefined,
-      `model/mutants/known-lengths.ts, in SMALLEST or SAFE: ['${id}', acceptors, ` +
-        'ballots, values, length] of the smallest cluster in which "npm start -- ' +
-        `explore --mutant ${id}" finds a run, and its length`,
+      `model/mutants/known-lengths.ts, in SMALLEST, OTHER_PROPERTIES or SAFE: ['${id}', ` +
+        'acceptors, ballots, values, length] of the smallest cluster in which "npm start -- ' +
+        `explore --mutant ${id}" finds a counterexample; the length is null in SAFE`,
     ],
     [
       bugs.includes(`\n| ${id} | ${title} |`),
@@ -81,7 +81,7 @@ function mutantRequirements({ id, title, role, rule, breaks, machine }: Mutant):
     ],
     [
       breaks === 'nothing' || breaks === 'progress' || traces.has(`mutant-${id}`),
-      'traces/: run "npm run traces"',
+      'traces/: run "npm run traces" after adding the row to known-lengths.ts',
     ],
     [
       proofs.some((proof) => proof.id === id) && searches.some((search) => search.id === id),
@@ -113,8 +113,8 @@ const ruleRequirements = ({ id }: Rule): Requirement[] => [
   ],
   [
     examples.has(`rule-${id}-kept`) && examples.has(`rule-${id}-broken`),
-    `src/corpus/rule-examples.ts: { rule: '${id}', keeps: [a log], breaks: ` +
-      '[a log], line: the wrong one, verdict, because }',
+    `src/corpus/rule-examples.ts: { rule: '${id}', keeps: [events], breaks: ` +
+      '[events], line: the violating line, verdict, because }',
   ],
   [traces.has(`rule-${id}-kept`), 'traces/: run "npm run traces"'],
 ];
