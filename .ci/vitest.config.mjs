@@ -13,7 +13,9 @@ const testFiles = ['model', 'src', 'conformance'].flatMap((folder) =>
     .filter((file) => file.endsWith('.test.ts') && !file.includes('/node_modules/')),
 );
 
-const isIntegrationTest = (file) => file.endsWith('.integration.test.ts');
+// `paxcheck init` copies the starters' tests into users' projects, so those keep their plain names.
+const isIntegrationTest = (file) =>
+  file.endsWith('.integration.test.ts') || file.startsWith('conformance/starters/');
 const isSlowTest = (file) => file.endsWith('.slow.test.ts');
 const isUnitTest = (file) => !isIntegrationTest(file) && !isSlowTest(file);
 

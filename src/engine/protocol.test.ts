@@ -131,7 +131,7 @@ describe('a custom protocol', () => {
       ],
       properties: [],
     };
-    expect(() => exploreProtocol(protocolWithSets)).toThrow('not Set in seen');
+    expect(() => exploreProtocol(protocolWithSets)).toThrow('not Set in members');
   });
 });
 
