@@ -22,7 +22,7 @@ const mayImport = {
  * the files directly in the folder. A new subfolder must be added here, unless it is `testing`.
  */
 const subfolderOrder = {
-  model: ['whole-log', 'replica', 'mutants', 'refinement', 'properties', 'rules', 'lease', '.'],
+  model: ['whole-log', 'replica', 'mutants', 'refinement', 'properties', 'rules', 'lease', 'liveness', '.'],
   'src/engine': [
     'threads',
     '.',
@@ -47,7 +47,7 @@ const subfolderOrder = {
     'rules',
     'evidence',
   ],
-  'src/check/profiles': ['.', 'synod', 'register', 'fast', 'whole-log', 'multi'],
+  'src/check/profiles': ['.', 'register', 'fast', 'synod', 'whole-log', 'multi'],
   'src/check/profiles/multi': ['.', 'nodes', 'stream', 'configurations', 'slots'],
   'src/report': ['formats', 'html', 'check', 'explore', 'text'],
   'src/drive': [

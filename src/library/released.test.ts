@@ -26,10 +26,12 @@ describe('previously released exports', () => {
   });
 
   it('are deprecated individually, so that editors mark each of them', () => {
-    const lines = readFileSync(new URL('../deprecated.ts', import.meta.url), 'utf8')
-      .split('\n')
-      .filter((line) => /\bexport\b/.test(line) && !line.startsWith(' *'));
-    expect(lines.filter((line) => !line.startsWith('/** @deprecated '))).toEqual([]);
+    const lines = readFileSync(new URL('../deprecated.ts', import.meta.url), 'utf8').split('\n');
+    const unmarkedExports = lines.filter(
+      (line, index) =>
+        line.startsWith('export ') && !lines[index - 1]!.startsWith('/** @deprecated '),
+    );
+    expect(unmarkedExports).toEqual([]);
   });
 
   it('leave at most 18 non-deprecated exports in the main entry point', () => {
