@@ -47,7 +47,7 @@ const subfolderOrder = {
     'rules',
     'evidence',
   ],
-  'src/check/profiles': ['.', 'register', 'fast', 'synod', 'whole-log', 'multi'],
+  'src/check/profiles': ['.', 'synod', 'register', 'fast', 'whole-log', 'multi'],
   'src/check/profiles/multi': ['.', 'nodes', 'stream', 'configurations', 'slots'],
   'src/report': ['formats', 'html', 'check', 'explore', 'text'],
   'src/drive': [

@@ -32,7 +32,8 @@ const SUITES = {
 };
 
 export default defineConfig(({ mode }) => {
-  const { includes, size } = SUITES[mode];
+  // Knip loads this file with modes of its own.
+  const { includes, size } = SUITES[mode] ?? SUITES.test;
   const isUnitSuite = size === undefined;
   return {
     test: {
