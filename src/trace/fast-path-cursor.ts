@@ -30,8 +30,8 @@ export class FastPathCursor {
   protected offset = 0;
   private readonly strings = new StringCache((text) => text);
   /**
-   * Interns strings as property keys, as the engine does for literals, so that comparing two of
-   * them compares pointers.
+   * A cache that interns each string by using it as a property key. The JavaScript engine can then
+   * compare two such strings by pointer, as it does for literals.
    */
   private readonly internedNames = new StringCache((text) => Object.keys({ [text]: 0 })[0]!);
 
@@ -71,17 +71,18 @@ export class FastPathCursor {
     if (firstDigit < ZERO || firstDigit > NINE) throw FAST_PATH_BAILOUT;
     const { bytes } = this;
     const start = this.offset;
-    let at = start;
+    let digitOffset = start;
     let number = 0;
     let digit = firstDigit;
     do {
       number = 10 * number + digit - ZERO;
-      digit = bytes[++at] ?? 0;
+      digit = bytes[++digitOffset] ?? 0;
     } while (digit >= ZERO && digit <= NINE && number <= MAX_INTEGER);
-    if (number > MAX_INTEGER || (firstDigit === ZERO && at - start > 1)) throw FAST_PATH_BAILOUT;
+    if (number > MAX_INTEGER || (firstDigit === ZERO && digitOffset - start > 1))
+      throw FAST_PATH_BAILOUT;
     if (digit !== COMMA && digit !== CLOSE_BRACE && digit !== CLOSE_BRACKET && digit !== SPACE)
       throw FAST_PATH_BAILOUT;
-    this.offset = at;
+    this.offset = digitOffset;
     return number;
   }
 

@@ -78,7 +78,7 @@ describe('fast-path reader', () => {
       const reader = new FastPathReader(context);
       for (const line of lines) {
         const event = reader.read(utf8(`${line}\n`), 0);
-        // The fast path does not support the other profiles.
+        // Count only lines of these three profiles, because the fast path supports no others.
         if (['synod', 'multi', 'register'].includes(context.header.profile)) supportedLines++;
         if (event === null) continue;
         acceptedLines++;

@@ -67,14 +67,14 @@ const KINDS_WITH_VALUE: ReadonlySet<string> = new Set(['accept', 'accepted', 'ch
  */
 interface EventPrefix extends CachedPrefix, Pick<LineFields, 'at' | 'kind' | 'ballot'> {
   /**
-   * The bits of the fields in the prefix. `nextFieldBit` is the field whose value follows the
-   * prefix.
+   * The bitset of the fields in the prefix. `next` is the bit of the field whose value directly
+   * follows the prefix.
    */
   readonly seenBits: number;
   readonly next: number;
   /**
-   * The field bits of the last valid line with this prefix. Lines with the same bits need no
-   * validation.
+   * The bitset of the fields in the last valid line with this prefix. A later line with the same
+   * prefix and the same fields needs no validation.
    */
   validatedBits: number;
 }
@@ -133,12 +133,12 @@ export class FastPathReader extends FastPathCursor {
     this.isPerNode = header.order === 'per-node';
     for (const kind of SUPPORTED_KINDS) {
       // Events that omit their value are left to the full parser.
-      const required =
+      const requiredFieldBits =
         bitsOf(REQUIRED_FIELDS.get(kind)!) |
         (KINDS_WITH_VALUE.has(kind) ? FIELD_BITS.value : 0) |
         (this.isPerNode ? FIELD_BITS.i : 0);
       this.rulesByKind.set(kind, {
-        required,
+        required: requiredFieldBits,
         excluded: ~bitsOf(EVENT_FIELDS.get(kind)!),
         nodes: new Set(
           [...roles].filter(([, nodeRoles]) => canLogKind(kind, nodeRoles)).map(([id]) => id),

@@ -49,8 +49,8 @@ function traceWithConfigurations(
       const members = membersOf(
         [...slotQuorums.phase1, ...slotQuorums.phase2].reduce((union, set) => union | set, 0),
       ).map(PLAIN_NAMES.acceptor);
-      return ['p1', 'p2'].map((stepIndex) => ({
-        at: stepIndex,
+      return ['p1', 'p2'].map((leaderId) => ({
+        at: leaderId,
         kind: 'configure',
         epoch: slot,
         from: slot + 1,

@@ -153,23 +153,27 @@ function eventsOf({ action, next, replies }: Transition, encodeVote: VoteEncoder
  * Merges the per-slot promises of one ballot into one promise that reports the votes of all slots.
  */
 function mergePromises(events: TraceEvent[]): TraceEvent[] {
-  const [first] = events;
+  const [firstEvent] = events;
   if (
     events.length < 2 ||
-    first?.kind !== 'promise' ||
-    !events.every((event) => event.kind === 'promise' && event.ballot === first.ballot)
+    firstEvent?.kind !== 'promise' ||
+    !events.every((event) => event.kind === 'promise' && event.ballot === firstEvent.ballot)
   )
     return events;
   return [
     {
-      ...first,
+      ...firstEvent,
       votes: events.flatMap((event) => (event.kind === 'promise' ? (event.votes ?? []) : [])),
     },
   ];
 }
 
 /** Returns a `decided` event for each value that is first chosen or learned in this step. */
-function newDecidedEvents(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[] {
+function newDecidedEvents(
+  protocol: Synod,
+  clusterBefore: Cluster,
+  clusterAfter: Cluster,
+): TraceEvent[] {
   const decidedValues = (cluster: Cluster): Value[] => [
     ...new Set([
       ...chosenValues(messageHistoryOf(protocol, cluster)),
@@ -177,10 +181,10 @@ function newDecidedEvents(protocol: Synod, before: Cluster, after: Cluster): Tra
     ]),
   ];
   if (modelProfileOf(protocol).hasDerivedValues)
-    return newRegisterDecidedEvents(protocol, before, after);
-  const alreadyDecided = decidedValues(before);
-  return decidedValues(after)
-    .filter((value) => !alreadyDecided.includes(value))
+    return newRegisterDecidedEvents(protocol, clusterBefore, clusterAfter);
+  const previouslyDecidedValues = decidedValues(clusterBefore);
+  return decidedValues(clusterAfter)
+    .filter((value) => !previouslyDecidedValues.includes(value))
     .map((value) =>
       protocol.slots === undefined
         ? { at: learnerId(value), kind: 'decided', value: valueName(value) }
@@ -189,17 +193,21 @@ function newDecidedEvents(protocol: Synod, before: Cluster, after: Cluster): Tra
 }
 
 const decidedEventInSlot = (slotConfig: Slots, value: Value): TraceEvent => {
-  const { ballot: _ballot, ...decided } = slotVoteEncoder(slotConfig)({ ballot: 0, value });
-  return { at: learnerId(value % valuesInSlot(slotConfig)), kind: 'decided', ...decided };
+  const { ballot: _ballot, ...slotAndValue } = slotVoteEncoder(slotConfig)({ ballot: 0, value });
+  return { at: learnerId(value % valuesInSlot(slotConfig)), kind: 'decided', ...slotAndValue };
 };
 
 /** Returns the `decided` events of a register, whose learner reports ballots instead of values. */
-function newRegisterDecidedEvents(protocol: Synod, before: Cluster, after: Cluster): TraceEvent[] {
-  const alreadyDecided = protocol.learner(messageHistoryOf(protocol, before));
-  const newlyDecided = protocol
-    .learner(messageHistoryOf(protocol, after))
-    .filter((ballot) => !alreadyDecided.includes(ballot));
-  return newlyDecided.map((ballot) => ({
+function newRegisterDecidedEvents(
+  protocol: Synod,
+  clusterBefore: Cluster,
+  clusterAfter: Cluster,
+): TraceEvent[] {
+  const previouslyDecidedBallots = protocol.learner(messageHistoryOf(protocol, clusterBefore));
+  const newlyDecidedBallots = protocol
+    .learner(messageHistoryOf(protocol, clusterAfter))
+    .filter((ballot) => !previouslyDecidedBallots.includes(ballot));
+  return newlyDecidedBallots.map((ballot) => ({
     at: learnerId(0),
     kind: 'decided',
     ballot,
@@ -216,11 +224,11 @@ export function traceOfRun(
   run: RunLike,
   options: RunTraceOptions = {},
 ): [TraceHeader, ...TraceEvent[]] {
-  let before = run.start;
+  let clusterBefore = run.start;
   const events = run.transitions.flatMap((transition) => {
-    const decided = newDecidedEvents(protocol, before, transition.next);
-    before = transition.next;
-    return [...eventsOf(transition, voteEncoderFor(protocol)), ...decided];
+    const decidedEvents = newDecidedEvents(protocol, clusterBefore, transition.next);
+    clusterBefore = transition.next;
+    return [...eventsOf(transition, voteEncoderFor(protocol)), ...decidedEvents];
   });
   return [headerFor(protocol, events.length, options), ...events];
 }
@@ -236,7 +244,7 @@ const learnerCount = (protocol: Synod): number =>
       ? fastAnyValue(protocol)
       : valuesInSlot(protocol);
 
-function headerFor(protocol: Synod, events: number, options: RunTraceOptions): TraceHeader {
+function headerFor(protocol: Synod, eventCount: number, options: RunTraceOptions): TraceHeader {
   const nodes = (ids: string[], role: 'acceptor' | 'leader' | 'learner') =>
     ids.map((id) => ({ id, roles: [role] }));
   const range = (n: number): number[] => Array.from({ length: n }, (_, index) => index);
@@ -263,6 +271,6 @@ function headerFor(protocol: Synod, events: number, options: RunTraceOptions): T
     complete: ['prepare', 'promise', 'accept', 'accepted', 'nack', 'decided', 'crash', 'restart'],
     durable: 'before-send',
     source: { implementation: 'paxcheck model' },
-    events,
+    events: eventCount,
   };
 }

@@ -50,8 +50,8 @@ describe('traces of whole-log model runs', () => {
     60_000,
   );
 
-  // The last mutant takes a minute. model/whole-log/cluster.slow.test.ts shows that each of them
-  // violates agreement.
+  // Only the full test run covers every mutant, because the slowest takes a minute.
+  // model/whole-log/cluster.slow.test.ts shows that every mutant violates agreement.
   it.each(
     WHOLE_LOG_MUTANTS.filter(
       ({ id }) =>

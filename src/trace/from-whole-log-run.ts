@@ -33,7 +33,7 @@ export function traceOfWholeLogRun(
     return [ballot, length];
   };
   const events = transitions.flatMap(({ action, next }, stepIndex): Line[] => {
-    const before = transitions[stepIndex - 1]?.next ?? start;
+    const stateBefore = transitions[stepIndex - 1]?.next ?? start;
     const { ballot } = action;
     switch (action.kind) {
       case 'promise':
@@ -43,11 +43,11 @@ export function traceOfWholeLogRun(
             kind: 'promise',
             ballot,
             to: leaderOf(ballot),
-            last: logEndOf(before.acceptors[action.acceptor]!.log),
+            last: logEndOf(stateBefore.acceptors[action.acceptor]!.log),
           },
         ];
       case 'lead': {
-        const { log } = before.acceptors[action.from]!.reports.find(
+        const { log } = stateBefore.acceptors[action.from]!.reports.find(
           (report) => report.ballot === ballot,
         )!;
         return [
@@ -71,10 +71,10 @@ export function traceOfWholeLogRun(
           },
         ];
       case 'vote': {
-        const [{ length: previousLength }, { length }] = [before, next].map(
+        const [{ length: previousLength }, { length }] = [stateBefore, next].map(
           (state) => state.acceptors[action.acceptor]!.log,
         ) as [WholeLog, WholeLog];
-        const [chosenBefore, chosenAfter] = [before, next].map(
+        const [chosenLengthBefore, chosenLengthAfter] = [stateBefore, next].map(
           (state) => chosenLogIn(state, ballot, quorums.phase2).length,
         ) as [number, number];
         const vote = {
@@ -84,8 +84,8 @@ export function traceOfWholeLogRun(
           upto: action.upto,
           ...(Math.max(previousLength, length) > action.upto && { last: length }),
         };
-        return chosenAfter > chosenBefore
-          ? [vote, { at: leaderOf(ballot), kind: 'chosen', ballot, upto: chosenAfter }]
+        return chosenLengthAfter > chosenLengthBefore
+          ? [vote, { at: leaderOf(ballot), kind: 'chosen', ballot, upto: chosenLengthAfter }]
           : [vote];
       }
     }

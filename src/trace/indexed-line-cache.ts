@@ -10,9 +10,12 @@ import type { TraceEvent } from './wire/wire.js';
 /** The bytes of `"i":` as one big-endian word. */
 const INDEX_KEY = 0x22_69_22_3a;
 const ZERO = 0x30;
-/** Longer lines are left to the other readers. */
+/** Lines longer than this limit bypass the cache and are parsed normally. */
 const MAX_LINE_BYTES = 512;
-/** An index that is not the line's last member is searched for within this many leading bytes. */
+/**
+ * If the event index `i` is not the last field of a line, it is searched for only within this many
+ * leading bytes.
+ */
 const INDEX_SEARCH_BYTES = 64;
 const MAX_INDEX_DIGITS = 9;
 
@@ -28,7 +31,9 @@ export class IndexedLineCache<PrefixData> {
   private readonly lineCopyView = new DataView(this.lineCopy.buffer);
   private bytes: Uint8Array = new Uint8Array(0);
   private view = new DataView(this.bytes.buffer);
-  /** The offset of the index digits within the line, or 0 if the index is the last member. */
+  /**
+   * The offset of the event index's digits within the line, or 0 if `i` is the line's last field.
+   */
   private leadingIndexOffset = 0;
 
   get slot(): number {
@@ -47,7 +52,8 @@ export class IndexedLineCache<PrefixData> {
   read(bytes: Uint8Array, start: number): PrefixData | undefined {
     if (!this.copyWithZeroIndex(bytes, start)) return undefined;
     const prefixData = this.cache.read(this.lineCopy, 0);
-    // An `"i":` found inside the suffix may belong to the value and not to the event.
+    // An `"i":` found in the line's slot-and-value part may be a key inside the value rather than
+    // the event's index, so such a line bypasses the cache.
     return this.leadingIndexOffset >= this.cache.suffixStart ? undefined : prefixData;
   }
 

@@ -121,15 +121,15 @@ it.each([
   },
 ])(
   'agrees with the full parser on mutated corpus lines $of, and accepts no invalid line',
-  ({ all, make, indexed: indexEdits }) => {
+  ({ all: traces, make: createCache, indexed: indexEdits }) => {
     let [acceptedLines, cacheHits] = [0, 0];
     fc.assert(
       fc.property(
         fc.nat(),
         fc.array(fc.tuple(fc.nat(), lineEdit, indexEdits), { minLength: 5, maxLength: 60 }),
         (traceIndex, edits) => {
-          const { context, lines } = all[traceIndex % all.length]!;
-          const cache = make();
+          const { context, lines } = traces[traceIndex % traces.length]!;
+          const cache = createCache();
           const texts = edits.map(([lineIndex, editLine, editIndex]) =>
             editIndex(editLine(lines[lineIndex % Math.min(3, lines.length)]!)),
           );

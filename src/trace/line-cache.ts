@@ -26,8 +26,8 @@ interface CachedLinePrefix<PrefixData> extends CachedPrefix {
 }
 
 /**
- * The sizes of the suffix cache, both powers of two. Per-node traces need the larger one: they are
- * read in turn, so a suffix recurs much later.
+ * The bucket counts of the suffix cache, both powers of two. Per-node traces need the larger cache,
+ * because their files are read in turn and so a suffix recurs much later.
  */
 const [TOTAL_ORDER_BUCKETS, PER_NODE_BUCKETS] = [1024, 8192];
 const MAX_CACHED_BYTES = 256;

@@ -1,6 +1,6 @@
 /**
- * Buffers the events of one part of a per-node trace in a queue for each node. The part is either
- * in memory or read on demand.
+ * Buffers the events of one file (a "part") of a run that is logged per node, with one queue for
+ * each node. The events are either all in memory or read on demand.
  */
 import type { LineSkipper } from './parse/lines.js';
 import type { Trace, TracedEvent, TraceConsumer } from './trace.js';
@@ -10,8 +10,8 @@ import type { TraceEvent } from './wire/wire.js';
 /** An event in a node's queue. */
 export interface PartLine extends TracedEvent {
   /**
-   * Set if the event's kind is unknown. Such a line occupies an index of its node but is not
-   * checked.
+   * Set if the event's kind is unknown. Such a line counts in its node's event numbering (`i`) but
+   * is not checked.
    */
   readonly isIgnored?: true;
 }
@@ -32,7 +32,7 @@ const MAX_BATCH_EVENTS = 8;
 /** The number of bytes that `pull` reads when no buffered event can be consumed. */
 const PULL_BYTES = 32 * 1024;
 
-/** A part whose events are all in memory. */
+/** One file of a per-node trace, with all its events in memory. */
 export class BufferedPart {
   /** The queue of each node, by node ID. */
   readonly queues = new Map<string, NodeQueue>();
@@ -114,7 +114,7 @@ const ignoredLine = (at: string, i: number | string, line: number): PartLine => 
   isIgnored: true,
 });
 
-/** Streams a part from its file, so that the part may be larger than memory. */
+/** Streams one file of a per-node trace, so that the file may be larger than memory. */
 export class PartReader extends BufferedPart {
   private readonly chunks: AsyncIterator<Uint8Array>;
   private readonly reader: TraceReader;
@@ -144,9 +144,9 @@ export class PartReader extends BufferedPart {
       shouldPause: () => this.size >= this.targetSize,
       ...(skip !== undefined && {
         skip: (...skipArguments) => {
-          const skipped = skip(...skipArguments);
-          if (skipped !== null) this.batchSize = 1;
-          return skipped;
+          const skipResult = skip(...skipArguments);
+          if (skipResult !== null) this.batchSize = 1;
+          return skipResult;
         },
       }),
     };
@@ -166,9 +166,9 @@ export class PartReader extends BufferedPart {
 
   override async load(): Promise<void> {
     if (this.unparsedBytes.length > 0) return;
-    const next = await this.chunks.next();
-    if (next.done !== true) {
-      this.unparsedBytes = next.value;
+    const nextChunk = await this.chunks.next();
+    if (nextChunk.done !== true) {
+      this.unparsedBytes = nextChunk.value;
       return;
     }
     this.isEnded = true;

@@ -20,7 +20,9 @@ export interface JoinedParts {
   readonly first: Required<SourcePosition>;
   /** The events of each node that logged any, in index order. */
   readonly byNode: ReadonlyMap<string, readonly PartEvent[]>;
-  /** The index of each node's last line, including lines of ignored kinds. */
+  /**
+   * The event index (`i`) of each node's last line, counting lines whose kind the checker ignores.
+   */
   readonly lastIndexByNode: ReadonlyMap<string, string>;
   readonly warnings: Trace['warnings'];
 }
@@ -52,37 +54,39 @@ export const PER_PART_HEADER_FIELDS: ReadonlySet<string> = new Set([
  * TraceVersionError UNSUPPORTED if the profile cannot be joined in memory.
  */
 export function joinParts(traces: readonly Trace[]): JoinedParts {
-  const [first] = traces as [Trace, ...Trace[]];
-  if (!traceProfileOf(first.header).canJoinInMemory) {
+  const [firstTrace] = traces as [Trace, ...Trace[]];
+  if (!traceProfileOf(firstTrace.header).canJoinInMemory) {
     const hint =
       'logs of many decisions without an order between nodes are read by the commands of ' +
       'paxcheck (check, shrink, convert), which take all files of a run';
     throw traceError(
       'UNSUPPORTED',
-      { file: first.file, line: first.headerLine, field: 'profile' },
-      { expected: '"synod", or "order": "total"', got: showJson(first.header.profile), hint },
+      { file: firstTrace.file, line: firstTrace.headerLine, field: 'profile' },
+      { expected: '"synod", or "order": "total"', got: showJson(firstTrace.header.profile), hint },
     );
   }
-  for (const other of traces) assertSameRun(first, other);
+  for (const otherTrace of traces) assertSameRun(firstTrace, otherTrace);
   const byNode = new Map<string, IndexedLine[]>();
-  const add = (at: string, indexed: IndexedLine): void => {
+  const add = (at: string, indexedLine: IndexedLine): void => {
     const nodeLines = byNode.get(at);
-    if (nodeLines === undefined) byNode.set(at, [indexed]);
-    else nodeLines.push(indexed);
+    if (nodeLines === undefined) byNode.set(at, [indexedLine]);
+    else nodeLines.push(indexedLine);
   };
   for (const { file, events, ignored = [] } of traces) {
     for (const { event, line } of events) add(event.at, { index: event.i!, file, line, event });
     for (const { at, i, line } of ignored) add(at, { index: i, file, line });
   }
-  for (const [node, indexed] of byNode) sortAndCheckIndices(node, indexed);
+  for (const [node, indexedLines] of byNode) sortAndCheckIndices(node, indexedLines);
   const toPartEvents = ({ event, file, line }: IndexedLine): PartEvent[] =>
     event === undefined ? [] : [{ event, file, line }];
   return {
-    header: first.header,
-    first: { file: first.file, line: first.headerLine },
-    byNode: new Map([...byNode].map(([node, indexed]) => [node, indexed.flatMap(toPartEvents)])),
+    header: firstTrace.header,
+    first: { file: firstTrace.file, line: firstTrace.headerLine },
+    byNode: new Map(
+      [...byNode].map(([node, indexedLines]) => [node, indexedLines.flatMap(toPartEvents)]),
+    ),
     lastIndexByNode: new Map(
-      [...byNode].map(([node, indexed]) => [node, String(indexed.length - 1)]),
+      [...byNode].map(([node, indexedLines]) => [node, String(indexedLines.length - 1)]),
     ),
     warnings: traces.flatMap(({ file, warnings }) =>
       warnings.map((warning) => ({ ...warning, file })),
@@ -97,22 +101,22 @@ interface IndexedLine extends Required<SourcePosition> {
 }
 
 /** Throws TraceSchemaError HEADERS_DIFFER unless the two headers describe the same run. */
-export function assertSameRun(first: Trace, other: Trace): void {
+export function assertSameRun(firstTrace: Trace, otherTrace: Trace): void {
   const fields = new Set(
-    [...Object.keys(first.header), ...Object.keys(other.header)].filter(
+    [...Object.keys(firstTrace.header), ...Object.keys(otherTrace.header)].filter(
       (name) => !PER_PART_HEADER_FIELDS.has(name) && !name.startsWith('x-'),
     ),
   );
   for (const field of fields) {
-    const [firstValue, otherValue] = [first, other].map(
+    const [firstValue, otherValue] = [firstTrace, otherTrace].map(
       ({ header }) => (header as unknown as Record<string, unknown>)[field],
     ) as [unknown, unknown];
     if (canonicalJson(firstValue ?? null) === canonicalJson(otherValue ?? null)) continue;
     throw traceError(
       'HEADERS_DIFFER',
-      { file: other.file, line: other.headerLine, field },
+      { file: otherTrace.file, line: otherTrace.headerLine, field },
       {
-        expected: `the same as in ${first.file}:${first.headerLine}, ${showJson(firstValue)}`,
+        expected: `the same as in ${firstTrace.file}:${firstTrace.headerLine}, ${showJson(firstValue)}`,
         got: showJson(otherValue),
         hint:
           'parts of one run have the same header; give runs that have ' +
@@ -128,10 +132,10 @@ function sortAndCheckIndices(node: string, lines: IndexedLine[]): void {
   );
   for (const [expectedIndex, { index, file, line }] of lines.entries()) {
     const location = { file, line, field: 'i' };
-    const previous = lines[expectedIndex - 1];
-    if (previous !== undefined && BigInt(index) === BigInt(previous.index)) {
+    const previousLine = lines[expectedIndex - 1];
+    if (previousLine !== undefined && BigInt(index) === BigInt(previousLine.index)) {
       throw traceError('INDEX_TWICE', location, {
-        expected: `another index than in ${previous.file}:${previous.line}`,
+        expected: `another index than in ${previousLine.file}:${previousLine.line}`,
         got: showJson(index),
         hint:
           'give each event of a node its own index; name each file once; if these are logs of ' +

@@ -20,7 +20,7 @@ const HASH_MULTIPLIER = 0x9e3779b1;
 
 export class PrefixCache<Entry extends CachedPrefix> {
   private readonly entries = new Array<Entry | undefined>(BUCKET_COUNT).fill(undefined);
-  /** For each bucket, the hash of the last prefix that was offered but not cached. */
+  /** For each bucket, the hash of the last prefix that was seen once and not yet cached. */
   private readonly candidateHashes = new Int32Array(BUCKET_COUNT);
   private hash = 0;
   private bytes: Uint8Array = new Uint8Array(0);
@@ -34,8 +34,10 @@ export class PrefixCache<Entry extends CachedPrefix> {
     if (entry !== undefined && this.matchesAt(entry, start)) return entry;
     // Also try the neighbouring bucket, so that two colliding prefixes do not keep evicting each
     // other.
-    const neighbour = this.entries[bucket ^ 1];
-    return neighbour !== undefined && this.matchesAt(neighbour, start) ? neighbour : undefined;
+    const neighbourEntry = this.entries[bucket ^ 1];
+    return neighbourEntry !== undefined && this.matchesAt(neighbourEntry, start)
+      ? neighbourEntry
+      : undefined;
   }
 
   private matchesAt({ words, length }: CachedPrefix, start: number): boolean {

@@ -4,19 +4,31 @@
  */
 import type { TraceEvent, TraceHeader } from './wire/wire.js';
 
-/** The `x-log` field of the header of a trace that a map produced. */
+/**
+ * The `x-log` header field, which describes how a log map produced the trace from an
+ * implementation's own log files.
+ */
 export interface MapProvenance {
-  /** The map's name. */
+  /** The name of the log map that converted the log files to a trace. */
   readonly map: string;
   /** The log files that were read for this run, in all its parts. */
   readonly files: readonly string[];
-  /** True if neither the map nor a captured member list names the members. */
+  /**
+   * True if the cluster's members were inferred from the events, because neither the log map nor
+   * the log files list them.
+   */
   readonly hasInferredMembers: boolean;
-  /** True if the map declares `lossy: true`. */
+  /**
+   * True if the log map declares `lossy: true`, meaning that lines may be missing anywhere in the
+   * log files.
+   */
   readonly isLossy: boolean;
-  /** The map's `blind` list. */
+  /** The limitations that the log map declares in its `blind` field. */
   readonly limits: readonly string[];
-  /** Kinds that the map declares complete and that occur nowhere in the input, under any key. */
+  /**
+   * The kinds of event that the log map declares fully logged but that occur in none of the input's
+   * traces.
+   */
   readonly neverLogged: readonly string[];
   /** Records that matched the map but could not be read, grouped by a sentence that says why. */
   readonly unreadable: readonly { readonly reason: string; readonly count: number }[];

@@ -12,7 +12,8 @@ const MAX_CACHED_LENGTH = 64;
 export class StringCache {
   /** The offset after the closing quote of the last string read. */
   endOffset = 0;
-  // Array.from is too slow here: every trace in a file has its own cache.
+  // `fill` is used instead of the slower `Array.from`, because a new cache is created for every
+  // trace in a file.
   private readonly entries = new Array<string>(BUCKET_COUNT).fill('');
 
   constructor(private readonly intern: (text: string) => string) {}
@@ -33,8 +34,8 @@ export class StringCache {
     this.endOffset = offset + 1;
     if (offset - start > MAX_CACHED_LENGTH) return decodeAscii(bytes, start, offset);
     const bucket = (hash ^ (hash >>> 12)) & (BUCKET_COUNT - 1);
-    const cached = this.entries[bucket]!;
-    if (equalsBytes(cached, bytes, start, offset)) return cached;
+    const cachedString = this.entries[bucket]!;
+    if (equalsBytes(cachedString, bytes, start, offset)) return cachedString;
     return (this.entries[bucket] = this.intern(decodeAscii(bytes, start, offset)));
   }
 }

@@ -296,9 +296,14 @@ describe('invalid files', () => {
       };
       const mutatedFile = fc.array(mutation, { minLength: 1, maxLength: 5 }).map((mutations) => {
         let data = [...bytes];
-        for (const { at, byte, how } of mutations) {
-          if (how === 'cut') data = data.slice(0, at);
-          else data.splice(at, how === 'insert' ? 0 : 1, ...(how === 'remove' ? [] : [byte]));
+        for (const { at, byte, how: mutationKind } of mutations) {
+          if (mutationKind === 'cut') data = data.slice(0, at);
+          else
+            data.splice(
+              at,
+              mutationKind === 'insert' ? 0 : 1,
+              ...(mutationKind === 'remove' ? [] : [byte]),
+            );
         }
         return Uint8Array.from(data);
       });
@@ -314,11 +319,11 @@ describe('invalid files', () => {
 });
 
 test('the specification lists exactly the defined error codes, each with its class', () => {
-  const rows = [...SPEC.matchAll(/^\| `([A-Z0-9_]+)` \| (Trace\w+) \|/gm)].map(
+  const documentedCodes = [...SPEC.matchAll(/^\| `([A-Z0-9_]+)` \| (Trace\w+) \|/gm)].map(
     ([, code, name]) => `${name!} ${code!}`,
   );
   const codes = Object.entries(TRACE_ERROR_CODES).flatMap(([name, list]) =>
     list.map((code) => `${name} ${code}`),
   );
-  expect(rows.sort()).toEqual(codes.sort());
+  expect(documentedCodes.sort()).toEqual(codes.sort());
 });

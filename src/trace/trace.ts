@@ -48,7 +48,10 @@ export interface Trace {
   /** The events in file order, excluding those of unknown kinds. */
   readonly events: readonly TracedEvent[];
   readonly warnings: readonly TraceWarning[];
-  /** In a per-node trace, the lines of ignored kinds. Each still occupies an index of its node. */
+  /**
+   * In a per-node trace, the lines whose kind the checker ignores. Each still counts in its node's
+   * event numbering (`i`).
+   */
   readonly ignored?: readonly {
     readonly at: string;
     readonly i: number | string;
@@ -59,7 +62,10 @@ export interface Trace {
    * into this list.
    */
   readonly places?: readonly Required<SourcePosition>[];
-  /** Set for a trace in rotated files, whose lines are numbered throughout. Then `places` only names the files. */
+  /**
+   * Set if the trace spans several rotated files, whose lines are numbered consecutively across the
+   * files. `places` then only lists the file names.
+   */
   readonly segments?: readonly Segment[];
   /**
    * Set if the trace logged some events only partially and the checker inferred the omitted fields.
@@ -75,14 +81,20 @@ export interface TraceAssumptions {
    * True if some promises were dropped because they may have reported votes that the trace lacks.
    */
   readonly promises: boolean;
-  /** True if other assumptions might explain more of the trace. */
+  /** True if a different guess at the omitted fields might explain more of the trace. */
   readonly isOpen: boolean;
 }
 
-/** The lines of a rotated trace from `start` on are those of `file` from `line` on. */
+/**
+ * The portion of a rotated trace that comes from one file: line `start` of the trace is line `line`
+ * of `file`, and the following lines correspond one to one.
+ */
 export interface Segment extends Required<SourcePosition> {
   readonly start: number;
-  /** The reader inserted these lines to mark a gap. All of them are cited as `line`. */
+  /**
+   * Set if the reader inserted this segment's lines to mark a gap. Reports cite all of those lines
+   * at position `line`.
+   */
   readonly isInserted?: true;
 }
 
@@ -129,8 +141,8 @@ export interface TraceConsumer {
   /** Returns true to pause reading after the current event. */
   readonly shouldPause?: () => boolean;
   /**
-   * Receives each line of an ignored kind in a per-node trace, because it occupies an index of its
-   * node.
+   * Receives each line of an ignored kind in a per-node trace, because such a line still counts in
+   * its node's event numbering (`i`).
    */
   readonly ignored?: (at: string, i: number | string, line: number) => void;
 }
@@ -219,12 +231,12 @@ export class TraceReader {
 
 /**
  * Creates the consumer for a trace when its header has been read. The consumer passes its result to
- * `done`.
+ * `onDone`.
  */
 export type TraceConsumerFactory<T> = (
   context: TraceContext,
   position: Required<SourcePosition>,
-  done: (item: T) => void,
+  onDone: (item: T) => void,
 ) => TraceConsumer;
 
 /**
@@ -266,7 +278,8 @@ export const readTraces = (
   consumeTraces<Trace>(
     input,
     file,
-    (context, position, done) => collectTrace(context, position, limits.events ?? MAX_EVENTS, done),
+    (context, position, onDone) =>
+      collectTrace(context, position, limits.events ?? MAX_EVENTS, onDone),
     limits,
   );
 
@@ -276,12 +289,12 @@ const USE_SLOTS_HINT =
 const USE_FILES_HINT =
   'name the files for "paxcheck check", not a pipe: of these it reads logs of any length';
 
-/** Returns a consumer that collects a trace's events in memory and passes the trace to `done`. */
+/** Returns a consumer that collects a trace's events in memory and passes the trace to `onDone`. */
 export function collectTrace(
   { header }: TraceContext,
   position: Required<SourcePosition>,
   maxEvents: number,
-  done: (trace: Trace) => void,
+  onDone: (trace: Trace) => void,
 ): TraceConsumer {
   const events: TracedEvent[] = [];
   return {
@@ -297,7 +310,7 @@ export function collectTrace(
       events.push({ line, event });
     },
     end: ({ warnings, ignored = [] }) =>
-      done({
+      onDone({
         file: position.file,
         header,
         headerLine: position.line,
@@ -335,7 +348,7 @@ interface OpenTrace {
 function openTrace(
   data: JsonObject,
   position: Required<SourcePosition>,
-  open: TraceOpener,
+  openConsumer: TraceOpener,
 ): OpenTrace {
   const context = validateHeader(data, position);
   const { version, complete } = context.header;
@@ -356,7 +369,7 @@ function openTrace(
   return {
     context,
     headerPosition: position,
-    consumer: open(context, position),
+    consumer: openConsumer(context, position),
     fastPath: new FastPathReader(context),
     warnings,
     ignored: [],
@@ -429,11 +442,11 @@ function closeTrace(
     lineCount,
     lastLine,
   }: OpenTrace,
-  live = false,
+  isLive = false,
 ): void {
   const { header } = context;
   if (
-    !live &&
+    !isLive &&
     consumer.skip === undefined &&
     header.events !== undefined &&
     lineCount < header.events

@@ -1,6 +1,7 @@
 /**
- * The impact of an acceptor falling below its promise after a restart. It is unknown: the
- * counterexample search assumes that acceptors keep their state, and this one may not.
+ * The safety impact reported when a restarted acceptor acts on a ballot lower than one it had
+ * promised. The impact is unknown, because the counterexample search assumes that acceptors keep
+ * their state, and this acceptor may have lost some.
  */
 export const AMNESIA_IMPACT = {
   kind: 'unknown',

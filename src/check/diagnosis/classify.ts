@@ -1,4 +1,7 @@
-/** Classifies the findings of one decision as definite or unresolved. */
+/**
+ * Classifies each finding of one consensus instance as a definite violation, or as unresolved
+ * because the events that it lacks may have happened without being logged.
+ */
 import type { Ballot } from '../../../model/types.js';
 import type { TracedEvent } from '../../trace/trace.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
@@ -13,15 +16,15 @@ import type { Finding } from '../rules/finding.js';
 import type { Prerequisite } from '../rules/prerequisites.js';
 import { hasInferredReport } from '../rules/compile.js';
 
-/** Describes which parts of one decision the input may not show. */
+/** Describes which parts of one consensus instance the input may not show. */
 export interface Visibility {
   readonly spots: BlindSpots;
-  /** The decision's slot in a replicated log, and what the other slots prove about order. */
+  /** The slot number, if the consensus instance is part of a replicated log. */
   readonly slot?: number;
   readonly horizon?: CausalHorizon | undefined;
 }
 
-/** The kind of message that each kind of event answers or follows. */
+/** Maps each kind of event to the kind of message that must precede it in the same ballot. */
 const CAUSE_KINDS: Readonly<Record<string, string>> = {
   promise: 'prepare',
   accept: 'prepare',
@@ -29,8 +32,8 @@ const CAUSE_KINDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * A summary of one node's events in the decision, which limits the events that its blind spots can
- * hold.
+ * A summary of one node's logged events in a consensus instance. It restricts which unlogged events
+ * the node can have had.
  */
 interface NodeIndex {
   lastLine: number;
@@ -38,7 +41,10 @@ interface NodeIndex {
   lowestPromise: Ballot;
   /** The highest ballot that the node promised or voted in. */
   highestBallot: Ballot;
-  /** For each promise that logs its report: the ballots between the reported vote and the promise. */
+  /**
+   * The open ballot ranges in which the node cannot have voted. Each lies between the highest vote
+   * that a promise reports and that promise's own ballot.
+   */
   readonly voteFreeRanges: { readonly above: Ballot; readonly below: Ballot }[];
 }
 
@@ -56,19 +62,19 @@ class DecisionIndex {
   private readonly firstEvents = new Map<string, TracedEvent>();
 
   constructor(private readonly compiled: CompiledTrace) {
-    for (const traced of compiled.trace.events) this.add(traced);
+    for (const tracedEvent of compiled.trace.events) this.add(tracedEvent);
   }
 
-  private add(traced: TracedEvent): void {
-    const { event, line } = traced;
+  private add(tracedEvent: TracedEvent): void {
+    const { event, line } = tracedEvent;
     const node = this.node(event.at);
-    this.byLine.set(line, traced);
+    this.byLine.set(line, tracedEvent);
     if (event.kind !== 'lost') node.lastLine = line;
     node.hasCrashed ||= event.kind === 'crash' || event.kind === 'restart';
     if (!('ballot' in event)) return;
     const ballot = this.compiled.rankOf(event.ballot);
     for (const key of [`${event.kind} ${ballot} `, `${event.kind} ${ballot} ${event.at}`])
-      if (!this.firstEvents.has(key)) this.firstEvents.set(key, traced);
+      if (!this.firstEvents.has(key)) this.firstEvents.set(key, tracedEvent);
     if (event.kind !== 'promise' && event.kind !== 'accepted') return;
     node.highestBallot = Math.max(node.highestBallot, ballot);
     if (event.kind !== 'promise') return;
@@ -110,16 +116,17 @@ export class FindingClassifier {
   }
 
   /**
-   * Classifies a finding in a trace whose order is final. Returns undefined for a definite
-   * violation.
+   * Classifies a finding once the order of the trace's events is fixed. Returns why the finding is
+   * unresolved, or undefined for a definite violation.
    */
   classify(
     { line }: Pick<Finding, 'line'>,
-    needs: readonly Prerequisite[],
+    prerequisites: readonly Prerequisite[],
   ): Resolution | undefined {
-    if (needs.length === 0 || !mayBeUnresolved(this.compiled, this.visibility)) return undefined;
+    if (prerequisites.length === 0 || !mayBeUnresolved(this.compiled, this.visibility))
+      return undefined;
     const hasEnded = (node: string): boolean => this.index.node(node).lastLine < line;
-    return this.classifyAt(this.index.byLine.get(line)!, needs, hasEnded);
+    return this.classifyAt(this.index.byLine.get(line)!, prerequisites, hasEnded);
   }
 
   /**
@@ -127,20 +134,21 @@ export class FindingClassifier {
    * precede that event.
    */
   classifyAt(
-    dependent: TracedEvent,
-    needs: readonly Prerequisite[],
+    dependentEvent: TracedEvent,
+    prerequisites: readonly Prerequisite[],
     hasEnded: (node: string) => boolean,
   ): Resolution | undefined {
     const { spots, horizon } = this.visibility;
     const mayHaveEnded = (node: string): boolean =>
-      hasEnded(node) && horizon?.follows(node, dependent.event) !== true;
-    const alternatives = needs.map((prerequisite) =>
-      this.missingEvents(prerequisite, dependent, mayHaveEnded),
+      hasEnded(node) && horizon?.follows(node, dependentEvent.event) !== true;
+    const alternatives = prerequisites.map((prerequisite) =>
+      this.missingEvents(prerequisite, dependentEvent, mayHaveEnded),
     );
     const resolution = resolveFinding(alternatives, spots);
     if (resolution !== undefined || this.compiled.hasInferredReports !== true) return resolution;
     const isExplained = alternatives.some(
-      (missing, position) => needs[position]!.changesReport === true && this.mayBeInferred(missing),
+      (missingEvents, position) =>
+        prerequisites[position]!.changesReport === true && this.mayBeInferred(missingEvents),
     );
     return isExplained
       ? { needs: ['accepted'], blindSpots: [{ kind: 'inferred-events', eventKinds: ['accepted'] }] }
@@ -160,7 +168,7 @@ export class FindingClassifier {
 
   private missingEvents(
     prerequisite: Prerequisite,
-    dependent: TracedEvent,
+    dependentEvent: TracedEvent,
     mayHaveEnded: (node: string) => boolean,
   ): MissingEvents {
     const { index } = this;
@@ -175,7 +183,7 @@ export class FindingClassifier {
         (node) => this.candidate(prerequisite, node, mayHaveEnded(node)) ?? [],
       ),
       after: index.byLine.get(prerequisite.after ?? -1) ?? index.first(CAUSE_KINDS[kind], ballot),
-      before: index.byLine.get(prerequisite.before ?? -1) ?? dependent,
+      before: index.byLine.get(prerequisite.before ?? -1) ?? dependentEvent,
       suffices:
         leader === undefined ? prerequisite.suffices : (loggingNodes) => loggingNodes.length > 0,
     };
@@ -189,7 +197,10 @@ export class FindingClassifier {
     return message?.event.at ?? this.visibility.horizon?.leaderOf(token);
   }
 
-  /** Returns undefined if the node's own promises rule the event out everywhere. */
+  /**
+   * Describes where the missing event could lie relative to the node's log file. Returns undefined
+   * if the node's own promises show that the event never happened.
+   */
   private candidate(
     { kind, ballot }: Prerequisite,
     node: string,
@@ -222,25 +233,26 @@ export interface ClassifyingContext extends CheckerContext<CompiledTrace> {
  * definite.
  */
 export function createClassifyingContext(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   visibility?: Visibility,
 ): ClassifyingContext {
   const resolutions = new Map<Finding, Resolution>();
-  const classifier = visibility && new FindingClassifier(compiled, visibility);
-  const onFinding = (finding: Finding, needs: readonly Prerequisite[]): void => {
-    const resolution = classifier?.classify(finding, needs);
+  const classifier = visibility && new FindingClassifier(compiledTrace, visibility);
+  const onFinding = (finding: Finding, prerequisites: readonly Prerequisite[]): void => {
+    const resolution = classifier?.classify(finding, prerequisites);
     if (resolution !== undefined) resolutions.set(finding, resolution);
   };
   return {
-    ...createCheckerContext(compiled),
+    ...createCheckerContext(compiledTrace),
     resolutions,
-    ...(mayBeUnresolved(compiled, visibility) && { onFinding }),
+    ...(mayBeUnresolved(compiledTrace, visibility) && { onFinding }),
   };
 }
 
 /**
- * Describes an event of any complete kind at any node, as the prerequisite of a contradiction whose
- * cause is unknown.
+ * Returns the possible prerequisites of a contradiction whose cause is unknown: a missing vote,
+ * proposal or promise at any node. A kind of event is included only if it is declared fully logged,
+ * or if it is a vote and promise reports were inferred.
  */
 export const anyCompleteEvent = ({ header, hasInferredReports }: CompiledTrace): Prerequisite[] =>
   (['accepted', 'accept', 'promise'] as TraceEvent['kind'][])

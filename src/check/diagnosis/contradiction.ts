@@ -11,8 +11,11 @@ import { checkEvent } from '../rules/check-event.js';
  * Checks only the given events of the trace and returns their findings, without searching for a
  * safety impact.
  */
-export function findViolations(compiled: CompiledTrace, events: readonly TracedEvent[]): Finding[] {
-  const checker = createCheckerContext(compiled);
+export function findViolations(
+  compiledTrace: CompiledTrace,
+  events: readonly TracedEvent[],
+): Finding[] {
+  const checker = createCheckerContext(compiledTrace);
   for (const { event, line } of events) checkEvent(checker, event, line);
   checkUnrequestedValues(checker);
   return checker.findings;
@@ -22,12 +25,12 @@ export function findViolations(compiled: CompiledTrace, events: readonly TracedE
 const MAX_EXAMINED_EVENTS = 300_000;
 
 /**
- * Returns a minimal set of earlier lines that reproduces the finding with the same rule and
- * conjuncts, ascending. The lines that the rule itself names almost always suffice, so they are
- * tried first.
+ * Returns, in ascending order, a minimal set of earlier lines that reproduces the finding with the
+ * same rule and the same failed conditions. The lines that the finding already cites almost always
+ * suffice, so they are tried first.
  */
-export function minimalCoreOf(compiled: CompiledTrace, finding: Finding): readonly number[] {
-  const { events } = compiled.trace;
+export function minimalCoreOf(compiledTrace: CompiledTrace, finding: Finding): readonly number[] {
+  const { events } = compiledTrace.trace;
   const findingIndex = events.findIndex(({ line }) => line === finding.line);
   if (findingIndex < 0) return [];
   const offendingEvent = events[findingIndex]!;
@@ -35,15 +38,17 @@ export function minimalCoreOf(compiled: CompiledTrace, finding: Finding): readon
     line === finding.line &&
     rule === finding.rule &&
     conjunctsOf(blocked) === conjunctsOf(finding.blocked);
-  const ifReproduces = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
-    findViolations(compiled, [...subset, offendingEvent]).some(isSameFinding) ? subset : null;
+  const subsetIfReproducing = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
+    findViolations(compiledTrace, [...subset, offendingEvent]).some(isSameFinding) ? subset : null;
   const earlierEvents = events.slice(0, findingIndex);
   const citedEvents = earlierEvents.filter(({ line }) => finding.because.includes(line));
   const initialCore =
-    ifReproduces(citedEvents) ??
-    (earlierEvents.length <= MAX_EXAMINED_EVENTS ? ifReproduces(earlierEvents) : null);
+    subsetIfReproducing(citedEvents) ??
+    (earlierEvents.length <= MAX_EXAMINED_EVENTS ? subsetIfReproducing(earlierEvents) : null);
   if (initialCore === null) return finding.because;
-  const core = minimizeList(initialCore, ifReproduces, MAX_EXAMINED_EVENTS).map(({ line }) => line);
+  const core = minimizeList(initialCore, subsetIfReproducing, MAX_EXAMINED_EVENTS).map(
+    ({ line }) => line,
+  );
   return [...new Set([...core, ...insufficientQuorumLines(finding)])].sort((a, b) => a - b);
 }
 

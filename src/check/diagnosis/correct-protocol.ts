@@ -27,8 +27,8 @@ export interface ContinuationOptions {
   /** Values that learners have already decided. */
   readonly decided: readonly Value[];
   /**
-   * Ballots whose restarted leader prepared them again and forgot its proposal. It may propose once
-   * more.
+   * The ballots that a restarted leader prepared again after forgetting its proposal. The leader
+   * may propose one more time in each of these ballots.
    */
   readonly begunAgain?: readonly Ballot[];
   /** Values that no client requested. A leader proposes one only if it must adopt it. */
@@ -36,8 +36,8 @@ export interface ContinuationOptions {
 }
 
 /**
- * The reference acceptor, plus a guard against voting for two values in one ballot. The reference
- * needs none, but here a faulty leader may already have proposed two.
+ * The reference acceptor, plus a guard against voting for two values in one ballot. The guard is
+ * needed because a faulty leader may have proposed two values before the search starts.
  */
 const correctAcceptor: AcceptorMachine<AcceptorState> = acceptorMachine({
   ...referenceParts,
@@ -81,8 +81,8 @@ function createCorrectLeader({
     ...leader,
     mayAccept: {
       ...otherRules,
-      // The relaxed rule needs another name, because the model checker assumes one value per ballot
-      // of any leader with the original name.
+      // The relaxed rule needs a different name, because the model checker assumes that a leader
+      // with a rule named 'one-value-per-ballot' never proposes twice in a ballot.
       ...(begunAgain.length === 0
         ? { 'one-value-per-ballot': oneValueRule! }
         : {
@@ -105,7 +105,8 @@ function createCorrectLeader({
 
 export function createCorrectProtocol(options: ContinuationOptions): Synod {
   const { quorums, decided, bounds } = options;
-  // With fast ballots, one extra value stands for "any".
+  // Fast Paxos needs one extra value to represent the "any" proposal, which lets acceptors vote for
+  // any client's value.
   return synod(
     bounds.acceptors,
     bounds.ballots,

@@ -35,14 +35,14 @@ describe('counterexamples from the impact search', () => {
     '$id: no acceptor votes twice in a ballot, and no leader ignores a reported vote or proposes twice',
     ({ rule, run, protocol }) => {
       run.transitions.forEach((transition, index) => {
-        const preceding = run.transitions[index - 1]?.next ?? run.start;
+        const priorHistory = run.transitions[index - 1]?.next ?? run.start;
         const { action } = transition;
         // An acceptor that has forgotten its vote may vote again.
         if (rule !== 'restart-remembers')
-          expect(OneVotePerBallot.holds(preceding, transition)).toBe(true);
+          expect(OneVotePerBallot.holds(priorHistory, transition)).toBe(true);
         if (action.kind === 'accept')
           expect(
-            allows(referenceLeader.mayAccept, proposalContext(protocol, preceding, action)),
+            allows(referenceLeader.mayAccept, proposalContext(protocol, priorHistory, action)),
           ).toBe(true);
       });
     },
@@ -80,7 +80,7 @@ describe('the goal of the impact search', () => {
 
 describe('a restarted leader that reuses its ballot [ballot-owned]', () => {
   const COMPLETE_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'crash', 'restart'];
-  const preceding = [
+  const priorHistory = [
     'p1 prepare 1',
     'a1 promise 1',
     'a2 promise 1',
@@ -90,7 +90,7 @@ describe('a restarted leader that reuses its ballot [ballot-owned]', () => {
   ];
   const checkAfterRestart = (...texts: string[]): CheckResult => {
     const events = [
-      ...preceding.map(eventOf),
+      ...priorHistory.map(eventOf),
       { at: 'p1', kind: 'restart' } as const,
       ...texts.map(eventOf),
     ];

@@ -35,20 +35,25 @@ import { renumber, withPrepares, namesOf } from './renumbering.js';
 
 export type { ImpactSearchLimits };
 
-/** The largest model in which an impact is searched for. */
+/**
+ * These limits bound the size of the model in which a violation's safety impact is searched for.
+ */
 const MAX_ACCEPTORS = 5;
 const MAX_BALLOTS = 6;
 const MAX_VALUES = 3;
 const MAX_STATES = 1_000_000;
-/** Fewer ballots can hide a bug: mutant A1 is safe with two. */
+/**
+ * The search uses at least three ballots, because some bugs need three ballots to cause a
+ * disagreement (mutant A1 is an example).
+ */
 const MIN_BALLOTS = 3;
 
 export type Consequence =
   | {
       readonly kind: 'disagreement';
       /**
-       * The property that the run violates: two values are chosen or decided, or one that no client
-       * requested.
+       * The property that the counterexample violates: `agreement` if two values are chosen or
+       * decided, `validity` if the chosen value was requested by no client.
        */ readonly breaks: 'agreement' | 'validity';
       readonly bounds: SearchBounds;
       readonly run: Run;
@@ -77,35 +82,40 @@ export const isStateLimitReason = (reason: string): boolean => /^more than \d+ s
  * exceeds MAX_BALLOTS and was dropped.
  */
 function planSearchStages(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   ballots: readonly Ballot[],
   floor: Ballot,
 ): { readonly isExhaustive: boolean; readonly stages: (readonly (Ballot | null)[])[] } {
-  const { header } = compiled.trace;
-  const newBallotBetween = (low: Ballot | undefined, high: Ballot | undefined): null[] =>
+  const { header } = compiledTrace.trace;
+  const newBallotBetween = (
+    lowerBallot: Ballot | undefined,
+    upperBallot: Ballot | undefined,
+  ): null[] =>
     hasBallotBetween(
       header,
-      low === undefined ? undefined : compiled.tokenOf(low),
-      high === undefined ? undefined : compiled.tokenOf(high),
+      lowerBallot === undefined ? undefined : compiledTrace.tokenOf(lowerBallot),
+      upperBallot === undefined ? undefined : compiledTrace.tokenOf(upperBallot),
     )
       ? [null]
       : [];
-  const newHighest = newBallotBetween(ballots.at(-1), undefined);
-  const withAllGaps = [
+  const newHighestBallot = newBallotBetween(ballots.at(-1), undefined);
+  const ballotsWithGapsFilled = [
     ...ballots.flatMap((ballot, index) => [
       ...(ballot <= floor ? [] : newBallotBetween(ballots[index - 1], ballot)),
       ballot,
     ]),
-    ...newHighest,
+    ...newHighestBallot,
   ];
   const paddingBallots = Array.from(
-    { length: Math.max(0, MIN_BALLOTS - ballots.length - newHighest.length) },
+    { length: Math.max(0, MIN_BALLOTS - ballots.length - newHighestBallot.length) },
     () => null,
   );
-  const stages = [ballots, [...ballots, ...newHighest, ...paddingBallots], withAllGaps].filter(
-    (stage) => stage.length > 0 && stage.length <= MAX_BALLOTS,
-  );
-  return { isExhaustive: withAllGaps.length <= MAX_BALLOTS, stages };
+  const stages = [
+    ballots,
+    [...ballots, ...newHighestBallot, ...paddingBallots],
+    ballotsWithGapsFilled,
+  ].filter((stage) => stage.length > 0 && stage.length <= MAX_BALLOTS);
+  return { isExhaustive: ballotsWithGapsFilled.length <= MAX_BALLOTS, stages };
 }
 
 /**
@@ -118,7 +128,10 @@ export interface ContinuationStart {
   readonly bounds: SearchBounds;
   readonly quorums: Quorums;
   readonly names: Names;
-  /** The trace rank of each ballot, or null for a new ballot. */
+  /**
+   * For each ballot of the model, its position in the trace's ballot order, or null if the trace
+   * does not contain that ballot.
+   */
   readonly ballots: readonly (Ballot | null)[];
 }
 
@@ -128,26 +141,29 @@ export interface ContinuationStart {
  * teaching page does not support.
  */
 export function continuationStartOf(
-  original: CompiledTrace,
+  originalTrace: CompiledTrace,
   snapshot: StateSnapshot,
 ): ContinuationStart | null {
-  if (original.fast !== undefined) return null;
-  const { compiled, reduced } = withoutIrrelevantParts(original, snapshot);
+  if (originalTrace.fast !== undefined) return null;
+  const { compiled: compiledTrace, reduced: reducedSnapshot } = withoutIrrelevantParts(
+    originalTrace,
+    snapshot,
+  );
   return (
-    buildContinuationStart(compiled, reduced) ??
-    buildContinuationStart(compiled, withActiveBallotsOnly(reduced))
+    buildContinuationStart(compiledTrace, reducedSnapshot) ??
+    buildContinuationStart(compiledTrace, withActiveBallotsOnly(reducedSnapshot))
   );
 }
 
 function buildContinuationStart(
-  compiled: CompiledTrace,
-  reduced: StateSnapshot,
+  compiledTrace: CompiledTrace,
+  reducedSnapshot: StateSnapshot,
 ): ContinuationStart | null {
-  const { ballots, values: seenValues } = usedBallotsAndValues(reduced);
-  const { stages } = planSearchStages(compiled, ballots, lowestPromise(reduced));
+  const { ballots, values: seenValues } = usedBallotsAndValues(reducedSnapshot);
+  const { stages } = planSearchStages(compiledTrace, ballots, lowestPromise(reducedSnapshot));
   const stage = stages.find((candidate) => candidate.length > ballots.length) ?? stages[0];
   const bounds = {
-    acceptors: compiled.acceptors.length,
+    acceptors: compiledTrace.acceptors.length,
     ballots: stage?.length ?? Infinity,
     values: Math.max(2, seenValues.length),
   };
@@ -155,118 +171,125 @@ function buildContinuationStart(
     return null;
   const renumbering = { ballots: stage, values: seenValues };
   return {
-    start: renumber(withPrepares(reduced.cluster), renumbering) as Cluster,
-    decided: reduced.decided.map((value) => seenValues.indexOf(value)),
+    start: renumber(withPrepares(reducedSnapshot.cluster), renumbering) as Cluster,
+    decided: reducedSnapshot.decided.map((value) => seenValues.indexOf(value)),
     bounds,
-    quorums: compiled.quorums,
-    names: namesOf(compiled, renumbering),
+    quorums: compiledTrace.quorums,
+    names: namesOf(compiledTrace, renumbering),
     ballots: stage,
   };
 }
 
 /**
- * Searches for a continuation in which two values are chosen or decided. Returns the shortest one
- * among those with the fewest ballots.
+ * Searches for a continuation of the snapshot in which two values are chosen or decided. Prefers
+ * counterexamples with the fewest ballots, and among those the shortest.
  */
-export function searchImpact(original: CompiledTrace, snapshot: StateSnapshot): Consequence {
+export function searchImpact(originalTrace: CompiledTrace, snapshot: StateSnapshot): Consequence {
   // Most acceptors refuse to vote in a slot that they have trimmed, so prefer a counterexample that
   // needs no such vote.
   const trimmedAcceptors = setOf(
-    original.trace.events.flatMap(({ event }) =>
-      'floor' in event ? original.acceptors.indexOf(event.at) : [],
+    originalTrace.trace.events.flatMap(({ event }) =>
+      'floor' in event ? originalTrace.acceptors.indexOf(event.at) : [],
     ),
   );
-  const phase2 = original.quorums.phase2.filter((quorum) => (quorum & trimmedAcceptors) === 0);
+  const phase2 = originalTrace.quorums.phase2.filter((quorum) => (quorum & trimmedAcceptors) === 0);
   const outcome =
     trimmedAcceptors !== 0 &&
     phase2.length > 0 &&
     searchContinuation(
-      { ...original, quorums: { ...original.quorums, phase2, symmetric: false } },
+      { ...originalTrace, quorums: { ...originalTrace.quorums, phase2, symmetric: false } },
       snapshot,
     );
   return outcome && outcome.kind === 'disagreement'
     ? outcome
-    : searchContinuation(original, snapshot);
+    : searchContinuation(originalTrace, snapshot);
 }
 
-function searchContinuation(original: CompiledTrace, snapshot: StateSnapshot): Consequence {
-  const { compiled, reduced } = withoutIrrelevantParts(original, snapshot);
-  // This smaller search is fast and finds most counterexamples.
-  const activeSnapshot = withActiveBallotsOnly(reduced);
+function searchContinuation(originalTrace: CompiledTrace, snapshot: StateSnapshot): Consequence {
+  const { compiled: compiledTrace, reduced: reducedSnapshot } = withoutIrrelevantParts(
+    originalTrace,
+    snapshot,
+  );
+  // Search first with only the ballots that have a proposal, a vote or a current promise. That
+  // smaller search is fast and finds most counterexamples.
+  const activeSnapshot = withActiveBallotsOnly(reducedSnapshot);
   if (
     usedBallotsAndValues(activeSnapshot).ballots.length <
-    usedBallotsAndValues(reduced).ballots.length
+    usedBallotsAndValues(reducedSnapshot).ballots.length
   ) {
-    const outcome = searchInStages(compiled, activeSnapshot, false);
+    const outcome = searchInStages(compiledTrace, activeSnapshot, false);
     if (outcome.kind === 'disagreement') return outcome;
   }
-  const outcome = searchInStages(compiled, reduced, true);
-  return outcome.kind === 'unknown' && isTooLarge(compiled, reduced)
-    ? searchRelevantBallots(compiled, reduced)
+  const outcome = searchInStages(compiledTrace, reducedSnapshot, true);
+  return outcome.kind === 'unknown' && isTooLarge(compiledTrace, reducedSnapshot)
+    ? searchRelevantBallots(compiledTrace, reducedSnapshot)
     : outcome;
 }
 
-function isTooLarge(compiled: CompiledTrace, snapshot: StateSnapshot): boolean {
+function isTooLarge(compiledTrace: CompiledTrace, snapshot: StateSnapshot): boolean {
   const { ballots, values } = usedBallotsAndValues(snapshot);
   return (
     values.length > MAX_VALUES ||
-    !planSearchStages(compiled, ballots, lowestPromise(snapshot)).isExhaustive
+    !planSearchStages(compiledTrace, ballots, lowestPromise(snapshot)).isExhaustive
   );
-}
-
-/** Searches without the ballots that cannot matter; if too many remain, with the latest ones only. */
-export function searchRelevantBallots(
-  compiled: CompiledTrace,
-  reduced: StateSnapshot,
-): Consequence {
-  const relevant = withoutSettledBallots(reduced, compiled.quorums);
-  const outcome = searchInStages(
-    compiled,
-    relevant,
-    true,
-    relevantBallotFloor(relevant.cluster, compiled.quorums),
-  );
-  if (outcome.kind !== 'unknown') return outcome;
-  const partial = searchLatestBallots(compiled, relevant, MAX_BALLOTS - 1);
-  return partial?.kind === 'disagreement' ? partial : outcome;
 }
 
 /**
- * Searches with at most `maxBallots` of the trace's ballots, adding new ones only above them. Only
- * a counterexample is conclusive.
+ * Searches for a counterexample after dropping the old ballots that cannot affect the outcome. If
+ * the result is still unknown, retries with only the highest ballots.
+ */
+export function searchRelevantBallots(
+  compiledTrace: CompiledTrace,
+  reducedSnapshot: StateSnapshot,
+): Consequence {
+  const relevantSnapshot = withoutSettledBallots(reducedSnapshot, compiledTrace.quorums);
+  const outcome = searchInStages(
+    compiledTrace,
+    relevantSnapshot,
+    true,
+    relevantBallotFloor(relevantSnapshot.cluster, compiledTrace.quorums),
+  );
+  if (outcome.kind !== 'unknown') return outcome;
+  const partialOutcome = searchLatestBallots(compiledTrace, relevantSnapshot, MAX_BALLOTS - 1);
+  return partialOutcome?.kind === 'disagreement' ? partialOutcome : outcome;
+}
+
+/**
+ * Searches with at most `maxBallots` of the trace's ballots, adding new ballots only above them.
+ * The search is incomplete, so finding no counterexample proves nothing.
  */
 export function searchLatestBallots(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   snapshot: StateSnapshot,
   maxBallots: number,
 ): Consequence | undefined {
   for (let count = maxBallots; count > 0; count--) {
-    const latest = withLatestBallots(snapshot, count);
-    if (usedBallotsAndValues(latest).ballots.length <= maxBallots)
-      return searchInStages(compiled, latest, false);
+    const latestBallotsSnapshot = withLatestBallots(snapshot, count);
+    if (usedBallotsAndValues(latestBallotsSnapshot).ballots.length <= maxBallots)
+      return searchInStages(compiledTrace, latestBallotsSnapshot, false);
   }
   return undefined;
 }
 
 /**
- * Runs the searches of growing size until one has a result. With `fillsGaps`, new ballots are also
- * inserted between existing ones.
+ * Runs searches with more and more ballots until one finds a counterexample or reaches a limit.
+ * With `fillsGaps`, new ballots are also inserted between the trace's ballots.
  */
 function searchInStages(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   snapshot: StateSnapshot,
   fillsGaps: boolean,
   floor = lowestPromise(snapshot),
 ): Consequence {
   const { ballots, values: allValues } = usedBallotsAndValues(snapshot);
-  const seenValues = allValues.filter((value) => value !== compiled.fast?.any);
+  const seenValues = allValues.filter((value) => value !== compiledTrace.fast?.any);
   const { begunAgain = [], madeUp = [] } = snapshot;
   // Leaders need at least one requested value that they may propose.
   const values = Math.max(
     2,
     seenValues.length + (seenValues.every((value) => madeUp.includes(value)) ? 1 : 0),
   );
-  const acceptors = compiled.acceptors.length;
+  const acceptors = compiledTrace.acceptors.length;
   if (acceptors > MAX_ACCEPTORS || ballots.length > MAX_BALLOTS || values > MAX_VALUES) {
     return {
       kind: 'unknown',
@@ -281,16 +304,16 @@ function searchInStages(
     kind: 'unknown',
     reason: `more than ${MAX_BALLOTS} ballots would have to be explored`,
   };
-  const { isExhaustive, stages } = planSearchStages(compiled, ballots, floor);
+  const { isExhaustive, stages } = planSearchStages(compiledTrace, ballots, floor);
   for (const stage of fillsGaps ? stages : stages.slice(0, 2)) {
-    const renumbering = { ballots: stage, values: withAnyValue(seenValues, values, compiled) };
+    const renumbering = { ballots: stage, values: withAnyValue(seenValues, values, compiledTrace) };
     const start = renumber(withPrepares(snapshot.cluster), renumbering) as Cluster;
     outcome = exploreContinuation(
-      compiled,
+      compiledTrace,
       renumbering,
       start,
       {
-        quorums: renumberFastBallots(compiled.quorums, stage),
+        quorums: renumberFastBallots(compiledTrace.quorums, stage),
         bounds: { acceptors, ballots: stage.length, values },
         decided: indicesOf(snapshot.decided),
         madeUp: indicesOf(madeUp),
@@ -311,7 +334,7 @@ function searchInStages(
 }
 
 function exploreContinuation(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   renumbering: Renumbering,
   start: Cluster,
   options: ContinuationOptions,
@@ -323,7 +346,7 @@ function exploreContinuation(
     propertyNamed('Agreement')!,
     ...(madeUp.length > 0 ? [noUnrequestedValueChosen(madeUp)] : []),
   ];
-  const names = (): Names => namesOf(compiled, renumbering);
+  const names = (): Names => namesOf(compiledTrace, renumbering);
   // Decided and unrequested values are not interchangeable with others, so value symmetry would
   // hide counterexamples.
   const symmetry = decided.length + madeUp.length > 0 ? 'acceptors' : 'full';

@@ -10,7 +10,8 @@ import { findViolations } from './contradiction.js';
 import { PREREQUISITE_KINDS_BY_RULE } from '../rules/unlogged.js';
 
 /**
- * Longer traces are not searched. MAX_LATER_EVENTS limits the candidate events after the finding.
+ * Traces with more than MAX_EVENTS events are not searched for late prerequisites. At most
+ * MAX_LATER_EVENTS candidate events after the finding are considered.
  */
 const MAX_EVENTS = 20_000;
 const MAX_LATER_EVENTS = 200;
@@ -22,10 +23,10 @@ const MAX_EXAMINED_EVENTS = 50_000;
  * finding, or an empty list.
  */
 export function findLatePrerequisites(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   finding: Finding,
 ): readonly number[] {
-  const { events } = compiled.trace;
+  const { events } = compiledTrace.trace;
   const kinds = PREREQUISITE_KINDS_BY_RULE[finding.rule];
   const findingIndex = events.findIndex(({ line }) => line === finding.line);
   if (kinds === undefined || findingIndex < 0 || events.length > MAX_EVENTS) return [];
@@ -37,13 +38,15 @@ export function findLatePrerequisites(
     .filter(isCandidate)
     .slice(0, MAX_LATER_EVENTS);
   const earlierEvents = events.slice(0, findingIndex);
-  const ifSatisfiesRule = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
-    findViolations(compiled, [...earlierEvents, ...subset, events[findingIndex]!]).some(
+  const subsetIfSatisfyingRule = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
+    findViolations(compiledTrace, [...earlierEvents, ...subset, events[findingIndex]!]).some(
       ({ line, rule }) => line === finding.line && rule === finding.rule,
     )
       ? null
       : subset;
-  return laterEvents.length === 0 || ifSatisfiesRule(laterEvents) === null
+  return laterEvents.length === 0 || subsetIfSatisfyingRule(laterEvents) === null
     ? []
-    : minimizeList(laterEvents, ifSatisfiesRule, MAX_EXAMINED_EVENTS).map(({ line }) => line);
+    : minimizeList(laterEvents, subsetIfSatisfyingRule, MAX_EXAMINED_EVENTS).map(
+        ({ line }) => line,
+      );
 }

@@ -21,8 +21,9 @@ const acceptorStatesOf = ({ acceptors }: Cluster): AcceptorState[] =>
   acceptors.map(({ state }) => state as AcceptorState);
 
 /**
- * Returns the ballot below which no new vote can influence a leader: every acceptor has promised
- * it, or every quorum of phase 1 has an acceptor that will report at least this ballot.
+ * Returns a ballot b such that no new vote below b can influence a leader. Either every acceptor
+ * has promised at least b, or every phase 1 quorum has an acceptor that will report a vote in b or
+ * higher.
  */
 export function relevantBallotFloor(cluster: Cluster, { phase1 }: Quorums): Ballot {
   const states = acceptorStatesOf(cluster);
@@ -35,7 +36,10 @@ export function relevantBallotFloor(cluster: Cluster, { phase1 }: Quorums): Ball
   );
 }
 
-/** Drops the ballots below the floor that can no longer choose a new value. This loses no counterexample. */
+/**
+ * Drops the ballots that lie below `relevantBallotFloor` and can no longer choose a new value.
+ * Every counterexample remains reachable.
+ */
 export function withoutSettledBallots<M extends ClusterSnapshot>(snapshot: M, quorums: Quorums): M {
   const { cluster, decided } = snapshot;
   const floor = relevantBallotFloor(cluster, quorums);
@@ -57,7 +61,10 @@ export function withoutSettledBallots<M extends ClusterSnapshot>(snapshot: M, qu
   );
 }
 
-/** Keeps the `count` highest ballots. Every run from the result is a run from the full state, but some are lost. */
+/**
+ * Keeps only the `count` highest ballots. Every run from the reduced state is also possible from
+ * the full state, but the reverse does not hold.
+ */
 export const withLatestBallots = <M extends ClusterSnapshot>(snapshot: M, count: number): M =>
   restrictToBallots(snapshot, ballotsOf(snapshot.cluster).slice(-count));
 
@@ -70,8 +77,8 @@ function ballotsOf({ prepares, accepts, acceptors }: Cluster): Ballot[] {
 }
 
 /**
- * Keeps the messages of these ballots, and the proposals that acceptors hold or have reported in
- * them.
+ * Restricts the snapshot to the messages of the given ballots. Also keeps the proposals and votes
+ * of any ballot that an acceptor's state or a retained promise refers to.
  */
 function restrictToBallots<M extends ClusterSnapshot>(snapshot: M, ballots: readonly Ballot[]): M {
   const { cluster, begunAgain = [] } = snapshot;

@@ -5,8 +5,8 @@ import type { Ballot, Names, Value } from '../../../model/types.js';
 import type { CompiledTrace } from '../rules/compile.js';
 
 /**
- * Maps the search's ballots and values to the trace's. `ballots` is ascending and holds trace
- * ranks, or null for a new ballot.
+ * Maps the model checker's ballots and values to those of the trace. `ballots` is ascending; each
+ * entry is a position in the trace's ballot order, or null for a ballot that the search added.
  */
 export interface Renumbering {
   readonly ballots: readonly (Ballot | null)[];
@@ -37,13 +37,18 @@ export const withPrepares = (cluster: Cluster): Cluster => ({
 
 export function namesOf({ names, trace }: CompiledTrace, renumbering: Renumbering): Names {
   const highestTraceBallot = renumbering.ballots.filter((ballot) => ballot !== null).at(-1);
-  const highest = highestTraceBallot === undefined ? '0' : names.ballot(highestTraceBallot);
+  const highestBallotName =
+    highestTraceBallot === undefined ? '0' : names.ballot(highestTraceBallot);
   const nameOfNewBallot = (index: number): string => {
     const distanceAboveTop =
       index -
       (highestTraceBallot === undefined ? -1 : renumbering.ballots.indexOf(highestTraceBallot));
-    if (distanceAboveTop > 0 && trace.header.ballots.kind === 'integer' && highest.length < 30)
-      return String(BigInt(highest) + BigInt(distanceAboveTop));
+    if (
+      distanceAboveTop > 0 &&
+      trace.header.ballots.kind === 'integer' &&
+      highestBallotName.length < 30
+    )
+      return String(BigInt(highestBallotName) + BigInt(distanceAboveTop));
     return renumbering.ballots.filter((ballot) => ballot === null).length === 1
       ? 'new'
       : `new${renumbering.ballots.slice(0, index + 1).filter((ballot) => ballot === null).length}`;

@@ -8,7 +8,10 @@ import type { Ballot, Value } from '../../../model/types.js';
 import type { CompiledTrace } from '../rules/compile.js';
 
 export interface ImpactSearchLimits {
-  /** Is polled during a search. Returning true stops the search, and the impact is then unknown. */
+  /**
+   * A deadline test that the search polls. If it returns true, the search stops and reports the
+   * safety impact as unknown.
+   */
   readonly isLate?: (() => boolean) | undefined;
   /** The state limit of one search. The default is one million. */
   readonly maxStates?: number | undefined;
@@ -41,13 +44,13 @@ export function usedBallotsAndValues({ cluster, decided }: StateSnapshot): {
       ...(vote === null ? [] : [vote]),
     ]),
   ];
-  const promised = acceptors.flatMap((acceptor) => [
+  const promisedBallots = acceptors.flatMap((acceptor) => [
     acceptor.promised,
     ...acceptor.history.promises.map(({ ballot }) => ballot),
   ]);
   return {
     ballots: distinct(
-      [...cluster.prepares, ...promised, ...votes.map(({ ballot }) => ballot)].filter(
+      [...cluster.prepares, ...promisedBallots, ...votes.map(({ ballot }) => ballot)].filter(
         (ballot) => ballot > 0,
       ),
     ),
@@ -93,15 +96,18 @@ const filterBallots = (
   },
 });
 
-/** Drops the ballots that have no votes and can never get one. They cannot affect the outcome. */
+/**
+ * Drops the ballots that have no votes and can never receive one, because such ballots cannot
+ * affect the search's outcome.
+ */
 function withoutDeadBallots(snapshot: StateSnapshot): StateSnapshot {
   const [floor, votes] = [lowestPromise(snapshot), votedBallots(snapshot)];
   return filterBallots(snapshot, (ballot) => ballot >= floor || votes.has(ballot));
 }
 
 /**
- * Keeps only the ballots that have a proposal or vote, or are some acceptor's current promise. This
- * removes runs but adds none.
+ * Keeps only the ballots that have a proposal or a vote, or that are some acceptor's current
+ * promise. The reduced state allows a subset of the original runs.
  */
 export function withActiveBallotsOnly(snapshot: StateSnapshot): StateSnapshot {
   const activeBallots = new Set([
@@ -141,10 +147,10 @@ function withoutNonVotingAcceptors(compiled: CompiledTrace): CompiledTrace {
 
 /** Removes the acceptors and ballots that cannot affect the outcome. */
 export function withoutIrrelevantParts(
-  original: CompiledTrace,
+  originalTrace: CompiledTrace,
   { cluster, ...otherFields }: StateSnapshot,
 ): { readonly compiled: CompiledTrace; readonly reduced: StateSnapshot } {
-  const compiled = withoutNonVotingAcceptors(original);
+  const compiled = withoutNonVotingAcceptors(originalTrace);
   return {
     compiled,
     reduced: withoutDeadBallots({
@@ -152,7 +158,7 @@ export function withoutIrrelevantParts(
       cluster: {
         ...cluster,
         acceptors: compiled.acceptors.map(
-          (id) => cluster.acceptors[original.acceptors.indexOf(id)]!,
+          (id) => cluster.acceptors[originalTrace.acceptors.indexOf(id)]!,
         ),
       },
     }),

@@ -13,9 +13,10 @@ import { clientRequest } from '../rules/prerequisites.js';
 import type { Finding } from '../rules/finding.js';
 
 /**
- * Reports the first proposal of a value that no client requested. Call it after the last event,
- * because the request may be logged later. It skips traces with a safety finding, which may be the
- * cause, and values that are already chosen, which were checked at that point.
+ * Reports the first proposal of a value that no client requested. Call this function after the last
+ * event, because a request may be logged after its proposal. Traces that already have a safety
+ * finding are skipped, since that finding may be the cause. Chosen values are skipped too, since
+ * they were checked when they were chosen.
  */
 export function checkUnrequestedValues(checker: CheckerContext<CompiledTrace>): void {
   const { state, compiled, findings } = checker;

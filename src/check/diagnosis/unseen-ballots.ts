@@ -7,9 +7,9 @@ import type { BallotRule, BallotToken, TraceHeader } from '../../trace/wire/wire
  */
 export const hasBallotBetween = (
   header: Pick<TraceHeader, 'ballots' | 'nodes'>,
-  low: BallotToken | undefined,
-  high: BallotToken | undefined,
-): boolean => countBallotsBetween(header, low, high) > 0;
+  lowerBallot: BallotToken | undefined,
+  upperBallot: BallotToken | undefined,
+): boolean => countBallotsBetween(header, lowerBallot, upperBallot) > 0;
 
 /**
  * Returns how many ballots the header allows strictly between `low` and `high`, up to
@@ -17,19 +17,25 @@ export const hasBallotBetween = (
  */
 export function countBallotsBetween(
   { ballots, nodes }: Pick<TraceHeader, 'ballots' | 'nodes'>,
-  low: BallotToken | undefined,
-  high: BallotToken | undefined,
+  lowerBallot: BallotToken | undefined,
+  upperBallot: BallotToken | undefined,
   lowerBound = DEFAULT_LOWER_BOUND,
 ): number {
   switch (ballots.kind) {
     case 'integer':
-      return countIntegersBetween(low, high, lowerBound);
+      return countIntegersBetween(lowerBallot, upperBallot, lowerBound);
     case 'pair':
-      return countPairsBetween(ballots.owners ?? nodes.map(({ id }) => id), low, high);
+      return countPairsBetween(
+        ballots.owners ?? nodes.map(({ id }) => id),
+        lowerBallot,
+        upperBallot,
+      );
     case 'list':
       return Math.min(
         MAX_COUNTED_BALLOTS,
-        indexInOrder(ballots, high, ballots.order.length) - indexInOrder(ballots, low, -1) - 1,
+        indexInOrder(ballots, upperBallot, ballots.order.length) -
+          indexInOrder(ballots, lowerBallot, -1) -
+          1,
       );
   }
 }
@@ -40,14 +46,14 @@ const MAX_COUNTED_BALLOTS = 9;
 const DEFAULT_LOWER_BOUND = 0n;
 
 function countIntegersBetween(
-  low: BallotToken | undefined,
-  high: BallotToken | undefined,
+  lowerBallot: BallotToken | undefined,
+  upperBallot: BallotToken | undefined,
   lowerBound: bigint,
 ): number {
-  if (high === undefined) return MAX_COUNTED_BALLOTS;
+  if (upperBallot === undefined) return MAX_COUNTED_BALLOTS;
   const [lowNumber, highNumber] = [
-    low === undefined ? lowerBound : parseBallotNumber(low),
-    parseBallotNumber(high),
+    lowerBallot === undefined ? lowerBound : parseBallotNumber(lowerBallot),
+    parseBallotNumber(upperBallot),
   ];
   if (lowNumber === null || highNumber === null || highNumber - lowNumber > MAX_COUNTED_BALLOTS)
     return MAX_COUNTED_BALLOTS;
@@ -55,20 +61,20 @@ function countIntegersBetween(
 }
 
 /**
- * Parses a ballot number. Returns null if it has more than 40 digits; callers then assume free
- * ballots around it.
+ * Parses a ballot number. Returns null if it has more than 40 digits; callers then assume that
+ * unused ballot numbers exist on both sides of it.
  */
 const parseBallotNumber = (token: unknown): bigint | null =>
   String(token).length > 40 ? null : BigInt(String(token));
 
 function countPairsBetween(
   owners: readonly string[],
-  low: BallotToken | undefined,
-  high: BallotToken | undefined,
+  lowerBallot: BallotToken | undefined,
+  upperBallot: BallotToken | undefined,
 ): number {
-  if (!Array.isArray(high)) return MAX_COUNTED_BALLOTS;
-  const [highNumber, highOwner] = high;
-  const [lowCounter, lowOwner] = Array.isArray(low) ? low : [0, owners.at(-1)!];
+  if (!Array.isArray(upperBallot)) return MAX_COUNTED_BALLOTS;
+  const [highNumber, highOwner] = upperBallot;
+  const [lowCounter, lowOwner] = Array.isArray(lowerBallot) ? lowerBallot : [0, owners.at(-1)!];
   const counters = [parseBallotNumber(lowCounter), parseBallotNumber(highNumber)] as const;
   if (counters[0] === null || counters[1] === null || counters[1] - counters[0] > 1n)
     return MAX_COUNTED_BALLOTS;

@@ -28,11 +28,14 @@ export class BlindSpots {
   readonly provenance: MapProvenance | undefined;
   /** The files of a run that is split across several files. */
   readonly files = new Set<string>();
-  /** True if the order between nodes is the real one. */
+  /**
+   * True if the trace records the real order of events across nodes, rather than a reconstructed
+   * order.
+   */
   readonly isTotalOrder: boolean;
   /**
-   * The nodes whose log files cover the whole run, according to an `events` count or the trust
-   * level.
+   * The nodes whose log files are known to cover the whole run, because the header gives an event
+   * count or the input is trusted to be complete.
    */
   private closedNodes: Set<string> | 'all';
 
@@ -44,9 +47,9 @@ export class BlindSpots {
     this.survey = new Survey(header);
     this.provenance = provenanceOf(header);
     this.isTotalOrder = header.order === 'total' && header.linearized !== true;
-    const isCounted = header.order === 'total' && header.events !== undefined;
+    const hasEventCount = header.order === 'total' && header.events !== undefined;
     this.closedNodes =
-      trust !== 'log' || (isCounted && !('x-open-ended' in header)) ? 'all' : new Set();
+      trust !== 'log' || (hasEventCount && !('x-open-ended' in header)) ? 'all' : new Set();
   }
 
   /** Notes one file of a per-node run, and the nodes that have events in it. */
@@ -61,7 +64,7 @@ export class BlindSpots {
     return this.closedNodes === 'all' || this.closedNodes.has(node);
   }
 
-  /** True if some blind spot can hold an event of a complete kind, or may turn out to. */
+  /** True if the input may be missing events of a kind that its header declares fully logged. */
   get mayExist(): boolean {
     return this.trust === 'log' || this.survey.hasGaps;
   }
@@ -78,7 +81,8 @@ export class BlindSpots {
       case 'slot':
         return firstSlot === undefined || firstSlot > HIGHEST_INITIAL_NUMBER;
       case 'ballot':
-        // A history of clients alone has no ballots, and starts with its first operation.
+        // A trace with only client events has no ballots, so it is taken to start at the beginning
+        // of the run.
         if (firstBallot === undefined) return this.survey.sharedStart.firstBallot !== undefined;
         return !this.isInitialBallot(firstBallot);
       case 'none':
@@ -90,7 +94,8 @@ export class BlindSpots {
     const { ballots } = this.header;
     if (ballots.kind !== 'list')
       return Number(Array.isArray(ballot) ? ballot[0] : ballot) <= HIGHEST_INITIAL_NUMBER;
-    // A map lists only the ballots that it saw, so their positions say nothing.
+    // For logs read through a map, the ballot list holds only the ballots that were seen, so the
+    // first one listed need not be the run's first ballot.
     return this.provenance === undefined && ballots.order[0] === ballot;
   }
 
@@ -98,12 +103,18 @@ export class BlindSpots {
     return this.header.nodes.flatMap(({ id }) => this.openStartOf(id) ?? []);
   }
 
-  /** The first slot of the log file that starts last, or -1 if no start is open. */
+  /**
+   * The highest starting slot among the log files that may start in mid-run, or -1 if there is
+   * none.
+   */
   get latestSlot(): number {
     return Math.max(-1, ...this.openStarts.map(({ beginning = -1 }) => beginning));
   }
 
-  /** The first ballot of the log file that starts last, if any start is open. */
+  /**
+   * The highest starting ballot among the log files that may start in mid-run, or undefined if
+   * there is none.
+   */
   get latestBallot(): BallotToken | undefined {
     return this.openStarts
       .flatMap(({ firstBallot, firstAcceptorBallot }) => [firstBallot, firstAcceptorBallot])
@@ -134,7 +145,10 @@ export class BlindSpots {
     return this.trust === 'log' && this.provenance?.isLossy === true;
   }
 
-  /** The kinds that other events depend on, that are declared complete, and that never occur. */
+  /**
+   * The kinds of event that never occur in the input, although other events depend on them and the
+   * header declares them fully logged.
+   */
   get unloggedKinds(): string[] {
     const { complete } = this.header;
     return PREREQUISITE_KINDS.filter(

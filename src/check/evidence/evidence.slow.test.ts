@@ -65,14 +65,14 @@ const vote = (at: string, slot: number, ballot = 1, value = `v${slot}`) => ({
   slot,
   value,
 });
-const chosen = (slot: number, value = `v${slot}`) => ({
+const chosenEvent = (slot: number, value = `v${slot}`) => ({
   at: 'a',
   kind: 'chosen',
   ballot: 1,
   slot,
   value,
 });
-const decided = (at: string, slot: number, value = `v${slot}`) => ({
+const decidedEvent = (at: string, slot: number, value = `v${slot}`) => ({
   at,
   kind: 'decided',
   slot,
@@ -81,7 +81,7 @@ const decided = (at: string, slot: number, value = `v${slot}`) => ({
 const round = (slot: number, voters = NODES): object[] => [
   accept(slot),
   ...voters.map((at) => vote(at, slot)),
-  chosen(slot),
+  chosenEvent(slot),
 ];
 const rounds = (from: number, to: number, voters = NODES): object[] =>
   Array.from({ length: to - from + 1 }, (_, index) => round(from + index, voters)).flat();
@@ -108,26 +108,28 @@ const mapProvenance = (fields: Partial<MapProvenance> = {}): object => ({
 });
 
 describe('a leader that commits with its own vote only', () => {
-  const start = [...election, ...rounds(1, 3)];
+  const initialEvents = [...election, ...rounds(1, 3)];
 
   it('is unresolved if the other logs end before it, and unsafe with --strict', async () => {
-    const result = await checkFiles([...start, ...roundWithOneVote(4)]);
+    const result = await checkFiles([...initialEvents, ...roundWithOneVote(4)]);
     expect([result.verdict, result.first, gapKindsOf(result)]).toEqual([
       'inconclusive',
       undefined,
       ['open-end', 'open-end'],
     ]);
-    expect((await checkFiles([...start, ...roundWithOneVote(4)], {}, 'strict')).verdict).toBe(
-      'unsafe',
-    );
+    expect(
+      (await checkFiles([...initialEvents, ...roundWithOneVote(4)], {}, 'strict')).verdict,
+    ).toBe('unsafe');
   });
 
   it('is unsafe if the others vote for a later proposal, which proves that their logs go on', async () => {
-    expect(await checkFiles([...start, ...roundWithOneVote(4), ...round(5)])).toMatchObject({
-      verdict: 'unsafe',
-      first: { rule: 'decision-has-quorum', slot: 4 },
-      log: { wrongSlots: 1 },
-    });
+    expect(await checkFiles([...initialEvents, ...roundWithOneVote(4), ...round(5)])).toMatchObject(
+      {
+        verdict: 'unsafe',
+        first: { rule: 'decision-has-quorum', slot: 4 },
+        log: { wrongSlots: 1 },
+      },
+    );
   });
 
   it('is unresolved if the later proposal came before the commit, because votes may overtake each other', async () => {
@@ -135,18 +137,18 @@ describe('a leader that commits with its own vote only', () => {
       accept(4),
       accept(5),
       vote('a', 4),
-      chosen(4),
+      chosenEvent(4),
       vote('b', 5),
       vote('c', 5),
     ];
-    expect((await checkFiles([...start, ...pipelinedEvents])).verdict).toBe('inconclusive');
+    expect((await checkFiles([...initialEvents, ...pipelinedEvents])).verdict).toBe('inconclusive');
   });
 
   it('is unsafe if the others have promised a higher ballot', async () => {
-    const promised = ['b', 'c'].map((at) => promise(at, 2, { from: 4 }));
-    expect((await checkFiles([...start, ...promised, ...roundWithOneVote(4)])).verdict).toBe(
-      'unsafe',
-    );
+    const higherPromises = ['b', 'c'].map((at) => promise(at, 2, { from: 4 }));
+    expect(
+      (await checkFiles([...initialEvents, ...higherPromises, ...roundWithOneVote(4)])).verdict,
+    ).toBe('unsafe');
   });
 
   it.each([
@@ -163,14 +165,14 @@ describe('a leader that commits with its own vote only', () => {
     ],
     [
       'the map is lossy',
-      [...start, ...roundWithOneVote(4), ...round(5)],
+      [...initialEvents, ...roundWithOneVote(4), ...round(5)],
       mapProvenance({ isLossy: true }),
       'lossy',
     ],
     [
       'a log was rotated',
       [
-        ...start,
+        ...initialEvents,
         { at: 'b', kind: 'lost', count: 0, 'x-gap': 'join' },
         ...roundWithOneVote(4),
         ...round(5),
@@ -203,24 +205,27 @@ describe('a leader that commits with its own vote only', () => {
       ),
     ).toEqual(['unknown-member']);
     expect(
-      (await checkFiles([...start, ...roundWithOneVote(4), ...round(5)], inferredMembers)).verdict,
+      (await checkFiles([...initialEvents, ...roundWithOneVote(4), ...round(5)], inferredMembers))
+        .verdict,
     ).toBe('unsafe');
   });
 });
 
 describe('a gap in total order', () => {
-  const lost = { at: 'b', kind: 'lost', count: 1 };
+  const lostEvent = { at: 'b', kind: 'lost', count: 1 };
   const checkInTotalOrder = (events: readonly object[]): CheckResult =>
     checkTrace(traceOf(headerOf({ order: 'total' }), [...election, ...events]), 'log');
 
   it('can hold a vote for a proposal before it', () => {
     expect(
-      gapKindsOf(checkInTotalOrder([...round(1), accept(2), lost, vote('a', 2), chosen(2)])),
+      gapKindsOf(
+        checkInTotalOrder([...round(1), accept(2), lostEvent, vote('a', 2), chosenEvent(2)]),
+      ),
     ).toEqual(['gap', 'lost-events']);
   });
 
   it('does not hide a later violation', () => {
-    expect(checkInTotalOrder([lost, ...round(1), ...roundWithOneVote(2)])).toMatchObject({
+    expect(checkInTotalOrder([lostEvent, ...round(1), ...roundWithOneVote(2)])).toMatchObject({
       verdict: 'unsafe',
       first: { slot: 2 },
     });
@@ -228,12 +233,12 @@ describe('a gap in total order', () => {
 });
 
 describe('among thousands of unresolved slots', () => {
-  const withoutLeader = [...election, ...rounds(1, 2000)].filter(
+  const followerEvents = [...election, ...rounds(1, 2000)].filter(
     (event) => (event as TraceEvent).at !== 'a',
   );
 
   it('no slot is reported as a violation', async () => {
-    expect(await checkFiles(withoutLeader)).toMatchObject({
+    expect(await checkFiles(followerEvents)).toMatchObject({
       verdict: 'inconclusive',
       findings: [],
       log: { wrongSlots: 0, unexplored: 0 },
@@ -243,9 +248,9 @@ describe('among thousands of unresolved slots', () => {
 
   it('two different decisions are still found', async () => {
     const result = await checkFiles([
-      ...withoutLeader,
-      decided('b', 1500),
-      decided('c', 1500, 'other'),
+      ...followerEvents,
+      decidedEvent('b', 1500),
+      decidedEvent('c', 1500, 'other'),
     ]);
     expect(result.verdict).toBe('unsafe');
     expect(result.findings.find(({ rule }) => rule === 'agreement')).toMatchObject({ slot: 1500 });
@@ -257,7 +262,7 @@ describe('blame assignment', () => {
     const events = [
       ...election,
       ...rounds(1, 99, ['a', 'b']),
-      decided('b', 50, 'other'),
+      decidedEvent('b', 50, 'other'),
       ...rounds(100, 300, ['a', 'b']),
     ];
     const { findings, log } = await checkFiles(events, {}, 'harness');

@@ -1,10 +1,10 @@
 /**
- * Proves that a node's log reaches past an event of another node. A vote follows its proposal and
- * a promise follows its prepare, so a node that answered a leader's message logged that answer
- * after everything that the leader had logged before the message.
+ * Proves that a node was still logging after a given event happened at another node. A vote follows
+ * its proposal and a promise follows its prepare, so a node that answered a leader's message logged
+ * that answer after everything that the leader had logged before the message.
  *
- * It takes two passes, because each node's log is read on its own: the first keeps each node's
- * latest answer in each ballot, and the second finds the messages that they answer.
+ * The proof takes two passes, because each node's log file is read separately. The first pass keeps
+ * each node's latest answer in each ballot, and the second finds the messages that were answered.
  */
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -44,7 +44,8 @@ export class CausalHorizon {
     const slots = this.answers.get(`${event.kind} ${ballot}`);
     for (const [node, slot] of slots ?? []) {
       if (slot !== Number(event.slot ?? -1)) continue;
-      // A resent message proves nothing: the answer may be to the first one.
+      // Match only the first copy of a message. A resent copy proves nothing about order, because
+      // the node may have answered the original.
       slots!.delete(node);
       const latestByLeader = this.latestAnswered.get(node) ?? new Map<string, number>();
       this.latestAnswered.set(
@@ -59,7 +60,9 @@ export class CausalHorizon {
     return this.leaders.get(this.keyOfBallot(ballot));
   }
 
-  /** True if the last line of the node is known to follow the event. */
+  /**
+   * Returns true if the node's last logged event is known to have happened after the given event.
+   */
   follows(node: string, { at, i }: TraceEvent): boolean {
     return (this.latestAnswered.get(node)?.get(at) ?? -1) >= Number(i ?? Infinity);
   }

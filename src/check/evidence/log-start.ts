@@ -1,4 +1,7 @@
-/** Finds where a log starts, from its first events: at the beginning of the run, or in mid-run. */
+/**
+ * Determines from a log file's first events whether the file starts at the beginning of the run or
+ * in mid-run.
+ */
 import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
 
 /** The fields with which events of any profile show how far the replicated log has advanced. */
@@ -9,7 +12,10 @@ interface ProgressFields {
   readonly votes?: readonly { readonly slot?: number | string }[];
   /** In the whole-log profile, a promise's `[ballot, length]`. */
   readonly last?: unknown;
-  /** In the whole-log profile, a restart's `[ballot, length]` for each ballot. */
+  /**
+   * In the whole-log profile, the replicated log that a restarted node recovered, as one `[ballot,
+   * length]` pair per ballot.
+   */
   readonly log?: readonly (readonly [BallotToken, number | string])[];
 }
 
@@ -41,7 +47,10 @@ export class LogStart {
 
   constructor(private readonly compare: (a: BallotToken, b: BallotToken) => number) {}
 
-  /** True once later events can no longer change this start. */
+  /**
+   * True once a vote and a proposal have both been seen, after which further events cannot change
+   * the estimated starting point.
+   */
   get isSettled(): boolean {
     return this.hasVote && this.hasProposal;
   }
@@ -64,7 +73,7 @@ export class LogStart {
     if (slot === undefined) return;
     this.firstSlot ??= slot;
     // A proposal starts its own slot, so only earlier slots were in progress.
-    const inProgress = isFirstProposal ? slot - 1 : slot;
-    this.beginning = Math.max(this.beginning ?? this.firstSlot, inProgress);
+    const lastSlotInProgress = isFirstProposal ? slot - 1 : slot;
+    this.beginning = Math.max(this.beginning ?? this.firstSlot, lastSlotInProgress);
   }
 }

@@ -170,11 +170,11 @@ describe('a decision without votes after the start', () => {
 
   test('is a violation if it names a logged proposal, because the votes must follow that', () => {
     const proposal: TraceEvent = { at: 'a', kind: 'accept', ballot: 1, slot: 14, value: 'v14' };
-    const chosen: TraceEvent = { at: 'a', kind: 'chosen', ballot: 1, slot: 14, value: 'v14' };
-    // Without a ballot, the decision may rest on the votes of an earlier one.
+    const chosenEvent: TraceEvent = { at: 'a', kind: 'chosen', ballot: 1, slot: 14, value: 'v14' };
+    // A decision that names no ballot may be based on unlogged votes from an earlier ballot.
     expect(checkLines([...midRunEvents, proposal, ...lateDecision]).verdict).toBe('inconclusive');
     expect(
-      checkLines([...midRunEvents, proposal, vote('a', 14), chosen, ...completeSlot(15)]),
+      checkLines([...midRunEvents, proposal, vote('a', 14), chosenEvent, ...completeSlot(15)]),
     ).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'decision-has-quorum', slot: 14 },

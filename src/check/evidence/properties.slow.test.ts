@@ -44,9 +44,10 @@ function failure(expected: string, { verdict, findings }: CheckResult, text: str
   return new Error(`Expected ${expected}, got ${verdict} (${rules || 'no findings'})\n${text}`);
 }
 
-async function expectVerdict(text: string, allowed: readonly Verdict[]): Promise<Verdict> {
+async function expectVerdict(text: string, allowedVerdicts: readonly Verdict[]): Promise<Verdict> {
   const result = await checkText(text);
-  if (!allowed.includes(result.verdict)) throw failure(allowed.join(' or '), result, text);
+  if (!allowedVerdicts.includes(result.verdict))
+    throw failure(allowedVerdicts.join(' or '), result, text);
   return result.verdict;
 }
 
@@ -75,10 +76,10 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
       await fc.assert(
         fc.asyncProperty(correctOptions(), layouts, async (options, isSplit) => {
           const run = simulate(profile, options);
-          const decides = run.events.some(isDecision);
-          if (decides) branches.add('decides');
+          const hasDecision = run.events.some(isDecision);
+          if (hasDecision) branches.add('decides');
           const text = textOf(uncutLog(run, order), isSplit);
-          await expectVerdict(text, decides ? ['conforms'] : NOT_BLAMED);
+          await expectVerdict(text, hasDecision ? ['conforms'] : NOT_BLAMED);
         }),
         { numRuns },
       );
@@ -124,7 +125,8 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
       branches.require('contradiction survives', 10);
     });
 
-    // A register's value changes by design, and whole logs have no values.
+    // These two profiles are skipped: a register's value changes by design, and whole-log traces
+    // record no values.
     it.skipIf(profile === 'register' || profile === 'whole-log')(
       'property 2: two surviving, different decisions in one slot are unsafe',
       async () => {
@@ -183,7 +185,8 @@ describe.each(PROFILES.flatMap((profile) => ORDERS.map((order) => ({ profile, or
         }),
         { numRuns },
       );
-      // Few faulty runs pass after a cut, so only the larger sample reliably has some.
+      // Few faulty runs still pass once lines are removed from their logs, so only the larger
+      // sample of the slow tests reliably contains one.
       if (isSlow) branches.require('exists', 1);
       branches.require('none', 3);
     });
@@ -220,26 +223,44 @@ describe.each(['multi', 'whole-log', 'register'] as const)('a long, healthy %s l
       ),
     );
 
-  // Without a leader's first lines, the ballots of a whole log's early entries cannot be derived.
-  const afterCut: readonly Verdict[] = profile === 'whole-log' ? NOT_BLAMED : ['conforms'];
-  const rows: [string, Order, fc.Arbitrary<Cut[]>, readonly Verdict[]][] = [
+  // In the whole-log profile, the ballots of early entries cannot be derived once a leader's first
+  // lines are removed, so the verdict may be inconclusive.
+  const verdictsAfterShortCut: readonly Verdict[] =
+    profile === 'whole-log' ? NOT_BLAMED : ['conforms'];
+  const testCases: [string, Order, fc.Arbitrary<Cut[]>, readonly Verdict[]][] = [
     ['each node ends elsewhere', 'per-node', cutsAt('suffix', NODES, 90), NOT_BLAMED],
     ['each node starts elsewhere', 'per-node', cutsAt('prefix', NODES, 90), NOT_BLAMED],
     ['one node starts late', 'per-node', cutsAt('prefix', ['n2'], 90), NOT_BLAMED],
     ['it starts late in total order', 'total', cutsAt('prefix', ['n1'], 90), NOT_BLAMED],
     ['it ends early in total order', 'total', cutsAt('suffix', ['n1'], 90), ['conforms']],
-    ['each node lacks a short prefix', 'per-node', cutsAt('prefix', NODES, 25), afterCut],
-    ['one node lacks a short prefix', 'per-node', cutsAt('prefix', ['n2'], 25), afterCut],
-    ['it lacks a short prefix in total order', 'total', cutsAt('prefix', ['n1'], 25), afterCut],
+    [
+      'each node lacks a short prefix',
+      'per-node',
+      cutsAt('prefix', NODES, 25),
+      verdictsAfterShortCut,
+    ],
+    [
+      'one node lacks a short prefix',
+      'per-node',
+      cutsAt('prefix', ['n2'], 25),
+      verdictsAfterShortCut,
+    ],
+    [
+      'it lacks a short prefix in total order',
+      'total',
+      cutsAt('prefix', ['n1'], 25),
+      verdictsAfterShortCut,
+    ],
   ];
-  for (const [description, order, arbitraryCuts, allowed] of rows)
-    it(`${allowed === NOT_BLAMED ? 'is not blamed' : 'conforms'} if ${description}`, async () => {
+  for (const [description, order, arbitraryCuts, allowedVerdicts] of testCases)
+    it(`${allowedVerdicts === NOT_BLAMED ? 'is not blamed' : 'conforms'} if ${description}`, async () => {
       await fc.assert(
         fc.asyncProperty(fc.nat(), arbitraryCuts, layouts, async (seed, cuts, isSplit) => {
           const log = cutLog(healthyRun(profile, seed), order, cuts);
-          await expectVerdict(textOf(log, isSplit), allowed);
+          await expectVerdict(textOf(log, isSplit), allowedVerdicts);
         }),
-        // Shrinking does not shorten these logs.
+        // Stop at the first failure, because fast-check's shrinking would not make these generated
+        // logs shorter.
         { numRuns: isSlow ? 15 : 1, endOnFailure: true },
       );
     });

@@ -18,18 +18,28 @@ import type { BlindSpot } from './types.js';
 /** A node that could have logged a missing event. */
 export interface CandidateNode {
   readonly node: string;
-  /** False if the node's logged events rule out that the missing event preceded them. */
+  /**
+   * False if the node's logged events show that the missing event cannot have happened before its
+   * log file starts.
+   */
   readonly fitsBeforeStart: boolean;
-  /** False if the node's last line follows the dependent event, or its promises forbid the event there. */
+  /**
+   * True if the missing event may have happened after the node's log file ends. False if the file
+   * continues past the event that needs the missing one, or if the node's promises forbid the
+   * missing event by then.
+   */
   readonly fitsAfterEnd: boolean;
   /**
-   * True if the node logs the same event later, so that an earlier one would make the logged one a
-   * repeat.
+   * True if the node does log the missing event, but too late. Assuming an earlier occurrence then
+   * makes the logged one a retransmission.
    */
   readonly isLoggedLater?: boolean;
 }
 
-/** One way to remove a finding: events of one kind, logged by enough of the candidates. */
+/**
+ * A set of unlogged events that would explain a finding: events of one kind at sufficiently many of
+ * the candidate nodes.
+ */
 export interface MissingEvents {
   readonly kind: string;
   readonly ballot?: BallotToken | undefined;
@@ -40,70 +50,88 @@ export interface MissingEvents {
   readonly after?: TracedEvent | undefined;
   /** The logged event that the missing ones must precede. */
   readonly before: TracedEvent;
-  /** Whether events at these nodes suffice, in a cluster with or without one unknown member. */
+  /**
+   * Returns true if events at the given nodes would satisfy the rule. `withUnknownMember` adds one
+   * cluster member that no log file mentions.
+   */
   readonly suffices: (nodes: readonly string[], withUnknownMember: boolean) => boolean;
 }
 
-/** An open start excuses phase 1 of ballots that were already running, and the earliest slots. */
+/**
+ * Why missing events are assumed to have happened before a log file that starts in mid-run: they
+ * belong to phase 1 of a ballot that was already running, or to one of the earliest slots.
+ */
 type Excuse = 'phase-1' | 'early-slot';
 
-/** Why a finding is unresolved. */
+/**
+ * Explains why a finding is not a definite violation: which events are missing, and which unlogged
+ * parts of the run could contain them.
+ */
 export interface Resolution {
   readonly needs: readonly string[];
   readonly blindSpots: readonly BlindSpot[];
   readonly excuse?: Excuse;
   /**
-   * True if the resolution treats a logged event as a repeat of a missing one. Such a finding is
-   * never excused.
+   * True if the explanation treats a logged event as a retransmission of an unlogged one. Such a
+   * finding always stays unresolved; it is never dismissed as an effect of a mid-run start.
    */
   readonly assumesRepeat?: boolean;
 }
 
 const PHASE_1_KINDS: ReadonlySet<string> = new Set(['prepare', 'promise']);
 
-/** Returns the most benign resolution, or undefined if the finding is definite. */
+/**
+ * Returns the least suspicious way in which unlogged events could explain the finding, or undefined
+ * if the finding is a definite violation.
+ */
 export function resolveFinding(
   alternatives: readonly MissingEvents[],
   spots: BlindSpots,
 ): Resolution | undefined {
   if (!spots.mayExist) return undefined;
-  for (const strategy of [excuse, withFirstOccurrences, withRepeats]) {
-    for (const missing of alternatives) {
-      const resolution = strategy(missing, spots);
+  for (const strategy of [resolveByMidRunStart, resolveWithoutRepeats, resolveWithRepeats]) {
+    for (const missingEvents of alternatives) {
+      const resolution = strategy(missingEvents, spots);
       if (resolution !== undefined) return resolution;
     }
   }
   return undefined;
 }
 
-function excuse(missing: MissingEvents, spots: BlindSpots): Resolution | undefined {
-  const openStartCandidates = missing.candidates.filter(
+function resolveByMidRunStart(
+  missingEvents: MissingEvents,
+  spots: BlindSpots,
+): Resolution | undefined {
+  const openStartCandidates = missingEvents.candidates.filter(
     (candidate) =>
       candidate.isLoggedLater !== true &&
-      fitsBeforeStart(missing, candidate, spots) &&
-      !startsBelowPromise(missing, candidate.node, spots),
+      fitsBeforeStart(missingEvents, candidate, spots) &&
+      !startsBelowPromise(missingEvents, candidate.node, spots),
   );
-  const excuseBy = (
+  const resolveWithExcuse = (
     reason: Excuse,
     candidates: readonly CandidateNode[],
   ): Resolution | undefined => {
     const nodes = candidates.map(({ node }) => node);
-    if (nodes.length === 0 || !missing.suffices(nodes, false)) return undefined;
+    if (nodes.length === 0 || !missingEvents.suffices(nodes, false)) return undefined;
     const blindSpots = nodes.map((node) => spots.describeOpenStart(node));
-    return { needs: [missing.kind], blindSpots, excuse: reason };
+    return { needs: [missingEvents.kind], blindSpots, excuse: reason };
   };
   const runningCandidates = openStartCandidates.filter(({ node }) =>
-    wasRunningAtStart(missing, node, spots),
+    wasRunningAtStart(missingEvents, node, spots),
   );
   return (
-    excuseBy('phase-1', runningCandidates) ??
-    excuseBy('early-slot', isEarly(missing, spots) ? openStartCandidates : [])
+    resolveWithExcuse('phase-1', runningCandidates) ??
+    resolveWithExcuse('early-slot', isEarly(missingEvents, spots) ? openStartCandidates : [])
   );
 }
 
-function withFirstOccurrences(missing: MissingEvents, spots: BlindSpots): Resolution | undefined {
-  return placeInBlindSpots(missing, spots, (candidate) =>
-    candidate.isLoggedLater === true ? [] : spotsFor(missing, candidate, spots),
+function resolveWithoutRepeats(
+  missingEvents: MissingEvents,
+  spots: BlindSpots,
+): Resolution | undefined {
+  return placeInBlindSpots(missingEvents, spots, (candidate) =>
+    candidate.isLoggedLater === true ? [] : spotsFor(missingEvents, candidate, spots),
   );
 }
 
@@ -111,57 +139,66 @@ function withFirstOccurrences(missing: MissingEvents, spots: BlindSpots): Resolu
  * Resolves a finding by treating logged events as repeats. Leaders resend messages, so the first
  * copy may lie just before the log file or in a gap.
  */
-function withRepeats(missing: MissingEvents, spots: BlindSpots): Resolution | undefined {
-  const resolution = placeInBlindSpots(missing, spots, (candidate) =>
-    spotsFor(missing, candidate, spots).filter(
+function resolveWithRepeats(
+  missingEvents: MissingEvents,
+  spots: BlindSpots,
+): Resolution | undefined {
+  const resolution = placeInBlindSpots(missingEvents, spots, (candidate) =>
+    spotsFor(missingEvents, candidate, spots).filter(
       ({ kind }) =>
         candidate.isLoggedLater !== true ||
         kind === 'gap' ||
         kind === 'lossy' ||
         (kind === 'open-start' &&
           !spots.isTotalOrder &&
-          (isEarly(missing, spots) || wasRunningAtStart(missing, candidate.node, spots))),
+          (isEarly(missingEvents, spots) ||
+            wasRunningAtStart(missingEvents, candidate.node, spots))),
     ),
   );
   return resolution && { ...resolution, assumesRepeat: true };
 }
 
 function placeInBlindSpots(
-  missing: MissingEvents,
+  missingEvents: MissingEvents,
   spots: BlindSpots,
   spotsOf: (candidate: CandidateNode) => readonly BlindSpot[],
 ): Resolution | undefined {
-  const placements = missing.candidates
+  const placements = missingEvents.candidates
     .map((candidate) => ({ node: candidate.node, spots: spotsOf(candidate) }))
     .filter((placement) => placement.spots.length > 0);
   const nodes = placements.map(({ node }) => node);
-  const blindSpots = distinct(placements.flatMap((placement) => placement.spots));
-  const needs = [missing.kind];
-  if (nodes.length > 0 && missing.suffices(nodes, false)) return { needs, blindSpots };
-  if (spots.mayHaveUnknownMember && missing.suffices(nodes, true))
+  const blindSpots = distinctBlindSpots(placements.flatMap((placement) => placement.spots));
+  const needs = [missingEvents.kind];
+  if (nodes.length > 0 && missingEvents.suffices(nodes, false)) return { needs, blindSpots };
+  if (spots.mayHaveUnknownMember && missingEvents.suffices(nodes, true))
     return { needs, blindSpots: [...blindSpots, { kind: 'unknown-member' }] };
   return undefined;
 }
 
-const distinct = (spots: readonly BlindSpot[]): BlindSpot[] => [
+const distinctBlindSpots = (spots: readonly BlindSpot[]): BlindSpot[] => [
   ...new Map(spots.map((spot) => [JSON.stringify(spot), spot])).values(),
 ];
 
 function spotsFor(
-  missing: MissingEvents,
+  missingEvents: MissingEvents,
   candidate: CandidateNode,
-  spots: BlindSpots,
+  blindSpotIndex: BlindSpots,
 ): BlindSpot[] {
   const { node } = candidate;
-  if (spots.isNeverLogged(missing.kind)) return [{ kind: 'never-logged', eventKind: missing.kind }];
-  if (spots.isAbsent(node)) return [{ kind: 'absent-member', node }];
-  if (spots.isLossy) return [{ kind: 'lossy' }];
-  const gaps = spots.gapsOf(node).filter((gap) => fitsInGap(missing, node, gap, spots));
-  const isSameNode = node === missing.before.event.at;
-  const fitsAfterEnd = candidate.fitsAfterEnd && !isSameNode && spots.hasOpenEnd(node);
+  if (blindSpotIndex.isNeverLogged(missingEvents.kind))
+    return [{ kind: 'never-logged', eventKind: missingEvents.kind }];
+  if (blindSpotIndex.isAbsent(node)) return [{ kind: 'absent-member', node }];
+  if (blindSpotIndex.isLossy) return [{ kind: 'lossy' }];
+  const gaps = blindSpotIndex
+    .gapsOf(node)
+    .filter((gap) => fitsInGap(missingEvents, node, gap, blindSpotIndex));
+  const isSameNode = node === missingEvents.before.event.at;
+  const fitsAfterEnd = candidate.fitsAfterEnd && !isSameNode && blindSpotIndex.hasOpenEnd(node);
   return [
-    ...(fitsBeforeStart(missing, candidate, spots) ? [spots.describeOpenStart(node)] : []),
-    ...spots.describeGaps(node, gaps),
+    ...(fitsBeforeStart(missingEvents, candidate, blindSpotIndex)
+      ? [blindSpotIndex.describeOpenStart(node)]
+      : []),
+    ...blindSpotIndex.describeGaps(node, gaps),
     ...(fitsAfterEnd ? [{ kind: 'open-end' as const, node }] : []),
   ];
 }
@@ -189,7 +226,11 @@ function fitsInGap(
   return !isTooLate && !isTooEarly;
 }
 
-/** True if the node's log starts in a lower ballot. After the promise, its first vote could only be a repeat. */
+/**
+ * Returns true if the missing event is a promise and the node's first logged promise or vote has a
+ * lower ballot. Had the missing promise preceded the log file, that first event could only be a
+ * retransmission.
+ */
 function startsBelowPromise(
   { kind, ballot, slot = 0 }: MissingEvents,
   node: string,
@@ -203,7 +244,10 @@ function startsBelowPromise(
   return spots.survey.compareBallots(startBallot, ballot) < 0;
 }
 
-/** True if the event concerns a slot or register ballot up to the latest log's beginning. */
+/**
+ * Returns true if the missing event's slot (or ballot, for a register) is at or before the point
+ * where the last of the log files starts.
+ */
 function isEarly({ slot, ballot }: MissingEvents, spots: BlindSpots): boolean {
   if (spots.unit === 'slot') return slot !== undefined && slot <= spots.latestSlot;
   if (spots.unit === 'none' || ballot === undefined) return false;

@@ -1,4 +1,7 @@
-/** Records, while events are read, the facts from which blind spots follow. Memory grows only with gaps. */
+/**
+ * Collects, while events are read, the facts needed to tell which parts of the run the input does
+ * not show. Memory use grows only with the number of gaps in the log files.
+ */
 import { gapCauseOf } from '../../trace/provenance.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
 import type { BallotToken, TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -34,12 +37,18 @@ const BYTE_SIZE_PATTERN = /^\d+ ?(?:bytes?|octets?|[kKMG]i?B|B)$/;
 export class Survey {
   readonly kinds = new Set<string>();
   readonly nodes = new Map<string, NodeSurvey>();
-  /** The start that all nodes share in total order. */
+  /**
+   * The starting point of the trace as a whole, which applies to every node if the trace is totally
+   * ordered.
+   */
   readonly sharedStart: LogStart;
   /** The number of missing lines, by cause. */
   readonly missing: Record<GapCause, number> = { lost: 0, unreadable: 0, join: 0 };
   hasGaps = false;
-  /** Whether every value is a size such as "412 bytes"; undefined before the first value. */
+  /**
+   * True if every logged value is only a size, such as "412 bytes". Undefined until a value has
+   * been seen.
+   */
   areValuesSizes: boolean | undefined;
   readonly compareBallots: (a: BallotToken, b: BallotToken) => number;
 

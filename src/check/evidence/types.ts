@@ -32,7 +32,10 @@ export type BlindSpot =
   | { readonly kind: 'never-logged'; readonly eventKind: string }
   /** The map declares that lines may be sampled or dropped anywhere. */
   | { readonly kind: 'lossy' }
-  /** These kinds are not declared complete. Their events are inferred, which only reduces coverage. */
+  /**
+   * The header does not declare these kinds of event fully logged. The checker infers such events,
+   * so it can check less but reports no false violation.
+   */
   | { readonly kind: 'inferred-events'; readonly eventKinds: readonly string[] };
 
 /** An assumption that the check made without proof. */
@@ -46,7 +49,10 @@ export type Assumption =
   | { readonly kind: 'omitted-fields'; readonly events: number; readonly hasUnknownValues: boolean }
   /** The cluster was taken to consist of the nodes that the logs mention. */
   | { readonly kind: 'inferred-members'; readonly nodes: readonly string[] }
-  /** The logs start in mid-run, so the missing prerequisites of early events were taken to precede them. */
+  /**
+   * The log files start in mid-run, so the missing prerequisites of early events were assumed to
+   * have happened before the files start.
+   */
   | {
       readonly kind: 'excused-start';
       /** Slots (or register ballots, or log entries) below this one could not be fully checked. Absent if only phase 1 is missing. */
@@ -54,11 +60,17 @@ export type Assumption =
       /** Whether phase 1 of a ballot that was already running is missing. */
       readonly lacksPhase1: boolean;
     }
-  /** The header's `since` excludes `slots` lower slots. */
+  /**
+   * The header's `since` field names the first slot to check. `slots` counts the lower slots that
+   * were skipped.
+   */
   | { readonly kind: 'since'; readonly since: string; readonly slots: number }
-  /** The lines were not in causal order, and were checked in an order that keeps each node's own. */
+  /**
+   * The lines were not in causal order, so they were reordered for the check. The order of each
+   * node's own events was preserved.
+   */
   | { readonly kind: 'reordered'; readonly nodes: readonly string[] }
-  /** A limit that the map states under `blind`. The text is the map author's. */
+  /** A limitation that the log map declares in its `blind` field, in the map author's words. */
   | { readonly kind: 'map-limit'; readonly text: string };
 
 /** An event whose prerequisite is not in the input but may be in a blind spot. */
@@ -66,7 +78,7 @@ export interface UnresolvedPrerequisite {
   readonly kind: 'unresolved';
   /** The rule that the event violates if the prerequisite never happened. */
   readonly rule: string;
-  /** The event's place: a line of `CheckResult.trace`, like `Finding.line`. */
+  /** The event's line number in `CheckResult.trace`, like `Finding.line`. */
   readonly line: number;
   readonly at: string | undefined;
   readonly slot?: number;
@@ -74,9 +86,12 @@ export interface UnresolvedPrerequisite {
   readonly needs: readonly string[];
   readonly expected: string;
   readonly got: string;
-  /** The blind spots that can hold the prerequisite. */
+  /** The unlogged parts of the run in which the missing prerequisite may have happened. */
   readonly blindSpots: readonly BlindSpot[];
-  /** How many slots or events are unresolved in this way. This entry describes the first. */
+  /**
+   * The number of slots or events that are unresolved for the same reason. The other fields
+   * describe the first occurrence.
+   */
   readonly count: number;
 }
 
@@ -91,25 +106,39 @@ export type EvidenceGap =
       readonly count: number;
       readonly reasons: readonly string[];
     }
-  /** The map declares these kinds complete, and the whole input has none. */
+  /**
+   * The log map declares these kinds of event fully logged, but the input contains no such event.
+   */
   | { readonly kind: 'never-logged'; readonly eventKinds: readonly string[] }
   /** A slot is chosen in one ballot and proposed in a later one, and their values are not logged. */
   | { readonly kind: 'values-not-comparable'; readonly slot?: number }
-  /** The open start excuses at least as many slots as were checked. */
+  /**
+   * The log files start in mid-run, and at least as many slots were skipped for that reason as were
+   * checked.
+   */
   | { readonly kind: 'mostly-excused'; readonly excused: number; readonly checked: number }
-  /** A trace with fast ballots lacks these kinds, so only its decisions were compared. */
+  /**
+   * The Fast Paxos trace lacks these kinds of event, so the check only compared its decisions with
+   * each other.
+   */
   | { readonly kind: 'decisions-only'; readonly eventKinds: readonly string[] }
   /** The search for hidden events ran out of steps; see `CheckResult.explanation`. */
   | { readonly kind: 'search-limit' }
   /** `count` slots need a search for hidden events, which could not be run. */
   | { readonly kind: 'unsearched-slots'; readonly count: number }
-  /** `count` suspicious slots were not examined, because there were too many. */
+  /**
+   * `count` slots with a possible violation were not examined in detail, because there were too
+   * many such slots.
+   */
   | { readonly kind: 'unexamined-slots'; readonly count: number }
   /** `count` events concern slots that every acceptor had already trimmed. */
   | { readonly kind: 'trimmed-slots'; readonly count: number }
   /** No interleaving of the nodes' events is valid, although no single slot violates a rule; see `CheckResult.unexplained`. */
   | { readonly kind: 'no-valid-order' }
-  /** The lines are not in causal order, and another order was not enough to check them; see `CheckResult.clocks`. */
+  /**
+   * The lines are not in causal order, and reordering them did not make the trace checkable; see
+   * `CheckResult.clocks`.
+   */
   | { readonly kind: 'clock-skew' }
 
   /** The linearizability check of client operations reached its limit. */

@@ -10,8 +10,8 @@ import type { LinearizationBudget } from './search.js';
 import { searchLinearization } from './search.js';
 
 /**
- * The fixed part of the search budget, which lasts a few seconds. BUDGET_PER_OPERATION adds the
- * typical cost of an operation with little overlap.
+ * The fixed part of the search budget, enough for a few seconds of work. BUDGET_PER_OPERATION is
+ * added for each operation, and covers the typical cost of an operation that overlaps few others.
  */
 const BASE_BUDGET = 20_000_000;
 const BUDGET_PER_OPERATION = 100;
@@ -86,9 +86,11 @@ export class ClientHistory {
    * Returns the values that the register may hold at `line`, without trusting any earlier response.
    */
   private possibleValuesAt(line: number, effects: readonly RegisterEffect[]): Iterable<number> {
-    const { initial, firstWriteLines } = this;
+    const { initial: initialValue, firstWriteLines } = this;
     const isPossible = (value: number): boolean =>
-      initial === undefined || initial === value || (firstWriteLines.get(value) ?? Infinity) < line;
+      initialValue === undefined ||
+      initialValue === value ||
+      (firstWriteLines.get(value) ?? Infinity) < line;
     // An operation can read the initial value only if it starts before the first certain read or
     // write ends.
     const firstCertainEnd = effects.reduce(
@@ -98,7 +100,7 @@ export class ClientHistory {
           : earliest,
       Infinity,
     );
-    const possibleValues = new Set([initial ?? UNOBSERVED_VALUE]);
+    const possibleValues = new Set([initialValue ?? UNOBSERVED_VALUE]);
     const observedValues = new Set(
       effects.flatMap(({ requiredValue, forbiddenValue }) => [requiredValue, forbiddenValue]),
     );

@@ -72,7 +72,7 @@ describe('checkLinearizability', () => {
   });
 
   it('allows an operation with an unknown outcome to take effect at any later time, or never', () => {
-    const timeout = [
+    const eventsWithTimedOutWrite = [
       invoke('a', 'write', 1),
       respond('a'),
       invoke('b', 'write', 2),
@@ -86,7 +86,7 @@ describe('checkLinearizability', () => {
       expect(
         checkLinearizability(
           toTracedEvents(
-            ...timeout,
+            ...eventsWithTimedOutWrite,
             ...found.flatMap((value) => [invoke('c', 'read'), respond('c', value)]),
           ),
         ).isLinearizable,
@@ -94,7 +94,7 @@ describe('checkLinearizability', () => {
     expect(
       checkLinearizability(
         toTracedEvents(
-          ...timeout,
+          ...eventsWithTimedOutWrite,
           ...[2, 1].flatMap((value) => [invoke('c', 'read'), respond('c', value)]),
         ),
       ).isLinearizable,
@@ -135,18 +135,21 @@ function applyOperation(
  */
 function isLinearizableByBruteForce(
   operations: readonly CandidateOperation[],
-  initial: readonly number[],
+  initialValues: readonly number[],
 ): boolean {
-  const canFollow = (remaining: readonly CandidateOperation[], currentValue: number): boolean =>
-    remaining.length === 0 ||
-    remaining.some((next) => {
-      const nextValue = remaining.some(({ ended }) => ended < next.begun)
+  const canFollow = (
+    remainingOperations: readonly CandidateOperation[],
+    currentValue: number,
+  ): boolean =>
+    remainingOperations.length === 0 ||
+    remainingOperations.some((nextOperation) => {
+      const nextValue = remainingOperations.some(({ ended }) => ended < nextOperation.begun)
         ? null
-        : applyOperation(next, currentValue);
+        : applyOperation(nextOperation, currentValue);
       return (
         nextValue !== null &&
         canFollow(
-          remaining.filter((operation) => operation !== next),
+          remainingOperations.filter((operation) => operation !== nextOperation),
           nextValue,
         )
       );
@@ -157,7 +160,7 @@ function isLinearizableByBruteForce(
       (operation) =>
         operation.isSure || ((choice >> uncertainOperations.indexOf(operation)) & 1) === 1,
     ),
-  ).some((subset) => initial.some((value) => canFollow(subset, value)));
+  ).some((subset) => initialValues.some((value) => canFollow(subset, value)));
 }
 
 /**
@@ -165,11 +168,11 @@ function isLinearizableByBruteForce(
  * effect before its response.
  */
 const historyAt = (
-  generated: readonly GeneratedOperation[],
+  generatedOperations: readonly GeneratedOperation[],
   time: number,
   isTrusted = (_: GeneratedOperation): boolean => true,
 ): CandidateOperation[] =>
-  generated
+  generatedOperations
     .filter(({ begun }) => begun <= time)
     .flatMap((operation) => {
       const isCompleted = operation.ended <= time && operation.answer !== 'unknown';
@@ -204,17 +207,17 @@ const operationArbitrary = fc.record({
 const historyArbitrary = fc
   .array(operationArbitrary, { minLength: 2, maxLength: 5 })
   .map((records) =>
-    records.map(({ begun, length, answer, ...rest }, index): GeneratedOperation => ({
-      ...rest,
-      answer: answer === 'refused' && rest.does !== 'compare-and-set' ? 'done' : answer,
+    records.map(({ begun, length, answer, ...otherFields }, index): GeneratedOperation => ({
+      ...otherFields,
+      answer: answer === 'refused' && otherFields.does !== 'compare-and-set' ? 'done' : answer,
       begun: begun + index / 100,
       ended: begun + length + index / 100 + 0.005,
     })),
   );
 
 /** Converts operations to events, using each event's time as its line number. */
-const eventsOf = (generated: readonly GeneratedOperation[]): TracedEvent[] =>
-  generated
+const eventsOf = (generatedOperations: readonly GeneratedOperation[]): TracedEvent[] =>
+  generatedOperations
     .flatMap(({ does, value: requestedValue, expected, found, answer, begun, ended }, index) => [
       {
         line: begun,
@@ -245,24 +248,31 @@ describe('compared with every order (up to 5 operations; 1,000 histories, 20,000
   it('finds a linearization exactly if one exists, and otherwise names the first impossible response', () => {
     const answers = { true: 0, false: 0 };
     fc.assert(
-      fc.property(historyArbitrary, fc.option(value, { nil: undefined }), (generated, initial) => {
-        const isExplained = (time: number): boolean =>
-          isLinearizableByBruteForce(
-            historyAt(generated, time),
-            initial === undefined ? [0, 1, 2, 3] : [initial],
+      fc.property(
+        historyArbitrary,
+        fc.option(value, { nil: undefined }),
+        (generatedOperations, initial) => {
+          const isExplained = (time: number): boolean =>
+            isLinearizableByBruteForce(
+              historyAt(generatedOperations, time),
+              initial === undefined ? [0, 1, 2, 3] : [initial],
+            );
+          const { isLinearizable, line } = checkLinearizability(
+            eventsOf(generatedOperations),
+            initial,
           );
-        const { isLinearizable, line } = checkLinearizability(eventsOf(generated), initial);
-        const firstViolationTime = generated
-          .filter(({ answer }) => answer !== 'unknown')
-          .map(({ ended }) => ended)
-          .sort((a, b) => a - b)
-          .find((time) => !isExplained(time));
-        expect([isLinearizable, line]).toEqual([
-          firstViolationTime === undefined,
-          firstViolationTime,
-        ]);
-        answers[`${firstViolationTime === undefined}`]++;
-      }),
+          const firstViolationTime = generatedOperations
+            .filter(({ answer }) => answer !== 'unknown')
+            .map(({ ended }) => ended)
+            .sort((a, b) => a - b)
+            .find((time) => !isExplained(time));
+          expect([isLinearizable, line]).toEqual([
+            firstViolationTime === undefined,
+            firstViolationTime,
+          ]);
+          answers[`${firstViolationTime === undefined}`]++;
+        },
+      ),
       { numRuns },
     );
     expect(Math.min(answers.true, answers.false)).toBeGreaterThan(100);
@@ -271,22 +281,29 @@ describe('compared with every order (up to 5 operations; 1,000 histories, 20,000
   it('reports a set of responses that is contradictory and minimal', () => {
     let nontrivialCores = 0;
     fc.assert(
-      fc.property(historyArbitrary, (generated) => {
-        const { isLinearizable, line, because } = checkLinearizability(eventsOf(generated), 1);
+      fc.property(historyArbitrary, (generatedOperations) => {
+        const { isLinearizable, line, because } = checkLinearizability(
+          eventsOf(generatedOperations),
+          1,
+        );
         if (isLinearizable !== false) return;
-        const core = generated.filter(
+        const core = generatedOperations.filter(
           ({ ended, answer }) =>
             answer !== 'failed' && (ended === line || because!.includes(ended)),
         );
-        const isViolation = (trusted: readonly GeneratedOperation[]): boolean =>
+        const isViolation = (trustedOperations: readonly GeneratedOperation[]): boolean =>
           !isLinearizableByBruteForce(
-            historyAt(generated, line!, (operation) => trusted.includes(operation)),
+            historyAt(generatedOperations, line!, (operation) =>
+              trustedOperations.includes(operation),
+            ),
             [1],
           );
         expect(isViolation(core)).toBe(true);
         for (const operation of core)
           if (operation.ended !== line)
-            expect(isViolation(core.filter((other) => other !== operation))).toBe(false);
+            expect(isViolation(core.filter((otherOperation) => otherOperation !== operation))).toBe(
+              false,
+            );
         if (core.length > 1) nontrivialCores++;
       }),
       { numRuns },

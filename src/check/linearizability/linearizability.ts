@@ -14,7 +14,7 @@ import { findMinimalViolation } from './minimal-violation.js';
 export interface ClientsSaw {
   /** The number of operations that received a response. */
   readonly operations: number;
-  /** Null if the search ran out of budget. */
+  /** Whether the client history is linearizable, or null if the search ran out of budget. */
   readonly isLinearizable: boolean | null;
   /**
    * The line of the first response that no linearization explains. `because` holds the lines that

@@ -7,11 +7,14 @@ import type { LinearizationBudget } from './search.js';
 /** The total number of operations that minimization may examine. */
 const MAX_EXAMINED_OPERATIONS = 20_000;
 /**
- * Longer histories skip the second minimization pass, which rechecks the whole history for each
- * candidate.
+ * Histories with more operations than this limit skip the second minimization pass, which rechecks
+ * the whole history for each candidate.
  */
 const MAX_OPERATIONS_FOR_FULL_PASS = 20_000;
-/** The number of failed operations that are tested for having taken effect after all. */
+/**
+ * The maximum number of operations that were reported as failed and are tested for having taken
+ * effect anyway.
+ */
 const MAX_SUSPECTS = 200;
 
 /**
@@ -43,20 +46,21 @@ export function findMinimalViolation(
         skipsPrefix,
       ),
     );
-  // The cause is usually recent, so try suffixes of doubling length.
+  // The operations that cause a violation are usually recent, so try suffixes of the history,
+  // doubling their length each time.
   let size = 1;
   while (size < candidates.length && budget.remaining > 0 && !isViolation(candidates.slice(-size)))
     size *= 2;
   if (!isViolation(candidates.slice(-size))) return [violatingOperation];
-  const reduced = minimizeList(
+  const reducedOperations = minimizeList(
     candidates.slice(-size),
     (subset) => (isViolation(subset) ? subset : null),
     MAX_EXAMINED_OPERATIONS,
   );
-  const core =
+  const minimalOperations =
     completedOperations.length > MAX_OPERATIONS_FOR_FULL_PASS
-      ? reduced
-      : minimizeList(reduced, (subset) => (isViolation(subset, false) ? subset : null));
+      ? reducedOperations
+      : minimizeList(reducedOperations, (subset) => (isViolation(subset, false) ? subset : null));
   const suspects =
     violatingOperation.outcome === 'failed'
       ? []
@@ -69,12 +73,12 @@ export function findMinimalViolation(
       history.findFailureLine(
         budget,
         violatingOperation.endLine,
-        new Set([...core, violatingOperation]),
+        new Set([...minimalOperations, violatingOperation]),
         true,
         failedOperation,
       ) === Infinity,
   );
-  return [...core, ...(suspect === undefined ? [] : [suspect]), violatingOperation];
+  return [...minimalOperations, ...(suspect === undefined ? [] : [suspect]), violatingOperation];
 }
 
 const isDefiniteFailure = (failureLine: number | null): boolean =>

@@ -36,14 +36,14 @@ export class PendingOperations {
       this.addStartedOperations();
     }
     while (this.position > position) {
-      const reopened = this.responseOrder[--this.position]!;
+      const reopenedOperation = this.responseOrder[--this.position]!;
       for (
         ;
-        this.effects[this.startedCount - 1]!.startLine > this.effects[reopened]!.endLine;
+        this.effects[this.startedCount - 1]!.startLine > this.effects[reopenedOperation]!.endLine;
         this.startedCount--
       )
         this.remove(this.startedCount - 1);
-      this.add(reopened);
+      this.add(reopenedOperation);
     }
   }
 

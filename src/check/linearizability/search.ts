@@ -21,15 +21,18 @@ interface Configuration {
   /** The pending operations that have already taken effect. */
   readonly applied: readonly number[];
   /**
-   * The line of the latest blind write. Any blind write that had started by then may have taken
-   * effect just before it, unobserved.
+   * The line of the latest unconditional write. Any other unconditional write that had started by
+   * then may have taken effect just before it and been overwritten unobserved.
    */
   readonly lastOverwriteLine: number;
 }
 
-/** A configuration between two responses, while writes are being applied. */
+/** A search state between two responses, while pending writes are being applied. */
 interface IntermediateConfiguration extends Configuration {
-  /** True if the last write is unobserved and unnecessary if a blind write follows it. */
+  /**
+   * True if no read observed the last write, and that write could be left out if an unconditional
+   * write came next.
+   */
   readonly isLastWriteUnobserved: boolean;
 }
 
@@ -65,9 +68,9 @@ class LinearizationSearch {
   /** The configurations already visited, by response index. */
   private readonly visited: Configuration[][] = [];
   /**
-   * A class id for each operation; operations with the same precondition and written value share
-   * one. The next two arrays hold the last round in which a certain or an uncertain operation of
-   * each class was considered.
+   * An equivalence class for each operation: operations with the same precondition and written
+   * value share one. `certainClassRounds` and `uncertainClassRounds` record the last call of
+   * `usefulWrites` that considered a certain or an uncertain operation of each class.
    */
   private readonly effectClasses: Int32Array;
   private readonly certainClassRounds: Int32Array;
@@ -121,11 +124,12 @@ class LinearizationSearch {
   }
 
   /**
-   * Pushes a configuration at the current response, unless one already visited there dominates it.
+   * Pushes a search state for the current response, unless a state already visited at that response
+   * allows every continuation that the new one does.
    */
   private pushUnlessDominated({
     value: currentValue,
-    applied: appliedBefore,
+    applied: previouslyAppliedOperations,
     lastOverwriteLine: overwriteLine,
   }: Configuration): void {
     const { pending, lookahead, effects } = this;
@@ -136,44 +140,55 @@ class LinearizationSearch {
     );
     const state: StackEntry = {
       value: lookahead.canonicalValue(currentValue, currentLine),
-      applied: newReaders.length === 0 ? appliedBefore : [...appliedBefore, ...newReaders],
+      applied:
+        newReaders.length === 0
+          ? previouslyAppliedOperations
+          : [...previouslyAppliedOperations, ...newReaders],
       lastOverwriteLine: this.normalizeOverwriteLine(overwriteLine),
       position,
     };
-    const visitedHere = (this.visited[position] ??= []);
-    this.budget.remaining -= visitedHere.length;
-    if (visitedHere.some((visitedState) => this.dominates(visitedState, state))) return;
-    visitedHere.push(state);
+    const statesVisitedAtPosition = (this.visited[position] ??= []);
+    this.budget.remaining -= statesVisitedAtPosition.length;
+    if (statesVisitedAtPosition.some((visitedState) => this.dominates(visitedState, state))) return;
+    statesVisitedAtPosition.push(state);
     this.stack.push(state);
   }
 
   /**
-   * Returns the configurations that are possible after the response of operation `ending`, or null
-   * if the budget ran out.
+   * Returns the search states that are possible after the response of `endingOperation`, or null if
+   * the budget ran out.
    */
-  private successorsAfter(state: Configuration, ending: number): readonly Configuration[] | null {
-    const effect = this.effects[ending]!;
-    if (state.applied.includes(ending)) return [withoutOperation(state, ending)];
+  private successorsAfter(
+    state: Configuration,
+    endingOperation: number,
+  ): readonly Configuration[] | null {
+    const effect = this.effects[endingOperation]!;
+    if (state.applied.includes(endingOperation)) return [withoutOperation(state, endingOperation)];
     const results: Configuration[] = [];
-    if (!this.applyUntil(state, ending, results)) return null;
+    if (!this.applyUntil(state, endingOperation, results)) return null;
     if (!effect.isCertain || (isBlindWrite(effect) && state.lastOverwriteLine > effect.startLine))
       results.push(state);
     return results;
   }
 
   /**
-   * Adds to `results` every configuration in which operation `ending` has just taken effect.
-   * Returns false if the budget ran out.
+   * Adds to `results` every search state in which `endingOperation` has just taken effect. Returns
+   * false if the budget ran out.
    */
-  private applyUntil(start: Configuration, ending: number, results: Configuration[]): boolean {
+  private applyUntil(
+    start: Configuration,
+    endingOperation: number,
+    results: Configuration[],
+  ): boolean {
     const stack: IntermediateConfiguration[] = [{ ...start, isLastWriteUnobserved: false }];
     const seenKeys = new Set<string>();
     for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
       this.budget.remaining -= 1 + this.pending.readers.length + this.pending.writers.length;
       if (this.budget.remaining <= 0) return false;
-      for (const writer of this.usefulWrites(state, ending)) {
-        const step = this.applyWrite(state, writer, this.effects[ending]!.endLine);
-        if (step.applied.includes(ending)) results.push(withoutOperation(step, ending));
+      for (const writer of this.usefulWrites(state, endingOperation)) {
+        const step = this.applyWrite(state, writer, this.effects[endingOperation]!.endLine);
+        if (step.applied.includes(endingOperation))
+          results.push(withoutOperation(step, endingOperation));
         else if (!seenKeys.has(configurationKey(step))) {
           seenKeys.add(configurationKey(step));
           stack.push(step);
@@ -190,14 +205,17 @@ class LinearizationSearch {
     responseLine: number,
   ): IntermediateConfiguration {
     const effect = this.effects[writer]!;
-    const applied = [...state.applied, writer];
+    const appliedOperations = [...state.applied, writer];
     for (const reader of this.pending.readers)
-      if (canApply(this.effects[reader]!, effect.writtenValue) && !applied.includes(reader))
-        applied.push(reader);
-    const isUnobserved = applied.length === state.applied.length + 1;
+      if (
+        canApply(this.effects[reader]!, effect.writtenValue) &&
+        !appliedOperations.includes(reader)
+      )
+        appliedOperations.push(reader);
+    const isUnobserved = appliedOperations.length === state.applied.length + 1;
     return {
       value: effect.writtenValue,
-      applied,
+      applied: appliedOperations,
       lastOverwriteLine: isBlindWrite(effect) ? responseLine : state.lastOverwriteLine,
       isLastWriteUnobserved: isUnobserved && (isBlindWrite(effect) || !effect.isCertain),
     };
@@ -207,7 +225,7 @@ class LinearizationSearch {
    * Returns the pending writes that are applicable and useful now. Of several equivalent writes,
    * only the one whose response comes first is returned.
    */
-  private usefulWrites(state: IntermediateConfiguration, ending: number): number[] {
+  private usefulWrites(state: IntermediateConfiguration, endingOperation: number): number[] {
     const {
       effects,
       effectClasses,
@@ -216,7 +234,7 @@ class LinearizationSearch {
       requiredValueRounds,
     } = this;
     const { readers, writers } = this.pending;
-    const responseLine = effects[ending]!.endLine;
+    const responseLine = effects[endingOperation]!.endLine;
     const round = ++this.round;
     let hasForbiddenValue = false;
     for (const list of [readers, writers]) {
@@ -246,7 +264,7 @@ class LinearizationSearch {
       )
         return false;
       if (
-        writer !== ending &&
+        writer !== endingOperation &&
         !hasForbiddenValue &&
         (isBlindWrite(effect) || !effect.isCertain) &&
         requiredValueRounds[effect.writtenValue] !== round
@@ -262,8 +280,8 @@ class LinearizationSearch {
   }
 
   /**
-   * Rounds the line of the last blind write down to the smallest value that is equivalent for the
-   * pending writes.
+   * Rounds the line of the last unconditional write down as far as possible without changing which
+   * pending writes started before it. Equivalent search states then compare equal.
    */
   private normalizeOverwriteLine(overwriteLine: number): number {
     let roundedLine = -Infinity;
@@ -300,7 +318,10 @@ const withoutOperation = (
 ): Configuration => ({
   value,
   lastOverwriteLine,
-  applied: applied.length === 1 ? NO_OPERATIONS : applied.filter((other) => other !== operation),
+  applied:
+    applied.length === 1
+      ? NO_OPERATIONS
+      : applied.filter((otherOperation) => otherOperation !== operation),
 });
 
 const configurationKey = ({

@@ -19,8 +19,8 @@ export class ValueLookahead {
     this.valueCount =
       1 +
       effects.reduce(
-        (highest, { requiredValue, forbiddenValue, writtenValue }) =>
-          Math.max(highest, requiredValue, forbiddenValue, writtenValue),
+        (highestValueId, { requiredValue, forbiddenValue, writtenValue }) =>
+          Math.max(highestValueId, requiredValue, forbiddenValue, writtenValue),
         -1,
       );
     this.lastObserverEnd = new Float64Array(this.valueCount).fill(-Infinity);
@@ -51,11 +51,15 @@ export class ValueLookahead {
    * Returns true if a future operation must read this value and no remaining write can restore it
    * once it is overwritten.
    */
-  isIrreplaceable(value: number, applied: readonly number[], currentLine: number): boolean {
+  isIrreplaceable(
+    value: number,
+    appliedOperations: readonly number[],
+    currentLine: number,
+  ): boolean {
     if (value < 0 || this.lastReaderStart[value]! <= currentLine) return false;
     for (const operation of this.writersByValue[value]!) {
       if (this.effects[operation]!.endLine < currentLine) return true;
-      if (!applied.includes(operation)) return false;
+      if (!appliedOperations.includes(operation)) return false;
     }
     return true;
   }

@@ -1,6 +1,6 @@
 /**
- * Finds the votes in one node's log that a crash must have left unlogged, because they are revealed
- * only afterwards.
+ * Finds the votes that a node cast just before a crash and did not log. They are recognized because
+ * the node's log file first mentions them after the crash.
  */
 import type { Vote } from '../../../model/types.js';
 import { sameVote } from '../../../model/types.js';
@@ -20,11 +20,11 @@ export function findCrashLostVotes(
   const seenVotes: Vote[] = [];
   let lastCrash: TraceEvent | undefined;
   /** The highest ballot promised since the last crash or restart. */
-  let promised = 0;
+  let promisedBallot = 0;
   for (const event of events) {
     const wasCastBeforeCrash = (vote: Vote): boolean =>
       !seenVotes.some((seenVote) => sameVote(seenVote, vote)) &&
-      (event.kind !== 'accepted' || vote.ballot < promised);
+      (event.kind !== 'accepted' || vote.ballot < promisedBallot);
     // A restart after another restart implies an unlogged crash between them, which may itself have
     // hidden the vote.
     const revealedVotes =
@@ -34,8 +34,10 @@ export function findCrashLostVotes(
     if (lastCrash !== undefined && revealedVotes.length > 0)
       votesByCrash.set(lastCrash, [...(votesByCrash.get(lastCrash) ?? []), ...revealedVotes]);
     seenVotes.push(...votesShownBy(symbols, event));
-    if (event.kind === 'crash' || event.kind === 'restart') [lastCrash, promised] = [event, 0];
-    if (event.kind === 'promise') promised = Math.max(promised, symbols.rankOf(event.ballot));
+    if (event.kind === 'crash' || event.kind === 'restart')
+      [lastCrash, promisedBallot] = [event, 0];
+    if (event.kind === 'promise')
+      promisedBallot = Math.max(promisedBallot, symbols.rankOf(event.ballot));
   }
   return votesByCrash;
 }

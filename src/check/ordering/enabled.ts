@@ -1,6 +1,6 @@
 /**
- * Decides whether an event of a per-node log may come next, which it may once the messages that it
- * depends on have been sent.
+ * Decides whether a node's next event can be appended to the merged trace. It can once all the
+ * messages that it depends on have been sent.
  */
 import {
   decisionHasQuorum,
@@ -51,8 +51,8 @@ export function isEventEnabled(
           ballot: compiled.rankOf(event.ballot),
           prepares: state.prepares,
         });
-      // A vote that a crash left unlogged appears only in this report, so its proposal must be
-      // awaited here.
+      // A vote that a crash left unlogged appears only in this promise's report, so the promise
+      // must wait for that vote's proposal.
       const acceptor = compiled.acceptors.indexOf(event.at);
       return (
         hasPrepare &&
@@ -150,7 +150,8 @@ function isVoteEnabled(
 function isDecisionEnabled(checker: CheckerContext, event: DecisionEvent): boolean {
   const { compiled, state } = checker;
   const { value, ballot, counted } = translateDecision(compiled, event);
-  // This test is faster than the rule below, which also checks the ballot and the voters.
+  // Reject an unchosen value early. This test is faster than the `decisionHasQuorum` rule below,
+  // which also checks the ballot and the voters.
   if (isComplete(checker, 'accepted') && !state.chosen.includes(value)) return false;
   const isRequested =
     !isComplete(checker, 'propose') ||

@@ -37,9 +37,9 @@ function splitByNode(
   hiddenKinds: readonly string[] = [],
 ): Trace[] {
   const loggedEvents = events.filter(({ kind }) => !hiddenKinds.includes(kind));
-  const { events: _, ...rest } = header;
+  const { events: _, ...headerFields } = header;
   const perNodeHeader = {
-    ...rest,
+    ...headerFields,
     order: 'per-node',
     complete: header.complete.filter((kind) => !hiddenKinds.includes(kind)),
   } as TraceHeader;
@@ -65,8 +65,10 @@ function* interleavings(lists: readonly (readonly TraceEvent[])[]): Generator<Tr
   if (lists.every((list) => list.length === 0)) yield [];
   for (const [index, [head, ...tail]] of lists.entries()) {
     if (head === undefined) continue;
-    for (const rest of interleavings(lists.map((list, other) => (other === index ? tail : list))))
-      yield [head, ...rest];
+    for (const remainingEvents of interleavings(
+      lists.map((list, listIndex) => (listIndex === index ? tail : list)),
+    ))
+      yield [head, ...remainingEvents];
   }
 }
 
@@ -87,15 +89,15 @@ describe('per-node logs', () => {
       fc.array(fc.nat(1000), { minLength: 4, maxLength: 24 }),
       fc.subarray(KINDS),
       fc.nat(),
-      (name, choices, hiddenKinds, shuffle) => {
+      (name, choices, hiddenKinds, rotation) => {
         const [header, ...events] = traceFromChoices(protocols[name], choices);
         const parts = splitByNode(header, events, hiddenKinds);
         if (parts.length === 0) return;
-        const shuffled = [
-          ...parts.slice(shuffle % parts.length),
-          ...parts.slice(0, shuffle % parts.length),
+        const rotatedParts = [
+          ...parts.slice(rotation % parts.length),
+          ...parts.slice(0, rotation % parts.length),
         ];
-        const { trace, unexplained } = linearize(joinParts(shuffled));
+        const { trace, unexplained } = linearize(joinParts(rotatedParts));
         expect({ wrong: violatedRules(trace), unexplained: [...unexplained] }).toEqual({
           wrong: [],
           unexplained: [],
@@ -127,8 +129,8 @@ describe('per-node logs', () => {
         fc.array(fc.nat(1000), { minLength: 3, maxLength: 9 }),
         fc.array(mutation, { minLength: 1, maxLength: 2 }),
         (name, choices, mutations) => {
-          const [header, ...original] = traceFromChoices(protocols[name], choices);
-          const events = original.slice(0, 7);
+          const [header, ...originalEvents] = traceFromChoices(protocols[name], choices);
+          const events = originalEvents.slice(0, 7);
           for (const { at, what, ballot, value } of mutations) {
             const index = at % Math.max(1, events.length);
             const event = events[index];
@@ -284,12 +286,12 @@ describe('reports for per-node logs', () => {
         events.findIndex(({ kind }) => kind === 'accept'),
     ]).toEqual(['conforms', [], true]);
     const { events: _, ...mergedHeader } = trace.header;
-    const rechecked = check(traceIn(writeTrace(mergedHeader, events)));
-    expect([rechecked.verdict, rechecked.findings, rechecked.trace.header.linearized]).toEqual([
-      'conforms',
-      [],
-      true,
-    ]);
+    const recheckResult = check(traceIn(writeTrace(mergedHeader, events)));
+    expect([
+      recheckResult.verdict,
+      recheckResult.findings,
+      recheckResult.trace.header.linearized,
+    ]).toEqual(['conforms', [], true]);
     const { linearized: __, ...totalOrderHeader } = mergedHeader;
     expect(
       check(traceIn(writeTrace(totalOrderHeader, events))).findings.map(({ rule }) => rule),
@@ -318,7 +320,7 @@ describe('reports for per-node logs', () => {
   });
 
   it('count events of ignored kinds, for indices and as causes', () => {
-    const [a1, ...others] = parts({
+    const [a1, ...otherTraces] = parts({
       a1: [
         { kind: 'promise', ballot: 1, votes: [] },
         { kind: 'accepted', ballot: 1, value: 'x' },
@@ -329,18 +331,18 @@ describe('reports for per-node logs', () => {
         { kind: 'accept', ballot: 1, value: 'x' },
       ],
     });
-    const withIgnoredEvent = {
+    const traceWithIgnoredEvent = {
       ...a1!,
       events: [a1!.events[0]!, { line: 4, event: { ...a1!.events[1]!.event, i: 2 } }],
       ignored: [{ at: 'a1', i: 1, line: 3 }],
     };
-    const [a2, p1] = others as [Trace, Trace];
-    // The accept needs a2's promise, which follows the ignored event and precedes the vote.
-    expect(checkNodeTraces([withIgnoredEvent, a2, p1])).toMatchObject({
+    const [a2, p1] = otherTraces as [Trace, Trace];
+    // The proposal needs a2's promise, which comes after a1's ignored event and before a1's vote.
+    expect(checkNodeTraces([traceWithIgnoredEvent, a2, p1])).toMatchObject({
       verdict: 'conforms',
       findings: [],
     });
-    expect(() => checkNodeTraces([{ ...withIgnoredEvent, ignored: [] }, a2, p1])).toThrow(
+    expect(() => checkNodeTraces([{ ...traceWithIgnoredEvent, ignored: [] }, a2, p1])).toThrow(
       expect.objectContaining({ code: 'INDEX_GAP' }) as Error,
     );
   });
@@ -423,14 +425,15 @@ describe('reports for per-node logs', () => {
     const runs = fc
       .sample(fc.array(fc.nat(1000), { minLength: 25, maxLength: 25 }), { numRuns, seed: 5 })
       .map((choices) => traceFromChoices(protocol, choices));
-    const verdicts = runs.map(([first, ...events]) => [
-      check(traceOf(first, events)).verdict,
-      checkNodeTraces(splitByNode(first, events)).verdict,
+    const verdicts = runs.map(([runHeader, ...events]) => [
+      check(traceOf(runHeader, events)).verdict,
+      checkNodeTraces(splitByNode(runHeader, events)).verdict,
     ]);
     expect(
       verdicts.filter(([totalOrderVerdict]) => totalOrderVerdict === 'unsafe').length,
     ).toBeGreaterThan(numRuns / 30);
-    // A violation in an acceptor's own order is a violation in every interleaving.
+    // A violation that shows in one acceptor's own events appears in every interleaving of the log
+    // files.
     expect(
       verdicts.filter(
         ([totalOrderVerdict, perNodeVerdict]) =>

@@ -36,8 +36,8 @@ export interface MergedTrace {
    */
   readonly trace: Trace;
   /**
-   * The lines that were forced although a prerequisite was missing, each with its wait chain. Holds
-   * at most MAX_WAIT_CHAINS entries.
+   * The lines that had to be merged although a prerequisite was missing, each with the chain of
+   * events that it was waiting for. Holds at most MAX_WAIT_CHAINS entries.
    */
   readonly unexplained: ReadonlyMap<number, WaitChain>;
 }
@@ -53,7 +53,10 @@ export type WaitChain = readonly {
   readonly kind: string;
 }[];
 
-/** The number of forced events for which all logs are searched for a wait chain. */
+/**
+ * The maximum number of blocked events for which the chain of awaited events is recorded. Building
+ * a chain scans all the log files.
+ */
 const MAX_WAIT_CHAINS = 50;
 
 /** One node's events and the position of its next event. */
@@ -73,27 +76,29 @@ interface NodeCursor {
 /** Merges the logs. Without `visibility`, they are assumed to have no blind spots. */
 export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTrace {
   const allEvents = [...parts.byNode.values()].flat();
-  const compiled = compileTrace(traceOf(parts, allEvents));
-  const areVotesComplete = compiled.isComplete('accepted');
+  const compiledTrace = compileTrace(traceOf(parts, allEvents));
+  const areVotesComplete = compiledTrace.isComplete('accepted');
   const cursors = [...parts.byNode].map(([node, events]): NodeCursor => ({
     node,
     events,
     lastIndex: parts.lastIndexByNode.get(node)!,
     crashLostVotes: areVotesComplete
       ? findCrashLostVotes(
-          compiled,
+          compiledTrace,
           events.map(({ event }) => event),
         )
       : new Map(),
     next: 0,
   }));
-  const checker = createCheckerContext(compiled);
+  const checker = createCheckerContext(compiledTrace);
   const classifier =
-    visibility?.spots.mayExist === true ? new FindingClassifier(compiled, visibility) : undefined;
+    visibility?.spots.mayExist === true
+      ? new FindingClassifier(compiledTrace, visibility)
+      : undefined;
   const order: PartEvent[] = [];
   const unexplained = new Map<number, WaitChain>();
   const rankOf = (event: TraceEvent & BallotAndValue): number =>
-    event.ballot === undefined ? 0 : compiled.rankOf(event.ballot);
+    event.ballot === undefined ? 0 : compiledTrace.rankOf(event.ballot);
   while (order.length < allEvents.length) {
     const activeCursors = cursors
       .filter(({ events, next }) => next < events.length)
@@ -102,11 +107,11 @@ export function linearize(parts: JoinedParts, visibility?: Visibility): MergedTr
       isCursorEnabled(checker, cursors, cursor, everyRule),
     );
     const recordsWaitChain = unexplained.size < MAX_WAIT_CHAINS;
-    const selected =
+    const selectedCursor =
       enabledCursor ?? chooseForcedCursor(checker, cursors, activeCursors, classifier);
     if (enabledCursor === undefined && recordsWaitChain)
-      unexplained.set(order.length + 1, buildWaitChain(cursors, selected));
-    const event = selected.events[selected.next++]!;
+      unexplained.set(order.length + 1, buildWaitChain(cursors, selectedCursor));
+    const event = selectedCursor.events[selectedCursor.next++]!;
     order.push(event);
     checkEvent(checker, event.event, order.length);
   }
@@ -135,7 +140,7 @@ function traceOf({ header, first, warnings }: JoinedParts, events: readonly Part
   };
 }
 
-/** Returns true if the node's next event is enabled. */
+/** Returns true if all the prerequisites of the node's next event have been merged. */
 function isCursorEnabled(
   checker: CheckerContext,
   cursors: readonly NodeCursor[],
@@ -151,9 +156,10 @@ function isCursorEnabled(
 }
 
 /**
- * Chooses the node whose event comes although no event is ready. An event whose prerequisite may be
- * in a blind spot goes first: taking it may let other logs run to their ends, which are blind spots
- * too. So an event is blamed only when every node is blocked by a definite violation.
+ * Chooses the node whose next event is merged when every node is blocked. An event whose
+ * prerequisite may simply be unlogged goes first. Merging it may let other log files reach their
+ * ends, after which more events may be unlogged. An event is therefore blamed only when every node
+ * is blocked by a definite violation.
  */
 function chooseForcedCursor(
   checker: CheckerContext,
@@ -180,27 +186,30 @@ function chooseForcedCursor(
         resolutions.every((resolution) => resolution !== undefined && predicate(resolution))
       );
     });
-  const unresolved =
+  const unresolvedCursor =
     findWithResolutions(({ excuse }) => excuse !== undefined) ??
     findWithResolutions(({ assumesRepeat }) => assumesRepeat !== true);
-  if (unresolved !== undefined) return unresolved;
+  if (unresolvedCursor !== undefined) return unresolvedCursor;
 
   const waitsFor = ({ events, next }: NodeCursor, otherCursor: NodeCursor): boolean =>
     otherCursor.events
       .slice(otherCursor.next, otherCursor.next + LOOKAHEAD_EVENTS)
       .some(({ event }) => needsEvent(events[next]!.event, event));
-  const roots = rootCauses(activeCursors, waitsFor);
+  const rootCauseCursors = rootCauses(activeCursors, waitsFor);
   return (
-    roots.find((cursor) => resolutionsByCursor.get(cursor)?.length === 0) ??
+    rootCauseCursors.find((cursor) => resolutionsByCursor.get(cursor)?.length === 0) ??
     findWithResolutions(() => true) ??
-    roots.find((cursor) => isCursorEnabled(checker, cursors, cursor, isSafetyRule)) ??
-    roots.find((cursor) => !activeCursors.some((otherCursor) => waitsFor(cursor, otherCursor))) ??
-    // No node can answer a message before it is sent.
-    roots.find(({ events, next }) => {
+    rootCauseCursors.find((cursor) => isCursorEnabled(checker, cursors, cursor, isSafetyRule)) ??
+    rootCauseCursors.find(
+      (cursor) => !activeCursors.some((otherCursor) => waitsFor(cursor, otherCursor)),
+    ) ??
+    // Prefer to blame an event that is not a reply, because no node can really answer a message
+    // before it is sent.
+    rootCauseCursors.find(({ events, next }) => {
       const { kind, cause } = events[next]!.event;
       return kind !== 'accepted' && cause === undefined;
     }) ??
-    roots[0]!
+    rootCauseCursors[0]!
   );
 }
 
@@ -214,14 +223,14 @@ function classifyNextEvent(
   cursor: NodeCursor,
   classifier: FindingClassifier,
 ): (Resolution | undefined)[] {
-  const traced = cursor.events[cursor.next]!;
+  const tracedEvent = cursor.events[cursor.next]!;
   const hasEnded = (node: string): boolean =>
     !activeCursors.some((otherCursor) => otherCursor.node === node);
   const resolutions: (Resolution | undefined)[] = [];
   const onFinding = ({ severity }: Finding, needs: readonly Prerequisite[]): void => {
     // Only a missing prerequisite depends on the order between nodes.
     if (severity === 'warning' || needs.every(({ nodes }) => nodes.length === 0)) return;
-    resolutions.push(classifier.classifyAt(traced, needs, hasEnded));
+    resolutions.push(classifier.classifyAt(tracedEvent, needs, hasEnded));
   };
   checkDecreeEvent(
     {
@@ -231,7 +240,7 @@ function classifyNextEvent(
       exercised: createExerciseCounts(),
       onFinding,
     },
-    traced.event,
+    tracedEvent.event,
     0,
   );
   return resolutions;
@@ -251,25 +260,26 @@ function buildWaitChain(cursors: readonly NodeCursor[], startCursor: NodeCursor)
   const chain: WaitChain[number][] = [];
   const add = (how: 'needed' | 'earlier', { file, line, event: { kind } }: PartEvent): number =>
     chain.push({ how, file, line, kind });
-  const visited = new Set<NodeCursor>();
-  for (let cursor = startCursor; !visited.has(cursor);) {
-    visited.add(cursor);
+  const visitedCursors = new Set<NodeCursor>();
+  for (let cursor = startCursor; !visitedCursors.has(cursor);) {
+    visitedCursors.add(cursor);
     const blockedEvent: TraceEvent = cursor.events[cursor.next]!.event;
-    const owner: NodeCursor | undefined = cursors.find((otherCursor) =>
+    const cursorWithPrerequisite: NodeCursor | undefined = cursors.find((otherCursor) =>
       otherCursor.events
         .slice(otherCursor.next + (otherCursor === cursor ? 1 : 0))
         .some((laterEvent) => needsEvent(blockedEvent, laterEvent.event)),
     );
-    if (owner === undefined) break;
-    const neededIndex = owner.events.findIndex(
+    if (cursorWithPrerequisite === undefined) break;
+    const neededIndex = cursorWithPrerequisite.events.findIndex(
       (laterEvent, index) =>
-        index >= owner.next &&
+        index >= cursorWithPrerequisite.next &&
         laterEvent.event !== blockedEvent &&
         needsEvent(blockedEvent, laterEvent.event),
     );
-    add('needed', owner.events[neededIndex]!);
-    if (neededIndex !== owner.next) add('earlier', owner.events[owner.next]!);
-    cursor = owner;
+    add('needed', cursorWithPrerequisite.events[neededIndex]!);
+    if (neededIndex !== cursorWithPrerequisite.next)
+      add('earlier', cursorWithPrerequisite.events[cursorWithPrerequisite.next]!);
+    cursor = cursorWithPrerequisite;
   }
   return chain;
 }
@@ -279,8 +289,8 @@ function isCauseMerged({ cause }: TraceEvent, cursors: readonly NodeCursor[]): b
   if (cause === undefined) return true;
   const cursor = cursors.find(({ node }) => node === cause.at);
   if (cursor === undefined) return false;
-  const next = cursor.events[cursor.next];
-  return next === undefined
+  const nextEvent = cursor.events[cursor.next];
+  return nextEvent === undefined
     ? BigInt(cause.i) <= BigInt(cursor.lastIndex)
-    : BigInt(cause.i) < BigInt(next.event.i!);
+    : BigInt(cause.i) < BigInt(nextEvent.event.i!);
 }

@@ -12,21 +12,22 @@ import type { BallotToken, TraceEvent } from '../../trace/wire/wire.js';
  * event needs an event that is still ahead in the second node's log.
  */
 export function rootCauses<Node>(
-  blocked: readonly Node[],
-  waitsFor: (waiting: Node, other: Node) => boolean,
+  blockedNodes: readonly Node[],
+  waitsFor: (waitingNode: Node, otherNode: Node) => boolean,
 ): Node[] {
-  if (blocked.length === 1) return [...blocked];
-  const reachable = new Map(
-    blocked.map((node) => [
+  if (blockedNodes.length === 1) return [...blockedNodes];
+  const reachableByNode = new Map(
+    blockedNodes.map((node) => [
       node,
-      new Set(blocked.filter((other) => other !== node && waitsFor(node, other))),
+      new Set(blockedNodes.filter((otherNode) => otherNode !== node && waitsFor(node, otherNode))),
     ]),
   );
   // A set's iterator also visits the members that are added during the iteration.
-  for (const reached of reachable.values())
-    for (const node of reached) for (const next of reachable.get(node)!) reached.add(next);
-  return blocked.filter((node) =>
-    [...reachable.get(node)!].every((other) => reachable.get(other)!.has(node)),
+  for (const reachedNodes of reachableByNode.values())
+    for (const node of reachedNodes)
+      for (const nextNode of reachableByNode.get(node)!) reachedNodes.add(nextNode);
+  return blockedNodes.filter((node) =>
+    [...reachableByNode.get(node)!].every((otherNode) => reachableByNode.get(otherNode)!.has(node)),
   );
 }
 

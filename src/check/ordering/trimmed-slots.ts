@@ -15,7 +15,10 @@ export const mayOmitSlot = ({ acceptors, chosen }: CheckState, acceptor: number)
 interface WaitingPromise {
   readonly event: PromiseEvent;
   readonly slots: Iterator<number>;
-  /** The next slot to check, or undefined if none is left. All earlier slots may be omitted. */
+  /**
+   * The next slot to check, or undefined if none is left. The promise is already known to be
+   * allowed to omit every earlier slot.
+   */
   slot: number | undefined;
 }
 
@@ -37,10 +40,10 @@ export class TrimmedPromiseGate {
   isReady(event: PromiseEvent): boolean {
     const { at, floor = 0, from = 0 } = event;
     if (Number(floor) === 0) return true;
-    const existing = this.waitingByNode.get(at);
+    const previousWaitingPromise = this.waitingByNode.get(at);
     const waitingPromise =
-      existing?.event === event
-        ? existing
+      previousWaitingPromise?.event === event
+        ? previousWaitingPromise
         : this.startWaiting(event, this.slotsUpTo(Number(floor) - 1));
     const acceptor = this.acceptors.indexOf(at);
     for (

@@ -76,13 +76,14 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
   const { at } = event;
   const acceptor = compiled.acceptors.indexOf(at);
   const ballot = compiled.rankOf(event.ballot);
-  // If the report is not logged, assume that the acceptor reported the correct vote.
+  // If the promise event does not log which vote it reported, assume that the acceptor reported the
+  // correct one.
   const votes =
     event.votes === undefined
       ? [highestVoteBelow(state.acceptors[acceptor]!.history, ballot) ?? []].flat()
       : translateVotes(compiled, event.votes);
   const promise: PromiseMessage = { kind: 'promise', ballot, vote: highestVoteAmong(votes) };
-  const site: EventSite = {
+  const eventSite: EventSite = {
     line,
     at,
     got: () =>
@@ -101,13 +102,13 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
       line,
       () => ({
         at,
-        got: site.got(),
+        got: eventSite.got(),
         expected: 'a prepare of this ballot before it',
         needs: () => [leaderMessage(checker, 'prepare', ballot)],
       }),
     );
   }
-  checkReportedVotes(checker, acceptor, votes, promise, site);
+  checkReportedVotes(checker, acceptor, votes, promise, eventSite);
   const { history } = state.acceptors[acceptor]!;
   const highestCastVote = highestVoteBelow(history, promise.ballot) ?? highestVote(history);
   checkRule(
@@ -122,7 +123,7 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
     line,
     () => ({
       at,
-      got: site.got(),
+      got: eventSite.got(),
       expected: `a report of ${showVote(highestCastVote, names)}`,
       because: [
         voteLine(checker, acceptor, highestCastVote),
@@ -143,7 +144,7 @@ export function onPromise(checker: CheckerContext, event: PromiseEvent, line: nu
     line,
     () => ({
       at,
-      got: site.got(),
+      got: eventSite.got(),
       expected: `a ballot not below ${names.ballot(highestPromise(history))}`,
       needs: () => [ownEvent('promise', at, ballot, firstPromiseAbove(checker, acceptor, ballot))],
       because: [highestPromiseLine(checker, acceptor)],
@@ -207,10 +208,10 @@ function checkReportedVotes(
   acceptor: number,
   votes: readonly Vote[],
   promise: PromiseMessage,
-  site: EventSite,
+  eventSite: EventSite,
 ): void {
   for (const vote of votes) {
-    if (mayBeUnloggedVote(checker, acceptor, vote)) revealVote(checker, acceptor, vote, site);
+    if (mayBeUnloggedVote(checker, acceptor, vote)) revealVote(checker, acceptor, vote, eventSite);
     else if (!sameVote(vote, promise.vote)) {
       const wasCastGuard = {
         'reported-vote-was-cast': promiseReportsHighestVote['reported-vote-was-cast']!,
@@ -225,10 +226,10 @@ function checkReportedVotes(
         wasCastGuard,
         context,
         true,
-        site.line,
+        eventSite.line,
         () => ({
-          at: site.at,
-          got: site.got(),
+          at: eventSite.at,
+          got: eventSite.got(),
           expected: 'only votes that were cast',
           needs: () => earlierVotePrerequisite(checker, acceptor, vote),
         }),
@@ -238,21 +239,21 @@ function checkReportedVotes(
 }
 
 /**
- * Records a vote that was not logged when it was cast, and checks the rules that do not depend on
- * exactly when that was.
+ * Records a vote that was not logged when it was cast but that a later event reveals. Checks only
+ * the rules that do not depend on the exact time of the vote.
  */
 export function revealVote(
   checker: CheckerContext,
   acceptor: number,
   vote: Vote,
-  site: EventSite,
+  eventSite: EventSite,
 ): void {
   const { state, compiled } = checker;
   const { history } = state.acceptors[acceptor]!;
   if (hasVote(history, vote)) return;
   const revealedSite: EventSite = {
-    ...site,
-    got: () => `${site.got()}, so that ${showVote(vote, compiled.names)} was cast`,
+    ...eventSite,
+    got: () => `${eventSite.got()}, so that ${showVote(vote, compiled.names)} was cast`,
   };
   checkRule(
     checker,
@@ -260,9 +261,9 @@ export function revealVote(
     hiddenVoteWasPossible,
     hiddenVoteContext(checker, acceptor, vote),
     history.promises.length > 0,
-    site.line,
+    eventSite.line,
     () => ({
-      at: site.at,
+      at: eventSite.at,
       got: revealedSite.got(),
       expected: 'a vote that the promises before allow',
       needs: () => earlierVotePrerequisite(checker, acceptor, vote),
@@ -280,7 +281,7 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
   const acceptor = compiled.acceptors.indexOf(at);
   const { history } = state.acceptors[acceptor]!;
   const vote = { ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) };
-  const site: EventSite = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
+  const eventSite: EventSite = { line, at, got: () => `a vote for ${showVote(vote, names)}` };
   const isCastNow = !mayBeUnloggedVote(checker, acceptor, vote);
   checkRule(
     checker,
@@ -291,13 +292,13 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
     line,
     () => ({
       at,
-      got: site.got(),
+      got: eventSite.got(),
       expected: `no new vote below ballot ${names.ballot(highestPromise(history))}`,
       needs: () => earlierVotePrerequisite(checker, acceptor, vote),
       because: [highestPromiseLine(checker, acceptor)],
     }),
   );
-  checkVoteValue(checker, acceptor, vote, site);
+  checkVoteValue(checker, acceptor, vote, eventSite);
   if (isCastNow)
     checkRule(
       checker,
@@ -310,14 +311,14 @@ export function onAccepted(checker: CheckerContext, event: AcceptedEvent, line: 
         const highestCastVote = highestVote(history);
         return {
           at,
-          got: site.got(),
+          got: eventSite.got(),
           expected: `a ballot not below ${names.ballot(highestCastVote?.ballot ?? 0)}`,
           needs: () => earlierVotePrerequisite(checker, acceptor, vote),
           because: [voteLine(checker, acceptor, highestCastVote)],
         };
       },
     );
-  recordVote(checker, acceptor, vote, isCastNow, site);
+  recordVote(checker, acceptor, vote, isCastNow, eventSite);
 }
 
 function recordVote(
@@ -325,28 +326,28 @@ function recordVote(
   acceptor: number,
   vote: Vote,
   isCastNow: boolean,
-  site: EventSite,
+  eventSite: EventSite,
 ): void {
   const { chosen, acceptors } = checker.state;
   const isRepeat = hasVote(acceptors[acceptor]!.history, vote);
-  checker.state.recordReply(acceptor, { kind: 'accepted', ...vote }, site.line);
-  if (!isRepeat) narrowFoundationsByVote(checker, acceptor, vote, isCastNow, site);
-  checkChosenAfterVote(checker, chosen, site);
+  checker.state.recordReply(acceptor, { kind: 'accepted', ...vote }, eventSite.line);
+  if (!isRepeat) narrowFoundationsByVote(checker, acceptor, vote, isCastNow, eventSite);
+  checkChosenAfterVote(checker, chosen, eventSite);
 }
 
 /**
- * Checks the rules that apply to a vote whenever it was cast: one value per ballot, and a matching
- * proposal.
+ * Checks the rules that apply to a vote regardless of when it was cast: one value per ballot, and a
+ * matching proposal.
  */
 function checkVoteValue(
   checker: CheckerContext,
   acceptor: number,
   vote: Vote,
-  site: EventSite,
+  eventSite: EventSite,
 ): void {
   const { compiled, state } = checker;
   const { names } = compiled;
-  const { at, line, got } = site;
+  const { at, line, got: describeEvent } = eventSite;
   const { history } = state.acceptors[acceptor]!;
   checkRule(
     checker,
@@ -357,7 +358,7 @@ function checkVoteValue(
     line,
     () => ({
       at,
-      got: got(),
+      got: describeEvent(),
       expected: 'no other value than before in this ballot',
       because: [voteLine(checker, acceptor, vote)],
     }),
@@ -376,7 +377,7 @@ function checkVoteValue(
       line,
       () => ({
         at,
-        got: got(),
+        got: describeEvent(),
         expected: 'an accept of this ballot and value before it',
         because: acceptLines(checker, vote.ballot),
         needs: () => proposalFor(checker, vote),
@@ -384,9 +385,9 @@ function checkVoteValue(
     );
   } else if (!valuesProposedIn(checker, vote.ballot).includes(vote.value)) {
     checkProposal(checker, vote, {
-      ...site,
+      ...eventSite,
       got: () =>
-        `${got()}, so that accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent`,
+        `${describeEvent()}, so that accept(${names.ballot(vote.ballot)}, ${names.value(vote.value)}) was sent`,
     });
   }
 }

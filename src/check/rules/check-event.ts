@@ -32,7 +32,8 @@ function checkNodeIsUp(checker: CheckerContext, { at, kind }: TraceEvent, line: 
   if (downSince.size === 0 || kind === 'restart' || kind === 'lost' || kind === 'crash') return;
   const crashLine = downSince.get(at);
   if (crashLine === undefined) return;
-  // Unless restarts are complete, the node may have restarted without logging it.
+  // Unless every restart is logged, the node may have restarted unnoticed, so an event after its
+  // crash is no violation.
   if (isComplete(checker, 'restart'))
     checkRule(
       checker,
@@ -81,7 +82,10 @@ export function checkNodeEvent(checker: CheckerContext, event: TraceEvent, line:
   }
 }
 
-/** Checks and applies the part of an event that concerns the decision tracked by `checker`. */
+/**
+ * Checks and applies the part of an event that concerns the single consensus instance tracked by
+ * `checker`.
+ */
 export function checkDecreeEvent(checker: CheckerContext, event: TraceEvent, line: number): void {
   switch (event.kind) {
     case 'prepare':

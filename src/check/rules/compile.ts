@@ -29,7 +29,9 @@ export interface CompiledTrace extends SymbolTable {
   readonly trace: Trace;
   /** The number of distinct ballots in the trace. */
   readonly ballots: number;
-  /** Returns the ballot with this rank as the trace writes it. */
+  /**
+   * Returns the trace's own notation for a ballot, given the ballot's position in the ballot order.
+   */
   readonly tokenOf: (ballot: Ballot) => BallotToken | undefined;
 }
 
@@ -58,19 +60,19 @@ function collectBallotsAndValues(events: Trace['events']): {
   readonly mentioned: BallotToken[];
   readonly values: Map<string, number>;
 } {
-  const mentioned: BallotToken[] = [];
+  const mentionedBallots: BallotToken[] = [];
   const values = new Map<string, number>();
   const internValue = ({ value }: { readonly value?: unknown }): void => {
     const text = canonicalJson(value);
     if (!values.has(text)) values.set(text, values.size);
   };
   for (const { event } of events) {
-    for (const ballot of ballotsIn(event)) mentioned.push(ballot);
+    for (const ballot of ballotsIn(event)) mentionedBallots.push(ballot);
     if ('value' in event) internValue(event);
     (event as BallotAndValueFields).votes?.forEach(internValue);
     (event as BallotAndValueFields).decided?.forEach(internValue);
   }
-  return { mentioned, values };
+  return { mentioned: mentionedBallots, values };
 }
 
 /** Returns the minimal sets of acceptors whose total weight reaches `minWeight`, smallest first. */
@@ -90,8 +92,8 @@ function minimalWeightedQuorums(
 }
 
 /**
- * Describes weighted quorums. If no weight exceeds 1, they are described as "any n of" the
- * acceptors that count.
+ * Formats weighted quorums for a report. If no weight exceeds 1, the text is "any n of" followed by
+ * the acceptors that have weight 1.
  */
 function describeWeights({
   weights,
@@ -158,8 +160,8 @@ export const acceptorsOf = (header: TraceHeader): string[] =>
   header.nodes.filter((node) => node.roles.includes('acceptor')).map((node) => node.id);
 
 /**
- * Limits the ballots in one decision. Each ballot is compared with all others, so time is
- * quadratic, and ballots with votes reach the same cost at a tenth of the count.
+ * Limits the number of ballots in one consensus instance, because checking takes time quadratic in
+ * that number. A ballot with votes costs more, so the limit for those ballots is ten times lower.
  */
 export const MAX_BALLOTS_PER_DECISION = { all: 100_000, voted: 10_000 } as const;
 
@@ -187,31 +189,34 @@ function enforceBallotLimits(trace: Trace, ballots: number, votedBallots: number
   });
 }
 
-/** True for a promise whose report was not logged, but inferred from the logged votes. */
+/**
+ * Returns true for a promise whose reported vote was not logged and was instead inferred from the
+ * acceptor's logged votes.
+ */
 export const hasInferredReport = (event: TraceEvent): boolean => 'x-inferred-report' in event;
 
 /**
  * Builds the symbol table of a trace. Throws TraceError if the trace has more ballots than
- * MAX_BALLOTS allows.
+ * MAX_BALLOTS_PER_DECISION allows.
  */
 export function compileTrace(trace: Trace): CompiledTrace {
   const { header, events } = trace;
   const acceptors = acceptorsOf(header);
   const order = ballotOrder(header);
-  const { mentioned, values } = collectBallotsAndValues(events);
+  const { mentioned: mentionedBallots, values } = collectBallotsAndValues(events);
   const bareEvents = events.map(({ event }) => event);
-  const ranks = rankBallots(order, mentioned);
+  const ranks = rankBallots(order, mentionedBallots);
   const votedBallots = new Set(
     bareEvents.filter((event) => event.kind === 'accepted').map(({ ballot }) => order.key(ballot)),
   );
   enforceBallotLimits(trace, ranks.size, votedBallots.size);
-  const tokens = new Map(mentioned.map((token) => [ranks.get(order.key(token))!, token]));
+  const tokens = new Map(mentionedBallots.map((token) => [ranks.get(order.key(token))!, token]));
   const ballotKeysByRank = new Map([...ranks].map(([key, rank]) => [rank, key]));
   const valueTexts = [...values.keys()];
   const rankOf = (token: BallotToken): Ballot => ranks.get(order.key(token))!;
-  const any = header.fastQuorums === undefined ? undefined : values.size;
+  const anyValueId = header.fastQuorums === undefined ? undefined : values.size;
   const valueOf = (value: unknown): Value =>
-    (value === undefined ? any : values.get(canonicalJson(value)))!;
+    (value === undefined ? anyValueId : values.get(canonicalJson(value)))!;
   const completeKinds = new Set(header.complete);
   const isInOrder = header.linearized !== true;
   const lastCrashLines = new Map(
@@ -226,7 +231,7 @@ export function compileTrace(trace: Trace): CompiledTrace {
     trace,
     header,
     acceptors,
-    // A ballot is fast if its leader proposed "any".
+    // A ballot is a Fast Paxos fast ballot if its leader proposed the special value "any".
     quorums: fastQuorumsOf(
       header,
       acceptors,
@@ -234,12 +239,12 @@ export function compileTrace(trace: Trace): CompiledTrace {
     ),
     ballots: ranks.size,
     values: values.size,
-    ...(any !== undefined && { fast: { any, leader: lenientFastLeader } }),
+    ...(anyValueId !== undefined && { fast: { any: anyValueId, leader: lenientFastLeader } }),
     names: {
       ballot: (rank) =>
         rank === 0 ? 'none' : (ballotKeysByRank.get(rank) ?? 'a new, higher ballot'),
       value: (value) =>
-        value === any ? 'any' : shortenWithDigest(valueTexts[value] ?? 'another value'),
+        value === anyValueId ? 'any' : shortenWithDigest(valueTexts[value] ?? 'another value'),
       acceptor: (index) => acceptors[index] ?? `acceptor ${index}`,
     },
     rankOf,

@@ -21,20 +21,23 @@ const ZERO_EXERCISE_COUNTS: ExerciseCounts = Object.fromEntries(
   CHECKED_RULE_IDS.map((ruleId) => [ruleId, 0]),
 );
 
-/** The state of the rule checker for one decision, with its findings and rule coverage so far. */
+/**
+ * The state of the rule checker for one consensus instance, with its findings and rule coverage so
+ * far.
+ */
 export interface CheckerContext<T extends SymbolTable = SymbolTable> {
   readonly compiled: T;
   readonly state: CheckState;
   readonly findings: Finding[];
   readonly exercised: ExerciseCounts;
   /**
-   * If set, is called for every violation instead of building a finding. For callers that only need
-   * to know whether a rule is violated.
+   * If this callback is set, it is called for every violation and no finding is built. It serves
+   * callers that only need to know whether a rule is violated.
    */
   readonly suspect?: (rule: string, line: number) => void;
   /**
-   * Is called with each new finding and its prerequisites, before the offending event changes the
-   * state.
+   * A callback that receives each new finding and the events that would have prevented it. It runs
+   * before the offending event changes the state.
    */
   readonly onFinding?: (finding: Finding, prerequisites: readonly Prerequisite[]) => void;
 }
@@ -44,9 +47,15 @@ export interface ViolationDetails {
   readonly at: string;
   readonly got: string;
   readonly expected: string;
-  /** The earlier lines involved, as returned by `CheckState.lineOf`. */
+  /**
+   * The numbers of the earlier trace lines that contribute to the violation, as returned by
+   * `CheckState.lineOf`.
+   */
   readonly because?: readonly (number | undefined)[];
-  /** Alternative sets of earlier events, any of which would satisfy the rule. Absent for a contradiction. */
+  /**
+   * Returns alternative sets of earlier events, any of which would have satisfied the rule. Absent
+   * if no additional event could satisfy it.
+   */
   readonly needs?: () => readonly Prerequisite[];
 }
 
@@ -58,7 +67,7 @@ export const createCheckerContext = <T extends SymbolTable>(compiled: T): Checke
   exercised: createExerciseCounts(),
 });
 
-/** Counts the rule as exercised once more. */
+/** Increments the number of times that the trace has exercised the rule. */
 export const markExercised = ({ exercised }: CheckerContext, ruleId: string): void =>
   void (exercised[ruleId]! += 1);
 
@@ -104,7 +113,7 @@ export function checkRule<C>(
   checker.onFinding?.(finding, needs?.() ?? []);
 }
 
-/** Returns true if the trace so far contains every event of this kind. */
+/** Returns true if every event of this kind so far is known to have been logged. */
 export const isComplete = (
   { compiled, state }: CheckerContext,
   kind: TraceEvent['kind'],

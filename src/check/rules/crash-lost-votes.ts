@@ -8,7 +8,10 @@ import { sameVote } from '../../../model/types.js';
 export interface CrashLostVotes {
   /** The proposals sent before the crash for which the acceptor has no known vote. */
   readonly votes: readonly Vote[];
-  /** If proposals are not known, any vote up to this ballot may be unlogged. */
+  /**
+   * The acceptor may have an unlogged vote in any ballot up to this one. Used if the trace does not
+   * show every proposal.
+   */
   readonly upTo: Ballot;
 }
 
@@ -29,7 +32,8 @@ export function crashLostVotesAfterCrash(
   const { votes, upTo } = crashLostVotes;
   const newVotes = areProposalsKnown
     ? proposals.filter(
-        (vote) => !hasVote(history, vote) && !votes.some((existing) => sameVote(existing, vote)),
+        (vote) =>
+          !hasVote(history, vote) && !votes.some((recordedVote) => sameVote(recordedVote, vote)),
       )
     : [];
   return {

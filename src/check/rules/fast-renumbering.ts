@@ -4,8 +4,8 @@ import type { Ballot, Value } from '../../../model/types.js';
 import type { CompiledTrace } from './compile.js';
 
 /**
- * Returns the value table of a search. With fast ballots, the "any" value is placed at index
- * `valueCount`, after the ordinary values.
+ * Returns the list that maps the model checker's value numbers to the trace's values. In Fast
+ * Paxos, the special "any" value is placed at index `valueCount`, after the ordinary values.
  */
 export function withAnyValue(
   seenValues: readonly Value[],

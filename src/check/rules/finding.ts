@@ -11,9 +11,7 @@ export interface Finding {
   readonly severity: Severity;
   /** The node that logged the event. Undefined for a finding about the header. */
   readonly at: string | undefined;
-  /**
-   * The conjuncts of the rule that are false, instantiated with this trace's ballots and values.
-   */
+  /** The conditions of the rule that failed, with this trace's ballots and values filled in. */
   readonly blocked: readonly FailedConjunct[];
   readonly expected: string;
   readonly got: string;
@@ -27,7 +25,10 @@ export interface Finding {
    * Absent if there are none.
    */
   readonly later?: readonly number[];
-  /** The missing prerequisite may be in a blind spot, so this is only a probable cause of an `unsafe` verdict. */
+  /**
+   * Set if the event's missing prerequisite may merely be unlogged. The finding is then only a
+   * probable cause of the `unsafe` verdict.
+   */
   readonly unresolved?: true;
 }
 

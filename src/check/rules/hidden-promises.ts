@@ -2,11 +2,11 @@
  * Infers constraints from promises that are not logged. A proposal proves that some quorum promised
  * its ballot, and those promises forbid later votes in lower ballots.
  *
- * For each proposal the checker keeps a `Foundation`: the acceptors that may have promised, and the
- * reports with which the leader could have adopted its value. Each later vote or recovered state
- * can only shrink these sets. A rule is violated once no quorum remains. Every new vote costs one
- * pass over the stored foundations. Proposals are treated independently; diagnosis/explain searches
- * for a whole run where that is not enough. Tested in src/check/hidden.slow.test.ts.
+ * For each proposal the checker keeps a `Justification`: the acceptors that may have promised, and
+ * the reports with which the leader could have adopted its value. Each later vote or recovered
+ * state can only shrink these sets. A rule is violated once no quorum remains. Every new vote costs
+ * one pass over the stored justifications. Proposals are treated independently; diagnosis/explain
+ * searches for a whole run where that is not enough. Tested in src/check/hidden.slow.test.ts.
  */
 import type { Justification, AdoptionCase } from '../../../model/justification.js';
 import { narrowByVote, hasJustification, withoutPromise } from '../../../model/justification.js';
@@ -25,7 +25,7 @@ import { anyPhase2Event } from './prerequisites.js';
  * The conjuncts of `hasJustification` as separate guards, because each one is reported as its own
  * rule.
  */
-const FOUNDATION_RULES: readonly (readonly [
+const JUSTIFICATION_RULES: readonly (readonly [
   ruleId: string,
   guard: Guard<{
     readonly foundation: Justification;
@@ -37,8 +37,8 @@ const FOUNDATION_RULES: readonly (readonly [
 ]);
 
 /**
- * Returns true if hidden promises are inferred. That needs the real order: in a reconstructed
- * order, a vote listed after a proposal may have preceded it.
+ * Returns true if the checker infers unlogged promises from proposals. The inference needs the real
+ * order of events: in a reconstructed order, a vote listed after a proposal may have preceded it.
  */
 const infersHiddenPromises = (checker: CheckerContext): boolean =>
   checker.compiled.isInOrder && !isComplete(checker, 'promise');
@@ -56,12 +56,14 @@ export function inferHiddenPromises(
 ): void {
   const { state, compiled } = checker;
   if (!infersHiddenPromises(checker) || !compiled.needsPhase1(vote.ballot)) return;
-  // A repeated proposal adds a constraint only if it names other acceptors than before.
+  // A repeated proposal adds a constraint only if it names a different set of promising acceptors
+  // than its earlier copies.
   const addsConstraint = !state.foundations.some(
-    (existing) =>
-      sameVote(existing.vote, vote) && (existing.used & usableAcceptors) === existing.used,
+    (storedJustification) =>
+      sameVote(storedJustification.vote, vote) &&
+      (storedJustification.used & usableAcceptors) === storedJustification.used,
   );
-  const foundation = {
+  const justification = {
     vote,
     used: usableAcceptors,
     possiblePromisers: usableAcceptors,
@@ -72,14 +74,14 @@ export function inferHiddenPromises(
   };
   if (
     addsConstraint &&
-    checkFoundation(
+    checkJustification(
       checker,
-      foundation,
+      justification,
       state.tallies.length > 0 && !isComplete(checker, 'accepted'),
       site,
     )
   )
-    state.foundations = [...state.foundations, foundation];
+    state.foundations = [...state.foundations, justification];
 }
 
 /**
@@ -94,13 +96,14 @@ function adoptionsWithHiddenVotes(
   const { state } = checker;
   if (!isComplete(checker, 'accept'))
     return [{ highest: ballot, quiet: usableAcceptors, reporters: usableAcceptors }];
-  const hasNoVoteAbove = (acceptor: number, highest: Ballot): boolean =>
+  const hasNoVoteAbove = (acceptor: number, highestReportedBallot: Ballot): boolean =>
     state.acceptors[acceptor]!.history.votes.every(
-      (vote) => vote.ballot <= highest || vote.ballot >= ballot,
+      (vote) => vote.ballot <= highestReportedBallot || vote.ballot >= ballot,
     );
-  const acceptorsWithNoVoteAbove = (highest: Ballot): number =>
+  const acceptorsWithNoVoteAbove = (highestReportedBallot: Ballot): number =>
     state.acceptors.reduce(
-      (set, _, acceptor) => (hasNoVoteAbove(acceptor, highest) ? set | (1 << acceptor) : set),
+      (set, _, acceptor) =>
+        hasNoVoteAbove(acceptor, highestReportedBallot) ? set | (1 << acceptor) : set,
       0,
     ) & usableAcceptors;
   return [
@@ -108,16 +111,16 @@ function adoptionsWithHiddenVotes(
     ...state.accepts
       .filter((proposal) => proposal.value === value)
       .map((proposal) => proposal.ballot),
-  ].map((highest) => ({
-    highest,
-    quiet: acceptorsWithNoVoteAbove(highest),
+  ].map((highestReportedBallot) => ({
+    highest: highestReportedBallot,
+    quiet: acceptorsWithNoVoteAbove(highestReportedBallot),
     reporters: usableAcceptors,
   }));
 }
 
 /**
- * Narrows the stored foundations by a newly known vote. `isCastNow` is true if the vote was cast at
- * this line and not earlier.
+ * Uses a newly known vote to narrow down which unlogged promises can have justified the earlier
+ * proposals. `isCastNow` is true if the vote was cast at this line and not earlier.
  */
 export function narrowFoundationsByVote(
   checker: CheckerContext,
@@ -129,39 +132,52 @@ export function narrowFoundationsByVote(
   const proposalIndex = isComplete(checker, 'accept')
     ? checker.state.accepts.findIndex((proposal) => sameVote(proposal, vote))
     : -1;
-  narrowFoundations(checker, site, (foundation) =>
-    narrowByVote(foundation, acceptor, vote, isCastNow || proposalIndex >= foundation.proposed),
+  narrowJustifications(checker, site, (justification) =>
+    narrowByVote(
+      justification,
+      acceptor,
+      vote,
+      isCastNow || proposalIndex >= justification.proposed,
+    ),
   );
 }
 
-/** Narrows the stored foundations after an acceptor logs `promised` as its highest promise. */
+/**
+ * Narrows down which unlogged promises can have justified the earlier proposals, after an acceptor
+ * logs its highest promised ballot.
+ */
 export function narrowFoundationsByPromise(
   checker: CheckerContext,
   acceptor: number,
-  promised: Ballot,
+  promisedBallot: Ballot,
   site: EventSite,
 ): void {
-  narrowFoundations(checker, site, (foundation) =>
-    foundation.vote.ballot > promised ? withoutPromise(foundation, acceptor) : foundation,
+  narrowJustifications(checker, site, (justification) =>
+    justification.vote.ballot > promisedBallot
+      ? withoutPromise(justification, acceptor)
+      : justification,
   );
 }
 
-function narrowFoundations(
+function narrowJustifications(
   checker: CheckerContext,
   site: EventSite,
-  change: (foundation: TrackedFoundation) => Justification,
+  narrowJustification: (justification: TrackedFoundation) => Justification,
 ): void {
   const { state } = checker;
   if (state.foundations.length === 0 || !infersHiddenPromises(checker)) return;
-  state.foundations = state.foundations.flatMap((original) => {
-    const narrowed = { ...original, ...change(original) };
+  state.foundations = state.foundations.flatMap((originalJustification) => {
+    const narrowedJustification = {
+      ...originalJustification,
+      ...narrowJustification(originalJustification),
+    };
     const isUnchanged =
-      narrowed.possiblePromisers === original.possiblePromisers &&
-      narrowed.adoptionCases.every(
-        ({ quiet }, index) => quiet === original.adoptionCases[index]!.quiet,
+      narrowedJustification.possiblePromisers === originalJustification.possiblePromisers &&
+      narrowedJustification.adoptionCases.every(
+        ({ quiet }, index) => quiet === originalJustification.adoptionCases[index]!.quiet,
       );
-    return isUnchanged || checkFoundation(checker, narrowed, true, site)
-      ? [isUnchanged ? original : narrowed]
+    return isUnchanged || checkJustification(checker, narrowedJustification, true, site)
+      ? [isUnchanged ? originalJustification : narrowedJustification]
       : [];
   });
 }
@@ -170,16 +186,16 @@ function narrowFoundations(
  * Checks that some quorum of promises can still justify the proposal. Records a finding and returns
  * false if none can.
  */
-function checkFoundation(
+function checkJustification(
   checker: CheckerContext,
-  foundation: Justification,
+  justification: Justification,
   isExercised: boolean,
   { at, line, got }: EventSite,
 ): boolean {
   const { state, compiled } = checker;
-  const { vote } = foundation;
-  const context = { foundation, quorums: state.quorums };
-  for (const [ruleId, guard] of FOUNDATION_RULES) {
+  const { vote } = justification;
+  const context = { foundation: justification, quorums: state.quorums };
+  for (const [ruleId, guard] of JUSTIFICATION_RULES) {
     checkRule(checker, ruleId, guard, context, isExercised, line, () => ({
       at,
       got: got(),

@@ -1,12 +1,13 @@
 /**
- * Decides which unlogged votes are possible. A vote may be unlogged because `accepted` is not a
- * complete kind, or because the acceptor crashed after storing the vote and before logging it.
+ * Decides which unlogged votes are possible. A vote may be unlogged because the trace does not log
+ * every `accepted` event, or because the acceptor crashed after storing the vote and before logging
+ * it.
  *
  * Such a vote is possible if the acceptor has no other vote in that ballot and its promises allow
- * it. A decision is possible if a whole quorum can have voted and every proposal's hidden promises
- * (hidden-promises.ts) remain possible. The test never rejects a correct run, but may accept an
- * impossible one; diagnosis/explain covers those. A decision costs one test per proposal, quorum
- * and foundation. Tested in src/check/hidden.slow.test.ts.
+ * it. A decision is possible if a whole quorum can have voted and every proposal's unlogged
+ * promises (hidden-promises.ts) remain possible. The test never rejects a correct run, but may
+ * accept an impossible one; diagnosis/explain covers those. A decision costs one test per proposal,
+ * quorum and stored justification. Tested in src/check/hidden.slow.test.ts.
  */
 import { isJustifiedAfterVotes } from '../../../model/justification.js';
 import { allows } from '../../../model/guard.js';
@@ -26,7 +27,7 @@ import type { AcceptedEvent, TraceEvent } from '../../trace/wire/wire.js';
 
 /**
  * Returns true if the vote may have been cast before this line without being logged, either because
- * of a crash or because votes are not complete.
+ * of a crash or because the trace does not log every vote.
  */
 export function mayBeUnloggedVote(checker: CheckerContext, acceptor: number, vote: Vote): boolean {
   if (!isComplete(checker, 'accepted')) return true;
@@ -93,8 +94,8 @@ function possibleVoters(checker: CheckerContext, vote: Vote): Tally {
 
 /**
  * Returns, for each proposal, the acceptors that may have voted for it (`able`) and the quorums
- * whose votes all promises allow (`possible`). `counted` restricts the result to one quorum.
- * Requires all proposals to be logged.
+ * whose votes would contradict no promise (`possible`). If `counted` names the quorum that the
+ * learner used, only that quorum is considered. All proposals must be logged.
  */
 export function possibleQuorums(
   checker: CheckerContext,
@@ -102,29 +103,32 @@ export function possibleQuorums(
   counted: AcceptorSet | undefined,
 ): { readonly able: readonly Tally[]; readonly possible: readonly Tally[] } {
   const { quorums, foundations, accepts } = checker.state;
-  const able = proposals.map((vote) => possibleVoters(checker, vote));
+  const possibleVoterTallies = proposals.map((vote) => possibleVoters(checker, vote));
   const candidateQuorums = counted === undefined ? quorums.phase2 : [counted];
-  const preservesFoundations = (vote: Vote, voters: AcceptorSet): boolean => {
+  const keepsProposalsJustified = (vote: Vote, voters: AcceptorSet): boolean => {
     const proposalIndex = accepts.findIndex((proposal) => sameVote(proposal, vote));
-    return foundations.every((foundation) =>
+    return foundations.every((justification) =>
       isJustifiedAfterVotes(
-        foundation,
+        justification,
         membersOf(voters),
         vote,
-        proposalIndex >= foundation.proposed,
+        proposalIndex >= justification.proposed,
         quorums,
       ),
     );
   };
-  const possible = able.flatMap(({ vote, voters }) =>
+  const possibleQuorumTallies = possibleVoterTallies.flatMap(({ vote, voters }) =>
     candidateQuorums
-      .filter((set) => (set & voters) === set && preservesFoundations(vote, set))
+      .filter((set) => (set & voters) === set && keepsProposalsJustified(vote, set))
       .map((set): Tally => ({ vote, voters: set })),
   );
-  return { able, possible };
+  return { able: possibleVoterTallies, possible: possibleQuorumTallies };
 }
 
-/** Stands for a vote with `upto` when proposals are not logged: it is not known which values it is for. */
+/**
+ * Creates a placeholder for an `accepted` event that covers a range of slots (`upto`) in a trace
+ * that does not log proposals. The values of those votes are unknown.
+ */
 export const unknownVotesMarker = ({ at }: AcceptedEvent): TraceEvent =>
   Object.assign({ at, kind: 'lost' as const, count: 0 }, { 'x-unknown-votes': true });
 

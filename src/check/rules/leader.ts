@@ -104,10 +104,10 @@ function mayResumeBallot(
   ballot: number,
   value: number | undefined,
 ): boolean {
-  const proposed = valuesProposedIn(checker, ballot);
-  return proposed.length === 0
+  const proposedValues = valuesProposedIn(checker, ballot);
+  return proposedValues.length === 0
     ? isComplete(checker, 'accept')
-    : value !== undefined && proposed.includes(value);
+    : value !== undefined && proposedValues.includes(value);
 }
 
 export function onAccept(checker: CheckerContext, event: AcceptEvent, line: number): void {
@@ -178,7 +178,7 @@ export function checkProposal(
         state.lineOf('promise', acceptor, vote.ballot),
         state.lineOf('floor', acceptor, vote.ballot),
       ]);
-      const because =
+      const citedLines =
         id === 'one-value-per-ballot'
           ? acceptLines(checker, vote.ballot)
           : id === 'ballot-opened'
@@ -188,7 +188,7 @@ export function checkProposal(
         at: site.at,
         got: site.got(),
         expected: describeExpectedProposal(checker, id, context),
-        because,
+        because: citedLines,
         needs: () => prerequisitesOfProposal(checker, id, context, site.at, usedAcceptors),
       };
     });
@@ -221,7 +221,8 @@ function prerequisitesOfProposal(
   if (rule === 'accept-takes-highest-vote') alternatives.push(...unknownFastBallots(checker));
   if (rule === 'accept-takes-highest-vote' && compiled.hasInferredReports === true)
     alternatives.push(...anyPhase2Event(checker));
-  // See `hasDecidedChosenValue`: a leader that has decided the value needs no promises.
+  // A leader that has already decided the chosen value may propose it without promises (see
+  // `hasDecidedChosenValue`), so a missing vote or decision could also explain the finding.
   if (!traceProfileOf(compiled.header).hasSlots) return alternatives;
   if (state.decisionOf(at) === context.value)
     alternatives.push(...quorumOfVotes(checker, context.value));
@@ -305,8 +306,11 @@ function hiddenPromises(
     ...crashLostVotes.votes,
     ...(crashLostVotes.upTo > 0 ? [{ ballot: Math.min(ballot, crashLostVotes.upTo), value }] : []),
   ];
-  const highest = highestVoteBelow(history, ballot);
-  return [highest, ...votes.filter((vote) => vote.ballot > (highest?.ballot ?? 0))].map((vote) => ({
+  const highestLowerVote = highestVoteBelow(history, ballot);
+  return [
+    highestLowerVote,
+    ...votes.filter((vote) => vote.ballot > (highestLowerVote?.ballot ?? 0)),
+  ].map((vote) => ({
     kind: 'promise',
     ballot,
     vote,
@@ -319,7 +323,9 @@ interface ApplicableRule {
   readonly isExercised: boolean;
 }
 
-/** Returns the leader rules that can be checked, given the kinds of event that are complete. */
+/**
+ * Returns the leader rules that can be checked, given which kinds of event the trace logs in full.
+ */
 function applicableRules(
   checker: CheckerContext,
   { ballot, proposed, heard }: ProposalContext,

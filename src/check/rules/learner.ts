@@ -76,11 +76,11 @@ export function checkAgreement(checker: CheckerContext, site: EventSite): void {
 /** Checks validity and agreement after a vote, which may have chosen a new value. */
 export function checkChosenAfterVote(
   checker: CheckerContext,
-  previouslyChosen: readonly Value[],
+  previouslyChosenValues: readonly Value[],
   site: EventSite,
 ): void {
   const { state, compiled } = checker;
-  for (const value of state.chosen.slice(previouslyChosen.length)) {
+  for (const value of state.chosen.slice(previouslyChosenValues.length)) {
     if (compiled.isProposedLater?.(value) !== true)
       checkValidity(checker, value, {
         ...site,
@@ -160,7 +160,7 @@ export function onDecided(
       true,
       line,
       () => {
-        const voters = tallies
+        const voteLines = tallies
           .filter(({ vote }) => vote.value === value)
           .flatMap((tally) =>
             membersOf(tally.voters).map((acceptor) =>
@@ -171,7 +171,7 @@ export function onDecided(
           at,
           got: site.got(),
           expected: 'votes of a quorum in one ballot before it',
-          because: voters,
+          because: voteLines,
           needs: () => quorumOfVotes(checker, value, ballot, counted),
         };
       },
@@ -230,8 +230,8 @@ export function onDecided(
 }
 
 /**
- * Checks that the votes a decision needs can have been cast. Applies only if proposals are complete
- * and votes are not.
+ * Checks that the votes needed for a decision can have been cast. Applies only if the trace logs
+ * every proposal but not every vote.
  */
 function checkDecisionWasPossible(
   checker: CheckerContext,
@@ -291,12 +291,12 @@ export function onApplied(checker: CheckerContext, event: AppliedEvent, line: nu
     isComplete(checker, 'decided'),
   ];
   if (areVotesComplete || areDecisionsComplete) {
-    const decided = areVotesComplete ? state.chosen : state.chosenOrDecided;
+    const applicableValues = areVotesComplete ? state.chosen : state.chosenOrDecided;
     checkRule(
       checker,
       'applied-is-decided',
       appliedIsDecided,
-      { value, decided },
+      { value, decided: applicableValues },
       true,
       line,
       () => ({
@@ -351,10 +351,10 @@ function checkValidity(
   ballot?: Ballot,
 ): void {
   if (!isComplete(checker, 'propose') && !areAllValuesLogged(checker)) return;
-  const proposed = isComplete(checker, 'propose')
+  const validValues = isComplete(checker, 'propose')
     ? requestedValues(checker, value)
     : checker.state.accepts.map((accept) => accept.value);
-  checkRule(checker, 'validity', validity, { value, proposed }, true, line, () => ({
+  checkRule(checker, 'validity', validity, { value, proposed: validValues }, true, line, () => ({
     at,
     got: got(),
     expected: 'a value that somebody proposed',
@@ -366,7 +366,10 @@ function checkValidity(
   }));
 }
 
-/** The missing accept is in the decision's ballot, or else in that of a vote for the value. */
+/**
+ * Describes the missing proposal of a decided value. Its ballot is the one that the decision names,
+ * or else the ballot of a vote for that value.
+ */
 const proposalOfValue = (
   checker: CheckerContext,
   value: Value,
@@ -400,11 +403,13 @@ export function unrequestedValues(checker: CheckerContext): number[] {
     ...history.promises.flatMap(({ vote }) => vote ?? []),
   ]);
   const seenValues = distinct([...state.accepts, ...knownVotes].map(({ value }) => value));
-  const proposed = areRequestsComplete ? state.proposed : state.accepts.map(({ value }) => value);
+  const validValues = areRequestsComplete
+    ? state.proposed
+    : state.accepts.map(({ value }) => value);
   return seenValues.filter(
     (value) =>
       value !== compiled.fast?.any &&
-      !proposed.includes(value) &&
+      !validValues.includes(value) &&
       !(compiled.proposed?.(value) ?? []).includes(value) &&
       compiled.isProposedLater?.(value) !== true,
   );

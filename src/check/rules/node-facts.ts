@@ -15,7 +15,10 @@ export class NodeFacts {
   /** The line of the crash, for each node that is down. */
   readonly downSince = new Map<string, number>();
   readonly restarts = new Map<string, number>();
-  /** Kinds of event that the header declares complete, but that are inferred from here on. */
+  /**
+   * The kinds of event that the header declares fully logged, but that may be missing from now on
+   * because the trace reported lost events.
+   */
   readonly lostKinds = new Set<string>();
 
   /**

@@ -11,19 +11,31 @@ import type { TraceEvent } from '../../trace/wire/wire.js';
 import type { CheckState } from './state.js';
 import type { SymbolTable } from './symbol-table.js';
 
-/** Events of one kind that some nodes could have logged. A finding may have several alternatives. */
+/**
+ * Missing events of one kind that some nodes could have logged and that would have prevented a
+ * finding. A finding may have several alternative prerequisites.
+ */
 export interface Prerequisite {
   readonly kind: TraceEvent['kind'];
   /** The ballot of the missing events. Undefined if any ballot will do. */
   readonly ballot?: Ballot | undefined;
   readonly nodes: readonly string[];
-  /** The line that the events must precede, if that is earlier than the finding. */
+  /** The line that the missing events must precede, if that line is earlier than the finding's. */
   readonly before?: number | undefined;
-  /** The line that the events must follow, if it is not the message that they answer. */
+  /**
+   * The line that the missing events must follow. If absent, they must follow the message that they
+   * answer.
+   */
   readonly after?: number;
-  /** True for a vote that would have changed the inferred report of a promise. */
+  /**
+   * True if the missing event is a vote that would have changed which vote a promise is assumed to
+   * have reported.
+   */
   readonly changesReport?: boolean;
-  /** Whether events at these nodes suffice, in a cluster with or without one unknown member. */
+  /**
+   * Returns true if events at the given nodes would satisfy the rule. `withUnknownMember` adds one
+   * cluster member that no log file mentions.
+   */
   readonly suffices: (nodes: readonly string[], withUnknownMember: boolean) => boolean;
 }
 
@@ -44,7 +56,10 @@ const nodesWithRole = (
     .filter(({ roles }) => roles.some((role) => requiredRoles.includes(role)))
     .map(({ id }) => id);
 
-/** Returns the acceptors as a set. The unknown member comes after the known ones. */
+/**
+ * Returns the given nodes as a bitset of acceptors. If requested, an extra bit after the known
+ * acceptors stands for a member that no log file mentions.
+ */
 function acceptorSet(
   { compiled }: PrerequisiteContext,
   nodes: readonly string[],
@@ -57,13 +72,19 @@ function acceptorSet(
 const quorumsWithUnknownMember = ({ compiled }: PrerequisiteContext): CheckState['quorums'] =>
   majorities(compiled.acceptors.length + 1);
 
-/** Describes an earlier event of the given node. */
+/** Describes a missing event that the given node itself would have had to log earlier. */
 export const ownEvent = (
   kind: Prerequisite['kind'],
   node: string,
   ballot?: Ballot,
-  before?: number,
-): Prerequisite => ({ kind, ballot, nodes: [node], before, suffices: knownNodeSuffices });
+  beforeLine?: number,
+): Prerequisite => ({
+  kind,
+  ballot,
+  nodes: [node],
+  before: beforeLine,
+  suffices: knownNodeSuffices,
+});
 
 /**
  * Describes a prepare or accept by the ballot's leader, or by any leader if the owner is unknown.
@@ -100,8 +121,8 @@ export const anyDecision = (context: PrerequisiteContext): Prerequisite => ({
 });
 
 /**
- * Describes any further proposal or vote. Either may change a finding that rests on inferred
- * events.
+ * Describes a missing proposal or vote at any node. Either could invalidate a finding that is based
+ * on inferred events.
  */
 export const anyPhase2Event = (context: PrerequisiteContext): Prerequisite[] => [
   {
@@ -121,7 +142,7 @@ export function quorumOfVotes(
   context: PrerequisiteContext,
   value: Value | undefined,
   ballot?: Ballot,
-  counted?: AcceptorSet,
+  countedVoters?: AcceptorSet,
 ): Prerequisite[] {
   const { compiled, state } = context;
   const isForValue = (vote: Vote): boolean =>
@@ -142,8 +163,8 @@ export function quorumOfVotes(
       const { phase2 } = withUnknownMember
         ? quorumsWithUnknownMember(context)
         : quorumsIn(state.quorums, candidateBallot ?? 0);
-      if (counted === undefined) return includesQuorum(phase2, voters);
-      return (voters & counted) === counted && includesQuorum(phase2, counted);
+      if (countedVoters === undefined) return includesQuorum(phase2, voters);
+      return (voters & countedVoters) === countedVoters && includesQuorum(phase2, countedVoters);
     };
     const nodes = compiled.acceptors.filter((_, acceptor) => ((knownVoters >> acceptor) & 1) === 0);
     return { kind: 'accepted', ballot: candidateBallot, nodes, suffices };
@@ -166,7 +187,8 @@ export function furtherPromises(
       nodes,
       withUnknownMember && usedAcceptors === undefined,
     );
-    // A whole quorum of such acceptors could also have run a ballot that no log file shows.
+    // If the acceptors with unlogged promises form a quorum, they could also have run a whole
+    // ballot that no log file shows, which would justify any value.
     if (includesQuorum(quorums.phase1, unloggedAcceptors)) return true;
     const extendedPromises = Array.from({ length: quorums.acceptors }, (_, acceptor) =>
       (unloggedAcceptors >> acceptor) & 1
@@ -208,16 +230,17 @@ function mayHaveProposed({ accepts, quorums }: CheckState, { ballot, value }: Vo
 }
 
 /**
- * Describes an unknown cluster member. It removes a disagreement if the votes would choose fewer
- * than two values in the larger cluster.
+ * Describes a possible extra cluster member that no log file mentions. Such a member explains a
+ * disagreement if the votes would choose fewer than two values under the larger cluster's
+ * majorities.
  */
 export function largerCluster(context: PrerequisiteContext): Prerequisite {
   const { tallies, decided } = context.state;
   const suffices: Prerequisite['suffices'] = (_, withUnknownMember) => {
     if (!withUnknownMember) return false;
     const { phase2 } = quorumsWithUnknownMember(context);
-    const chosen = tallies.filter(({ voters }) => includesQuorum(phase2, voters));
-    return distinct([...decided, ...chosen.map(({ vote }) => vote.value)]).length < 2;
+    const quorumTallies = tallies.filter(({ voters }) => includesQuorum(phase2, voters));
+    return distinct([...decided, ...quorumTallies.map(({ vote }) => vote.value)]).length < 2;
   };
   return { kind: 'accepted', nodes: [], suffices };
 }

@@ -23,7 +23,7 @@ export function onCrash(checker: CheckerContext, nodeId: string): void {
 
 export function onRestart(checker: CheckerContext, event: RestartEvent, line: number): void {
   const hasNoDurableState = checker.compiled.header.durable === 'none';
-  const recovered = hasNoDurableState
+  const recoveredFields = hasNoDurableState
     ? { promised: event.promised ?? ([] as []), votes: event.votes ?? [] }
     : event;
   const { state, compiled } = checker;
@@ -32,15 +32,21 @@ export function onRestart(checker: CheckerContext, event: RestartEvent, line: nu
   // logged crash.
   if (state.acceptors[acceptor]?.isDown !== true || !isComplete(checker, 'restart'))
     onCrash(checker, event.at);
-  const restored = checkRecoveredState(checker, event.at, recovered, line, 'back with', (vote) =>
-    mayBeUnloggedVote(checker, acceptor, vote),
+  const restoredAcceptor = checkRecoveredState(
+    checker,
+    event.at,
+    recoveredFields,
+    line,
+    'back with',
+    (vote) => mayBeUnloggedVote(checker, acceptor, vote),
   );
   if (acceptor >= 0)
     state.recordRestart(
       acceptor,
-      recovered.votes && highestVoteAmong(translateVotes(compiled, recovered.votes)),
+      recoveredFields.votes && highestVoteAmong(translateVotes(compiled, recoveredFields.votes)),
     );
-  if (restored !== undefined) checker.state.acceptors[restored.acceptor]!.state = restored.state;
+  if (restoredAcceptor !== undefined)
+    checker.state.acceptors[restoredAcceptor.acceptor]!.state = restoredAcceptor.state;
 }
 
 /**
@@ -61,7 +67,7 @@ export function checkRecoveredState(
   if (acceptor < 0 || (loggedState.promised === undefined && loggedState.votes === undefined))
     return undefined;
   const record = state.acceptors[acceptor]!;
-  const promised =
+  const promisedBallot =
     loggedState.promised === undefined
       ? undefined
       : isNoBallot(loggedState.promised)
@@ -69,8 +75,8 @@ export function checkRecoveredState(
         : compiled.rankOf(loggedState.promised);
   const votes = loggedState.votes && translateVotes(compiled, loggedState.votes);
   const vote = votes && highestVoteAmong(votes);
-  const got = (): string =>
-    `${verb} promise ${promised === undefined ? 'not logged' : names.ballot(promised)} and ` +
+  const describeEvent = (): string =>
+    `${verb} promise ${promisedBallot === undefined ? 'not logged' : names.ballot(promisedBallot)} and ` +
     `${vote === undefined ? 'votes not logged' : showVote(vote, names)}`;
   const wasPossible = vote == null || hasVote(record.history, vote) || isPossible(vote);
   // A recovered vote was cast, even if the crash prevented it from being logged.
@@ -79,7 +85,7 @@ export function checkRecoveredState(
       !isComplete(checker, 'accepted') ||
       recoveredVote.ballot > (highestVote(record.history)?.ballot ?? 0)
     )
-      revealVote(checker, acceptor, recoveredVote, { line, at, got });
+      revealVote(checker, acceptor, recoveredVote, { line, at, got: describeEvent });
   const { history } = record;
   checkRule(
     checker,
@@ -87,7 +93,7 @@ export function checkRecoveredState(
     restartRemembers,
     {
       history,
-      promised,
+      promised: promisedBallot,
       vote,
       isPossible: wasPossible,
     },
@@ -95,10 +101,10 @@ export function checkRecoveredState(
     line,
     () => ({
       at,
-      got: got(),
+      got: describeEvent(),
       expected: `promise ${names.ballot(highestPromise(history))} and ${showVote(highestVote(history), names)}`,
       needs: () =>
-        vote != null && allows(restartRemembers, { history, promised, vote })
+        vote != null && allows(restartRemembers, { history, promised: promisedBallot, vote })
           ? [...proposalFor(checker, vote), ownEvent('accepted', at, vote.ballot)]
           : [],
       because: [
@@ -107,12 +113,12 @@ export function checkRecoveredState(
       ],
     }),
   );
-  if (promised !== undefined)
-    narrowFoundationsByPromise(checker, acceptor, promised, { line, at, got });
+  if (promisedBallot !== undefined)
+    narrowFoundationsByPromise(checker, acceptor, promisedBallot, { line, at, got: describeEvent });
   return {
     acceptor,
     state: {
-      promised: promised ?? record.state.promised,
+      promised: promisedBallot ?? record.state.promised,
       vote: vote === undefined ? record.state.vote : vote,
     },
   };

@@ -1,7 +1,7 @@
 /**
- * The checker's state for one decision: the messages seen so far, with their senders and lines. An
- * acceptor's state is the one that the reference acceptor would have after sending the same
- * replies.
+ * The checker's state for one consensus instance: the messages seen so far, with their senders and
+ * lines. Each acceptor's state is the one that the reference acceptor would have after sending the
+ * same replies.
  */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import { referenceParts } from '../../../model/acceptor.js';
@@ -32,14 +32,16 @@ export interface AcceptorRecord {
 }
 
 /**
- * The hidden promises that may justify a proposal, and the proposal's position among all proposals.
+ * The unlogged promises that may justify a proposal, and the proposal's position among all
+ * proposals.
  */
 export interface TrackedFoundation extends Justification {
   /**
-   * The acceptors whose promises the leader may have used: the quorum that it names, or else all.
+   * The acceptors whose promises the leader may have used: the quorum that its proposal names, or
+   * else all acceptors.
    */
   readonly used: AcceptorSet;
-  /** The number of proposals known to precede this one. */
+  /** The number of proposals that are known to precede the proposal being justified. */
   readonly proposed: number;
 }
 
@@ -47,8 +49,8 @@ const higherVote = (a: Vote | null, b: Vote | null): Vote | null =>
   a === null || (b !== null && b.ballot > a.ballot) ? b : a;
 
 /**
- * The state of one decision. Copies share their lists (copy-on-write): a list grows in place only
- * if this state created it and has not shared it since.
+ * The checker's state for one consensus instance. Copies share their lists (copy-on-write): a list
+ * grows in place only if this state created it and has not shared it since.
  */
 export class CheckState {
   readonly acceptors: AcceptorRecord[];
@@ -62,15 +64,16 @@ export class CheckState {
   private highestOwnedBallot: Ballot = 0;
   accepts: readonly Vote[] = [];
   /**
-   * The proposals sent after some acceptor had promised a higher ballot, each with those acceptors.
+   * The proposals that were sent after some acceptor had promised a higher ballot. Each entry lists
+   * the acceptors that had made such a promise.
    */
   lateProposals: readonly Tally[] = [];
   /** One entry for each proposal that unlogged promises must justify. */
   foundations: readonly TrackedFoundation[] = [];
   decidedBy: readonly { readonly node: string; readonly value: Value }[] = [];
   /**
-   * Each vote with its voters. Maintained incrementally, because the model would recompute it for
-   * every event.
+   * Each ballot-value pair that has votes, with the acceptors that voted for it. The list is
+   * updated incrementally, because recomputing it for every event would be slow.
    */
   tallies: readonly Tally[] = [];
   /** The values chosen so far. `chosenOrDecided` adds the values that nodes have decided. */
@@ -93,16 +96,16 @@ export class CheckState {
   ) {
     this.acceptors = [];
     for (let acceptor = 0; acceptor < quorums.acceptors; acceptor++) {
-      const existing = source?.acceptors[acceptor];
+      const sourceRecord = source?.acceptors[acceptor];
       this.acceptors.push(
-        existing === undefined
+        sourceRecord === undefined
           ? {
               history: EMPTY_HISTORY,
               state: referenceParts.initial,
               isDown: false,
               crashLostVotes: NO_CRASH_LOST_VOTES,
             }
-          : { ...existing },
+          : { ...sourceRecord },
       );
     }
     if (source === undefined) return;
@@ -121,8 +124,8 @@ export class CheckState {
   }
 
   /**
-   * Returns an independent copy without line numbers. Other quorums may be passed only while
-   * `dependsOnQuorums` is false.
+   * Returns an independent copy of the state without line numbers. The copy may be given different
+   * quorums only while `dependsOnQuorums` is false.
    */
   copy(quorums = this.quorums, nodes = this.nodes): CheckState {
     this.markListsShared();
@@ -167,12 +170,12 @@ export class CheckState {
     state.reopenedBallots = this.reopenedBallots.map(renumber);
     state.accepts = this.accepts.map(renumberItem);
     state.lateProposals = this.lateProposals.map(tally);
-    state.foundations = this.foundations.map((foundation) => ({
-      ...foundation,
-      vote: renumberItem(foundation.vote),
-      adoptionCases: foundation.adoptionCases.map((way) => ({
-        ...way,
-        highest: renumber(way.highest),
+    state.foundations = this.foundations.map((justification) => ({
+      ...justification,
+      vote: renumberItem(justification.vote),
+      adoptionCases: justification.adoptionCases.map((adoptionCase) => ({
+        ...adoptionCase,
+        highest: renumber(adoptionCase.highest),
       })),
     }));
     state.tallies = this.tallies.map(tally);
@@ -211,21 +214,21 @@ export class CheckState {
   }
 
   /**
-   * Returns a key that is equal for states that treat all future events alike. `idOf` must return
-   * equal ids for equal lists; it keeps long lists out of the key.
+   * Returns a key that is equal for states that would treat all future events the same way. `idOf`
+   * replaces long lists by short ids, and must return equal ids for equal lists.
    */
   canonicalKey(idOf: (list: readonly unknown[]) => number): string {
     this.markListsShared();
-    const decided = [...this.decidedBy].sort((a, b) => (a.node < b.node ? -1 : 1));
+    const sortedDecisions = [...this.decidedBy].sort((a, b) => (a.node < b.node ? -1 : 1));
     const tallies = [...this.tallies].sort(
       (a, b) => a.vote.ballot - b.vote.ballot || a.vote.value - b.vote.value,
     );
     const acceptors = this.acceptors.map(
-      ({ history: { promises, votes, ...otherHistory }, ...existing }) => [
+      ({ history: { promises, votes, ...otherHistory }, ...otherRecordFields }) => [
         idOf(promises),
         idOf(votes),
         otherHistory,
-        existing,
+        otherRecordFields,
       ],
     );
     return JSON.stringify([
@@ -237,7 +240,7 @@ export class CheckState {
       idOf(this.accepts),
       this.lateProposals,
       this.foundations,
-      decided,
+      sortedDecisions,
       tallies,
       this.chosen,
       this.chosenOrDecided,
@@ -249,7 +252,7 @@ export class CheckState {
     return this.decidedBy.map(({ value }) => value);
   }
 
-  /** The state as a cluster of the model. */
+  /** The checker's state, converted to the model's `Cluster` type. */
   get cluster(): Cluster {
     this.markListsShared();
     return {
@@ -260,8 +263,9 @@ export class CheckState {
   }
 
   /**
-   * Records an acceptor's reply, valid or not. A promise or vote in a lower ballot never lowers the
-   * acceptor's state, except that a false report replaces its vote.
+   * Records an acceptor's reply, whether or not it is valid. A reply in a lower ballot never lowers
+   * the acceptor's state. The exception is a promise that reports the wrong vote: the reported vote
+   * then replaces the acceptor's vote.
    */
   recordReply(acceptor: number, reply: Reply, line: number): void {
     const record = this.acceptors[acceptor]!;
@@ -286,12 +290,12 @@ export class CheckState {
 
   private countVote(acceptor: number, { ballot, value }: Vote): void {
     const index = findTallyIndex(this.tallies, { ballot, value });
-    const existing = this.tallies[index];
+    const existingTally = this.tallies[index];
     const tally = {
-      vote: existing?.vote ?? { ballot, value },
-      voters: (existing?.voters ?? 0) | (1 << acceptor),
+      vote: existingTally?.vote ?? { ballot, value },
+      voters: (existingTally?.voters ?? 0) | (1 << acceptor),
     };
-    if (existing === undefined) this.tallies = this.grow(this.tallies, tally);
+    if (existingTally === undefined) this.tallies = this.grow(this.tallies, tally);
     else {
       if (!this.unsharedLists.has(this.tallies))
         this.unsharedLists.add((this.tallies = [...this.tallies]));
@@ -348,11 +352,11 @@ export class CheckState {
   /**
    * Records a restart. If the recovered vote is logged, the crash cannot have hidden a higher one.
    */
-  recordRestart(acceptor: number, highest: Vote | null | undefined): void {
+  recordRestart(acceptor: number, recoveredVote: Vote | null | undefined): void {
     const record = this.acceptors[acceptor]!;
     record.isDown = false;
-    if (highest === undefined) return;
-    const highestBallot = highest?.ballot ?? 0;
+    if (recoveredVote === undefined) return;
+    const highestBallot = recoveredVote?.ballot ?? 0;
     record.crashLostVotes = {
       votes: record.crashLostVotes.votes.filter(({ ballot }) => ballot <= highestBallot),
       upTo: Math.min(record.crashLostVotes.upTo, highestBallot),
@@ -365,7 +369,7 @@ export class CheckState {
   }
 
   propose(vote: Vote, line: number): void {
-    if (!this.accepts.some((existing) => sameVote(existing, vote))) {
+    if (!this.accepts.some((earlierProposal) => sameVote(earlierProposal, vote))) {
       this.accepts = this.grow(this.accepts, vote);
       const voters = setOf(
         this.acceptors.flatMap(({ history }, acceptor) =>
@@ -382,15 +386,20 @@ export class CheckState {
    * new incarnation takes over.
    */
   recordOwner(ballot: Ballot, { node, at }: Omit<BallotOwner, 'ballot'>, line: number): void {
-    const existing = this.ownerOf(ballot);
-    if (existing === undefined) this.owners = this.grow(this.owners, { ballot, node, at });
-    else if (existing.at === at && existing.node !== node)
-      this.owners = this.owners.map((owner) => (owner === existing ? { ballot, node, at } : owner));
+    const currentOwner = this.ownerOf(ballot);
+    if (currentOwner === undefined) this.owners = this.grow(this.owners, { ballot, node, at });
+    else if (currentOwner.at === at && currentOwner.node !== node)
+      this.owners = this.owners.map((owner) =>
+        owner === currentOwner ? { ballot, node, at } : owner,
+      );
     this.highestOwnedBallot = Math.max(this.highestOwnedBallot, ballot);
     this.recordLine(line, 'owner', ballot);
   }
 
-  /** Records a promise that omits this slot because the slot is below the acceptor's floor. */
+  /**
+   * Records a promise that omits this slot because the acceptor has trimmed the slot from its
+   * replicated log.
+   */
   recordTrimmedPromise(acceptor: number, ballot: Ballot, line: number): void {
     this.recordLine(line, 'floor', acceptor, ballot);
   }

@@ -1,4 +1,7 @@
-/** The symbol table through which the rules read a trace. */
+/**
+ * The symbol table, which translates a trace's ballots, values and node ids into the numbers that
+ * the rules work with.
+ */
 import type { Leader } from '../../../model/leader.js';
 import type { Quorums } from '../../../model/quorum.js';
 import type { Ballot, Names, Value, Vote } from '../../../model/types.js';
@@ -13,7 +16,7 @@ export interface SymbolTable {
   readonly acceptors: readonly string[];
   readonly quorums: Quorums;
   readonly names: Names;
-  /** The number of distinct values known. */
+  /** The number of distinct proposal values known so far. */
   readonly values: number;
   readonly rankOf: (token: BallotToken) => Ballot;
   readonly valueOf: (value: unknown) => Value;
@@ -28,8 +31,8 @@ export interface SymbolTable {
    */
   readonly isProposedLater?: (value: Value) => boolean;
   /**
-   * Returns `[value]` if the value counts as requested without a request in this decision (a no-op,
-   * or a request shared by all slots), and otherwise `[]`.
+   * Returns `[value]` if the value is valid without a client request in this consensus instance,
+   * and otherwise `[]`. That holds for a no-op, and for a request that all slots share.
    */
   readonly proposed?: (value: Value) => readonly Value[];
   /**
@@ -37,7 +40,10 @@ export interface SymbolTable {
    * Absent for a streamed trace.
    */
   readonly crashesAfter?: (acceptor: number, line: number) => boolean;
-  /** True if some promise does not log its report, which was then inferred from the logged votes. */
+  /**
+   * True if some promise event omits the vote that it reported, so that the vote was inferred from
+   * the acceptor's logged votes.
+   */
   readonly hasInferredReports?: boolean;
   /** Set if the trace has fast ballots. */
   readonly fast?: FastPaxosSettings;
@@ -67,6 +73,7 @@ export const translateVotes = (
 /** Returns the vote with the highest ballot, or null if there are no votes. */
 export const highestVoteAmong = (votes: readonly Vote[]): Vote | null =>
   votes.reduce<Vote | null>(
-    (highest, vote) => (highest === null || vote.ballot > highest.ballot ? vote : highest),
+    (highestVote, vote) =>
+      highestVote === null || vote.ballot > highestVote.ballot ? vote : highestVote,
     null,
   );

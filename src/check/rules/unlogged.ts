@@ -3,7 +3,10 @@ import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
 
 type EventKind = TraceEvent['kind'];
 
-/** For each rule that a missing earlier event can violate, the kinds that this event may have. */
+/**
+ * For each rule that can be violated because an earlier event is missing, the possible kinds of
+ * that missing event.
+ */
 export const PREREQUISITE_KINDS_BY_RULE: Readonly<Record<string, readonly EventKind[]>> = {
   'promise-has-prepare': ['prepare'],
   'ballot-opened': ['prepare'],
@@ -16,8 +19,9 @@ export const PREREQUISITE_KINDS_BY_RULE: Readonly<Record<string, readonly EventK
 };
 
 /**
- * Each row names a rule, the kinds of event that exercise it, and the kinds that must be complete
- * for it to be checked. An empty last list means that the rule depends on something else.
+ * Each entry names a rule, the kinds of event that exercise it, and the kinds that must be fully
+ * logged for it to be checked. If the last list is empty, the rule can go unchecked for another
+ * reason, which a comment gives.
  */
 const RULE_REQUIREMENTS: readonly (readonly [
   rule: string,
@@ -34,24 +38,24 @@ const RULE_REQUIREMENTS: readonly (readonly [
   ['applied-is-decided', ['applied'], ['accepted']],
   ['applied-in-order', ['applied'], ['applied', 'snapshot']],
   ['down-is-silent', ['crash'], ['restart']],
-  // Unchecked if no client had seen a slot before the read, or only at other nodes whose order is
-  // unknown.
+  // This rule goes unchecked if no client had observed a slot before the read, or had done so only
+  // at other nodes whose order relative to the read is unknown.
   ['read-is-fresh', ['read'], []],
 ];
 
 /**
- * Returns the rules that the trace would have exercised if more kinds of event were complete, each
- * with those kinds.
+ * Returns the rules that the trace would have exercised if more kinds of event were fully logged,
+ * each with the kinds that it lacks.
  */
 export const rulesLackingEvents = (
   { complete }: Pick<TraceHeader, 'complete'>,
   seenKinds: ReadonlySet<string>,
-  notTested: readonly string[],
+  untestedRules: readonly string[],
 ): { readonly rule: string; readonly kinds: readonly string[] }[] =>
   RULE_REQUIREMENTS.flatMap(([rule, triggerKinds, requiredKinds]) => {
     const kinds = requiredKinds.filter((kind) => !complete.includes(kind));
     return (kinds.length > 0 || requiredKinds.length === 0) &&
-      notTested.includes(rule) &&
+      untestedRules.includes(rule) &&
       triggerKinds.some((kind) => seenKinds.has(kind))
       ? [{ rule, kinds }]
       : [];

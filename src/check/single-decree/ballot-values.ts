@@ -42,22 +42,22 @@ export class BallotValueGuesser {
         'value' in event && event.value !== undefined ? [event.value] : [],
       ),
     ];
-    const isAnyPossible =
+    const mayHaveUnloggedValue =
       !header.complete.includes('propose') || events.some(({ kind }) => kind === 'lost');
     this.values = [
       ...new Map(
         [
           ...loggedValues,
           ...(header.noop === undefined ? [] : [header.noop]),
-          ...(isAnyPossible ? [UNLOGGED_VALUE] : []),
+          ...(mayHaveUnloggedValue ? [UNLOGGED_VALUE] : []),
         ].map((value) => [canonicalJson(value), value]),
       ).values(),
     ];
   }
 
   /**
-   * Yields assignments of values to ballots: first the one that correct leaders would produce, then
-   * all of them.
+   * Yields assignments of values to ballots: first the assignment that correct leaders would
+   * produce, then every possible assignment.
    */
   *assignments(): Generator<ValuesByBallot> {
     yield this.likeliestAssignment();
@@ -81,11 +81,11 @@ export class BallotValueGuesser {
   }
 
   /**
-   * Gives each unknown ballot the value of the highest vote reported to it, or else the value of
-   * the previous unknown ballot.
+   * Gives each ballot with an unknown value the value of the highest vote that its promises report.
+   * If they report none, the ballot gets the value of the previous such ballot.
    */
   private likeliestAssignment(): ValuesByBallot {
-    const proposed = new Map(this.knownValues);
+    const valuesByBallot = new Map(this.knownValues);
     const highestReports = new Map<string, BallotToken>();
     for (const event of this.events) {
       if (event.kind !== 'promise') continue;
@@ -96,14 +96,17 @@ export class BallotValueGuesser {
     }
     let previousValue: unknown = this.values[0] ?? UNLOGGED_VALUE;
     for (const ballot of this.unknownBallots) {
-      const highest = highestReports.get(this.keyOf(ballot));
-      const value = highest === undefined ? undefined : proposed.get(this.keyOf(highest));
-      proposed.set(
+      const highestReportedBallot = highestReports.get(this.keyOf(ballot));
+      const value =
+        highestReportedBallot === undefined
+          ? undefined
+          : valuesByBallot.get(this.keyOf(highestReportedBallot));
+      valuesByBallot.set(
         this.keyOf(ballot),
         (previousValue = value === undefined ? previousValue : value),
       );
     }
-    return proposed;
+    return valuesByBallot;
   }
 
   isBelow(a: BallotToken, b: BallotToken): boolean {

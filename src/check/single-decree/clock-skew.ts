@@ -20,7 +20,7 @@ import { analyzeDecision } from './decision.js';
 /** The rules that are violated when a node answers a message that has not been sent yet. */
 const CAUSALITY_RULES: ReadonlySet<string> = new Set(['vote-has-proposal', 'promise-has-prepare']);
 
-/** Longer traces are not reordered. */
+/** Traces with more events than this limit are not reordered to correct clock skew. */
 const MAX_EVENTS = 20_000;
 
 /** A finding whose node uses a message that another node sends `lines` lines later. */
@@ -41,8 +41,9 @@ export function withClockSkew(analysis: Analysis, { blindSpots }: CheckContext):
 }
 
 /**
- * Returns a revised analysis if the line order contradicts causality and an order that preserves
- * each node's own explains all events. Slots without findings keep their order.
+ * Re-analyses a trace whose line order contradicts causality. Returns the new analysis if some
+ * order that preserves each node's own event order explains all events, and otherwise undefined.
+ * Slots without findings are not reordered.
  */
 function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
   const { trace, findings, log, slots } = result;
@@ -67,13 +68,13 @@ function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
   const violatingTraces = log === undefined ? [trace] : [...(slots?.values() ?? [])];
   if (violatingTraces.reduce((sum, { events }) => sum + events.length, 0) > MAX_EVENTS)
     return undefined;
-  const reordered = violatingTraces.map(reorderByNode);
-  if (!reordered.every(isExplained)) return undefined;
+  const reorderedTraces = violatingTraces.map(reorderByNode);
+  if (!reorderedTraces.every(isExplained)) return undefined;
   const largestSkew = prematureUses.reduce((a, b) => (b.lines > a.lines ? b : a));
   const nodes = [largestSkew.user, largestSkew.sender].filter((node) =>
     prematureUses.every(({ user, sender }) => node === user || node === sender),
   );
-  const clocks = {
+  const clockSkew = {
     line: largestSkew.finding.line,
     nodes:
       nodes.length === 0
@@ -82,17 +83,20 @@ function reanalyzeInNodeOrder(result: Analysis): Analysis | undefined {
     lines: largestSkew.lines,
   };
   const warnings = findings.filter(({ severity }) => severity === 'warning');
-  const withoutViolations = {
+  const analysisWithoutViolations = {
     ...result,
     impact: 'harmless' as const,
     findings: warnings,
     first: undefined,
     consequence: undefined,
-    clocks,
+    clocks: clockSkew,
   };
-  if (!isCleanAfterReordering(result, clocks, reordered))
-    return { ...withoutViolations, gaps: [{ kind: 'clock-skew' }, ...result.gaps] };
-  return { ...withoutViolations, ...(log !== undefined && { log: { ...log, wrongSlots: 0 } }) };
+  if (!isCleanAfterReordering(result, clockSkew, reorderedTraces))
+    return { ...analysisWithoutViolations, gaps: [{ kind: 'clock-skew' }, ...result.gaps] };
+  return {
+    ...analysisWithoutViolations,
+    ...(log !== undefined && { log: { ...log, wrongSlots: 0 } }),
+  };
 }
 
 /**
@@ -105,22 +109,24 @@ const isExplainedBySkew = (finding: Finding, { lines }: ClockSkew): boolean =>
 /** Returns true if the clock skew accounts for every finding and the reordered traces have none. */
 function isCleanAfterReordering(
   { findings, log, untold }: Analysis,
-  clocks: ClockSkew,
-  reordered: readonly MergedTrace[],
+  clockSkew: ClockSkew,
+  reorderedTraces: readonly MergedTrace[],
 ): boolean {
   const isNodeLevelFinding = ({ severity, slot }: Finding): boolean =>
     severity !== 'warning' && log !== undefined && slot === undefined;
   if (
     untold !== undefined ||
-    findings.some((finding) => isNodeLevelFinding(finding) || !isExplainedBySkew(finding, clocks))
+    findings.some(
+      (finding) => isNodeLevelFinding(finding) || !isExplainedBySkew(finding, clockSkew),
+    )
   )
     return false;
-  return reordered.every(({ trace }) => isClean(analyzeDecision(trace, {})));
+  return reorderedTraces.every(({ trace }) => isClean(analyzeDecision(trace, {})));
 }
 
 function findPrematureUse(finding: Finding, { events }: Trace): PrematureUse[] {
   const { rule, at, line, later = [] } = finding;
-  const sendEvent = events.find((traced) => traced.line === later[0]);
+  const sendEvent = events.find((tracedEvent) => tracedEvent.line === later[0]);
   if (
     !CAUSALITY_RULES.has(rule) ||
     sendEvent === undefined ||
@@ -154,7 +160,10 @@ function reorderByNode(trace: Trace): MergedTrace {
   });
 }
 
-/** Returns true if the merge forced no event and violates no safety rule. */
+/**
+ * Returns true if the merged trace violates no safety rule and every event in it came after its
+ * prerequisites.
+ */
 const isExplained = ({ trace, unexplained }: MergedTrace): boolean =>
   unexplained.size === 0 &&
   !findViolations(compileTrace(trace), trace.events).some(isSafetyFinding);

@@ -1,9 +1,12 @@
 /**
- * Analyses one decision: a single-decree trace, a register's update, or one slot of a replicated log.
+ * Analyses one consensus instance: a single-decree trace, a register's update, or one slot of a
+ * replicated log.
  *
- * The trace is read up to twice. The closed reading trusts `complete`, and classifies each finding
- * against the blind spots. If that leaves findings unresolved and none definite, the open reading
- * takes no kind of event to be complete. It finds the contradictions that no missing event explains.
+ * The trace is checked up to twice. The first pass (the closed reading) trusts the header's list of
+ * fully logged event kinds, and tests whether unlogged parts of the run could explain each finding.
+ * If that leaves findings unresolved and none definite, a second pass (the open reading) assumes
+ * that events of any kind may be missing. It finds the contradictions that no missing event
+ * explains.
  */
 import { isFastPaxos } from '../../trace/wire/profiles.js';
 import type { Trace } from '../../trace/trace.js';
@@ -20,19 +23,28 @@ import { readDecision } from './reading.js';
 import { asLogged, inferOmittedFields } from './infer-fields.js';
 
 export interface DecisionOptions extends CheckOptions {
-  /** The blind spots of the input. Without them, every finding is definite. */
+  /**
+   * The parts of the run that the input may not show. If this option is absent, every finding
+   * counts as a definite violation.
+   */
   readonly visibility?: Visibility;
-  /** The events that no order explains, if the trace was ordered from per-node logs. */
+  /**
+   * The events that are valid in no interleaving, if the trace was merged from per-node log files.
+   */
   readonly unexplained?: MergedTrace['unexplained'];
-  /** False skips the search for hidden events in the closed reading. */
+  /** If false, the first pass over the trace skips the search for unlogged events. */
   readonly searches?: boolean;
 }
 
-/** The open reading only looks for further contradictions, so it gives up sooner. */
+/**
+ * The step limit of the second pass, which assumes that any event may be missing. That pass only
+ * looks for additional contradictions, so its limit is lower than the first pass's.
+ */
 const MAX_OPEN_STEPS = 20_000;
 
 /**
- * Analyses one decision. The trace must have its omitted fields filled in by `inferOmittedFields`.
+ * Analyses one consensus instance. The trace must have its omitted fields filled in by
+ * `inferOmittedFields`.
  */
 export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analysis {
   const options = { explorations: createImpactBudget(), ...overrides };
@@ -44,8 +56,8 @@ export function analyzeDecision(trace: Trace, overrides: DecisionOptions): Analy
   const isUndecided = closedReading.unresolved.length > 0 && !hasViolation(closedReading);
   const analysis = isUndecided
     ? withOpenReading(closedReading, options)
-    : withDoubtedValues(closedReading);
-  return withUnexplained(withProbableCauses(analysis), overrides.unexplained);
+    : downgradeGuessedCounterexample(closedReading);
+  return withUnexplainedEvents(withProbableCauses(analysis), overrides.unexplained);
 }
 
 const hasViolation = ({ findings }: Analysis): boolean => findings.some(isSafetyFinding);
@@ -54,16 +66,20 @@ function withOpenReading(closedReading: Analysis, options: DecisionOptions): Ana
   const { trace } = closedReading;
   if (options.visibility?.spots.mayHaveUnknownMember === true) {
     const largerClusterTrace = { ...trace, header: withUnknownMember(trace.header) };
-    if (!hasViolation(readOpen(largerClusterTrace, { ...options, explorations: { left: 0 } })))
+    if (
+      !hasViolation(
+        checkWithAllKindsIncomplete(largerClusterTrace, { ...options, explorations: { left: 0 } }),
+      )
+    )
       return closedReading;
   }
-  const openReading = readOpen(trace, options);
+  const openReading = checkWithAllKindsIncomplete(trace, options);
   if (!hasViolation(openReading)) return closedReading;
-  const { findings, first, consequence, impact } = withDoubtedValues(openReading);
+  const { findings, first, consequence, impact } = downgradeGuessedCounterexample(openReading);
   return { ...closedReading, findings, first, consequence, impact };
 }
 
-function readOpen(trace: Trace, options: CheckOptions): Analysis {
+function checkWithAllKindsIncomplete(trace: Trace, options: CheckOptions): Analysis {
   const loggedTrace = asLogged(trace);
   const events = isFastPaxos(trace.header) ? onlyDecisions(loggedTrace.events) : loggedTrace.events;
   const openTrace = inferOmittedFields({
@@ -80,40 +96,45 @@ const withUnknownMember = (header: TraceHeader): TraceHeader => ({
   nodes: [...header.nodes, { id: '(unknown member)', roles: ['acceptor', 'leader'] }],
 });
 
-/** A counterexample that rests on guessed values proves nothing while other guesses remain. */
-function withDoubtedValues(analysis: Analysis): Analysis {
+/**
+ * Downgrades a counterexample to an unknown impact if it depends on guessed values and a different
+ * guess might explain the trace.
+ */
+function downgradeGuessedCounterexample(analysis: Analysis): Analysis {
   const isGuess = analysis.trace.supposed?.isOpen === true && analysis.impact === 'counterexample';
   return isGuess ? { ...analysis, impact: 'unknown' } : analysis;
 }
 
 /**
- * Attaches the events that no order explains. If some findings are unresolved, only definite
- * violations are kept, because the others may wait for a blind spot.
+ * Adds to the analysis the events that are valid in no interleaving. If some findings are
+ * unresolved, only the events with a definite violation are added, because the rest may depend on
+ * unlogged events.
  */
-function withUnexplained(
+function withUnexplainedEvents(
   analysis: Analysis,
   unexplained: MergedTrace['unexplained'] = new Map(),
 ): Analysis {
   if (analysis.unresolved.length === 0) return { ...analysis, unexplained };
-  const violations = new Set(analysis.findings.map(({ line }) => line));
+  const violatingLines = new Set(analysis.findings.map(({ line }) => line));
   return {
     ...analysis,
-    unexplained: new Map([...unexplained].filter(([line]) => violations.has(line))),
+    unexplained: new Map([...unexplained].filter(([line]) => violatingLines.has(line))),
   };
 }
 
 /**
- * If a counterexample exists, reports the first unresolved finding before it as its probable cause.
+ * If the analysis has a counterexample, reports the first unresolved safety finding that precedes
+ * it as the counterexample's probable cause.
  */
 function withProbableCauses(analysis: Analysis): Analysis {
   const { impact, first, unresolved } = analysis;
   if (impact !== 'counterexample' || first === undefined) return analysis;
-  const cause = unresolved.find(
+  const unresolvedCause = unresolved.find(
     ({ finding, resolution }) =>
       resolution.excuse === undefined && isSafetyFinding(finding) && finding.line <= first.line,
   );
-  if (cause === undefined) return analysis;
-  const probableCause = { ...cause.finding, unresolved: true as const };
+  if (unresolvedCause === undefined) return analysis;
+  const probableCause = { ...unresolvedCause.finding, unresolved: true as const };
   const findings = [probableCause, ...analysis.findings].sort((a, b) => a.line - b.line);
   return { ...analysis, findings, first: probableCause };
 }

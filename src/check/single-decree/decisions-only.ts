@@ -1,12 +1,13 @@
 /**
- * With fast ballots nothing can be inferred about missing events: a ballot has many values, and
- * only its leader's message shows that it is fast. The decisions can still be compared.
+ * Reduces an incompletely logged Fast Paxos trace to its decisions, which can still be compared
+ * with each other. Missing events cannot be inferred in Fast Paxos: a fast ballot can have many
+ * values, and only its leader's message shows that it is fast.
  */
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
 const DECISION_KINDS: ReadonlySet<string> = new Set(['decided', 'chosen', 'returned']);
 
-/** Keeps the decisions, without the ballot and quorum that each names. */
+/** Returns only the decision events, with their `ballot` and `quorum` fields removed. */
 export function onlyDecisions<T extends { readonly event: TraceEvent }>(events: readonly T[]): T[] {
   return events
     .filter(({ event }) => DECISION_KINDS.has(event.kind))

@@ -45,7 +45,7 @@ import { impactOfSearch } from '../types/analysis.js';
 import type { Visibility } from '../diagnosis/classify.js';
 import { anyCompleteEvent, FindingClassifier } from '../diagnosis/classify.js';
 
-/** The kinds of event that the search may assume. */
+/** The kinds of unlogged event that the search may assume in order to explain a trace. */
 const SEARCHED_KINDS = ['promise', 'accept', 'accepted'] as const;
 
 /** The first event that no run explains, and the events before it. */
@@ -56,20 +56,23 @@ export interface Contradiction {
   readonly witness: Witness | undefined;
 }
 
-/** Adds the outcome of the search for hidden events, where the event-by-event check may have overlooked something. */
+/**
+ * Searches for unlogged events that would explain the trace, and adds the outcome to the analysis.
+ * The search runs only if the event-by-event check may have missed a contradiction.
+ */
 export function withHiddenEvents(
-  result: Analysis,
+  analysis: Analysis,
   { maxSteps = MAX_EXPLANATION_STEPS, explorations = createImpactBudget() }: CheckOptions,
   visibility?: Visibility,
 ): Analysis {
-  const { trace } = result;
+  const { trace } = analysis;
   const hasSafetyFinding =
-    result.findings.some(isSafetyFinding) ||
-    result.unresolved.some(({ finding }) => isSafetyFinding(finding));
-  if (hasSafetyFinding || isFastPaxos(trace.header)) return result;
-  const compiled = compileTrace(trace);
-  const facts = extractFacts(compiled, trace.events);
-  if (!needsExplanationSearch(facts)) return result;
+    analysis.findings.some(isSafetyFinding) ||
+    analysis.unresolved.some(({ finding }) => isSafetyFinding(finding));
+  if (hasSafetyFinding || isFastPaxos(trace.header)) return analysis;
+  const compiledTrace = compileTrace(trace);
+  const facts = extractFacts(compiledTrace, trace.events);
+  if (!needsExplanationSearch(facts)) return analysis;
   const hiddenKinds = SEARCHED_KINDS.filter((kind) =>
     kind === 'promise'
       ? facts.hides.promises
@@ -79,39 +82,43 @@ export function withHiddenEvents(
   );
   const stepLimit = Math.min(maxSteps, Number.MAX_SAFE_INTEGER); // The limit must be finite, or the used budget could not be computed.
   const budget = { left: stepLimit };
-  const { kind } = findExplanation(compiled, trace.events, budget);
+  const { kind } = findExplanation(compiledTrace, trace.events, budget);
   const explanation = { steps: stepLimit - budget.left, hidden: hiddenKinds };
-  if (kind === 'explained') return { ...result, explanation: { outcome: 'found', ...explanation } };
+  if (kind === 'explained')
+    return { ...analysis, explanation: { outcome: 'found', ...explanation } };
   if (kind === 'spent')
     return {
-      ...result,
-      gaps: [...result.gaps, { kind: 'search-limit' }],
+      ...analysis,
+      gaps: [...analysis.gaps, { kind: 'search-limit' }],
       explanation: {
         outcome: 'spent',
         ...explanation,
-        line: lastExplainedLine(compiled, maxSteps),
+        line: lastExplainedLine(compiledTrace, maxSteps),
       },
     };
-  const contradiction = firstContradiction(compiled, maxSteps);
-  const finding = contradictionFinding(compiled, contradiction, hiddenKinds, maxSteps);
+  const contradiction = firstContradiction(compiledTrace, maxSteps);
+  const finding = contradictionFinding(compiledTrace, contradiction, hiddenKinds, maxSteps);
   const resolution =
     visibility &&
-    new FindingClassifier(compiled, visibility).classify(finding, anyCompleteEvent(compiled));
+    new FindingClassifier(compiledTrace, visibility).classify(
+      finding,
+      anyCompleteEvent(compiledTrace),
+    );
   if (resolution !== undefined)
-    return { ...result, unresolved: [...result.unresolved, { finding, resolution, count: 1 }] };
-  const consequence =
+    return { ...analysis, unresolved: [...analysis.unresolved, { finding, resolution, count: 1 }] };
+  const impactResult =
     explorations.left-- > 0
       ? searchImpactOfContradiction(contradiction, explorations)
       : { kind: 'unknown' as const, reason: 'enough wrong lines were explored before' };
   return {
-    ...result,
-    impact: impactOfSearch(consequence.kind),
-    findings: [...result.findings.filter(({ line }) => line <= finding.line), finding],
+    ...analysis,
+    impact: impactOfSearch(impactResult.kind),
+    findings: [...analysis.findings.filter(({ line }) => line <= finding.line), finding],
     first: finding,
-    consequence: { finding, consequence },
-    exercised: { ...result.exercised, [finding.rule]: result.exercised[finding.rule]! + 1 },
-    notTested: result.notTested.filter((rule) => rule !== finding.rule),
-    lacking: result.lacking.filter(({ rule }) => rule !== finding.rule),
+    consequence: { finding, consequence: impactResult },
+    exercised: { ...analysis.exercised, [finding.rule]: analysis.exercised[finding.rule]! + 1 },
+    notTested: analysis.notTested.filter((rule) => rule !== finding.rule),
+    lacking: analysis.lacking.filter(({ rule }) => rule !== finding.rule),
     tested: true,
     explanation: { outcome: 'none', ...explanation },
   };
@@ -122,11 +129,11 @@ export function withHiddenEvents(
  * budget of `maxSteps`.
  */
 function bisectPrefix(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   maxSteps: number,
   isTooLong: (outcome: ExplanationOutcome) => boolean,
 ): { readonly before: number; readonly witness: Witness | undefined } {
-  const { events } = compiled.trace;
+  const { events } = compiledTrace.trace;
   let [prefixLength, tooLongLength, witness]: [number, number, Witness | undefined] = [
     0,
     events.length,
@@ -134,7 +141,7 @@ function bisectPrefix(
   ];
   while (tooLongLength - prefixLength > 1) {
     const middle = (prefixLength + tooLongLength) >> 1;
-    const outcome = findExplanation(compiled, events.slice(0, middle), { left: maxSteps });
+    const outcome = findExplanation(compiledTrace, events.slice(0, middle), { left: maxSteps });
     if (isTooLong(outcome)) tooLongLength = middle;
     else
       [prefixLength, witness] = [
@@ -151,34 +158,36 @@ function bisectPrefix(
  */
 const PROBE_BUDGET_DIVISOR = 8;
 
-const lastExplainedLine = (compiled: CompiledTrace, maxSteps: number): number | undefined => {
-  const { events } = compiled.trace;
+const lastExplainedLine = (compiledTrace: CompiledTrace, maxSteps: number): number | undefined => {
+  const { events } = compiledTrace.trace;
   if (events.length > MAX_EXPLAINED_EVENTS) return undefined;
-  const { before } = bisectPrefix(
-    compiled,
+  const { before: prefixLength } = bisectPrefix(
+    compiledTrace,
     Math.ceil(maxSteps / PROBE_BUDGET_DIVISOR),
     ({ kind }) => kind !== 'explained',
   );
-  return events[before - 1]?.line;
+  return events[prefixLength - 1]?.line;
 };
 
 /**
  * Finds the first event that makes the trace unexplainable. The events before it are explainable,
  * unless the budget ran out for them.
  */
-export function firstContradiction(compiled: CompiledTrace, maxSteps: number): Contradiction {
-  const { events } = compiled.trace;
-  const { before, witness } = bisectPrefix(
-    compiled,
+export function firstContradiction(compiledTrace: CompiledTrace, maxSteps: number): Contradiction {
+  const { events } = compiledTrace.trace;
+  const { before: prefixLength, witness } = bisectPrefix(
+    compiledTrace,
     maxSteps,
     ({ kind }) => kind === 'contradiction',
   );
   const prefixWitness =
     witness ??
-    (before === 0 ? witnessIn(findExplanation(compiled, [], { left: maxSteps })) : undefined);
+    (prefixLength === 0
+      ? witnessIn(findExplanation(compiledTrace, [], { left: maxSteps }))
+      : undefined);
   return {
-    line: events[before]!,
-    precedingEvents: events.slice(0, before),
+    line: events[prefixLength]!,
+    precedingEvents: events.slice(0, prefixLength),
     witness: prefixWitness,
   };
 }
@@ -191,23 +200,28 @@ const witnessIn = (outcome: ExplanationOutcome): Witness | undefined =>
  * lines.
  */
 export function contradictionFinding(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   contradiction: Contradiction,
   kinds: readonly string[],
   maxSteps: number,
 ): Finding {
   const { line: offendingEvent, precedingEvents } = contradiction;
-  const core = minimizeContradiction(compiled, precedingEvents, offendingEvent, maxSteps);
-  const rule = identifyViolatedRule(compiled, core, offendingEvent, maxSteps);
+  const contradictingEvents = minimizeContradiction(
+    compiledTrace,
+    precedingEvents,
+    offendingEvent,
+    maxSteps,
+  );
+  const rule = identifyViolatedRule(compiledTrace, contradictingEvents, offendingEvent, maxSteps);
   return {
     line: offendingEvent.line,
     rule,
     severity: ruleNamed(rule).severity,
     at: offendingEvent.event.at,
-    blocked: blockedBy(someRunExplains(rule), { kinds, isExplained: false }, compiled.names),
+    blocked: blockedBy(someRunExplains(rule), { kinds, isExplained: false }, compiledTrace.names),
     expected: EXPECTED_BY_RULE[rule]!,
-    got: describeEvent(compiled, offendingEvent.event),
-    because: core.map(({ line }) => line),
+    got: describeEvent(compiledTrace, offendingEvent.event),
+    because: contradictingEvents.map(({ line }) => line),
   };
 }
 
@@ -222,7 +236,10 @@ const EXPECTED_BY_RULE: Readonly<Record<string, string>> = {
   'restart-remembers': 'what fits with promises and votes that the other lines prove',
 };
 
-/** The rule to blame for each kind of event when the leader rules are not the cause. */
+/**
+ * The rule that is reported for a contradicting event of each kind, if relaxing the leader rules
+ * does not remove the contradiction.
+ */
 const RULE_BY_EVENT_KIND: Readonly<Record<string, string>> = {
   promise: 'promise-reports-highest-vote',
   restart: 'restart-remembers',
@@ -235,31 +252,31 @@ const DECISION_KINDS: ReadonlySet<string> = new Set(['decided', 'chosen', 'retur
  * the events explainable, and otherwise the rule for the event's kind.
  */
 function identifyViolatedRule(
-  compiled: CompiledTrace,
-  core: readonly TracedEvent[],
+  compiledTrace: CompiledTrace,
+  contradictingEvents: readonly TracedEvent[],
   offendingEvent: TracedEvent,
   maxSteps: number,
 ): string {
   if (DECISION_KINDS.has(offendingEvent.event.kind)) return 'decision-has-quorum';
-  const lines = [...core, offendingEvent];
+  const lines = [...contradictingEvents, offendingEvent];
   if (
-    findExplanation(compiled, lines, { left: maxSteps }, { ignoresPromises: true }).kind !==
+    findExplanation(compiledTrace, lines, { left: maxSteps }, { ignoresPromises: true }).kind !==
     'explained'
   )
     return RULE_BY_EVENT_KIND[offendingEvent.event.kind] ?? 'promise-kept';
-  return findExplanation(compiled, lines, { left: maxSteps }, { allowsAnyValue: true }).kind ===
-    'explained'
+  return findExplanation(compiledTrace, lines, { left: maxSteps }, { allowsAnyValue: true })
+    .kind === 'explained'
     ? 'accept-takes-highest-vote'
     : 'accept-has-quorum';
 }
 
-function describeEvent(compiled: CompiledTrace, event: TraceEvent): string {
-  const { names, rankOf, valueOf } = compiled;
+function describeEvent(compiledTrace: CompiledTrace, event: TraceEvent): string {
+  const { names, rankOf, valueOf } = compiledTrace;
   switch (event.kind) {
     case 'promise':
       return (
         `promise of ballot ${names.ballot(rankOf(event.ballot))} that reports ` +
-        `${showVote(highestVoteAmong(translateVotes(compiled, event.votes ?? [])), names)}`
+        `${showVote(highestVoteAmong(translateVotes(compiledTrace, event.votes ?? [])), names)}`
       );
     case 'accept':
       return `accept(${names.ballot(rankOf(event.ballot))}, ${names.value(valueOf(event.value))})`;
@@ -277,20 +294,20 @@ function describeEvent(compiled: CompiledTrace, event: TraceEvent): string {
 
 /** Returns true if the events pass the event-by-event safety rules but no run explains them. */
 export const isContradiction = (
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   lines: readonly TracedEvent[],
   budget: ExplanationBudget,
 ): boolean =>
   budget.left > 0 &&
-  !findViolations(compiled, lines).some(isSafetyFinding) &&
-  findExplanation(compiled, lines, budget).kind === 'contradiction';
+  !findViolations(compiledTrace, lines).some(isSafetyFinding) &&
+  findExplanation(compiledTrace, lines, budget).kind === 'contradiction';
 
 /**
  * Returns a minimal set of earlier events that contradicts the offending event. Removing any of
  * them makes the rest explainable or violates an ordinary rule.
  */
 function minimizeContradiction(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   precedingEvents: readonly TracedEvent[],
   offendingEvent: TracedEvent,
   maxSteps: number,
@@ -298,17 +315,19 @@ function minimizeContradiction(
   const budget: ExplanationBudget = { left: maxSteps };
   return minimizeList(
     precedingEvents,
-    (subset) => (isContradiction(compiled, [...subset, offendingEvent], budget) ? subset : null),
-    MAX_CORE_LINES,
+    (subset) =>
+      isContradiction(compiledTrace, [...subset, offendingEvent], budget) ? subset : null,
+    MAX_EXAMINED_EVENTS,
   );
 }
 
 /** The total number of events that minimization may examine. */
-const MAX_CORE_LINES = 300_000;
+const MAX_EXAMINED_EVENTS = 300_000;
 
 /**
- * Searches for the impact of a contradiction, starting from the witness of the preceding events
- * plus the offending event. Other witnesses may exist, so only a disagreement is conclusive.
+ * Searches for the safety impact of a contradiction. The search starts from one run that explains
+ * the preceding events, followed by the offending event. Other such runs may exist, so finding no
+ * disagreement proves nothing.
  */
 function searchImpactOfContradiction(
   { line, witness }: Contradiction,
@@ -319,14 +338,14 @@ function searchImpactOfContradiction(
   const events = [...witness.trace.events, { event: witness.translateEvent(line.event), line: 0 }];
   const compiledWitness = { ...compileTrace({ ...witness.trace, events }), names: witness.names };
   const checker = createCheckerContext(compiledWitness);
-  for (const traced of events) checkEvent(checker, traced.event, traced.line);
-  const consequence = searchImpact(compiledWitness, {
+  for (const tracedEvent of events) checkEvent(checker, tracedEvent.event, tracedEvent.line);
+  const impactResult = searchImpact(compiledWitness, {
     cluster: checker.state.cluster,
     decided: [...checker.state.chosen, ...checker.state.decided],
     limits,
   });
-  if (consequence.kind !== 'none') return consequence;
-  const { acceptors, ballots, values } = consequence.bounds;
+  if (impactResult.kind !== 'none') return impactResult;
+  const { acceptors, ballots, values } = impactResult.bounds;
   return {
     kind: 'unknown',
     reason:

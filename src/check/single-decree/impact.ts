@@ -1,4 +1,7 @@
-/** Searches for the safety impact of each definite violation in one decision, as the violations are found. */
+/**
+ * Searches for the safety impact of each definite violation in one consensus instance, as the
+ * violations are found.
+ */
 import type { ImpactSearchBudget } from '../types/result.js';
 import { DEFAULT_MAX_IMPACT_SEARCHES } from '../types/result.js';
 import type { ClassifyingContext } from '../diagnosis/classify.js';
@@ -49,12 +52,12 @@ export class ImpactSearch {
     return !isCounterexample && this.worst.consequence.kind !== 'disagreement';
   }
 
-  private recordIfWorse(finding: Finding, consequence: Consequence): void {
+  private recordIfWorse(finding: Finding, impactResult: Consequence): void {
     if (
       this.worst === undefined ||
-      IMPACT_SEVERITY[consequence.kind] > IMPACT_SEVERITY[this.worst.consequence.kind]
+      IMPACT_SEVERITY[impactResult.kind] > IMPACT_SEVERITY[this.worst.consequence.kind]
     )
-      this.worst = { finding, consequence };
+      this.worst = { finding, consequence: impactResult };
   }
 
   private search(finding: Finding): Consequence {
@@ -65,9 +68,9 @@ export class ImpactSearch {
           : `only the first ${DEFAULT_MAX_IMPACT_SEARCHES} wrong lines are explored`;
       return { kind: 'unknown', reason };
     }
-    const consequence = this.searchFrom(this.checker);
-    const isProven = consequence.kind !== 'disagreement' || finding.severity === 'consensus';
-    if (isProven || !this.wasUnsafeBefore(finding)) return consequence;
+    const impactResult = this.searchFrom(this.checker);
+    const isProven = impactResult.kind !== 'disagreement' || finding.severity === 'consensus';
+    if (isProven || !this.wasUnsafeBefore(finding)) return impactResult;
     return {
       kind: 'unknown',
       reason:
@@ -88,25 +91,28 @@ export class ImpactSearch {
     )
       return false;
     const priorChecker = createCheckerContext(compiled);
-    for (const traced of compiled.trace.events)
-      if (traced.line < line) checkEvent(priorChecker, traced.event, traced.line);
+    for (const tracedEvent of compiled.trace.events)
+      if (tracedEvent.line < line) checkEvent(priorChecker, tracedEvent.event, tracedEvent.line);
     return this.searchFrom(priorChecker).kind === 'disagreement';
   }
 
   private searchFrom(checker: CheckerContext<CompiledTrace>): Consequence {
     const { state } = checker;
-    const chosenOrDecided = [...state.chosen, ...state.decided];
+    const chosenOrDecidedValues = [...state.chosen, ...state.decided];
     return searchImpact(checker.compiled, {
       cluster: state.cluster,
-      decided: chosenOrDecided,
+      decided: chosenOrDecidedValues,
       begunAgain: state.reopenedBallots,
       // A value that is already chosen violates validity without any search.
-      madeUp: unrequestedValues(checker).filter((value) => !chosenOrDecided.includes(value)),
+      madeUp: unrequestedValues(checker).filter((value) => !chosenOrDecidedValues.includes(value)),
       limits: this.explorations,
     });
   }
 
-  /** True if an acceptor falls below its promise after a restart that does not log the recovered promise. */
+  /**
+   * Returns true if the acceptor acted below a ballot that it had promised, and it crashed or
+   * restarted in between without logging its recovered promise.
+   */
   private followsRestartWithoutState({
     rule,
     at,
@@ -116,11 +122,11 @@ export class ImpactSearch {
     const { header, events } = this.checker.compiled.trace;
     if (!BELOW_PROMISE_RULES.has(rule) || header.durable === 'none') return false;
     const crashesAndRestarts = events.filter(
-      (traced) =>
-        traced.line > promiseLine &&
-        traced.line < line &&
-        traced.event.at === at &&
-        (traced.event.kind === 'restart' || traced.event.kind === 'crash'),
+      (tracedEvent) =>
+        tracedEvent.line > promiseLine &&
+        tracedEvent.line < line &&
+        tracedEvent.event.at === at &&
+        (tracedEvent.event.kind === 'restart' || tracedEvent.event.kind === 'crash'),
     );
     const lastEvent = crashesAndRestarts.at(-1)?.event;
     return lastEvent !== undefined && !('promised' in lastEvent);

@@ -27,7 +27,7 @@ interface Completion {
   readonly fillIn: (event: TraceEvent) => TraceEvent;
 }
 
-/** The number of guesses that are tried. */
+/** The maximum number of guesses at a trace's omitted fields that are tried. */
 const MAX_GUESSES = 200;
 
 /**
@@ -47,38 +47,44 @@ function findBestGuess<T extends { readonly trace: Trace }>(
   build: (completion: Completion) => T,
   fitOf: (candidate: T) => GuessFit,
 ): T {
-  const ballots = new BallotValueGuesser(header, events);
+  const valueGuesser = new BallotValueGuesser(header, events);
   const dropOptions = promiseDropOptions(header, events);
-  const isOnlyGuess = ballots.unknownBallots.length === 0 && dropOptions.length === 1;
-  let best: { candidate: T; fit: GuessFit; dropsPromises: boolean } | undefined;
+  const isOnlyGuess = valueGuesser.unknownBallots.length === 0 && dropOptions.length === 1;
+  let bestGuess: { candidate: T; fit: GuessFit; dropsPromises: boolean } | undefined;
   let guessCount = 0;
-  const withAssumptions = (candidate: T, promises: boolean, isOpen: boolean): T => ({
+  const withAssumptions = (candidate: T, hasDroppedPromises: boolean, isOpen: boolean): T => ({
     ...candidate,
     trace: {
       ...candidate.trace,
-      supposed: { values: ballots.unknownBallots.length > 0, promises, isOpen },
+      supposed: {
+        values: valueGuesser.unknownBallots.length > 0,
+        promises: hasDroppedPromises,
+        isOpen,
+      },
     },
   });
-  for (const proposed of ballots.assignments()) {
+  for (const valuesByBallot of valueGuesser.assignments()) {
     for (const dropsPromises of dropOptions) {
-      const candidate = build(completionOf(header, events, ballots, proposed, dropsPromises));
+      const candidate = build(
+        completionOf(header, events, valueGuesser, valuesByBallot, dropsPromises),
+      );
       const fit = isOnlyGuess ? 'valid' : fitOf(candidate);
       if (fit === 'valid') return withAssumptions(candidate, dropsPromises, !isOnlyGuess);
-      if (best === undefined || GUESS_FITS.indexOf(fit) < GUESS_FITS.indexOf(best.fit))
-        best = { candidate, fit, dropsPromises };
+      if (bestGuess === undefined || GUESS_FITS.indexOf(fit) < GUESS_FITS.indexOf(bestGuess.fit))
+        bestGuess = { candidate, fit, dropsPromises };
       if (++guessCount === MAX_GUESSES)
-        return withAssumptions(best.candidate, best.dropsPromises, true);
+        return withAssumptions(bestGuess.candidate, bestGuess.dropsPromises, true);
     }
   }
-  const { candidate, fit, dropsPromises } = best!;
+  const { candidate, fit, dropsPromises } = bestGuess!;
   return withAssumptions(candidate, dropsPromises, fit === 'unresolved');
 }
 
 /**
- * Returns the options to try for promises without a report: true drops them, false infers the
- * report. They must be dropped if votes are incomplete, because they may have reported an unlogged
- * vote. Both are tried if only a crash can hide a vote. They are kept if dropping them would hide a
- * finding.
+ * Returns the treatments to try for promises that omit their reported vote: true drops such
+ * promises, and false infers the vote. They are dropped if the trace does not log every vote,
+ * because they may have reported an unlogged one. Both treatments are tried if only a crash can
+ * leave a vote unlogged. The promises are always kept if dropping them would hide a finding.
  */
 function promiseDropOptions(
   header: TraceHeader,
@@ -101,7 +107,7 @@ function promiseDropOptions(
     : [false];
 }
 
-/** Returns the trace of one decision with its omitted fields filled in. */
+/** Returns the trace of one consensus instance with its omitted fields filled in. */
 export function inferOmittedFields(trace: Trace, visibility?: Visibility): Trace {
   const bareEvents = trace.events.map(({ event }) => event);
   const build = ({ header, fillIn }: Completion): { trace: Trace } => ({
@@ -174,8 +180,8 @@ function fitOf(trace: Trace, visibility: Visibility | undefined): GuessFit {
 function completionOf(
   header: TraceHeader,
   events: readonly TraceEvent[],
-  ballots: BallotValueGuesser,
-  proposed: ValuesByBallot,
+  valueGuesser: BallotValueGuesser,
+  valuesByBallot: ValuesByBallot,
   dropsPromises: boolean,
 ): Completion {
   const castVotes = new Map<string, ReportedVote[]>();
@@ -191,7 +197,7 @@ function completionOf(
           : dropsPromises
             ? toEmptyStateEvent(event)
             : Object.assign(
-                markInferred({ ...event, votes: inferReport(event, nodeVotes, ballots) }),
+                markInferred({ ...event, votes: inferReport(event, nodeVotes, valueGuesser) }),
                 {
                   'x-inferred-report': true,
                 },
@@ -199,17 +205,18 @@ function completionOf(
       );
       continue;
     }
-    const filled = !isPartiallyLogged(event)
+    const filledEvent = !isPartiallyLogged(event)
       ? event
-      : markInferred(withValues(event, (ballot) => proposed.get(ballots.keyOf(ballot))));
-    if (filled.kind === 'accepted') nodeVotes.push({ ballot: filled.ballot, value: filled.value });
-    filledEvents.set(event, filled);
+      : markInferred(withValues(event, (ballot) => valuesByBallot.get(valueGuesser.keyOf(ballot))));
+    if (filledEvent.kind === 'accepted')
+      nodeVotes.push({ ballot: filledEvent.ballot, value: filledEvent.value });
+    filledEvents.set(event, filledEvent);
   }
   const complete = dropsPromises
     ? header.complete.filter((kind) => kind !== 'promise')
     : header.complete;
-  for (const [event, filled] of filledEvents)
-    if (filled !== event) originalEvents.set(filled, event);
+  for (const [event, filledEvent] of filledEvents)
+    if (filledEvent !== event) originalEvents.set(filledEvent, event);
   return { header: { ...header, complete }, fillIn: (event) => filledEvents.get(event) ?? event };
 }
 
@@ -223,14 +230,14 @@ const markInferred = (event: TraceEvent): TraceEvent =>
 function inferReport(
   { ballot }: PromiseEvent,
   castVotes: readonly ReportedVote[],
-  ballots: BallotValueGuesser,
+  valueGuesser: BallotValueGuesser,
 ): ReportedVote[] {
-  const lowerVotes = castVotes.filter((vote) => ballots.isBelow(vote.ballot, ballot));
+  const lowerVotes = castVotes.filter((vote) => valueGuesser.isBelow(vote.ballot, ballot));
   return lowerVotes.length === 0
     ? []
     : [
-        lowerVotes.reduce((highest, vote) =>
-          ballots.isBelow(highest.ballot, vote.ballot) ? vote : highest,
+        lowerVotes.reduce((highestVote, vote) =>
+          valueGuesser.isBelow(highestVote.ballot, vote.ballot) ? vote : highestVote,
         ),
       ];
 }

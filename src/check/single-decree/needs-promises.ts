@@ -1,6 +1,7 @@
 /**
- * A promise that omits its report is dropped if the report cannot be inferred. This module detects
- * when dropping it would hide a finding that does not depend on the report.
+ * A promise that omits its reported vote is dropped if that vote cannot be inferred. This module
+ * detects when dropping such promises would hide a violation that does not depend on the reported
+ * vote.
  */
 import { includesQuorum } from '../../../model/quorum.js';
 import type { TraceEvent, TraceHeader } from '../../trace/wire/wire.js';
@@ -8,15 +9,21 @@ import type { CompiledTrace } from '../rules/compile.js';
 import { compileTrace } from '../rules/compile.js';
 
 /**
- * Returns true if a proposal lacks a quorum of promises, or a new vote lies below a promise. Each
- * node's events must be in that node's order.
+ * Returns true if a proposal lacks a quorum of promises, or an acceptor casts a new vote in a lower
+ * ballot than it has promised. Each node's events must be in that node's order.
  */
 export function needsPromises(header: TraceHeader, events: readonly TraceEvent[]): boolean {
-  const traced = events.map((event, line) => ({ event, line }));
-  const compiled = compileTrace({ file: '', header, headerLine: 0, warnings: [], events: traced });
+  const tracedEvents = events.map((event, line) => ({ event, line }));
+  const compiledTrace = compileTrace({
+    file: '',
+    header,
+    headerLine: 0,
+    warnings: [],
+    events: tracedEvents,
+  });
   return (
-    (compiled.isComplete('promise') && lacksQuorum(compiled, events)) ||
-    (compiled.isComplete('accepted') && votesBelowPromise(compiled, events))
+    (compiledTrace.isComplete('promise') && lacksQuorum(compiledTrace, events)) ||
+    (compiledTrace.isComplete('accepted') && votesBelowPromise(compiledTrace, events))
   );
 }
 
@@ -24,7 +31,8 @@ function lacksQuorum(
   { header, isInOrder, acceptors, quorums, rankOf, needsPhase1 }: CompiledTrace,
   events: readonly TraceEvent[],
 ): boolean {
-  // In per-node order a promise may come before the proposal wherever it is listed.
+  // Without a real order across nodes, any promise may have preceded the proposal, so all promises
+  // are processed first.
   const orderedEvents =
     header.order === 'total' && isInOrder
       ? events
@@ -47,14 +55,17 @@ function votesBelowPromise({ rankOf }: CompiledTrace, events: readonly TraceEven
   const castVotes = new Set<string>();
   return events.some((event) => {
     if (event.kind !== 'promise' && event.kind !== 'accepted') return false;
-    const [ballot, highest] = [rankOf(event.ballot), highestPromises.get(event.at) ?? 0];
+    const [ballot, highestPromisedBallot] = [
+      rankOf(event.ballot),
+      highestPromises.get(event.at) ?? 0,
+    ];
     if (event.kind === 'promise') {
-      highestPromises.set(event.at, Math.max(highest, ballot));
+      highestPromises.set(event.at, Math.max(highestPromisedBallot, ballot));
       return false;
     }
-    const vote = `${ballot} ${event.at}`;
-    const isNew = !castVotes.has(vote);
-    castVotes.add(vote);
-    return isNew && ballot < highest;
+    const voteKey = `${ballot} ${event.at}`;
+    const isNewVote = !castVotes.has(voteKey);
+    castVotes.add(voteKey);
+    return isNewVote && ballot < highestPromisedBallot;
   });
 }

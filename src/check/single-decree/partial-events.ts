@@ -8,7 +8,7 @@ import type { ExerciseCounts } from '../rules/context.js';
 import type { Analysis } from '../types/analysis.js';
 import { isTested, findUntestedRules } from '../types/result.js';
 
-/** The placeholder for a value that no event gives. */
+/** The placeholder for a proposed value that appears in no logged event. */
 export const UNLOGGED_VALUE = 'a value that is not logged';
 
 /** The kinds of event that carry a ballot's value. */
@@ -50,15 +50,15 @@ export function withValues(
   const withValue = (vote: ReportedVote): ReportedVote =>
     lacksValue(vote) ? { ...vote, value: valueOf(vote.ballot) } : vote;
   const { votes } = event as { readonly votes?: readonly ReportedVote[] };
-  const withFilledVotes =
+  const eventWithFilledVotes =
     votes === undefined ? event : ({ ...event, votes: votes.map(withValue) } as TraceEvent);
   const { ballot, value, upto } = event as Partial<ReportedVote> & { readonly upto?: unknown };
   return VALUE_CARRYING_KINDS.has(event.kind) &&
     ballot !== undefined &&
     value === undefined &&
     upto === undefined
-    ? ({ ...withFilledVotes, value: valueOf(ballot) } as TraceEvent)
-    : withFilledVotes;
+    ? ({ ...eventWithFilledVotes, value: valueOf(ballot) } as TraceEvent)
+    : eventWithFilledVotes;
 }
 
 /** Returns true if the event omits a value or a promise's report. */
@@ -139,7 +139,7 @@ export class OmissionCounter {
    * their full count.
    */
   realCoverage(
-    exercised: ExerciseCounts,
+    exerciseCounts: ExerciseCounts,
     { values, promises }: Pick<TraceAssumptions, 'values' | 'promises'>,
     violatedRules: ReadonlySet<string>,
   ): ExerciseCounts {
@@ -154,30 +154,34 @@ export class OmissionCounter {
           ? 0
           : Math.max(0, count - (this.assumedExerciseCounts.get(rule) ?? 0));
     return Object.fromEntries(
-      Object.entries(exercised).map(([rule, count]) => [rule, adjustedCount(rule, count)]),
+      Object.entries(exerciseCounts).map(([rule, count]) => [rule, adjustedCount(rule, count)]),
     );
   }
 }
 
 /**
- * Removes the coverage that rests on assumed values and reports. `assumed` has one entry for each
- * trace whose omitted fields were inferred.
+ * Removes from the rule coverage every check that relied on inferred values or inferred promise
+ * reports. `assumptions` has one entry for each trace whose omitted fields were inferred.
  */
 export function withoutAssumedCoverage(
   analysis: Analysis,
   omissions: OmissionCounter,
-  assumed: readonly (Pick<TraceAssumptions, 'values' | 'promises'> | undefined)[],
+  assumptions: readonly (Pick<TraceAssumptions, 'values' | 'promises'> | undefined)[],
 ): Analysis {
   if (omissions.lines === 0) return analysis;
-  const values = assumed.some((assumption) => assumption?.values === true);
-  const promises = assumed.some((assumption) => assumption?.promises === true);
+  const hasAssumedValues = assumptions.some((assumption) => assumption?.values === true);
+  const hasDroppedPromises = assumptions.some((assumption) => assumption?.promises === true);
   const violatedRules = new Set(analysis.findings.map(({ rule }) => rule));
-  const exercised = omissions.realCoverage(analysis.exercised, { values, promises }, violatedRules);
+  const exerciseCounts = omissions.realCoverage(
+    analysis.exercised,
+    { values: hasAssumedValues, promises: hasDroppedPromises },
+    violatedRules,
+  );
   return {
     ...analysis,
-    exercised,
-    tested: isTested(exercised),
-    notTested: findUntestedRules(exercised),
-    untold: { lines: omissions.lines, supposes: values },
+    exercised: exerciseCounts,
+    tested: isTested(exerciseCounts),
+    notTested: findUntestedRules(exerciseCounts),
+    untold: { lines: omissions.lines, supposes: hasAssumedValues },
   };
 }

@@ -1,4 +1,7 @@
-/** One reading of one decision: checks each event against the rules, and selects the findings to report. */
+/**
+ * Makes one pass over the trace of a consensus instance: checks each event against the rules, and
+ * selects the findings to report.
+ */
 import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
 import { blockedBy } from '../../../model/guard.js';
 import type { Trace } from '../../trace/trace.js';
@@ -46,14 +49,14 @@ export function readDecision(
 
 function checkHeader({ compiled, exercised, findings }: CheckerContext<CompiledTrace>): void {
   exercised['quorums-intersect'] = 1;
-  const blocked = blockedBy(quorumsIntersect, compiled.quorums, compiled.names);
-  if (blocked.length === 0) return;
+  const failedConditions = blockedBy(quorumsIntersect, compiled.quorums, compiled.names);
+  if (failedConditions.length === 0) return;
   findings.push({
     line: compiled.trace.headerLine,
     rule: 'quorums-intersect',
     severity: 'safety',
     at: undefined,
-    blocked,
+    blocked: failedConditions,
     because: [],
     expected: 'quorums of phase 1 and phase 2 that have an acceptor in common',
     got: compiled.quorums.name,
@@ -62,81 +65,92 @@ function checkHeader({ compiled, exercised, findings }: CheckerContext<CompiledT
 
 function analysisOf(
   checker: ClassifyingContext,
-  worst: ImpactSearch['worst'],
+  worstImpact: ImpactSearch['worst'],
   maxErrors: number,
 ): Analysis {
   const { compiled, exercised, resolutions } = checker;
   const findings = checker.findings.filter((finding) => !resolutions.has(finding));
   const consensusFinding = findings.find(({ severity }) => severity === 'consensus');
-  const first =
+  const firstViolation =
     findings.find(isSafetyFinding) ?? findings.find(({ severity }) => severity === 'deviation');
-  const reported = selectIndependentFindings(compiled, findings, maxErrors);
+  const reportedFindings = selectIndependentFindings(compiled, findings, maxErrors);
   const isHeadline = (finding: Finding): boolean =>
-    finding === first || finding === consensusFinding || finding === worst?.finding;
+    finding === firstViolation || finding === consensusFinding || finding === worstImpact?.finding;
   const isEarlyMinorFinding = (finding: Finding): boolean =>
     !isSafetyFinding(finding) &&
-    (first === undefined || finding.line <= first.line || first.severity === 'deviation');
+    (firstViolation === undefined ||
+      finding.line <= firstViolation.line ||
+      firstViolation.severity === 'deviation');
   for (const finding of findings)
-    if (!reported.has(finding) && (isHeadline(finding) || isEarlyMinorFinding(finding)))
-      reported.set(finding, isHeadline(finding) ? withCore(compiled, finding) : finding);
-  const tested = isTested(exercised);
-  const notTested = findUntestedRules(exercised);
+    if (!reportedFindings.has(finding) && (isHeadline(finding) || isEarlyMinorFinding(finding)))
+      reportedFindings.set(
+        finding,
+        isHeadline(finding) ? withMinimalCitedLines(compiled, finding) : finding,
+      );
+  const isTraceTested = isTested(exercised);
+  const untestedRules = findUntestedRules(exercised);
   const kinds = new Set(compiled.trace.events.map(({ event }) => event.kind));
   return {
     trace: compiled.trace,
     events: compiled.trace.events.length,
     impact:
-      consensusFinding === undefined ? impactOfSearch(worst?.consequence.kind) : 'counterexample',
+      consensusFinding === undefined
+        ? impactOfSearch(worstImpact?.consequence.kind)
+        : 'counterexample',
     unresolved: [...resolutions].map(([finding, resolution]) => ({
       finding,
       resolution,
       count: 1,
     })),
     gaps: [],
-    findings: findings.flatMap((finding) => reported.get(finding) ?? []),
-    first: first && reported.get(first),
-    consequence: worst && {
-      ...worst,
-      finding: reported.get(worst.finding) ?? worst.finding,
+    findings: findings.flatMap((finding) => reportedFindings.get(finding) ?? []),
+    first: firstViolation && reportedFindings.get(firstViolation),
+    consequence: worstImpact && {
+      ...worstImpact,
+      finding: reportedFindings.get(worstImpact.finding) ?? worstImpact.finding,
     },
-    tested,
+    tested: isTraceTested,
     exercised,
-    notTested,
-    lacking: rulesLackingEvents(compiled.header, kinds, notTested),
+    notTested: untestedRules,
+    lacking: rulesLackingEvents(compiled.header, kinds, untestedRules),
 
     unexplained: new Map(),
   };
 }
 
-function withCore(compiled: CompiledTrace, finding: Finding): Finding {
-  const later = findLatePrerequisites(compiled, finding);
+function withMinimalCitedLines(compiled: CompiledTrace, finding: Finding): Finding {
+  const latePrerequisiteLines = findLatePrerequisites(compiled, finding);
   return {
     ...finding,
     because: minimalCoreOf(compiled, finding),
-    ...(later.length > 0 && { later }),
+    ...(latePrerequisiteLines.length > 0 && { later: latePrerequisiteLines }),
   };
 }
 
-/** The number of safety findings that are examined for independent causes. */
+/**
+ * The maximum number of safety findings that are examined to separate root causes from follow-on
+ * violations.
+ */
 const MAX_EXAMINED_FINDINGS = 50;
 
 /**
  * Selects up to `maxCount` safety findings that do not depend on another violating line, so that
- * follow-on violations are hidden. Maps each to a copy with its minimal core.
+ * follow-on violations are hidden. Maps each selected finding to a copy that cites a minimal set of
+ * contradicting lines.
  */
 function selectIndependentFindings(
   compiled: CompiledTrace,
   findings: readonly Finding[],
   maxCount: number,
 ): Map<Finding, Finding> {
-  const selected = new Map<Finding, Finding>();
+  const selectedFindings = new Map<Finding, Finding>();
   const violatingLines = new Set<number>();
   for (const finding of findings.filter(isSafetyFinding).slice(0, MAX_EXAMINED_FINDINGS)) {
-    if (selected.size >= maxCount || violatingLines.has(finding.line)) continue;
-    const minimized = withCore(compiled, finding);
-    if (!minimized.because.some((line) => violatingLines.has(line)))
-      selected.set(finding, minimized);
+    if (selectedFindings.size >= maxCount || violatingLines.has(finding.line)) continue;
+    const minimizedFinding = withMinimalCitedLines(compiled, finding);
+    if (!minimizedFinding.because.some((line) => violatingLines.has(line)))
+      selectedFindings.set(finding, minimizedFinding);
     violatingLines.add(finding.line);
   }
-  return selected;
+  return selectedFindings;
 }

@@ -1,4 +1,7 @@
-/** The analysis of a run with one decision, which the `synod`, `fast` and `register` profiles share. */
+/**
+ * Analyses a run that has a single consensus instance. The `synod`, `fast` and `register` profiles
+ * share this analysis.
+ */
 import type { JoinedParts } from '../../trace/parts.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 import type { Analysis } from '../types/analysis.js';
@@ -32,10 +35,12 @@ export function analyzeUnordered(
 function withOmissions(analysis: Analysis, loggedEvents: readonly TracedEvent[]): Analysis {
   const omissions = new OmissionCounter();
   for (const { event } of loggedEvents) omissions.see(event);
-  const withRealCoverage = withoutAssumedCoverage(analysis, omissions, [analysis.trace.supposed]);
-  if (!hasIncomparableValues(analysis.trace)) return withRealCoverage;
+  const analysisWithRealCoverage = withoutAssumedCoverage(analysis, omissions, [
+    analysis.trace.supposed,
+  ]);
+  if (!hasIncomparableValues(analysis.trace)) return analysisWithRealCoverage;
   return {
-    ...withRealCoverage,
-    gaps: [...withRealCoverage.gaps, { kind: 'values-not-comparable' }],
+    ...analysisWithRealCoverage,
+    gaps: [...analysisWithRealCoverage.gaps, { kind: 'values-not-comparable' }],
   };
 }

@@ -38,14 +38,15 @@ const SKIPPABLE_FRAME = Buffer.concat([
 /** A frame that declares a 4 TB window. */
 const HUGE_WINDOW_FRAME = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0x00, 0xff, 1, 0, 0);
 
-async function* chunks(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Array> {
-  for (let offset = 0; offset < bytes.length; offset += size)
-    yield await Promise.resolve(bytes.subarray(offset, offset + size));
+async function* chunks(bytes: Uint8Array, chunkSize: number): AsyncGenerator<Uint8Array> {
+  for (let offset = 0; offset < bytes.length; offset += chunkSize)
+    yield await Promise.resolve(bytes.subarray(offset, offset + chunkSize));
 }
 
-async function textOf(bytes: Uint8Array, size = 1000): Promise<string> {
+async function textOf(bytes: Uint8Array, chunkSize = 1000): Promise<string> {
   const outputChunks: Uint8Array[] = [];
-  for await (const chunk of decompressInput(chunks(bytes, size), 'log')) outputChunks.push(chunk);
+  for await (const chunk of decompressInput(chunks(bytes, chunkSize), 'log'))
+    outputChunks.push(chunk);
   return Buffer.concat(outputChunks).toString();
 }
 
@@ -61,7 +62,8 @@ async function readUntilItFails(bytes: Uint8Array): Promise<void> {
 
 describe('compressed input', () => {
   it('decompresses gzip in chunks of any size and with several members', async () => {
-    for (const size of [1, 3, 4, 100, 1e6]) expect(await textOf(gzipSync(TEXT), size)).toBe(TEXT);
+    for (const chunkSize of [1, 3, 4, 100, 1e6])
+      expect(await textOf(gzipSync(TEXT), chunkSize)).toBe(TEXT);
     expect(await textOf(Buffer.concat([gzipSync(TEXT), gzipSync(TEXT)]))).toBe(TEXT + TEXT);
   });
 
@@ -115,13 +117,13 @@ describe('compressed input', () => {
   it('rejects a partly zeroed gzip member but accepts trailing zeros as padding', async () => {
     const [firstMember, secondMember] = [gzipSync(TEXT), gzipSync(TEXT)];
     const zeroedMember = Buffer.concat([Buffer.alloc(4), secondMember.subarray(4)]);
-    for (const size of [1, 7, firstMember.length, 1e6]) {
+    for (const chunkSize of [1, 7, firstMember.length, 1e6]) {
       await expect(
-        textOf(Buffer.concat([firstMember, zeroedMember]), size),
-        `chunks of ${size}`,
+        textOf(Buffer.concat([firstMember, zeroedMember]), chunkSize),
+        `chunks of ${chunkSize}`,
       ).rejects.toMatchObject({ code: 'DAMAGED_ARCHIVE' });
       expect(
-        await textOf(Buffer.concat([firstMember, secondMember, Buffer.alloc(512)]), size),
+        await textOf(Buffer.concat([firstMember, secondMember, Buffer.alloc(512)]), chunkSize),
       ).toBe(TEXT + TEXT);
     }
     await expect(
@@ -134,9 +136,9 @@ describe('compressed input', () => {
     'rejects gzip followed by %j',
     async (trailingText) => {
       const archive = gzipSync(TEXT);
-      for (const size of [1, archive.length, 1e6])
+      for (const chunkSize of [1, archive.length, 1e6])
         await expect(
-          textOf(Buffer.concat([archive, Buffer.from(trailingText)]), size),
+          textOf(Buffer.concat([archive, Buffer.from(trailingText)]), chunkSize),
         ).rejects.toMatchObject({ code: 'DAMAGED_ARCHIVE' });
     },
   );
@@ -148,16 +150,18 @@ describe('compressed input', () => {
 
 describe.skipIf(!canReadZstd)('zstd input (needs the zstd program or Node 22.15)', () => {
   it('is decompressed in chunks of any size', async () => {
-    for (const size of [1, 3, 4, 100, 1e6]) {
-      expect(await textOf(ZSTD_LEVEL_3, size)).toBe(TEXT);
-      expect(await textOf(ZSTD_LEVEL_19, size)).toBe(TEXT);
+    for (const chunkSize of [1, 3, 4, 100, 1e6]) {
+      expect(await textOf(ZSTD_LEVEL_3, chunkSize)).toBe(TEXT);
+      expect(await textOf(ZSTD_LEVEL_19, chunkSize)).toBe(TEXT);
     }
     expect(await textOf(ZSTD_NEWLINES)).toBe('\n'.repeat(300_000));
   });
 
   it('may have several frames, with skippable frames in any position', async () => {
-    for (const size of [1, 7, ZSTD_LEVEL_3.length, 1e6]) {
-      expect(await textOf(Buffer.concat([ZSTD_LEVEL_3, ZSTD_LEVEL_19]), size)).toBe(TEXT + TEXT);
+    for (const chunkSize of [1, 7, ZSTD_LEVEL_3.length, 1e6]) {
+      expect(await textOf(Buffer.concat([ZSTD_LEVEL_3, ZSTD_LEVEL_19]), chunkSize)).toBe(
+        TEXT + TEXT,
+      );
       expect(
         await textOf(
           Buffer.concat([
@@ -168,10 +172,10 @@ describe.skipIf(!canReadZstd)('zstd input (needs the zstd program or Node 22.15)
             ZSTD_LEVEL_19,
             SKIPPABLE_FRAME,
           ]),
-          size,
+          chunkSize,
         ),
       ).toBe(TEXT + TEXT);
-      expect(await textOf(SKIPPABLE_FRAME, size)).toBe('');
+      expect(await textOf(SKIPPABLE_FRAME, chunkSize)).toBe('');
     }
   });
 

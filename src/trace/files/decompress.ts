@@ -21,9 +21,10 @@ const MAGIC_BYTES = 4;
 const { createZstdDecompress } = zlib as { createZstdDecompress?: () => Transform };
 
 /**
- * Decompresses gzip and zstd input and passes other input through. It uses the `zstd` program if
- * Node lacks zstd support. Throws TraceSyntaxError DAMAGED_ARCHIVE for truncated or corrupt data
- * and INVALID_UTF8 if no zstd decoder is available, and rethrows errors of the input.
+ * Decompresses gzip and zstd input, and passes other input through unchanged. Falls back to the
+ * `zstd` program if Node lacks zstd support. Throws TraceSyntaxError DAMAGED_ARCHIVE for truncated
+ * or corrupt data, and INVALID_UTF8 if no zstd decoder is available. Errors of the input stream are
+ * rethrown.
  */
 export async function* decompressInput(
   input: AsyncIterable<Uint8Array>,
@@ -61,13 +62,13 @@ async function* trackNonZeroEnd(
 
 function* zeroBytes(count: number): Generator<Uint8Array> {
   const zeroChunk = new Uint8Array(Math.min(count, 65_536));
-  for (let remaining = count; remaining > 0; remaining -= zeroChunk.length)
-    yield zeroChunk.subarray(0, remaining);
+  for (let remainingBytes = count; remainingBytes > 0; remainingBytes -= zeroChunk.length)
+    yield zeroChunk.subarray(0, remainingBytes);
 }
 
 /**
- * Pipes the input into a decompressor, which reports its own errors. Returns a function that gives
- * the input's error, if it failed.
+ * Pipes the input stream into a decompressor. Returns a function that gives the input stream's
+ * error, if any, so that callers can tell read errors from decompression errors.
  */
 function pipeInto(
   input: AsyncIterable<Uint8Array>,
@@ -76,7 +77,7 @@ function pipeInto(
   let inputError: Error | undefined;
   const source = Readable.from(input).once('error', (error: Error) => (inputError = error));
   pipeline(source, destination, () => {
-    // Errors surface on the decompressor's output stream.
+    // Errors are ignored here, because the decompressor's output stream reports them too.
   });
   return () => inputError;
 }
@@ -97,15 +98,15 @@ async function* decompressWith(
 
 async function* gunzip(input: AsyncIterable<Uint8Array>, file: string): AsyncGenerator<Uint8Array> {
   const decompressor = zlib.createGunzip();
-  let end = 0;
+  let nonZeroEndOffset = 0;
   yield* decompressWith(
     decompressor,
     'gzip',
-    trackNonZeroEnd(input, (offset) => (end = offset)),
+    trackNonZeroEnd(input, (offset) => (nonZeroEndOffset = offset)),
     file,
   );
   // Node treats a zero byte after a gzip member as padding and silently drops everything after it.
-  if (decompressor.bytesWritten < end)
+  if (decompressor.bytesWritten < nonZeroEndOffset)
     throw damagedArchiveError('gzip', file, 'bytes that do not belong to it after its end');
 }
 
@@ -145,7 +146,7 @@ async function* decompressWithProgram(
   input: AsyncIterable<Uint8Array>,
   file: string,
 ): AsyncGenerator<Uint8Array> {
-  const closed = once(program, 'close') as Promise<[code: number | null]>;
+  const exitPromise = once(program, 'close') as Promise<[code: number | null]>;
   let stderrText = '';
   program.stderr
     .setEncoding('utf8')
@@ -153,7 +154,7 @@ async function* decompressWithProgram(
   const getInputError = pipeInto(input, program.stdin);
   try {
     yield* program.stdout as AsyncIterable<Uint8Array>;
-    const [code] = await closed;
+    const [code] = await exitPromise;
     const inputError = getInputError();
     if (inputError !== undefined) throw inputError;
     if (code !== 0)
@@ -167,10 +168,10 @@ async function* decompressWithProgram(
   }
 }
 
-function damagedArchiveError(format: string, file: string, got: string): TraceError {
+function damagedArchiveError(format: string, file: string, problemDescription: string): TraceError {
   const details = {
     expected: `a whole file compressed with ${format}`,
-    got: showText(got),
+    got: showText(problemDescription),
     hint: `copy the file again; ${format} -t says whether it is whole, and ${format} -dc gives what is there of it`,
   };
   return traceError('DAMAGED_ARCHIVE', { file }, details);

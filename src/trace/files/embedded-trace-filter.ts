@@ -7,11 +7,15 @@ import { TraceLineExtractor } from './trace-line-extractor.js';
 import { LineReassembler } from './line-reassembler.js';
 
 /**
- * The line limit for log files. Nested escaping makes a log line longer than the trace line in it.
+ * The maximum length of a log file's line. It exceeds the limit for trace lines, because nested
+ * escaping makes a log line longer than the trace line that it contains.
  */
 const MAX_WRAPPED_BYTES = 4 * MAX_LINE_BYTES;
 
-/** What logging systems write in place of records that they dropped. Those may have been events. */
+/**
+ * The notices that logging systems write in place of dropped records. A dropped record may have
+ * been a trace event.
+ */
 const DROPPED_RECORDS = [
   {
     pattern: /"MESSAGE"\s*:\s*null\b/,
@@ -108,8 +112,8 @@ export class EmbeddedTraceFilter {
   }
 
   /**
-   * Returns true if a line that is not UTF-8 can be skipped, which is the case unless it contains a
-   * trace line.
+   * Counts a line that is not valid UTF-8 as skipped and returns true, unless it contains a trace
+   * line.
    */
   private skipIfForeign(bytes: Uint8Array): boolean {
     if (this.extractor.extract(Buffer.from(bytes).toString('latin1')) !== null) return false;

@@ -6,8 +6,8 @@ import { readTraces } from '../trace.js';
 import { extractEmbeddedTrace } from './embedded-trace.js';
 
 type LineWrapper = (line: string) => string;
-const mergeFields = (before: object, line: string, after: object = {}): string =>
-  `{${[before, JSON.parse(line), after]
+const mergeFields = (leadingFields: object, line: string, trailingFields: object = {}): string =>
+  `{${[leadingFields, JSON.parse(line), trailingFields]
     .map((part) => JSON.stringify(part).slice(1, -1))
     .filter((part) => part !== '')
     .join(',')}}`;
@@ -314,9 +314,9 @@ it('requires UTF-8 in trace lines but not in other lines', async () => {
     'Datei nicht gefunden: M\xfcller',
     ...violatingLines.slice(4),
   ].join('\n');
-  for (const before of ['', 'M\xfcller\n'])
-    expect((await readEmbedded(before + bytes, { encoding: 'latin1' })).skippedLines).toBe(
-      before === '' ? 1 : 2,
+  for (const leadingText of ['', 'M\xfcller\n'])
+    expect((await readEmbedded(leadingText + bytes, { encoding: 'latin1' })).skippedLines).toBe(
+      leadingText === '' ? 1 : 2,
     );
   await expect(
     readEmbedded(`M\xfcller\n${bytes.replace('"accepted"', '"accepted","loc":"\xfc"')}`, {
@@ -326,10 +326,10 @@ it('requires UTF-8 in trace lines but not in other lines', async () => {
 });
 
 it('reports a nonstandard event of a known node in a plain trace instead of skipping it', async () => {
-  for (const before of ['', 'starting\n']) {
+  for (const leadingText of ['', 'starting\n']) {
     await expect(
       readEmbedded(
-        before +
+        leadingText +
           [
             ...violatingLines.slice(0, 4),
             '{"node":"a1","type":"vote","round":1}',
@@ -340,7 +340,7 @@ it('reports a nonstandard event of a known node in a plain trace instead of skip
     expect(
       (
         await readEmbedded(
-          before +
+          leadingText +
             [
               ...violatingLines,
               '{"level":30,"peer":"a1","msg":"connected"}',
@@ -348,7 +348,7 @@ it('reports a nonstandard event of a known node in a plain trace instead of skip
             ].join('\n'),
         )
       ).skippedLines,
-    ).toBe(before === '' ? 2 : 3);
+    ).toBe(leadingText === '' ? 2 : 3);
   }
 });
 
@@ -356,9 +356,11 @@ it.each([
   ['zeros, where a disk lost something', '\0'.repeat(40)],
   ['the end of an event', 'lue":"x"}'],
   ['half an event', '{"at":"a1","kind":"accepted","bal'],
-])('reports %s in a trace with its line', async (_, damage) => {
+])('reports %s in a trace with its line', async (_, damagedLine) => {
   await expect(
-    readEmbedded([...violatingLines.slice(0, 4), damage, ...violatingLines.slice(4)].join('\n')),
+    readEmbedded(
+      [...violatingLines.slice(0, 4), damagedLine, ...violatingLines.slice(4)].join('\n'),
+    ),
   ).rejects.toMatchObject({ code: 'INVALID_JSON', location: { line: 5 } });
 });
 

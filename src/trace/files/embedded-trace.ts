@@ -14,8 +14,8 @@ import { isLoggerField } from './trace-line-extractor.js';
 import { StrayLineDetector } from './stray-lines.js';
 
 /**
- * The number of bytes used to tell a trace from a log file. The reader waits for all of them, so
- * that the result does not depend on a pipe's chunk sizes.
+ * The number of leading bytes examined to distinguish a plain trace from a log file. The reader
+ * waits until it has that many, so that the result does not depend on a pipe's chunk sizes.
  */
 const SAMPLE_BYTES = 2 ** 16;
 /** The search for a header in a log file stops after this many bytes. */
@@ -72,10 +72,10 @@ export async function* extractEmbeddedTrace(
 
 async function* concatChunks(
   chunks: Iterable<Uint8Array>,
-  rest: AsyncIterable<Uint8Array>,
+  remainingInput: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
   yield* chunks;
-  yield* rest;
+  yield* remainingInput;
 }
 
 async function* filterLog(
@@ -87,7 +87,7 @@ async function* filterLog(
     for await (const chunk of input) yield filter.push(chunk);
     yield filter.end();
   } catch (error) {
-    // The lines before the error still form a trace.
+    // Emit the lines extracted before the error, because they still form a valid trace.
     yield filter.flush();
     throw error;
   } finally {
@@ -95,25 +95,30 @@ async function* filterLog(
   }
 }
 
-/** Passes a plain trace through until its first stray line, and filters the rest as a log file. */
+/**
+ * Passes a plain trace through until the first line that is not a trace line. From there on, the
+ * input is treated as a log file with an embedded trace.
+ */
 async function* passUntilStrayLine(
   input: AsyncGenerator<Uint8Array>,
   createFilter: (line: number) => EmbeddedTraceFilter,
-  onSkippedLines: (detector: number) => void,
+  onSkippedLines: (lineCount: number) => void,
 ): AsyncGenerator<Uint8Array> {
-  const detector = new StrayLineDetector();
-  for (let isLast = false; !isLast;) {
-    const next = await input.next();
-    isLast = next.done === true;
-    const chunk = detector.prependHeldBack(next.done === true ? new Uint8Array(0) : next.value);
-    const strayOffset = detector.findStrayLine(chunk, isLast);
+  const strayLineDetector = new StrayLineDetector();
+  for (let isLastChunk = false; !isLastChunk;) {
+    const nextChunk = await input.next();
+    isLastChunk = nextChunk.done === true;
+    const chunk = strayLineDetector.prependHeldBack(
+      nextChunk.done === true ? new Uint8Array(0) : nextChunk.value,
+    );
+    const strayOffset = strayLineDetector.findStrayLine(chunk, isLastChunk);
     if (strayOffset < 0) {
-      yield isLast ? chunk : detector.withoutHeldBack(chunk);
+      yield isLastChunk ? chunk : strayLineDetector.withoutHeldBack(chunk);
       continue;
     }
     if (strayOffset > 0) yield chunk.subarray(0, strayOffset);
     yield* filterLog(
-      createFilter(detector.lineNumber),
+      createFilter(strayLineDetector.lineNumber),
       concatChunks([chunk.subarray(strayOffset)], input),
       onSkippedLines,
     );
@@ -124,12 +129,12 @@ async function* passUntilStrayLine(
 const NEWLINE = 0x0a;
 
 /** Returns up to two leading non-blank lines. */
-function firstLines(beginning: Buffer): string[] {
+function firstLines(leadingBytes: Buffer): string[] {
   const nonBlankLines: string[] = [];
-  for (let start = 0; start < beginning.length && nonBlankLines.length < 2;) {
-    const newline = beginning.indexOf(NEWLINE, start);
-    const end = newline < 0 ? beginning.length : newline;
-    const line = beginning
+  for (let start = 0; start < leadingBytes.length && nonBlankLines.length < 2;) {
+    const newline = leadingBytes.indexOf(NEWLINE, start);
+    const end = newline < 0 ? leadingBytes.length : newline;
+    const line = leadingBytes
       .toString('utf8', start, end)
       .replace(/^\ufeff/, '')
       .trim();
@@ -164,24 +169,25 @@ async function readUntilHeader(
 ): Promise<{ readonly chunks: readonly Uint8Array[]; readonly hasHeader: boolean }> {
   const chunks: Uint8Array[] = [];
   const filter = new EmbeddedTraceFilter(file);
-  let parsedChunks = 0;
+  let parsedChunkCount = 0;
   let hasFormatName = false;
   try {
     for (
-      let bytes = 0, previousTail = Buffer.alloc(0);
-      bytes < MAX_BYTES_BEFORE_HEADER && !filter.hasHeader;
+      let bytesRead = 0, previousTail = Buffer.alloc(0);
+      bytesRead < MAX_BYTES_BEFORE_HEADER && !filter.hasHeader;
     ) {
-      const next = await input.next();
-      if (next.done === true) {
+      const nextChunk = await input.next();
+      if (nextChunk.done === true) {
         if (hasFormatName) filter.end();
         break;
       }
-      chunks.push(next.value);
-      bytes += next.value.length;
+      chunks.push(nextChunk.value);
+      bytesRead += nextChunk.value.length;
       // Most log files have no trace, so lines are parsed only once the format name has appeared.
-      hasFormatName ||= Buffer.concat([previousTail, next.value]).includes(TRACE_FORMAT);
-      previousTail = Buffer.from(next.value.subarray(-TRACE_FORMAT.length));
-      while (hasFormatName && parsedChunks < chunks.length) filter.push(chunks[parsedChunks++]!);
+      hasFormatName ||= Buffer.concat([previousTail, nextChunk.value]).includes(TRACE_FORMAT);
+      previousTail = Buffer.from(nextChunk.value.subarray(-TRACE_FORMAT.length));
+      while (hasFormatName && parsedChunkCount < chunks.length)
+        filter.push(chunks[parsedChunkCount++]!);
     }
   } catch (error) {
     // Unreadable lines are no reason to reject a log file that has no trace.

@@ -4,8 +4,8 @@ import { traceError } from '../parse/errors.js';
 import { peekInput } from './peek.js';
 
 /**
- * Recognizes UTF-16 by its byte order mark or by leading ASCII characters, since logs and maps
- * start with ASCII.
+ * Patterns that recognize UTF-16 by its byte order mark or by leading ASCII characters. Log files
+ * and map files always start with ASCII.
  */
 const UTF16_SIGNATURES = [
   [/^\xff\xfe/, 'utf-16le'],
@@ -17,8 +17,8 @@ const SIGNATURE_BYTES = 4;
 
 /** Returns the encoding of a file that starts with these bytes. */
 export function detectEncoding(bytes: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  const beginning = Buffer.from(bytes.subarray(0, SIGNATURE_BYTES)).toString('latin1');
-  return UTF16_SIGNATURES.find(([signature]) => signature.test(beginning))?.[1] ?? 'utf-8';
+  const leadingText = Buffer.from(bytes.subarray(0, SIGNATURE_BYTES)).toString('latin1');
+  return UTF16_SIGNATURES.find(([signature]) => signature.test(leadingText))?.[1] ?? 'utf-8';
 }
 
 /**

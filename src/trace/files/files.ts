@@ -33,13 +33,16 @@ export interface TraceSourceFile {
   readonly canAlwaysReopen?: true;
 }
 
-/** Chunks this large need a third fewer awaits than the default of 64 KiB. */
+/**
+ * The read size for files. With this size, reading needs a third fewer awaits than with Node's
+ * default of 64 KiB.
+ */
 const CHUNK_BYTES = 256 * 1024;
 const PAGE_BYTES = 4096;
 
 /**
- * Returns a smaller chunk size for small files. With many files, freeing mostly unused buffers
- * would dominate the time.
+ * Returns the read size for a file, which is smaller for small files. When many small files are
+ * read, freeing large and mostly unused buffers would otherwise dominate the running time.
  */
 const chunkSizeFor = (file: string): number => {
   const { size } = statSync(file);
@@ -50,7 +53,10 @@ export interface OpenOptions {
   readonly stdin?: AsyncIterable<Uint8Array>;
   /** The kind of file to look for in a folder. Defaults to traces. */
   readonly fileKind?: InputFileKind;
-  /** Receives the files of a folder that are skipped. It is not called if there are none. */
+  /**
+   * Receives the files that were skipped when a folder was searched. It is not called if no file
+   * was skipped.
+   */
   readonly onSkippedFiles?: (files: readonly SkippedFile[]) => void;
 }
 
@@ -63,8 +69,9 @@ export async function* openTraces(
   path: string,
   { stdin = process.stdin, fileKind = TRACE_FILES, onSkippedFiles }: OpenOptions = {},
 ): AsyncGenerator<TraceSourceFile> {
-  const open = path === '-' ? () => stdin : isPipe(path) ? () => createReadStream(path) : null;
-  if (open !== null) {
+  const openStream =
+    path === '-' ? () => stdin : isPipe(path) ? () => createReadStream(path) : null;
+  if (openStream !== null) {
     const spool = new Spool();
     try {
       let skippedLines = 0;
@@ -72,7 +79,7 @@ export async function* openTraces(
         fileKind.canBeEmbedded === true ? (count: number) => void (skippedLines = count) : null;
       yield {
         file: path,
-        input: spool.tee(openDecoded(open, path, onSkippedLines)),
+        input: spool.tee(openDecoded(openStream, path, onSkippedLines)),
         countSkippedLines: () => skippedLines,
         reopen: () => openDecoded(() => spool.read(), path, onSkippedLines),
         isPipe: true,
@@ -101,19 +108,19 @@ const fileOpener = (file: string) => (): AsyncIterable<Uint8Array> =>
  */
 export function openTrace(file: string, header?: string): TraceSourceFile {
   let skippedLines = 0;
-  const open = fileOpener(file);
+  const openStream = fileOpener(file);
   return {
     file,
-    input: openDecoded(open, file, (count) => void (skippedLines = count), header),
-    reopen: () => openDecoded(open, file, undefined, header),
+    input: openDecoded(openStream, file, (count) => void (skippedLines = count), header),
+    reopen: () => openDecoded(openStream, file, undefined, header),
     countSkippedLines: () => skippedLines,
   };
 }
 
 /** Opens a log file lazily as plain text, without extracting an embedded trace. */
 export function openLogFile(file: string): TraceSourceFile {
-  const open = (): AsyncIterable<Uint8Array> => openDecoded(fileOpener(file), file, null);
-  return { file, input: open(), reopen: open };
+  const openStream = (): AsyncIterable<Uint8Array> => openDecoded(fileOpener(file), file, null);
+  return { file, input: openStream(), reopen: openStream };
 }
 
 async function resolveFiles(
@@ -151,13 +158,13 @@ export const noFilesError = (folder: string, skippedFileCount: number): TraceErr
  * disables the extraction.
  */
 async function* openDecoded(
-  open: () => AsyncIterable<Uint8Array>,
+  openStream: () => AsyncIterable<Uint8Array>,
   file: string,
   onSkippedLines: ((skippedLines: number) => void) | null = () => undefined,
   header?: string,
 ): AsyncGenerator<Uint8Array> {
   try {
-    const text = asUtf8(decompressInput(open(), file), file);
+    const text = asUtf8(decompressInput(openStream(), file), file);
     yield* onSkippedLines === null
       ? text
       : extractEmbeddedTrace(text, file, onSkippedLines, false, header);

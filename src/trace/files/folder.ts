@@ -18,7 +18,10 @@ export interface SkippedFile {
   readonly reason: string;
 }
 
-/** Files with such names are always read, so that wrong content produces an error. */
+/**
+ * Matches the usual names of trace files. Such files are always read, so that invalid content
+ * produces an error instead of being skipped.
+ */
 const TRACE_FILE_NAME = /\.ndjson(\.gz|\.zst)?$/i;
 
 /**
@@ -46,24 +49,24 @@ const byPath = (a: SkippedFile, b: SkippedFile): number => (a.file < b.file ? -1
  */
 export async function listFolder(folder: string): Promise<FolderListing> {
   const files: string[] = [];
-  const leftOut: SkippedFile[] = [];
+  const skippedFiles: SkippedFile[] = [];
   const root = `${await realpath(folder)}${sep}`;
-  const walk = async (parent: string): Promise<void> => {
-    for (const entry of await readdir(parent, { withFileTypes: true })) {
-      const file = join(parent, entry.name);
+  const walk = async (parentFolder: string): Promise<void> => {
+    for (const entry of await readdir(parentFolder, { withFileTypes: true })) {
+      const file = join(parentFolder, entry.name);
       if (entry.isDirectory()) await walk(file);
       else if (entry.isFile()) files.push(file);
-      else if (!entry.isSymbolicLink()) leftOut.push({ file, reason: 'no file' });
+      else if (!entry.isSymbolicLink()) skippedFiles.push({ file, reason: 'no file' });
       else {
         const target = await realpath(file).catch(() => null);
-        if (target === null) leftOut.push({ file, reason: 'a link to nothing' });
+        if (target === null) skippedFiles.push({ file, reason: 'a link to nothing' });
         else if (!`${target}${sep}`.startsWith(root))
-          leftOut.push({ file, reason: 'a link to another folder: name it to have it read' });
+          skippedFiles.push({ file, reason: 'a link to another folder: name it to have it read' });
       }
     }
   };
   await walk(folder);
-  return { files: files.sort(), skippedFiles: leftOut.sort(byPath) };
+  return { files: files.sort(), skippedFiles: skippedFiles.sort(byPath) };
 }
 
 /** Returns the files of the given kind below a folder. `openText` opens and decompresses a file. */
@@ -92,15 +95,16 @@ export async function findFilesOfKind(
 const peekBuffer = Buffer.alloc(2 ** 16);
 
 /**
- * Reads the first bytes of a file. With `text`, it detects the encoding as the trace reader does.
+ * Returns the first bytes of a file as a string. If `decoding` is 'text', the encoding is detected
+ * as in the trace reader.
  */
-function peek(file: string, bytes: number, decoding: 'latin1' | 'text'): string {
+function peek(file: string, byteCount: number, decoding: 'latin1' | 'text'): string {
   const descriptor = openSync(file, 'r');
   try {
-    const beginning = peekBuffer.subarray(0, readSync(descriptor, peekBuffer, 0, bytes, 0));
+    const leadingBytes = peekBuffer.subarray(0, readSync(descriptor, peekBuffer, 0, byteCount, 0));
     return decoding === 'text'
-      ? new TextDecoder(detectEncoding(beginning)).decode(beginning)
-      : beginning.toString(decoding);
+      ? new TextDecoder(detectEncoding(leadingBytes)).decode(leadingBytes)
+      : leadingBytes.toString(decoding);
   } finally {
     closeSync(descriptor);
   }
@@ -120,7 +124,10 @@ function mayBeJson(file: string): boolean {
   return text !== '' && (COMPRESSED_MAGIC.test(text) || JSON_OBJECT_START.test(text));
 }
 
-/** Returns true if a file's name or first bytes suggest a trace. Used to avoid overwriting one. */
+/**
+ * Returns true if a file's name or first bytes suggest that it is a trace. Callers use this test to
+ * avoid overwriting a trace with their output.
+ */
 export const mayBeTrace = (file: string): boolean =>
   TRACE_FILE_NAME.test(file) ||
   COMPRESSED_MAGIC.test(peek(file, 4, 'latin1')) ||
@@ -129,10 +136,10 @@ export const mayBeTrace = (file: string): boolean =>
 /**
  * Returns the start of a file's text, or an empty string if it is compressed or not a regular file.
  */
-export const peekText = (file: string, bytes = peekBuffer.length): string =>
+export const peekText = (file: string, byteCount = peekBuffer.length): string =>
   statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
   !COMPRESSED_MAGIC.test(peek(file, 4, 'latin1'))
-    ? peek(file, bytes, 'text').trimStart()
+    ? peek(file, byteCount, 'text').trimStart()
     : '';
 
 const MIN_SAMPLE_LENGTH = 2 ** 16;

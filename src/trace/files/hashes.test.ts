@@ -109,7 +109,8 @@ describe('trace fingerprints', () => {
     const events = '{"at":"a1","value":"\\u0066"}\n'.repeat(100_000);
     const startTime = performance.now();
     expect(await fingerprintsOf(`${HEADER}${events}`)).toHaveLength(1);
-    // Searching again for an absent marker on every line would take minutes.
+    // The time limit catches quadratic behaviour: searching the whole chunk for an absent marker
+    // once per line would take minutes.
     expect(performance.now() - startTime).toBeLessThan(10_000);
   });
 });

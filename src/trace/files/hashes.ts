@@ -16,18 +16,21 @@ export interface TraceFingerprint {
   readonly sha256: string;
   /** The header line, verbatim. */
   readonly header: string;
-  /** True if the trace is one part of a per-node trace. */
+  /**
+   * True if the trace has per-node order, so that it may be one of several files of the same run.
+   */
   readonly isPart: boolean;
   /** The `id` field of the header. */
   readonly id: string | undefined;
   /**
-   * The line of the preceding header, if this one repeats it: both have the same `id`, or no `id`
-   * and the same text. Never set for per-node parts.
+   * Set if this trace's header repeats the preceding header in the input, and then holds that
+   * header's line number. Two headers are repeats if they have the same `id`, or no `id` and the
+   * same text. Never set for per-node traces.
    */
   readonly repeats?: number;
   /**
-   * The number of input bytes after which a reader knows that the trace has ended. It includes the
-   * next header.
+   * The number of input bytes that a reader must consume to know that this trace has ended. The
+   * count includes the next trace's header.
    */
   readonly bytesUntilEndKnown: number;
 }
@@ -58,7 +61,10 @@ export class TraceHasher {
   private lineStart = 0;
   private readonly markers = new MarkerFinder(HEADER_MARKERS);
 
-  /** Yields the input unchanged. When it ends, every trace has a fingerprint. */
+  /**
+   * Yields the input unchanged while hashing it. Once the input ends, `fingerprints` has received
+   * an entry for every trace.
+   */
   async *hashStream(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const chunk of input) {
       this.addChunk(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length));
@@ -124,15 +130,19 @@ export class TraceHasher {
     ).trimEnd();
     const header = parseHeaderSummary(text);
     if (header === null) return;
-    const previous = this.currentTrace;
+    const previousTrace = this.currentTrace;
     const isRepeat =
-      previous !== undefined &&
+      previousTrace !== undefined &&
       !header.isPart &&
-      !previous.isPart &&
-      header.id === previous.id &&
+      !previousTrace.isPart &&
+      header.id === previousTrace.id &&
       (header.id !== undefined || text === this.header);
     this.finishTrace(this.lineStart + line.length);
-    this.currentTrace = { ...header, line: this.line, ...(isRepeat && { repeats: previous.line }) };
+    this.currentTrace = {
+      ...header,
+      line: this.line,
+      ...(isRepeat && { repeats: previousTrace.line }),
+    };
     this.header = text;
   }
 
@@ -160,7 +170,10 @@ function parseHeaderSummary(line: string): HeaderSummary | null {
   }
 }
 
-/** Returns the hash of the parts' sorted hashes, one per line. A single part keeps its own hash. */
+/**
+ * Returns one hash for a run that is split across several traces: the hash of their sorted hashes,
+ * one per line. A run with a single trace keeps that trace's hash.
+ */
 export function hashOfParts(parts: readonly Pick<TraceFingerprint, 'sha256'>[]): string {
   const hashes = parts.map(({ sha256 }) => sha256).sort();
   return hashes.length === 1

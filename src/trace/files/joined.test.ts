@@ -18,20 +18,22 @@ const joinGap = (at: string): object => ({ at, kind: 'lost', count: 0, 'x-gap': 
 
 /** Returns the lines that the reader inserts between two files. */
 async function insertedLines(
-  older: object[],
-  newer: object[],
-  isMissing = false,
+  olderFileLines: object[],
+  newerFileLines: object[],
+  isFileMissingBetween = false,
 ): Promise<unknown[]> {
-  const files = [older, newer].map((lines, index) => {
+  const files = [olderFileLines, newerFileLines].map((lines, index) => {
     const file = join(folder, String(index));
     writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
-    return { file, followsMissingFile: isMissing && index === 1 };
+    return { file, followsMissingFile: isFileMissingBetween && index === 1 };
   });
   const [source] = await joinRotated(files);
   let text = '';
   for await (const chunk of source!.input) text += Buffer.from(chunk).toString();
   const lines = text.trimEnd().split('\n');
-  return lines.slice(older.length, -newer.length).map((line): unknown => JSON.parse(line));
+  return lines
+    .slice(olderFileLines.length, -newerFileLines.length)
+    .map((line): unknown => JSON.parse(line));
 }
 
 it('marks a join without indexes as a gap of every node', async () => {
@@ -48,10 +50,12 @@ it('marks a missing file as lost lines of every node', async () => {
 });
 
 it('marks only the nodes whose indexes do not continue', async () => {
-  const older = [header({}), event('a', 0), event('b', 0)];
-  expect(await insertedLines(older, [event('a', 1), event('b', 1)])).toEqual([]);
-  expect(await insertedLines(older, [event('a', 1), event('b', 1)], true)).toEqual([]);
-  expect(await insertedLines(older, [event('a', 1), event('b', 0)])).toEqual([joinGap('b')]);
+  const olderFileLines = [header({}), event('a', 0), event('b', 0)];
+  expect(await insertedLines(olderFileLines, [event('a', 1), event('b', 1)])).toEqual([]);
+  expect(await insertedLines(olderFileLines, [event('a', 1), event('b', 1)], true)).toEqual([]);
+  expect(await insertedLines(olderFileLines, [event('a', 1), event('b', 0)])).toEqual([
+    joinGap('b'),
+  ]);
 });
 
 it('marks nothing if the header announces the number of events', async () => {
@@ -59,9 +63,9 @@ it('marks nothing if the header announces the number of events', async () => {
 });
 
 it('accounts for every missing index in per-node order', async () => {
-  const older = [header({ order: 'per-node' }), event('a', 0)];
-  expect(await insertedLines(older, [event('a', 1)])).toEqual([]);
-  expect(await insertedLines(older, [event('a', 3)])).toEqual([
+  const olderFileLines = [header({ order: 'per-node' }), event('a', 0)];
+  expect(await insertedLines(olderFileLines, [event('a', 1)])).toEqual([]);
+  expect(await insertedLines(olderFileLines, [event('a', 3)])).toEqual([
     { at: 'a', i: 1, kind: 'lost', count: 2 },
     { at: 'a', i: 2, kind: 'x-lost' },
   ]);

@@ -34,17 +34,24 @@ interface Header {
   readonly fields: Fields;
 }
 
-/** The events that follow one header, or that precede the first, within one file. */
+/**
+ * A stretch of events within one file: either those that follow one header, or those that precede
+ * the file's first header.
+ */
 interface Section {
   readonly header: Header | undefined;
-  /** The number of events. It is exact only if the header announces a number. */
+  /**
+   * The number of events in the section. The count is exact only if the header declares an event
+   * count, because lines may otherwise be skipped uncounted.
+   */
   events: number;
-  /** The lowest and highest `i` of each node; empty if the events have none. */
+  /** The lowest and highest event index (`i`) of each node. Empty if the events have no index. */
   readonly indexes: Map<string, { first: number; last: number }>;
 }
 
 /**
- * The result of a first pass over a file. Nothing is validated: errors surface in the second pass.
+ * The result of a preliminary scan of one rotated file. The scan validates nothing; errors are
+ * reported when the file is read again for checking.
  */
 interface FileScan extends RotatedFile {
   /** The header in force at the end of the previous file. */
@@ -57,9 +64,9 @@ interface FileScan extends RotatedFile {
   readonly sha256: string;
 }
 
-/** A file in a joined stream. */
+/** A rotated file, as one element of the stream that concatenates a log's files. */
 interface ChainedFile extends FileScan {
-  /** Whether its first section continues the trace of the previous file. */
+  /** True if the file's first events continue the trace of the previous file. */
   readonly continuesTrace: boolean;
 }
 
@@ -96,23 +103,24 @@ export async function joinRotated(
 }
 
 /**
- * Classifies how a file that starts with the header `next`, or with none, relates to the open
- * trace, which has `eventCount` events so far. `repeats` means that the file starts a new trace
- * that claims to be the same run. It stays in the stream, so that it is treated like a repeated
- * header within one file.
+ * Classifies how a file relates to the trace that is still open, which has `eventCount` events so
+ * far. `nextHeader` is the header at the start of the file, if any. `repeats` means that the file
+ * starts a new trace that claims to be the same run. Such a file stays in the stream, so that its
+ * header is treated like a repeated header within one file.
  */
 function relationOf(
-  open: Header | undefined,
+  openHeader: Header | undefined,
   eventCount: number,
-  next: Header | undefined,
+  nextHeader: Header | undefined,
 ): 'continues' | 'repeats' | 'unrelated' {
-  if (open === undefined) return 'unrelated';
-  if (next === undefined) return 'continues';
-  const { id, order, events: announcedEvents } = open.fields;
-  const isSame = identityOf(open) === identityOf(next);
+  if (openHeader === undefined) return 'unrelated';
+  if (nextHeader === undefined) return 'continues';
+  const { id, order, events: announcedEvents } = openHeader.fields;
+  const hasSameIdentity = identityOf(openHeader) === identityOf(nextHeader);
   const isComplete = typeof announcedEvents === 'number' && eventCount >= announcedEvents;
-  if (isSame && announcedEvents === next.fields.events && !isComplete) return 'continues';
-  const claimsSameRun = id === undefined ? isSame : id === next.fields.id;
+  if (hasSameIdentity && announcedEvents === nextHeader.fields.events && !isComplete)
+    return 'continues';
+  const claimsSameRun = id === undefined ? hasSameIdentity : id === nextHeader.fields.id;
   return claimsSameRun && order === 'total' ? 'repeats' : 'unrelated';
 }
 
@@ -128,32 +136,32 @@ const identityOf = ({ fields }: Header): string =>
 const NEWLINE = 0x0a;
 
 async function scanFile(
-  rotated: RotatedFile,
+  rotatedFile: RotatedFile,
   inheritedHeader: Header | undefined,
 ): Promise<FileScan> {
-  const { input, countSkippedLines } = openTrace(rotated.file, inheritedHeader?.text);
+  const { input, countSkippedLines } = openTrace(rotatedFile.file, inheritedHeader?.text);
   const sections: Section[] = [];
-  const skipUnindexed = createLineSkipper(['"i"']);
+  const skipLinesWithoutIndex = createLineSkipper(['"i"']);
   const splitter = new LineSplitter(
     {
       tryFastPath: () => 0,
       line: ({ text, number }) => scanLine(text, number, sections),
       skip: (...line) => {
         const section = sections.at(-1);
-        const isCounted = (section?.header ?? inheritedHeader)?.fields.events !== undefined;
-        return section === undefined || isCounted ? null : skipUnindexed(...line);
+        const hasEventCount = (section?.header ?? inheritedHeader)?.fields.events !== undefined;
+        return section === undefined || hasEventCount ? null : skipLinesWithoutIndex(...line);
       },
     },
-    rotated.file,
+    rotatedFile.file,
     MAX_LINE_BYTES,
   );
   const hash = createHash('sha256');
-  let newlines = 0;
+  let newlineCount = 0;
   let endsWithNewline = true;
   try {
     for await (const chunk of input) {
       hash.update(chunk);
-      newlines += countNewlines(chunk);
+      newlineCount += countNewlines(chunk);
       if (chunk.length > 0) endsWithNewline = chunk.at(-1) === NEWLINE;
       splitter.push(chunk);
     }
@@ -162,10 +170,10 @@ async function scanFile(
     if (!(error instanceof TraceError)) throw error;
   }
   return {
-    ...rotated,
+    ...rotatedFile,
     inheritedHeader,
     sections: sections.length > 0 ? sections : [emptySection(undefined)],
-    newlines,
+    newlines: newlineCount,
     endsWithNewline,
     skippedLines: countSkippedLines?.() ?? 0,
     sha256: hash.digest('hex'),
@@ -203,75 +211,93 @@ function parseFields(text: string): Fields {
   }
 }
 
-/** A `lost` event to insert, followed by `fillers` ignored lines that use up the missing indexes. */
+/**
+ * A `lost` event to insert between two files. It is followed by `fillers` placeholder lines, which
+ * the checker ignores and which keep the node's event indices consecutive.
+ */
 interface Gap {
   readonly event: { readonly at: string; readonly i?: number } & Fields;
   readonly fillers: number;
 }
 
-/** A larger jump in `i` is left for the reader to reject as INDEX_GAP. */
+/**
+ * The maximum number of missing event indices that are filled with placeholder lines. The trace
+ * reader rejects a larger jump in `i` as INDEX_GAP.
+ */
 const MAX_FILLERS = 10_000_000;
 
-/** Returns the gaps before each file of the chain. */
+/** Returns, for each rotated file, the `lost` events to insert before it. */
 function findGaps(chain: readonly ChainedFile[]): Gap[][] {
-  let expected = new Map<string, number>();
+  let expectedIndexByNode = new Map<string, number>();
   return chain.map((chainedFile, position) => {
     const gaps = chainedFile.continuesTrace
-      ? gapsBefore(chainedFile, nextIndexes(chain, position), expected)
+      ? gapsBefore(chainedFile, nextIndexes(chain, position), expectedIndexByNode)
       : [];
     for (const { event, fillers } of gaps)
-      if (event.i !== undefined) expected.set(event.at, event.i + fillers + 1);
-    if (!chainedFile.continuesTrace || chainedFile.sections.length > 1) expected = new Map();
+      if (event.i !== undefined) expectedIndexByNode.set(event.at, event.i + fillers + 1);
+    if (!chainedFile.continuesTrace || chainedFile.sections.length > 1)
+      expectedIndexByNode = new Map();
     for (const [node, range] of chainedFile.sections.at(-1)!.indexes)
-      expected.set(node, range.last + 1);
+      expectedIndexByNode.set(node, range.last + 1);
     return gaps;
   });
 }
 
-/** Returns the first `i` that each node logs in the same trace, from this file on. */
+/**
+ * Returns each node's first event index (`i`) in the file at `position` or in the later files that
+ * continue the same trace.
+ */
 function nextIndexes(chain: readonly ChainedFile[], position: number): Map<string, number> {
-  const next = new Map<string, number>();
+  const nextIndexByNode = new Map<string, number>();
   for (const { continuesTrace, sections } of chain.slice(position)) {
     if (!continuesTrace) break;
     for (const [node, { first }] of sections[0]!.indexes)
-      if (!next.has(node)) next.set(node, first);
+      if (!nextIndexByNode.has(node)) nextIndexByNode.set(node, first);
     if (sections.length > 1) break;
   }
-  return next;
+  return nextIndexByNode;
 }
 
 /**
- * Returns the gaps before one file. `expected` maps each node that has logged an `i` to the index
- * that should come next.
+ * Returns the `lost` events to insert before one file. `expectedIndexByNode` holds the event index
+ * that should come next for each node that has logged one.
  */
 function gapsBefore(
   { inheritedHeader, followsMissingFile }: ChainedFile,
-  next: ReadonlyMap<string, number>,
-  expected: ReadonlyMap<string, number>,
+  nextIndexByNode: ReadonlyMap<string, number>,
+  expectedIndexByNode: ReadonlyMap<string, number>,
 ): Gap[] {
   const { events, order, nodes } = inheritedHeader!.fields;
-  // The reader verifies an announced number of events, which rules out a gap.
+  // If the header declares an event count, the trace reader verifies it, so no gap can go
+  // unnoticed.
   if (events !== undefined) return [];
   if (order === 'per-node') {
-    // The first events of a node that is new here are in the missing file, or else in another log.
+    // If a node first appears in this file, its earlier events are in the missing file. If no file
+    // is missing, they are in a different log.
     const affectedNodes = followsMissingFile
-      ? [...expected.keys(), ...next.keys()]
-      : expected.keys();
+      ? [...expectedIndexByNode.keys(), ...nextIndexByNode.keys()]
+      : expectedIndexByNode.keys();
     return [...new Set(affectedNodes)].flatMap((at): Gap[] => {
-      const i = expected.get(at) ?? 0;
-      if (!next.has(at))
+      const i = expectedIndexByNode.get(at) ?? 0;
+      if (!nextIndexByNode.has(at))
         return followsMissingFile ? [{ event: { at, i, kind: 'lost' }, fillers: 0 }] : [];
-      const count = next.get(at)! - i;
+      const count = nextIndexByNode.get(at)! - i;
       return count > 0 && count <= MAX_FILLERS
         ? [{ event: { at, i, kind: 'lost', count }, fillers: count - 1 }]
         : [];
     });
   }
-  const continues = (node: string): boolean => next.get(node) === (expected.get(node) ?? 0);
-  if (!followsMissingFile && next.size > 0 && [...next.keys()].every(continues)) return [];
+  const hasConsecutiveIndex = (node: string): boolean =>
+    nextIndexByNode.get(node) === (expectedIndexByNode.get(node) ?? 0);
+  if (
+    !followsMissingFile &&
+    nextIndexByNode.size > 0 &&
+    [...nextIndexByNode.keys()].every(hasConsecutiveIndex)
+  )
+    return [];
   const cause = followsMissingFile ? {} : { count: 0, 'x-gap': 'join' };
   return idsOf(nodes)
-    .filter((node) => !continues(node))
+    .filter((node) => !hasConsecutiveIndex(node))
     .map((at) => ({ event: { at, kind: 'lost', ...cause }, fillers: 0 }));
 }
 

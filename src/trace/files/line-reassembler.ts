@@ -15,7 +15,8 @@ function parseFragment(line: string): LineFragment | null {
     return { stream: stream!, text: line.slice(prefix.length), isPartial: flag === 'P' };
   if (!line.startsWith('{"log":"')) return null;
   const object = splitObjectAt(line, 0);
-  // Treating the line as a fragment would lose any text after the object.
+  // A line with text after its JSON object is not treated as a Docker record, because that text
+  // would be lost.
   if (object === null || line.slice(object.end).trim() !== '') return null;
   const fields = new Map(object.members.map(({ name, raw }) => [name, raw]));
   const [text, streamName] = [
@@ -32,8 +33,8 @@ function parseFragment(line: string): LineFragment | null {
 }
 
 /**
- * Returns true if the text ends with a complete object. A killed program may omit its final
- * newline, and the next program's output is a new line.
+ * Returns true if the text ends with a complete JSON object. Such text counts as a full line even
+ * without a newline, because a killed program may omit its final newline.
  */
 function endsWithCompleteObject(text: string): boolean {
   const start = text.indexOf('{');

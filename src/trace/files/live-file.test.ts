@@ -16,22 +16,22 @@ beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'live-file-test-'))));
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /**
- * Follows a file, applies `changeFile` when its end is first reached, and returns the text read by
- * the second time.
+ * Follows a file and calls `changeFile` when its end is first reached. Returns all the text that
+ * was read by the time its end is reached again.
  */
 async function followWithChange(changeFile: (file: string) => void): Promise<string> {
   const file = join(folder, 'log');
   writeFileSync(file, 'one\n');
-  const stop = new AbortController();
+  const stopController = new AbortController();
   let idleCount = 0;
   const onIdle = (): Promise<void> => {
     idleCount++;
     if (idleCount === 1) changeFile(file);
-    else stop.abort();
+    else stopController.abort();
     return Promise.resolve();
   };
   let text = '';
-  for await (const chunk of followFile(file, stop.signal, onIdle, 1))
+  for await (const chunk of followFile(file, stopController.signal, onIdle, 1))
     text += Buffer.from(chunk).toString();
   return text;
 }
@@ -55,9 +55,9 @@ it.each([
     (file: string) => renameSync(file, `${file}.1`),
     'another file of that name, or none',
   ],
-])('stops with an error when the file %s', async (_name, changeFile, got) => {
+])('stops with an error when the file %s', async (_name, changeFile, expectedProblem) => {
   await expect(followWithChange(changeFile)).rejects.toMatchObject({
     code: 'FILE_NOT_READABLE',
-    got,
+    got: expectedProblem,
   });
 });

@@ -14,13 +14,13 @@ const CHUNK_BYTES = 256 * 1024;
  */
 export async function* followFile(
   file: string,
-  stop: AbortSignal,
+  stopSignal: AbortSignal,
   onIdle: () => Promise<void>,
   pollIntervalMs = 200,
 ): AsyncGenerator<Uint8Array> {
   const handle = await openFile(file);
   try {
-    for (let offset = 0; !stop.aborted;) {
+    for (let offset = 0; !stopSignal.aborted;) {
       const buffer = new Uint8Array(CHUNK_BYTES);
       const { bytesRead } = await handle.read(buffer, 0, CHUNK_BYTES, offset);
       if (bytesRead > 0) {
@@ -42,7 +42,7 @@ export async function* followFile(
             'check it where it is now, and follow the new file',
         );
       await onIdle();
-      await sleep(pollIntervalMs, undefined, { signal: stop }).catch(() => undefined);
+      await sleep(pollIntervalMs, undefined, { signal: stopSignal }).catch(() => undefined);
     }
   } finally {
     await handle.close();
@@ -70,9 +70,9 @@ async function openFile(file: string): Promise<FileHandle> {
   }
 }
 
-const unreadableError = (file: string, got: string, hint: string): Error =>
+const unreadableError = (file: string, problemDescription: string, hint: string): Error =>
   traceError(
     'FILE_NOT_READABLE',
     { file },
-    { expected: 'a file that can be read and grows', got, hint },
+    { expected: 'a file that can be read and grows', got: problemDescription, hint },
   );

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { MarkerFinder, countNewlines } from './markers.js';
 
 /**
- * Bytes that a word-wise count could get wrong: newlines, and bytes that differ from a newline by
- * one bit or a borrow.
+ * Bytes that a newline count over 32-bit words could get wrong: the newline itself, and bytes that
+ * resemble it after a bit flip or a subtraction's borrow.
  */
 const byte = fc.constantFrom(0x00, 0x09, 0x0a, 0x0b, 0x0a, 0x8a, 0x41, 0x80, 0xff);
 

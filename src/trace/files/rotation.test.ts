@@ -86,7 +86,8 @@ describe('ordering', () => {
 });
 
 describe('firstTimestamp', () => {
-  // date -ud '2026-03-01 10:00:00' +%s prints 1772359200.
+  // Every line below has the time 2026-03-01 10:00:00.250 UTC. `date -ud '2026-03-01 10:00:00' +%s`
+  // gives the expected 1772359200 seconds.
   it.each([
     '2026-03-01T10:00:00.250+0000 7f3a 10 mon.a@0(leader)',
     '2026-03-01T15:30:00.250+05:30 stdout F text',

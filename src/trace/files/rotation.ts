@@ -39,9 +39,9 @@ interface SuffixedFile<File> {
 export function groupRotatedLogs<File extends LogFile>(
   files: readonly File[],
 ): RotatedFile<File>[][] {
-  return groupByName(files).map((members) => {
-    members.sort((a, b) => compareSuffixes(a.suffix, b.suffix));
-    return markMissingFiles(sortByTimestamp(members));
+  return groupByName(files).map((groupFiles) => {
+    groupFiles.sort((a, b) => compareSuffixes(a.suffix, b.suffix));
+    return markMissingFiles(sortByTimestamp(groupFiles));
   });
 }
 
@@ -68,9 +68,9 @@ function groupByName<File extends LogFile>(files: readonly File[]): SuffixedFile
       givenPaths.has(resolve(folder, candidate)),
     );
     const key = `${folder}\0${name}`;
-    const members = groups.get(key) ?? [];
-    members.push({ entry: files[index]!, suffix });
-    groups.set(key, members);
+    const groupFiles = groups.get(key) ?? [];
+    groupFiles.push({ entry: files[index]!, suffix });
+    groups.set(key, groupFiles);
   });
   return [...groups.values()];
 }
@@ -90,9 +90,9 @@ function splitName(
       name: start.slice(0, -1) + extension,
       suffix: { kind: 'date', digits: date.replace(/\D/g, '') },
     };
-  const [, stem = '', ending] = NUMBERED_NAME.exec(name) ?? [];
-  if (ending !== undefined && (LOG_EXTENSION.test(stem) || isGiven(stem)))
-    return { name: stem, suffix: suffixOf(ending) };
+  const [, stem = '', suffixText] = NUMBERED_NAME.exec(name) ?? [];
+  if (suffixText !== undefined && (LOG_EXTENSION.test(stem) || isGiven(stem)))
+    return { name: stem, suffix: suffixOf(suffixText) };
   const [, nameStart = '', number, nameEnd = ''] = INFIX_NUMBERED_NAME.exec(name) ?? [];
   if (number !== undefined && isGiven(nameStart + nameEnd))
     return { name: nameStart + nameEnd, suffix: suffixOf(number) };
@@ -121,44 +121,57 @@ const YEAR_MS = 366 * 24 * 3600 * 1000;
  * Sorts stably by timestamp. Files without a timestamp, such as empty ones, keep their positions.
  */
 function sortByTimestamp<File extends LogFile>(
-  members: SuffixedFile<File>[],
+  groupFiles: SuffixedFile<File>[],
 ): SuffixedFile<File>[] {
-  const timestamped = members.flatMap((member) => {
+  const timestampedFiles = groupFiles.flatMap((member) => {
     const { timestamp } = member.entry;
     return timestamp === undefined ? [] : [{ member, ...timestamp }];
   });
-  if (timestamped.some(({ hasYear }) => hasYear !== timestamped[0]!.hasYear)) return members;
-  const latest = timestamped.reduce(
-    (maximum, { milliseconds }) => Math.max(maximum, milliseconds),
+  if (timestampedFiles.some(({ hasYear }) => hasYear !== timestampedFiles[0]!.hasYear))
+    return groupFiles;
+  const latestTimeMs = timestampedFiles.reduce(
+    (maxTimeMs, { milliseconds }) => Math.max(maxTimeMs, milliseconds),
     -Infinity,
   );
-  // Without years, January follows December if the two are more than half a year apart.
+  // If timestamps have no year, one that lies more than half a year before the latest is moved to
+  // the next year. January then sorts after December.
   const timeOf = ({ milliseconds, hasYear }: Timestamp): number =>
-    !hasYear && latest - milliseconds > YEAR_MS / 2 ? milliseconds + YEAR_MS : milliseconds;
-  timestamped.sort((a, b) => timeOf(a) - timeOf(b));
-  let next = 0;
-  return members.map((member) =>
-    member.entry.timestamp === undefined ? member : timestamped[next++]!.member,
+    !hasYear && latestTimeMs - milliseconds > YEAR_MS / 2 ? milliseconds + YEAR_MS : milliseconds;
+  timestampedFiles.sort((a, b) => timeOf(a) - timeOf(b));
+  let nextSortedIndex = 0;
+  return groupFiles.map((member) =>
+    member.entry.timestamp === undefined ? member : timestampedFiles[nextSortedIndex++]!.member,
   );
 }
 
 function markMissingFiles<File extends LogFile>(
-  members: SuffixedFile<File>[],
+  groupFiles: SuffixedFile<File>[],
 ): RotatedFile<File>[] {
-  const numbers = members.flatMap(({ suffix }) => (suffix.kind === 'number' ? suffix.number : []));
-  // Where numbers count down, the unsuffixed file is number 0. Where they count up, it has none.
+  const numbers = groupFiles.flatMap(({ suffix }) =>
+    suffix.kind === 'number' ? suffix.number : [],
+  );
+  // If higher suffix numbers are older, the file without a suffix counts as number 0. If higher
+  // numbers are newer, that file has no number.
   const countsUp = numbers.length > 1 && numbers[0]! < numbers.at(-1)!;
   const numberOf = (suffix: Suffix | undefined): number | undefined => {
     if (suffix?.kind === 'number') return suffix.number;
     return suffix?.kind === 'none' && !countsUp ? 0 : undefined;
   };
-  return members.map(({ entry, suffix }, index) => {
-    const [previous, current] = [numberOf(members[index - 1]?.suffix), numberOf(suffix)];
-    if (previous === undefined || current === undefined)
+  return groupFiles.map(({ entry, suffix }, index) => {
+    const [previousNumber, currentNumber] = [
+      numberOf(groupFiles[index - 1]?.suffix),
+      numberOf(suffix),
+    ];
+    if (previousNumber === undefined || currentNumber === undefined)
       return { ...entry, followsMissingFile: false };
-    const [low, high] = [Math.min(previous, current), Math.max(previous, current)];
-    const presentNumbers = new Set(numbers.filter((number) => low < number && number < high));
-    return { ...entry, followsMissingFile: presentNumbers.size < high - low - 1 };
+    const [lowerNumber, higherNumber] = [
+      Math.min(previousNumber, currentNumber),
+      Math.max(previousNumber, currentNumber),
+    ];
+    const presentNumbers = new Set(
+      numbers.filter((number) => lowerNumber < number && number < higherNumber),
+    );
+    return { ...entry, followsMissingFile: presentNumbers.size < higherNumber - lowerNumber - 1 };
   });
 }
 
@@ -168,7 +181,10 @@ const MONTHS = 'JanFebMarAprMayJunJulAugSepOctNovDec';
 const DEFAULT_YEAR = 2000;
 const TIME_FIELDS = ['__REALTIME_TIMESTAMP', '@timestamp', 'timestamp', 'time', 'ts', 'x-time'];
 const TIME_OF_DAY = String.raw`(?<hour>\d\d):(?<minute>\d\d):(?<second>\d\d)(?:[.,](?<fraction>\d+))?`;
-/** A timestamp counts only near the start of a line and before any quoted text, which may be data. */
+/**
+ * Matches the text that may precede a timestamp. A timestamp is accepted only near the start of a
+ * line and before any quoted text, which may be data, or directly after a key such as `time=`.
+ */
 const PREFIX = String.raw`^(?:[^"'{]{0,60}?|.*?\b(?:time|ts|timestamp)="?)`;
 const TIMESTAMP_FORMATS = [
   // Timestamps in ISO 8601 and its variants, as written by Ceph, Logback, Go, Kubernetes and RFC
@@ -185,8 +201,8 @@ const UNIX_TIME = /^\[?(1\d{9}(?:\d{3}){0,3}(?:\.\d+)?)\b/;
  * Returns the first timestamp at the start of a log file, or undefined if its first lines have
  * none.
  */
-export function firstTimestamp(beginning: string): Timestamp | undefined {
-  for (const line of beginning.split('\n', MAX_SEARCHED_LINES)) {
+export function firstTimestamp(leadingText: string): Timestamp | undefined {
+  for (const line of leadingText.split('\n', MAX_SEARCHED_LINES)) {
     const text = line.trimStart();
     const timestamp = text.startsWith('{') ? timestampInJson(text) : timestampInText(text);
     if (timestamp !== undefined) return timestamp;
@@ -212,21 +228,22 @@ function timestampInJson(line: string): Timestamp | undefined {
 function timestampInText(line: string): Timestamp | undefined {
   const [, unixTime] = UNIX_TIME.exec(line) ?? [];
   if (unixTime !== undefined) {
-    // Seconds, milliseconds, microseconds or nanoseconds: 13 digits are milliseconds.
-    const digits = unixTime.split('.', 1)[0]!.length;
-    return { milliseconds: Number(`${unixTime}e${13 - digits}`), hasYear: true };
+    // Unix time may be in seconds, milliseconds, microseconds or nanoseconds. Scale it to
+    // milliseconds, which have 13 digits.
+    const digitCount = unixTime.split('.', 1)[0]!.length;
+    return { milliseconds: Number(`${unixTime}e${13 - digitCount}`), hasYear: true };
   }
   const fields = TIMESTAMP_FORMATS.map((format) => format.exec(line)?.groups).find(Boolean);
   if (fields === undefined) return undefined;
   const { year, month, monthName, day, hour, minute, second } = fields;
   const { fraction = '0', zone = '+00', zoneMinutes = '00' } = fields;
-  const offset = Number(zone) * 60 + Number(zone[0]! + zoneMinutes);
+  const zoneOffsetMinutes = Number(zone) * 60 + Number(zone[0]! + zoneMinutes);
   const wholeSecondsMs = Date.UTC(
     Number(year ?? DEFAULT_YEAR),
     monthName === undefined ? Number(month) - 1 : MONTHS.indexOf(monthName) / 3,
     Number(day),
     Number(hour),
-    Number(minute) - offset,
+    Number(minute) - zoneOffsetMinutes,
     Number(second),
   );
   return { milliseconds: wholeSecondsMs + Number(`0.${fraction}e3`), hasYear: year !== undefined };

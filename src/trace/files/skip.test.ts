@@ -7,7 +7,7 @@ const word = fc.constantFrom('a', 'lost', 'los', 'format', '\\u', '{}', '', 'é'
 
 describe('line skipper', () => {
   it('skips exactly the lines before the first marked or unterminated line, from any starting line', () => {
-    let totalSkipped = 0;
+    let totalSkippedLines = 0;
     fc.assert(
       fc.property(
         fc.array(fc.array(word, { maxLength: 3 }), { minLength: 1, maxLength: 12 }),
@@ -21,7 +21,7 @@ describe('line skipper', () => {
             const firstMarkedLine = lines.findIndex(
               (line, index) => index >= firstLine && /lost|format|\\u/.test(line),
             );
-            const expected = Math.min(
+            const expectedStopLine = Math.min(
               terminatedLines,
               firstMarkedLine < 0 ? terminatedLines : firstMarkedLine,
             );
@@ -31,22 +31,22 @@ describe('line skipper', () => {
                 .map((line) => `${line}\n`)
                 .join(''),
             ).length;
-            const skipped = skip(bytes, start, firstLine + 1);
-            expect(skipped?.lines ?? 0).toBe(Math.max(0, expected - firstLine));
-            if (skipped !== null)
-              expect(skipped.next).toBe(
+            const skipResult = skip(bytes, start, firstLine + 1);
+            expect(skipResult?.lines ?? 0).toBe(Math.max(0, expectedStopLine - firstLine));
+            if (skipResult !== null)
+              expect(skipResult.next).toBe(
                 utf8(
                   lines
-                    .slice(0, expected)
+                    .slice(0, expectedStopLine)
                     .map((line) => `${line}\n`)
                     .join(''),
                 ).length,
               );
-            totalSkipped += skipped?.lines ?? 0;
+            totalSkippedLines += skipResult?.lines ?? 0;
           }
         },
       ),
     );
-    expect(totalSkipped).toBeGreaterThan(100);
+    expect(totalSkippedLines).toBeGreaterThan(100);
   });
 });

@@ -34,8 +34,8 @@ export class Spool {
   append(bytes: Uint8Array): number {
     const descriptor = (this.descriptor ??= this.open());
     writingBelow(tmpdir(), () => {
-      for (let doneBytes = 0; doneBytes < bytes.length;)
-        doneBytes += writeSync(descriptor, bytes, doneBytes);
+      for (let transferredBytes = 0; transferredBytes < bytes.length;)
+        transferredBytes += writeSync(descriptor, bytes, transferredBytes);
     });
     this.size += bytes.length;
     return this.size - bytes.length;
@@ -44,17 +44,17 @@ export class Spool {
   /** Reads `length` bytes starting at `offset`. */
   readRange(offset: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    let doneBytes = 0;
-    while (doneBytes < length) {
+    let transferredBytes = 0;
+    while (transferredBytes < length) {
       const bytesRead = readSync(
         this.descriptor!,
         bytes,
-        doneBytes,
-        length - doneBytes,
-        offset + doneBytes,
+        transferredBytes,
+        length - transferredBytes,
+        offset + transferredBytes,
       );
       if (bytesRead === 0) throw new Error('a temporary file became shorter');
-      doneBytes += bytesRead;
+      transferredBytes += bytesRead;
     }
     return bytes;
   }
@@ -80,7 +80,7 @@ export class Spool {
     try {
       rmSync(this.folder, { recursive: true, force: true });
     } catch {
-      // `remove` tries again later.
+      // Ignore the failure: `remove` tries to delete the folder again after closing the file.
     }
   }
 

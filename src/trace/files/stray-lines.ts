@@ -17,8 +17,8 @@ const CLASSIFIED_BYTES = 10;
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * Scans a stream for stray lines. It inspects only the start of each line, so that it adds almost
- * no cost.
+ * Scans a stream for lines that are not trace lines, such as a program's other output. It inspects
+ * only the start of each line, so that it adds almost no cost.
  */
 export class StrayLineDetector {
   /** The number of the last line inspected. */
@@ -38,10 +38,10 @@ export class StrayLineDetector {
   }
 
   /**
-   * Returns the offset of the first stray line in the chunk, or -1 if there is none. `isLast` marks
-   * the final chunk.
+   * Returns the offset of the chunk's first line that is not a trace line, or -1 if there is none.
+   * `isLastChunk` marks the end of the input.
    */
-  findStrayLine(chunk: Buffer, isLast = false): number {
+  findStrayLine(chunk: Buffer, isLastChunk = false): number {
     let start = 0;
     if (this.isInsideLine) {
       start = chunk.indexOf(NEWLINE) + 1;
@@ -49,7 +49,7 @@ export class StrayLineDetector {
       this.lineNumber++;
     }
     this.isInsideLine = true;
-    const end = chunk.length - (isLast ? 1 : CLASSIFIED_BYTES);
+    const end = chunk.length - (isLastChunk ? 1 : CLASSIFIED_BYTES);
     while (start <= end) {
       // Skip blank lines quickly: a few compressed kilobytes can expand to billions of them.
       if (chunk[start] === NEWLINE) {

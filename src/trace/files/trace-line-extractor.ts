@@ -10,8 +10,8 @@ import { splitObjectAt, stringEnd, decodeJsonString } from '../parse/members.js'
 import { findClosestWord } from '../parse/spelling.js';
 
 /**
- * The fields that loggers add. An object with none of them is passed on unchanged, including any
- * mistakes.
+ * The JSON fields that logging libraries add to a record. An event object that has none of these
+ * fields is passed to the trace reader unchanged, so that its mistakes are reported.
  */
 const LOGGER_FIELDS = new Set([
   'level',
@@ -58,22 +58,25 @@ export const isLoggerField = ({ name }: RawMember): boolean => LOGGER_FIELDS.has
 
 const ALL_EVENT_FIELDS = new Set([...EVENT_FIELDS.values()].flat());
 /**
- * Trace field names that applications also use. They are kept only if the event's kind has such a
- * field.
+ * Trace field names that applications also use for their own data. Such a field is kept only if the
+ * trace format defines it for the event's kind.
  */
 const AMBIGUOUS_FIELDS = new Set(['op', 'count', 'from', 'of']);
 const PAXOS_FIELDS = ['ballot', 'votes', 'promised', 'slot', 'upto', 'quorum', 'value'];
 /**
- * Fields that affect no verdict. A similar name is assumed to be an unrelated field and not a
- * misspelling.
+ * The trace fields that affect no verdict. A field with a similar name is assumed to be unrelated
+ * rather than a misspelling.
  */
 const ANNOTATION_FIELDS = ['id', 'title', 'note', 'loc', 'i', 'op'];
 
-/** The maximum nesting depth, as of an event inside a message inside a log collector's record. */
+/**
+ * The maximum nesting depth at which an event is searched for. For example, an event may be inside
+ * a message that is inside a log collector's record.
+ */
 const MAX_DEPTH = 6;
 /**
- * The number of braces per line that may fail to start an object. Each attempt can scan the whole
- * line.
+ * The parser gives up on a line after this many opening braces that do not start a valid object.
+ * The limit bounds the cost, because each attempt can scan the whole line.
  */
 const MAX_FAILED_BRACES = 8;
 
@@ -83,7 +86,10 @@ const TRACE_LINE_FRAGMENT = new RegExp(
     `${TRACE_FORMAT}`,
 );
 
-/** Data that a disk lost reads back as zeros. A single zero may just be a string terminator. */
+/**
+ * A run of zero bytes, which indicates data that a disk lost. A single zero byte is not enough,
+ * because it may be a string terminator.
+ */
 const ZEROED_BYTES = '\0'.repeat(4);
 
 /** Matches the end of an object whose start is missing. */
@@ -93,7 +99,10 @@ export class TraceLineExtractor {
   /** True once a header has been seen. */
   hasHeader = false;
   private nodes: ReadonlySet<string> = new Set();
-  /** True if the header was on a line of its own, in which case events are expected to be too. */
+  /**
+   * True if the header had a line to itself, without a logger's prefix or fields. Events are then
+   * expected in the same form.
+   */
   private isPlain = false;
 
   /**
@@ -121,8 +130,9 @@ export class TraceLineExtractor {
       this.isNonstandardEvent(line)
     )
       return line;
-    // Two events on one line are invalid. A lone carriage return is kept so that the reader's hint
-    // can name it.
+    // Several events on one line are joined so that the trace reader rejects the line. If the line
+    // has a lone carriage return, it is used as the separator, so that the error's hint can mention
+    // it.
     return traceLines.length === 0
       ? null
       : [...new Set(traceLines)].join(/\r[^\r]/.test(line) ? '\r' : ' ').replace(/\n/g, ' ');
@@ -133,8 +143,8 @@ export class TraceLineExtractor {
     let textOutsideObjects = '';
     let offset = 0;
     for (
-      let failedBraces = 0, start = text.indexOf('{');
-      start >= 0 && failedBraces < MAX_FAILED_BRACES;
+      let failedBraceCount = 0, start = text.indexOf('{');
+      start >= 0 && failedBraceCount < MAX_FAILED_BRACES;
       start = text.indexOf('{', offset)
     ) {
       const quotedEnd =
@@ -147,7 +157,7 @@ export class TraceLineExtractor {
         traceLines.push(...this.findInObject(text.slice(start, end), object.members, depth));
       else if (quotedEnd >= 0)
         traceLines.push(...this.findInValue(text.slice(start - 1, end), depth));
-      else failedBraces++;
+      else failedBraceCount++;
     }
     return traceLines.length === 0 &&
       TRACE_LINE_FRAGMENT.test(textOutsideObjects + text.slice(offset))
@@ -176,12 +186,12 @@ export class TraceLineExtractor {
       : members.flatMap((member) => this.findInValue(rawValueOf(member), depth));
   }
 
-  private findInValue(raw: string, depth: number): string[] {
+  private findInValue(rawJson: string, depth: number): string[] {
     if (depth === MAX_DEPTH) return [];
-    if (raw.startsWith('{'))
-      return this.findInObject(raw, splitObjectAt(raw, 0)?.members ?? [], depth + 1);
-    return raw.startsWith('"') && raw.includes('{')
-      ? this.findInText(decodeJsonString(raw) ?? '', depth + 1)
+    if (rawJson.startsWith('{'))
+      return this.findInObject(rawJson, splitObjectAt(rawJson, 0)?.members ?? [], depth + 1);
+    return rawJson.startsWith('"') && rawJson.includes('{')
+      ? this.findInText(decodeJsonString(rawJson) ?? '', depth + 1)
       : [];
   }
 
@@ -230,9 +240,9 @@ const rawValueOf = ({ name, raw }: RawMember): string =>
 const serializeMembers = (members: readonly RawMember[]): string =>
   `{${members.map(({ name, raw }) => `${JSON.stringify(name)}:${raw}`).join(',')}}`;
 
-function parseNodeIds(raw = ''): ReadonlySet<string> {
+function parseNodeIds(rawJson = ''): ReadonlySet<string> {
   try {
-    return new Set((JSON.parse(raw) as { id: string }[]).map(({ id }) => id));
+    return new Set((JSON.parse(rawJson) as { id: string }[]).map(({ id }) => id));
   } catch {
     return new Set();
   }
@@ -255,17 +265,17 @@ function headerMembers(members: readonly RawMember[]): RawMember[] {
 
 function eventMembers(members: readonly RawMember[], kind = ''): RawMember[] {
   const fields = EVENT_FIELDS.get(kind) ?? [...ALL_EVENT_FIELDS];
-  const required = REQUIRED_FIELDS.get(kind) ?? [];
+  const requiredFields = REQUIRED_FIELDS.get(kind) ?? [];
   return keepTraceMembers(
     members,
     (name) => fields.includes(name) || (ALL_EVENT_FIELDS.has(name) && !AMBIGUOUS_FIELDS.has(name)),
-    fields.filter((name) => !required.includes(name) && !ANNOTATION_FIELDS.includes(name)),
+    fields.filter((name) => !requiredFields.includes(name) && !ANNOTATION_FIELDS.includes(name)),
   );
 }
 
 /**
- * Drops the members of the logger and the application. A likely misspelling of an absent optional
- * field is kept, so that the reader reports it.
+ * Returns an object's members without those that the logger or the application added. A likely
+ * misspelling of an absent optional field is kept, so that the trace reader reports it.
  */
 function keepTraceMembers(
   members: readonly RawMember[],

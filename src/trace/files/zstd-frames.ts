@@ -19,30 +19,30 @@ const isFrameMagic = (magic: number): boolean =>
  * Returns true if the bytes start with a zstd frame. The output of `pzstd` starts with a skippable
  * frame.
  */
-export const isZstd = (beginning: Uint8Array): boolean =>
-  beginning.length >= MAGIC_BYTES &&
-  isFrameMagic(new DataView(beginning.buffer, beginning.byteOffset).getUint32(0, true));
+export const isZstd = (leadingBytes: Uint8Array): boolean =>
+  leadingBytes.length >= MAGIC_BYTES &&
+  isFrameMagic(new DataView(leadingBytes.buffer, leadingBytes.byteOffset).getUint32(0, true));
 
 /** Reads across chunk boundaries. Its generator methods yield when they need the next chunk. */
 class ChunkReader {
   chunk: Uint8Array = new Uint8Array(0);
   offset = 0;
 
-  *readLittleEndian(bytes: number): Generator<undefined, number> {
+  *readLittleEndian(byteCount: number): Generator<undefined, number> {
     let value = 0;
-    for (let index = 0; index < bytes; index++) {
+    for (let index = 0; index < byteCount; index++) {
       while (this.offset === this.chunk.length) yield;
       value += this.chunk[this.offset++]! * 2 ** (8 * index);
     }
     return value;
   }
 
-  *skip(bytes: number): Generator<undefined, void> {
-    for (let remaining = bytes; ;) {
-      const available = Math.min(remaining, this.chunk.length - this.offset);
-      this.offset += available;
-      remaining -= available;
-      if (remaining === 0) return;
+  *skip(byteCount: number): Generator<undefined, void> {
+    for (let remainingBytes = byteCount; ;) {
+      const availableBytes = Math.min(remainingBytes, this.chunk.length - this.offset);
+      this.offset += availableBytes;
+      remainingBytes -= availableBytes;
+      if (remainingBytes === 0) return;
       yield;
     }
   }
@@ -66,9 +66,9 @@ function* skipFrameBody(reader: ChunkReader): Generator<undefined, void> {
   yield* reader.skip(
     (isSingleSegment ? Math.max(1, sizeBytes) : 1 + sizeBytes) + DICTIONARY_BYTES[flags & 3]!,
   );
-  for (let isLast = false; !isLast;) {
+  for (let isLastBlock = false; !isLastBlock;) {
     const blockHeader = yield* reader.readLittleEndian(3);
-    isLast = (blockHeader & 1) !== 0;
+    isLastBlock = (blockHeader & 1) !== 0;
     yield* reader.skip(((blockHeader >> 1) & 3) === RLE_BLOCK_TYPE ? 1 : blockHeader >> 3);
   }
   const checksumBytes = flags & 4;

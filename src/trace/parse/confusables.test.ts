@@ -17,9 +17,9 @@ test.each([
 });
 
 test('shortens long values with the same start to different strings', () => {
-  const [first, otherText] = ['a', 'b'].map((end) => shortenWithDigest('k'.repeat(100) + end));
-  expect(first).toMatch(/^k{32}…#[0-9a-f]{6}$/);
-  expect(first).not.toBe(otherText);
+  const [firstText, otherText] = ['a', 'b'].map((end) => shortenWithDigest('k'.repeat(100) + end));
+  expect(firstText).toMatch(/^k{32}…#[0-9a-f]{6}$/);
+  expect(firstText).not.toBe(otherText);
   expect(shortenWithDigest('k'.repeat(40))).toBe('k'.repeat(40));
 });
 

@@ -15,7 +15,9 @@ const CONFUSABLE_CHARACTER =
 /** Matches a character followed by combining marks, which may have a precomposed equivalent. */
 const COMBINING_SEQUENCE = /(\P{M})(\p{M}+)/gu;
 
-/** Cyrillic letters that look like Latin ones. The Greek ones follow. */
+/**
+ * The Cyrillic letters that look like Latin letters. GREEK_LOOKALIKES lists the Greek equivalents.
+ */
 const CYRILLIC_LOOKALIKES = 'АВЕКМНОРСТУХЅІЈԌԚԜаеорсухѕіјһԁԛԝӏ';
 const GREEK_LOOKALIKES = 'ΑΒΕΖΗΙΚΜΝΟΡΤΥΧονϲϳ';
 const LOOKALIKE_LETTER = new RegExp(`[${CYRILLIC_LOOKALIKES}${GREEK_LOOKALIKES}]`, 'g');
@@ -26,8 +28,8 @@ const PSEUDO_LATIN_WORD = new RegExp(
   'gu',
 );
 /**
- * Matches a letter that is unmistakably Cyrillic or Greek, which shows the reader the text's
- * script.
+ * Matches a letter that is unmistakably Cyrillic or Greek. Text with such a letter is visibly not
+ * Latin, so its purely Cyrillic or Greek words need no escaping.
  */
 const DISTINCTLY_NON_LATIN = new RegExp(
   `(?![${CYRILLIC_LOOKALIKES}${GREEK_LOOKALIKES}])[\\p{Script=Cyrillic}\\p{Script=Greek}]`,

@@ -1,6 +1,7 @@
 /**
- * Errors in the format of a trace file. A violation in the recorded run is a finding, never one of
- * these errors. The codes are part of the format and are listed in spec/trace-format.md.
+ * Errors in the format of a trace file. A protocol violation in the recorded run is reported as a
+ * finding, never as one of these errors. The error codes are part of the format and are listed in
+ * spec/trace-format.md.
  */
 import { showText } from './show.js';
 

@@ -33,7 +33,7 @@ export type LineSkipper = (
 export interface LineConsumer {
   /**
    * Tries to consume the line at `start` without decoding it. Returns the offset of the next line,
-   * or 0 if it declines.
+   * or 0 if the line must be decoded and parsed normally.
    */
   readonly tryFastPath: (bytes: Uint8Array, start: number, number: number) => number;
   readonly skip?: (...line: Parameters<LineSkipper>) => ReturnType<LineSkipper> | undefined;
@@ -56,8 +56,8 @@ export class LineSplitter {
   private readonly partialLine: PartialLine = { buffer: new Uint8Array(0), length: 0 };
 
   /**
-   * The last parameter is the number of the first line, for input that starts in the middle of a
-   * file.
+   * `lineNumber` is the number of the first line. It differs from 1 for input that starts in the
+   * middle of a file.
    */
   constructor(
     private readonly consumer: LineConsumer,
@@ -82,10 +82,10 @@ export class LineSplitter {
         continue;
       }
       const isWholeLineInChunk = this.partialLine.length === 0 && this.lineNumber > 1;
-      const skipped = isWholeLineInChunk && this.consumer.skip?.(lines, start, this.lineNumber);
-      if (skipped) {
-        this.lineNumber += skipped.lines;
-        start = skipped.next;
+      const skipResult = isWholeLineInChunk && this.consumer.skip?.(lines, start, this.lineNumber);
+      if (skipResult) {
+        this.lineNumber += skipResult.lines;
+        start = skipResult.next;
         continue;
       }
       const nextLineStart =
@@ -184,7 +184,8 @@ function lineTooLongError(
   maxBytes: number,
   position: Required<SourcePosition>,
 ): TraceError {
-  // A compressed file also tends to lack an early newline, so report that cause first.
+  // A compressed file often has no newline near its start either, so check for that cause before
+  // reporting a long line.
   if (position.line === 1)
     rejectUnsupportedFormat(
       Uint8Array.from([...bytesOf(partialLine).subarray(0, 4), ...bytes.subarray(0, 4)]),

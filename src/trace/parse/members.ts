@@ -41,11 +41,11 @@ export function splitObjectAt(text: string, start: number): RawObject | null {
 }
 
 /** Decodes a JSON string literal. Returns undefined for anything else. */
-export function decodeJsonString(raw: string | undefined): string | undefined {
-  if (raw?.[0] !== '"') return undefined;
-  if (!raw.includes('\\')) return raw.slice(1, -1);
+export function decodeJsonString(rawJson: string | undefined): string | undefined {
+  if (rawJson?.[0] !== '"') return undefined;
+  if (!rawJson.includes('\\')) return rawJson.slice(1, -1);
   try {
-    return JSON.parse(raw) as string;
+    return JSON.parse(rawJson) as string;
   } catch {
     return undefined;
   }

@@ -7,9 +7,9 @@ import { MAX_JSON_DEPTH } from './scan.js';
 const parse = (text: string, isTerminated = true): unknown =>
   parseLine({ number: 7, text, isTerminated }, 'log.ndjson');
 
-function parseErrorOf(text: string, terminated = true): TraceError {
+function parseErrorOf(text: string, isTerminated = true): TraceError {
   try {
-    parse(text, terminated);
+    parse(text, isTerminated);
   } catch (error) {
     if (error instanceof TraceError) return error;
     throw error;
@@ -17,8 +17,8 @@ function parseErrorOf(text: string, terminated = true): TraceError {
   throw new Error(`was not refused: ${text}`);
 }
 
-const nestedBrackets = (depth: number, open = '[', close = ']'): string =>
-  open.repeat(depth) + close.repeat(depth);
+const nestedBrackets = (depth: number, openingBracket = '[', closingBracket = ']'): string =>
+  openingBracket.repeat(depth) + closingBracket.repeat(depth);
 
 const isJson = (text: string): boolean => {
   try {
@@ -65,13 +65,13 @@ describe('parseLine', () => {
         fc.boolean(),
         (text, rawOffset, character, isReplacement) => {
           const offset = rawOffset % (text.length + 1);
-          const mutated =
+          const mutatedText =
             text.slice(0, offset) + (character ?? '') + text.slice(offset + Number(isReplacement));
-          const code = scanErrorCodeOf(mutated);
+          const code = scanErrorCodeOf(mutatedText);
           // A mutation can make two keys equal or append digits to a number.
           if (code !== 'DUPLICATE_KEY' && code !== 'NUMBER_TOO_LARGE')
-            expect(code === undefined).toBe(isJson(mutated));
-          if (code === undefined) expectAccepted(mutated);
+            expect(code === undefined).toBe(isJson(mutatedText));
+          if (code === undefined) expectAccepted(mutatedText);
         },
       ),
       { numRuns: 2000 },

@@ -98,8 +98,8 @@ function scanKey(cursor: Cursor, keys: Set<string>): void {
     throw cursor.createError('INVALID_JSON', cursor.offset, 'a key in double quotes');
   const start = cursor.offset;
   scanString(cursor);
-  const raw = cursor.text.slice(start, cursor.offset);
-  const name = raw.includes('\\') ? (JSON.parse(raw) as string) : raw.slice(1, -1);
+  const rawKey = cursor.text.slice(start, cursor.offset);
+  const name = rawKey.includes('\\') ? (JSON.parse(rawKey) as string) : rawKey.slice(1, -1);
   if (FORBIDDEN_KEYS.has(name))
     throw cursor.createError(
       'FORBIDDEN_KEY',

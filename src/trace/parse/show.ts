@@ -14,8 +14,10 @@ const UNSAFE_CHARACTER =
 
 /** Returns the text with unsafe characters escaped, truncated after about 80 characters. */
 export function showText(text: string): string {
-  const start = text.slice(0, MAX_SHOWN_LENGTH);
-  const wholeCharacters = /[\ud800-\udbff]$/.test(start) ? start.slice(0, -1) : start;
+  const truncatedText = text.slice(0, MAX_SHOWN_LENGTH);
+  const wholeCharacters = /[\ud800-\udbff]$/.test(truncatedText)
+    ? truncatedText.slice(0, -1)
+    : truncatedText;
   return toPrintable(wholeCharacters) + (text.length > wholeCharacters.length ? '...' : '');
 }
 

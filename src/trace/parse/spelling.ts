@@ -9,16 +9,17 @@ export function findClosestWord(
   candidates: Iterable<string>,
   maxDistance = Math.max(1, Math.min(3, Math.floor(word.length / 3))),
 ): string | undefined {
-  let best: string | undefined;
+  let closestWord: string | undefined;
   let bestDistance = maxDistance + 1;
   for (const candidate of candidates) {
     // The distance is at least the difference in length. Testing that first keeps very long words
     // cheap.
     if (Math.abs(candidate.length - word.length) >= bestDistance) continue;
     const candidateDistance = editDistance(word.toLowerCase(), candidate.toLowerCase());
-    if (candidateDistance < bestDistance) [best, bestDistance] = [candidate, candidateDistance];
+    if (candidateDistance < bestDistance)
+      [closestWord, bestDistance] = [candidate, candidateDistance];
   }
-  return best;
+  return closestWord;
 }
 
 /** Returns a hint such as `did you mean "ballot"?`, or `fallback` if no candidate is close. */

@@ -1,6 +1,6 @@
 /**
- * Orders ballots as a trace header declares. The rules treat a ballot only as a rank; this module
- * knows how ballots are written in a trace.
+ * Orders ballots as a trace header declares. The rules use only a ballot's position in that order;
+ * this module handles how ballots are written in a trace.
  */
 import type { BallotToken, Index, TraceHeader } from './wire.js';
 import { memoizeByKey } from '../../base/memoize.js';
@@ -47,8 +47,8 @@ export function rankBallots(
   tokens: Iterable<BallotToken>,
 ): Map<string, number> {
   const tokensByKey = new Map([...tokens].map((token) => [order.key(token), token]));
-  const sorted = [...tokensByKey].sort(([, a], [, b]) => order.compare(a, b));
-  return new Map(sorted.map(([key], index) => [key, index + 1]));
+  const sortedTokens = [...tokensByKey].sort(([, a], [, b]) => order.compare(a, b));
+  return new Map(sortedTokens.map(([key], index) => [key, index + 1]));
 }
 
 const isInteger = (token: BallotToken): token is Index =>
@@ -63,7 +63,9 @@ function compareDecimals(a: string, b: string): number {
   return a < b ? -1 : Number(a > b);
 }
 
-/** Only ballots with a counter below this limit have an ordinal. */
+/**
+ * `BallotOrder.ordinal` maps a ballot to a number only if the ballot's counter is below this limit.
+ */
 const COUNTER_LIMIT = 2 ** 31;
 
 /** Returns the counter as a number, or null if it is not below COUNTER_LIMIT. */

@@ -49,7 +49,7 @@ export function incompleteHeaderHint(partialHeader: JsonObject): string {
   );
 }
 
-/** A longer header is not printed in the hint. */
+/** The maximum length, in characters, of a suggested header that is printed in an error's hint. */
 const MAX_SUGGESTED_HEADER_LENGTH = 2000;
 
 /**

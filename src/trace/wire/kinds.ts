@@ -28,8 +28,8 @@ const lettersOf = (kind: string): string =>
     .replace(/[^\p{L}]/gu, '');
 
 /**
- * Returns the known kind that `kind` probably misspells. A later format version may add similar
- * kinds, so for such a version only the same letters count as a match.
+ * Returns the known event kind that `kind` probably misspells. A later format version may add kinds
+ * with similar names, so in such a trace a kind matches only if it has exactly the same letters.
  */
 function findIntendedKind(kind: string, isKnownVersion: boolean): EventKind | undefined {
   const letters = lettersOf(kind);

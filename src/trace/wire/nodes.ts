@@ -7,7 +7,8 @@ import { showJson, showChoice, showPath } from '../parse/show.js';
 import type { Role, TraceHeader } from './wire.js';
 
 /**
- * The limit exists because quorums are enumerated, and 13 acceptors already have 1,716 majorities.
+ * The maximum number of acceptors in a trace. The checker enumerates all quorums, and 13 acceptors
+ * already have 1,716 majorities.
  */
 export const MAX_ACCEPTORS = 13;
 
@@ -43,17 +44,17 @@ export function nodesOf(
   return { roles, acceptors };
 }
 
-function checkAcceptorCount(acceptors: number, location: TraceLocation): void {
+function checkAcceptorCount(acceptorCount: number, location: TraceLocation): void {
   const details = {
     expected: `1 to ${MAX_ACCEPTORS} nodes with the role "acceptor"`,
-    got: String(acceptors),
+    got: String(acceptorCount),
   };
-  if (acceptors === 0)
+  if (acceptorCount === 0)
     throw traceError('NO_ACCEPTOR', location, {
       ...details,
       hint: 'give the nodes that vote "roles": ["acceptor"]',
     });
-  if (acceptors > MAX_ACCEPTORS)
+  if (acceptorCount > MAX_ACCEPTORS)
     throw traceError('LIMIT', location, {
       ...details,
       hint: 'give this role to the nodes that vote, and to no others',

@@ -36,7 +36,10 @@ export interface TraceProfile {
   readonly hasFastPathReader: boolean;
   /** True if `joinParts` can join the profile's per-node traces in memory. */
   readonly canJoinInMemory: boolean;
-  /** True if a map may write one trace for each group of nodes instead of one for all nodes. */
+  /**
+   * True if converting log files through a map may produce one trace for each group of nodes,
+   * instead of a single trace for all nodes.
+   */
   readonly canSplitMappedTrace: boolean;
 }
 

@@ -41,8 +41,8 @@ const SAMPLE_LINES: unknown[] = (() => {
       for (const line of readFileSync(new URL(`${folder}/${file}`, corpus), 'utf8')
         .split('\n')
         .filter((text) => text !== '')) {
-        const { kind = 'header', ...rest } = JSON.parse(line) as { kind?: string };
-        const key = `${kind} ${Object.entries(rest)
+        const { kind = 'header', ...otherFields } = JSON.parse(line) as { kind?: string };
+        const key = `${kind} ${Object.entries(otherFields)
           .map(
             ([name, value]) =>
               `${name} ${name === 'ballot' ? JSON.stringify(value).replace(/\d+/g, '0') : typeof value}`,
@@ -103,17 +103,17 @@ const name = fc.constantFrom(
 /** Returns a copy of `data` with `value` placed at the position that `picks` selects. */
 function mutate(data: unknown, picks: readonly number[], key: string, value: unknown): unknown {
   if (typeof data !== 'object' || data === null || picks.length === 0) return value;
-  const [pick, ...rest] = picks;
+  const [pick, ...remainingPicks] = picks;
   const keys = [...Object.keys(data), key];
   const chosenKey = keys[pick! % keys.length]!;
   if (Array.isArray(data))
     return chosenKey === key
       ? [...data, value]
       : data.map((item: unknown, index) =>
-          String(index) === chosenKey ? mutate(item, rest, key, value) : item,
+          String(index) === chosenKey ? mutate(item, remainingPicks, key, value) : item,
         );
   const mutatedChild = Object.hasOwn(data, chosenKey)
-    ? mutate((data as Record<string, unknown>)[chosenKey], rest, key, value)
+    ? mutate((data as Record<string, unknown>)[chosenKey], remainingPicks, key, value)
     : value;
   return { ...data, [chosenKey]: mutatedChild };
 }

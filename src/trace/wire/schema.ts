@@ -131,7 +131,12 @@ export class SchemaCompiler {
   }
 
   private compileObjectSchema(schema: Schema): (data: JsonRecord) => SchemaViolation | null {
-    const { required = [], properties = {}, additionalProperties = true, discriminator } = schema;
+    const {
+      required: requiredProperties = [],
+      properties = {},
+      additionalProperties = true,
+      discriminator,
+    } = schema;
     const declaredProperties = new Map(
       Object.entries(properties).map(([name, property], schemaOrder) => [
         name,
@@ -141,7 +146,7 @@ export class SchemaCompiler {
     const validateAdditional =
       typeof additionalProperties === 'object' ? this.compile(additionalProperties) : undefined;
     return (data) => {
-      for (const missingProperty of required)
+      for (const missingProperty of requiredProperties)
         if (data[missingProperty] === undefined)
           return createViolation(schema, data, 'required', { missingProperty });
       // Like ajv, report an undeclared property first, and otherwise the invalid property that the

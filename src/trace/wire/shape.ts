@@ -104,28 +104,32 @@ const pathOf = (pointer: string): FieldPath =>
 
 const MISSING_HINT = 'add it; spec/trace-format.md has a table of the fields';
 
-const invalidChoiceDetails = (choices: readonly string[], actual: unknown): ErrorDetails => ({
+const invalidChoiceDetails = (choices: readonly string[], actualValue: unknown): ErrorDetails => ({
   expected: showChoice(choices),
-  got: showJson(actual),
-  hint: didYouMean(actual, choices, 'write one of these'),
+  got: showJson(actualValue),
+  hint: didYouMean(actualValue, choices, 'write one of these'),
 });
 
 function describeExpectedValue({
   description,
   const: constant,
   type,
-  ...rest
+  ...otherKeywords
 }: SchemaDefinition & { pattern?: string }): string {
   if (constant !== undefined) return showJson(constant);
   if (description !== undefined && type !== 'object') return description;
-  if (rest.pattern !== undefined) return `a string that matches ${rest.pattern}`;
+  if (otherKeywords.pattern !== undefined) return `a string that matches ${otherKeywords.pattern}`;
   return type === undefined ? 'another value' : `${/^[aeiou]/.test(type) ? 'an' : 'a'} ${type}`;
 }
 
-function hintFor(actual: unknown, { description = '' }: SchemaDefinition): string {
-  if (actual === null)
+function hintFor(actualValue: unknown, { description = '' }: SchemaDefinition): string {
+  if (actualValue === null)
     return 'leave the field out if it was not logged, write [] for none: null is not used';
-  if (typeof actual === 'number' && actual > 0x7fffffff && description.includes('decimal string'))
-    return `write integers over 31 bits as strings: "${actual}"`;
+  if (
+    typeof actualValue === 'number' &&
+    actualValue > 0x7fffffff &&
+    description.includes('decimal string')
+  )
+    return `write integers over 31 bits as strings: "${actualValue}"`;
   return 'correct the value; spec/trace-format.md has a table of the fields';
 }

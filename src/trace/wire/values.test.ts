@@ -16,9 +16,9 @@ function reverseMembers(value: unknown): unknown {
 test('canonical JSON preserves the value and does not depend on member order (100 values)', () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
-      const parsed: unknown = JSON.parse(JSON.stringify(value));
-      expect(JSON.parse(canonicalJson(parsed))).toEqual(parsed);
-      expect(canonicalJson(reverseMembers(parsed))).toBe(canonicalJson(parsed));
+      const parsedValue: unknown = JSON.parse(JSON.stringify(value));
+      expect(JSON.parse(canonicalJson(parsedValue))).toEqual(parsedValue);
+      expect(canonicalJson(reverseMembers(parsedValue))).toBe(canonicalJson(parsedValue));
     }),
   );
 });

@@ -43,8 +43,8 @@ export function rejectWholeLogFields(
 }
 
 /**
- * Checks that the header has a `stamp` exactly if one is required. Throws TraceSchemaError
- * MISSING_FIELD or NOT_IN_PROFILE.
+ * Checks that the header has the whole-log profile's `stamp` field if and only if the profile
+ * requires it. Throws TraceSchemaError MISSING_FIELD or NOT_IN_PROFILE.
  */
 export function checkStamp(
   { profile, stamp }: TraceHeader,

@@ -1,14 +1,15 @@
 /**
- * Enumerates ballots that a trace never mentions but in which hidden steps may have happened. They
- * get fractional ranks.
+ * Enumerates ballots that a trace never mentions but in which unlogged steps may have happened. The
+ * trace's own ballots are numbered 1, 2, 3, …, so the unmentioned ballots between them get
+ * fractional numbers.
  */
 import type { Ballot, Value } from '../../../../model/types.js';
 import type { TraceFacts } from './facts.js';
 import { countBallotsBetween } from '../unseen-ballots.js';
 
 /**
- * How many unmentioned ballots may lie in each gap. Entry `r` is the gap between ranks `r` and `r +
- * 1`.
+ * How many unmentioned ballots may lie between consecutive ballots of the trace. Entry `r` covers
+ * the gap between the trace's r-th ballot and the next one.
  */
 export type GapCapacities = readonly number[];
 
@@ -18,7 +19,10 @@ export interface UnseenBallots {
   readonly lowestBallot: Ballot;
 }
 
-/** The largest number of unmentioned ballots tried in one gap. */
+/**
+ * The largest number of unmentioned ballots that the search assumes between two consecutive ballots
+ * of the trace.
+ */
 const MAX_BALLOTS_PER_GAP = 3;
 
 /** The rank of an unmentioned ballot below all ballots of the trace. */
@@ -55,9 +59,9 @@ export function* unseenBallotOptions({
 }
 
 /**
- * Returns one new ballot for each position at which it could matter for this value. Two adjacent
- * assumed ballots never need the same value, because all their votes could be cast in the one
- * proposed first.
+ * Returns the unmentioned ballots in which the search may assume that `value` was proposed, one for
+ * each distinct position in the ballot order. Positions next to an assumed ballot with the same
+ * value are skipped, because one of the two ballots could hold all the votes of both.
  */
 export function newBallotsForValue(
   value: Value,

@@ -22,9 +22,9 @@ import type { TraceFacts, KnownVote } from './facts.js';
 import type { AcceptorSet } from '../../../../model/quorum.js';
 
 /**
- * Something that a logged event or an assumption still requires: a time for a vote (`cast`), a
- * quorum of votes (`decide`), or a quorum of promises (`found`). `decision` is the search decision
- * that created it.
+ * A requirement that the search must still meet: a point in time for a vote (`cast`), a quorum of
+ * votes for a decided value (`decide`), or a quorum of promises for a proposal (`found`). The
+ * `decision` field numbers the search decision that created the requirement.
  */
 export type Obligation =
   | {
@@ -72,7 +72,10 @@ const compareObligations = (a: Obligation, b: Obligation): number =>
   a.ballot - b.ballot ||
   tieBreakerOf(a) - tieBreakerOf(b);
 
-/** An unlogged promise, placed just before `step`. It reports no vote above `highest`. */
+/**
+ * A promise that the search assumes although it was not logged. It is placed just before the
+ * proposal at `step`, and reports no vote above ballot `highest`.
+ */
 interface HiddenPromise {
   readonly ballot: Ballot;
   readonly highest: Ballot;
@@ -99,7 +102,9 @@ export class CandidateRun {
   readonly votes: readonly Map<Ballot, AssumedStep & Vote>[];
   readonly promises: readonly HiddenPromise[][];
   readonly chosen: (Vote & { readonly decision: number })[] = [];
-  /** The obligations of the logged events, in the order in which they are met. */
+  /**
+   * The requirements that the logged events impose, in the order in which the search meets them.
+   */
   private readonly loggedObligations: Obligation[] = [];
   private metCount = 0;
   private readonly assumedObligations = new Set<Obligation>();
@@ -233,16 +238,22 @@ export class CandidateRun {
   }
 
   /**
-   * Returns the next open obligation: votes first, then decisions, then proposals. Among proposals,
-   * the latest assumed comes first, then the lowest ballot.
+   * Returns the next requirement that the search must meet: votes first, then decisions, then
+   * proposals. Among proposals, the most recently assumed one comes first, and ties go to the
+   * lowest ballot.
    */
   nextObligation(): Obligation | undefined {
-    const nextLogged = this.loggedObligations[this.metCount];
-    if (nextLogged !== undefined && nextLogged.kind !== 'found') return nextLogged;
-    let best: Obligation | undefined;
+    const nextLoggedObligation = this.loggedObligations[this.metCount];
+    if (nextLoggedObligation !== undefined && nextLoggedObligation.kind !== 'found')
+      return nextLoggedObligation;
+    let mostUrgentObligation: Obligation | undefined;
     for (const obligation of this.assumedObligations)
-      if (best === undefined || compareObligations(obligation, best) < 0) best = obligation;
-    return best ?? nextLogged;
+      if (
+        mostUrgentObligation === undefined ||
+        compareObligations(obligation, mostUrgentObligation) < 0
+      )
+        mostUrgentObligation = obligation;
+    return mostUrgentObligation ?? nextLoggedObligation;
   }
 
   /** Marks the obligation returned by `nextObligation` as met. */
@@ -271,17 +282,17 @@ export class CandidateRun {
   }
 
   /**
-   * Assigns the ballot its value. A ballot has only one value (rule S11), which must equal any
-   * value chosen in a lower ballot.
+   * Assigns a value to a ballot, or returns the conflict. A ballot has only one value (rule S11),
+   * which must equal any value chosen in a lower ballot.
    */
   private setValue({ ballot, value }: Vote, decision: number): ConflictSet | null {
-    const existing = this.values.get(ballot);
-    if (existing !== undefined)
-      return existing.value === value ? null : conflictWith(existing.decision);
-    const chosen = this.chosen.find(
+    const existingAssignment = this.values.get(ballot);
+    if (existingAssignment !== undefined)
+      return existingAssignment.value === value ? null : conflictWith(existingAssignment.decision);
+    const conflictingChosenVote = this.chosen.find(
       (chosenVote) => chosenVote.ballot < ballot && chosenVote.value !== value,
     );
-    if (chosen !== undefined) return conflictWith(chosen.decision);
+    if (conflictingChosenVote !== undefined) return conflictWith(conflictingChosenVote.decision);
     this.values.set(ballot, { value, decision });
     this.undoLog.push(() => this.values.delete(ballot));
     return null;
@@ -315,19 +326,19 @@ export class CandidateRun {
 
   /** Assumes a vote that no event mentions. Succeeds at once if the vote already exists. */
   assumeVote(acceptor: number, vote: Vote, decision: number): ConflictSet | null {
-    const existing = this.votes[acceptor]!.get(vote.ballot);
-    if (existing !== undefined)
-      return existing.value === vote.value ? null : conflictWith(existing.decision);
+    const existingVote = this.votes[acceptor]!.get(vote.ballot);
+    if (existingVote !== undefined)
+      return existingVote.value === vote.value ? null : conflictWith(existingVote.decision);
     if (this.facts.hides.votes) return this.cast(acceptor, vote, this.order.add(), decision);
-    const stop = this.facts.acceptors[acceptor]!.crashIndices.at(-1);
-    return stop === undefined
+    const lastCrashIndex = this.facts.acceptors[acceptor]!.crashIndices.at(-1);
+    return lastCrashIndex === undefined
       ? EMPTY_CONFLICT_SET
-      : this.castBefore(acceptor, vote, stop, decision);
+      : this.castBefore(acceptor, vote, lastCrashIndex, decision);
   }
 
   /**
-   * Casts the vote at the given step and orders it before the promises of higher ballots. Fails if
-   * one of them should have reported it.
+   * Casts the vote at the given step and orders it before the acceptor's promises for higher
+   * ballots. Returns a conflict if such a promise should have reported the vote and does not.
    */
   cast(
     acceptor: number,
@@ -365,23 +376,25 @@ export class CandidateRun {
   assumePromise(
     acceptor: number,
     { ballot, step }: ProposalObligation,
-    highest: Ballot,
+    highestReportedBallot: Ballot,
     decision: number,
   ): ConflictSet | null {
     const votes = [...this.votes[acceptor]!.values()].filter((vote) =>
       promiseForbidsVote({ ballot }, vote),
     );
-    const unreportedVotes = votes.filter((vote) => vote.ballot > highest);
+    const unreportedVotes = votes.filter((vote) => vote.ballot > highestReportedBallot);
     if (unreportedVotes.length > 0)
       return conflictWith(Math.min(...unreportedVotes.map((vote) => vote.decision)));
     const hiddenPromises = this.promises[acceptor]!;
-    hiddenPromises.push({ ballot, highest, step, decision });
+    hiddenPromises.push({ ballot, highest: highestReportedBallot, step, decision });
     this.undoLog.push(() => hiddenPromises.pop());
-    const claims = this.facts.acceptors[acceptor]!.loggedStates.filter(
+    const statesWithLowerPromise = this.facts.acceptors[acceptor]!.loggedStates.filter(
       ({ promised }) => promised !== undefined && promised < ballot,
     );
     return this.requireOrder(decision, [
-      ...claims.map(({ at: eventIndex }) => [this.eventSteps[eventIndex]!, step] as const),
+      ...statesWithLowerPromise.map(
+        ({ at: eventIndex }) => [this.eventSteps[eventIndex]!, step] as const,
+      ),
       ...votes.map((vote) => [vote.step, step] as const),
     ]);
   }
@@ -400,10 +413,10 @@ export class CandidateRun {
 
   requireOrder(
     decision: number,
-    pairs: readonly (readonly [earlier: number, later: number])[],
+    pairs: readonly (readonly [earlierStep: number, laterStep: number])[],
   ): ConflictSet | null {
-    for (const [earlier, later] of pairs) {
-      const cycle = this.order.requireBefore(earlier, later, decision);
+    for (const [earlierStep, laterStep] of pairs) {
+      const cycle = this.order.requireBefore(earlierStep, laterStep, decision);
       if (cycle !== null) return cycle;
     }
     return null;

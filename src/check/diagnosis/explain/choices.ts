@@ -1,5 +1,6 @@
 /**
- * Enumerates the ways to meet an obligation, using existing steps or assuming further hidden ones.
+ * Enumerates the ways to supply the votes or promises that an event requires, either from existing
+ * steps or by assuming further unlogged steps.
  */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { membersOf, setOf, sizeOf } from '../../../../model/quorum.js';
@@ -12,21 +13,28 @@ import type { ProposalObligation, Obligation, CandidateRun } from './candidate-r
 import { conflictWith } from './candidate-run.js';
 
 /**
- * Applies one way to meet an obligation, as the decision with this number. Returns null on success,
- * or else the conflicting decisions.
+ * One alternative in the backtracking search. Calling it applies the alternative and tags its
+ * assumptions with the given decision number. Returns null on success, or else the numbers of the
+ * conflicting decisions.
  */
 export type Choice = (decision: number) => ConflictSet | null;
 
 /** Relaxes the leader rules, to find out which rule makes a trace unexplainable. */
 export interface Leniency {
-  /** Proposals need no promises. */
+  /** If true, a leader may propose without having received any promises. */
   readonly ignoresPromises?: boolean;
-  /** Any quorum of promises allows any value. */
+  /**
+   * If true, a quorum of promises allows the leader to propose any value, whatever votes they
+   * report.
+   */
   readonly allowsAnyValue?: boolean;
 }
 
 export interface ChoiceOptions extends Leniency {
-  /** How many unmentioned ballots may be assumed in each gap. */
+  /**
+   * How many unmentioned ballots may be assumed between each pair of consecutive ballots of the
+   * trace.
+   */
   readonly gapCapacities: GapCapacities;
 }
 
@@ -35,7 +43,7 @@ export interface ChoiceOptions extends Leniency {
  * choices to `conflicts`.
  */
 export function* choicesFor(
-  steps: CandidateRun,
+  candidateRun: CandidateRun,
   obligation: Obligation,
   options: ChoiceOptions,
   conflicts: Set<number>,
@@ -43,40 +51,59 @@ export function* choicesFor(
   switch (obligation.kind) {
     case 'cast':
       yield (decision) =>
-        steps.cast(
+        candidateRun.cast(
           obligation.acceptor,
           obligation.vote,
-          steps.eventSteps[obligation.vote.firstMentionIndex]!,
+          candidateRun.eventSteps[obligation.vote.firstMentionIndex]!,
           decision,
         );
       yield (decision) =>
-        steps.castBefore(obligation.acceptor, obligation.vote, obligation.crashIndex, decision);
+        candidateRun.castBefore(
+          obligation.acceptor,
+          obligation.vote,
+          obligation.crashIndex,
+          decision,
+        );
       break;
     case 'decide':
-      yield* decisionChoices(steps, obligation, options, conflicts);
+      yield* decisionChoices(candidateRun, obligation, options, conflicts);
       break;
     case 'found':
       if (options.ignoresPromises === true) yield () => null;
       else
         for (const isNewVote of [false, true])
-          for (const highest of reportableBallots(steps, obligation, options, conflicts))
-            yield* justificationChoices(steps, obligation, highest, isNewVote, options, conflicts);
+          for (const highestReportedBallot of reportableBallots(
+            candidateRun,
+            obligation,
+            options,
+            conflicts,
+          ))
+            yield* justificationChoices(
+              candidateRun,
+              obligation,
+              highestReportedBallot,
+              isNewVote,
+              options,
+              conflicts,
+            );
       break;
   }
 }
 
 /** Runs the action and undoes it. Returns null if it succeeded, or else its conflict set. */
-function probe(steps: CandidateRun, action: () => ConflictSet | null): ConflictSet | null {
-  const mark = steps.mark();
+function probe(candidateRun: CandidateRun, action: () => ConflictSet | null): ConflictSet | null {
+  const mark = candidateRun.mark();
   const failure = action();
-  steps.undo(mark);
+  candidateRun.undo(mark);
   return failure;
 }
 
-/** The decision number used for an action that is only probed. */
+/** A placeholder decision number for trial actions, which `probe` undoes immediately. */
 const PROBE_DECISION = Infinity;
 
-/** Adds the conflicting decisions to `conflicts`, except the probe itself. */
+/**
+ * Adds the conflicting decision numbers to `conflicts`, leaving out the PROBE_DECISION placeholder.
+ */
 function addConflicts(conflicts: Set<number>, reasons: ConflictSet): void {
   for (const reason of reasons) if (reason !== PROBE_DECISION) conflicts.add(reason);
 }
@@ -111,44 +138,47 @@ function ballotsForValue(
  * another decision come first, then the highest.
  */
 function* decisionChoices(
-  steps: CandidateRun,
+  candidateRun: CandidateRun,
   obligation: Extract<Obligation, { kind: 'decide' }>,
   options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
   const { at, value, loggedBallot, counted } = obligation;
-  const { quorums } = steps.facts.compiled;
-  const chosenBallots = steps.chosen
+  const { quorums } = candidateRun.facts.compiled;
+  const chosenBallots = candidateRun.chosen
     .filter((vote) => vote.value === value)
     .map(({ ballot }) => ballot);
   const candidateBallots =
     loggedBallot === undefined
-      ? new Set([...chosenBallots, ...ballotsForValue(steps, value, options, conflicts)])
+      ? new Set([...chosenBallots, ...ballotsForValue(candidateRun, value, options, conflicts)])
       : [loggedBallot];
   for (const ballot of candidateBallots) {
     const vote = { ballot, value };
-    const voteConflicts = steps.facts.acceptors.map((_, acceptor) =>
-      probe(steps, () => requireVoteBefore(steps, acceptor, vote, at, PROBE_DECISION)),
+    const voteConflicts = candidateRun.facts.acceptors.map((_, acceptor) =>
+      probe(candidateRun, () =>
+        requireVoteBefore(candidateRun, acceptor, vote, at, PROBE_DECISION),
+      ),
     );
     const eligibleAcceptors = setOf(
       voteConflicts.flatMap((reasons, acceptor) => (reasons === null ? [acceptor] : [])),
     );
     for (const reasons of voteConflicts) if (reasons !== null) addConflicts(conflicts, reasons);
     const countMissingVotes = (set: AcceptorSet): number =>
-      membersOf(set).filter((acceptor) => !steps.votes[acceptor]!.has(ballot)).length;
+      membersOf(set).filter((acceptor) => !candidateRun.votes[acceptor]!.has(ballot)).length;
     const candidateQuorums = (counted === undefined ? quorums.phase2 : [counted])
       .filter((set) => (set & eligibleAcceptors) === set)
       .sort((a, b) => countMissingVotes(a) - countMissingVotes(b));
     for (const set of candidateQuorums) {
       yield (decision) => {
         for (const acceptor of membersOf(set)) {
-          const failure = requireVoteBefore(steps, acceptor, vote, at, decision);
+          const failure = requireVoteBefore(candidateRun, acceptor, vote, at, decision);
           if (failure !== null) return failure;
         }
-        // Recording the choice is valid only under the full leader rules.
+        // A chosen value constrains higher ballots only if leaders follow all rules, so it is not
+        // recorded when the rules are relaxed.
         return options.ignoresPromises === true || options.allowsAnyValue === true
           ? null
-          : steps.choose(vote, decision);
+          : candidateRun.choose(vote, decision);
       };
     }
   }
@@ -159,22 +189,30 @@ function* decisionChoices(
  * trace mentions counts.
  */
 function requireVoteBefore(
-  steps: CandidateRun,
+  candidateRun: CandidateRun,
   acceptor: number,
   vote: { readonly ballot: Ballot; readonly value: Value },
   eventIndex: number,
   decision: number,
 ): ConflictSet | null {
-  const line = steps.eventSteps[eventIndex]!;
-  if (!steps.facts.hides.votes) {
-    const loggedVote = steps.facts.acceptors[acceptor]!.votes.get(vote.ballot);
+  const eventStep = candidateRun.eventSteps[eventIndex]!;
+  if (!candidateRun.facts.hides.votes) {
+    const loggedVote = candidateRun.facts.acceptors[acceptor]!.votes.get(vote.ballot);
     return loggedVote?.value === vote.value
-      ? steps.order.requireBefore(steps.eventSteps[loggedVote.firstMentionIndex]!, line, decision)
+      ? candidateRun.order.requireBefore(
+          candidateRun.eventSteps[loggedVote.firstMentionIndex]!,
+          eventStep,
+          decision,
+        )
       : new Set();
   }
   return (
-    steps.assumeVote(acceptor, vote, decision) ??
-    steps.order.requireBefore(steps.votes[acceptor]!.get(vote.ballot)!.step, line, decision)
+    candidateRun.assumeVote(acceptor, vote, decision) ??
+    candidateRun.order.requireBefore(
+      candidateRun.votes[acceptor]!.get(vote.ballot)!.step,
+      eventStep,
+      decision,
+    )
   );
 }
 
@@ -183,16 +221,17 @@ function requireVoteBefore(
  * known votes come first, because they need no new assumption.
  */
 function reportableBallots(
-  steps: CandidateRun,
+  candidateRun: CandidateRun,
   obligation: ProposalObligation,
   options: ChoiceOptions,
   conflicts: Set<number>,
 ): Ballot[] {
   if (options.allowsAnyValue === true) return [Infinity];
-  const ballots = ballotsForValue(steps, obligation.value, options, conflicts);
+  const ballots = ballotsForValue(candidateRun, obligation.value, options, conflicts);
   const votedBallots = new Set(
     ballots.filter(
-      (ballot) => ballot < obligation.ballot && steps.votes.some((votes) => votes.has(ballot)),
+      (ballot) =>
+        ballot < obligation.ballot && candidateRun.votes.some((votes) => votes.has(ballot)),
     ),
   );
   return [
@@ -201,12 +240,15 @@ function reportableBallots(
     ...ballots.filter(
       (ballot) =>
         !votedBallots.has(ballot) &&
-        (ballot !== obligation.ballot || steps.proposals.get(ballot) !== obligation.step),
+        (ballot !== obligation.ballot || candidateRun.proposals.get(ballot) !== obligation.step),
     ),
   ];
 }
 
-/** A promise that the leader received from one acceptor. `logged` is null if it is hidden. */
+/**
+ * A promise that the leader received from one acceptor. `logged` is null if the promise is assumed
+ * rather than logged.
+ */
 interface ReceivedPromise {
   readonly acceptor: number;
   readonly logged: LoggedPromise | null;
@@ -215,30 +257,30 @@ interface ReceivedPromise {
 const reportedBallotOf = ({ vote }: LoggedPromise): Ballot => vote?.ballot ?? 0;
 
 /**
- * Yields the quorums of promises that justify a proposal with the given highest report. With
- * `isNewVote`, the reported vote is not yet known and must be assumed.
+ * Yields the quorums of promises that justify a proposal, given the ballot of the highest vote that
+ * they report. With `isNewVote`, that vote is not yet known and must be assumed.
  */
 function* justificationChoices(
-  steps: CandidateRun,
+  candidateRun: CandidateRun,
   obligation: ProposalObligation,
-  highest: Ballot,
+  highestReportedBallot: Ballot,
   isNewVote: boolean,
   options: ChoiceOptions,
   conflicts: Set<number>,
 ): Generator<Choice> {
-  const needsReport = highest > 0 && highest !== Infinity;
+  const needsReport = highestReportedBallot > 0 && highestReportedBallot !== Infinity;
   if (isNewVote && !needsReport) return;
-  const receivedPromises = promisesUpTo(steps, obligation, highest, conflicts);
+  const receivedPromises = promisesUpTo(candidateRun, obligation, highestReportedBallot, conflicts);
   const eligibleAcceptors = setOf(
     receivedPromises.flatMap((acceptorPromises, acceptor) =>
       acceptorPromises.length > 0 ? [acceptor] : [],
     ),
   );
   const reporters = needsReport
-    ? reportersFor(steps, obligation, highest, isNewVote, conflicts)
+    ? reportersFor(candidateRun, obligation, highestReportedBallot, isNewVote, conflicts)
     : [];
   if (needsReport && reporters.length === 0) return;
-  const { phase1, symmetric } = steps.facts.compiled.quorums;
+  const { phase1, symmetric } = candidateRun.facts.compiled.quorums;
   const hiddenPromisers = setOf(
     receivedPromises.flatMap((acceptorPromises, acceptor) =>
       acceptorPromises[0]?.logged === null ? [acceptor] : [],
@@ -250,39 +292,52 @@ function* justificationChoices(
     .sort((a, b) => a.cost - b.cost);
   for (const { set } of quorums) {
     for (const reporter of needsReport ? reporters : [null]) {
-      const unassignedBallots = membersOf(set).filter(
+      const nonReportingMembers = membersOf(set).filter(
         (acceptor) => acceptor !== reporter?.acceptor,
       );
-      // With symmetric quorums, a reporter outside the quorum could replace a member, so this case
-      // is covered by another quorum.
-      if (symmetric && reporter !== null && unassignedBallots.length === sizeOf(set)) continue;
+      // With symmetric quorums, skip a quorum that excludes the acceptor reporting the highest
+      // vote. That acceptor could replace any member, so another quorum covers this case.
+      if (symmetric && reporter !== null && nonReportingMembers.length === sizeOf(set)) continue;
       for (const otherPromises of cartesianProduct(
-        unassignedBallots.map((acceptor) => receivedPromises[acceptor]!),
+        nonReportingMembers.map((acceptor) => receivedPromises[acceptor]!),
       ))
         yield (decision) =>
-          requireQuorumPromises(steps, obligation, highest, otherPromises, reporter, decision);
+          requireQuorumPromises(
+            candidateRun,
+            obligation,
+            highestReportedBallot,
+            otherPromises,
+            reporter,
+            decision,
+          );
     }
   }
 }
 
 function requireQuorumPromises(
-  steps: CandidateRun,
+  candidateRun: CandidateRun,
   obligation: ProposalObligation,
-  highest: Ballot,
+  highestReportedBallot: Ballot,
   otherPromises: readonly ReceivedPromise[],
   reporter: ReceivedPromise | null,
   decision: number,
 ): ConflictSet | null {
-  const report = { ballot: highest, value: obligation.value };
-  for (const received of [...(reporter === null ? [] : [reporter]), ...otherPromises]) {
-    const failure = requirePromise(steps, obligation, highest, received, decision);
+  const report = { ballot: highestReportedBallot, value: obligation.value };
+  for (const receivedPromise of [...(reporter === null ? [] : [reporter]), ...otherPromises]) {
+    const failure = requirePromise(
+      candidateRun,
+      obligation,
+      highestReportedBallot,
+      receivedPromise,
+      decision,
+    );
     if (failure !== null) return failure;
   }
   if (reporter?.logged !== null) return null;
   return (
-    steps.assumeVote(reporter.acceptor, report, decision) ??
-    steps.order.requireBefore(
-      steps.votes[reporter.acceptor]!.get(highest)!.step,
+    candidateRun.assumeVote(reporter.acceptor, report, decision) ??
+    candidateRun.order.requireBefore(
+      candidateRun.votes[reporter.acceptor]!.get(highestReportedBallot)!.step,
       obligation.step,
       decision,
     )
@@ -290,67 +345,83 @@ function requireQuorumPromises(
 }
 
 const requirePromise = (
-  steps: CandidateRun,
+  candidateRun: CandidateRun,
   obligation: ProposalObligation,
-  highest: Ballot,
+  highestReportedBallot: Ballot,
   { acceptor, logged }: ReceivedPromise,
   decision: number,
 ): ConflictSet | null =>
   logged === null
-    ? steps.assumePromise(acceptor, obligation, highest, decision)
-    : steps.order.requireBefore(steps.eventSteps[logged.at]!, obligation.step, decision);
+    ? candidateRun.assumePromise(acceptor, obligation, highestReportedBallot, decision)
+    : candidateRun.order.requireBefore(
+        candidateRun.eventSteps[logged.at]!,
+        obligation.step,
+        decision,
+      );
 
 /**
- * Returns, for each acceptor, the promises that report no vote above `highest`. No hidden promise
- * is needed if a logged one is certain to precede the proposal.
+ * Returns, for each acceptor, the possible promises that report no vote above the given ballot. An
+ * unlogged promise is not considered if a logged one is certain to precede the proposal.
  */
 function promisesUpTo(
-  steps: CandidateRun,
+  candidateRun: CandidateRun,
   obligation: ProposalObligation,
-  highest: Ballot,
+  highestReportedBallot: Ballot,
   conflicts: Set<number>,
 ): ReceivedPromise[][] {
-  return steps.facts.acceptors.map(({ promises }, acceptor) => {
+  return candidateRun.facts.acceptors.map(({ promises }, acceptor) => {
     if (((obligation.usedQuorum >> acceptor) & 1) === 0) return [];
-    const logged = promises.find(
-      (promise) => promise.ballot === obligation.ballot && reportedBallotOf(promise) <= highest,
+    const loggedPromise = promises.find(
+      (promise) =>
+        promise.ballot === obligation.ballot && reportedBallotOf(promise) <= highestReportedBallot,
     );
     const precedesProposal =
-      logged !== undefined &&
-      probe(steps, () =>
-        steps.order.requireBefore(obligation.step, steps.eventSteps[logged.at]!, 0),
+      loggedPromise !== undefined &&
+      probe(candidateRun, () =>
+        candidateRun.order.requireBefore(
+          obligation.step,
+          candidateRun.eventSteps[loggedPromise.at]!,
+          0,
+        ),
       )?.size === 0;
     const receivedPromises = [
-      ...(logged === undefined ? [] : [logged]),
-      ...(precedesProposal || !steps.facts.hides.promises ? [] : [null]),
+      ...(loggedPromise === undefined ? [] : [loggedPromise]),
+      ...(precedesProposal || !candidateRun.facts.hides.promises ? [] : [null]),
     ].map((promise): ReceivedPromise => ({ acceptor, logged: promise }));
-    return filterFeasible(steps, obligation, highest, receivedPromises, conflicts);
+    return filterFeasible(
+      candidateRun,
+      obligation,
+      highestReportedBallot,
+      receivedPromises,
+      conflicts,
+    );
   });
 }
 
-/** Returns the promises, logged or hidden, that can report a vote in ballot `highest`. */
+/** Returns the promises, logged or assumed, that can report a vote in the given ballot. */
 function reportersFor(
-  steps: CandidateRun,
+  candidateRun: CandidateRun,
   obligation: ProposalObligation,
-  highest: Ballot,
+  highestReportedBallot: Ballot,
   isNewVote: boolean,
   conflicts: Set<number>,
 ): ReceivedPromise[] {
-  return steps.facts.acceptors.flatMap(({ promises }, acceptor) => {
+  return candidateRun.facts.acceptors.flatMap(({ promises }, acceptor) => {
     if (((obligation.usedQuorum >> acceptor) & 1) === 0) return [];
-    const isVoteKnown = steps.votes[acceptor]!.has(highest);
-    const logged = isNewVote
+    const isVoteKnown = candidateRun.votes[acceptor]!.has(highestReportedBallot);
+    const loggedPromise = isNewVote
       ? undefined
       : promises.find(
           (promise) =>
-            promise.ballot === obligation.ballot && reportedBallotOf(promise) === highest,
+            promise.ballot === obligation.ballot &&
+            reportedBallotOf(promise) === highestReportedBallot,
         );
-    const mayBeHidden = steps.facts.hides.promises && isVoteKnown !== isNewVote;
+    const mayBeHidden = candidateRun.facts.hides.promises && isVoteKnown !== isNewVote;
     return filterFeasible(
-      steps,
+      candidateRun,
       obligation,
-      highest,
-      [...(logged === undefined ? [] : [logged]), ...(mayBeHidden ? [null] : [])].map(
+      highestReportedBallot,
+      [...(loggedPromise === undefined ? [] : [loggedPromise]), ...(mayBeHidden ? [null] : [])].map(
         (promise): ReceivedPromise => ({ acceptor, logged: promise }),
       ),
       conflicts,
@@ -359,20 +430,33 @@ function reportersFor(
   });
 }
 
-/** Keeps the promises that cause no conflict on their own. */
+/** Returns the promises that can each be added to the candidate run without a conflict. */
 function filterFeasible(
-  steps: CandidateRun,
+  candidateRun: CandidateRun,
   obligation: ProposalObligation,
-  highest: Ballot,
+  highestReportedBallot: Ballot,
   receivedPromises: readonly ReceivedPromise[],
   conflicts: Set<number>,
   isReporter = false,
 ): ReceivedPromise[] {
-  return receivedPromises.filter((received) => {
-    const failure = probe(steps, () =>
+  return receivedPromises.filter((receivedPromise) => {
+    const failure = probe(candidateRun, () =>
       isReporter
-        ? requireQuorumPromises(steps, obligation, highest, [], received, PROBE_DECISION)
-        : requirePromise(steps, obligation, highest, received, PROBE_DECISION),
+        ? requireQuorumPromises(
+            candidateRun,
+            obligation,
+            highestReportedBallot,
+            [],
+            receivedPromise,
+            PROBE_DECISION,
+          )
+        : requirePromise(
+            candidateRun,
+            obligation,
+            highestReportedBallot,
+            receivedPromise,
+            PROBE_DECISION,
+          ),
     );
     if (failure !== null) addConflicts(conflicts, failure);
     return failure === null;
@@ -383,6 +467,8 @@ function filterFeasible(
 const cartesianProduct = (lists: readonly (readonly ReceivedPromise[])[]): ReceivedPromise[][] =>
   lists.reduce<ReceivedPromise[][]>(
     (combinations, list) =>
-      combinations.flatMap((combination) => list.map((received) => [...combination, received])),
+      combinations.flatMap((combination) =>
+        list.map((receivedPromise) => [...combination, receivedPromise]),
+      ),
     [[]],
   );

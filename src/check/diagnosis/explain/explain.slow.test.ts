@@ -39,7 +39,8 @@ describe('StepOrder', () => {
               from === to ||
               (!visited.has(from) &&
                 edges.some(
-                  ([before, after]) => before === from && isReachable(after, to, visited.add(from)),
+                  ([edgeSource, edgeTarget]) =>
+                    edgeSource === from && isReachable(edgeTarget, to, visited.add(from)),
                 ));
             const conflict = order.requireBefore(one, other, index + 1);
             expect(conflict !== null).toBe(isReachable(other, one));
@@ -53,9 +54,9 @@ describe('StepOrder', () => {
             order.undo(mark);
             if (conflict === null) edges = edges.slice(0, -1);
           });
-          const sorted = order.sorted();
+          const sortedSteps = order.sorted();
           for (const [one, other] of edges)
-            expect(sorted.indexOf(one)).toBeLessThan(sorted.indexOf(other));
+            expect(sortedSteps.indexOf(one)).toBeLessThan(sortedSteps.indexOf(other));
         }),
         { numRuns: 500 },
       );
@@ -131,17 +132,17 @@ describe('traces of correct clusters with hidden events, crashes, decisions and 
           fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })),
           (numbers) => {
             const trace = generateTrace(() => numbers.next().value!, length);
-            const ordered =
+            const orderedTrace =
               trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
-            const compiled = compileTrace(ordered);
+            const compiledTrace = compileTrace(orderedTrace);
             expect(
-              findViolations(compiled, ordered.events).filter(
+              findViolations(compiledTrace, orderedTrace.events).filter(
                 ({ severity }) => severity === 'safety' || severity === 'consensus',
               ),
             ).toEqual([]);
-            if (!needsExplanationSearch(extractFacts(compiled, ordered.events))) return;
+            if (!needsExplanationSearch(extractFacts(compiledTrace, orderedTrace.events))) return;
             const budget = { left: MAX_EXPLANATION_STEPS };
-            const { kind } = findExplanation(compiled, ordered.events, budget);
+            const { kind } = findExplanation(compiledTrace, orderedTrace.events, budget);
             expect(kind, JSON.stringify(trace)).not.toBe('contradiction');
             counts.searched++;
             counts.visited = Math.max(counts.visited, MAX_EXPLANATION_STEPS - budget.left);
@@ -179,26 +180,29 @@ describe('traces that no run explains', () => {
     '%s: the reported lines are a minimal contradiction, and the preceding events are explained',
     (id) => {
       const trace = traceOf(id);
-      const ordered = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
-      const compiled = compileTrace(ordered);
+      const orderedTrace =
+        trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
+      const compiledTrace = compileTrace(orderedTrace);
       const { first, verdict } = check(trace);
-      const reportedEvents = ordered.events.filter(
+      const reportedEvents = orderedTrace.events.filter(
         ({ line }) => line === first!.line || first!.because.includes(line),
       );
       expect(verdict).not.toBe('conforms');
-      expect(isContradiction(compiled, reportedEvents, { left: MAX_EXPLANATION_STEPS })).toBe(true);
+      expect(isContradiction(compiledTrace, reportedEvents, { left: MAX_EXPLANATION_STEPS })).toBe(
+        true,
+      );
       for (const { line } of reportedEvents)
         expect(
           isContradiction(
-            compiled,
+            compiledTrace,
             reportedEvents.filter((other) => other.line !== line),
             { left: MAX_EXPLANATION_STEPS },
           ),
         ).toBe(false);
       expect(
         findExplanation(
-          compiled,
-          ordered.events.filter(({ line }) => line < first!.line),
+          compiledTrace,
+          orderedTrace.events.filter(({ line }) => line < first!.line),
           { left: MAX_EXPLANATION_STEPS },
         ).kind,
       ).toBe('explained');
@@ -206,7 +210,7 @@ describe('traces that no run explains', () => {
   );
 
   it('are detected among unrelated events, and shrink to the contradicting ones', () => {
-    const { events, ...rest } = traceOf('hidden-votes-decide');
+    const { events, ...traceFields } = traceOf('hidden-votes-decide');
     const unrelatedEvents: TraceEvent[] = [
       { at: 'a1', kind: 'nack', ballot: 1, of: 'accept' },
       { at: 'p1', kind: 'prepare', ballot: 4 },
@@ -217,7 +221,7 @@ describe('traces that no run explains', () => {
       TraceEvent,
     ];
     const trace = {
-      ...rest,
+      ...traceFields,
       events: [
         ...unrelatedEvents,
         one,
@@ -253,9 +257,9 @@ describe('traces that no run explains', () => {
   });
 
   it('are inconclusive if they are too long to search, and the report says so (20,001 lines)', () => {
-    const { events, ...rest } = traceOf('hidden-votes-decide');
+    const { events, ...traceFields } = traceOf('hidden-votes-decide');
     const result = check({
-      ...rest,
+      ...traceFields,
       events: Array.from({ length: 20_001 }, (_, at) => ({
         event: events[Math.min(at, 1)]!.event,
         line: at + 2,

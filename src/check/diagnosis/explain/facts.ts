@@ -36,7 +36,10 @@ export interface LoggedState {
 export interface KnownVote extends Vote {
   /** The index of the first event that mentions the vote. */
   readonly firstMentionIndex: number;
-  /** True if that event is the vote itself, and false if it only reports the vote. */
+  /**
+   * True if the first event that mentions the vote is the `accepted` event itself, and false if it
+   * only reports the vote.
+   */
   readonly isCast: boolean;
 }
 
@@ -65,8 +68,8 @@ export interface TraceFacts {
   readonly proposals: readonly LoggedProposal[];
   readonly decisions: readonly LoggedDecision[];
   /**
-   * Returns the direct predecessors of each event: the previous event in total order, or else the
-   * node's previous event and the event's cause.
+   * Returns the direct predecessors of each event. In a totally ordered trace, that is the previous
+   * event. Otherwise they are the same node's previous event and the event named by `cause`.
    */
   readonly predecessors: () => readonly (readonly number[])[];
   readonly hides: {
@@ -79,7 +82,7 @@ export interface TraceFacts {
 /** Extracts the facts from events that have no safety finding. */
 export function extractFacts(compiled: CompiledTrace, lines: readonly TracedEvent[]): TraceFacts {
   const hasUnknownVotes = lines.some(({ event }) => isUnknownVotesMarker(event));
-  const hides = (kind: TraceEvent['kind']): boolean =>
+  const mayBeUnlogged = (kind: TraceEvent['kind']): boolean =>
     !compiled.isComplete(kind) || (kind === 'accepted' && hasUnknownVotes);
   const acceptors = compiled.acceptors.map((): AcceptorFacts => ({
     votes: new Map(),
@@ -92,7 +95,14 @@ export function extractFacts(compiled: CompiledTrace, lines: readonly TracedEven
   lines.forEach(({ event }, eventIndex) => {
     const acceptorFacts = acceptors[compiled.acceptors.indexOf(event.at)];
     if (acceptorFacts !== undefined)
-      readAcceptorEvent(compiled, acceptorFacts, event, eventIndex, crashedNodes, hides('restart'));
+      readAcceptorEvent(
+        compiled,
+        acceptorFacts,
+        event,
+        eventIndex,
+        crashedNodes,
+        mayBeUnlogged('restart'),
+      );
     if (event.kind === 'accept') proposals.push(toLoggedProposal(compiled, event, eventIndex));
     decisions.push(
       ...decisionsIn(compiled, event).map((decision) => ({ ...decision, at: eventIndex })),
@@ -105,7 +115,11 @@ export function extractFacts(compiled: CompiledTrace, lines: readonly TracedEven
     proposals,
     decisions: withoutRepeats(compiled, lines, decisions),
     predecessors: () => computePredecessors(compiled, lines),
-    hides: { votes: hides('accepted'), promises: hides('promise'), proposals: hides('accept') },
+    hides: {
+      votes: mayBeUnlogged('accepted'),
+      promises: mayBeUnlogged('promise'),
+      proposals: mayBeUnlogged('accept'),
+    },
   };
 }
 
@@ -123,19 +137,21 @@ const toLoggedProposal = (
 
 /** Returns the decisions that an event reports. */
 function decisionsIn(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   event: TraceEvent,
 ): ReturnType<typeof translateDecision>[] {
   switch (event.kind) {
     case 'chosen':
     case 'decided':
-      return [translateDecision(compiled, event)];
+      return [translateDecision(compiledTrace, event)];
     case 'applied':
-      return [translateDecision(compiled, { value: event.value })];
+      return [translateDecision(compiledTrace, { value: event.value })];
     case 'returned':
-      return event.value === undefined ? [] : [translateDecision(compiled, { value: event.value })];
+      return event.value === undefined
+        ? []
+        : [translateDecision(compiledTrace, { value: event.value })];
     case 'state':
-      return (event.decided ?? []).map(({ value }) => translateDecision(compiled, { value }));
+      return (event.decided ?? []).map(({ value }) => translateDecision(compiledTrace, { value }));
     default:
       return [];
   }
@@ -162,7 +178,7 @@ function withoutRepeats(
 }
 
 function readAcceptorEvent(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   acceptorFacts: AcceptorFacts,
   event: TraceEvent,
   eventIndex: number,
@@ -176,10 +192,10 @@ function readAcceptorEvent(
   };
   switch (event.kind) {
     case 'promise': {
-      const votes = translateVotes(compiled, event.votes ?? []);
+      const votes = translateVotes(compiledTrace, event.votes ?? []);
       acceptorFacts.promises.push({
         kind: 'promise',
-        ballot: compiled.rankOf(event.ballot),
+        ballot: compiledTrace.rankOf(event.ballot),
         vote: highestVoteAmong(votes),
         at: eventIndex,
       });
@@ -188,7 +204,7 @@ function readAcceptorEvent(
     }
     case 'accepted':
       recordVotes(
-        [{ ballot: compiled.rankOf(event.ballot), value: compiled.valueOf(event.value) }],
+        [{ ballot: compiledTrace.rankOf(event.ballot), value: compiledTrace.valueOf(event.value) }],
         true,
       );
       break;
@@ -197,14 +213,14 @@ function readAcceptorEvent(
       crashedNodes.add(event.at);
       break;
     case 'restart':
-      // After a logged crash the restart is no further crash, unless an unlogged restart may lie
-      // between them.
+      // A restart that follows a logged crash does not count as a second crash. The exception is a
+      // trace that may omit restarts, where the node may have run and crashed again in between.
       if (!crashedNodes.has(event.at) || hidesRestarts) acceptorFacts.crashIndices.push(eventIndex);
       crashedNodes.delete(event.at);
       recordLoggedState(
-        compiled,
+        compiledTrace,
         acceptorFacts,
-        compiled.header.durable === 'none'
+        compiledTrace.header.durable === 'none'
           ? { ...event, promised: event.promised ?? [], votes: event.votes ?? [] }
           : event,
         eventIndex,
@@ -212,7 +228,7 @@ function readAcceptorEvent(
       );
       break;
     case 'state':
-      recordLoggedState(compiled, acceptorFacts, event, eventIndex, recordVotes);
+      recordLoggedState(compiledTrace, acceptorFacts, event, eventIndex, recordVotes);
       break;
     default:
       break;
@@ -220,18 +236,22 @@ function readAcceptorEvent(
 }
 
 function recordLoggedState(
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   acceptorFacts: AcceptorFacts,
   { promised, votes }: RestartEvent | StateEvent,
   eventIndex: number,
   recordVotes: (votes: readonly Vote[], isCast: boolean) => void,
 ): void {
-  const loggedVotes = votes && translateVotes(compiled, votes);
+  const loggedVotes = votes && translateVotes(compiledTrace, votes);
   recordVotes(loggedVotes ?? [], false);
   acceptorFacts.loggedStates.push({
     at: eventIndex,
     promised:
-      promised === undefined ? undefined : isNoBallot(promised) ? 0 : compiled.rankOf(promised),
+      promised === undefined
+        ? undefined
+        : isNoBallot(promised)
+          ? 0
+          : compiledTrace.rankOf(promised),
     highest: loggedVotes && (highestVoteAmong(loggedVotes)?.ballot ?? 0),
   });
 }
@@ -242,15 +262,17 @@ function computePredecessors(
 ): number[][] {
   if (isInOrder) return lines.map((_, eventIndex) => (eventIndex === 0 ? [] : [eventIndex - 1]));
   const eventsByNode = new Map<string, { readonly i: bigint; readonly at: number }[]>();
-  // A reconstructed order may have been written without indices. Causes are then ignored.
+  // A trace whose order was reconstructed may lack the per-node event indices (`i`). Its `cause`
+  // fields are then ignored.
   lines.forEach(
     ({ event: { at: node, i } }, eventIndex) =>
       i !== undefined && appendToGroup(eventsByNode, node, { i: BigInt(i), at: eventIndex }),
   );
   const lastIndexByNode = new Map<string, number>();
   return lines.map(({ event: { at: node, cause } }, eventIndex) => {
-    // The cause may be an event of an ignored kind, so use the last event up to it. A cause that
-    // comes later is dropped: no order satisfies all causes if this one does not.
+    // The cause may be of a kind that the check ignores, so use that node's last checked event at
+    // or before the cause. A cause that appears later in the trace is dropped: if the merged order
+    // does not satisfy all causes, no order does.
     const causeIndex =
       cause &&
       eventsByNode

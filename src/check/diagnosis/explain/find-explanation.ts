@@ -50,8 +50,8 @@ export function needsExplanationSearch(facts: TraceFacts): boolean {
 }
 
 /**
- * Longer traces are not searched, because their dependencies grow quadratically with the number of
- * events.
+ * The longest trace, in events, for which unlogged steps are searched. The ordering constraints
+ * grow quadratically with the number of events.
  */
 export const MAX_EXPLAINED_EVENTS = 20_000;
 

@@ -56,20 +56,20 @@ export class StepOrder {
   }
 
   /**
-   * Requires step `earlier` to precede step `later`. Returns null on success, or the conflict set
-   * if that would close a cycle.
+   * Adds the constraint that the first step precedes the second. Returns null on success, or the
+   * conflicting search decisions if the constraint would close a cycle.
    */
-  requireBefore(earlier: number, later: number, decision: number): ConflictSet | null {
+  requireBefore(earlierStep: number, laterStep: number, decision: number): ConflictSet | null {
     this.visitedCount++;
-    if (earlier === later) return EMPTY_CONFLICT_SET;
-    if (this.positions[earlier]! > this.positions[later]!) {
-      const conflict = this.reorder(later, earlier);
+    if (earlierStep === laterStep) return EMPTY_CONFLICT_SET;
+    if (this.positions[earlierStep]! > this.positions[laterStep]!) {
+      const conflict = this.reorder(laterStep, earlierStep);
       if (conflict !== null) return conflict;
     }
-    this.successors[earlier]!.push(later);
-    this.predecessors[later]!.push(earlier);
-    this.edgeDecisions[earlier]!.push(decision);
-    this.edgeTrail.push(earlier);
+    this.successors[earlierStep]!.push(laterStep);
+    this.predecessors[laterStep]!.push(earlierStep);
+    this.edgeDecisions[earlierStep]!.push(decision);
+    this.edgeTrail.push(earlierStep);
     return null;
   }
 
@@ -105,16 +105,16 @@ export class StepOrder {
     isInRange: (step: number) => boolean,
     parents: Map<number, number>,
   ): number[] {
-    const reached = [from];
-    for (let index = 0; index < reached.length; index++) {
+    const reachedSteps = [from];
+    for (let index = 0; index < reachedSteps.length; index++) {
       this.visitedCount++;
-      for (const step of adjacency[reached[index]!]!) {
+      for (const step of adjacency[reachedSteps[index]!]!) {
         if (parents.has(step) || !isInRange(step)) continue;
-        parents.set(step, reached[index]!);
-        reached.push(step);
+        parents.set(step, reachedSteps[index]!);
+        reachedSteps.push(step);
       }
     }
-    return reached;
+    return reachedSteps;
   }
 
   private decisionsOnPath(to: number, parents: ReadonlyMap<number, number>): ConflictSet {

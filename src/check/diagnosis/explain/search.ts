@@ -12,11 +12,17 @@ import { CandidateRun } from './candidate-run.js';
 import type { Ballot } from '../../../../model/types.js';
 
 export interface HiddenStepSearchResult {
-  /** Undefined if the budget ran out first. */
+  /**
+   * Whether some correct run explains the trace, or undefined if the search budget ran out before
+   * the answer was known.
+   */
   readonly isExplained: boolean | undefined;
-  /** If the trace is explained, these include all assumed steps. */
+  /**
+   * The candidate run. If the trace is explained, it includes all the unlogged steps that the
+   * search assumed.
+   */
   readonly steps: CandidateRun;
-  /** The part of the budget that was used. */
+  /** The search effort used, counted in choices tried and steps visited. */
   readonly usedBudget: number;
 }
 
@@ -87,8 +93,8 @@ function pushFrame(
 }
 
 /**
- * Backjumps to the latest decision that conflicts with the current obligation. Returns false if
- * there is none, so that no explanation exists.
+ * Backjumps to the latest search decision that conflicts with the current requirement. Returns
+ * false if no decision conflicts, which means that no correct run explains the trace.
  */
 function backjump(frames: SearchFrame[], steps: CandidateRun): boolean {
   const { obligation, conflicts, markBeforeFrame } = frames.at(-1)!;

@@ -20,8 +20,8 @@ import type { CandidateRun } from './candidate-run.js';
 import { isNoBallot } from '../../rules/symbol-table.js';
 
 /**
- * Rules that a witness need not satisfy. Hidden steps do not model ballot ownership, client
- * requests or the header's quorums.
+ * The rules that are not checked on a trace completed with assumed steps. The assumed steps do not
+ * model ballot ownership, client requests or quorum intersection.
  */
 const IGNORED_RULES: ReadonlySet<string> = new Set([
   'ballot-owned',
@@ -41,13 +41,21 @@ type TraceEventBallot = ReportedVote['ballot'];
 
 export interface Witness {
   readonly trace: Trace;
-  /** Translates an event of the original trace into the witness's numbering. */
+  /**
+   * Translates an event of the original trace into the ballot and value numbers of the completed
+   * trace.
+   */
   readonly translateEvent: (event: TraceEvent) => TraceEvent;
-  /** Maps the witness's numbers back to the names in the original trace. */
+  /**
+   * Maps the ballot and value numbers of the completed trace back to their names in the original
+   * trace.
+   */
   readonly names: Names;
 }
 
-/** Builds the witness trace from a search that met all obligations. */
+/**
+ * Builds the witness, a complete trace with the unlogged steps filled in, from a successful search.
+ */
 export function buildWitness(steps: CandidateRun): Witness {
   const { facts } = steps;
   const { compiled } = facts;
@@ -86,7 +94,9 @@ function* witnessEvents(
 ): Generator<TraceEvent> {
   const { facts } = steps;
   const { acceptors: acceptorIds, header } = facts.compiled;
-  const lines = new Map(steps.eventSteps.map((step, index) => [step, facts.lines[index]!.event]));
+  const eventsByStep = new Map(
+    steps.eventSteps.map((step, index) => [step, facts.lines[index]!.event]),
+  );
   const leaders = new Map(
     facts.lines.flatMap(({ event }) =>
       event.kind === 'prepare' || event.kind === 'accept'
@@ -109,7 +119,7 @@ function* witnessEvents(
   );
   const proposals = groupByStep([...steps.proposals].map(([ballot, step]) => ({ ballot, step })));
   for (const step of steps.order.sorted()) {
-    const line = lines.get(step);
+    const loggedEvent = eventsByStep.get(step);
     for (const { acceptor, ballot, highest } of promises.get(step) ?? [])
       yield buildHiddenPromise(
         acceptorIds[acceptor]!,
@@ -117,7 +127,7 @@ function* witnessEvents(
         rankOf(highest),
         castVotes[acceptor]!,
       );
-    for (const { ballot } of line === undefined ? (proposals.get(step) ?? []) : [])
+    for (const { ballot } of loggedEvent === undefined ? (proposals.get(step) ?? []) : [])
       yield {
         at: leaders.get(ballot) ?? anyLeader,
         kind: 'accept',
@@ -126,11 +136,11 @@ function* witnessEvents(
       };
     for (const { acceptor, ballot, value } of votes.get(step) ?? []) {
       castVotes[acceptor]!.push({ ballot: rankOf(ballot), value });
-      if (line === undefined)
+      if (loggedEvent === undefined)
         yield { at: acceptorIds[acceptor]!, kind: 'accepted', ballot: rankOf(ballot), value };
     }
-    // The witness fills in the lost events, so their markers are dropped.
-    if (line !== undefined && line.kind !== 'lost') yield translateEvent(line);
+    // The completed trace contains the events that were lost, so the `lost` markers are dropped.
+    if (loggedEvent !== undefined && loggedEvent.kind !== 'lost') yield translateEvent(loggedEvent);
   }
 }
 
@@ -140,15 +150,18 @@ function groupByStep<T extends { readonly step: number }>(items: readonly T[]): 
   return groups;
 }
 
-/** Builds a hidden promise that reports the acceptor's highest vote up to ballot `highest`. */
+/**
+ * Builds an assumed promise that reports the acceptor's highest vote at or below
+ * `highestReportedBallot`.
+ */
 function buildHiddenPromise(
   acceptorId: string,
   ballot: number,
-  highest: number,
+  highestReportedBallot: number,
   castVotes: readonly ReportedVote[],
 ): PromiseEvent {
   const votes = castVotes
-    .filter((vote) => Number(vote.ballot) <= highest)
+    .filter((vote) => Number(vote.ballot) <= highestReportedBallot)
     .sort((a, b) => Number(b.ballot) - Number(a.ballot));
   return { at: acceptorId, kind: 'promise', ballot, votes: votes.slice(0, 1) };
 }
@@ -159,17 +172,17 @@ function renumberEvent(
   newRank: (ballot: Ballot) => number,
   event: TraceEvent,
 ): TraceEvent {
-  const { i: _, cause: __, ...rest } = event;
-  const { ballot, promised, votes, decided } = rest as BallotAndValueFields;
+  const { i: _, cause: __, ...remainingFields } = event;
+  const { ballot, promised, votes, decided } = remainingFields as BallotAndValueFields;
   const numberOf = (token: TraceEventBallot): number => newRank(rankOf(token));
   return {
-    ...rest,
+    ...remainingFields,
     ...(ballot !== undefined && { ballot: numberOf(ballot) }),
     ...(promised !== undefined && { promised: isNoBallot(promised) ? [] : numberOf(promised) }),
     ...(votes !== undefined && {
       votes: votes.map((vote) => ({ ballot: numberOf(vote.ballot), value: valueOf(vote.value) })),
     }),
-    ...('value' in rest && { value: valueOf(rest.value) }),
+    ...('value' in remainingFields && { value: valueOf(remainingFields.value) }),
     ...(decided !== undefined && {
       decided: decided.map(({ value }) => ({ value: valueOf(value) })),
     }),
