@@ -27,22 +27,24 @@ const toTrace = ([header, ...events]: readonly [TraceHeader, ...TraceEvent[]]): 
 describe('the trace corpus', () => {
   it.each(storedTraces())(
     'gives $id the verdict $verdict at line $line for $rule, as the manifest says',
-    (stored) => {
-      const { verdict, first, trace } = check(traceIn(bytesOf(stored), stored.file));
+    (storedTrace) => {
+      const { verdict, first, trace } = check(traceIn(bytesOf(storedTrace), storedTrace.file));
       expect({
         verdict,
         line: first && positionInTrace(trace, first.line).line,
         rule: first?.rule,
       }).toEqual({
-        verdict: stored.verdict,
-        line: stored.line,
-        rule: stored.rule,
+        verdict: storedTrace.verdict,
+        line: storedTrace.line,
+        rule: storedTrace.rule,
       });
     },
   );
 
-  it.each(storedTraces())('stores $id with the SHA-256 hash in the manifest', (stored) => {
-    expect(createHash('sha256').update(bytesOf(stored)).digest('hex')).toBe(stored.sha256);
+  it.each(storedTraces())('stores $id with the SHA-256 hash in the manifest', (storedTrace) => {
+    expect(createHash('sha256').update(bytesOf(storedTrace)).digest('hex')).toBe(
+      storedTrace.sha256,
+    );
   });
 
   it('has a satisfying and a violating trace for every rule', () => {
@@ -64,11 +66,12 @@ describe('the trace corpus', () => {
     }
   });
 
-  // An acceptor has nine states: initial; promised 1 or 2 without a vote; voted x or y in 1 and
-  // promised 1 or 2; voted x or y in 2. Each receives both prepares (18 pairs). accept(1, v) has
-  // both values in the 5 states without a vote in 1 (10), and otherwise the voted value (4).
-  // accept(2, v) has both values in the 7 states without a vote in 2 (14), and otherwise the voted
-  // value (2).
+  // The 48 pairs arise as follows. An acceptor has nine states: the initial one (1); promised
+  // ballot 1 or 2 without a vote (2); voted x or y in ballot 1 and promised ballot 1 or 2 (4);
+  // voted x or y in ballot 2 (2). Each state receives both prepares (18 pairs). accept(1, v)
+  // arrives with either value in the 5 states without a vote in ballot 1 (10), and with the voted
+  // value in the other states (4). accept(2, v) arrives with either value in the 7 states without a
+  // vote in ballot 2 (14), and with the voted value in the other states (2).
   it('covers every action of every acceptor state (A=3 B=2 V=2): 48 pairs of state and message', () => {
     const protocol = synod(3, 2, 2);
     const coveredPairs = new Set<string>();
@@ -103,10 +106,13 @@ describe('the trace corpus', () => {
   });
 });
 
-const header = (complete: readonly string[], extra: Partial<TraceHeader> = {}): TraceHeader => ({
+const header = (
+  complete: readonly string[],
+  headerOverrides: Partial<TraceHeader> = {},
+): TraceHeader => ({
   ...ruleEntries()[0]!.lines[0],
   complete: [...complete],
-  ...extra,
+  ...headerOverrides,
 });
 const ALL_KINDS = [
   'prepare',
@@ -284,17 +290,19 @@ describe('incomplete traces', () => {
 
   it('checks the ballot and quorum that a learner names for its decision', () => {
     const chosen = ['p1 accept 1 x', 'a1 accepted 1 x', 'a2 accepted 1 x'].map(eventOf);
-    const decided = (extra: object) =>
+    const checkWithDecision = (decisionFields: object) =>
       check(
         toTrace([
           header(ALL_KINDS),
           ...chosen,
-          { at: 'l1', kind: 'decided', value: 'x', ...extra },
+          { at: 'l1', kind: 'decided', value: 'x', ...decisionFields },
         ]),
       );
-    expect(decided({ ballot: 1, quorum: ['a1', 'a2'] }).verdict).toBe('conforms');
+    expect(checkWithDecision({ ballot: 1, quorum: ['a1', 'a2'] }).verdict).toBe('conforms');
     for (const badFields of [{ ballot: 2 }, { quorum: ['a3'] }, { quorum: ['a1'] }])
-      expect(decided(badFields).findings.map(({ rule }) => rule)).toContain('decision-has-quorum');
+      expect(checkWithDecision(badFields).findings.map(({ rule }) => rule)).toContain(
+        'decision-has-quorum',
+      );
   });
 
   it('requires a client to propose a value before it is chosen, even if no node decides it', () => {
@@ -315,7 +323,11 @@ describe('incomplete traces', () => {
   });
 
   it('treats a fabricated vote in a promise as unsafe, because a correct leader may adopt its value', () => {
-    const checkWithReport = (complete: readonly string[], vote: string, ...extra: string[]) =>
+    const checkWithReport = (
+      complete: readonly string[],
+      vote: string,
+      ...laterEventTexts: string[]
+    ) =>
       checkEvents(
         complete,
         'c1 propose x',
@@ -325,10 +337,10 @@ describe('incomplete traces', () => {
         'a2 promise 2',
         'a3 promise 2',
         `a1 promise 2 ${vote}`,
-        ...extra,
+        ...laterEventTexts,
       );
-    const checkWithProposals = (vote: string, ...extra: string[]) =>
-      checkWithReport([...ALL_KINDS, 'propose'], vote, ...extra);
+    const checkWithProposals = (vote: string, ...laterEventTexts: string[]) =>
+      checkWithReport([...ALL_KINDS, 'propose'], vote, ...laterEventTexts);
     expect(checkWithProposals('1:y')).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'promise-reports-highest-vote', line: 8 },
@@ -365,17 +377,17 @@ describe('incomplete traces', () => {
   });
 
   it('is inconclusive if lost lines may hold a missing prerequisite', () => {
-    const lost = { at: 'p1', kind: 'lost', count: 1 } as const;
-    const events = (extra: TraceEvent[]) =>
+    const lostEvent = { at: 'p1', kind: 'lost', count: 1 } as const;
+    const eventList = (earlierEvents: TraceEvent[]) =>
       check(
         toTrace([
           header(ALL_KINDS),
-          ...extra,
+          ...earlierEvents,
           ...['a1 accepted 1 x', 'a2 accepted 1 x', 'l1 decided x'].map(eventOf),
         ]),
       );
-    expect(events([]).verdict).not.toBe('inconclusive');
-    expect(events([lost]).verdict).toBe('inconclusive');
+    expect(eventList([]).verdict).not.toBe('inconclusive');
+    expect(eventList([lostEvent]).verdict).toBe('inconclusive');
   });
 
   it('finds an unsafe violation after an earlier harmless one', () => {
@@ -414,8 +426,8 @@ describe('incomplete traces', () => {
   });
 
   it('searches for counterexamples in ballots below and between those of the trace', () => {
-    // The leader of ballot 5 holds two empty promises, and a2 forgets its own. A lower ballot can
-    // then choose x before ballot 5 chooses y.
+    // The leader of ballot 5 holds two promises that report no votes, and a2 forgets its promise in
+    // a restart. A lower ballot can then choose x before ballot 5 chooses y.
     const lostPromiseEvents = [
       'p1 prepare 5',
       'a1 promise 5',
@@ -434,8 +446,8 @@ describe('incomplete traces', () => {
       toTrace(ruleEntries().find(({ id }) => id === 'rule-quorums-intersect-broken')!.lines),
     );
     const text = describeCheck(result).join('\n');
-    const opened = [...text.matchAll(/sends prepare\((.*)\)/g)].map(([, ballot]) => ballot);
-    expect([opened.length, new Set(opened).size]).toEqual([2, 2]);
+    const openingTexts = [...text.matchAll(/sends prepare\((.*)\)/g)].map(([, ballot]) => ballot);
+    expect([openingTexts.length, new Set(openingTexts).size]).toEqual([2, 2]);
     const chosen = [...text.matchAll(/=> (.*) is chosen/g)].map(([, value]) => value);
     expect(chosen).toHaveLength(2);
     expect(new Set(chosen)).toEqual(new Set(['"a value"', '"another value"']));
@@ -569,8 +581,8 @@ describe('legitimate implementation variants', () => {
         'a1 promise 3 2:x',
       ],
     ],
-  ])('accepts an acceptor that %s', (_, events) => {
-    expect(checkEvents(ALL_KINDS, ...events).verdict).toBe('conforms');
+  ])('accepts an acceptor that %s', (_, eventList) => {
+    expect(checkEvents(ALL_KINDS, ...eventList).verdict).toBe('conforms');
   });
 });
 
@@ -588,8 +600,9 @@ describe('violation reports', () => {
 });
 
 describe('several violations in one trace', () => {
-  // A prefix after which a1 and a2 can each vote below their promise, as independent violations.
-  const opened = [
+  // After these events, a1 and a2 can each vote below their promised ballot, which gives two
+  // independent violations.
+  const openingTexts = [
     'p1 prepare 1',
     'p2 prepare 2',
     'a1 promise 1',
@@ -599,7 +612,7 @@ describe('several violations in one trace', () => {
     'a2 promise 2',
     'a3 promise 2',
   ];
-  const eventTexts = [...opened, 'a1 accepted 1 x', 'a2 accepted 1 x'];
+  const eventTexts = [...openingTexts, 'a1 accepted 1 x', 'a2 accepted 1 x'];
 
   it('reports each independent violation with its own causes', () => {
     const { findings } = checkEvents(ALL_KINDS, ...eventTexts);

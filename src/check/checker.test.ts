@@ -11,7 +11,10 @@ import type { Finding } from './rules/finding.js';
 const corpus = storedCorpus()
   .map(([{ id }, trace]) => [id, trace] as const)
   .filter(([, { header }]) => header.order === 'total');
-/** The fast mode checks a sample of the corpus. check.slow.test.ts checks every trace in full. */
+/**
+ * Without PAXCHECK_SLOW, this file checks only a sample of the trace corpus. check.slow.test.ts
+ * checks every trace.
+ */
 const IS_SLOW_RUN = process.env.PAXCHECK_SLOW !== undefined;
 const sampledTraces = corpus.filter(
   ([id], at) => IS_SLOW_RUN || (at % 5 === 0 && id !== 'mutant-F1'),
@@ -34,36 +37,38 @@ const header = {
 describe('the in-process checker', () => {
   it.each(sampledTraces)(
     'gives %s the verdict of the full trace, and reports its first violation when it occurs',
-    (_id, { header: { order: _, events: __, ...rest }, events }) => {
-      const checker = createChecker(rest);
-      const reported: { finding: Finding; at: number }[] = [];
+    (_id, { header: { order: _, events: __, ...headerFields }, events }) => {
+      const checker = createChecker(headerFields);
+      const reportedFindings: { finding: Finding; at: number }[] = [];
       events.forEach(({ event }, index) =>
-        reported.push(...checker.add(event).map((finding) => ({ finding, at: index + 1 }))),
+        reportedFindings.push(...checker.add(event).map((finding) => ({ finding, at: index + 1 }))),
       );
       const fullResult = check({
         file: 'log',
-        header: { ...rest, order: 'total' },
+        header: { ...headerFields, order: 'total' },
         headerLine: 0,
         events: events.map(({ event }, index) => ({ event, line: index + 1 })),
         warnings: [],
       });
       expect(checker.result().verdict).toBe(fullResult.verdict);
-      // The lowest ballot so far needs no promises, so `accept-has-quorum` may be reported only
-      // when a lower ballot appears.
-      const expected = fullResult.first;
+      // The lowest ballot seen so far may skip phase 1, so a violation of `accept-has-quorum` may
+      // be reported late, when a lower ballot appears.
+      const expectedFinding = fullResult.first;
       // Violations that only the full trace reveals are found by `result`, not by `add`.
       if (
-        expected === undefined ||
-        expected.line === 0 ||
-        expected.rule === 'linearizable' ||
+        expectedFinding === undefined ||
+        expectedFinding.line === 0 ||
+        expectedFinding.rule === 'linearizable' ||
         fullResult.explanation?.outcome === 'none'
       )
         return;
-      const matchingReport = reported.find(
-        ({ finding }) => finding.line === expected.line && finding.rule === expected.rule,
+      const matchingReport = reportedFindings.find(
+        ({ finding }) =>
+          finding.line === expectedFinding.line && finding.rule === expectedFinding.rule,
       );
       expect(matchingReport).toBeDefined();
-      if (expected.rule !== 'accept-has-quorum') expect(matchingReport!.at).toBe(expected.line);
+      if (expectedFinding.rule !== 'accept-has-quorum')
+        expect(matchingReport!.at).toBe(expectedFinding.line);
     },
   );
 
@@ -129,8 +134,12 @@ describe('the in-process checker', () => {
         fc.array(event, { maxLength: 12 }),
       )
       .map(
-        ([before, lost, after]) =>
-          [...before, ...(lost === null ? [] : [lost]), ...after] as TraceEvent[],
+        ([eventsBefore, lostEvent, eventsAfter]) =>
+          [
+            ...eventsBefore,
+            ...(lostEvent === null ? [] : [lostEvent]),
+            ...eventsAfter,
+          ] as TraceEvent[],
       );
     const completeHeader = {
       nodes,
@@ -140,12 +149,12 @@ describe('the in-process checker', () => {
     fc.assert(
       fc.property(run, (events) => {
         const options = () => ({ explorations: { left: 0 } });
-        const [withSharedCache, standalone] = [
+        const [sharedCacheChecker, standaloneChecker] = [
           createNextChecker(options()),
           createChecker(completeHeader, options()),
         ];
         for (const nextEvent of events)
-          expect(withSharedCache.add(nextEvent)).toEqual(standalone.add(nextEvent));
+          expect(sharedCacheChecker.add(nextEvent)).toEqual(standaloneChecker.add(nextEvent));
       }),
       { numRuns: RUNS },
     );
@@ -153,9 +162,9 @@ describe('the in-process checker', () => {
 
   it('refuses events for a checker once its factory has created the next one', () => {
     const createNextChecker = createCheckerFactory(header);
-    const first = createNextChecker({});
+    const firstChecker = createNextChecker({});
     createNextChecker({});
-    expect(() => first.add({ at: 'p1', kind: 'prepare', ballot: 1 })).toThrow(
+    expect(() => firstChecker.add({ at: 'p1', kind: 'prepare', ballot: 1 })).toThrow(
       'another log has begun',
     );
   });
@@ -180,22 +189,23 @@ describe('add', () => {
   });
 
   it('does not reanalyse a Fast Paxos trace for valid events, and still reports a later violation at once', () => {
-    // Every analysis reads the options, so this counts the analyses.
-    let analyses = 0;
+    // Each full analysis of the trace reads `maxErrors`, so the getter counts the analyses.
+    let analysisCount = 0;
     const options = {
       get maxErrors(): number {
-        analyses += 1;
+        analysisCount += 1;
         return 10;
       },
     };
     const checker = createChecker(fastHeader, options);
     checker.add({ at: 'p1', kind: 'accept', ballot: 1, any: true });
-    for (let times = 0; times < 500; times++) expect(checker.add(vote('a1', 'x'))).toEqual([]);
-    expect(analyses).toBe(0);
+    for (let repetition = 0; repetition < 500; repetition++)
+      expect(checker.add(vote('a1', 'x'))).toEqual([]);
+    expect(analysisCount).toBe(0);
     expect(checker.add(vote('a1', 'y'))).toMatchObject([
       { rule: 'one-vote-per-ballot', line: 502 },
     ]);
-    expect(analyses).toBeGreaterThan(0);
+    expect(analysisCount).toBeGreaterThan(0);
   });
 
   it('reports a whole-log violation at the event that causes it', () => {

@@ -80,10 +80,14 @@ function buildChecker(context: TraceContext, options: CheckOptions, series?: obj
   return {
     result,
     add(rawEvent) {
-      const place: Required<SourcePosition> = { file: TRACE_NAME, line: events.length + 1 };
-      const event = validateEvent(toJsonObject(rawEvent, place.line), context, place);
-      events.push({ event, line: place.line });
-      if (!check.push(event, place.line)) return [];
+      const eventPosition: Required<SourcePosition> = { file: TRACE_NAME, line: events.length + 1 };
+      const event = validateEvent(
+        toJsonObject(rawEvent, eventPosition.line),
+        context,
+        eventPosition,
+      );
+      events.push({ event, line: eventPosition.line });
+      if (!check.push(event, eventPosition.line)) return [];
       return result().findings.filter((finding) => markReported(reportedKeys, finding));
     },
   };
@@ -97,8 +101,8 @@ function markReported(reportedKeys: Set<string>, { line, rule }: Finding): boole
 }
 
 /**
- * Copies a value through JSON, which drops functions and `undefined` and protects against later
- * mutation.
+ * Copies a value through JSON, which drops functions and `undefined`. The copy is unaffected if the
+ * caller later mutates the original.
  */
 const toJsonObject = (value: unknown, lineNumber: number): JsonObject =>
   parseLine(

@@ -50,18 +50,18 @@ const vote = (at: string, value = 'x', ballot = 1): TraceEvent => ({
   ballot,
   value,
 });
-const chosen: TraceEvent = { at: 'a', kind: 'chosen', slot: 3, ballot: 1, value: 'x' };
+const chosenEvent: TraceEvent = { at: 'a', kind: 'chosen', slot: 3, ballot: 1, value: 'x' };
 
 describe.each([
   ['a Multi-Paxos trace', checkAsMultiPaxos],
   ['a single-decree trace', checkAsSingleDecree],
 ])('%s ordered by skewed clocks', (_, checkEvents) => {
   test("checks the trace in an order that keeps each node's sequence, and names the skewed node", () => {
-    expect(checkEvents([vote('c'), vote('b'), accept('a'), vote('a'), chosen])).toMatchObject({
+    expect(checkEvents([vote('c'), vote('b'), accept('a'), vote('a'), chosenEvent])).toMatchObject({
       verdict: 'conforms',
       clocks: { line: 2, lines: 2, nodes: ['a'] },
     });
-    expect(checkEvents([vote('c'), accept('a'), vote('a'), vote('b'), chosen])).toMatchObject({
+    expect(checkEvents([vote('c'), accept('a'), vote('a'), vote('b'), chosenEvent])).toMatchObject({
       verdict: 'conforms',
       clocks: { line: 2, lines: 1, nodes: ['c', 'a'] },
     });
@@ -72,13 +72,13 @@ describe.each([
       accept('b', 'x', 2),
       vote('b', 'x', 2),
       vote('c', 'x', 2),
-      { ...chosen, at: 'b', ballot: 2 },
+      { ...chosenEvent, at: 'b', ballot: 2 },
     ] as TraceEvent[];
     expect(
       checkEvents([
         vote('c'),
         accept('a'),
-        { ...chosen, at: 'b' },
+        { ...chosenEvent, at: 'b' },
         ...laterBallotEvents,
         vote('a'),
       ]),
@@ -86,14 +86,14 @@ describe.each([
   });
 
   test.each<readonly [string, readonly TraceEvent[]]>([
-    ['a node votes before its own proposal', [vote('a'), accept('a'), vote('b'), chosen]],
+    ['a node votes before its own proposal', [vote('a'), accept('a'), vote('b'), chosenEvent]],
     [
       'a leader decides before it has the votes, which needs no clock skew',
-      [accept('a'), vote('a'), chosen, vote('b'), vote('c')],
+      [accept('a'), vote('a'), chosenEvent, vote('b'), vote('c')],
     ],
     [
       'another violation occurs in every order',
-      [vote('c'), accept('a'), vote('a'), vote('b', 'y'), chosen],
+      [vote('c'), accept('a'), vote('a'), vote('b', 'y'), chosenEvent],
     ],
     [
       'two values are chosen',

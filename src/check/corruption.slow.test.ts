@@ -16,14 +16,20 @@ const ENCODINGS: Readonly<Record<string, (data: Uint8Array) => Uint8Array>> = {
   gzip: (data) => gzipSync(data),
   zstd: (data) => compressWithZstd(data),
 };
-/** The number of runs per format. zstd gets fewer because it starts a process for each file. */
+/**
+ * The number of test runs per file encoding, in the quick and the slow test mode. zstd gets fewer
+ * runs because it starts a process for each file.
+ */
 const RUNS: Readonly<Record<string, readonly [quick: number, slow: number]>> = {
   plain: [200, 3000],
   gzip: [200, 3000],
   zstd: [15, 400],
 };
 
-/** The kinds of corruption. The last three leave most lines well formed. */
+/**
+ * The kinds of file corruption. The kinds `digit`, `value` and `lines` leave most lines well
+ * formed.
+ */
 const CORRUPTION_KINDS = [
   'flip',
   'set',
@@ -56,7 +62,7 @@ function corrupt(
 ): Uint8Array {
   if (bytes.length === 0) return bytes;
   const [index, otherIndex] = [at % bytes.length, other % bytes.length];
-  const [first, second] = [Math.min(index, otherIndex), Math.max(index, otherIndex)];
+  const [lowerIndex, higherIndex] = [Math.min(index, otherIndex), Math.max(index, otherIndex)];
   const range = bytes.slice(index, index + length);
   const join = (...parts: readonly Uint8Array[]): Uint8Array => Buffer.concat(parts);
   const replaceByte = (value: number): Uint8Array =>
@@ -77,11 +83,11 @@ function corrupt(
       return join(bytes.subarray(0, otherIndex), range, bytes.subarray(otherIndex));
     case 'swap':
       return join(
-        bytes.subarray(0, first),
-        bytes.subarray(second, second + length),
-        bytes.subarray(first + length, second),
-        bytes.subarray(first, first + length),
-        bytes.subarray(second + length),
+        bytes.subarray(0, lowerIndex),
+        bytes.subarray(higherIndex, higherIndex + length),
+        bytes.subarray(lowerIndex + length, higherIndex),
+        bytes.subarray(lowerIndex, lowerIndex + length),
+        bytes.subarray(higherIndex + length),
       );
     case 'zero':
       return join(
@@ -122,8 +128,8 @@ interface ReadOutcome {
 }
 
 /**
- * Reads a file as `paxcheck check` does, and returns the complete traces and the error that stopped
- * it.
+ * Reads a file as `paxcheck check` does. Returns the traces that were read in full, and the error
+ * that stopped reading, if any.
  */
 async function readFile(bytes: Uint8Array): Promise<ReadOutcome> {
   async function* chunks(): AsyncGenerator<Uint8Array> {
@@ -169,12 +175,13 @@ function expectHelpfulError(error: unknown): void {
   expect(error.location.file).toBe('log.ndjson');
   expect(error.location.line !== undefined || error.code === 'DAMAGED_ARCHIVE').toBe(true);
   expect(error.hint.length).toBeGreaterThan(10);
-  // The message must be printable, whatever the file contained.
+  // The error message must contain no control characters, whatever the file contained.
   expect(describeError(error)).not.toMatch(/[^\P{Cc}\n]/u);
 }
 
 /**
- * Returns the verdict, or "refused": errors in per-node traces surface only when they are merged.
+ * Returns the trace's verdict, or "refused" if checking throws. Some errors in per-node traces
+ * appear only when the traces are merged.
  */
 function verdictOf(trace: Trace): string {
   try {
@@ -186,11 +193,11 @@ function verdictOf(trace: Trace): string {
 }
 
 const corpus = await Promise.all(
-  storedTraces().map(async ({ file, ...stored }) => {
-    const bytes = bytesOf({ file, ...stored });
+  storedTraces().map(async ({ file, ...storedTrace }) => {
+    const bytes = bytesOf({ file, ...storedTrace });
     return {
       bytes,
-      verdict: stored.verdict,
+      verdict: storedTrace.verdict,
       meaning: (await readFile(bytes)).traces.map(contentOf),
     };
   }),
@@ -213,9 +220,9 @@ describe('corrupted files', () => {
         fc.array(corruption, { minLength: 1, maxLength: 3 }),
         async (corpusIndex, changes) => {
           const startTime = performance.now();
-          const stored = corpus[corpusIndex]!;
+          const storedTrace = corpus[corpusIndex]!;
           const { traces, error } = await readFile(
-            changes.reduce(corrupt, ENCODINGS[encoding]!(stored.bytes)),
+            changes.reduce(corrupt, ENCODINGS[encoding]!(storedTrace.bytes)),
           );
           if (error !== undefined) {
             expectHelpfulError(error);
@@ -224,14 +231,14 @@ describe('corrupted files', () => {
           for (const trace of traces) {
             counts.checked++;
             const verdict = verdictOf(trace);
-            const isSame = stored.meaning.includes(contentOf(trace));
-            if (isSame) expect(verdict).toBe(stored.verdict);
+            const hasSameContent = storedTrace.meaning.includes(contentOf(trace));
+            if (hasSameContent) expect(verdict).toBe(storedTrace.verdict);
             else if (verdict === 'conforms')
               expect({
                 lines: trace.events.map(({ event }) => JSON.stringify(event)),
                 explained: trace.header.profile === 'synod' ? hasExplanation(trace) : undefined,
               }).not.toMatchObject({ explained: false });
-            counts[isSame ? 'same' : 'changed']++;
+            counts[hasSameContent ? 'same' : 'changed']++;
           }
           expect(performance.now() - startTime).toBeLessThan(MAX_SECONDS_PER_FILE * 1000);
         },

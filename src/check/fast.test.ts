@@ -25,13 +25,13 @@ function randomRun(protocol: Synod, randomSource: RandomNumbers, length: number)
   const start = initialCluster(protocol);
   const transitions: Transition[] = [];
   for (let cluster = start; transitions.length < length; cluster = transitions.at(-1)!.next) {
-    const enabled = successors(protocol, cluster).filter(
+    const enabledTransitions = successors(protocol, cluster).filter(
       (transition) =>
         JSON.stringify(transition.next) !== JSON.stringify(cluster) ||
         (transition.action.kind === 'crash' && randomBelow(randomSource, 20) === 0),
     );
-    if (enabled.length === 0) break;
-    transitions.push(enabled[randomBelow(randomSource, enabled.length)]!);
+    if (enabledTransitions.length === 0) break;
+    transitions.push(enabledTransitions[randomBelow(randomSource, enabledTransitions.length)]!);
   }
   return { start, transitions };
 }

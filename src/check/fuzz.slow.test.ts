@@ -34,32 +34,32 @@ function checkBytes(bytes: Uint8Array): { trace: Trace; verdict: string }[] | nu
  * bookkeeping.
  */
 function violatedInvariants(trace: Trace): string[] {
-  const compiled = compileTrace(trace);
+  const compiledTrace = compileTrace(trace);
   const protocol = synod(
-    compiled.acceptors.length,
-    Math.max(1, compiled.ballots),
-    Math.max(1, compiled.values),
-    { quorums: compiled.quorums },
+    compiledTrace.acceptors.length,
+    Math.max(1, compiledTrace.ballots),
+    Math.max(1, compiledTrace.values),
+    { quorums: compiledTrace.quorums },
   );
-  let decided: number[] = [];
-  const protocolWithDecisions = { ...protocol, learner: () => decided };
+  let decidedValues: number[] = [];
+  const protocolWithDecisions = { ...protocol, learner: () => decidedValues };
   let cluster: Cluster = {
     prepares: [],
     accepts: [],
-    acceptors: compiled.acceptors.map(() => ({
+    acceptors: compiledTrace.acceptors.map(() => ({
       state: referenceParts.initial,
       history: EMPTY_HISTORY,
     })),
   };
-  const violated = new Set<string>();
+  const violatedNames = new Set<string>();
   const properties = PROPERTIES.filter(
     ({ name }) => !['CanChoose', 'FreshBallotDecides', 'TypeOK'].includes(name),
   );
   for (const { event } of trace.events) {
-    const before = cluster;
+    const clusterBefore = cluster;
     let transition: Transition | undefined;
     const sendReply = (reply: Reply): void => {
-      const acceptor = compiled.acceptors.indexOf((event as { at: string }).at);
+      const acceptor = compiledTrace.acceptors.indexOf((event as { at: string }).at);
       const acceptors = cluster.acceptors.map((acceptorState, index) =>
         index === acceptor
           ? { ...acceptorState, history: addReply(acceptorState.history, reply) }
@@ -76,13 +76,13 @@ function violatedInvariants(trace: Trace): string[] {
       case 'prepare':
         cluster = {
           ...cluster,
-          prepares: distinct([...cluster.prepares, compiled.rankOf(event.ballot)]),
+          prepares: distinct([...cluster.prepares, compiledTrace.rankOf(event.ballot)]),
         };
         break;
       case 'accept': {
         const vote: Vote = {
-          ballot: compiled.rankOf(event.ballot),
-          value: compiled.valueOf(event.value),
+          ballot: compiledTrace.rankOf(event.ballot),
+          value: compiledTrace.valueOf(event.value),
         };
         cluster = { ...cluster, accepts: [...cluster.accepts, vote] };
         break;
@@ -90,15 +90,15 @@ function violatedInvariants(trace: Trace): string[] {
       case 'promise':
         sendReply({
           kind: 'promise',
-          ballot: compiled.rankOf(event.ballot),
-          vote: highestVoteAmong(translateVotes(compiled, event.votes ?? [])),
+          ballot: compiledTrace.rankOf(event.ballot),
+          vote: highestVoteAmong(translateVotes(compiledTrace, event.votes ?? [])),
         });
         break;
       case 'accepted':
         sendReply({
           kind: 'accepted',
-          ballot: compiled.rankOf(event.ballot),
-          value: compiled.valueOf(event.value),
+          ballot: compiledTrace.rankOf(event.ballot),
+          value: compiledTrace.valueOf(event.value),
         });
         break;
       // A recovered vote was cast, even if the crash came before it was logged.
@@ -106,30 +106,30 @@ function violatedInvariants(trace: Trace): string[] {
         for (const vote of event.votes ?? [])
           sendReply({
             kind: 'accepted',
-            ballot: compiled.rankOf(vote.ballot),
-            value: compiled.valueOf(vote.value),
+            ballot: compiledTrace.rankOf(vote.ballot),
+            value: compiledTrace.valueOf(vote.value),
           });
         transition = undefined;
         break;
       case 'decided':
       case 'chosen':
-        decided = distinct([...decided, compiled.valueOf(event.value)]);
+        decidedValues = distinct([...decidedValues, compiledTrace.valueOf(event.value)]);
         break;
       default:
         break;
     }
     for (const property of properties) {
       if (property.kind === 'state' && !property.holds(protocolWithDecisions, cluster))
-        violated.add(property.name);
+        violatedNames.add(property.name);
       if (
         property.kind === 'step' &&
         transition !== undefined &&
-        !property.holds(before, transition)
+        !property.holds(clusterBefore, transition)
       )
-        violated.add(property.name);
+        violatedNames.add(property.name);
     }
   }
-  return [...violated];
+  return [...violatedNames];
 }
 
 const REQUIRED_KINDS = ['prepare', 'promise', 'accept', 'accepted', 'decided'];
@@ -201,10 +201,10 @@ describe('mutated corpus traces', () => {
         fc.nat(completeTraces.length - 1),
         fc.array(mutation, { maxLength: 3 }),
         (corpusIndex, mutations) => {
-          const { header, events: original } = completeTraces[corpusIndex]!;
+          const { header, events: originalEvents } = completeTraces[corpusIndex]!;
           const events = mutations.reduce<TraceEvent[]>(
             mutate,
-            original.map(({ event }) => event),
+            originalEvents.map(({ event }) => event),
           );
           const results = checkBytes(
             new TextEncoder().encode(writeTrace({ ...header, events: events.length }, events)),

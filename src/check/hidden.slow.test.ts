@@ -138,7 +138,7 @@ interface HiddenRun {
   readonly protocol: string;
   readonly choices: readonly number[];
   readonly hidden: readonly string[];
-  /** The hidden kinds of which some events are logged anyway. */
+  /** The event kinds in `hidden` of which some events are logged anyway. */
   readonly partlyLogged: readonly string[];
   readonly dropMask: number;
   readonly order: TraceHeader['order'];
@@ -176,18 +176,24 @@ function buildTrace(
 }
 
 /**
- * Returns the safety violations that the checker finds, line by line or by search, without their
- * impact. Returns undefined if the search exhausted its budget.
+ * Returns the safety violations that the checker finds, either event by event or by searching for
+ * unlogged events, without their safety impact. Returns undefined if that search exhausted its
+ * budget.
  */
 function findViolations(trace: Trace): string[] | undefined {
-  const ordered = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
-  const compiled = compileTrace(ordered);
-  const violations = findingsIn(compiled, ordered.events)
+  const orderedTrace = trace.header.order === 'total' ? trace : linearize(joinParts([trace])).trace;
+  const compiledTrace = compileTrace(orderedTrace);
+  const violations = findingsIn(compiledTrace, orderedTrace.events)
     .filter(({ severity }) => severity === 'safety' || severity === 'consensus')
     .map(({ rule, line }) => `${rule} ${line}`);
-  if (violations.length > 0 || !needsExplanationSearch(extractFacts(compiled, ordered.events)))
+  if (
+    violations.length > 0 ||
+    !needsExplanationSearch(extractFacts(compiledTrace, orderedTrace.events))
+  )
     return violations;
-  const { kind } = findExplanation(compiled, ordered.events, { left: MAX_EXPLANATION_STEPS });
+  const { kind } = findExplanation(compiledTrace, orderedTrace.events, {
+    left: MAX_EXPLANATION_STEPS,
+  });
   return kind === 'spent'
     ? undefined
     : kind === 'explained'
@@ -195,12 +201,12 @@ function findViolations(trace: Trace): string[] | undefined {
       : [
           `${
             contradictionFinding(
-              compiled,
-              firstContradiction(compiled, MAX_EXPLANATION_STEPS),
+              compiledTrace,
+              firstContradiction(compiledTrace, MAX_EXPLANATION_STEPS),
               [],
               MAX_EXPLANATION_STEPS,
             ).rule
-          }` + ` ${firstContradiction(compiled, MAX_EXPLANATION_STEPS).line.line}`,
+          }` + ` ${firstContradiction(compiledTrace, MAX_EXPLANATION_STEPS).line.line}`,
         ];
 }
 
@@ -218,31 +224,35 @@ interface ComparisonCounts {
 }
 
 /**
- * Runs the brute force with every ballot that the trace does not mention. This is slow, so if the
- * checker found a violation, only the slow tests run it, with a small budget.
+ * Runs the brute-force search for an explaining run, allowing it every ballot that the trace does
+ * not mention. That is slow, so for traces in which the checker found a violation it runs only in
+ * the slow test mode, with a small budget.
  */
 const hasExplanationWithAllBallots = (trace: Trace, hasViolation: boolean): boolean | undefined =>
   hasViolation
     ? process.env.PAXCHECK_SLOW !== undefined && hasExplanation(trace, 'all', 5000) === true
     : hasExplanation(trace, 'all', 3_000_000);
 
-/** Compares the checker with the brute force wherever both give an answer. */
+/**
+ * Compares the checker with the brute-force search on one trace, if both reach an answer within
+ * their budgets.
+ */
 function compareWithBruteForce(trace: Trace, counts: ComparisonCounts): void {
   const violations = findViolations(trace);
   if (violations === undefined) {
     counts.exhausted++;
     return;
   }
-  // Use a third of the default budget: three in four traces that it leaves undecided stay so with
-  // the full budget.
-  const withOneExtraBallot = hasExplanation(trace, 'one', 20_000);
-  const explained =
-    withOneExtraBallot === false
+  // Give the brute-force search a third of its default budget: three in four traces that it then
+  // leaves undecided are also undecided with the full budget.
+  const isExplainedWithOneExtraBallot = hasExplanation(trace, 'one', 20_000);
+  const isExplained =
+    isExplainedWithOneExtraBallot === false
       ? hasExplanationWithAllBallots(trace, violations.length > 0)
-      : withOneExtraBallot;
-  counts[explained === undefined ? 'unknown' : explained ? 'explained' : 'unexplained']++;
-  if (explained === true) expect(violations, formatTrace(trace)).toEqual([]);
-  if (explained === false) expect(violations, formatTrace(trace)).not.toEqual([]);
+      : isExplainedWithOneExtraBallot;
+  counts[isExplained === undefined ? 'unknown' : isExplained ? 'explained' : 'unexplained']++;
+  if (isExplained === true) expect(violations, formatTrace(trace)).toEqual([]);
+  if (isExplained === false) expect(violations, formatTrace(trace)).not.toEqual([]);
 }
 
 const arbitraryEvent = fc.record({
@@ -266,7 +276,10 @@ const arbitraryEvent = fc.record({
 });
 const arbitraryValue = fc.constantFrom('x', 'y');
 
-/** Arbitrary events that no protocol generated, with one value per ballot. */
+/**
+ * Generates traces of random events that do not come from a protocol run. Each ballot has one
+ * value.
+ */
 const arbitraryTrace: fc.Arbitrary<Trace> = fc
   .record({
     lines: fc.array(arbitraryEvent, { minLength: 2, maxLength: 8 }),
@@ -321,11 +334,11 @@ describe('traces with hidden event kinds, compared with brute force (up to 12 ev
     let decidedCount = 0;
     const property = fc.property(hiddenRunsOf(CORRECT_PROTOCOLS), (hiddenRun) => {
       const trace = buildTrace(hiddenRun);
-      const explained = hasExplanation(trace);
-      if (explained !== undefined) decidedCount++;
-      expect({ wrong: findViolations(trace), explained }, formatTrace(trace)).toEqual({
+      const isExplained = hasExplanation(trace);
+      if (isExplained !== undefined) decidedCount++;
+      expect({ wrong: findViolations(trace), explained: isExplained }, formatTrace(trace)).toEqual({
         wrong: [],
-        explained: explained && true,
+        explained: isExplained && true,
       });
     });
     const numRuns = traceCount(40, 400, 1000);
@@ -644,9 +657,9 @@ describe('the brute-force reference', () => {
       [],
     ],
   ])('agrees with the checker on per-node traces: %s', (_, complete, texts, violations) => {
-    const { header: total, events } = traceFromTexts(complete, ...texts);
+    const { header: totalOrderHeader, events } = traceFromTexts(complete, ...texts);
     const trace = toTrace(
-      { ...total, order: 'per-node' },
+      { ...totalOrderHeader, order: 'per-node' },
       events.map(({ event }) => event),
     );
     expect([hasExplanation(trace), findViolations(trace)]).toEqual([

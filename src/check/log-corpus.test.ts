@@ -52,14 +52,15 @@ describe('a single-decree trace as the only slot of a replicated log', () => {
         originalResult.first?.line,
         isContradicted(originalResult),
       ]);
-      const [rule, expected] = [result.first?.rule, originalResult.first?.rule];
-      // A multi-slot promise that omits this slot's vote is reported under its own rule.
+      const [rule, expectedRule] = [result.first?.rule, originalResult.first?.rule];
+      // A multi-slot promise that omits this slot's vote is reported as `promise-covers-slots`
+      // instead of `promise-reports-highest-vote`.
       if (!(
         convert === toMultiSlotEvent &&
-        expected === 'promise-reports-highest-vote' &&
+        expectedRule === 'promise-reports-highest-vote' &&
         rule === 'promise-covers-slots'
       ))
-        expect(rule).toBe(expected);
+        expect(rule).toBe(expectedRule);
     }
   });
 });

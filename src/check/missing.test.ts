@@ -91,12 +91,12 @@ describe('a value that no client proposed [validity]', () => {
 });
 
 describe('an event kind that is declared complete but never occurs', () => {
-  const decided = { at: 'a1', kind: 'decided', value: 'x', slot: 1 };
+  const decisionEvents = { at: 'a1', kind: 'decided', value: 'x', slot: 1 };
 
   it.each([
     ['propose', ['propose', 'accepted'], votes(1, 'x')],
     ['accept', ['accept', 'accepted'], votes(1, 'x')],
-    ['accepted', ['accepted', 'decided'], [decided]],
+    ['accepted', ['accepted', 'decided'], [decisionEvents]],
     [
       'prepare',
       ['prepare', 'promise'],
@@ -131,7 +131,7 @@ describe('an event kind that is declared complete but never occurs', () => {
 });
 
 describe('a rule that is untested because an event kind is incomplete', () => {
-  const applied = (slot: number): object => ({
+  const appliedEvent = (slot: number): object => ({
     at: 'a1',
     kind: 'applied',
     slot,
@@ -139,7 +139,7 @@ describe('a rule that is untested because an event kind is incomplete', () => {
   });
   const events = [1, 2, 3]
     .flatMap((slot) => votes(slot, `v${slot}`))
-    .concat([applied(1), applied(3)]);
+    .concat([appliedEvent(1), appliedEvent(3)]);
 
   it('is listed with the missing kind, even in a passing report', () => {
     const result = check(toTrace({ complete: ['accepted', 'applied'] }, events));
@@ -171,8 +171,9 @@ describe('trimmed slots', () => {
       ...event,
       i: eventsAfterTrim
         .slice(0, at)
-        .filter((earlier) => (earlier as { at: string }).at === (event as { at: string }).at)
-        .length,
+        .filter(
+          (earlierEvent) => (earlierEvent as { at: string }).at === (event as { at: string }).at,
+        ).length,
     }));
     const perNodeResult = await checkMultiPaxosNodeLogs([
       { trace: toTrace({ complete, order: 'per-node' }, indexedEvents), open: null },
@@ -206,11 +207,11 @@ describe("the report's headline", () => {
 
 describe('a missing prerequisite', () => {
   it('is pointed out if it occurs later in the trace', () => {
-    const votedLate = [
+    const eventsWithLateVotes = [
       { at: 'a1', kind: 'decided', value: 'x', slot: 1 },
       ...votes(1, 'x', ['a1', 'a2']),
     ];
-    for (const result of checkInBothProfiles(['accepted', 'decided'], votedLate)) {
+    for (const result of checkInBothProfiles(['accepted', 'decided'], eventsWithLateVotes)) {
       expect(result.findings[0]).toMatchObject({
         line: 2,
         rule: 'decision-has-quorum',
@@ -218,7 +219,10 @@ describe('a missing prerequisite', () => {
       });
       expect(describeCheck(result).join('\n')).toContain('too late  line 3: a1 accepted 1 "x"');
     }
-    for (const result of checkInBothProfiles(['accepted', 'decided'], votedLate.slice(0, 2)))
+    for (const result of checkInBothProfiles(
+      ['accepted', 'decided'],
+      eventsWithLateVotes.slice(0, 2),
+    ))
       expect(result.findings[0]).not.toHaveProperty('later');
   });
 
@@ -249,20 +253,31 @@ describe('a missing prerequisite', () => {
 });
 
 describe('responses to clients', () => {
-  const decided = [{ at: 'c1', kind: 'propose', value: 'x' }, ...votes(1, 'x')];
-  const returned = (value: unknown): object => ({ at: 'c1', kind: 'returned', value, slot: 1 });
+  const decisionEvents = [{ at: 'c1', kind: 'propose', value: 'x' }, ...votes(1, 'x')];
+  const returnedEvent = (value: unknown): object => ({
+    at: 'c1',
+    kind: 'returned',
+    value,
+    slot: 1,
+  });
 
   it('treats null as an empty read if no client proposed null', () => {
-    for (const result of checkInBothProfiles(['propose', 'accepted'], [...decided, returned(null)]))
+    for (const result of checkInBothProfiles(
+      ['propose', 'accepted'],
+      [...decisionEvents, returnedEvent(null)],
+    ))
       expect(result.verdict).toBe('conforms');
   });
 
   it('treats any other response as a decision, including a proposed null', () => {
-    for (const result of checkInBothProfiles(['propose', 'accepted'], [...decided, returned('y')]))
+    for (const result of checkInBothProfiles(
+      ['propose', 'accepted'],
+      [...decisionEvents, returnedEvent('y')],
+    ))
       expect(result.verdict).toBe('unsafe');
     for (const result of checkInBothProfiles(
       ['propose', 'accepted'],
-      [{ at: 'c1', kind: 'propose', value: null }, ...decided, returned(null)],
+      [{ at: 'c1', kind: 'propose', value: null }, ...decisionEvents, returnedEvent(null)],
     ))
       expect(result.verdict).toBe('unsafe');
   });

@@ -20,7 +20,7 @@ async function checkEvents(
   events: readonly TraceEvent[],
 ): Promise<CheckResult> {
   const nextIndexByNode = new Map<string, number>();
-  const indexed = events.map((event): TraceEvent => {
+  const indexedEvents = events.map((event): TraceEvent => {
     const i = nextIndexByNode.get(event.at) ?? 0;
     nextIndexByNode.set(event.at, i + 1);
     return header.order === 'total' ? event : { ...event, i };
@@ -30,7 +30,7 @@ async function checkEvents(
     header,
     headerLine: 1,
     warnings: [],
-    events: indexed.map((event, at) => ({ event, line: at + 2 })),
+    events: indexedEvents.map((event, at) => ({ event, line: at + 2 })),
   };
   return header.order === 'per-node' && header.profile === 'multi'
     ? await checkMultiPaxosNodeLogs([{ trace, open: null }])
@@ -49,20 +49,20 @@ const projectOntoFirstSlot = (events: readonly TraceEvent[]): TraceEvent[] =>
 
 /** Randomly omits an event's values and a promise's reported votes. */
 function omitFields(event: TraceEvent, shouldOmit: () => boolean): TraceEvent {
-  const { value, votes, ...rest } = event as TraceEvent & {
+  const { value, votes, ...otherFields } = event as TraceEvent & {
     value?: unknown;
     votes?: readonly { value?: unknown }[];
   };
   const hasValue =
     value !== undefined && !(['accept', 'accepted'].includes(event.kind) && shouldOmit());
-  const reported = votes?.map(({ value: votedValue, ...vote }) =>
+  const reportedVotes = votes?.map(({ value: votedValue, ...vote }) =>
     shouldOmit() ? vote : { ...vote, value: votedValue },
   );
   return {
-    ...rest,
+    ...otherFields,
     ...(hasValue && { value }),
-    ...(reported !== undefined &&
-      !(event.kind === 'promise' && shouldOmit()) && { votes: reported }),
+    ...(reportedVotes !== undefined &&
+      !(event.kind === 'promise' && shouldOmit()) && { votes: reportedVotes }),
   } as TraceEvent;
 }
 
@@ -140,10 +140,10 @@ describe.each<readonly [Profile, Order]>([
       { at: 'c', kind: 'accepted', ballot: 2, ...slot },
       { at: 'b', kind: 'accepted', ballot: 2, ...slot },
     ] as TraceEvent[];
-  const reported = { votes: [{ ballot: 1, ...slot }] };
+  const reportedVotes = { votes: [{ ballot: 1, ...slot }] };
 
   test('is inconclusive without values if a chosen slot is proposed again', async () => {
-    const result = await checkEvents(header, run(reported, [{}, {}]));
+    const result = await checkEvents(header, run(reportedVotes, [{}, {}]));
     expect(result).toMatchObject({
       verdict: 'inconclusive',
       untold: { supposes: true },
@@ -153,7 +153,7 @@ describe.each<readonly [Profile, Order]>([
       expect.arrayContaining(['agreement', 'accept-takes-highest-vote', 'vote-has-proposal']),
     );
     expect(describeCheck(result).join('\n')).toContain('do not show whether the values are equal');
-    expect((await checkEvents(header, run(reported, [{}, {}]).slice(0, 9))).verdict).toBe(
+    expect((await checkEvents(header, run(reportedVotes, [{}, {}]).slice(0, 9))).verdict).toBe(
       'conforms',
     );
   });
@@ -166,7 +166,7 @@ describe.each<readonly [Profile, Order]>([
   });
 
   test("infers a vote's value from its ballot's proposal, and a promise's report from earlier votes", async () => {
-    for (const votes of [reported, {}]) {
+    for (const votes of [reportedVotes, {}]) {
       expect(await checkEvents(header, run(votes, [{ value: 'x' }, { value: 'x' }]))).toMatchObject(
         {
           verdict: 'conforms',
@@ -186,7 +186,8 @@ describe.each<readonly [Profile, Order]>([
   });
 
   test('prefers a guessed value that keeps agreement', async () => {
-    // Ballot 2 had to adopt "x", but guessing that it did would contradict the decision.
+    // Ballot 2's value is not logged. Its leader had to adopt "x", but guessing "x" would
+    // contradict the decision for "y".
     const events = [
       { at: 'a', kind: 'prepare', ballot: 1 },
       { at: 'a', kind: 'promise', ballot: 1, votes: [] },
@@ -194,7 +195,7 @@ describe.each<readonly [Profile, Order]>([
       { at: 'a', kind: 'accept', ballot: 1, ...slot, value: 'x' },
       { at: 'b', kind: 'accepted', ballot: 1, ...slot },
       { at: 'c', kind: 'prepare', ballot: 2 },
-      { at: 'b', kind: 'promise', ballot: 2, ...reported },
+      { at: 'b', kind: 'promise', ballot: 2, ...reportedVotes },
       { at: 'c', kind: 'promise', ballot: 2, votes: [] },
       { at: 'a', kind: 'promise', ballot: 2, votes: [] },
       { at: 'c', kind: 'accept', ballot: 2, ...slot, quorum: ['b', 'c'] },

@@ -45,20 +45,20 @@ const phase2 = (slot: number, ballot: unknown, value: unknown): object[] => [
   { at: 'p1', kind: 'accept', ballot, value, slot },
   ...ACCEPTORS.map((at) => ({ at, kind: 'accepted', ballot, value, slot })),
 ];
-const decided = (slot: number, value: unknown): object => ({
+const decidedEvent = (slot: number, value: unknown): object => ({
   at: 'l1',
   kind: 'decided',
   value,
   slot,
 });
-const applied = (slot: number, value: unknown): object => ({
+const appliedEvent = (slot: number, value: unknown): object => ({
   at: 'l1',
   kind: 'applied',
   value,
   slot,
 });
 
-/** Removes the slots, which gives the events of a single decision. */
+/** Removes the `slot` field from each event, which gives a single-decree trace. */
 const withoutSlots = (events: readonly object[]): object[] =>
   events.map((event) =>
     Object.fromEntries(Object.entries(event).filter(([name]) => name !== 'slot')),
@@ -70,7 +70,7 @@ describe('a restarted leader', () => {
     ...phase1(1),
     { at: 'p1', kind: 'restart' },
     ...phase2(0, 1, 'x'),
-    decided(0, 'x'),
+    decidedEvent(0, 'x'),
   ];
 
   it('violates ballot-owned by reusing a ballot, although the slot sees the prepare only after the restart', () => {
@@ -118,13 +118,13 @@ describe('a restarted leader', () => {
 });
 
 describe('a decision without votes', () => {
-  // No acceptor has voted, so the leader of ballot 2 gets empty reports and may choose another
-  // value.
+  // No acceptor has voted, so the promises for ballot 2 would report no votes, and its leader could
+  // choose another value.
   it.each(['synod', 'multi'])('is unsafe, whatever was proposed (%s)', (profile) => {
     const events = [
       ...phase1(1),
       { at: 'p1', kind: 'accept', ballot: 1, value: 'x', slot: 0 },
-      decided(0, 'x'),
+      decidedEvent(0, 'x'),
     ];
     const result = check(
       toTrace(createHeader({ profile }), profile === 'synod' ? withoutSlots(events) : events),
@@ -141,11 +141,13 @@ describe('slots that a node skips when applying', () => {
   const header = createHeader({ noop: null, complete: ['applied', 'snapshot', 'restart'] });
 
   it('allows a skipped slot to hold a no-op if votes are not logged', () => {
-    expect(check(toTrace(header, [applied(0, 'x'), applied(2, 'z')])).findings).toEqual([]);
+    expect(check(toTrace(header, [appliedEvent(0, 'x'), appliedEvent(2, 'z')])).findings).toEqual(
+      [],
+    );
   });
 
   it('reports a skipped slot in which another value was decided', () => {
-    const events = [applied(0, 'x'), decided(1, 'y'), applied(2, 'z')];
+    const events = [appliedEvent(0, 'x'), decidedEvent(1, 'y'), appliedEvent(2, 'z')];
     expect(check(toTrace(header, events))).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'applied-in-order', line: 4 },
@@ -170,8 +172,8 @@ describe('slots that a node skips when applying', () => {
       ...accepts,
       ...ACCEPTORS.map((at) => ({ at, kind: 'accepted', ballot: 1, upto: lastSlot })),
       ...phase2(lastSlot, 1, 'z'),
-      applied(0, 'x'),
-      applied(lastSlot, 'z'),
+      appliedEvent(0, 'x'),
+      appliedEvent(lastSlot, 'z'),
     ];
     expect(check(toTrace(completeHeader, events)).verdict).toBe('conforms');
   });
@@ -219,7 +221,7 @@ describe('cumulative votes (`upto`)', () => {
         toTrace(createHeader(), [
           ...phase1(1),
           ...votes(slots),
-          ...slots.map((slot) => decided(slot, `v${slot}`)),
+          ...slots.map((slot) => decidedEvent(slot, `v${slot}`)),
         ]),
       ).verdict,
     ).toBe('conforms');
@@ -230,7 +232,7 @@ describe('cumulative votes (`upto`)', () => {
       ...phase1(1),
       ...votes([8, 2, 4]),
       ...ACCEPTORS.map((at) => ({ at, kind: 'accepted', ballot: 1, upto: 9 })),
-      ...[2, 4, 8].map((slot) => decided(slot, `v${slot}`)),
+      ...[2, 4, 8].map((slot) => decidedEvent(slot, `v${slot}`)),
     ];
     expect(check(toTrace(createHeader(), events)).verdict).toBe('conforms');
   });
@@ -240,7 +242,7 @@ describe('cumulative votes (`upto`)', () => {
       ...phase1(1),
       ...votes([8]),
       { at: 'p1', kind: 'accept', ballot: 1, value: 'v2', slot: 2 },
-      decided(2, 'v2'),
+      decidedEvent(2, 'v2'),
     ];
     expect(check(toTrace(createHeader(), events))).toMatchObject({
       verdict: 'unsafe',

@@ -45,13 +45,16 @@ function createContext(
 const applyTrust = (header: TraceHeader, trust: Trust): TraceHeader =>
   trust === 'strict' ? withCompleteLogging(header) : header;
 
-/** A result that may need a second pass over the events before it can be finished. */
+/** A check result that may need a second pass over the trace's events before it can be finished. */
 export interface PendingResult {
   readonly replay: Diagnosis['replay'];
   readonly finish: () => CheckResult;
 }
 
-/** A `TraceCheck` with an explicit profile. */
+/**
+ * Checks one totally ordered trace incrementally, like `TraceCheck`, but takes the protocol profile
+ * as an argument.
+ */
 class TraceCheckWith {
   private readonly context: CheckContext;
   private readonly monitor: Monitor;
@@ -71,7 +74,7 @@ class TraceCheckWith {
     return this.monitor.skip;
   }
 
-  /** Returns true if the event may have introduced a violation. */
+  /** Checks the next event, and returns true if it may have introduced a violation. */
   push(event: TraceEvent, line: number): boolean {
     this.context.blindSpots.survey.see(event, line);
     return this.monitor.push(event, line);
@@ -123,7 +126,10 @@ export function checkTraceWith(
   return check.result(trace);
 }
 
-/** Checks the per-node traces of one run, in memory. Replicated logs need `checkNodeLogs`. */
+/**
+ * Checks the per-node traces of one run, in memory. For Multi-Paxos traces, use `checkNodeLogs`
+ * instead.
+ */
 export function checkNodeTraces(
   traces: readonly Trace[],
   trust: Trust,
@@ -154,10 +160,10 @@ function checkNodeTracesWith(
   surveyNodeTraces(traces, context.blindSpots);
   const analysis = profile.analyzeNodeTraces(traces, context);
   if (orderConsumer !== undefined) {
-    const ordered = profile.orderedTraceOf(analysis);
-    orderConsumer.begin(ordered.header);
-    for (const { event, line } of ordered.events)
-      orderConsumer.event(event, positionInTrace(ordered, line));
+    const orderedTrace = profile.orderedTraceOf(analysis);
+    orderConsumer.begin(orderedTrace.header);
+    for (const { event, line } of orderedTrace.events)
+      orderConsumer.event(event, positionInTrace(orderedTrace, line));
   }
   return decideVerdict(analysis, context.blindSpots);
 }
@@ -171,7 +177,10 @@ function surveyNodeTraces(traces: readonly Trace[], blindSpots: BlindSpots): voi
   for (const { event, line } of events) blindSpots.survey.see(event, line);
 }
 
-/** Checks the per-node logs of one run. Throws TraceError if they do not fit together. */
+/**
+ * Checks the per-node log files of one run. Throws TraceError if the files do not belong to the
+ * same run.
+ */
 export async function checkNodeLogs(
   logs: readonly NodeLog[],
   trust: Trust,
@@ -208,8 +217,9 @@ export async function checkNodeLogsWith(
 }
 
 /**
- * Marks the merged trace as open-ended if any source log was. The merged trace gets its own
- * `events` count, which would otherwise claim that no events are missing at its ends.
+ * Wraps `orderConsumer` so that the merged trace's header is marked `x-open-ended` if any source
+ * log may lack events at its start or end. Without the mark, the merged trace's own `events` count
+ * would claim that none are missing.
  */
 function withOpenEndMarker(
   orderConsumer: OrderedEventConsumer,
@@ -220,7 +230,7 @@ function withOpenEndMarker(
     return orderConsumer;
   return {
     begin: (header) => orderConsumer.begin(Object.assign({}, header, { 'x-open-ended': true })),
-    event: (event, place) => orderConsumer.event(event, place),
+    event: (event, sourcePosition) => orderConsumer.event(event, sourcePosition),
   };
 }
 

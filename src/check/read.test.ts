@@ -22,7 +22,7 @@ const accept = (slot: number, value: string): TraceEvent => ({
   slot,
   value,
 });
-const decided = (slot: number, value: string): TraceEvent => ({
+const decidedEvent = (slot: number, value: string): TraceEvent => ({
   at: 'l1',
   kind: 'decided',
   slot,
@@ -47,7 +47,7 @@ async function checkFile(
     for await (const firstPass of consumeTraces(openFile(), 'log', consumer))
       firstPasses.push(firstPass);
   } catch {
-    // Other tests cover how the error is reported.
+    // Ignore the read error: other tests cover how it is reported.
   }
   expect(firstPasses.map(({ replay }) => replay !== undefined)).toContain(true);
   return finishAll(firstPasses, openFile);
@@ -113,21 +113,24 @@ describe('the second pass over a file', () => {
       accept(1, 'z'),
       ...['a1', 'a2'].map((at): TraceEvent => ({ at, kind: 'accepted', ballot: 1, upto: 1 })),
       accept(0, 'x'),
-      decided(0, 'x'),
+      decidedEvent(0, 'x'),
     ];
     const partialHeader = logHeader('', ['prepare', 'promise']);
     const [result] = await checkFile(serialize(partialHeader, events), strictConsumer);
-    const reference = checkMultiPaxos({
+    const referenceResult = checkMultiPaxos({
       file: 'log',
       header: withCompleteLogging(partialHeader),
       headerLine: 1,
       warnings: [],
       events: events.map((event, at) => ({ event, line: at + 2 })),
     });
-    expect(reference).toMatchObject({
+    expect(referenceResult).toMatchObject({
       verdict: 'unsafe',
       first: { rule: 'decision-has-quorum', slot: 0 },
     });
-    expect([result!.verdict, result!.findings]).toEqual([reference.verdict, reference.findings]);
+    expect([result!.verdict, result!.findings]).toEqual([
+      referenceResult.verdict,
+      referenceResult.findings,
+    ]);
   });
 });

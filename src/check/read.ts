@@ -1,6 +1,6 @@
 /**
- * Reads trace files, which may be larger than memory. It makes one pass, and a second only if a
- * monitor asks for it.
+ * Reads and checks trace files, which may be larger than memory. Each file is read once, and a
+ * second time only if the profile's monitor needs the events again to diagnose a violation.
  */
 import { LimitError } from '../base/base.js';
 import type { SourcePosition } from '../trace/parse/errors.js';
@@ -14,21 +14,24 @@ import type { CheckOptions, PendingResult } from './pipeline.js';
 import { checkTrace, TraceCheck } from './pipeline.js';
 import { checkProfileOf } from './profiles/profiles.js';
 
-/** A totally ordered trace after its first pass. */
+/**
+ * A totally ordered trace that has been read once. Its result may still need a second pass over the
+ * file.
+ */
 export interface ReadTrace extends PendingResult {
   readonly traceInfo: TraceInfo;
-  /** The last line that was read. The file may have grown since. */
+  /** The number of the last line that the first pass read. The file may have grown since then. */
   readonly lastLine: number;
 }
 
 /** Returns a trace consumer that checks a totally ordered trace while it is read. */
 export const createCheckingConsumer =
   (trust: Trust, options: CheckOptions = {}): TraceConsumerFactory<ReadTrace> =>
-  (context, place, done) => {
+  (context, headerPosition, onDone) => {
     const { header } = context;
     if (!checkProfileOf(header).isStreaming)
-      return collectTrace(context, place, MAX_EVENTS, (trace) =>
-        done({
+      return collectTrace(context, headerPosition, MAX_EVENTS, (trace) =>
+        onDone({
           traceInfo: trace,
           lastLine: Infinity,
           replay: undefined,
@@ -36,14 +39,14 @@ export const createCheckingConsumer =
         }),
       );
     const check = new TraceCheck(header, trust, options);
-    let lastLine = place.line;
+    let lastLine = headerPosition.line;
     const skip: LineSkipper = (bytes, start, line) => {
       try {
-        const skipped = check.skip!(bytes, start, line);
-        if (skipped !== null) lastLine = line + skipped.lines - 1;
-        return skipped;
+        const skipResult = check.skip!(bytes, start, line);
+        if (skipResult !== null) lastLine = line + skipResult.lines - 1;
+        return skipResult;
       } catch (error) {
-        throw asTraceError(error, place, line);
+        throw asTraceError(error, headerPosition, line);
       }
     };
     return {
@@ -52,47 +55,53 @@ export const createCheckingConsumer =
         try {
           check.push(event, line);
         } catch (error) {
-          throw asTraceError(error, place, line);
+          throw asTraceError(error, headerPosition, line);
         }
       },
-      // Lines may bypass the reader only if the header declares no event count for the reader to
-      // verify.
+      // The fast path may skip lines only if the header declares no event count, because the trace
+      // reader must see every event to verify that count.
       ...(header.events === undefined && check.skip !== undefined && { skip }),
       end: ({ warnings }) => {
-        const traceInfo = { file: place.file, header, headerLine: place.line, warnings };
+        const traceInfo = {
+          file: headerPosition.file,
+          header,
+          headerLine: headerPosition.line,
+          warnings,
+        };
         try {
-          done({ traceInfo, lastLine, ...check.diagnose(traceInfo) });
+          onDone({ traceInfo, lastLine, ...check.diagnose(traceInfo) });
         } catch (error) {
-          throw asTraceError(error, place, lastLine);
+          throw asTraceError(error, headerPosition, lastLine);
         }
       },
     };
   };
 
 /**
- * Converts a LimitError into an error of this one trace, so that other traces are still checked.
+ * Converts a LimitError into a TraceError for the current trace only, so that the other traces are
+ * still checked.
  */
-const asTraceError = (error: unknown, place: SourcePosition, line: number): unknown =>
+const asTraceError = (error: unknown, headerPosition: SourcePosition, line: number): unknown =>
   error instanceof LimitError
     ? traceError(
         'LIMIT',
-        { ...place, line },
+        { ...headerPosition, line },
         { expected: 'a log that can be checked in memory', got: error.message, hint: error.hint },
       )
     : error;
 
 /**
- * Runs the second pass for the traces of one file that need it. Reading stops at the last line of
- * the first pass.
+ * Reads a file a second time for those of its traces whose diagnosis needs the events again.
+ * Reading stops at the last line that the first pass saw.
  */
 export async function replayAll(
   traces: readonly ReadTrace[],
   reopen: () => AsyncIterable<Uint8Array>,
 ): Promise<void> {
   const pendingTraces = new Set(traces.filter(({ replay }) => replay !== undefined));
-  const [first] = pendingTraces;
-  if (first === undefined) return;
-  const open: TraceOpener = (_context, { line: headerLine }): TraceConsumer => {
+  const [firstPendingTrace] = pendingTraces;
+  if (firstPendingTrace === undefined) return;
+  const openTrace: TraceOpener = (_context, { line: headerLine }): TraceConsumer => {
     const pendingTrace = [...pendingTraces].find(
       ({ traceInfo }) => traceInfo.headerLine === headerLine,
     );
@@ -105,7 +114,7 @@ export async function replayAll(
       end: () => undefined,
     };
   };
-  const reader = new TraceReader(first.traceInfo.file, open, { live: true });
+  const reader = new TraceReader(firstPendingTrace.traceInfo.file, openTrace, { live: true });
   try {
     for await (const chunk of reopen()) {
       reader.push(chunk);

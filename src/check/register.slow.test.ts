@@ -27,11 +27,11 @@ function randomRun(
   const transitions: Transition[] = [];
   for (const choice of choices) {
     const cluster = transitions.at(-1)?.next ?? start;
-    const enabled = successors(protocol, cluster).filter(
+    const enabledTransitions = successors(protocol, cluster).filter(
       ({ next }) => JSON.stringify(next) !== JSON.stringify(cluster),
     );
-    if (enabled.length === 0) break;
-    transitions.push(enabled[choice % enabled.length]!);
+    if (enabledTransitions.length === 0) break;
+    transitions.push(enabledTransitions[choice % enabledTransitions.length]!);
   }
   return { start, transitions };
 }
@@ -79,8 +79,13 @@ describe('register traces: correct runs', () => {
           valueChanges += results[0]!.exercised.agreement!;
           expect(
             results
-              .map(({ first }) => first && [first.rule, first.severity])
-              .filter((first) => first !== undefined && first[1] !== 'deviation'),
+              .map(
+                ({ first: firstFinding }) =>
+                  firstFinding && [firstFinding.rule, firstFinding.severity],
+              )
+              .filter(
+                (firstFinding) => firstFinding !== undefined && firstFinding[1] !== 'deviation',
+              ),
           ).toEqual([]);
           for (const { verdict } of results)
             expect([
@@ -97,8 +102,8 @@ describe('register traces: correct runs', () => {
 });
 
 describe('register traces: lost updates', () => {
-  // If more than a quorum promised, the trace does not show which promises the leader used, so a
-  // lost update may be inconclusive.
+  // If more acceptors promised than a quorum needs, the trace does not show which promises the
+  // leader used, so the verdict on a lost update may be inconclusive.
   it.each(['A2', 'A7', 'D3', 'C3'])(
     'never passes a run of %s in which the model loses an update, and reports most as unsafe (A=3 B=2)',
     (id) => {
@@ -224,8 +229,8 @@ describe('register traces: client operations', () => {
 
   it('reports a read that misses a write which finished before it began [linearizable]', () => {
     expect(check(traceWithRead(6)).verdict).toBe('conforms');
-    const { verdict, first } = check(traceWithRead(7));
-    expect([verdict, first?.rule, first?.line, first?.because]).toEqual([
+    const { verdict, first: firstFinding } = check(traceWithRead(7));
+    expect([verdict, firstFinding?.rule, firstFinding?.line, firstFinding?.because]).toEqual([
       'unsafe',
       'linearizable',
       15,
@@ -263,14 +268,14 @@ describe('a register declared as single-decree', () => {
   });
 
   it('gets no hint if no node knew the decision, or if the trace is invalid as a register too', () => {
-    const withoutDecisions = [
+    const eventsWithoutDecisions = [
       ...promises(1, []),
       ...votes(1, 'x'),
       ...promises(2, [{ ballot: 1, value: 'x' }]),
       ...votes(2, 'y'),
     ];
-    const withLostUpdate = [...round(1, 'x'), ...round(2, 'y')];
-    for (const events of [withoutDecisions, withLostUpdate]) {
+    const eventsWithLostUpdate = [...round(1, 'x'), ...round(2, 'y')];
+    for (const events of [eventsWithoutDecisions, eventsWithLostUpdate]) {
       const { verdict, changes } = checkWithBlindSpots(asSingleDecree(toTrace(...events)));
       expect([verdict, changes]).toEqual(['unsafe', undefined]);
     }

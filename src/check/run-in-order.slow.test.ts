@@ -10,13 +10,20 @@ import { check } from './testing/harness.js';
 import { mergeIntoTotalOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 
-/** Splits events into one trace per node, each with an event count so that it has no open ends. */
+/**
+ * Splits events into one trace per node. Each header has an event count, which declares that no
+ * events are missing at the start or end.
+ */
 function splitByNode(header: TraceHeader, events: readonly TraceEvent[]): [Trace, ...Trace[]] {
-  const { events: _, ...rest } = header;
+  const { events: _, ...headerFields } = header;
   const nodes = [...new Set(events.map(({ at }) => at))];
   return nodes.map((node): Trace => ({
     file: `${node}.ndjson`,
-    header: { ...rest, order: 'per-node', events: events.filter(({ at }) => at === node).length },
+    header: {
+      ...headerFields,
+      order: 'per-node',
+      events: events.filter(({ at }) => at === node).length,
+    },
     headerLine: 1,
     warnings: [],
     events: events
@@ -26,8 +33,8 @@ function splitByNode(header: TraceHeader, events: readonly TraceEvent[]): [Trace
 }
 
 /**
- * The Multi-Paxos corpus without `quorums-intersect`, which the header violates rather than an
- * event.
+ * The corpus's Multi-Paxos traces, except those that violate `quorums-intersect`: that violation is
+ * in the header, not in an event.
  */
 const multiPaxosTraces = storedCorpus().filter(
   ([{ rule }, { header }]) =>
@@ -35,32 +42,39 @@ const multiPaxosTraces = storedCorpus().filter(
 );
 
 describe('merging per-node Multi-Paxos traces into a total order', () => {
-  it.each(multiPaxosTraces.map(([stored, trace]) => [stored.file, stored.rule, trace] as const))(
+  it.each(
+    multiPaxosTraces.map(
+      ([storedTrace, trace]) => [storedTrace.file, storedTrace.rule, trace] as const,
+    ),
+  )(
     'keeps the violated rule of %s, also after minimization',
     async (_file, rule, { header, events }) => {
-      const parts = splitByNode(
+      const nodeTraces = splitByNode(
         header,
         events.map(({ event }) => event),
       );
-      const { trace, isExplained } = await mergeIntoTotalOrder(parts);
+      const { trace, isExplained } = await mergeIntoTotalOrder(nodeTraces);
       for (const { event, line } of trace.events)
         expect(
-          parts
+          nodeTraces
             .find(({ file }) => file === positionInTrace(trace, line).file)!
-            .events.find((traced) => traced.line === positionInTrace(trace, line).line)!.event,
+            .events.find((tracedEvent) => tracedEvent.line === positionInTrace(trace, line).line)!
+            .event,
         ).toEqual(event);
-      const minimized = shrink(trace);
-      // The manifest names no rule for a trace that only deviates.
-      if (rule !== undefined) expect(minimized?.finding.rule).toBe(rule);
-      if (minimized === null) {
+      const minimizedTrace = shrink(trace);
+      // The corpus manifest names no violated rule for a trace whose verdict is `deviates`.
+      if (rule !== undefined) expect(minimizedTrace?.finding.rule).toBe(rule);
+      if (minimizedTrace === null) {
         expect(isExplained).toBe(true);
         return;
       }
-      expect(minimized.events.length).toBeLessThan(events.length);
-      const minimizedAgain = shrink(traceIn(writeTrace(minimized.header, minimized.events)))!;
-      expect([minimizedAgain.finding.rule, minimizedAgain.events]).toEqual([
-        minimized.finding.rule,
-        minimized.events,
+      expect(minimizedTrace.events.length).toBeLessThan(events.length);
+      const twiceMinimizedTrace = shrink(
+        traceIn(writeTrace(minimizedTrace.header, minimizedTrace.events)),
+      )!;
+      expect([twiceMinimizedTrace.finding.rule, twiceMinimizedTrace.events]).toEqual([
+        minimizedTrace.finding.rule,
+        minimizedTrace.events,
       ]);
     },
   );
@@ -74,25 +88,25 @@ describe('merging per-node Multi-Paxos traces into a total order', () => {
       const nextRandom = randomNumbers(index + 77, 1);
       const run = logRun({ steps: 200, slots: 4, bug, random: () => nextRandom() / 2 ** 32 });
       const { trace } = await mergeIntoTotalOrder(splitByNode(logHeader('a run'), run));
-      const minimized = shrink(trace);
-      if (minimized === null) continue;
+      const minimizedTrace = shrink(trace);
+      if (minimizedTrace === null) continue;
       violatingRuns++;
-      const reparsed = traceIn(writeTrace(minimized.header, minimized.events));
-      const minimizedAgain = shrink(reparsed)!;
+      const reparsedTrace = traceIn(writeTrace(minimizedTrace.header, minimizedTrace.events));
+      const twiceMinimizedTrace = shrink(reparsedTrace)!;
       expect([
         bug,
-        minimizedAgain.finding.rule,
-        minimizedAgain.finding.line,
-        minimizedAgain.events.length,
+        twiceMinimizedTrace.finding.rule,
+        twiceMinimizedTrace.finding.line,
+        twiceMinimizedTrace.events.length,
       ]).toEqual([
         bug,
-        minimized.finding.rule,
-        minimized.events.length + 1,
-        minimized.events.length,
+        minimizedTrace.finding.rule,
+        minimizedTrace.events.length + 1,
+        minimizedTrace.events.length,
       ]);
       expect(
-        check(reparsed, { explorations: { left: 0 } }).findings.map((finding) => finding.rule),
-      ).toContain(minimized.finding.rule);
+        check(reparsedTrace, { explorations: { left: 0 } }).findings.map((finding) => finding.rule),
+      ).toContain(minimizedTrace.finding.rule);
     }
     expect(violatingRuns).toBeGreaterThan(process.env.PAXCHECK_SLOW ? 8 : 2);
   });

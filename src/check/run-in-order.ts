@@ -12,18 +12,19 @@ export interface OrderedRun {
 
 /** Merges all traces of a run in memory. Throws TraceError if they do not belong to one run. */
 export async function mergeIntoTotalOrder(run: readonly [Trace, ...Trace[]]): Promise<OrderedRun> {
-  const [first] = run;
-  if (first.header.order === 'total') return { trace: first, isExplained: true };
-  let { header } = first;
+  const [firstTrace] = run;
+  if (firstTrace.header.order === 'total') return { trace: firstTrace, isExplained: true };
+  let { header } = firstTrace;
   let events: TracedEvent[] = [];
-  let places: Required<SourcePosition>[] = [];
+  let sourcePositions: Required<SourcePosition>[] = [];
   const orderConsumer: OrderedEventConsumer = {
     begin: (orderedHeader) => {
       header = orderedHeader;
       events = [];
-      places = [{ file: first.file, line: first.headerLine }];
+      sourcePositions = [{ file: firstTrace.file, line: firstTrace.headerLine }];
     },
-    event: (event, place) => events.push({ event, line: places.push(place) - 1 }),
+    event: (event, sourcePosition) =>
+      events.push({ event, line: sourcePositions.push(sourcePosition) - 1 }),
   };
   const { trace, unexplained } = await checkNodeLogs(
     toNodeLogs(run),
@@ -32,7 +33,14 @@ export async function mergeIntoTotalOrder(run: readonly [Trace, ...Trace[]]): Pr
     orderConsumer,
   );
   return {
-    trace: { file: first.file, header, headerLine: 0, warnings: trace.warnings, events, places },
+    trace: {
+      file: firstTrace.file,
+      header,
+      headerLine: 0,
+      warnings: trace.warnings,
+      events,
+      places: sourcePositions,
+    },
     isExplained: unexplained.size === 0,
   };
 }

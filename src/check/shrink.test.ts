@@ -7,7 +7,7 @@ import { insufficientQuorumLines, findViolations } from './diagnosis/contradicti
 import { mergeIntoTotalOrder } from './run-in-order.js';
 import { shrink } from './shrink.js';
 
-/** The fast mode tests every fifth trace of the corpus. */
+/** Without PAXCHECK_SLOW, only every fifth trace of the corpus is tested. */
 const SAMPLE_INTERVAL = process.env.PAXCHECK_SLOW === undefined ? 5 : 1;
 const corpus = await Promise.all(
   storedCorpus()
@@ -35,33 +35,36 @@ describe('trace minimization', () => {
     'minimizes %s to a readable trace that violates the same rule and needs every line',
     (file, trace) => {
       const { header, events, finding } = shrink(trace)!;
-      const minimized = traceIn(writeTrace(header, events), file);
-      const minimizedAgain = shrink(minimized)!;
+      const minimizedTrace = traceIn(writeTrace(header, events), file);
+      const twiceMinimizedTrace = shrink(minimizedTrace)!;
       expect([
-        minimizedAgain.finding.rule,
-        minimizedAgain.finding.at,
-        minimizedAgain.events.length,
+        twiceMinimizedTrace.finding.rule,
+        twiceMinimizedTrace.finding.at,
+        twiceMinimizedTrace.events.length,
       ]).toEqual([finding.rule, finding.at, events.length]);
-      expect(minimizedAgain.finding.line).toBe(minimized.events.at(-1)!.line);
-      const evidenceLines = insufficientQuorumLines(minimizedAgain.finding);
-      for (let removed = 0; removed < events.length - 1; removed++) {
-        if (evidenceLines.includes(minimized.events[removed]!.line)) continue;
-        const remainingEvents = events.filter((_, index) => index !== removed);
+      expect(twiceMinimizedTrace.finding.line).toBe(minimizedTrace.events.at(-1)!.line);
+      const evidenceLines = insufficientQuorumLines(twiceMinimizedTrace.finding);
+      for (let removedPosition = 0; removedPosition < events.length - 1; removedPosition++) {
+        if (evidenceLines.includes(minimizedTrace.events[removedPosition]!.line)) continue;
+        const remainingEvents = events.filter((_, index) => index !== removedPosition);
         const reducedTrace = {
-          ...minimized,
+          ...minimizedTrace,
           header: { ...header, events: remainingEvents.length },
           events: remainingEvents.map((event, index) => ({ event, line: index + 2 })),
         };
         const reducedResult = shrink(reducedTrace);
-        // Removing the last event of a complete kind makes the finding unresolved, and in Fast
-        // Paxos only decisions are then checked. Neither counts as the same violation.
+        // Removing the last event of a kind that is declared complete makes the finding
+        // inconclusive, or, in Fast Paxos, limits checking to decisions. Neither outcome counts as
+        // reproducing the violation.
         const checked = checkWithBlindSpots(reducedTrace);
-        const isSame =
+        const isSameViolation =
           reducedResult?.finding.rule === finding.rule &&
           reducedResult.finding.line === remainingEvents.length + 1 &&
           !checked.evidence!.gaps.some(({ kind }) => kind === 'unresolved') &&
           checked.findings.some(({ rule }) => rule === finding.rule);
-        expect(isSame, `line ${removed + 2} of the small trace can go`).toBe(false);
+        expect(isSameViolation, `line ${removedPosition + 2} of the small trace can go`).toBe(
+          false,
+        );
       }
     },
   );
@@ -88,20 +91,21 @@ describe('the causes of a finding (`because`)', () => {
     'lists lines of %s that suffice for the violation and are all necessary',
     (_file, trace) => {
       const result = check(trace);
-      // explain.test.ts covers the contradictions that only a search finds.
+      // Skip contradictions that only the search for unlogged events finds; explain.test.ts covers
+      // them.
       if (result.explanation?.outcome === 'none') return;
-      // `findingsIn` checks neither the whole-log rules nor linearizability.
+      // Skip whole-log and linearizability findings, which `findViolations` does not check.
       if (trace.header.profile === 'whole-log' || result.first?.rule === 'linearizable') return;
       for (const finding of result.findings.filter(isSerious)) {
         const { line, slot, because, blocked } = finding;
-        // Line numbers refer to the merged order in per-node traces, and to the slot's trace in
-        // Multi-Paxos.
+        // In per-node traces, a finding's line numbers refer to the merged trace. In Multi-Paxos,
+        // they refer to the trace of the finding's slot.
         const checked = slot === undefined ? result.trace : result.slots!.get(slot)!;
-        const compiled = compileTrace(checked);
+        const compiledTrace = compileTrace(checked);
         const { events } = checked;
         const reproduces = (lines: readonly number[]): boolean =>
           findViolations(
-            compiled,
+            compiledTrace,
             events.filter((event) => lines.includes(event.line)),
           ).some(
             (candidate) =>
@@ -111,12 +115,12 @@ describe('the causes of a finding (`because`)', () => {
           );
         if (line === trace.headerLine || !events.some((event) => event.line === line)) continue;
         expect(reproduces([...because, line])).toBe(true);
-        for (const removed of because.filter(
+        for (const removedPosition of because.filter(
           (cause) => !insufficientQuorumLines(finding).includes(cause),
         ))
           expect(
-            reproduces([...because.filter((otherLine) => otherLine !== removed), line]),
-            `line ${removed} can go`,
+            reproduces([...because.filter((otherLine) => otherLine !== removedPosition), line]),
+            `line ${removedPosition} can go`,
           ).toBe(false);
       }
     },

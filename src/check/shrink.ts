@@ -1,6 +1,6 @@
 /**
- * Minimizes a trace by delta debugging, to a sub-trace whose first violation is the same rule at
- * the same line.
+ * Minimizes a trace by delta debugging. The result is a sub-trace whose first violation has the
+ * same rule and line as in the original trace.
  */
 import { severityRankOf } from '../../model/rules/rules.js';
 import { minimizeList } from '../base/minimize.js';
@@ -40,13 +40,14 @@ const allFindings = (trace: Trace, events: readonly TracedEvent[]): readonly Fin
 
 const findingKey = ({ line, rule }: Finding): string => `${line} ${rule}`;
 
-const hasUnresolved = ({ evidence }: CheckResult): boolean =>
-  evidence!.gaps.some(({ kind }) => kind === 'unresolved') ||
-  evidence!.assumptions.some(({ kind }) => kind === 'excused-start');
+const hasUnresolved = ({ evidence: evidenceLines }: CheckResult): boolean =>
+  evidenceLines!.gaps.some(({ kind }) => kind === 'unresolved') ||
+  evidenceLines!.assumptions.some(({ kind }) => kind === 'excused-start');
 
 /**
- * Returns false if the minimized trace would have an unresolved finding because it has no event of
- * a kind that its header declares complete.
+ * Returns false if the minimized trace would be inconclusive because it has no event left of a kind
+ * that its header declares complete. The checker would then suspect that this kind was never
+ * logged.
  */
 function staysDefinite(trace: Trace, events: readonly TracedEvent[], maxSteps = 0): boolean {
   const kinds = new Set<string>(events.map(({ event }) => event.kind));
@@ -55,19 +56,22 @@ function staysDefinite(trace: Trace, events: readonly TracedEvent[], maxSteps = 
   return !hasUnresolved(checkTrace(shrunkTrace, 'log', { explorations: { left: 0 }, maxSteps }));
 }
 
-/** The `events` count tells a reader that the trace has no open ends. */
+/**
+ * Returns the header with an `events` count, which declares that no events are missing at the
+ * trace's start or end.
+ */
 function closedHeader(header: TraceHeader, events: number): TraceHeader {
   const {
     events: _,
     'x-open-ended': __,
-    ...rest
+    ...headerFields
   } = header as TraceHeader & { 'x-open-ended'?: true };
-  return { ...rest, events };
+  return { ...headerFields, events };
 }
 
 /**
- * Returns true if the event affects the finding's slot. Those events nearly always suffice, so they
- * are tried first.
+ * Returns true if the event affects the finding's slot. That slot's events nearly always reproduce
+ * the finding, so minimization tries them first.
  */
 const affectsSlotOf = ({ slot }: Finding, { event }: TracedEvent): boolean =>
   slot === undefined ||
@@ -80,16 +84,22 @@ const affectsSlotOf = ({ slot }: Finding, { event }: TracedEvent): boolean =>
  * events. Returns null if the trace has no violation. Per-node traces must first be merged into a
  * total order (`mergeIntoTotalOrder`).
  */
-export function shrink(original: Trace): MinimizedTrace | null {
-  const { relabelsValues } = checkProfileOf(original.header);
-  // A register is minimized as one decision: whether later values contain the lost update.
-  const result = checkTrace(original, 'log', relabelsValues ? {} : { explorations: { left: 0 } });
+export function shrink(originalTrace: Trace): MinimizedTrace | null {
+  const { relabelsValues } = checkProfileOf(originalTrace.header);
+  // A register trace is minimized as a single-decree trace, whose values say whether a register
+  // value contains the lost update.
+  const result = checkTrace(
+    originalTrace,
+    'log',
+    relabelsValues ? {} : { explorations: { left: 0 } },
+  );
   if (relabelsValues && result.first === undefined) return null;
-  const trace = relabelsValues ? result.trace : original;
+  const trace = relabelsValues ? result.trace : originalTrace;
   if (result.explanation?.outcome === 'none')
     return buildResult(trace, result.first!, contradictingEvents(trace, result));
   if (!hasUnresolved(result)) return minimizeTrace(trace, new Set());
-  // The minimized trace has no blind spots, so it may only reproduce a definite violation.
+  // The minimized trace declares that no events are missing, so it may only reproduce a violation
+  // that missing events cannot explain.
   const definiteFinding = firstMostSevere(
     result.findings.filter(({ unresolved }) => unresolved !== true),
   );
@@ -98,8 +108,8 @@ export function shrink(original: Trace): MinimizedTrace | null {
   const otherKeys = allFindings(trace, events)
     .map(findingKey)
     .filter((key) => key !== findingKey(definiteFinding));
-  const minimized = minimizeTrace({ ...trace, events }, new Set(otherKeys));
-  return minimized && { ...minimized, whole: trace.events.length };
+  const minimizedTrace = minimizeTrace({ ...trace, events }, new Set(otherKeys));
+  return minimizedTrace && { ...minimizedTrace, whole: trace.events.length };
 }
 
 /**
@@ -120,9 +130,9 @@ function minimizeTrace(trace: Trace, ignoredKeys: ReadonlySet<string>): Minimize
     (!mustStayDefinite || staysDefinite(trace, subset))
       ? subset
       : null;
-  const evidence = new Set(insufficientQuorumLines(finding));
+  const evidenceLines = new Set(insufficientQuorumLines(finding));
   const reproducesWithEvidence = (subset: readonly TracedEvent[]): readonly TracedEvent[] | null =>
-    prefix.every((event) => !evidence.has(event.line) || subset.includes(event))
+    prefix.every((event) => !evidenceLines.has(event.line) || subset.includes(event))
       ? reproduces(subset)
       : null;
   const remainingEvents = minimizeList(
@@ -130,7 +140,8 @@ function minimizeTrace(trace: Trace, ignoredKeys: ReadonlySet<string>): Minimize
     reproducesWithEvidence,
   );
   const header = dropUnusedCompleteKinds(trace, remainingEvents, isSameFinding);
-  // A header with fewer complete kinds needs fewer events to keep the finding definite.
+  // If the header now declares fewer event kinds complete, fewer events may suffice to prove the
+  // violation, so minimize again.
   const smallerResult =
     header === trace.header
       ? null
@@ -181,8 +192,8 @@ function contradictingEvents(
 }
 
 /**
- * Minimizes a set of events that no run explains. Each subset is compiled again, because it may
- * have a different lowest ballot.
+ * Minimizes a set of events that no correct Paxos run could produce. Each subset is compiled again,
+ * because its lowest ballot (which may skip phase 1) may differ.
  */
 function minimizeContradiction(trace: Trace, { line, because }: Finding): readonly TracedEvent[] {
   const budget = { left: MAX_EXPLANATION_STEPS };

@@ -75,18 +75,18 @@ const findNeverLoggedKinds = (unresolved: readonly UnresolvedFinding[]): string[
   ...new Set(
     unresolved
       .flatMap(({ resolution }) => resolution.blindSpots)
-      .flatMap((spot) => (spot.kind === 'never-logged' ? [spot.eventKind] : [])),
+      .flatMap((blindSpot) => (blindSpot.kind === 'never-logged' ? [blindSpot.eventKind] : [])),
   ),
 ];
 
 const lastExcusedSlot = (unresolved: readonly UnresolvedFinding[]): number =>
   unresolved
     .filter(({ resolution }) => resolution.excuse === 'early-slot')
-    .reduce((last, { finding }) => Math.max(last, finding.slot ?? -1), -1);
+    .reduce((highestSlot, { finding }) => Math.max(highestSlot, finding.slot ?? -1), -1);
 
 /**
- * The event kinds that the Paxos rules depend on. They are inferred unless the header declares them
- * complete.
+ * The event kinds that the Paxos rules depend on. The checker infers unlogged events of these kinds
+ * unless the header declares the kind complete.
  */
 const PROTOCOL_KINDS = ['promise', 'accept', 'accepted'];
 
@@ -149,23 +149,27 @@ function gapsOf(analysis: Analysis, { provenance, survey }: BlindSpots): Evidenc
   if (excusedCount > 0 && excusedCount >= total - excusedCount)
     gaps.push({ kind: 'mostly-excused', excused: excusedCount, checked: total - excusedCount });
   if (survey.missing.lost > 0) gaps.push({ kind: 'lost-events', count: survey.missing.lost });
-  const records = provenance?.unreadable ?? [];
-  const unreadable = Math.max(
+  const unreadableRecords = provenance?.unreadable ?? [];
+  const unreadableCount = Math.max(
     survey.missing.unreadable,
-    records.reduce((sum, { count }) => sum + count, 0),
+    unreadableRecords.reduce((sum, { count }) => sum + count, 0),
   );
-  if (unreadable > 0)
+  if (unreadableCount > 0)
     gaps.push({
       kind: 'unreadable-records',
-      count: unreadable,
-      reasons: records.map(({ reason }) => reason),
+      count: unreadableCount,
+      reasons: unreadableRecords.map(({ reason }) => reason),
     });
   if (provenance !== undefined && provenance.neverLogged.length > 0)
     gaps.push({ kind: 'never-logged', eventKinds: provenance.neverLogged });
   return [...gaps, ...analysis.gaps];
 }
 
-/** Returns one gap for each kind of missing event and set of blind spots, with its first finding. */
+/**
+ * Groups the findings that missing events might explain by the kind of missing event and by the
+ * blind spots that could hide it. Returns one evidence gap per group, which describes the group's
+ * first finding.
+ */
 function groupUnresolved(unresolved: readonly UnresolvedFinding[]): UnresolvedPrerequisite[] {
   const groups = new Map<string, { gap: UnresolvedPrerequisite; countedPositions: Set<number> }>();
   for (const { finding, resolution, count } of unresolved) {

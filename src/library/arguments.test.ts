@@ -166,7 +166,9 @@ describe('argument validation', () => {
   it.each(INVALID_CALLS.map(([call, message]) => [message, call] as const))(
     'throws "%s"',
     async (message, call) => {
-      const error: unknown = await (async () => call())().catch((thrown: unknown) => thrown);
+      const error: unknown = await (async () => call())().catch(
+        (thrownError: unknown) => thrownError,
+      );
       expect(error).toBeInstanceOf(library.ArgumentError);
       expect((error as Error).message).toContain(message);
     },

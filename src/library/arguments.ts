@@ -35,74 +35,83 @@ interface ArgumentProblem {
 }
 
 /** A validator: returns the problem with a value, or null if the value is valid. */
-export type Validator = (actual: unknown) => ArgumentProblem | null;
+export type Validator = (actualValue: unknown) => ArgumentProblem | null;
 
 /** Describes a value briefly for an error message. */
-function describeValue(actual: unknown): string {
-  if (typeof actual === 'function') return 'a function';
-  if (typeof actual === 'number' || typeof actual === 'bigint' || typeof actual === 'symbol')
-    return String(actual);
-  if (actual instanceof Promise) return 'a promise';
-  if (typeof actual !== 'object' || actual === null) return showJson(actual);
-  return Array.isArray(actual)
-    ? `a list of ${actual.length}`
+function describeValue(actualValue: unknown): string {
+  if (typeof actualValue === 'function') return 'a function';
+  if (
+    typeof actualValue === 'number' ||
+    typeof actualValue === 'bigint' ||
+    typeof actualValue === 'symbol'
+  )
+    return String(actualValue);
+  if (actualValue instanceof Promise) return 'a promise';
+  if (typeof actualValue !== 'object' || actualValue === null) return showJson(actualValue);
+  return Array.isArray(actualValue)
+    ? `a list of ${actualValue.length}`
     : 'an object' +
-        (Object.keys(actual).length === 0
+        (Object.keys(actualValue).length === 0
           ? ''
-          : ` with ${showChoice(Object.keys(actual)).replace(/ or (?=[^ ]+$)/, ' and ')}`);
+          : ` with ${showChoice(Object.keys(actualValue)).replace(/ or (?=[^ ]+$)/, ' and ')}`);
 }
 
-const hintFor = (actual: unknown): string | undefined =>
-  actual instanceof Promise ? 'await it first' : undefined;
+const hintFor = (actualValue: unknown): string | undefined =>
+  actualValue instanceof Promise ? 'await it first' : undefined;
 
 export const createValidator =
-  (expected: string, holds: (actual: unknown) => boolean): Validator =>
-  (actual) =>
-    holds(actual)
+  (expected: string, isValid: (actualValue: unknown) => boolean): Validator =>
+  (actualValue) =>
+    isValid(actualValue)
       ? null
-      : { path: '', expected, got: describeValue(actual), hint: hintFor(actual) };
+      : { path: '', expected, got: describeValue(actualValue), hint: hintFor(actualValue) };
 
-export const isObject = (actual: unknown): actual is Readonly<Record<string, unknown>> =>
-  typeof actual === 'object' && actual !== null && !Array.isArray(actual);
+export const isObject = (actualValue: unknown): actualValue is Readonly<Record<string, unknown>> =>
+  typeof actualValue === 'object' && actualValue !== null && !Array.isArray(actualValue);
 
-export const stringValidator = createValidator('a string', (actual) => typeof actual === 'string');
+export const stringValidator = createValidator(
+  'a string',
+  (actualValue) => typeof actualValue === 'string',
+);
 export const booleanValidator = createValidator(
   'true or false',
-  (actual) => typeof actual === 'boolean',
+  (actualValue) => typeof actualValue === 'boolean',
 );
 export const functionValidator = createValidator(
   'a function',
-  (actual) => typeof actual === 'function',
+  (actualValue) => typeof actualValue === 'function',
 );
 export const acceptAnyValue: Validator = () => null;
 
 export const integerInRange = (min: number, max = Infinity): Validator =>
   createValidator(
     max === Infinity ? `a whole number, ${min} or more` : `a whole number from ${min} to ${max}`,
-    (actual) =>
-      Number.isSafeInteger(actual) && (actual as number) >= min && (actual as number) <= max,
+    (actualValue) =>
+      Number.isSafeInteger(actualValue) &&
+      (actualValue as number) >= min &&
+      (actualValue as number) <= max,
   );
 
 /** Validates an upper limit, which may be fractional or Infinity. */
 export const limitValidator = createValidator(
   'a number, 0 or more',
-  (actual) => typeof actual === 'number' && actual >= 0,
+  (actualValue) => typeof actualValue === 'number' && actualValue >= 0,
 );
 
 export const oneOf =
   (names: readonly string[]): Validator =>
-  (actual) =>
-    names.includes(actual as string)
+  (actualValue) =>
+    names.includes(actualValue as string)
       ? null
       : {
           path: '',
           expected: showChoice(names),
-          got: describeValue(actual),
-          hint: didYouMean(actual, names, '') || undefined,
+          got: describeValue(actualValue),
+          hint: didYouMean(actualValue, names, '') || undefined,
         };
 
-const prefixPath = (step: string, problem: ArgumentProblem | null): ArgumentProblem | null =>
-  problem && { ...problem, path: `${step}${problem.path}` };
+const prefixPath = (pathSegment: string, problem: ArgumentProblem | null): ArgumentProblem | null =>
+  problem && { ...problem, path: `${pathSegment}${problem.path}` };
 
 /** Returns the first non-null problem. */
 function firstProblem(problems: Iterable<ArgumentProblem | null>): ArgumentProblem | null {
@@ -112,43 +121,46 @@ function firstProblem(problems: Iterable<ArgumentProblem | null>): ArgumentProbl
 
 export const listOf =
   (item: Validator, min = 0): Validator =>
-  (actual) => {
-    if (!Array.isArray(actual) || actual.length < min)
+  (actualValue) => {
+    if (!Array.isArray(actualValue) || actualValue.length < min)
       return {
         path: '',
         expected: min === 0 ? 'a list' : `a list of at least ${min}`,
-        got: describeValue(actual),
-        hint: hintFor(actual),
+        got: describeValue(actualValue),
+        hint: hintFor(actualValue),
       };
     return firstProblem(
-      (actual as unknown[]).map((element, index) => prefixPath(`[${index}]`, item(element))),
+      (actualValue as unknown[]).map((element, index) => prefixPath(`[${index}]`, item(element))),
     );
   };
 
 type FieldValidators = Readonly<Record<string, Validator>>;
 
 /**
- * Validates an object that has at least these fields, and reports a failure for the object as a
- * whole. `description` names the expected object, and `hint` says how to obtain one.
+ * Validates an object that must have at least the given fields. If a field is invalid, the error
+ * names the whole object rather than the field. `description` names the expected object, and `hint`
+ * says how to obtain one.
  */
 export const describedObject =
   (description: string, fields: FieldValidators, hint?: string): Validator =>
-  (actual) => {
-    if (!isObject(actual))
+  (actualValue) => {
+    if (!isObject(actualValue))
       return {
         path: '',
         expected: description,
-        got: describeValue(actual),
-        hint: hintFor(actual) ?? hint,
+        got: describeValue(actualValue),
+        hint: hintFor(actualValue) ?? hint,
       };
     return (
       firstProblem(
-        Object.entries(fields).map(([name, field]) => prefixPath(`.${name}`, field(actual[name]))),
+        Object.entries(fields).map(([name, field]) =>
+          prefixPath(`.${name}`, field(actualValue[name])),
+        ),
       ) && {
         path: '',
         expected: description,
-        got: describeValue(actual),
-        hint: hintFor(actual) ?? hint,
+        got: describeValue(actualValue),
+        hint: hintFor(actualValue) ?? hint,
       }
     );
   };
@@ -156,33 +168,38 @@ export const describedObject =
 /** Validates an object that has at least these fields, and reports the first invalid field. */
 export const objectWithFields =
   (fields: FieldValidators): Validator =>
-  (actual) =>
-    isObject(actual)
+  (actualValue) =>
+    isObject(actualValue)
       ? firstProblem(
           Object.entries(fields).map(([name, field]) =>
-            prefixPath(`.${name}`, field(actual[name])),
+            prefixPath(`.${name}`, field(actualValue[name])),
           ),
         )
-      : { path: '', expected: 'an object', got: describeValue(actual), hint: hintFor(actual) };
+      : {
+          path: '',
+          expected: 'an object',
+          got: describeValue(actualValue),
+          hint: hintFor(actualValue),
+        };
 
 export const optional =
   (validator: Validator): Validator =>
-  (actual) =>
-    actual === undefined ? null : validator(actual);
+  (actualValue) =>
+    actualValue === undefined ? null : validator(actualValue);
 
 /** Validates an options object: every field is optional, and unknown fields are rejected. */
 export const strictOptions =
   (fields: FieldValidators): Validator =>
-  (actual) => {
-    if (!isObject(actual))
-      return { path: '', expected: 'an object with options', got: describeValue(actual) };
+  (actualValue) => {
+    if (!isObject(actualValue))
+      return { path: '', expected: 'an object with options', got: describeValue(actualValue) };
     const names = Object.keys(fields);
-    const unknownName = Object.keys(actual).find((name) => !names.includes(name));
+    const unknownName = Object.keys(actualValue).find((name) => !names.includes(name));
     if (unknownName !== undefined)
       return {
         path: `.${unknownName}`,
         expected: 'no such option',
-        got: describeValue(actual[unknownName]),
+        got: describeValue(actualValue[unknownName]),
         hint: didYouMean(
           unknownName,
           names,
@@ -190,13 +207,13 @@ export const strictOptions =
         ),
       };
     return firstProblem(
-      names.map((name) => prefixPath(`.${name}`, optional(fields[name]!)(actual[name]))),
+      names.map((name) => prefixPath(`.${name}`, optional(fields[name]!)(actualValue[name]))),
     );
   };
 
 /**
- * Returns true if a long name is one edit away from a known name. Short names are too often that
- * close by chance.
+ * Returns true if `name` has more than five characters and is one edit away from a known name.
+ * Shorter names are not tested, because they are often that close by chance.
  */
 const isMisspelled = (name: string, names: readonly string[]): boolean =>
   name.length > 5 && !names.includes(name) && findClosestWord(name, names, 1) !== undefined;
@@ -206,11 +223,13 @@ const isMisspelled = (name: string, names: readonly string[]): boolean =>
  * them.
  */
 export const pickKnownFields = (
-  actual: object,
+  actualValue: object,
   names: readonly string[],
 ): Record<string, unknown> =>
   Object.fromEntries(
-    Object.entries(actual).filter(([name]) => names.includes(name) || isMisspelled(name, names)),
+    Object.entries(actualValue).filter(
+      ([name]) => names.includes(name) || isMisspelled(name, names),
+    ),
   );
 
 /**
@@ -220,10 +239,10 @@ export const pickKnownFields = (
  */
 export const lenientOptions =
   (fields: FieldValidators): Validator =>
-  (actual) => {
-    if (typeof actual === 'number') return null;
+  (actualValue) => {
+    if (typeof actualValue === 'number') return null;
     return strictOptions(fields)(
-      isObject(actual) ? pickKnownFields(actual, Object.keys(fields)) : actual,
+      isObject(actualValue) ? pickKnownFields(actualValue, Object.keys(fields)) : actualValue,
     );
   };
 

@@ -72,7 +72,10 @@ const validatorsFromDefaults = (defaults: object): Record<string, Validator> =>
         ? integerInRange(0)
         : typeof value === 'object'
           ? createValidator('an object', isObject)
-          : createValidator(`a ${typeof value}`, (actual) => typeof actual === typeof value),
+          : createValidator(
+              `a ${typeof value}`,
+              (actualValue) => typeof actualValue === typeof value,
+            ),
     ]),
   );
 const commonOptions = {
@@ -103,8 +106,8 @@ const nodeOptions = strictOptions({
 const moduleValidator = (factoryName: string): Validator =>
   objectWithFields({
     [factoryName]: functionValidator,
-    capabilities: (actual) =>
-      actual === undefined ? null : createValidator('an object', isObject)(actual),
+    capabilities: (actualValue) =>
+      actualValue === undefined ? null : createValidator('an object', isObject)(actualValue),
   });
 
 /** Validates the arguments and separates the name from the other options. */

@@ -62,7 +62,7 @@ export interface ClusterParts {
   readonly mutant?: string;
   /** A custom acceptor, used for every node. Its states must be plain JSON. */
   readonly acceptor?: AcceptorMachine;
-  /** A custom leader. */
+  /** A custom leader, which replaces the reference leader in every ballot. */
   readonly leader?: Leader;
 }
 
@@ -186,9 +186,9 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
     protocol: [protocol, protocolValidator],
     options: [options, exploreOptionsValidator],
   });
-  const { properties, ...rest } = omitUndefined(options);
+  const { properties, ...engineOptions } = omitUndefined(options);
   const customProperty = properties?.find(isCustomProperty);
-  if (rest.reduce === true && customProperty !== undefined)
+  if (engineOptions.reduce === true && customProperty !== undefined)
     throw new ArgumentError(
       'explore: options.reduce',
       'none with a property of your own',
@@ -198,7 +198,10 @@ export function explore(protocol: Synod, options: ExploreOptions = {}): Explorat
   return exploreWithSymmetryCheck(protocol, (preparedProtocol) =>
     exploreAll(
       preparedProtocol,
-      { ...rest, ...(properties && { properties: properties.map(withDefaultDescription) }) },
+      {
+        ...engineOptions,
+        ...(properties && { properties: properties.map(withDefaultDescription) }),
+      },
       countStates,
     ),
   );
@@ -244,7 +247,7 @@ export interface ExploreJson {
 /** Metadata for the JSON report that an exploration does not record itself. */
 export interface ExploreJsonAbout {
   readonly mutant?: string;
-  /** The duration of the exploration. */
+  /** The duration of the exploration, in seconds. */
   readonly seconds?: number;
 }
 

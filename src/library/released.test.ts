@@ -35,9 +35,9 @@ describe('previously released exports', () => {
   });
 
   it('leave at most 18 non-deprecated exports in the main entry point', () => {
-    const deprecated = readFileSync(new URL('../deprecated.ts', import.meta.url), 'utf8');
+    const deprecatedSource = readFileSync(new URL('../deprecated.ts', import.meta.url), 'utf8');
     const currentExports = Object.keys(library).filter(
-      (name) => !deprecated.includes(`export const ${name}:`),
+      (name) => !deprecatedSource.includes(`export const ${name}:`),
     );
     expect(currentExports.length).toBeLessThanOrEqual(18);
   });

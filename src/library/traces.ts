@@ -44,7 +44,7 @@ async function* toByteChunks(input: TraceInput): AsyncGenerator<Uint8Array> {
         chunk,
         createValidator(
           'text or bytes',
-          (actual) => typeof actual === 'string' || actual instanceof Uint8Array,
+          (actualValue) => typeof actualValue === 'string' || actualValue instanceof Uint8Array,
         ),
       ],
     });

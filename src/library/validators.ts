@@ -46,12 +46,12 @@ const protocolFieldsValidator = objectWithFields({
 });
 
 /** Validates a protocol, and names the invalid field if there is one. */
-export const protocolValidator: Validator = (actual) =>
+export const protocolValidator: Validator = (actualValue) =>
   describedObject(
     'a protocol',
     { machines: createValidator('acceptors', Array.isArray) },
     'clusterOf makes one',
-  )(actual) ?? protocolFieldsValidator(actual);
+  )(actualValue) ?? protocolFieldsValidator(actualValue);
 
 export const runValidator = describedObject(
   'a run',

@@ -1,15 +1,21 @@
 /**
- * Says where the oracle may add unlogged events to a log. It follows the specification and shares
- * no code with the checker.
+ * Determines where the brute-force test oracle may insert unlogged events into a log. It follows
+ * the specification and shares no code with the checker.
  */
 import type { Kind, GeneratedLog, LogEvent, NodeId } from './log.js';
 import { NODES, positionOf } from './log.js';
 
-/** The number of events consumed from each sequence. */
+/**
+ * The position of the oracle's search: the number of events consumed from each logged event
+ * sequence.
+ */
 export type Progress = readonly number[];
 
 export class OracleBlindSpots {
-  /** The event sequences whose order is known: the full log, or each node's events. */
+  /**
+   * The event sequences whose order is known: the full log if it is totally ordered, or else one
+   * sequence per node.
+   */
   readonly sequences: readonly (readonly LogEvent[])[];
   private readonly loggedNodes: ReadonlySet<NodeId>;
   private readonly loggedKinds: ReadonlySet<string>;
@@ -32,10 +38,10 @@ export class OracleBlindSpots {
     const { hasEventCount, order } = this.log;
     if (!this.loggedNodes.has(node)) return !hasEventCount || this.loggedNodes.size < 2;
     const index = this.sequenceOf(node);
-    const next = this.sequences[index]![progress[index]!];
-    if (next?.kind === 'lost' && next.at === node) return true;
+    const nextEvent = this.sequences[index]![progress[index]!];
+    if (nextEvent?.kind === 'lost' && nextEvent.at === node) return true;
     if (hasEventCount) return false;
-    if (next === undefined && order === 'per-node') return true;
+    if (nextEvent === undefined && order === 'per-node') return true;
     return progress[index] === 0 && this.hasOpenStart[index]!;
   }
 
@@ -46,10 +52,13 @@ export class OracleBlindSpots {
   /** Returns true if the node's next event shows that a crash may interrupt it at this point. */
   isAboutToCrash(node: NodeId, progress: Progress): boolean {
     const index = this.sequenceOf(node);
-    const next = this.sequences[index]!.find(
+    const nextEvent = this.sequences[index]!.find(
       ({ at }, position) => at === node && position >= progress[index]!,
     );
-    return next?.kind === 'crash' || (next?.kind === 'restart' && this.hidesEverywhere('crash'));
+    return (
+      nextEvent?.kind === 'crash' ||
+      (nextEvent?.kind === 'restart' && this.hidesEverywhere('crash'))
+    );
   }
 
   private sequenceOf(node: NodeId): number {
@@ -59,7 +68,9 @@ export class OracleBlindSpots {
   private startsLate(sequence: readonly LogEvent[]): boolean {
     const { profile } = this.log;
     if (profile === 'synod' || profile === 'fast') return false;
-    const [first = Infinity] = sequence.flatMap((event) => positionOf(profile, event) ?? []);
-    return first > 1;
+    const [firstPosition = Infinity] = sequence.flatMap(
+      (event) => positionOf(profile, event) ?? [],
+    );
+    return firstPosition > 1;
   }
 }

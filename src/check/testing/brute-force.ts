@@ -14,7 +14,10 @@ import type {
   TraceEvent,
 } from '../../trace/wire/wire.js';
 
-/** Maps a ballot to its value. Rules S6 and S11 allow at most one per ballot. */
+/**
+ * Maps a ballot to its value. The rules in spec/synod.md (S6 and S11) allow at most one value per
+ * ballot.
+ */
 type Votes = Readonly<Record<number, string>>;
 type Report = readonly [ballot: number, value: string] | null;
 
@@ -23,13 +26,16 @@ interface Acceptor {
   /** The votes that the trace has shown so far, as events or in reports. */
   readonly announcedVotes: Votes;
   /**
-   * The votes that the acceptor may mention. If all votes are logged, only a crash can leave a vote
-   * unannounced.
+   * The votes that the acceptor may report in a promise or repeat. If all votes are logged, these
+   * are its logged votes plus any vote that a crash kept from being logged.
    */
   readonly reportableVotes: Votes;
   /** The highest promised ballot, logged or not. */
   readonly promised: number;
-  /** The logged promises. An unlogged promise can be repeated for each use, so it is not stored. */
+  /**
+   * The acceptor's logged promises. Unlogged promises are not stored, because the search can invent
+   * one again wherever it is needed.
+   */
   readonly promises: readonly { readonly ballot: number; readonly report: Report }[];
   readonly isDown: boolean;
 }
@@ -50,8 +56,8 @@ interface SearchInput {
   /** All ballots that a run may use. */
   readonly ballots: readonly number[];
   /**
-   * Returns the values that may have been proposed in a ballot. If the trace names one, that is the
-   * only one.
+   * Returns the values that may have been proposed in a ballot. If the trace names a value for the
+   * ballot, only that value is returned.
    */
   readonly valuesIn: (ballot: number) => readonly string[];
   readonly decided: readonly string[];
@@ -61,13 +67,17 @@ const toJson = (value: unknown): string => JSON.stringify(value);
 const toNumber = (ballot: unknown): number => Number(ballot);
 const unique = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
-/** The number of steps after which a search gives up, which takes about a second. */
+/**
+ * The number of steps after which the brute-force search gives up. That many steps take about a
+ * second.
+ */
 const MAX_STEPS = 60_000;
 
 /**
  * Returns whether some run that satisfies all safety rules could have produced this trace, or
- * undefined if the search exceeds `maxSteps`. `extraBallots` says how many ballots that the trace
- * does not mention a run may use: one, or, once that is known not to suffice, all that fit.
+ * undefined if the search exceeds `maxSteps`. `extraBallots` limits the ballots that the run may
+ * use beyond those in the trace: at most one, or all that fit. Pass `all` only after `one` has
+ * found no run.
  */
 export function hasExplanation(
   trace: Trace,
@@ -83,14 +93,17 @@ export function hasExplanation(
     return false;
   let isExhaustive = true;
   for (const ballots of candidateBallotSets(trace, extraBallots)) {
-    const answer = search(buildSearchInput(trace, ballots), maxSteps);
-    if (answer === true) return true;
-    if (answer === undefined) isExhaustive = false;
+    const isExplained = search(buildSearchInput(trace, ballots), maxSteps);
+    if (isExplained === true) return true;
+    if (isExplained === undefined) isExhaustive = false;
   }
   return isExhaustive ? false : undefined;
 }
 
-/** Checks rule S10. Leaders do not restart in these traces. */
+/**
+ * Returns true if each ballot has at most one leader (rule S10 in spec/synod.md). Leaders do not
+ * restart in these traces.
+ */
 const oneLeaderPerBallot = (events: readonly TraceEvent[]): boolean => {
   const messages = events.filter((event) => event.kind === 'prepare' || event.kind === 'accept');
   return messages.every((a) =>
@@ -127,8 +140,8 @@ function ballotsIn(event: TraceEvent): number[] {
 }
 
 /**
- * Yields the ballot sets to search: the trace's own and, if a ballot may be entirely unlogged,
- * these plus one or all unmentioned ballots.
+ * Yields the sets of ballots with which to search for a run. If a whole ballot may be unlogged, the
+ * trace's ballots are extended by one or by all of the ballots that it does not mention.
  */
 function* candidateBallotSets(
   { header, events }: Trace,
@@ -138,17 +151,18 @@ function* candidateBallotSets(
     (a, b) => a - b,
   );
   if (extraBallots === 'one') yield traceBallots.length === 0 ? [1] : traceBallots;
-  const isVoteLeftOut =
+  const mayHaveUnloggedVote =
     !header.complete.includes('accepted') ||
     events.some(({ event: { kind } }) => kind === 'crash' || kind === 'restart');
-  if (traceBallots.length === 0 || header.complete.includes('accept') || !isVoteLeftOut) return;
-  const [lowest, highest] = [traceBallots[0]!, traceBallots.at(-1)!];
-  const unmentioned = Array.from(
-    { length: highest - lowest + 3 },
-    (_, index) => lowest - 1 + index,
+  if (traceBallots.length === 0 || header.complete.includes('accept') || !mayHaveUnloggedVote)
+    return;
+  const [lowestBallot, highestBallot] = [traceBallots[0]!, traceBallots.at(-1)!];
+  const unmentionedBallots = Array.from(
+    { length: highestBallot - lowestBallot + 3 },
+    (_, index) => lowestBallot - 1 + index,
   ).filter((ballot) => ballot >= 0 && !traceBallots.includes(ballot));
-  if (extraBallots === 'all') yield [...traceBallots, ...unmentioned];
-  else for (const ballot of unmentioned) yield [...traceBallots, ballot];
+  if (extraBallots === 'all') yield [...traceBallots, ...unmentionedBallots];
+  else for (const ballot of unmentionedBallots) yield [...traceBallots, ballot];
 }
 
 function buildSearchInput({ header, events }: Trace, ballots: readonly number[]): SearchInput {
@@ -161,7 +175,7 @@ function buildSearchInput({ header, events }: Trace, ballots: readonly number[])
     header.quorums.kind === 'flexible'
       ? header.quorums
       : { phase1: (ids.length >> 1) + 1, phase2: (ids.length >> 1) + 1 };
-  const ofSize = (size: number): number[][] =>
+  const quorumsOfSize = (size: number): number[][] =>
     subsets(ids.map((_, index) => index)).filter((set) => set.length === size);
   const nodes = unique(relevantEvents.map(({ at }) => at));
   const values = unique([
@@ -183,7 +197,10 @@ function buildSearchInput({ header, events }: Trace, ballots: readonly number[])
               .sort((a, b) => Number(a.i) - Number(b.i)),
           ),
     ids,
-    quorums: { phase1: ofSize(quorumSizes.phase1), phase2: ofSize(quorumSizes.phase2) },
+    quorums: {
+      phase1: quorumsOfSize(quorumSizes.phase1),
+      phase2: quorumsOfSize(quorumSizes.phase2),
+    },
     hides: (kind) => !header.complete.includes(kind),
     ballots,
     valuesIn: (ballot) => namedValues.get(ballot) ?? values,
@@ -196,7 +213,7 @@ const subsets = (items: readonly number[]): number[][] =>
 
 /** Searches all runs depth-first, visiting each state once. */
 function search(input: SearchInput, maxSteps: number): boolean | undefined {
-  const visited = new Set<string>();
+  const visitedKeys = new Set<string>();
   const keyOf = createKeyFunction(input);
   let steps = 0;
   const acceptor: Acceptor = {
@@ -215,12 +232,17 @@ function search(input: SearchInput, maxSteps: number): boolean | undefined {
     },
   ];
   for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
-    if (state.progress.every((count, list) => count === input.sequences[list]!.length)) return true;
+    if (
+      state.progress.every(
+        (count, sequenceIndex) => count === input.sequences[sequenceIndex]!.length,
+      )
+    )
+      return true;
     for (const successor of [...hiddenSteps(input, state), ...loggedSteps(input, state)]) {
       if (steps++ === maxSteps) return undefined;
       const key = keyOf(successor);
-      if (visited.has(key) || !satisfiesAgreement(input, successor)) continue;
-      visited.add(key);
+      if (visitedKeys.has(key) || !satisfiesAgreement(input, successor)) continue;
+      visitedKeys.add(key);
       stack.push(successor);
     }
   }
@@ -228,8 +250,8 @@ function search(input: SearchInput, maxSteps: number): boolean | undefined {
 }
 
 /**
- * Returns a function that computes a state's key. Most steps change one acceptor, so the others'
- * keys are cached.
+ * Returns a function that computes a search state's key. Most steps change only one acceptor, so
+ * each acceptor's key is cached.
  */
 function createKeyFunction(input: SearchInput): (state: SearchState) => string {
   const keyCache = new WeakMap<object, string>();
@@ -251,16 +273,19 @@ function createKeyFunction(input: SearchInput): (state: SearchState) => string {
     isDown,
   ];
   return ({ progress, accepts, acceptors }) =>
-    `${progress.join()} ${cachedKey(accepts, (proposed) => proposed)} ` +
+    `${progress.join()} ${cachedKey(accepts, (proposals) => proposals)} ` +
     `${acceptors.map((acceptor) => cachedKey(acceptor, describeAcceptor)).join(' ')}`;
 }
 
-/** Checks rule S15, including against values that are decided later in the trace. */
+/**
+ * Returns true if at most one value is chosen or decided (rule S15 in spec/synod.md). Decisions
+ * later in the trace are included.
+ */
 function satisfiesAgreement(input: SearchInput, state: SearchState): boolean {
-  const chosen = input.ballots
+  const chosenValues = input.ballots
     .filter((ballot) => isChosen(input, state, state.accepts[ballot], ballot))
     .map((ballot) => state.accepts[ballot]);
-  return unique([...chosen, ...input.decided]).length <= 1;
+  return unique([...chosenValues, ...input.decided]).length <= 1;
 }
 
 const isChosen = (
@@ -275,18 +300,23 @@ const isChosen = (
   );
 
 function* loggedSteps(input: SearchInput, state: SearchState): Generator<SearchState> {
-  for (const [list, count] of state.progress.entries()) {
-    const event = input.sequences[list]![count];
+  for (const [sequenceIndex, count] of state.progress.entries()) {
+    const event = input.sequences[sequenceIndex]![count];
     if (event === undefined) continue;
     const nextState = {
       ...state,
-      progress: state.progress.map((y, index) => (index === list ? count + 1 : y)),
+      progress: state.progress.map((consumedCount, index) =>
+        index === sequenceIndex ? count + 1 : consumedCount,
+      ),
     };
     yield* applyEvent(input, nextState, event);
   }
 }
 
-/** Returns the states that can result from the event; none if it always violates a rule. */
+/**
+ * Returns the search states that can result from a logged event. The result is empty if the event
+ * violates a rule.
+ */
 function applyEvent(
   input: SearchInput,
   state: SearchState,
@@ -373,8 +403,8 @@ const announceVotes = (
 };
 
 /**
- * Applies a promise under rule S2: each reported vote was cast, and no vote below the ballot is
- * above the highest reported one.
+ * Applies a logged promise, if its report is truthful (rule S2 in spec/synod.md): each reported
+ * vote was cast, and the acceptor has no higher vote below the promised ballot.
  */
 function promised(
   input: SearchInput,
@@ -392,7 +422,7 @@ function promised(
   )
     return [];
   const report = votes.reduce<Report>(
-    (highest, vote) => (highest === null || vote[0] > highest[0] ? vote : highest),
+    (highestVote, vote) => (highestVote === null || vote[0] > highestVote[0] ? vote : highestVote),
     null,
   );
   const ballot = toNumber(event.ballot);
@@ -412,8 +442,9 @@ const isReportComplete = ({ votes }: Acceptor, ballot: number, report: Report): 
   );
 
 /**
- * Applies a new vote under rules S1, S5 and S6. An unlogged proposal is made at its first vote,
- * because an earlier one would only forbid more.
+ * Applies a new vote, if the voting rules allow it (S1, S5 and S6 in spec/synod.md). An unlogged
+ * proposal is assumed to happen just before its first vote, because placing it earlier would allow
+ * no additional runs.
  */
 function applyVote(
   input: SearchInput,
@@ -423,20 +454,20 @@ function applyVote(
 ): SearchState[] {
   const acceptor = state.acceptors[acceptorIndex]!;
   if (ballot < acceptor.promised || acceptor.votes[ballot] !== undefined) return [];
-  const proposed =
+  const proposedStates =
     state.accepts[ballot] === value
       ? [state]
       : input.hides('accept')
         ? [...applyProposal(input, state, { ballot, value })]
         : [];
-  return proposed
+  return proposedStates
     .filter(({ acceptors }) => acceptors[acceptorIndex]!.promised <= ballot)
     .map((nextState) =>
       updateAcceptor(nextState, acceptorIndex, { votes: { ...acceptor.votes, [ballot]: value } }),
     );
 }
 
-/** Returns the states after any new vote of this acceptor. */
+/** Returns the search states that result from each new vote that this acceptor could cast. */
 const applyAnyVote = (
   input: SearchInput,
   state: SearchState,
@@ -448,11 +479,17 @@ const applyAnyVote = (
       .flatMap((value) => applyVote(input, state, acceptorIndex, { ballot, value })),
   );
 
-/** Returns true if a restart recovers the acceptor's promise and highest vote (rule S7). */
-function recoversState({ votes, promised: highest }: Acceptor, restart: RestartEvent): boolean {
+/**
+ * Returns true if a restart recovers the acceptor's promise and highest vote (rule S7 in
+ * spec/synod.md).
+ */
+function recoversState(
+  { votes, promised: highestPromise }: Acceptor,
+  restart: RestartEvent,
+): boolean {
   if (
     restart.promised !== undefined &&
-    Math.max(-1, ...[restart.promised].flat().map(toNumber)) < highest
+    Math.max(-1, ...[restart.promised].flat().map(toNumber)) < highestPromise
   )
     return false;
   if (restart.votes === undefined) return true;
@@ -464,8 +501,8 @@ function recoversState({ votes, promised: highest }: Acceptor, restart: RestartE
 }
 
 /**
- * Applies a proposal under rules S11 to S13: one value per ballot, which the promises of some
- * quorum allow. Some promises may be unlogged.
+ * Applies a proposal, if it is the ballot's only value and the promises of some quorum allow that
+ * value (rules S11 to S13 in spec/synod.md). Some of those promises may be unlogged.
  */
 function* applyProposal(
   input: SearchInput,
@@ -482,8 +519,8 @@ function* applyProposal(
       !quorum.every((acceptorIndex) => namedQuorum.includes(input.ids[acceptorIndex]!))
     )
       continue;
-    for (const collected of collectPromises(input, nextState, ballot, quorum))
-      if (isAllowed(value, collected.reports)) yield collected.state;
+    for (const collectedPromises of collectPromises(input, nextState, ballot, quorum))
+      if (isAllowed(value, collectedPromises.reports)) yield collectedPromises.state;
   }
 }
 
@@ -503,27 +540,30 @@ const collectPromises = (
   quorum: readonly number[],
 ): CollectedPromises[] =>
   quorum.reduce<CollectedPromises[]>(
-    (collected, acceptorIndex) =>
-      collected.flatMap((partial) => {
-        const acceptor = partial.state.acceptors[acceptorIndex]!;
-        const logged = acceptor.promises
+    (collectedPromises, acceptorIndex) =>
+      collectedPromises.flatMap((partialQuorum) => {
+        const acceptor = partialQuorum.state.acceptors[acceptorIndex]!;
+        const loggedPromises = acceptor.promises
           .filter((promise) => promise.ballot === ballot)
-          .map(({ report }) => ({ state: partial.state, reports: [...partial.reports, report] }));
-        if (!input.hides('promise')) return logged;
+          .map(({ report }) => ({
+            state: partialQuorum.state,
+            reports: [...partialQuorum.reports, report],
+          }));
+        if (!input.hides('promise')) return loggedPromises;
         const reports = [
           null,
           ...ballotsOf(acceptor.votes).map(
             (castBallot) => [castBallot, acceptor.votes[castBallot]!] as const,
           ),
         ].filter((report) => isReportComplete(acceptor, ballot, report));
-        const boundState = updateAcceptor(partial.state, acceptorIndex, {
+        const boundState = updateAcceptor(partialQuorum.state, acceptorIndex, {
           promised: Math.max(acceptor.promised, ballot),
         });
         return [
-          ...logged,
+          ...loggedPromises,
           ...reports.map((report) => ({
             state: boundState,
-            reports: [...partial.reports, report],
+            reports: [...partialQuorum.reports, report],
           })),
         ];
       }),
@@ -533,13 +573,14 @@ const collectPromises = (
 /** Returns true if no vote is reported, or the value is that of the highest reported vote. */
 function isAllowed(value: string, reports: readonly Report[]): boolean {
   const votes = reports.filter((report) => report !== null);
-  const highest = Math.max(...votes.map(([ballot]) => ballot));
-  return votes.length === 0 || votes.some((vote) => vote[0] === highest && vote[1] === value);
+  const highestBallot = Math.max(...votes.map(([ballot]) => ballot));
+  return votes.length === 0 || votes.some((vote) => vote[0] === highestBallot && vote[1] === value);
 }
 
 /**
- * Checks a decision under rule S14, with its ballot and quorum if it names them. Votes unlogged
- * because of a crash were never sent and do not count.
+ * Returns true if a quorum voted for the decided value (rule S14 in spec/synod.md), in the ballot
+ * and quorum that the decision names, if any. A vote that a crash kept from being logged was never
+ * sent, so it does not count toward the quorum.
  */
 function hasVoteQuorum(
   input: SearchInput,
@@ -569,8 +610,8 @@ function hasVoteQuorum(
 }
 
 /**
- * Yields the states after one unlogged vote. Unlogged promises are made when they are used, because
- * earlier ones would only forbid more.
+ * Yields the search states that result from one unlogged vote. Unlogged promises are not generated
+ * here but when a proposal uses them, because placing them earlier would allow no additional runs.
  */
 function* hiddenSteps(input: SearchInput, state: SearchState): Generator<SearchState> {
   for (const acceptorIndex of input.ids.keys())
@@ -582,8 +623,8 @@ function* hiddenSteps(input: SearchInput, state: SearchState): Generator<SearchS
 }
 
 /**
- * Returns true if a vote cast now may stay unannounced because a crash or restart of the acceptor
- * follows.
+ * Returns true if a vote cast now may never be logged, because the acceptor crashes or restarts
+ * later in the trace.
  */
 const mayCrashBeforeLogging = (
   { sequences, ids }: SearchInput,
@@ -600,16 +641,17 @@ const mayCrashBeforeLogging = (
   );
 
 /**
- * Returns true if an unlogged vote cannot be postponed: the next event is its acceptor's, a
- * decision, or one that may need unlogged promises.
+ * Returns true if the search cannot postpone an acceptor's unlogged vote past the next logged
+ * event. That is the case if the event is the same acceptor's, is a decision, or may need unlogged
+ * promises.
  */
 function mustVoteNow(
   input: SearchInput,
   { progress }: SearchState,
   acceptorIndex: number,
 ): boolean {
-  return input.sequences.some((list, index) => {
-    const event = list[progress[index]!];
+  return input.sequences.some((sequence, index) => {
+    const event = sequence[progress[index]!];
     return (
       event !== undefined &&
       (event.at === input.ids[acceptorIndex] ||

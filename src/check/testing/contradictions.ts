@@ -2,11 +2,11 @@
 import type { LogEvent, Profile, SimulatedRun } from './log.js';
 import { coversSlot, isDecision, recoveredPromise } from './log.js';
 
-type PairTest = (earlier: LogEvent, later: LogEvent, profile: Profile) => boolean;
+type PairTest = (earlierEvent: LogEvent, laterEvent: LogEvent, profile: Profile) => boolean;
 
 const somePair = ({ events, profile }: SimulatedRun, test: PairTest): boolean =>
-  events.some((earlier, index) =>
-    events.slice(index + 1).some((later) => test(earlier, later, profile)),
+  events.some((earlierEvent, index) =>
+    events.slice(index + 1).some((laterEvent) => test(earlierEvent, laterEvent, profile)),
   );
 
 const valuesDiffer = (a: LogEvent, b: LogEvent): boolean =>
@@ -27,7 +27,10 @@ const decisionsDiffer: PairTest = (a, b, profile) =>
   valuesDiffer(a, b) &&
   (profile !== 'register' || a.ballot === b.ballot);
 
-/** Different acceptors may vote for different values in a fast ballot. */
+/**
+ * Detects two values in one ballot. In Fast Paxos, two votes alone are no contradiction, because
+ * acceptors may vote for different values in a fast ballot.
+ */
 const twoValuesInBallot: PairTest = (a, b, profile) =>
   a.ballot !== undefined &&
   a.ballot === b.ballot &&
@@ -35,8 +38,8 @@ const twoValuesInBallot: PairTest = (a, b, profile) =>
   (profile !== 'fast' || a.kind === 'accept' || b.kind === 'accept');
 
 /**
- * Except in whole-log protocols a vote may be repeated, so the promise must show that this one is
- * new.
+ * Detects a vote below the same acceptor's earlier promise. Except in whole-log protocols, an
+ * acceptor may repeat an old vote, so the promise's report must show that the vote is new.
  */
 const voteViolatesPromise: PairTest = (promise, vote, profile) =>
   promise.kind === 'promise' &&
@@ -62,11 +65,11 @@ const restartForgetsPromise: PairTest = (promise, restart) =>
   promise.at === restart.at &&
   (recoveredPromise(restart) ?? Infinity) < promise.ballot!;
 
-const leaderLacksChosen = (chosen: LogEvent, accept: LogEvent): boolean =>
-  chosen.kind === 'chosen' &&
+const leaderLacksChosen = (chosenEvent: LogEvent, accept: LogEvent): boolean =>
+  chosenEvent.kind === 'chosen' &&
   accept.kind === 'accept' &&
-  accept.ballot! > chosen.ballot! &&
-  accept.upto! < chosen.upto!;
+  accept.ballot! > chosenEvent.ballot! &&
+  accept.upto! < chosenEvent.upto!;
 
 const wholeLogLosesEntries: PairTest = (a, b, profile) =>
   profile === 'whole-log' && (leaderLacksChosen(a, b) || leaderLacksChosen(b, a));
@@ -81,8 +84,8 @@ const CONTRADICTIONS = [
 ];
 
 /**
- * Returns true if the run contains a contradictory pair. None of the tests depends on the order
- * between nodes.
+ * Returns true if the run contains a pair of events that contradict each other. None of the pair
+ * tests depends on the order of events between nodes.
  */
 export const isContradictory = (run: SimulatedRun): boolean =>
   CONTRADICTIONS.some((test) => somePair(run, test));

@@ -1,24 +1,34 @@
-/** Removes parts of a run, in the ways that leave a blind spot the checker must recognise. */
+/**
+ * Removes parts of a simulated run, to produce the kinds of incomplete logs that the checker must
+ * recognise as incomplete.
+ */
 import fc from 'fast-check';
 import type { Kind, GeneratedLog, LogEvent, NodeId, Order, Profile, SimulatedRun } from './log.js';
 import { KINDS, NODES, positionOf } from './log.js';
 
 /**
- * A way to remove events. In total order all nodes share one start and one end, so `node` does not
- * affect prefixes and suffixes.
+ * A way to remove events from a run. In a totally ordered log all nodes share one start and one
+ * end, so `node` is ignored for prefix and suffix cuts.
  */
 export type Cut =
   /** Removes the last `percent` of a log. */
   | { readonly type: 'suffix'; readonly node: NodeId; readonly percent: number }
-  /** Removes a log up to its last line about position 0 or 1, and `percent` of the rest. */
+  /**
+   * Removes the start of a log, through its last event about slot, register ballot or log length 0
+   * or 1, plus `percent` of the remaining events.
+   */
   | { readonly type: 'prefix'; readonly node: NodeId; readonly percent: number }
   | { readonly type: 'node'; readonly node: NodeId }
   | { readonly type: 'kind'; readonly kind: Kind }
   /**
-   * Removes values and, with `reports`, also the state that promises report and restarts recover.
+   * Removes the values from events. If `reports` is true, also removes the votes and state that
+   * promises and restarts report.
    */
   | { readonly type: 'values'; readonly reports: boolean }
-  /** Removes the line `percent` into the run, and leaves a `lost` event or declares the log lossy. */
+  /**
+   * Removes the event at `percent` of the run's length. `lost` leaves a `lost` event in its place,
+   * and `lossy` declares the log lossy instead.
+   */
   | { readonly type: 'lost' | 'lossy'; readonly percent: number };
 
 /**
@@ -26,13 +36,15 @@ export type Cut =
  * empty.
  */
 export function cutLog(run: SimulatedRun, order: Order, cuts: readonly Cut[]): GeneratedLog {
-  const removed = new Set(cuts.flatMap((cut) => removedBy(cut, run, order)));
-  const lost = new Set(
+  const removedEvents = new Set(cuts.flatMap((cut) => removedBy(cut, run, order)));
+  const lostEvents = new Set(
     cuts.flatMap((cut) => (cut.type === 'lost' ? lineAt(run, cut.percent) : [])),
   );
   let events = run.events
-    .filter((event) => !removed.has(event))
-    .map((event): LogEvent => (lost.has(event) ? { at: event.at, kind: 'lost', count: 1 } : event));
+    .filter((event) => !removedEvents.has(event))
+    .map((event): LogEvent =>
+      lostEvents.has(event) ? { at: event.at, kind: 'lost', count: 1 } : event,
+    );
   for (const cut of cuts)
     if (cut.type === 'values') events = events.map((event) => withoutValues(event, cut.reports));
   return {
@@ -62,8 +74,10 @@ function removedBy(cut: Cut, run: SimulatedRun, order: Order): readonly LogEvent
     }
     case 'prefix': {
       const events = logOf(cut.node);
-      const isEarly = events.map((event) => (positionOf(run.profile, event) ?? Infinity) <= 1);
-      const start = isEarly.lastIndexOf(true) + 1;
+      const isEarlyByIndex = events.map(
+        (event) => (positionOf(run.profile, event) ?? Infinity) <= 1,
+      );
+      const start = isEarlyByIndex.lastIndexOf(true) + 1;
       return events.slice(0, start + percentOf(events.length - start, cut.percent));
     }
     case 'node':
@@ -81,20 +95,27 @@ function removedBy(cut: Cut, run: SimulatedRun, order: Order): readonly LogEvent
 function withoutValues(event: LogEvent, removesReports: boolean): LogEvent {
   // A decision must name its value or its ballot.
   if (event.kind === 'decided' && event.ballot === undefined) return event;
-  const { value: _value, ...rest } = event;
+  const { value: _value, ...otherFields } = event;
   if (removesReports) {
-    const { votes: _votes, last: _last, log: _log, promised: _promised, ...withoutReports } = rest;
-    return withoutReports;
+    const {
+      votes: _votes,
+      last: _last,
+      log: _log,
+      promised: _promised,
+      ...eventWithoutReports
+    } = otherFields;
+    return eventWithoutReports;
   }
-  const votes = rest.votes?.map(({ value: _reported, ...vote }) => vote);
-  return { ...rest, ...(votes && { votes }) };
+  const votes = otherFields.votes?.map(({ value: _reported, ...vote }) => vote);
+  return { ...otherFields, ...(votes && { votes }) };
 }
 
 /** Generates up to three cuts that are valid for the profile. */
 export function cutsFor(profile: Profile): fc.Arbitrary<Cut[]> {
   const node = fc.constantFrom(...NODES);
   const percent = (max: number) => fc.noBias(fc.nat({ max }));
-  // Restarts stay: an unlogged vote is allowed only where a crash or a restart is logged.
+  // Never remove all restarts, because the checker allows an unlogged vote only where a crash or a
+  // restart is logged.
   const kind = fc.constantFrom(...KINDS.filter((eventKind) => eventKind !== 'restart'));
   const choices: fc.Arbitrary<Cut>[] = [
     fc.record({ type: fc.constant('suffix'), node, percent: percent(90) }),
@@ -102,10 +123,12 @@ export function cutsFor(profile: Profile): fc.Arbitrary<Cut[]> {
     fc.record({ type: fc.constant('kind'), kind }),
     fc.record({ type: fc.constantFrom('lost', 'lossy'), percent: percent(99) }),
   ];
-  // The format requires values in fast ballots.
+  // Values are never removed from Fast Paxos logs, because the trace format requires values in fast
+  // ballots.
   if (profile !== 'fast')
     choices.push(fc.record({ type: fc.constant('values'), reports: fc.boolean() }));
-  // An unmapped single-decree trace has no open start.
+  // The checker assumes that a single-decree trace starts at the beginning of the run, unless it
+  // was mapped from another log format, so its start is never cut.
   if (profile !== 'fast' && profile !== 'synod') {
     const prefix = fc.record({ type: fc.constant('prefix'), node, percent: percent(50) });
     choices.push(prefix, prefix);

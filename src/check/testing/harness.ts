@@ -1,6 +1,6 @@
 /**
- * Runs the pipeline with harness trust, for tests of the rules on runs that are known to be
- * complete.
+ * Test helpers that run the checker. Most use the `harness` trust level, which assumes that no
+ * events are missing at the start or end of a trace.
  */
 import type { Trace } from '../../trace/trace.js';
 import type { NodeLog, OrderedEventConsumer } from '../types/profile.js';
@@ -45,11 +45,16 @@ export function checkMultiPaxos(
   return decideVerdict(monitor.diagnose(trace).finish(), blindSpots);
 }
 
-/** Checks a trace as `paxcheck check` does, with its blind spots. */
+/**
+ * Checks a trace as `paxcheck check` does, allowing for events that may be missing from the log.
+ */
 export const checkWithBlindSpots = (trace: Trace, options?: CheckOptions): CheckResult =>
   pipeline.checkTrace(trace, 'log', options);
 
-/** Finishes traces after their first pass. `reopen` supplies their file a second time. */
+/**
+ * Runs the second pass that the traces need, and returns their results. `reopen` reads their file
+ * again.
+ */
 export async function finishAll(
   firstPasses: readonly ReadTrace[],
   reopen: () => AsyncIterable<Uint8Array>,

@@ -6,8 +6,8 @@ import { Random } from './random.js';
 
 /** Returns a random quorum: the leader, then one or both of the other nodes. */
 function quorumWith(leader: NodeId, random: Random): NodeId[] {
-  const absent = random.percent(33) ? random.pick(NODES) : undefined;
-  return [leader, ...NODES.filter((node) => node !== leader && node !== absent)];
+  const absentNode = random.percent(33) ? random.pick(NODES) : undefined;
+  return [leader, ...NODES.filter((node) => node !== leader && node !== absentNode)];
 }
 
 function* multiPaxosEvents(random: Random, electionChance: number): Generator<LogEvent> {
@@ -37,8 +37,8 @@ function* wholeLogEvents(random: Random, electionChance: number): Generator<LogE
     if (step === 0 || random.percent(electionChance)) {
       ballot++;
       const electors = quorumWith(random.pick(NODES), random);
-      leader = electors.reduce((best, node) =>
-        isAhead(logEnds[node], logEnds[best]) ? node : best,
+      leader = electors.reduce((bestNode, node) =>
+        isAhead(logEnds[node], logEnds[bestNode]) ? node : bestNode,
       );
       upto = logEnds[leader][1];
       for (const at of electors)

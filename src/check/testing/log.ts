@@ -65,9 +65,15 @@ export interface GeneratedLog extends SimulatedRun {
   /** Distinguishes runs when several are checked together. */
   readonly id?: string;
   readonly order: Order;
-  /** True if the header has `events`, which closes both ends of the log. */
+  /**
+   * True if the header has an `events` count, which declares that no events are missing at the
+   * start or end of the log.
+   */
   readonly hasEventCount: boolean;
-  /** True if the log claims to come from a map that declares `lossy: true`. */
+  /**
+   * True if the log claims to have been converted by a log map that declares `lossy: true`, meaning
+   * that any line may be missing.
+   */
   readonly isLossy: boolean;
 }
 
@@ -91,12 +97,12 @@ export const coversSlot = ({ from = 0 }: LogEvent, slot = 0): boolean => from <=
 
 /**
  * Returns the slot, register ballot or log length that an event is about. The first such position
- * in a node's log shows whether the log has an open start.
+ * in a node's log shows whether the log starts mid-run.
  */
 export function positionOf(profile: Profile, event: LogEvent): number | undefined {
   if (profile === 'register') return event.ballot;
   if (event.log !== undefined) return event.log.at(-1)?.[1] ?? 0;
-  const reported = (event.votes ?? []).flatMap(({ slot }) => slot ?? []);
-  if (reported.length > 0) return Math.max(...reported);
+  const reportedSlots = (event.votes ?? []).flatMap(({ slot }) => slot ?? []);
+  if (reportedSlots.length > 0) return Math.max(...reportedSlots);
   return event.slot ?? event.upto ?? event.last?.[1];
 }

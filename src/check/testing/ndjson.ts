@@ -31,7 +31,9 @@ const lossyProvenance = ({ complete, events }: GeneratedLog): Record<string, unk
   unreadable: [],
 });
 
-/** Returns the events of each node that has any, numbered with `i`. */
+/**
+ * Returns one list of events for each node that has events. Each event gets its per-node index `i`.
+ */
 export const eventsByNode = ({ events }: GeneratedLog): LogEvent[][] =>
   NODES.map((node) =>
     events.filter(({ at }) => at === node).map((event, i) => ({ ...event, i })),

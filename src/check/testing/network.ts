@@ -20,7 +20,7 @@ export interface RunOptions {
   readonly ballots: number;
   /** The number of slots in `multi`, or of entries in `whole-log`. */
   readonly slots: number;
-  /** A bug that every node has. */
+  /** The bug to inject into every node, if any. */
   readonly mutant?: Mutant;
 }
 

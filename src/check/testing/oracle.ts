@@ -19,10 +19,11 @@ export function findCompletion(log: GeneratedLog, maxStates: number): Completion
     return searchCompletions(blindSpots, new WholeLogRules(log, blindSpots), maxStates);
 
   const slots = slotsOf(log).map((slot) => new SlotRules(log, blindSpots, slot));
-  const answers = slots.map((rules) => searchCompletions(blindSpots, rules, maxStates));
-  if (answers.includes('none')) return 'none';
-  if (answers.includes('unknown')) return 'unknown';
-  // Slots share only the order between nodes, which a total order already fixes.
+  const slotOutcomes = slots.map((rules) => searchCompletions(blindSpots, rules, maxStates));
+  if (slotOutcomes.includes('none')) return 'none';
+  if (slotOutcomes.includes('unknown')) return 'unknown';
+  // Each slot has a completion on its own. Slots constrain each other only through the order of
+  // events between nodes, so no joint search is needed if the log fixes that order.
   if (log.order === 'total' || slots.length === 1) return 'exists';
   return searchCompletions(blindSpots, allSlots(slots), maxStates);
 }
@@ -35,24 +36,29 @@ function slotsOf({ profile, events }: GeneratedLog): (number | undefined)[] {
 }
 
 /**
- * Combines the rules of all slots into one interleaving. An unlogged event affects a single slot.
+ * Combines the rules of all slots, so that one interleaving must satisfy them all. Each unlogged
+ * event affects a single slot.
  */
 function allSlots(slots: readonly SlotRules[]): CompletionRules<SlotState[]> {
   return {
     initial: slots.map(({ initial }) => initial),
     applyLogged: (states, event) =>
       slots.reduce<SlotState[][]>(
-        (partial, rules, index) =>
+        (partialStates, rules, index) =>
           rules
             .applyLogged(states[index]!, event)
-            .flatMap((next) => partial.map((earlier) => [...earlier, next])),
+            .flatMap((nextState) =>
+              partialStates.map((earlierSlotStates) => [...earlierSlotStates, nextState]),
+            ),
         [[]],
       ),
     applyUnlogged: (states, progress) =>
       slots.flatMap((rules, index) =>
         rules
           .applyUnlogged(states[index]!, progress)
-          .map((next) => states.map((state, position) => (position === index ? next : state))),
+          .map((nextState) =>
+            states.map((state, position) => (position === index ? nextState : state)),
+          ),
       ),
   };
 }

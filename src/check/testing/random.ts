@@ -15,8 +15,8 @@ export class Random {
   }
 
   shuffled<T>(items: readonly T[]): T[] {
-    const remaining = [...items];
-    return items.flatMap(() => remaining.splice(this.below(remaining.length), 1));
+    const remainingItems = [...items];
+    return items.flatMap(() => remainingItems.splice(this.below(remainingItems.length), 1));
   }
 
   pick<T>(items: readonly T[]): T {

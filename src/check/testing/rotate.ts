@@ -18,8 +18,8 @@ export const unrotatedFiles = (log: GeneratedLog): LogFile[] =>
       }));
 
 /**
- * Splits the file into up to three, oldest first, with numeric or date suffixes. Either every
- * file repeats the header, or only the oldest has it.
+ * Splits a log file into up to three rotated files, oldest first, with numeric or date suffixes.
+ * Either every file repeats the header, or only the oldest file has it.
  */
 export function rotate({ name, text }: LogFile, random: Random): LogFile[] {
   const [header, ...lines] = text.split(/(?<=\n)/);

@@ -70,12 +70,12 @@ export class SlotProtocol implements Protocol {
     if (leadership.nextSlot >= this.endSlot) return;
     const { ballot } = leadership;
     const slot = leadership.nextSlot++;
-    const adopted = this.valueToAdopt(leadership, slot);
-    if (this.profile === 'fast' && adopted === undefined && ballot === 1) {
+    const adoptedValue = this.valueToAdopt(leadership, slot);
+    if (this.profile === 'fast' && adoptedValue === undefined && ballot === 1) {
       this.openFastBallot(leadership);
       return;
     }
-    const value = adopted ?? `v${ballot}${this.profile === 'multi' ? `.${slot}` : ''}`;
+    const value = adoptedValue ?? `v${ballot}${this.profile === 'multi' ? `.${slot}` : ''}`;
     this.network.log({ at: node, kind: 'accept', ballot, ...this.inMulti({ slot }), value });
     this.network.broadcast((acceptor) => this.onAccept(acceptor, leadership, slot, value));
   }
@@ -134,16 +134,22 @@ export class SlotProtocol implements Protocol {
       this.network.broadcast((acceptor) => this.onAccept(acceptor, leadership, 0, value));
   }
 
-  private onAccept(node: NodeId, leadership: Leadership, slot: number, proposed: string): void {
+  private onAccept(
+    node: NodeId,
+    leadership: Leadership,
+    slot: number,
+    proposedValue: string,
+  ): void {
     const { mutant } = this.options;
     const state = this.nodes[node];
     const { ballot } = leadership;
-    const previous = state.votes.get(slot);
-    const isRepeat = previous?.ballot === ballot;
-    if (isRepeat && previous.value !== proposed) return;
+    const previousVote = state.votes.get(slot);
+    const isRepeat = previousVote?.ballot === ballot;
+    if (isRepeat && previousVote.value !== proposedValue) return;
     if (!isRepeat && ballot < state.promised && mutant !== 'votes-below-promise') return;
 
-    const value = mutant === 'votes-for-unproposed' && this.random.percent(30) ? 'z' : proposed;
+    const value =
+      mutant === 'votes-for-unproposed' && this.random.percent(30) ? 'z' : proposedValue;
     const vote = { ballot, ...this.inMulti({ slot }), value };
     state.promised = Math.max(state.promised, ballot);
     state.votes.set(slot, vote);
@@ -153,7 +159,7 @@ export class SlotProtocol implements Protocol {
       return;
     }
     this.network.log({ at: node, kind: 'accepted', ...vote });
-    this.network.send(leadership.node, () => this.onVote(node, leadership, slot, proposed));
+    this.network.send(leadership.node, () => this.onVote(node, leadership, slot, proposedValue));
   }
 
   private onVote(voter: NodeId, leadership: Leadership, slot: number, value: string): void {

@@ -25,7 +25,7 @@ interface NodeState {
 
 const newNode = (): NodeState => ({ promised: 0, entries: [], decided: 0, leadership: undefined });
 
-const othersThan = (node: NodeId): NodeId[] => NODES.filter((other) => other !== node);
+const nodesOtherThan = (node: NodeId): NodeId[] => NODES.filter((otherNode) => otherNode !== node);
 
 export class WholeLogProtocol implements Protocol {
   private readonly nodes = { n1: newNode(), n2: newNode(), n3: newNode() };
@@ -48,7 +48,10 @@ export class WholeLogProtocol implements Protocol {
     this.nodes[node].leadership = leadership;
     this.network.log({ at: node, kind: 'prepare', ballot });
     this.onPrepare(node, leadership);
-    this.network.broadcast((other) => this.onPrepare(other, leadership), othersThan(node));
+    this.network.broadcast(
+      (otherNode) => this.onPrepare(otherNode, leadership),
+      nodesOtherThan(node),
+    );
   }
 
   propose(node: NodeId): void {
@@ -100,21 +103,24 @@ export class WholeLogProtocol implements Protocol {
     this.network.log({ at: node, kind: 'accept', ballot, upto: entries.length });
     if (entries.length === 0) return;
     this.onAccept(node, leadership, entries);
-    this.network.broadcast((other) => this.onAccept(other, leadership, entries), othersThan(node));
+    this.network.broadcast(
+      (otherNode) => this.onAccept(otherNode, leadership, entries),
+      nodesOtherThan(node),
+    );
   }
 
-  private onAccept(node: NodeId, leadership: Leadership, proposed: Entries): void {
+  private onAccept(node: NodeId, leadership: Leadership, proposedEntries: Entries): void {
     const { mutant } = this.options;
     const state = this.nodes[node];
     const { ballot } = leadership;
     if (ballot < state.promised && mutant !== 'votes-below-promise') return;
     const addsEntry =
       mutant === 'votes-for-unproposed' && node !== leadership.node && this.random.percent(30);
-    const entries = addsEntry ? [...proposed, ballot] : proposed;
+    const entries = addsEntry ? [...proposedEntries, ballot] : proposedEntries;
     state.promised = Math.max(state.promised, ballot);
     if (!isPrefix(entries, state.entries)) state.entries = entries;
     this.network.log({ at: node, kind: 'accepted', ballot, upto: entries.length });
-    this.network.send(leadership.node, () => this.onVote(node, leadership, proposed));
+    this.network.send(leadership.node, () => this.onVote(node, leadership, proposedEntries));
   }
 
   private onVote(voter: NodeId, leadership: Leadership, entries: Entries): void {

@@ -13,7 +13,10 @@ type ByBallot<T> = Readonly<Partial<Record<number, T>>>;
 
 interface Acceptor {
   readonly votes: ByBallot<string>;
-  /** The ballot of a vote that a crash interrupted, or 0. It counts only once it is reported. */
+  /**
+   * The ballot of a vote that a crash kept from being logged and sent, or 0 if there is none. The
+   * vote counts toward a quorum only once the acceptor reports it.
+   */
   readonly unannounced: number;
   /** For each promised ballot, the ballot of the reported vote, or 0. */
   readonly promises: ByBallot<number>;
@@ -53,8 +56,8 @@ export class SlotRules implements CompletionRules<SlotState> {
   /** The events and reported votes of this slot. */
   private readonly mentions: readonly Partial<Vote>[];
   /**
-   * The ballots from the lowest mentioned one up. The lowest ballot needs no phase 1, so a lower
-   * one cannot help.
+   * The ballots that the search uses: the lowest one that the log mentions, and all higher ones.
+   * The lowest ballot needs no phase 1, so adding a lower ballot cannot make the log valid.
    */
   private readonly ballots: readonly number[];
   private readonly values: Partial<Record<number, readonly string[]>> = {};
@@ -66,10 +69,10 @@ export class SlotRules implements CompletionRules<SlotState> {
   ) {
     this.events = log.events.filter((event) => this.concerns(event));
     this.mentions = this.events.flatMap((event) => [event, ...this.reportedVotes(event)]);
-    const lowestMentioned = BALLOTS.find((candidate) =>
+    const lowestMentionedBallot = BALLOTS.find((candidate) =>
       this.mentions.some(({ ballot }) => ballot === candidate),
     );
-    this.ballots = BALLOTS.filter((ballot) => ballot >= (lowestMentioned ?? 0));
+    this.ballots = BALLOTS.filter((ballot) => ballot >= (lowestMentionedBallot ?? 0));
   }
 
   applyLogged(state: SlotState, event: LogEvent): SlotState[] {
@@ -105,13 +108,15 @@ export class SlotRules implements CompletionRules<SlotState> {
     const states: SlotState[] = [];
     for (const node of NODES)
       for (const ballot of this.ballots)
-        for (const next of this.hiddenSteps(state, progress, node, ballot)) states.push(...next);
+        for (const nextStates of this.hiddenSteps(state, progress, node, ballot))
+          states.push(...nextStates);
     return states;
   }
 
   /**
-   * Yields a node's possible unlogged steps. A logged event other than a vote is a first
-   * occurrence, so no unlogged event repeats it.
+   * Yields the states after each unlogged step that a node could take. The simulator sends each
+   * prepare, promise and proposal only once, so an unlogged step never repeats a logged one of
+   * those kinds.
    */
   private *hiddenSteps(
     state: SlotState,
@@ -143,7 +148,7 @@ export class SlotRules implements CompletionRules<SlotState> {
         ? [announce(state, node, ballot)]
         : votes();
     else if (this.blindSpots.isAboutToCrash(node, progress))
-      yield votes().map((voted) => withAcceptor(voted, node, { unannounced: ballot }));
+      yield votes().map((votedState) => withAcceptor(votedState, node, { unannounced: ballot }));
   }
 
   private concerns(event: LogEvent): boolean {
@@ -158,75 +163,91 @@ export class SlotRules implements CompletionRules<SlotState> {
     return (this.values[ballot] ??= this.candidateValues(ballot));
   }
 
-  /** Returns the values worth trying where the log leaves a ballot's value open. */
+  /** Returns the values that the search tries for a ballot when an event does not log its value. */
   private candidateValues(ballot: number): string[] {
     const valuesOf = (mentions: readonly Partial<Vote>[]): string[] => [
       ...new Set(mentions.flatMap(({ value }) => value ?? [])),
     ];
-    const inBallot = valuesOf(this.mentions.filter((mention) => mention.ballot === ballot));
-    if (inBallot.length > 0 && this.log.profile !== 'fast') return inBallot;
-    const inSlot = this.log.profile === 'register' ? [] : valuesOf(this.mentions);
-    return inSlot.length > 0 ? inSlot : [UNNAMED_VALUE];
+    const valuesInBallot = valuesOf(this.mentions.filter((mention) => mention.ballot === ballot));
+    if (valuesInBallot.length > 0 && this.log.profile !== 'fast') return valuesInBallot;
+    const valuesInSlot = this.log.profile === 'register' ? [] : valuesOf(this.mentions);
+    return valuesInSlot.length > 0 ? valuesInSlot : [UNNAMED_VALUE];
   }
 
   private needsPhase1(ballot: number): boolean {
     return ballot !== this.ballots[0];
   }
 
-  /** Returns true if the ballot was prepared (rules S9 and S20). */
+  /**
+   * Returns true if the ballot's prepare was sent or may be unlogged (rules S9 and S20 in
+   * spec/synod.md).
+   */
   private isOpen({ leaders }: SlotState, ballot: number): boolean {
     return leaders[ballot] !== undefined || this.blindSpots.hidesEverywhere('prepare');
   }
 
-  /** Makes the node the ballot's leader, unless it has another (rule S10). */
+  /**
+   * Makes the node the ballot's leader. Returns no state if the ballot already has another leader
+   * (rule S10 in spec/synod.md).
+   */
   private lead(state: SlotState, node: NodeId, ballot: number): SlotState[] {
     if ((state.leaders[ballot] ?? node) !== node) return [];
     return [{ ...state, leaders: { ...state.leaders, [ballot]: node } }];
   }
 
-  /** Applies a promise, which reports the acceptor's last vote (rules S3 and S9). */
+  /**
+   * Applies a promise, which reports the acceptor's last vote (rules S3 and S9 in spec/synod.md).
+   */
   private promise(state: SlotState, node: NodeId, ballot: number): SlotState[] {
     const { promises, votes } = state.acceptors[node];
     if (!this.isOpen(state, ballot)) return [];
     if (ballot < highestBallotIn(promises) && promises[ballot] === undefined) return [];
-    const promised = withAcceptor(state, node, {
+    const promisedState = withAcceptor(state, node, {
       promises: { ...promises, [ballot]: highestBallotIn(votes) },
     });
-    return [announce(promised, node, highestBallotIn(votes))];
+    return [announce(promisedState, node, highestBallotIn(votes))];
   }
 
   /**
-   * Returns true if the event reports the last vote (rules S2 and S7). The simulator reports at
-   * most one vote per slot.
+   * Returns true if a promise or restart reports the acceptor's last vote (rules S2 and S7 in
+   * spec/synod.md). The simulator reports at most one vote per slot.
    */
   private reportsLastVote(state: SlotState, event: LogEvent): boolean {
     const { votes } = state.acceptors[event.at];
-    const [reported] = this.reportedVotes(event);
-    if (reported === undefined) {
-      // In `multi`, a restart that lists votes says nothing about the other slots.
-      const isSilent = event.kind === 'restart' && event.votes?.length !== 0;
-      const below = event.ballot ?? Infinity;
-      const hasVoted = Object.keys(votes).some((ballot) => Number(ballot) < below);
-      return event.votes === undefined || isSilent || !hasVoted;
+    const [reportedVote] = this.reportedVotes(event);
+    if (reportedVote === undefined) {
+      // In Multi-Paxos, a restart that lists votes for some slots says nothing about the other
+      // slots.
+      const saysNothingAboutSlot = event.kind === 'restart' && event.votes?.length !== 0;
+      const ballotLimit = event.ballot ?? Infinity;
+      const hasVoted = Object.keys(votes).some((ballot) => Number(ballot) < ballotLimit);
+      return event.votes === undefined || saysNothingAboutSlot || !hasVoted;
     }
-    const value = votes[reported.ballot];
-    return reported.ballot === highestBallotIn(votes) && (reported.value ?? value) === value;
+    const value = votes[reportedVote.ballot];
+    return (
+      reportedVote.ballot === highestBallotIn(votes) && (reportedVote.value ?? value) === value
+    );
   }
 
-  /** Applies a restart, which must recover the promise and the last vote (rule S7). */
+  /**
+   * Applies a restart, which must recover the promise and the last vote (rule S7 in spec/synod.md).
+   */
   private restart(state: SlotState, event: LogEvent): SlotState[] {
     const { promises, unannounced } = state.acceptors[event.at];
-    const [reported] = this.reportedVotes(event);
+    const [reportedVote] = this.reportedVotes(event);
     const keepsPromise = (recoveredPromise(event) ?? Infinity) >= highestBallotIn(promises);
     if (!keepsPromise || !this.reportsLastVote(state, event)) return [];
-    return [reported?.ballot === unannounced ? announce(state, event.at, unannounced) : state];
+    return [reportedVote?.ballot === unannounced ? announce(state, event.at, unannounced) : state];
   }
 
-  /** Applies a proposal (rules S10 to S13 and S20). */
+  /**
+   * Applies a leader's proposal, if the leader rules allow it (S10 to S13 and S20 in
+   * spec/synod.md).
+   */
   private propose(state: SlotState, node: NodeId, ballot: number, value: string): SlotState[] {
     if ((state.proposals[ballot] ?? value) !== value) return [];
     if (this.needsPhase1(ballot)) {
-      const quorums = NODES.map((absent) => NODES.filter((member) => member !== absent));
+      const quorums = NODES.map((absentNode) => NODES.filter((member) => member !== absentNode));
       const isAllowed = quorums.some((quorum) => this.allows(state, quorum, ballot, value));
       if (!isAllowed || !this.isOpen(state, ballot)) return [];
     }
@@ -242,17 +263,21 @@ export class SlotRules implements CompletionRules<SlotState> {
   ): boolean {
     const reports = quorum.flatMap((node) => acceptors[node].promises[ballot] ?? []);
     if (reports.length < quorum.length) return false;
-    const reported = Math.max(...reports);
-    if (reported === 0 || this.log.profile === 'register') return true;
-    if (proposals[reported] !== ANY_VALUE) return proposals[reported] === value;
-    // A fast ballot needs every vote, so it binds the leader only if the whole quorum agrees.
-    const [first, second] = quorum.map((node, index) =>
-      reports[index] === reported ? acceptors[node].votes[reported] : undefined,
+    const highestReportedBallot = Math.max(...reports);
+    if (highestReportedBallot === 0 || this.log.profile === 'register') return true;
+    if (proposals[highestReportedBallot] !== ANY_VALUE)
+      return proposals[highestReportedBallot] === value;
+    // A fast ballot chooses a value only if all three nodes vote for it. The leader must therefore
+    // adopt a fast ballot's value only if its whole quorum reports that value.
+    const [firstValue, secondValue] = quorum.map((node, index) =>
+      reports[index] === highestReportedBallot
+        ? acceptors[node].votes[highestReportedBallot]
+        : undefined,
     );
-    return first !== second || first === value;
+    return firstValue !== secondValue || firstValue === value;
   }
 
-  /** Applies a new vote (rules S1 and S4 to S6). */
+  /** Applies a new vote, if the voting rules allow it (S1 and S4 to S6 in spec/synod.md). */
   private vote(state: SlotState, node: NodeId, ballot: number, value: string): SlotState[] {
     const { promises, votes } = state.acceptors[node];
     const proposal = state.proposals[ballot];
@@ -262,8 +287,8 @@ export class SlotRules implements CompletionRules<SlotState> {
   }
 
   /**
-   * Returns true if a quorum has voted for the decision (rule S14). Agreement follows from the
-   * other rules.
+   * Returns true if a quorum has voted for the decided value (rule S14 in spec/synod.md). Agreement
+   * needs no check of its own, because it follows from the other rules.
    */
   private isChosen({ acceptors, proposals }: SlotState, decision: LogEvent): boolean {
     return (decision.ballot === undefined ? this.ballots : [decision.ballot]).some((ballot) => {

@@ -12,7 +12,10 @@ interface NodeState {
   readonly promised: number;
   readonly entries: Entries;
   readonly promises: ByBallot<{ readonly to: NodeId; readonly last: LogEnd }>;
-  /** The longest log voted for in each ballot, if it ends with an entry of that ballot. */
+  /**
+   * For each ballot, the length of the longest log that the node voted for. Only logs that end with
+   * an entry of that ballot are included.
+   */
   readonly votes: ByBallot<number>;
 }
 
@@ -30,8 +33,8 @@ const withNode = (state: State, node: NodeId, changes: Partial<NodeState>): Stat
   nodes: { ...state.nodes, [node]: { ...state.nodes[node], ...changes } },
 });
 
-const isAbsentOrEqual = (logged: unknown, actual: unknown): boolean =>
-  logged === undefined || JSON.stringify(logged) === JSON.stringify(actual);
+const isAbsentOrEqual = (loggedValue: unknown, actualValue: unknown): boolean =>
+  loggedValue === undefined || JSON.stringify(loggedValue) === JSON.stringify(actualValue);
 
 function promise(state: State, node: NodeId, ballot: number, to: NodeId): State[] {
   const { promised, promises, entries } = state.nodes[node];
@@ -50,13 +53,13 @@ function isElected({ nodes }: State, leader: NodeId, ballot: number): boolean {
 
 function vote(state: State, node: NodeId, ballot: number, upto: number): State[] {
   const nodeState = state.nodes[node];
-  const proposed = state.leaders[ballot]?.entries.slice(0, upto);
-  if (ballot < nodeState.promised || proposed?.length !== upto) return [];
-  const countsAsVote = proposed.at(-1) === ballot && upto > (nodeState.votes[ballot] ?? 0);
+  const proposedEntries = state.leaders[ballot]?.entries.slice(0, upto);
+  if (ballot < nodeState.promised || proposedEntries?.length !== upto) return [];
+  const countsAsVote = proposedEntries.at(-1) === ballot && upto > (nodeState.votes[ballot] ?? 0);
   return [
     withNode(state, node, {
       promised: ballot,
-      entries: isPrefix(proposed, nodeState.entries) ? nodeState.entries : proposed,
+      entries: isPrefix(proposedEntries, nodeState.entries) ? nodeState.entries : proposedEntries,
       votes: countsAsVote ? { ...nodeState.votes, [ballot]: upto } : nodeState.votes,
     }),
   ];
@@ -81,11 +84,11 @@ export class WholeLogRules implements CompletionRules<State> {
     private readonly log: GeneratedLog,
     private readonly blindSpots: OracleBlindSpots,
   ) {
-    const mentioned = log.events.map(
+    const mentionedLengths = log.events.map(
       ({ upto, last, log: ends }) => upto ?? (last ?? ends?.at(-1))?.[1],
     );
-    const longest = Math.max(0, ...mentioned.map((length) => length ?? 0));
-    this.lengths = Array.from({ length: longest + 1 }, (_, length) => length);
+    const maxLength = Math.max(0, ...mentionedLengths.map((length) => length ?? 0));
+    this.lengths = Array.from({ length: maxLength + 1 }, (_, length) => length);
   }
 
   applyLogged(state: State, event: LogEvent): State[] {
@@ -101,9 +104,12 @@ export class WholeLogRules implements CompletionRules<State> {
       case 'accepted':
         return vote(state, at, ballot, upto);
       case 'chosen': {
-        // `chosen` counts as the leader's own vote.
-        const withOwnVote = state.leaders[ballot]?.node === at ? vote(state, at, ballot, upto) : [];
-        return [withOwnVote[0] ?? state].filter((next) => isChosen(next, ballot, upto));
+        // A leader's `chosen` event also counts as its own vote.
+        const statesWithOwnVote =
+          state.leaders[ballot]?.node === at ? vote(state, at, ballot, upto) : [];
+        return [statesWithOwnVote[0] ?? state].filter((nextState) =>
+          isChosen(nextState, ballot, upto),
+        );
       }
       case 'decided':
         return isDecidable(state, at, upto) ? [state] : [];
@@ -128,8 +134,8 @@ export class WholeLogRules implements CompletionRules<State> {
   }
 
   /**
-   * Yields a node's possible unlogged steps. A logged event other than a vote is a first
-   * occurrence, so no unlogged event repeats it.
+   * Yields the states after each unlogged step that a node could take. The simulator sends each
+   * promise and proposal only once, so an unlogged step never repeats a logged one of those kinds.
    */
   private *hiddenSteps(
     state: State,
@@ -138,10 +144,10 @@ export class WholeLogRules implements CompletionRules<State> {
     ballot: number,
   ): Generator<State[]> {
     const { blindSpots } = this;
-    const logged = this.log.events.filter((event) => event.ballot === ballot);
-    const accepts = logged.filter(({ kind }) => kind === 'accept');
+    const loggedEvents = this.log.events.filter((event) => event.ballot === ballot);
+    const accepts = loggedEvents.filter(({ kind }) => kind === 'accept');
     const candidates = NODES.filter((candidate) => accepts.every(({ at }) => at === candidate));
-    const hasPromised = logged.some(({ kind, at }) => kind === 'promise' && at === node);
+    const hasPromised = loggedEvents.some(({ kind, at }) => kind === 'promise' && at === node);
 
     const isElectionOpen = state.leaders[ballot] === undefined;
     if (isElectionOpen && !hasPromised && blindSpots.canHide(node, 'promise', progress))
@@ -160,14 +166,16 @@ export class WholeLogRules implements CompletionRules<State> {
     if ((leader?.node ?? node) !== node || upto < ownEntries.length) return [];
     if (ballot < state.nodes[node].promised) return [];
     // A leader's first `accept` counts as its own promise.
-    const elected =
+    const electedStates =
       leader === undefined
-        ? promise(state, node, ballot, node).filter((next) => isElected(next, node, ballot))
+        ? promise(state, node, ballot, node).filter((nextState) =>
+            isElected(nextState, node, ballot),
+          )
         : [state];
     const entries = [...ownEntries, ...Array<number>(upto - ownEntries.length).fill(ballot)];
-    return elected.map((next) => ({
-      ...withNode(next, node, { entries }),
-      leaders: { ...next.leaders, [ballot]: { node, entries } },
+    return electedStates.map((nextState) => ({
+      ...withNode(nextState, node, { entries }),
+      leaders: { ...nextState.leaders, [ballot]: { node, entries } },
     }));
   }
 }

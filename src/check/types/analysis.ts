@@ -7,7 +7,9 @@ import type { EvidenceGap } from '../evidence/types.js';
 import type { Finding } from '../rules/finding.js';
 import type { CheckResult } from './result.js';
 
-/** The worst outcome of the definite violations; `harmless` if there are none. */
+/**
+ * The worst safety impact of a trace's definite violations; `harmless` if there are no violations.
+ */
 export type Impact = 'harmless' | 'unknown' | 'counterexample';
 
 const IMPACTS_WORST_FIRST: readonly Impact[] = ['counterexample', 'unknown'];
@@ -15,36 +17,39 @@ const IMPACTS_WORST_FIRST: readonly Impact[] = ['counterexample', 'unknown'];
 export const worstImpact = (impacts: readonly Impact[]): Impact =>
   IMPACTS_WORST_FIRST.find((impact) => impacts.includes(impact)) ?? 'harmless';
 
-/** Returns the impact that the outcome of a counterexample search stands for. */
+/** Converts the outcome of a counterexample search to a safety impact. */
 export function impactOfSearch(outcome: 'none' | 'unknown' | 'disagreement' | undefined): Impact {
   if (outcome === 'disagreement') return 'counterexample';
   return outcome === 'unknown' ? 'unknown' : 'harmless';
 }
 
-/** A finding whose prerequisite may be in a blind spot. */
+/** An apparent violation that may be explained by an event missing from the trace. */
 export interface UnresolvedFinding {
   readonly finding: Finding;
   readonly resolution: Resolution;
-  /** The number of findings that this one stands for. */
+  /** The number of equivalent findings that this entry represents, including itself. */
   readonly count: number;
 }
 
-/** The result fields that `decideVerdict` derives from the blind spots. */
+/**
+ * The result fields that `decideVerdict` adds to an analysis, mostly from what is known about
+ * missing events.
+ */
 type DerivedField = 'verdict' | 'evidence' | 'lost' | 'unlogged' | 'missed' | 'since' | 'bySize';
 
 export interface Analysis extends Omit<CheckResult, DerivedField> {
   readonly impact: Impact;
   readonly unresolved: readonly UnresolvedFinding[];
   /**
-   * Counts the slots, register ballots or log entries: those that are excused because the trace
-   * starts mid-run, and all of them.
+   * The number of slots, register ballots or log entries that the trace covers (`total`), and how
+   * many of those are exempt from checking because the trace starts mid-run (`excused`).
    */
   readonly extent?: { readonly excused: number; readonly total: number };
   /** Reasons for insufficient evidence, other than unresolved findings and missing lines. */
   readonly gaps: readonly EvidenceGap[];
   /**
-   * The event kinds that were inferred. Defaults to the protocol kinds that the header does not
-   * declare complete.
+   * The event kinds whose unlogged events the checker inferred. Defaults to those of `promise`,
+   * `accept` and `accepted` that the header does not declare complete.
    */
   readonly inferredKinds?: readonly string[];
 }

@@ -12,8 +12,8 @@ import type { Analysis } from './analysis.js';
 import type { CheckOptions } from './result.js';
 
 /**
- * The inputs for checking one run. The pipeline feeds `blindSpots.survey`, unless the profile reads
- * the log files itself.
+ * The inputs for checking one run. The pipeline passes each event to `blindSpots.survey`, unless
+ * the profile reads the log files itself.
  */
 export interface CheckContext {
   readonly header: TraceHeader;
@@ -25,7 +25,10 @@ export interface CheckContext {
 export type TraceInfo = Omit<Trace, 'events'> & Partial<Pick<Trace, 'events'>>;
 
 export interface MonitorOptions {
-  /** True if the caller uses the result of `push`. Otherwise a monitor may defer its work. */
+  /**
+   * True if the caller needs `push` to signal violations as they happen. Otherwise a monitor may
+   * defer its checks until `diagnose`.
+   */
   readonly isLive?: boolean;
   /** An object that the monitors of consecutive runs with the same header may use as a cache key. */
   readonly series?: object;
@@ -42,7 +45,10 @@ export interface Monitor {
 }
 
 export interface Diagnosis {
-  /** Present when the monitor needs the events a second time. The caller performs the I/O. */
+  /**
+   * Present if the monitor needs the trace's events a second time. The caller then reads them again
+   * and passes each one to this function before calling `finish`.
+   */
   readonly replay?: (event: TraceEvent, line: number) => void;
   finish(): Analysis;
 }
@@ -52,11 +58,14 @@ export interface NodeLog {
   readonly trace: Trace;
   /** Opens the file for another pass. Null if `trace` already holds the events. */
   readonly open: (() => AsyncIterable<Uint8Array>) | null;
-  /** For a file that is not in memory: true if some event satisfies `isUnknownVote`. */
+  /**
+   * For a log file that is not held in memory: true if it has a cumulative vote whose values are
+   * unknown (see `isUnknownVote`).
+   */
   readonly hasUnknownVotes?: boolean;
 }
 
-/** Receives the events of a per-node run in the order that was found for them. */
+/** Receives the events of a run's per-node logs, in the merged order that the checker found. */
 export interface OrderedEventConsumer {
   /** Called before the first event. A second call discards the events received so far. */
   readonly begin: (header: TraceHeader) => void;
@@ -65,7 +74,10 @@ export interface OrderedEventConsumer {
 
 export interface CheckProfile {
   readonly unit: ProgressUnit;
-  /** True if the monitor keeps few events, so that a trace may be larger than memory. */
+  /**
+   * True if the profile's monitor keeps only a few events in memory, so that it can check a trace
+   * larger than memory.
+   */
   readonly isStreaming: boolean;
   /**
    * True if the analysis relabels values to reduce a run to one decision. Some violations exist only
@@ -75,11 +87,14 @@ export interface CheckProfile {
   /** Returns every finding of a totally ordered trace, ignoring blind spots and safety impact. */
   findViolations(trace: Trace): readonly Finding[];
   createMonitor(context: CheckContext, options: MonitorOptions): Monitor;
-  /** Orders and checks per-node traces that are in memory. Throws TraceError if they do not fit together. */
+  /**
+   * Merges and checks per-node traces that are in memory. Throws TraceError if the traces do not
+   * belong to the same run.
+   */
   analyzeNodeTraces(traces: readonly Trace[], context: CheckContext): Analysis;
   /**
-   * Returns the events of an `analyzeNodeTraces` result as they were logged, in the order that was
-   * found.
+   * Returns the events of an `analyzeNodeTraces` result in their merged order, with their original
+   * fields and values.
    */
   orderedTraceOf(analysis: Analysis): Trace;
   /**

@@ -15,7 +15,10 @@ export interface CheckResult {
   readonly trace: Trace;
   readonly events: number;
   readonly verdict: Verdict;
-  /** What was read and assumed, what could not be checked, and why. */
+  /**
+   * The basis of the verdict: which files were read, what was assumed, and what could not be
+   * checked and why.
+   */
   readonly evidence?: Evidence;
   /**
    * The findings, sorted by line: the first safety violation, later ones that do not follow from
@@ -27,7 +30,10 @@ export interface CheckResult {
   /** The worst safety impact among the serious findings, or undefined if there is none. */
   readonly consequence:
     { readonly finding: Finding; readonly consequence: Consequence } | undefined;
-  /** False if no safety rule was exercised. The result then claims nothing. */
+  /**
+   * False if the trace exercised no safety rule. The result then says nothing about the
+   * implementation's safety.
+   */
   readonly tested: boolean;
   /** How often each rule was exercised, including rules with a count of 0. */
   readonly exercised: Readonly<Record<string, number>>;
@@ -39,25 +45,32 @@ export interface CheckResult {
   /** The number of lines that the trace reports as lost or unreadable. */
   readonly lost: number;
   /**
-   * Fast Paxos only: the event kinds that may be incomplete, so that only decisions were checked.
+   * Fast Paxos only: the event kinds that the header does not declare complete. If this is set,
+   * only the decisions were checked.
    */
   readonly unseen?: readonly string[];
   /** The event kinds that the header declares complete but that never occur. */
   readonly unlogged: readonly string[];
   /**
-   * The `unlogged` kinds that could hold a missing prerequisite. Set only if there is no definite
-   * violation.
+   * The event kinds in `unlogged` whose absence may explain an apparent violation. Set only if
+   * there is no definite violation.
    */
   readonly missed?: readonly string[];
-  /** For a replicated log whose trace starts mid-run: the first slot after the excused ones. */
+  /**
+   * For a replicated log whose trace starts mid-run: the first slot that was checked fully.
+   * Apparent violations in earlier slots were excused, because their causes may precede the trace.
+   */
   readonly since?: number;
-  /** @deprecated Never set. `evidence` says which slots were checked. */
+  /** @deprecated This field is never set. Use `evidence` to see which slots were checked. */
   readonly apart?: Pick<CheckResult, 'verdict' | 'exercised'>;
-  /** @deprecated Never set. `evidence` says which slots were excused. */
+  /**
+   * @deprecated This field is never set. Use `evidence` to see which slots began before the trace
+   *   did.
+   */
   readonly begun?: CheckResult;
   /**
-   * Set if the logged total order is impossible but another order is valid. The trace was then
-   * checked in that order.
+   * Set if the logged order of events is impossible but clock skew explains it. The trace was then
+   * checked in a corrected order.
    */
   readonly clocks?: ClockSkew;
   /**
@@ -74,20 +87,20 @@ export interface CheckResult {
    */
   readonly changes?: true;
   /**
-   * True if values are identified only by their size. Values of equal size may differ, so agreement
-   * is not claimed.
+   * True if the trace identifies values only by their size. Values of equal size may differ, so the
+   * result does not establish agreement.
    */
   readonly bySize?: boolean;
   /**
-   * Counts the partially logged events. `supposes` is true if the value of some ballot is never
-   * logged, so that nothing is claimed about values.
+   * Describes events that omit fields. `lines` is the number of such events. `supposes` is true if
+   * some ballot's value is never logged, in which case the result says nothing about values.
    */
   readonly untold?: { readonly lines: number; readonly supposes: boolean };
   /** For per-node traces: the events that no interleaving makes valid, and what each waits for. */
   readonly unexplained: MergedTrace['unexplained'];
   /**
-   * For traces that omit event kinds and have no invalid single event: whether some run explains
-   * them.
+   * The outcome of the search for a correct run that explains the trace. Set for traces that omit
+   * event kinds and in which no single event is invalid.
    */
   readonly explanation?: Explanation;
   /** Slot counts, for Multi-Paxos traces only. */
@@ -114,7 +127,10 @@ export type WholeLogImpact =
 
 /** Describes clock skew that put events into an impossible order. */
 export interface ClockSkew {
-  /** The line that uses a message `lines` lines before the message is sent. */
+  /**
+   * `line` is the line of an event that uses a message before the message is sent. The sending
+   * event comes `lines` lines later.
+   */
   readonly line: number;
   readonly lines: number;
   /** The node whose clock is off, or the candidates if no single node explains the skew. */
@@ -131,7 +147,10 @@ export interface Explanation {
   readonly steps: number;
   /** The event kinds that may be missing from the trace. */
   readonly hidden: readonly string[];
-  /** If the budget was exhausted: the last line up to which the trace is explained. */
+  /**
+   * If the search ran out of steps: the last line up to which it found a run that explains the
+   * trace.
+   */
   readonly line?: number | undefined;
   /** Multi-Paxos only: the slot that no run explains, or in which the budget was exhausted. */
   readonly slot?: number;
@@ -140,7 +159,10 @@ export interface Explanation {
 export interface SlotCounts {
   /** The number of slots that some event names. */
   readonly slots: number;
-  /** The number of slots with a violation. `unexplored` counts those that were not examined. */
+  /**
+   * The number of slots with a violation. `unexplored` is the number of those slots that were not
+   * analysed in detail.
+   */
   readonly wrongSlots: number;
   readonly unexplored: number;
   /**
@@ -187,8 +209,8 @@ export const MAX_REPORTED_VIOLATIONS = 10;
 export const MAX_EXPLANATION_STEPS = 500_000;
 
 /**
- * The number of serious findings whose safety impact is searched. If these are harmless and more
- * remain, the impact is unknown.
+ * The default number of safety violations for which the checker searches for a counterexample. If
+ * all of those are harmless and more violations remain, the safety impact is reported as unknown.
  */
 export const DEFAULT_MAX_IMPACT_SEARCHES = 5;
 

@@ -1,7 +1,7 @@
 /**
- * Checks events with fast ballots as they arrive, without knowing the later ones. It numbers
- * ballots and values on first sight, and learns that a ballot is fast from its leader's message.
- * checker.test.ts compares its signals with the analysis of each prefix.
+ * Detects possible violations in a Fast Paxos trace as each event arrives. Ballots and values are
+ * numbered when they first appear, and a ballot is known to be fast once its leader proposes "any".
+ * checker.test.ts compares the detector's signals with a full analysis of each trace prefix.
  */
 import { lenientFastLeader } from '../../../../model/fast.js';
 import { ruleNamed } from '../../../../model/rules/rules.js';
@@ -22,8 +22,8 @@ import { BallotRanks } from '../multi/slots/ranks.js';
 const ANY_VALUE: Value = 0;
 
 /**
- * Bounds the signals, because each one triggers an analysis of the full trace and a result lists
- * only the first findings.
+ * The maximum number of possible violations that the detector signals per severity. Each signal
+ * triggers an analysis of the full trace, and a result lists only the first findings anyway.
  */
 const MAX_SIGNALS_PER_SEVERITY = 50;
 
@@ -69,14 +69,16 @@ export function createFastDetector(header: TraceHeader): Detector {
 
   return (event, line) => {
     mayHaveViolation = false;
-    const lowestInEvent = Math.min(...ballotsIn(event).map(symbols.rankOf));
-    // The ballot that was the lowest so far needed a phase 1 after all.
-    if (lowestInEvent < lowestBallot && hasProposal) signal('safety');
-    lowestBallot = Math.min(lowestBallot, lowestInEvent);
+    const lowestBallotInEvent = Math.min(...ballotsIn(event).map(symbols.rankOf));
+    // Only the lowest ballot may skip phase 1. A lower ballot has now appeared, so an earlier
+    // proposal may lack its promises.
+    if (lowestBallotInEvent < lowestBallot && hasProposal) signal('safety');
+    lowestBallot = Math.min(lowestBallot, lowestBallotInEvent);
     hasProposal ||= event.kind === 'accept';
     if ('any' in event && !fastBallots.includes(symbols.rankOf(event.ballot)))
       fastBallots.push(symbols.rankOf(event.ballot));
-    // Omitted values are inferred only by the full analysis, so trigger it.
+    // Only the full analysis infers values that an event omits, so signal a possible violation to
+    // trigger that analysis.
     if (isPartiallyLogged(event) && !(event.kind === 'promise' && event.votes === undefined))
       signal('omitted');
     checkEvent(checkerContext, event, line);

@@ -1,4 +1,4 @@
-/** Single-decree Paxos with fast ballots. */
+/** The check profile for Fast Paxos: single-decree Paxos with fast ballots. */
 import { joinParts } from '../../../trace/parts.js';
 import type { Trace } from '../../../trace/trace.js';
 import type { TraceHeader } from '../../../trace/wire/wire.js';
@@ -14,7 +14,10 @@ import { createSingleDecreeMonitor } from '../multi/single-decree-monitor.js';
 import { createFastDetector } from './detector.js';
 import { findSingleDecreeViolations } from '../synod/findings.js';
 
-/** Unless all of these event kinds are complete, the checker only compares decisions. */
+/**
+ * The event kinds that the header must declare complete for a full check. If one is incomplete, the
+ * checker only compares decisions.
+ */
 const NEEDED_KINDS = ['promise', 'accept', 'accepted'] as const;
 
 const incompleteKinds = ({ complete }: TraceHeader): string[] =>
@@ -35,11 +38,11 @@ export const fastProfile: CheckProfile = {
   analyzeNodeTraces(traces, context) {
     const parts = joinParts(traces);
     if (incompleteKinds(parts.header).length === 0) return analyzeUnordered(parts, context);
-    const byNode = new Map(
+    const decisionsByNode = new Map(
       [...parts.byNode].map(([node, events]) => [node, onlyDecisions(events)]),
     );
     const analysis = analyzeUnordered(
-      { ...parts, header: withoutCompleteKinds(parts.header), byNode },
+      { ...parts, header: withoutCompleteKinds(parts.header), byNode: decisionsByNode },
       context,
     );
     return markDecisionsOnly(analysis, context, [...parts.byNode.values()].flat().length);
@@ -50,12 +53,16 @@ export const fastProfile: CheckProfile = {
 function analyzeTrace(trace: Trace, context: CheckContext): Analysis {
   if (incompleteKinds(trace.header).length === 0)
     return withClockSkew(analyzeInOrder(trace, context), context);
-  const decisions = {
+  const decisionsOnlyTrace = {
     ...trace,
     header: withoutCompleteKinds(trace.header),
     events: onlyDecisions(trace.events),
   };
-  return markDecisionsOnly(analyzeInOrder(decisions, context), context, trace.events.length);
+  return markDecisionsOnly(
+    analyzeInOrder(decisionsOnlyTrace, context),
+    context,
+    trace.events.length,
+  );
 }
 
 function markDecisionsOnly(

@@ -19,8 +19,8 @@ import { finishFirstPass } from './stream/selection.js';
 import { isSlotFinding, withSlot } from './stream/slot-analyses.js';
 
 /**
- * Traces up to this length stay in memory, so that a file of many short traces is not read again to
- * search each for unlogged events.
+ * Traces with up to this many events stay in memory. A file of many short traces then need not be
+ * read a second time to search each trace for unlogged events.
  */
 const MAX_BUFFERED_EVENTS = 20_000;
 

@@ -11,8 +11,8 @@ export const multiProfile: CheckProfile = {
   relabelsValues: false,
   findViolations: findMultiPaxosViolations,
   createMonitor: createMultiPaxosMonitor,
-  analyzeNodeTraces([first]) {
-    const { file, headerLine: line, header } = first!;
+  analyzeNodeTraces([firstTrace]) {
+    const { file, headerLine: line, header } = firstTrace!;
     throw traceError(
       'UNSUPPORTED',
       { file, line, field: 'profile' },

@@ -28,7 +28,10 @@ export function createSingleDecreeMonitor(
   };
 }
 
-/** Caches the states and transitions that earlier runs of a series have reached. */
+/**
+ * The cache of slot states and transitions for each series of runs. A series is the set of checkers
+ * that one `createCheckerFactory` call creates.
+ */
 const cacheBySeries = new WeakMap<object, SlotStateStore<CanonicalState>>();
 
 function stateCacheFor(series: object): SlotStateStore<CanonicalState> {
@@ -42,8 +45,8 @@ function stateCacheFor(series: object): SlotStateStore<CanonicalState> {
 }
 
 /**
- * Creates a detector that treats the decision as a one-slot replicated log, whose checker caches
- * state transitions.
+ * Creates a violation detector for single-decree Paxos. It treats the trace as a replicated log
+ * with one slot, in order to reuse the Multi-Paxos checker's cache of state transitions.
  */
 export function createClassicDetector(
   { header, blindSpots }: CheckContext,

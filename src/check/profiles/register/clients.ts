@@ -52,7 +52,7 @@ export function withLinearizability(
       gaps: [...checkedAnalysis.gaps, { kind: 'linearizability-limit' }],
     };
 
-  const response = events.find((traced) => traced.line === line)!;
+  const response = events.find((tracedEvent) => tracedEvent.line === line)!;
   const finding: Finding = {
     line,
     rule: LINEARIZABILITY_RULE.id,
@@ -79,8 +79,9 @@ export function withLinearizability(
 }
 
 /**
- * Looks for a blind spot that could hold a write explaining the response. A write in a gap explains
- * any response; a write before the trace starts explains a value that no logged write has.
+ * Checks whether an unlogged write could explain a non-linearizable response. A write in lost log
+ * lines explains any response. A write before the start of the trace explains only a value that no
+ * logged write has.
  */
 function resolveMissingWrite(
   response: TracedEvent,

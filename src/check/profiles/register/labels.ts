@@ -25,7 +25,7 @@ const UNPROPOSED_VALUE_LABEL = 'a value of no ballot';
 export const uniformLabel: ValueLabeller = (_, isFirst) =>
   isFirst ? BALLOT_VALUE_LABEL : SECOND_VALUE_LABEL;
 
-/** Applies `uniformLabel` to one event at a time, for incremental checking. */
+/** Relabels a register's events one at a time with `uniformLabel`, for incremental checking. */
 export class IncrementalRelabeller {
   readonly header: TraceHeader;
   private readonly values: BallotValues;
@@ -46,9 +46,9 @@ const originalEvents = new WeakMap<TraceEvent, TraceEvent>();
 
 /** Restores the original register events of a relabelled trace, keeping its order. */
 export const restoreRegisterTrace = (trace: Trace): Trace => {
-  const { events, header, ...rest } = asLogged(trace);
+  const { events, header, ...otherFields } = asLogged(trace);
   return {
-    ...rest,
+    ...otherFields,
     header: { ...header, profile: 'register' },
     events: events.map(({ event, line }) => ({ event: originalEvents.get(event) ?? event, line })),
   };
@@ -75,7 +75,10 @@ export class BallotValues {
   /** Maps a value to the ballot that proposed it, or to null if several ballots did. */
   private readonly ballotByValue = new Map<string, BallotToken | null>();
   private readonly areAllValuesLogged: boolean;
-  /** Decisions whose value may come from a ballot in a blind spot. Relabelling drops them. */
+  /**
+   * The decisions whose value may have been proposed by a ballot that is missing from the trace.
+   * Relabelling replaces these decisions with placeholders.
+   */
   readonly unattributedDecisions = new Set<TraceEvent>();
 
   constructor(header: TraceHeader, events: readonly TraceEvent[]) {
@@ -121,9 +124,9 @@ export class BallotValues {
   /** Returns the relabelled single-decree trace. */
   relabelTrace(trace: Trace, label: ValueLabeller): Trace {
     const events = trace.events.map(({ event, line }) => {
-      const relabelled = this.relabelEvent(event, label);
-      if (relabelled !== event) originalEvents.set(relabelled, event);
-      return { event: relabelled, line };
+      const relabelledEvent = this.relabelEvent(event, label);
+      if (relabelledEvent !== event) originalEvents.set(relabelledEvent, event);
+      return { event: relabelledEvent, line };
     });
     return { ...trace, header: toSingleDecreeHeader(trace.header), events };
   }
@@ -154,8 +157,10 @@ export class BallotValues {
       case 'restart':
         return event.votes === undefined ? event : { ...event, votes: relabelVotes(event.votes) };
       case 'state': {
-        const { decided: _, ...rest } = event;
-        return rest.votes === undefined ? rest : { ...rest, votes: relabelVotes(rest.votes) };
+        const { decided: _, ...otherFields } = event;
+        return otherFields.votes === undefined
+          ? otherFields
+          : { ...otherFields, votes: relabelVotes(otherFields.votes) };
       }
       case 'chosen':
       case 'decided': {

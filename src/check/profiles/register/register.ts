@@ -30,7 +30,10 @@ import {
 } from './unlogged.js';
 import { RegisterUpdates } from './updates.js';
 
-/** The number of updates before a violation that are tested for being lost. */
+/**
+ * The number of register updates preceding a violation for which the checker tests whether the
+ * update can be lost.
+ */
 const MAX_TRACKED_UPDATES = 6;
 
 /** Analyses a register run, given as one totally ordered trace or as its per-node traces. */
@@ -72,11 +75,16 @@ class RegisterRun {
     private readonly context: CheckContext,
   ) {
     const { header } = traces[0]!;
-    const traced = traces.flatMap((trace) => trace.events);
-    if (header.order !== 'total') traced.sort((a, b) => Number(a.event.i) - Number(b.event.i));
-    const events = traced.map(({ event }) => event);
+    const tracedEvents = traces.flatMap((trace) => trace.events);
+    if (header.order !== 'total')
+      tracedEvents.sort((a, b) => Number(a.event.i) - Number(b.event.i));
+    const events = tracedEvents.map(({ event }) => event);
     this.values = new BallotValues(header, events);
-    this.unattributedDecisions = findUnattributedDecisions(traced, this.values, context.blindSpots);
+    this.unattributedDecisions = findUnattributedDecisions(
+      tracedEvents,
+      this.values,
+      context.blindSpots,
+    );
     for (const event of this.unattributedDecisions.keys())
       this.values.unattributedDecisions.add(event);
     this.uniformTraces = this.relabel(uniformLabel);
@@ -109,45 +117,54 @@ class RegisterRun {
     };
   }
 
-  private withImpact(uniformAnalysis: Analysis, lost: readonly Ballot[]): Analysis {
+  private withImpact(uniformAnalysis: Analysis, lostBallots: readonly Ballot[]): Analysis {
     const violation = uniformAnalysis.findings.find(isSafetyFinding);
     if (
-      lost.length === 0 &&
+      lostBallots.length === 0 &&
       (uniformAnalysis.impact === 'counterexample' || violation === undefined)
     )
       return uniformAnalysis;
-    let isUnknown = lost.length > 0;
-    for (const update of lost.length > 0 ? lost : this.updatesAtRisk(uniformAnalysis)) {
+    let isImpactUnknown = lostBallots.length > 0;
+    for (const update of lostBallots.length > 0
+      ? lostBallots
+      : this.updatesAtRisk(uniformAnalysis)) {
       const updateAnalysis = this.analyzeUpdate(update);
       if (updateAnalysis.impact === 'counterexample')
         return { ...updateAnalysis, update: this.compiled.names.ballot(update) };
-      // A leader that could have learned of the update may equally have used other promises.
-      isUnknown ||=
+      // If the trace does not show which promises a leader used, the leader may have missed the
+      // update. If that would lose the update, the safety impact is unknown.
+      isImpactUnknown ||=
         updateAnalysis.impact === 'unknown' ||
         this.analyzeUpdate(update, true).impact === 'counterexample';
     }
-    return isUnknown ? { ...uniformAnalysis, impact: 'unknown' } : uniformAnalysis;
+    return isImpactUnknown ? { ...uniformAnalysis, impact: 'unknown' } : uniformAnalysis;
   }
 
   /**
    * Returns the first lost update, if any. An update does not count as lost while events are
    * missing between its ballot and the next chosen ballot.
    */
-  private lostUpdates({ trace, unresolved: earlierUnresolved }: Analysis): {
+  private lostUpdates({ trace, unresolved: earlierUnresolvedFindings }: Analysis): {
     lost: Ballot[];
     unresolved: UnresolvedFinding[];
   } {
     const { chosen, finishes } = this.updates;
-    const lines = new Set(earlierUnresolved.map(({ finding }) => finding.line));
+    const lines = new Set(earlierUnresolvedFindings.map(({ finding }) => finding.line));
     const uncertainBallots = trace.events
       .filter(({ line }) => lines.has(line))
       .flatMap(({ event }) => this.ranksIn(event));
-    const unresolved = [...earlierUnresolved];
+    const unresolved = [...earlierUnresolvedFindings];
     for (const update of this.updates.lost) {
-      const next = chosen[chosen.indexOf(update) + 1]!;
-      if (uncertainBallots.some((ballot) => ballot >= update && ballot <= next)) continue;
+      const nextChosenBallot = chosen[chosen.indexOf(update) + 1]!;
+      if (uncertainBallots.some((ballot) => ballot >= update && ballot <= nextChosenBallot))
+        continue;
       const unloggedFinding = finishes
-        ? resolveUnloggedDecision([update, next], trace, this.compiled, this.context.blindSpots)
+        ? resolveUnloggedDecision(
+            [update, nextChosenBallot],
+            trace,
+            this.compiled,
+            this.context.blindSpots,
+          )
         : undefined;
       if (unloggedFinding === undefined) return { lost: [update], unresolved };
       unresolved.push(unloggedFinding);
@@ -155,21 +172,24 @@ class RegisterRun {
     return { lost: [], unresolved };
   }
 
-  /** Returns the last updates before each violation, latest first. */
+  /**
+   * Returns the ballots of the updates that a violation may have lost: the last few before each
+   * violation and at the end of the trace, latest first.
+   */
   private updatesAtRisk({ trace, findings }: Analysis): Ballot[] {
     const updatesBefore = ({ line }: Finding): Ballot[] => {
-      const highest = trace.events
-        .filter((traced) => traced.line <= line)
+      const highestBallot = trace.events
+        .filter((tracedEvent) => tracedEvent.line <= line)
         .reduce((ballot, { event }) => Math.max(ballot, ...this.ranksIn(event)), 0);
       return this.updates.proposed
-        .filter((ballot) => ballot <= highest)
+        .filter((ballot) => ballot <= highestBallot)
         .slice(-MAX_TRACKED_UPDATES)
         .reverse();
     };
-    const atRisk = findings.filter(isSafetyFinding).flatMap(updatesBefore);
+    const ballotsAtRisk = findings.filter(isSafetyFinding).flatMap(updatesBefore);
     return [
       ...new Set([
-        ...atRisk.slice(0, 2 * MAX_TRACKED_UPDATES),
+        ...ballotsAtRisk.slice(0, 2 * MAX_TRACKED_UPDATES),
         ...this.updates.proposed.slice(-MAX_TRACKED_UPDATES).reverse(),
       ]),
     ];
@@ -179,7 +199,10 @@ class RegisterRun {
     return ballotsIn(event).map(this.compiled.rankOf);
   }
 
-  /** Analyses the run as one decision between values with this update and values without it. */
+  /**
+   * Analyses the run as a single-decree trace with two values: one for register values that contain
+   * the update of ballot `update`, and one for values that lack it.
+   */
   private analyzeUpdate(update: Ballot, requireCertainty = false): Analysis {
     const ballotsWithUpdate = this.updates.ballotsContaining(update, Infinity, requireCertainty);
     const name = this.compiled.names.ballot(update);
@@ -238,7 +261,7 @@ function withRegisterCoverage(analysis: Analysis, chosenCount: number): Analysis
  */
 export function looksLikeRegister(events: Trace['events']): boolean {
   const decidedByNode = new Map<string, Set<string>>();
-  const decided = new Set<string>();
+  const decidedValues = new Set<string>();
   for (const { event } of events) {
     if (
       event.kind === 'accept' &&
@@ -249,8 +272,8 @@ export function looksLikeRegister(events: Trace['events']): boolean {
     if ((event.kind !== 'decided' && event.kind !== 'chosen') || event.value === undefined)
       continue;
     const value = canonicalJson(event.value);
-    decided.add(value);
+    decidedValues.add(value);
     decidedByNode.set(event.at, (decidedByNode.get(event.at) ?? new Set()).add(value));
   }
-  return decided.size > 2;
+  return decidedValues.size > 2;
 }

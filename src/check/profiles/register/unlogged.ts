@@ -1,6 +1,6 @@
 /**
- * Finds the unresolved findings of a register that do not appear as missing prerequisites in its
- * relabelled trace.
+ * Finds the register findings that unlogged events may explain, in the cases that the single-decree
+ * analysis of the relabelled trace cannot detect.
  */
 import { ruleNamed } from '../../../../model/rules/rules.js';
 import { shortenWithDigest } from '../../../trace/parse/show.js';
@@ -17,8 +17,8 @@ import type { Ballot } from '../../../../model/types.js';
 import type { CompiledTrace } from '../../rules/compile.js';
 
 /**
- * Returns the decisions that name no ballot and whose value may have been proposed in a blind spot.
- * Each node's `events` must be in that node's order.
+ * Returns the decisions that name no ballot and whose value may have been proposed in a part of the
+ * run that was not logged. `events` must keep each node's event order.
  */
 export function findUnattributedDecisions(
   events: readonly TracedEvent[],
@@ -32,37 +32,38 @@ export function findUnattributedDecisions(
     fitsAfterEnd: true,
   }));
   const lastBallots = new Map<string, BallotToken>();
-  const unattributed = new Map<TraceEvent, Resolution>();
-  for (const traced of events) {
-    const { event } = traced;
+  const unattributedDecisions = new Map<TraceEvent, Resolution>();
+  for (const tracedEvent of events) {
+    const { event } = tracedEvent;
     if ('ballot' in event) lastBallots.set(event.at, event.ballot);
     if (!values.hasUnproposedValue(event)) continue;
     // The decision's ballot is unknown, so the node's latest ballot approximates it.
     const ballot = lastBallots.get(event.at) ?? blindSpots.latestBallot;
-    const suffices = (nodes: readonly string[], withUnknown: boolean): boolean =>
-      nodes.length > 0 || withUnknown;
+    const suffices = (nodes: readonly string[], includesUnknownNodes: boolean): boolean =>
+      nodes.length > 0 || includesUnknownNodes;
     const resolution = resolveFinding(
-      [{ kind: 'accept', ballot, candidates, before: traced, suffices }],
+      [{ kind: 'accept', ballot, candidates, before: tracedEvent, suffices }],
       blindSpots,
     );
-    if (resolution !== undefined) unattributed.set(event, resolution);
+    if (resolution !== undefined) unattributedDecisions.set(event, resolution);
   }
-  return unattributed;
+  return unattributedDecisions;
 }
 
 /**
- * Adds the unattributed decisions to the analysis of the relabelled trace, as unresolved findings.
+ * Adds an inconclusive `decision-has-quorum` finding to the analysis for each decision whose value
+ * may come from an unlogged ballot.
  */
 export function withUnattributedDecisions(
   analysis: Analysis,
-  unattributed: ReadonlyMap<TraceEvent, Resolution>,
+  unattributedDecisions: ReadonlyMap<TraceEvent, Resolution>,
 ): Analysis {
-  if (unattributed.size === 0) return analysis;
+  if (unattributedDecisions.size === 0) return analysis;
   const { id: rule, severity } = ruleNamed('decision-has-quorum');
   const addedFindings = analysis.trace.events.flatMap(
-    ({ event: relabelled, line }): UnresolvedFinding[] => {
-      const event = originalEventOf(relabelled);
-      const resolution = unattributed.get(event);
+    ({ event: relabelledEvent, line }): UnresolvedFinding[] => {
+      const event = originalEventOf(relabelledEvent);
+      const resolution = unattributedDecisions.get(event);
       if (resolution === undefined || !('value' in event)) return [];
       const got = `${event.kind}: ${shortenWithDigest(canonicalJson(event.value))}`;
       const expected = 'a ballot that proposed this value before it';
@@ -79,11 +80,12 @@ export function withUnattributedDecisions(
 }
 
 /**
- * Where leaders derive values from the decisions that acceptors have learned, an update seems lost
- * if no acceptor logged its decision. Returns an unresolved finding if a blind spot can hold one.
+ * Handles protocols in which leaders derive new values from the decisions that acceptors have
+ * learned. An update then seems lost if no acceptor logged its decision. Returns an inconclusive
+ * finding if such a decision may be missing from the logs.
  */
 export function resolveUnloggedDecision(
-  [update, next]: readonly [Ballot, Ballot],
+  [update, nextBallot]: readonly [Ballot, Ballot],
   { events }: Trace,
   compiled: CompiledTrace,
   blindSpots: BlindSpots,
@@ -91,33 +93,44 @@ export function resolveUnloggedDecision(
   const rankOf = ({ event }: TracedEvent): Ballot | undefined =>
     'ballot' in event ? compiled.rankOf(event.ballot) : undefined;
   const promises = events.filter(
-    (traced) => traced.event.kind === 'promise' && rankOf(traced)! <= update,
+    (tracedEvent) => tracedEvent.event.kind === 'promise' && rankOf(tracedEvent)! <= update,
   );
-  const before = events.find(
-    (traced) =>
-      traced.event.kind !== 'prepare' && traced.event.kind !== 'promise' && rankOf(traced) === next,
+  const nextBallotEvent = events.find(
+    (tracedEvent) =>
+      tracedEvent.event.kind !== 'prepare' &&
+      tracedEvent.event.kind !== 'promise' &&
+      rankOf(tracedEvent) === nextBallot,
   )!;
   const candidates = compiled.acceptors.map((node) => ({
     node,
     fitsBeforeStart: !promises.some(({ event }) => event.at === node),
     fitsAfterEnd: false,
   }));
-  const after = promises.find((traced) => rankOf(traced) === update);
+  const updatePromise = promises.find((tracedEvent) => rankOf(tracedEvent) === update);
   const suffices = (nodes: readonly string[]): boolean => nodes.length > 0;
   const resolution = resolveFinding(
-    [{ kind: 'decided', ballot: compiled.tokenOf(update), candidates, after, before, suffices }],
+    [
+      {
+        kind: 'decided',
+        ballot: compiled.tokenOf(update),
+        candidates,
+        after: updatePromise,
+        before: nextBallotEvent,
+        suffices,
+      },
+    ],
     blindSpots,
   );
   if (resolution === undefined) return undefined;
   const { id: rule, severity } = ruleNamed('agreement');
   const expected = `a value with the update of ballot ${compiled.names.ballot(update)}`;
-  const got = `ballot ${compiled.names.ballot(next)}, to which no acceptor is known to have reported that update`;
+  const got = `ballot ${compiled.names.ballot(nextBallot)}, to which no acceptor is known to have reported that update`;
   return {
     finding: {
-      line: before.line,
+      line: nextBallotEvent.line,
       rule,
       severity,
-      at: before.event.at,
+      at: nextBallotEvent.event.at,
       blocked: [],
       because: [],
       expected,

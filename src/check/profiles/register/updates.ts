@@ -27,8 +27,8 @@ interface CastVote {
 interface AcceptorRecord {
   readonly votes: Map<Ballot, CastVote>;
   /**
-   * Maps each promised ballot to the highest ballot that the promise reported, or to undefined if
-   * that is unknown.
+   * Maps each ballot that the acceptor promised to the ballot of the highest vote that the promise
+   * reported, or to undefined if that is unknown.
    */
   readonly reports: Map<Ballot, Ballot | undefined>;
   /** The highest ballots that the acceptor took part in, voted in, and knows to be decided. */
@@ -38,11 +38,12 @@ interface AcceptorRecord {
 }
 
 /** Returns the ballot of the acceptor's highest vote below `ballot`. */
-const lastBelow = ({ votes, highestVoted }: AcceptorRecord, ballot: Ballot): Ballot =>
+const highestVoteBelow = ({ votes, highestVoted }: AcceptorRecord, ballot: Ballot): Ballot =>
   highestVoted < ballot
     ? highestVoted
     : [...votes.keys()].reduce(
-        (highest, votedBallot) => (votedBallot < ballot ? Math.max(highest, votedBallot) : highest),
+        (highestSoFar, votedBallot) =>
+          votedBallot < ballot ? Math.max(highestSoFar, votedBallot) : highestSoFar,
         NO_BALLOT,
       );
 
@@ -59,8 +60,8 @@ export class RegisterUpdates {
     readonly order: boolean;
   };
   /**
-   * True if leaders derive new values only from decided ones, and first propose an undecided value
-   * again.
+   * True if leaders derive new values only from decided values. A leader that finds an undecided
+   * value first proposes that value again.
    */
   readonly finishes: boolean;
   /** The ballots that proposed a value, in ascending order. */
@@ -105,7 +106,7 @@ export class RegisterUpdates {
       const inferredReport = this.finishes
         ? record.decided
         : this.completeness.votes
-          ? lastBelow(record, ballot)
+          ? highestVoteBelow(record, ballot)
           : undefined;
       if (!record.reports.has(ballot))
         record.reports.set(
@@ -155,29 +156,29 @@ export class RegisterUpdates {
   }
 
   /**
-   * Returns the ballots up to `upTo` whose values can contain `update`. With `requireCertainty`,
-   * returns only those that must contain it.
+   * Returns the ballots up to `upTo` whose values may contain the update of ballot `update`. If
+   * `requireCertainty` is true, returns only the ballots whose values must contain it.
    */
   ballotsContaining(
     update: Ballot,
     upTo = Infinity,
     requireCertainty = false,
   ): ReadonlySet<Ballot> {
-    const withUpdate = new Set([update]);
-    const withoutUpdate = new Set([NO_BALLOT]);
+    const ballotsWithUpdate = new Set([update]);
+    const ballotsWithoutUpdate = new Set([NO_BALLOT]);
     for (
       let index = this.indexByBallot.get(update)! + 1;
       index < this.proposed.length && this.proposed[index]! <= upTo;
       index++
     ) {
       const ballot = this.proposed[index]!;
-      (this.canDeriveFrom(ballot, withUpdate) &&
-      !(requireCertainty && this.canDeriveFrom(ballot, withoutUpdate))
-        ? withUpdate
-        : withoutUpdate
+      (this.canDeriveFrom(ballot, ballotsWithUpdate) &&
+      !(requireCertainty && this.canDeriveFrom(ballot, ballotsWithoutUpdate))
+        ? ballotsWithUpdate
+        : ballotsWithoutUpdate
       ).add(ballot);
     }
-    return withUpdate;
+    return ballotsWithUpdate;
   }
 
   /** The chosen ballots whose update cannot be in the next chosen value. */
@@ -199,27 +200,27 @@ export class RegisterUpdates {
     for (const origin of origins) {
       if (origin >= ballot) continue;
       if (this.finishes && origin !== NO_BALLOT && this.haveSameValue(origin, ballot)) return true;
-      let [notAboveOrigin, reporters] = [0, 0];
+      let [acceptorsNotAboveOrigin, acceptorsReportingOrigin] = [0, 0];
       for (const [acceptor, record] of this.acceptors.entries()) {
         if (((quorum >>> acceptor) & 1) === 0) continue;
         const report = record.reports.get(ballot);
         if (report !== undefined) {
-          if (report <= origin) notAboveOrigin |= 1 << acceptor;
-          if (report === origin) reporters |= 1 << acceptor;
+          if (report <= origin) acceptorsNotAboveOrigin |= 1 << acceptor;
+          if (report === origin) acceptorsReportingOrigin |= 1 << acceptor;
         } else if (record.reports.has(ballot) || !this.completeness.promises) {
-          notAboveOrigin |= 1 << acceptor;
+          acceptorsNotAboveOrigin |= 1 << acceptor;
           const vote = record.votes.get(origin);
           if (
             origin === NO_BALLOT ||
             !this.completeness.votes ||
             (vote !== undefined && this.canPrecedePromise(vote, ballot))
           )
-            reporters |= 1 << acceptor;
+            acceptorsReportingOrigin |= 1 << acceptor;
         }
       }
       if (
-        includesQuorum(this.compiled.quorums.phase1, notAboveOrigin) &&
-        (notAboveOrigin & reporters) !== 0
+        includesQuorum(this.compiled.quorums.phase1, acceptorsNotAboveOrigin) &&
+        (acceptorsNotAboveOrigin & acceptorsReportingOrigin) !== 0
       )
         return true;
     }

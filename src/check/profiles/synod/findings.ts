@@ -6,6 +6,6 @@ import { inferOmittedFields } from '../../single-decree/infer-fields.js';
 
 /** Returns every finding of a single-decree trace, after inferring the fields that its events omit. */
 export function findSingleDecreeViolations(trace: Trace): readonly Finding[] {
-  const completed = inferOmittedFields(trace);
-  return findViolations(compileTrace(completed), completed.events);
+  const completedTrace = inferOmittedFields(trace);
+  return findViolations(compileTrace(completedTrace), completedTrace.events);
 }

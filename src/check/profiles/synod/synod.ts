@@ -30,7 +30,7 @@ export const synodProfile: CheckProfile = {
   orderedTraceOf: ({ trace }) => asLogged(trace),
 };
 
-/** The rules that hold only for a value that never changes. */
+/** The single-decree rules that a register violates by design, because its value may change. */
 const FIXED_VALUE_RULES: ReadonlySet<string> = new Set([
   'agreement',
   'accept-takes-highest-vote',

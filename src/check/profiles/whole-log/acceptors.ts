@@ -22,11 +22,11 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
   const { stamp, rankOf, endOf } = checkerState.symbols;
   const node = checkerState.node(event.at);
   const ballot = rankOf(event.ballot);
-  const end = endOfSharedLog(node.log, stamp);
-  // An empty log is reported as [0, 0], whatever its ballot.
+  const logEnd = endOfSharedLog(node.log, stamp);
+  // A promise reports an empty replicated log as [0, 0], whichever ballot the node last followed.
   const reportedEnd =
-    event.last === undefined || (Number(event.last[1]) === 0 && end.length === 0)
-      ? end
+    event.last === undefined || (Number(event.last[1]) === 0 && logEnd.length === 0)
+      ? logEnd
       : endOf(event.last);
   const to = event.to ?? '';
   const describePromise = (): string => `a promise of ${checkerState.formatBallot(ballot)}`;
@@ -34,7 +34,7 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
     node.lastPromise.ballot === ballot && node.lastPromise.to !== ''
       ? node.lastPromise.to
       : undefined;
-  const isNew = node.log.length === 0 && node.promised === checkerState.initialBallot;
+  const isFreshNode = node.log.length === 0 && node.promised === checkerState.initialBallot;
   checkerState.checkRule(promiseIsHighest, { ballot, promised: node.promised }, event, () => ({
     expected: 'no promise below an earlier one',
     got: describePromise(),
@@ -45,19 +45,22 @@ export function onPromise(checkerState: WholeLogCheckerState, event: PromiseEven
       got: `${describePromise()} to ${to}`,
     }));
   if (event.last !== undefined) {
-    const isAccurate = checkerState.checkRule(
+    const isReportAccurate = checkerState.checkRule(
       promiseReportsLog,
-      { reported: reportedEnd, end },
+      { reported: reportedEnd, end: logEnd },
       event,
       () => ({
-        expected: isNew
+        expected: isFreshNode
           ? 'the end of its log (if it had one before this log began, a restart that says so comes first)'
           : 'the end of its log',
         got: `${describePromise()} with another one`,
       }),
     );
     // If the node's votes may be unlogged, its report is all that is known about its log.
-    if (!isAccurate && (checkerState.wasUnresolved || !checkerState.seenKinds.has('accepted')))
+    if (
+      !isReportAccurate &&
+      (checkerState.wasUnresolved || !checkerState.seenKinds.has('accepted'))
+    )
       node.log = checkerState.logEndingAt(reportedEnd, node.log);
   }
   if (ballot >= node.promised) {
@@ -100,8 +103,8 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
     inferLeaderLog(checkerState, ballotState, upto);
   }
   const leaderPrefix = logPrefix(ballotState.log!, upto);
-  // A Raft follower keeps a longer log that matches the leader's. In the other protocols it does so
-  // only within the same ballot.
+  // A Raft follower keeps its own longer log if that log extends the leader's prefix. In the other
+  // whole-log protocols, a follower does so only if it already follows this ballot.
   const keepsOwnLog =
     isLogPrefixOf(...toComparableLogs(leaderPrefix, node.log)) &&
     (stamp === 'entry' || node.followedBallot === ballot);
@@ -123,15 +126,15 @@ export function onAccepted(checkerState: WholeLogCheckerState, event: AcceptedEv
     keepsOwnLog && node.votedPrefix.length > upto
       ? logPrefix(node.votedPrefix, length)
       : logPrefix(leaderPrefix, length);
-  // A log that still ends in an older ballot holds copies of the entries, which do not count as
-  // votes.
+  // The acknowledgement counts as a vote only if the acknowledged log ends in the leader's ballot.
+  // A log that ends in an older ballot merely holds copies of the entries.
   if (endOfSharedLog(leaderPrefix, stamp).ballot === ballot)
     recordVote(checkerState, event, ballotState, upto);
 }
 
 /**
- * Handles a vote for entries that the leader does not have, by giving the node a log that matches
- * no other.
+ * Handles a vote for log entries that the leader does not have. The voting node is given a log that
+ * matches no other node's log.
  */
 function recordUnknownEntries(
   checkerState: WholeLogCheckerState,
@@ -159,12 +162,12 @@ export function onRestart(checkerState: WholeLogCheckerState, event: RestartEven
       : Array.isArray(event.promised) && event.promised.length === 0
         ? NO_BALLOT
         : symbols.rankOf(event.promised);
-  const [voted, recovered] = toComparableLogs(node.votedPrefix, log);
+  const [votedLog, recoveredLog] = toComparableLogs(node.votedPrefix, log);
   checkerState.checkRule(
     restartRemembersLog,
     {
-      log: recovered,
-      voted,
+      log: recoveredLog,
+      voted: votedLog,
       end: endOfSharedLog(log, symbols.stamp),
       votedEnd: endOfSharedLog(node.votedPrefix, symbols.stamp),
       promised,
@@ -178,6 +181,6 @@ export function onRestart(checkerState: WholeLogCheckerState, event: RestartEven
     }),
   );
   node.log = log;
-  node.votedPrefix = logPrefix(node.votedPrefix, commonPrefixLength(voted, recovered));
+  node.votedPrefix = logPrefix(node.votedPrefix, commonPrefixLength(votedLog, recoveredLog));
   node.promised = promised;
 }

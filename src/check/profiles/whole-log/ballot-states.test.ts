@@ -51,7 +51,9 @@ it('finds the longest chosen log and the leaders that lack it, as a scan of all 
           expect(log).toEqual(logPrefix(ballotState.log!, ballotState.chosenLength));
           expect(ballotStates.findLeaderLackingChosen(ballotState) !== undefined).toBe(
             ledBallots().some(
-              (later) => later.ballot > ballotState.ballot && !hasPrefix(later.log!, log),
+              (laterBallotState) =>
+                laterBallotState.ballot > ballotState.ballot &&
+                !hasPrefix(laterBallotState.log!, log),
             ),
           );
         }

@@ -24,11 +24,12 @@ export interface BallotState {
   readonly votes: Map<string, number>;
   /** The number of entries that a quorum has voted for. */
   chosenLength: number;
-  /** A second log that is led in this ballot. It exists only after a violation. */
+  /** The log of a second leader in the same ballot. It exists only after a violation. */
   rivalLog?: SharedLog;
   /**
-   * The number of leaders compared with this one so far. All higher ones share `commonPrefixLength`
-   * entries with its log, and `mostDivergentLog` shares the fewest.
+   * The number of leaders whose logs have been compared with this ballot's log. Among them, every
+   * leader of a higher ballot shares at least `commonPrefixLength` entries with this ballot's log,
+   * and `mostDivergentLog` shares the fewest.
    */
   comparedLeaders: number;
   commonPrefixLength: number;
@@ -72,22 +73,23 @@ export class BallotStates {
     ballotState.log = log;
     if (leader !== undefined) ballotState.leader = leader;
     this.ledBallots.push(ballotState);
-    // If this is the highest ballot, all earlier leaders are lower and need no comparison.
+    // If this ballot is the highest so far, no earlier leader has a higher ballot, so none needs to
+    // be compared with it.
     if (ballotState.ballot > this.highestLedBallot)
       ballotState.comparedLeaders = this.ledBallots.length;
     this.highestLedBallot = Math.max(this.highestLedBallot, ballotState.ballot);
   }
 
   /**
-   * Returns the longest log chosen below a ballot. If chosen logs agree, it contains all the
-   * others, so a new leader needs only this one comparison. If they disagree, that has already been
-   * reported.
+   * Returns the longest log chosen in a ballot below `ballot`. If the chosen logs agree, the
+   * longest contains all the others, so a new leader's log needs only this one comparison. If they
+   * disagree, a violation has already been reported.
    */
   chosenBelow(ballot: Ballot): ChosenLog | undefined {
     return this.longestChosen[this.countChosenBelow(ballot) - 1];
   }
 
-  /** Returns the number of entries in `longestChosen` with a lower ballot. */
+  /** Returns the number of entries in `longestChosen` whose ballot is below `ballot`. */
   private countChosenBelow(ballot: Ballot): number {
     let [low, high] = [0, this.longestChosen.length];
     while (low < high) {
@@ -110,8 +112,9 @@ export class BallotStates {
   }
 
   /**
-   * Returns the log of a higher leader that lacks entries chosen in this ballot. Each leader is
-   * compared once, so late votes cost no more than others.
+   * Returns the log of a higher ballot's leader that lacks entries chosen in this ballot. Each
+   * leader's log is compared only once per ballot, so a vote that arrives late is no slower to
+   * check than any other.
    */
   findLeaderLackingChosen(ballotState: BallotState): SharedLog | undefined {
     if (ballotState.ballot >= this.highestLedBallot) return undefined;

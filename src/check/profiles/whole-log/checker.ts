@@ -58,15 +58,15 @@ export class WholeLogChecker {
     const checkerState = (this.checkerState = new WholeLogCheckerState(header));
     this.impactBudget = options.explorations ?? createImpactBudget();
     this.classifier = new WholeLogClassifier(checkerState, blindSpots, lastLines);
-    checkerState.isUnresolved = (finding, event, counted) =>
-      this.classifier.classify(finding, { event, line: checkerState.line }, counted);
+    checkerState.isUnresolved = (finding, event, countedNodes) =>
+      this.classifier.classify(finding, { event, line: checkerState.line }, countedNodes);
     checkerState.isLogUnknown = (node) => this.classifier.isLogUnknown(node);
     checkerState.startsAtFirstBallot = () => blindSpots.latestSlot < 0;
   }
 
   /**
-   * Returns true if the event has a finding, or confirms one that was waiting for this event kind
-   * to occur.
+   * Checks an event. Returns true if it has a finding, or if it is the first event of its kind,
+   * which may confirm an earlier finding that depends on that kind being logged.
    */
   feed(event: TraceEvent, line: number): boolean {
     const { checkerState } = this;
@@ -93,16 +93,16 @@ export class WholeLogChecker {
 
   private impactOf({ rule }: WholeLogFinding, event: TraceEvent): WholeLogImpact {
     if (this.classifier.areLogsUncertain) return IMPACT_WITH_UNKNOWN_LOGS;
-    const cost = findImpactAt(this.checkerState, event, this.impactBudget);
+    const safetyImpact = findImpactAt(this.checkerState, event, this.impactBudget);
     const mayHaveForgotten =
       PROMISE_RULES.has(rule) &&
       this.unreportedRestarts.get(event.at) === this.checkerState.node(event.at).promised;
-    return cost.kind === 'none' && mayHaveForgotten ? AMNESIA_IMPACT : cost;
+    return safetyImpact.kind === 'none' && mayHaveForgotten ? AMNESIA_IMPACT : safetyImpact;
   }
 
   /**
-   * Returns the analysis. `trace` has every event up to the line `completeUpTo`, so the causes of
-   * findings up to there can be minimized.
+   * Returns the analysis of the events so far. `trace` must contain every event up to line
+   * `completeUpTo`; the lists of causes are minimized only for findings up to that line.
    */
   analyze(trace: Trace, completeUpTo = Infinity): Analysis {
     const { seenKinds, exercised: exercisedSoFar } = this.checkerState;
@@ -112,7 +112,7 @@ export class WholeLogChecker {
     const exercised = { ...exercisedSoFar };
     for (const { rule, missingKinds } of findings)
       if (missingKinds.length > 0) exercised[rule]! += 1;
-    const tested = Object.values(exercised).some((times) => times > 0);
+    const tested = Object.values(exercised).some((exerciseCount) => exerciseCount > 0);
     const notTested = Object.keys(exercised).filter((id) => exercised[id] === 0);
     const worstImpact = this.impacts
       .filter(({ finding }) => findings.includes(finding))
@@ -125,8 +125,8 @@ export class WholeLogChecker {
         undefined,
       );
     const consensusViolation = findings.find(({ severity }) => severity === 'consensus');
-    // Later findings mostly follow from the first violating line, so only the decisive ones are
-    // reported.
+    // Later findings mostly follow from the first violation. Report only the findings on the first
+    // violating line, the first consensus violation, and the finding with the worst safety impact.
     const reportedFindings = new Map<WholeLogFinding, Finding>(
       findings
         .filter(
@@ -177,7 +177,10 @@ export class WholeLogChecker {
     };
   }
 
-  /** Counts log entries, from the shortest log that any node starts with. */
+  /**
+   * Returns how many log entries the trace covers, and how many of them are excused because they
+   * began before the trace did. Counting starts at the shortest log that any node starts with.
+   */
   private extentOf(unresolved: Analysis['unresolved']): NonNullable<Analysis['extent']> {
     const { survey, latestSlot } = this.context.blindSpots;
     const firstEntry = Math.min(
@@ -191,6 +194,6 @@ export class WholeLogChecker {
 }
 
 function toPublicFinding(finding: Finding): Finding {
-  const { missingKinds: _, ...rest } = finding as WholeLogFinding;
-  return rest;
+  const { missingKinds: _, ...publicFinding } = finding as WholeLogFinding;
+  return publicFinding;
 }

@@ -42,8 +42,8 @@ const LOG_CONTENT_RULES: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Blind spots that may disappear before the trace ends, because a silent node or event kind may
- * still appear.
+ * The kinds of blind spot that may disappear before the trace ends, because a node or an event kind
+ * that has not been seen so far may still appear.
  */
 const PROVISIONAL_BLIND_SPOTS: ReadonlySet<BlindSpot['kind']> = new Set([
   'absent-member',
@@ -54,16 +54,22 @@ const PROVISIONAL_BLIND_SPOTS: ReadonlySet<BlindSpot['kind']> = new Set([
 type UnresolvedWholeLogFinding = UnresolvedFinding & { readonly finding: WholeLogFinding };
 
 export class WholeLogClassifier {
-  /** The first unresolved finding of each rule and resolution. */
+  /**
+   * The first finding of each group of findings that missing events may explain. Findings are
+   * grouped by rule and by the events that may be missing.
+   */
   private readonly groups = new Map<string, UnresolvedWholeLogFinding>();
   /**
-   * For each finding that is definite so far, a function that classifies it against the final blind
-   * spots.
+   * For each finding that no missing event explains so far, a function that repeats this test once
+   * the trace has ended and all its blind spots are known.
    */
   private readonly retries = new Map<WholeLogFinding, () => Resolution | undefined>();
-  /** The blind spots, other than open starts, that may have held events since the logs were last fixed. */
+  /**
+   * The blind spots that may hide events since the nodes' replicated logs were last known with
+   * certainty. Events missing before the start of a log file are tracked separately.
+   */
   private readonly pendingBlindSpots = new Map<string, BlindSpot>();
-  /** The nodes that have not voted for a leader's whole log since their last gap. */
+  /** The nodes that have lost log lines and have not voted for a leader's whole log since then. */
   private readonly nodesAfterGap = new Set<string>();
   private wereLogsFixed = false;
   private readonly progress = new VoteProgress();
@@ -77,55 +83,64 @@ export class WholeLogClassifier {
     private readonly lastLines: ReadonlyMap<string, number> | undefined,
   ) {}
 
-  /** Returns true and records the finding if it is unresolved. */
-  classify(finding: WholeLogFinding, traced: TracedEvent, counted: AcceptorSet): boolean {
+  /**
+   * Returns true, and records the finding as unresolved, if events missing from the trace may
+   * explain it.
+   */
+  classify(
+    finding: WholeLogFinding,
+    tracedEvent: TracedEvent,
+    countedAcceptors: AcceptorSet,
+  ): boolean {
     if (!this.blindSpots.mayExist) return false;
-    const retry = this.prerequisiteTest(finding, traced, counted);
-    const prerequisiteResolution = retry();
+    const resolveAgain = this.prerequisiteTest(finding, tracedEvent, countedAcceptors);
+    const prerequisiteResolution = resolveAgain();
     const isProvisional =
       this.lastLines === undefined &&
       prerequisiteResolution?.blindSpots.some(({ kind }) => PROVISIONAL_BLIND_SPOTS.has(kind)) ===
         true;
     const resolution =
       (isProvisional ? undefined : prerequisiteResolution) ??
-      this.resolveByLogContents(finding, traced);
+      this.resolveByLogContents(finding, tracedEvent);
     if (resolution === undefined) {
-      if (this.retries.size <= this.checkerState.findings.length) this.retries.set(finding, retry);
+      if (this.retries.size <= this.checkerState.findings.length)
+        this.retries.set(finding, resolveAgain);
       return false;
     }
     if (finding.missingKinds.length === 0) this.addPendingBlindSpots(resolution.blindSpots);
     const key = JSON.stringify([finding.rule, finding.missingKinds, resolution]);
-    const first = this.groups.get(key);
+    const existingGroup = this.groups.get(key);
     this.groups.set(key, {
-      finding: first?.finding ?? finding,
+      finding: existingGroup?.finding ?? finding,
       resolution,
-      count: (first?.count ?? 0) + 1,
+      count: (existingGroup?.count ?? 0) + 1,
     });
     return true;
   }
 
   private prerequisiteTest(
     { rule }: WholeLogFinding,
-    traced: TracedEvent,
-    counted: AcceptorSet,
+    tracedEvent: TracedEvent,
+    countedAcceptors: AcceptorSet,
   ): () => Resolution | undefined {
     if (!PREREQUISITE_RULES.has(rule)) return () => undefined;
     const { checkerState, blindSpots } = this;
-    const ballotState = this.ballotStateOf(traced);
-    const { kind } = traced.event;
+    const ballotState = this.ballotStateOf(tracedEvent);
+    const { kind } = tracedEvent.event;
     const nodesWithHigherPromise = new Set(
       [...checkerState.nodes]
         .filter(([, node]) => node.promised > (ballotState?.ballot ?? Infinity))
         .map(([id]) => id),
     );
     const hasEnded = (node: string): boolean =>
-      (this.lastLines?.get(node) ?? blindSpots.survey.nodes.get(node)?.lastLine ?? 0) < traced.line;
+      (this.lastLines?.get(node) ?? blindSpots.survey.nodes.get(node)?.lastLine ?? 0) <
+      tracedEvent.line;
     const situation = {
-      counted,
+      counted: countedAcceptors,
       leader: ballotState?.leader,
       promised: new Set(
         [...(ballotState?.promises.values() ?? [])]
-          .filter(({ to }) => to === '' || to === traced.event.at)
+          .filter(({ to }) => to === '' || to === tracedEvent.event.at)
           .map(({ node }) => node),
       ),
       caughtUp: this.progress.caughtUp(),
@@ -135,7 +150,10 @@ export class WholeLogClassifier {
         hasEnded(node) && (kind === 'accepted' || !nodesWithHigherPromise.has(node)),
     };
     return () =>
-      resolveFinding(describeMissingEvents(traced, checkerState.symbols, situation), blindSpots);
+      resolveFinding(
+        describeMissingEvents(tracedEvent, checkerState.symbols, situation),
+        blindSpots,
+      );
   }
 
   private ballotStateOf({ event }: TracedEvent): BallotState | undefined {
@@ -150,7 +168,8 @@ export class WholeLogClassifier {
   ): Resolution | undefined {
     if (!LOG_CONTENT_RULES.has(rule)) return undefined;
     const needs = ['accepted'];
-    // A node's first report of its log is taken on trust.
+    // If the node's log file starts mid-run, the first report of its replicated log cannot be
+    // verified and is accepted.
     if (rule === 'promise-reports-log' && this.isLogUnknown(event.at))
       return {
         needs,
@@ -161,7 +180,10 @@ export class WholeLogClassifier {
     return blindSpots.length === 0 ? undefined : { needs, blindSpots };
   }
 
-  /** Returns true for a node with an open start, until an event reveals its log. */
+  /**
+   * Returns true if the node's log file starts mid-run and no event has yet revealed the node's
+   * replicated log.
+   */
   isLogUnknown(node: string): boolean {
     return this.hasUnknownStart(node) && this.checkerState.node(node).log.length === 0;
   }
@@ -171,7 +193,10 @@ export class WholeLogClassifier {
     return !this.wereLogsFixed && !isDeclared && this.blindSpots.openStartOf(node) !== undefined;
   }
 
-  /** Returns the blind spots that may have made the derived logs wrong. */
+  /**
+   * Returns the blind spots that may hide events and so make the checker's reconstruction of the
+   * nodes' replicated logs wrong.
+   */
   private relevantBlindSpots(): BlindSpot[] {
     if (this.blindSpots.isLossy) return [{ kind: 'lossy' }];
     const nodesWithUnknownStart = this.checkerState.symbols.acceptors.filter((node) =>
@@ -188,44 +213,49 @@ export class WholeLogClassifier {
   }
 
   private addPendingBlindSpots(newBlindSpots: readonly BlindSpot[]): void {
-    for (const spot of newBlindSpots) {
-      const isListed = spot.kind === 'open-start' && this.hasUnknownStart(spot.node);
+    for (const blindSpot of newBlindSpots) {
+      const isListed = blindSpot.kind === 'open-start' && this.hasUnknownStart(blindSpot.node);
       if (!isListed)
-        this.pendingBlindSpots.set(`${spot.kind} ${'node' in spot ? spot.node : ''}`, spot);
+        this.pendingBlindSpots.set(
+          `${blindSpot.kind} ${'node' in blindSpot ? blindSpot.node : ''}`,
+          blindSpot,
+        );
     }
   }
 
   /** Updates the classifier's state. Call it after each event has been checked. */
-  afterEvent(traced: TracedEvent): void {
-    const { event } = traced;
+  afterEvent(tracedEvent: TracedEvent): void {
+    const { event } = tracedEvent;
     this.progress.record(event);
     if (event.kind === 'lost') {
       this.addPendingBlindSpots(this.blindSpots.describeGaps(event.at));
       this.nodesAfterGap.add(event.at);
     }
-    if (event.kind === 'prepare' && !this.prepares.has(this.ballotStateOf(traced)!))
-      this.prepares.set(this.ballotStateOf(traced)!, traced);
-    if (event.kind === 'accept' && !this.firstAccepts.has(this.ballotStateOf(traced)!))
-      this.recordFirstAccept(this.ballotStateOf(traced)!, traced);
+    if (event.kind === 'prepare' && !this.prepares.has(this.ballotStateOf(tracedEvent)!))
+      this.prepares.set(this.ballotStateOf(tracedEvent)!, tracedEvent);
+    if (event.kind === 'accept' && !this.firstAccepts.has(this.ballotStateOf(tracedEvent)!))
+      this.recordFirstAccept(this.ballotStateOf(tracedEvent)!, tracedEvent);
     if (event.kind !== 'accepted' || (this.wereLogsFixed && this.pendingBlindSpots.size === 0))
       return;
-    const ballotState = this.ballotStateOf(traced)!;
+    const ballotState = this.ballotStateOf(tracedEvent)!;
     if (Number(event.upto) >= (ballotState.log?.length ?? 0)) this.nodesAfterGap.delete(event.at);
     if (!this.fixesLogs(ballotState)) return;
     this.wereLogsFixed = true;
     this.pendingBlindSpots.clear();
   }
 
-  private recordFirstAccept(ballotState: BallotState, traced: TracedEvent): void {
-    this.firstAccepts.set(ballotState, traced);
+  private recordFirstAccept(ballotState: BallotState, tracedEvent: TracedEvent): void {
+    this.firstAccepts.set(ballotState, tracedEvent);
     const { symbols } = this.checkerState;
-    if (symbols.stamp === 'entry' || 'last' in traced.event || !this.blindSpots.mayExist) return;
-    // The leader does not say which log it adopted, and an unlogged promise may have reported a better one.
-    const promised = new Set([...ballotState.promises.values()].map(({ node }) => node));
+    if (symbols.stamp === 'entry' || 'last' in tracedEvent.event || !this.blindSpots.mayExist)
+      return;
+    // The leader's event does not say which log it adopted, and an unlogged promise may have
+    // reported a more up-to-date log than the logged promises did.
+    const promisingNodes = new Set([...ballotState.promises.values()].map(({ node }) => node));
     const hasEnded = (node: string): boolean =>
-      (this.lastLines?.get(node) ?? Infinity) < traced.line;
+      (this.lastLines?.get(node) ?? Infinity) < tracedEvent.line;
     for (const node of symbols.acceptors.filter(
-      (id) => id !== traced.event.at && !promised.has(id),
+      (id) => id !== tracedEvent.event.at && !promisingNodes.has(id),
     )) {
       if (this.lastLines !== undefined && this.blindSpots.isAbsent(node))
         this.addPendingBlindSpots([{ kind: 'absent-member', node }]);
@@ -236,12 +266,12 @@ export class WholeLogClassifier {
 
   private fixesLogs(ballotState: BallotState): boolean {
     const { symbols, nodes, chosen, believedChosen } = this.checkerState;
-    const first = this.firstAccepts.get(ballotState)?.event;
-    if (first?.kind !== 'accept' || ballotState.log === undefined) return false;
+    const firstAccept = this.firstAccepts.get(ballotState)?.event;
+    if (firstAccept?.kind !== 'accept' || ballotState.log === undefined) return false;
     const hasNewEntries = (id: string): boolean =>
       !this.nodesAfterGap.has(id) &&
       nodes.get(id)?.followedBallot === ballotState.ballot &&
-      (ballotState.votes.get(id) ?? 0) > Number(first.upto);
+      (ballotState.votes.get(id) ?? 0) > Number(firstAccept.upto);
     return (
       symbols.acceptors.every(hasNewEntries) &&
       [chosen, believedChosen].every(({ log }) =>
@@ -250,7 +280,10 @@ export class WholeLogClassifier {
     );
   }
 
-  /** Classifies the findings that were definite when they arose against the final blind spots. */
+  /**
+   * Splits the findings into definite and unresolved ones at the end of the trace. A finding that
+   * seemed definite when it arose is tested again against the final blind spots.
+   */
   finish(findings: readonly WholeLogFinding[]): {
     definite: WholeLogFinding[];
     unresolved: UnresolvedFinding[];
@@ -260,18 +293,18 @@ export class WholeLogClassifier {
       ({ finding: { missingKinds } }) =>
         missingKinds.length === 0 || missingKinds.some((kind) => seenKinds.has(kind)),
     );
-    const definite: WholeLogFinding[] = [];
+    const definiteFindings: WholeLogFinding[] = [];
     let inheritedResolution: Resolution | undefined;
     for (const finding of findings) {
       const comparesContents =
         LOG_CONTENT_RULES.has(finding.rule) && !this.checkerState.definiteFindings.has(finding);
       const resolution =
         this.retries.get(finding)?.() ?? (comparesContents ? inheritedResolution : undefined);
-      if (resolution === undefined) definite.push(finding);
+      if (resolution === undefined) definiteFindings.push(finding);
       else unresolved.push({ finding, resolution, count: 1 });
       if (resolution !== undefined)
         inheritedResolution ??= { needs: resolution.needs, blindSpots: resolution.blindSpots };
     }
-    return { definite, unresolved };
+    return { definite: definiteFindings, unresolved };
   }
 }

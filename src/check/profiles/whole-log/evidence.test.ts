@@ -20,8 +20,14 @@ function check(events: readonly object[], fields: object = {}): CheckResult {
     source: { implementation: 'by hand' },
     ...fields,
   } as TraceHeader;
-  const traced = events.map((event, index) => ({ event: event as TraceEvent, line: index + 2 }));
-  return checkTrace({ file: 'log', header, headerLine: 1, warnings: [], events: traced }, 'log');
+  const tracedEvents = events.map((event, index) => ({
+    event: event as TraceEvent,
+    line: index + 2,
+  }));
+  return checkTrace(
+    { file: 'log', header, headerLine: 1, warnings: [], events: tracedEvents },
+    'log',
+  );
 }
 
 const promise = (at: string, ballot: number, to: string, last: number[]) => ({
@@ -33,7 +39,12 @@ const promise = (at: string, ballot: number, to: string, last: number[]) => ({
 });
 const accept = (at: string, ballot: number, upto: number) => ({ at, kind: 'accept', ballot, upto });
 const vote = (at: string, ballot: number, upto: number) => ({ at, kind: 'accepted', ballot, upto });
-const chosen = (at: string, ballot: number, upto: number) => ({ at, kind: 'chosen', ballot, upto });
+const chosenEvent = (at: string, ballot: number, upto: number) => ({
+  at,
+  kind: 'chosen',
+  ballot,
+  upto,
+});
 
 /**
  * Returns the events in which the leader appends and commits the entries `from` to `to`, one at a
@@ -49,14 +60,14 @@ const commits = (
   Array.from({ length: to - from + 1 }, (_, index) => from + index).flatMap((upto) => [
     accept(leader, ballot, upto),
     ...voters.map((at) => vote(at, ballot, upto)),
-    chosen(leader, ballot, upto),
+    chosenEvent(leader, ballot, upto),
   ]);
 
 const election = ['a', 'b'].map((at) => promise(at, 1, 'a', [0, 0]));
 const gaps = NODES.map((at) => ({ at, kind: 'lost' }));
 
 describe('a leader whose log is shorter than a chosen one', () => {
-  const afterGap = (upto: number): CheckResult =>
+  const checkAfterGap = (upto: number): CheckResult =>
     check([
       ...election,
       ...commits('a', 1, 1, 1, ['a', 'b']),
@@ -66,12 +77,16 @@ describe('a leader whose log is shorter than a chosen one', () => {
     ]);
 
   it('is a definite violation after a gap', () => {
-    expect(afterGap(0).first).toMatchObject({ at: 'c', rule: 'leader-has-chosen' });
-    expect(afterGap(1).first).toBeUndefined();
+    expect(checkAfterGap(0).first).toMatchObject({ at: 'c', rule: 'leader-has-chosen' });
+    expect(checkAfterGap(1).first).toBeUndefined();
   });
 
   it('is a definite violation after an open start', () => {
-    const { first } = check([chosen('b', 4, 12), accept('a', 5, 9), ...commits('a', 5, 10, 40)]);
+    const { first } = check([
+      chosenEvent('b', 4, 12),
+      accept('a', 5, 9),
+      ...commits('a', 5, 10, 40),
+    ]);
     expect(first).toMatchObject({ at: 'a', rule: 'leader-has-chosen' });
   });
 

@@ -11,7 +11,10 @@ import { takeSnapshot, MAX_ACTIVE_BALLOTS } from './snapshot.js';
 import { hasDisagreement, findDisagreement } from './search.js';
 
 const MAX_ACCEPTORS = 9;
-/** The number of elections and quorum votes that the search may try. */
+/**
+ * The maximum number of macro steps, each an election or a round of votes, that the counterexample
+ * search may try.
+ */
 const MAX_MACRO_STEPS = 3000;
 
 export function findImpactAt(

@@ -52,12 +52,13 @@ export function onAccept(checkerState: WholeLogCheckerState, event: AcceptEvent)
   )
     ballotState.rivalLog ??= logs.ledBy(ballotState.ballot, logPrefix(ballotState.log!, upto), 1);
   if (upto > length) ballotState.log = { ...ballotState.log!, length: upto };
-  // The leader has written the entries, but they count as its vote only once it logs one.
+  // The leader has written the entries to its own log, but they count as its vote only once it logs
+  // an `accepted` or `chosen` event.
   node.log = ballotState.log!;
   node.followedBallot = ballotState.ballot;
 }
 
-/** The report of a node with an empty log. */
+/** The log position that a promise reports when the node's log is empty. */
 const EMPTY_REPORT = { last: { ballot: NO_BALLOT, length: 0 } };
 
 /** Checks a leader's first `accept`: its quorum of promises and the log that it adopts. */
@@ -74,7 +75,7 @@ function checkFirstAccept(
   const { ballot } = ballotState;
   if (checkerState.isLogUnknown(event.at))
     node.log = logPrefix(bestKnownLog(checkerState, ballotState), Number(event.upto));
-  const isEmpty = event.last !== undefined && Number(event.last[1]) === 0;
+  const adoptsEmptyLog = event.last !== undefined && Number(event.last[1]) === 0;
   const ownPromise: ReceivedPromise = {
     node: event.at,
     to: event.at,
@@ -83,15 +84,15 @@ function checkFirstAccept(
   };
   const usablePromises = promisesUsableBy(checkerState, event, ballotState, ownPromise);
   const bestReport = [ownPromise, ...usablePromises]
-    .filter(({ last }) => !isEmpty || last.length === 0)
+    .filter(({ last }) => !adoptsEmptyLog || last.length === 0)
     .reduce<Pick<ReceivedPromise, 'last'>>(
-      (best, promise) => (compareEnds(promise.last, best.last) > 0 ? promise : best),
-      isEmpty ? EMPTY_REPORT : ownPromise,
+      (bestSoFar, promise) => (compareEnds(promise.last, bestSoFar.last) > 0 ? promise : bestSoFar),
+      adoptsEmptyLog ? EMPTY_REPORT : ownPromise,
     );
-  const adopted =
-    event.last !== undefined && !isEmpty
+  const adoptedLogEnd =
+    event.last !== undefined && !adoptsEmptyLog
       ? endOf(event.last)
-      : stamp === 'entry' && !isEmpty
+      : stamp === 'entry' && !adoptsEmptyLog
         ? ownPromise.last
         : bestReport.last;
   const description = `the first accept of ${checkerState.formatBallot(ballot)}`;
@@ -102,22 +103,23 @@ function checkFirstAccept(
         checkerState.node(id).promised,
         checkerState.initialBallot,
       );
-  } else checkElection(checkerState, event, usablePromises, adopted, description);
-  const chosenBefore = ballots.chosenBelow(ballot);
+  } else checkElection(checkerState, event, usablePromises, adoptedLogEnd, description);
+  const previouslyChosenLog = ballots.chosenBelow(ballot);
   const adoptedLog =
-    [ownPromise, ...usablePromises].find((promise) => compareEnds(promise.last, adopted) === 0)
-      ?.log ?? checkerState.logEndingAt(adopted, node.log);
-  const dropsChosen = Number(event.upto) < (chosenBefore?.log.length ?? 0);
+    [ownPromise, ...usablePromises].find(
+      (promise) => compareEnds(promise.last, adoptedLogEnd) === 0,
+    )?.log ?? checkerState.logEndingAt(adoptedLogEnd, node.log);
+  const dropsChosenEntries = Number(event.upto) < (previouslyChosenLog?.log.length ?? 0);
   const log = checkerState.logs.ledBy(
     ballot,
-    dropsChosen ? logPrefix(adoptedLog, Number(event.upto)) : adoptedLog,
+    dropsChosenEntries ? logPrefix(adoptedLog, Number(event.upto)) : adoptedLog,
   );
-  if (chosenBefore !== undefined) {
-    const [chosen, leaderLog] = toComparableLogs(chosenBefore.log, log);
-    checkerState.checkRule(leaderHasChosen, { log: leaderLog, chosen }, event, () => ({
+  if (previouslyChosenLog !== undefined) {
+    const [chosenLog, leaderLog] = toComparableLogs(previouslyChosenLog.log, log);
+    checkerState.checkRule(leaderHasChosen, { log: leaderLog, chosen: chosenLog }, event, () => ({
       expected: 'a log with all that is chosen',
       got: description,
-      because: [chosenBefore.line],
+      because: [previouslyChosenLog.line],
     }));
   }
   checkLeaderLength(checkerState, event);
@@ -128,21 +130,24 @@ function checkFirstAccept(
   );
 }
 
-/** Checks that a quorum promised the leader, and that it adopted the best log they reported. */
+/**
+ * Checks that a quorum promised the leader, and that the leader adopted the most up-to-date log
+ * that those promises reported.
+ */
 function checkElection(
   checkerState: WholeLogCheckerState,
   event: AcceptEvent,
   usablePromises: readonly ReceivedPromise[],
-  adopted: LogEnd,
+  adoptedLogEnd: LogEnd,
   description: string,
 ): void {
   const election = {
     quorums: checkerState.symbols.quorums.phase1,
-    adopted,
+    adopted: adoptedLogEnd,
     promised: checkerState.setOf(usablePromises.map((promise) => promise.node)),
     notAhead: checkerState.setOf(
       usablePromises
-        .filter((promise) => compareEnds(promise.last, adopted) <= 0)
+        .filter((promise) => compareEnds(promise.last, adoptedLogEnd) <= 0)
         .map((promise) => promise.node),
     ),
   };
@@ -209,14 +214,17 @@ function bestKnownLog(
     ...reportedLogs,
     ballots.chosenBelow(ballotState.ballot)?.log ?? logs.empty,
     ...decidedLogs,
-  ].reduce((best, candidate) =>
-    compareEnds(endOfSharedLog(candidate, stamp), endOfSharedLog(best, stamp)) > 0
+  ].reduce((bestSoFar, candidate) =>
+    compareEnds(endOfSharedLog(candidate, stamp), endOfSharedLog(bestSoFar, stamp)) > 0
       ? candidate
-      : best,
+      : bestSoFar,
   );
 }
 
-/** Infers a leader's log from a vote, where its `accept` is not logged. */
+/**
+ * Infers a leader's log from a follower's vote, for traces in which the leader's `accept` event is
+ * not logged.
+ */
 export function inferLeaderLog(
   checkerState: WholeLogCheckerState,
   ballotState: BallotState,
@@ -225,8 +233,8 @@ export function inferLeaderLog(
   const { symbols, nodes, logs, ballots, seenKinds } = checkerState;
   if (ballotState.log === undefined) {
     const leader = [...ballotState.promises.values()].find(({ to }) => to !== '')?.to;
-    // If leaders do log their messages, this leader's are in a blind spot, and its latest votes may
-    // be too.
+    // Use the leader's last known log only if the trace has no `accept` events at all. Otherwise
+    // part of this leader's log file is missing, so its latest votes may be missing too.
     const leaderLog =
       symbols.stamp === 'entry' && !seenKinds.has('accept')
         ? nodes.get(leader ?? '')?.log

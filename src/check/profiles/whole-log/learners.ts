@@ -46,16 +46,16 @@ export function recordVote(
   if (length <= ballotState.chosenLength) return;
   const log = ballots.choose(ballotState, length, line);
   const got = `${length} entries chosen in ${checkerState.formatBallot(ballotState.ballot)}`;
-  const [one, other] = toComparableLogs(log, checkerState.chosen.log);
-  checkerState.checkRule(logsAgree, { one, other }, event, () => ({
+  const [newLog, earlierLog] = toComparableLogs(log, checkerState.chosen.log);
+  checkerState.checkRule(logsAgree, { one: newLog, other: earlierLog }, event, () => ({
     expected: 'at most one log chosen',
     got,
     because: [checkerState.chosen.line],
   }));
   const lackingLeaderLog = ballots.findLeaderLackingChosen(ballotState);
   if (lackingLeaderLog !== undefined) {
-    const [chosen, leaderLog] = toComparableLogs(log, lackingLeaderLog);
-    checkerState.checkRule(leaderHasChosen, { log: leaderLog, chosen }, event, () => ({
+    const [chosenLog, leaderLog] = toComparableLogs(log, lackingLeaderLog);
+    checkerState.checkRule(leaderHasChosen, { log: leaderLog, chosen: chosenLog }, event, () => ({
       expected: 'nothing chosen that a later leader lacks',
       got,
     }));
@@ -63,7 +63,10 @@ export function recordVote(
   if (length > checkerState.chosen.log.length) checkerState.chosen = { log, line };
 }
 
-/** Returns the nodes that have these entries in any ballot. Used only to explain a violation. */
+/**
+ * Returns the nodes whose logs contain all entries of `log`, whether or not they voted for those
+ * entries. Used only to explain a violation.
+ */
 const copiesOf = (checkerState: WholeLogCheckerState, log: SharedLog): AcceptorSet =>
   checkerState.setOf(
     [...checkerState.nodes]
@@ -107,10 +110,10 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
   const log = logPrefix(ballotState?.log ?? checkerState.node(event.at).log, upto);
   if (ballotState !== undefined) {
     recordLeaderVote(checkerState, event, ballotState);
-    const counted = event.quorum === undefined ? -1 : checkerState.setOf(event.quorum);
+    const namedQuorum = event.quorum === undefined ? -1 : checkerState.setOf(event.quorum);
     const context = {
       quorums: checkerState.symbols.quorums.phase2,
-      voters: votersOf(checkerState, ballotState, upto) & counted,
+      voters: votersOf(checkerState, ballotState, upto) & namedQuorum,
       get copies() {
         return copiesOf(checkerState, log);
       },
@@ -120,7 +123,7 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
       // A leader has voted for its own entries, whether or not that is logged.
       counted:
         (context.voters | (ballotState.leader === undefined ? checkerState.setOf([event.at]) : 0)) &
-        counted,
+        namedQuorum,
       got: `${upto} entries taken for chosen in ${checkerState.formatBallot(ballotState.ballot)}`,
     }));
     if (hasVotes || checkerState.wasUnresolved || !checkerState.seenKinds.has('accepted'))
@@ -130,34 +133,39 @@ export function onChosen(checkerState: WholeLogCheckerState, event: ChosenEvent)
 }
 
 /**
- * If votes are not logged, assumes that a node which decides a later leader's entries has voted for
- * them.
+ * For traces that do not log votes: assumes that a node which decides entries of a higher ballot's
+ * leader has voted for those entries.
  */
-function inferVote({ symbols }: WholeLogCheckerState, node: NodeState, decided: SharedLog): void {
-  const { ballot } = endOfSharedLog(decided, symbols.stamp);
-  if (ballot <= node.followedBallot || isLogPrefixOf(...toComparableLogs(decided, node.log)))
+function inferVote(
+  { symbols }: WholeLogCheckerState,
+  node: NodeState,
+  decidedLog: SharedLog,
+): void {
+  const { ballot } = endOfSharedLog(decidedLog, symbols.stamp);
+  if (ballot <= node.followedBallot || isLogPrefixOf(...toComparableLogs(decidedLog, node.log)))
     return;
-  node.log = decided;
+  node.log = decidedLog;
   node.followedBallot = ballot;
 }
 
 export function onDecided(checkerState: WholeLogCheckerState, event: DecidedEvent): void {
   const upto = Number(event.upto);
   const { chosen, believedChosen } = checkerState;
-  // Without logged votes, only the claims of leaders show what is chosen.
-  const knownChosen = checkerState.seenKinds.has('accepted') ? chosen.log : believedChosen.log;
+  // If the trace logs no votes, only the nodes' `chosen` and `decided` events show which entries
+  // are chosen.
+  const knownChosenLog = checkerState.seenKinds.has('accepted') ? chosen.log : believedChosen.log;
   const node = checkerState.node(event.at);
-  if (!checkerState.seenKinds.has('accepted') && knownChosen.length >= upto)
-    inferVote(checkerState, node, logPrefix(knownChosen, upto));
+  if (!checkerState.seenKinds.has('accepted') && knownChosenLog.length >= upto)
+    inferVote(checkerState, node, logPrefix(knownChosenLog, upto));
   const nodePrefix = logPrefix(node.log, upto);
   if (nodePrefix.length === upto && isLogPrefixOf(...toComparableLogs(nodePrefix, node.initialLog)))
     return;
   // A node may have learned more entries than it voted for.
   const log =
-    nodePrefix.length < upto && isLogPrefixOf(...toComparableLogs(nodePrefix, knownChosen))
-      ? logPrefix(knownChosen, upto)
+    nodePrefix.length < upto && isLogPrefixOf(...toComparableLogs(nodePrefix, knownChosenLog))
+      ? logPrefix(knownChosenLog, upto)
       : nodePrefix;
-  const [decidedPrefix, chosenPrefix] = toComparableLogs(log, knownChosen);
+  const [decidedPrefix, chosenPrefix] = toComparableLogs(log, knownChosenLog);
   checkerState.checkRule(
     decidedIsChosen,
     { log: { ...decidedPrefix, length: upto }, chosen: chosenPrefix },
@@ -175,8 +183,8 @@ function recordBelievedChosen(
   event: TraceEvent,
   log: SharedLog,
 ): void {
-  const [one, other] = toComparableLogs(log, checkerState.believedChosen.log);
-  checkerState.checkRule(logsAgree, { one, other }, event, () => ({
+  const [newLog, earlierLog] = toComparableLogs(log, checkerState.believedChosen.log);
+  checkerState.checkRule(logsAgree, { one: newLog, other: earlierLog }, event, () => ({
     expected: 'what others took for decided',
     got: `${log.length} entries of another log`,
     because: [checkerState.believedChosen.line],

@@ -12,50 +12,53 @@ import type { LoggedLength, WholeLogCheckerState } from './state.js';
  */
 export function checkLeaderLength(checkerState: WholeLogCheckerState, event: AcceptEvent): void {
   const ballot = checkerState.symbols.rankOf(event.ballot);
-  const leader = { ballot, length: Number(event.upto), line: checkerState.line };
-  if (ballot > (checkerState.latestLeader?.ballot ?? -Infinity)) checkerState.latestLeader = leader;
-  compareLengths(checkerState, event, checkerState.longestChosen, leader);
+  const leaderLength = { ballot, length: Number(event.upto), line: checkerState.line };
+  if (ballot > (checkerState.latestLeader?.ballot ?? -Infinity))
+    checkerState.latestLeader = leaderLength;
+  compareLengths(checkerState, event, checkerState.longestChosen, leaderLength);
 }
 
 /**
- * Compares a chosen length with the latest leader's log. Call it for a `chosen` event that is
- * itself valid.
+ * Compares the length of a chosen log with the length of the highest ballot's leader's log. Call it
+ * only for a `chosen` event that is itself valid.
  */
 export function checkChosenLength(
   checkerState: WholeLogCheckerState,
   event: ChosenEvent,
   ballot: number,
 ): void {
-  const chosen = { ballot, length: Number(event.upto), line: checkerState.line };
-  if (chosen.length > (checkerState.longestChosen?.length ?? 0))
-    checkerState.longestChosen = chosen;
-  compareLengths(checkerState, event, chosen, checkerState.latestLeader);
+  const chosenLength = { ballot, length: Number(event.upto), line: checkerState.line };
+  if (chosenLength.length > (checkerState.longestChosen?.length ?? 0))
+    checkerState.longestChosen = chosenLength;
+  compareLengths(checkerState, event, chosenLength, checkerState.latestLeader);
 }
 
 function compareLengths(
   checkerState: WholeLogCheckerState,
   event: AcceptEvent | ChosenEvent,
-  chosen: LoggedLength | undefined,
-  leader: LoggedLength | undefined,
+  chosenLength: LoggedLength | undefined,
+  leaderLength: LoggedLength | undefined,
 ): void {
-  if (chosen === undefined || leader === undefined) return;
-  if (chosen.ballot >= leader.ballot || chosen.length <= leader.length) return;
-  // The comparison of derived logs may have reported the same violation.
+  if (chosenLength === undefined || leaderLength === undefined) return;
+  if (chosenLength.ballot >= leaderLength.ballot || chosenLength.length <= leaderLength.length)
+    return;
+  // The check on the reconstructed log contents may already have reported this violation.
   const existingFinding = checkerState.findings.find(
-    ({ rule, line }) => rule === 'leader-has-chosen' && line >= Math.min(chosen.line, leader.line),
+    ({ rule, line }) =>
+      rule === 'leader-has-chosen' && line >= Math.min(chosenLength.line, leaderLength.line),
   );
   if (existingFinding !== undefined) {
     checkerState.definiteFindings.add(existingFinding);
     return;
   }
   const context = {
-    log: { runs: [], length: leader.length },
-    chosen: { runs: [], length: chosen.length },
+    log: { runs: [], length: leaderLength.length },
+    chosen: { runs: [], length: chosenLength.length },
   };
   checkerState.checkRule(leaderHasChosen, context, event, () => ({
-    expected: `a log with the ${chosen.length} entries chosen in ${checkerState.formatBallot(chosen.ballot)}`,
-    got: `a log of ${leader.length} entries in ${checkerState.formatBallot(leader.ballot)}`,
-    because: [chosen.line, leader.line],
+    expected: `a log with the ${chosenLength.length} entries chosen in ${checkerState.formatBallot(chosenLength.ballot)}`,
+    got: `a log of ${leaderLength.length} entries in ${checkerState.formatBallot(leaderLength.ballot)}`,
+    because: [chosenLength.line, leaderLength.line],
     isDefinite: true,
   }));
 }

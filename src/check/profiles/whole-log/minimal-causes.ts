@@ -20,7 +20,10 @@ export function findWholeLogViolations(
   return confirmedFindings(checkerState);
 }
 
-/** The number of events that minimization may check, which takes about a second. */
+/**
+ * The total number of events that minimizing a finding's causes may check. Checking that many takes
+ * about a second.
+ */
 const MINIMIZE_BUDGET_EVENTS = 300_000;
 
 export function withMinimalCauses({ header, events }: Trace, finding: Finding): Finding {

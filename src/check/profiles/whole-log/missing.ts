@@ -1,4 +1,7 @@
-/** Describes the events that a whole-log event depends on, for comparison with the blind spots. */
+/**
+ * Describes which unlogged events would make a whole-log event valid, so that the checker can test
+ * whether they fit into a blind spot of the trace.
+ */
 import type { AcceptorSet } from '../../../../model/quorum.js';
 import { includesQuorum, majorities, setOf } from '../../../../model/quorum.js';
 import type { TracedEvent } from '../../../trace/trace.js';
@@ -7,9 +10,9 @@ import type { CandidateNode, MissingEvents } from '../../evidence/resolution.js'
 import type { WholeLogSymbols } from './symbols.js';
 
 /**
- * A vote covers all entries up to its length, so a node's votes grow with its log. Only answers to
- * duplicated messages are lower. After this many growing votes, the node is taken to have caught up
- * with whatever it voted for before its log file starts.
+ * The number of growing votes after which a node is assumed to have passed every vote that it cast
+ * before its log file starts. A vote covers all entries up to a length, so a node's votes normally
+ * grow; only replies to duplicated messages cover fewer entries.
  */
 const MAX_STALE_VOTES = 16;
 
@@ -23,7 +26,10 @@ export class VoteProgress {
       this.nodes.set(event.at, { upto: Number(event.upto), increases: increases + 1 });
   }
 
-  /** Returns the nodes whose open start cannot hold a vote for more entries than they have voted for since. */
+  /**
+   * Returns the nodes that have logged so many growing votes that no vote from before the start of
+   * their log file can cover more entries.
+   */
   caughtUp(): Set<string> {
     return new Set(
       [...this.nodes]
@@ -33,11 +39,17 @@ export class VoteProgress {
   }
 }
 
-/** The checker's knowledge at the time when an event arrives. */
+/**
+ * What the checker knows when an event arrives, as needed to decide which of the event's
+ * prerequisites may be unlogged.
+ */
 export interface EventSituation {
-  /** The acceptors whose promises or votes already count. */
+  /** The acceptors whose logged promises or votes already count toward the event's quorum. */
   readonly counted: AcceptorSet;
-  /** The leader of the event's ballot, if it is known, and whether it has logged an `accept` yet. */
+  /**
+   * The leader of the event's ballot, if known. `hasLed` is true if that leader has already logged
+   * an `accept`.
+   */
   readonly leader: string | undefined;
   readonly hasLed: boolean;
   /** The nodes whose promise for the event's ballot is logged. */
@@ -46,11 +58,11 @@ export interface EventSituation {
    * The nodes that cannot have a relevant vote before their log file starts; see `VoteProgress`.
    */
   readonly caughtUp: ReadonlySet<string>;
-  /** The event that the missing events must follow, if it is logged. */
+  /** The logged event that the missing events must come after, if there is one. */
   readonly after?: TracedEvent | undefined;
   /**
-   * Returns true if the node's log file ends before the event, without a promise that forbids the
-   * missing event.
+   * Returns true if the missing event may have happened after the end of the node's log file: the
+   * file ends before the checked event, and no promise in it forbids the missing event.
    */
   readonly fitsAfterEnd: (node: string) => boolean;
 }
@@ -63,26 +75,26 @@ const anyNodeSuffices: MissingEvents['suffices'] = (nodes, withUnknownMember) =>
  * the votes for a decision.
  */
 export function describeMissingEvents(
-  before: TracedEvent,
+  checkedEvent: TracedEvent,
   symbols: WholeLogSymbols,
   situation: EventSituation,
 ): MissingEvents[] {
   const { acceptors, header } = symbols;
   const { counted, promised, leader, hasLed, caughtUp, after, fitsAfterEnd } = situation;
-  const { ballot, upto, quorum } = before.event as {
+  const { ballot, upto, quorum } = checkedEvent.event as {
     ballot?: BallotToken;
     upto?: number | string;
     quorum?: string[];
   };
-  const sharedFields = { ballot, slot: Number(upto), before, after };
-  const needsVotes = before.event.kind === 'chosen' || before.event.kind === 'decided';
+  const sharedFields = { ballot, slot: Number(upto), before: checkedEvent, after };
+  const needsVotes = checkedEvent.event.kind === 'chosen' || checkedEvent.event.kind === 'decided';
   const candidatesAt = (nodes: readonly string[], mayPrecedeStart = true): CandidateNode[] =>
     nodes.map((node) => ({
       node,
       fitsBeforeStart: mayPrecedeStart && !(needsVotes && caughtUp.has(node)),
       fitsAfterEnd: fitsAfterEnd(node),
     }));
-  const everyNode = header.nodes.map(({ id }) => id);
+  const allNodeIds = header.nodes.map(({ id }) => id);
   const restOfQuorum = (kind: string, phase: 'phase1' | 'phase2'): MissingEvents => ({
     ...sharedFields,
     kind,
@@ -103,7 +115,7 @@ export function describeMissingEvents(
       );
     },
   });
-  switch (before.event.kind) {
+  switch (checkedEvent.event.kind) {
     case 'accept':
       return [restOfQuorum('promise', 'phase1')];
     case 'accepted':
@@ -112,7 +124,7 @@ export function describeMissingEvents(
             {
               ...sharedFields,
               kind: 'accept',
-              candidates: candidatesAt(everyNode),
+              candidates: candidatesAt(allNodeIds),
               suffices: anyNodeSuffices,
             },
           ]
@@ -131,7 +143,7 @@ export function describeMissingEvents(
         {
           ...sharedFields,
           kind: 'accepted',
-          candidates: candidatesAt(everyNode),
+          candidates: candidatesAt(allNodeIds),
           suffices: anyNodeSuffices,
         },
       ];

@@ -1,6 +1,6 @@
 /**
- * The monitor for whole-log traces of any length. It keeps all events of a short trace, and only
- * those before each violation of a long one.
+ * The monitor for whole-log traces of any length. For a short trace it keeps all events in memory;
+ * for a long trace it keeps only the events just before each violation.
  */
 import type { TracedEvent } from '../../../trace/trace.js';
 import type { TraceEvent } from '../../../trace/wire/wire.js';
@@ -8,8 +8,8 @@ import type { CheckContext, Diagnosis, Monitor, TraceInfo } from '../../types/pr
 import { WholeLogChecker } from './checker.js';
 
 /**
- * Traces up to this length are kept in full. Of longer ones, at least `CONTEXT_EVENTS` events
- * before each violation are kept.
+ * Traces with up to this many events are kept in memory in full. For longer traces, at least
+ * `CONTEXT_EVENTS` events before each violation are kept.
  */
 const MAX_KEPT_EVENTS = 20_000;
 const CONTEXT_EVENTS = 100;

@@ -97,14 +97,17 @@ class WholeLogMerger {
     { header, byNode }: JoinedParts,
     private readonly blindSpots: BlindSpots,
   ) {
-    const terms = (this.symbols = new WholeLogSymbols(header));
-    const toQueuedEvent = (part: PartEvent): QueuedEvent => {
-      const { ballot, upto = 0 } = part.event as { ballot?: BallotToken; upto?: number | string };
+    const symbolTable = (this.symbols = new WholeLogSymbols(header));
+    const toQueuedEvent = (partEvent: PartEvent): QueuedEvent => {
+      const { ballot, upto = 0 } = partEvent.event as {
+        ballot?: BallotToken;
+        upto?: number | string;
+      };
       return {
-        event: part.event,
-        file: part.file,
-        line: part.line,
-        ballot: ballot === undefined ? undefined : terms.rankOf(ballot),
+        event: partEvent.event,
+        file: partEvent.file,
+        line: partEvent.line,
+        ballot: ballot === undefined ? undefined : symbolTable.rankOf(ballot),
         upto: Number(upto),
       };
     };
@@ -112,8 +115,8 @@ class WholeLogMerger {
       events: events.map(toQueuedEvent),
       next: 0,
     }));
-    this.sentMessages = new SentMessages(terms);
-    this.allMessages = new SentMessages(terms);
+    this.sentMessages = new SentMessages(symbolTable);
+    this.allMessages = new SentMessages(symbolTable);
     for (const { events } of this.queues) for (const entry of events) this.allMessages.add(entry);
   }
 
@@ -121,8 +124,8 @@ class WholeLogMerger {
     for (;;) {
       const pendingQueues = this.queues.filter(({ events, next }) => next < events.length);
       if (pendingQueues.length === 0) return;
-      // Take low ballots first, so that a leader without logged promises does not overtake earlier
-      // ballots.
+      // Merge events of lower ballots first, so that a leader whose promises are not logged is not
+      // placed before the events of earlier ballots.
       pendingQueues.sort((a, b) => (headOf(a).ballot ?? 0) - (headOf(b).ballot ?? 0));
       const queue =
         pendingQueues.find((entry) => this.isReady(headOf(entry))) ??
@@ -135,7 +138,10 @@ class WholeLogMerger {
     }
   }
 
-  /** Returns the acceptors whose promises or votes the event can count. A leader counts itself. */
+  /**
+   * Returns the acceptors whose promises or votes count toward the event's quorum. The leader that
+   * logged the event is included.
+   */
   private countedAcceptors(
     { event, ballot = 0, upto }: QueuedEvent,
     messages: SentMessages,
@@ -149,15 +155,15 @@ class WholeLogMerger {
   }
 
   /**
-   * Returns the acceptors that promised this leader and did not report a better log than it
-   * adopted.
+   * Returns the acceptors that promised this leader and did not report a more up-to-date log than
+   * the one that the leader adopted.
    */
   private supporters(accept: AcceptEvent, ballot: Ballot, messages: SentMessages): AcceptorSet {
-    const adopted = this.adoptedBy(accept, ballot);
+    const adoptedLogEnd = this.adoptedBy(accept, ballot);
     const isAhead = ({ last }: PromiseEvent): boolean =>
-      adopted !== undefined &&
+      adoptedLogEnd !== undefined &&
       last !== undefined &&
-      compareEnds(this.symbols.endOf(last), adopted) > 0;
+      compareEnds(this.symbols.endOf(last), adoptedLogEnd) > 0;
     const promises = (messages.promises.get(ballot) ?? []).filter(
       (promise) => (promise.to ?? accept.at) === accept.at && !isAhead(promise),
     );
@@ -177,8 +183,8 @@ class WholeLogMerger {
   }
 
   /**
-   * Returns true if `messages` contain everything that the event needs. Event kinds that never
-   * occur are inferred.
+   * Returns true if `messages` contain every message that the event depends on. A message kind that
+   * never occurs in the trace is not required.
    */
   private isSatisfied(head: QueuedEvent, messages: SentMessages): boolean {
     const { event, ballot = 0, upto } = head;
@@ -235,37 +241,39 @@ class WholeLogMerger {
   }
 
   /**
-   * Picks the blocked event to take anyway. An event that a blind spot may explain goes before one
-   * that would be blamed, because it may unblock the other nodes. On a cycle, the event with the
-   * longest log is blamed.
+   * Chooses which node's next event to merge when all nodes are blocked. An event that missing log
+   * lines may explain is preferred to one that would be reported as a violation, because merging it
+   * may unblock the other nodes. If the events wait for each other in a cycle, the event with the
+   * longest log is chosen, and will be reported.
    */
   private pickForcedQueue(pendingQueues: readonly NodeQueue[]): NodeQueue {
-    const sorted = [...pendingQueues].sort((a, b) => compareCausally(headOf(a), headOf(b)));
-    const neverSatisfied = sorted.filter(
+    const sortedQueues = [...pendingQueues].sort((a, b) => compareCausally(headOf(a), headOf(b)));
+    const unsatisfiableQueues = sortedQueues.filter(
       (queue) => !this.isSatisfied(headOf(queue), this.allMessages),
     );
     const isUnresolved = (queue: NodeQueue): boolean =>
       this.isUnresolved(headOf(queue), pendingQueues);
     const isVote = (queue: NodeQueue): boolean => headOf(queue).event.kind === 'accepted';
-    // Promises and votes are replies, so they are blamed only if nothing else is blocked.
-    const suspects = sorted.filter(
+    // Promises and votes are replies to other messages, so one of them is reported as the violation
+    // only if no other kind of event is blocked.
+    const suspectQueues = sortedQueues.filter(
       (queue) => !isVote(queue) && headOf(queue).event.kind !== 'promise',
     );
     return (
-      neverSatisfied.find(isUnresolved) ??
-      sorted.find((queue) => this.isSatisfied(headOf(queue), this.sentMessages)) ??
-      sorted.find((queue) => !isVote(queue) && isUnresolved(queue)) ??
-      neverSatisfied[0] ??
-      sorted.find(isUnresolved) ??
-      (suspects.length > 0 ? suspects : sorted).reduce((furthest, queue) =>
-        headOf(queue).upto > headOf(furthest).upto ? queue : furthest,
+      unsatisfiableQueues.find(isUnresolved) ??
+      sortedQueues.find((queue) => this.isSatisfied(headOf(queue), this.sentMessages)) ??
+      sortedQueues.find((queue) => !isVote(queue) && isUnresolved(queue)) ??
+      unsatisfiableQueues[0] ??
+      sortedQueues.find(isUnresolved) ??
+      (suspectQueues.length > 0 ? suspectQueues : sortedQueues).reduce((longestLogQueue, queue) =>
+        headOf(queue).upto > headOf(longestLogQueue).upto ? queue : longestLogQueue,
       )
     );
   }
 
   private isUnresolved(head: QueuedEvent, pendingQueues: readonly NodeQueue[]): boolean {
     const { ballot = 0 } = head;
-    const missing = describeMissingEvents(head, this.symbols, {
+    const missingEvents = describeMissingEvents(head, this.symbols, {
       counted: this.countedAcceptors(head, this.sentMessages),
       promised: new Set(
         (this.allMessages.promises.get(ballot) ?? [])
@@ -277,19 +285,19 @@ class WholeLogMerger {
       caughtUp: this.progress.caughtUp(),
       fitsAfterEnd: (node) => !pendingQueues.some((queue) => headOf(queue).event.at === node),
     });
-    return resolveFinding(missing, this.blindSpots) !== undefined;
+    return resolveFinding(missingEvents, this.blindSpots) !== undefined;
   }
 }
 
 export function mergeWholeLogTraces(parts: JoinedParts, blindSpots: BlindSpots): Trace {
   const { header, first, warnings } = parts;
-  const ordered = [...new WholeLogMerger(parts, blindSpots).events()];
+  const orderedEvents = [...new WholeLogMerger(parts, blindSpots).events()];
   return {
     file: first.file,
     header: { ...header, order: 'total', linearized: true },
     headerLine: 0,
-    events: ordered.map(({ event }, index) => ({ event, line: index + 1 })),
+    events: orderedEvents.map(({ event }, index) => ({ event, line: index + 1 })),
     warnings,
-    places: [first, ...ordered.map(({ file, line }) => ({ file, line }))],
+    places: [first, ...orderedEvents.map(({ file, line }) => ({ file, line }))],
   };
 }

@@ -51,8 +51,8 @@ class MacroStep {
   }
 
   /**
-   * Returns the ballot's leader, after appending an entry if `appends` is set or if it has no entry
-   * of its own ballot yet.
+   * Returns the ballot's leader. The leader first appends an entry if `appends` is true, or if its
+   * log has no entry of its own ballot yet.
    */
   leaderOf(ballot: Ballot, appends: boolean): BallotLog {
     const findLeader = (): BallotLog =>
@@ -83,7 +83,11 @@ function electLeader(
     )
   )
     return null;
-  if (!quorum.some((from) => macroStep.take(lead(rules, macroStep.state, ballot, quorum, from))))
+  if (
+    !quorum.some((sourceAcceptor) =>
+      macroStep.take(lead(rules, macroStep.state, ballot, quorum, sourceAcceptor)),
+    )
+  )
     return null;
   macroStep.leaderOf(ballot, false);
   return macroStep.steps;
@@ -114,18 +118,18 @@ function voteForLeader(
 }
 
 /**
- * Returns all macro steps from a state. `ballots` are those in which a node may still become
- * leader.
+ * Returns all macro steps (elections and rounds of votes) that are possible in a state. `ballots`
+ * lists the ballots in which a node may still become leader.
  */
 function macroStepsFrom(
   rules: WholeLogRules,
   state: WholeState,
   ballots: readonly Ballot[],
 ): WholeLogStep[][] {
-  const isLed = (ballot: Ballot): boolean =>
+  const hasLeader = (ballot: Ballot): boolean =>
     state.leaders.some((leader) => leader.ballot === ballot);
   const elections = ballots
-    .filter((ballot) => !isLed(ballot))
+    .filter((ballot) => !hasLeader(ballot))
     .flatMap((ballot) =>
       rules.quorums.phase1.map((quorum) => electLeader(rules, state, ballot, membersOf(quorum))),
     );
@@ -163,19 +167,20 @@ export function findDisagreement(
   isPastDeadline: () => boolean = () => false,
 ): WholeLogRun | undefined {
   const isSymmetric = rules.quorums.symmetric;
-  const visited = new Set([stateKey(start, isSymmetric)]);
+  const visitedKeys = new Set([stateKey(start, isSymmetric)]);
   const frontier: WholeLogRun[] = [{ start, transitions: [] }];
   let macroStepCount = 0;
   for (const { transitions } of frontier) {
     for (const steps of macroStepsFrom(rules, transitions.at(-1)?.next ?? start, ballots)) {
       const { next } = steps.at(-1)!;
       const key = stateKey(next, isSymmetric);
-      if (visited.has(key)) continue;
-      visited.add(key);
+      if (visitedKeys.has(key)) continue;
+      visitedKeys.add(key);
       const run = { start, transitions: [...transitions, ...steps] };
       if (hasDisagreement(rules, next)) return run;
       if (++macroStepCount >= maxMacroSteps || isPastDeadline()) return undefined;
-      // No correct step leads from a secure state to a violation.
+      // Prune states that satisfy the inductive invariant: no sequence of correct steps leads from
+      // them to a violation.
       if (!holdsInductiveInvariant(rules, next)) frontier.push(run);
     }
   }

@@ -16,7 +16,10 @@ import {
   SharedLogFactory,
 } from './shared-log.js';
 
-/** Random leaders, each of which truncates an earlier log and appends some entries. */
+/**
+ * Generates a sequence of leaders. Each leader truncates an earlier leader's log and appends some
+ * entries.
+ */
 const elections = fc.array(fc.record({ from: fc.nat(), drop: fc.nat(3), writes: fc.nat(3) }), {
   minLength: 2,
   maxLength: 40,
@@ -36,11 +39,11 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
           { log: logs.empty, plain: EMPTY_LOG },
         ];
         for (const [index, { from, drop, writes }] of leaders.entries()) {
-          const adopted = logPairs[from % logPairs.length]!;
-          const keptLength = Math.max(0, adopted.log.length - drop);
+          const adoptedPair = logPairs[from % logPairs.length]!;
+          const keptLength = Math.max(0, adoptedPair.log.length - drop);
           const [leaderLog, { runs }] = [
-            logs.ledBy(index + 1, cut(adopted.log, keptLength)),
-            logPrefix(adopted.plain, keptLength),
+            logs.ledBy(index + 1, cut(adoptedPair.log, keptLength)),
+            logPrefix(adoptedPair.plain, keptLength),
           ];
           logPairs.push({
             log: { ...leaderLog, length: keptLength + writes },
@@ -54,15 +57,15 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
           logPairs[firstIndex % logPairs.length]!,
           logPairs[secondIndex % logPairs.length]!,
         ];
-        const truncated = {
+        const truncatedPair = {
           log: cut(firstPair.log, upto),
           plain: logPrefix(firstPair.plain, upto),
         };
         expect([
           endOfSharedLog(firstPair.log, stamp),
-          endOfSharedLog(truncated.log, stamp),
-        ]).toEqual([endOf(firstPair.plain, stamp), endOf(truncated.plain, stamp)]);
-        for (const pair of [firstPair, truncated]) {
+          endOfSharedLog(truncatedPair.log, stamp),
+        ]).toEqual([endOf(firstPair.plain, stamp), endOf(truncatedPair.plain, stamp)]);
+        for (const pair of [firstPair, truncatedPair]) {
           const [a, b] = toComparableLogs(pair.log, secondPair.log);
           expect([commonPrefixLength(a, b), isLogPrefixOf(a, b), isLogPrefixOf(b, a)]).toEqual([
             commonPrefixLength(pair.plain, secondPair.plain),
@@ -79,18 +82,18 @@ it("gives shared logs the same ends and common prefixes as the model's plain log
 
 it('interns a recovered log as the same segments that were written', () => {
   const logs = new SharedLogFactory();
-  const first = { ...logs.ledBy(1, logs.empty), length: 3 };
-  const second = { ...logs.ledBy(4, first), length: 5 };
+  const firstLog = { ...logs.ledBy(1, logs.empty), length: 3 };
+  const secondLog = { ...logs.ledBy(4, firstLog), length: 5 };
   expect(
     logs.fromEnds([
       { ballot: 1, length: 3 },
       { ballot: 4, length: 5 },
     ]),
-  ).toEqual(second);
+  ).toEqual(secondLog);
   expect(
     logs.fromEnds([
       { ballot: 1, length: 3 },
       { ballot: 4, length: 5 },
     ]).last,
-  ).toBe(second.last);
+  ).toBe(secondLog.last);
 });

@@ -8,11 +8,14 @@ import type { LogEnd, Stamp, WholeLog } from '../../../../model/whole-log/whole-
 import type { Ballot } from '../../../../model/types.js';
 import { NO_BALLOT } from '../../../../model/types.js';
 
-/** The entries that one leader appended. */
+/** A run of consecutive log entries that one leader appended. */
 export interface LogSegment {
   readonly id: number;
   readonly ballot: Ballot;
-  /** Distinguishes several logs led in the same ballot. It is nonzero only after a violation. */
+  /**
+   * Distinguishes the logs of several leaders in the same ballot. It is nonzero only after a
+   * violation.
+   */
   readonly rivalIndex: number;
   /** The length of the log before this segment. */
   readonly start: number;
@@ -40,13 +43,13 @@ export function logPrefix({ last, length }: SharedLog, upto: number): SharedLog 
 
 /** Returns the ballot and length by which logs are ranked, as the model does for plain logs. */
 export function endOfSharedLog({ last, length }: SharedLog, stamp: Stamp): LogEnd {
-  const isEmpty = stamp === 'entry' && last.start === length;
-  return { ballot: (isEmpty ? last.parent : last).ballot, length };
+  const isLastSegmentEmpty = stamp === 'entry' && last.start === length;
+  return { ballot: (isLastSegmentEmpty ? last.parent : last).ballot, length };
 }
 
 /** Returns the ancestor segment at this depth. */
-export function ancestorAtDepth(from: LogSegment, depth: number): LogSegment {
-  let segment = from;
+export function ancestorAtDepth(startSegment: LogSegment, depth: number): LogSegment {
+  let segment = startSegment;
   while (segment.depth > depth)
     segment = segment.jump.depth >= depth ? segment.jump : segment.parent;
   return segment;
@@ -62,7 +65,10 @@ export function lastCommonSegment(a: LogSegment, b: LogSegment): LogSegment {
   return left;
 }
 
-/** Gives rival logs a slightly higher ballot of their own, for comparing logs only. */
+/**
+ * Returns the segment's ballot for comparing logs. The log of a second leader in the same ballot
+ * gets a slightly higher, fractional ballot, so that the two logs differ.
+ */
 const comparisonBallot = ({ ballot, rivalIndex }: LogSegment): Ballot => ballot + rivalIndex / 16;
 
 /**
@@ -70,10 +76,12 @@ const comparisonBallot = ({ ballot, rivalIndex }: LogSegment): Ballot => ballot 
  * segments are equal, and later ones do not affect a comparison.
  */
 export function toComparableLogs(a: SharedLog, b: SharedLog): readonly [WholeLog, WholeLog] {
-  const last = lastCommonSegment(a.last, b.last);
+  const commonSegment = lastCommonSegment(a.last, b.last);
   const toModelLog = ({ last: lastSegment, length }: SharedLog): WholeLog => {
     const segments =
-      lastSegment === last ? [last] : [last, ancestorAtDepth(lastSegment, last.depth + 1)];
+      lastSegment === commonSegment
+        ? [commonSegment]
+        : [commonSegment, ancestorAtDepth(lastSegment, commonSegment.depth + 1)];
     return {
       runs: segments
         .filter(({ depth }) => depth > 0)

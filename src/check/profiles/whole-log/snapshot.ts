@@ -31,7 +31,7 @@ export interface ClusterSnapshot {
 /** The maximum number of active ballots in a snapshot. */
 export const MAX_ACTIVE_BALLOTS = 12;
 
-/** Returns the acceptors whose promise is below `ballot`. */
+/** Returns the acceptors whose highest promised ballot is below `ballot`. */
 const promisedBelow = ({ symbols, nodes }: WholeLogCheckerState, ballot: Ballot): AcceptorSet =>
   setOf(
     symbols.acceptors.flatMap((id, index) =>
@@ -61,7 +61,8 @@ function isBallotActive(
 }
 
 /**
- * Returns the active ballots, the ballot of the longest chosen log, and that of the current event.
+ * Returns the ballots to include in the model state: those in which entries can still be chosen,
+ * the ballot of the longest chosen log, and the current event's ballot.
  */
 function selectActiveBallots(
   checkerState: WholeLogCheckerState,
@@ -69,20 +70,21 @@ function selectActiveBallots(
 ): BallotState[] {
   const ballotStates = [...checkerState.ballots.all];
   const ledBallots = ballotStates.filter(({ log }) => log !== undefined);
-  const lowest = ledBallots
+  const lowestActiveBallot = ledBallots
     .filter((ballotState) => isBallotActive(checkerState, ballotState))
-    .reduce((minimum, { ballot }) => Math.min(minimum, ballot), Infinity);
-  const chosen = checkerState.chosen.log.last.ballot;
-  const isKept = (ballotState: BallotState): boolean =>
+    .reduce((lowestSoFar, { ballot }) => Math.min(lowestSoFar, ballot), Infinity);
+  const chosenBallot = checkerState.chosen.log.last.ballot;
+  const isInSnapshot = (ballotState: BallotState): boolean =>
     ballotState.ballot === currentBallot ||
-    ballotState.ballot === chosen ||
+    ballotState.ballot === chosenBallot ||
     (ballotState.log === undefined
       ? isBallotActive(checkerState, ballotState)
-      : ballotState.ballot >= lowest);
+      : ballotState.ballot >= lowestActiveBallot);
   return ballotStates
     .filter(
       (ballotState) =>
-        (ballotState.log !== undefined || ballotState.promises.size > 0) && isKept(ballotState),
+        (ballotState.log !== undefined || ballotState.promises.size > 0) &&
+        isInSnapshot(ballotState),
     )
     .sort((a, b) => a.ballot - b.ballot);
 }
@@ -100,7 +102,7 @@ function candidatesIn(ballotState: BallotState): LeaderCandidate[] {
   const names = new Set(
     promises.map(({ to }) => to).filter((to) => to !== '' && to !== ballotState.leader),
   );
-  // The promises name no leader, so any node may use them.
+  // If no promise names its recipient, any node may use the promises to become leader.
   if (names.size === 0 && ballotState.log === undefined) names.add('');
   return [...names].map((name): LeaderCandidate => ({
     ballotState,
@@ -143,8 +145,8 @@ function simplifyLogs(logs: readonly SharedLog[]): {
 }
 
 /**
- * Returns the snapshot, or null if too many ballots are active. `currentBallot` is the ballot of
- * the current event.
+ * Builds the model state from which the counterexample search starts. Returns null if more than
+ * `MAX_ACTIVE_BALLOTS` ballots are active. `currentBallot` is the ballot of the current event.
  */
 export function takeSnapshot(
   checkerState: WholeLogCheckerState,
@@ -173,7 +175,8 @@ export function takeSnapshot(
   ]
     .filter((ballot) => ballot !== NO_BALLOT)
     .sort((a, b) => a - b);
-  // Odd numbers are left free for ballots that the trace does not name.
+  // The trace's ballots get even numbers, which leaves the odd numbers for ballots that the trace
+  // does not mention.
   const numberOf = (ballot: Ballot): Ballot => 2 * (allBallots.indexOf(ballot) + 1);
   const toNumberedLog = (log: SharedLog): WholeLog =>
     toModelLog(log, ({ ballot, rivalIndex }) => numberOf(ballot) + rivalIndex / 16);
@@ -232,8 +235,9 @@ export function takeSnapshot(
 }
 
 /**
- * Returns the indices of the ballots below which an unnamed ballot fits and a quorum could elect
- * its leader. In Raft this can be a second leader of an existing term.
+ * Returns the indices in `allBallots` below which a ballot that the trace does not mention could
+ * exist, and could still get a quorum of promises. In Raft, such a ballot may stand for a second
+ * leader of an existing term.
  */
 function findUnnamedBallotGaps(
   checkerState: WholeLogCheckerState,
@@ -263,26 +267,33 @@ function namesOf(
   allBallots: readonly Ballot[],
   leaders: ReadonlyMap<Ballot, string>,
 ): Names {
-  const top = tokenOf(allBallots.at(-1) ?? NO_BALLOT);
-  const isNumber = header.ballots.kind === 'integer' && String(top ?? 0).length < 30;
-  const ballot = (number: Ballot): string => {
-    const position = ballotOfLeader(number) / 2 - 1;
+  const highestToken = tokenOf(allBallots.at(-1) ?? NO_BALLOT);
+  const hasIntegerBallots =
+    header.ballots.kind === 'integer' && String(highestToken ?? 0).length < 30;
+  const ballot = (ballotNumber: Ballot): string => {
+    const position = ballotOfLeader(ballotNumber) / 2 - 1;
     if (position >= allBallots.length)
-      return isNumber
-        ? String(BigInt(String(top ?? 0)) + BigInt(position - allBallots.length + 1))
+      return hasIntegerBallots
+        ? String(BigInt(String(highestToken ?? 0)) + BigInt(position - allBallots.length + 1))
         : 'new';
-    const isRival = number !== ballotOfLeader(number);
+    const isRival = ballotNumber !== ballotOfLeader(ballotNumber);
     if (Number.isInteger(position))
       return (
         `${names.ballot(allBallots[position]!)}` +
-        (isRival && leaders.get(number) !== ''
-          ? ` (${leaders.get(number) ?? 'another leader'})`
+        (isRival && leaders.get(ballotNumber) !== ''
+          ? ` (${leaders.get(ballotNumber) ?? 'another leader'})`
           : '')
       );
-    const [below, above] = [allBallots[Math.floor(position)], allBallots[Math.ceil(position)]!];
-    return hasBallotBetween(header, tokenOf(below ?? NO_BALLOT), tokenOf(above))
-      ? `new, below ${names.ballot(above)}`
-      : `${names.ballot(above)} (another leader)`;
+    const [lowerBallot, higherBallot] = [
+      allBallots[Math.floor(position)],
+      allBallots[Math.ceil(position)]!,
+    ];
+    return hasBallotBetween(header, tokenOf(lowerBallot ?? NO_BALLOT), tokenOf(higherBallot))
+      ? `new, below ${names.ballot(higherBallot)}`
+      : `${names.ballot(higherBallot)} (another leader)`;
   };
-  return { ...names, ballot: (number) => (number === NO_BALLOT ? 'none' : ballot(number)) };
+  return {
+    ...names,
+    ballot: (ballotNumber) => (ballotNumber === NO_BALLOT ? 'none' : ballot(ballotNumber)),
+  };
 }

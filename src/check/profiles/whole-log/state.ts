@@ -26,7 +26,10 @@ export interface NodeState {
   /** The node's last promise and the leader that received it. An empty `to` means any leader. */
   lastPromise: { readonly ballot: Ballot; readonly to: string };
   log: SharedLog;
-  /** The prefix of the node's log that other nodes may have counted as votes. */
+  /**
+   * The prefix of the node's log that the node has voted for, and that other nodes may have counted
+   * toward a quorum.
+   */
   votedPrefix: SharedLog;
   /** The ballot whose leader's log the node adopted last. */
   followedBallot: Ballot;
@@ -38,28 +41,35 @@ export interface NodeState {
 }
 
 /**
- * A whole-log finding. `missingKinds` are the event kinds that the rule needs and that had not
- * occurred yet; if none ever occurs, the finding is dropped.
+ * A finding in a whole-log trace. `missingKinds` lists the event kinds that the rule needs and that
+ * had not occurred when the finding arose. If none of those kinds ever occurs in the trace, the
+ * finding is dropped.
  */
 export type WholeLogFinding = Finding & { readonly missingKinds: readonly string[] };
 
 /** The details of a rule violation. */
 type ViolationDetails = Pick<Finding, 'expected' | 'got'> & {
   readonly because?: readonly number[];
-  /** For a rule that requires a quorum: the acceptors that do count. */
+  /**
+   * For a rule that requires a quorum: the acceptors whose promises or votes count toward that
+   * quorum.
+   */
   readonly counted?: AcceptorSet;
   /** True if the finding follows from logged fields alone, so that no missing event can explain it. */
   readonly isDefinite?: boolean;
 };
 
-/** The length of a log, as an event of this ballot states it. */
+/** The length of a replicated log as an event states it, with that event's ballot and line. */
 export interface LoggedLength {
   readonly ballot: Ballot;
   readonly length: number;
   readonly line: number;
 }
 
-/** The number of findings that are kept, besides the first agreement violation. */
+/**
+ * The maximum number of findings that are stored. The first agreement violation is stored even
+ * beyond this limit.
+ */
 const MAX_FINDINGS = 100;
 
 export class WholeLogCheckerState {
@@ -75,10 +85,15 @@ export class WholeLogCheckerState {
   /** The longest log that votes have chosen, and the longest that some node considers chosen. */
   chosen: ChosenLog = { log: this.logs.empty, line: 0 };
   believedChosen: ChosenLog = this.chosen;
-  /** The logged lengths that lengths.ts compares. */
+  /**
+   * The longest chosen log and the highest ballot's initial log, by the lengths that events state.
+   * lengths.ts compares the two.
+   */
   longestChosen: LoggedLength | undefined;
   latestLeader: LoggedLength | undefined;
-  /** The findings that follow from logged fields alone. */
+  /**
+   * The findings that follow from logged fields alone, so that no missing event can explain them.
+   */
   readonly definiteFindings = new WeakSet<WholeLogFinding>();
   line = 0;
   /** The lowest ballot that some node prepared, promised or led. */
@@ -88,14 +103,18 @@ export class WholeLogCheckerState {
    * Replication.
    */
   initialBallot = NO_BALLOT;
-  /** Returns true for a finding that a blind spot may explain. Such a finding is not kept here. */
+  /**
+   * Returns true for a finding that events missing from the trace may explain. Such a finding is
+   * not added to `findings`.
+   */
   isUnresolved: (finding: WholeLogFinding, event: TraceEvent, counted: AcceptorSet) => boolean =
     () => false;
   /**
-   * True if the last finding was unresolved. Its missing events are then assumed to have happened.
+   * True if missing events may explain the most recent finding. The checker then continues as if
+   * those events had happened.
    */
   wasUnresolved = false;
-  /** Returns true for a node that may have entries which no event has revealed. */
+  /** Returns true for a node whose replicated log may have entries that no event has revealed. */
   isLogUnknown: (node: string) => boolean = () => false;
   /** Returns false if some node's log file may start after the first ballot. */
   startsAtFirstBallot: () => boolean = () => true;
@@ -141,7 +160,7 @@ export class WholeLogCheckerState {
     this.wasUnresolved = !isDefinite && this.isUnresolved(finding, event, counted);
     const isFirstDisagreement =
       severity === 'consensus' &&
-      !this.findings.some((earlier) => earlier.severity === 'consensus');
+      !this.findings.some((earlierFinding) => earlierFinding.severity === 'consensus');
     if (!this.wasUnresolved && (this.findings.length < MAX_FINDINGS || isFirstDisagreement))
       this.findings.push(finding);
     return false;
@@ -183,9 +202,9 @@ export class WholeLogCheckerState {
     if (end.ballot === NO_BALLOT) return logPrefix(nodeLog, end.length);
     const leaderLog = this.ballots.of(end.ballot).log;
     if (leaderLog !== undefined) return logPrefix(leaderLog, end.length);
-    const chosenBefore = this.ballots.chosenBelow(end.ballot)?.log ?? this.logs.empty;
+    const previouslyChosenLog = this.ballots.chosenBelow(end.ballot)?.log ?? this.logs.empty;
     return {
-      ...this.logs.ledBy(end.ballot, logPrefix(chosenBefore, end.length)),
+      ...this.logs.ledBy(end.ballot, logPrefix(previouslyChosenLog, end.length)),
       length: end.length,
     };
   }

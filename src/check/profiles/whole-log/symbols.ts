@@ -48,14 +48,14 @@ export class WholeLogSymbols {
   };
 
   /**
-   * Parses a logged end of a log. An empty log is always written as [0, 0], whatever the ballot
-   * format.
+   * Parses the `[ballot, length]` pair by which an event identifies the end of a replicated log. An
+   * empty log is always written as [0, 0], whatever the ballot format.
    */
-  readonly endOf = ([formatBallot, length]: WireEnd): LogEnd => ({
+  readonly endOf = ([ballotToken, length]: WireEnd): LogEnd => ({
     ballot:
-      (formatBallot === 0 || formatBallot === '0') && Number(length) === 0
+      (ballotToken === 0 || ballotToken === '0') && Number(length) === 0
         ? NO_BALLOT
-        : this.rankOf(formatBallot),
+        : this.rankOf(ballotToken),
     length: Number(length),
   });
 
@@ -63,7 +63,10 @@ export class WholeLogSymbols {
     (this.header.complete as readonly string[]).includes(kind);
 }
 
-/** The event kinds that each rule needs. It cannot be checked in a trace that has none of them. */
+/**
+ * The event kinds that each whole-log rule needs. A rule cannot be checked in a trace that contains
+ * none of its kinds.
+ */
 export const REQUIRED_KINDS: Readonly<Record<string, readonly string[]>> = {
   'leader-has-quorum': ['promise'],
   'adopts-most-up-to-date': ['promise'],

@@ -30,7 +30,7 @@ const accept = (at: string, ballot: number, upto: number): Line => ({
 });
 const votes = (ballot: number, upto: number, ...ids: string[]): Line[] =>
   ids.map((at) => ({ at, kind: 'accepted', ballot, upto }));
-const chosen = (at: string, ballot: number, upto: number): Line => ({
+const chosenEvent = (at: string, ballot: number, upto: number): Line => ({
   at,
   kind: 'chosen',
   ballot,
@@ -70,7 +70,7 @@ const FIRST_BALLOT = [
   accept('n1', 1, 0),
   accept('n1', 1, 2),
   ...votes(1, 2, 'n1', 'n2'),
-  chosen('n1', 1, 2),
+  chosenEvent('n1', 1, 2),
 ];
 
 /**
@@ -84,7 +84,7 @@ const LEADER_CHANGE: Readonly<Record<Stamp, readonly Line[]>> = {
     accept('n2', 2, 2),
     accept('n2', 2, 3),
     ...votes(2, 3, 'n2', 'n3'),
-    chosen('n2', 2, 3),
+    chosenEvent('n2', 2, 3),
     { at: 'n3', kind: 'decided', upto: 3 },
   ],
   history: [
@@ -92,12 +92,12 @@ const LEADER_CHANGE: Readonly<Record<Stamp, readonly Line[]>> = {
     ...promise(2, 'n3', { n2: [1, 2], n3: [0, 0] }),
     accept('n3', 2, 2),
     ...votes(2, 2, 'n3', 'n2'),
-    chosen('n3', 2, 2),
+    chosenEvent('n3', 2, 2),
     { at: 'n2', kind: 'decided', upto: 2 },
   ],
 };
 
-/** The rules whose violation in `VIOLATIONS` cannot lead to disagreement. */
+/** The rules whose example violation in `VIOLATIONS` cannot lead to disagreement. */
 const HARMLESS_RULES = ['promise-is-highest', 'vote-keeps-promise'];
 
 /** One violating run per rule, with the line of the violation. */
@@ -160,7 +160,7 @@ const VIOLATIONS: readonly (readonly [
     'entry',
     [...FIRST_BALLOT, { at: 'n2', kind: 'accepted', ballot: 1, upto: 1, last: 1 }],
   ],
-  ['chosen-has-votes', 7, 'history', [...FIRST_BALLOT.slice(0, 5), chosen('n1', 1, 2)]],
+  ['chosen-has-votes', 7, 'history', [...FIRST_BALLOT.slice(0, 5), chosenEvent('n1', 1, 2)]],
   [
     'decided-is-chosen',
     7,
@@ -193,9 +193,12 @@ describe('whole-log traces', () => {
         HARMLESS_RULES.includes(rule) ? 'deviates' : 'unsafe',
         `${rule} ${line}`,
       ]);
-      // The merged order may reveal the same invalid event through another rule.
+      // After per-node traces are merged, the same invalid event may be reported under a different
+      // rule, so compare only the event.
       const { first, trace } = checkNodeTraces(await toPerNodeTraces(stamp, events));
-      const { i: _, ...event } = trace.events.find((traced) => traced.line === first!.line)!.event;
+      const { i: _, ...event } = trace.events.find(
+        (tracedEvent) => tracedEvent.line === first!.line,
+      )!.event;
       expect(event).toEqual(events[line - 2]);
     },
   );
@@ -203,19 +206,19 @@ describe('whole-log traces', () => {
   it.each(VIOLATIONS)(
     'minimizes a violation of %s at line %i (%s) to events that are all necessary',
     async (rule, line, stamp, events) => {
-      const minimized = shrink(
+      const minimizedTrace = shrink(
         await parseTrace([{ ...header(stamp), events: events.length }, ...events]),
       )!;
-      expect([minimized.finding.rule, minimized.finding.line]).toEqual([rule, line]);
-      const { events: _, ...first } = { ...minimized.header };
+      expect([minimizedTrace.finding.rule, minimizedTrace.finding.line]).toEqual([rule, line]);
+      const { events: _, ...first } = { ...minimizedTrace.header };
       const rulesOf = async (lines: readonly unknown[]) =>
         check(await parseTrace([first as unknown as Line, ...(lines as Line[])])).findings.map(
           (finding) => finding.rule,
         );
-      expect(await rulesOf(minimized.events)).toContain(rule);
-      for (const at of minimized.events.slice(0, -1).keys())
+      expect(await rulesOf(minimizedTrace.events)).toContain(rule);
+      for (const at of minimizedTrace.events.slice(0, -1).keys())
         expect(
-          await rulesOf(minimized.events.filter((__, position) => position !== at)),
+          await rulesOf(minimizedTrace.events.filter((__, position) => position !== at)),
         ).not.toContain(rule);
     },
   );
@@ -276,12 +279,12 @@ describe('whole-log traces', () => {
       ...promise(4, 'n1', { n1: [2, 1], n2: [2, 1], n3: [0, 0] }),
       accept('n1', 4, 1),
       ...votes(4, 1, 'n1', 'n2', 'n3'),
-      chosen('n1', 4, 1),
+      chosenEvent('n1', 4, 1),
       ...promise(5, 'n5', { n5: [3, 1], n3: [2, 1], n4: [0, 0] }),
       accept('n5', 5, 1),
       accept('n5', 5, 2),
       ...votes(5, 2, 'n5', 'n3', 'n4'),
-      chosen('n5', 5, 2),
+      chosenEvent('n5', 5, 2),
     ];
     const { verdict, findings } = check(
       await parseTrace([header('entry', { nodes: fiveNodes }), ...events]),

@@ -80,8 +80,8 @@ const cases = fc.record({
 const correctCases = cases.map((testCase): TestCase => ({ ...testCase, bug: undefined }));
 
 /**
- * Returns the header in force in a slot, computed by the model's definition from the first event of
- * each epoch.
+ * Returns the header with the quorums in force in a slot. It applies the model's `configurationOf`
+ * to the first `configure` event of each epoch.
  */
 function expectedHeaderForSlot(
   { header, events }: ReturnType<typeof generateRun>,
@@ -97,10 +97,14 @@ function expectedHeaderForSlot(
       members: 0,
       quorums: quorumsOf(toQuorumRule(event, acceptors), acceptors),
     }));
-  const firstPerEpoch = configurations.filter(
-    ({ epoch }, at) => configurations.findIndex((other) => other.epoch === epoch) === at,
+  const firstConfigurationPerEpoch = configurations.filter(
+    ({ epoch }, at) =>
+      configurations.findIndex((otherConfiguration) => otherConfiguration.epoch === epoch) === at,
   );
-  return { ...header, quorums: configurationOf(slot, firstPerEpoch)?.rule ?? header.quorums };
+  return {
+    ...header,
+    quorums: configurationOf(slot, firstConfigurationPerEpoch)?.rule ?? header.quorums,
+  };
 }
 
 /**
@@ -148,7 +152,7 @@ describe('Multi-Paxos traces with reconfiguration', () => {
           });
           // Drop `trim` events, because the checker skips trimmed slots and the reference does not.
           const untrimmedRun = { ...run, events: run.events.filter(({ kind }) => kind !== 'trim') };
-          const expected = findViolatingSlots(untrimmedRun);
+          const expectedResult = findViolatingSlots(untrimmedRun);
           const { findings } = checkMultiPaxos(toTrace(untrimmedRun), {
             explorations: { left: 0 },
             maxErrors: Infinity,
@@ -158,9 +162,9 @@ describe('Multi-Paxos traces with reconfiguration', () => {
               .filter(({ severity, slot }) => slot !== undefined && isSafetySeverity(severity))
               .map(({ slot }) => slot),
           );
-          expect(reportedSlots.size > 0).toBe(expected.length > 0);
-          for (const slot of reportedSlots) expect(expected).toContain(slot);
-          violatingSlotCount += expected.length;
+          expect(reportedSlots.size > 0).toBe(expectedResult.length > 0);
+          for (const slot of reportedSlots) expect(expectedResult).toContain(slot);
+          violatingSlotCount += expectedResult.length;
         }),
         { numRuns: RUNS },
       );
@@ -171,7 +175,7 @@ describe('Multi-Paxos traces with reconfiguration', () => {
   it(`gives the same result with and without the transition cache (${RUNS} runs)`, () => {
     fc.assert(
       fc.property(cases, (testCase) => {
-        const [cached, uncached] = [true, false].map((cachesTransitions) => {
+        const [resultWithCache, resultWithoutCache] = [true, false].map((cachesTransitions) => {
           const trace = toTrace(generateRun(testCase));
           const checker = new StreamingChecker(trace.header, { cachesTransitions });
           for (const { event, line } of trace.events) checker.feed(event, line);
@@ -181,7 +185,7 @@ describe('Multi-Paxos traces with reconfiguration', () => {
             findings: checker.findings,
           };
         }) as [object, object];
-        expect(cached).toEqual(uncached);
+        expect(resultWithCache).toEqual(resultWithoutCache);
       }),
       { numRuns: RUNS },
     );
@@ -240,7 +244,7 @@ describe('Multi-Paxos traces with reconfiguration', () => {
           violations[0]!.rule === 'configuration-of-slot',
           violations[0]!.slot === undefined,
         ]).toEqual(Array.from({ length: 2 }, () => bug !== CONFIGURATION_BUGS[0]));
-        // A reported safety impact must belong to a reported finding.
+        // The finding whose safety impact is reported must be one of the listed findings.
         if (consequence !== undefined) expect(findings).toContain(consequence.finding);
         return;
       }
@@ -357,7 +361,7 @@ describe('configurations', () => {
       [0b00100],
     ],
     ['sets', { kind: 'sets', phase1: [['a3', 'a4']], phase2: [['a3', 'a4']] }, [0b01100]],
-  ] as const)('builds quorums of kind %s from members only', (_kind, quorums, expected) => {
+  ] as const)('builds quorums of kind %s from members only', (_kind, quorums, expectedResult) => {
     const rule = toQuorumRule(
       { members: NEW_MEMBERS, quorums: structuredClone(quorums) as ConfigureEvent['quorums'] },
       ACCEPTORS,
@@ -366,7 +370,7 @@ describe('configurations', () => {
     expect([
       [...phase1Quorums].sort((x, y) => x - y),
       [...phase2Quorums].sort((x, y) => x - y),
-    ]).toEqual([expected, expected]);
+    ]).toEqual([expectedResult, expectedResult]);
   });
 
   it('applies configurations per slot: a promise spans them, and non-members count in no quorum', () => {
@@ -533,8 +537,8 @@ describe('configurations', () => {
       header: configuredHeader('by hand', []),
       events: events.filter(({ at }) => at !== 'l1'),
     });
-    const minimized = shrink(trace)!;
-    expect([minimized.finding.rule, minimized.events.map(({ kind }) => kind)]).toEqual([
+    const minimizedTrace = shrink(trace)!;
+    expect([minimizedTrace.finding.rule, minimizedTrace.events.map(({ kind }) => kind)]).toEqual([
       'agreement',
       ['configure', 'accepted', 'accepted', 'decided'],
     ]);

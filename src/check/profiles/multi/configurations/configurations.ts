@@ -26,11 +26,14 @@ interface EpochRecord extends Configuration {
   readonly firstLoggedBy: { readonly at: string; readonly line: number } | undefined;
   /** Null if the quorums are explicit sets, which can be rebuilt from `quorums`. */
   readonly rule: QuorumRule | null;
-  /** The number of epochs that were known before this one. */
+  /** The number of epochs that were already known when this epoch was first logged. */
   readonly arrivalIndex: number;
   readonly claims: EpochClaim[];
   readonly adopters: Set<string>;
-  /** True once a use of a slot before this epoch's adoption has been reported. */
+  /**
+   * True once the checker has reported that one of this epoch's slots was used before the epoch was
+   * adopted.
+   */
   hasReportedEarlyUse: boolean;
 }
 
@@ -38,7 +41,9 @@ export class Configurations {
   readonly slotUsage: SlotUsage;
   /** The first 100 configuration conflicts, each with the quorums that decide its safety impact. */
   readonly conflicts: ConfigurationConflict[] = [];
-  /** The number of further conflicts that were not recorded. */
+  /**
+   * The number of configuration conflicts beyond `MAX_CONFLICTS`, which are counted but not stored.
+   */
   unrecordedConflicts = 0;
   /** True once some node has adopted a new epoch. */
   hasReconfiguration = false;
@@ -47,7 +52,10 @@ export class Configurations {
   private readonly epochs: EpochRecord[];
   /** The epochs that are in force in some slot, sorted by their first slot. */
   private readonly activeEpochs: EpochRecord[];
-  /** Interns quorum systems by their sets. */
+  /**
+   * The quorum systems seen so far, keyed by their sets of acceptors, so that equal systems share
+   * one object.
+   */
   private readonly quorums = new Map<string, Quorums>();
   private quorumCount = 0;
   /** The quorum systems that were already checked for intersection. */
@@ -55,21 +63,29 @@ export class Configurations {
 
   constructor(
     private readonly header: TraceHeader,
-    initial = quorumsOf(header.quorums, acceptorsOf(header)),
+    initialQuorums = quorumsOf(header.quorums, acceptorsOf(header)),
   ) {
     this.acceptors = acceptorsOf(header);
     this.slotUsage = new SlotUsage(header);
-    this.quorums.set(quorumsKey(initial), initial);
-    this.checkedQuorums.add(initial);
-    const members = [...initial.phase1, ...initial.phase2].reduce((union, set) => union | set, 0);
-    const first: Configuration = { epoch: 0, from: 0, members, quorums: initial };
+    this.quorums.set(quorumsKey(initialQuorums), initialQuorums);
+    this.checkedQuorums.add(initialQuorums);
+    const members = [...initialQuorums.phase1, ...initialQuorums.phase2].reduce(
+      (union, set) => union | set,
+      0,
+    );
+    const initialConfiguration: Configuration = {
+      epoch: 0,
+      from: 0,
+      members,
+      quorums: initialQuorums,
+    };
     this.epochs = [
       {
-        ...first,
+        ...initialConfiguration,
         firstLoggedBy: undefined,
         rule: header.quorums,
         arrivalIndex: 0,
-        claims: [{ configuration: first, holders: new Set() }],
+        claims: [{ configuration: initialConfiguration, holders: new Set() }],
         adopters: new Set(),
         hasReportedEarlyUse: false,
       },
@@ -121,11 +137,11 @@ export class Configurations {
   adopt(checkerContext: CheckerContext, event: ConfigureEvent, line: number): boolean {
     const configuration = this.parseConfiguration(event);
     const index = indexOfEpoch(this.epochs, configuration.epoch);
-    const first =
+    const existingRecord =
       this.epochs[index]?.epoch === configuration.epoch ? this.epochs[index] : undefined;
-    const epochRecord = first ?? this.add(index, configuration, event, line);
+    const epochRecord = existingRecord ?? this.add(index, configuration, event, line);
     const neighbors =
-      first === undefined
+      existingRecord === undefined
         ? [this.epochs[index - 1], this.epochs[index + 1]].filter(
             (neighbor) => neighbor !== undefined,
           )
@@ -137,20 +153,25 @@ export class Configurations {
         event.at,
         this.conflicts.length < MAX_CONFLICTS,
       ) &&
-      first !== undefined &&
-      !sameConfiguration(first, configuration);
-    const earlyUse = this.findEarlyUse(checkerContext, epochRecord, event.at, first === undefined);
+      existingRecord !== undefined &&
+      !sameConfiguration(existingRecord, configuration);
+    const earlyUse = this.findEarlyUse(
+      checkerContext,
+      epochRecord,
+      event.at,
+      existingRecord === undefined,
+    );
     this.checkConfiguration(
       checkerContext,
       {
         announced: configuration,
-        first: isConflicting ? first : undefined,
+        first: isConflicting ? existingRecord : undefined,
         others: neighbors,
         prematureSlot: earlyUse?.slot,
       },
       event.at,
       line,
-      [isConflicting ? first.firstLoggedBy?.line : undefined, earlyUse?.line],
+      [isConflicting ? existingRecord.firstLoggedBy?.line : undefined, earlyUse?.line],
       () => [
         ...(isConflicting
           ? findQuorumMixes(epochRecord.claims, this.previousQuorums(epochRecord), this.header)
@@ -167,9 +188,9 @@ export class Configurations {
           : [mergeQuorums(this.previousQuorums(epochRecord), epochRecord.quorums)]),
       ],
     );
-    if (first === undefined)
+    if (existingRecord === undefined)
       this.checkQuorumIntersection(checkerContext, epochRecord, event.at, line);
-    return first === undefined;
+    return existingRecord === undefined;
   }
 
   /** Reports a slot that was used before the configuration in force there was adopted. */
@@ -194,22 +215,23 @@ export class Configurations {
   }
 
   /**
-   * Returns a use of one of the epoch's slots that precedes this node's adoption of it. This
-   * applies only if `configure` events are complete.
+   * Returns an event that used one of the epoch's slots before node `at` adopted the epoch. Returns
+   * undefined if there is none, or if `configure` events are not declared complete.
    */
   private findEarlyUse(
     checkerContext: CheckerContext,
     epochRecord: EpochRecord,
     at: string,
-    isNew: boolean,
+    isNewEpoch: boolean,
   ): SlotUse | undefined {
-    const isFirst = !epochRecord.adopters.has(at);
+    const isFirstAdoption = !epochRecord.adopters.has(at);
     epochRecord.adopters.add(at);
-    if (!isFirst || epochRecord.epoch === 0 || !isComplete(checkerContext, 'configure'))
+    if (!isFirstAdoption || epochRecord.epoch === 0 || !isComplete(checkerContext, 'configure'))
       return undefined;
-    // Uses by other nodes count only in real-time order; the node's own proposals always count.
+    // Another node's use of a slot is known to be earlier only if the trace is in real-time order.
+    // The node's own proposals are known to be earlier in any trace.
     const uses = [
-      isNew && checkerContext.compiled.isInOrder ? this.slotUsage.highestUse : undefined,
+      isNewEpoch && checkerContext.compiled.isInOrder ? this.slotUsage.highestUse : undefined,
       this.slotUsage.highestProposalBy(at),
     ];
     const earlyUse = uses.find(
@@ -227,7 +249,11 @@ export class Configurations {
     because: readonly (number | undefined)[],
     quorumMixes: () => readonly QuorumMix[],
   ): void {
-    const { announced: configuration, first, prematureSlot: earlyUse } = context;
+    const {
+      announced: configuration,
+      first: initialConfiguration,
+      prematureSlot: earlyUse,
+    } = context;
     if (this.conflicts.length >= MAX_CONFLICTS) {
       if (!allows(configurationOfSlot, context)) this.unrecordedConflicts += 1;
       return;
@@ -245,7 +271,7 @@ export class Configurations {
         got: `configure: epoch ${configuration.epoch} from slot ${configuration.from}`,
         because,
         expected:
-          first !== undefined
+          initialConfiguration !== undefined
             ? 'what was said of this epoch before'
             : earlyUse !== undefined
               ? `this line before any use of slot ${earlyUse}`
@@ -277,8 +303,8 @@ export class Configurations {
   /** Returns the quorums that would be in force at this epoch's first slot without this epoch. */
   private previousQuorums({ from, epoch, quorums }: EpochRecord): Quorums {
     return (
-      this.epochs.filter((other) => other.from <= from && other.epoch < epoch).at(-1)?.quorums ??
-      quorums
+      this.epochs.filter((otherEpoch) => otherEpoch.from <= from && otherEpoch.epoch < epoch).at(-1)
+        ?.quorums ?? quorums
     );
   }
 
@@ -338,16 +364,17 @@ export class Configurations {
   }
 
   /**
-   * Inserts an epoch into `activeEpochs`. An epoch that starts no earlier than a higher one is in
-   * force nowhere.
+   * Inserts an epoch into `activeEpochs`. An epoch whose first slot is at or after that of a
+   * higher-numbered epoch is in force in no slot, and is left out.
    */
   private activate(epochRecord: EpochRecord): void {
     const { activeEpochs } = this;
     const index = indexOfEpoch(activeEpochs, epochRecord.epoch);
     if (index < activeEpochs.length && activeEpochs[index]!.from <= epochRecord.from) return;
-    let first = index;
-    while (first > 0 && activeEpochs[first - 1]!.from >= epochRecord.from) first -= 1;
-    activeEpochs.splice(first, index - first, epochRecord);
+    let firstReplacedIndex = index;
+    while (firstReplacedIndex > 0 && activeEpochs[firstReplacedIndex - 1]!.from >= epochRecord.from)
+      firstReplacedIndex -= 1;
+    activeEpochs.splice(firstReplacedIndex, index - firstReplacedIndex, epochRecord);
   }
 }
 

@@ -52,31 +52,33 @@ export const mergeQuorums = (...mixes: readonly QuorumMix[]): QuorumMix => ({
   phase2: [...new Set(mixes.flatMap(({ phase2 }) => phase2))],
 });
 
-/** The roles that count votes. */
+/** The node roles that count votes toward a phase 2 quorum. */
 const VOTE_COUNTING_ROLES: readonly Role[] = ['leader', 'learner'];
 
 /**
- * Returns the quorums in use when nodes disagree on an epoch, once for each slot at which some
- * version starts. Until its version starts, a node uses `previousQuorums`.
+ * Returns the quorums in use when nodes disagree on an epoch's configuration. The result has one
+ * entry for each slot at which some version of the configuration starts. Before its own version
+ * starts, a node uses `previousQuorums`.
  *
  * Only leaders and learners matter, because acceptors need not know the configuration. Nodes that
- * logged nothing are assumed to use the header's version, or else the first that a leader or
- * learner logged.
+ * logged no version are assumed to use the header's version, or else the first version that a
+ * leader or learner logged.
  */
 export function findQuorumMixes(
   claims: readonly EpochClaim[],
   previousQuorums: Quorums,
   { nodes }: Pick<TraceHeader, 'nodes'>,
 ): QuorumMix[] {
-  const isHolder = ({ holders }: EpochClaim, roles: readonly Role[]): boolean =>
+  const isLoggedByRole = ({ holders }: EpochClaim, roles: readonly Role[]): boolean =>
     nodes.some((node) => holders.has(node.id) && node.roles.some((role) => roles.includes(role)));
   const silentNodes = nodes.filter(({ id }) => claims.every(({ holders }) => !holders.has(id)));
-  // The header's version has no holders, because no node needs to log it.
+  // An empty `holders` set identifies the header's configuration, which no node needs to log.
   const defaultClaim =
-    claims.find((claim) => claim.holders.size === 0 || isHolder(claim, VOTE_COUNTING_ROLES)) ??
-    claims[0];
+    claims.find(
+      (claim) => claim.holders.size === 0 || isLoggedByRole(claim, VOTE_COUNTING_ROLES),
+    ) ?? claims[0];
   const hasRole = (claim: EpochClaim, roles: readonly Role[]): boolean =>
-    isHolder(claim, roles) ||
+    isLoggedByRole(claim, roles) ||
     (claim === defaultClaim &&
       silentNodes.some((node) => node.roles.some((role) => roles.includes(role))));
   const startSlots = [...new Set(claims.map(({ configuration }) => configuration.from))].sort(
@@ -105,8 +107,8 @@ export const toExplicitSetsRule = (
 };
 
 /**
- * Returns a small quorum rule that contains two disjoint quorums of one mix, or null if all quorums
- * intersect.
+ * Returns a small quorum rule that contains a disjoint phase 1 and phase 2 quorum from one of
+ * `quorumMixes`, or null if all quorums intersect.
  */
 export function findDisjointQuorumRule(
   quorumMixes: readonly QuorumMix[],
@@ -117,10 +119,11 @@ export function findDisjointQuorumRule(
     if (disjointPair === null) continue;
     const [phase1Quorum, phase2Quorum] = disjointPair;
     const closestQuorum = (sets: readonly AcceptorSet[]): AcceptorSet =>
-      sets.reduce((best, set) =>
-        sizeOf(set & ~(phase1Quorum | phase2Quorum)) < sizeOf(best & ~(phase1Quorum | phase2Quorum))
+      sets.reduce((closestSet, set) =>
+        sizeOf(set & ~(phase1Quorum | phase2Quorum)) <
+        sizeOf(closestSet & ~(phase1Quorum | phase2Quorum))
           ? set
-          : best,
+          : closestSet,
       );
     return toExplicitSetsRule(
       {

@@ -14,8 +14,8 @@ export class SlotUsage {
   private line = 0;
   private readonly proposals = new Map<string, SlotUse>();
   /**
-   * True if `configure` events are complete. Only then does it matter when a node adopts a
-   * configuration.
+   * True if the header declares `configure` events complete. Only then can the checker tell that a
+   * node proposed in a slot before it adopted that slot's configuration.
    */
   readonly tracksProposals: boolean;
 
@@ -24,8 +24,8 @@ export class SlotUsage {
   }
 
   /**
-   * Records an event in a slot. Unless `tracksProposals` is set, only slots above the highest so
-   * far matter.
+   * Records that an event used a slot. Unless `tracksProposals` is set, the call has an effect only
+   * for a slot above `highestSlot`.
    */
   record(slot: number, event: TraceEvent, line: number): void {
     if (

@@ -17,11 +17,12 @@ const SLOTS = 400;
 const NO_IMPACT_SEARCH = { explorations: { left: 0 } };
 
 /**
- * Field orders that real programs write: the index last, the index after the node, or alphabetical.
+ * The JSON field orders that real programs write: the event index `i` last, `i` after the node id,
+ * or all fields in alphabetical order.
  */
 const FIELD_ORDERS: readonly ((event: TraceEvent, i: number) => TraceEvent)[] = [
   (event, i) => ({ ...event, i }),
-  ({ at, ...rest }, i) => ({ at, i, ...rest }),
+  ({ at, ...otherFields }, i) => ({ at, i, ...otherFields }),
   (event, i) =>
     Object.fromEntries(
       Object.entries({ ...event, i }).sort(([a], [b]) => (a < b ? -1 : 1)),
@@ -95,25 +96,28 @@ it(
             order: 'per-node',
             ...(arePairs && { ballots: { kind: 'pair' } }),
           };
-          const parts = writeNodeLogs(
+          const nodeLogs = writeNodeLogs(
             arePairs ? withPairBallots(events) : events,
             header,
             fieldOrder,
             chunkBytes,
           );
           feedSpy.mockClear();
-          const withFastPath = summarize(await checkMultiPaxosNodeLogs(parts, NO_IMPACT_SEARCH));
+          const resultWithFastPath = summarize(
+            await checkMultiPaxosNodeLogs(nodeLogs, NO_IMPACT_SEARCH),
+          );
           fedCount += feedSpy.mock.calls.length;
           totalCount += events.length;
-          // An order consumer disables the fast path.
-          const withoutFastPath = summarize(
-            await checkMultiPaxosNodeLogs(parts, NO_IMPACT_SEARCH, {
+          // Passing a consumer for the merged events disables the fast path that skips repetitive
+          // lines.
+          const resultWithoutFastPath = summarize(
+            await checkMultiPaxosNodeLogs(nodeLogs, NO_IMPACT_SEARCH, {
               begin: () => undefined,
               event: () => undefined,
             }),
           );
-          if (!isDeepStrictEqual(withFastPath, withoutFastPath))
-            expect(withFastPath).toEqual(withoutFastPath);
+          if (!isDeepStrictEqual(resultWithFastPath, resultWithoutFastPath))
+            expect(resultWithFastPath).toEqual(resultWithoutFastPath);
         },
       ),
       { numRuns: RUNS },

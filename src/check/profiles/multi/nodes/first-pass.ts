@@ -22,7 +22,10 @@ import { BallotRanks } from '../slots/ranks.js';
 /** The multiplier that packs a file index and a line number into one number. */
 const LINES_PER_FILE = 2 ** 40;
 
-/** Numbers lines across files. Traces that share a file share its numbering. */
+/**
+ * Gives each line of several log files a number that is unique across the files. Traces in the same
+ * file share that file's range of numbers.
+ */
 export class LineNumbers {
   private readonly fileOf: readonly number[];
 
@@ -30,30 +33,35 @@ export class LineNumbers {
     this.fileOf = files.map((file) => files.indexOf(file));
   }
 
-  readonly of = (part: number, line: number): number => this.fileOf[part]! * LINES_PER_FILE + line;
+  readonly of = (logIndex: number, line: number): number =>
+    this.fileOf[logIndex]! * LINES_PER_FILE + line;
 
   readonly ofPlace = ({ file, line }: Required<SourcePosition>): number =>
     this.files.indexOf(file) * LINES_PER_FILE + line;
 
-  readonly placeOf = (number: number): Required<SourcePosition> => ({
-    file: this.files[Math.floor(number / LINES_PER_FILE)]!,
-    line: number % LINES_PER_FILE,
+  readonly placeOf = (lineNumber: number): Required<SourcePosition> => ({
+    file: this.files[Math.floor(lineNumber / LINES_PER_FILE)]!,
+    line: lineNumber % LINES_PER_FILE,
   });
 }
 
 /**
- * Returns true for a cumulative vote (`upto`) in a trace without complete proposals, where its
- * values are unknown.
+ * Returns true if the event is a cumulative vote (`upto`) whose values are unknown, because the
+ * trace does not log every proposal.
  */
 export const isUnknownVote = (event: TraceEvent, { complete }: TraceHeader): boolean =>
   event.kind === 'accepted' && event.upto !== undefined && !complete.includes('accept');
 
-/** Returns the header of the merged logs. Votes for unknown values may have been cast at any time. */
-export function mergedHeaderOf(parts: readonly NodeLog[]): TraceHeader {
-  const { header } = parts[0]!.trace;
-  const hasUnknownVotes = parts.some(
-    (part) =>
-      part.hasUnknownVotes ?? part.trace.events.some(({ event }) => isUnknownVote(event, header)),
+/**
+ * Returns the header for the merged per-node logs. If any log has cumulative votes for unknown
+ * values, the header no longer declares votes complete.
+ */
+export function mergedHeaderOf(nodeLogs: readonly NodeLog[]): TraceHeader {
+  const { header } = nodeLogs[0]!.trace;
+  const hasUnknownVotes = nodeLogs.some(
+    (logIndex) =>
+      logIndex.hasUnknownVotes ??
+      logIndex.trace.events.some(({ event }) => isUnknownVote(event, header)),
   );
   const complete = header.complete.filter((kind) => kind !== 'accepted' || !hasUnknownVotes);
   return { ...header, order: 'total', linearized: true, complete };
@@ -63,7 +71,10 @@ export interface MergeResult {
   readonly checker: StreamingChecker;
   /** The index of each node's last event. */
   readonly lastIndices: ReadonlyMap<string, string>;
-  /** The first events that were taken before their `cause`, by line number. */
+  /**
+   * The first events that had to be merged before the event named in their `cause` field, keyed by
+   * line number.
+   */
   readonly tooEarly: ReadonlyMap<number, WaitChain>;
 }
 
@@ -74,7 +85,7 @@ const MAX_REPORTED_EARLY_EVENTS = 50;
 
 /** Reads, merges and checks all logs in one pass. Throws TraceError. */
 export async function mergeNodeLogs(
-  parts: readonly NodeLog[],
+  nodeLogs: readonly NodeLog[],
   header: TraceHeader,
   lineNumbers: LineNumbers,
   blindSpots: BlindSpots,
@@ -86,12 +97,13 @@ export async function mergeNodeLogs(
   const tooEarly = new Map<number, WaitChain>();
 
   orderConsumer?.begin(header);
-  const files = parts.map(({ trace }) => trace.file);
+  const files = nodeLogs.map(({ trace }) => trace.file);
   const rankOf = header.complete.includes('promise')
     ? null
     : (event: TraceEvent & { readonly ballot?: BallotToken }) =>
         event.ballot === undefined ? 0 : ranks.of(event.ballot);
-  // The fast path skips events, so it cannot be used when the caller needs the order.
+  // The fast path skips events without parsing them, so it cannot be used when the caller needs the
+  // merged events.
   const fastPath =
     rankOf === null && orderConsumer === undefined && constraints === undefined
       ? new RepeatedLineFastPath(checker, null, {
@@ -99,30 +111,31 @@ export async function mergeNodeLogs(
           skipNext: (at) => merger.skipNext(at),
         })
       : null;
-  const readers = parts.map(({ trace, open }, part) => {
+  const readers = nodeLogs.map(({ trace, open }, logIndex) => {
     if (open === null) return new BufferedPart(trace.file, trace);
-    // The reader must see every event if the header declares an event count.
+    // Lines cannot be skipped if the header declares an event count, because the reader must see
+    // every event to verify it.
     const skip: LineSkipper | undefined =
       trace.header.events === undefined && fastPath !== null
         ? (bytes, start, line) =>
             checker.eventCount < MIN_FAST_PATH_EVENTS
               ? null
-              : fastPath.skip(bytes, start, lineNumbers.of(part, line))
+              : fastPath.skip(bytes, start, lineNumbers.of(logIndex, line))
         : undefined;
     return new PartReader(trace.file, trace.headerLine, open(), skip);
   });
   const merger: NodeLogMerger = new NodeLogMerger(readers, header.nodes, {
     isReady: (event, level) => checker.isReady(event, level),
-    feed: ({ event, line, isIgnored }, part) => {
+    feed: ({ event, line, isIgnored }, logIndex) => {
       if (isIgnored) return;
-      orderConsumer?.event(event, { file: files[part]!, line });
-      blindSpots.survey.see(event, lineNumbers.of(part, line));
-      checker.feed(event, lineNumbers.of(part, line));
-      fastPath?.learn(event, lineNumbers.of(part, line));
+      orderConsumer?.event(event, { file: files[logIndex]!, line });
+      blindSpots.survey.see(event, lineNumbers.of(logIndex, line));
+      checker.feed(event, lineNumbers.of(logIndex, line));
+      fastPath?.learn(event, lineNumbers.of(logIndex, line));
     },
-    force: ({ line }, part, cause) => {
+    force: ({ line }, logIndex, cause) => {
       if (cause !== null && tooEarly.size < MAX_REPORTED_EARLY_EVENTS)
-        tooEarly.set(lineNumbers.of(part, line), describeWait(cause, files));
+        tooEarly.set(lineNumbers.of(logIndex, line), describeWait(cause, files));
     },
     rankOf,
     compare: (a, b) => compareByBallotAndSlot(ranks, a, b),
@@ -139,8 +152,8 @@ export async function mergeNodeLogs(
       { expected: 'logs that can be checked in memory', got: error.message, hint: error.hint },
     );
   }
-  for (const [part, { trace }] of parts.entries())
-    blindSpots.addPart(trace, [...readers[part]!.queues.keys()]);
+  for (const [logIndex, { trace }] of nodeLogs.entries())
+    blindSpots.addPart(trace, [...readers[logIndex]!.queues.keys()]);
   return { checker, lastIndices: merger.lastIndices(), tooEarly };
 }
 
@@ -151,10 +164,11 @@ type SortableEvent = TraceEvent & {
 
 /** Compares two events by ballot, then by slot, where both have these fields. */
 function compareByBallotAndSlot(ranks: BallotRanks, a: SortableEvent, b: SortableEvent): number {
-  const byBallot =
+  const ballotOrder =
     a.ballot === undefined || b.ballot === undefined ? 0 : ranks.of(a.ballot) - ranks.of(b.ballot);
   return (
-    byBallot || (a.slot === undefined || b.slot === undefined ? 0 : Number(a.slot) - Number(b.slot))
+    ballotOrder ||
+    (a.slot === undefined || b.slot === undefined ? 0 : Number(a.slot) - Number(b.slot))
   );
 }
 
@@ -162,7 +176,9 @@ function describeWait(cause: Exclude<AwaitedCause, null>, files: readonly string
   if (cause.next === undefined) return [];
   const {
     line: { event, line },
-    part,
+    part: logIndex,
   } = cause.next;
-  return [{ how: cause.isNext ? 'needed' : 'earlier', file: files[part]!, line, kind: event.kind }];
+  return [
+    { how: cause.isNext ? 'needed' : 'earlier', file: files[logIndex]!, line, kind: event.kind },
+  ];
 }

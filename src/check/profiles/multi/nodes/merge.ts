@@ -26,14 +26,17 @@ export interface MergeConsumer {
   readonly isReady: (event: TraceEvent, level: ReadinessLevel) => boolean;
   readonly feed: (line: PartLine, part: number) => void;
   /**
-   * Called before an event is taken although it is not ready. `cause` says what its `cause` field
-   * still waits for.
+   * Called before an event is merged although its prerequisites have not been merged. The `cause`
+   * argument describes the event named in its `cause` field, if it still waits for that event.
    */
   readonly force?: (line: PartLine, part: number, cause: AwaitedCause) => void;
-  /** Set if promises are not logged. Ready events are then taken in ballot order, lowest first. */
+  /**
+   * Returns the rank of an event's ballot. It is non-null if promises are not logged; the merge
+   * then takes ready events in ballot order, lowest first.
+   */
   readonly rankOf: ((event: TraceEvent) => number) | null;
   /** Orders the next events of blocked nodes: the one that likely happened first comes first. */
-  readonly compare: (a: TraceEvent, other: TraceEvent) => number;
+  readonly compare: (a: TraceEvent, b: TraceEvent) => number;
   /**
    * Ordering constraints to respect where possible. They refer to lines as `lineOf` numbers them.
    */
@@ -42,9 +45,10 @@ export interface MergeConsumer {
 }
 
 /**
- * Describes an event whose `cause` has not been taken. `next` is the next event of the cause's
- * node, or undefined if that node has no more, and `isNext` is true if it is the cause itself. Null
- * if the event waits for something else.
+ * Describes why an event must wait: the event named in its `cause` field has not been merged yet.
+ * `next` is the next unmerged event of the node that logged the cause, or undefined if that node
+ * has no more events. `isNext` is true if `next` is the cause itself. The value is null if the
+ * event waits for something other than its `cause`.
  */
 export type AwaitedCause = {
   readonly next: { readonly line: PartLine; readonly part: number } | undefined;
@@ -54,8 +58,8 @@ export type AwaitedCause = {
 /** The maximum number of events buffered while earlier events are still unread. */
 const MAX_BUFFERED_EVENTS = 1_000_000;
 /**
- * When each file has shown one node only, a node that none has shown within this many events is
- * assumed to have no log.
+ * If every file so far contains only one node, a node that has not appeared within this many
+ * buffered events is assumed to have no log.
  */
 const UNSEEN_NODE_LOOKAHEAD_EVENTS = 200_000;
 
@@ -69,7 +73,9 @@ interface NodeCursor {
   readonly senderLevel: number;
   /** The index of the node's next event. */
   nextIndex: number;
-  /** The log that held the node's last event, and most likely holds the next. */
+  /**
+   * The index of the log that held the node's previous event, and most likely holds its next event.
+   */
   part: number;
 }
 
@@ -77,8 +83,8 @@ export class NodeLogMerger {
   private readonly cursors: readonly NodeCursor[];
   private readonly byNode: ReadonlyMap<string, NodeCursor>;
   /**
-   * The order in which nodes get a turn. Receivers come before senders, which keeps the nodes close
-   * together.
+   * The order in which the merge visits the nodes. Message receivers come before senders, so that
+   * no node's log is read far ahead of the others.
    */
   private readonly turnOrder: NodeCursor[];
 
@@ -109,9 +115,9 @@ export class NodeLogMerger {
       if (this.advance('all')) continue;
       if (await this.readAhead()) continue;
       if (this.advance('most')) continue;
-      const blocked = this.cursors.filter((cursor) => this.head(cursor) !== undefined);
-      if (blocked.length === 0) break;
-      this.force(blocked);
+      const blockedCursors = this.cursors.filter((cursor) => this.head(cursor) !== undefined);
+      if (blockedCursors.length === 0) break;
+      this.force(blockedCursors);
     }
     for (const cursor of this.cursors) this.rejectLeftoverEvents(cursor);
   }
@@ -122,13 +128,13 @@ export class NodeLogMerger {
     if (lastPartHead !== undefined && Number(lastPartHead.event.i) === cursor.nextIndex)
       return lastPartHead;
     for (let part = 0; part < this.parts.length; part++) {
-      const traced = this.parts[part]!.head(cursor.node);
-      if (traced === undefined) continue;
-      const index = Number(traced.event.i);
-      if (index < cursor.nextIndex) throw this.duplicateIndexError(cursor, part, traced);
+      const headLine = this.parts[part]!.head(cursor.node);
+      if (headLine === undefined) continue;
+      const index = Number(headLine.event.i);
+      if (index < cursor.nextIndex) throw this.duplicateIndexError(cursor, part, headLine);
       if (index !== cursor.nextIndex) continue;
       cursor.part = part;
-      return traced;
+      return headLine;
     }
     return undefined;
   }
@@ -150,8 +156,8 @@ export class NodeLogMerger {
   }
 
   /**
-   * Reads further in case a ready event is still unread. Returns false if reading further cannot
-   * help.
+   * Reads further into the logs, in case an event that could be merged is still unread. Returns
+   * false if reading further cannot help.
    */
   private async readAhead(): Promise<boolean> {
     const unreadParts = this.parts.filter(({ isEnded }) => !isEnded);
@@ -174,9 +180,9 @@ export class NodeLogMerger {
 
   /** Returns true if the node's next event may be further down in one of the unread logs. */
   private mayBeUnread({ node }: NodeCursor, unreadParts: readonly BufferedPart[]): boolean {
-    const isOneFileEach =
+    const hasOneNodePerFile =
       this.parts.length > 1 && this.parts.every(({ queues }) => queues.size <= 1);
-    if (!isOneFileEach || unreadParts.some(({ queues }) => queues.has(node))) return true;
+    if (!hasOneNodePerFile || unreadParts.some(({ queues }) => queues.has(node))) return true;
     const isUnseen = !this.parts.some(({ queues }) => queues.has(node));
     return (
       isUnseen &&
@@ -184,7 +190,9 @@ export class NodeLogMerger {
     );
   }
 
-  /** Takes some ready events, and returns false if there are none. */
+  /**
+   * Merges some events whose prerequisites are met at `level`, and returns false if there are none.
+   */
   private advance(level: ReadinessLevel): boolean {
     if (this.consumer.rankOf !== null) {
       const readyCursors = this.cursors.filter((cursor) => this.isReady(cursor, level));
@@ -194,11 +202,11 @@ export class NodeLogMerger {
     }
     const { turnOrder } = this;
     const tryNode = (candidate: NodeCursor): boolean => this.drainNode(candidate, level);
-    // Try leaders first: a proposal without its promises unblocks more events than a vote without
-    // its proposal.
+    // At the relaxed readiness level, try leaders first: merging a proposal without its promises
+    // unblocks more events than merging a vote without its proposal.
     const cursor = (level === 'all' ? turnOrder : [...turnOrder].reverse()).find(tryNode);
     if (cursor === undefined) return false;
-    // Move the node behind its peers, so that they go first next time.
+    // Move the node behind the other nodes of its sender level, so that they get the next turn.
     turnOrder.splice(turnOrder.indexOf(cursor), 1);
     const insertionIndex = turnOrder.findIndex(
       ({ senderLevel }) => senderLevel > cursor.senderLevel,
@@ -208,7 +216,8 @@ export class NodeLogMerger {
   }
 
   /**
-   * Takes one node's events while they are ready and can be read, and returns true if it took any.
+   * Merges one node's events for as long as they are ready and can be read. Returns true if at
+   * least one event was merged.
    */
   private drainNode(cursor: NodeCursor, level: ReadinessLevel): boolean {
     const { nextIndex } = cursor;
@@ -259,21 +268,24 @@ export class NodeLogMerger {
   /**
    * Breaks a deadlock by taking an event that is not ready, or by dropping an ordering constraint.
    */
-  private force(blocked: readonly NodeCursor[]): void {
+  private force(blockedCursors: readonly NodeCursor[]): void {
     const { constraints } = this.consumer;
-    const rootBlockers = constraints === undefined ? this.findRootBlockers(blocked) : blocked;
+    const rootBlockers =
+      constraints === undefined ? this.findRootBlockers(blockedCursors) : blockedCursors;
     const safeCursor = rootBlockers.find((cursor) => this.isReady(cursor, 'safety'));
     if (safeCursor !== undefined) {
       this.take(safeCursor);
       return;
     }
-    const lines = blocked.map((candidate) => this.lineNumberOf(candidate, this.head(candidate)!));
+    const lines = blockedCursors.map((candidate) =>
+      this.lineNumberOf(candidate, this.head(candidate)!),
+    );
     const dueLine = constraints?.nextInSlotOrder(lines);
     if (dueLine === undefined && constraints?.relax() === true) return;
     const cursor =
       dueLine === undefined
-        ? (constraints === undefined ? rootBlockers : this.findRootBlockers(blocked))[0]!
-        : blocked[lines.indexOf(dueLine)]!;
+        ? (constraints === undefined ? rootBlockers : this.findRootBlockers(blockedCursors))[0]!
+        : blockedCursors[lines.indexOf(dueLine)]!;
     const line = this.head(cursor)!;
     this.consumer.force?.(
       line,
@@ -283,35 +295,49 @@ export class NodeLogMerger {
     this.take(cursor);
   }
 
-  /** Returns the blocked nodes that are not merely waiting for another, the likeliest cause first. */
-  private findRootBlockers(blocked: readonly NodeCursor[]): NodeCursor[] {
+  /**
+   * Returns the blocked nodes that are not merely waiting for another blocked node. The node most
+   * likely to have caused the deadlock comes first.
+   */
+  private findRootBlockers(blockedCursors: readonly NodeCursor[]): NodeCursor[] {
     const eventOf = (cursor: NodeCursor): TraceEvent => this.head(cursor)!.event;
-    const waitsFor = (waitingCursor: NodeCursor, other: NodeCursor): boolean => {
+    const waitsFor = (waitingCursor: NodeCursor, otherCursor: NodeCursor): boolean => {
       const event = eventOf(waitingCursor);
-      return this.parts[other.part]!.someAhead(other.node, LOOKAHEAD_EVENTS, (laterEvent) =>
-        needsEvent(event, laterEvent),
+      return this.parts[otherCursor.part]!.someAhead(
+        otherCursor.node,
+        LOOKAHEAD_EVENTS,
+        (laterEvent) => needsEvent(event, laterEvent),
       );
     };
-    const sorted = [...blocked].sort((a, b) => this.consumer.compare(eventOf(a), eventOf(b)));
-    const independentCursor = sorted.find(
-      (cursor) => !sorted.some((other) => other !== cursor && waitsFor(cursor, other)),
+    const sortedCursors = [...blockedCursors].sort((a, b) =>
+      this.consumer.compare(eventOf(a), eventOf(b)),
     );
-    return independentCursor === undefined ? rootCauses(sorted, waitsFor) : [independentCursor];
+    const independentCursor = sortedCursors.find(
+      (cursor) =>
+        !sortedCursors.some(
+          (otherCursor) => otherCursor !== cursor && waitsFor(cursor, otherCursor),
+        ),
+    );
+    return independentCursor === undefined
+      ? rootCauses(sortedCursors, waitsFor)
+      : [independentCursor];
   }
 
   private describeAwaitedCause({ event: { cause } }: PartLine): AwaitedCause {
-    const owner = this.byNode.get(cause!.at)!;
-    const line = this.head(owner);
+    const causeCursor = this.byNode.get(cause!.at)!;
+    const line = this.head(causeCursor);
     return {
-      next: line && { line, part: owner.part },
-      isNext: Number(cause!.i) === owner.nextIndex,
+      next: line && { line, part: causeCursor.part },
+      isNext: Number(cause!.i) === causeCursor.nextIndex,
     };
   }
 
   private withLowestBallot(candidates: readonly NodeCursor[]): NodeCursor {
     const rankOf = this.consumer.rankOf ?? (() => 0);
     const rank = (cursor: NodeCursor): number => rankOf(this.head(cursor)!.event);
-    return candidates.reduce((lowest, cursor) => (rank(cursor) < rank(lowest) ? cursor : lowest));
+    return candidates.reduce((lowestCursor, cursor) =>
+      rank(cursor) < rank(lowestCursor) ? cursor : lowestCursor,
+    );
   }
 
   private take(cursor: NodeCursor): void {
@@ -343,14 +369,14 @@ export class NodeLogMerger {
 
   private rejectLeftoverEvents({ node, nextIndex }: NodeCursor): void {
     for (const reader of this.parts) {
-      const leftover = reader.head(node);
-      if (leftover === undefined) continue;
+      const leftoverLine = reader.head(node);
+      if (leftoverLine === undefined) continue;
       throw traceError(
         'INDEX_GAP',
-        { file: reader.file, line: leftover.line, field: 'i' },
+        { file: reader.file, line: leftoverLine.line, field: 'i' },
         {
           expected: `the event ${nextIndex} of ${showJson(node)}`,
-          got: `event ${showJson(leftover.event.i)}`,
+          got: `event ${showJson(leftoverLine.event.i)}`,
           hint:
             'count the events of each node from 0 without gaps; if a file of this node was not ' +
             'given, give it; if lines are lost, write an event of the kind "lost"',

@@ -21,7 +21,10 @@ import { projectOntoSlot, namedSlotsOf } from '../slots/projection.js';
 import { MAX_EXPLANATION_STEPS } from '../../../types/result.js';
 
 const RUNS = process.env.PAXCHECK_SLOW === 'all' ? 2_000 : process.env.PAXCHECK_SLOW ? 40 : 15;
-/** Fewer runs than `RUNS`, because each safety impact search takes about a second. */
+/**
+ * The number of runs for tests that search for a violation's safety impact. It is at most `RUNS`,
+ * because each search takes about a second.
+ */
 const IMPACT_RUNS = process.env.PAXCHECK_SLOW === 'all' ? 300 : process.env.PAXCHECK_SLOW ? 40 : 15;
 const EVENT_KINDS = logHeader('').complete;
 
@@ -66,16 +69,16 @@ function generateNodeLogs({
     ),
     order: 'per-node',
   };
-  const byNode = new Map<string, TraceEvent[]>();
+  const eventsByNode = new Map<string, TraceEvent[]>();
   for (const event of events) {
-    const nodeEvents = byNode.get(event.at) ?? [];
-    byNode.set(event.at, [...nodeEvents, { ...event, i: nodeEvents.length }]);
+    const nodeEvents = eventsByNode.get(event.at) ?? [];
+    eventsByNode.set(event.at, [...nodeEvents, { ...event, i: nodeEvents.length }]);
   }
-  const fileByNode = [...byNode.keys()].map((node, index) => [node, index % files] as const);
+  const fileByNode = [...eventsByNode.keys()].map((node, index) => [node, index % files] as const);
   const parts = Array.from({ length: files }, (_, file): NodeLog => {
     const fileEvents = fileByNode
       .filter(([, at]) => at === file)
-      .flatMap(([node]) => byNode.get(node)!);
+      .flatMap(([node]) => eventsByNode.get(node)!);
     const text = Buffer.from(writeTrace(header, fileEvents));
     const open = async function* () {
       for (let start = 0; start < text.length; start += 500)
@@ -86,7 +89,7 @@ function generateNodeLogs({
       open,
     };
   });
-  return { header, byNode, parts };
+  return { header, byNode: eventsByNode, parts };
 }
 
 /** Drops a random event, or changes its ballot, value or slot. */
@@ -107,9 +110,10 @@ function mutate(events: TraceEvent[], random: () => number, slots: number): void
  * The reference implementation: orders each slot separately, and returns true if one violates a
  * safety rule in every order.
  */
-function hasViolation({ header, byNode }: NodeLogSet): boolean {
-  const allEvents = [...byNode.values()].flat();
-  // Include the first slot of each promise, even if no other event names it.
+function hasViolation({ header, byNode: eventsByNode }: NodeLogSet): boolean {
+  const allEvents = [...eventsByNode.values()].flat();
+  // Also check the first slot that each promise covers (`from`), even if no other event names that
+  // slot.
   const slots = new Set([
     0,
     ...allEvents.flatMap((event) => [
@@ -128,11 +132,13 @@ function hasViolation({ header, byNode }: NodeLogSet): boolean {
     ),
   );
   return [...slots].some((slot) => {
-    const slotEventsByNode = [...byNode].map(([node, events]): [string, PartEvent[]] => [
+    const slotEventsByNode = [...eventsByNode].map(([node, events]): [string, PartEvent[]] => [
       node,
       events.flatMap((event, index) => {
-        const projected = projectOntoSlot(event, slot);
-        return projected === null ? [] : [{ event: projected, file: node, line: index + 2 }];
+        const projectedEvent = projectOntoSlot(event, slot);
+        return projectedEvent === null
+          ? []
+          : [{ event: projectedEvent, file: node, line: index + 2 }];
       }),
     ]);
     const { trace } = linearize({
@@ -140,15 +146,17 @@ function hasViolation({ header, byNode }: NodeLogSet): boolean {
       first: { file: 'x', line: 1 },
       byNode: new Map(slotEventsByNode.filter(([, events]) => events.length > 0)),
       lastIndexByNode: new Map(
-        slotEventsByNode.map(([node]) => [node, String(byNode.get(node)!.length - 1)]),
+        slotEventsByNode.map(([node]) => [node, String(eventsByNode.get(node)!.length - 1)]),
       ),
       warnings: [],
     });
-    const compiled = compileTrace(trace);
+    const compiledTrace = compileTrace(trace);
     return (
-      findViolations(compiled, trace.events).some(({ severity }) => isSafetySeverity(severity)) ||
+      findViolations(compiledTrace, trace.events).some(({ severity }) =>
+        isSafetySeverity(severity),
+      ) ||
       (slot >= firstSearchedSlot &&
-        isContradiction(compiled, trace.events, { left: MAX_EXPLANATION_STEPS }))
+        isContradiction(compiledTrace, trace.events, { left: MAX_EXPLANATION_STEPS }))
     );
   });
 }
@@ -178,8 +186,8 @@ describe('per-node Multi-Paxos logs', () => {
             generateNodeLogs({ ...testCase, bug: undefined }).parts,
           );
           expect(result.findings.filter(({ severity }) => isSafetySeverity(severity))).toEqual([]);
-          // A valid order exists, so `inconclusive` is allowed only if nothing was exercised or a
-          // slot was not searched.
+          // The run is correct, so `inconclusive` is allowed only if no safety rule was exercised
+          // or some slot was not searched for unlogged events.
           expect([
             result.verdict === 'inconclusive' && result.tested && result.log?.unsearched === 0,
             result.log?.wrongSlots,
@@ -230,11 +238,11 @@ describe('per-node Multi-Paxos logs', () => {
           for (const [node, nodeEvents] of logs.byNode)
             expect(events.filter(({ at }) => at === node)).toEqual(nodeEvents);
           expect(events).toHaveLength([...logs.byNode.values()].flat().length);
-          const rechecked = check(traceIn(writeTrace(header, events)), options());
-          expect(rechecked.log?.notJudged).toBe(0);
+          const recheckResult = check(traceIn(writeTrace(header, events)), options());
+          expect(recheckResult.log?.notJudged).toBe(0);
           if (verdict === 'conforms' || verdict === 'unsafe')
-            expect(rechecked.verdict).toBe(verdict);
-          counts[rechecked.verdict === verdict ? 'same' : 'graver']++;
+            expect(recheckResult.verdict).toBe(verdict);
+          counts[recheckResult.verdict === verdict ? 'same' : 'graver']++;
           verdicts.set(verdict, (verdicts.get(verdict) ?? 0) + 1);
         }),
         { numRuns: IMPACT_RUNS },
@@ -290,7 +298,8 @@ describe('per-node Multi-Paxos logs', () => {
           const realTimeResult = check(traceIn(writeTrace(header, events)), {
             explorations: { left: 0 },
           });
-          // Only the real order shows whether such a vote had been proposed before the crash.
+          // If a crash kept a vote from being logged, only the real event order shows whether its
+          // value had been proposed before the crash.
           const hasUnloggedVote =
             realTimeResult.findings[0]?.rule === 'promise-reports-highest-vote' &&
             events.some(({ kind }) => kind === 'crash');
@@ -329,11 +338,11 @@ describe('the merged order of per-node logs', () => {
   const nodes = ['a1', 'a2', 'a3', 'p1', 'p2', 'l1', 'l2'];
   /** Builds one log per node from each node's events. */
   const buildNodeLogs = (
-    byNode: Readonly<Record<string, readonly object[]>>,
+    eventsByNode: Readonly<Record<string, readonly object[]>>,
     complete: readonly string[] = EVENT_KINDS,
   ): NodeLog[] =>
     nodes.flatMap((at): NodeLog[] => {
-      const events = (byNode[at] ?? []).map((event, i) => ({
+      const events = (eventsByNode[at] ?? []).map((event, i) => ({
         line: i + 2,
         event: { at, ...event, i } as unknown as TraceEvent,
       }));
@@ -598,10 +607,10 @@ describe('the merged order of per-node logs', () => {
         ...logHeader('a run', ['prepare', 'accept', 'accepted', 'decided']),
         order: 'per-node',
       };
-      const byNode = new Map<string, TraceEvent[]>();
+      const eventsByNode = new Map<string, TraceEvent[]>();
       const logEvent = (at: string, event: object): void => {
-        const nodeEvents = byNode.get(at) ?? [];
-        byNode.set(at, nodeEvents);
+        const nodeEvents = eventsByNode.get(at) ?? [];
+        eventsByNode.set(at, nodeEvents);
         nodeEvents.push({ at, ...event, i: nodeEvents.length } as TraceEvent);
       };
       for (let slot = 0; slot < 150; slot++) {
@@ -616,7 +625,7 @@ describe('the merged order of per-node logs', () => {
             value: hasViolation && slot === 140 && at === 'a2' ? 'wrong' : value,
           });
       }
-      const parts = [...byNode].map(([at, nodeEvents]): NodeLog => ({
+      const parts = [...eventsByNode].map(([at, nodeEvents]): NodeLog => ({
         trace: {
           file: at,
           header,

@@ -36,17 +36,17 @@ import type { CumulativeVotes } from '../slots/cumulative-votes.js';
  * were checked. Throws TraceError if the logs do not belong to one run.
  */
 export async function analyzeNodeLogs(
-  parts: readonly NodeLog[],
+  nodeLogs: readonly NodeLog[],
   context: CheckContext,
   orderConsumer?: OrderedEventConsumer,
 ): Promise<Analysis> {
   const { blindSpots } = context;
-  const [first] = parts as [NodeLog, ...NodeLog[]];
-  for (const { trace } of parts) assertSameRun(first.trace, trace);
-  const header = mergedHeaderOf(parts);
-  const lineNumbers = new LineNumbers(parts.map(({ trace }) => trace.file));
+  const [firstLog] = nodeLogs as [NodeLog, ...NodeLog[]];
+  for (const { trace } of nodeLogs) assertSameRun(firstLog.trace, trace);
+  const header = mergedHeaderOf(nodeLogs);
+  const lineNumbers = new LineNumbers(nodeLogs.map(({ trace }) => trace.file));
   const { checker, lastIndices, tooEarly } = await mergeNodeLogs(
-    parts,
+    nodeLogs,
     header,
     lineNumbers,
     blindSpots,
@@ -58,16 +58,17 @@ export async function analyzeNodeLogs(
     blindSpots.mayExist && firstPass.suspectSlots.length > 0
       ? new CausalHorizon(header)
       : undefined;
-  const eventsInSlot = await collectSlotEvents(parts, firstPass.examinedSlots, header, {
+  const eventsInSlot = await collectSlotEvents(nodeLogs, firstPass.examinedSlots, header, {
     implicitPromises,
     cumulativeVotes: checker.cumulativeVotes,
     horizon,
   });
   if (horizon !== undefined)
-    for (const part of parts) await forEachEvent(part, ({ event }) => horizon.seeMessage(event));
+    for (const nodeLog of nodeLogs)
+      await forEachEvent(nodeLog, ({ event }) => horizon.seeMessage(event));
 
   const places: Required<SourcePosition>[] = [
-    { file: first.trace.file, line: first.trace.headerLine },
+    { file: firstLog.trace.file, line: firstLog.trace.headerLine },
   ];
   const slots = firstPass.examinedSlots.map((slot): SlotTrace => {
     const slotHeader = checker.configurations.headerForSlot(slot);
@@ -89,18 +90,21 @@ export async function analyzeNodeLogs(
       implicitPromiseLines: new Set(
         events.filter(({ event }) => implicitPromises.has(event)).map(({ line }) => line),
       ),
-      unexplained: new Map([...unexplained].map(([line, wait]) => [line + offset, wait])),
+      unexplained: new Map([...unexplained].map(([line, waitChain]) => [line + offset, waitChain])),
       trace: { ...trace, events, places },
     };
   });
   const prematureEvents = new Map(
-    [...tooEarly].map(([line, wait]) => [places.push(lineNumbers.placeOf(line)) - 1, wait]),
+    [...tooEarly].map(([line, waitChain]) => [
+      places.push(lineNumbers.placeOf(line)) - 1,
+      waitChain,
+    ]),
   );
   relocateFindings(checker, lineNumbers, places);
-  const warnings = parts.flatMap(({ trace: { file, warnings: fileWarnings } }) =>
+  const warnings = nodeLogs.flatMap(({ trace: { file, warnings: fileWarnings } }) =>
     fileWarnings.map((warning) => ({ ...warning, file })),
   );
-  const traceInfo = { file: first.trace.file, header, headerLine: 0, warnings, places };
+  const traceInfo = { file: firstLog.trace.file, header, headerLine: 0, warnings, places };
   const analysis = analyzeReplicatedLog(
     firstPass,
     traceInfo,
@@ -112,7 +116,7 @@ export async function analyzeNodeLogs(
     (firstPass.suspectSlots.length > 0 || analysis.findings.length > 0)
   )
     await mergeInReportedOrder(
-      parts,
+      nodeLogs,
       header,
       lineNumbers,
       blindSpots,
@@ -122,7 +126,10 @@ export async function analyzeNodeLogs(
   return analysis;
 }
 
-/** The number of violating slots whose own event order the merged order preserves. */
+/**
+ * The maximum number of violating slots whose individual event order is preserved in the merged
+ * trace.
+ */
 const MAX_CONSTRAINED_SLOTS = 10;
 
 /**
@@ -135,11 +142,11 @@ function buildOrderConstraints(
   lineNumbers: LineNumbers,
 ): OrderConstraints {
   const orderedFindings = consequence === undefined ? findings : [consequence.finding, ...findings];
-  const firstPerSlot = [
+  const firstFindingPerSlot = [
     ...new Map([...orderedFindings].reverse().map((finding) => [finding.slot, finding])).values(),
   ].reverse();
   return new OrderConstraints(
-    firstPerSlot.slice(0, MAX_CONSTRAINED_SLOTS).flatMap(({ slot, line }): SlotOrder[] => {
+    firstFindingPerSlot.slice(0, MAX_CONSTRAINED_SLOTS).flatMap(({ slot, line }): SlotOrder[] => {
       const trace = slots.find((entry) => entry.slot === slot)?.trace;
       const numberOf = (placeIndex: number): number =>
         lineNumbers.ofPlace(trace!.places![placeIndex]!);
@@ -147,7 +154,7 @@ function buildOrderConstraints(
         ? []
         : [
             {
-              lines: trace.events.map((traced) => numberOf(traced.line)),
+              lines: trace.events.map((tracedEvent) => numberOf(tracedEvent.line)),
               violatingLine: numberOf(line),
             },
           ];
@@ -156,21 +163,22 @@ function buildOrderConstraints(
 }
 
 /**
- * Merges all events again, in an order in which the violations have the causes that were reported.
+ * Merges all events again, in an order that puts each reported violation after the events that were
+ * reported as its causes.
  */
 async function mergeInReportedOrder(
-  parts: readonly NodeLog[],
+  nodeLogs: readonly NodeLog[],
   header: TraceHeader,
   lineNumbers: LineNumbers,
   { trust, unit }: BlindSpots,
   orderConsumer: OrderedEventConsumer,
   constraints: OrderConstraints,
 ): Promise<MergeResult> {
-  // Use fresh blind spots, because the events have been surveyed once already.
+  // Use a new BlindSpots object, because the existing one has already counted these events.
   const createBlindSpots = (): BlindSpots => new BlindSpots(header, trust, unit);
   try {
     return await mergeNodeLogs(
-      parts,
+      nodeLogs,
       header,
       lineNumbers,
       createBlindSpots(),
@@ -180,13 +188,16 @@ async function mergeInReportedOrder(
   } catch (error) {
     // The constraints may require buffering too many events. Fall back to an unconstrained order.
     if (!(error instanceof TraceError) || error.code !== 'LIMIT') throw error;
-    return await mergeNodeLogs(parts, header, lineNumbers, createBlindSpots(), orderConsumer);
+    return await mergeNodeLogs(nodeLogs, header, lineNumbers, createBlindSpots(), orderConsumer);
   }
 }
 
 type EventsByNode = Map<string, PartEvent[]>;
 
-/** `unnamed` collects the multi-slot promises that do not name the projected slot. */
+/**
+ * The state shared by the projections of per-node logs onto slots. `implicitPromises` collects the
+ * multi-slot promises that cover the projected slot without naming it.
+ */
 interface ProjectionInputs {
   readonly implicitPromises: Set<TraceEvent>;
   readonly cumulativeVotes: CumulativeVotes;
@@ -194,10 +205,11 @@ interface ProjectionInputs {
 }
 
 /**
- * Reads the logs again, and returns a function that gives each node's events as one slot sees them.
+ * Reads the logs again. Returns a function that gives, for one slot, each node's events projected
+ * onto that slot.
  */
 async function collectSlotEvents(
-  parts: readonly NodeLog[],
+  nodeLogs: readonly NodeLog[],
   slots: readonly number[],
   header: TraceHeader,
   { implicitPromises, cumulativeVotes, horizon }: ProjectionInputs,
@@ -211,40 +223,40 @@ async function collectSlotEvents(
     nodes.add(event.at);
     horizon?.seeAnswer(event);
     const position: EventPosition = { timeline: event.at, order: Number(event.i) };
-    const isNamed = onlySlotOf(event) !== undefined || isElectionEvent(event);
-    for (const slot of isNamed ? namedSlotsOf(event) : slots) {
+    const affectsNamedSlotsOnly = onlySlotOf(event) !== undefined || isElectionEvent(event);
+    for (const slot of affectsNamedSlotsOnly ? namedSlotsOf(event) : slots) {
       const isCumulativeVote =
         event.kind === 'accepted' && event.upto !== undefined && Number(event.upto) >= slot;
-      const projected = isCumulativeVote ? event : projectOntoSlot(event, slot);
-      if (projected !== null)
-        eventsBySlot.get(slot)?.push({ event: projected, place, ...position });
+      const projectedEvent = isCumulativeVote ? event : projectOntoSlot(event, slot);
+      if (projectedEvent !== null)
+        eventsBySlot.get(slot)?.push({ event: projectedEvent, place, ...position });
     }
     if (isElectionEvent(event)) elections.add(event, place, position);
   };
   if (slots.length > 0)
-    for (const part of parts)
-      await forEachEvent(part, ({ event, line }) =>
-        collect(event, { file: part.trace.file, line }),
+    for (const nodeLog of nodeLogs)
+      await forEachEvent(nodeLog, ({ event, line }) =>
+        collect(event, { file: nodeLog.trace.file, line }),
       );
   return (slot, slotHeader) => {
     const slotEvents = eventsBySlot.get(slot)!;
     const electionEvents = elections.eventsForSlot(slot, slotHeader, slotEvents);
     for (const { event } of electionEvents)
       if (event.kind === 'promise') implicitPromises.add(event);
-    const byNode: EventsByNode = new Map([...nodes].map((node) => [node, []]));
+    const eventsByNode: EventsByNode = new Map([...nodes].map((node) => [node, []]));
     for (const { event, place, timeline } of [...slotEvents, ...electionEvents].sort(
       (a, b) => a.order - b.order,
     ))
-      byNode.get(timeline)!.push({ event, ...place });
-    for (const [node, events] of byNode) if (events.length === 0) byNode.delete(node);
-    expandCumulativeVotes(byNode, new BallotRanks(header), cumulativeVotes);
-    return byNode;
+      eventsByNode.get(timeline)!.push({ event, ...place });
+    for (const [node, events] of eventsByNode) if (events.length === 0) eventsByNode.delete(node);
+    expandCumulativeVotes(eventsByNode, new BallotRanks(header), cumulativeVotes);
+    return eventsByNode;
   };
 }
 
 async function forEachEvent(
   { trace, open }: NodeLog,
-  onEvent: (traced: TracedEvent) => void,
+  onEvent: (tracedEvent: TracedEvent) => void,
 ): Promise<void> {
   if (open === null) {
     trace.events.forEach(onEvent);
@@ -268,7 +280,7 @@ async function forEachEvent(
 function expandCumulativeVotes(
   events: EventsByNode,
   ranks: BallotRanks,
-  upto: CumulativeVotes,
+  cumulativeVotes: CumulativeVotes,
 ): void {
   const proposals = [...events.values()]
     .flat()
@@ -287,13 +299,13 @@ function expandCumulativeVotes(
         const impliedVotes = proposals
           .filter(hasBallot(event.ballot))
           .map(({ value }) =>
-            upto.isAscending(ranks.of(event.ballot))
+            cumulativeVotes.isAscending(ranks.of(event.ballot))
               ? impliedVoteOf(event, value)
               : unknownVotesMarker(event),
           );
-        return impliedVotes.map((projected) => ({
+        return impliedVotes.map((projectedEvent) => ({
           ...entry,
-          event: { ...projected, ...(event.i !== undefined && { i: event.i }) },
+          event: { ...projectedEvent, ...(event.i !== undefined && { i: event.i }) },
         }));
       }),
     );
@@ -310,17 +322,20 @@ function relocateFindings(
   places: Required<SourcePosition>[],
 ): void {
   const placeOf = (line: number): number => places.push(lineNumbers.placeOf(line)) - 1;
-  const relocated = new Map(
+  const relocatedFindings = new Map(
     checker.findings.map((finding) => [
       finding,
       { ...finding, because: finding.because.map(placeOf), line: placeOf(finding.line) },
     ]),
   );
-  checker.findings.splice(0, relocated.size, ...relocated.values());
+  checker.findings.splice(0, relocatedFindings.size, ...relocatedFindings.values());
   const { conflicts } = checker.configurations;
   conflicts.splice(
     0,
     conflicts.length,
-    ...conflicts.map((conflict) => ({ ...conflict, finding: relocated.get(conflict.finding)! })),
+    ...conflicts.map((conflict) => ({
+      ...conflict,
+      finding: relocatedFindings.get(conflict.finding)!,
+    })),
   );
 }

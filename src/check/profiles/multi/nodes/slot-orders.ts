@@ -1,22 +1,25 @@
 /**
- * Constrains the merged order so that it reproduces the reported violations. A violation's impact
- * depends on the events of its slot that precede it, and each violating slot was ordered
- * separately. Where possible, the merged order keeps the same events before each violation, and the
- * others after it in their slot order.
+ * Constrains the merged order of per-node logs so that it reproduces the reported violations. A
+ * violation's safety impact depends on which events of its slot precede it, and each violating slot
+ * was ordered separately. Where possible, the merged order keeps the same events before each
+ * violation, and keeps the slot's remaining events after it, in the order found for the slot.
  */
 
 /** One slot's lines, split at its violation. */
 interface SlotConstraint {
   readonly violatingLine: number;
-  /** The lines that must precede the violation and have not been taken yet. */
+  /** The lines that must precede the violation and have not been merged yet. */
   readonly linesBefore: Set<number>;
-  /** The lines that must follow the violation and have not been taken yet, in order. */
+  /** The lines that must follow the violation and have not been merged yet, in order. */
   readonly linesAfter: Set<number>;
-  /** True once the violating line has been taken. */
+  /** True once the violating line has been merged. */
   isPastViolation: boolean;
 }
 
-/** A slot's line numbers in the order found for it, and its violating line. */
+/**
+ * The line numbers of one slot's events, in the order in which the slot was checked, and the line
+ * of its violation.
+ */
 export interface SlotOrder {
   readonly lines: readonly number[];
   readonly violatingLine: number;
@@ -64,8 +67,8 @@ export class OrderConstraints {
   }
 
   /**
-   * Breaks a deadlock: returns the one of `lines` that is next in its slot's order, whether or not
-   * it is ready.
+   * Breaks a deadlock in the merge: returns the element of `lines` that comes next in its slot's
+   * order, whether or not its prerequisites are met.
    */
   nextInSlotOrder(lines: readonly number[]): number | undefined {
     const nextLines = this.constraints.map(

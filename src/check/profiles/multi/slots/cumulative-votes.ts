@@ -15,7 +15,8 @@ interface BallotProposals {
   /** The highest `upto` of each acceptor. */
   readonly votedUpTo: Map<string, number>;
   /**
-   * For each acceptor, the slots at or below its highest `upto` that were proposed after that vote.
+   * For each acceptor, the slots that its highest cumulative vote (`upto`) would cover but that
+   * were proposed only after that vote.
    */
   readonly lateSlots: Map<string, number[]>;
 }
@@ -31,11 +32,11 @@ export class CumulativeVotes {
         ballot,
         (proposals = { ranges: [], isAscending: true, votedUpTo: new Map(), lateSlots: new Map() }),
       );
-    const last = proposals.ranges.at(-1);
-    if (last !== undefined && slot >= last.first && slot <= last.last + 1)
-      last.last = Math.max(last.last, slot);
+    const lastRange = proposals.ranges.at(-1);
+    if (lastRange !== undefined && slot >= lastRange.first && slot <= lastRange.last + 1)
+      lastRange.last = Math.max(lastRange.last, slot);
     else {
-      if (last !== undefined && slot < last.first) proposals.isAscending = false;
+      if (lastRange !== undefined && slot < lastRange.first) proposals.isAscending = false;
       proposals.ranges.push({ first: slot, last: slot });
     }
     for (const [acceptor, votedUpTo] of proposals.votedUpTo)
@@ -80,7 +81,10 @@ export class CumulativeVotes {
     }
   }
 
-  /** Drops the ranges that end at or below `upto`, in which no further votes are checked. */
+  /**
+   * Drops the ranges of proposed slots that end at or below `upto`. No further votes are checked in
+   * those slots.
+   */
   forget(upto: number): void {
     for (const proposals of this.byBallot.values()) {
       const remainingRanges = proposals.ranges.filter(({ last }) => last > upto);

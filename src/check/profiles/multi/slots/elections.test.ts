@@ -18,12 +18,12 @@ const ACCEPTORS = ['a1', 'a2', 'a3'];
  * Generates many elections, some of which propose in slot 0, with occasional invalid or missing
  * events.
  */
-function generateElections(seed: number, count: number): TraceEvent[] {
+function generateElections(seed: number, electionTotal: number): TraceEvent[] {
   const nextRandom = randomNumbers(seed, 0);
   const chance = (probability: number): boolean => nextRandom() / 2 ** 32 < probability;
   const votes = new Map<string, { ballot: number; value: string; slot: number }>();
   const events: object[] = [];
-  for (let ballot = 1; ballot <= count; ballot++) {
+  for (let ballot = 1; ballot <= electionTotal; ballot++) {
     if (!chance(0.01)) events.push({ at: chance(0.5) ? 'p1' : 'p2', kind: 'prepare', ballot });
     const promisers = ACCEPTORS.filter(() => chance(0.8));
     for (const at of promisers) {
@@ -36,10 +36,10 @@ function generateElections(seed: number, count: number): TraceEvent[] {
       });
     }
     if (!chance(0.15) || (promisers.length < 2 && !chance(0.1))) continue;
-    const highest = promisers
+    const highestVote = promisers
       .flatMap((at) => votes.get(at) ?? [])
       .sort((a, b) => b.ballot - a.ballot)[0];
-    const value = highest?.value ?? `v${ballot}`;
+    const value = highestVote?.value ?? `v${ballot}`;
     events.push({ at: 'p1', kind: 'accept', ballot, slot: 0, value });
     for (const at of ACCEPTORS) {
       if (!chance(0.4)) continue;
@@ -69,14 +69,14 @@ describe('a slot that sees many elections', () => {
     () => {
       let [omittedCount, violationCount] = [0, 0];
       fc.assert(
-        fc.property(fc.integer(), fc.integer({ min: 5, max: 40 }), (seed, count) => {
-          const events = generateElections(seed, count);
-          const [filtered, unfiltered] = [
+        fc.property(fc.integer(), fc.integer({ min: 5, max: 40 }), (seed, electionTotal) => {
+          const events = generateElections(seed, electionTotal);
+          const [filteredSlot, unfilteredSlot] = [
             projectSlotZero(events, 0),
             projectSlotZero(events, Infinity),
           ];
-          const [filteredResult, unfilteredResult] = [filtered, unfiltered].map(({ trace }) =>
-            readDecision(trace, { explorations: { left: 0 } }),
+          const [filteredResult, unfilteredResult] = [filteredSlot, unfilteredSlot].map(
+            ({ trace }) => readDecision(trace, { explorations: { left: 0 } }),
           );
           const [expectedFinding, actualFinding] = [unfilteredResult, filteredResult].map(
             (result) => result!.findings.find(isSafetyFinding),
@@ -92,7 +92,7 @@ describe('a slot that sees many elections', () => {
             expectedFinding?.rule,
             expectedFinding?.got,
           ]);
-          omittedCount += unfiltered.trace.events.length - filtered.trace.events.length;
+          omittedCount += unfilteredSlot.trace.events.length - filteredSlot.trace.events.length;
           violationCount += Number(expectedFinding !== undefined);
         }),
         { numRuns: RUNS },

@@ -20,7 +20,7 @@ import type { SlotRangeFields } from './projection.js';
 import { projectOntoSlot, firstUnnamedSlot, namedSlotsOf } from './projection.js';
 import { isUnknownVotesMarker } from '../../../rules/hidden-votes.js';
 
-/** Up to this many elections, all are kept. */
+/** If a trace has at most this many leader elections, every slot's trace keeps all of them. */
 const MAX_UNFILTERED_ELECTIONS = 100;
 
 /**
@@ -32,7 +32,7 @@ export interface EventPosition {
   readonly order: number;
 }
 
-/** An event as one slot sees it, with the location of its line. */
+/** An event projected onto one slot, with the location of its line in the log file. */
 export interface SlotEvent<Place> extends EventPosition {
   readonly event: TraceEvent;
   readonly place: Place;
@@ -42,14 +42,20 @@ interface ElectionEvent<Place> extends SlotEvent<Place> {
   readonly original: TraceEvent;
   readonly from: number;
   readonly floor: number;
-  /** The slots that the event names. They see a different projection of it. */
+  /**
+   * The slots that the event names explicitly. Its projection onto those slots differs from
+   * `event`.
+   */
   readonly namedSlots: readonly number[];
 }
 
 interface Election<Place> {
   readonly ballot: number;
   readonly events: ElectionEvent<Place>[];
-  /** The sequence of senders and event kinds. It is equal for elections that went the same way. */
+  /**
+   * The election's sequence of senders and event kinds. Elections with equal signatures are treated
+   * as identical.
+   */
   signature: string;
 }
 
@@ -62,8 +68,8 @@ export class Elections<Place> {
   private readonly ranks: BallotRanks;
   private readonly highestPromiseByNode = new Map<string, number>();
   /**
-   * The ballots of out-of-order promises, and of the promises that they follow. Their elections are
-   * always kept.
+   * The ballots that an acceptor promised after an equal or higher ballot, and those higher
+   * ballots. The elections of these ballots are never filtered out.
    */
   private readonly irregularBallots = new Set<number>();
   private runs: readonly (readonly Election<Place>[])[] | undefined;
@@ -102,9 +108,9 @@ export class Elections<Place> {
 
     this.runs = undefined;
     if (event.kind === 'prepare') return;
-    const highest = this.highestPromiseByNode.get(event.at) ?? 0;
-    if (ballot <= highest) this.irregularBallots.add(ballot).add(highest);
-    this.highestPromiseByNode.set(event.at, Math.max(ballot, highest));
+    const highestPromise = this.highestPromiseByNode.get(event.at) ?? 0;
+    if (ballot <= highestPromise) this.irregularBallots.add(ballot).add(highestPromise);
+    this.highestPromiseByNode.set(event.at, Math.max(ballot, highestPromise));
   }
 
   /**
@@ -117,14 +123,16 @@ export class Elections<Place> {
     slotEvents: readonly SlotEvent<Place>[],
   ): SlotEvent<Place>[] {
     // With incomplete proposals or votes, any ballot may hold an unlogged vote.
-    const areAllNeeded =
+    const needsAllElections =
       this.byBallot.size <= this.maxUnfiltered ||
       !complete.includes('accept') ||
       !complete.includes('accepted') ||
       slotEvents.some(({ event }) => isUnknownVotesMarker(event));
-    const selected = areAllNeeded ? this.byBallot.values() : this.selectElections(slot, slotEvents);
+    const selectedElections = needsAllElections
+      ? this.byBallot.values()
+      : this.selectElections(slot, slotEvents);
     const electionEvents: SlotEvent<Place>[] = [];
-    for (const { events } of selected) {
+    for (const { events } of selectedElections) {
       for (const entry of events) {
         if (slot < entry.from || entry.namedSlots.includes(slot)) continue;
         electionEvents.push(
@@ -139,10 +147,10 @@ export class Elections<Place> {
     slot: number,
     slotEvents: readonly SlotEvent<Place>[],
   ): ReadonlySet<Election<Place>> {
-    const selected = new Set<Election<Place>>();
+    const selectedElections = new Set<Election<Place>>();
     const select = (ballot: number): void => {
       const election = this.byBallot.get(ballot);
-      if (election !== undefined) selected.add(election);
+      if (election !== undefined) selectedElections.add(election);
     };
     this.irregularBallots.forEach(select);
     for (const { event } of slotEvents)
@@ -158,28 +166,29 @@ export class Elections<Place> {
           if (timeline === run[0]!.events[index]!.timeline)
             boundaries.add(findFirstIndex(run, ({ events }) => events[index]!.order > order));
       }
-      let first = 0;
+      let segmentStart = 0;
       for (const boundary of [...boundaries].sort((a, b) => a - b)) {
-        if (boundary > first) selected.add(run[first]!).add(run[boundary - 1]!);
-        first = boundary;
+        if (boundary > segmentStart)
+          selectedElections.add(run[segmentStart]!).add(run[boundary - 1]!);
+        segmentStart = boundary;
       }
     }
-    return selected;
+    return selectedElections;
   }
 }
 
 /**
- * Groups identical elections into runs in which positions ascend and the first slot and floor never
- * decrease.
+ * Groups elections with equal signatures into runs. Within a run, event positions ascend, and the
+ * `from` and `floor` slots never decrease.
  */
 function groupIntoRuns<Place>(elections: readonly Election<Place>[]): Election<Place>[][] {
   const runs: Election<Place>[][] = [];
   const openRuns = new Map<string, Election<Place>[]>();
   for (const election of [...elections].sort((a, b) => a.ballot - b.ballot)) {
     const run = openRuns.get(election.signature);
-    const last = run?.at(-1);
+    const lastElection = run?.at(-1);
     if (
-      last?.events.every(
+      lastElection?.events.every(
         ({ order, from, floor }, index) =>
           order < election.events[index]!.order &&
           from <= election.events[index]!.from &&

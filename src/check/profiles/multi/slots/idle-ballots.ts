@@ -17,7 +17,7 @@ export interface BallotRecord {
   readonly ballot: Ballot;
   readonly isOpened: boolean;
   readonly owner: BallotOwner | undefined;
-  /** The promises, indexed by acceptor. */
+  /** The promises sent in this ballot, indexed by acceptor. */
   readonly promises: readonly (readonly PromiseMessage[])[];
 }
 
@@ -31,15 +31,21 @@ export interface BallotArchive {
   readonly high: BallotArchive | null;
 }
 
-/** Removes and returns the idle ballots if the state has more than `maxActive` active ones. */
-export function removeIdleBallots(state: CheckState, maxActive: number): readonly BallotRecord[] {
+/**
+ * If the slot's state has more than `maxActive` ballots, removes its idle ballots and returns their
+ * records for archiving.
+ */
+export function removeIdleBallots(
+  state: CheckState,
+  maxActiveBallots: number,
+): readonly BallotRecord[] {
   if (
-    state.prepares.length <= maxActive &&
-    state.owners.length <= maxActive &&
-    state.acceptors.every(({ history }) => history.promises.length <= maxActive)
+    state.prepares.length <= maxActiveBallots &&
+    state.owners.length <= maxActiveBallots &&
+    state.acceptors.every(({ history }) => history.promises.length <= maxActiveBallots)
   )
     return [];
-  const idleBallots = findIdleBallots(state, maxActive >> 1);
+  const idleBallots = findIdleBallots(state, maxActiveBallots >> 1);
   const records = idleBallots.map((ballot) => extractRecord(state, ballot));
   if (idleBallots.length > 0) dropBallots(state, new Set(idleBallots));
   return records;
@@ -102,8 +108,9 @@ export const ballotsInRecord = ({ ballot, promises }: BallotRecord): Ballot[] =>
 ];
 
 /**
- * Returns all ballots except the latest `keepCount` and those with a promise that no later promise
- * subsumes.
+ * Returns the ballots that can be archived. It excludes the `keepCount` highest ballots, and each
+ * ballot in which an acceptor's promise reports a lower vote than all of that acceptor's higher
+ * promises.
  */
 function findIdleBallots({ prepares, owners, acceptors }: CheckState, keepCount: number): Ballot[] {
   const allBallots = new Set([...prepares, ...owners.map(({ ballot }) => ballot)]);
@@ -111,18 +118,18 @@ function findIdleBallots({ prepares, owners, acceptors }: CheckState, keepCount:
   for (const {
     history: { promises },
   } of acceptors) {
-    let lowestReported = Infinity;
+    let lowestReportedBallot = Infinity;
     for (let index = promises.length - 1; index >= 0; index--) {
       const { ballot, vote } = promises[index]!;
       allBallots.add(ballot);
-      const reported = vote?.ballot ?? 0;
-      if (reported < lowestReported) neededBallots.add(ballot);
-      lowestReported = Math.min(lowestReported, reported);
+      const reportedBallot = vote?.ballot ?? 0;
+      if (reportedBallot < lowestReportedBallot) neededBallots.add(ballot);
+      lowestReportedBallot = Math.min(lowestReportedBallot, reportedBallot);
     }
   }
-  const ascending = [...allBallots].sort((a, b) => a - b);
-  return ascending
-    .slice(0, Math.max(0, ascending.length - keepCount))
+  const ascendingBallots = [...allBallots].sort((a, b) => a - b);
+  return ascendingBallots
+    .slice(0, Math.max(0, ascendingBallots.length - keepCount))
     .filter((ballot) => !neededBallots.has(ballot));
 }
 
@@ -170,13 +177,13 @@ export function archiveRecord(node: BallotArchive | null, record: BallotRecord):
   if (node === null) return { record, low: null, high: null };
   if (record.ballot === node.record.ballot) return { ...node, record };
   if (record.ballot < node.record.ballot) {
-    const low = archiveRecord(node.low, record);
-    return priorityOf(low) > priorityOf(node)
-      ? { ...low, high: { ...node, low: low.high } }
-      : { ...node, low };
+    const lowSubtree = archiveRecord(node.low, record);
+    return priorityOf(lowSubtree) > priorityOf(node)
+      ? { ...lowSubtree, high: { ...node, low: lowSubtree.high } }
+      : { ...node, low: lowSubtree };
   }
-  const high = archiveRecord(node.high, record);
-  return priorityOf(high) > priorityOf(node)
-    ? { ...high, low: { ...node, high: high.low } }
-    : { ...node, high };
+  const highSubtree = archiveRecord(node.high, record);
+  return priorityOf(highSubtree) > priorityOf(node)
+    ? { ...highSubtree, low: { ...node, high: highSubtree.low } }
+    : { ...node, high: highSubtree };
 }

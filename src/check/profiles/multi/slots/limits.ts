@@ -3,7 +3,7 @@ import type { SlotStateStore } from './state-store.js';
 import type { CanonicalState } from './state-cache.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 
-/** Limits on what the checker keeps in memory. */
+/** Limits on what the streaming Multi-Paxos checker keeps in memory. */
 export const LOG_LIMITS = {
   slots: 10_000_000,
   slotStates: 1_000_000,
@@ -14,26 +14,34 @@ export const LOG_LIMITS = {
   quorums: 500_000,
 } as const;
 
-/** The hint shown when a trace exceeds one of these limits. */
+/** The hint shown when a trace exceeds one of the memory limits in `LOG_LIMITS`. */
 export const SPLIT_TRACE_HINT =
   'cut the log, and let "since" in the header of the second part say from which ' +
   'slot on it is whole: spec/evidence.md, "Cutting a long log"';
 
 export interface StreamingCheckerOptions {
-  /** The trace's blind spots. If omitted, it is assumed to have none. */
+  /**
+   * The places where the trace may be missing events. If omitted, no events are assumed to be
+   * missing.
+   */
   readonly blindSpots?: BlindSpots | undefined;
-  /** False disables the transition cache, which is slow. For tests. */
+  /**
+   * If false, slot state transitions are not cached, which is slow. Only tests disable the cache.
+   */
   readonly cachesTransitions?: boolean;
-  /** False applies every multi-slot event to every slot, which is slow. For tests. */
+  /**
+   * If false, every multi-slot event is applied to every slot, even a finished one, which is slow.
+   * Only tests do that.
+   */
   readonly skipsFinishedSlots?: boolean;
   /**
-   * The number of ballots that a state holds before idle ones are archived. Tests pass Infinity to
-   * disable archiving.
+   * The number of ballots that a slot's state may hold before its idle ballots are archived. Tests
+   * pass Infinity to disable archiving.
    */
   readonly maxActiveBallots?: number;
   /**
-   * True reports candidate violations as events arrive (eager-slots.ts), instead of only at the
-   * end.
+   * If true, possible violations are reported as the events arrive (see eager-slots.ts), instead of
+   * only at the end of the trace.
    */
   readonly isEager?: boolean;
   /** A state store shared by consecutive single-decree runs of the same cluster. */

@@ -23,12 +23,12 @@ describe('ListIds', () => {
         const ids = new ListIds();
         const lists: (readonly unknown[])[] = [[]];
         for (const { from, item: newItem, operation } of steps) {
-          const base = lists[from % lists.length]!;
+          const baseList = lists[from % lists.length]!;
           const derivedList = {
-            longer: () => base.concat([newItem]),
-            copied: () => JSON.parse(JSON.stringify(base)) as unknown[],
-            shorter: () => base.slice(0, -1),
-            changed: () => [...base.slice(0, -1), newItem],
+            longer: () => baseList.concat([newItem]),
+            copied: () => JSON.parse(JSON.stringify(baseList)) as unknown[],
+            shorter: () => baseList.slice(0, -1),
+            changed: () => [...baseList.slice(0, -1), newItem],
           }[operation]();
           ids.of(derivedList);
           lists.push(derivedList);

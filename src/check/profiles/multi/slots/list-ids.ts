@@ -7,7 +7,9 @@ export class ListIds {
   private readonly ids = new Map<string, number>();
   private readonly idByList = new WeakMap<readonly unknown[], number>();
   private readonly serializedItems = new WeakMap<object, string>();
-  /** The most recently interned lists. The next list usually extends one of them. */
+  /**
+   * The most recently interned lists. The next list to be interned usually extends one of these.
+   */
   private readonly recent: (readonly unknown[])[] = [];
 
   /** Returns the id of a list, which must never be mutated. */
@@ -29,15 +31,15 @@ export class ListIds {
   };
 
   /**
-   * Returns the longest recent list that is a prefix of this one. Comparing is faster than walking
-   * the trie.
+   * Returns the longest recently interned list that is a prefix of `list`. Comparing the lists
+   * directly is faster than walking the trie from its root.
    */
   private longestRecentPrefix(list: readonly unknown[]): readonly unknown[] | undefined {
-    let longest: readonly unknown[] | undefined;
+    let longestPrefix: readonly unknown[] | undefined;
     for (const candidate of this.recent)
-      if (candidate.length > (longest?.length ?? 0) && beginsWith(list, candidate))
-        longest = candidate;
-    return longest;
+      if (candidate.length > (longestPrefix?.length ?? 0) && beginsWith(list, candidate))
+        longestPrefix = candidate;
+    return longestPrefix;
   }
 
   private serialize(item: unknown): string {
@@ -50,7 +52,10 @@ export class ListIds {
 
 const MAX_RECENT_LISTS = 16;
 
-/** Tests for a prefix by object identity. Items that are merely equal do not match. */
+/**
+ * Returns true if `candidate` is a prefix of `list`. Items are compared by object identity, not by
+ * structure.
+ */
 function beginsWith(list: readonly unknown[], candidate: readonly unknown[]): boolean {
   if (candidate.length > list.length || candidate.at(-1) !== list[candidate.length - 1])
     return false;

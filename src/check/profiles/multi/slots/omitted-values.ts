@@ -1,6 +1,6 @@
 /**
- * Fills in the values that an event omits, from what the slot's state shows so far. Later events
- * are not available in a single pass.
+ * Fills in the values that an event omits, using the slot's current state. The streaming checker
+ * makes a single pass, so it cannot use later events for this.
  */
 import type { Ballot } from '../../../../../model/types.js';
 import type { BallotToken, TraceEvent } from '../../../../trace/wire/wire.js';
@@ -25,19 +25,19 @@ export interface CompletedEvent {
 }
 
 /**
- * Fills in omitted values. Promises without `votes` stay unchanged, because the rules infer their
- * report.
+ * Fills in the values that an event omits. A promise without a `votes` field stays unchanged,
+ * because the rules infer which vote it reported.
  */
 export function fillOmittedValues(slot: SlotView, event: TraceEvent): CompletedEvent {
   let hasAssumedValue = false;
-  const completed = withValues(event, (token) => {
+  const completedEvent = withValues(event, (token) => {
     const ballot = slot.rankOf(token);
     const value = valueProposedIn(slot.state, ballot);
     hasAssumedValue ||= value === undefined;
     const valueIndex = value ?? expectedValueOf(slot.state, ballot);
     return valueIndex === undefined ? UNLOGGED_VALUE : valueOfKey(slot.values[valueIndex]!);
   });
-  return { event: completed, hasAssumedValue };
+  return { event: completedEvent, hasAssumedValue };
 }
 
 const valueProposedIn = ({ accepts, tallies }: CheckState, ballot: Ballot): number | undefined =>
@@ -47,8 +47,8 @@ const valueProposedIn = ({ accepts, tallies }: CheckState, ballot: Ballot): numb
   )?.value;
 
 /**
- * Returns the value of the highest vote reported to the ballot, or else that of the highest earlier
- * proposal.
+ * Returns the value that a correct leader would propose in `ballot`: the value of the highest vote
+ * reported in the ballot's promises, or else the value of the highest proposal in a lower ballot.
  */
 function expectedValueOf({ acceptors, accepts }: CheckState, ballot: Ballot): number | undefined {
   const reportedVotes = acceptors.flatMap(({ history }) =>
@@ -60,5 +60,6 @@ function expectedValueOf({ acceptors, accepts }: CheckState, ballot: Ballot): nu
     reportedVotes.length > 0 ? reportedVotes : accepts.filter((vote) => vote.ballot < ballot);
   return votes.length === 0
     ? undefined
-    : votes.reduce((highest, vote) => (vote.ballot > highest.ballot ? vote : highest)).value;
+    : votes.reduce((highestVote, vote) => (vote.ballot > highestVote.ballot ? vote : highestVote))
+        .value;
 }

@@ -12,7 +12,7 @@ import type {
   TraceEvent,
 } from '../../../../trace/wire/wire.js';
 
-/** The fields that name slots. Each event kind has only some of them. */
+/** The event fields that refer to slots. Each event kind has only some of these fields. */
 interface SlotFields {
   readonly slot?: Index;
   readonly from?: Index;
@@ -27,8 +27,8 @@ interface SlotFields {
  */
 export function projectOntoSlot(event: TraceEvent, slot: number): TraceEvent | null {
   const { slot: eventSlot, from } = event as SlotFields;
-  // A restart affects all slots, but the recovered state that it reports applies only to the named
-  // slot.
+  // A restart affects all slots, but the recovered state that it reports applies only to the slot
+  // in its `slot` field.
   if (event.kind === 'restart' && eventSlot !== undefined)
     return Number(eventSlot) === slot ? withoutSlotFields(event) : withoutRecoveredState(event);
   if (eventSlot !== undefined) return Number(eventSlot) === slot ? withoutSlotFields(event) : null;
@@ -58,8 +58,9 @@ export function projectOntoSlot(event: TraceEvent, slot: number): TraceEvent | n
 }
 
 /**
- * Projects a promise. Slots below its floor are trimmed and report no vote, so their projection
- * keeps `floor` to show that leaders may not rely on it.
+ * Projects a multi-slot promise onto one slot. The acceptor has trimmed the slots below `floor` and
+ * reports no votes for them. For such a slot the result keeps `floor`, which marks the promise as
+ * one that a leader must not rely on there.
  */
 function projectPromise(event: PromiseEvent, slot: number): TraceEvent | null {
   const { from = 0, floor = 0 } = event;
@@ -91,8 +92,8 @@ function projectRecoveredVotes(
 }
 
 function withoutRecoveredState(event: RestartEvent): TraceEvent {
-  const { promised: _, votes: __, slot: ___, ...rest } = event;
-  return rest;
+  const { promised: _, votes: __, slot: ___, ...otherFields } = event;
+  return otherFields;
 }
 
 /** Returns the event's slot if it affects exactly one. */
@@ -100,8 +101,14 @@ export const onlySlotOf = (event: TraceEvent & SlotFields): Index | undefined =>
   event.kind === 'restart' ? undefined : event.slot;
 
 function withoutSlotFields(event: TraceEvent): TraceEvent {
-  const { slot: _, from: __, floor: ___, upto: ____, ...rest } = event as TraceEvent & SlotFields;
-  return rest as TraceEvent;
+  const {
+    slot: _,
+    from: __,
+    floor: ___,
+    upto: ____,
+    ...otherFields
+  } = event as TraceEvent & SlotFields;
+  return otherFields as TraceEvent;
 }
 
 /** Returns the slots that an event names explicitly, in `slot`, `votes` or `decided`. */
@@ -116,10 +123,10 @@ export function namedSlotsOf(event: TraceEvent & SlotFields): readonly number[] 
 
 /** Returns the single-slot vote that a cumulative vote (`upto`) implies. */
 export const impliedVoteOf = (
-  { at: index, ballot, loc }: AcceptedEvent,
+  { at: nodeId, ballot, loc }: AcceptedEvent,
   value: unknown,
 ): TraceEvent => ({
-  at: index,
+  at: nodeId,
   kind: 'accepted',
   ballot,
   value,
@@ -128,15 +135,21 @@ export const impliedVoteOf = (
 
 /** An event that affects many slots, with its slot range. */
 export interface MultiSlotEvent {
-  /** The event as it appears to a slot that it does not name and that is not below its floor. */
+  /**
+   * The event's projection onto any slot that the event does not name and that is at or above its
+   * `floor`.
+   */
   readonly event: TraceEvent;
   readonly line: number;
-  /** The event does not affect slots below `from`. Slots below `floor` see it as trimmed. */
+  /**
+   * The event does not affect slots below `from`. The sender has trimmed the slots below `floor`.
+   */
   readonly from: number;
   readonly floor: number;
   /**
-   * For a prepare: `new` if its ballot has no owner to check, `owned` if the ownership is valid in
-   * all slots, and `open` if that depends on the slot.
+   * For a prepare, whether its sender owns the ballot: `new` if the ballot has no owner to compare
+   * with yet, `owned` if the sender owns it in all slots, and `open` if the answer depends on the
+   * slot.
    */
   readonly ownership?: 'new' | 'owned' | 'open' | undefined;
 }
@@ -148,8 +161,9 @@ export interface SlotRangeFields {
 }
 
 /**
- * Returns the first slot from `start` on beyond everything that the event names. All later slots
- * see the event identically.
+ * Returns the lowest slot that is at least `start`, at least the event's `from` and `floor`, and
+ * above every slot that the event names. The event has the same projection onto this slot and all
+ * later ones.
  */
 export const firstUnnamedSlot = (event: TraceEvent & SlotRangeFields, start: number): number =>
   Math.max(
@@ -162,7 +176,7 @@ export const firstUnnamedSlot = (event: TraceEvent & SlotRangeFields, start: num
 /** Returns, for each event, the lowest slot that it or any later event affects. */
 export function lowestAffectedSlots(events: readonly MultiSlotEvent[]): number[] {
   const lowestSlots: number[] = [];
-  for (let index = events.length - 1, lowestSlot = Infinity; index >= 0; index--)
-    lowestSlots[index] = lowestSlot = Math.min(lowestSlot, events[index]!.from);
+  for (let eventIndex = events.length - 1, lowestSlot = Infinity; eventIndex >= 0; eventIndex--)
+    lowestSlots[eventIndex] = lowestSlot = Math.min(lowestSlot, events[eventIndex]!.from);
   return lowestSlots;
 }

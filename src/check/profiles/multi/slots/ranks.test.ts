@@ -10,7 +10,10 @@ const nodes: TraceHeader['nodes'] = [
   { id: 'p3', roles: ['leader'] },
 ];
 
-/** Counters as numbers and as strings, around the 31-bit limit and far above it. */
+/**
+ * Generates ballot counters as numbers and as strings: small, around the 31-bit limit, and far
+ * above it.
+ */
 const counter = fc.oneof(
   fc.nat(9),
   fc.integer({ min: 2147483640, max: 2147483647 }),

@@ -4,7 +4,10 @@ import { ballotOrder } from '../../../../trace/wire/ballots.js';
 import { LimitError } from '../../../../base/base.js';
 import type { BallotToken, TraceHeader } from '../../../../trace/wire/wire.js';
 
-/** The spacing between ranks of large ballots, which leaves room for later ones in between. */
+/**
+ * The spacing between the ranks of ballots over 31 bits. It leaves room to rank later ballots in
+ * between.
+ */
 const RANK_SPACING = 2 ** 30;
 const FIRST_LARGE_RANK = 2 ** 52;
 
@@ -15,7 +18,10 @@ const FIRST_LARGE_RANK = 2 ** 52;
  */
 export class BallotRanks {
   private readonly order;
-  /** The large ballots with their ranks, in ascending order. */
+  /**
+   * The ballots that are too large to map directly to a number, with their ranks, in ascending
+   * order.
+   */
   private readonly largeBallots: {
     readonly token: BallotToken;
     readonly key: string;
@@ -41,9 +47,12 @@ export class BallotRanks {
       if (this.order.compare(this.largeBallots[middle]!.token, token) < 0) low = middle + 1;
       else high = middle;
     }
-    const [below, above] = [this.largeBallots[low - 1]?.rank, this.largeBallots[low]?.rank];
-    const rank = rankBetween(below, above);
-    if (rank === below || rank > Number.MAX_SAFE_INTEGER || rank <= this.order.maxOrdinal)
+    const [lowerRank, higherRank] = [
+      this.largeBallots[low - 1]?.rank,
+      this.largeBallots[low]?.rank,
+    ];
+    const rank = rankBetween(lowerRank, higherRank);
+    if (rank === lowerRank || rank > Number.MAX_SAFE_INTEGER || rank <= this.order.maxOrdinal)
       throw new LimitError(
         'TOO_MANY_BALLOTS',
         'more ballots over 31 bits than can be ordered as they come',
@@ -55,7 +64,10 @@ export class BallotRanks {
   }
 }
 
-function rankBetween(below: Ballot | undefined, above: Ballot | undefined): Ballot {
-  if (below === undefined) return above === undefined ? FIRST_LARGE_RANK : above - RANK_SPACING;
-  return above === undefined ? below + RANK_SPACING : Math.floor((below + above) / 2);
+function rankBetween(lowerRank: Ballot | undefined, higherRank: Ballot | undefined): Ballot {
+  if (lowerRank === undefined)
+    return higherRank === undefined ? FIRST_LARGE_RANK : higherRank - RANK_SPACING;
+  return higherRank === undefined
+    ? lowerRank + RANK_SPACING
+    : Math.floor((lowerRank + higherRank) / 2);
 }

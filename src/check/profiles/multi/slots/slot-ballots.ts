@@ -6,7 +6,7 @@ import type { Ballot } from '../../../../../model/types.js';
 import type { BallotArchive } from './idle-ballots.js';
 
 export interface SlotBallots {
-  /** The ballots that the state refers to, in ascending order. */
+  /** The ballots that the slot's state refers to, in ascending order. */
   readonly active: readonly Ballot[];
   readonly archive: BallotArchive | null;
 }
@@ -14,8 +14,8 @@ export interface SlotBallots {
 export const NO_BALLOTS: SlotBallots = { active: [], archive: null };
 
 /**
- * Returns the slot-local number of a ballot in the list. 0 and Infinity mean "no ballot" and are
- * returned unchanged.
+ * Returns a ballot's slot-local number, which is its 1-based position in `slotBallots`. The special
+ * values 0 and Infinity mean "no ballot" and are returned unchanged.
  */
 export function localNumberOf(slotBallots: readonly Ballot[], ballot: Ballot): Ballot {
   if (ballot === 0 || ballot === Infinity) return ballot;
@@ -28,8 +28,8 @@ export const ballotOfLocalNumber = (slotBallots: readonly Ballot[], localNumber:
   localNumber === 0 || localNumber === Infinity ? localNumber : slotBallots[localNumber - 1]!;
 
 /**
- * Encodes a ballot's position in the list: even if it is in the list, odd if it falls between
- * entries.
+ * Encodes a ballot's position in `slotBallots` as one number, which is even if the list contains
+ * the ballot and odd if the ballot falls between entries.
  */
 export function relativePositionOf(slotBallots: readonly Ballot[], ballot: Ballot): number {
   let position = slotBallots.length;
@@ -37,7 +37,10 @@ export function relativePositionOf(slotBallots: readonly Ballot[], ballot: Ballo
   return slotBallots[position - 1] === ballot ? 2 * position : 2 * position + 1;
 }
 
-/** Returns the sorted list extended by `ballots`, or the same array if it already contains them. */
+/**
+ * Returns `slotBallots` with `ballots` added, in ascending order. Returns the same array if no
+ * ballot is new.
+ */
 export function withBallots(
   slotBallots: readonly Ballot[],
   ballots: readonly Ballot[],

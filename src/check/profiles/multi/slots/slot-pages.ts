@@ -5,7 +5,7 @@
 import type { SlotBallots } from './slot-ballots.js';
 import { NO_BALLOTS } from './slot-ballots.js';
 
-/** Pages are small because slot numbers may be sparse. */
+/** The number of slots per storage page. Pages are small because slot numbers may be sparse. */
 export const SLOTS_PER_PAGE = 32;
 
 interface Page {
@@ -21,7 +21,7 @@ const NO_VALUE_KEYS: readonly string[] = [];
 
 export class SlotPages {
   private readonly pages = new Map<number, Page>();
-  /** The values after the first, for slots that have several. */
+  /** The second and later values of each slot that has several values. */
   private readonly extraValues = new Map<number, readonly string[]>();
   private highestPage = -1;
   private cachedPageNumber = -1;
@@ -116,18 +116,21 @@ export class SlotPages {
   }
 
   /**
-   * Returns the page numbers in the range that may exist. For a sparse range, it scans the existing
-   * pages instead.
+   * Returns the page numbers in the inclusive range that may exist. If the range is much larger
+   * than the number of pages, it filters the existing pages instead of listing the whole range.
    */
-  private pageNumbersBetween(first: number, last: number): Iterable<number> {
-    if (last - first > 2 * this.pages.size)
+  private pageNumbersBetween(firstPage: number, lastPage: number): Iterable<number> {
+    if (lastPage - firstPage > 2 * this.pages.size)
       return [...this.pages.keys()]
-        .filter((pageNumber) => pageNumber >= first && pageNumber <= last)
+        .filter((pageNumber) => pageNumber >= firstPage && pageNumber <= lastPage)
         .sort((a, b) => a - b);
-    return Array.from({ length: Math.max(0, last - first + 1) }, (_, index) => first + index);
+    return Array.from(
+      { length: Math.max(0, lastPage - firstPage + 1) },
+      (_, index) => firstPage + index,
+    );
   }
 
-  /** Drops the slots up to `upto`, and returns how many of them were used. */
+  /** Drops the slots up to `upto`, and returns how many of those slots had events. */
   forget(upto: number): number {
     let droppedCount = 0;
     for (const [pageNumber, page] of this.pages) {

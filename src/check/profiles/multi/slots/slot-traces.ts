@@ -16,16 +16,17 @@ export interface SlotTrace {
   readonly trace: Trace;
   /** The lines of multi-slot promises that do not name this slot. */
   readonly implicitPromiseLines: ReadonlySet<number>;
-  /** For per-node logs: the events that no order of this slot makes valid. */
+  /** For per-node logs: the events that are invalid in every interleaving of this slot's events. */
   readonly unexplained?: MergedTrace['unexplained'];
 }
 
 interface CollectedSlot {
   readonly slot: number;
-  /** The slot's events, except for elections. */
+  /** The slot's events, except for multi-slot prepares and promises. */
   readonly events: SlotEvent<number>[];
   /**
-   * The slot's proposals, each with the acceptors whose cumulative vote (`upto`) has covered it.
+   * The slot's proposals. Each lists the acceptors whose cumulative vote (`upto`) already covers
+   * it.
    */
   readonly proposals: {
     readonly rank: number;
@@ -52,7 +53,7 @@ export class SlotProjector {
     maxUnfiltered?: number,
   ) {
     this.slots = slots.map((slot) => ({ slot, events: [], proposals: [] }));
-    this.bySlot = new Map(this.slots.map((collected) => [collected.slot, collected]));
+    this.bySlot = new Map(this.slots.map((collectedSlot) => [collectedSlot.slot, collectedSlot]));
     this.elections = new Elections(header, maxUnfiltered);
     this.ranks = new BallotRanks(header);
   }
@@ -66,19 +67,19 @@ export class SlotProjector {
       if (isElectionEvent(event))
         this.elections.add(event, line, { timeline: '', order: this.order });
     } else if (event.kind === 'accepted')
-      for (const collected of this.slots) this.addCumulativeVote(collected, event, line);
-    else for (const collected of this.slots) this.add(collected, event, line);
+      for (const collectedSlot of this.slots) this.addCumulativeVote(collectedSlot, event, line);
+    else for (const collectedSlot of this.slots) this.add(collectedSlot, event, line);
   }
 
   private push({ events }: CollectedSlot, event: TraceEvent, line: number): void {
     events.push({ event, place: line, timeline: '', order: this.order });
   }
 
-  private add(collected: CollectedSlot | undefined, event: TraceEvent, line: number): void {
-    const projected = collected && projectOntoSlot(event, collected.slot);
-    if (projected == null) return;
-    this.push(collected!, projected, line);
-    if (event.kind === 'accept') this.recordProposal(collected!, event.ballot, event.value);
+  private add(collectedSlot: CollectedSlot | undefined, event: TraceEvent, line: number): void {
+    const projectedEvent = collectedSlot && projectOntoSlot(event, collectedSlot.slot);
+    if (projectedEvent == null) return;
+    this.push(collectedSlot!, projectedEvent, line);
+    if (event.kind === 'accept') this.recordProposal(collectedSlot!, event.ballot, event.value);
   }
 
   private recordProposal({ proposals }: CollectedSlot, ballot: BallotToken, value: unknown): void {
@@ -86,18 +87,18 @@ export class SlotProjector {
   }
 
   private addCumulativeVote(
-    collected: CollectedSlot,
+    collectedSlot: CollectedSlot,
     event: TraceEvent & { kind: 'accepted' },
     line: number,
   ): void {
     if (!this.header.complete.includes('accept'))
-      this.push(collected, unknownVotesMarker(event), line);
-    if (Number(event.upto) < collected.slot) return;
+      this.push(collectedSlot, unknownVotesMarker(event), line);
+    if (Number(event.upto) < collectedSlot.slot) return;
     const rank = this.ranks.of(event.ballot);
-    for (const proposal of collected.proposals) {
+    for (const proposal of collectedSlot.proposals) {
       if (proposal.rank !== rank || proposal.voters.has(event.at)) continue;
       proposal.voters.add(event.at);
-      this.push(collected, impliedVoteOf(event, proposal.value), line);
+      this.push(collectedSlot, impliedVoteOf(event, proposal.value), line);
     }
   }
 

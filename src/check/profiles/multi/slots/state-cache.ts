@@ -48,35 +48,39 @@ export interface CanonicalState {
   readonly state: CheckState;
   /** The ballots for which the state holds a prepare, an owner or a promise. */
   readonly activeBallots: ReadonlySet<Ballot>;
-  /** The slot's lowest ballot, as in `StreamingSymbols`. */
+  /** The lowest ballot that the slot has seen, or Infinity if it has seen none. */
   readonly lowestBallot: Ballot;
   readonly assumedLowest: Ballot;
   readonly transitions: Map<number, SlotTransition>;
   readonly rareTransitions: Map<string, SlotTransition>;
-  /** For per-node traces: caches whether an event is ready, by event key and readiness level. */
+  /**
+   * For per-node traces: caches whether an event's prerequisites are met in this state, by event
+   * key and readiness level.
+   */
   readonly readiness: Map<TransitionKey, boolean>;
-  /** The same state under other quorums. */
+  /** The variants of this state under other quorum systems, used after a reconfiguration. */
   readonly underQuorums: Map<Quorums, CanonicalState>;
 }
 
 /** The cached effect of an event on a canonical state. */
 export interface SlotTransition {
   readonly nextState: CanonicalState;
-  readonly exercised: readonly (readonly [rule: string, times: number])[];
+  readonly exercised: readonly (readonly [rule: string, exerciseCount: number])[];
   /** The rules that the event may violate, safety rules first. */
   readonly suspectedRules: readonly string[];
   /**
-   * False if the only problem is that a ballot turned out not to be the lowest. Its leader may
-   * still have had a quorum.
+   * False if the event is suspect only because a ballot that was assumed to be the lowest, and so
+   * to need no phase 1, turned out not to be. That ballot's leader may still have had a quorum of
+   * promises.
    */
   readonly isCertain: boolean;
   /**
-   * The local numbers of the old state's and the event's ballots that the new state keeps. Null if
-   * the ballots are unchanged and none is archived.
+   * The ballots that the new state keeps, as slot-local numbers in the combined list of the old
+   * state's and the event's ballots. Null if the slot's ballots are unchanged and none is archived.
    */
   readonly keptBallots: readonly Ballot[] | null;
   readonly archivedRecords: readonly BallotRecord[];
-  /** How often the transition was taken since the coverage was last summed. */
+  /** How often the transition was taken since `sumCoverage` last added up the rule coverage. */
   useCount: number;
 }
 
@@ -102,16 +106,19 @@ export interface SlotValues {
 export class SlotStateCache {
   private readonly store: SlotStateStore<CanonicalState>;
   private readonly isShared: boolean;
-  /** The number of states and of list items above which unused states are evicted. */
+  /**
+   * Unused states are evicted once the cache has more than `maxStates` states or more than
+   * `maxItems` list items.
+   */
   private maxStates = MIN_STATES_BEFORE_EVICTION;
   private maxItems = MAX_STORED_ITEMS;
   private transitions: SlotTransition[] = [];
   private readonly exercised = createExerciseCounts();
 
   /**
-   * `cachesTransitions`: false runs the rules for every event. `maxActiveBallots`: the number of
-   * ballots that a state holds before idle ones are archived. `sharedStore`: the states of earlier
-   * runs; rule coverage is not counted with it.
+   * If `cachesTransitions` is false, the rules run for every event. `maxActiveBallots` is the
+   * number of ballots that a state may hold before its idle ballots are archived. `sharedStore`
+   * holds the states of earlier runs; if it is given, rule coverage is not counted.
    */
   constructor(
     private readonly symbols: StreamingSymbols,
@@ -161,8 +168,8 @@ export class SlotStateCache {
   private intern(state: CheckState, lowestBallot: Ballot, assumedLowest: Ballot): CanonicalState {
     const { store } = this;
     const identity = `${lowestBallot} ${assumedLowest} ${state.canonicalKey(store.lists.of)}`;
-    const existing = store.byIdentity.get(identity);
-    if (existing !== undefined) return existing;
+    const existingState = store.byIdentity.get(identity);
+    if (existingState !== undefined) return existingState;
     const canonical: CanonicalState = {
       id: store.byId.length,
       state,
@@ -180,17 +187,20 @@ export class SlotStateCache {
     return canonical;
   }
 
-  /** Returns the same state under other quorums. The slot must not have been used yet. */
+  /**
+   * Returns the equivalent of `canonical` under another quorum system. The slot must not have been
+   * used yet.
+   */
   underQuorums(canonical: CanonicalState, quorums: Quorums): CanonicalState {
-    const cached = canonical.underQuorums.get(quorums);
-    if (cached !== undefined) return cached;
-    const variant = this.intern(
+    const cachedState = canonical.underQuorums.get(quorums);
+    if (cachedState !== undefined) return cachedState;
+    const stateVariant = this.intern(
       canonical.state.copy(quorums),
       canonical.lowestBallot,
       canonical.assumedLowest,
     );
-    canonical.underQuorums.set(quorums, variant);
-    return variant;
+    canonical.underQuorums.set(quorums, stateVariant);
+    return stateVariant;
   }
 
   /**
@@ -221,28 +231,30 @@ export class SlotStateCache {
   }
 
   private lookUpTransition(
-    from: CanonicalState,
+    sourceState: CanonicalState,
     key: TransitionKey,
     compute: () => SlotTransition,
   ): SlotTransition {
-    const cached =
-      typeof key === 'number' ? from.transitions.get(key) : from.rareTransitions.get(key);
-    if (cached !== undefined) {
-      cached.useCount += 1;
-      return cached;
+    const cachedTransition =
+      typeof key === 'number'
+        ? sourceState.transitions.get(key)
+        : sourceState.rareTransitions.get(key);
+    if (cachedTransition !== undefined) {
+      cachedTransition.useCount += 1;
+      return cachedTransition;
     }
     const transition = compute();
     if (!this.isShared) this.transitions.push(transition);
     if (!this.cachesTransitions) {
       if (this.transitions.length > MAX_UNSUMMED_TRANSITIONS) this.sumCoverage();
-    } else if (typeof key === 'number') from.transitions.set(key, transition);
-    else from.rareTransitions.set(key, transition);
+    } else if (typeof key === 'number') sourceState.transitions.set(key, transition);
+    else sourceState.rareTransitions.set(key, transition);
     return transition;
   }
 
   /**
-   * Returns whether an event is ready in this state. `computeReadiness` runs once per state, event
-   * key and level.
+   * Returns whether an event's prerequisites are met in this slot state. The answer is cached, so
+   * `computeReadiness` runs once per state, event key and readiness level.
    */
   isReady(
     slotState: SlotState,
@@ -252,15 +264,15 @@ export class SlotStateCache {
     computeReadiness: (state: CheckState) => boolean,
   ): boolean {
     const ballots = this.symbols.ballotsOf(event);
-    const restored = this.restoreArchived(slotState, ballots);
-    const eventKey = this.keys.of(event, restored.slotBallots.active, ballots, values.indexOf);
+    const restoredState = this.restoreArchived(slotState, ballots);
+    const eventKey = this.keys.of(event, restoredState.slotBallots.active, ballots, values.indexOf);
     const key =
       typeof eventKey === 'number' ? readinessKey(eventKey, level) : `${level} ${eventKey}`;
-    let isReady = restored.canonical.readiness.get(key);
+    let isReady = restoredState.canonical.readiness.get(key);
     if (isReady === undefined)
-      restored.canonical.readiness.set(
+      restoredState.canonical.readiness.set(
         key,
-        (isReady = computeReadiness(this.loadState(restored, ballots, values.allKeys()))),
+        (isReady = computeReadiness(this.loadState(restoredState, ballots, values.allKeys()))),
       );
     return isReady;
   }
@@ -311,33 +323,34 @@ export class SlotStateCache {
   }
 
   /**
-   * Points the symbol table at this slot, and returns a mutable copy of its state that also has
-   * numbers for `ballots`.
+   * Points the symbol table at the given slot. Returns a mutable copy of the slot's state, with its
+   * ballots renumbered to make room for `ballots`.
    */
   private loadState(
-    { canonical, slotBallots: own }: SlotState,
+    { canonical, slotBallots: currentBallots }: SlotState,
     ballots: readonly Ballot[],
     values: string[],
   ): CheckState {
     const { symbols } = this;
-    const slotBallots = withBallots(own.active, ballots);
+    const slotBallots = withBallots(currentBallots.active, ballots);
     const renumber = (localNumber: Ballot): Ballot =>
-      localNumberOf(slotBallots, ballotOfLocalNumber(own.active, localNumber));
+      localNumberOf(slotBallots, ballotOfLocalNumber(currentBallots.active, localNumber));
     symbols.valueKeys = [...values];
     symbols.ballots = slotBallots;
     symbols.lowestBallot = renumber(canonical.lowestBallot);
     symbols.assumedLowest = renumber(canonical.assumedLowest);
     const { state } = canonical;
-    // New ballots are usually the highest, so the existing numbers stay valid.
-    return own.active.every((ballot, index) => slotBallots[index] === ballot)
+    // A new ballot is usually higher than all existing ones, in which case the state needs no
+    // renumbering.
+    return currentBallots.active.every((ballot, index) => slotBallots[index] === ballot)
       ? state.copy(state.quorums, this.initial.nodes)
       : state.withRenumberedBallots(renumber, this.initial.nodes);
   }
 
   /**
-   * Renumbers and interns a state, which must match the symbol table and must not change
-   * afterwards. Also returns the old numbers of the ballots that it keeps. `hasArchiveChanged` is
-   * true if ballots were archived or restored.
+   * Renumbers a state's ballots consecutively and interns the state. The state must match the
+   * symbol table and must not change afterwards. The result also lists the old numbers of the
+   * ballots that the state keeps. `hasArchiveChanged` is true if ballots were archived or restored.
    */
   private canonicalize(
     state: CheckState,
@@ -345,8 +358,8 @@ export class SlotStateCache {
     assumedLowest = this.symbols.assumedLowest,
   ): { readonly nextState: CanonicalState; readonly keptBallots: readonly Ballot[] } {
     const { lowestBallot } = this.symbols;
-    const mentioned = new Set([lowestBallot, assumedLowest, ...ballotsInState(state)]);
-    const keptBallots = [...mentioned]
+    const mentionedBallots = new Set([lowestBallot, assumedLowest, ...ballotsInState(state)]);
+    const keptBallots = [...mentionedBallots]
       .filter((localNumber) => localNumber !== 0 && localNumber !== Infinity)
       .sort((a, b) => a - b);
     const renumber = (localNumber: Ballot): Ballot => localNumberOf(keptBallots, localNumber);
@@ -363,30 +376,30 @@ export class SlotStateCache {
   }
 
   /**
-   * Runs the rules with phase 1 required. Only if that fails is the ballot assumed to be the
-   * lowest, which needs no phase 1.
+   * Computes an event's transition. The rules first run with phase 1 required. If a phase 1 rule
+   * fails, they run again on the assumption that the slot's lowest ballot so far may skip phase 1.
    */
   private computeTransition(
-    from: SlotState,
+    sourceState: SlotState,
     event: TraceEvent,
     ballots: readonly Ballot[],
     values: string[],
   ): SlotTransition {
-    const transition = this.runRules(from, event, ballots, values, true);
+    const transition = this.runRules(sourceState, event, ballots, values, true);
     return transition.suspectedRules.some((rule) => PHASE_1_RULES.has(rule))
-      ? this.runRules(from, event, ballots, values, false)
+      ? this.runRules(sourceState, event, ballots, values, false)
       : transition;
   }
 
   private runRules(
-    from: SlotState,
+    sourceState: SlotState,
     event: TraceEvent,
     ballots: readonly Ballot[],
     values: string[],
     alwaysNeedsPhase1: boolean,
   ): SlotTransition {
     const { symbols } = this;
-    const state = this.loadState(from, ballots, values);
+    const state = this.loadState(sourceState, ballots, values);
     symbols.alwaysNeedsPhase1 = alwaysNeedsPhase1;
     const exercised = createExerciseCounts();
     const suspectedRules = new Set<string>();
@@ -412,13 +425,13 @@ export class SlotStateCache {
     );
     const isUnchanged =
       archivedRecords.length === 0 &&
-      symbols.ballots === from.slotBallots.active &&
+      symbols.ballots === sourceState.slotBallots.active &&
       keptBallots.length === symbols.ballots.length;
     return {
       nextState,
       archivedRecords,
       keptBallots: isUnchanged ? null : keptBallots,
-      exercised: Object.entries(exercised).filter(([, times]) => times > 0),
+      exercised: Object.entries(exercised).filter(([, exerciseCount]) => exerciseCount > 0),
       suspectedRules: [...suspectedRules].sort(
         (a, b) =>
           Number(isSafetySeverity(ruleNamed(b).severity)) -
@@ -430,8 +443,8 @@ export class SlotStateCache {
   }
 
   /**
-   * Clears the cached transitions, because a trace-wide fact has changed or states are being
-   * evicted.
+   * Clears the cached transitions. This is needed when states are evicted, or when a trace-wide
+   * fact that the rules read changes, such as which event kinds are complete.
    */
   clearTransitions(): void {
     this.sumCoverage();
@@ -448,8 +461,8 @@ export class SlotStateCache {
   /** Returns how often each rule was exercised so far. */
   sumCoverage(): ExerciseCounts {
     for (const transition of this.transitions) {
-      for (const [rule, times] of transition.exercised)
-        this.exercised[rule]! += times * transition.useCount;
+      for (const [rule, exerciseCount] of transition.exercised)
+        this.exercised[rule]! += exerciseCount * transition.useCount;
       transition.useCount = 0;
     }
     if (!this.cachesTransitions) this.transitions = [];
@@ -463,7 +476,7 @@ export class SlotStateCache {
  */
 export const readinessKey = (eventKey: number, level: number): number => eventKey * 4 + level;
 
-/** The values of slots that no event has named. */
+/** An empty value table, for slots that no event has named. */
 export const NO_SLOT_VALUES: SlotValues = { indexOf: () => 0, allKeys: () => [] };
 
 /** Returns a slot's ballots after a transition whose event names `ballots`. */
@@ -488,7 +501,7 @@ export function ballotsAfterTransition(
 const DEFAULT_MAX_ACTIVE_BALLOTS = 8;
 const MAX_UNSUMMED_TRANSITIONS = 10_000;
 const MIN_STATES_BEFORE_EVICTION = 10_000;
-/** The rules that apply to a leader unless its ballot is the lowest. */
+/** The phase 1 rules, which apply to the leader of every ballot except the lowest. */
 const PHASE_1_RULES: ReadonlySet<string> = new Set([
   'ballot-opened',
   'accept-has-quorum',

@@ -24,5 +24,8 @@ export class SlotStateStore<State> {
 }
 
 const MAX_SHARED_STATES = 100_000;
-/** The limit on list items across all states: about 100 MB if no two states share a list. */
+/**
+ * The maximum total number of list items in all cached slot states. That is about 100 MB if no two
+ * states share a list.
+ */
 export const MAX_STORED_ITEMS = 12_000_000;

@@ -35,8 +35,9 @@ export class StreamingSymbols implements SymbolTable {
   readonly quorums: Quorums;
   readonly names: Names;
   /**
-   * The slot being checked: its value keys, its ballots (see `SlotBallots`), its lowest ballot
-   * (Infinity if none), and the highest ballot that was assumed to be the lowest (0 if none).
+   * These four fields describe the slot being checked: the keys of its values, its ballots (see
+   * `SlotBallots`), its lowest ballot (Infinity if none), and the highest ballot that skipped phase
+   * 1 because it was the lowest at the time (0 if none).
    */
   valueKeys: string[] = [];
   ballots: readonly Ballot[] = [];
@@ -107,8 +108,8 @@ export class StreamingSymbols implements SymbolTable {
   readonly isComplete = (kind: TraceEvent['kind']): boolean => this.complete.has(kind);
 
   /**
-   * If false, the lowest ballot so far is assumed to be the lowest overall and needs no phase 1. A
-   * later event may refute that.
+   * If false, the lowest ballot seen so far may skip phase 1, on the assumption that it is the
+   * lowest in the whole trace. A later event with a lower ballot refutes that assumption.
    */
   alwaysNeedsPhase1 = true;
 

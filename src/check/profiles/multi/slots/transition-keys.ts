@@ -18,7 +18,8 @@ import { isNoBallot } from '../../../rules/symbol-table.js';
 import { keyOfValue } from './streaming-symbols.js';
 
 /**
- * Identifies an event up to its values and ballots: a number for common events, otherwise a string.
+ * A cache key for an event, equal for events that differ only in the names of their values and
+ * ballots. It is a number for common events and a string otherwise.
  */
 export type TransitionKey = number | string;
 
@@ -34,7 +35,10 @@ export const EVENT_KIND_CODES: Readonly<Record<string, number>> = {
   applied: 7,
 };
 
-/** Events of nodes with a higher index get string keys. */
+/**
+ * The number of nodes that fit in a numeric transition key. Events of further nodes get string
+ * keys.
+ */
 export const MAX_PACKED_NODES = 64;
 const MAX_PACKED_VALUES = 7;
 const MAX_PACKED_BALLOT_POSITION = 2 ** 36;
@@ -109,8 +113,8 @@ export class TransitionKeys {
       fields.floor === undefined &&
       (!isLeaderEvent(event) ||
         (this.leaderOf(event) === event.at && this.declaredOwnerOf(event) === event.at));
-    // Client proposals are tracked for the whole trace rather than in the slot's state, so the key
-    // must include them.
+    // Client proposals are tracked for the whole trace, not in the slot's state, so the key must
+    // record whether a client proposed the event's value.
     const isProposed = fields.value === undefined ? 0 : this.isProposed(fields.value);
     if (isPackable) return packTransitionKey(kind, node, ballotPosition, value, isProposed);
     return this.stringKey(event, fields, value, isProposed, stateBallots, ballots, indexOfValue);
@@ -120,7 +124,10 @@ export class TransitionKeys {
     return this.areProposalsComplete && this.wasProposed(keyOfValue(value)) ? 1 : 0;
   }
 
-  /** Returns the owner that a pair ballot names, or else the sender. */
+  /**
+   * Returns the owner named in a `[counter, owner]` ballot, or the event's sender for any other
+   * ballot.
+   */
   private declaredOwnerOf({ at, ballot }: PrepareEvent | AcceptEvent): string {
     return Array.isArray(ballot) ? ballot[1] : at;
   }

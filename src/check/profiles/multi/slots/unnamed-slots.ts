@@ -6,7 +6,7 @@ import { NO_BALLOTS } from './slot-ballots.js';
 import type { SlotBallots } from './slot-ballots.js';
 import type { CanonicalState, SlotState, TransitionOutcome } from './state-cache.js';
 
-/** The unnamed slots from `from` up to the start of the next range. */
+/** A range of slots that no event has named. It runs from `from` to the start of the next range. */
 export interface SlotRange extends SlotState {
   readonly from: number;
   /** The state of a slot after the first `appliedCount` multi-slot events. */
@@ -22,7 +22,7 @@ export class UnnamedSlots {
     this.ranges = [{ from: 0, canonical: initialState, slotBallots: NO_BALLOTS, appliedCount: 0 }];
   }
 
-  /** The last range, which has no end. */
+  /** The highest range of unnamed slots, which has no upper end. */
   get last(): SlotRange {
     return this.ranges.at(-1)!;
   }
@@ -32,9 +32,10 @@ export class UnnamedSlots {
   }
 
   /**
-   * Returns the slot's range after applying up to `eventCount` multi-slot events. It stops before a
-   * candidate violation, which each slot must find for itself. `applyEvent` returns undefined for
-   * an event that does not affect the range.
+   * Applies up to `eventCount` multi-slot events to the range that contains `slot`, and returns
+   * that range. It stops before an event that may violate a rule, so that each slot applies and
+   * reports that event separately. `applyEvent` returns undefined for an event that does not affect
+   * the range.
    */
   advance(
     slot: number,
@@ -52,7 +53,10 @@ export class UnnamedSlots {
     return range;
   }
 
-  /** Starts a new range at this slot, because the next event affects the two sides differently. */
+  /**
+   * Starts a new range at `slot`, because the next multi-slot event affects the slots below it
+   * differently.
+   */
   splitAt(slot: number): void {
     const index = this.indexOfRange(slot);
     const { from, canonical, slotBallots, appliedCount } = this.ranges[index]!;

@@ -32,11 +32,17 @@ import { analyzeSlots } from './slot-analyses.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 import { resolveFinding } from '../../../evidence/resolution.js';
 
-/** The data that the second pass collected. */
+/**
+ * The data collected by the second pass over a Multi-Paxos trace, mainly the events of the slots
+ * selected for examination.
+ */
 export interface SecondPass {
   readonly slots: readonly SlotTrace[];
   readonly horizon?: CausalHorizon | undefined;
-  /** The events that were merged before the `cause` that they name. */
+  /**
+   * The events of per-node logs that had to be merged before the event named in their `cause`
+   * field.
+   */
   readonly tooEarly?: Analysis['unexplained'];
 }
 
@@ -49,7 +55,8 @@ export function analyzeReplicatedLog(
   const { checker } = firstPass;
   const options = { explorations: createImpactBudget(), ...callerOptions };
   const trace: Trace = { ...traceInfo, events: [] };
-  // Quorums that do not intersect are a violation whatever else was logged.
+  // Check the header on its own: quorums that do not intersect are a violation, whichever events
+  // follow.
   const headerAnalysis = readDecision(trace, options);
   const conflicts = assessConflicts(checker.configurations.conflicts, trace, options);
   if (headerAnalysis.impact === 'counterexample') options.explorations.left = 0;
@@ -73,13 +80,13 @@ export function analyzeReplicatedLog(
     ...nodeFindings,
     ...[headerAnalysis, ...analyses].flatMap((entry) => entry.findings),
   ]);
-  const first =
+  const firstFinding =
     findings.find(isSafetyFinding) ?? findings.find(({ severity }) => severity === 'deviation');
   const partialResults = [...conflicts, headerAnalysis, ...analyses];
   const [consequence] = partialResults
     .flatMap((entry) => entry.consequence ?? [])
     .sort((a, b) => IMPACT_SEVERITY[b.consequence.kind] - IMPACT_SEVERITY[a.consequence.kind]);
-  const counts = countSlots(firstPass, analyses, first);
+  const counts = countSlots(firstPass, analyses, firstFinding);
   const violatesConsensus = nodeFindings.some(({ severity }) => severity === 'consensus');
   const unresolved = [...unresolvedIn(firstPass, analyses), ...unresolvedSlotSkips];
   const exercised = { ...coverageWithoutExcused(firstPass, analyses), 'quorums-intersect': 1 };
@@ -93,13 +100,13 @@ export function analyzeReplicatedLog(
       : worstImpact(partialResults.map(({ impact }) => impact)),
     findings: selectReportedFindings(
       findings,
-      first,
+      firstFinding,
       consequence?.finding,
       options.maxErrors ?? MAX_REPORTED_VIOLATIONS,
     ),
-    first,
+    first: firstFinding,
     consequence,
-    tested: isTested(exercised) || first !== undefined,
+    tested: isTested(exercised) || firstFinding !== undefined,
     exercised,
     notTested,
     lacking: rulesLackingEvents(traceInfo.header, blindSpots.survey.kinds, notTested),
@@ -107,11 +114,11 @@ export function analyzeReplicatedLog(
     unresolved,
     extent: { excused: countExcusedSlots(unresolved), total: checker.slotCount },
     gaps: [
-      ...(first === undefined &&
+      ...(firstFinding === undefined &&
       hasNoValidOrder(firstPass, analyses, unexplained, blindSpots.latestSlot)
         ? [{ kind: 'no-valid-order' as const }]
         : []),
-      ...gapsOf(firstPass, secondPass, analyses, counts, first),
+      ...gapsOf(firstPass, secondPass, analyses, counts, firstFinding),
     ],
     log: counts,
     ...(explanation !== undefined && { explanation }),
@@ -123,25 +130,31 @@ export function analyzeReplicatedLog(
   ]);
 }
 
-/** Keeps the first serious findings, the one with the worst impact, and the lesser ones before them. */
+/**
+ * Selects the findings to report: the first `maxErrors` safety violations, the finding with the
+ * worst safety impact, and the less severe findings up to the first safety violation.
+ */
 function selectReportedFindings(
   findings: readonly Finding[],
-  first: Finding | undefined,
+  firstFinding: Finding | undefined,
   worstFinding: Finding | undefined,
   maxErrors: number,
 ): Finding[] {
   const seriousFindings = new Set(findings.filter(isSafetyFinding).slice(0, maxErrors));
-  const isEarly = ({ line }: Finding): boolean =>
-    first === undefined || line <= first.line || !isSafetyFinding(first);
+  const precedesFirstViolation = ({ line }: Finding): boolean =>
+    firstFinding === undefined || line <= firstFinding.line || !isSafetyFinding(firstFinding);
   return findings.filter(
     (finding) =>
       seriousFindings.has(finding) ||
       finding === worstFinding ||
-      (!isSafetyFinding(finding) && isEarly(finding)),
+      (!isSafetyFinding(finding) && precedesFirstViolation(finding)),
   );
 }
 
-/** Sorts by line. A finding that one event has in many slots is kept for the first of them. */
+/**
+ * Sorts findings by line and removes duplicates. If one event violates the same rule in many slots,
+ * only the lowest slot's finding is kept.
+ */
 export function deduplicateFindings(findings: readonly Finding[]): Finding[] {
   const seenKeys = new Set<string>();
   return [...findings]
@@ -161,16 +174,19 @@ interface AssessedConflict extends Pick<Analysis, 'consequence'> {
   readonly finding: Finding;
 }
 
-/** Assesses each conflict. One counterexample settles the verdict and ends further searches. */
+/**
+ * Determines the safety impact of each configuration conflict. The first counterexample makes the
+ * verdict `unsafe`, so no further counterexample searches run after it.
+ */
 function assessConflicts(
   conflicts: readonly ConfigurationConflict[],
   trace: Trace,
   options: CheckOptions & { readonly explorations: ImpactSearchBudget },
 ): AssessedConflict[] {
   return conflicts.map((conflict) => {
-    const assessed = assessConflict(conflict, trace, options);
-    if (assessed.impact === 'counterexample') options.explorations.left = 0;
-    return assessed;
+    const assessedConflict = assessConflict(conflict, trace, options);
+    if (assessedConflict.impact === 'counterexample') options.explorations.left = 0;
+    return assessedConflict;
   });
 }
 
@@ -206,8 +222,8 @@ function assessConflict(
 }
 
 /**
- * Returns the skipped slots that a blind spot may explain: unlogged votes may have chosen a no-op
- * there.
+ * Returns the `applied-in-order` findings that missing events may explain: a node skipped a slot,
+ * but unlogged votes may have chosen a no-op in that slot.
  */
 function unresolvedSkips({ checker }: FirstPass, blindSpots: BlindSpots): UnresolvedFinding[] {
   const candidates = checker.symbols.acceptors.map((node) => ({
@@ -218,12 +234,12 @@ function unresolvedSkips({ checker }: FirstPass, blindSpots: BlindSpots): Unreso
   const suffices = (nodes: readonly string[]): boolean => nodes.length > 0;
   return [...checker.applyOrder.possibleNoOpSkips].flatMap(([findingIndex, slot]) => {
     const finding = checker.findings[findingIndex]!;
-    const before = {
+    const laterEvent = {
       event: { at: finding.at!, kind: 'state' as const, i: 2 ** 31 - 1 },
       line: finding.line,
     };
     const resolution = resolveFinding(
-      [{ kind: 'accepted', slot, candidates, before, suffices }],
+      [{ kind: 'accepted', slot, candidates, before: laterEvent, suffices }],
       blindSpots,
     );
     return resolution === undefined ? [] : [{ finding, resolution, count: 1 }];
@@ -231,7 +247,8 @@ function unresolvedSkips({ checker }: FirstPass, blindSpots: BlindSpots): Unreso
 }
 
 /**
- * Returns the unresolved findings. Each examined slot also counts for its unexamined equivalents.
+ * Returns the findings that missing events may explain. Each finding's `count` includes the
+ * equivalent slots that were not examined.
  */
 const unresolvedIn = (
   { equivalentSlots }: FirstPass,
@@ -241,7 +258,10 @@ const unresolvedIn = (
     unresolved.map((entry) => ({ ...entry, count: 1 + (equivalentSlots.get(slot)?.length ?? 0) })),
   );
 
-/** Returns the rule coverage without the excused slots, which prove nothing. */
+/**
+ * Returns how often each rule was exercised, leaving out slots whose findings were excused because
+ * the slot began before the trace did.
+ */
 function coverageWithoutExcused(
   { exercised, equivalentSlots }: FirstPass,
   analyses: readonly SlotAnalysis[],
@@ -256,9 +276,9 @@ function coverageWithoutExcused(
       0,
     );
   return Object.fromEntries(
-    Object.entries(exercised).map(([rule, times]) => [
+    Object.entries(exercised).map(([rule, exerciseCount]) => [
       rule,
-      Math.max(0, times - excusedCount(rule)),
+      Math.max(0, exerciseCount - excusedCount(rule)),
     ]),
   );
 }
@@ -269,7 +289,10 @@ function countExcusedSlots(unresolved: readonly UnresolvedFinding[]): number {
   return [...counts.values()].reduce((sum, count) => sum + count, 0);
 }
 
-/** Returns the events of per-node logs that no order makes valid, and what each waits for. */
+/**
+ * Returns the events of per-node logs that are invalid in every interleaving, each with the events
+ * that it waits for.
+ */
 function collectUnexplained(
   { checker }: FirstPass,
   secondPass: SecondPass,
@@ -289,7 +312,7 @@ const hasNoFinding = ({ findings, unresolved }: Analysis): boolean =>
 function countSlots(
   firstPass: FirstPass,
   analyses: readonly SlotAnalysis[],
-  first: Finding | undefined,
+  firstFinding: Finding | undefined,
 ): SlotCounts {
   const { checker, equivalentSlots, unexamined, searchedSlots } = firstPass;
   const violatingSlots = analyses.filter(({ findings }) => findings.some(isSafetyFinding));
@@ -297,19 +320,21 @@ function countSlots(
     (sum, { slot }) => sum + (equivalentSlots.get(slot)?.length ?? 0),
     0,
   );
-  const unexplored = equivalentCount + unexamined.filter(({ isViolation }) => isViolation).length;
-  // If the trace has a violation, a slot that is valid in its own order was merely blocked by the
-  // violating event.
+  const unexploredCount =
+    equivalentCount + unexamined.filter(({ isViolation }) => isViolation).length;
+  // Count the slots that were invalid in the merged order but are valid when ordered separately.
+  // They count only if the trace has no violation; otherwise the violating event merely blocked the
+  // merge.
   const unorderableSlots = analyses.filter(
     (entry) =>
-      first === undefined &&
+      firstFinding === undefined &&
       hasNoFinding(entry) &&
       checker.candidateViolations.get(entry.slot)?.isSerious === true,
   );
   return {
     slots: checker.slotCount,
-    wrongSlots: violatingSlots.length + unorderableSlots.length + unexplored,
-    unexplored: unexplored + checker.configurations.unrecordedConflicts,
+    wrongSlots: violatingSlots.length + unorderableSlots.length + unexploredCount,
+    unexplored: unexploredCount + checker.configurations.unrecordedConflicts,
     unsearched: checker.hiddenEventSlots.countUnsearched(searchedSlots.size, checker.slotCount),
     notJudged: checker.uncheckedEvents,
     ...(checker.excludedSlots.count > 0 && { begunBefore: checker.excludedSlots.count }),
@@ -317,8 +342,8 @@ function countSlots(
 }
 
 /**
- * Returns true if the logs contradict each other across slots: a slot was invalid in the merged
- * order but is valid in its own.
+ * Returns true if the per-node logs have no valid interleaving. Either some event cannot be
+ * ordered, or a slot was invalid in the merged order although it is valid when ordered separately.
  */
 function hasNoValidOrder(
   { checker }: FirstPass,
@@ -340,20 +365,22 @@ function gapsOf(
   { slots }: SecondPass,
   analyses: readonly SlotAnalysis[],
   counts: SlotCounts,
-  first: Finding | undefined,
+  firstFinding: Finding | undefined,
 ): EvidenceGap[] {
   const gaps = analyses.flatMap((entry) => entry.gaps).slice(0, 1);
-  const unexamined =
+  const unexaminedCount =
     counts.unexplored + firstPass.unexamined.filter(({ isViolation }) => !isViolation).length;
-  if (unexamined > 0) gaps.push({ kind: 'unexamined-slots', count: unexamined });
+  if (unexaminedCount > 0) gaps.push({ kind: 'unexamined-slots', count: unexaminedCount });
   const incomparableSlot =
     slots.find(({ trace }) => hasIncomparableValues(trace))?.slot ?? firstPass.uncomparedSlots[0];
   if (incomparableSlot !== undefined)
     gaps.push({ kind: 'values-not-comparable', slot: incomparableSlot });
   if (counts.notJudged > 0) gaps.push({ kind: 'trimmed-slots', count: counts.notJudged });
-  // A vote that a crash may have hidden only reduces coverage. After a violation no slot is searched.
+  // Slots that were not searched for unlogged events are an evidence gap only if the trace omits
+  // event kinds; a vote that a crash may have hidden only reduces coverage. After a violation, no
+  // slot is searched.
   const isVerdictSettled =
-    first !== undefined ||
+    firstFinding !== undefined ||
     gaps.length > 0 ||
     analyses.some(({ unresolved }) =>
       unresolved.some(({ resolution }) => resolution.excuse === undefined),

@@ -14,8 +14,8 @@ interface ApplyPosition extends ApplyProgress {
 export class ApplyOrder {
   private readonly byNode = new Map<string, ApplyPosition>();
   /**
-   * Maps the index of a finding about skipped slots to the first skipped slot, if those slots may
-   * be no-ops whose votes were not logged.
+   * Maps the index of an `applied-in-order` finding to the first slot that the node skipped. It has
+   * an entry only if the skipped slots may hold no-ops whose votes were not logged.
    */
   readonly possibleNoOpSkips = new Map<number, number>();
 
@@ -26,26 +26,26 @@ export class ApplyOrder {
   ) {}
 
   /**
-   * Checks that a node applies this slot next. Snapshots and restarts that are not logged
-   * completely may have happened in between.
+   * Checks that `slot` is the next slot that the node should apply. If snapshots or restarts are
+   * not logged completely, an unlogged one may explain a jump.
    */
   apply(at: string, slot: number, line: number): void {
     const { checkerContext } = this;
-    const previous = this.byNode.get(at) ?? INITIAL_POSITION;
-    const { next } = previous;
-    const mayPass =
+    const previousPosition = this.byNode.get(at) ?? INITIAL_POSITION;
+    const { next } = previousPosition;
+    const maySkipSlots =
       next !== undefined &&
       slot > next &&
       (!isComplete(checkerContext, 'applied') ||
         !isComplete(checkerContext, 'snapshot') ||
         this.areNoOps(next, slot, isComplete(checkerContext, 'accepted')));
-    const applied = {
+    const applyProgress = {
       next,
       mayRepeat:
-        previous.mayRepeat ||
+        previousPosition.mayRepeat ||
         (next !== undefined && slot < next && !isComplete(checkerContext, 'restart')),
     };
-    // A gap proves nothing if an unlogged event may have filled it.
+    // Skipping a slot can violate the rule only if all `applied` and `snapshot` events are logged.
     const isExercised =
       next !== undefined &&
       isComplete(checkerContext, 'applied') &&
@@ -56,9 +56,9 @@ export class ApplyOrder {
       'applied-in-order',
       appliedInOrder,
       {
-        applied,
+        applied: applyProgress,
         slot,
-        mayPass,
+        mayPass: maySkipSlots,
       },
       isExercised,
       line,
@@ -66,7 +66,7 @@ export class ApplyOrder {
         at,
         got: `applied: slot ${slot}`,
         expected: `slot ${next ?? 0}`,
-        because: [previous.line],
+        because: [previousPosition.line],
       }),
     );
     if (
@@ -75,11 +75,14 @@ export class ApplyOrder {
       this.areNoOps(next!, slot, false)
     )
       this.possibleNoOpSkips.set(findingIndex, next!);
-    const isAhead = applied.mayRepeat || slot >= (next ?? 0);
-    this.byNode.set(at, isAhead ? { next: slot + 1, mayRepeat: false, line } : previous);
+    const isAhead = applyProgress.mayRepeat || slot >= (next ?? 0);
+    this.byNode.set(at, isAhead ? { next: slot + 1, mayRepeat: false, line } : previousPosition);
   }
 
-  /** Resets a node's position after lost lines, in which it may have applied any slots. */
+  /**
+   * Forgets a node's next slot after some of its log lines were lost, because it may have applied
+   * any slots in those lines.
+   */
   skipGap(at: string): void {
     if (this.byNode.has(at)) this.byNode.set(at, INITIAL_POSITION);
   }

@@ -14,21 +14,27 @@ export interface CandidateViolation {
   /** True if the rule is a safety rule. */
   readonly isSerious: boolean;
   /**
-   * True if no blind spot can explain the slot's events. Such a slot is not monitored any further.
+   * True if the slot has a safety violation that missing events cannot explain. Such a slot is not
+   * monitored any further.
    */
   readonly isViolation: boolean;
   /**
-   * Equal for slots that had the same findings in the same states; 0 if no finding can be
-   * unresolved.
+   * An id that is equal for slots that had the same findings in the same states. It is 0 if missing
+   * events cannot explain the findings.
    */
   readonly history: number;
   /** False if the second pass may find no violation after all. */
   readonly isCertain: boolean;
-  /** The number of epochs that were known when the candidate was recorded. */
+  /**
+   * The number of configuration epochs that were known when this possible violation was recorded.
+   */
   readonly epochs: number;
 }
 
-/** The rules whose violation lies in the logged events themselves, whatever else is missing. */
+/**
+ * The rules that are violated by a contradiction between logged events, so that no missing event
+ * can explain the violation.
+ */
 const CONTRADICTION_RULES: ReadonlySet<string> = new Set([
   'agreement',
   'decision-stable',
@@ -42,9 +48,15 @@ type SuspectTransition = Pick<SlotTransition, 'suspectedRules' | 'isCertain'> &
   Partial<Pick<SlotTransition, 'nextState'>>;
 
 export class CandidateViolations {
-  /** Each slot's first candidate for a safety rule, or else its first candidate. */
+  /**
+   * For each slot, its first possible violation of a safety rule, or else its first possible
+   * violation of any rule.
+   */
   readonly bySlot = new Map<number, CandidateViolation>();
-  /** Increases whenever a slot gets its first candidate or a further one for a safety rule. */
+  /**
+   * Increases whenever a slot gets its first possible violation, or another possible violation of a
+   * safety rule.
+   */
   changeCount = 0;
   private readonly historyIds = new Map<string, number>();
 
@@ -54,9 +66,9 @@ export class CandidateViolations {
   ) {}
 
   /**
-   * Records a candidate, and returns true if the slot needs no further monitoring. If a missing
-   * prerequisite may be in a blind spot, the slot is still monitored for contradictions. `ballots`
-   * are the slot's ballots.
+   * Records a possible violation in a slot, and returns true if the slot needs no further
+   * monitoring. If an unlogged event may explain the violation, the slot is still monitored for
+   * contradictions. `ballots` are the slot's ballots.
    */
   add(
     slot: number,
@@ -66,8 +78,12 @@ export class CandidateViolations {
   ): boolean {
     const rule = suspectedRules[0]!;
     const isSerious = isSafetySeverity(ruleNamed(rule).severity);
-    const previous = this.bySlot.get(slot);
-    if (previous === undefined && this.bySlot.size >= LOG_LIMITS.candidateViolations && !isSerious)
+    const previousCandidate = this.bySlot.get(slot);
+    if (
+      previousCandidate === undefined &&
+      this.bySlot.size >= LOG_LIMITS.candidateViolations &&
+      !isSerious
+    )
       return false;
     const mayBeUnresolved =
       this.blindSpots?.mayExist === true &&
@@ -75,16 +91,17 @@ export class CandidateViolations {
     const isViolation = isSerious && !mayBeUnresolved;
     const history = mayBeUnresolved
       ? this.historyId(
-          `${previous?.history} ${nextState?.id} ${suspectedRules.join()} ${ballots.join()}`,
+          `${previousCandidate?.history} ${nextState?.id} ${suspectedRules.join()} ${ballots.join()}`,
         )
       : 0;
-    const replacesPrevious = previous === undefined || (isSerious && !previous.isSerious);
-    const first = replacesPrevious
+    const replacesPrevious =
+      previousCandidate === undefined || (isSerious && !previousCandidate.isSerious);
+    const leadingCandidate = replacesPrevious
       ? { slot, line, rule, isSerious, isCertain, epochs: this.configurations.size }
-      : previous;
+      : previousCandidate;
     this.bySlot.set(slot, {
-      ...first,
-      isViolation: isViolation || previous?.isViolation === true,
+      ...leadingCandidate,
+      isViolation: isViolation || previousCandidate?.isViolation === true,
       history,
     });
     if (replacesPrevious || isSerious) this.changeCount += 1;
@@ -97,8 +114,8 @@ export class CandidateViolations {
   }
 
   /**
-   * Marks candidates as uncertain if the slot's configuration became known only after they were
-   * recorded.
+   * Marks a possible violation as uncertain if its slot's configuration became known only after the
+   * violation was recorded.
    */
   reviewAfterReconfiguration(): void {
     if (!this.configurations.hasReconfiguration) return;

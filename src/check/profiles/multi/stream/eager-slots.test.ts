@@ -33,18 +33,19 @@ describe('eager checking of a growing trace', () => {
             random: () => nextRandom() / 2 ** 32,
             ...(bug !== undefined && { bug }),
           });
-          const [selective, exhaustive] = [
+          const [selectiveChecker, exhaustiveChecker] = [
             new StreamingChecker(logHeader('a run'), { isEager: true }),
             new StreamingChecker(logHeader('a run'), { isEager: true, skipsFinishedSlots: false }),
           ];
           for (const [at, event] of events.entries()) {
-            for (const checker of [selective, exhaustive]) checker.feed(event, at + 2);
-            expect(findingsSoFar(selective)).toEqual(findingsSoFar(exhaustive));
-            if (at % 50 === 0) expect(selective.end()).toEqual(exhaustive.end());
+            for (const checker of [selectiveChecker, exhaustiveChecker])
+              checker.feed(event, at + 2);
+            expect(findingsSoFar(selectiveChecker)).toEqual(findingsSoFar(exhaustiveChecker));
+            if (at % 50 === 0) expect(selectiveChecker.end()).toEqual(exhaustiveChecker.end());
           }
-          expect(selective.end()).toEqual(exhaustive.end());
-          expect(selective.end()).toEqual(exhaustive.end());
-          violatingRuns += Number(selective.candidateViolations.size > 0);
+          expect(selectiveChecker.end()).toEqual(exhaustiveChecker.end());
+          expect(selectiveChecker.end()).toEqual(exhaustiveChecker.end());
+          violatingRuns += Number(selectiveChecker.candidateViolations.size > 0);
         }),
         { numRuns: RUNS },
       );

@@ -1,7 +1,8 @@
 /**
- * Selects the slots in which a multi-slot event can cause a violation, so that eager checking need
- * not apply each election to every slot. A skipped slot catches up before its next own event, or at
- * the end. eager-slots.test.ts compares this with applying every event to every slot.
+ * Selects the slots in which a multi-slot event can cause a violation, so that a checker which
+ * reports violations immediately need not apply each election to every slot. A skipped slot
+ * receives the pending events before its own next event, or at the end of the trace.
+ * eager-slots.test.ts compares this with applying every event to every slot.
  */
 import type { Ballot } from '../../../../../model/types.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
@@ -13,7 +14,7 @@ import type { MultiSlotEvent } from '../slots/projection.js';
 export class EagerSlotSelector {
   /** The highest ballot of all events so far. */
   private highestBallot: Ballot = 0;
-  /** Every used slot below this one has a chosen value. */
+  /** Every slot below this one either has no events or has a chosen value. */
   private firstUndecidedSlot = 0;
 
   constructor(
@@ -41,7 +42,10 @@ export class EagerSlotSelector {
     yield* this.pages.slotsBetween(from, Infinity);
   }
 
-  /** Returns the slot from which on the event may cause a violation in any slot, or Infinity. */
+  /**
+   * Returns the lowest slot such that the event may cause a violation in it and in every later
+   * slot, or Infinity if there is none.
+   */
   private firstAffectedSlot({ event, from, floor, ownership }: MultiSlotEvent): number {
     const ballots = this.symbols.ballotsOf(event);
     switch (event.kind) {
@@ -66,8 +70,8 @@ export class EagerSlotSelector {
   }
 
   /**
-   * Yields the used slots in [from, end) that have no chosen value, and so must not have been
-   * trimmed.
+   * Yields the slots in [from, end) that have events but no chosen value. An acceptor must not have
+   * trimmed these slots.
    */
   private *undecidedSlots(from: number, end: number): Generator<number> {
     let areAllDecided = from <= this.firstUndecidedSlot;

@@ -1,5 +1,6 @@
 /**
- * The slots that a header's `since` excludes. They began before the trace did, and are not checked.
+ * Tracks the slots below the header's `since` field. Those slots began before the trace did, so
+ * they are not checked.
  */
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 import { NO_BALLOTS } from '../slots/slot-ballots.js';

@@ -139,7 +139,7 @@ it(
             },
             run,
           );
-          const withoutFastPath = readInChunks(
+          const stateWithoutFastPath = readInChunks(
             text,
             chunkBytes,
             { maxActiveBallots },
@@ -150,7 +150,7 @@ it(
               },
             }),
           );
-          const withFastPath = readInChunks(
+          const stateWithFastPath = readInChunks(
             text,
             chunkBytes,
             { maxActiveBallots },
@@ -166,17 +166,17 @@ it(
                   seenEvents.push({ event, line });
                 },
                 skip: (bytes, start, line) => {
-                  const skipped = fastPath.skip(bytes, start, line);
-                  fastPathLines += skipped?.lines ?? 0;
-                  return skipped;
+                  const skipResult = fastPath.skip(bytes, start, line);
+                  fastPathLines += skipResult?.lines ?? 0;
+                  return skipResult;
                 },
               };
             },
           );
           totalLines += run.length;
           // `toEqual` is slow, so it runs only to print a difference.
-          if (!isDeepStrictEqual(withFastPath, withoutFastPath))
-            expect(withFastPath).toEqual(withoutFastPath);
+          if (!isDeepStrictEqual(stateWithFastPath, stateWithoutFastPath))
+            expect(stateWithFastPath).toEqual(stateWithoutFastPath);
         },
       ),
       { numRuns: RUNS },

@@ -19,7 +19,10 @@ import type { SlotTransition } from '../slots/state-cache.js';
 import { EVENT_KIND_CODES, MAX_PACKED_NODES, packTransitionKey } from '../slots/transition-keys.js';
 import type { StreamingChecker } from './streaming-checker.js';
 
-/** The slot-independent part of an event, shared by lines with the same prefix. */
+/**
+ * The parts of an event that do not depend on its slot. Log lines that start with the same bytes
+ * share one template.
+ */
 interface EventTemplate {
   readonly event: TraceEvent;
   readonly node: number;
@@ -28,8 +31,8 @@ interface EventTemplate {
   /** The event's ballot, if it has one. */
   readonly ballots: readonly Ballot[];
   /**
-   * Caches the last change of a slot's ballots. Consecutive slots start identically and can then
-   * share one object.
+   * The last change that this event made to a slot's ballots. Consecutive slots usually start with
+   * the same ballots, so they can share the resulting object.
    */
   lastBallotChange: {
     readonly transition: SlotTransition;
@@ -53,15 +56,19 @@ export interface NodeTurns {
 }
 
 export class RepeatedLineFastPath {
-  /** The line being matched, or the unmatched line whose event the checker receives next. */
+  /**
+   * The number of the line being matched. After a failed match, it is the line whose parsed event
+   * the checker receives next.
+   */
   line = 0;
   private readonly lines: LineCache<EventTemplate> | IndexedLineCache<EventTemplate>;
   private bytes: Uint8Array = new Uint8Array(0);
   private start = 0;
 
   /**
-   * `onEvent` receives each event that the fast path consumes. With `nodeTurns`, for per-node logs,
-   * an event is consumed only if it is next and ready.
+   * `onEvent` receives each event that the fast path consumes. `nodeTurns` is given for per-node
+   * logs; an event is then consumed only if it is its node's next event and its prerequisites have
+   * been merged.
    */
   constructor(
     private readonly checker: StreamingChecker,
@@ -74,15 +81,15 @@ export class RepeatedLineFastPath {
 
   /** Consumes consecutive matching lines. Throws the same errors as `StreamingChecker.feed`. */
   readonly skip: LineSkipper = (bytes, start, line) => {
-    // This line has already failed to match.
+    // The fast path has already failed to match this line.
     if (this.line === line) return null;
-    let next = start;
-    for (this.line = line; this.tryConsume(bytes, next); this.line++)
-      next = this.lines.nextLineStart;
+    let nextLineStart = start;
+    for (this.line = line; this.tryConsume(bytes, nextLineStart); this.line++)
+      nextLineStart = this.lines.nextLineStart;
     const lines = this.line - line;
     this.checker.eventCount += lines;
-    [this.bytes, this.start] = [bytes, next];
-    return lines === 0 ? null : { lines, next };
+    [this.bytes, this.start] = [bytes, nextLineStart];
+    return lines === 0 ? null : { lines, next: nextLineStart };
   };
 
   /**
@@ -151,7 +158,8 @@ export class RepeatedLineFastPath {
       return false;
     const slotBallots = page.ballots[offset]!;
     const [ballot] = template.ballots;
-    // The ballot may be archived, which only the slow path handles.
+    // The event's ballot may have been moved to the slot's archive of idle ballots, which only the
+    // slow path can read.
     if (
       slotBallots.archive !== null &&
       ballot !== undefined &&

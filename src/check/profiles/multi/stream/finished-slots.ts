@@ -74,7 +74,7 @@ class RangeStartCounts {
 
 /** A summary of one acceptor's multi-slot events. */
 interface AcceptorSummary {
-  /** The promises whose floor leaves out some slots. */
+  /** Counts the acceptor's promises that exclude some trimmed slots (`floor` is above `from`). */
   readonly promises: RangeStartCounts;
   /**
    * How many restart and state events reported a promised ballot, and the lowest ballot that they
@@ -92,13 +92,14 @@ export class LaterEventSummary {
   private readonly acceptorSummaries: ReadonlyMap<string, AcceptorSummary>;
   private readonly openedBallots = new Set<Ballot>();
   private lowestBallot: Ballot = Infinity;
-  /** Slots from this one on cannot skip the events. */
+  /** The slots at or above this one cannot skip the summarized multi-slot events. */
   private firstUnskippableSlot = Infinity;
 
   /**
-   * `events` are all events that may be added. `isLast` is true if the slots will not receive them
-   * later. Otherwise crashes and restarts cannot be skipped, because the votes that they may hide
-   * depend on what was complete at the time.
+   * `events` lists all multi-slot events that may be added to the summary. `isLast` is true if the
+   * slots will never receive these events later. If it is false, crashes and restarts cannot be
+   * skipped, because the votes that a crash may hide depend on which event kinds were complete at
+   * the time.
    */
   constructor(
     private readonly symbols: StreamingSymbols,
@@ -160,8 +161,8 @@ export class LaterEventSummary {
   }
 
   /**
-   * Returns the rule coverage that the events add in a slot that they do not name, or null if they
-   * may cause a violation there.
+   * Returns how often the summarized events exercise each rule in a slot that they do not name.
+   * Returns null if they may cause a violation in that slot.
    */
   coverageIn(
     slot: number,

@@ -29,8 +29,8 @@ const toTrace = (events: readonly TraceEvent[], complete: readonly string[] = []
 });
 
 /**
- * Generates a trace in which some event kinds are partly hidden. Crashes stay, because an unlogged
- * crash looks like lost state.
+ * Generates a trace in which some event kinds are only partly logged. Crashes and restarts are
+ * always logged, because an unlogged crash would look like lost state.
  */
 function generateTrace(seed: number, hasBug: boolean): Trace {
   const nextRandom = randomNumbers(seed, 1);
@@ -98,11 +98,12 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       const trace = generateTrace(seed + 10_000, true);
       if (trace.events.some(({ event }) => event.kind === 'trim')) continue;
       const { findings, explanation, verdict } = check(trace, { explorations: { left: 0 } });
-      const isSerious = findings.some(({ severity }) => isSafetySeverity(severity));
-      const actual = explanation?.outcome === 'none' ? 'none' : isSerious ? 'judged' : 'right';
-      expect([seed, actual]).toEqual([seed, classifySlotBySlot(trace)]);
-      if (actual === 'none') expect(verdict).toBe('inconclusive');
-      counts[actual] = (counts[actual] ?? 0) + 1;
+      const hasSafetyViolation = findings.some(({ severity }) => isSafetySeverity(severity));
+      const actualOutcome =
+        explanation?.outcome === 'none' ? 'none' : hasSafetyViolation ? 'judged' : 'right';
+      expect([seed, actualOutcome]).toEqual([seed, classifySlotBySlot(trace)]);
+      if (actualOutcome === 'none') expect(verdict).toBe('inconclusive');
+      counts[actualOutcome] = (counts[actualOutcome] ?? 0) + 1;
     }
     expect(Math.min(counts.judged ?? 0, counts.right ?? 0)).toBeGreaterThan(buggyRuns / 20);
     expect(counts.none).toBeGreaterThan(0);
@@ -159,11 +160,15 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
     const bytes = async function* () {
       yield text;
     };
-    const reads: ReadTrace[] = [];
-    for await (const read of consumeTraces(bytes(), 'log.ndjson', createCheckingConsumer('log')))
-      reads.push(read);
-    expect(reads.map(({ replay }) => replay !== undefined)).toEqual([false, false]);
-    const results = await finishAll(reads, () => expect.unreachable());
+    const firstPasses: ReadTrace[] = [];
+    for await (const firstPass of consumeTraces(
+      bytes(),
+      'log.ndjson',
+      createCheckingConsumer('log'),
+    ))
+      firstPasses.push(firstPass);
+    expect(firstPasses.map(({ replay }) => replay !== undefined)).toEqual([false, false]);
+    const results = await finishAll(firstPasses, () => expect.unreachable());
     expect(results.map(({ verdict, explanation }) => [verdict, explanation?.outcome])).toEqual([
       ['unsafe', 'none'],
       ['inconclusive', 'found'],
@@ -209,24 +214,24 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
       });
       return [explanation?.outcome, verdict, log!.unsearched];
     };
-    const [whenSearched, whenSkipped] = [
+    const [outcomeWhenSearched, outcomeWhenSkipped] = [
       ['none', 'inconclusive', 0],
       [undefined, 'inconclusive'],
     ];
     expect([outcome(), outcome(configure), outcome(promiseWithFloor)]).toEqual([
-      whenSearched,
-      [...whenSkipped, 1],
-      [...whenSkipped, 1],
+      outcomeWhenSearched,
+      [...outcomeWhenSkipped, 1],
+      [...outcomeWhenSkipped, 1],
     ]);
-    expect(outcome(trimEvent).slice(0, 2)).toEqual(whenSkipped);
+    expect(outcome(trimEvent).slice(0, 2)).toEqual(outcomeWhenSkipped);
     const countSearchedSlots = (
       complete: readonly string[],
       slots: number,
       events: number,
     ): number => {
-      const log = new HiddenEventSlots(logHeader('', complete), () => Array(slots).keys());
-      log.record({ at: 'a1', kind: 'crash' });
-      return log.selectSlots(events).length;
+      const slotSelector = new HiddenEventSlots(logHeader('', complete), () => Array(slots).keys());
+      slotSelector.record({ at: 'a1', kind: 'crash' });
+      return slotSelector.selectSlots(events).length;
     };
     for (const [{ slots, events }, complete] of [
       [hidden, []],
@@ -238,8 +243,8 @@ describe('the search for unlogged events in Multi-Paxos slots', () => {
         countSearchedSlots(complete, 1, events + 1),
       ]).toEqual([slots, 0, 0]);
     }
-    // A crash that may hide a vote does not make a long trace inconclusive, but the report mentions
-    // it.
+    // If a trace is too long to search for votes that a crash may have hidden, it still passes, and
+    // the report says that the search was skipped.
     const checkWithCrash = (count: number): unknown => {
       const log: TraceEvent[] = [
         ...Array.from({ length: count }, (_, slot) => [accept(slot), vote(slot)]).flat(),

@@ -12,8 +12,9 @@
 import type { TraceEvent, TraceHeader } from '../../../../trace/wire/wire.js';
 
 /**
- * No slot is searched in traces with more events or slots than this. `hidden` applies if event
- * kinds are missing, and `stopped` if only a crash may have left a vote unlogged.
+ * No slot is searched for unlogged events if the trace has more events or slots than these limits.
+ * The `hidden` limits apply if whole event kinds are not logged. The `stopped` limits apply if the
+ * only unlogged events can be votes lost in a crash.
  */
 export const SEARCH_LIMITS = {
   hidden: { events: 200_000, slots: 20_000 },
@@ -26,7 +27,10 @@ export class HiddenEventSlots {
 
   private hasCrashes = false;
   private readonly hidesPromises: boolean;
-  /** Some node has trimmed the slots below this one, so their promises are unknown. */
+  /**
+   * The lowest slot that can be searched for unlogged events. Lower slots began before the trace or
+   * were trimmed by some node, so their promises are unknown.
+   */
   private firstSearchableSlot = 0;
 
   /** `usedSlots` lists the slots that have events. */
@@ -79,7 +83,8 @@ export class HiddenEventSlots {
   }
 
   /**
-   * Returns the slots to search in a trace with this many events, or none if it exceeds the limits.
+   * Returns the slots to search for unlogged events, or an empty list if the trace exceeds
+   * `SEARCH_LIMITS`.
    */
   selectSlots(eventCount: number): readonly number[] {
     if (!this.mayHaveUnloggedEvents || eventCount > this.limits.events) return [];

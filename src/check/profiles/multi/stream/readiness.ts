@@ -26,13 +26,17 @@ import type { SlotRange } from '../slots/unnamed-slots.js';
 import type { CumulativeVotes } from '../slots/cumulative-votes.js';
 
 /**
- * The readiness levels, strictest first. `all` requires every rule, `most` exempts the lowest known
- * ballot from phase 1, and `safety` also requires only the safety rules.
+ * How strictly the merge of per-node logs tests whether an event can come next, strictest first.
+ * `all` requires every rule. `most` lets the lowest known ballot skip phase 1. `safety` allows that
+ * too, and requires only the safety rules.
  */
 export const READINESS_LEVELS = ['all', 'most', 'safety'] as const;
 export type ReadinessLevel = (typeof READINESS_LEVELS)[number];
 
-/** Tests readiness in one state. The symbol table must describe that state's slot. */
+/**
+ * Returns true if the event can come next in this slot state. The symbol table must describe the
+ * state's slot.
+ */
 function isReadyInState(
   symbols: StreamingSymbols,
   state: CheckState,
@@ -41,8 +45,8 @@ function isReadyInState(
 ): boolean {
   symbols.assumedLowest = 0;
   symbols.alwaysNeedsPhase1 = level === 'all';
-  // Wait for the client's proposal, because a chosen value must have one and any value may be
-  // chosen later.
+  // Hold back a proposal or vote until a client has proposed its value. The value may be chosen
+  // later, and a chosen value needs an earlier client proposal.
   if (
     level === 'all' &&
     (event.kind === 'accept' || event.kind === 'accepted') &&
@@ -62,14 +66,16 @@ function isProposed(symbols: StreamingSymbols, state: CheckState, value: unknown
   return state.proposed.includes(valueIndex) || symbols.proposed(valueIndex).length > 0;
 }
 
-/** The parts of the streaming checker's state that readiness depends on. */
+/**
+ * The parts of the streaming checker's state that determine whether an event can be merged next.
+ */
 interface CheckerView {
   readonly symbols: StreamingSymbols;
   readonly cumulativeVotes: CumulativeVotes;
   readonly pages: SlotPages;
   readonly valuesOf: (slot: number) => SlotValues;
   readonly floors: TrimmedPromiseGate;
-  /** The open-ended range of slots beyond all that were named. */
+  /** The unbounded range of slots above all slots that events have named. */
   readonly lastRange: SlotRange;
   readonly stateCache: SlotStateCache;
   /** Returns a slot's current state, or undefined if the slot is no longer monitored. */
@@ -119,12 +125,12 @@ function isReadyInSlot(
   const canonical = canonicalStateOf(slot);
   if (canonical === undefined) return true;
   const slotState: SlotState = { canonical, slotBallots: pages.ballotsOf(slot) };
-  const { event: completed, hasAssumedValue } = stateCache.inferValues(
+  const { event: completedEvent, hasAssumedValue } = stateCache.inferValues(
     slotState,
     event,
     valuesOf(slot),
   );
-  // Another node's event may still reveal the value of this ballot.
+  // Hold back this event, because another node's event may still reveal the value of its ballot.
   if (
     hasAssumedValue &&
     (symbols.isComplete('accept') || level === 'all') &&
@@ -133,9 +139,9 @@ function isReadyInSlot(
     return false;
   return stateCache.isReady(
     slotState,
-    completed,
+    completedEvent,
     valuesOf(slot),
     READINESS_LEVELS.indexOf(level),
-    (state) => isReadyInState(symbols, state, projectOntoSlot(completed, slot)!, level),
+    (state) => isReadyInState(symbols, state, projectOntoSlot(completedEvent, slot)!, level),
   );
 }

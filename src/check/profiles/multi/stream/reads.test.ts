@@ -4,7 +4,7 @@ import type { Trace } from '../../../../trace/trace.js';
 import type { TraceEvent } from '../../../../trace/wire/wire.js';
 import { checkMultiPaxos } from '../../../testing/harness.js';
 
-const returned = (at: string, slot: number): TraceEvent => ({
+const returnedEvent = (at: string, slot: number): TraceEvent => ({
   at,
   kind: 'returned',
   slot,
@@ -36,14 +36,14 @@ function findStaleReads(
 
 describe('local reads [read-is-fresh]', () => {
   it('reports a read that misses a slot which a client observed before it began', () => {
-    expect(findStaleReads([returned('p1', 7), readStart('l1'), readEnd('l1', 6)])).toEqual([
+    expect(findStaleReads([returnedEvent('p1', 7), readStart('l1'), readEnd('l1', 6)])).toEqual([
       { line: 4, because: [2, 3] },
     ]);
-    expect(findStaleReads([returned('p1', 7), readStart('l1'), readEnd('l1', 7)])).toEqual([]);
+    expect(findStaleReads([returnedEvent('p1', 7), readStart('l1'), readEnd('l1', 7)])).toEqual([]);
   });
 
   it('allows a read to miss slots that were observed after it began, or only decided', () => {
-    expect(findStaleReads([readStart('l1'), returned('p1', 7), readEnd('l1', 6)])).toEqual([]);
+    expect(findStaleReads([readStart('l1'), returnedEvent('p1', 7), readEnd('l1', 6)])).toEqual([]);
     expect(
       findStaleReads([
         { at: 'l2', kind: 'decided', slot: 7, value: 'x' },
@@ -63,21 +63,21 @@ describe('local reads [read-is-fresh]', () => {
     expect(
       findStaleReads([
         readStart('l1', 'a'),
-        returned('p1', 7),
+        returnedEvent('p1', 7),
         readStart('p2', 'b'),
         readEnd('l1', 6, 'a'),
         readEnd('l1', 6, 'b'),
       ]),
     ).toEqual([{ line: 6, because: [3, 4] }]);
-    expect(findStaleReads([returned('p1', 7), readEnd('l1', 6)])).toEqual([]);
+    expect(findStaleReads([returnedEvent('p1', 7), readEnd('l1', 6)])).toEqual([]);
   });
 
   it("compares a read only with its own node's responses in per-node traces", () => {
-    expect(findStaleReads([returned('p1', 7), readStart('l1'), readEnd('l1', 6)], false)).toEqual(
-      [],
-    );
-    expect(findStaleReads([returned('p1', 7), readStart('p1'), readEnd('p1', 6)], false)).toEqual([
-      { line: 4, because: [2, 3] },
-    ]);
+    expect(
+      findStaleReads([returnedEvent('p1', 7), readStart('l1'), readEnd('l1', 6)], false),
+    ).toEqual([]);
+    expect(
+      findStaleReads([returnedEvent('p1', 7), readStart('p1'), readEnd('p1', 6)], false),
+    ).toEqual([{ line: 4, because: [2, 3] }]);
   });
 });

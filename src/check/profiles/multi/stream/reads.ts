@@ -16,7 +16,10 @@ interface ObservedSlot {
 const NOTHING_OBSERVED: ObservedSlot = { slot: -1, line: 0 };
 
 export class ReadChecker {
-  /** Keyed by node in per-node traces, and by the empty string in totally ordered ones. */
+  /**
+   * The highest slot that a client has observed. Per-node traces have one entry per node; totally
+   * ordered traces have a single entry under the empty string.
+   */
   private readonly observed = new Map<string, ObservedSlot>();
   private readonly pendingReads = new Map<
     string,
@@ -64,12 +67,12 @@ export class ReadChecker {
         }),
       );
     }
-    // Later reads must not return an older state than this one.
+    // Record the slot that this read observed, because later reads must not return an older state.
     this.recordObserved(scope, { slot: upto, line });
   }
 
-  private recordObserved(scope: string, observed: ObservedSlot): void {
-    if (observed.slot > (this.observed.get(scope) ?? NOTHING_OBSERVED).slot)
-      this.observed.set(scope, observed);
+  private recordObserved(scope: string, observedSlot: ObservedSlot): void {
+    if (observedSlot.slot > (this.observed.get(scope) ?? NOTHING_OBSERVED).slot)
+      this.observed.set(scope, observedSlot);
   }
 }

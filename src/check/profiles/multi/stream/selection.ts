@@ -11,49 +11,73 @@ import type { StreamingChecker } from './streaming-checker.js';
 export interface FirstPass {
   readonly checker: StreamingChecker;
   readonly exercised: ExerciseCounts;
-  /** The examined slots that have a candidate violation. */
+  /**
+   * The slots selected for the second pass because the first pass found a possible violation in
+   * them.
+   */
   readonly suspectSlots: readonly number[];
-  /** All examined slots, starting with the `suspectSlots`. */
+  /** All slots selected for the second pass, starting with the `suspectSlots`. */
   readonly examinedSlots: readonly number[];
   /** The slots that are searched for unlogged events. */
   readonly searchedSlots: ReadonlySet<number>;
-  /** Maps an examined slot to the unexamined ones that had the same findings in the same states. */
+  /**
+   * Maps a slot examined in the second pass to the unexamined slots that had the same findings in
+   * the same states.
+   */
   readonly equivalentSlots: ReadonlyMap<number, readonly number[]>;
-  /** The candidate violations that are neither examined nor equivalent to an examined one. */
+  /**
+   * The possible violations whose slots are not examined in the second pass and are not equivalent
+   * to an examined slot.
+   */
   readonly unexamined: readonly CandidateViolation[];
-  /** The unexamined slots that were proposed again without logged values. */
+  /**
+   * The slots that were proposed in several ballots without logged values, and that the second pass
+   * does not examine.
+   */
   readonly uncomparedSlots: readonly number[];
 }
 
 /**
- * The numbers of slots that are examined for a safety rule, for another rule, and for their values.
+ * The maximum numbers of slots that the second pass examines for safety violations, for other
+ * violations, and for proposals repeated without logged values.
  */
 const MAX_SERIOUS_SLOTS = 50;
 const MAX_DEVIATING_SLOTS = 10;
 const MAX_REPROPOSED_SLOTS = 200;
 /**
- * A trace that starts mid-run can leave thousands of slots unresolved, but only in a few ways. Two
- * slots of each group are examined.
+ * The maximum number of groups of equivalent slots that the second pass examines, at two slots per
+ * group. A trace that starts mid-run can leave thousands of slots with missing prerequisites, but
+ * they fall into few groups.
  */
 const MAX_GROUPS = 300;
 
 export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpots): FirstPass {
   const exercised = checker.end();
-  const byLine = [...checker.candidateViolations.values()].sort((a, b) => a.line - b.line);
-  const seriousCandidates = byLine.filter(({ isSerious }) => isSerious);
+  const candidatesByLine = [...checker.candidateViolations.values()].sort(
+    (a, b) => a.line - b.line,
+  );
+  const seriousCandidates = candidatesByLine.filter(({ isSerious }) => isSerious);
   const violations = seriousCandidates.filter(({ isViolation }) => isViolation);
-  const groups = groupEquivalentSlots(checker, byLine.filter(mayBeUnresolved), blindSpots);
-  const selected = new Set([
+  const groups = groupEquivalentSlots(
+    checker,
+    candidatesByLine.filter(mayBeUnresolved),
+    blindSpots,
+  );
+  const selectedCandidates = new Set([
     ...violations.slice(0, MAX_SERIOUS_SLOTS),
     ...seriousCandidates.slice(0, MAX_SERIOUS_SLOTS),
-    ...firstOfEachLine(byLine.filter(({ isSerious }) => !isSerious)).slice(0, MAX_DEVIATING_SLOTS),
+    ...firstOfEachLine(candidatesByLine.filter(({ isSerious }) => !isSerious)).slice(
+      0,
+      MAX_DEVIATING_SLOTS,
+    ),
     ...groups.slice(0, MAX_GROUPS).flatMap((group) => [group[0]!, group.at(-1)!]),
   ]);
-  const suspectSlots = [...selected]
+  const suspectSlots = [...selectedCandidates]
     .sort((a, b) => Number(b.isSerious) - Number(a.isSerious) || a.line - b.line)
     .map(({ slot }) => slot);
-  const isLeftOut = (candidate: CandidateViolation): boolean => !selected.has(candidate);
-  // Candidates that an open start may excuse do not settle the verdict.
+  const isLeftOut = (candidate: CandidateViolation): boolean => !selectedCandidates.has(candidate);
+  // The trace can still pass if its only possible violations may be explained by events from before
+  // the trace began.
   const mayPass =
     seriousCandidates.length === 0 ||
     (violations.length === 0 && (blindSpots?.latestSlot ?? -1) >= 0);
@@ -88,7 +112,10 @@ export function finishFirstPass(checker: StreamingChecker, blindSpots?: BlindSpo
 const mayBeUnresolved = ({ history, isViolation, rule }: CandidateViolation): boolean =>
   history !== 0 && !isViolation && ruleNamed(rule).severity !== 'warning';
 
-/** Groups slots by their findings and their final state. Groups that no open start can excuse come first. */
+/**
+ * Groups slots that have the same findings and the same final state. Groups whose findings cannot
+ * be explained by events from before the trace began come first.
+ */
 function groupEquivalentSlots(
   { slots: { pages } }: StreamingChecker,
   candidates: readonly CandidateViolation[],
@@ -102,19 +129,19 @@ function groupEquivalentSlots(
     if (group === undefined) groups.set(key, [candidate]);
     else group.push(candidate);
   }
-  const isEarly = ([first]: readonly CandidateViolation[]): number =>
-    Number(first!.slot <= latestSlot);
+  const isEarly = ([firstCandidate]: readonly CandidateViolation[]): number =>
+    Number(firstCandidate!.slot <= latestSlot);
   return [...groups.values()].sort((a, b) => isEarly(a) - isEarly(b));
 }
 
 /**
- * Keeps one candidate per line and rule, because a multi-slot event has the same finding in each
- * slot.
+ * Keeps one possible violation per line and rule, because a multi-slot event violates the same rule
+ * in every slot.
  */
 function firstOfEachLine(candidates: readonly CandidateViolation[]): CandidateViolation[] {
-  const first = new Map<string, CandidateViolation>();
+  const firstCandidateByKey = new Map<string, CandidateViolation>();
   for (const candidate of candidates)
-    if (!first.has(`${candidate.line} ${candidate.rule}`))
-      first.set(`${candidate.line} ${candidate.rule}`, candidate);
-  return [...first.values()];
+    if (!firstCandidateByKey.has(`${candidate.line} ${candidate.rule}`))
+      firstCandidateByKey.set(`${candidate.line} ${candidate.rule}`, candidate);
+  return [...firstCandidateByKey.values()];
 }

@@ -22,8 +22,8 @@ export interface SlotAnalyses {
 }
 
 /**
- * Analyses each slot. The slots share one budget for the impact search and one for the search for
- * unlogged events.
+ * Analyses each slot as a single-decree trace. All slots share one budget for the counterexample
+ * search and one budget for the search for unlogged events.
  */
 export function analyzeSlots(
   slots: readonly SlotTrace[],
@@ -41,7 +41,8 @@ export function analyzeSlots(
       maxSteps: (options.maxSteps ?? MAX_EXPLANATION_STEPS) - steps,
       ...(unexplained !== undefined && { unexplained }),
     });
-    // One counterexample settles the verdict.
+    // One counterexample makes the verdict `unsafe`, so skip the counterexample search in the
+    // remaining slots.
     if (analysis.impact === 'counterexample') options.explorations.left = 0;
     const slotExplanation = analysis.explanation;
     if (slotExplanation !== undefined)

@@ -29,8 +29,8 @@ import { CandidateViolations } from './candidate-violations.js';
 import type { BlindSpots } from '../../../evidence/blind-spots.js';
 
 /**
- * The size of the first batch of multi-slot events in a catch-up, and the factor by which later
- * batches grow.
+ * The number of pending multi-slot events in the first batch that `catchUp` applies to a slot. Each
+ * later batch is larger by the same factor.
  */
 const CATCH_UP_BATCH = 16;
 
@@ -42,7 +42,10 @@ interface SlotTableOptions {
   readonly firstSlot: number;
   /** True for a single-decree trace, in which all events belong to slot 0. */
   readonly isSingleDecree: boolean;
-  /** False applies every multi-slot event to every slot; see finished-slots.ts. */
+  /**
+   * If false, every multi-slot event is applied to every slot, even a finished one; see
+   * finished-slots.ts.
+   */
   readonly skipsFinishedSlots: boolean;
   readonly blindSpots: BlindSpots | undefined;
 }
@@ -56,7 +59,10 @@ export class SlotTable {
   readonly slotsWithAssumedValues = new Set<number>();
   /** The slots with assumed values that have a decision and proposals in several ballots. */
   private readonly withSeveralBallots = new Set<number>();
-  /** The number of slots that have events, including the `trimmedCount` that were dropped. */
+  /**
+   * The number of slots that have events, including the `trimmedCount` slots that were dropped
+   * after trimming.
+   */
   count = 0;
   private trimmedCount = 0;
   private readonly firstSlot: number;
@@ -90,7 +96,7 @@ export class SlotTable {
     if (canonical === undefined) return;
     const slotState: SlotState = { canonical, slotBallots: this.pages.ballotsOf(slot) };
     const values = this.valuesOf(slot);
-    const { event: completed, hasAssumedValue } = this.stateCache.inferValues(
+    const { event: completedEvent, hasAssumedValue } = this.stateCache.inferValues(
       slotState,
       event,
       values,
@@ -98,9 +104,9 @@ export class SlotTable {
     if (hasAssumedValue) this.slotsWithAssumedValues.add(slot);
     const { transition, slotBallots } = this.stateCache.applyEvent(
       slotState,
-      completed,
+      completedEvent,
       values,
-      () => (this.isSingleDecree ? completed : projectOntoSlot(completed, slot)!),
+      () => (this.isSingleDecree ? completedEvent : projectOntoSlot(completedEvent, slot)!),
     );
     if (
       transition.suspectedRules.length > 0 &&
@@ -122,7 +128,8 @@ export class SlotTable {
   }
 
   /**
-   * Returns the slots that lack a value and may have been proposed again after they were chosen.
+   * Returns the slots that have an unlogged value and may have been proposed again after a value
+   * was chosen.
    */
   reproposedSlots(): number[] {
     for (const slot of this.slotsWithAssumedValues) this.recordIfReproposed(slot);
@@ -157,14 +164,14 @@ export class SlotTable {
       this.abandon(slot);
       return undefined;
     }
-    const reconfigured = this.stateCache.underQuorums(canonical, quorums);
+    const reconfiguredState = this.stateCache.underQuorums(canonical, quorums);
     this.pages.set(
       slot,
-      reconfigured.id + 1,
+      reconfiguredState.id + 1,
       this.pages.appliedCountOf(slot),
       this.pages.ballotsOf(slot),
     );
-    return reconfigured;
+    return reconfiguredState;
   }
 
   /**
@@ -254,26 +261,30 @@ export class SlotTable {
   ): TransitionOutcome | undefined {
     const { event, from, floor } = this.multiSlotEvents[eventIndex]!;
     if (slot < from) return undefined;
-    const projected = slot < floor ? { ...event, floor } : event;
-    return this.stateCache.applyEvent(slotState, projected, values, () => projected);
+    const projectedEvent = slot < floor ? { ...event, floor } : event;
+    return this.stateCache.applyEvent(slotState, projectedEvent, values, () => projectedEvent);
   }
 
   /**
-   * Applies pending multi-slot events to the slots up to `upto`. Slots in which they cannot cause a
-   * violation are skipped; with `isLast`, their rule coverage is still counted.
+   * Applies pending multi-slot events to the slots up to `upto`. A slot is skipped if the events
+   * cannot cause a violation in it. If `isLast` is true, the rules that the events would exercise
+   * in a skipped slot are still counted toward rule coverage.
    */
   catchUp(upto = Infinity, isLast = false): void {
-    const lowestAffected = upto === Infinity ? lowestAffectedSlots(this.multiSlotEvents) : [];
+    const lowestSlotByEvent = upto === Infinity ? lowestAffectedSlots(this.multiSlotEvents) : [];
     let laggingSlots: number[] = [];
     for (const slot of this.pages.slots(upto)) {
       if (this.pages.stateOf(slot) === ABANDONED_STATE) continue;
       const appliedCount = this.pages.appliedCountOf(slot);
       if (this.configurations.hasReconfiguration) this.advance(slot, appliedCount);
-      if (appliedCount < this.multiSlotEvents.length && (lowestAffected[appliedCount] ?? 0) <= slot)
+      if (
+        appliedCount < this.multiSlotEvents.length &&
+        (lowestSlotByEvent[appliedCount] ?? 0) <= slot
+      )
         laggingSlots.push(slot);
     }
-    // Events soon after a decision may concern it and much later ones do not, so apply growing
-    // batches until the rest can be skipped.
+    // Events shortly after a slot's decision may affect the slot, while much later events do not.
+    // Apply batches of growing size until the remaining events can be skipped.
     for (
       let batchSize = CATCH_UP_BATCH;
       this.skipsFinishedSlots && laggingSlots.length > 0;
@@ -313,8 +324,8 @@ export class SlotTable {
         canonical: this.stateCache.byId(this.pages.stateOf(slot) - 1),
         slotBallots: this.pages.ballotsOf(slot),
       });
-      for (const [rule, times] of isLast ? (coverage ?? []) : [])
-        this.checkerContext.exercised[rule]! += times;
+      for (const [rule, exerciseCount] of isLast ? (coverage ?? []) : [])
+        this.checkerContext.exercised[rule]! += exerciseCount;
       return coverage === null;
     });
   }

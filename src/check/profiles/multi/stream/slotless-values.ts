@@ -6,7 +6,9 @@ import { SPLIT_TRACE_HINT, LOG_LIMITS } from '../slots/limits.js';
 import type { SlotPages } from '../slots/slot-pages.js';
 import type { SlotStateCache } from '../slots/state-cache.js';
 
-/** Bounds the scan of a gap in which slots may have no events. */
+/**
+ * The maximum number of skipped slots that `areNoOps` scans when votes are not logged completely.
+ */
 const MAX_SCANNED_SLOTS = 100_000;
 
 export class ProposedValues {
@@ -24,8 +26,9 @@ export class ProposedValues {
   readonly wasProposed = (key: string): boolean => key === this.noop || this.proposed.has(key);
 
   /**
-   * Returns true if every slot in [from, to) decided a no-op or, unless `areVotesComplete`, may
-   * have. Dropped slots and slots with unknown values are skipped.
+   * Returns true if every slot in [from, to) decided a no-op. If `areVotesComplete` is false, a
+   * slot with no known decision counts as a no-op too. Dropped slots and slots with unknown values
+   * are ignored.
    */
   areNoOps(
     from: number,
@@ -38,8 +41,11 @@ export class ProposedValues {
     if (noop === undefined) return false;
     const end = areVotesComplete ? to : Math.min(to, from + MAX_SCANNED_SLOTS);
     for (let slot = Math.max(from, droppedUpTo + 1); slot < end; slot++) {
-      const settled = settledValuesIn(slot);
-      if (settled !== null && (settled.length === 0 ? areVotesComplete : !settled.includes(noop)))
+      const settledValues = settledValuesIn(slot);
+      if (
+        settledValues !== null &&
+        (settledValues.length === 0 ? areVotesComplete : !settledValues.includes(noop))
+      )
         return false;
     }
     return true;
@@ -58,8 +64,8 @@ export class ProposedValues {
 }
 
 /**
- * Yields the slots in which a leader proposed a value that no client did. Chosen and decided values
- * are skipped, because they were checked at that time.
+ * Yields the slots in which a leader proposed a value that no client proposed. Chosen and decided
+ * values are skipped, because they were already checked when they were chosen or decided.
  */
 export function* slotsWithUnproposedValues(
   pages: SlotPages,

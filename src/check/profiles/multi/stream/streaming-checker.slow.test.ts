@@ -120,7 +120,7 @@ describe('the streaming Multi-Paxos checker', () => {
 
   it(`flags the slots that violate a rule on their own (${RUNS} runs, with and without bugs, kinds hidden)`, () => {
     let violationCount = 0;
-    let falseAlarms = 0;
+    let falseAlarmCount = 0;
     fc.assert(
       fc.property(cases, (testCase) => {
         const trace = generateTrace({
@@ -136,38 +136,45 @@ describe('the streaming Multi-Paxos checker', () => {
             .filter(({ isSerious }) => isSerious)
             .map(({ slot, line }) => [slot, line]),
         );
-        const expected = firstViolatingLines({ ...trace, events }, [
+        const expectedLineBySlot = firstViolatingLines({ ...trace, events }, [
           ...new Set([...namedSlots, ...flaggedLineBySlot.keys()]),
         ]);
-        // A violation that affects all unnamed slots is reported for only one of them.
+        // A violation that affects all slots that no event names is reported for only one of those
+        // slots.
         const flaggedLines = new Set(flaggedLineBySlot.values());
-        for (const [slot, line] of expected)
+        for (const [slot, line] of expectedLineBySlot)
           expect([slot, flaggedLineBySlot.has(slot) || flaggedLines.has(line)]).toEqual([
             slot,
             true,
           ]);
         for (const [slot, line] of flaggedLineBySlot)
-          expect([slot, (expected.get(slot) ?? 0) <= line]).toEqual([slot, true]);
-        // A ballot that was not the lowest after all is flagged, and may turn out to be valid.
-        falseAlarms += [...flaggedLineBySlot.keys()].filter((slot) => !expected.has(slot)).length;
-        violationCount += expected.size;
+          expect([slot, (expectedLineBySlot.get(slot) ?? 0) <= line]).toEqual([slot, true]);
+        // The first pass flags a ballot that skipped phase 1 and then turned out not to be the
+        // lowest. The second pass may find it valid.
+        falseAlarmCount += [...flaggedLineBySlot.keys()].filter(
+          (slot) => !expectedLineBySlot.has(slot),
+        ).length;
+        violationCount += expectedLineBySlot.size;
       }),
       { numRuns: RUNS },
     );
     expect(violationCount).toBeGreaterThan(RUNS / 30);
-    expect(falseAlarms).toBeLessThan(RUNS / 10);
+    expect(falseAlarmCount).toBeLessThan(RUNS / 10);
   });
 
   it(`gives the same result with and without the transition cache (${RUNS} runs)`, () => {
     fc.assert(
       fc.property(cases, (testCase) => {
         const trace = generateTrace(testCase);
-        const [optimized, reference] = [runFirstPass(trace, true), runFirstPass(trace, false)];
-        expect(optimized.exercised).toEqual(reference.exercised);
-        expect([...optimized.log.candidateViolations.values()]).toEqual([
-          ...reference.log.candidateViolations.values(),
+        const [optimizedResult, referenceResult] = [
+          runFirstPass(trace, true),
+          runFirstPass(trace, false),
+        ];
+        expect(optimizedResult.exercised).toEqual(referenceResult.exercised);
+        expect([...optimizedResult.log.candidateViolations.values()]).toEqual([
+          ...referenceResult.log.candidateViolations.values(),
         ]);
-        expect(optimized.log.findings).toEqual(reference.log.findings);
+        expect(optimizedResult.log.findings).toEqual(referenceResult.log.findings);
       }),
       { numRuns: RUNS },
     );
@@ -177,15 +184,15 @@ describe('the streaming Multi-Paxos checker', () => {
     fc.assert(
       fc.property(cases, fc.constantFrom(0, 1, 3, 8), (testCase, ballots) => {
         const trace = generateTrace(testCase);
-        const [optimized, reference] = [
+        const [optimizedResult, referenceResult] = [
           runFirstPass(trace, true, ballots),
           runFirstPass(trace, true, Infinity),
         ];
-        expect(optimized.exercised).toEqual(reference.exercised);
-        expect([...optimized.log.candidateViolations.values()]).toEqual([
-          ...reference.log.candidateViolations.values(),
+        expect(optimizedResult.exercised).toEqual(referenceResult.exercised);
+        expect([...optimizedResult.log.candidateViolations.values()]).toEqual([
+          ...referenceResult.log.candidateViolations.values(),
         ]);
-        expect(optimized.log.findings).toEqual(reference.log.findings);
+        expect(optimizedResult.log.findings).toEqual(referenceResult.log.findings);
       }),
       { numRuns: RUNS },
     );
@@ -237,19 +244,17 @@ describe('the streaming Multi-Paxos checker', () => {
       fc.property(cases, (testCase) => {
         const trace = generateTrace(testCase);
         const variants: StreamingCheckerOptions[] = [{}, { skipsFinishedSlots: false }];
-        const [optimized, reference] = variants.map((options) => {
+        const [optimizedResult, referenceResult] = variants.map((options) => {
           const log = new StreamingChecker(trace.header, options);
           for (const { event, line } of trace.events) log.feed(event, line);
           const exercised = log.end();
           return {
             exercised,
             findings: log.findings,
-            suspicions: [...log.candidateViolations.values()].sort(
-              (first, second) => first.slot - second.slot,
-            ),
+            suspicions: [...log.candidateViolations.values()].sort((a, b) => a.slot - b.slot),
           };
         });
-        expect(optimized).toEqual(reference);
+        expect(optimizedResult).toEqual(referenceResult);
       }),
       { numRuns: 4 * RUNS },
     );

@@ -55,8 +55,8 @@ import { TransitionKeys } from '../slots/transition-keys.js';
 import { CumulativeVotes } from '../slots/cumulative-votes.js';
 
 /**
- * The event kinds that the rules about nodes depend on. Those rules cannot be checked in a lossy
- * trace.
+ * The event kinds that the per-node rules, such as `applied-in-order`, depend on. If the trace may
+ * have lost lines, these kinds are treated as incomplete.
  */
 const NODE_RULE_KINDS = ['restart', 'applied', 'snapshot', 'configure'];
 
@@ -66,16 +66,16 @@ export class StreamingChecker {
   readonly configurations: Configurations;
   eventCount = 0;
 
-  uncheckedEvents = 0; // events in slots that were already dropped
+  uncheckedEvents = 0; // events skipped because their slot was trimmed
   readonly excludedSlots: ExcludedSlots;
   readonly blindSpots: BlindSpots | undefined;
   readonly symbols: StreamingSymbols;
   readonly values: ProposedValues;
-  private readonly isSingleDecree: boolean; // all events belong to slot 0
+  private readonly isSingleDecree: boolean; // if true, all events belong to slot 0
   private readonly eagerSelector: EagerSlotSelector | undefined;
   private readonly skipsFinishedSlots: boolean;
   private readonly ballotOwners = new BallotOwners();
-  droppedUpTo = -1; // the highest dropped slot
+  droppedUpTo = -1; // the highest slot dropped after trimming
   readonly slots: SlotTable;
   readonly nodes = new NodeFacts();
   readonly checkerContext: CheckerContext<StreamingSymbols>;
@@ -91,7 +91,7 @@ export class StreamingChecker {
   readonly partialEvents = new OmissionCounter();
   /** True if promises were ignored because they may have reported unlogged votes. */
   hidesPromises = false;
-  private readonly voters = new Set<string>(); // nodes that logged a vote, which a promise could omit
+  private readonly voters = new Set<string>(); // the nodes that have logged a vote
 
   constructor(
     header: TraceHeader,
@@ -176,10 +176,10 @@ export class StreamingChecker {
    * memory limit is exceeded.
    */
   feed(event: TraceEvent, line: number): boolean {
-    const countBefore = this.findings.length + this.slots.candidates.changeCount;
+    const findingCountBefore = this.findings.length + this.slots.candidates.changeCount;
     this.checkEvent(event, line);
     this.eagerSelector?.recordBallots(event);
-    return this.findings.length + this.slots.candidates.changeCount > countBefore;
+    return this.findings.length + this.slots.candidates.changeCount > findingCountBefore;
   }
 
   private checkEvent(event: TraceEvent, line: number): void {
@@ -258,14 +258,16 @@ export class StreamingChecker {
 
   private configure(event: ConfigureEvent, line: number): void {
     if (!this.configurations.adopt(this.checkerContext, event, line)) return;
-    // The epoch covers dropped slots, which cannot be checked again under it.
+    // The new configuration covers slots that were already dropped from memory. They cannot be
+    // checked again with its quorums, so count this event as unchecked.
     if (Number(event.from) <= this.droppedUpTo) this.uncheckedEvents += 1;
     if (this.eagerSelector !== undefined) this.slots.catchUp();
   }
 
   /**
-   * Handles lost lines. After votes for unknown values, votes are inferred, so pending events are
-   * checked first while votes still count as complete.
+   * Handles a `lost` event. One kind of `lost` event marks votes for unknown values, after which
+   * votes count as incompletely logged. Pending multi-slot events are checked before that change
+   * takes effect.
    */
   private handleLostEvents(event: TraceEvent, line: number): void {
     const makesVotesIncomplete =
@@ -330,15 +332,16 @@ export class StreamingChecker {
     const totalCoverage = Object.fromEntries(
       Object.keys(slotCoverage).map((rule) => [rule, slotCoverage[rule]! + this.exercised[rule]!]),
     );
-    // Undo the coverage counted for skipped slots, which would be counted again if the trace
-    // continues.
+    // Restore the rule coverage from before this call. Otherwise the coverage of skipped slots
+    // would be counted twice if the trace continues.
     Object.assign(this.exercised, savedCoverage);
     return totalCoverage;
   }
 
   /**
-   * Returns true if the promise may have reported unlogged votes, which any leader may then have
-   * used. Promises count as incomplete from then on.
+   * Returns true if the promise must be ignored: it does not log its reported votes, and these
+   * cannot be inferred because votes are not logged completely. From then on, promises count as
+   * incompletely logged.
    */
   private ignoresHiddenReport({ votes, floor }: PromiseEvent): boolean {
     if (votes !== undefined || floor !== undefined || isComplete(this.checkerContext, 'accepted'))
@@ -355,8 +358,8 @@ export class StreamingChecker {
   private applyMultiSlotEvent(event: TraceEvent, line: number): void {
     const { slots } = this;
     const { from = 0, floor = 0 } = event as SlotRangeFields;
-    // Named slots get their own projection now, after their pending events, and skip the generic
-    // one.
+    // Each slot that the event names receives its pending events and then its own projection of
+    // this event. The slot is then marked so that it skips the shared projection stored below.
     for (const slot of namedSlotsOf(event)) {
       if (
         slot < Math.max(Number(from), this.excludedSlots.firstCheckedSlot) ||
@@ -390,9 +393,9 @@ export class StreamingChecker {
     slots.unnamedSlots.splitAt(Number(from));
     slots.unnamedSlots.splitAt(Number(floor));
     const { last } = slots.unnamedSlots;
-    const firstUnnamed = firstUnnamedSlot(event, last.from);
+    const lowestUnnamedSlot = firstUnnamedSlot(event, last.from);
     const outcome = slots.applyMultiSlotEvent(
-      firstUnnamed,
+      lowestUnnamedSlot,
       last,
       slots.multiSlotEvents.length - 1,
       NO_SLOT_VALUES,
@@ -402,9 +405,10 @@ export class StreamingChecker {
       const { transition, slotBallots } = outcome;
       last.canonical = transition.nextState;
       last.slotBallots = slotBallots;
-      // A violation in all unnamed slots is reported for the first of them.
+      // If the event violates a rule in all slots that no event has named, report only the lowest
+      // of those slots.
       if (transition.suspectedRules.length > 0)
-        slots.candidates.add(firstUnnamed, line, transition);
+        slots.candidates.add(lowestUnnamedSlot, line, transition);
     }
     slots.evictIfFull();
     if (this.eagerSelector === undefined) return;
@@ -415,8 +419,8 @@ export class StreamingChecker {
   }
 
   private applyCumulativeVote(event: AcceptedEvent, line: number): void {
-    // Without complete proposals the vote's values are unknown, so votes count as incomplete from
-    // here on.
+    // If proposals are not logged completely, the values that a cumulative vote covers are unknown,
+    // so votes count as incompletely logged from here on.
     if (!isComplete(this.checkerContext, 'accept') && isComplete(this.checkerContext, 'accepted'))
       this.handleLostEvents(unknownVotesMarker(event), line);
     const votedBallot = this.symbols.ranks.of(event.ballot);

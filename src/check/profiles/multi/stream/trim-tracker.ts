@@ -8,8 +8,7 @@ export class TrimTracker {
   constructor(private readonly acceptors: readonly string[]) {}
 
   /**
-   * Returns true if, in some valid order, the node's event comes after all acceptors have trimmed
-   * the slot.
+   * Returns true if node `at` and all acceptors have trimmed the slot in the events merged so far.
    */
   isTrimmed(at: string, slot: number): boolean {
     return slot <= this.trimmedByAll && slot <= (this.byNode.get(at) ?? -1);

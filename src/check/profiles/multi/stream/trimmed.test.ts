@@ -21,7 +21,9 @@ const header: TraceHeader = {
   source: { implementation: 'by hand' },
 };
 
-/** A prefix in which the votes of a1 and a2 choose p1's value x in slot 1. */
+/**
+ * The events that start each test's trace: the votes of a1 and a2 choose p1's value x in slot 1.
+ */
 const prefix: readonly TraceEvent[] = [
   { at: 'p1', kind: 'prepare', ballot: 1 },
   { at: 'p1', kind: 'propose', value: 'x' },
