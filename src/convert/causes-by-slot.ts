@@ -11,12 +11,15 @@ import { traceError } from '../trace/parse/errors.js';
 import type { Trace } from '../trace/trace.js';
 import { findSingleDecreeCauses } from './causes.js';
 
-/** The limit on events times slots. A larger diagram would be unreadable anyway. */
+/**
+ * The largest allowed product of a trace's event count and slot count. A larger sequence diagram
+ * would be unreadable anyway.
+ */
 const MAX_EVENT_SLOT_PRODUCT = 2 ** 24;
 
 /**
  * Returns, for each event, the ascending indices of the events that caused it. Throws
- * TraceSchemaError LIMIT if events times slots exceeds `maxWork`.
+ * TraceSchemaError LIMIT if the event count multiplied by the slot count exceeds `maxWork`.
  */
 export function findCauses(trace: Trace, maxWork = MAX_EVENT_SLOT_PRODUCT): number[][] {
   if (!isMultiPaxos(trace.header)) return findSingleDecreeCauses(compileTrace(trace));

@@ -18,13 +18,19 @@ interface AcceptorReply {
 class SentMessages {
   readonly prepares = new Map<string, number>();
   readonly accepts = new Map<string, number>();
-  /** Accepts keyed by ballot alone, because a nack does not name the value. */
+  /**
+   * The event index of each ballot's first accept message. The key is the ballot alone, because a
+   * nack does not name the value.
+   */
   readonly acceptsByBallot = new Map<string, number>();
   readonly promises = new Map<string, AcceptorReply[]>();
   readonly votes = new Map<string, AcceptorReply[]>();
   /** For each value, the keys of the votes cast for it, one per ballot. */
   readonly voteKeysByValue = new Map<number, Set<string>>();
-  /** The events that a `cause` field can name, by node and per-node index. */
+  /**
+   * The position in the trace of each event that a `cause` field can refer to, keyed by the event's
+   * node and per-node sequence number.
+   */
   readonly indexedEvents = new Map<string, number>();
 }
 
@@ -48,14 +54,14 @@ const eventKey = (at: string, i: number | string): string => `${i} ${at}`;
  * Returns, for each event of a single-decree trace, the ascending indices of the events that caused
  * it.
  */
-export function findSingleDecreeCauses(compiled: CompiledTrace): number[][] {
+export function findSingleDecreeCauses(compiledTrace: CompiledTrace): number[][] {
   const sentMessages = new SentMessages();
-  return compiled.trace.events.map(({ event }, eventIndex) => {
+  return compiledTrace.trace.events.map(({ event }, eventIndex) => {
     const causes = new Set([
-      ...messageCauses(event, compiled, sentMessages),
+      ...messageCauses(event, compiledTrace, sentMessages),
       ...explicitCauses(event, sentMessages),
     ]);
-    recordMessage(event, eventIndex, compiled, sentMessages);
+    recordMessage(event, eventIndex, compiledTrace, sentMessages);
     return [...causes].sort((a, b) => a - b);
   });
 }
@@ -70,27 +76,27 @@ const toIndexList = (eventIndex: number | undefined): number[] =>
 
 function messageCauses(
   event: TraceEvent,
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   sentMessages: SentMessages,
 ): number[] {
-  const { phase1, phase2 } = compiled.quorums;
+  const { phase1, phase2 } = compiledTrace.quorums;
   switch (event.kind) {
     case 'promise':
-      return toIndexList(sentMessages.prepares.get(ballotKey(event, compiled)));
+      return toIndexList(sentMessages.prepares.get(ballotKey(event, compiledTrace)));
     case 'accepted':
-      return toIndexList(sentMessages.accepts.get(voteKey(event, compiled)));
+      return toIndexList(sentMessages.accepts.get(voteKey(event, compiledTrace)));
     case 'nack':
       return toIndexList(
         (event.of === 'prepare' ? sentMessages.prepares : sentMessages.acceptsByBallot).get(
-          ballotKey(event, compiled),
+          ballotKey(event, compiledTrace),
         ),
       );
     case 'accept':
       return repliesUsed(
-        sentMessages.promises.get(ballotKey(event, compiled)) ?? [],
+        sentMessages.promises.get(ballotKey(event, compiledTrace)) ?? [],
         event.quorum,
         phase1,
-        compiled,
+        compiledTrace,
       ).eventIndices;
     case 'chosen':
     case 'decided':
@@ -99,10 +105,10 @@ function messageCauses(
       const { ballot, quorum } = event as ConvertedEventFields;
       const keys =
         ballot === undefined
-          ? [...(sentMessages.voteKeysByValue.get(compiled.valueOf(event.value)) ?? [])]
-          : [voteKey(event, compiled)];
+          ? [...(sentMessages.voteKeysByValue.get(compiledTrace.valueOf(event.value)) ?? [])]
+          : [voteKey(event, compiledTrace)];
       const candidates = keys.map((key) =>
-        repliesUsed(sentMessages.votes.get(key) ?? [], quorum, phase2, compiled),
+        repliesUsed(sentMessages.votes.get(key) ?? [], quorum, phase2, compiledTrace),
       );
       return (candidates.find(({ isQuorum }) => isQuorum) ?? candidates[0])?.eventIndices ?? [];
     }
@@ -113,12 +119,13 @@ function messageCauses(
 
 const ballotKey = (event: ConvertedEventFields, { rankOf }: CompiledTrace): string =>
   String(rankOf(event.ballot!));
-const voteKey = (event: ConvertedEventFields, compiled: CompiledTrace): string =>
-  `${ballotKey(event, compiled)} ${compiled.valueOf(event.value)}`;
+const voteKey = (event: ConvertedEventFields, compiledTrace: CompiledTrace): string =>
+  `${ballotKey(event, compiledTrace)} ${compiledTrace.valueOf(event.value)}`;
 
 /**
- * Returns the replies that a receiver used: those of the acceptors it names, or else the earliest
- * ones that form a quorum. If there is no quorum, it returns all of them.
+ * Returns the acceptor replies that a leader or learner acted on. These are the replies of
+ * `namedAcceptors` if given, and otherwise the earliest replies that form a quorum, or all replies
+ * if they form no quorum.
  */
 function repliesUsed(
   replies: readonly AcceptorReply[],
@@ -148,32 +155,32 @@ function repliesUsed(
 function recordMessage(
   event: TraceEvent,
   eventIndex: number,
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   sentMessages: SentMessages,
 ): void {
   if (event.i !== undefined)
     recordFirst(sentMessages.indexedEvents, eventKey(event.at, event.i), eventIndex);
   switch (event.kind) {
     case 'prepare':
-      recordFirst(sentMessages.prepares, ballotKey(event, compiled), eventIndex);
+      recordFirst(sentMessages.prepares, ballotKey(event, compiledTrace), eventIndex);
       break;
     case 'promise':
-      recordReply(sentMessages.promises, ballotKey(event, compiled), {
+      recordReply(sentMessages.promises, ballotKey(event, compiledTrace), {
         acceptor: event.at,
         eventIndex,
       });
       break;
     case 'accept':
-      recordFirst(sentMessages.accepts, voteKey(event, compiled), eventIndex);
-      recordFirst(sentMessages.acceptsByBallot, ballotKey(event, compiled), eventIndex);
+      recordFirst(sentMessages.accepts, voteKey(event, compiledTrace), eventIndex);
+      recordFirst(sentMessages.acceptsByBallot, ballotKey(event, compiledTrace), eventIndex);
       break;
     case 'accepted': {
-      const value = compiled.valueOf(event.value);
+      const value = compiledTrace.valueOf(event.value);
       sentMessages.voteKeysByValue.set(
         value,
-        (sentMessages.voteKeysByValue.get(value) ?? new Set()).add(voteKey(event, compiled)),
+        (sentMessages.voteKeysByValue.get(value) ?? new Set()).add(voteKey(event, compiledTrace)),
       );
-      recordReply(sentMessages.votes, voteKey(event, compiled), {
+      recordReply(sentMessages.votes, voteKey(event, compiledTrace), {
         acceptor: event.at,
         eventIndex,
       });

@@ -36,7 +36,10 @@ export interface ConvertedEventFields {
   readonly upto?: Index;
 }
 
-/** Returns the trace's values, indexed by the numbers that the checker gives them. */
+/**
+ * Returns the distinct values that occur in the trace, indexed by the integer ID that the checker
+ * assigns to each value.
+ */
 export function traceValuesOf({ trace, valueOf }: CompiledTrace): unknown[] {
   const values: unknown[] = [];
   for (const { event } of trace.events) {
@@ -55,8 +58,8 @@ export const formatValues = (values: readonly unknown[]): string[] =>
   values.every((value) => typeof value === 'string') ? [...values] : values.map(canonicalJson);
 
 /**
- * Returns the header to export, with its `events` count, if any, set to the actual number of
- * events.
+ * Returns the trace header to export. If the header declares an `events` count, the count is
+ * updated to the actual number of events.
  */
 export const exportHeaderOf = ({ header, events }: Trace): TraceHeader =>
   header.events === undefined ? header : { ...header, events: events.length };
@@ -77,24 +80,24 @@ export function assignSafeNames(
   return new Map(ids.map((id) => [id, isSafe(id) ? id : nextUnusedName()]));
 }
 
-/** The number of reported votes that a description lists individually. */
+/** The maximum number of a promise's reported votes that an event label lists individually. */
 const MAX_LISTED_VOTES = 5;
 
 /** Describes an event in one short line that is safe to print on a terminal. */
-export function formatEventLabel(event: TraceEvent, compiled: CompiledTrace): string {
+export function formatEventLabel(event: TraceEvent, compiledTrace: CompiledTrace): string {
   const { ballot, value, of, votes, promised, slot, from, upto } = event as ConvertedEventFields;
-  const { names } = compiled;
-  const formatBallot = (token: BallotToken): string => names.ballot(compiled.rankOf(token));
+  const { names } = compiledTrace;
+  const formatBallot = (token: BallotToken): string => names.ballot(compiledTrace.rankOf(token));
   const formatReportedVotes = (reportedVotes: readonly ReportedVote[]): string => {
     const formatVote = (vote: ReportedVote): string =>
       vote.value === undefined
         ? `a vote in ballot ${formatBallot(vote.ballot)}`
-        : showVote(translateVotes(compiled, [vote])[0]!, names);
+        : showVote(translateVotes(compiledTrace, [vote])[0]!, names);
     const slotVoteTexts = reportedVotes.flatMap((vote) =>
       vote.slot === undefined ? [] : [`${formatVote(vote)} in slot ${vote.slot}`],
     );
     if (slotVoteTexts.length === 0)
-      return showVote(highestVoteAmong(translateVotes(compiled, reportedVotes)), names);
+      return showVote(highestVoteAmong(translateVotes(compiledTrace, reportedVotes)), names);
     return [
       ...slotVoteTexts.slice(0, MAX_LISTED_VOTES),
       ...(slotVoteTexts.length > MAX_LISTED_VOTES
@@ -112,7 +115,7 @@ export function formatEventLabel(event: TraceEvent, compiled: CompiledTrace): st
       event.kind,
       of,
       ballot === undefined ? undefined : formatBallot(ballot),
-      'value' in event || 'any' in event ? names.value(compiled.valueOf(value)) : undefined,
+      'value' in event || 'any' in event ? names.value(compiledTrace.valueOf(value)) : undefined,
       ...slotTexts,
     ]
       .filter((part) => part !== undefined)

@@ -20,8 +20,8 @@ const HINTS: Readonly<Record<ScanCode, string>> = {
 };
 
 /**
- * Reads the whole input. Throws TraceSchemaError LIMIT if it exceeds `maxBytes`, and rethrows
- * errors of the input.
+ * Reads the whole input stream into one buffer. Throws TraceSchemaError LIMIT if the input exceeds
+ * `maxBytes`. Stream errors propagate to the caller.
  */
 async function readAllBytes(
   input: AsyncIterable<Uint8Array>,
@@ -62,16 +62,16 @@ function syntaxError(
   file: string,
   code: ScanCode,
   offset: number,
-  expected: string,
+  expectedText: string,
   end?: number,
 ): TraceError {
-  const got =
+  const actualText =
     offset === text.length
       ? 'the end of the file'
       : showText(text.slice(offset, end ?? offset + 100));
   return traceError(code, locationOf(text, offset, file), {
-    expected: expected.replace('the end of the line', 'the end of the file'),
-    got,
+    expected: expectedText.replace('the end of the line', 'the end of the file'),
+    got: actualText,
     hint: HINTS[code],
   });
 }
@@ -87,11 +87,12 @@ export const readDocumentText = async (
   decodeLine(await readAllBytes(input, file, maxBytes), true, { file, line: 1 });
 
 /**
- * Parses a JSON document with the restrictions of scan.ts, and throws that module's error codes.
+ * Parses a JSON document. Throws a trace error if `scanJson` rejects the text, for example for a
+ * duplicate key or excessive nesting.
  */
 export function parseJsonDocument(text: string, file: string): unknown {
-  scanJson(text, (code, offset, expected, end) =>
-    syntaxError(text, file, code, offset, expected, end),
+  scanJson(text, (code, offset, expectedText, end) =>
+    syntaxError(text, file, code, offset, expectedText, end),
   );
   return JSON.parse(text);
 }

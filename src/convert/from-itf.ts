@@ -64,7 +64,8 @@ function recoverExportedTrace(
       { expected: 'the header of a trace', got: showJson(header), hint: 'export the trace again' },
     );
   const context = validateHeader(header, { file });
-  // The first state has no event, unless a tool has removed the states before it.
+  // The first ITF state is normally the initial state and has no event. It does have one if another
+  // tool cut off the start of the run.
   const firstEventState = eventOf(states[0]) === undefined ? 1 : 0;
   const events = states.slice(firstEventState).map((state, index) => {
     const event = eventOf(state);

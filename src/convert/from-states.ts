@@ -1,6 +1,6 @@
 /**
- * Converts the states of a specification in the form of Lamport's Paxos.tla to a trace. Each
- * message that is new in `msgs` becomes an event.
+ * Converts the states of a TLA+ run to a trace. The specification must be modelled on Lamport's
+ * Paxos.tla: each message that a state adds to the variable `msgs` becomes an event.
  */
 import type { TraceError } from '../trace/parse/errors.js';
 import { traceError } from '../trace/parse/errors.js';
@@ -19,7 +19,10 @@ import {
   toTraceValue,
 } from './tla-value.js';
 
-/** User-supplied settings that the states may not determine. */
+/**
+ * The acceptors and quorums that the user specifies for an import, because the imported states may
+ * not reveal them.
+ */
 export interface ImportOptions {
   readonly acceptors?: readonly string[] | undefined;
   readonly quorums?: QuorumRule | undefined;
@@ -27,11 +30,14 @@ export interface ImportOptions {
 
 export interface StatesFile {
   readonly file: string;
-  /** The producer of the file, for the header's `source`. */
+  /**
+   * The name of the tool that produced the file. It is written to the `source` field of the trace
+   * header.
+   */
   readonly implementation: string;
-  /** The variables of each state, by unqualified name. */
+  /** The variables of each state, keyed by variable name without any module prefix. */
   readonly states: readonly Readonly<Record<string, unknown>>[];
-  /** Returns the path to a state, for error messages. */
+  /** Returns the JSON path of the state at `index`, for use in error messages. */
   readonly pathOf: (index: number) => string;
 }
 
@@ -47,13 +53,17 @@ const SHAPE_HINT =
 function invalidStateError(
   { file }: StatesFile,
   field: string,
-  expected: string,
-  got: unknown,
+  expectedText: string,
+  actualValue: unknown,
   hint = SHAPE_HINT,
 ): TraceError {
-  return got === undefined
-    ? traceError('MISSING_FIELD', { file, field }, { expected, got: 'nothing', hint })
-    : traceError('BAD_VALUE', { file, field }, { expected, got: showJson(got), hint });
+  return actualValue === undefined
+    ? traceError('MISSING_FIELD', { file, field }, { expected: expectedText, got: 'nothing', hint })
+    : traceError(
+        'BAD_VALUE',
+        { file, field },
+        { expected: expectedText, got: showJson(actualValue), hint },
+      );
 }
 
 /** Returns a name for the leader that differs from every acceptor's. */
@@ -71,8 +81,8 @@ interface MessageLocation {
 type Message = Readonly<Record<string, unknown>>;
 
 /**
- * The message types in protocol order. Messages that are new in the same state are sorted by it, so
- * replies follow requests.
+ * The message types in protocol order. Messages that first appear in the same state are sorted in
+ * this order, so that replies follow requests.
  */
 const MESSAGE_TYPES = ['1a', '1b', '2a', '2b'] as const;
 const MESSAGE_TYPE_NAMES = ['prepare', 'promise', 'accept', 'accepted'];
@@ -195,7 +205,7 @@ function eventOf(message: Message, leader: string, location: MessageLocation): T
   }
 }
 
-/** Returns the messages of a state, by canonical key. */
+/** Returns the messages in a state's `msgs` variable, keyed by their canonical string form. */
 function messagesIn(statesFile: StatesFile, index: number): Map<string, Message> {
   const field = `${statesFile.pathOf(index)}.msgs`;
   const { msgs } = statesFile.states[index]!;
@@ -216,7 +226,7 @@ function messagesIn(statesFile: StatesFile, index: number): Map<string, Message>
   );
 }
 
-/** Yields the messages that each state adds to the previous one. */
+/** Yields, state by state, the messages that were not yet in the previous state's `msgs` set. */
 function* newMessagesOf(
   statesFile: StatesFile,
 ): Generator<{ readonly message: Message; readonly location: MessageLocation }> {
@@ -249,8 +259,8 @@ function* newMessagesOf(
 const ACCEPTORS_HINT = 'name all acceptors, also those that said nothing: --acceptors a1,a2,a3';
 
 /**
- * Returns the acceptors that the user gave, or else the domain of `maxBal`, or else the constant
- * `Acceptor` that Apalache writes into the first state.
+ * Returns the acceptor names from the first available source: the user's option, the domain of
+ * `maxBal`, or the constant `Acceptor` that Apalache writes into the first state.
  */
 function acceptorsOf(
   statesFile: StatesFile,
@@ -286,8 +296,8 @@ function acceptorsOf(
 }
 
 /**
- * Returns the quorums that the user gave, or else the constant `Quorum` of the first state, or else
- * majorities.
+ * Returns the quorum rule that the user specified. Falls back to the constant `Quorum` of the first
+ * state, and then to majority quorums.
  */
 function quorumsOf(statesFile: StatesFile, givenQuorums: QuorumRule | undefined): QuorumRule {
   const { Quorum } = statesFile.states[0]!;
@@ -308,8 +318,8 @@ function quorumsOf(statesFile: StatesFile, givenQuorums: QuorumRule | undefined)
 }
 
 /**
- * Converts the states to a trace. Throws a TraceSchemaError with the path to an invalid state, or
- * an error of validate.ts.
+ * Converts the states of an imported TLA+ run to a trace. Throws a TraceSchemaError if a state is
+ * malformed or the resulting trace is invalid.
  */
 export function traceOfStates(statesFile: StatesFile, options: ImportOptions): Trace {
   const { file, states } = statesFile;
@@ -362,9 +372,12 @@ export function traceOfStates(statesFile: StatesFile, options: ImportOptions): T
   };
 }
 
-/** Throws TraceSchemaError LIMIT if there are more than `max` of the things called `noun`. */
+/**
+ * Throws TraceSchemaError LIMIT if `count` exceeds `max`. `noun` names the counted items in the
+ * error message.
+ */
 function checkLimit(count: number, max: number, noun: string, file: string, hint: string): void {
   if (count <= max) return;
-  const expected = `at most ${max} ${noun}`;
-  throw traceError('LIMIT', { file }, { expected, got: String(count), hint });
+  const expectedText = `at most ${max} ${noun}`;
+  throw traceError('LIMIT', { file }, { expected: expectedText, got: String(count), hint });
 }

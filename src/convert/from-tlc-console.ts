@@ -1,6 +1,6 @@
 /**
- * Imports a counterexample from TLC's console output. Versions without -dumpTrace, such as 1.7.4,
- * offer nothing else.
+ * Imports a counterexample from TLC's console output. TLC versions without -dumpTrace, such as
+ * 1.7.4, have no other output format for counterexamples.
  */
 import { traceError } from '../trace/parse/errors.js';
 import { showText } from '../trace/parse/show.js';
@@ -24,7 +24,7 @@ class TlaValueParser {
 
   constructor(
     private readonly text: string,
-    private readonly createError: (got: string) => Error,
+    private readonly createError: (unexpectedText: string) => Error,
   ) {}
 
   /**
@@ -112,13 +112,13 @@ export function fromTlcConsole(text: string, file: string, options: ImportOption
     ({ 0: heading, 1: stateNumber, index, input }) => {
       const start = index + heading.length;
       const end = input.indexOf('\n\n', start);
-      const createError = (got: string): Error =>
+      const createError = (unexpectedText: string): Error =>
         traceError(
           'BAD_VALUE',
           { file, field: `state ${stateNumber}` },
           {
             expected: 'variables and their values, as TLC prints them',
-            got: got === '' ? 'the end of the state' : showText(got.trim()),
+            got: unexpectedText === '' ? 'the end of the state' : showText(unexpectedText.trim()),
             hint: 'give all that TLC has printed; from 1.8 on it also writes JSON: -dumpTrace json FILE',
           },
         );

@@ -11,15 +11,15 @@ import { isObject } from './tla-value.js';
 const unknownFormatError = (
   file: string,
   field: string,
-  expected: string,
-  got: unknown,
+  expectedText: string,
+  actualValue: unknown,
 ): TraceError =>
   traceError(
     'UNKNOWN_FORMAT',
     { file, field },
     {
-      expected,
-      got: showJson(got),
+      expected: expectedText,
+      got: showJson(actualValue),
       hint:
         'TLC 1.8 or later writes the file with -dumpTrace json FILE, and what any version ' +
         'prints is read as well; --from itf reads the traces of Apalache and Quint',
@@ -27,8 +27,8 @@ const unknownFormatError = (
   );
 
 /**
- * Converts TLC's JSON to a trace. Each state is a pair of its number, from 1, and its variables. A
- * plain array of states, as JsonSerialize writes it, is accepted too.
+ * Converts TLC's JSON output to a trace. TLC writes each state as a pair: the 1-based state number
+ * and the variables. A plain array of states, as JsonSerialize writes it, is accepted too.
  */
 export function fromTlc(document: unknown, file: string, options: ImportOptions = {}): Trace {
   const counterexample =

@@ -26,12 +26,13 @@ export function projectSlot(
 }
 
 /**
- * Like `projectSlot`, but also drops events that a single-decree trace cannot have, so that the
- * result can be read back. Throws TraceSchemaError NOT_IN_PROFILE if an acceptor has trimmed the
- * slot, because that format cannot express a promise that omits it.
+ * Projects a trace onto one slot like `projectSlot`, but also drops the events that a single-decree
+ * trace cannot contain, so that the exported trace can be parsed again. Throws TraceSchemaError
+ * NOT_IN_PROFILE if an acceptor has trimmed the slot, because a single-decree trace cannot express
+ * a promise that leaves out a trimmed slot.
  */
 export function projectSlotForExport(trace: Trace, slot: number): Trace {
-  const { header, events, ...rest } = projectSlot(trace, slot);
+  const { header, events, ...otherTraceFields } = projectSlot(trace, slot);
   const slotEvents = events.filter(({ event }) => event.kind !== 'applied');
   const trimmedPromise = slotEvents.find(
     ({ event }) => event.kind === 'promise' && event.floor !== undefined,
@@ -47,5 +48,9 @@ export function projectSlotForExport(trace: Trace, slot: number): Trace {
       },
     );
   }
-  return { ...rest, header: { ...header, events: slotEvents.length }, events: slotEvents };
+  return {
+    ...otherTraceFields,
+    header: { ...header, events: slotEvents.length },
+    events: slotEvents,
+  };
 }

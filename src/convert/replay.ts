@@ -16,8 +16,8 @@ export interface ReplayedState {
 }
 
 /** Yields the initial state and then the state after each event. */
-export function* replayTrace(compiled: CompiledTrace): Generator<ReplayedState> {
-  const context = createCheckerContext(compiled);
+export function* replayTrace(compiledTrace: CompiledTrace): Generator<ReplayedState> {
+  const context = createCheckerContext(compiledTrace);
   const snapshot = (lastEvent?: TracedEvent): ReplayedState => ({
     lastEvent,
     cluster: context.state.cluster,
@@ -25,8 +25,8 @@ export function* replayTrace(compiled: CompiledTrace): Generator<ReplayedState> 
     decided: new Map(context.state.decidedBy.map(({ node, value }) => [node, value])),
   });
   yield snapshot();
-  for (const traced of compiled.trace.events) {
-    checkEvent(context, traced.event, traced.line);
-    yield snapshot(traced);
+  for (const tracedEvent of compiledTrace.trace.events) {
+    checkEvent(context, tracedEvent.event, tracedEvent.line);
+    yield snapshot(tracedEvent);
   }
 }

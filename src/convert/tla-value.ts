@@ -97,7 +97,10 @@ export function toTraceValue(value: unknown): unknown {
   return Number.isSafeInteger(Number(digits)) ? Number(digits) : digits;
 }
 
-/** Returns a canonical string that is equal exactly for equal TLA+ values. */
+/**
+ * Returns a canonical string for a TLA+ value. Two values get the same string if and only if they
+ * are equal.
+ */
 export function tlaKeyOf(value: unknown): string {
   const digits = tlaIntegerOf(value);
   if (digits !== undefined) return digits;

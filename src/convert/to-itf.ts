@@ -17,7 +17,10 @@ import { replayTrace } from './replay.js';
 import type { ConvertedEventFields } from './convert.js';
 import { exportHeaderOf, traceValuesOf, formatValues } from './convert.js';
 
-/** The placeholder for a missing value. The accompanying ballot is then 0. */
+/**
+ * The placeholder that the ITF export writes for a missing value, such as the vote of an acceptor
+ * that has not voted.
+ */
 const NO_VALUE = 'none';
 
 const itfInteger = (number: number): object => ({ '#bigint': String(number) });
@@ -43,7 +46,7 @@ const promiseRecord = ({ ballot, vote }: PromiseMessage, formatValue: ValueForma
 
 function actionRecord(
   lastEvent: TracedEvent | undefined,
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   formatValue: ValueFormatter,
 ): object {
   if (lastEvent === undefined)
@@ -52,15 +55,18 @@ function actionRecord(
   return {
     kind: lastEvent.event.kind,
     at: lastEvent.event.at,
-    ballot: itfInteger(ballot === undefined ? NO_BALLOT : compiled.rankOf(ballot)),
-    value: 'value' in lastEvent.event ? formatValue(compiled.valueOf(value)) : NO_VALUE,
+    ballot: itfInteger(ballot === undefined ? NO_BALLOT : compiledTrace.rankOf(ballot)),
+    value: 'value' in lastEvent.event ? formatValue(compiledTrace.valueOf(value)) : NO_VALUE,
   };
 }
 
-/** Returns the variables of one state. Every state has the same ones, in the same order. */
+/**
+ * Returns the ITF variables of one replayed state. Every state has the same variables in the same
+ * order.
+ */
 function stateVariables(
   { lastEvent, cluster, chosen, decided }: ReplayedState,
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   formatValue: ValueFormatter,
 ): Record<string, unknown> {
   const perAcceptor = (
@@ -68,12 +74,12 @@ function stateVariables(
   ): object =>
     itfMap(
       cluster.acceptors.map((acceptor, index) => [
-        compiled.acceptors[index],
+        compiledTrace.acceptors[index],
         select({ ...acceptor, state: acceptor.state as AcceptorState }),
       ]),
     );
   return {
-    action: actionRecord(lastEvent, compiled, formatValue),
+    action: actionRecord(lastEvent, compiledTrace, formatValue),
     prepares: itfSet(cluster.prepares.map(itfInteger)),
     accepts: votesSet(cluster.accepts, formatValue),
     promises: perAcceptor(({ history }) =>
@@ -91,8 +97,8 @@ function stateVariables(
 }
 
 /**
- * The output limit. Each state repeats all earlier messages, so the file grows quadratically with
- * the trace.
+ * The size limit of an ITF export. Each state repeats all earlier messages, so the file grows
+ * quadratically with the trace.
  */
 const MAX_CHARACTERS = 2 ** 28;
 
@@ -101,24 +107,24 @@ const MAX_CHARACTERS = 2 ** 28;
  * exceed `maxCharacters`.
  */
 export function* formatItf(trace: Trace, maxCharacters = MAX_CHARACTERS): Generator<string> {
-  const compiled = compileTrace(trace);
-  const values = traceValuesOf(compiled);
+  const compiledTrace = compileTrace(trace);
+  const values = traceValuesOf(compiledTrace);
   const valueStrings = formatValues(values);
   const meta = {
     format: 'ITF',
     'format-description': 'https://apalache-mc.org/docs/adr/015adr-trace.html',
     source: 'paxcheck convert',
-    ballots: Array.from({ length: compiled.ballots }, (_, index) => [
+    ballots: Array.from({ length: compiledTrace.ballots }, (_, index) => [
       index + 1,
-      compiled.tokenOf(index + 1),
+      compiledTrace.tokenOf(index + 1),
     ]),
     values: valueStrings.map((text, index) => [text, values[index]]),
     'paxos-trace': exportHeaderOf(trace),
   };
   let index = 0;
   let length = 0;
-  for (const state of replayTrace(compiled)) {
-    const variables = stateVariables(state, compiled, (value) => valueStrings[value]!);
+  for (const state of replayTrace(compiledTrace)) {
+    const variables = stateVariables(state, compiledTrace, (value) => valueStrings[value]!);
     yield index === 0
       ? `{"#meta":${JSON.stringify(meta)},\n"vars":${JSON.stringify(Object.keys(variables))},\n"states":[\n`
       : ',\n';
@@ -142,12 +148,12 @@ export function* formatItf(trace: Trace, maxCharacters = MAX_CHARACTERS): Genera
 
 function outputTooLargeError(
   { file, headerLine }: Trace,
-  states: number,
+  stateCount: number,
   maxCharacters: number,
 ): TraceError {
   const details = {
     expected: `states of at most ${maxCharacters} characters`,
-    got: `more after ${states} of them`,
+    got: `more after ${stateCount} of them`,
     hint: 'shorten the trace: paxcheck shrink keeps what is wrong; the other formats grow as the trace does',
   };
   return traceError('LIMIT', { file, line: headerLine }, details);

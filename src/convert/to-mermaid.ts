@@ -1,6 +1,6 @@
 /**
- * Exports a trace as a Mermaid sequence diagram. Mermaid's arrows take no time, so each request is
- * drawn at the point where it was answered.
+ * Exports a trace as a Mermaid sequence diagram. Mermaid cannot show message delay, so each
+ * request's arrow is drawn directly above the arrow of its reply.
  */
 import { compileTrace } from '../check/rules/compile.js';
 import type { Trace } from '../trace/trace.js';
@@ -8,7 +8,8 @@ import type { TraceEvent } from '../trace/wire/wire.js';
 import { findCauses } from './causes-by-slot.js';
 import { formatEventLabel, assignSafeNames } from './convert.js';
 
-// No Mermaid keyword consists of letters followed by digits.
+// An ID of letters followed by digits is safe as a participant name, because no Mermaid keyword has
+// that form.
 const isSafeId = (id: string): boolean => /^[a-z]{1,16}[0-9]{1,16}$/i.test(id);
 
 /** Escapes every character that could be Mermaid syntax or HTML as a numeric entity. */
@@ -27,7 +28,7 @@ function requestKindOf(event: TraceEvent): 'prepare' | 'accept' | undefined {
 
 /** Yields the diagram in pieces: the participants in header order, then the events. */
 export function* formatMermaid(trace: Trace): Generator<string> {
-  const compiled = compileTrace(trace);
+  const compiledTrace = compileTrace(trace);
   const names = assignSafeNames(
     trace.header.nodes.map(({ id }) => id),
     isSafeId,
@@ -35,7 +36,7 @@ export function* formatMermaid(trace: Trace): Generator<string> {
   );
   const causes = findCauses(trace);
   const eventLabel = (event: TraceEvent): string =>
-    escapeMermaid(formatEventLabel(event, compiled));
+    escapeMermaid(formatEventLabel(event, compiledTrace));
   yield 'sequenceDiagram\n';
   for (const [id, name] of names) yield `  participant ${name} as ${labelOf(id)}\n`;
   for (const [eventIndex, { event }] of trace.events.entries()) {

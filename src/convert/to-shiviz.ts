@@ -5,8 +5,8 @@ import { findCauses } from './causes-by-slot.js';
 import { formatEventLabel, assignSafeNames } from './convert.js';
 
 /**
- * The regular expression with which ShiViz parses the log. It is the file's first line; the second
- * would hold a delimiter between runs.
+ * The regular expression with which ShiViz parses the log. ShiViz reads it from the first line of
+ * the exported file.
  */
 export const SHIVIZ_PARSER = '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})';
 
@@ -14,8 +14,8 @@ const RESERVED_KEYS = new Set(['__proto__', 'constructor', 'prototype']);
 const isSafeId = (id: string): boolean => /^[\w.:@-]+$/.test(id) && !RESERVED_KEYS.has(id);
 
 /**
- * Returns each event's vector clock. Its entry for a node counts that node's events that happen
- * before or at the event, through program order and messages.
+ * Returns each event's vector clock. A clock's entry for a node counts the events of that node that
+ * causally precede the event, including the event itself.
  */
 export function vectorClocksOf(
   { events }: Pick<Trace, 'events'>,
@@ -43,7 +43,7 @@ const escapeClockLookalike = (text: string): string => text.replace(/^(\S*) \{/,
 
 /** Yields the ShiViz log in pieces, with two lines for each event. */
 export function* formatShiviz(trace: Trace): Generator<string> {
-  const compiled = compileTrace(trace);
+  const compiledTrace = compileTrace(trace);
   const nodes = trace.header.nodes.map(({ id }) => id);
   const hosts = [...assignSafeNames(nodes, isSafeId, 'node').values()];
   const clocks = vectorClocksOf(trace, findCauses(trace), nodes);
@@ -55,7 +55,7 @@ export function* formatShiviz(trace: Trace): Generator<string> {
         .map(([nodeIndex, count]) => [hosts[nodeIndex]!, count]),
     );
     yield (
-      `${escapeClockLookalike(formatEventLabel(event, compiled))}\n` +
+      `${escapeClockLookalike(formatEventLabel(event, compiledTrace))}\n` +
       `${hosts[nodes.indexOf(event.at)]!} ${JSON.stringify(clock)}\n`
     );
   }

@@ -13,7 +13,10 @@ import type { TraceEvent } from '../trace/wire/wire.js';
 import type { ConvertedEventFields } from './convert.js';
 import { assignSafeNames } from './convert.js';
 
-/** Returns true if the ID is written identically in JSON and TLA+. */
+/**
+ * Returns true if the node ID needs no escaping, so that it is the same string literal in JSON and
+ * TLA+.
+ */
 const isSafeId = (id: string): boolean => /^[\w .:@/+-]+$/.test(id);
 
 export const tlaNodeNames = ({ header }: Trace): Map<string, string> =>
@@ -31,25 +34,31 @@ interface TlaRecord {
   /** The event's ballot, or for a restart or state event, the promised ballot. */
   readonly bal: number;
   readonly val: number;
-  /** The ballot of the highest reported vote. `mval` is its value. */
+  /**
+   * The ballot of the highest vote that the event reports. The field `mval` holds that vote's
+   * value.
+   */
   readonly mbal: number;
   readonly mval: number;
   /**
-   * The acceptors whose messages were used. If they were not logged, it is empty and `named` is
-   * false.
+   * The acceptors whose replies the event relied on. If the event does not log them, this list is
+   * empty and `named` is false.
    */
   readonly quorum: readonly string[];
   readonly named: boolean;
 }
 
-/** Converts a value's index to its number in the records, where 0 means no value. */
+/**
+ * Converts a 0-based value index to the 1-based number used in the exported TLA+ records, where 0
+ * means no value.
+ */
 export const tlaValueNumber = (value: number): number => value + 1;
 
 function highestReportedVote(
   { votes }: ConvertedEventFields,
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
 ): Vote | null | undefined {
-  return votes && highestVoteAmong(translateVotes(compiled, votes));
+  return votes && highestVoteAmong(translateVotes(compiledTrace, votes));
 }
 
 function ballotFieldOf(event: TraceEvent, { rankOf }: CompiledTrace): number {
@@ -62,33 +71,38 @@ function ballotFieldOf(event: TraceEvent, { rankOf }: CompiledTrace): number {
 
 function recordOf(
   loggedEvent: TraceEvent,
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   names: ReadonlyMap<string, string>,
 ): TlaRecord {
-  // Without durable state, a restart loses the promise and the votes even if the trace does not say
-  // so.
+  // If the header declares no durable state, a restart loses the acceptor's promise and votes, even
+  // if the restart event does not say so.
   const event: TraceEvent =
-    loggedEvent.kind === 'restart' && compiled.trace.header.durable === 'none'
+    loggedEvent.kind === 'restart' && compiledTrace.trace.header.durable === 'none'
       ? { promised: [], votes: [], ...loggedEvent }
       : loggedEvent;
   const fields = event as ConvertedEventFields;
-  const report = highestReportedVote(fields, compiled);
+  const highestVote = highestReportedVote(fields, compiledTrace);
   return {
     kind: event.kind,
     at: names.get(event.at)!,
-    bal: ballotFieldOf(event, compiled),
-    val: 'value' in event ? tlaValueNumber(compiled.valueOf(fields.value)) : NOT_LOGGED,
-    mbal: report === undefined ? NOT_LOGGED : (report?.ballot ?? NO_BALLOT),
-    mval: report === undefined ? NOT_LOGGED : report === null ? 0 : tlaValueNumber(report.value),
+    bal: ballotFieldOf(event, compiledTrace),
+    val: 'value' in event ? tlaValueNumber(compiledTrace.valueOf(fields.value)) : NOT_LOGGED,
+    mbal: highestVote === undefined ? NOT_LOGGED : (highestVote?.ballot ?? NO_BALLOT),
+    mval:
+      highestVote === undefined
+        ? NOT_LOGGED
+        : highestVote === null
+          ? 0
+          : tlaValueNumber(highestVote.value),
     quorum: (fields.quorum ?? []).map((id) => names.get(id)!),
     named: fields.quorum !== undefined,
   };
 }
 
-/** Yields the records as NDJSON, one line at a time. */
+/** Yields one TLA+ record per trace event, each as a line of NDJSON. */
 export function* formatTlaRecords(trace: Trace): Generator<string> {
-  const compiled = compileTrace(trace);
+  const compiledTrace = compileTrace(trace);
   const names = tlaNodeNames(trace);
   for (const { event } of trace.events)
-    yield `${JSON.stringify(recordOf(event, compiled, names))}\n`;
+    yield `${JSON.stringify(recordOf(event, compiledTrace, names))}\n`;
 }

@@ -11,7 +11,10 @@ import type { Trace } from '../trace/trace.js';
 import { tlaValueNumber, tlaNodeNames } from './to-tla.js';
 import type { TraceHeader } from '../trace/wire/wire.js';
 
-/** The kinds of event that each role logs. After a `lost` event, TLC may insert any of them. */
+/**
+ * The kinds of event that each role logs. If a node has a `lost` event, the trace is treated as
+ * incomplete for all kinds that the node's roles log.
+ */
 const KINDS_BY_ROLE: Readonly<Record<string, readonly string[]>> = {
   acceptor: ['promise', 'accepted', 'nack', 'crash', 'restart', 'configure'],
   leader: ['prepare', 'accept', 'chosen', 'propose', 'crash', 'restart', 'configure'],
@@ -30,8 +33,8 @@ const formatStringSet = (texts: readonly string[]): string =>
   formatSet(texts.map((text) => `"${text}"`));
 
 /**
- * Formats quorums as a TLA+ set. Symmetric quorums are described by their size, because there may
- * be many.
+ * Formats quorums as a TLA+ set. Symmetric quorums are described by their size, because listing
+ * them all could make the module very long.
  */
 function formatQuorums(
   quorums: readonly AcceptorSet[],
@@ -48,7 +51,10 @@ function formatQuorums(
   );
 }
 
-/** Returns the event kinds that are declared complete and not affected by any `lost` event. */
+/**
+ * Returns the event kinds that the header declares to be completely logged, except the kinds that a
+ * node with a `lost` event may have dropped.
+ */
 function completeKinds({ header, events }: Trace): string[] {
   const lossyKinds = new Set(
     events
@@ -60,33 +66,37 @@ function completeKinds({ header, events }: Trace): string[] {
   );
 }
 
-/** Returns the record numbers of the no-op values, which need no client proposal. */
+/**
+ * Returns the numbers that represent no-op values in the exported TLA+ records. A no-op may be
+ * decided without a client proposal.
+ */
 const noopValueNumbers = ({ values, proposed }: CompiledTrace): number[] =>
   Array.from({ length: values }, (_, value) => value)
     .filter((value) => proposed?.(value).length === 1)
     .map(tlaValueNumber);
 
 /**
- * Returns the TLA+ module called `name`. It reads its records from `file` unless the environment
- * sets TRACE. Both strings must be safe to embed in TLA+.
+ * Returns the text of a TLA+ module called `name` that validates the trace. The module reads the
+ * event records from `file`, unless the environment variable TRACE names another file. `name` and
+ * `file` are embedded without escaping.
  */
 export function formatTraceSpec(trace: Trace, name: string, file: string): string {
-  const compiled = compileTrace(trace);
+  const compiledTrace = compileTrace(trace);
   const names = tlaNodeNames(trace);
-  const acceptors = compiled.acceptors.map((id) => names.get(id)!);
+  const acceptors = compiledTrace.acceptors.map((id) => names.get(id)!);
   const declarations = [
     `TraceFile == IF "TRACE" \\in DOMAIN IOEnv THEN IOEnv.TRACE ELSE "${file}"`,
     'Log == ndJsonDeserialize(TraceFile)',
     '',
     `Acceptor == ${formatStringSet(acceptors)}`,
-    `Quorum1 == ${formatQuorums(compiled.quorums.phase1, compiled, acceptors)}`,
-    `Quorum2 == ${formatQuorums(compiled.quorums.phase2, compiled, acceptors)}`,
+    `Quorum1 == ${formatQuorums(compiledTrace.quorums.phase1, compiledTrace, acceptors)}`,
+    `Quorum2 == ${formatQuorums(compiledTrace.quorums.phase2, compiledTrace, acceptors)}`,
     '',
     '(* Of these kinds every event is in the log: what is not there did not happen. *)',
     `Logged == ${formatStringSet(completeKinds(trace))}`,
     '',
     '(* Values for which nobody has to ask. *)',
-    `Free == ${formatSet(noopValueNumbers(compiled).map(String))}`,
+    `Free == ${formatSet(noopValueNumbers(compiledTrace).map(String))}`,
   ];
   return `---- MODULE ${name} ----\n${MODULE_PREFACE}${declarations.join('\n')}\n${MODULE_BODY}`;
 }

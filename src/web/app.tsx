@@ -153,8 +153,8 @@ function showHelp(setLabOpen: (isLabOpen: boolean) => void): void {
 }
 
 /**
- * Runs the flow's next command, so that one key or a remote control leads through all lessons. A
- * held key stops at questions and answers.
+ * Dispatches the lesson's next command, so that one key or a presenter's remote control steps
+ * through all lessons. Auto-repeat from a held key does not advance past a question or an answer.
  */
 function advance(
   { next }: LessonFlow,

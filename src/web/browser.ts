@@ -19,7 +19,7 @@ export const hasUrlFlag = (flag: 'present' | 'play', hash = location.hash): bool
 
 /**
  * Keeps the URL hash in sync with the page state, and calls `onNavigate` when the user or an
- * embedding page changes it.
+ * embedding page changes the hash.
  */
 export function useUrlSync(
   state: PageState,
@@ -79,7 +79,7 @@ export function usePresenting(): readonly [boolean, (isPresenting: boolean) => v
   useEffect(() => {
     document.documentElement.classList.toggle('present', isPresenting);
     document.documentElement.classList.remove('blank');
-    // The resize event makes the timeline measure itself again.
+    // Dispatch a resize event so that the timeline diagram measures its size again.
     dispatchEvent(new Event('resize'));
   }, [isPresenting]);
   useEffect(() => {
@@ -94,8 +94,8 @@ export function usePresenting(): readonly [boolean, (isPresenting: boolean) => v
     isPresenting,
     (shouldPresent) => {
       setPresenting(shouldPresent);
-      // Full screen needs a user gesture and may be denied in an iframe. Presentation mode works
-      // without it.
+      // Full screen needs a user gesture and may be denied in an iframe. A denial is ignored,
+      // because presentation mode also works in a window.
       if (shouldPresent && navigator.userActivation.isActive)
         document.documentElement.requestFullscreen().catch(() => undefined);
       else if (!shouldPresent && document.fullscreenElement !== null)
@@ -113,8 +113,8 @@ export const toggleBlankScreen = (): unknown =>
 const AUTOPLAY_STEP_MS = 1700;
 
 /**
- * Returns the autoplay flag and its setter. Autoplay stops at a lesson's question and continues
- * when it is restarted.
+ * Returns the autoplay flag and its setter. Autoplay stops at a lesson's question and moves past
+ * the question when the user starts autoplay again.
  */
 export function useAutoplay(
   state: PageState,

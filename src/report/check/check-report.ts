@@ -94,19 +94,19 @@ function describeViolation(result: CheckResult, finding: Finding): string {
 }
 
 /**
- * Describes a consensus violation (agreement, if there is one), followed by the first violation if
- * that is on another line.
+ * Describes a consensus violation in the trace, preferring a violation of agreement. If the trace's
+ * first rule violation is on a different line, the description mentions that violation too.
  */
 function describeConsensusViolation(result: CheckResult): string {
   const { findings, first } = result;
   const consensusFindings = findings.filter(({ severity }) => severity === 'consensus');
   const mainFinding =
     consensusFindings.find(({ rule }) => rule === 'agreement') ?? consensusFindings[0]!;
-  const isFirst = first === undefined || first.line === mainFinding.line;
+  const isFirstViolation = first === undefined || first.line === mainFinding.line;
   return (
     `${describeViolation(result, mainFinding)}; ` +
     `${describeObservedFailure(result, mainFinding.rule)} in this very ` +
-    `log${isFirst ? '' : `, and ${describeViolation(result, first)} before`}`
+    `log${isFirstViolation ? '' : `, and ${describeViolation(result, first)} before`}`
   );
 }
 
@@ -174,12 +174,21 @@ export const describeFindingDetails = (result: CheckResult, finding: Finding): s
     .map((line) => line.trim())
     .join('\n');
 
-/** The maximum number of contradicted trace lines that a finding lists. */
+/**
+ * The maximum number of related trace lines, such as earlier events that the violating event
+ * contradicts, that the report lists for one finding.
+ */
 const MAX_RELATED_LINES = 12;
-/** The maximum number of the node's preceding events that a finding lists. */
+/**
+ * The maximum number of events that the report shows as context for a finding. They are the
+ * violating node's latest events before the violation.
+ */
 const MAX_CONTEXT_EVENTS = 3;
 
-/** Returns the location of a trace line, followed by its event if the event was retained. */
+/**
+ * Returns the location of a trace line, followed by a description of its event if the checker still
+ * holds the event in memory.
+ */
 function describeTraceLine(trace: CheckResult['trace'], line: number): string {
   const event = eventAt(trace, line);
   const logLine = originalLogLine(event);
@@ -224,8 +233,8 @@ export function describeCheck(result: CheckResult, options: CheckTextOptions = {
 }
 
 /**
- * Returns a line's location for JSON output. The file is included only if the trace has per-line
- * locations.
+ * Returns a trace line's location for JSON output. The file name is included only if the trace
+ * records a source file for each line, as a merged trace does.
  */
 const lineJson = (trace: CheckResult['trace'], line: number): { line: number; file?: string } =>
   trace.places === undefined ? { line } : positionInTrace(trace, line);
@@ -324,7 +333,10 @@ export function checkJson(result: CheckResult, identity?: TraceIdentity): object
   };
 }
 
-const explanationJson = (trace: CheckResult['trace'], { line, ...rest }: Explanation): object => ({
-  ...rest,
+const explanationJson = (
+  trace: CheckResult['trace'],
+  { line, ...otherFields }: Explanation,
+): object => ({
+  ...otherFields,
   ...(line !== undefined && { upTo: lineJson(trace, line) }),
 });

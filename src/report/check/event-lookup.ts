@@ -7,8 +7,8 @@ import type { Finding } from '../../check/rules/finding.js';
 import type { Trace, TracedEvent } from '../../trace/trace.js';
 
 /**
- * Returns the trace that contains a finding's lines: the trace of its slot, or else the whole
- * trace.
+ * Returns the trace in which a finding's lines can be looked up: the per-slot trace if the finding
+ * has one, and otherwise the full trace.
  */
 export const traceOfFinding = (
   { trace, slots }: Pick<CheckResult, 'trace' | 'slots'>,
@@ -45,7 +45,7 @@ export function tracedEventAt(trace: Pick<Trace, 'events'>, line: number): Trace
   return entry?.line === line ? entry : undefined;
 }
 
-/** Limits how far a backward search for a node's latest events goes. */
+/** The maximum number of events to scan when searching backwards for a node's latest events. */
 const MAX_SCANNED_EVENTS = 20_000;
 
 /** Returns up to `limit` of the node's latest events before `line`, in trace order. */
@@ -68,7 +68,8 @@ export function latestEventsOfNode(
 }
 
 /**
- * Returns the latest events of the finding's node, without those that the finding already cites.
+ * Returns the latest events that the violating node logged before the finding's line. Events that
+ * the finding already cites in `because` are left out.
  */
 export const contextEvents = (
   trace: Pick<Trace, 'events'>,

@@ -1,4 +1,7 @@
-/** The evidence behind a verdict as labelled rows, which the text, XML, Markdown and HTML formats share. */
+/**
+ * Converts the evidence behind a verdict (files read, rule coverage, assumptions and missing data)
+ * to labelled report rows, which the text, XML, Markdown and HTML formats share.
+ */
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
 import type { EvidenceNote } from './evidence.js';
@@ -13,20 +16,24 @@ import {
 
 export interface EvidenceRow extends EvidenceNote {
   /**
-   * The row's heading. A `gap` prevents a pass, whereas `unseen` marks a blind spot that only
-   * limits what a pass means.
+   * The heading of the report row. `gap` marks missing evidence that prevents a `conforms` verdict.
+   * `unseen` marks a part of the run that the logs do not show but that does not change the
+   * verdict.
    */
   readonly label:
     'read' | 'checked' | 'gap' | 'assumed' | 'unseen' | 'untested' | 'skipped' | 'note';
 }
 
 /**
- * The maximum number of files, gaps or assumptions that a report lists. JSON output has all of
- * them.
+ * The maximum number of files, evidence gaps or assumptions that a report lists. JSON output is not
+ * limited.
  */
 export const MAX_EVIDENCE_ROWS = 20;
 
-/** Labels the notes, and replaces those beyond `MAX_ROWS` with their count. */
+/**
+ * Converts notes to report rows with the given label. Notes beyond `MAX_EVIDENCE_ROWS` are replaced
+ * by one row that says how many were omitted.
+ */
 export function labelNotes(
   label: EvidenceRow['label'],
   notes: readonly EvidenceNote[],
@@ -42,13 +49,14 @@ export const formatFileList = (files: readonly string[]): string =>
   `${plural(files.length, 'file')}${files.length === 0 ? '' : `: ${formatList(files, MAX_EVIDENCE_ROWS)}`}`;
 
 /**
- * Returns rows for the gaps, assumptions and blind spots. A remedy that several rows share appears
- * only in the first.
+ * Returns the report rows that list the limitations of the evidence: gaps, assumptions and
+ * unobserved parts of the run. If several rows have the same suggested fix, only the first of those
+ * rows shows it.
  */
 export function limitationRows(result: CheckResult): EvidenceRow[] {
   const { gaps = [], assumptions = [], blindSpots = [] } = result.evidence ?? {};
   const gapNotes = gaps.map((gap) => describeGap(gap, result));
-  const blindSpotRows = blindSpotNotes(blindSpots, result).filter(
+  const unmentionedBlindSpotNotes = blindSpotNotes(blindSpots, result).filter(
     ({ text }) => !gapNotes.some((gap) => gap.text.includes(text)),
   );
   const rows = [
@@ -57,7 +65,7 @@ export function limitationRows(result: CheckResult): EvidenceRow[] {
       'assumed',
       assumptions.map((assumption) => describeAssumption(assumption, result)),
     ),
-    ...labelNotes('unseen', blindSpotRows),
+    ...labelNotes('unseen', unmentionedBlindSpotNotes),
   ];
   return rows.map((row, index) =>
     rows.findIndex(({ remedy }) => remedy === row.remedy) === index
@@ -66,7 +74,10 @@ export function limitationRows(result: CheckResult): EvidenceRow[] {
   );
 }
 
-/** Returns rows that name the files that were read and the rule coverage. */
+/**
+ * Returns two report rows: one lists the files that were read, and one says how many rules were
+ * exercised.
+ */
 export function scopeRows(result: CheckResult): EvidenceRow[] {
   const { files = [result.trace.file], map } = result.evidence ?? {};
   const mapSuffix = map === undefined ? '' : ` (map "${map}")`;
@@ -76,7 +87,10 @@ export function scopeRows(result: CheckResult): EvidenceRow[] {
   ];
 }
 
-/** Returns all evidence rows of a result, for formats that do not need to be brief. */
+/**
+ * Returns every report row about the evidence behind a verdict, for output formats that have room
+ * for all details.
+ */
 export function evidenceRows(result: CheckResult): EvidenceRow[] {
   const untestedRules = result.notTested.map((rule) => describeUntestedRule(rule, result));
   return [

@@ -14,8 +14,9 @@ export const evidenceRowLines = ({ label, text, remedy }: EvidenceRow): string[]
 ];
 
 /**
- * Returns the scope rows, except those that the report's first line covers: a single file's name,
- * and the coverage of a pass.
+ * Returns the report rows about the files read and the rule coverage. It omits information that the
+ * report's first line already gives: the name of a single input file, and the coverage of a
+ * conforming trace.
  */
 function visibleScopeRows(result: CheckResult, verbose: boolean): EvidenceRow[] {
   const { evidence, verdict } = result;
@@ -27,8 +28,8 @@ function visibleScopeRows(result: CheckResult, verbose: boolean): EvidenceRow[] 
 }
 
 /**
- * Returns the limitation rows. A test harness observes the whole run, so its traces get only the
- * rows that qualify the verdict.
+ * Returns the report rows about limitations of the evidence. A test harness observes the whole run,
+ * so for its traces only the limitations that affect the verdict are shown.
  */
 function visibleLimitationRows(result: CheckResult): EvidenceRow[] {
   const rows = limitationRows(result);
@@ -38,8 +39,9 @@ function visibleLimitationRows(result: CheckResult): EvidenceRow[] {
 }
 
 /**
- * Lists unexercised rules: all of them if `verbose`, and otherwise, for a pass, those that more
- * logging would have exercised.
+ * Lists the rules that the trace did not exercise. With `verbose`, it lists all such rules.
+ * Otherwise it lists, for a conforming trace only, the rules that more logging would have
+ * exercised.
  */
 function untestedLines(result: CheckResult, verbose: boolean): string[] {
   const { verdict, notTested, lacking } = result;
@@ -48,7 +50,10 @@ function untestedLines(result: CheckResult, verbose: boolean): string[] {
   return [`    not tested: ${rules.map((rule) => describeUntestedRule(rule, result)).join(', ')}`];
 }
 
-/** Returns the lines that end a trace's report. `statement` is its first line, which is not repeated. */
+/**
+ * Returns the evidence section at the end of a trace's text report. `statement` is the verdict
+ * sentence from the report's first line, which the section does not repeat.
+ */
 export function describeEvidence(
   result: CheckResult,
   statement: string,
@@ -60,7 +65,7 @@ export function describeEvidence(
     ),
     ...visibleScopeRows(result, verbose).flatMap(evidenceRowLines),
   ];
-  // Without a heading, the lines would appear to belong to the last finding.
+  // Without a heading, the evidence lines would appear to belong to the finding printed above them.
   const needsHeading =
     lines.length > 0 && result.findings.length + result.trace.warnings.length > 0;
   return [...(needsHeading ? ['evidence:'] : []), ...lines, ...untestedLines(result, verbose)];

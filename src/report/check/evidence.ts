@@ -1,6 +1,6 @@
 /**
- * The wording of the evidence behind a verdict. Every output format lays out these sentences.
- * They contain the user's node IDs and file names verbatim, so each format must escape them.
+ * Builds the sentences that describe the evidence behind a verdict, for all output formats. The
+ * sentences contain the user's node IDs and file names verbatim, so each format must escape them.
  */
 import { count, plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -26,7 +26,10 @@ export interface EvidenceNote {
   readonly remedy?: string;
 }
 
-/** One wording function for each kind, so that a new kind fails compilation until it has one. */
+/**
+ * A table with one description function for each `kind` of item. Adding a kind without a
+ * description function is a compile error.
+ */
 type WordingByKind<Item extends { readonly kind: string }, Context> = {
   readonly [Kind in Item['kind']]: (
     item: Item & { readonly kind: Kind },
@@ -41,7 +44,10 @@ const dispatchByKind =
 
 const MAX_LISTED_ITEMS = 8;
 
-/** Joins items as in "a, b and c". Items beyond `limit` are only counted. */
+/**
+ * Joins items as in "a, b and c". Items beyond `limit` are replaced by their number, as in "3
+ * more".
+ */
 export function formatList(items: readonly string[], limit = MAX_LISTED_ITEMS): string {
   const shownItems =
     items.length > limit
@@ -70,8 +76,8 @@ const absentMembers = ({ evidence }: CheckResult): string[] =>
   );
 
 /**
- * Returns the remedy for missing events. An absent node's log is a likelier cause than a wrong
- * `complete` field, so it takes precedence.
+ * Returns advice on how to supply missing events. If a node's log is absent, the advice is to
+ * supply that log, because that is a likelier cause than a wrong `complete` field in the header.
  */
 function missingEventsRemedy(kinds: readonly string[], result: CheckResult): string {
   const absentNodes = absentMembers(result);
@@ -119,14 +125,17 @@ const INTERRUPTION_NOTES: Readonly<Record<GapCause, Required<EvidenceNote>>> = {
 
 interface BlindSpotGroup {
   readonly result: CheckResult;
-  /** The nodes that have this kind of blind spot. */
+  /**
+   * The nodes whose logs have this kind of blind spot, that is, a part of the run that the log does
+   * not show.
+   */
   readonly nodes: readonly string[];
   readonly blindSpots: readonly BlindSpot[];
 }
 
 const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
   'open-start': (_, { result, blindSpots }) => {
-    const starts = blindSpots.flatMap((blindSpot) =>
+    const nodeStartLabels = blindSpots.flatMap((blindSpot) =>
       blindSpot.kind === 'open-start'
         ? `${blindSpot.node}` +
           (blindSpot.beginning === undefined
@@ -136,7 +145,7 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
     );
     const canDeclareSince = traceProfileOf(result.trace.header).hasSlots;
     return {
-      text: `${formatNodeLogs(starts)} may start in mid-run`,
+      text: `${formatNodeLogs(nodeStartLabels)} may start in mid-run`,
       remedy: `${REMEDY_SUPPLY_START}${canDeclareSince ? ', or declare the first complete slot as "since"' : ''}`,
     };
   },
@@ -148,13 +157,13 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
       'pass --strict',
   }),
   gap: ({ cause }, { nodes, blindSpots }) => {
-    const total = blindSpots.reduce(
+    const interruptionCount = blindSpots.reduce(
       (sum, blindSpot) => sum + (blindSpot.kind === 'gap' ? blindSpot.count : 0),
       0,
     );
     const { text, remedy } = INTERRUPTION_NOTES[cause];
     return {
-      text: `${plural(total, 'interruption')} in ${formatNodeLogs(nodes)} (${text})`,
+      text: `${plural(interruptionCount, 'interruption')} in ${formatNodeLogs(nodes)} (${text})`,
       remedy,
     };
   },
@@ -183,7 +192,10 @@ const blindSpotNote = dispatchByKind<BlindSpot, BlindSpotGroup>({
   }),
 });
 
-/** Describes a group of blind spots that have the same kind and cause. */
+/**
+ * Describes a group of blind spots (parts of the run that the logs do not show) that have the same
+ * kind and cause.
+ */
 export function describeBlindSpots(
   blindSpots: readonly BlindSpot[],
   result: CheckResult,
@@ -192,10 +204,16 @@ export function describeBlindSpots(
   return blindSpotNote(blindSpots[0]!, { result, nodes, blindSpots });
 }
 
-/** Returns one note for each kind of blind spot, naming all the nodes that have it. */
-export function blindSpotNotes(spots: readonly BlindSpot[], result: CheckResult): EvidenceNote[] {
+/**
+ * Returns one report note for each kind of blind spot (a part of the run that the logs do not
+ * show). Each note names all affected nodes.
+ */
+export function blindSpotNotes(
+  blindSpots: readonly BlindSpot[],
+  result: CheckResult,
+): EvidenceNote[] {
   const groups = new Map<string, BlindSpot[]>();
-  for (const blindSpot of spots) {
+  for (const blindSpot of blindSpots) {
     const key = blindSpot.kind === 'gap' ? blindSpot.cause : blindSpot.kind;
     if (!groups.has(key)) groups.set(key, []);
     groups.get(key)!.push(blindSpot);
@@ -274,20 +292,21 @@ function searchLimitNote(result: CheckResult): EvidenceNote {
         ? 'the trace is too long to search for the events that it omits'
         : `the search for unlogged events${slotSuffix(slot)} reached its ` +
           `limit after ${plural(steps, 'step')}${progress}`,
-    // If no event kinds are hidden, the search was only for votes that a crash left unlogged.
+    // If all event kinds are logged, the search looked only for votes that a crash left unlogged,
+    // so more logging would not help.
     remedy: hidden.length === 0 ? REMEDY_SHORTEN_TRACE : missingEventsRemedy(hidden, result),
   };
 }
 
 function noValidOrderNote({ trace, unexplained }: CheckResult): EvidenceNote {
-  const [firstUnexplained] = unexplained;
-  if (firstUnexplained === undefined)
+  const [firstUnexplainedEntry] = unexplained;
+  if (firstUnexplainedEntry === undefined)
     return {
       text: 'no interleaving of these traces is valid in all slots at once',
       remedy: 'log "slot" instead of "upto" in votes, and do not change the files during the check',
     };
   return {
-    text: `${formatLineReference(trace, firstUnexplained[0])}: ${describeWaitChain(firstUnexplained[1])}`,
+    text: `${formatLineReference(trace, firstUnexplainedEntry[0])}: ${describeWaitChain(firstUnexplainedEntry[1])}`,
     remedy: "check that the files come from one run and keep each node's events in order",
   };
 }

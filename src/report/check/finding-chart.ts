@@ -1,6 +1,7 @@
 /**
- * Selects the events for a finding's sequence chart: the violating event, the events that it
- * contradicts, the messages that they answer, and the latest events of their nodes.
+ * Selects the events for a finding's sequence chart: the violating event, the earlier events that
+ * it contradicts, the messages that triggered those events, and the latest events of the nodes
+ * involved.
  */
 import type { Finding } from '../../check/rules/finding.js';
 import { ballotOrder } from '../../trace/wire/ballots.js';
@@ -10,29 +11,44 @@ import type { BallotToken, Index, TraceEvent, TraceHeader } from '../../trace/wi
 import { indexOfLine, latestEventsOfNode, tracedEventAt } from './event-lookup.js';
 
 export interface ChartRow extends TracedEvent {
-  /** `wrong` is the violating event, `core` an event that it contradicts, and `context` any other. */
+  /**
+   * The event's role in the chart: `wrong` for the violating event, `core` for an event that the
+   * violating event contradicts, and `context` for all other events.
+   */
   readonly role: 'wrong' | 'core' | 'context';
-  /** The number of events omitted between the previous row and this one. */
+  /** The number of trace events that the chart omits between its previous row and this row. */
   readonly omittedBefore: number;
-  /** The indexes of the earlier rows whose messages this event answers. */
+  /** The indexes of the earlier chart rows that hold the messages to which this event replies. */
   readonly answeredRows: readonly number[];
 }
 
 export interface FindingChart {
   readonly lanes: readonly string[];
   readonly rows: readonly ChartRow[];
-  /** The number of contradicted lines that the chart does not show. */
+  /**
+   * The number of trace lines that the violating event contradicts but that the chart does not
+   * show.
+   */
   readonly omittedRelatedLines: number;
 }
 
 const MAX_RELATED_LINES = 24;
 const MAX_ROWS = 40;
-/** The maximum number of preceding events shown for each node involved. */
+/**
+ * The maximum number of earlier events that the chart shows as context for each node involved in
+ * the violation.
+ */
 const MAX_CONTEXT_EVENTS = 2;
-/** Limits how far a backward search for the message that an event answers goes. */
+/**
+ * The maximum number of events to scan when searching backwards for the message to which an event
+ * replies.
+ */
 const MAX_SCANNED_EVENTS = 20_000;
 
-/** Returns the chart of a finding, or null if its line is not an event or was not retained. */
+/**
+ * Returns the sequence chart of a finding. Returns null if the finding's line is not an event, or
+ * if the checker no longer holds that event in memory.
+ */
 export function buildFindingChart(trace: Trace, { line, because }: Finding): FindingChart | null {
   const [violatingEvent, ...relatedEvents] = [line, ...because.slice(-MAX_RELATED_LINES)].flatMap(
     (eventLine) => tracedEventAt(trace, eventLine) ?? [],
@@ -78,8 +94,9 @@ function countOmittedBefore(trace: Trace, rows: readonly TracedEvent[], index: n
 }
 
 /**
- * Returns the messages that an event answers: the latest from each node for a quorum event, and
- * otherwise only the latest.
+ * Returns the earlier messages to which an event responds. For an event that needs a quorum, these
+ * are the latest matching message from each node. For other events, it is the single latest
+ * matching message.
  */
 function findAnsweredMessages(
   trace: Trace,
@@ -89,9 +106,9 @@ function findAnsweredMessages(
   const latestByNode = new Map<string, TracedEvent>();
   const end = indexOfLine(trace, line);
   for (let index = end - 1; index >= 0 && index > end - MAX_SCANNED_EVENTS; index--) {
-    const earlier = trace.events[index]!;
-    if (latestByNode.has(earlier.event.at) || !isAnswerTo(event, earlier.event)) continue;
-    latestByNode.set(earlier.event.at, earlier);
+    const earlierEntry = trace.events[index]!;
+    if (latestByNode.has(earlierEntry.event.at) || !isAnswerTo(event, earlierEntry.event)) continue;
+    latestByNode.set(earlierEntry.event.at, earlierEntry);
     if (!isQuorumEvent(event)) break;
   }
   return [...latestByNode.values()];
@@ -105,7 +122,7 @@ function findAnsweredRows(
   const { event } = rows[index]!;
   const matchingRows = rows
     .slice(0, index)
-    .flatMap((earlier, row) => (isAnswerTo(event, earlier.event) ? [row] : []));
+    .flatMap((earlierEntry, row) => (isAnswerTo(event, earlierEntry.event) ? [row] : []));
   return isQuorumEvent(event) ? matchingRows : matchingRows.slice(-1);
 }
 
@@ -124,41 +141,41 @@ interface CommonEventFields {
 }
 
 /**
- * Tests whether `event` appears to answer the message sent by `earlier`. This heuristic only draws
- * arrows and never affects a verdict.
+ * Tests whether `event` appears to be a response to the message sent by `earlierEvent`. This
+ * heuristic is used only to draw charts and never affects a verdict.
  */
 type AnswerMatcher = (
   event: TraceEvent & CommonEventFields,
-  earlier: TraceEvent & CommonEventFields,
+  earlierEvent: TraceEvent & CommonEventFields,
 ) => boolean;
 
 function createAnswerMatcher(header: TraceHeader): AnswerMatcher {
   const { key } = ballotOrder(header);
-  const hasSameBallot = (event: CommonEventFields, earlier: CommonEventFields): boolean =>
+  const hasSameBallot = (event: CommonEventFields, earlierEvent: CommonEventFields): boolean =>
     event.ballot === undefined ||
-    (earlier.ballot !== undefined && key(event.ballot) === key(earlier.ballot));
-  const hasSameSlot = (event: CommonEventFields, earlier: CommonEventFields): boolean =>
+    (earlierEvent.ballot !== undefined && key(event.ballot) === key(earlierEvent.ballot));
+  const hasSameSlot = (event: CommonEventFields, earlierEvent: CommonEventFields): boolean =>
     event.slot === undefined ||
-    earlier.slot === undefined ||
-    String(event.slot) === String(earlier.slot);
-  const hasSameValue = (event: CommonEventFields, earlier: CommonEventFields): boolean =>
-    canonicalJson(event.value ?? null) === canonicalJson(earlier.value ?? null);
-  return (event, earlier) => {
+    earlierEvent.slot === undefined ||
+    String(event.slot) === String(earlierEvent.slot);
+  const hasSameValue = (event: CommonEventFields, earlierEvent: CommonEventFields): boolean =>
+    canonicalJson(event.value ?? null) === canonicalJson(earlierEvent.value ?? null);
+  return (event, earlierEvent) => {
     if (event.cause !== undefined)
       return (
-        event.cause.at === earlier.at &&
-        earlier.i !== undefined &&
-        String(event.cause.i) === String(earlier.i)
+        event.cause.at === earlierEvent.at &&
+        earlierEvent.i !== undefined &&
+        String(event.cause.i) === String(earlierEvent.i)
       );
     if (
-      earlier.kind !== answeredMessageKind(event) ||
-      !hasSameBallot(event, earlier) ||
-      !hasSameSlot(event, earlier)
+      earlierEvent.kind !== answeredMessageKind(event) ||
+      !hasSameBallot(event, earlierEvent) ||
+      !hasSameSlot(event, earlierEvent)
     )
       return false;
     return (
-      (event.kind === 'accept' || hasSameValue(event, earlier)) &&
-      (event.quorum?.includes(earlier.at) ?? true)
+      (event.kind === 'accept' || hasSameValue(event, earlierEvent)) &&
+      (event.quorum?.includes(earlierEvent.at) ?? true)
     );
   };
 }

@@ -25,7 +25,7 @@ export interface Problem {
   readonly text: string;
   /** The earlier trace lines that the problem's line contradicts. */
   readonly relatedLines: readonly number[];
-  /** The trace that contains `line` and the lines in `because`. */
+  /** The trace that contains `line` and `relatedLines`. */
   readonly trace: Trace;
 }
 
@@ -48,7 +48,7 @@ export function listProblems(result: CheckResult): Problem[] {
   return [...findingProblems, ...inconclusiveProblems(result)].sort((a, b) => a.line - b.line);
 }
 
-/** Returns the place in the user's files at which to show the problem. */
+/** Returns the file and line number in the user's input at which to show the problem. */
 export const placeOfProblem = (
   result: CheckResult,
   { trace, line }: Problem,
@@ -65,8 +65,8 @@ const headerProblem = ({ trace }: CheckResult, text: string): Problem => ({
 });
 
 /**
- * Converts an evidence gap to a problem located at the event that it concerns, or else at the
- * header.
+ * Converts a gap in the evidence to a reportable problem. The problem is located at the affected
+ * event if there is one, and otherwise at the trace header.
  */
 function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
   const { explanation, unexplained, clocks } = result;
@@ -84,7 +84,10 @@ function gapProblem(gap: EvidenceGap, result: CheckResult): Problem {
   return gap.kind === 'clock-skew' ? { ...problem, line: clocks?.line ?? problem.line } : problem;
 }
 
-/** Returns the reasons for an `inconclusive` verdict that are not findings. */
+/**
+ * Returns the problems that explain an `inconclusive` verdict, other than rule violations. Returns
+ * an empty list for any other verdict.
+ */
 function inconclusiveProblems(result: CheckResult): Problem[] {
   const { verdict, first, evidence } = result;
   if (verdict !== 'inconclusive') return [];

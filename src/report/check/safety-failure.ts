@@ -1,6 +1,6 @@
 /**
- * Wording and JSON fields for safety violations that differ between registers and single-decree
- * consensus.
+ * Describes safety violations, as text and as JSON fields. The wording depends on whether the trace
+ * is of a register or of single-decree consensus.
  */
 import type { CheckResult } from '../../check/pipeline.js';
 

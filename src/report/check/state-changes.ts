@@ -35,9 +35,10 @@ export function stateChangesAt(
   if (eventLines.size === 0 || isWholeLog(trace.header)) return changes;
   const context = createCheckerContext(compileTrace(trace));
   for (const { event, line } of trace.events) {
-    const before = eventLines.has(line) ? takeSnapshot(context) : null;
+    const snapshotBefore = eventLines.has(line) ? takeSnapshot(context) : null;
     checkEvent(context, event, line);
-    if (before !== null) changes.set(line, { before, after: takeSnapshot(context) });
+    if (snapshotBefore !== null)
+      changes.set(line, { before: snapshotBefore, after: takeSnapshot(context) });
     if (changes.size === eventLines.size) break;
   }
   return changes;

@@ -22,8 +22,8 @@ export interface SupportingRule {
   readonly id: string;
   readonly sentence: string;
   /**
-   * The mutant that drops this rule and has the shortest known agreement or validity
-   * counterexample.
+   * Among the mutants that omit this rule, the one with the shortest known counterexample to
+   * agreement or validity.
    */
   readonly shortestMutant?: { readonly mutant: Mutant; readonly run: KnownLength };
 }
@@ -62,8 +62,9 @@ function supportingRule(id: string): SupportingRule {
 }
 
 /**
- * Returns the IDs of the obligations whose clause belongs to one of the properties. P2c maps to the
- * `SafeAt` clause of the leader's accept move.
+ * Returns the IDs of the proof obligations that establish any of the given properties. For
+ * Lamport's invariant P2c, it returns the obligations that the leader's accept action preserves the
+ * `SafeAt` clause.
  */
 function obligationsFor(properties: readonly string[], name: string): string[] {
   return obligationsOf(systemNamed(undefined, 'majority'))
@@ -99,8 +100,9 @@ const explainProperty = (property: PropertyDescription): TopicExplanation => ({
 });
 
 /**
- * Returns the IDs of the obligations that a level refines the level above. The top level has
- * consecution obligations instead.
+ * Returns the IDs of the proof obligations which show that a specification level refines the next
+ * more abstract level. The most abstract level refines nothing, so its inductive-step obligations
+ * are returned instead.
  */
 const obligationsOfLevel = (level: string): string[] =>
   obligationsOf(systemNamed(undefined, 'majority'))

@@ -21,7 +21,10 @@ export interface ExploreReport {
   readonly threads?: number;
 }
 
-/** Returns the number of values that clients can propose, per slot in a replicated log. */
+/**
+ * Returns the number of distinct values that clients can propose. For a replicated log, the number
+ * is per slot.
+ */
 function countClientValues(protocol: Synod): number {
   const { values, slots = 1 } = protocol;
   return modelProfileOf(protocol).hasFastBallots ? values - 1 : values / slots;
@@ -44,7 +47,10 @@ export function formatBounds(protocol: Synod): string {
 export const describeVariant = (mutant: Pick<Mutant, 'id' | 'title'> | undefined): string =>
   mutant === undefined ? 'the reference' : `${mutant.id}: ${mutant.title}`;
 
-/** Returns the lines that open a text report: the variant, the cluster and any value notation. */
+/**
+ * Returns the opening lines of a text report: the protocol variant, the cluster size and quorums,
+ * and a legend for values if one is needed.
+ */
 export function describeSetup({
   protocol,
   mutant,
@@ -129,7 +135,7 @@ export function outDegreeStatistics({ degrees, transitions }: Exploration): {
       degrees.findIndex((states) => states > 0),
     ),
     mean: totalStates === 0 ? 0 : Math.round((transitions / totalStates) * 100) / 100,
-    most: degrees.reduce((most, states, degree) => (states > 0 ? degree : most), 0),
+    most: degrees.reduce((maxDegree, states, degree) => (states > 0 ? degree : maxDegree), 0),
     percentile95: totalStates === 0 ? 0 : percentile95,
   };
 }
@@ -140,8 +146,9 @@ const CORE_SAFETY_PROPERTIES: readonly string[] = [
 ];
 
 /**
- * Selects the violation to report among the selected invariants: the shortest violation of a core
- * safety property, or else the shortest of all.
+ * Selects the violation to report among the selected invariants. It prefers the shortest
+ * counterexample to a core safety property such as agreement, and falls back to the shortest
+ * counterexample to any invariant.
  */
 export function selectViolation<P extends PropertyResult>(
   properties: readonly P[],
@@ -153,10 +160,13 @@ export function selectViolation<P extends PropertyResult>(
       run !== undefined &&
       (selectedInvariants === undefined || selectedInvariants.includes(name)),
   );
-  const byLength = [...violations].sort(
+  const violationsByLength = [...violations].sort(
     (a, b) => a.run!.transitions.length - b.run!.transitions.length,
   );
-  return byLength.find(({ name }) => CORE_SAFETY_PROPERTIES.includes(name)) ?? byLength[0];
+  return (
+    violationsByLength.find(({ name }) => CORE_SAFETY_PROPERTIES.includes(name)) ??
+    violationsByLength[0]
+  );
 }
 
 export const mainViolationOf = (
@@ -165,8 +175,9 @@ export const mainViolationOf = (
 ): PropertyResult | undefined => selectViolation(properties, selectedInvariants);
 
 /**
- * Returns the action kinds that no run took, because the result says nothing about them. Optional
- * actions and prepares removed by reduction do not count.
+ * Returns the kinds of action that no explored run took, so that the report can warn that they were
+ * not tested. Optional actions (crash, act, learn) and prepares that a state-space reduction
+ * removed are left out.
  */
 export const untakenActionKinds = ({ actions, reduced }: Exploration): string[] =>
   Object.entries(actions).flatMap(([kind, actionCount]) =>

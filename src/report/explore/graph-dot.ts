@@ -44,9 +44,9 @@ export function formatActionLabel(action: Action, names: Names = PLAIN_NAMES): s
 }
 
 function formatAcceptor({ history }: Acceptor, index: number, names: Names): string {
-  const [promised, vote] = [highestPromise(history), highestVote(history)];
+  const [promisedBallot, vote] = [highestPromise(history), highestVote(history)];
   const parts = [
-    ...(promised === NO_BALLOT ? [] : [`promised ${promised}`]),
+    ...(promisedBallot === NO_BALLOT ? [] : [`promised ${promisedBallot}`]),
     ...(vote === null ? [] : [`vote ${formatVote(vote, names)}`]),
   ];
   return `${acceptorName(index)}: ${parts.join(', ') || '-'}`;
@@ -92,7 +92,8 @@ function colourAttributes(protocol: Synod, state: GraphState): string {
 
 function stateLine(protocol: Synod, state: GraphState): string {
   const violationSuffix = state.broken.length > 0 ? `; broken: ${state.broken.join(', ')}` : '';
-  // The tooltip holds the full state, including the acceptor variables that the label omits.
+  // The tooltip holds the full cluster state, including the acceptor variables that the graph
+  // node's label omits.
   const tooltip = `state ${state.id}, level ${state.level}${violationSuffix}; ${JSON.stringify(state.cluster)}`;
   return (
     `  s${state.id} [label=${quoteDotString(formatState(state.cluster, namesOf(protocol)))}` +

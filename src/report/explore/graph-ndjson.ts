@@ -19,7 +19,8 @@ const SYMMETRY_NOTE =
   'state in "from", and "to" is what it leads to, up to renaming';
 
 /**
- * Returns the note that explains the numbering and any symmetry reduction to readers of the export.
+ * Returns a note for the exported graph file. It explains how acceptors, values and ballots are
+ * numbered, and whether symmetry reduction merged states.
  */
 export const graphNote = ({ merged }: Pick<StateGraph, 'merged'>): string =>
   merged.acceptors || merged.values ? `${NUMBERING_NOTE}; ${SYMMETRY_NOTE}` : NUMBERING_NOTE;

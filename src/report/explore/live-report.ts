@@ -55,7 +55,7 @@ const numberSteps = (steps: readonly DuelEdge[], firstNumber = 1): string[] =>
 /** The formatting functions that the sections of the text report share. */
 interface SectionStyle {
   readonly paint: (text: string, isGood: boolean) => string;
-  /** Wraps text into lines, with the label in the left margin of the first. */
+  /** Wraps `text` into lines and puts `label` in the left margin of the first line. */
   readonly labelledLines: (label: string, text: string) => string[];
 }
 
@@ -81,7 +81,10 @@ function describeDecidability(
       ];
 }
 
-/** Reports whether a leader without competitors always decides if its quorums answer. */
+/**
+ * Reports whether a leader that has no competitors always reaches a decision, provided that a
+ * quorum of acceptors responds in each phase.
+ */
 function describeSoleLeader(
   { stuck, situations }: LivenessResult,
   { paint, labelledLines }: SectionStyle,
@@ -105,7 +108,10 @@ function describeSoleLeader(
       ];
 }
 
-/** Reports how many acceptors must answer for a decision, initially and in later states. */
+/**
+ * Reports the minimum number of acceptors that must respond for a value to be decided, both from
+ * the initial state and from later states.
+ */
 function describeNeededAcceptors(
   { duel, minAcceptorsFromStart, fewest }: LivenessResult,
   { labelledLines }: SectionStyle,

@@ -1,6 +1,6 @@
 /**
- * Describes a counterexample to a proof obligation in terms of the model: the state before the
- * move, the move, and the violated clause.
+ * Describes a counterexample to a proof obligation in terms of the Paxos model: the state before
+ * the transition, the transition, and the violated invariant clause.
  */
 import type { AcceptorState } from '../../../model/acceptor.js';
 import type { Acceptor, Cluster } from '../../../model/synod.js';
@@ -21,8 +21,8 @@ import type { Move, System } from '../../prove/system/system.js';
 const { acceptor: acceptorName, value: valueName } = PLAIN_NAMES;
 
 /**
- * Returns the display name of an element of a sort. In register formulas, a value is identified by
- * the ballot that produced it.
+ * Returns the display name of an element of a logical sort (acceptor, ballot, value or quorum). In
+ * register formulas, a value is identified by the ballot that produced it.
  */
 export const nameOfElement = (
   sort: Sort,
@@ -78,7 +78,10 @@ const CLUSTER_RELATIONS = new Set([
   'contains',
 ]);
 
-/** Lists the true relations of a variant that the reference cluster state does not represent. */
+/**
+ * Lists the facts that hold in the counterexample's pre-state but that the cluster description
+ * cannot show, because their relations exist only in a protocol variant.
+ */
 function extraRelations(system: System, { scope, before }: Counterexample): string[] {
   const trueAtoms = [...atomsOf(system, scope)].filter(
     ({ relation, args }) => !CLUSTER_RELATIONS.has(relation) && before(relation, args),
@@ -121,10 +124,10 @@ const clusterLines = (cluster: Cluster, names: Names): string[] => [
   ),
 ];
 
-/** Returns the lines of the cluster description that the move changed. */
-function changedLines(before: Cluster, after: Cluster, names: Names): string[] {
-  const linesAfter = clusterLines(after, names);
-  return clusterLines(before, names).flatMap((line, index) =>
+/** Returns the lines of the cluster description that differ after a transition. */
+function changedLines(clusterBefore: Cluster, clusterAfter: Cluster, names: Names): string[] {
+  const linesAfter = clusterLines(clusterAfter, names);
+  return clusterLines(clusterBefore, names).flatMap((line, index) =>
     line === linesAfter[index] ? [] : [linesAfter[index]!],
   );
 }
@@ -142,7 +145,7 @@ export function describeProofCounterexample(
   const { scope, quorums, before, after, falsifyingAssignment } = counterexample;
   const [clusterBefore, clusterAfter] = [clusterOf(scope, before), clusterOf(scope, after)];
   const names = namesOf(system);
-  const extras = extraRelations(system, counterexample);
+  const extraFacts = extraRelations(system, counterexample);
   const quantifiedClause = clause && splitUniversalPrefix(clause.formula);
   const witness =
     falsifyingAssignment === null
@@ -164,7 +167,7 @@ export function describeProofCounterexample(
       `${quorums.name}) that ` +
       `${move === null ? 'the invariant allows' : 'satisfies every clause'}:`,
     ...clusterLines(clusterBefore, names).map((line) => `  ${line}`),
-    ...(extras.length > 0 ? [`  also  ${extras.join(', ')}`] : []),
+    ...(extraFacts.length > 0 ? [`  also  ${extraFacts.join(', ')}`] : []),
     ...(move === null
       ? []
       : [

@@ -23,7 +23,10 @@ export const QUORUM_RULE_DESCRIPTIONS: Readonly<Record<QuorumRule, string>> = {
   any: 'any sets of acceptors that are not empty',
 };
 
-/** Proofs about a replicated log reuse the single-decree mutants. */
+/**
+ * Returns the mutant that a proof is about, or undefined for the reference protocol. Proofs about a
+ * replicated log reuse the single-decree mutants.
+ */
 const mutantOf = (system: System): Mutant | undefined =>
   MUTANT_CATALOGUES[modelProfileOf(system).hasDerivedValues ? 'register' : 'synod'].find(system.id);
 
@@ -90,8 +93,8 @@ export function describeProof(proof: Proof, options: ProveTextOptions = {}): str
 }
 
 /**
- * Suggests an `explore` command that finds a real counterexample, if one is known. A counterexample
- * to induction may be an unreachable state.
+ * Suggests an `explore` command that finds a reachable counterexample, if one is known. This helps
+ * because the prover's counterexample to induction may start from an unreachable state.
  */
 function counterexampleHint({ system, verdict }: Proof): string[] {
   if (verdict !== 'fails') return [];

@@ -1,6 +1,6 @@
 /**
- * Formats the result of random walks, as text and as JSON. Both state that the search was not
- * exhaustive and how to reproduce it.
+ * Formats the result of random walks, as text and as JSON. Both formats say that the search was not
+ * exhaustive and give the command that reproduces the walks.
  */
 import { propertyNamed } from '../../../model/properties/invariants.js';
 import type { Mutant } from '../../../model/mutants/mutant.js';

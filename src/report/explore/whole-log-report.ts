@@ -1,5 +1,6 @@
 /**
- * Formats the result of exploring the whole-log protocol, as text and as JSON (see spec/json.md).
+ * Formats the result of model-checking the whole-log protocol, in which a new leader adopts an
+ * entire log as in Raft. The output is text or JSON (see spec/json.md).
  */
 import { majorities } from '../../../model/quorum.js';
 import type { Verdict } from '../../../model/rules/rules.js';
@@ -66,7 +67,10 @@ export function wholeLogCounterexampleTrace(report: WholeLogReport): readonly ob
   );
 }
 
-/** Returns the JSON fields that the reports of all generic protocol explorations share. */
+/**
+ * Returns the JSON fields for state counts and invariant results, which the reports of the
+ * whole-log model and the replica model share.
+ */
 export const explorationCountsJson = (
   { distinct, depth, transitions, complete, properties }: ProtocolExploration<unknown, unknown>,
   seconds: number,

@@ -37,8 +37,8 @@ function badgeOf({
 const HEIGHT_PX = 20;
 const PADDING_PX = 6;
 /**
- * The average width of a character in an 11 px sans-serif font. The SVG stretches the text to fit
- * this estimate.
+ * The estimated average width of a character in an 11 px sans-serif font. The badge's SVG stretches
+ * its text to the estimated width.
  */
 const CHARACTER_WIDTH_PX = 6.2;
 

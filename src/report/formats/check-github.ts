@@ -22,7 +22,10 @@ import {
 interface TraceFragment {
   readonly annotations: readonly Annotation[];
   readonly row: SummaryRow;
-  /** The trace's verdict and evidence, for the closing notice. */
+  /**
+   * The trace's verdict and evidence as text, for the notice annotation that ends the GitHub
+   * Actions output.
+   */
   readonly evidence: string;
 }
 
@@ -38,8 +41,8 @@ const summaryRow = (
 });
 
 /**
- * The maximum number of traces whose evidence the closing notice holds. The step summary has the
- * others.
+ * The maximum number of traces whose evidence appears in the final notice annotation. The evidence
+ * of further traces appears only in the GitHub step summary.
  */
 const MAX_TRACES_IN_NOTICE = 5;
 

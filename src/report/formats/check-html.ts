@@ -1,6 +1,7 @@
 /**
- * Reports `check` verdicts as one self-contained HTML page without scripts. The page size is
- * bounded: the most severe traces get a full section, and the others get a table row up to a limit.
+ * Reports `check` verdicts as one self-contained HTML page without scripts. To bound the page size,
+ * only the traces with the most severe verdicts get a detailed section, and the summary table has a
+ * row limit.
  */
 import { plural } from '../../base/base.js';
 import type { CheckResult } from '../../check/pipeline.js';
@@ -17,7 +18,10 @@ import type { Html } from '../html/html.js';
 import { html, EMPTY_HTML } from '../html/html.js';
 
 const MAX_DETAILED_TRACES = 40;
-/** The row limit of the summary table, applied separately to conforming and to other traces. */
+/**
+ * The row limit of the summary table. Conforming traces and non-conforming traces each get this
+ * many rows.
+ */
 const MAX_ROWS = 1000;
 
 const STATUSES_BY_SEVERITY = [
@@ -34,7 +38,7 @@ interface Row {
   readonly status: TraceStatus;
   readonly title: string;
   readonly statement: string;
-  /** Shown in the row if the trace has no section of its own. */
+  /** The trace's evidence, which the summary table shows if the trace has no detailed section. */
   readonly evidence: Html;
 }
 
@@ -44,7 +48,7 @@ export function htmlReporter(version: string): CheckReporter {
   const counts = new Map<TraceStatus, number>();
   const details = new Map<string, { readonly status: TraceStatus; readonly section: Html }>();
   let traceCount = 0;
-  let inputs = EMPTY_HTML;
+  let inputsSection = EMPTY_HTML;
   const add = (
     status: TraceStatus,
     title: string,
@@ -90,9 +94,9 @@ export function htmlReporter(version: string): CheckReporter {
     inputs: (summary) => {
       const fileRows = inputRows(summary);
       if (fileRows.length > 0)
-        inputs = html`<section aria-labelledby="inputs"><h2 id="inputs">Input files</h2>${evidenceList(fileRows)}</section>`;
+        inputsSection = html`<section aria-labelledby="inputs"><h2 id="inputs">Input files</h2>${evidenceList(fileRows)}</section>`;
     },
-    end: () => renderPage(version, rows, counts, details, inputs).text.trimEnd(),
+    end: () => renderPage(version, rows, counts, details, inputsSection).text.trimEnd(),
   };
 }
 
@@ -114,18 +118,20 @@ function collapsedEvidence(result: CheckResult): Html {
 }
 
 /**
- * Returns true if a trace with this status can get a full section, evicting a less severe section
- * if the limit is reached.
+ * Returns true if there is room for a detailed section about a trace with this status. If the page
+ * is full, it makes room by removing the section of a trace with a less severe status.
  */
 function reserveSection(
   details: Map<string, { readonly status: TraceStatus }>,
   status: TraceStatus,
 ): boolean {
   if (details.size < MAX_DETAILED_TRACES) return true;
-  const [id, leastSevere] = [...details].reduce((a, b) =>
+  const [id, leastSevereSection] = [...details].reduce((a, b) =>
     STATUSES_BY_SEVERITY.indexOf(b[1].status) >= STATUSES_BY_SEVERITY.indexOf(a[1].status) ? b : a,
   );
-  if (STATUSES_BY_SEVERITY.indexOf(leastSevere.status) <= STATUSES_BY_SEVERITY.indexOf(status))
+  if (
+    STATUSES_BY_SEVERITY.indexOf(leastSevereSection.status) <= STATUSES_BY_SEVERITY.indexOf(status)
+  )
     return false;
   return details.delete(id);
 }
@@ -137,22 +143,22 @@ function renderPage(
   rows: readonly Row[],
   counts: ReadonlyMap<TraceStatus, number>,
   details: ReadonlyMap<string, { readonly section: Html }>,
-  inputs: Html,
+  inputsSection: Html,
 ): Html {
-  const traces = [...counts.values()].reduce((sum, statusCount) => sum + statusCount, 0);
+  const traceCount = [...counts.values()].reduce((sum, statusCount) => sum + statusCount, 0);
   const statusCounts = STATUSES_BY_SEVERITY.flatMap((status) =>
     counts.has(status) ? [`${counts.get(status)!} ${status}`] : [],
   );
-  const problemCount = traces - (counts.get('conforms') ?? 0);
+  const problemCount = traceCount - (counts.get('conforms') ?? 0);
   return renderHtmlPage({
     version,
     title: `paxcheck: ${statusCounts.join(', ') || 'no trace'}`,
     heading: 'paxcheck: what the logs show',
     summary:
-      `${plural(traces, 'trace')}: ${statusCounts.join(', ') || 'nothing was checked'}. A ` +
+      `${plural(traceCount, 'trace')}: ${statusCounts.join(', ') || 'nothing was checked'}. A ` +
       'log proves something about its own run, and nothing about others.',
-    main: html`${summaryTable(rows, traces, details)}
-${inputs}
+    main: html`${summaryTable(rows, traceCount, details)}
+${inputsSection}
 ${[...details.values()].map(({ section }) => section)}
 ${
   problemCount > details.size
@@ -165,7 +171,7 @@ are told in full, the gravest; check the others by themselves, or use --format j
 
 function summaryTable(
   rows: readonly Row[],
-  traces: number,
+  traceCount: number,
   details: ReadonlyMap<string, unknown>,
 ): Html {
   const row = ({ id, status, title, statement, evidence }: Row): Html => html`<tr><th scope="row">${
@@ -180,8 +186,8 @@ function summaryTable(
 <tbody>
 ${rows.map(row)}</tbody></table>
 ${
-  traces > rows.length
-    ? html`<p class="left-out">${plural(traces - rows.length, 'more trace')} have no room here; --format json has all.</p>`
+  traceCount > rows.length
+    ? html`<p class="left-out">${plural(traceCount - rows.length, 'more trace')} have no room here; --format json has all.</p>`
     : EMPTY_HTML
 }`;
 }

@@ -29,8 +29,10 @@ const testCaseXml = (file: string, name: string, milliseconds: number, content: 
   `name="${escapeXmlAttribute(name)}" ` +
   `time="${formatJunitTime(milliseconds)}">${content}</testcase>`;
 
-/** Creates the JUnit reporter. With `strict`, deviations count as failures. */
-export function junitReporter(strict: boolean): CheckReporter {
+/**
+ * Creates the JUnit reporter. If `isStrict` is true, a `deviates` verdict counts as a test failure.
+ */
+export function junitReporter(isStrict: boolean): CheckReporter {
   const cases: string[] = [];
   const counts = { failures: 0, errors: 0, skipped: 0, passed: 0 };
   let inputs = '';
@@ -38,7 +40,7 @@ export function junitReporter(strict: boolean): CheckReporter {
   let lastReportTime = performance.now();
   /**
    * Returns the milliseconds since this thread reported the previous trace, which is the time spent
-   * reading and checking the current one.
+   * reading and checking the current trace.
    */
   const takeElapsedMs = (): number => {
     const previousTime = lastReportTime;
@@ -55,7 +57,7 @@ export function junitReporter(strict: boolean): CheckReporter {
       const { verdict, trace } = result;
       const fullText = escapeXmlText(describeCheck(result, { verbose: true }).join('\n'));
       const message = `message="${escapeXmlAttribute(`${verdict}: ${describeVerdict(result)}`)}"`;
-      const isFailure = verdict === 'unsafe' || (verdict === 'deviates' && strict);
+      const isFailure = verdict === 'unsafe' || (verdict === 'deviates' && isStrict);
       const content = isFailure
         ? `<failure type="${verdict}" ${message}>${fullText}</failure>`
         : verdict === 'inconclusive'

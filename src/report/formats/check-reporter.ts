@@ -10,11 +10,14 @@ import type { TraceIdentity } from '../check/check-report.js';
 import type { InputSummary } from './inputs.js';
 
 /**
- * Splits reporting into two steps, so that a worker thread can render a trace's fragment as plain
- * data and the main thread can add it.
+ * Splits reporting into two steps: a worker thread renders one trace's part of the report as plain
+ * data, and the main thread adds that fragment to the report.
  */
 export interface FragmentReporter<Fragment = unknown> {
-  /** Renders the fragment for one trace. It must not depend on the fragments added so far. */
+  /**
+   * Renders one trace's part of the report. The output must not depend on previously reported
+   * traces.
+   */
   render(result: CheckResult, identity?: TraceIdentity): Fragment;
   add(fragment: Fragment): void;
 }
@@ -22,8 +25,8 @@ export interface FragmentReporter<Fragment = unknown> {
 export interface CheckReporter {
   readonly result: (result: CheckResult, identity?: TraceIdentity) => void;
   /**
-   * The two-step form of `result`. It is null if a trace's output depends on earlier traces, which
-   * forces single-threaded checking.
+   * An alternative to `result` that lets worker threads render each trace's output. It is null if a
+   * trace's output depends on earlier traces, which forces single-threaded checking.
    */
   readonly fragments: FragmentReporter | null;
   /** Reports a file that could not be parsed. */
@@ -33,8 +36,8 @@ export interface CheckReporter {
   /** Reports which files were read or skipped. Called once, before `end`. */
   readonly inputs?: (summary: InputSummary) => void;
   /**
-   * Returns the rest of the report without a final newline. Streaming reporters return an empty
-   * string.
+   * Returns the report text that has not been printed yet, without a final newline. Streaming
+   * reporters return an empty string.
    */
   readonly end: () => string;
 }

@@ -21,17 +21,18 @@ import {
 } from './sarif.js';
 
 /**
- * Returns a problem's related locations: the contradicted lines and the source lines that logged
- * the events. A `loc` that is not `file:line` is skipped.
+ * Returns the SARIF related locations of a problem: the trace lines that the violating event
+ * contradicts, and the source code lines that logged the events. An event's `loc` is skipped unless
+ * it has the form `file:line`.
  */
 function relatedLocations({ trace, line, relatedLines }: Problem): object[] {
-  const relatedLocation = (place: SourcePosition, text: string): object => ({
-    ...sarifLocation(place),
+  const relatedLocation = (position: SourcePosition, text: string): object => ({
+    ...sarifLocation(position),
     message: { text },
   });
   const sourceLocations = (traceLine: number, text: string): object[] => {
-    const place = parseSourceLocation(eventAt(trace, traceLine)?.loc ?? '');
-    return place === undefined ? [] : [relatedLocation(place, text)];
+    const position = parseSourceLocation(eventAt(trace, traceLine)?.loc ?? '');
+    return position === undefined ? [] : [relatedLocation(position, text)];
   };
   return [
     ...sourceLocations(line, 'logged here'),
@@ -60,11 +61,11 @@ function problemResult(
   };
 }
 
-const errorResult = (place: SourcePosition, ruleId: string, text: string): SarifResult => ({
+const errorResult = (position: SourcePosition, ruleId: string, text: string): SarifResult => ({
   ruleId,
   level: SARIF_LEVELS[0],
   message: { text },
-  locations: [sarifLocation(place)],
+  locations: [sarifLocation(position)],
 });
 
 const evidenceNotification = (result: CheckResult): SarifNotification => ({
@@ -74,8 +75,8 @@ const evidenceNotification = (result: CheckResult): SarifNotification => ({
 });
 
 /**
- * The maximum number of traces whose evidence the report holds, applied separately to passing and
- * to other traces.
+ * The maximum number of traces whose evidence the SARIF report includes. Conforming traces and
+ * non-conforming traces each get this many notifications.
  */
 const MAX_NOTIFICATIONS = 1000;
 

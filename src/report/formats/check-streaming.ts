@@ -32,7 +32,8 @@ export const textReporter = (options: TextReporterOptions, print: Print): CheckR
   }),
   error: () => undefined,
   strictError: () => undefined,
-  // Each trace's report names its own files, so the files that were read are repeated only on request.
+  // Each trace's report already names its files, so the list of all files read is printed only in
+  // verbose mode.
   inputs: (summary) => {
     const lines = (options.verbose === true ? inputRows : omissionRows)(summary)
       .flatMap(evidenceRowLines)

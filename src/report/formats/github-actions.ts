@@ -3,69 +3,75 @@ import type { SeverityRank } from '../../../model/rules/rules.js';
 import { count } from '../../base/base.js';
 import type { SourcePosition } from '../../trace/parse/errors.js';
 
-/** GitHub shows ten annotations per step, and one is reserved for the closing notice. */
+/**
+ * GitHub shows ten annotations per step. One of the ten is reserved for paxcheck's final summary
+ * notice.
+ */
 export const MAX_ANNOTATIONS = 9;
 
 const LEVELS = ['error', 'warning', 'notice'] as const;
 
-const escapeData = (raw: string): string =>
-  raw.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
-const escapeProperty = (raw: string): string =>
-  escapeData(raw).replaceAll(':', '%3A').replaceAll(',', '%2C');
+const escapeData = (rawText: string): string =>
+  rawText.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
+const escapeProperty = (rawText: string): string =>
+  escapeData(rawText).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
 export interface Annotation {
   readonly gravity: SeverityRank;
   readonly text: string;
 }
 
-/** Builds an annotation command. `place` is null if the annotation concerns no file. */
+/**
+ * Builds a GitHub Actions annotation command. `position` is null if the annotation does not refer
+ * to a file.
+ */
 export function createAnnotation(
-  gravity: SeverityRank,
-  place: SourcePosition | null,
+  severityRank: SeverityRank,
+  position: SourcePosition | null,
   title: string,
   message: string,
 ): Annotation {
   const locationProperties =
-    place === null
+    position === null
       ? []
       : [
-          `file=${escapeProperty(place.file)}`,
-          ...(place.line === undefined ? [] : [`line=${place.line}`]),
+          `file=${escapeProperty(position.file)}`,
+          ...(position.line === undefined ? [] : [`line=${position.line}`]),
         ];
   return {
-    gravity,
+    gravity: severityRank,
     text:
-      `::${LEVELS[gravity]} ` +
+      `::${LEVELS[severityRank]} ` +
       `${[...locationProperties, `title=${escapeProperty(title)}`].join(',')}` +
       `::${escapeData(message)}`,
   };
 }
 
 /**
- * Returns the most severe annotations, then one notice that counts the others and holds the
- * `closing` lines.
+ * Returns the most severe annotations, followed by one notice. The notice says how many annotations
+ * were omitted and contains `closingLines`.
  */
 export function selectAnnotations(
   annotations: readonly Annotation[],
-  closing: readonly string[] = [],
+  closingLines: readonly string[] = [],
 ): string[] {
-  const sorted = annotations
+  const annotationsBySeverity = annotations
     .map((item, index) => ({ ...item, index }))
     .sort((a, b) => a.gravity - b.gravity || a.index - b.index);
-  const omittedCount = sorted.length - MAX_ANNOTATIONS;
+  const omittedCount = annotationsBySeverity.length - MAX_ANNOTATIONS;
   const notice = [
     ...(omittedCount > 0 ? [`${omittedCount} more in the summary of this run`] : []),
-    ...closing,
+    ...closingLines,
   ];
   return [
-    ...sorted.slice(0, MAX_ANNOTATIONS).map((item) => item.text),
+    ...annotationsBySeverity.slice(0, MAX_ANNOTATIONS).map((item) => item.text),
     ...(notice.length > 0 ? [createAnnotation(2, null, 'paxcheck', notice.join('\n')).text] : []),
   ];
 }
 
 /** Escapes text for a Markdown table cell, so that it cannot become a link, an image or markup. */
-export const escapeMarkdownCell = (raw: string): string =>
-  raw
+export const escapeMarkdownCell = (rawText: string): string =>
+  rawText
     .replace(/[\\|`*~[]|(?<![a-z\d])_|&(?=#?\w+;)/gi, '\\$&')
     .replaceAll('<', '&lt;')
     .replace(/[\r\n]/g, ' ');
@@ -83,8 +89,9 @@ export interface SummaryRow {
 }
 
 /**
- * Renders the summary table within `maxBytes`, dropping and counting the least important rows.
- * Returns an empty string if even the heading does not fit.
+ * Renders the Markdown summary table within `maxBytes`. If the table is too large, the least
+ * important rows are dropped and a footer gives their number. Returns an empty string if even the
+ * heading does not fit.
  */
 export function summaryTable(
   firstColumn: string,

@@ -1,4 +1,4 @@
-/** Describes the files that a `check` run read or skipped, as evidence rows. */
+/** Builds the report rows that list the files that a `check` run read or skipped. */
 import { plural } from '../../base/base.js';
 import type { InputSummary, ReadFile, SkippedFile } from './inputs.js';
 import type { EvidenceNote } from '../check/evidence.js';
@@ -18,7 +18,10 @@ function describeReadMode(file: ReadFile): string {
   }
 }
 
-/** Returns one row for each way in which files were read. */
+/**
+ * Returns report rows that list the files read, grouped by how they were interpreted (for example
+ * as traces or through a map).
+ */
 export function readRows({ read }: InputSummary): EvidenceRow[] {
   const groups = new Map<string, string[]>();
   for (const readFile of read) {
@@ -46,7 +49,10 @@ export const skippedNote = ({ file, reason, hasEvents }: SkippedFile): EvidenceN
 export const skippedWithEvents = ({ skipped }: InputSummary): SkippedFile[] =>
   skipped.filter(({ hasEvents }) => hasEvents);
 
-/** Returns the skipped files, those with events first, then the skipped lines and the other notes. */
+/**
+ * Returns the report rows about input that was not checked. Skipped files come first, starting with
+ * those that contain events, followed by skipped lines and other notes about the input.
+ */
 export function omissionRows(summary: InputSummary): EvidenceRow[] {
   const files = [
     ...skippedWithEvents(summary),

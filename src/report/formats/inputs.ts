@@ -1,6 +1,6 @@
 /**
- * Records which files a check read or skipped. Every report format shows this, and the JSON summary
- * line has it as `inputs`.
+ * Types that record which files a check read or skipped. Every report format lists these files; in
+ * JSON output they are the `inputs` field of the summary line.
  */
 
 /** How a file was interpreted. */
@@ -14,15 +14,18 @@ export type ReadMode =
 
 export type ReadFile = ReadMode & {
   readonly file: string;
-  /** The older file of the same rotated log, if this file continues its run. */
+  /** The older log file that this file continues after log rotation, if any. */
   readonly continues?: string;
 };
 
 export interface SkippedFile {
   readonly file: string;
-  /** A phrase that completes "skipped: ...". */
+  /** Why the file was skipped, as a phrase that follows "skipped: " in the report. */
   readonly reason: string;
-  /** True if the file contains recognisable events. Then the check is inconclusive at best. */
+  /**
+   * True if the skipped file contains recognisable events. Skipping such a file prevents a
+   * `conforms` verdict.
+   */
   readonly hasEvents: boolean;
 }
 
@@ -31,12 +34,12 @@ export interface InputNote {
   readonly file: string;
   readonly line?: number;
   readonly message: string;
-  /** What the user can do about it. */
+  /** Advice on how the user can resolve the issue that the note describes. */
   readonly hint?: string;
 }
 
 export interface InputSummary {
-  /** May list many thousands of files. */
+  /** The files that were read. The list may have many thousands of entries. */
   readonly read: readonly ReadFile[];
   readonly skipped: readonly SkippedFile[];
   readonly notes: readonly InputNote[];

@@ -25,15 +25,15 @@ export interface SubjectFormat {
 }
 
 /**
- * Returns true if a finding fails the test. Known issues never fail, and deviations fail only with
- * `strict`.
+ * Returns true if a finding fails the test. Known issues never fail it, and harmless deviations
+ * fail it only if `isStrict` is true.
  */
-const isFailingFinding = ({ gravity, issue }: SubjectFinding, strict: boolean): boolean =>
-  issue === undefined && (gravity === 0 || (gravity === 1 && strict));
+const isFailingFinding = ({ gravity, issue }: SubjectFinding, isStrict: boolean): boolean =>
+  issue === undefined && (gravity === 0 || (gravity === 1 && isStrict));
 
 /**
- * Renders a JUnit test case. All cases come from one run, so callers assign its whole duration to
- * the first.
+ * Renders a JUnit test case. All test cases come from one `drive` run, so callers assign the run's
+ * whole duration to the first test case.
  */
 const testCaseXml = (
   subject: string,
@@ -63,10 +63,10 @@ const testSuiteXml = (
   ].join('\n');
 
 /**
- * Creates the JUnit format, with test cases for the verdict, for each rule and for each other
- * finding.
+ * Creates the JUnit format. It writes one test case for the overall verdict, one for each rule, and
+ * one for each violated property that is not a rule.
  */
-export function junitFormat(strict: boolean): SubjectFormat {
+export function junitFormat(isStrict: boolean): SubjectFormat {
   return {
     report({ name, role, verdict, summary, findings, rules, textLines }) {
       const namedCase = (id: string, content: string, milliseconds = 0): string =>
@@ -80,7 +80,7 @@ export function junitFormat(strict: boolean): SubjectFormat {
         const matchingFindings = findings.filter((finding) => finding.id === id);
         if (matchingFindings.length === 0) return undefined;
         const text = matchingFindings.map(formatSubjectFinding).join('\n');
-        if (!matchingFindings.some((finding) => isFailingFinding(finding, strict)))
+        if (!matchingFindings.some((finding) => isFailingFinding(finding, isStrict)))
           return `<system-out>${escapeXmlText(text)}</system-out>`;
         counts.failures++;
         return failureXml(id, matchingFindings[0]!.title, text);
@@ -92,7 +92,7 @@ export function junitFormat(strict: boolean): SubjectFormat {
       const hasOnlyToleratedFindings =
         findings.length > 0 && !findings.some((finding) => isFailingFinding(finding, true));
       const isFailure =
-        !hasOnlyToleratedFindings && (verdict === 'unsafe' || (verdict === 'deviates' && strict));
+        !hasOnlyToleratedFindings && (verdict === 'unsafe' || (verdict === 'deviates' && isStrict));
       if (isFailure) counts.failures++;
       const outputXml = `<system-out>${escapeXmlText(textLines.join('\n'))}</system-out>`;
       const verdictXml = isFailure
@@ -135,13 +135,13 @@ export function junitFormat(strict: boolean): SubjectFormat {
 export function sarifFormat(version: string, file: string): SubjectFormat {
   const sarifResult = (
     ruleId: string,
-    gravity: SeverityRank,
+    severityRank: SeverityRank,
     text: string,
     name: string,
     extraFields: object,
   ): SarifResult => ({
     ruleId,
-    level: SARIF_LEVELS[gravity],
+    level: SARIF_LEVELS[severityRank],
     message: { text },
     locations: [
       { ...sarifLocation({ file, line: 1 }), logicalLocations: [{ name, kind: 'module' }] },

@@ -26,7 +26,9 @@ export interface SubjectReport {
   readonly verdict: Verdict;
   /** True if the run exercised the implementation at all. */
   readonly tested: boolean;
-  /** The bounds of the verdict as short text, such as `3 ballots, 2 values`. */
+  /**
+   * The test bounds within which the verdict holds, as short text such as `3 ballots, 2 values`.
+   */
   readonly boundsText: string;
   readonly summary: string;
   /** The findings, most severe first. */

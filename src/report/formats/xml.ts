@@ -3,8 +3,8 @@
  * so they become U+FFFD.
  */
 
-export const escapeXmlText = (raw: string): string =>
-  raw
+export const escapeXmlText = (rawText: string): string =>
+  rawText
     .replace(
       // eslint-disable-next-line no-control-regex
       /[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]|[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/g,
@@ -21,8 +21,8 @@ export const escapeXmlText = (raw: string): string =>
 export const formatJunitTime = (milliseconds: number): string => (milliseconds / 1000).toFixed(3);
 
 /** Escapes text for a double-quoted XML attribute. */
-export const escapeXmlAttribute = (raw: string): string =>
-  escapeXmlText(raw)
+export const escapeXmlAttribute = (rawText: string): string =>
+  escapeXmlText(rawText)
     .replaceAll('"', '&quot;')
     .replaceAll('\n', '&#10;')
     .replaceAll('\t', '&#9;')

@@ -37,14 +37,14 @@ const ROLE_DESCRIPTIONS: Readonly<Record<ChartRow['role'], string>> = {
 };
 
 /**
- * Returns the chart's label for a trace line: its number, preceded by the file if the trace has
- * several.
+ * Returns the chart's label for a trace line: the line number, preceded by the file name if the
+ * trace spans several files.
  */
 const lineLabel = (trace: Trace, line: number): string => {
-  const place = positionInTrace(trace, line);
+  const position = positionInTrace(trace, line);
   return trace.places === undefined
-    ? String(place.line)
-    : `${truncateStart(place.file, MAX_FILE_CHARS)}:${place.line}`;
+    ? String(position.line)
+    : `${truncateStart(position.file, MAX_FILE_CHARS)}:${position.line}`;
 };
 
 interface Layout {
@@ -71,8 +71,9 @@ function computeLayout({ lanes, rows }: FindingChart, texts: readonly string[]):
 }
 
 /**
- * Renders a chart. The row of line 9 gets the element ID `<id>-l9`, and the violating and
- * contradicted rows link to `<id>-rule`.
+ * Renders a finding's sequence chart as SVG. The row for trace line 9 gets the element ID
+ * `<id>-l9`. The violating event and the events that it contradicts link to the rule text at
+ * `<id>-rule`.
  */
 export function renderChart(trace: Trace, chart: FindingChart, id: string): Html {
   const { lanes, rows } = chart;

@@ -36,7 +36,9 @@ const MAX_NODES = 30;
 const definitionItem = (term: string, content: HtmlContent): Html =>
   html`<dt>${term}</dt><dd>${content}</dd>`;
 
-/** Renders the section of one finding. `id` is the prefix of all element IDs in it. */
+/**
+ * Renders the HTML section of one finding. `id` is the prefix of all element IDs in the section.
+ */
 export function findingSection(
   result: CheckResult,
   finding: Finding,

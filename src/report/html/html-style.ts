@@ -1,7 +1,10 @@
 /** The style sheet of the HTML report, for light and dark screens, phones and print. */
 import { PALETTE } from './palette.js';
 
-/** The styles of the trace sections, which the teaching page also uses. */
+/**
+ * The styles of the report sections that explain a checked trace. The teaching page uses the same
+ * styles.
+ */
 export const TRACE_SECTION_STYLE = `.changed td { font-weight: bold; }
 .unsafe, .wrong-word, .not-understood { color: var(--bad); font-weight: bold; }
 .deviates, .inconclusive { color: var(--odd); font-weight: bold; }

@@ -34,7 +34,10 @@ const omissionNote = (omittedCount: number, noun: string): Html =>
     ? html`<p class="left-out">${plural(omittedCount, noun)} left out here; --format json has all.</p>`
     : EMPTY_HTML;
 
-/** Renders the section of one checked trace. `id` is the prefix of all element IDs in it. */
+/**
+ * Renders the HTML section of one checked trace. `id` is the prefix of all element IDs in the
+ * section.
+ */
 export function traceSection(result: CheckResult, id: string): Html {
   const { trace, verdict, findings } = result;
   const impactFinding = findingWithImpact(result);
@@ -92,7 +95,8 @@ function renderWarnings({ file, warnings }: Trace): Html {
 }
 
 /**
- * Lists the events that no interleaving makes valid, except those that a finding already covers.
+ * Lists the events that are invalid in every interleaving of the nodes' traces, except events that
+ * are already reported as findings.
  */
 function renderUnexplainedEvents({ trace, unexplained, findings }: CheckResult): Html {
   const lines = [...unexplained].filter(
@@ -102,8 +106,8 @@ function renderUnexplainedEvents({ trace, unexplained, findings }: CheckResult):
   return html`<h3>Lines without a place</h3><ul>${lines
     .slice(0, MAX_LISTED_ITEMS)
     .map(
-      ([line, wait]) =>
-        html`<li>${formatLineReference(trace, line)}: ${describeWaitChain(wait)}</li>`,
+      ([line, waitChain]) =>
+        html`<li>${formatLineReference(trace, line)}: ${describeWaitChain(waitChain)}</li>`,
     )}</ul>${omissionNote(lines.length - MAX_LISTED_ITEMS, 'more line')}`;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A template tag that builds HTML safely: every interpolated value is escaped unless it came from
- * the tag itself.
+ * A template tag that builds HTML safely. Every interpolated value is escaped, unless the value is
+ * itself markup built with this tag.
  */
 import { toPrintable } from '../../trace/parse/show.js';
 import { replaceLoneSurrogates } from '../text/lines.js';

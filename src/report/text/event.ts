@@ -43,7 +43,10 @@ const fromSlotSuffix = (from: Index | undefined): string =>
   from === undefined ? '' : ` from slot ${from}`;
 const uptoSlotSuffix = (upto: Index | undefined): string =>
   upto === undefined ? '' : ` up to slot ${upto}`;
-/** Formats the log length of a whole-log event. */
+/**
+ * Formats the log length that an event reports in a whole-log (Raft-style) trace, as in " up to
+ * entry 3".
+ */
 const uptoEntrySuffix = (upto: Index | undefined): string =>
   upto === undefined ? '' : ` up to entry ${upto}`;
 const formatLogEnd = ([ballot, length]: LogEnd): string =>
@@ -157,8 +160,8 @@ export const describeEvent = (event: TraceEvent): string =>
   `${event.at} ${describeAction(event)}${'x-in-part' in event ? ', which the log tells only in part' : ''}`;
 
 /**
- * Returns the original log line from which a map produced the event, or undefined for a native
- * trace event.
+ * Returns the line of the program's log from which the event was converted, or undefined if the
+ * event was logged directly in the trace format.
  */
 export const originalLogLine = (event: TraceEvent | undefined): string | undefined =>
   (event as { readonly 'x-line'?: string } | undefined)?.['x-line'];

@@ -1,24 +1,40 @@
 /**
- * The report layer's table of protocol families: the wording that differs between them. Reports
- * read it instead of comparing profile names. The teaching page bundles it, so it imports only types.
+ * A table of the report wording that differs between protocol families. Reports read this table
+ * instead of comparing profile names. The module imports only types, because it is bundled into the
+ * teaching page.
  */
 import type { ModelProfileId } from '../../../model/profiles.js';
 import type { Names } from '../../../model/types.js';
 
 export interface ProfileWording {
-  /** The `protocol` field of JSON reports. Single-decree Paxos has none. */
+  /**
+   * The family's name in the `protocol` field of JSON reports. It is undefined for single-decree
+   * Paxos, whose reports omit the field.
+   */
   readonly jsonName?: string;
-  /** The value of `--protocol`, if the other options do not already select the family. */
+  /**
+   * The `--protocol` argument that selects this protocol family. It is undefined if other
+   * command-line options already imply the family.
+   */
   readonly protocolOption?: string;
-  /** Replaces the slot and value bounds at the end of a counterexample's ID. */
+  /**
+   * The suffix of a counterexample's trace ID. If undefined, the ID ends with the slot and value
+   * bounds instead.
+   */
   readonly idSuffix?: string;
-  /** Explains the notation for values, if they are not plain names. */
+  /**
+   * A legend that explains how reports write this protocol family's values. It is undefined if the
+   * values are plain names.
+   */
   readonly valueLegend?: string;
-  /** States that the family's safety guarantee holds. */
+  /** The phrase which reports that the protocol family's safety guarantee holds. */
   readonly safe: string;
-  /** States that random walks violated other properties, but not the safety guarantee. */
+  /**
+   * The phrase which reports that random walks violated some properties but not the protocol's
+   * safety guarantee.
+   */
   readonly safeDespiteViolations: string;
-  /** Explains the red states of a state graph. */
+  /** The legend text for the red (unsafe) states in an exported state graph. */
   readonly unsafeStateLegend: string;
   /** Describes the safety failure of a counterexample that violates the named property. */
   readonly describeFailure: (violatedProperty?: string) => string;
@@ -66,9 +82,12 @@ export const wordingOf = ({
 type ProvableProfileId = Extract<ModelProfileId, 'synod' | 'register' | 'multi'>;
 
 export interface ProofWording {
-  /** Precedes the name of the reference or mutant in a proof's `subject` line. */
+  /**
+   * The text that precedes the name of the reference protocol or mutant on the `subject` line of a
+   * proof report.
+   */
   readonly subjectPrefix: string;
-  /** States what a successful proof establishes. */
+  /** The statement that a successful proof establishes, as printed in the report. */
   readonly theorem: string;
 }
 

@@ -68,8 +68,8 @@ export function describeStep({ action, replies }: Transition, names: Names = PLA
 }
 
 /**
- * The description of a step, with the values that became chosen or were wrongly decided as a
- * result.
+ * The text for one step of a run. `outcomes` describes the values that the step caused to be chosen
+ * or wrongly decided.
  */
 export interface StepDescription {
   readonly text: string;
@@ -82,10 +82,10 @@ export function describeRunSteps(
   run: Run,
   names: Names = namesOf(protocol),
 ): StepDescription[] {
-  let before: Cluster = run.start;
+  let clusterBefore: Cluster = run.start;
   return run.transitions.map((transition): StepDescription => {
-    const outcomes = describeOutcomes(protocol, before, transition.next, names);
-    before = transition.next;
+    const outcomes = describeOutcomes(protocol, clusterBefore, transition.next, names);
+    clusterBefore = transition.next;
     return { text: describeStep(transition, names), outcomes };
   });
 }
@@ -108,16 +108,18 @@ export function formatNumberedSteps(steps: readonly StepDescription[]): string[]
 
 function describeOutcomes(
   protocol: Synod,
-  before: Cluster,
-  after: Cluster,
+  clusterBefore: Cluster,
+  clusterAfter: Cluster,
   names: Names,
 ): string[] {
   const [historyBefore, historyAfter] = [
-    messageHistoryOf(protocol, before),
-    messageHistoryOf(protocol, after),
+    messageHistoryOf(protocol, clusterBefore),
+    messageHistoryOf(protocol, clusterAfter),
   ];
-  const chosenBefore = new Set(chosenVotes(historyBefore).map((vote) => showVote(vote)));
-  const newlyChosen = chosenVotes(historyAfter).filter((vote) => !chosenBefore.has(showVote(vote)));
+  const votesChosenBefore = new Set(chosenVotes(historyBefore).map((vote) => showVote(vote)));
+  const newlyChosenVotes = chosenVotes(historyAfter).filter(
+    (vote) => !votesChosenBefore.has(showVote(vote)),
+  );
   const validDecisions = modelProfileOf(protocol).hasDerivedValues
     ? chosenVotes(historyAfter).map(({ ballot }) => ballot)
     : chosenValues(historyAfter);
@@ -128,7 +130,7 @@ function describeOutcomes(
         !protocol.learner(historyBefore).includes(value) && !validDecisions.includes(value),
     );
   return [
-    ...newlyChosen.map(
+    ...newlyChosenVotes.map(
       (vote) => `${names.value(vote.value)} is chosen in ballot ${names.ballot(vote.ballot)}`,
     ),
     ...wrongDecisions.map(

@@ -6,8 +6,8 @@
 const LINE_PREFIX = /^ *(?:[a-z]+ {2,}|\d+\. |=> )?/;
 
 /**
- * Wraps a line at spaces to at most `width` columns, indenting continuation lines past the line's
- * prefix. Longer words are not split.
+ * Wraps a line at spaces to at most `width` columns. Continuation lines are indented past the
+ * line's label or number. A word longer than the width is not split.
  */
 export function wrapLine(line: string, width: number): string[] {
   const prefix = LINE_PREFIX.exec(line)![0];
@@ -34,8 +34,9 @@ export function wrapLine(line: string, width: number): string[] {
 }
 
 /**
- * Escapes what a GitHub Actions runner would execute as a workflow command: `::` at the start of a
- * line, even an indented one, and `##[` anywhere. Reports quote logs and often run in CI.
+ * Escapes text that a GitHub Actions runner would execute as a workflow command: `::` at the start
+ * of a line, even after indentation, and `##[` anywhere. This is needed because reports quote the
+ * user's logs and are often printed in CI.
  */
 export const escapeWorkflowCommands = (line: string): string =>
   line.replace(/^(\s*)::/, '$1\\u003a:').replaceAll('##[', '##\\u005b');

@@ -33,7 +33,7 @@ export function describeWholeLogSteps({
       ? 'is empty'
       : `has ${formatLogEnd({ ballot: ballotOfEntry({ runs, length }, length), length }, names)}`;
   return transitions.map(({ action, next }, index): StepDescription => {
-    const before = transitions[index - 1]?.next ?? start;
+    const stateBefore = transitions[index - 1]?.next ?? start;
     const ballot = names.ballot(action.ballot);
     const leader = next.leaders.find((candidate) => candidate.ballot === action.ballot);
     switch (action.kind) {
@@ -41,7 +41,7 @@ export function describeWholeLogSteps({
         return {
           text:
             `${names.acceptor(action.acceptor)} promises ballot ${ballot}, its log ` +
-            `${describeLogEnd(before.acceptors[action.acceptor]!.log)}`,
+            `${describeLogEnd(stateBefore.acceptors[action.acceptor]!.log)}`,
           outcomes: [],
         };
       case 'lead':
@@ -58,26 +58,26 @@ export function describeWholeLogSteps({
           outcomes: [],
         };
       case 'vote': {
-        const [chosenBefore, chosenAfter] = [before, next].map((state) =>
+        const [chosenLogBefore, chosenLogAfter] = [stateBefore, next].map((state) =>
           chosenLogIn(state, action.ballot, rules.quorums.phase2),
         ) as [WholeLog, WholeLog];
         const decidedLogs = [...chosenLogs(next, rules.quorums.phase2), ...(next.believed ?? [])];
         const conflictingLog = decidedLogs.find(
-          (candidate) => !arePrefixRelated(candidate, chosenAfter),
+          (candidate) => !arePrefixRelated(candidate, chosenLogAfter),
         );
         const conflictSuffix =
           conflictingLog === undefined
             ? ''
             : ', and entry ' +
-              `${commonPrefixLength(conflictingLog, chosenAfter) + 1} was ` +
+              `${commonPrefixLength(conflictingLog, chosenLogAfter) + 1} was ` +
               'chosen before with another content';
         return {
           text: `${names.acceptor(action.acceptor)} votes in ballot ${ballot} for ${formatEntryCount(action.upto)}`,
           outcomes:
-            chosenAfter.length > chosenBefore.length
+            chosenLogAfter.length > chosenLogBefore.length
               ? [
-                  `${formatEntryCount(chosenAfter.length)} ` +
-                    `${chosenAfter.length === 1 ? 'is' : 'are'} chosen in ballot ` +
+                  `${formatEntryCount(chosenLogAfter.length)} ` +
+                    `${chosenLogAfter.length === 1 ? 'is' : 'are'} chosen in ballot ` +
                     `${ballot}${conflictSuffix}`,
                 ]
               : [],

@@ -1,4 +1,7 @@
-/** Exports a run as a self-contained SVG figure for a paper or slide, using the page's glyphs. */
+/**
+ * Exports a run as a self-contained SVG figure for a paper or slide, with the same event symbols as
+ * the teaching page.
+ */
 import { render } from 'preact';
 import { PALETTE } from '../../report/html/palette.js';
 import { truncateText } from '../../report/text/lines.js';
@@ -47,7 +50,7 @@ function inlineComputedStyle(element: Element): void {
   const style = getComputedStyle(element);
   for (const name of element.tagName === 'text' ? TEXT_STYLE_PROPERTIES : SHAPE_STYLE_PROPERTIES) {
     const value = style.getPropertyValue(name).replaceAll('px', '');
-    // `none` is the default except for `fill`, whose default is black.
+    // Skip `none` because it is the default value, except for `fill`, whose default is black.
     if (value !== 'none' || name === 'fill') element.setAttribute(name, value);
   }
 }

@@ -1,13 +1,15 @@
 /**
- * Computes the geometry of the space-time diagram, in units in which a row is 40 high. The page
- * scales them with its font size.
+ * Computes the geometry of the space-time diagram. Coordinates are in diagram units, in which one
+ * row is 40 units high; the page scales them with its font size.
  */
 import { arrowPath } from '../../report/html/arrow.js';
 import { followersOf } from '../playback/playback.js';
 import type { PlaybackRow } from '../playback/playback.js';
 
 export const ROW_HEIGHT = 40;
-/** The clearance between a glyph's centre and the end of an arrow. */
+/**
+ * The distance, in diagram units, between the centre of an event's symbol and the end of an arrow.
+ */
 const GLYPH_CLEARANCE = 12;
 
 export interface DiagramLayout {
@@ -24,15 +26,18 @@ export const createDiagramLayout = (laneWidth: number): DiagramLayout => ({
 });
 
 export interface Arrow {
-  /** `from` and `to` are indexes into the playback's rows. */
+  /**
+   * The index of the playback step at which the arrow starts. `to` is the index of the step at
+   * which the arrow ends.
+   */
   readonly from: number;
   readonly to: number;
   readonly path: string;
 }
 
 /**
- * Returns the arrows that start or end in diagram rows `first` to `last`. Diagram row 1 is the
- * first step.
+ * Returns the message arrows that start or end in diagram rows `firstRow` to `lastRow`. Diagram row
+ * 1 shows the first step of the run.
  */
 export function visibleArrows(
   rows: readonly PlaybackRow[],
@@ -63,23 +68,31 @@ export function visibleArrows(
 }
 
 export interface PromiseBar {
-  /** The index of the promise in the playback's rows. */
+  /** The index of the playback step in which the acceptor made the promise. */
   readonly promiseRow: number;
   /**
-   * The index of a vote that violates the promise, or null. Each violating vote gets its own bar.
+   * The index of the playback step whose vote violates the promise, or null if no vote does. Each
+   * violating vote gets its own bar in the diagram.
    */
   readonly violatingRow: number | null;
   readonly path: string;
 }
 
-/** Half the width of a promise bar, and its distance below the promise glyph. */
+/**
+ * Half the width of the bar that marks a promise, and the bar's distance below the promise's
+ * symbol, in diagram units.
+ */
 const [BAR_HALF_WIDTH, BAR_OFFSET] = [11, 15];
-/** The names of a violated promise, as a model property and as a trace rule. */
+/**
+ * The two names under which a violated promise is reported: the model's property name and the trace
+ * checker's rule ID.
+ */
 const PROMISE_KEPT_NAMES = ['PromiseKept', 'promise-kept'];
 
 /**
- * Returns the bars drawn below promises. A bar marks that the acceptor must reject lower ballots,
- * and a line leads from it to any vote that violates the promise.
+ * Returns the horizontal bars that the diagram draws below promises. A bar marks that the acceptor
+ * must reject lower ballots from then on. A line leads from the bar to any vote that violates the
+ * promise.
  */
 export function visiblePromiseBars(
   rows: readonly PlaybackRow[],
@@ -107,18 +120,19 @@ export function visiblePromiseBars(
         : [],
     )
     .filter(([rowIndex]) => rowIndex >= 0);
-  const keptPromises = visibleRows.filter(
+  const unviolatedPromises = visibleRows.filter(
     ({ row, at: rowIndex }) =>
       row.shape === 'promise' && !violatedPromises.some(([promiseRow]) => promiseRow === rowIndex),
   );
   return [
-    ...keptPromises.map(({ at: rowIndex }) => createBar(rowIndex, null)),
+    ...unviolatedPromises.map(({ at: rowIndex }) => createBar(rowIndex, null)),
     ...violatedPromises.map(([rowIndex, violatingRow]) => createBar(rowIndex, violatingRow)),
   ];
 }
 
 /**
- * Returns the index of the acceptor's latest earlier promise with a ballot above the vote's, or -1.
+ * Finds the promise that the vote at `rowIndex` violates: the same acceptor's latest earlier
+ * promise for a higher ballot. Returns the index of that promise, or -1 if there is none.
  */
 function findViolatedPromise(rows: readonly PlaybackRow[], rowIndex: number): number {
   const vote = rows[rowIndex]!;

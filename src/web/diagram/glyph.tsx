@@ -11,8 +11,9 @@ import type { PlaybackRow } from '../playback/playback.js';
 const VALUE_SYMBOLS = ['◆', '★', '▲', '✚'];
 
 /**
- * Returns the index of a value's colour and symbol. A register uses one per ballot, and a
- * replicated log uses one for commands and one for no-ops.
+ * Returns the index of the colour and symbol in which a value is drawn. In a register, each
+ * ballot's value has its own style. In a replicated log, commands share one style and no-ops share
+ * another.
  */
 const valueStyleIndex = (value: Value, ballot: Ballot | null, names: Names): number =>
   (names === REGISTER_NAMES && ballot !== null ? ballot - 1 : value) %
@@ -36,7 +37,7 @@ export const ValueChip = ({
 
 const GLYPH_RADIUS = 11;
 
-/** Renders a step's glyph in the diagram, labelled with its ballot or value. */
+/** Renders the diagram symbol for one step of a run, labelled with the step's ballot or value. */
 export function Glyph({
   row,
   x,

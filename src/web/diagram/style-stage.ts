@@ -1,7 +1,7 @@
 /**
- * The styles of the main screen. It is a grid as tall as the window whose font size scales with the
- * window, so all windows show the same layout. Only the timeline scrolls, unless the font would
- * become too small to read.
+ * The styles of the main screen. The screen is a grid as tall as the window, and its font size
+ * scales with the window, so that all window sizes show the same layout. Only the timeline scrolls,
+ * unless the font would become too small to read.
  */
 export const LAYOUT_STYLE = `
 html { font-size: clamp(10px, min(1.25vw, 2.22vh), 42px); }

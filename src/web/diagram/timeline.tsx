@@ -19,7 +19,8 @@ interface Scale {
 const WIDE_SCALE: Scale = { row: 2.75, lane: 39 };
 const NARROW_SCALE: Scale = { row: 3, lane: 21 };
 /**
- * The preferred total width of all lanes, in diagram units. With more lanes, each becomes narrower.
+ * The preferred total width of all node lanes, in diagram units. The more lanes there are, the
+ * narrower each lane becomes.
  */
 const LANES_TOTAL_WIDTH = 260;
 const LANE_WIDTH_REDUCTION = 19;
@@ -39,9 +40,13 @@ export interface TimelineProps {
 
 const pixelsPerRem = (): number =>
   Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
-const toRem = (units: number, { row }: Scale): string => `${(units / ROW_HEIGHT) * row}rem`;
+const toRem = (diagramUnits: number, { row }: Scale): string =>
+  `${(diagramUnits / ROW_HEIGHT) * row}rem`;
 const isNarrowScreen = (): boolean => matchMedia('(max-width: 47.99rem)').matches;
-/** Returns the scale for a number of lanes, narrowing the lanes to leave room for the text. */
+/**
+ * Returns the diagram scale for a number of node lanes. With many nodes, the lanes are narrowed to
+ * leave room for the step descriptions.
+ */
 function scaleFor(laneCount: number, isNarrow: boolean): Scale {
   const { row, lane } = isNarrow ? NARROW_SCALE : WIDE_SCALE;
   return {
@@ -58,25 +63,27 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
   const [viewport, setViewport] = useState({ top: 0, height: 600, isNarrow: isNarrowScreen() });
   const scale = scaleFor(playback.lanes.length, viewport.isNarrow);
   const rowCount = playback.rows.length + 1;
-  const measure = (): void => {
+  const measureViewport = (): void => {
     const { scrollTop, clientHeight } = container.current!;
-    const measured = { top: scrollTop, height: clientHeight, isNarrow: isNarrowScreen() };
-    setViewport((previous) =>
-      JSON.stringify(previous) === JSON.stringify(measured) ? previous : measured,
+    const measuredViewport = { top: scrollTop, height: clientHeight, isNarrow: isNarrowScreen() };
+    setViewport((previousViewport) =>
+      JSON.stringify(previousViewport) === JSON.stringify(measuredViewport)
+        ? previousViewport
+        : measuredViewport,
     );
   };
   useLayoutEffect(() => {
-    measure();
-    // Printing makes all rows visible, so it needs a new measurement.
+    measureViewport();
+    // Printing expands the timeline to show all rows, so the viewport must be measured again.
     const printQuery = matchMedia('print');
-    const resizeObserver = new ResizeObserver(measure);
+    const resizeObserver = new ResizeObserver(measureViewport);
     resizeObserver.observe(container.current!);
-    addEventListener('resize', measure);
-    printQuery.addEventListener('change', measure);
+    addEventListener('resize', measureViewport);
+    printQuery.addEventListener('change', measureViewport);
     return () => {
       resizeObserver.disconnect();
-      removeEventListener('resize', measure);
-      printQuery.removeEventListener('change', measure);
+      removeEventListener('resize', measureViewport);
+      printQuery.removeEventListener('change', measureViewport);
     };
   }, []);
   useLayoutEffect(() => {
@@ -87,7 +94,7 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
       scrollTop,
       clientHeight - LANE_HEADER_HEIGHT_REM * pixelsPerRem(),
     );
-    measure();
+    measureViewport();
   }, [cursor, playback, scale.row, viewport.height]);
   const { lane } = scale;
   const minWidth = `calc(${toRem(lane * playback.lanes.length, scale)} + ${MIN_TEXT_WIDTH_REM}rem)`;
@@ -101,7 +108,7 @@ export function Timeline({ playback, cursor, goToStep }: TimelineProps) {
     <div
       class="timeline scroll"
       ref={container}
-      onScroll={measure}
+      onScroll={measureViewport}
       role="region"
       aria-label="Steps and diagram"
       tabIndex={0}
@@ -157,11 +164,11 @@ function StepRow({
   readonly scale: Scale;
 }) {
   const row = rowIndex === 0 ? null : playback.rows[rowIndex - 1]!;
-  const tense = rowIndex === cursor ? 'now' : rowIndex < cursor ? 'past' : 'future';
+  const timeClass = rowIndex === cursor ? 'now' : rowIndex < cursor ? 'past' : 'future';
   const hasViolation = row !== null && row.violations.length > 0;
   return (
     <li
-      class={`step ${tense}${hasViolation ? ' wrong' : ''}`}
+      class={`step ${timeClass}${hasViolation ? ' wrong' : ''}`}
       style={{ top: `${rowIndex * scale.row}rem`, height: `${scale.row}rem` }}
       aria-setsize={rowCount}
       aria-posinset={rowIndex + 1}

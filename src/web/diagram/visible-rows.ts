@@ -18,16 +18,16 @@ export function visibleRowRange(
   scrollTop: number,
   viewportHeight: number,
 ): RowRange {
-  const first = Math.max(0, Math.floor(scrollTop / rowHeight) - OVERSCAN_ROWS);
+  const firstRow = Math.max(0, Math.floor(scrollTop / rowHeight) - OVERSCAN_ROWS);
   return {
-    first: Math.min(first, rowCount),
+    first: Math.min(firstRow, rowCount),
     end: Math.min(rowCount, Math.ceil((scrollTop + viewportHeight) / rowHeight) + OVERSCAN_ROWS),
   };
 }
 
 /**
- * Returns the scroll offset that shows a row and its two neighbours, aligned to a row boundary.
- * Returns `scrollTop` if they are already visible.
+ * Returns the scroll offset that makes a list row and its two neighbours visible, aligned to a row
+ * boundary. Returns `scrollTop` unchanged if those rows are already visible.
  */
 export function scrollOffsetForRow(
   row: number,

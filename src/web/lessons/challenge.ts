@@ -1,6 +1,6 @@
 /**
- * The challenges that follow the lessons. Each drops one rule, and the user tries to get two values
- * chosen in as few steps as the shortest counterexample.
+ * The challenges that follow the lessons. Each challenge disables one Paxos rule, and the user
+ * tries to get two values chosen in as few steps as the shortest known counterexample.
  */
 import { KNOWN_LENGTHS } from '../../../model/mutants/known-lengths.js';
 import type { ClusterConfig } from '../run/config.js';
@@ -14,8 +14,10 @@ export const CHALLENGE_MUTANT_IDS = ['P12', 'A2', 'P1', 'D2', 'A12', 'P3', 'A1']
 
 const knownCounterexample = (id: string) =>
   KNOWN_LENGTHS.find(
-    (row) =>
-      row.id === id && row.acceptors === DEFAULT_CONFIG.acceptors && row.property === undefined,
+    (knownResult) =>
+      knownResult.id === id &&
+      knownResult.acceptors === DEFAULT_CONFIG.acceptors &&
+      knownResult.property === undefined,
   );
 
 export function runOfChallenge(id: string): Run {
@@ -36,18 +38,20 @@ export function shortestCounterexampleLength({
   origin,
   isRegister,
 }: ClusterConfig): number | null {
-  const row =
+  const knownResult =
     mutants.length === 1 && quorums === 'majority' && origin === undefined && !isRegister
       ? knownCounterexample(mutants[0]!)
       : undefined;
-  return row?.acceptors === acceptors && row.ballots === ballots && row.values === values
-    ? row.length
+  return knownResult?.acceptors === acceptors &&
+    knownResult.ballots === ballots &&
+    knownResult.values === values
+    ? knownResult.length
     : null;
 }
 
 /**
- * Returns the number of steps after which two values were chosen, not counting lost messages, or
- * null if that has not happened by the cursor.
+ * Returns the number of steps that the run took to get two values chosen, not counting message
+ * losses. Returns null if no two values are chosen within the first `cursor` steps.
  */
 export function stepsToDisagreement(run: Run, cursor: number): number | null {
   const violationStep =

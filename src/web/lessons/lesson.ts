@@ -5,31 +5,44 @@ import type { ClusterConfig } from '../run/config.js';
 import { DEFAULT_CONFIG, normalizeConfig } from '../run/config.js';
 import type { Run } from '../run/run.js';
 
-/** The ballot table cell that shows a lesson's answer, and the step at which it does. */
+/**
+ * The cell of the ballot table that illustrates a lesson's answer, and the step of the run at which
+ * the cell is highlighted.
+ */
 export interface AnswerCell {
   readonly step: number;
   readonly acceptor: number;
   readonly ballot: number;
 }
 
-/** A possible answer to a lesson's question, whose consequences the user can play through. */
+/**
+ * One possible answer to a lesson's question. The user can pick it and step through the resulting
+ * run.
+ */
 export interface AnswerOption {
   /** The label of the answer's button. */
   readonly label: string;
   /**
-   * The steps that follow the question for this answer, played without mutants. It is omitted for
-   * the answer that the lesson's own run follows.
+   * The steps that are played after the question if the user picks this answer, with all protocol
+   * rules in force. The field is omitted for the answer that the lesson's scripted run already
+   * demonstrates.
    */
   readonly actions?: string;
-  /** The explanation shown after the last step of this answer. */
+  /** The explanation shown when the user has stepped to the end of this answer's run. */
   readonly explanation?: string;
 }
 
 export interface LessonRun {
-  /** The button label of this run, shown if the lesson has several. */
+  /**
+   * The label of the button that selects this run. The button appears only if the lesson has
+   * several runs.
+   */
   readonly label: string;
   readonly config: Partial<ClusterConfig>;
-  /** The run's steps in link notation, separated by spaces. */
+  /**
+   * The run's steps, separated by spaces, in the compact notation that URLs use (for example
+   * `prepare1 prepare1~a1`).
+   */
   readonly actions: string;
   /**
    * The number of steps after which the question is asked. Later steps stay hidden until the user
@@ -38,7 +51,10 @@ export interface LessonRun {
   readonly questionStep: number;
   readonly answerOptions: readonly AnswerOption[];
   readonly answerCell: AnswerCell;
-  /** `introduction`, `question` and `answer` override the lesson's texts for this run. */
+  /**
+   * Replaces the lesson's introduction for this run. `question` and `answer` likewise replace the
+   * lesson's question and answer.
+   */
   readonly introduction?: string;
   readonly question?: string;
   readonly answer?: string;
@@ -51,7 +67,7 @@ export interface LessonRun {
 
 export interface Lesson {
   readonly title: string;
-  /** Introduces the situation without revealing the answer. */
+  /** The text that introduces the lesson's scenario without revealing the answer. */
   readonly introduction: string;
   /** The question that the user considers before the answer is shown. */
   readonly question: string;

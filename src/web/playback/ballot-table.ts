@@ -1,6 +1,6 @@
 /**
  * Computes the ballot table, which shows what each acceptor did or can still do in each ballot. All
- * its entries come from predicates of the model.
+ * entries are computed with the predicates of the Paxos model.
  */
 import { modelProfileOf } from '../../../model/profiles.js';
 import { createObstacleFinder } from '../../../model/rules/choosable.js';
@@ -17,27 +17,36 @@ import type { Ballot, Value } from '../../../model/types.js';
 
 export interface BallotCell {
   /**
-   * Whether the acceptor `voted` in the ballot, passed it without voting (`never`), or can still
-   * vote (`open`).
+   * The acceptor's status in the ballot: it has `voted`, it can `never` vote because it has moved
+   * on to a higher ballot, or it can still vote (`open`).
    */
   readonly kind: 'voted' | 'never' | 'open';
-  /** The values voted for. There are several only if a rule was violated. */
+  /**
+   * The values that the acceptor voted for in this ballot. There is more than one only if a
+   * protocol rule was violated.
+   */
   readonly values: readonly Value[];
-  /** True if the acceptor voted after it had already passed the ballot. */
+  /** True if the acceptor voted in this ballot after it had already moved on to a higher ballot. */
   readonly violatesPromise: boolean;
-  /** The ballot of the vote, given only for a replicated log. */
+  /**
+   * The ballot in which the acceptor cast the vote. It is set only for a replicated log, where
+   * table rows are slots instead of ballots.
+   */
   readonly voteBallot?: Ballot;
 }
 
 export interface BallotRow {
-  /** The row's ballot, or its slot number in a replicated log. */
+  /**
+   * The ballot that this table row shows, or the slot number if the table shows a replicated log.
+   */
   readonly ballot: Ballot;
   readonly proposed: readonly Value[];
   readonly cells: readonly BallotCell[];
   readonly chosen: readonly Value[];
   /**
-   * Whether each value can still be chosen in this row if all nodes obey the rules from now on. It
-   * is empty if the acceptors are too far apart to compute this quickly.
+   * For each value, whether it can still be chosen in this ballot if all nodes obey the protocol
+   * from now on. The list is empty if the acceptors' highest ballots differ too much for a quick
+   * computation.
    */
   readonly outlooks: readonly ValueOutlook[];
 }
@@ -45,47 +54,62 @@ export interface BallotRow {
 export interface ValueOutlook {
   readonly value: Value;
   /**
-   * `second` means that choosing the value would conflict with a chosen value or lose an update.
-   * `out` means that it can no longer be chosen.
+   * Whether the value is `chosen`, can still be chosen (`possible`), can still be chosen although
+   * that would violate safety (`second`), or can no longer be chosen (`out`).
    */
   readonly kind: 'chosen' | 'possible' | 'second' | 'out';
   readonly obstacle: Obstacle | null;
-  /** In a register, the ballot whose update would be lost. */
+  /** In a register, the ballot whose update would be lost if this value were chosen. */
   readonly losesUpdateOf?: Ballot | undefined;
 }
 
 export interface BallotTable {
   readonly rows: readonly BallotRow[];
-  /** Each acceptor's highest ballot, below which it no longer takes part. */
+  /**
+   * The highest ballot that each acceptor has promised or voted in. The acceptor no longer takes
+   * part in lower ballots.
+   */
   readonly highestBallots: readonly Ballot[];
-  /** All chosen values, or the chosen ballots for a register. */
+  /**
+   * All values chosen so far. For a register, the list holds the ballots whose values were chosen.
+   */
   readonly chosen: readonly Value[];
   /** In a register, the ballot whose update is lost. */
   readonly lostUpdateBallot: Ballot | undefined;
-  /** True if the rows are the slots of a replicated log instead of ballots. */
+  /**
+   * True if the rows of the ballot table stand for the slots of a replicated log instead of
+   * ballots.
+   */
   readonly isLog?: boolean;
 }
 
 /** The maximum number of ballots that the table shows at once. */
 const MAX_ROWS = 12;
-/** Outlooks are skipped if the acceptors' highest ballots differ by more than this. */
+/**
+ * If the acceptors' highest ballots differ by more than this, the table does not compute which
+ * values can still be chosen.
+ */
 const MAX_BALLOT_SPREAD = 200;
-/** The table shows outlooks only for this many values, in order of first appearance. */
+/**
+ * The maximum number of values for which the table shows whether they can still be chosen. Values
+ * are taken in order of first appearance.
+ */
 const MAX_VALUES = 4;
 
 /**
- * Returns the ballot table for the last of `states`. If there are more than `MAX_ROWS` ballots, it
- * shows those up to the highest one in use.
+ * Returns the ballot table for the last cluster state in `states`. If there are more than
+ * `MAX_ROWS` ballots, the table shows only `MAX_ROWS` of them and includes the highest ballot in
+ * use.
  */
 export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): BallotTable {
   if (protocol.slots !== undefined) return buildSlotTable(protocol, states);
   const cluster = states.at(-1)!;
   const messageHistory = messageHistoryOf(protocol, cluster);
-  const chosen = chosenVotes(messageHistory);
+  const chosenVoteList = chosenVotes(messageHistory);
   const isRegister = modelProfileOf(protocol).allowsUpdates;
   const acknowledgedBallots = isRegister ? observedBallots(protocol, cluster) : [];
-  // A register value is identified by the lower ballot that it derives from, so ballot b has b
-  // candidates.
+  // A register value is identified by the lower ballot from whose value it was derived, so ballot b
+  // has b possible values.
   const candidateValues = (ballot: Ballot): Value[] =>
     Array.from(
       { length: Math.min(isRegister ? ballot : protocol.values, MAX_VALUES) },
@@ -95,17 +119,17 @@ export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): B
   const obstacleOf = createObstacleFinder(messageHistory, protocol);
   const outlookOf = (ballot: Ballot, value: Value): ValueOutlook => {
     const obstacle = obstacleOf({ ballot, value });
-    if (chosen.some((vote) => vote.ballot === ballot && vote.value === value))
+    if (chosenVoteList.some((vote) => vote.ballot === ballot && vote.value === value))
       return { value, kind: 'chosen', obstacle };
     if (obstacle !== null) return { value, kind: 'out', obstacle };
     const losesUpdateOf = findLosableUpdate(obstacleOf, acknowledgedBallots, { ballot, value });
     const isConflicting = isRegister
       ? losesUpdateOf !== undefined
-      : chosen.some((vote) => vote.value !== value);
+      : chosenVoteList.some((vote) => vote.value !== value);
     return { value, kind: isConflicting ? 'second' : 'possible', obstacle, losesUpdateOf };
   };
-  // An outlook depends on every ballot since the slowest acceptor's, so a large spread is
-  // expensive.
+  // Whether a value can still be chosen depends on every ballot above the slowest acceptor's, so
+  // the computation is expensive when the acceptors' ballots are far apart.
   const isSpreadTooLarge =
     Math.max(...messageHistory.histories.map(maxBal)) -
       Math.min(...messageHistory.histories.map(maxBal)) >
@@ -134,7 +158,7 @@ export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): B
           violatesPromise: violatingCells.has(cellKey(acceptor, ballot)),
         };
       }),
-      chosen: chosen.filter((vote) => vote.ballot === ballot).map(({ value }) => value),
+      chosen: chosenVoteList.filter((vote) => vote.ballot === ballot).map(({ value }) => value),
       outlooks: isSpreadTooLarge
         ? []
         : candidateValues(ballot).map((value) => outlookOf(ballot, value)),
@@ -143,14 +167,14 @@ export function buildBallotTable(protocol: Synod, states: readonly Cluster[]): B
   return {
     rows,
     highestBallots: messageHistory.histories.map(maxBal),
-    chosen: distinct(chosen.map(({ ballot, value }) => (isRegister ? ballot : value))),
+    chosen: distinct(chosenVoteList.map(({ ballot, value }) => (isRegister ? ballot : value))),
     lostUpdateBallot: lostUpdate(cluster.accepts, acknowledgedBallots, acknowledgedBallots)?.[0],
   };
 }
 
 /**
- * Returns the table of a replicated log. Each row is a slot, with every acceptor's latest vote and
- * the values that any ballot can still choose there.
+ * Returns the table for a replicated log, with one row per slot. A row shows each acceptor's latest
+ * vote in the slot and the values that can still be chosen in the slot.
  */
 function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTable {
   const slotTables = slotsOf(protocol).map((slot) =>
@@ -159,17 +183,17 @@ function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTabl
       states.map((cluster) => clusterInSlot(protocol, cluster, slot)),
     ),
   );
-  const rows = slotTables.map(({ rows: ballots, highestBallots }, slot): BallotRow => {
+  const rows = slotTables.map(({ rows: ballotRows, highestBallots }, slot): BallotRow => {
     const toLogValue = (value: Value): Value => slot * (protocol.values / protocol.slots!) + value;
-    const outlooks = ballots[0]!.outlooks.map(({ value }) => {
-      const valueOutlooks = ballots.map((row) => row.outlooks[value]!);
+    const outlooks = ballotRows[0]!.outlooks.map(({ value }) => {
+      const valueOutlooks = ballotRows.map((row) => row.outlooks[value]!);
       const strongestOutlook = (['chosen', 'second', 'possible'] as const)
         .map((kind) => valueOutlooks.find((outlook) => outlook.kind === kind))
         .find((outlook) => outlook !== undefined);
       return { ...(strongestOutlook ?? valueOutlooks.at(-1)!), value: toLogValue(value) };
     });
     const cells = highestBallots.map((_, acceptor): BallotCell => {
-      const lastVotedRow = [...ballots]
+      const lastVotedRow = [...ballotRows]
         .reverse()
         .find((row) => row.cells[acceptor]!.kind === 'voted');
       return lastVotedRow === undefined
@@ -198,13 +222,19 @@ function buildSlotTable(protocol: Synod, states: readonly Cluster[]): BallotTabl
   };
 }
 
-/** Returns true if two values are chosen for the same decision. */
+/**
+ * Returns true if two different values are chosen, in the same slot in the case of a replicated
+ * log.
+ */
 export const hasDisagreement = ({ chosen, isLog, rows }: BallotTable): boolean =>
   isLog === true ? rows.some((row) => row.chosen.length > 1) : chosen.length > 1;
 
 export const cellKey = (acceptor: number, ballot: Ballot): string => `${acceptor} ${ballot}`;
 
-/** Returns the keys of the cells in which an acceptor voted after it had passed the ballot. */
+/**
+ * Returns the keys of the table cells in which an acceptor voted although it had already moved on
+ * to a higher ballot.
+ */
 function findPromiseViolations(states: readonly Cluster[]): Set<string> {
   const violatingCells = new Set<string>();
   for (let index = 1; index < states.length; index++) {

@@ -1,6 +1,6 @@
 /**
- * Determines which ballot table cells the current step concerns, and writes the note that explains
- * the step.
+ * Determines which cells of the ballot table to highlight for the current step, and builds the note
+ * that explains the step.
  */
 import { modelProfileOf } from '../../../model/profiles.js';
 import { noneOtherChoosableAt } from '../../../model/properties/invariants.js';
@@ -16,8 +16,12 @@ import type { Playback } from './playback.js';
 import { cellKey } from './ballot-table.js';
 
 /**
- * Why a cell is highlighted: it shows a lesson's `answer`, the step voted `here`, a `counted`
- * promise covers it, it holds the `deciding` reported vote, or a `wrong` promise omitted its vote.
+ * The reason why a cell of the ballot table is highlighted:
+ * - `answer`: the cell illustrates a lesson's answer.
+ * - `here`: the current step cast the cell's vote.
+ * - `counted`: a promise in the leader's quorum covers the cell's ballot.
+ * - `deciding`: the cell holds the highest reported vote.
+ * - `wrong`: a promise failed to report the cell's vote.
  */
 export type CellMark = 'answer' | 'here' | 'counted' | 'deciding' | 'wrong';
 
@@ -43,7 +47,10 @@ export interface StepDetails {
   readonly after: Cluster;
 }
 
-/** Returns the details of the step that led to the cursor, or null at the start. */
+/**
+ * Returns the details of the most recent step at playback position `cursor`, or null if no step has
+ * been taken.
+ */
 export function stepDetailsAt(
   { rows, lanes, clusterAt }: Playback,
   cursor: number,
@@ -81,8 +88,8 @@ export function tableFocusOf(protocol: Synod, step: StepDetails, names: Names): 
 }
 
 /**
- * Highlights cells in a replicated log's table, whose rows are slots: the slot of a vote, or the
- * slots of the votes that a promise reports.
+ * Selects the cells to highlight in a replicated log's table, which has one row per slot. A vote
+ * highlights its own slot, and a promise highlights the slots of the votes that it reports.
  */
 function focusInLog(
   protocol: Synod,
@@ -124,16 +131,19 @@ function focusOnAccept(
   names: Names,
 ): TableFocus {
   const { heard } = proposalContext(protocol, before, vote);
-  const reports = heard.flatMap((promises, acceptor) =>
+  const receivedPromises = heard.flatMap((promises, acceptor) =>
     promises.map((promise) => ({ acceptor, promise })),
   );
-  const highestBallot = Math.max(0, ...reports.map(({ promise }) => promise.vote?.ballot ?? 0));
+  const highestBallot = Math.max(
+    0,
+    ...receivedPromises.map(({ promise }) => promise.vote?.ballot ?? 0),
+  );
   const messageHistory = messageHistoryOf(protocol, after);
   const lowerBallots = Array.from({ length: vote.ballot - 1 }, (_, index) => index + 1);
   const cells = new Map<string, CellMark>();
-  for (const { acceptor } of reports)
+  for (const { acceptor } of receivedPromises)
     for (const ballot of lowerBallots) cells.set(cellKey(acceptor, ballot), 'counted');
-  for (const { acceptor, promise } of reports)
+  for (const { acceptor, promise } of receivedPromises)
     if (promise.vote !== null && promise.vote.ballot === highestBallot)
       cells.set(cellKey(acceptor, highestBallot), 'deciding');
   // In a register, a new value is unsafe if it skips a ballot whose update can still take effect.
@@ -145,23 +155,24 @@ function focusOnAccept(
   return {
     cells,
     unsafeBallots,
-    note: explainAccept(reports, highestBallot, vote, unsafeBallots, names),
+    note: explainAccept(receivedPromises, highestBallot, vote, unsafeBallots, names),
   };
 }
 
 function explainAccept(
-  reports: readonly { readonly acceptor: number; readonly promise: PromiseMessage }[],
+  receivedPromises: readonly { readonly acceptor: number; readonly promise: PromiseMessage }[],
   highestBallot: number,
   vote: Vote,
   unsafeBallots: ReadonlySet<number>,
   names: Names,
 ): string {
-  const promiserNames = [...new Set(reports.map(({ acceptor }) => names.acceptor(acceptor)))].join(
-    ', ',
-  );
+  const promiserNames = [
+    ...new Set(receivedPromises.map(({ acceptor }) => names.acceptor(acceptor))),
+  ].join(', ');
   const value = names.value(vote.value);
   const highestVote =
-    reports.find(({ promise }) => promise.vote?.ballot === highestBallot)?.promise.vote ?? null;
+    receivedPromises.find(({ promise }) => promise.vote?.ballot === highestBallot)?.promise.vote ??
+    null;
   const promisesSentence =
     promiserNames === ''
       ? 'No promise was counted.'

@@ -1,13 +1,14 @@
 /**
- * Defines a playback: a run or trace as a sequence of display rows. The step list and the diagram
- * both render it.
+ * Defines a playback: a model run or a trace, prepared for display as one row per step. Both the
+ * step list and the diagram are rendered from a playback.
  */
 import { safetyPropertyNames } from '../../../model/properties/invariants.js';
 import type { Cluster, Synod } from '../../../model/synod.js';
 import type { Ballot, Names, Value } from '../../../model/types.js';
 
 /**
- * The glyph of a step. Prepares and promises are rings, accepts are discs, and votes are squares.
+ * The kind of symbol that the diagram draws for a step. Prepares and promises are rings, accepts
+ * are discs, and votes are squares.
  */
 export type GlyphShape =
   'prepare' | 'promise' | 'accept' | 'vote' | 'refusal' | 'crash' | 'act' | 'loss' | 'other';
@@ -24,24 +25,27 @@ export interface PlaybackRow {
   readonly resultText: string;
   /** The action and its result as one sentence, for the status line. */
   readonly sentence: string;
-  /** Sentences about the values that this step makes chosen or decided. */
+  /** Sentences that announce the values which become chosen or decided in this step. */
   readonly outcomes: readonly string[];
   readonly shape: GlyphShape;
   readonly lane: number;
   readonly ballot: Ballot | null;
   readonly value: Value | null;
-  /** The indexes of the earlier rows whose messages caused this step. */
+  /** The indexes of the earlier steps that sent the messages which caused this step. */
   readonly causes: readonly number[];
   /**
-   * The properties that this step is the first to violate, or the rules that a trace event
-   * violates.
+   * In a model run, the properties that are first violated at this step. In a trace, the rules that
+   * this event violates.
    */
   readonly violations: readonly string[];
 }
 
 export const NO_MESSAGES_TEXT = 'nothing is said yet';
 
-/** A run or trace prepared for display. `clusterAt(n)` returns the state after n rows. */
+/**
+ * A model run or a trace, prepared for display. `clusterAt(n)` returns the cluster state after n
+ * steps.
+ */
 export interface Playback {
   readonly protocol: Synod;
   readonly names: Names;
@@ -56,7 +60,7 @@ export interface Playback {
   readonly clusterAt: (cursor: number) => Cluster;
 }
 
-/** Returns, for each row, the indexes of the later rows that it caused. */
+/** Returns, for each step of a playback, the indexes of the later steps that it caused. */
 export function followersOf(rows: readonly PlaybackRow[]): number[][] {
   const followers: number[][] = rows.map(() => []);
   rows.forEach(({ causes }, rowIndex) =>
@@ -66,7 +70,8 @@ export function followersOf(rows: readonly PlaybackRow[]): number[][] {
 }
 
 /**
- * Returns the violations up to the cursor in order of occurrence. Step 0 means the initial state.
+ * Returns the violations in the first `cursor` steps, in order of occurrence. A violation at step 0
+ * exists in the initial state.
  */
 export const violationsUpTo = (
   { initialViolations, rows }: Pick<Playback, 'initialViolations' | 'rows'>,
@@ -81,12 +86,13 @@ export const violationsUpTo = (
 ];
 
 /**
- * Returns the part of a playback that a lesson shows before its answer. It omits unseen rows, wrong
- * learner decisions, and every violation except a second chosen value or a lost update.
+ * Returns a copy of the playback that does not give away a lesson's answer. The copy omits the
+ * steps that the user has not reached, wrong decisions by learners, and all violations except a
+ * second chosen value or a lost update.
  */
-export function withoutSpoilers(playback: Playback, seenSteps: number): Playback {
+export function withoutSpoilers(playback: Playback, seenStepCount: number): Playback {
   const isChosenOutcome = (outcome: string): boolean => outcome.includes(' is chosen');
-  const rows = playback.rows.slice(0, seenSteps).map((row) => ({
+  const rows = playback.rows.slice(0, seenStepCount).map((row) => ({
     ...row,
     outcomes: row.outcomes.filter(isChosenOutcome),
     violations: row.outcomes.some(isChosenOutcome)

@@ -1,4 +1,7 @@
-/** The page's table of protocol families. The checkers of the other families are not bundled. */
+/**
+ * The protocol families whose traces the teaching page can check. The checkers for other families
+ * are not bundled into the page.
+ */
 import { multiProfile } from '../../check/profiles/multi/multi.js';
 import { registerProfile } from '../../check/profiles/register/profile.js';
 import { synodProfile } from '../../check/profiles/synod/synod.js';
@@ -18,12 +21,16 @@ const PAGE_PROFILES: Readonly<Partial<Record<ProfileId, CheckProfile>>> = {
 export function pageProfileOf(header: TraceHeader): CheckProfile {
   const profile = PAGE_PROFILES[header.profile];
   if (profile !== undefined) return profile;
-  const got = traceProfileOf(header).adoptsWholeLogs
+  const unsupportedFeature = traceProfileOf(header).adoptsWholeLogs
     ? 'logs that are adopted as a whole'
     : 'ballots in which clients propose';
   throw traceError(
     'UNSUPPORTED',
     { file: '', field: 'profile' },
-    { expected: 'decisions, slot by slot', got, hint: '"paxcheck check" judges them' },
+    {
+      expected: 'decisions, slot by slot',
+      got: unsupportedFeature,
+      hint: '"paxcheck check" judges them',
+    },
   );
 }

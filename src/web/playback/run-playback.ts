@@ -1,4 +1,6 @@
-/** Builds the playback of a run of the model. */
+/**
+ * Converts a run of the Paxos model to a playback, the step-by-step form that the page displays.
+ */
 import { includesQuorum, setOf } from '../../../model/quorum.js';
 import type { AcceptorSet } from '../../../model/quorum.js';
 import type { Synod, Transition } from '../../../model/synod.js';
@@ -18,10 +20,13 @@ import { firstViolationsByStep } from '../run/verdicts.js';
 
 const playbackCache = new WeakMap<Run, Playback>();
 
-/** Returns the playback of a run, cached by the run object. */
+/**
+ * Returns a run in the step-by-step form that the page displays. The result is cached per run
+ * object.
+ */
 export function playbackOfRun(run: Run): Playback {
-  const cached = playbackCache.get(run);
-  if (cached !== undefined) return cached;
+  const cachedPlayback = playbackCache.get(run);
+  if (cachedPlayback !== undefined) return cachedPlayback;
   const execution = executeRun(run);
   const names = namesOfConfig(run.config);
   const violationsByStep = firstViolationsByStep(execution);
@@ -67,22 +72,24 @@ function rowOf(
   names: Names,
 ): Omit<PlaybackRow, 'causes' | 'violations'> {
   const { action: runAction, transition, before } = step;
-  const target = runAction.kind === 'lose' ? runAction.delivery : runAction;
+  const modelAction = runAction.kind === 'lose' ? runAction.delivery : runAction;
   const laneIndex =
-    'acceptor' in target ? config.leaders + target.acceptor : leaderOf(config, target.ballot);
+    'acceptor' in modelAction
+      ? config.leaders + modelAction.acceptor
+      : leaderOf(config, modelAction.ballot);
   const commonFields = {
     lane: laneIndex,
-    ballot: 'ballot' in target ? target.ballot : null,
-    value: 'value' in target ? target.value : null,
+    ballot: 'ballot' in modelAction ? modelAction.ballot : null,
+    value: 'value' in modelAction ? modelAction.value : null,
     shape: shapeOf(runAction, transition),
   };
   if (transition === null) {
     const resultText = 'is lost; it can be sent again';
     return {
       ...commonFields,
-      actionText: formatRunAction(target, names),
+      actionText: formatRunAction(modelAction, names),
       resultText,
-      sentence: `${formatRunAction(target, names)} ${resultText}`,
+      sentence: `${formatRunAction(modelAction, names)} ${resultText}`,
       outcomes: [],
     };
   }
@@ -139,12 +146,12 @@ function describeResult(transition: Transition, names: Names): string {
   if (action.kind === 'prepare') return 'opens the ballot';
   if (action.kind === 'accept') return `proposes ${names.value(action.value)}`;
   if (action.kind === 'learn') return 'knows that it is chosen';
-  // In a replicated log, one promise reports several votes, so only the first keeps the "promises"
-  // prefix.
+  // In a replicated log, one promise reports several votes, so only the text of the first vote
+  // keeps the "promises" prefix.
   const texts = transition.replies.map((reply, index) =>
     describeReply(reply, names).replace(index > 0 ? /^promises .*, had/ : '', ''),
   );
-  // To save space, consecutive votes from the same ballot name that ballot only once.
+  // To save space, the text for consecutive votes from the same ballot names that ballot only once.
   return (
     texts
       .map((text, index) =>
@@ -220,20 +227,24 @@ class CauseTracker {
     return causeSteps;
   }
 
-  private causes(protocol: Synod, runAction: RunAction, before: ExecutedStep['before']): number[] {
-    const target = runAction.kind === 'lose' ? runAction.delivery : runAction;
-    if (target.kind === 'promise')
-      return this.sendStepOf(formatRunAction({ kind: 'prepare', ballot: target.ballot }));
-    if (target.kind === 'vote')
+  private causes(
+    protocol: Synod,
+    runAction: RunAction,
+    clusterBefore: ExecutedStep['before'],
+  ): number[] {
+    const modelAction = runAction.kind === 'lose' ? runAction.delivery : runAction;
+    if (modelAction.kind === 'promise')
+      return this.sendStepOf(formatRunAction({ kind: 'prepare', ballot: modelAction.ballot }));
+    if (modelAction.kind === 'vote')
       return this.sendStepOf(
-        formatRunAction({ kind: 'accept', ballot: target.ballot, value: target.value }),
+        formatRunAction({ kind: 'accept', ballot: modelAction.ballot, value: modelAction.value }),
       );
-    if (target.kind !== 'accept') return [];
-    const { heard } = proposalContext(protocol, before, target);
-    const countedReplies = heard.flatMap((promises, acceptor) =>
-      promises.length === 0 ? [] : (this.findReply(acceptor, target.ballot) ?? []),
+    if (modelAction.kind !== 'accept') return [];
+    const { heard } = proposalContext(protocol, clusterBefore, modelAction);
+    const repliesUsedByLeader = heard.flatMap((promises, acceptor) =>
+      promises.length === 0 ? [] : (this.findReply(acceptor, modelAction.ballot) ?? []),
     );
-    return earliestQuorum(countedReplies, protocol.quorums.phase1);
+    return earliestQuorum(repliesUsedByLeader, protocol.quorums.phase1);
   }
 
   private sendStepOf(message: string): number[] {
@@ -242,8 +253,9 @@ class CauseTracker {
   }
 
   /**
-   * Returns the acceptor's first reply in the ballot. Falls back to its latest reply, for mutant
-   * leaders that count other ballots.
+   * Returns the acceptor's first phase 1 reply in the ballot. If there is none, it returns the
+   * acceptor's latest reply, because a mutant leader may count replies from other ballots toward
+   * its quorum.
    */
   private findReply(acceptor: number, ballot: number): Phase1Reply | undefined {
     const acceptorReplies = this.replies.filter((candidate) => candidate.acceptor === acceptor);
@@ -254,8 +266,8 @@ class CauseTracker {
 }
 
 /**
- * Returns the steps of the earliest replies that form a quorum, or of all replies if they form
- * none.
+ * Returns the step indexes of the earliest replies that form a quorum. If the replies form no
+ * quorum, it returns the step indexes of all replies.
  */
 function earliestQuorum(
   replies: readonly Phase1Reply[],

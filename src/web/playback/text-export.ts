@@ -12,7 +12,7 @@ export interface RunOutcome {
   readonly text: string;
 }
 
-/** Summarizes in one sentence what is chosen at the cursor. */
+/** Summarizes in one sentence which values are chosen after `cursor` steps. */
 export function runOutcomeAt({ protocol, names, clusterAt }: Playback, cursor: number): RunOutcome {
   const cluster = clusterAt(cursor);
   const votes = chosenVotes(messageHistoryOf(protocol, cluster));
@@ -70,7 +70,8 @@ const ESCAPE_BY_FORMAT: Readonly<Record<MarkupFormat, (text: string) => string>>
 };
 
 /**
- * Returns the steps up to the cursor as a table. `title` is a sentence that describes the cluster.
+ * Formats the first `cursor` steps of a run as a Markdown or LaTeX table. `title` is a sentence
+ * that describes the cluster.
  */
 export function formatRunTable(
   playback: Playback,

@@ -18,17 +18,20 @@ export interface LogFile {
 
 export interface LoadedTrace {
   readonly result: CheckResult;
-  /** The slot that is shown, for a replicated log. */
+  /** The slot that the page currently displays, if the trace is of a replicated log. */
   readonly slot: number | undefined;
-  /** Null for a replicated log that has no retained slot to draw. */
+  /**
+   * The trace prepared for step-by-step display. It is null for a replicated log if the checker
+   * kept the events of no slot.
+   */
   readonly playback: TracePlayback | null;
   /** The step number of the first violation, or null if there is none. */
   readonly firstViolationStep: number | null;
   /** Returns the step number of a trace line, or null if the line is not drawn. */
   readonly stepOfLine: (line: number) => number | null;
   /**
-   * The traces and slots that the user can switch between. `selectedIndex` identifies the one
-   * shown.
+   * The traces and slots that the user can switch between. `selectedIndex` is the index of the
+   * entry being displayed.
    */
   readonly choices: readonly TraceChoice[];
   readonly selectedIndex: number;
@@ -48,8 +51,8 @@ export type LoadResult =
 const MAX_EVENTS = 300_000;
 
 /**
- * Loads the files and selects the first trace that does not conform, or else the first trace. A
- * parse error is returned with its line and field.
+ * Parses and checks the log files, and selects the first non-conforming trace for display, or the
+ * first trace if all conform. A parse error is returned as a message that names the line and field.
  */
 export async function loadLogs(files: readonly LogFile[]): Promise<LoadResult> {
   try {
@@ -80,8 +83,8 @@ export async function loadLogs(files: readonly LogFile[]): Promise<LoadResult> {
 }
 
 /**
- * Rejects files that repeat the same header. They may be one rotated log, and checking them
- * separately could miss violations that span files.
+ * Throws if two different files have the same trace header. Such files may be parts of one rotated
+ * log, and checking them separately could miss violations that span the files.
  */
 function rejectRepeatedHeader(traces: readonly Trace[]): void {
   const headerKey = ({ header: { events: _, ...header } }: Trace): string => JSON.stringify(header);
@@ -89,7 +92,7 @@ function rejectRepeatedHeader(traces: readonly Trace[]): void {
   for (const trace of traces) {
     const { file, headerLine: line, events } = trace;
     const previousTrace = traceByHeader.get(headerKey(trace));
-    // A second copy of the same file is allowed.
+    // Files that end with the same event are treated as copies of each other, which is allowed.
     if (
       previousTrace !== undefined &&
       previousTrace.file !== file &&
@@ -131,8 +134,8 @@ interface SelectorEntry {
 }
 
 /**
- * Returns the selector entries for a result. Slots with violations come first, in the order of
- * their findings.
+ * Returns the entries of the page's trace selector for one checked trace. For a replicated log
+ * there is one entry per slot, and slots with violations come first.
  */
 function selectorEntries(result: CheckResult, isOneOfMany: boolean): SelectorEntry[] {
   const traceTitle = `${result.verdict}${isOneOfMany ? `: ${formatTraceTitle(result)}` : ''}`;
@@ -154,15 +157,15 @@ function selectorEntries(result: CheckResult, isOneOfMany: boolean): SelectorEnt
   }));
 }
 
-/** The maximum number of slots that the selector offers for one trace. */
+/** The maximum number of slots of one trace that the page's drop-down selector offers. */
 const MAX_SLOTS = 200;
 
 function parseTraces(bytes: Uint8Array, name: string): Trace[] {
   const traces: Trace[] = [];
-  const reader = new TraceReader(name, (context, place) => {
+  const reader = new TraceReader(name, (context, position) => {
     // Reject an unsupported profile at its header, before any error in the events is reported.
     pageProfileOf(context.header);
-    return collectTrace(context, place, MAX_EVENTS, (trace) => traces.push(trace));
+    return collectTrace(context, position, MAX_EVENTS, (trace) => traces.push(trace));
   });
   reader.push(bytes);
   reader.end();
@@ -173,16 +176,17 @@ function prepareForDisplay(
   result: CheckResult,
   slot: number | undefined,
 ): Omit<LoadedTrace, 'slot' | 'choices' | 'selectedIndex'> {
-  // A register trace is drawn in the form in which the checker sees it.
+  // A register trace is drawn from `result.trace`, which is the form in which the checker analysed
+  // it.
   const trace = isMultiPaxos(result.trace.header) ? result.slots?.get(slot ?? -1) : result.trace;
   if (trace === undefined)
     return { result, playback: null, firstViolationStep: null, stepOfLine: () => null };
   const stepOfLine = (traceLine: number): number | null => {
-    const eventIndex = trace.events.findIndex((traced) => traced.line === traceLine);
+    const eventIndex = trace.events.findIndex((tracedEvent) => tracedEvent.line === traceLine);
     return eventIndex < 0 ? null : eventIndex + 1;
   };
-  // A finding without a slot applies to every slot. Warnings are not violations, so they are left
-  // out.
+  // A finding without a slot applies to every slot. Warnings are not violations, so the diagram
+  // does not mark them.
   const relevantFindings = result.findings.filter(
     (finding) =>
       finding.severity !== 'warning' && (finding.slot === undefined || finding.slot === slot),

@@ -1,4 +1,7 @@
-/** Builds the playback of a trace, so that it can be drawn like a run of the model. */
+/**
+ * Converts a trace to a playback, the step-by-step form that the page displays, so that the trace
+ * can be drawn like a run of the model.
+ */
 import { synod, initialCluster } from '../../../model/synod.js';
 import type { Cluster } from '../../../model/synod.js';
 import type { Names } from '../../../model/types.js';
@@ -35,23 +38,26 @@ const SHAPE_BY_EVENT: Readonly<Partial<Record<TraceEvent['kind'], GlyphShape>>> 
 
 export interface TracePlayback extends Playback {
   /**
-   * Returns the location and full JSON of the event at the cursor, which the page otherwise
-   * abbreviates.
+   * Returns the file location and complete JSON of the event at step `cursor`. Elsewhere the page
+   * shows only a summary of the event.
    */
   readonly lineAt: (cursor: number) => string;
   /**
-   * Returns the starting point for a run that continues from the cursor, or a message that explains
-   * why there is none.
+   * Returns the cluster state after `cursor` events as the starting point for a model run. If the
+   * model cannot continue from that state, it returns a message that explains why.
    */
   readonly originAt: (cursor: number) => TraceOrigin | string;
 }
 
-/** Builds the playback of a single-decree trace, marking the lines of the given findings. */
+/**
+ * Prepares a single-decree trace for step-by-step display, and marks the events that the given
+ * findings report as violations.
+ */
 export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace): TracePlayback {
-  const compiled = compileTrace(trace);
-  const names = displayNames(compiled);
+  const compiledTrace = compileTrace(trace);
+  const names = displayNames(compiledTrace);
   const lanes = lanesOf(trace);
-  const causes = findSingleDecreeCauses(compiled);
+  const causes = findSingleDecreeCauses(compiledTrace);
   const violationsByLine = new Map<number, string[]>();
   for (const { line, rule, severity } of findings)
     violationsByLine.set(line, [
@@ -59,19 +65,19 @@ export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace)
       severity === 'deviation' ? `${rule} (a deviation)` : rule,
     ]);
   const laneByNode = new Map(lanes.map(({ id }, index) => [id, index]));
-  const rows = trace.events.map((traced, eventIndex): PlaybackRow => ({
-    ...rowOf(traced, compiled, trace),
-    lane: laneByNode.get(traced.event.at) ?? lanes.length - 1,
+  const rows = trace.events.map((tracedEvent, eventIndex): PlaybackRow => ({
+    ...rowOf(tracedEvent, compiledTrace, trace),
+    lane: laneByNode.get(tracedEvent.event.at) ?? lanes.length - 1,
     causes: causes[eventIndex]!,
-    violations: violationsByLine.get(traced.line) ?? [],
+    violations: violationsByLine.get(tracedEvent.line) ?? [],
   }));
   const protocol = synod(
-    compiled.acceptors.length,
-    compiled.ballots,
-    Math.max(1, compiled.values),
-    { quorums: compiled.quorums },
+    compiledTrace.acceptors.length,
+    compiledTrace.ballots,
+    Math.max(1, compiledTrace.values),
+    { quorums: compiledTrace.quorums },
   );
-  const replay = new TraceReplay(compiled, initialCluster(protocol));
+  const replay = new TraceReplay(compiledTrace, initialCluster(protocol));
   const basePlayback: Omit<Playback, 'clusterAt'> = {
     protocol,
     names,
@@ -98,14 +104,14 @@ export function playbackOfTrace(findings: CheckResult['findings'], trace: Trace)
 
 /** Names a trace line, as in `line 15 of run.ndjson`. */
 export function titleOfLine(trace: Trace, line: number = trace.headerLine): string {
-  const place = positionInTrace(trace, line);
-  return `line ${place.line} of ${trace.places === undefined ? (trace.header.id ?? place.file) : place.file}`;
+  const position = positionInTrace(trace, line);
+  return `line ${position.line} of ${trace.places === undefined ? (trace.header.id ?? position.file) : position.file}`;
 }
 
 function fullLineText(trace: Trace, cursor: number): string {
-  const traced = trace.events[cursor - 1];
-  const { file, line } = positionInTrace(trace, traced?.line ?? trace.headerLine);
-  return `${file}, line ${line}:\n${toPrintable(JSON.stringify(traced?.event ?? trace.header))}`;
+  const tracedEvent = trace.events[cursor - 1];
+  const { file, line } = positionInTrace(trace, tracedEvent?.line ?? trace.headerLine);
+  return `${file}, line ${line}:\n${toPrintable(JSON.stringify(tracedEvent?.event ?? trace.header))}`;
 }
 
 /** Returns the trace's display names, without the quotes around values that are a single word. */
@@ -129,7 +135,7 @@ function lanesOf({ header, events }: Trace): Lane[] {
 
 function rowOf(
   { event, line }: TracedEvent,
-  compiled: CompiledTrace,
+  compiledTrace: CompiledTrace,
   trace: Trace,
 ): Omit<PlaybackRow, 'lane' | 'causes' | 'violations'> {
   const { ballot, value } = event as { readonly ballot?: BallotToken; readonly value?: unknown };
@@ -144,14 +150,14 @@ function rowOf(
         ? [toPrintable(describeEvent(event))]
         : [],
     shape,
-    ballot: ballot === undefined ? null : compiled.rankOf(ballot),
-    value: carriesValue && value !== undefined ? compiled.valueOf(value) : null,
+    ballot: ballot === undefined ? null : compiledTrace.rankOf(ballot),
+    value: carriesValue && value !== undefined ? compiledTrace.valueOf(value) : null,
   };
 }
 
 /**
- * Replays a trace through the checker to obtain the state after any event. Moving forward is
- * incremental, and moving backward restarts from the first event.
+ * Replays a trace through the checker to obtain the cluster state after any event. Moving forward
+ * replays only the new events, whereas moving backward replays from the first event.
  */
 class TraceReplay {
   private context: CheckerContext<CompiledTrace>;
@@ -166,8 +172,8 @@ class TraceReplay {
   }
 
   /**
-   * Returns the starting point for a run that continues from the cursor, or a message that explains
-   * why there is none.
+   * Returns the cluster state after `cursor` events as the starting point for a model run. If the
+   * model cannot continue from that state, it returns a message that explains why.
    */
   originAt(cursor: number): TraceOrigin | string {
     this.goTo(cursor);
@@ -179,8 +185,8 @@ class TraceReplay {
 
   clusterAt(cursor: number): Cluster {
     if (cursor === 0) return this.start;
-    const cached = this.stateCache.get(cursor);
-    if (cached !== undefined) return cached;
+    const cachedCluster = this.stateCache.get(cursor);
+    if (cachedCluster !== undefined) return cachedCluster;
     this.goTo(cursor);
     const { cluster } = this.context.state;
     if (this.stateCache.size >= MAX_CACHED_STATES) this.stateCache.clear();

@@ -1,6 +1,6 @@
 /**
- * The invariants panel, which shows whether each property holds at the cursor and explains the
- * selected one.
+ * The invariants panel. It shows whether each property holds at the current step, and explains the
+ * property that the user selects.
  */
 import { useState } from 'preact/hooks';
 import type { PropertyVerdict } from '../run/verdicts.js';
@@ -11,7 +11,7 @@ interface InvariantsProps {
   readonly goToStep: (step: number) => void;
 }
 
-/** Returns the symbol, label and style for a property's status at the cursor. */
+/** Returns the symbol, label and CSS class that show a property's status after `cursor` steps. */
 function statusAt(
   { property, firstStep }: PropertyVerdict,
   cursor: number,
@@ -28,7 +28,7 @@ function statusAt(
 
 export function InvariantsView({ verdicts, cursor, goToStep }: InvariantsProps) {
   const [selectedName, selectProperty] = useState<string | null>(null);
-  const firstViolated = [...verdicts]
+  const firstViolatedVerdict = [...verdicts]
     .filter(
       ({ property, firstStep }) =>
         property.kind !== 'possibility' && firstStep !== null && firstStep <= cursor,
@@ -36,7 +36,7 @@ export function InvariantsView({ verdicts, cursor, goToStep }: InvariantsProps) 
     .sort((a, b) => a.firstStep! - b.firstStep!)[0];
   const shownVerdict =
     verdicts.find(({ property }) => property.name === selectedName) ??
-    firstViolated ??
+    firstViolatedVerdict ??
     verdicts.find(({ property: { name } }) => name === 'Agreement' || name === 'NoLostUpdate')!;
   return (
     <section class="panel" aria-labelledby="invariants-title">

@@ -21,8 +21,8 @@ interface LabDrawerProps {
   readonly state: PageState;
   readonly dispatch: (command: PageCommand) => void;
   /**
-   * True while a lesson is unanswered. The cluster settings and invariants would reveal the answer,
-   * so they are hidden.
+   * True while a lesson's question is unanswered. The cluster settings and invariants are then
+   * hidden, because they would reveal the answer.
    */
   readonly hidesSpoilers: boolean;
   readonly close: () => void;

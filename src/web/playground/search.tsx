@@ -17,7 +17,10 @@ import type { SearchOutcome, SearchRequest } from '../run/shortest.js';
 interface SearchProps {
   readonly run: Run;
   readonly cursor: number;
-  /** The actions that are not enabled at the cursor, which are offered as search goals. */
+  /**
+   * The actions that are not enabled at the current step. The user can search for a run that
+   * enables one of them.
+   */
   readonly blockedActions: readonly Action[];
   readonly showRun: (actionTexts: readonly string[], from: number) => void;
 }
@@ -29,7 +32,8 @@ type SearchStatus =
   | SearchOutcome;
 
 /**
- * Starts a worker from the page's own script, which acts as the worker if it finds no `document`.
+ * Starts a web worker that runs the page's own script. The script acts as the search worker when it
+ * finds no `document` global.
  */
 function startWorker(): Worker {
   const code = new Blob([document.getElementById('code')!.textContent], {
@@ -41,7 +45,10 @@ function startWorker(): Worker {
   return worker;
 }
 
-/** Runs one search at a time in a worker, and returns its request, its status and its controls. */
+/**
+ * A hook that runs one search at a time in a web worker. It returns the current request and status,
+ * and functions to start and cancel a search.
+ */
 function useSearchWorker() {
   const [request, setRequest] = useState<SearchRequest | null>(null);
   const [status, setStatus] = useState<SearchStatus>({ kind: 'idle' });
@@ -74,7 +81,10 @@ function useSearchWorker() {
   return { request, status, startSearch, cancel };
 }
 
-/** Lists the three general goals, then one goal per invariant and one per blocked action. */
+/**
+ * Lists the search goals that the user can pick: disagreement, a decision, any violation, a
+ * violation of each invariant, and enabling each blocked action.
+ */
 const listGoals = (run: Run, blockedActions: readonly Action[]): readonly SearchGoal[] => [
   { kind: 'disagreement' },
   { kind: 'decision' },

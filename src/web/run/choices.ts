@@ -1,6 +1,6 @@
 /**
- * Lists the actions that can be taken next, and the reasons why the others cannot. All answers come
- * from the model.
+ * Lists the actions that can be taken next in a run, and explains why the remaining actions are
+ * blocked. The Paxos model supplies both.
  */
 import type { FailedConjunct } from '../../../model/guard.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
@@ -18,9 +18,9 @@ export interface ActionChoice {
    * (`again`), or is not enabled (`blocked`).
    */
   readonly kind: 'new' | 'refused' | 'again' | 'blocked';
-  /** The false guard conjuncts of a blocked or refused action. */
+  /** For a blocked or refused action, the conditions of the action's guard that are false. */
   readonly falseConjuncts: readonly FailedConjunct[];
-  /** The digit key from 1 to 9 that takes this action, if any. */
+  /** The keyboard shortcut (a digit from 1 to 9) for this action, or null if it has none. */
   readonly key: number | null;
 }
 
@@ -39,8 +39,8 @@ const ACTION_ORDER: Readonly<Record<Action['kind'], number>> = {
   crash: 4,
 };
 /**
- * Orders choices: prepares and then accepts by ballot, then deliveries, then local steps, and
- * crashes last.
+ * Compares two actions for display order: prepares, then accepts (each by ballot), then message
+ * deliveries, then an acceptor's local steps, and finally crashes.
  */
 const compareChoices = (
   { action: a }: Omit<ActionChoice, 'key'>,
@@ -51,7 +51,10 @@ const compareChoices = (
 
 const DIGIT_KEYS = Array.from({ length: 9 }, (_, index) => index + 1);
 
-/** Returns the choices in a state, grouped by leader and acceptor. */
+/**
+ * Returns the actions that the user can choose from in a cluster state, grouped by the leader or
+ * acceptor that performs them.
+ */
 export function listChoices(
   protocol: Synod,
   cluster: Cluster,
@@ -83,7 +86,10 @@ export function listChoices(
   }));
 }
 
-/** Returns the choices that change the state, in the order of their digit keys. */
+/**
+ * Returns the available actions that change the cluster state, in the order of their keyboard
+ * shortcuts.
+ */
 export const stateChangingChoices = (groups: readonly ActorChoices[]): ActionChoice[] =>
   groups
     .flatMap(({ choices }) => choices.filter(({ kind }) => kind === 'new'))
@@ -132,8 +138,8 @@ function refusalReasons(
 }
 
 /**
- * Formats a false conjunct with its values, as in `b >= promised[a]: 0 >= 1 is false`. If the
- * values form a sentence, "is false" is omitted.
+ * Formats a false guard condition with its actual values, as in `b >= promised[a]: 0 >= 1 is
+ * false`. The suffix "is false" is added only if the values are written as a comparison.
  */
 export const formatFalseConjunct = ({ formula, numbers }: FailedConjunct): string =>
   `${formula}: ${numbers}${/ (<|<=|=|>=|>) /.test(numbers) ? ' is false' : ''}`;

@@ -26,8 +26,8 @@ export interface ClusterConfig {
   readonly leaders: number;
   readonly ballots: number;
   /**
-   * The number of values. For a register it equals the number of ballots, because a value is
-   * identified by the value that it derives from.
+   * The number of distinct values. For a register it equals the number of ballots, because each
+   * value is identified by the earlier value from which it was derived.
    */
   readonly values: number;
   readonly quorums: QuorumChoice;
@@ -38,7 +38,8 @@ export interface ClusterConfig {
   /** Selects a replicated log with this many slots, each holding a command or a no-op. */
   readonly slots?: number | undefined;
   /**
-   * Set if the run continues from a trace. The cluster is then the trace's, with all nodes correct.
+   * The trace state from which the run continues, if any. The run then uses the trace's cluster,
+   * and all nodes behave correctly.
    */
   readonly origin?: TraceOrigin;
 }
@@ -51,7 +52,8 @@ export const CONFIG_LIMITS = {
 } as const satisfies Partial<Record<keyof ClusterConfig, readonly [number, number]>>;
 
 /**
- * The range of ballots for a register, limited because link notation has only six value letters.
+ * The allowed range for the number of ballots in a register. The range is small because the step
+ * notation in URLs has only six letters for values.
  */
 const REGISTER_BALLOT_RANGE = [1, 5] as const;
 const SLOT_RANGE = [2, 3] as const;
@@ -94,7 +96,10 @@ export const enabledMutants = (config: ClusterConfig): Mutant[] =>
         : mutantNamed(id)) ?? [],
   );
 
-/** Replaces the mutant of one protocol component. A null ID makes the component correct again. */
+/**
+ * Returns a configuration in which one protocol component uses the mutant `id`. A null `id`
+ * restores the component's correct behaviour.
+ */
 export function withMutant(
   config: ClusterConfig,
   component: ProtocolComponent,
@@ -117,12 +122,13 @@ export function quorumsFor({
 
 /** Returns the model protocol for a configuration, cached by the configuration object. */
 export function protocolOf(config: ClusterConfig): Synod {
-  const cached = protocolCache.get(config);
-  if (cached !== undefined) return cached;
+  const cachedProtocol = protocolCache.get(config);
+  if (cachedProtocol !== undefined) return cachedProtocol;
   const { acceptors, ballots, values, origin, slots } = config;
   const mutants = enabledMutants(config);
   const overrides = { quorums: quorumsFor(config) };
-  // A register mutant may derive a value from any ballot, so it needs one more value.
+  // A register mutant may derive a new value from any ballot, so the model needs one more value
+  // than the correct register does.
   const correctProtocol =
     origin !== undefined
       ? protocolFromOrigin(origin)
@@ -136,7 +142,8 @@ export function protocolOf(config: ClusterConfig): Synod {
     slots !== undefined
       ? buildLogProtocol(config, slots)
       : mutants.reduce(
-          (accumulated, mutant) => synodWith(mutant, acceptors, ballots, values, accumulated),
+          (mutatedProtocol, mutant) =>
+            synodWith(mutant, acceptors, ballots, values, mutatedProtocol),
           correctProtocol,
         );
   protocolCache.set(config, protocol);
@@ -144,8 +151,8 @@ export function protocolOf(config: ClusterConfig): Synod {
 }
 
 /**
- * Builds a replicated log whose acceptors can learn chosen values. A correct acceptor keeps its
- * votes when it does.
+ * Builds a replicated log protocol whose acceptors can learn chosen values. A correct acceptor
+ * keeps its votes after it has learned a value.
  */
 function buildLogProtocol(
   { acceptors, ballots, mutants, quorums }: ClusterConfig,
@@ -197,7 +204,7 @@ export function normalizeConfig(config: ClusterConfig): ClusterConfig {
         ? 'majority'
         : [clampQuorumSize(config.quorums[0]), clampQuorumSize(config.quorums[1])],
     mutants: enabledMutants(config).reduce<ClusterConfig>(
-      (accumulated, mutant) => withMutant(accumulated, componentOf(mutant), mutant.id),
+      (partialConfig, mutant) => withMutant(partialConfig, componentOf(mutant), mutant.id),
       { ...config, mutants: [] },
     ).mutants,
     ...(config.isRegister
@@ -228,8 +235,8 @@ export const describeCluster = ({
     : `any ${quorums[0]} for phase 1, any ${quorums[1]} for phase 2`);
 
 /**
- * Returns the leader that owns a ballot. Leaders alternate, unless the run continues from a trace
- * that names the owner.
+ * Returns the index of the leader that owns a ballot. Ballots are assigned round-robin, unless the
+ * run continues from a trace that names each ballot's owner.
  */
 export const leaderOf = ({ leaders, origin }: ClusterConfig, ballot: number): number =>
   origin?.ballotOwners[ballot - 1] ?? (ballot - 1) % leaders;

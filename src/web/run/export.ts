@@ -19,8 +19,9 @@ export function serializeRunAsTrace(run: Run, title: string): string {
 }
 
 /**
- * Returns an acceptor's inputs up to the cursor, in the syntax of `paxcheck drive --inputs`.
- * Returns null if there are none or the run is a replicated log.
+ * Returns the inputs that one acceptor received in the first `cursor` steps, in the syntax of
+ * `paxcheck drive --inputs`. Returns null if the acceptor received none or the run is of a
+ * replicated log.
  */
 export function acceptorInputs(run: Run, acceptor: number, cursor: number): string | null {
   if (run.config.slots !== undefined) return null;
@@ -40,6 +41,9 @@ export function acceptorInputs(run: Run, acceptor: number, cursor: number): stri
   return inputs.length === 0 ? null : inputs.join('; ');
 }
 
-/** Returns the command line that sends these inputs to an implementation. */
+/**
+ * Returns the `paxcheck drive` command line that sends the given acceptor inputs to an
+ * implementation.
+ */
 export const driveCommandFor = (inputs: string): string =>
   `paxcheck drive --inputs "${inputs}" -- ./my-adapter`;

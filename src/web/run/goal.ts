@@ -35,8 +35,8 @@ export const describeGoal = (goal: SearchGoal, names?: Names): string => {
 };
 
 /**
- * Returns the properties that end the search: it stops when a possibility holds or any other
- * property is violated.
+ * Returns the properties that define a search goal. The search stops when a reachability property
+ * (kind `possibility`) is satisfied or any other property is violated.
  */
 export function goalProperties(
   goal: SearchGoal,
@@ -68,8 +68,8 @@ const enabledProperty = (action: Action): Possibility => ({
 });
 
 /**
- * Returns the symmetry reduction for a goal. Acceptors or values that the goal names must not be
- * renamed.
+ * Returns the symmetry reduction that is sound for a search goal. If the goal names a specific
+ * acceptor or value, the reduction must not permute acceptors or values, respectively.
  */
 export function symmetryForGoal(goal: SearchGoal): Symmetry {
   if (goal.kind !== 'enabled') return 'full';

@@ -10,13 +10,16 @@ import { DEFAULT_CONFIG, normalizeConfig } from './config.js';
 import type { Run } from './run.js';
 import { clusterAt, executeRun, validPrefix } from './run.js';
 
-/** The run and position that a link encodes. */
+/** The run and the current step, as decoded from a shared URL. */
 export interface ParsedLink {
   readonly run: Run;
   readonly cursor: number;
   /** The number of the lesson that the run belongs to. */
   readonly lesson?: number;
-  /** A message for the user if the link could not be reproduced exactly. */
+  /**
+   * A warning for the user if the run in the URL could not be reproduced exactly, and otherwise
+   * null.
+   */
   readonly problem: string | null;
 }
 
@@ -73,7 +76,10 @@ function parseConfig(fields: URLSearchParams): ClusterConfig {
   });
 }
 
-/** Parses a link's steps up to the first invalid or excess one, which is returned as `unparsed`. */
+/**
+ * Parses the steps encoded in a URL. Parsing stops at the first step that is invalid or exceeds the
+ * step limit, and that step's text is returned as `unparsed`.
+ */
 function parseSteps(text: string): {
   readonly actions: RunAction[];
   readonly unparsed: string | null;
@@ -124,23 +130,23 @@ export function readLink(hash: string): ParsedLink | null {
 function describeLinkProblem(
   fields: URLSearchParams,
   { actions }: Run,
-  unparsed: string | null,
-  stopped: ReturnType<typeof executeRun>['invalidStep'],
+  unparsedToken: string | null,
+  invalidStep: ReturnType<typeof executeRun>['invalidStep'],
   checksum: string,
 ): string | null {
   const shownSentence =
     actions.length === 0
       ? 'None of its steps is shown.'
       : `Its first ${actions.length === 1 ? 'step is' : `${actions.length} steps are`} shown.`;
-  if (stopped !== null)
+  if (invalidStep !== null)
     return (
       'The run in this link is not possible in this version: step ' +
-      `${stopped.stepIndex + 1} cannot be taken (${stopped.reason}). ${shownSentence}`
+      `${invalidStep.stepIndex + 1} cannot be taken (${invalidStep.reason}). ${shownSentence}`
     );
-  if (unparsed !== null)
+  if (unparsedToken !== null)
     return (
       `The link cannot be read from step ${actions.length + 1} on ` +
-      `(${JSON.stringify(unparsed.slice(0, 40))}). ${shownSentence}`
+      `(${JSON.stringify(unparsedToken.slice(0, 40))}). ${shownSentence}`
     );
   const expectedChecksum = fields.get('state');
   if (expectedChecksum !== null && expectedChecksum !== checksum)

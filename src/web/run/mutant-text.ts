@@ -7,8 +7,8 @@ import { ruleNamed } from '../../../model/rules/rules.js';
 import type { Request } from '../../../model/types.js';
 
 /**
- * Names the guard conjuncts that a mutant drops, and the rule that it violates or its effect on
- * progress.
+ * Describes a mutant: which guard conditions it omits, and either the rule that it violates or its
+ * effect on progress.
  */
 export function describeMutantChange({ machine, leader, rule, breaks }: Mutant): string {
   const droppedConjuncts = [
@@ -31,8 +31,9 @@ export function describeMutantChange({ machine, leader, rule, breaks }: Mutant):
 const PROBE_BALLOTS = [0, 1, 2];
 
 /**
- * Probes an acceptor with small ballots, and returns the conjuncts that make the reference refuse a
- * request that this acceptor grants.
+ * Returns the guard conditions that a mutant acceptor omits. It sends requests with small ballots
+ * to the mutant and collects the conditions on which the reference acceptor refuses a request that
+ * the mutant grants.
  */
 function findDroppedConjuncts(machine: AcceptorMachine): string[] {
   const droppedConjuncts = new Set<string>();

@@ -1,6 +1,6 @@
 /**
- * Converts the state after a trace line into the starting point of a model run, in which all nodes
- * behave correctly from then on.
+ * Converts the cluster state after a trace line into the starting point of a model run. In that
+ * run, all nodes behave correctly.
  */
 import type { Quorums } from '../../../model/quorum.js';
 import type { Action, Cluster, Synod } from '../../../model/synod.js';
@@ -17,16 +17,16 @@ import { toPrintable } from '../../trace/parse/show.js';
 import type { TraceEvent } from '../../trace/wire/wire.js';
 
 /**
- * The starting point of a run that continues from a trace. It is plain data, so it can be sent to
- * the worker.
+ * The starting point of a model run that continues from a trace. It is plain data, so that it can
+ * be sent to the search worker.
  */
 export interface TraceOrigin {
-  /** Names the trace line, as in `line 15 of run.ndjson`. */
+  /** The name of the trace line from which the run continues, as in `line 15 of run.ndjson`. */
   readonly title: string;
   readonly start: Cluster;
   /**
-   * The rules that the trace violated earlier. Their effects are part of the state and can still
-   * lead to disagreement.
+   * The rules that the trace violated before the run's starting point. The effects of those
+   * violations remain in the state and can still lead to disagreement.
    */
   readonly violatedRules?: readonly string[];
   readonly decided: readonly Value[];
@@ -52,13 +52,14 @@ export const namesFromOrigin = ({ displayNames }: TraceOrigin): Names => ({
 });
 
 /**
- * The event kinds needed to reconstruct the acceptors' states and the messages in flight. Prepares
- * are not needed, because they can be resent.
+ * The event kinds that a trace must log for the page to reconstruct the acceptors' states and the
+ * messages in flight. Prepares are not needed, because they can be resent.
  */
 const REQUIRED_EVENT_KINDS: readonly TraceEvent['kind'][] = ['promise', 'accept', 'accepted'];
 
 /**
- * Returns a message if the trace may omit events that are needed to continue from it, or else null.
+ * Returns a warning message if the trace may omit events that are needed to continue it as a model
+ * run. Returns null if the trace logs all such events.
  */
 function describeMissingEvents(context: CheckerContext<CompiledTrace>): string | null {
   const missingKinds = REQUIRED_EVENT_KINDS.filter((kind) => !isComplete(context, kind));
@@ -71,8 +72,8 @@ function describeMissingEvents(context: CheckerContext<CompiledTrace>): string |
 }
 
 /**
- * Returns the starting point after the last event that the checker context has seen, or a message
- * that explains why there is none.
+ * Returns the cluster state after the last checked event as the starting point for a model run. If
+ * the model cannot continue from that state, it returns a message that explains why.
  */
 export function traceOriginOf(
   context: CheckerContext<CompiledTrace>,
@@ -125,8 +126,9 @@ function leadersOf(
 }
 
 /**
- * Returns the safety impact counterexample as a run that starts after the violating line. Returns
- * null if there is none or the trace already contains the disagreement.
+ * Returns the counterexample that shows how a rule violation can break safety, as a run that starts
+ * after the violating trace line. Returns null if there is no counterexample or the trace itself
+ * already contains the disagreement.
  */
 export function impactRunOf(
   { finding, consequence }: NonNullable<CheckResult['consequence']>,
@@ -148,7 +150,10 @@ export function impactRunOf(
   return { origin, actions: run.transitions.map(({ action }) => action) };
 }
 
-/** Evaluates naming functions into lists, which can be sent to the worker. */
+/**
+ * Lists the display names of all acceptors, ballots and values. Unlike the naming functions, these
+ * lists can be sent to the search worker.
+ */
 function listDisplayNames(bounds: SearchBounds, names: Names): TraceOrigin['displayNames'] {
   const list = (length: number, name: (index: number) => string): string[] =>
     Array.from({ length }, (_, index) => name(index));

@@ -11,37 +11,42 @@ const hasReferenceVariables = (state: unknown): state is ReferenceVariables =>
   typeof state === 'object' && state !== null && 'promised' in state && 'vote' in state;
 
 /**
- * Describes an acceptor after a restart. Its state is opaque, so details are given only if it has
- * the reference acceptor's variables.
+ * Describes what an acceptor lost in a restart. A mutant's state can have any shape, so details are
+ * given only if the state has the reference acceptor's `promised` and `vote` fields.
  */
-export function describeRestart(before: unknown, after: unknown, names: Names): string {
-  if (JSON.stringify(before) === JSON.stringify(after)) return 'back with all that it had';
-  const lossText = describeLostState(before, after, names);
+export function describeRestart(stateBefore: unknown, stateAfter: unknown, names: Names): string {
+  if (JSON.stringify(stateBefore) === JSON.stringify(stateAfter))
+    return 'back with all that it had';
+  const lossText = describeLostState(stateBefore, stateAfter, names);
   return lossText === null
     ? 'back with less than it had'
     : `back ${lossText || 'without what it had begun'}`;
 }
 
 /**
- * Describes how the promise and vote changed. Returns an empty string if neither did, and null if
- * the state lacks these variables.
+ * Describes how an acceptor's promise and vote differ between two states. Returns an empty string
+ * if neither changed, and null if a state has no `promised` and `vote` fields.
  */
-export function describeLostState(before: unknown, after: unknown, names: Names): string | null {
-  if (!hasReferenceVariables(before) || !hasReferenceVariables(after)) return null;
+export function describeLostState(
+  stateBefore: unknown,
+  stateAfter: unknown,
+  names: Names,
+): string | null {
+  if (!hasReferenceVariables(stateBefore) || !hasReferenceVariables(stateAfter)) return null;
   return [
-    ...(before.promised === after.promised
+    ...(stateBefore.promised === stateAfter.promised
       ? []
       : [
-          after.promised === NO_BALLOT
+          stateAfter.promised === NO_BALLOT
             ? 'without its promise'
-            : `with promise ${names.ballot(after.promised)} in place of ${names.ballot(before.promised)}`,
+            : `with promise ${names.ballot(stateAfter.promised)} in place of ${names.ballot(stateBefore.promised)}`,
         ]),
-    ...(showVote(before.vote) === showVote(after.vote)
+    ...(showVote(stateBefore.vote) === showVote(stateAfter.vote)
       ? []
       : [
-          after.vote === null
+          stateAfter.vote === null
             ? 'without its vote'
-            : `with ${showVote(after.vote, names)} in place of ${showVote(before.vote, names)}`,
+            : `with ${showVote(stateAfter.vote, names)} in place of ${showVote(stateBefore.vote, names)}`,
         ]),
   ].join(' and ');
 }

@@ -49,8 +49,8 @@ export function formatRunAction(runAction: RunAction, names: Names = PLAIN_NAMES
 }
 
 /**
- * Formats a step in link notation: `prepare1`, `prepare1~a2`, `accept1x`, `accept1x~a2`,
- * `crash~a1`, `act~a1`, `learnx~a1` or `lose:accept1x~a2`.
+ * Formats a step in the compact notation that URLs use: `prepare1`, `prepare1~a2`, `accept1x`,
+ * `accept1x~a2`, `crash~a1`, `act~a1`, `learnx~a1` or `lose:accept1x~a2`.
  */
 export function serializeRunAction(runAction: RunAction): string {
   switch (runAction.kind) {
@@ -80,7 +80,10 @@ const VALUE_LETTERS = Array.from({ length: 6 }, (_, value) => valueName(value));
 const ACTION_PATTERN =
   /^(?:(prepare|accept)([1-9])([a-z]?)|(crash|act|learn)([a-z]?))(?:~a([1-9]))?$/;
 
-/** Parses a step in link notation. Returns null if the text is not a valid step. */
+/**
+ * Parses a step in the compact notation that URLs use, such as `accept1x~a2`. Returns null if the
+ * text is not a valid step.
+ */
 export function parseRunAction(text: string): RunAction | null {
   if (text.startsWith('lose:')) {
     const delivery = parseRunAction(text.slice('lose:'.length));
@@ -88,13 +91,15 @@ export function parseRunAction(text: string): RunAction | null {
       ? { kind: 'lose', delivery }
       : null;
   }
-  const [, request, ballotDigit, valueLetter, localAction, learnedLetter, acceptorDigit] =
+  const [, request, ballotDigit, valueLetter, localAction, learnedValueLetter, acceptorDigit] =
     ACTION_PATTERN.exec(text) ?? [];
   const acceptor = acceptorDigit === undefined ? null : Number(acceptorDigit) - 1;
-  if (localAction !== undefined && learnedLetter !== '')
-    return acceptor === null || localAction !== 'learn' || !VALUE_LETTERS.includes(learnedLetter!)
+  if (localAction !== undefined && learnedValueLetter !== '')
+    return acceptor === null ||
+      localAction !== 'learn' ||
+      !VALUE_LETTERS.includes(learnedValueLetter!)
       ? null
-      : { kind: localAction, acceptor, value: VALUE_LETTERS.indexOf(learnedLetter!) };
+      : { kind: localAction, acceptor, value: VALUE_LETTERS.indexOf(learnedValueLetter!) };
   if (localAction !== undefined)
     return acceptor === null ? null : { kind: localAction as 'crash' | 'act' | 'learn', acceptor };
   if (request === undefined) return null;

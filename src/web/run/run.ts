@@ -1,6 +1,6 @@
 /**
- * Defines a run as a cluster configuration and a list of steps, and executes it on the model. The
- * page derives everything that it shows from the result.
+ * Defines a run as a cluster configuration and a list of steps, and executes runs on the Paxos
+ * model. The teaching page derives all its views of a run from that execution.
  */
 import type { FailedConjunct } from '../../../model/guard.js';
 import type { Cluster, Synod, Transition } from '../../../model/synod.js';
@@ -41,8 +41,8 @@ const executionCache = new WeakMap<Run, Execution>();
 
 /** Executes a run from its initial state. The result is cached by the run object. */
 export function executeRun(run: Run): Execution {
-  const cached = executionCache.get(run);
-  if (cached !== undefined) return cached;
+  const cachedExecution = executionCache.get(run);
+  if (cachedExecution !== undefined) return cachedExecution;
   const protocol = protocolOf(run.config);
   const start = run.config.origin?.start ?? initialCluster(protocol);
   const steps: ExecutedStep[] = [];
@@ -69,23 +69,23 @@ export const clusterAt = (
   cursor: number,
 ): Cluster => (cursor === 0 ? start : steps[cursor - 1]!.after);
 
-function executeStep(protocol: Synod, before: Cluster, runAction: RunAction): ExecutedStep {
+function executeStep(protocol: Synod, clusterBefore: Cluster, runAction: RunAction): ExecutedStep {
   if (runAction.kind === 'lose')
-    return { action: runAction, before, after: before, transition: null };
-  const transition = take(protocol, before, runAction);
-  return { action: runAction, before, after: transition.next, transition };
+    return { action: runAction, before: clusterBefore, after: clusterBefore, transition: null };
+  const transition = take(protocol, clusterBefore, runAction);
+  return { action: runAction, before: clusterBefore, after: transition.next, transition };
 }
 
-const formatFalseConjuncts = (blocked: readonly FailedConjunct[]): string =>
-  blocked.map(({ formula, numbers }) => `${formula}: ${numbers}`).join('; ');
+const formatFalseConjuncts = (falseConjuncts: readonly FailedConjunct[]): string =>
+  falseConjuncts.map(({ formula, numbers }) => `${formula}: ${numbers}`).join('; ');
 
 /** Returns the reason why a step cannot be taken in a state, or null if it can. */
 function findInvalidReason(protocol: Synod, cluster: Cluster, runAction: RunAction): string | null {
   const action = runAction.kind === 'lose' ? runAction.delivery : runAction;
   if (!isWithinBounds(protocol, action))
     return 'there is no such ballot, value or acceptor in this cluster';
-  const blocked = blockers(protocol, cluster, action);
-  return blocked.length === 0 ? null : formatFalseConjuncts(blocked);
+  const falseConjuncts = blockers(protocol, cluster, action);
+  return falseConjuncts.length === 0 ? null : formatFalseConjuncts(falseConjuncts);
 }
 
 const actionsCache = new WeakMap<Synod, readonly RunAction[]>();
@@ -97,8 +97,8 @@ function isWithinBounds(protocol: Synod, action: RunAction): boolean {
 }
 
 /**
- * Removes the local `act` and `learn` steps that the configured acceptors do not support, so that a
- * run can be replayed with other acceptors.
+ * Removes the acceptor-local steps (`act` and `learn`) that the configured acceptors do not
+ * support, so that a run can be replayed after the user switches to a different kind of acceptor.
  */
 export const withoutUnsupportedSteps = ({ config, actions }: Run): Run => {
   const [machine] = protocolOf(config).machines;

@@ -10,12 +10,15 @@ export type WorkerMessage =
   | { readonly kind: 'done'; readonly outcome: SearchOutcome }
   | { readonly kind: 'failed'; readonly message: string };
 
-/** The number of progress callbacks from the search for each message posted to the page. */
+/**
+ * The worker posts one progress message to the page for every this many progress callbacks from the
+ * search.
+ */
 const ROUNDS_PER_PROGRESS_MESSAGE = 16;
 
 /**
- * The part of the worker's global scope that is used here. The page compiles with DOM types, which
- * do not include it.
+ * The members of the web worker's global scope that the search worker uses. They are declared here
+ * because the page is compiled with DOM types, which lack the worker scope.
  */
 export interface WorkerScope {
   onmessage: ((event: { readonly data: SearchRequest }) => void) | null;

@@ -16,8 +16,8 @@ export const isLocalUrl = ({
   protocol === 'file:' || /^(localhost|127\..*|\[::1\])$/.test(hostname);
 
 /**
- * Returns the page URL to embed. A local page is referenced as `page.html`, which the user must
- * copy next to the embedding document.
+ * Returns the URL by which another document can embed the page. If the page is only available
+ * locally, the URL is `page.html`, and the user must copy that file next to the embedding document.
  */
 const embeddableUrl = (pageLocation: PageLocation): string =>
   isLocalUrl(pageLocation) ? 'page.html' : pageLocation.href.replace(/#.*/, '');

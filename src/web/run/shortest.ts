@@ -15,10 +15,13 @@ import { goalProperties, symmetryForGoal } from './goal.js';
 import type { Run } from './run.js';
 import { clusterAt, executeRun } from './run.js';
 
-/** The default state limit, which takes a few seconds to reach and fits in a phone's memory. */
+/**
+ * The default limit on explored states. A search takes a few seconds to reach the limit, and the
+ * states fit in a phone's memory.
+ */
 export const MAX_SEARCH_STATES = 3_000_000;
 
-/** A search request, as plain data that can be sent to the worker. */
+/** A request to search for a shortest run, as plain data that can be sent to the web worker. */
 export interface SearchRequest {
   readonly run: Run;
   /** The number of steps of `run` after which the search starts. */
@@ -28,7 +31,10 @@ export interface SearchRequest {
 }
 
 export type SearchOutcome =
-  /** The goal was reached. `actions` holds the steps from the search's start, in link notation. */
+  /**
+   * The search reached its goal. `actions` holds the steps from the search's starting state, in the
+   * compact notation that URLs use.
+   */
   | { readonly kind: 'found'; readonly actions: readonly string[]; readonly states: number }
   /** No run within the cluster's bounds reaches the goal. */
   | { readonly kind: 'never'; readonly states: number }
@@ -41,12 +47,12 @@ export type ProgressCallback = (states: number, length: number) => void;
 /** Searches for the shortest run to a goal, yielding periodically, and returns the outcome. */
 export function* findShortestRun(
   { run, from, goal, maxStates = MAX_SEARCH_STATES }: SearchRequest,
-  progress: ProgressCallback = () => undefined,
+  onProgress: ProgressCallback = () => undefined,
 ): Generator<undefined, SearchOutcome> {
   const execution = executeRun(run);
   const start = clusterAt(execution, from);
   try {
-    return yield* search(execution.protocol, start, goal, maxStates, progress);
+    return yield* search(execution.protocol, start, goal, maxStates, onProgress);
   } catch (error) {
     if (error instanceof LimitError)
       return { kind: 'impossible', reason: `${error.message}; ${error.hint}` };
@@ -59,7 +65,7 @@ function* search(
   start: Cluster,
   goal: SearchGoal,
   maxStates: number,
-  progress: ProgressCallback,
+  onProgress: ProgressCallback,
 ): Generator<undefined, SearchOutcome> {
   const properties = goalProperties(goal, protocol);
   const stepProperties = PROPERTIES.filter((property) => property.kind === 'step');
@@ -67,7 +73,7 @@ function* search(
   const engine = new Search({
     space,
     goal: { properties, shouldStopAt: () => true },
-    limits: { maxStates, progress: ({ states, length = 0 }) => progress(states, length) },
+    limits: { maxStates, progress: ({ states, length = 0 }) => onProgress(states, length) },
   });
   const result = yield* engine.run();
   const [shortestFinding] = [...result.findings].sort((a, b) => a.length - b.length);

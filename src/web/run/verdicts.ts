@@ -6,8 +6,9 @@ import type { Execution, ExecutedStep } from './run.js';
 export interface PropertyVerdict {
   readonly property: Property;
   /**
-   * The number of steps after which the property was first violated or, for a possibility, first
-   * satisfied. It is null if that never happens.
+   * The number of steps after which the property was first violated. For a reachability property
+   * (kind `possibility`), it is the number of steps after which the property was first satisfied.
+   * It is null if the run has no such step.
    */
   readonly firstStep: number | null;
   readonly because: string;
@@ -15,7 +16,10 @@ export interface PropertyVerdict {
 
 const verdictCache = new WeakMap<Execution, readonly PropertyVerdict[]>();
 
-/** Returns the result of every property for a run, in catalogue order. The results are cached. */
+/**
+ * Returns the result of every property for a run, in the order in which the model lists the
+ * properties. The results are cached.
+ */
 export function propertyVerdicts(execution: Execution): readonly PropertyVerdict[] {
   const verdicts =
     verdictCache.get(execution) ??
@@ -61,7 +65,8 @@ function checkStep(
 }
 
 /**
- * Maps each step number to the properties that it is the first to violate, ignoring possibilities.
+ * Maps each step number to the properties that are first violated at that step. Reachability
+ * properties are ignored.
  */
 export function firstViolationsByStep(
   execution: Execution,
@@ -75,10 +80,10 @@ export function firstViolationsByStep(
 }
 
 /**
- * Returns the next step after `after` that first violates a property, wrapping around. Returns null
- * if the run has no violation.
+ * Returns the first step after `currentStep` at which a property is newly violated, wrapping around
+ * to the start of the run. Returns null if the run has no violation.
  */
-export function nextViolationStep(execution: Execution, after: number): number | null {
+export function nextViolationStep(execution: Execution, currentStep: number): number | null {
   const violationSteps = [...firstViolationsByStep(execution).keys()].sort((a, b) => a - b);
-  return violationSteps.find((step) => step > after) ?? violationSteps[0] ?? null;
+  return violationSteps.find((step) => step > currentStep) ?? violationSteps[0] ?? null;
 }

@@ -30,8 +30,8 @@ export interface OpenedPage {
 }
 
 /**
- * Opens the page in a new browser context and records its requests and errors. `scripts` run first
- * and bypass the content security policy.
+ * Opens the teaching page in a new browser context and records its requests and errors. `scripts`
+ * run before the page's own script and are exempt from its content security policy.
  */
 export async function openPage(
   browser: Browser,
@@ -56,7 +56,7 @@ export async function openPage(
   return { page, requests, errors };
 }
 
-/** Returns the requests for anything other than the page itself and its worker. */
+/** Returns the requested URLs other than those of the teaching page itself and its web worker. */
 export const externalRequests = (requests: readonly string[]): string[] =>
   requests.filter((url) => url.split('#')[0] !== pageUrl() && !url.startsWith('blob:'));
 

@@ -1,4 +1,7 @@
-/** The step controls at the bottom of the page, whose main button leads through a whole lesson. */
+/**
+ * The step controls at the bottom of the page. Pressing the main button repeatedly takes the user
+ * through a whole lesson.
+ */
 import { useRef } from 'preact/hooks';
 import type { Playback } from '../playback/playback.js';
 import type { NextAction } from './flow.js';
@@ -20,7 +23,10 @@ interface ControlsProps {
   readonly goToStep: (step: number) => void;
 }
 
-/** Clicks closer together than this are one double click. Deliberate repeated clicks are slower. */
+/**
+ * Two clicks within this interval count as one double click. Deliberately repeated clicks are
+ * further apart.
+ */
 const DOUBLE_CLICK_MS = 200;
 
 export function Controls({

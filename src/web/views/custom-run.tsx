@@ -85,14 +85,14 @@ function describeChallenge(run: Run, cursor: number): string {
         ? ''
         : ` Broken before: ${[...new Set(origin.violatedRules)].join(', ')}.`)
     );
-  const [steps, shortestLength] = [
+  const [stepCount, shortestLength] = [
     stepsToDisagreement(run, cursor),
     shortestCounterexampleLength(run.config),
   ];
-  if (steps !== null && shortestLength !== null)
+  if (stepCount !== null && shortestLength !== null)
     return (
-      `Two values are chosen, in ${steps} steps. ` +
-      (steps <= shortestLength
+      `Two values are chosen, in ${stepCount} steps. ` +
+      (stepCount <= shortestLength
         ? 'No run is shorter.'
         : `The shortest run has ${shortestLength}: can you find it?`)
     );

@@ -1,6 +1,6 @@
 /**
- * A drawer that overlays the main screen. It takes the keyboard focus when it opens and restores it
- * when it closes.
+ * A drawer that overlays the main screen. The drawer takes the keyboard focus when it opens, and
+ * returns the focus to the previous element when it closes.
  */
 import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
@@ -16,9 +16,12 @@ export function Drawer({
 }) {
   const drawerElement = useRef<HTMLElement>(null);
   useEffect(() => {
-    const previouslyFocused = document.activeElement;
+    const previouslyFocusedElement = document.activeElement;
     drawerElement.current!.focus();
-    return () => (previouslyFocused instanceof HTMLElement ? previouslyFocused.focus() : undefined);
+    return () =>
+      previouslyFocusedElement instanceof HTMLElement
+        ? previouslyFocusedElement.focus()
+        : undefined;
   }, []);
   return (
     <aside class="drawer" aria-label={title} ref={drawerElement} tabIndex={-1}>

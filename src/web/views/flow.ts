@@ -1,6 +1,6 @@
 /**
- * Derives the user's position in a lesson and the next command from the page state. It does not use
- * the DOM.
+ * Derives from the page state where the user is in a lesson and what the main button does next.
+ * This module does not use the DOM.
  */
 import { blockedBy } from '../../../model/guard.js';
 import { quorumsIntersect } from '../../../model/rules/cluster-rules.js';
@@ -19,22 +19,37 @@ import { stepCountOf, currentRun, stateFromLink } from './page-state.js';
 export interface NextAction {
   readonly label: string;
   readonly command: PageCommand;
-  /** True if autoplay and held keys must stop here to give the user time to think. */
+  /**
+   * True if autoplay and keyboard auto-repeat must stop before this action, to give the user time
+   * to think.
+   */
   readonly isPausePoint: boolean;
   /** An instruction for the user, if the button label is not enough. */
   readonly hint?: string | undefined;
 }
 
 export interface LessonFlow {
-  /** The lesson run that the current run equals or is a prefix of. */
+  /**
+   * The lesson's scripted run that matches the displayed run. The displayed run may be a prefix of
+   * the scripted run.
+   */
   readonly lessonRun: LessonRun | null;
-  /** The alternative answer that the user is playing instead of the lesson's own run. */
+  /**
+   * The answer option that the user is stepping through instead of the lesson's scripted run, or
+   * null.
+   */
   readonly triedAnswer: AnswerOption | null;
-  /** True at the step of an unanswered question, where the table hides its conclusions. */
+  /**
+   * True if the run is at the step of an unanswered question. The ballot table then hides which
+   * values can still be chosen.
+   */
   readonly isAtQuestion: boolean;
-  /** True until the answer is revealed. Future steps and the names of violations are hidden. */
+  /**
+   * True until the lesson's answer is revealed. While it is true, the page hides future steps and
+   * the names of violated rules.
+   */
   readonly hidesSpoilers: boolean;
-  /** True if the user has restored the rule that the lesson violates. */
+  /** True if the user has re-enabled the protocol rule that the lesson disables. */
   readonly isRuleRestored: boolean;
   readonly next: NextAction | null;
 }
@@ -51,8 +66,8 @@ export function lessonFlowOf(state: PageState): LessonFlow {
       ? NO_LESSON
       : findLessonPosition(lesson, run.actions.map(serializeRunAction).join(' '));
   const { lessonRun } = position;
-  // Once the answer is revealed, a run that matches an alternative answer counts as the lesson's
-  // run with the rule restored.
+  // After the answer is revealed, a run with the steps of an alternative answer is treated as the
+  // lesson's own run with the disabled rule re-enabled.
   const triedAnswer = answerCell === null ? position.triedAnswer : null;
   const isUnanswered = lessonRun !== null && answerCell === null;
   const isAtQuestion = isUnanswered && cursor === lessonRun.questionStep;
@@ -75,8 +90,9 @@ type LessonPosition = Pick<LessonFlow, 'lessonRun' | 'triedAnswer'>;
 const NO_LESSON: LessonPosition = { lessonRun: null, triedAnswer: null };
 
 /**
- * Finds the lesson run and answer that match the given steps. Restoring a rule can truncate a run
- * and remove local steps, so runs match by prefix, ignoring local steps.
+ * Finds the lesson run and the answer option that match the given steps. Runs are matched by prefix
+ * and without acceptor-local steps, because re-enabling a rule can shorten a run and remove such
+ * steps.
  */
 function findLessonPosition(lesson: number, actionsText: string): LessonPosition {
   const { runs } = LESSONS[lesson - 1]!;
@@ -138,7 +154,10 @@ function nextActionOf(
       };
 }
 
-/** Returns the command that opens an answer's run at its first step after the question. */
+/**
+ * Returns the command that opens the run for an answer option, positioned one step after the
+ * question.
+ */
 export const openAnswer = (
   lesson: number,
   lessonRun: LessonRun,
@@ -181,7 +200,8 @@ export function stateFromHash(hash: string): PageState | null {
       ...parsedLink,
       lesson: LESSONS[(parsedLink.lesson ?? 0) - 1] === undefined ? null : parsedLink.lesson!,
     });
-  // The short form can be written by hand, as in `#lesson=3` or `#lesson=9&at=10&present`.
+  // A lesson link can also be written by hand in a short form, such as `#lesson=3` or
+  // `#lesson=9&at=10&present`.
   const fields = new URLSearchParams(hash.replace(/^#/, ''));
   const [lessonNumber, requestedStep] = [Number(fields.get('lesson')), Number(fields.get('at'))];
   const lesson = LESSONS[lessonNumber - 1];
@@ -198,7 +218,8 @@ export function stateFromHash(hash: string): PageState | null {
 }
 
 /**
- * Returns the URL hash for the current step, or null for a trace or a run that continues from one.
+ * Returns the URL hash that encodes the current run and step. Returns null if the page shows a
+ * trace, or a run that continues from a trace.
  */
 export function hashOfState(state: PageState, { lessonRun }: LessonFlow): string | null {
   const { cursor, lesson, trace } = state;

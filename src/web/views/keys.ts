@@ -54,8 +54,8 @@ export const KEY_BINDINGS: readonly {
 ];
 
 /**
- * The form fields that consume key presses. A `<select>` does not get the arrow keys that are
- * shortcuts, because they would change the lesson that was just picked.
+ * The tags of the form fields that handle key presses themselves. Arrow keys in a `<select>` still
+ * act as page shortcuts, because they would otherwise change the lesson that the user just picked.
  */
 const FORM_FIELD_TAGS = ['INPUT', 'TEXTAREA', 'SELECT'];
 const isHandledByField = (key: string, focusedTag: string): boolean =>
@@ -70,8 +70,8 @@ export function commandForKey(
   focusedTag: string,
 ): KeyCommand | null {
   if (ctrlKey || altKey || metaKey || isHandledByField(key, focusedTag.toUpperCase())) return null;
-  // Space clicks a focused button or scrolls a focused region, so it is a shortcut only on the
-  // body.
+  // The space key clicks a focused button or scrolls a focused region, so it acts as a shortcut
+  // only when the document body has the focus.
   if (key === ' ' && focusedTag.toUpperCase() !== 'BODY') return null;
   if (/^[1-9]$/.test(key)) return { digit: Number(key) };
   return KEY_BINDINGS.find((binding) => binding.key === key)?.command ?? null;

@@ -105,8 +105,8 @@ function LessonText({
   ];
   const visibleIndex =
     furthestStep >= lessonRun.questionStep ? texts.length - 1 : cursor === 0 ? 0 : texts.length - 2;
-  // All texts are rendered and only one is visible, so the layout does not shift when the text
-  // changes.
+  // The introduction and the question are both rendered, but only one is visible, so that the
+  // layout does not shift when the visible text changes.
   return (
     <>
       {texts.map((text, index) => (
@@ -123,8 +123,8 @@ function LessonText({
 }
 
 /**
- * Renders the buttons shown after the answer: repeat the cycle, jump to the answer's step, and
- * restore the rule.
+ * Renders the buttons shown after a lesson's answer. They repeat a livelock cycle, jump to the step
+ * that illustrates the answer, or re-enable the rule that the lesson disabled.
  */
 function AnswerFollowUpButtons({
   state,
@@ -171,7 +171,10 @@ interface AnswerButtonsProps {
   readonly dispatch: (command: PageCommand) => void;
 }
 
-/** Renders the answer buttons, each of which plays that answer's consequences. */
+/**
+ * Renders one button for each answer to a lesson's question. Clicking a button opens the run that
+ * results from that answer.
+ */
 export function AnswerButtons({ lessonNumber, run, dispatch }: AnswerButtonsProps) {
   const chooseAnswer = (answer: AnswerOption): void => {
     // The answer buttons are about to disappear, so move the keyboard focus to the main button.

@@ -1,6 +1,6 @@
 /**
- * The "What next?" panel, which shows enabled actions as buttons and blocked actions with their
- * false conjuncts.
+ * The "What next?" panel. It shows enabled actions as buttons, and blocked actions with the guard
+ * conditions that are false.
  */
 import type { RefObject } from 'preact';
 import { useState } from 'preact/hooks';
@@ -145,8 +145,8 @@ function UnavailableChoices({
 }
 
 /**
- * Lists the actions that wait for an unsent message on one line, because they share the same
- * reason.
+ * Renders one line that lists all actions which are blocked because the message they need has not
+ * been sent.
  */
 function UnsentChoices({ choices }: { readonly choices: readonly ActionChoice[] }) {
   if (choices.length === 0) return null;

@@ -16,22 +16,31 @@ import { nextViolationStep } from '../run/verdicts.js';
 
 export interface PageState {
   /**
-   * Alternative runs of the same cluster. Taking a different step adds a branch instead of
-   * discarding later steps.
+   * Alternative runs of the same cluster. If the user goes back and takes a different step, a new
+   * branch is added and the old run is kept.
    */
   readonly branches: readonly Run[];
   readonly branch: number;
   /** The number of steps taken in the current run or trace. */
   readonly cursor: number;
-  /** The furthest step of this run that has been shown. A lesson hides the steps after it. */
+  /**
+   * The furthest step of the current run that the user has seen. A lesson hides all later steps.
+   */
   readonly furthestStep: number;
   readonly lesson: number | null;
-  /** The cell that shows the lesson's answer, or null until the answer is revealed. */
+  /**
+   * The ballot table cell that illustrates the lesson's answer, or null until the answer is
+   * revealed.
+   */
   readonly answerCell: AnswerCell | null;
-  /** The loaded trace, which is shown instead of the run. */
+  /**
+   * The trace that the user has loaded, or null. While a trace is loaded, the page shows it instead
+   * of the model run.
+   */
   readonly trace: LoadedTrace | null;
   /**
-   * The trace and step that the current run continues from, so that the user can return to them.
+   * The trace and step from which the current run continues. They are kept so that the user can
+   * return to the trace.
    */
   readonly sourceTrace: { readonly trace: LoadedTrace; readonly cursor: number } | null;
   /** A message for the user, such as a problem with a link or file. */
@@ -54,7 +63,10 @@ export type PageCommand =
       readonly answerCell?: AnswerCell;
     }
   | { readonly kind: 'load'; readonly trace: LoadedTrace | null }
-  /** Continues from a trace with a run of the model. `actions` optionally supplies its steps. */
+  /**
+   * Starts a model run from a state of the loaded trace. `actions` optionally supplies the run's
+   * steps.
+   */
   | { readonly kind: 'goOn'; readonly origin: TraceOrigin; readonly actions?: readonly RunAction[] }
   | { readonly kind: 'goBack' }
   | { readonly kind: 'warn'; readonly notice: string | null }
@@ -171,13 +183,16 @@ function nextViolation(state: PageState): number | null {
   return violationSteps.find((step) => step > cursor) ?? violationSteps[0] ?? null;
 }
 
-/** Opens a run. If its configuration is unchanged, the existing branches are kept. */
+/**
+ * Opens a run. If the run has the same cluster configuration as the current run, the existing
+ * alternative runs are kept as branches.
+ */
 function openRun(
   state: PageState,
   { run, cursor, lesson, notice, answerCell }: Extract<PageCommand, { kind: 'open' }>,
 ): PageState {
   const isSameConfig = JSON.stringify(currentRun(state).config) === JSON.stringify(run.config);
-  const keptBranches = isSameConfig
+  const retainedBranches = isSameConfig
     ? state.branches
         .filter(
           ({ actions }) =>
@@ -189,12 +204,13 @@ function openRun(
         )
         .slice(1 - MAX_BRANCHES)
     : [];
-  // Reuse the existing configuration object, because the protocol is cached by its identity.
+  // Reuse the existing configuration object, because the protocol cache is keyed by that object's
+  // identity.
   const config = isSameConfig ? currentRun(state).config : run.config;
   return {
     ...INITIAL_PAGE_STATE,
-    branches: [...keptBranches, { ...run, config }],
-    branch: keptBranches.length,
+    branches: [...retainedBranches, { ...run, config }],
+    branch: retainedBranches.length,
     cursor,
     lesson,
     answerCell: answerCell ?? null,
@@ -204,16 +220,16 @@ function openRun(
 }
 
 const commonPrefixLength = (a: Run, b: Run): number => {
-  const firstDifference = a.actions.findIndex(
+  const firstDifferenceIndex = a.actions.findIndex(
     (runAction, index) =>
       b.actions[index] === undefined || !isSameRunAction(runAction, b.actions[index]),
   );
-  return firstDifference < 0 ? a.actions.length : firstDifference;
+  return firstDifferenceIndex < 0 ? a.actions.length : firstDifferenceIndex;
 };
 
 /**
- * Takes a step at the cursor. It follows a branch that has the same step, extends the current run,
- * or starts a new branch.
+ * Takes a step from the current position. If a stored run already continues with that step, the
+ * page switches to that run. Otherwise the step extends the current run or starts a new branch.
  */
 function takeStep(state: PageState, runAction: RunAction): PageState {
   if (state.trace !== null) return state;
@@ -237,31 +253,31 @@ function takeStep(state: PageState, runAction: RunAction): PageState {
       ),
       cursor: actions.length,
     };
-  const keptBranches = branches.slice(-(MAX_BRANCHES - 1));
+  const retainedBranches = branches.slice(-(MAX_BRANCHES - 1));
   return {
     ...state,
-    branches: [...keptBranches, extendedRun],
-    branch: keptBranches.length,
+    branches: [...retainedBranches, extendedRun],
+    branch: retainedBranches.length,
     cursor: actions.length,
   };
 }
 
 /**
- * Switches to another branch. The cursor stays if it is within the shared prefix, and otherwise
- * moves to the first step that differs.
+ * Switches to another of the alternative runs. The current position is kept if both runs are
+ * identical up to that position; otherwise it moves to the first step at which the runs differ.
  */
 function switchBranch(state: PageState, offset: number): PageState {
   const { branches, branch, cursor } = state;
   const nextBranch = (branch + offset + branches.length) % branches.length;
   if (nextBranch === branch) return state;
-  const sharedSteps = commonPrefixLength(branches[branch]!, branches[nextBranch]!);
+  const sharedStepCount = commonPrefixLength(branches[branch]!, branches[nextBranch]!);
   return {
     ...state,
     branch: nextBranch,
     cursor:
-      cursor <= sharedSteps
+      cursor <= sharedStepCount
         ? cursor
-        : Math.min(sharedSteps + 1, branches[nextBranch]!.actions.length),
+        : Math.min(sharedStepCount + 1, branches[nextBranch]!.actions.length),
   };
 }
 

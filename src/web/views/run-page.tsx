@@ -34,7 +34,10 @@ interface RunPageProps {
   readonly isFreePlay: boolean;
   readonly stepControls: StepControls;
   readonly filterBox: RefObject<HTMLInputElement | null>;
-  /** A ref that this component sets to its handler for the digit keys. */
+  /**
+   * A ref in which `RunPage` stores its handler for the digit key shortcuts, so that the app's
+   * keyboard listener can call the handler.
+   */
   readonly digitKeyHandler: { current: (key: number) => void };
 }
 
@@ -122,18 +125,21 @@ export function RunPage({
   );
 }
 
-/** Adds the highlight for the lesson's answer cell if the cursor is at the answer's step. */
+/**
+ * Highlights the table cell that illustrates the lesson's answer, if the run is at the step that
+ * the answer refers to.
+ */
 function withAnswerHighlight(
   focus: TableFocus,
-  reveal: AnswerCell | null,
+  answerCell: AnswerCell | null,
   cursor: number,
 ): TableFocus {
-  if (reveal?.step !== cursor) return focus;
+  if (answerCell?.step !== cursor) return focus;
   return {
     ...focus,
     cells: new Map<string, CellMark>([
       ...focus.cells,
-      [cellKey(reveal.acceptor, reveal.ballot), 'answer'],
+      [cellKey(answerCell.acceptor, answerCell.ballot), 'answer'],
     ]),
   };
 }

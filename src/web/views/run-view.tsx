@@ -24,16 +24,22 @@ interface RunViewProps {
   readonly goToStep: (step: number) => void;
   readonly table: BallotTable;
   readonly focus: TableFocus;
-  /** Whether the verdict names the violated rule. */
+  /** True if the displayed verdict should name the violated rule. */
   readonly namesViolation: boolean;
   /**
-   * The answer buttons of an open question. They replace the verdict and hide the table's
-   * conclusions.
+   * The answer buttons of an unanswered lesson question. While the buttons are shown, they replace
+   * the verdict, and the ballot table hides which values can still be chosen.
    */
   readonly answers?: ComponentChildren;
-  /** The literature source of the revealed answer. */
+  /**
+   * The section of "Paxos Made Simple" that supports the lesson's answer, once the answer is
+   * revealed.
+   */
   readonly source?: Lesson['source'] | null;
-  /** The content below the table, or false to show the source or the glyph legend there. */
+  /**
+   * The content below the ballot table. If it is false, the view shows the lesson's citation or the
+   * legend of diagram symbols instead.
+   */
   readonly children: ComponentChildren;
 }
 
@@ -85,14 +91,14 @@ const REGISTER_NOTE =
   'v0 is the initial value, and f(v0) what a leader makes of it: each ballot changes the value in its own way.';
 
 /**
- * Looks up a model property or trace rule by name. A deviation's name has a suffix, so it does not
- * match and appears only beside its step.
+ * Looks up a model property or trace rule by name. A harmless deviation is deliberately not found,
+ * because its name carries a suffix, so the page mentions it only beside its step.
  */
 const findRule = (name: string) => propertyNamed(name) ?? RULES.find(({ id }) => id === name);
 
 /**
- * Renders the verdict at the cursor as a sentence, followed by the violated rule and a note on the
- * current step.
+ * Renders the verdict for the current step as a sentence, followed by any violated rule and a note
+ * that explains the step.
  */
 function VerdictBox({
   table,

@@ -14,7 +14,10 @@ const MARK_LABELS = {
   wrong: 'left out',
 } as const;
 
-/** The table switches to a compact style if the number of rows times values exceeds this. */
+/**
+ * The ballot table switches to a compact style if its row count multiplied by its value count
+ * exceeds this limit.
+ */
 const MAX_DETAILED_OUTLOOKS = 8;
 
 interface TableProps {
@@ -124,7 +127,10 @@ function BallotRowView({
   );
 }
 
-/** Renders a value with a few words on whether it can still be chosen in the row's ballot. */
+/**
+ * Renders a value in the ballot table, with a short text that says whether the value can still be
+ * chosen in that row's ballot.
+ */
 function OutlookView({
   outlook,
   row,
@@ -138,8 +144,8 @@ function OutlookView({
 }) {
   const { value, kind } = outlook;
   const outlookText = describeOutlook(outlook, row, table, names);
-  // With long value names, a reason that names another value does not fit, so it moves to the
-  // tooltip.
+  // If value names are long, an explanation that mentions another value does not fit in the table
+  // cell, so it is shown in a tooltip instead.
   const isTooLong =
     [...row.proposed, value].some((candidate) => names.value(candidate).length > 4) &&
     outlookText.startsWith('no: ') &&
@@ -165,7 +171,8 @@ function describeOutlook(
   if (kind === 'chosen') return 'is chosen';
   if (kind === 'second')
     return losesUpdateOf === undefined ? 'can be, too!' : `loses v${losesUpdateOf}!`;
-  // In a replicated log, the reason differs from ballot to ballot, so none is given for the slot.
+  // In a replicated log, the reason why a value cannot be chosen differs between ballots, so a
+  // slot's row gives no reason.
   if (isLog && obstacle !== null) return 'no';
   const otherChosenValue =
     names === REGISTER_NAMES ? undefined : chosen.find((candidate) => candidate !== value);

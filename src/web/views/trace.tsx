@@ -150,7 +150,9 @@ function VerdictSummary({ trace: { result } }: { readonly trace: LoadedTrace }) 
       : '';
   return (
     <>
-      <strong>{statement.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())}.</strong>
+      <strong>
+        {statement.replace(/^[a-z](?=[a-z]* )/, (firstLetter) => firstLetter.toUpperCase())}.
+      </strong>
       {first !== undefined && ` Expected: ${first.expected}. Got: ${first.got}. ${impactText}`}
     </>
   );
@@ -200,8 +202,8 @@ function TraceSteps({ trace, playback, cursor, stepControls, next, dispatch }: T
 }
 
 /**
- * Renders the buttons for continuing from the current line. The starting state is computed on
- * click, because that is slow in a long trace.
+ * Renders the buttons that start a model run from the current trace line. The run's starting state
+ * is computed only on click, because computing it is slow for a long trace.
  */
 function ContinueButtons({
   trace: { result },

@@ -1,4 +1,4 @@
-/** An XML element, as parsed by the strict test-only reader below. */
+/** An XML element as returned by `parseXmlElements`, a strict parser for tests. */
 
 export interface XmlElement {
   readonly name: string;

@@ -1,6 +1,6 @@
 /**
- * The expected outcome of each lesson run: its length, its first violation, and the step at which
- * safety fails. The lengths match spec/bugs.md.
+ * The expected outcome of each lesson run: its number of steps, the first violated property and the
+ * step of that violation, and the step at which safety fails. The step counts match spec/bugs.md.
  */
 export const LESSON_OUTCOMES: readonly (readonly [
   lesson: number,

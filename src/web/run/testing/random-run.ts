@@ -10,16 +10,16 @@ import type { Run } from '../run.js';
 import { clusterAt, executeRun } from '../run.js';
 
 /**
- * Builds a run from random numbers in [0, 1). The first three select the configuration, and each
- * further number selects one step.
+ * Builds a run from random numbers in [0, 1). The first three numbers select the cluster
+ * configuration, and each further number selects one step.
  */
-export function randomRun(picks: readonly number[]): Run {
-  const [sizePick = 0, quorumPick = 0, mutantPick = 0, ...stepPicks] = picks;
+export function randomRun(randomNumbers: readonly number[]): Run {
+  const [sizePick = 0, quorumPick = 0, mutantPick = 0, ...stepPicks] = randomNumbers;
   const config = randomConfig(sizePick, quorumPick, mutantPick);
   return {
     config,
     actions: stepPicks.reduce<RunAction[]>(
-      (actions, pick) => [...actions, ...randomStep({ config, actions }, pick)],
+      (actions, randomNumber) => [...actions, ...randomStep({ config, actions }, randomNumber)],
       [],
     ),
   };
@@ -46,7 +46,7 @@ function randomConfig(sizePick: number, quorumPick: number, mutantPick: number):
   });
 }
 
-function randomStep(run: Run, pick: number): RunAction[] {
+function randomStep(run: Run, randomNumber: number): RunAction[] {
   const protocol = protocolOf(run.config);
   const execution = executeRun(run);
   const cluster = clusterAt(execution, execution.steps.length);
@@ -59,10 +59,11 @@ function randomStep(run: Run, pick: number): RunAction[] {
       JSON.stringify(take(protocol, cluster, action).next) !== JSON.stringify(cluster),
   );
   const candidates =
-    stateChangingActions.length > 0 && (pick * 100) % 1 < 0.8
+    stateChangingActions.length > 0 && (randomNumber * 100) % 1 < 0.8
       ? stateChangingActions
       : enabledActions;
-  const action = candidates[Math.floor(pick * candidates.length)]!;
-  const isLost = (pick * 1000) % 1 < 0.1 && (action.kind === 'promise' || action.kind === 'vote');
+  const action = candidates[Math.floor(randomNumber * candidates.length)]!;
+  const isLost =
+    (randomNumber * 1000) % 1 < 0.1 && (action.kind === 'promise' || action.kind === 'vote');
   return [isLost ? { kind: 'lose', delivery: action } : action];
 }
