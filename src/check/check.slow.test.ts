@@ -446,8 +446,8 @@ describe('incomplete traces', () => {
       toTrace(ruleEntries().find(({ id }) => id === 'rule-quorums-intersect-broken')!.lines),
     );
     const text = describeCheck(result).join('\n');
-    const openingTexts = [...text.matchAll(/sends prepare\((.*)\)/g)].map(([, ballot]) => ballot);
-    expect([openingTexts.length, new Set(openingTexts).size]).toEqual([2, 2]);
+    const ballotOpenings = [...text.matchAll(/sends prepare\((.*)\)/g)].map(([, ballot]) => ballot);
+    expect([ballotOpenings.length, new Set(ballotOpenings).size]).toEqual([2, 2]);
     const chosen = [...text.matchAll(/=> (.*) is chosen/g)].map(([, value]) => value);
     expect(chosen).toHaveLength(2);
     expect(new Set(chosen)).toEqual(new Set(['"a value"', '"another value"']));
@@ -602,7 +602,7 @@ describe('violation reports', () => {
 describe('several violations in one trace', () => {
   // After these events, a1 and a2 can each vote below their promised ballot, which gives two
   // independent violations.
-  const openingTexts = [
+  const ballotOpenings = [
     'p1 prepare 1',
     'p2 prepare 2',
     'a1 promise 1',
@@ -612,7 +612,7 @@ describe('several violations in one trace', () => {
     'a2 promise 2',
     'a3 promise 2',
   ];
-  const eventTexts = [...openingTexts, 'a1 accepted 1 x', 'a2 accepted 1 x'];
+  const eventTexts = [...ballotOpenings, 'a1 accepted 1 x', 'a2 accepted 1 x'];
 
   it('reports each independent violation with its own causes', () => {
     const { findings } = checkEvents(ALL_KINDS, ...eventTexts);

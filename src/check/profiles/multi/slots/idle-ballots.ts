@@ -32,8 +32,8 @@ export interface BallotArchive {
 }
 
 /**
- * If the slot's state has more than `maxActive` ballots, removes its idle ballots and returns their
- * records for archiving.
+ * If the slot's state has more than `maxActiveBallots` ballots, removes its idle ballots and
+ * returns their records for archiving.
  */
 export function removeIdleBallots(
   state: CheckState,
