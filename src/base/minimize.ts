@@ -1,41 +1,41 @@
 /** List minimization by delta debugging. */
 
 /**
- * Removes ever smaller chunks, working from the end, as long as the remainder still passes
- * `reproduces`, and finishes when no single item can be removed.
+ * Minimizes a list by removing ever smaller chunks, working from the end, as long as the remaining
+ * items still pass `reproduces`. Finishes when no single item can be removed.
  *
- * `reproduces` returns the candidate (or a smaller list that also works), or null to reject it.
- * `budget` limits the total number of items passed to it; once that is exhausted, the result still
- * reproduces but may not be minimal.
+ * `reproduces` returns the candidate list (or a smaller list that also works), or null to reject
+ * the candidate. `maxItemsTested` limits the total length of all candidates; at that limit, the
+ * result still reproduces but may not be minimal.
  */
 export function minimizeList<T>(
   items: readonly T[],
-  reproduces: (reduced: readonly T[]) => readonly T[] | null,
-  budget = Infinity,
+  reproduces: (reducedItems: readonly T[]) => readonly T[] | null,
+  maxItemsTested = Infinity,
 ): readonly T[] {
-  let remaining = items;
+  let remainingItems = items;
   let itemsTested = 0;
   for (
-    let chunkSize = Math.max(1, remaining.length >> 1);
+    let chunkSize = Math.max(1, remainingItems.length >> 1);
     ;
     chunkSize = Math.max(1, chunkSize >> 1)
   ) {
     let hasRemoved = false;
     for (
-      let start = remaining.length - chunkSize;
-      start > -chunkSize && itemsTested < budget;
-      start = Math.min(start, remaining.length) - chunkSize
+      let start = remainingItems.length - chunkSize;
+      start > -chunkSize && itemsTested < maxItemsTested;
+      start = Math.min(start, remainingItems.length) - chunkSize
     ) {
       const candidate = [
-        ...remaining.slice(0, Math.max(0, start)),
-        ...remaining.slice(start + chunkSize),
+        ...remainingItems.slice(0, Math.max(0, start)),
+        ...remainingItems.slice(start + chunkSize),
       ];
       itemsTested += candidate.length;
-      const reduced = reproduces(candidate);
-      if (reduced === null) continue;
-      remaining = reduced;
+      const reducedItems = reproduces(candidate);
+      if (reducedItems === null) continue;
+      remainingItems = reducedItems;
       hasRemoved = true;
     }
-    if (itemsTested >= budget || (chunkSize === 1 && !hasRemoved)) return remaining;
+    if (itemsTested >= maxItemsTested || (chunkSize === 1 && !hasRemoved)) return remainingItems;
   }
 }

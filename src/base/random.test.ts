@@ -3,7 +3,11 @@ import { randomBelow, randomNumbers, randomSequence } from './random.js';
 
 describe('random numbers', () => {
   it('recorded seeds keep producing the same numbers (expected values computed independently)', () => {
-    const firstThree = (next: () => number): number[] => [next(), next(), next()];
+    const firstThree = (nextRandom: () => number): number[] => [
+      nextRandom(),
+      nextRandom(),
+      nextRandom(),
+    ];
     expect(firstThree(randomNumbers(1, 1))).toEqual([4097991310, 174395833, 9652337]);
     expect(firstThree(randomNumbers(7, 2 ** 32 + 5))).toEqual([3911909930, 1631866849, 2152831053]);
     expect(firstThree(randomSequence(1))).toEqual([2693262067, 11749833, 2265367787]);
@@ -13,9 +17,9 @@ describe('random numbers', () => {
   it.each([
     ['a stream', randomNumbers(1, 1)],
     ['the sequence', randomSequence(1)],
-  ])('%s is uniformly distributed (10,000 numbers below 10)', (_, next) => {
+  ])('%s is uniformly distributed (10,000 numbers below 10)', (_, nextRandom) => {
     const histogram = Array.from({ length: 10 }, () => 0);
-    for (let i = 0; i < 10_000; i++) histogram[randomBelow(next, 10)]!++;
+    for (let i = 0; i < 10_000; i++) histogram[randomBelow(nextRandom, 10)]!++;
     for (const frequency of histogram) expect(Math.abs(frequency - 1000)).toBeLessThan(150);
   });
 

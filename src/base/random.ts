@@ -10,14 +10,14 @@ export type RandomNumbers = () => number;
  */
 export function randomNumbers(seed: number, stream: number): RandomNumbers {
   let [a, b, c, counter] = [seed | 0, stream | 0, Math.floor(stream / 2 ** 32) | 0, 1];
-  const next = (): number => {
+  const nextRandom = (): number => {
     const result = (a + b + counter++) | 0;
     [a, b, c] = [b ^ (b >>> 9), (c + (c << 3)) | 0, (((c << 21) | (c >>> 11)) + result) | 0];
     return result >>> 0;
   };
   // Discard the first outputs, which are correlated for similar seeds.
-  for (let i = 0; i < 15; i++) next();
-  return next;
+  for (let i = 0; i < 15; i++) nextRandom();
+  return nextRandom;
 }
 
 /** Creates a generator with a single stream per seed. It uses mulberry32. */
@@ -25,12 +25,12 @@ export function randomSequence(seed: number): RandomNumbers {
   let state = seed | 0;
   return () => {
     state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return (mixed ^ (mixed >>> 14)) >>> 0;
+    let mixedBits = Math.imul(state ^ (state >>> 15), state | 1);
+    mixedBits ^= mixedBits + Math.imul(mixedBits ^ (mixedBits >>> 7), mixedBits | 61);
+    return (mixedBits ^ (mixedBits >>> 14)) >>> 0;
   };
 }
 
 /** Returns a random integer from 0 to `count - 1`. */
-export const randomBelow = (next: RandomNumbers, count: number): number =>
-  Math.floor((next() / 2 ** 32) * count);
+export const randomBelow = (nextRandom: RandomNumbers, count: number): number =>
+  Math.floor((nextRandom() / 2 ** 32) * count);

@@ -40,8 +40,8 @@ describe('a one-bit register', () => {
   )(
     'loses an update after as many actions as a general register: %s (A=3 B=%i)',
     (id, ballots, mutant) => {
-      // The general register identifies values by ballot, so it cannot express A9's mismatched
-      // pair.
+      // The general register model identifies a value by its ballot, so it cannot express mutant
+      // A9, which pairs a ballot with another ballot's value.
       const expected =
         id === 'A9' ? ['unsafe', 17] : findLostUpdate(registerWith(mutant, 3, ballots));
       expect(findLostUpdate(synodWith(mutant, 3, ballots, 2, bitRegister(3, ballots)))).toEqual(

@@ -62,8 +62,8 @@ export interface ExploreOptions extends SearchLimits {
    */
   readonly properties?: readonly Property[];
   /**
-   * The symmetry reduction to apply. Default: full. It is turned off if a custom property is not
-   * declared symmetric.
+   * The symmetry reduction to apply. Default: full. Symmetry reduction is turned off if a custom
+   * property is not declared symmetric.
    */
   readonly symmetry?: Symmetry;
   /** Whether to explore the whole state space even after a safety violation. Default: false. */
@@ -82,8 +82,9 @@ export interface ExploreOptions extends SearchLimits {
   /** The state to explore from. Default: the initial state. */
   readonly start?: Cluster;
   /**
-   * Set to false to use only breadth-first search. Default: true. The results are the same, but an
-   * interrupted search has covered all runs up to some length.
+   * Set to false to use only breadth-first search, never bitset enumeration (sweep) or counting.
+   * Default: true. The results are the same, but an interrupted breadth-first search has covered
+   * all runs up to some length.
    */
   readonly sweep?: boolean;
 }
@@ -92,8 +93,8 @@ export interface PropertyResult {
   readonly name: string;
   readonly kind: Property['kind'];
   /**
-   * Null means unknown: the search was incomplete, or the reduction removed information that the
-   * property needs.
+   * Whether the property holds. Null means unknown: the search was incomplete, or the state-space
+   * reduction removed information that the property needs.
    */
   readonly holds: boolean | null;
   /** A shortest counterexample, if the property is violated. */
@@ -117,11 +118,11 @@ export interface Exploration {
   /** The number of states that were found but not expanded. */
   readonly frontier: number;
   /**
-   * The number of states that an interrupted sweep visited. Violations in them are reported, but
-   * they prove nothing else and no other count includes them.
+   * The number of states that an interrupted sweep (bitset enumeration) visited. Violations in
+   * these states are reported, but no other count includes the states.
    */
   readonly glimpsed: number;
-  /** Every run of at most this many actions was explored. */
+  /** The length up to which every run was explored, in actions. */
   readonly exploredLength: number;
   /** Whether symmetry reduction was applied to acceptors and to values. */
   readonly merged: { readonly acceptors: boolean; readonly values: boolean };
@@ -163,11 +164,14 @@ export type CountStrategy = (
 ) => Generator<Progress, StrategyOutcome | null>;
 
 /**
- * How many states the search explores before counting or sweeping is tried. If that strategy is
- * interrupted, the result reports what this initial search covered.
+ * The number of states that breadth-first search explores before the engine tries counting or
+ * sweeping. If counting or sweeping is interrupted, the result reports what this initial search
+ * covered.
  */
 const PROBE_STATES = { count: 1 << 8, sweep: 1 << 12 };
-/** The default memory limit for counting and sweeping. */
+/**
+ * The default memory limit for the counting strategy and the sweep (bitset enumeration) strategy.
+ */
 const DEFAULT_MAX_BYTES = 2 ** 31;
 
 /**
@@ -234,7 +238,8 @@ function addPartialSweep(
   const { result, filterInLevel } = searchOutcome;
   if (partialSweep === null || result.limit === null) return searchOutcome;
   const extraFindings = partialSweep.findings.filter(
-    ({ property }) => !result.findings.some((existing) => existing.property === property),
+    ({ property }) =>
+      !result.findings.some((existingFinding) => existingFinding.property === property),
   );
   return {
     ...searchOutcome,
@@ -249,7 +254,10 @@ function addPartialSweep(
 
 type StrategyLimits = SearchLimits & Pick<ExploreOptions, 'sweep'>;
 
-/** Returns whether counting and sweeping are allowed. Only the search can honour `maxStates`. */
+/**
+ * Returns whether the counting and sweep strategies are allowed. Only breadth-first search can
+ * honour `maxStates`.
+ */
 export const canSweep = ({ sweep, maxStates }: StrategyLimits): boolean =>
   sweep !== false && maxStates === undefined;
 
@@ -277,9 +285,9 @@ export function* runUntilInterrupted<T>(
   { interrupted, progress }: SearchLimits,
 ): Generator<undefined, T | null> {
   for (;;) {
-    const next = nullIfOutOfMemory(() => generator.next());
-    if (next === null) return null;
-    const { done, value } = next;
+    const iteration = nullIfOutOfMemory(() => generator.next());
+    if (iteration === null) return null;
+    const { done, value } = iteration;
     if (done) return value;
     if ((interrupted?.() ?? null) !== null) return null;
     progress?.(value);
@@ -382,14 +390,14 @@ function buildPropertyResult(
   space: StateSpace,
   result: SearchResult,
   property: Property,
-  among: LevelFilter,
+  levelFilter: LevelFilter,
 ): PropertyResult {
   const { name, kind } = property;
   const finding = result.findings.find((candidate) => candidate.property === name);
   if (kind === 'possibility')
     return { name, kind, holds: finding !== undefined ? true : result.complete ? false : null };
   if (finding === undefined) return { name, kind, holds: result.complete ? true : null };
-  const rawRun = buildCounterexample(space, among, finding);
+  const rawRun = buildCounterexample(space, levelFilter, finding);
   const run = reorderForReading(
     space.protocol,
     isReduced(space) ? dropUnneededActions(space, rawRun, property) : rawRun,

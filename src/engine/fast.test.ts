@@ -101,7 +101,8 @@ describe('Fast Paxos', () => {
     'has as many states as the published specification (A=4 V=2, ballots 0..%i)',
     (ballots, fastBallots, publishedCount) => {
       let stateCount = 0;
-      // The specification has one more variable, which is either unchanged or set to a chosen
+      // The published TLA+ specification has one more variable than this model. That variable is
+      // either still unset or holds a chosen value, so each state here counts once more per chosen
       // value.
       const countingInvariant: StateInvariant = {
         name: 'count',

@@ -40,8 +40,8 @@ describe('replicated log: state counts', () => {
     ]);
   });
 
-  // Either no quorum has promised yet, or one has and each slot has no proposal or one value with
-  // any set of voters.
+  // The closed-form count has two cases. Either no quorum has promised yet, or a quorum has
+  // promised and each slot holds no proposal or one value with any set of voters.
   it.each([
     [3, 2, 2, 4],
     [3, 3, 1, 4],
@@ -72,7 +72,8 @@ describe('replicated log: state counts', () => {
 });
 
 describe('replicated log: the engine and the reference implementation agree', () => {
-  // Most mutants are left to the slow tests: voting again in trimmed slots creates many states.
+  // Most mutants run only in the slow tests, because voting again in compacted slots creates many
+  // states.
   const ids = [undefined, ...LOG_MUTANTS.map(({ id }) => id)].filter(
     (id) => RUN_SLOW_TESTS || id === undefined || id === 'M9',
   );

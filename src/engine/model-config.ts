@@ -28,7 +28,7 @@ import type { Symmetry } from './space/symmetry.js';
 export type ProtocolFamily = 'register' | 'multi' | 'fast' | 'reconfiguration';
 
 export interface ModelConfig {
-  /** Default: single-decree Paxos. */
+  /** The protocol family to check. Default: single-decree Paxos. */
   readonly protocol?: ProtocolFamily;
   /** The number of slots in a replicated log. Default: 1. */
   readonly slots?: number;

@@ -10,7 +10,10 @@ import type { RandomNumbers } from '../base/random.js';
 import { randomBelow, randomNumbers } from '../base/random.js';
 import type { WalkOptions, RawWalkResult } from './walk-types.js';
 
-/** The default cap on counted states. It is low because states are stored as JSON strings here. */
+/**
+ * The default maximum number of distinct states to count. The limit is low because this walker
+ * stores states as JSON strings.
+ */
 const MAX_DISTINCT_STATES = 50_000;
 
 export function walkInModel(
@@ -28,7 +31,8 @@ export function walkInModel(
     progress,
   } = options;
   const allActions = actionsOf(protocol);
-  // Crashes are added when first taken, because a crash may never change the state.
+  // A crash action gets its counter only when a walk first takes it, because in some models a crash
+  // never changes the state.
   const timesTaken = new Map(
     allActions.filter(({ kind }) => kind !== 'crash').map((action) => [action, 0]),
   );

@@ -11,14 +11,16 @@ export function createSymmetryKey<S>(
   if (exchanges.length === 0) return (state) => JSON.stringify(state);
   return (state) => {
     const images = new Map([[JSON.stringify(state), state]]);
-    // The map grows during iteration until the orbit is closed.
+    // `images` grows during the iteration, until it holds every permutation of the state.
     for (const image of images.values()) {
       for (const permute of exchanges) {
-        const other = permute(image);
-        images.set(JSON.stringify(other), other);
+        const permutedState = permute(image);
+        images.set(JSON.stringify(permutedState), permutedState);
       }
     }
-    return [...images.keys()].reduce((smallest, text) => (text < smallest ? text : smallest));
+    return [...images.keys()].reduce((smallestText, text) =>
+      text < smallestText ? text : smallestText,
+    );
   };
 }
 

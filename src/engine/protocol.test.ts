@@ -29,7 +29,11 @@ const createPoll = (
       answer === null
         ? (['yes', 'no'] as const).map((kind) => ({
             action: { kind, node },
-            next: { answers: answers.map((previous, index) => (index === node ? kind : previous)) },
+            next: {
+              answers: answers.map((previousAnswer, index) =>
+                index === node ? kind : previousAnswer,
+              ),
+            },
           }))
         : [],
     ),
@@ -75,14 +79,14 @@ describe('a custom protocol', () => {
   });
 
   it('has (N+1)(N+2)/2 symmetry classes if nodes are interchangeable (N=4)', () => {
-    const withSymmetry = exploreProtocol(
+    const symmetricResult = exploreProtocol(
       createPoll(4, { exchanges: [swap(0, 1), swap(1, 2), swap(2, 3)] }),
     );
-    const withoutSymmetry = exploreProtocol(createPoll(4));
-    expect([withSymmetry.distinct, withoutSymmetry.distinct]).toEqual([15, 81]);
-    const lengths = ({ properties }: typeof withoutSymmetry) =>
+    const unreducedResult = exploreProtocol(createPoll(4));
+    expect([symmetricResult.distinct, unreducedResult.distinct]).toEqual([15, 81]);
+    const lengths = ({ properties }: typeof unreducedResult) =>
       properties.map(({ name, holds, run }) => [name, holds, run?.transitions.length]);
-    expect(lengths(withSymmetry)).toEqual(lengths(withoutSymmetry));
+    expect(lengths(symmetricResult)).toEqual(lengths(unreducedResult));
   });
 
   it('conforms without violations, deviates on an unreachable possibility, is inconclusive at a limit', () => {

@@ -37,7 +37,10 @@ export interface ProtocolExploration<S, A> {
   }[];
 }
 
-/** How many of the first states are checked for being plain data and respecting the symmetries. */
+/**
+ * The number of states, at the start of a search, that are validated: each must be plain data and
+ * respect the declared symmetries.
+ */
 const VALIDATED_STATES = 200;
 
 /**
@@ -64,7 +67,10 @@ export function exploreProtocol<S, A>(
   });
 }
 
-/** How a state was first reached: the index of its parent, and of the parent's step. */
+/**
+ * Records how a state was first reached: the index of its parent state, and the index of the step
+ * among the parent's successors.
+ */
 interface ParentLink {
   readonly parent: number;
   readonly stepIndex: number;
@@ -149,7 +155,9 @@ function verdictOf(
   return results.some(({ holds }) => holds === false) ? 'deviates' : 'conforms';
 }
 
-/** Takes the steps again that led there. */
+/**
+ * Rebuilds a run by following the parent links back to the initial state and replaying their steps.
+ */
 function reconstructRun<S, A>(
   { initial, next }: Protocol<S, A>,
   parentLinks: readonly ParentLink[],

@@ -16,16 +16,19 @@ const buildMutant = (id: string, acceptors: number, ballots: number, values: num
 const propertyResult = ({ properties }: WalkResult, name: string): WalkPropertyResult =>
   properties.find((property) => property.name === name)!;
 
-/** Returns whether the property is violated after each action. Asserts that each one is enabled. */
+/**
+ * Replays the run and returns, for each action, whether the property is violated after it. Also
+ * asserts that every action is enabled.
+ */
 function violationsPerStep(protocol: Synod, run: Run, name: string): boolean[] {
   const property = propertyNamed(name)!;
   let cluster = initialCluster(protocol);
   return run.transitions.map(({ action }) => {
     expect(blockers(protocol, cluster, action)).toEqual([]);
-    const [before, transition] = [cluster, take(protocol, cluster, action)];
+    const [stateBefore, transition] = [cluster, take(protocol, cluster, action)];
     cluster = transition.next;
     return property.kind === 'step'
-      ? !property.holds(before, transition)
+      ? !property.holds(stateBefore, transition)
       : !property.holds(protocol, cluster);
   });
 }
@@ -160,7 +163,8 @@ describe('random walk options', () => {
     });
     expect(result.limit).toBe('time');
     expect(result.walks).toBeLessThan(30);
-    // With crashes, a walk can go on forever.
+    // If acceptors can crash, a random walk can go on forever, so the interruption must also be
+    // checked within a walk.
     pollCount = 0;
     expect(
       walk(buildMutant('D2', 1, 1, 1), {

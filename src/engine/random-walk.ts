@@ -33,7 +33,10 @@ export type { WalkOptions };
 export interface WalkPropertyResult {
   readonly name: string;
   readonly kind: Property['kind'];
-  /** False if violated, true for a possibility that was reached, and null if unknown. */
+  /**
+   * False if the property was violated, true if it is a possibility that a walk reached, and null
+   * if unknown.
+   */
   readonly holds: boolean | null;
   /**
    * The shortened counterexample. No action can be removed from it, but a shorter one may exist.
@@ -42,7 +45,10 @@ export interface WalkPropertyResult {
   readonly because?: string;
   /** The 1-based number of the walk that produced the finding. */
   readonly walk?: number;
-  /** The length of that walk up to the finding, before shortening. */
+  /**
+   * The number of actions that the random walk took to reach the finding, before the counterexample
+   * was shortened.
+   */
   readonly foundLength?: number;
 }
 
@@ -227,7 +233,7 @@ class RandomWalker implements StepVisitor {
     this.longest = Math.max(this.longest, this.path.length);
   }
 
-  /** Checks the properties in the current state, unless it was visited before. */
+  /** Checks the properties in the current state, unless a walk has already visited that state. */
   private checkState(): void {
     packState(this.layout, this.sentMessages, this.rows, this.key);
     if (
@@ -323,11 +329,11 @@ class RandomWalker implements StepVisitor {
 
 function buildPropertyResult(
   protocol: Synod,
-  found: RawWalkResult['firstFindings'],
+  findingsByProperty: RawWalkResult['firstFindings'],
   property: Property,
 ): WalkPropertyResult {
   const { name, kind } = property;
-  const finding = found.get(property);
+  const finding = findingsByProperty.get(property);
   if (finding === undefined) return { name, kind, holds: null };
   const location = { walk: finding.walk, foundLength: finding.actions.length };
   if (property.kind === 'possibility') return { name, kind, holds: true, ...location };

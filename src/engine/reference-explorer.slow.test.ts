@@ -123,14 +123,14 @@ describe('the reference protocol', () => {
   });
 
   it('has fewer states when the caller supplies a symmetry key (A=2 B=2 V=2)', () => {
-    const withSymmetry = explore(synod(2, 2, 2), [], ({ prepares, accepts, acceptors }) =>
+    const symmetricResult = explore(synod(2, 2, 2), [], ({ prepares, accepts, acceptors }) =>
       JSON.stringify([
         prepares,
         accepts,
         acceptors.map((acceptor) => JSON.stringify(acceptor)).sort(),
       ]),
     );
-    expect(withSymmetry.distinct).toBeLessThan(145);
-    expect(withSymmetry.depth).toBe(13);
+    expect(symmetricResult.distinct).toBeLessThan(145);
+    expect(symmetricResult.depth).toBe(13);
   });
 });

@@ -14,7 +14,10 @@ export interface ReferenceResult extends Pick<
   ProtocolExploration<Cluster, Action>,
   'distinct' | 'depth' | 'transitions'
 > {
-  /** By property name, the length of a shortest counterexample or, for a possibility, witness. */
+  /**
+   * Maps each property name to the length of its shortest counterexample or, for a possibility, of
+   * its shortest witness run.
+   */
   readonly shortestLengths: ReadonlyMap<string, number>;
 }
 
@@ -26,7 +29,7 @@ const toGenericProperty = (
     ? {
         name: property.name,
         kind: 'step',
-        holds: (before, step) => property.holds(before, step as Transition),
+        holds: (stateBefore, step) => property.holds(stateBefore, step as Transition),
       }
     : {
         name: property.name,

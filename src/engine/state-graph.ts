@@ -43,8 +43,9 @@ export interface GraphLimits {
 }
 
 /**
- * Enough for three acceptors, three ballots and two values without symmetry reduction. A larger
- * graph is too big to draw and takes hundreds of megabytes as a file.
+ * The default limit on graph size, which is enough for three acceptors, three ballots and two
+ * values without symmetry reduction. A larger graph is too big to draw and takes hundreds of
+ * megabytes as a file.
  */
 export const MAX_GRAPH_STATES = 200_000;
 
@@ -63,8 +64,8 @@ export function buildStateGraph(
   for (let from = 0; from < registry.states.length; from++) {
     const { sentMessages, rows } = registry.tabulatedStates[from]!;
     const level = registry.states[from]!.level + 1;
-    for (const next of successorsOf(space, sentMessages, rows))
-      edges.push({ from, to: registry.idOf(next, level), action: next.action });
+    for (const successor of successorsOf(space, sentMessages, rows))
+      edges.push({ from, to: registry.idOf(successor, level), action: successor.action });
   }
   return {
     protocol: space.protocol,

@@ -7,7 +7,10 @@ export interface WalkOptions {
   readonly runs: number;
   /** The maximum number of actions per walk. Only state-changing actions are taken. */
   readonly depth: number;
-  /** A seed from 0 to 2^32 - 1. Walk k of a seed is the same however many walks are requested. */
+  /**
+   * The random seed, from 0 to 2^32 - 1. For a given seed, the k-th walk does not depend on how
+   * many walks are requested.
+   */
   readonly seed: number;
   /** The properties to check besides Agreement and Validity. Default: all. */
   readonly properties?: readonly Property[];
@@ -17,9 +20,13 @@ export interface WalkOptions {
    * The maximum number of distinct states to count. Default: 2,000,000, or 50,000 in model-walk.ts.
    */
   readonly maxDistinct?: number;
-  /** Polled periodically. Returns the reason to stop, or null to continue. */
+  /**
+   * A callback that the walker polls periodically. Returns the reason to stop, or null to continue.
+   */
   readonly interrupted?: () => StopReason | null;
-  /** Called periodically with the totals so far. */
+  /**
+   * A callback that periodically receives the numbers of walks, steps and distinct states so far.
+   */
   readonly progress?: (progress: {
     readonly walks: number;
     readonly steps: number;

@@ -21,9 +21,14 @@ export interface LevelQueueSnapshot {
 
 export class LevelQueue {
   bytes = 0;
-  /** The last level is being filled, and the one before it is being expanded. */
+  /**
+   * The breadth-first levels. The last level is being filled, and the second-to-last is being
+   * expanded.
+   */
   private levels: Level[] = [{ chunks: [], count: 0 }];
-  /** The read position in the level that is being expanded. */
+  /**
+   * The read position (chunk and state index) in the breadth-first level that is being expanded.
+   */
   private chunk = 0;
   private readIndex = 0;
   private unreadCount = 0;
@@ -77,7 +82,7 @@ export class LevelQueue {
     this.bytes += this.freeCapacity * this.words * 4;
   }
 
-  /** Starts expanding the level that was being filled. */
+  /** Advances the search: the level that was being filled becomes the level to expand. */
   advanceLevel(): void {
     const expandedLevel = this.levels[this.levels.length - 2];
     if (expandedLevel !== undefined && !this.retainsLevels)
@@ -114,7 +119,10 @@ export class LevelQueue {
     return { chunk, from, count };
   }
 
-  /** Calls `visit` with every retained state and its level. */
+  /**
+   * Calls `visit` with every state that the queue still stores, and with the state's breadth-first
+   * level.
+   */
   forEach(visit: (keys: Uint32Array, offset: number, level: number) => void): void {
     for (const index of this.levels.keys())
       this.forEachInLevel(index, (keys, offset) => visit(keys, offset, index));
@@ -123,12 +131,12 @@ export class LevelQueue {
   /** Calls `visit` with every state of one level. */
   forEachInLevel(index: number, visit: (keys: Uint32Array, offset: number) => void): void {
     const { chunks, count } = this.levels[index] ?? { chunks: [], count: 0 };
-    let remaining = count;
+    let remainingStates = count;
     for (const chunk of chunks) {
       for (
         let offset = 0;
-        offset < chunk.length && remaining > 0;
-        offset += this.words, remaining--
+        offset < chunk.length && remainingStates > 0;
+        offset += this.words, remainingStates--
       )
         visit(chunk, offset);
     }
@@ -137,10 +145,16 @@ export class LevelQueue {
 
 const EMPTY_CHUNK = new Uint32Array(0);
 
-/** Returns those of `keys` that were found in `level`. Counterexample reconstruction uses it. */
+/**
+ * Returns the packed states among `keys` that the search found in breadth-first level `level`.
+ * Counterexample reconstruction uses this lookup.
+ */
 export type LevelFilter = (keys: readonly Uint32Array[], level: number) => Uint32Array[];
 
-/** Returns those of `keys` that one partition found in `level`. */
+/**
+ * Returns the packed states among `keys` that one partition of the search found in breadth-first
+ * level `level`.
+ */
 export function filterStatesInLevel(
   table: StateTable,
   levels: LevelQueue,

@@ -28,12 +28,13 @@ export class Partition {
   readonly table: StateTable;
   readonly levels: LevelQueue;
   /**
-   * The number of state-changing steps per input. The last two entries count prepares and accepts.
+   * The number of state-changing steps for each acceptor input. The last two entries count the
+   * prepare and accept messages that leaders send.
    */
   readonly counts: Float64Array;
   /** A histogram of states by out-degree. */
   readonly degrees: Float64Array = new Float64Array(MAX_DEGREE + 1);
-  /** The level that is being expanded. */
+  /** The breadth-first level whose states are being expanded. */
   private level = -1;
   private postedCount = 0;
   private restoredCount = 0;
@@ -42,7 +43,10 @@ export class Partition {
   private readonly successorOffsets: Int32Array;
   private readonly entries: Int32Array;
   private readonly rows: Int32Array;
-  /** Separate buffers for checking a new state, because a flush can happen during an expansion. */
+  /**
+   * Buffers for checking the properties of a new state. They are separate from the expansion
+   * buffers, because a batch can be flushed in the middle of an expansion.
+   */
   private readonly checkedOffsets: Int32Array;
   private readonly checkedEntries: Int32Array;
   private readonly recentCache: RecentStateCache;
@@ -56,7 +60,7 @@ export class Partition {
   private readonly ownershipMask: number;
   private batchSize = 0;
   private checkedKeyOffset = 0;
-  /** Gives the monitor access to the key of the batched state that is being checked. */
+  /** Gives the property monitor access to the packed form of the state that is being checked. */
   private readonly checkedState: CurrentState = {
     key: () => this.batch.slice(this.checkedKeyOffset, this.checkedKeyOffset + this.words),
   };
@@ -113,7 +117,10 @@ export class Partition {
     return this.partitionConfig.id === 0;
   }
 
-  /** Calls `visit` with every retained state and its tag, which is its level plus one. */
+  /**
+   * Calls `visit` with every stored state and its tag, which is the state's breadth-first level
+   * plus one.
+   */
   forEachRetained(visit: (keys: Uint32Array, offset: number, tag: number) => void): void {
     if (this.levels.retainsLevels)
       this.levels.forEach((keys, offset, level) => visit(keys, offset, level + 1));
@@ -124,8 +131,8 @@ export class Partition {
   }
 
   /**
-   * Reserves table space before a restore. `levels` has the state counts of all partitions
-   * together.
+   * Reserves space in the visited set before a checkpoint is restored. `levels` holds the number of
+   * states per level, summed over all partitions.
    */
   reserve(levels: readonly number[]): void {
     if (!this.levels.retainsLevels)
@@ -152,7 +159,10 @@ export class Partition {
     if (this.levels.retainsLevels || level === resumeLevel) this.levels.push(this.scratchKey, 0);
   }
 
-  /** Returns those of `keys` that this partition found in `level`. */
+  /**
+   * Returns the packed states among `keys` that this partition found in breadth-first level
+   * `level`.
+   */
   filterInLevel(keys: readonly Uint32Array[], level: number): Uint32Array[] {
     return filterStatesInLevel(this.table, this.levels, keys, level);
   }
@@ -218,8 +228,8 @@ export class Partition {
     for (let acceptor = 0; acceptor < entries.length; acceptor++) {
       const entry = entries[acceptor]!;
       if (previousPeer[acceptor]! >= 0 && entries[previousPeer[acceptor]!] === entry) continue;
-      // Interchangeable acceptors in the same row have symmetric steps, so only the first is
-      // expanded.
+      // Interchangeable acceptors in the same local state have symmetric steps, so only the first
+      // such acceptor is expanded.
       let multiplicity = 1;
       for (
         let peer = nextPeer[acceptor]!;
@@ -272,7 +282,9 @@ export class Partition {
     this.commitSuccessor();
   }
 
-  /** Emits the successor in which one acceptor has moved to another row of the block. */
+  /**
+   * Emits the successor state in which one acceptor has moved to the local state at `rowOffset`.
+   */
   private emitAcceptorStep(
     keys: Uint32Array,
     offset: number,
@@ -290,7 +302,8 @@ export class Partition {
   }
 
   /**
-   * Emits the successor in which one acceptor has moved, and re-sorts interchangeable acceptors.
+   * Emits the successor state in which one acceptor has changed its local state, and re-sorts
+   * interchangeable acceptors into canonical order.
    */
   private emitSortedStep(sentMessages: number, acceptor: number, rowOffset: number): void {
     const { rowOffsets, successorOffsets, previousPeer, nextPeer } = this;
@@ -357,8 +370,8 @@ export class Partition {
   }
 
   /**
-   * Emits a successor through full canonicalization, which is slow but always valid. A negative
-   * `acceptor` means that no row changes.
+   * Emits a successor state through full canonicalization, which is slow but always valid. A
+   * negative `acceptor` means that no acceptor changes its local state.
    */
   private emitCanonicalized(sentMessages: number, acceptor: number, row: number): void {
     const { space, entries, rows, successorOffsets } = this;
@@ -379,10 +392,14 @@ export class Partition {
     this.commitSuccessor();
   }
 
-  /** Commits the successor at the end of the batch, or posts it to the partition that owns it. */
+  /**
+   * Keeps the successor state that was just written to the end of the batch, or sends it to the
+   * partition that owns it.
+   */
   private commitSuccessor(): void {
     const offset = this.batchSize * this.words;
-    // A cached state is already in the table, in the batch, or with its owner.
+    // A state in the recent-state cache is a duplicate: it is already in the visited set or the
+    // batch, or was sent to the partition that owns it.
     if (this.recentCache.testAndSet(this.batch, offset)) return;
     const { id, partitionCount, post } = this.partitionConfig;
     const owner =
@@ -393,7 +410,7 @@ export class Partition {
     } else if (++this.batchSize === BATCH_STATES) this.flush();
   }
 
-  /** Adds a state that another partition found to the batch. */
+  /** Adds a state that was received from another partition to the batch of pending insertions. */
   receive(keys: Uint32Array, offset: number): void {
     const target = this.batchSize * this.words;
     for (let word = 0; word < this.words; word++) this.batch[target + word] = keys[offset + word]!;

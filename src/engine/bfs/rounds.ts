@@ -16,22 +16,26 @@ export interface PartitionStatus {
   readonly stopCode: number;
   /** Whether the partition requests a checkpoint at the end of the level. */
   readonly wantsCheckpoint: boolean;
-  /** By property index, the largest state of this level that produced a finding. */
+  /**
+   * Maps each property index to the largest packed state of this level that violates the property
+   * (or, for a possibility, satisfies it).
+   */
   readonly findingKeys: ReadonlyMap<number, Uint32Array>;
 }
 
 export interface PartitionGroup {
   /**
-   * True if outgoing states are backlogged, so that expanding more would only add to the backlog.
+   * True if states for other partitions are still waiting to be sent. Expanding more states would
+   * only add to that backlog.
    */
   readonly hasBacklog?: boolean;
   readonly partitionCount: number;
   readonly id: number;
-  /** Passes the states that other partitions have posted to `receive`. */
+  /** Calls `receive` with each state that other partitions have sent to this partition. */
   collect(receive: (keys: Uint32Array, offset: number) => void): void;
   /**
-   * Publishes the status. Returns true once all partitions have arrived and `statuses` may be
-   * called; otherwise the caller must call it again.
+   * Publishes this partition's status. Returns true once all partitions have reached the barrier
+   * and `statuses` may be called. If it returns false, the caller must try again.
    */
   arriveAtBarrier(status: PartitionStatus): boolean;
   /** Returns every partition's status for the round that just ended. */

@@ -14,7 +14,10 @@ import { explore as exploreReference } from '../reference-explorer.js';
 const NO_SYMMETRY = { properties: [], symmetry: 'none', exhaust: true } as const;
 const FULL_SYMMETRY = { properties: [], symmetry: 'full', exhaust: true } as const;
 
-/** Counts the majority sets of n acceptors: M in the closed forms. */
+/**
+ * Counts the subsets of the acceptors that are majorities. The closed-form state counts call this
+ * number M.
+ */
 const countMajoritySets = (acceptorCount: number): number =>
   Array.from(
     { length: 1 << acceptorCount },
@@ -132,13 +135,13 @@ function bruteForceSymmetryKey(protocol: Synod): (cluster: Cluster) => string {
         }),
       );
     });
-    return images.reduce((smallest, image) => (image < smallest ? image : smallest));
+    return images.reduce((smallestImage, image) => (image < smallestImage ? image : smallestImage));
   };
 }
 
 describe('the packed search agrees with the reference implementation', () => {
-  // These mutants get one acceptor. With two, the reference implementation takes minutes for the
-  // first three and a second for each of the others.
+  // The listed mutants are checked with one acceptor. With two, the reference implementation takes
+  // minutes for A5, A13 and D4, and a second for each remaining mutant.
   const largeMutantIds = new Set([
     'A5',
     'A13',
@@ -224,8 +227,8 @@ describe('the packed search agrees with the reference implementation', () => {
 });
 
 describe('mutants violate the properties that the catalogue lists', () => {
-  // One search covers all known lengths of a mutant at the same bounds. The largest cases are slow
-  // tests.
+  // One search checks all recorded counterexample lengths of a mutant at the same bounds. The
+  // largest cases run only in the slow tests.
   const slowMutantIds = process.env.PAXCHECK_SLOW ? [] : ['L2', 'L4'];
   const feasibleRows = KNOWN_LENGTHS.filter(
     ({ id, ballots }) => !(['D6', ...slowMutantIds].includes(id) && ballots === 4) && id !== 'H3',
@@ -313,8 +316,8 @@ describe('mutants violate the properties that the catalogue lists', () => {
     },
   );
 
-  // These counts come from the hand-written C checker in src/tools/bench, which shares no code with
-  // the engine.
+  // The expected state counts come from the hand-written C checker in src/tools/bench, which shares
+  // no code with the engine.
   it.runIf(process.env.PAXCHECK_SLOW).each([
     [4, 4, 4856671],
     [3, 5, 29730227],

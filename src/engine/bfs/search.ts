@@ -36,20 +36,32 @@ export interface SearchLimits {
   readonly maxStates?: number;
   /** The memory limit for states, summed over all partitions. */
   readonly maxBytes?: number;
-  /** Polled in every round. Returns the reason to stop, or null to continue. */
+  /**
+   * A callback that the search polls in every round. Returns the reason to stop, or null to
+   * continue.
+   */
   readonly interrupted?: () => StopReason | null;
-  /** Called in every round with the totals so far. */
+  /** A callback that receives the search's progress after every round. */
   readonly progress?: (progress: Progress) => void;
 }
 
 export interface Progress {
   readonly states: number;
   readonly bytes: number;
-  /** Search only: every run of at most this many actions has been explored. */
+  /**
+   * The length, in actions, up to which every run has been explored. Only breadth-first search
+   * reports it.
+   */
   readonly length?: number;
-  /** Search only: the number of unexpanded states in this level and the next. */
+  /**
+   * The number of unexpanded states in the current and the next level. Only breadth-first search
+   * reports it.
+   */
   readonly queue?: number;
-  /** Sweep and count only: the estimated fraction of the work that is done, from 0 to 1. */
+  /**
+   * The estimated fraction of the work that is done, from 0 to 1. Only the sweep and counting
+   * strategies report it.
+   */
   readonly done?: number;
 }
 
@@ -61,7 +73,10 @@ export interface SearchGoal {
 
 export type ActionCounts = Record<Exclude<Action['kind'], 'learn'>, number> & { learn?: number };
 
-/** One partition's step counts per input, and its histogram of out-degrees. */
+/**
+ * The statistics of one search partition: the number of steps for each acceptor input, and a
+ * histogram of states by out-degree.
+ */
 export interface StepTally {
   readonly counts: Float64Array;
   readonly degrees: Float64Array;
@@ -75,14 +90,14 @@ export interface SearchResult {
   /** True if every reachable state was explored. */
   readonly complete: boolean;
   readonly limit: StopReason | null;
-  /** All runs of at most this many actions were explored. */
+  /** The length, in actions, up to which every run was explored. */
   readonly exploredLength: number;
   /** The number of states that were found but not expanded when the search ended. */
   readonly frontier: number;
   readonly bytes: number;
 }
 
-/** The raw outcome of a search, sweep or count. */
+/** The raw outcome of an exploration strategy: breadth-first search, bitset sweep or counting. */
 export interface StrategyOutcome {
   readonly result: SearchResult;
   readonly tallies: readonly StepTally[];
@@ -241,15 +256,16 @@ export class Search {
   }
 
   /**
-   * Records the findings of all partitions in this level. The largest state wins for each property,
-   * which makes the result deterministic.
+   * Records the findings of all partitions in this level. If several states violate a property, the
+   * largest packed state is reported, which makes the result deterministic.
    */
   private recordFindings(statuses: readonly PartitionStatus[]): void {
     const largestKeys = new Map<number, Uint32Array>();
     for (const { findingKeys } of statuses) {
       for (const [index, key] of findingKeys) {
-        const current = largestKeys.get(index);
-        if (current === undefined || isKeyGreater(key, 0, current)) largestKeys.set(index, key);
+        const largestKey = largestKeys.get(index);
+        if (largestKey === undefined || isKeyGreater(key, 0, largestKey))
+          largestKeys.set(index, key);
       }
     }
     for (const [index, key] of [...largestKeys].sort(([a], [b]) => a - b)) {
@@ -285,16 +301,16 @@ const sum = <T>(items: readonly T[], valueOf: (item: T) => number): number =>
 /** Runs a generator to completion and returns its result. */
 export function runToCompletion<T>(generator: Generator<unknown, T>): T {
   for (;;) {
-    const next = generator.next();
-    if (next.done === true) return next.value;
+    const iteration = generator.next();
+    if (iteration.done === true) return iteration.value;
   }
 }
 
 /** Returns the element-wise sum of arrays of equal length. */
-export const sumArrays = ([first, ...otherArrays]: readonly Float64Array[]): Float64Array =>
+export const sumArrays = ([firstArray, ...otherArrays]: readonly Float64Array[]): Float64Array =>
   otherArrays.reduce(
     (sum, array) => sum.map((value, index) => value + array[index]!),
-    Float64Array.from(first!),
+    Float64Array.from(firstArray!),
   );
 
 /** Returns whether the error is a failed array allocation. */

@@ -1,7 +1,10 @@
 /** Hashing and rehashing for the segments of the visited set (see visited.ts). */
 import { LEVEL_SHIFT, STATE_MASK } from '../space/layout.js';
 
-/** A 32-bit hash is read as a fraction of this range. */
+/**
+ * The number of distinct 32-bit hashes. Dividing a hash by this number gives its relative position
+ * in the hash table.
+ */
 export const HASH_RANGE = 2 ** 32;
 
 /** A segment holds the states whose hashes start with the `depth`-bit `prefix`. */
@@ -15,9 +18,9 @@ export interface Segment {
 }
 
 /**
- * Copies the two-word states that belong to the segment, restricted to `tag` unless it is 0.
- * Returns their number, or -1 if they do not fit. The source is in hash order, so the copy is one
- * sequential pass.
+ * Copies from `source` the two-word states whose hashes belong to the segment. If `tag` is not 0,
+ * copies only states with that level tag. Returns the number of states copied, or -1 if they do not
+ * fit. The source is in hash order, so the copy is one sequential pass.
  */
 export function rehashTwoWordStates(
   source: Uint32Array,

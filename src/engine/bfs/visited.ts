@@ -27,7 +27,10 @@ const MAX_SEGMENT_SLOTS = 1 << 21;
 /** Extra slots at the end of a segment, because probing does not wrap around. */
 const OVERFLOW_SLOTS = 64;
 const MAX_LOAD_FACTOR = 0.75;
-/** Below this size segments double, because memory is cheaper than copying. */
+/**
+ * While the table is smaller than this size, a full segment doubles, because memory is cheaper than
+ * repeated copying.
+ */
 const SMALL_TABLE_BYTES = 2 ** 27;
 const GROWTH_FACTOR = 1.4;
 
@@ -101,8 +104,9 @@ export class StateTable {
   }
 
   /**
-   * Inserts the new ones among the first `count` states of `keys`, with `tag` (1 to 255). Writes
-   * their indices to `newIndices` and returns their number.
+   * Inserts the first `count` states of `keys` with the level tag `tag` (1 to 255), skipping states
+   * that are already present. Writes the indices of the new states to `newIndices` and returns how
+   * many there are.
    */
   addAll(keys: Uint32Array, count: number, tag: number, newIndices: Int32Array): number {
     if (this.words !== 2) return this.addAnyWidth(keys, count, tag, newIndices);
@@ -111,8 +115,8 @@ export class StateTable {
   }
 
   /**
-   * The general version of `addAll`, for states of any width. The two-word path is tested against
-   * it.
+   * The general version of `addAll`, for states of any number of words. Tests compare the fast path
+   * for two-word states with this version.
    */
   addAnyWidth(keys: Uint32Array, count: number, tag: number, newIndices: Int32Array): number {
     this.prepareBatch(keys, count, tag);
@@ -128,7 +132,10 @@ export class StateTable {
     this.prefetch(keys, count);
   }
 
-  /** Returns the state's tag, or 0 if the state is not in the table. */
+  /**
+   * Returns the state's tag (its breadth-first level plus one), or 0 if the state is not in the
+   * table.
+   */
   tagOf(key: Uint32Array, offset = 0): number {
     const hash = hashOf(key, offset, this.words);
     const segmentId = this.segmentAt(hash);
@@ -136,7 +143,7 @@ export class StateTable {
     return slotOffset < 0 ? 0 : this.data[segmentId]![slotOffset + this.words - 1]! >>> LEVEL_SHIFT;
   }
 
-  /** Calls `visit` with every state. The last word of each includes its tag. */
+  /** Calls `visit` with every stored state. The last word of each state includes its level tag. */
   forEach(visit: (data: Uint32Array, offset: number) => void): void {
     const { words } = this;
     for (const data of this.data) {
@@ -145,7 +152,10 @@ export class StateTable {
     }
   }
 
-  /** Returns whether the slot with this last word is empty or holds a forgotten state. */
+  /**
+   * Returns whether a hash-table slot, given its last word, can be overwritten: the slot is empty
+   * or holds a state of an old level that is no longer needed.
+   */
   private isFree(lastWord: number): boolean {
     return this.forgetsOldLevels
       ? lastWord >>> LEVEL_SHIFT !== this.tag
@@ -172,7 +182,8 @@ export class StateTable {
       segmentOf[i] = segmentId;
       slotOf[i] = slot * words;
     }
-    // The reads have their own loop: the shorter it is, the more cache misses overlap.
+    // The prefetching reads have their own loop, because a shorter loop lets more cache misses
+    // overlap.
     for (let i = 0; i < count; i++) sum = (sum + data[segmentOf[i]!]![slotOf[i]!]!) | 0;
     this.prefetchSum = sum;
   }
@@ -245,8 +256,8 @@ export class StateTable {
   }
 
   /**
-   * Returns the offset of the state or of the free slot for it, or -1 if the probe runs off the
-   * end.
+   * Returns the offset of the state, or of the free slot where the state belongs. Returns -1 if
+   * linear probing runs past the end of the segment.
    */
   private find(segmentId: number, start: number, keys: Uint32Array, keyOffset: number): number {
     const { words } = this;
@@ -343,7 +354,7 @@ export class StateTable {
 }
 
 function withDoubledCapacity(numbers: Float64Array): Float64Array<ArrayBuffer> {
-  const enlarged = new Float64Array(numbers.length * 2);
-  enlarged.set(numbers);
-  return enlarged;
+  const enlargedArray = new Float64Array(numbers.length * 2);
+  enlargedArray.set(numbers);
+  return enlargedArray;
 }

@@ -12,15 +12,21 @@ import type { ProposalOracle } from './proposal-oracle.js';
 import { UncountableError } from './proposal-oracle.js';
 
 export interface CountTotals {
-  /** The state counts by number of messages. */
+  /** A histogram of states by the number of messages sent. */
   readonly states: Float64Array;
-  /** The step counts by input. The last two entries count prepares and accepts. */
+  /**
+   * The number of steps for each acceptor input. The last two entries count the prepare and accept
+   * messages that leaders send.
+   */
   readonly counts: Float64Array;
   /** A histogram of states by out-degree. */
   readonly degrees: Float64Array;
 }
 
-/** The fraction of the leaders' choices that is done, from 0 to 1, and the memory in use. */
+/**
+ * The progress of counting: the fraction of the leaders' possible message sets that is done (0 to
+ * 1), and the bytes in use.
+ */
 export interface CountProgress {
   readonly done: number;
   readonly bytes: number;
@@ -41,7 +47,10 @@ interface LeaderChoices {
   readonly enabledProposals: number;
 }
 
-/** A branch's fraction of the total work, and the memory that its ancestors hold. */
+/**
+ * For one branch of the recursion: its fraction of the total work, and the bytes that its ancestor
+ * branches hold.
+ */
 interface BranchBudget {
   readonly workFraction: number;
   readonly bytes: number;
@@ -55,8 +64,8 @@ export class BallotCounter {
   statesSoFar = 0;
 
   /**
-   * `cycleLengths` groups the acceptors that must be in the same row. `checks` are evaluated while
-   * the highest ballot is unused.
+   * `cycleLengths` gives the sizes of the groups of acceptors that must share a local state.
+   * `checks` are evaluated on the states in which the highest ballot has not started.
    */
   constructor(
     private readonly space: StateSpace,
@@ -67,7 +76,8 @@ export class BallotCounter {
     private readonly claimWork: ClaimWork,
   ) {
     const { ballots, actions, values } = space.inputs;
-    // A list of classes is encoded as one number, which must be exact.
+    // The list of all acceptors' state classes is encoded as one number, which must not exceed the
+    // range of exact integers.
     if (
       Math.max(...order.stages.map(({ rows }) => rows.length)) ** cycleLengths.length >
       Number.MAX_SAFE_INTEGER
@@ -83,7 +93,10 @@ export class BallotCounter {
     };
   }
 
-  /** Counts all states, yielding periodically. Throws UncountableError. */
+  /**
+   * Counts all states, yielding periodically. Throws UncountableError if the state space cannot be
+   * counted.
+   */
   *totals(): Generator<CountProgress, CountTotals> {
     const initialCounts = this.createCounts(0, 1);
     initialCounts.add(new Int32Array(this.cycleLengths.length).fill(this.order.start), 0, 1);
@@ -112,8 +125,8 @@ export class BallotCounter {
   ): Generator<CountProgress, void> {
     const { ballots, values } = this.space.inputs;
     const bytes = budget.bytes + stateCounts.bytes;
-    // A work item covers the last two ballots. Every thread repeats the earlier ones, which are
-    // cheap in comparison.
+    // A work item, the unit that threads claim, covers the last two ballots. Every thread
+    // recomputes the lower ballots, which are cheap in comparison.
     if (ballot === ballots || (ballot === Math.max(0, ballots - 2) && !this.claimWork())) {
       if (ballot === ballots) this.addToTotals(stateCounts, leaderChoices);
       this.doneFraction += budget.workFraction;
@@ -183,8 +196,9 @@ export class BallotCounter {
   }
 
   /**
-   * Returns the counts after a stage in which acceptors may receive `input` (null for no message).
-   * `isFollowed` selects class lists by index.
+   * Returns the state counts after one stage (a ballot's prepare or accept), in which each acceptor
+   * may receive `input`, or nothing if `input` is null. `isFollowed` selects, by index, the lists
+   * of acceptor state classes to include.
    */
   private applyStage(
     stage: number,
@@ -213,8 +227,8 @@ export class BallotCounter {
   }
 
   /**
-   * Returns the mask of proposable values for each class list. Throws UncountableError if one of
-   * them is unsafe.
+   * Returns, for each list of acceptor state classes, the bit mask of the values that the leader
+   * may propose. Throws UncountableError if a proposable value is unsafe.
    */
   private proposableValues(
     ballot: number,

@@ -1,35 +1,49 @@
 /**
- * Checks on the acceptor's table that its inputs can be reordered by ballot: every row can also be
- * reached in the order prepare(1), accept(1, v), prepare(2), and so on. Each position in that order
- * is a stage. The rows that can occur before a stage are partitioned into classes with the same
- * future.
+ * Checks that an acceptor's inputs can be reordered by ballot: every row of its transition table
+ * (one row per local state) must also be reachable in the order prepare(1), accept(1, v),
+ * prepare(2), and so on. Each position in that order is called a stage. The rows that can occur
+ * before a stage are partitioned into classes of rows that behave identically from then on.
  */
 import type { MachineTable } from '../space/acceptor-table.js';
 import type { InputAlphabet } from '../space/inputs.js';
 import { lowestBit } from '../space/inputs.js';
 import type { LeaderTable } from '../space/leader-table.js';
 
-/** The classes of rows before one stage, which is a ballot's prepare or its accept. */
+/**
+ * The equivalence classes of acceptor states before one stage. A stage is the delivery of a
+ * ballot's prepare or accept message.
+ */
 export interface StagePartition {
-  /** A representative row for each class. */
+  /**
+   * A representative acceptor state for each equivalence class, as a row of the transition table.
+   */
   readonly rows: readonly number[];
-  /** For each class, the class after the stage if the acceptor receives nothing. */
+  /**
+   * For each class of acceptor states, the class after this stage if the acceptor receives no
+   * message.
+   */
   readonly classIfSkipped: readonly number[];
   /**
-   * For each class and input of the stage (one prepare, or one accept per value), the class after
-   * receiving it, or -1 if it changes nothing.
+   * For each class of acceptor states and each input of the stage (one prepare, or one accept per
+   * value), the class after the acceptor receives the input, or -1 if the input changes nothing.
    */
   readonly classIfTaken: readonly (readonly number[])[];
 }
 
 export interface BallotOrder {
-  /** Two partitions per ballot, and a final one. */
+  /**
+   * The partitions of acceptor states into classes: one before each ballot's prepare, one before
+   * each ballot's accept, and a final one.
+   */
   readonly stages: readonly StagePartition[];
-  /** The class of the initial row. */
+  /** The equivalence class of the acceptor's initial state. */
   readonly start: number;
 }
 
-/** Returns the inputs of a stage. */
+/**
+ * Returns the acceptor inputs of a stage: a ballot's prepare in an even stage, and its accepts in
+ * an odd stage.
+ */
 export function inputsOfStage(
   { ballots, values }: Pick<InputAlphabet, 'ballots' | 'values'>,
   stage: number,
@@ -41,8 +55,8 @@ export function inputsOfStage(
 }
 
 /**
- * Builds the stage partitions. Returns null if some row is not reachable in ballot order, or has a
- * step that counting cannot handle.
+ * Partitions the acceptor's states into classes for each stage. Returns null if some state is not
+ * reachable by inputs in ballot order, or has a step that counting cannot handle.
  */
 export function buildBallotOrder(
   table: MachineTable,
@@ -77,8 +91,8 @@ export function buildBallotOrder(
               ? nextClassOf.get(table.next[row * inputs.actions.length + input]!)!
               : -1,
           );
-      // What is observable: at the end, the enabled steps; before an accept, the promises that its
-      // leader sees.
+      // Acceptor states in one class must look the same from outside. At the end, they must enable
+      // the same steps. Before an accept, they must show the same promises to the ballot's leader.
       const observation = isEnd
         ? table.changes[row]!
         : stage % 2 === 1
@@ -99,9 +113,9 @@ export function buildBallotOrder(
 }
 
 /**
- * Returns the rows that can occur before each stage and at the end. Returns null if other rows
- * exist, if two input sets lead to the same row, or if an out-of-order step leads to the row of a
- * different input set.
+ * Returns the acceptor states (transition-table rows) that can occur before each stage and at the
+ * end. Returns null if the table has further states, if two sets of inputs lead to the same state,
+ * or if the order of the inputs affects the resulting state.
  */
 function findRowsByStage(
   { rows, next, changes }: MachineTable,
@@ -109,9 +123,12 @@ function findRowsByStage(
   startRow: number,
 ): number[][] | null {
   const inputCount = inputs.actions.length;
-  const unreached = -1;
-  /** For each row, the mask of the inputs that lead to it. */
-  const inputSets = new Int32Array(rows.length).fill(unreached);
+  const unreachedMarker = -1;
+  /**
+   * For each acceptor state (transition-table row), the bit mask of the inputs that lead to that
+   * state.
+   */
+  const inputSets = new Int32Array(rows.length).fill(unreachedMarker);
   inputSets[startRow] = 0;
   const rowsByStage = [[startRow]];
   for (let stage = 0; stage < 2 * inputs.ballots; stage++) {
@@ -120,7 +137,7 @@ function findRowsByStage(
       for (const input of inputsOfStage(inputs, stage)) {
         if (((changes[row]! >>> input) & 1) === 0) continue;
         const nextRow = next[row * inputCount + input]!;
-        if (inputSets[nextRow] !== unreached) return null;
+        if (inputSets[nextRow] !== unreachedMarker) return null;
         inputSets[nextRow] = inputSets[row]! | (1 << input);
         stageRows.push(nextRow);
       }
@@ -132,18 +149,19 @@ function findRowsByStage(
       changes[row]!,
       (input) => inputSets[next[row * inputCount + input]!] === (inputSets[row]! | (1 << input)),
     );
-  return inputSets.includes(unreached) || !rows.every((_, row) => isClosed(row))
+  return inputSets.includes(unreachedMarker) || !rows.every((_, row) => isClosed(row))
     ? null
     : rowsByStage;
 }
 
 /**
- * Returns whether the row behaves as counting assumes:
+ * Returns whether an acceptor state (transition-table row) behaves as counting assumes. A proposal
+ * is "settled" if the acceptor voted for it or can no longer vote in its ballot.
  *
- * - a promise is seen only by the leader of its ballot, and an accept adds only its vote;
- * - no step is spontaneous or violates a step invariant;
- * - whatever is settled stays settled;
- * - in a ballot with a vote, exactly the voted proposals are settled.
+ * - A promise is seen only by the leader of its ballot, and an accept adds only its vote.
+ * - No step is spontaneous or violates a step invariant.
+ * - A settled proposal stays settled.
+ * - In a ballot with a vote, exactly the voted proposals are settled.
  */
 function isRowCountable(
   { next, changes, votes, settled, violatingInputs }: MachineTable,

@@ -17,7 +17,10 @@ import { Sweep } from '../sweep/sweep.js';
 import { countStates } from './count.js';
 import { cycleTypes } from './cycles.js';
 
-/** Explores by counting, or returns null if the space cannot be counted. */
+/**
+ * Explores the protocol with the counting strategy, or returns null if its states cannot be
+ * counted.
+ */
 function exploreByCounting(protocol: Synod, options: ExploreOptions = {}): Exploration | null {
   const plan = planExploration(protocol, options);
   const countResult = runToCompletion(countStates(plan.space, plan.goal, Infinity));
@@ -30,7 +33,10 @@ function exploreBySweeping(protocol: Synod, options: ExploreOptions = {}): Explo
   return buildExploration(plan, sweeper.combine([runToCompletion(sweeper.run())]));
 }
 
-/** Drops the memory use, which differs between strategies. */
+/**
+ * Removes the memory use from an exploration result, because it differs between exploration
+ * strategies.
+ */
 const withoutMemoryUse = ({ bytes: _, ...exploration }: Exploration): unknown => exploration;
 const SYMMETRIES = ['none', 'acceptors', 'values', 'full'] as const;
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
@@ -145,7 +151,10 @@ describe('counts of large spaces', () => {
     },
   );
 
-  /** These numbers were computed without the tables, from each acceptor's last voting ballot. */
+  /**
+   * The expected state counts were computed independently of the engine's transition tables, from
+   * the last ballot in which each acceptor voted.
+   */
   it.each([
     [5, 4, 2, 226_489_358_465, 1_001_028_437],
     ...(RUN_SLOW_TESTS ? [[5, 5, 2, 124_241_900_268_705, 526_133_751_351] as const] : []),

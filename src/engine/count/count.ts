@@ -31,8 +31,8 @@ import type { ClaimWork, CountTotals } from './ballot-counter.js';
 import { BallotCounter } from './ballot-counter.js';
 
 /**
- * Counts the space, yielding periodically. Returns null if it cannot be counted within `maxBytes`,
- * or if a property might be violated.
+ * Counts the states of the space, yielding periodically. Returns null if they cannot be counted
+ * within `maxBytes`, or if a property might be violated.
  */
 export function* countStates(
   space: StateSpace,
@@ -88,8 +88,8 @@ export function* countShare(
 }
 
 /**
- * Returns the ballot order, or null if the acceptors are not identical, do more than answer
- * messages, or a leader may propose twice in a ballot.
+ * Returns the acceptor's state classes in ballot order. Returns null if the acceptors differ from
+ * each other, if they do more than answer messages, or if a leader may propose twice in a ballot.
  */
 function findBallotOrder({
   protocol,
@@ -131,8 +131,8 @@ function findBallotOrder({
 }
 
 /**
- * Returns the check to run while the highest ballot is unused. Throws UncountableError unless the
- * property is FreshBallotDecides or always holds.
+ * Returns the property's check, to be run on states in which the highest ballot has not started.
+ * Throws UncountableError unless the property is FreshBallotDecides or always holds.
  */
 function freshBallotCheck(space: StateSpace, property: Property): StateCheck {
   const check = createStateCheck(space, property);
@@ -211,12 +211,12 @@ function* countByCycleType(
       claimWork,
     );
     const totals = counter.totals();
-    for (let next = totals.next(); ; next = totals.next()) {
-      if (next.done) {
-        totalsByType.push(next.value);
+    for (let iteration = totals.next(); ; iteration = totals.next()) {
+      if (iteration.done) {
+        totalsByType.push(iteration.value);
         break;
       }
-      const { done, bytes } = next.value;
+      const { done, bytes } = iteration.value;
       peakBytes = Math.max(peakBytes, bytes);
       if (peakBytes > maxBytes) throw new UncountableError();
       yield {

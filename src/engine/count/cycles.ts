@@ -4,8 +4,8 @@
  */
 
 /**
- * The permutations with these cycle lengths. In a state that they fix, all acceptors of a cycle are
- * in the same row.
+ * The set of acceptor permutations with given cycle lengths. In a cluster state that such a
+ * permutation leaves unchanged, all acceptors of a cycle have the same local state.
  */
 export interface CycleType {
   readonly cycleLengths: readonly number[];
@@ -17,15 +17,19 @@ const factorial = (size: number): bigint => (size < 2 ? 1n : BigInt(size) * fact
 const integerPartitions = (size: number, maxPart = size): number[][] =>
   size === 0
     ? [[]]
-    : Array.from({ length: Math.min(size, maxPart) }, (_, index) => index + 1).flatMap((first) =>
-        integerPartitions(size - first, first).map((otherParts) => [first, ...otherParts]),
+    : Array.from({ length: Math.min(size, maxPart) }, (_, index) => index + 1).flatMap(
+        (firstPart) =>
+          integerPartitions(size - firstPart, firstPart).map((otherParts) => [
+            firstPart,
+            ...otherParts,
+          ]),
       );
 
 /** Returns all cycle types of permutations of the acceptors. The first is the identity. */
 export function cycleTypes(acceptorCount: number): CycleType[] {
   return integerPartitions(acceptorCount).map((cycleLengths): CycleType => {
     const centralizerSize = [...new Set(cycleLengths)].reduce((product, length) => {
-      const count = cycleLengths.filter((other) => other === length).length;
+      const count = cycleLengths.filter((otherLength) => otherLength === length).length;
       return product * BigInt(length) ** BigInt(count) * factorial(count);
     }, 1n);
     return { cycleLengths, permutationCount: factorial(acceptorCount) / centralizerSize };

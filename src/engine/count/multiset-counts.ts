@@ -1,15 +1,20 @@
 /**
- * Counts states by the row classes of their acceptors and by the number of messages sent. Acceptors
- * are interchangeable, so a list of classes is sorted and encoded as one number, which represents
- * all its orders. One list element can stand for a cycle of several acceptors (see cycles.ts).
+ * Counts cluster states by the equivalence classes of their acceptors' local states and by the
+ * number of messages sent. Acceptors are interchangeable, so a list of classes is sorted and
+ * encoded as one number, which represents all orderings of the list. One list element can stand for
+ * a permutation cycle of several acceptors (see cycles.ts).
  */
 
-/** The number of acceptors that each list element stands for. Equal lengths are adjacent. */
+/**
+ * For each element of a list of acceptor state classes, the number of acceptors that the element
+ * stands for. Equal numbers are adjacent.
+ */
 export type CycleLengths = readonly number[];
 
 /**
- * Receives one outcome of a stage: the source slot, the new classes, the number of messages added,
- * and the number of symmetric ways to get there.
+ * Receives one outcome of delivering a message to some acceptors: the offset of the source counts,
+ * the acceptors' new state classes, the number of messages added, and the number of symmetric ways
+ * to reach the outcome.
  */
 export type OutcomeVisitor = (
   slot: number,
@@ -20,11 +25,17 @@ export type OutcomeVisitor = (
 
 export class MultisetCounts {
   private readonly slots = new Map<number, number>();
-  /** For each slot, the state counts by number of messages. */
+  /**
+   * One histogram of states by message count for each list of acceptor state classes, stored
+   * consecutively.
+   */
   private sums = new Float64Array(0);
   private readonly sorted: Int32Array;
 
-  /** `classCount` is the number of classes. Every message count is less than `lengthCount`. */
+  /**
+   * `classCount` is the number of equivalence classes of acceptor states. `lengthCount` is an
+   * exclusive upper bound on the number of messages in a state.
+   */
   constructor(
     private readonly cycleLengths: CycleLengths,
     private readonly classCount: number,
@@ -33,7 +44,10 @@ export class MultisetCounts {
     this.sorted = new Int32Array(cycleLengths.length);
   }
 
-  /** Returns the offset in `sums` of this list's counts, and allocates it if needed. */
+  /**
+   * Returns the offset in `sums` of the histogram for this list of acceptor state classes.
+   * Allocates the histogram if needed.
+   */
   private slotOf(classList: Int32Array): number {
     const { cycleLengths, classCount, lengthCount, slots, sorted } = this;
     for (let position = 0; position < classList.length; position++) {
@@ -56,9 +70,9 @@ export class MultisetCounts {
     if (slot === undefined) {
       slots.set(key, (slot = slots.size * lengthCount));
       if (slot >= this.sums.length) {
-        const enlarged = new Float64Array(Math.max(16 * lengthCount, 2 * this.sums.length));
-        enlarged.set(this.sums);
-        this.sums = enlarged;
+        const enlargedSums = new Float64Array(Math.max(16 * lengthCount, 2 * this.sums.length));
+        enlargedSums.set(this.sums);
+        this.sums = enlargedSums;
       }
     }
     return slot;
@@ -70,8 +84,8 @@ export class MultisetCounts {
   }
 
   /**
-   * Adds the counts at `sourceSlot` of another table, shifted by `addedMessages` and multiplied by
-   * `multiplicity`.
+   * Adds the histogram at `sourceSlot` of another table to the histogram of `classList`, shifted by
+   * `addedMessages` and multiplied by `multiplicity`.
    */
   addFrom(
     source: MultisetCounts,
@@ -87,7 +101,7 @@ export class MultisetCounts {
       sums[target + length]! += states[sourceSlot + length]! * multiplicity;
   }
 
-  /** Calls `visit` with each list of classes and the slot of its counts. */
+  /** Calls `visit` with each list of acceptor state classes and the offset of its histogram. */
   forEach(visit: (classList: Int32Array, slot: number) => void): void {
     const classList = new Int32Array(this.cycleLengths.length);
     this.slots.forEach((slot, key) => {
@@ -101,8 +115,8 @@ export class MultisetCounts {
   }
 
   /**
-   * Adds a slot's counts to the histogram `states`, shifted by `extraMessages`. Returns their
-   * total.
+   * Adds the histogram at offset `slot` to the histogram `states`, shifted by `extraMessages`.
+   * Returns the number of states added.
    */
   addTo(states: Float64Array, slot: number, extraMessages: number): number {
     const { sums, lengthCount } = this;
@@ -114,7 +128,7 @@ export class MultisetCounts {
     return slotTotal;
   }
 
-  /** The approximate memory use. */
+  /** The approximate memory use, in bytes. */
   get bytes(): number {
     return this.sums.byteLength + this.slots.size * 32;
   }
@@ -128,8 +142,8 @@ export class MultisetCounts {
 }
 
 /**
- * Returns a function that visits, for a list of classes, every way in which some acceptors take a
- * step and the others do not.
+ * Returns a function that, given the state classes of all acceptors, visits every outcome in which
+ * some acceptors receive a message and the remaining acceptors do not.
  */
 export function createStageBrancher(
   cycleLengths: CycleLengths,
@@ -139,8 +153,9 @@ export function createStageBrancher(
 ): (classList: Int32Array, slot: number) => void {
   const nextClasses = new Int32Array(cycleLengths.length);
   /**
-   * `runLength` counts the preceding elements of the same class, and `steppedCount` those of them
-   * that take the step. Stepping elements always come first.
+   * Recursively chooses which acceptors receive the message. `runLength` counts the preceding list
+   * elements of the same class, and `steppedCount` counts how many of those receive it. Within a
+   * class, the receiving elements always come first.
    */
   const branch = (
     classList: Int32Array,
@@ -172,8 +187,9 @@ export function createStageBrancher(
         );
       }
       nextClasses[position] = classIfSkipped[classId]!;
-      // k of n identical elements can step in n! / (k! (n - k)!) ways. Each element that does not
-      // step contributes one factor.
+      // There are n! / (k! (n - k)!) ways to choose which k of n identical acceptors receive the
+      // message. Each acceptor that does not receive it contributes one factor of this binomial
+      // coefficient.
       multiplicity = (multiplicity * (runLength + 1)) / (runLength + 1 - steppedCount);
     }
     visit(slot, nextClasses, addedMessages, multiplicity);

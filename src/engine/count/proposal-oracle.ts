@@ -1,35 +1,50 @@
 /**
  * Computes the values that a ballot's leader may propose, from the number of acceptors in each
- * promise class. It also verifies the two conditions that counting needs: more promises never
- * disable a proposal, and each proposal is safe, because a quorum rules out every other value in
- * lower ballots. Both are checked only for promise combinations that occur, and a failure throws
- * UncountableError.
+ * promise class (the acceptor states that show the leader the same promises). Also verifies the two
+ * conditions that counting needs. First, more promises never disable a proposal. Second, each
+ * proposal is safe, because a quorum rules out every other value in lower ballots. Both conditions
+ * are checked only for combinations of promises that occur, and a failure throws UncountableError.
  */
 import { bitsInQuorum } from '../invariants/masks.js';
 import type { MaskCombiner } from '../invariants/masks.js';
 import type { MachineTable } from '../space/acceptor-table.js';
 import type { StateSpace } from '../space/space.js';
 
-/** Signals that the space cannot be counted, and must be swept or searched. */
+/**
+ * Signals that the states cannot be counted combinatorially, so the engine must enumerate them by a
+ * bitset sweep or by breadth-first search.
+ */
 export class UncountableError extends Error {
   override readonly name = 'Uncountable';
 }
 
-/** The number of acceptors in each promise class. */
+/**
+ * The number of acceptors in each promise class. A promise class is a set of acceptor states that
+ * show the leader the same promises.
+ */
 export type PromiseClassCounts = Int32Array;
 
 export class ProposalOracle {
-  /** Maps each row to its promise class, numbered from 0. */
+  /**
+   * Maps each acceptor state (transition-table row) to its promise class. States that show the
+   * leader the same promises share a class. Classes are numbered from 0.
+   */
   readonly promiseClassByRow: Int32Array;
-  /** The number of promise classes. */
+  /**
+   * The number of promise classes, that is, of distinct sets of promises that one acceptor can show
+   * the leader.
+   */
   readonly classCount: number;
   /**
-   * A representative row of each class. `settled` has the proposals that all rows of the class have
-   * settled.
+   * A representative acceptor state for each promise class. `settled` holds, for each class, the
+   * proposals that the acceptor has voted for or can no longer vote on in all states of the class.
    */
   private readonly representativeRows: number[] = [];
   private readonly settled: number[] = [];
-  /** The class changes that this ballot's prepare causes, as [after, before]. */
+  /**
+   * The changes of promise class that this ballot's prepare message can cause in an acceptor, as
+   * pairs [new class, old class].
+   */
   private readonly classChanges: (readonly [number, number])[];
   private readonly allowedCache = new Map<number, number>();
   private readonly safeKeys = new Set<number>();
@@ -76,7 +91,10 @@ export class ProposalOracle {
     return promiseCounts.reduce((key, count) => key * (this.space.tables.length + 1) + count, 0);
   }
 
-  /** Expands the class counts to one element of `valueByClass` per acceptor. */
+  /**
+   * Returns one array element per acceptor, by repeating each element of `valueByClass` as often as
+   * there are acceptors in that promise class.
+   */
   private byAcceptor(
     promiseCounts: PromiseClassCounts,
     valueByClass: readonly number[],
@@ -89,22 +107,23 @@ export class ProposalOracle {
   }
 
   /**
-   * Returns the mask of the values that the leader may propose first, once it has sent its prepare.
+   * Returns the bit mask of the values that the leader may propose, when it has sent its prepare
+   * message and has not proposed anything yet.
    */
   allowedValues(promiseCounts: PromiseClassCounts): number {
     const key = this.keyOf(promiseCounts);
-    const cached = this.allowedCache.get(key);
-    if (cached !== undefined) return cached;
+    const cachedValues = this.allowedCache.get(key);
+    if (cachedValues !== undefined) return cachedValues;
     const values = this.space.leader.allowedValues(
       this.ballot,
       1 << (this.ballot - 1),
       this.byAcceptor(promiseCounts, this.representativeRows),
     );
-    for (const [after, before] of this.classChanges) {
-      if (promiseCounts[after] === 0 || after === before) continue;
+    for (const [classAfter, classBefore] of this.classChanges) {
+      if (promiseCounts[classAfter] === 0 || classAfter === classBefore) continue;
       const earlierCounts = promiseCounts.slice();
-      earlierCounts[after]!--;
-      earlierCounts[before]!++;
+      earlierCounts[classAfter]!--;
+      earlierCounts[classBefore]!++;
       if ((this.allowedValues(earlierCounts) & ~values) !== 0) throw new UncountableError();
     }
     this.allowedCache.set(key, values);
@@ -112,22 +131,28 @@ export class ProposalOracle {
   }
 
   /**
-   * Throws UncountableError if another value may still be chosen in a lower ballot. `proposals` is
-   * the mask of the proposals of lower ballots.
+   * Checks that proposing `value` is safe. Throws UncountableError if a different value may still
+   * be chosen in a lower ballot. `proposals` is the bit mask of the proposals made in lower
+   * ballots.
    */
   assertSafe(promiseCounts: PromiseClassCounts, value: number, proposals: number): void {
     const { values } = this.space.inputs;
     const key = (this.keyOf(promiseCounts) * values + value) * 2 ** ((this.ballot - 1) * values);
     if (key + proposals > Number.MAX_SAFE_INTEGER) throw new UncountableError();
     if (this.safeKeys.has(key + proposals)) return;
-    let mustBeSettled = 0;
-    // An earlier proposal of the same value was safe, which covers all ballots below it.
+    let requiredSettledMask = 0;
+    // Stop at a lower ballot that proposed the same value: that proposal was already checked
+    // against all ballots below it.
     for (let lowerBallot = this.ballot - 2; lowerBallot >= 0; lowerBallot--) {
       const bit = 1 << (lowerBallot * values + value);
-      mustBeSettled |= bit;
+      requiredSettledMask |= bit;
       if ((proposals & bit) !== 0) break;
     }
-    if ((mustBeSettled & ~this.settledByQuorum(this.byAcceptor(promiseCounts, this.settled))) !== 0)
+    if (
+      (requiredSettledMask &
+        ~this.settledByQuorum(this.byAcceptor(promiseCounts, this.settled))) !==
+      0
+    )
       throw new UncountableError();
     this.safeKeys.add(key + proposals);
   }

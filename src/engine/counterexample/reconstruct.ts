@@ -1,8 +1,8 @@
 /**
- * Reconstructs a shortest path to a state without parent pointers, using only the level of each
- * visited state. It generates all candidate predecessors and keeps those that were visited one
- * level lower and do lead to the state. The smallest is chosen, so the path does not depend on the
- * search order.
+ * Reconstructs a shortest path to a state without parent pointers, using only the breadth-first
+ * level of each visited state. Each step generates all candidate predecessors and keeps those that
+ * were visited one level lower and really lead to the state. The smallest remaining predecessor is
+ * chosen, so the path does not depend on the search order.
  */
 import { blockOf, rowOffsetInBlock, entryRange, representativeRow } from '../space/blocks.js';
 import { deliverableInputs, lowestBit } from '../space/inputs.js';
@@ -13,8 +13,8 @@ import { isKeyGreater } from '../invariants/property-monitor.js';
 import type { LevelFilter } from '../bfs/level-queue.js';
 
 /**
- * Returns the packed states on a shortest path to `key`, which is in `level`. The start state is
- * omitted.
+ * Returns the packed states on a shortest path to the state `key`, which is in breadth-first level
+ * `level`. The start state is omitted.
  */
 export function reconstructPath(
   space: StateSpace,
@@ -40,16 +40,17 @@ function findPredecessor(
     (candidate) => canonicalKeyOf(space, candidate) ?? [],
   );
   const targetKey = key.join();
-  const smallest = filterInLevel(candidateKeys, level)
+  const smallestPredecessor = filterInLevel(candidateKeys, level)
     .sort((left, right) => (isKeyGreater(left, 0, right) ? 1 : -1))
     .find((state) => {
       const { sentMessages, rows } = stateFromKey(space, state);
       return successorsOf(space, sentMessages, rows).some(
-        (next) => canonicalKeyOf(space, next)?.join() === targetKey,
+        (successor) => canonicalKeyOf(space, successor)?.join() === targetKey,
       );
     });
-  if (smallest === undefined) throw new Error(`no state of level ${level} leads to ${targetKey}`);
-  return smallest;
+  if (smallestPredecessor === undefined)
+    throw new Error(`no state of level ${level} leads to ${targetKey}`);
+  return smallestPredecessor;
 }
 
 /** Yields a superset of the state's predecessors. */
@@ -97,8 +98,9 @@ function* candidatePredecessors(
 }
 
 /**
- * Undoes row merging across a proposal. For each acceptor, takes one row from each class that was
- * distinct before the proposal, and returns all combinations.
+ * Undoes the merging of equivalent acceptor states that a proposal caused. For each acceptor, finds
+ * the local states that were still distinct before the proposal, and returns all combinations of
+ * these states.
  */
 function unmergeRows(
   { blocks, inputs, canonical }: StateSpace,

@@ -4,21 +4,31 @@ import { blockers } from '../../../model/synod.js';
 import type { Run } from './run.js';
 import { replayActions } from './run.js';
 
-/** Returns whether the later action must stay after the earlier one. */
-function dependsOn(later: Action, earlier: Action): boolean {
-  if ('acceptor' in later && 'acceptor' in earlier && later.acceptor === earlier.acceptor)
+/**
+ * Returns whether `laterAction` depends on `earlierAction`, so that the two must not be swapped.
+ */
+function dependsOn(laterAction: Action, earlierAction: Action): boolean {
+  if (
+    'acceptor' in laterAction &&
+    'acceptor' in earlierAction &&
+    laterAction.acceptor === earlierAction.acceptor
+  )
     return true;
-  if (later.kind === 'learn') return earlier.kind === 'vote';
-  if (later.kind === 'promise')
-    return earlier.kind === 'prepare' && earlier.ballot === later.ballot;
-  if (later.kind === 'vote')
+  if (laterAction.kind === 'learn') return earlierAction.kind === 'vote';
+  if (laterAction.kind === 'promise')
+    return earlierAction.kind === 'prepare' && earlierAction.ballot === laterAction.ballot;
+  if (laterAction.kind === 'vote')
     return (
-      earlier.kind === 'accept' && earlier.ballot === later.ballot && earlier.value === later.value
+      earlierAction.kind === 'accept' &&
+      earlierAction.ballot === laterAction.ballot &&
+      earlierAction.value === laterAction.value
     );
-  // Some mutants also count promises of lower ballots.
-  if (later.kind === 'accept')
+  // A proposal also depends on the promises of lower ballots, because some buggy leaders count
+  // those promises toward their quorum.
+  if (laterAction.kind === 'accept')
     return (
-      (earlier.kind === 'promise' || earlier.kind === 'prepare') && earlier.ballot <= later.ballot
+      (earlierAction.kind === 'promise' || earlierAction.kind === 'prepare') &&
+      earlierAction.ballot <= laterAction.ballot
     );
   return false;
 }
@@ -27,27 +37,30 @@ const ballotOf = (action: Action | undefined): number | undefined =>
   action !== undefined && 'ballot' in action ? action.ballot : undefined;
 
 /**
- * Stays with one ballot for as long as possible, then takes the earliest ready action, preferring
- * one that is not a prepare. The last action stays last.
+ * Reorders the actions so that those of one ballot stay together for as long as their dependencies
+ * allow. Then it continues with the earliest action that has no pending dependency, preferring one
+ * that is not a prepare. The last action stays last.
  */
 function groupByBallot(actions: readonly Action[]): Action[] {
-  const remaining = [...actions.keys()];
-  const ordered: Action[] = [];
+  const remainingIndices = [...actions.keys()];
+  const orderedActions: Action[] = [];
   const isReady = (index: number): boolean =>
-    remaining.every((other) => other >= index || !dependsOn(actions[index]!, actions[other]!));
-  while (remaining.length > 0) {
-    const readyIndices = remaining.filter(
-      (index) => (index !== actions.length - 1 || remaining.length === 1) && isReady(index),
+    remainingIndices.every(
+      (otherIndex) => otherIndex >= index || !dependsOn(actions[index]!, actions[otherIndex]!),
     );
-    const nonPrepares = readyIndices.filter((index) => actions[index]!.kind !== 'prepare');
+  while (remainingIndices.length > 0) {
+    const readyIndices = remainingIndices.filter(
+      (index) => (index !== actions.length - 1 || remainingIndices.length === 1) && isReady(index),
+    );
+    const nonPrepareIndices = readyIndices.filter((index) => actions[index]!.kind !== 'prepare');
     const sameBallotIndex = readyIndices.find(
-      (index) => ballotOf(actions[index]) === ballotOf(ordered.at(-1)),
+      (index) => ballotOf(actions[index]) === ballotOf(orderedActions.at(-1)),
     );
-    const next = sameBallotIndex ?? nonPrepares[0] ?? readyIndices[0]!;
-    ordered.push(actions[next]!);
-    remaining.splice(remaining.indexOf(next), 1);
+    const nextIndex = sameBallotIndex ?? nonPrepareIndices[0] ?? readyIndices[0]!;
+    orderedActions.push(actions[nextIndex]!);
+    remainingIndices.splice(remainingIndices.indexOf(nextIndex), 1);
   }
-  return ordered;
+  return orderedActions;
 }
 
 /** Returns the reordered run, or the original if the new order would not end in the same state. */

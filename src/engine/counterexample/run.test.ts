@@ -83,7 +83,8 @@ describe('exploration from a given state', () => {
     };
     const result = explore(protocol, { start: stateWithLostVote });
     expect(result.verdict).toBe('unsafe');
-    // The actions are prepare(2), two promises, accept(2, y) and two votes.
+    // The six actions of the counterexample are prepare(2), two promises, accept(2, y) and two
+    // votes.
     expect(
       result.properties.find(({ name }) => name === 'Agreement')!.run!.transitions.length,
     ).toBe(6);

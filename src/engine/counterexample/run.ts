@@ -20,7 +20,7 @@ export interface Run {
 
 /**
  * Returns a shortest run from the start state to the finding, including the violating step. If the
- * exploration started with all prepares sent, the run begins with them.
+ * exploration started with all prepare messages already sent, the run begins with those prepares.
  */
 export function buildCounterexample(
   space: StateSpace,
@@ -41,12 +41,12 @@ export function buildCounterexample(
     finding.key,
     isStepInvariant ? finding.length - 1 : finding.length,
   )) {
-    const next = successorsOf(space, state.sentMessages, state.rows).find(
+    const successor = successorsOf(space, state.sentMessages, state.rows).find(
       (candidate) => canonicalKeyOf(space, candidate)?.join() === targetKey.join(),
     );
-    if (next === undefined) throw new Error(`the way to ${targetKey.join()} is lost`);
-    actions.push(next.action);
-    state = next;
+    if (successor === undefined) throw new Error(`the way to ${targetKey.join()} is lost`);
+    actions.push(successor.action);
+    state = successor;
   }
   if (isStepInvariant) actions.push(findViolatingStep(space, finding, state));
   return replayActions(space, decodeCluster(space, start.sentMessages, start.rows), actions);

@@ -6,12 +6,15 @@ import { minimizeList } from '../../base/minimize.js';
 
 type Invariant = StateInvariant | StepInvariant;
 
-/** The budget of replayed actions for shortening one run, which takes a second or two. */
+/**
+ * The maximum number of actions to replay while shortening one counterexample. Replaying this many
+ * takes a second or two.
+ */
 const MAX_REPLAYED_ACTIONS = 200_000;
 
 /**
- * Returns the actions needed for the last one to violate the property. A very long run may keep
- * some unneeded actions.
+ * Removes the actions that are not needed to violate the property, and returns the remaining
+ * actions. A very long run may keep some unneeded actions.
  */
 export function shortenCounterexample(
   protocol: Synod,
@@ -30,8 +33,8 @@ export function shortenCounterexample(
 }
 
 /**
- * Returns the number of actions after which the property is first violated. Returns null if it
- * never is, or if an earlier action is not enabled.
+ * Returns the number of actions after which the property is first violated. Returns null if the
+ * property is never violated, or if an action before the violation is not enabled.
  */
 function lengthToViolation(
   protocol: Synod,

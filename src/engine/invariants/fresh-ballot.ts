@@ -1,7 +1,8 @@
 /**
- * Checks FreshBallotDecides on the tables by running the highest ballot alone with each live set of
- * acceptors. The outcome depends on only a few features of each row, so results are cached.
- * invariants.slow.test.ts compares the check with the model's definition.
+ * Checks the property FreshBallotDecides on the transition tables, by running the highest ballot
+ * alone with each set of live acceptors. The outcome depends on only a few features of each
+ * acceptor's state, so results are cached. invariants.slow.test.ts compares the check with the
+ * model's definition.
  */
 import { liveSets } from '../../../model/properties/possibility.js';
 import { includesQuorum, membersOf } from '../../../model/quorum.js';
@@ -21,8 +22,8 @@ export const isHighestBallotUnused = (
   0;
 
 /**
- * Returns a check that passes if the highest ballot is already used, or chooses a value with every
- * live set.
+ * Returns the check for FreshBallotDecides. It passes if the highest ballot has already started, or
+ * if running that ballot chooses a value with every set of live acceptors.
  */
 export function createFreshBallotCheck(
   space: StateSpace,
@@ -44,35 +45,36 @@ export function createFreshBallotCheck(
   };
   const rowsAfterPrepare = new Int32Array(tables.length);
   /**
-   * Returns 1 if the acceptor in this row would vote for the value in the highest ballot, else 0.
+   * Returns 1 if the acceptor, in local state `row`, would vote for the value in the highest
+   * ballot, and 0 otherwise.
    */
   const wouldVote = (acceptor: number, row: number, value: number): number => {
     const bit = (ballots - 1) * values + value;
     return (tables[acceptor]!.votes[step(acceptor, row, ballots + bit)]! >>> bit) & 1;
   };
   /**
-   * Values chosen earlier count as decided in a replicated log, where acceptors may have trimmed
-   * them.
+   * In a replicated log, a slot with an already chosen value counts as decided, because acceptors
+   * may have compacted that slot.
    */
-  const alreadyChosen = protocol.slots === undefined ? () => 0 : chosenValuesReader(space);
-  const decides = (rows: Int32Array, liveAcceptors: Int32Array): boolean => {
+  const readChosenValues = protocol.slots === undefined ? () => 0 : chosenValuesReader(space);
+  const reachesDecision = (rows: Int32Array, liveAcceptors: Int32Array): boolean => {
     rowsAfterPrepare.set(rows);
     for (const acceptor of liveAcceptors)
       rowsAfterPrepare[acceptor] = step(acceptor, rows[acceptor]!, ballots - 1);
     const allowedValues = leader.allowedValues(ballots, prepareBit, rowsAfterPrepare);
-    let chosenMask = alreadyChosen(rows);
+    let chosenMask = readChosenValues(rows);
     for (let value = 0; value < values; value++) {
       if (!((allowedValues >> value) & 1)) continue;
-      let voters = 0;
+      let voterMask = 0;
       for (const acceptor of liveAcceptors)
-        voters |= wouldVote(acceptor, rowsAfterPrepare[acceptor]!, value) << acceptor;
-      if (includesQuorum(protocol.quorums.phase2, voters)) chosenMask |= 1 << value;
+        voterMask |= wouldVote(acceptor, rowsAfterPrepare[acceptor]!, value) << acceptor;
+      if (includesQuorum(protocol.quorums.phase2, voterMask)) chosenMask |= 1 << value;
     }
     return slotMasks.every((slot) => (chosenMask & slot) !== 0);
   };
   /**
-   * Classifies rows by what matters here: the promises before and after the prepare, and the votes
-   * that would follow.
+   * Groups acceptor states that behave identically in the highest ballot: they show the same
+   * promises before and after its prepare, and would cast the same votes.
    */
   const classIds = new Map<string, number>();
   const classByRow = tables.map(({ rows }) => new Int32Array(rows.length).fill(-1));
@@ -87,11 +89,14 @@ export function createFreshBallotCheck(
     if (!classIds.has(signature)) classIds.set(signature, classIds.size);
     return classIds.get(signature)!;
   };
-  /** With more classes than this, a cache key with one digit per acceptor would not be exact. */
+  /**
+   * The maximum number of acceptor state classes for which the cache key, a number with one digit
+   * per acceptor, is still an exact integer.
+   */
   const maxClasses = Math.floor(2 ** (52 / tables.length));
   const resultCache = new Map<number, boolean>();
   const decidesWithEveryLiveSet = (rows: Int32Array): boolean =>
-    liveAcceptorSets.every((liveAcceptors) => decides(rows, liveAcceptors));
+    liveAcceptorSets.every((liveAcceptors) => reachesDecision(rows, liveAcceptors));
   return (sentMessages, rows) => {
     if (!isHighestBallotUnused(inputs, sentMessages)) return true;
     let key = 0;

@@ -67,9 +67,9 @@ function compareWithDefinitions(protocol: Synod): {
   const mismatches: string[] = [];
   const falseProperties = new Set<string>();
   for (const cluster of allStates(protocol)) {
-    const packed = encodeCluster(space, cluster)!;
+    const encodedState = encodeCluster(space, cluster)!;
     if (
-      JSON.stringify(decodeCluster(space, packed.sentMessages, packed.rows)) !==
+      JSON.stringify(decodeCluster(space, encodedState.sentMessages, encodedState.rows)) !==
       JSON.stringify(cluster)
     )
       mismatches.push(`decoding of ${JSON.stringify(cluster)}`);
@@ -77,12 +77,12 @@ function compareWithDefinitions(protocol: Synod): {
     const allHoldByDefinition = combinedProperties.every((property) =>
       property.holds(protocol, cluster),
     );
-    // With a custom learner, the combined check does not cover Agreement and Validity, although the
-    // votes may violate them.
+    // Compare only if the combined check covers all six invariants. With a custom learner it does
+    // not cover Agreement and Validity, but it can still fail because of the votes.
     if (
       combinedCheck(
-        packed.sentMessages,
-        loadAcceptorMasks(space, entriesOf(space, packed), createAcceptorMasks(space)),
+        encodedState.sentMessages,
+        loadAcceptorMasks(space, entriesOf(space, encodedState), createAcceptorMasks(space)),
       ) !== allHoldByDefinition &&
       combinedProperties.length === 6
     )
@@ -90,7 +90,7 @@ function compareWithDefinitions(protocol: Synod): {
     for (const { property, check } of checks) {
       const holds = property.holds(protocol, cluster);
       if (!holds) falseProperties.add(property.name);
-      if (check(packed.sentMessages, packed.rows) !== holds)
+      if (check(encodedState.sentMessages, encodedState.rows) !== holds)
         mismatches.push(`${property.name} at ${JSON.stringify(cluster)}`);
     }
   }
@@ -98,8 +98,8 @@ function compareWithDefinitions(protocol: Synod): {
 }
 
 /**
- * These mutants have the most states with two acceptors. The slow tests run the second group with
- * two.
+ * The mutants with the most states, which are checked with one acceptor instead of two. The slow
+ * tests use two acceptors for the mutants in the nested list.
  */
 const LARGE_MUTANT_IDS = [
   'A5',
@@ -202,13 +202,13 @@ describe('checks on packed states match their definitions in every state', () =>
         synod(2, 2, 2, { quorums: flexible(2, 1, 1) }),
         synod(4, 1, 1, { quorums: grid(2, 2) }),
       ];
-      const broken = new Set<string>();
+      const falsifiedNames = new Set<string>();
       for (const protocol of protocols) {
         const comparison = compareWithDefinitions(protocol);
         expect(comparison.mismatches).toEqual([]);
-        for (const name of comparison.falseProperties) broken.add(name);
+        for (const name of comparison.falseProperties) falsifiedNames.add(name);
       }
-      expect([...broken].sort()).toEqual([
+      expect([...falsifiedNames].sort()).toEqual([
         'Agreement',
         'CanChoose',
         'DecidedIsChosen',
@@ -236,19 +236,23 @@ describe('the combined check', () => {
       const combinedCheck = createCombinedCheck(space);
       const acceptors = protocol.machines.length;
       const arbitraryMask = fc.nat(2 ** space.inputs.proposals.length - 1);
-      const perAcceptor = fc.array(fc.tuple(arbitraryMask, arbitraryMask, arbitraryMask), {
-        minLength: acceptors,
-        maxLength: acceptors,
-      });
+      const arbitraryAcceptorMasks = fc.array(
+        fc.tuple(arbitraryMask, arbitraryMask, arbitraryMask),
+        {
+          minLength: acceptors,
+          maxLength: acceptors,
+        },
+      );
       let passCount = 0;
       fc.assert(
-        fc.property(arbitraryMask, perAcceptor, (proposed, masks) => {
-          const sentMessages = proposed << space.inputs.ballots;
-          // Use few votes and many settled proposals, so that the check often passes.
+        fc.property(arbitraryMask, arbitraryAcceptorMasks, (proposalMask, masks) => {
+          const sentMessages = proposalMask << space.inputs.ballots;
+          // Generate few votes and many settled (voted or no longer votable) proposals, so that the
+          // combined check often passes.
           const passingMasks = {
             votes: Int32Array.from(
               masks,
-              ([maskA, maskB, maskC]) => maskA & maskB & maskC & proposed,
+              ([maskA, maskB, maskC]) => maskA & maskB & maskC & proposalMask,
             ),
             settled: Int32Array.from(masks, ([maskA, maskB]) => maskA | maskB),
           };

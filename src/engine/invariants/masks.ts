@@ -6,7 +6,10 @@ import type { AcceptorSet } from '../../../model/quorum.js';
 import { membersOf, setsOfSize, sizeOf } from '../../../model/quorum.js';
 import type { StateSpace } from '../space/space.js';
 
-/** Each acceptor's `votes` and `settled` masks, as defined in `MachineTable`. */
+/**
+ * Two bit masks of proposals for each acceptor. `votes` has the proposals it voted for. `settled`
+ * also has all proposals of ballots in which it can no longer vote.
+ */
 export interface AcceptorMasks {
   readonly votes: Int32Array;
   readonly settled: Int32Array;
@@ -26,27 +29,27 @@ export function bitsInAtLeast(threshold: number): MaskCombiner {
     threshold & bit ? -1 : 0,
   ) as [number, number, number, number];
   return (masks) => {
-    let ones = 0;
-    let twos = 0;
-    let fours = 0;
-    let eights = 0;
+    let onesPlane = 0;
+    let twosPlane = 0;
+    let foursPlane = 0;
+    let eightsPlane = 0;
     for (let acceptor = 0; acceptor < masks.length; acceptor++) {
       const addend = masks[acceptor]!;
-      const carry1 = ones & addend;
-      const carry2 = twos & carry1;
-      eights |= fours & carry2;
-      fours ^= carry2;
-      twos ^= carry1;
-      ones ^= addend;
+      const carry1 = onesPlane & addend;
+      const carry2 = twosPlane & carry1;
+      eightsPlane |= foursPlane & carry2;
+      foursPlane ^= carry2;
+      twosPlane ^= carry1;
+      onesPlane ^= addend;
     }
     // Compare each count with `threshold`, from the highest bit plane down.
-    let greater = eights & ~thresholdEights;
-    let equal = ~(eights ^ thresholdEights);
-    greater |= equal & fours & ~thresholdFours;
-    equal &= ~(fours ^ thresholdFours);
-    greater |= equal & twos & ~thresholdTwos;
-    equal &= ~(twos ^ thresholdTwos);
-    return greater | (equal & (ones | ~thresholdOnes));
+    let greaterMask = eightsPlane & ~thresholdEights;
+    let equalMask = ~(eightsPlane ^ thresholdEights);
+    greaterMask |= equalMask & foursPlane & ~thresholdFours;
+    equalMask &= ~(foursPlane ^ thresholdFours);
+    greaterMask |= equalMask & twosPlane & ~thresholdTwos;
+    equalMask &= ~(twosPlane ^ thresholdTwos);
+    return greaterMask | (equalMask & (onesPlane | ~thresholdOnes));
   };
 }
 
@@ -91,7 +94,10 @@ export const bitsInAnyAcceptor: MaskCombiner = (masks) => {
   return union;
 };
 
-/** Adapts a mask combiner to take rows, by looking up each row's mask in the tables. */
+/**
+ * Adapts a mask combiner to take the acceptors' local states (transition-table rows), by looking up
+ * each state's mask in the table.
+ */
 export function combineByRows(
   { tables }: StateSpace,
   maskName: 'votes' | 'settled',
@@ -139,8 +145,9 @@ export function createChosenCombiner({
 }
 
 /**
- * These three return functions from rows to the proposals that have any vote, that are chosen, and
- * that a phase 1 quorum has settled.
+ * Returns a function from the acceptors' local states to the mask of the proposals that have at
+ * least one vote. The next two readers do the same for chosen proposals and for proposals that a
+ * phase 1 quorum has settled.
  */
 export const castVotesReader = (space: StateSpace): ((rows: Int32Array) => number) =>
   combineByRows(space, 'votes', bitsInAnyAcceptor);
@@ -158,7 +165,9 @@ export const createVotesToValues = ({ inputs }: StateSpace): ((votes: number) =>
     ),
   );
 
-/** Returns a function that maps rows to the mask of the chosen values. */
+/**
+ * Returns a function that maps the acceptors' local states to the bit mask of the chosen values.
+ */
 export function chosenValuesReader(space: StateSpace): (rows: Int32Array) => number {
   const [chosenOf, values] = [chosenProposalsReader(space), createVotesToValues(space)];
   return (rows) => values(chosenOf(rows));

@@ -1,6 +1,7 @@
 /**
- * Monitors the properties during an exploration: tracks which have no finding yet, and where each
- * was first violated or, for a possibility, reached.
+ * Monitors the properties during an exploration. Records the state in which each invariant was
+ * first violated and each possibility first held (a "finding"), and tracks which properties have no
+ * finding yet.
  */
 import type { Property } from '../../../model/properties/properties.js';
 import type { StateCheck } from './invariants.js';
@@ -31,37 +32,50 @@ export interface CurrentState {
 
 export class PropertyMonitor {
   /**
-   * By property index, the finding closest to the start since the last call of `retire`. Ties go to
-   * the largest state, so every strategy finds the same one, and its run is more often in ballot
-   * order.
+   * Maps each property index to the packed state of its finding that is closest to the start state.
+   * `retire` clears the map. Ties go to the largest packed state, so that every exploration
+   * strategy reports the same state, and its run is more often in ballot order.
    */
   readonly findingKeys: Map<number, Uint32Array> = new Map<number, Uint32Array>();
-  /** By property index, the number of actions from the start to its finding, or Infinity. */
+  /**
+   * For each property index, the number of actions from the start state to the property's finding,
+   * or Infinity if there is no finding.
+   */
   readonly findingLengths: Float64Array;
-  /** The properties that the combined check covers. The others are in `individualProperties`. */
+  /**
+   * The properties that `combinedCheck` checks together in one pass. All remaining properties are
+   * in `individualProperties`.
+   */
   private combinedProperties: MonitoredProperty[];
   private individualProperties: MonitoredProperty[];
-  /** The largest run length at which a finding for the group can still matter. */
+  /**
+   * For each group of properties, the largest distance from the start at which a state still needs
+   * checking. Beyond it, every property of the group already has a shorter counterexample or
+   * witness.
+   */
   private combinedMaxLength = Infinity;
   private individualMaxLength = Infinity;
   private readonly combinedCheck: MaskCheck;
   private readonly masks: AcceptorMasks;
   private readonly rows: Int32Array;
-  /** Maps the index of each pending step invariant in the space to its property index. */
+  /**
+   * For each step invariant that is still monitored, maps its index in `space.stepInvariants` to
+   * its index in `properties`.
+   */
   private readonly pendingStepInvariants: Map<number, number>;
 
   constructor(
     private readonly space: StateSpace,
     readonly properties: readonly Property[],
   ) {
-    const monitored = properties.flatMap((property, index) =>
+    const monitoredProperties = properties.flatMap((property, index) =>
       property.kind === 'step' ? [] : [{ index, property, ...monitorChecksOf(space, property) }],
     );
     this.findingLengths = new Float64Array(properties.length).fill(Infinity);
-    this.combinedProperties = monitored.filter(({ property }) =>
+    this.combinedProperties = monitoredProperties.filter(({ property }) =>
       isInCombinedCheck(space, property),
     );
-    this.individualProperties = monitored.filter(
+    this.individualProperties = monitoredProperties.filter(
       (candidate) =>
         !this.combinedProperties.includes(candidate) && candidate.check !== ALWAYS_HOLDS,
     );
@@ -79,9 +93,10 @@ export class PropertyMonitor {
   }
 
   /**
-   * Returns true if a group of states needs no individual checks. The states differ only in
-   * `acceptor`: `votes` is the union of its votes in them, and `settled` the intersection of its
-   * settled masks. `length` is the shortest distance to any of them.
+   * Returns true if a group of states needs no state-by-state checks. The states differ only in the
+   * local state of `acceptor`. `votes` is the union of that acceptor's vote masks over the group,
+   * and `settled` is the intersection of its settled masks. `length` is the shortest distance from
+   * the start to a state of the group.
    */
   canSkipGroup(
     sentMessages: number,
@@ -123,12 +138,12 @@ export class PropertyMonitor {
   }
 
   private runChecks(
-    monitored: readonly MonitoredProperty[],
+    monitoredProperties: readonly MonitoredProperty[],
     sentMessages: number,
     length: number,
     currentState: CurrentState,
   ): void {
-    for (const { index, property, check } of monitored) {
+    for (const { index, property, check } of monitoredProperties) {
       if (
         length <= this.findingLengths[index]! &&
         check(sentMessages, this.rows) === (property.kind === 'possibility')
@@ -138,8 +153,8 @@ export class PropertyMonitor {
   }
 
   /**
-   * Records the violations of step invariants by these inputs. `length` includes the violating
-   * step.
+   * Records the step invariants that the acceptor violates when it receives one of `inputs`.
+   * `length` is the length of the run, including the violating step.
    */
   checkSteps(
     acceptor: number,
@@ -181,8 +196,8 @@ export class PropertyMonitor {
     this.individualMaxLength = this.maxFindingLength(this.individualProperties);
   }
 
-  private maxFindingLength(monitored: readonly MonitoredProperty[]): number {
-    return monitored.reduce(
+  private maxFindingLength(monitoredProperties: readonly MonitoredProperty[]): number {
+    return monitoredProperties.reduce(
       (length, { index }) => Math.max(length, this.findingLengths[index]!),
       -1,
     );
@@ -190,22 +205,24 @@ export class PropertyMonitor {
 
   /** Stops monitoring these properties, and clears the current findings. */
   retire(indices: Iterable<number>): void {
-    const retired = new Set(indices);
-    this.combinedProperties = this.combinedProperties.filter(({ index }) => !retired.has(index));
+    const retiredIndices = new Set(indices);
+    this.combinedProperties = this.combinedProperties.filter(
+      ({ index }) => !retiredIndices.has(index),
+    );
     this.individualProperties = this.individualProperties.filter(
-      ({ index }) => !retired.has(index),
+      ({ index }) => !retiredIndices.has(index),
     );
     for (const [invariantIndex, index] of this.pendingStepInvariants)
-      if (retired.has(index)) this.pendingStepInvariants.delete(invariantIndex);
+      if (retiredIndices.has(index)) this.pendingStepInvariants.delete(invariantIndex);
     this.findingKeys.clear();
     this.findingLengths.fill(Infinity);
     this.updateMaxLengths();
   }
 }
 
-/** Returns whether the packed state at `offset` is lexicographically greater than `other`. */
-export function isKeyGreater(keys: Uint32Array, offset: number, other: Uint32Array): boolean {
-  for (let word = 0; word < other.length; word++)
-    if (keys[offset + word] !== other[word]) return keys[offset + word]! > other[word]!;
+/** Returns whether the packed state at `offset` is lexicographically greater than `otherKey`. */
+export function isKeyGreater(keys: Uint32Array, offset: number, otherKey: Uint32Array): boolean {
+  for (let word = 0; word < otherKey.length; word++)
+    if (keys[offset + word] !== otherKey[word]) return keys[offset + word]! > otherKey[word]!;
   return false;
 }

@@ -1,7 +1,8 @@
 /**
- * Checks the register invariants on masks. The proposals tell which value was derived from which,
- * and the vote masks tell the rest. Each check is monotone: it still passes with fewer votes or
- * more settled proposals, so the sweep can check many states at once.
+ * Checks the register invariants on bit masks. The proposal mask tells which value was derived from
+ * which, and the vote masks tell which values were chosen. Each check is monotone: it still passes
+ * with fewer votes or more settled proposals (see `MachineTable`), so the sweep can check many
+ * states at once.
  */
 import {
   ballotsApplyingChange,
@@ -25,16 +26,19 @@ const ballotsIn = (votes: readonly Vote[]): Ballot[] => distinct(votes.map(({ ba
 function memoizePair<T>(
   compute: (firstMask: number, secondMask: number) => T,
 ): (firstMask: number, secondMask: number) => T {
-  const curried = memoizeByKey((firstMask: number) =>
+  const curriedCompute = memoizeByKey((firstMask: number) =>
     memoizeByKey((secondMask: number) => compute(firstMask, secondMask)),
   );
-  return (firstMask, secondMask) => curried(firstMask)(secondMask);
+  return (firstMask, secondMask) => curriedCompute(firstMask)(secondMask);
 }
 
-/** Returns a check that no chosen update is lost by the proposals that `selectLater` returns. */
+/**
+ * Returns a check that none of the proposals returned by `selectLaterProposals` loses a chosen
+ * update.
+ */
 function createNoLostUpdateCheck(
   space: StateSpace,
-  selectLater: (proposed: readonly Vote[], chosenOf: readonly Vote[]) => readonly Vote[],
+  selectLaterProposals: (proposed: readonly Vote[], chosenOf: readonly Vote[]) => readonly Vote[],
 ): MaskCheck {
   const chosenOf = createChosenCombiner(space);
   const isPreserved = memoizePair((proposals, votes) => {
@@ -43,7 +47,7 @@ function createNoLostUpdateCheck(
       lostUpdate(
         proposed,
         ballotsIn(chosenVotes),
-        ballotsIn(selectLater(proposed, chosenVotes)),
+        ballotsIn(selectLaterProposals(proposed, chosenVotes)),
       ) === null
     );
   });
@@ -78,7 +82,8 @@ export const REGISTER_MASK_CHECKS: Readonly<Record<string, (space: StateSpace) =
     return (sentMessages, acceptorMasks) => {
       const requiredMask = requiredMaskOf(sentMessages >>> inputs.ballots, 0);
       if (requiredMask === 0) return true;
-      // An acceptor that settled a proposal without voting for it has moved past its ballot.
+      // Find the proposals that the acceptor did not vote for and never can, because it has moved
+      // on to a higher ballot.
       for (let acceptor = 0; acceptor < masks.length; acceptor++)
         masks[acceptor] = acceptorMasks.settled[acceptor]! & ~acceptorMasks.votes[acceptor]!;
       return (requiredMask & ~inPhase1Quorum(masks)) === 0;

@@ -12,8 +12,8 @@ import { explore as exploreReference } from '../reference-explorer.js';
 
 const emptyDescription = { formula: '', sentence: '', source: '' };
 /**
- * The reference protocol violates this invariant. It distinguishes values, so value symmetry
- * reduction would hide the violation.
+ * A custom invariant that the reference protocol violates. The invariant distinguishes values, so
+ * value symmetry reduction would hide the violation.
  */
 const neverProposesSecondValue: StateInvariant = {
   ...emptyDescription,
@@ -34,7 +34,7 @@ const noVoteReported: StepInvariant = {
   name: 'NoVoteReported',
   kind: 'step',
   symmetric: true,
-  holds: (_before, { replies }) =>
+  holds: (_stateBefore, { replies }) =>
     replies.every((reply) => reply.kind !== 'promise' || reply.vote === null),
   because: () => 'a vote',
 };
@@ -87,7 +87,7 @@ describe('custom properties', () => {
         seed: 1,
         properties: CUSTOM_PROPERTIES,
       }).properties.flatMap(({ name, holds }) =>
-        CUSTOM_PROPERTIES.some((custom) => custom.name === name) ? [holds] : [],
+        CUSTOM_PROPERTIES.some((customProperty) => customProperty.name === name) ? [holds] : [],
       ),
     ).toEqual([false, true, false]);
   });
@@ -109,7 +109,7 @@ describe('custom properties', () => {
   it("throw if a step invariant reads more than its acceptor's messages", () => {
     const readsClusterState: StepInvariant = {
       ...noVoteReported,
-      holds: (before) => before.accepts.length === 0,
+      holds: (stateBefore) => stateBefore.accepts.length === 0,
     };
     expect(() => explore(protocol, { properties: [readsClusterState] })).toThrow('not "accepts"');
   });

@@ -30,30 +30,31 @@ export const adaptToProtocol = (
   );
 
 /**
- * Returns the protocol's properties followed by the additional requested ones. Throws if two share
- * a name, because findings are reported by name.
+ * Returns the protocol's built-in properties, followed by any additional requested properties.
+ * Throws if two properties share a name, because findings are reported by name.
  */
 export function withBuiltInProperties(
   protocol: ProtocolProfile,
-  requested: readonly Property[],
+  requestedProperties: readonly Property[],
 ): Property[] {
-  const allProperties = [...new Set([...propertiesOf(protocol), ...requested])];
-  const duplicate = allProperties.find(
-    ({ name }, index) => allProperties.findIndex((other) => other.name === name) !== index,
+  const allProperties = [...new Set([...propertiesOf(protocol), ...requestedProperties])];
+  const duplicateProperty = allProperties.find(
+    ({ name }, index) =>
+      allProperties.findIndex((otherProperty) => otherProperty.name === name) !== index,
   );
-  if (duplicate !== undefined)
-    throw new Error(`two properties are called ${duplicate.name}: give yours another name`);
+  if (duplicateProperty !== undefined)
+    throw new Error(`two properties are called ${duplicateProperty.name}: give yours another name`);
   return allProperties;
 }
 
 /** Returns the requested properties and the safety properties, in a fixed order. */
 export const propertiesToCheck = (
   protocol: ProtocolProfile,
-  requested: readonly Property[],
+  requestedProperties: readonly Property[],
 ): Property[] => {
   const safetyNames = safetyPropertyNames(protocol);
-  return withBuiltInProperties(protocol, requested).filter(
-    (property) => safetyNames.includes(property.name) || requested.includes(property),
+  return withBuiltInProperties(protocol, requestedProperties).filter(
+    (property) => safetyNames.includes(property.name) || requestedProperties.includes(property),
   );
 };
 

@@ -32,8 +32,9 @@ export interface DuelGraph {
 const MAX_STATES = 2_000_000;
 
 /**
- * Builds the graph. With `mergesStates`, states that differ only in the order of acceptors or in
- * dead leader attempts count as one. Throws LimitError if there are too many states.
+ * Builds the state graph of competing leaders. If `mergesStates` is set, two states count as one if
+ * they differ only in the order of the acceptors or in leader attempts that can no longer succeed.
+ * Throws LimitError if there are too many states.
  */
 export function buildDuelGraph(
   duel: Duel,
@@ -108,7 +109,10 @@ export function duelStateKey(
   );
 }
 
-/** Returns the first state from which no run decides, or undefined if there is none. */
+/**
+ * Returns the first state from which no run reaches a decision, or undefined if there is no such
+ * state.
+ */
 export function findUndecidableState({ states, edges }: DuelGraph): number | undefined {
   const predecessors: number[][] = states.map(() => []);
   for (const { from, to } of edges) predecessors[to]!.push(from);

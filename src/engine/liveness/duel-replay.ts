@@ -18,8 +18,8 @@ export interface LassoReplay {
 }
 
 /**
- * Replays the stem and `rounds` repetitions of the cycle. Throws if an action is not enabled or
- * leads to a different state, which would mean that renumbering ballots was unsound.
+ * Replays the lasso's stem and `rounds` repetitions of its cycle. Throws if an action is not
+ * enabled or leads to an unexpected state, which would mean that renumbering ballots was unsound.
  */
 export function replayLasso(
   duel: Duel,
@@ -37,10 +37,10 @@ export function replayLasso(
   const clusters = [initialCluster(protocol)];
   const actions: Action[] = [];
   let concreteState = initialDuel(duel);
-  let openedCount = 0;
+  let openedBallotCount = 0;
   for (const edge of edges) {
     const ballotMap = mapToConcreteBallots(states[edge.from]!, concreteState);
-    const newBallot = edge.action.kind === 'prepare' ? ++openedCount : 0;
+    const newBallot = edge.action.kind === 'prepare' ? ++openedBallotCount : 0;
     const action = toModelAction(edge, (ballot) => ballotMap.get(ballot) ?? newBallot);
     if (!isEnabled(protocol, clusters.at(-1)!, action))
       throw new Error(`${JSON.stringify(action)} is not enabled`);
@@ -54,8 +54,8 @@ export function replayLasso(
 
 /** Maps the normalized ballots of a graph state to the concrete ballots of the run. */
 function mapToConcreteBallots(state: DuelState, concreteState: DuelState): Map<Ballot, Ballot> {
-  const [normalized, concreteBallots] = [ballotsOf(state), ballotsOf(concreteState)];
-  return new Map(normalized.map((ballot, index) => [ballot, concreteBallots[index]!]));
+  const [normalizedBallots, concreteBallots] = [ballotsOf(state), ballotsOf(concreteState)];
+  return new Map(normalizedBallots.map((ballot, index) => [ballot, concreteBallots[index]!]));
 }
 
 function ballotsOf(state: DuelState): Ballot[] {
@@ -64,19 +64,23 @@ function ballotsOf(state: DuelState): Ballot[] {
   return ballots;
 }
 
-function toModelAction({ action }: DuelEdge, toConcrete: (ballot: Ballot) => Ballot): Action {
+function toModelAction({ action }: DuelEdge, toConcreteBallot: (ballot: Ballot) => Ballot): Action {
   switch (action.kind) {
     case 'prepare':
-      return { kind: 'prepare', ballot: toConcrete(action.ballot) };
+      return { kind: 'prepare', ballot: toConcreteBallot(action.ballot) };
     case 'promise':
-      return { kind: 'promise', acceptor: action.acceptor, ballot: toConcrete(action.ballot) };
+      return {
+        kind: 'promise',
+        acceptor: action.acceptor,
+        ballot: toConcreteBallot(action.ballot),
+      };
     case 'accept':
-      return { kind: 'accept', ballot: toConcrete(action.ballot), value: action.value };
+      return { kind: 'accept', ballot: toConcreteBallot(action.ballot), value: action.value };
     case 'vote':
       return {
         kind: 'vote',
         acceptor: action.acceptor,
-        ballot: toConcrete(action.ballot),
+        ballot: toConcreteBallot(action.ballot),
         value: action.value,
       };
     case 'crash':
@@ -85,8 +89,8 @@ function toModelAction({ action }: DuelEdge, toConcrete: (ballot: Ballot) => Bal
 }
 
 /**
- * Returns the state after the step with concrete ballots, read from the model. Throws unless they
- * are ordered as in the graph state.
+ * Returns the state after a step, with the concrete ballot numbers of the replayed model. Throws
+ * unless these ballots are in the same order as the normalized ballots of `graphState`.
  */
 function concretizeState(
   graphState: DuelState,

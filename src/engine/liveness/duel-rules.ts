@@ -34,7 +34,8 @@ export function whyUnsupportedForLiveness({
   values,
 }: Synod): string | undefined {
   const machine = machines[0]!;
-  if (machines.some((other) => other !== machine)) return 'its acceptors are not alike';
+  if (machines.some((otherMachine) => otherMachine !== machine))
+    return 'its acceptors are not alike';
   if (
     machine.act !== undefined ||
     Object.keys(machine.initial as object)

@@ -2,15 +2,19 @@
 import type { DuelEdge, DuelGraph } from './duel-graph.js';
 import { shortestPathTo } from './duel-graph.js';
 
-/** The stem leads to the cycle, which returns to the same state up to renumbering of ballots. */
+/**
+ * An infinite run: a path (the stem) that leads to a cycle. The cycle returns to its first state,
+ * up to a renumbering of ballots.
+ */
 export interface Lasso {
   readonly stem: readonly DuelEdge[];
   readonly cycle: readonly DuelEdge[];
 }
 
 /**
- * Returns a shortest path to a state on a cycle, with a shortest cycle through that state, or null
- * if every run ends. The graph must not have merged states.
+ * Returns a lasso: a shortest path to a state on a cycle, and a shortest cycle through that state.
+ * Returns null if every run is finite. The graph must have been built without merging symmetric
+ * states.
  */
 export function findLasso(graph: DuelGraph): Lasso | null {
   const outgoingEdges = outgoingEdgesOf(graph);
@@ -30,8 +34,8 @@ const outgoingEdgesOf = ({ states, edges }: DuelGraph): number[][] => {
 };
 
 /**
- * Marks the states that lie on a cycle. The graph has no self-loops, so these are the states whose
- * strongly connected component has more than one member.
+ * Marks the states that lie on a cycle. The graph has no self-loops, so a state is on a cycle
+ * exactly if its strongly connected component has more than one member.
  */
 function statesOnCycles(
   { states, edges }: DuelGraph,

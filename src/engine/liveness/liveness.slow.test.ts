@@ -128,8 +128,8 @@ describe('liveness with unbounded ballots', () => {
         null,
         2,
       ]);
-      // One quorum member has voted and the other has promised, so its vote alone decides. A leader
-      // must have proposed first, so no shorter run exists.
+      // One quorum member has voted and a second member has promised, so the second member's vote
+      // alone completes the decision. A leader must have proposed first, so no shorter run exists.
       expect([result.fewest!.alive, result.fewest!.steps.length]).toEqual([0b010, 5]);
       expect([
         result.endless!.leaders,
@@ -294,9 +294,9 @@ describe('strongly connected components', () => {
         const next = (node: number): number[] =>
           pairs.flatMap(([from, to]) => (from === node ? [to] : []));
         const reachableFrom = (from: number): Set<number> => {
-          const visited = new Set([from]);
-          for (const node of visited) for (const to of next(node)) visited.add(to);
-          return visited;
+          const visitedNodes = new Set([from]);
+          for (const node of visitedNodes) for (const to of next(node)) visitedNodes.add(to);
+          return visitedNodes;
         };
         const result = stronglyConnectedComponents(8, next);
         for (let a = 0; a < 8; a++)

@@ -25,7 +25,10 @@ export interface DuelRun {
   readonly state: DuelState;
 }
 
-/** A run after which only this leader and these acceptors remain. */
+/**
+ * A run after which every node has failed, except one leader (`leader`) and a set of acceptors
+ * (`alive`).
+ */
 export interface SoloLeaderRun extends DuelRun {
   readonly leader: number;
   readonly alive: AcceptorSet;
@@ -36,9 +39,11 @@ export interface LivenessResult {
   /** The number of states, up to renumbering ballots and permuting acceptors. */
   readonly states: number;
   readonly steps: number;
-  /** The number of distinct situations explored with a single remaining leader. */
+  /** The number of distinct states explored in which only one leader is still active. */
   readonly situations: number;
-  /** A run after which no decision is possible, or null if one stays possible in every state. */
+  /**
+   * A run after which no decision is possible, or null if a decision is reachable from every state.
+   */
   readonly undecidableRun: DuelRun | null;
   /**
    * A run after which a lone leader with live quorums for both phases does not always decide, or
@@ -49,11 +54,14 @@ export interface LivenessResult {
    * The smallest number of live acceptors with which a decision is possible from the initial state.
    */
   readonly minAcceptorsFromStart: number;
-  /** An undecided state in which the fewest live acceptors are enough for a decision. */
+  /**
+   * A run to an undecided state from which the smallest possible set of live acceptors can reach a
+   * decision.
+   */
   readonly fewest: SoloLeaderRun | null;
   /**
-   * An infinite run without a decision, although no message is lost and leaders retry only when
-   * rejected. Null if there is none.
+   * An infinite run that never decides, even though no message is lost and leaders retry only when
+   * rejected. Null if there is no such run.
    */
   readonly endless: Livelock | null;
 }

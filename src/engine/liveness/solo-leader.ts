@@ -1,7 +1,7 @@
 /**
- * Decides whether a single remaining leader reaches a decision, given a set of live acceptors and
- * no further message loss. It explores the reachable states and propagates backwards from the
- * decided ones.
+ * Determines whether a single remaining leader reaches a decision, given a set of live acceptors
+ * and no further message loss. The analysis explores the reachable states, then propagates outcomes
+ * backwards from the decided states.
  */
 import type { Duel, DuelState, DuelEnvironment } from '../../../model/dueling-leaders.js';
 import { duelSteps, renumberBallots } from '../../../model/dueling-leaders.js';
@@ -9,16 +9,19 @@ import type { AcceptorSet } from '../../../model/quorum.js';
 import { setOf } from '../../../model/quorum.js';
 import { duelStateKey } from './duel-graph.js';
 
-/** Whether all runs from a state decide, some do, or none does. */
+/** Whether a decision is reached in all runs from a state, in only some runs, or in no run. */
 export type DecisionOutcome = 'always' | 'sometimes' | 'never';
 
-/** Computes and caches the outcome for any state, leader and set of live acceptors. */
+/**
+ * Computes and caches whether a lone leader reaches a decision, for any state, leader and set of
+ * live acceptors.
+ */
 export class SoloLeaderAnalysis {
   private readonly outcomeCache = new Map<string, DecisionOutcome>();
 
   constructor(private readonly duel: Duel) {}
 
-  /** The number of distinct situations explored. */
+  /** The number of distinct combinations of state, leader and live acceptors that were explored. */
   get size(): number {
     return this.outcomeCache.size;
   }
@@ -32,7 +35,8 @@ export class SoloLeaderAnalysis {
   }
 
   /**
-   * Explores all uncached situations reachable from `start`, then propagates outcomes backwards.
+   * Explores all states that are reachable from `start` and not yet cached, then propagates their
+   * decision outcomes backwards.
    */
   private explore(start: Situation, startKey: string): void {
     const nodes = new Map([[startKey, createNode(start)]]);
@@ -55,7 +59,7 @@ export class SoloLeaderAnalysis {
       }
     }
     const allKeys = [...nodes.keys()];
-    const mayDecide = propagateBackwards(
+    const possiblyDecidingKeys = propagateBackwards(
       nodes,
       allKeys.filter((key) => nodes.get(key)!.knownOutcomes.some((outcome) => outcome !== 'never')),
       () => true,
@@ -64,7 +68,7 @@ export class SoloLeaderAnalysis {
       node.stepCount > 0 && node.decidingStepCount === node.stepCount;
     for (const node of nodes.values())
       node.decidingStepCount = node.knownOutcomes.filter((outcome) => outcome === 'always').length;
-    const mustDecide = propagateBackwards(
+    const alwaysDecidingKeys = propagateBackwards(
       nodes,
       allKeys.filter((key) => alwaysDecides(nodes.get(key)!)),
       (node) => {
@@ -75,7 +79,11 @@ export class SoloLeaderAnalysis {
     for (const key of allKeys)
       this.outcomeCache.set(
         key,
-        mustDecide.has(key) ? 'always' : mayDecide.has(key) ? 'sometimes' : 'never',
+        alwaysDecidingKeys.has(key)
+          ? 'always'
+          : possiblyDecidingKeys.has(key)
+            ? 'sometimes'
+            : 'never',
       );
   }
 }
@@ -87,12 +95,15 @@ interface Situation {
 
 interface SituationNode {
   readonly situation: Situation;
-  /** The keys of this node's predecessors, once per step. */
+  /** The keys of this node's predecessors, with one element per incoming step. */
   readonly predecessors: string[];
-  /** The outcomes of the steps whose targets are decided or already cached. */
+  /** The decision outcomes of those successor states that are already decided or cached. */
   readonly knownOutcomes: DecisionOutcome[];
   stepCount: number;
-  /** The number of this node's steps that lead to a situation in which every run decides. */
+  /**
+   * The number of this node's outgoing steps that lead to a state from which every run reaches a
+   * decision.
+   */
   decidingStepCount: number;
 }
 
@@ -105,20 +116,21 @@ const createNode = (nodeSituation: Situation): SituationNode => ({
 });
 
 /**
- * Propagates backwards from `seeds` and returns the nodes reached. `shouldInclude` is called once
- * per step, until it accepts the step's source.
+ * Walks the graph backwards from `seeds` and returns the keys of the nodes reached. For each step
+ * into a reached node, `shouldInclude` is called with the step's source node, until it returns true
+ * for that node.
  */
 function propagateBackwards(
   nodes: ReadonlyMap<string, SituationNode>,
   seeds: readonly string[],
   shouldInclude: (node: SituationNode) => boolean,
 ): Set<string> {
-  const reached = new Set(seeds);
-  for (const key of reached)
+  const reachedKeys = new Set(seeds);
+  for (const key of reachedKeys)
     for (const predecessor of nodes.get(key)!.predecessors)
-      if (!reached.has(predecessor) && shouldInclude(nodes.get(predecessor)!))
-        reached.add(predecessor);
-  return reached;
+      if (!reachedKeys.has(predecessor) && shouldInclude(nodes.get(predecessor)!))
+        reachedKeys.add(predecessor);
+  return reachedKeys;
 }
 
 /**

@@ -1,7 +1,8 @@
 /**
- * Caches how row offsets change when a leader proposes: the state moves to another block, and its
- * values may be renamed. It is a shortcut for `Canonicalizer` and `rowOffsetInBlock`;
- * search.test.ts compares the results with the reference implementation.
+ * Caches how a packed state changes when a leader proposes. Each acceptor's local state gets a new
+ * offset in the block for the new set of proposals (see blocks.ts), and values may be renamed. The
+ * cache is a shortcut for `Canonicalizer` and `rowOffsetInBlock`; search.slow.test.ts compares the
+ * results with the reference implementation.
  */
 import type { Blocks } from './blocks.js';
 import { blockOf, rowOffsetInBlock, entryRange } from './blocks.js';
@@ -9,12 +10,14 @@ import type { InputAlphabet } from './inputs.js';
 import type { Canonicalizer } from './symmetry.js';
 
 /**
- * The effect of one proposal: the new set of proposals in canonical form, and the new row offsets.
+ * The effect of one proposal on a packed state: the new set of proposals in canonical form, and the
+ * new offsets of the acceptors' local states.
  */
 export interface BlockTransition {
   readonly canonicalProposals: number;
   /**
-   * For each acceptor, maps the old offset to the new one, or to -1 if no reachable state needs it.
+   * For each acceptor, maps the offset of its local state in the old block to the offset in the new
+   * block, or to -1 if no reachable state needs the mapping.
    */
   readonly rowOffsets: readonly Int32Array[];
 }
@@ -28,11 +31,14 @@ export class BlockTransitions {
     private readonly canonical: Canonicalizer,
   ) {}
 
-  /** Returns the transition that adds proposal `bit`, or null if it depends on the whole state. */
+  /**
+   * Returns the effect of adding the proposal with index `bit` to the set `proposals`. Returns null
+   * if the effect also depends on the acceptors' states.
+   */
   get(proposals: number, bit: number): BlockTransition | null {
     const key = proposals * 32 + bit;
-    const cached = this.cache.get(key);
-    if (cached !== undefined) return cached;
+    const cachedTransition = this.cache.get(key);
+    if (cachedTransition !== undefined) return cachedTransition;
     const transition = this.build(proposals, proposals | (1 << bit));
     this.cache.set(key, transition);
     return transition;

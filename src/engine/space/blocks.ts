@@ -1,9 +1,9 @@
 /**
- * Groups acceptor rows into blocks, to shrink packed states. The rows that an acceptor can reach
- * depend on the proposals made so far. A block lists, in ascending order, the rows for one set of
- * proposals, and a packed state stores only each acceptor's offset in its block. That takes about
- * two bits per ballot, however many values there are. If there would be too many blocks, a single
- * block holds all rows.
+ * Groups an acceptor's local states (the rows of its transition table) into blocks, to shrink
+ * packed states. The rows that an acceptor can reach depend on the proposals made so far. A block
+ * lists, in ascending order, the rows for one set of proposals, and a packed state stores only each
+ * acceptor's offset in its block. That takes about two bits per ballot, however many values there
+ * are. If there would be too many blocks, a single block holds all rows.
  */
 import type { Canonicalizer } from './symmetry.js';
 import type { InputAlphabet } from './inputs.js';
@@ -11,59 +11,77 @@ import { deliverableInputs, lowestBit, hasOneValuePerBallot } from './inputs.js'
 import type { MachineTable } from './acceptor-table.js';
 
 /**
- * Flat tables indexed by entry, which is a row of one machine within one block. Offset p of machine
- * k in block b is entry base[k * count + b] + p.
+ * The acceptors' transition tables, regrouped into blocks with one block per set of proposals. The
+ * arrays are indexed by entry, which is one local state of one acceptor machine within one block.
+ * Offset p of machine k in block b is entry base[k * count + b] + p.
  */
 export interface Blocks {
   readonly count: number;
   /**
-   * Maps a set of proposals, after masking with `mask`, to its block, or to -1 if it never occurs.
+   * Maps a bit mask of proposals, after an AND with `mask`, to the index of its block of acceptor
+   * states, or to -1 if that set of proposals never occurs.
    */
   readonly blockByProposals: Int32Array;
   readonly mask: number;
-  /** The index of each acceptor's machine. */
+  /** For each acceptor, the index of the state machine that it runs. */
   readonly machineIdOf: Int32Array;
   readonly base: Int32Array;
   readonly size: Int32Array;
-  /** The row of each entry. If equivalent rows were merged, it is the smallest of them. */
+  /**
+   * The transition-table row (acceptor state) of each block entry. If equivalent rows were merged,
+   * the entry has the smallest of those rows.
+   */
   readonly row: Int32Array;
-  /** Per entry and input, the offset of the next row in the same block. */
+  /**
+   * For each block entry and input, the offset of the acceptor's next state within the same block.
+   */
   readonly next: Uint16Array | Int32Array;
-  /** Per entry, bit i is set if input i changes the row. */
+  /** One bit mask per block entry. Bit i is set if input i changes the acceptor's state. */
   readonly changes: Uint32Array;
-  /** Per entry, bit i is set if input i violates a step invariant. */
+  /** One bit mask per block entry. Bit i is set if receiving input i violates a step invariant. */
   readonly violatingInputs: Uint32Array;
   /**
-   * Maps each row to its representative, for machine k and block b at index k * count + b. Null if
-   * no rows were merged.
+   * Maps each acceptor state to the representative of its equivalence class. The map for machine k
+   * and block b is at index k * count + b. Null if no states were merged.
    */
   readonly representatives: readonly Int32Array[] | null;
-  /** Per entry, the masks of the same name in `MachineTable`. */
+  /** The `votes` and `settled` masks of `MachineTable`, indexed by block entry. */
   readonly votes: Uint32Array;
   readonly settled: Uint32Array;
 }
 
-/** Above this many possible proposals, or MAX_ENTRIES entries, a single block is used. */
+/**
+ * Acceptor states are not grouped by proposals if there are more than MAX_PROPOSAL_BITS possible
+ * proposals, or if grouping would take more than MAX_ENTRIES entries.
+ */
 const MAX_PROPOSAL_BITS = 16;
 const MAX_ENTRIES = 1 << 19;
 
-/** The rows of one machine in one block. */
+/** The local states that one acceptor machine can reach under one set of proposals. */
 interface MachineBlock {
   readonly machineId: number;
   readonly block: number;
-  /** The block's set of proposals, or null for the single block that covers all sets. */
+  /**
+   * The bit mask of this block's proposals, or null if a single block serves all sets of proposals.
+   */
   readonly proposals: number | null;
   readonly rows: Int32Array;
-  /** Maps each row to its representative. */
+  /**
+   * Maps each acceptor state to the representative of its equivalence class, or is null if no
+   * states were merged.
+   */
   readonly representatives: Int32Array | null;
 }
 
 export interface Reduction {
-  /** Returns the mask of the inputs that can be skipped in this row, given the proposals. */
+  /**
+   * Returns the bit mask of the inputs that the search can skip for an acceptor in state `row`,
+   * given the proposals made so far.
+   */
   redundantInputs(table: MachineTable, row: number, proposals: number): number;
   /**
-   * Maps each row to the smallest row that is equivalent to it under these proposals, or to -1 if
-   * it is not reachable from `rows`.
+   * Maps each acceptor state to the smallest state that is equivalent to it under these proposals,
+   * or to -1 if the state is not reachable from `rows`.
    */
   mergeRows(table: MachineTable, rows: Int32Array, proposals: number): Int32Array;
 }
@@ -72,11 +90,14 @@ export interface BlockSources {
   readonly tables: readonly MachineTable[];
   readonly inputs: InputAlphabet;
   readonly canonical: Canonicalizer;
-  /** The possible start rows of each acceptor. */
+  /** The local states (transition-table rows) in which each acceptor may start. */
   readonly startRows: readonly (readonly number[])[];
   /** Whether leaders propose at most one value per ballot. */
   readonly oneValuePerBallot: boolean;
-  /** The reduction to apply, if any. It is ignored when there is a single block. */
+  /**
+   * The state-space reduction to apply, if any. It is ignored if acceptor states are not grouped by
+   * proposals.
+   */
   readonly reduction?: Reduction;
 }
 
@@ -99,7 +120,10 @@ const allRowsInOneBlock = (tables: readonly MachineTable[]): MachineBlock[] =>
     representatives: null,
   }));
 
-/** Builds one block per set of proposals, or returns null if that would take too many entries. */
+/**
+ * Builds one block of acceptor states per set of proposals. Returns null if the blocks would have
+ * more than MAX_ENTRIES entries in total.
+ */
 function buildBlocksByProposals(sources: BlockSources): Blocks | null {
   const { tables, inputs, canonical, startRows } = sources;
   const proposalSetCount = 1 << inputs.proposals.length;
@@ -126,8 +150,8 @@ function buildBlocksByProposals(sources: BlockSources): Blocks | null {
           inputs.spontaneous,
         inputs.actions.length,
       );
-      // Rows are not merged if a ballot can carry two values, because the proposals then do not
-      // determine the canonical value names.
+      // Equivalent acceptor states are not merged if a ballot can carry two values, because the
+      // proposals then do not determine the canonical value names.
       const representatives = sources.oneValuePerBallot
         ? (sources.reduction?.mergeRows(table, rows, proposals) ?? null)
         : null;
@@ -148,7 +172,10 @@ function buildBlocksByProposals(sources: BlockSources): Blocks | null {
   return assembleBlocks(sources, proposalSetCount - 1, blockByProposals, machineBlocks, blockCount);
 }
 
-/** Returns the rows reachable from `roots` with the available inputs, in ascending order. */
+/**
+ * Returns the acceptor states that are reachable from `roots` with the available inputs, in
+ * ascending order.
+ */
 function reachableRows(
   table: MachineTable,
   roots: ReadonlySet<number>,
@@ -186,7 +213,7 @@ function assembleBlocks(
     base: new Int32Array(machines.length * count),
     size: new Int32Array(machines.length * count),
     row: new Int32Array(entryCount),
-    // Use 16-bit offsets if they fit, so that more of the table stays in the cache.
+    // Use 16-bit offsets if they fit, so that more of the table stays in the CPU cache.
     next: machineBlocks.some(({ rows }) => rows.length > 0xffff)
       ? new Int32Array(entryCount * inputCount)
       : new Uint16Array(entryCount * inputCount),
@@ -199,7 +226,8 @@ function assembleBlocks(
     settled: new Uint32Array(entryCount),
   };
   /**
-   * Maps each row to its offset in the current block. The extra element is for impossible steps.
+   * Maps each acceptor state to its offset in the current block. One extra element serves the
+   * out-of-range marker that the transition table uses for impossible steps.
    */
   const rowOffsets = new Int32Array(Math.max(...machines.map(({ rows }) => rows.length)) + 1);
   let base = 0;
@@ -219,7 +247,8 @@ function assembleBlocks(
       blocks.violatingInputs[entry] = table.violatingInputs[row]!;
       blocks.votes[entry] = table.votes[row]!;
       blocks.settled[entry] = table.settled[row]!;
-      // Inputs that need other proposals lead out of the block, but they are never taken.
+      // An input for a proposal that was not made would lead to a state outside this block, but the
+      // search never delivers such an input.
       for (let input = 0; input < inputCount; input++) {
         const nextRow = table.next[row * inputCount + input]!;
         const nextOffset =
@@ -235,18 +264,24 @@ function assembleBlocks(
   return blocks;
 }
 
-/** Returns the block for a set of proposals. */
+/** Returns the index of the block of acceptor states for a bit mask of proposals. */
 export const blockOf = ({ blockByProposals, mask }: Blocks, proposals: number): number =>
   blockByProposals[proposals & mask]!;
 
-/** Returns the first entry of the acceptor's machine in the block. */
+/**
+ * Returns the index in the flat block tables at which this acceptor's states in the given block
+ * begin.
+ */
 export const firstEntry = (
   { base, machineIdOf, count }: Blocks,
   acceptor: number,
   block: number,
 ): number => base[machineIdOf[acceptor]! * count + block]!;
 
-/** Converts each acceptor's offset in the block to an entry, and writes the entries to `target`. */
+/**
+ * Converts each acceptor's offset within the block to an index into the flat block tables, and
+ * writes the indices to `target`.
+ */
 export function offsetsToEntries(
   blocks: Blocks,
   block: number,
@@ -257,7 +292,10 @@ export function offsetsToEntries(
     target[acceptor] = firstEntry(blocks, acceptor, block) + rowOffsets[acceptor]!;
 }
 
-/** Returns the range of entries of the acceptor's machine in the block. */
+/**
+ * Returns the range of indices in the flat block tables that holds this acceptor's states in the
+ * given block.
+ */
 export function entryRange(
   blocks: Blocks,
   acceptor: number,
@@ -267,7 +305,10 @@ export function entryRange(
   return { first, end: first + blocks.size[blocks.machineIdOf[acceptor]! * blocks.count + block]! };
 }
 
-/** Returns the representative of the acceptor's row in the block. */
+/**
+ * Returns the acceptor state that represents `row` in the block after equivalent states were
+ * merged.
+ */
 export const representativeRow = (
   { representatives, machineIdOf, count }: Blocks,
   acceptor: number,
@@ -276,7 +317,10 @@ export const representativeRow = (
 ): number =>
   representatives === null ? row : representatives[machineIdOf[acceptor]! * count + block]![row]!;
 
-/** Returns the offset of the acceptor's row in the block, or -1 if it is absent (binary search). */
+/**
+ * Returns the offset of the acceptor's local state within the block, found by binary search, or -1
+ * if the block does not contain the state.
+ */
 export function rowOffsetInBlock(
   blocks: Blocks,
   acceptor: number,
@@ -298,10 +342,13 @@ export function rowOffsetInBlock(
   return -1;
 }
 
-/** Returns each acceptor's largest block size, which a packed state must have room for. */
+/**
+ * Returns, for each acceptor, the largest number of local states in any block. This determines how
+ * many bits the acceptor needs in a packed state.
+ */
 export const maxBlockSizes = ({ machineIdOf, size, count }: Blocks): number[] =>
   Array.from(machineIdOf, (machineId) =>
     size
       .subarray(machineId * count, (machineId + 1) * count)
-      .reduce((largest, rows) => Math.max(largest, rows), 1),
+      .reduce((largestSize, rows) => Math.max(largestSize, rows), 1),
   );

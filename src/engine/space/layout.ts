@@ -10,8 +10,8 @@ export interface StateLayout {
   readonly words: number;
   readonly sentMask: number;
   /**
-   * For each acceptor, the index of the word that holds its row offset. `shift` and `mask` locate
-   * it in that word.
+   * For each acceptor, the index of the 32-bit word that holds its local state. `shift` and `mask`
+   * locate the field within that word.
    */
   readonly word: Int32Array;
   readonly shift: Int32Array;
@@ -21,7 +21,10 @@ export interface StateLayout {
 export const LEVEL_BITS = 8;
 export const MAX_TAG = 2 ** LEVEL_BITS - 1;
 export const LEVEL_SHIFT = 32 - LEVEL_BITS;
-/** The bits of the last word that belong to the state and not to its tag. */
+/**
+ * The bits of a packed state's last word that hold state data. The remaining top bits hold the
+ * state's search level.
+ */
 export const STATE_MASK = 2 ** LEVEL_SHIFT - 1;
 
 /** Lays out `sentBitCount` (at most 31) message bits and one field per acceptor. */

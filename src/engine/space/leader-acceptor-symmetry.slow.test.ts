@@ -9,13 +9,13 @@ import { withSymmetryCheck } from './leader-acceptor-symmetry.js';
 
 const { mayAccept } = referenceLeader;
 const quorumConjunct = mayAccept['accept-has-quorum']!;
-const leaderTrustingIf = (isEnough: (context: ProposalContext) => boolean): Leader => ({
+const leaderTrustingIf = (hasEnoughPromises: (context: ProposalContext) => boolean): Leader => ({
   ...referenceLeader,
   mayAccept: {
     ...mayAccept,
     'accept-has-quorum': {
       ...quorumConjunct,
-      holds: (context) => quorumConjunct.holds(context) || isEnough(context),
+      holds: (context) => quorumConjunct.holds(context) || hasEnoughPromises(context),
     },
   },
 });

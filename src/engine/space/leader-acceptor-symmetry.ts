@@ -14,8 +14,8 @@ import { VALUE_SYMMETRIC_LEADERS, renamePromises } from './leader-value-symmetry
 import { valuePermutations } from './symmetry.js';
 
 /**
- * The conjuncts known to be symmetric in acceptors, which leader-acceptor-symmetry.test.ts
- * verifies.
+ * The conjuncts of leader guards that are known to treat all acceptors alike.
+ * leader-acceptor-symmetry.slow.test.ts verifies this.
  */
 const SYMMETRIC_CONJUNCTS = new Set(
   [...VALUE_SYMMETRIC_LEADERS, registerLeader].flatMap(({ mayAccept }) => Object.values(mayAccept)),
@@ -47,8 +47,8 @@ export function exploreWithSymmetryCheck<T>(protocol: Synod, explore: (protocol:
  * which promise.
  */
 export function withSymmetryCheck(protocol: Synod): ObservedProtocol {
-  // A state also represents its value permutations, so those are checked too. The values of a
-  // register are ballots and cannot be permuted.
+  // Under symmetry reduction a state also represents all its value permutations, so the guard is
+  // checked on those permutations too. The values of a register are ballots and cannot be permuted.
   const renamings = valuePermutations(protocol).slice(
     0,
     modelProfileOf(protocol).hasDerivedValues ? 1 : undefined,

@@ -1,7 +1,7 @@
 /**
- * Decides whether a leader treats values symmetrically, that is, only compares them for equality. A
- * leader that prefers x to y does not, nor does the leader of a register, whose values are ballots.
- * Value symmetry reduction would be unsound for them.
+ * Decides whether a leader treats values symmetrically, that is, only compares them for equality.
+ * Value symmetry reduction is unsound for asymmetric leaders. Examples are a leader that prefers x
+ * to y, and the leader of a register, whose values are ballots.
  */
 import { allows } from '../../../model/guard.js';
 import type { Leader, ProposalContext } from '../../../model/leader.js';
@@ -21,13 +21,16 @@ export const VALUE_SYMMETRIC_LEADERS: ReadonlySet<Leader> = new Set([
   ...MUTANTS.flatMap(({ leader }) => leader ?? []),
 ]);
 
-/** Beyond this many guard queries, the check costs more than symmetry reduction saves. */
+/**
+ * The maximum number of guard evaluations for verifying value symmetry. Beyond it, the verification
+ * costs more than symmetry reduction saves.
+ */
 const MAX_GUARD_QUERIES = 100_000;
 
-/** Returns the permutation that swaps `first` and the next value. */
-const adjacentSwap = (values: number, first: Value): Value[] =>
+/** Returns the permutation that swaps `firstValue` and the next value. */
+const adjacentSwap = (values: number, firstValue: Value): Value[] =>
   Array.from({ length: values }, (_, value) =>
-    value === first ? first + 1 : value === first + 1 ? first : value,
+    value === firstValue ? firstValue + 1 : value === firstValue + 1 ? firstValue : value,
   );
 
 /** Returns the adjacent transpositions that generate all value permutations within each slot. */
@@ -37,8 +40,8 @@ const valueTranspositions = (protocol: Synod): Value[][] =>
     .map((value) => adjacentSwap(protocol.values, value));
 
 /**
- * Returns true if the leader is known to treat values symmetrically. Returns false if it does not,
- * or if checking would take too many queries.
+ * Returns true if the leader is known or verified to treat values symmetrically. Returns false if
+ * the leader is asymmetric, or if verification would take too many guard evaluations.
  */
 export function hasValueSymmetricLeader(protocol: Synod, tables: readonly MachineTable[]): boolean {
   return VALUE_SYMMETRIC_LEADERS.has(protocol.leader) || verifyValueSymmetry(protocol, tables);
@@ -70,8 +73,8 @@ export function verifyValueSymmetry(protocol: Synod, tables: readonly MachineTab
 }
 
 /**
- * Returns the distinct promise lists that the ballot's leader can receive from one acceptor, or
- * null if its choice of promises depends on the values.
+ * Returns the distinct lists of promises that the ballot's leader can receive from one acceptor.
+ * Returns null if the leader filters promises by the values that they report.
  */
 function possiblePromiseLists(
   { leader }: Synod,
@@ -83,14 +86,14 @@ function possiblePromiseLists(
   for (const history of new Set(
     [...new Set(tables)].flatMap(({ rows }) => rows.map((row) => row.history)),
   )) {
-    const received = leader.hears(history, ballot);
-    listsByKey.set(JSON.stringify(received), received);
+    const receivedPromises = leader.hears(history, ballot);
+    listsByKey.set(JSON.stringify(receivedPromises), receivedPromises);
     if (leader.hears === promisesForBallot) continue;
     if (
       transpositions.some(
         (permutation) =>
           promiseSetKey(leader.hears(renameHistory(history, permutation), ballot)) !==
-          promiseSetKey(renamePromises(received, permutation)),
+          promiseSetKey(renamePromises(receivedPromises, permutation)),
       )
     )
       return null;
@@ -99,17 +102,17 @@ function possiblePromiseLists(
 }
 
 /** Returns a key for a list of promises that ignores their order. */
-const promiseSetKey = (received: readonly PromiseMessage[]): string =>
-  received
+const promiseSetKey = (receivedPromises: readonly PromiseMessage[]): string =>
+  receivedPromises
     .map((promise) => JSON.stringify(promise))
     .sort()
     .join();
 
 export const renamePromises = (
-  received: readonly PromiseMessage[],
+  receivedPromises: readonly PromiseMessage[],
   permutation: readonly Value[],
 ): readonly PromiseMessage[] =>
-  renameHistory({ promises: received, votes: [], nacks: [] }, permutation).promises;
+  renameHistory({ promises: receivedPromises, votes: [], nacks: [] }, permutation).promises;
 
 /** Counts the ways to give each acceptor one promise list, up to order if quorums are symmetric. */
 function countCombinations(optionCount: number, acceptors: number, isSymmetric: boolean): number {
@@ -129,8 +132,13 @@ function* combinations<T>(
   if (count === 0) yield [];
   else
     for (let index = firstIndex; index < options.length; index++)
-      for (const others of combinations(options, count - 1, isSymmetric, isSymmetric ? index : 0))
-        yield [options[index]!, ...others];
+      for (const remainingOptions of combinations(
+        options,
+        count - 1,
+        isSymmetric,
+        isSymmetric ? index : 0,
+      ))
+        yield [options[index]!, ...remainingOptions];
 }
 
 function isGuardInvariantUnder(
@@ -147,9 +155,12 @@ function isGuardInvariantUnder(
   );
   for (const promiseLists of combinations(options, machines.length, quorums.symmetric)) {
     const renamedPromises = promiseLists.map((promises) => renamedLists.get(promises)!);
-    for (let situation = 0; situation < 2 << values; situation++) {
-      const [opened, proposed] = [(situation & 1) === 1, valuesInMask(situation >>> 1, values)];
-      const renamedProposed = proposed.map((value) => permutation[value]!).sort((a, b) => a - b);
+    for (let ballotStatus = 0; ballotStatus < 2 << values; ballotStatus++) {
+      const [opened, proposed] = [
+        (ballotStatus & 1) === 1,
+        valuesInMask(ballotStatus >>> 1, values),
+      ];
+      const renamedProposals = proposed.map((value) => permutation[value]!).sort((a, b) => a - b);
       for (let value = 0; value < values; value++) {
         if (
           mayPropose({ ballot, value, opened, proposed, heard: promiseLists, quorums }) !==
@@ -157,7 +168,7 @@ function isGuardInvariantUnder(
             ballot,
             value: permutation[value]!,
             opened,
-            proposed: renamedProposed,
+            proposed: renamedProposals,
             heard: renamedPromises,
             quorums,
           })

@@ -1,6 +1,6 @@
 /**
- * Computes which learn inputs are enabled. Learning is the only acceptor step that depends on other
- * acceptors' votes instead of a message.
+ * Computes which chosen values each acceptor can learn. Learning is the only acceptor step that
+ * depends on other acceptors' votes instead of on a message.
  */
 import type { Quorums } from '../../../model/quorum.js';
 import { membersOf } from '../../../model/quorum.js';
@@ -11,8 +11,9 @@ import { lowestBit } from './inputs.js';
 /** Returns the mask of the proposals that all members of some quorum voted for. */
 const chosenProposals = ({ phase2 }: Quorums, votes: ArrayLike<number>): number =>
   phase2.reduce(
-    (chosen, quorum) =>
-      chosen | membersOf(quorum).reduce((commonVotes, member) => commonVotes & votes[member]!, -1),
+    (chosenMask, quorum) =>
+      chosenMask |
+      membersOf(quorum).reduce((commonVotes, member) => commonVotes & votes[member]!, -1),
     0,
   );
 
@@ -26,15 +27,15 @@ export function enabledLearnInputs(
   { quorums, slots }: Pick<Synod, 'quorums' | 'slots'>,
   votes: ArrayLike<number>,
 ): number[] {
-  const chosen = chosenProposals(quorums, votes);
+  const chosenMask = chosenProposals(quorums, votes);
   if (slots === undefined)
     return Array.from(votes, (ownVotes) =>
-      (highestBallotVotes(ownVotes, values) & chosen) === 0 ? 0 : learn,
+      (highestBallotVotes(ownVotes, values) & chosenMask) === 0 ? 0 : learn,
     );
   let chosenValueMask = 0;
-  for (let remainingBits = chosen; remainingBits !== 0; remainingBits &= remainingBits - 1)
+  for (let remainingBits = chosenMask; remainingBits !== 0; remainingBits &= remainingBits - 1)
     chosenValueMask |= 1 << (lowestBit(remainingBits) % values);
-  // Slots are learned in order, up to the first one in which no value is chosen.
+  // Slots are learned in order, so learning stops at the first slot in which no value is chosen.
   const valuesPerSlot = values / slots;
   const isUndecided = (slot: number): boolean =>
     ((chosenValueMask >> (slot * valuesPerSlot)) & ((1 << valuesPerSlot) - 1)) === 0;

@@ -61,25 +61,25 @@ const lengthWithoutPrepares = ({ run }: PropertyResult): number =>
  * Returns both state counts.
  */
 function expectSameOutcomes(protocol: Synod): { fullStates: number; reducedStates: number } {
-  const full = explore(protocol, { exhaust: true, properties: REDUCIBLE_PROPERTIES });
-  const reduced = explore(protocol, {
+  const fullResult = explore(protocol, { exhaust: true, properties: REDUCIBLE_PROPERTIES });
+  const reducedResult = explore(protocol, {
     exhaust: true,
     properties: REDUCIBLE_PROPERTIES,
     reduce: true,
   });
-  expect(outcomesOf(reduced)).toEqual(outcomesOf(full));
-  for (const [i, result] of reduced.properties.entries()) {
+  expect(outcomesOf(reducedResult)).toEqual(outcomesOf(fullResult));
+  for (const [i, result] of reducedResult.properties.entries()) {
     if (result.run === undefined) continue;
     expectViolation(protocol, result);
     expect(lengthWithoutPrepares(result)).toBeLessThanOrEqual(
-      lengthWithoutPrepares(full.properties[i]!),
+      lengthWithoutPrepares(fullResult.properties[i]!),
     );
   }
-  return { fullStates: full.distinct, reducedStates: reduced.distinct };
+  return { fullStates: fullResult.distinct, reducedStates: reducedResult.distinct };
 }
 
 describe('a reduced exploration agrees with the full one', () => {
-  // As in search.test.ts, these mutants have many states.
+  // These mutants have too many states with two acceptors, so they are checked with one.
   const largeMutantIds = new Set(['A5', 'A13', 'D4']);
   const smallCases = MUTANTS.map(({ id }) => ({
     id,
@@ -108,8 +108,8 @@ describe('a reduced exploration agrees with the full one', () => {
     expectSameOutcomes(synodWith(mutantNamed(id)!, acceptors, ballots, values));
   });
 
-  // A second, slower program confirmed these counts. It took the remaining steps and computed its
-  // own row classes.
+  // A separate, slower program confirmed the expected state counts. It took the steps that the
+  // reduction keeps, and computed its own equivalence classes of acceptor states.
   it.each([
     [3, 2, 2, 123],
     [3, 3, 2, 2054],
@@ -147,7 +147,7 @@ function arbitraryMachines(stateCount: number): fc.Arbitrary<AcceptorMachine<num
   const state = fc.nat(stateCount - 1);
   const promise = (ballot: number): fc.Arbitrary<Reply> =>
     fc.constantFrom(null, ...VOTES).map((vote) => ({ kind: 'promise', ballot, vote }));
-  const accepted = (vote: Vote): fc.Arbitrary<Reply> =>
+  const arbitraryAcceptedReply = (vote: Vote): fc.Arbitrary<Reply> =>
     fc
       .constantFrom(vote, vote, ...VOTES)
       .map((announcedVote) => ({ kind: 'accepted', ...announcedVote }));
@@ -155,7 +155,7 @@ function arbitraryMachines(stateCount: number): fc.Arbitrary<AcceptorMachine<num
     fc.record({ state, replies: fc.array(reply, { maxLength: 1 }) });
   const transitions = fc.record({
     prepare: fc.tuple(step(promise(1)), step(promise(2))),
-    accept: fc.tuple(...VOTES.map((vote) => step(accepted(vote)))),
+    accept: fc.tuple(...VOTES.map((vote) => step(arbitraryAcceptedReply(vote)))),
     restart: state,
   });
   return fc.array(transitions, { minLength: stateCount, maxLength: stateCount }).map((table) => ({
@@ -204,13 +204,13 @@ describe('the applied reductions', () => {
   });
 
   it('do not send prepares first if a prepare can disable a proposal, and preserve results', () => {
-    const onlyBeforePrepare = {
+    const beforePrepareConjunct = {
       ...referenceLeader.mayAccept['ballot-opened']!,
       holds: ({ opened }: { readonly opened: boolean }) => !opened,
     };
     const mayAccept = {
       ...without(acceptGuard(quorumOfPhase1, oneQuorumAdopts), 'accept-has-quorum'),
-      'ballot-opened': onlyBeforePrepare,
+      'ballot-opened': beforePrepareConjunct,
     };
     const protocol = synod(2, 2, 2, { leader: { ...referenceLeader, mayAccept } });
     expect(canSendPreparesFirst(protocol)).toBe(false);

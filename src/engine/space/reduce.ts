@@ -46,7 +46,7 @@ import { classifyByJson } from './symmetry.js';
 export interface AppliedReductions {
   /** Whether all prepares were sent before the exploration started. */
   readonly prepares: boolean;
-  /** Whether redundant steps were skipped and equivalent rows merged. */
+  /** Whether the search skipped redundant acceptor steps and merged equivalent acceptor states. */
   readonly steps: boolean;
 }
 
@@ -75,8 +75,8 @@ export function canSendPreparesFirst(protocol: Synod): boolean {
 }
 
 /**
- * Returns whether the learner is a reference learner, which reads only votes. Others may read any
- * message.
+ * Returns whether the protocol uses a reference learner, which reads only votes. A custom learner
+ * may read any message.
  */
 export const hasReferenceLearner = ({ learner }: Synod): boolean =>
   learner === referenceLearner || learner === registerLearner;
@@ -87,26 +87,41 @@ export const withAllPrepares = ({ ballots }: Synod, cluster: Cluster): Cluster =
   prepares: Array.from({ length: ballots }, (_, index) => index + 1),
 });
 
-/** What can still happen under one set of proposals, with the dominance results for that set. */
+/**
+ * The inputs and proposals that are still possible after a given set of proposals, and the cached
+ * dominance results for that set.
+ */
 interface ProposalEnvironment {
   /** The mask of the inputs that an acceptor can receive. */
   readonly availableInputs: number;
   /** The proposals that may still be made, each as a one-bit mask. */
   readonly futureProposals: readonly number[];
-  /** The 0-based ballots whose next proposal depends on promises. */
+  /**
+   * The zero-based indices of the ballots in which the leader's next proposal depends on the
+   * promises it has received.
+   */
   readonly promiseDependentBallots: readonly number[];
-  /** For each encoded pair of rows, whether the second row dominates the first. */
+  /**
+   * For each encoded pair of acceptor states, whether the second state dominates (can simulate) the
+   * first.
+   */
   readonly dominanceCache: Map<number, boolean>;
 }
 
-/** Computes dominance and equivalence between the rows of one machine. */
+/**
+ * Computes dominance (a simulation preorder) and equivalence (a bisimulation) between the local
+ * states of one acceptor machine.
+ */
 class Dominance {
   private readonly environments = new Map<number, ProposalEnvironment>();
-  /** By set of proposals, the map from each row to its representative. */
+  /**
+   * For each set of proposals, maps each acceptor state to the representative of its equivalence
+   * class.
+   */
   private readonly representativeCache = new Map<number, Int32Array>();
   private readonly voteClasses: Int32Array;
   private readonly promiseClasses: readonly Int32Array[];
-  /** Per row, 1 if TypeOK holds. */
+  /** One flag per acceptor state: 1 if the invariant TypeOK holds in it. */
   private readonly typeOkByRow: Uint8Array;
   private readonly inputCount: number;
 
@@ -125,7 +140,10 @@ class Dominance {
     this.typeOkByRow = table.typeOkByRow();
   }
 
-  /** Returns the mask of the inputs that lead from this row to a row that it dominates. */
+  /**
+   * Returns the bit mask of the inputs that are redundant in acceptor state `row`, because `row`
+   * can simulate the state that they lead to.
+   */
   redundantInputs(row: number, proposals: number): number {
     let redundantMask = 0;
     for (
@@ -139,20 +157,24 @@ class Dominance {
     return redundantMask;
   }
 
-  /** Maps each row reachable from `rows` to the smallest equivalent row, and all others to -1. */
+  /**
+   * Maps each acceptor state reachable from `rows` to the smallest equivalent state, and maps
+   * unreachable states to -1.
+   */
   mergeRows(rows: Iterable<number>, proposals: number): Int32Array {
-    const cached = this.representativeCache.get(proposals);
-    if (cached !== undefined) return cached;
+    const cachedRepresentatives = this.representativeCache.get(proposals);
+    if (cachedRepresentatives !== undefined) return cachedRepresentatives;
     const { availableInputs, futureProposals } = this.environmentFor(proposals);
     const inputs = this.inputs.actions
       .map((_, input) => 1 << input)
       .filter((input) => (availableInputs & input) !== 0);
-    const members = this.reachableRows(rows, inputs);
+    const memberRows = this.reachableRows(rows, inputs);
     const futureRepresentatives = futureProposals.map((proposalBit) =>
-      this.mergeRows(members, proposals | proposalBit),
+      this.mergeRows(memberRows, proposals | proposalBit),
     );
-    // Partition by direct observations, then refine by successor classes until nothing changes.
-    let classIds = this.classifyRows(members, (row) =>
+    // Partition the acceptor states by what the properties and leaders can observe. Then refine the
+    // partition by the classes of their successors until nothing changes.
+    let classIds = this.classifyRows(memberRows, (row) =>
       [
         this.observationKey(row, proposals, inputs),
         ...futureRepresentatives.map((representatives) => representatives[row]!),
@@ -165,7 +187,7 @@ class Dominance {
     ) {
       const previousIds = classIds;
       const previousClassOf = (row: number): number => previousIds[row] ?? -row;
-      classIds = this.classifyRows(members, (row) =>
+      classIds = this.classifyRows(memberRows, (row) =>
         [
           previousIds[row]!,
           ...inputs.map((input) => previousClassOf(this.nextRow(row, input))),
@@ -173,7 +195,7 @@ class Dominance {
       );
     }
     const smallestRowByClass = new Map<number, number>();
-    for (const row of members)
+    for (const row of memberRows)
       if (!smallestRowByClass.has(classIds[row]!)) smallestRowByClass.set(classIds[row]!, row);
     const representatives = classIds.map((classId) => smallestRowByClass.get(classId) ?? -1);
     this.representativeCache.set(proposals, representatives);
@@ -196,7 +218,7 @@ class Dominance {
     ].join();
   }
 
-  /** Returns all rows reachable from `rows`, in ascending order. */
+  /** Returns all acceptor states that are reachable from `rows`, in ascending order. */
   private reachableRows(rows: Iterable<number>, inputs: readonly number[]): Int32Array {
     const reachedRows = new Set(rows);
     for (const row of reachedRows) {
@@ -207,10 +229,10 @@ class Dominance {
     return Int32Array.from(reachedRows).sort();
   }
 
-  private classifyRows(members: Int32Array, keyOf: (row: number) => string): Int32Array {
+  private classifyRows(memberRows: Int32Array, keyOf: (row: number) => string): Int32Array {
     const ids = new Map<string, number>();
     const classIds = new Int32Array(this.table.rows.length).fill(-1);
-    for (const row of members) {
+    for (const row of memberRows) {
       const key = keyOf(row);
       if (!ids.has(key)) ids.set(key, ids.size);
       classIds[row] = ids.get(key)!;
@@ -222,8 +244,8 @@ class Dominance {
     this.table.next[row * this.inputCount + lowestBit(input)]!;
 
   private environmentFor(proposals: number): ProposalEnvironment {
-    const cached = this.environments.get(proposals);
-    if (cached !== undefined) return cached;
+    const cachedEnvironment = this.environments.get(proposals);
+    if (cachedEnvironment !== undefined) return cachedEnvironment;
     const { ballots, values, prepares, spontaneous } = this.inputs;
     const [futureProposals, promiseDependentBallots]: [number[], number[]] = [[], []];
     for (let ballotIndex = 0; ballotIndex < ballots; ballotIndex++) {
@@ -258,14 +280,15 @@ class Dominance {
   }
 
   /**
-   * Returns whether `dominant` dominates `dominated`. Computes a greatest fixed point: assumes
-   * every pair that comes up, then removes failing pairs until none is left.
+   * Returns whether acceptor state `dominantRow` can simulate `dominatedRow`. Computes a greatest
+   * fixed point: it first assumes that every pair of states it encounters is in the relation, then
+   * removes pairs that fail until no pair fails.
    */
-  private dominates(proposals: number, dominated: number, dominant: number): boolean {
-    if (dominated === dominant) return true;
+  private dominates(proposals: number, dominatedRow: number, dominantRow: number): boolean {
+    if (dominatedRow === dominantRow) return true;
     const { dominanceCache } = this.environmentFor(proposals);
     const rowCount = this.table.rows.length;
-    const queriedPair = dominated * rowCount + dominant;
+    const queriedPair = dominatedRow * rowCount + dominantRow;
     if (dominanceCache.has(queriedPair)) return dominanceCache.get(queriedPair)!;
     const assumedPairs = new Set<number>();
     const pendingPairs = [queriedPair];
@@ -300,49 +323,56 @@ class Dominance {
     return dominanceCache.get(queriedPair)!;
   }
 
-  /** For each input that changes `dominated`, returns the pairs of which at least one must hold. */
+  /**
+   * For each input that changes `dominatedRow`, returns a list of state pairs. For the simulation
+   * to hold, at least one pair of each list must be in the dominance relation.
+   */
   private simulationObligations(
     proposals: number,
-    dominated: number,
-    dominant: number,
+    dominatedRow: number,
+    dominantRow: number,
   ): number[][] {
     const rowCount = this.table.rows.length;
     const obligations: number[][] = [];
     for (
       let pendingInputs =
-        this.table.changes[dominated]! & this.environmentFor(proposals).availableInputs;
+        this.table.changes[dominatedRow]! & this.environmentFor(proposals).availableInputs;
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {
       const input = pendingInputs & -pendingInputs;
-      const [dominatedNext, dominantNext] = [
-        this.nextRow(dominated, input),
-        this.nextRow(dominant, input),
+      const [nextDominatedRow, nextDominantRow] = [
+        this.nextRow(dominatedRow, input),
+        this.nextRow(dominantRow, input),
       ];
-      if (dominatedNext === dominantNext) continue;
-      // A step leaves the table only if a ballot carries two values. Nothing is known about its
-      // target.
+      if (nextDominatedRow === nextDominantRow) continue;
+      // A successor state is missing from the transition table only if a ballot carries two values.
+      // Nothing is known about such a successor, so it cannot satisfy an obligation.
       obligations.push(
-        dominatedNext >= rowCount
+        nextDominatedRow >= rowCount
           ? []
-          : dominantNext >= rowCount || dominantNext === dominant
-            ? [dominatedNext * rowCount + dominant]
-            : [dominatedNext * rowCount + dominantNext, dominatedNext * rowCount + dominant],
+          : nextDominantRow >= rowCount || nextDominantRow === dominantRow
+            ? [nextDominatedRow * rowCount + dominantRow]
+            : [
+                nextDominatedRow * rowCount + nextDominantRow,
+                nextDominatedRow * rowCount + dominantRow,
+              ],
       );
     }
     return obligations;
   }
 
   /**
-   * Checks the dominance conditions that need no acceptor step: direct observations, and dominance
-   * after one more proposal.
+   * Checks the conditions for dominance that involve no acceptor step: the two states' votes,
+   * promises and violations must be compatible, and dominance must still hold after one more
+   * proposal.
    */
-  private dominatesLocally(proposals: number, dominated: number, dominant: number): boolean {
+  private dominatesLocally(proposals: number, dominatedRow: number, dominantRow: number): boolean {
     const { settled, violatingInputs, stepViolations } = this.table;
     if (
-      this.voteClasses[dominated] !== this.voteClasses[dominant] ||
-      (settled[dominant]! & ~settled[dominated]!) !== 0 ||
-      this.typeOkByRow[dominated]! < this.typeOkByRow[dominant]!
+      this.voteClasses[dominatedRow] !== this.voteClasses[dominantRow] ||
+      (settled[dominantRow]! & ~settled[dominatedRow]!) !== 0 ||
+      this.typeOkByRow[dominatedRow]! < this.typeOkByRow[dominantRow]!
     )
       return false;
     const { availableInputs, futureProposals, promiseDependentBallots } =
@@ -350,26 +380,26 @@ class Dominance {
     if (
       promiseDependentBallots.some(
         (ballotIndex) =>
-          this.promiseClasses[ballotIndex]![dominated] !==
-          this.promiseClasses[ballotIndex]![dominant],
+          this.promiseClasses[ballotIndex]![dominatedRow] !==
+          this.promiseClasses[ballotIndex]![dominantRow],
       )
     )
       return false;
     for (
-      let pendingInputs = violatingInputs[dominated]! & availableInputs;
+      let pendingInputs = violatingInputs[dominatedRow]! & availableInputs;
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {
       const input = lowestBit(pendingInputs);
       if (
-        (stepViolations[dominated * this.inputCount + input]! &
-          ~stepViolations[dominant * this.inputCount + input]!) !==
+        (stepViolations[dominatedRow * this.inputCount + input]! &
+          ~stepViolations[dominantRow * this.inputCount + input]!) !==
         0
       )
         return false;
     }
     return futureProposals.every((proposalBit) =>
-      this.dominates(proposals | proposalBit, dominated, dominant),
+      this.dominates(proposals | proposalBit, dominatedRow, dominantRow),
     );
   }
 }
@@ -377,19 +407,21 @@ class Dominance {
 const maxClassId = (classIds: Int32Array): number =>
   classIds.reduce((max, classId) => Math.max(max, classId), -1);
 
-/** Returns the step and row reductions for the protocol's blocks. */
+/**
+ * Returns the reductions that skip redundant acceptor steps and merge equivalent acceptor states.
+ */
 export function createReduction(
   protocol: Synod,
   inputs: InputAlphabet,
   sendsPreparesFirst: boolean,
 ): Reduction {
-  const byTable = new Map<MachineTable, Dominance>();
+  const dominanceByTable = new Map<MachineTable, Dominance>();
   const dominanceFor = (table: MachineTable): Dominance => {
-    const cached =
-      byTable.get(table) ??
+    const dominance =
+      dominanceByTable.get(table) ??
       new Dominance(table, inputs, protocol, sendsPreparesFirst ? [true] : [false, true]);
-    byTable.set(table, cached);
-    return cached;
+    dominanceByTable.set(table, dominance);
+    return dominance;
   };
   return {
     redundantInputs: (table, row, proposals) => dominanceFor(table).redundantInputs(row, proposals),

@@ -15,11 +15,12 @@ const renameVote = (vote: Vote, permutation: readonly Value[]): Vote => ({
 export function renameValues(data: unknown, permutation: readonly Value[]): unknown {
   if (data === null || typeof data !== 'object') return data;
   if (Array.isArray(data)) return data.map((item) => renameValues(item, permutation));
-  const renamed: Record<string, unknown> = { ...data };
-  for (const key of Object.keys(renamed)) renamed[key] = renameValues(renamed[key], permutation);
-  return typeof renamed.value === 'number' && typeof renamed.ballot === 'number'
-    ? renameVote(renamed as unknown as Vote, permutation)
-    : renamed;
+  const renamedFields: Record<string, unknown> = { ...data };
+  for (const key of Object.keys(renamedFields))
+    renamedFields[key] = renameValues(renamedFields[key], permutation);
+  return typeof renamedFields.value === 'number' && typeof renamedFields.ballot === 'number'
+    ? renameVote(renamedFields as unknown as Vote, permutation)
+    : renamedFields;
 }
 
 export const renameHistory = (

@@ -28,8 +28,8 @@ class Interner<T> {
 
   /** Returns the id for this key, and calls `create` only if the key is new. */
   idOfKey(key: string, create: () => T): number {
-    const existing = this.ids.get(key);
-    if (existing !== undefined) return existing;
+    const existingId = this.ids.get(key);
+    if (existingId !== undefined) return existingId;
     this.ids.set(key, this.list.length);
     this.keys.push(key);
     return this.list.push(create()) - 1;
@@ -56,8 +56,8 @@ class HistoryInterner {
   readonly interner = new Interner<History>((history) => this.keyOf(history));
 
   /**
-   * Returns the id of history `id` extended by `messages`. Calls `create` only if the result is
-   * new.
+   * Returns the id of the message history that results from adding `messages` to history `id`.
+   * Calls `create` only if that history is new.
    */
   extend(id: number, messages: string, create: () => History): number {
     const oldKey = this.interner.keys[id]!;
@@ -66,7 +66,10 @@ class HistoryInterner {
     return key === oldKey ? id : this.interner.idOfKey(key, create);
   }
 
-  /** Maps each history to its image under a permutation of values, or to -1 if there is none. */
+  /**
+   * Maps each message history to the history with its values permuted, or to -1 if the permuted
+   * history was never interned.
+   */
   permuteValues(permutation: readonly Value[]): number[] {
     const chars = this.singletonHistories.map((history) =>
       this.keyOf(renameHistory(history, permutation)),
@@ -114,13 +117,16 @@ function insertSorted(key: string, char: string): string {
 }
 
 /**
- * Maps pairs of numbers to numbers. A single combined key would soon exceed V8's small integers and
- * cause allocations.
+ * Maps pairs of numbers to numbers. It uses nested maps, because a single combined key would soon
+ * exceed V8's small integers and cause allocations.
  */
 export class PairMap {
   private readonly maps: (Map<number, number> | undefined)[] = [];
 
-  /** `outerKey` should be the key with fewer distinct values. */
+  /**
+   * Returns the value stored for the pair of keys. `outerKey` should be the key with fewer distinct
+   * values.
+   */
   get(outerKey: number, innerKey: number): number | undefined {
     return this.maps[outerKey]?.get(innerKey);
   }
@@ -131,15 +137,16 @@ export class PairMap {
   }
 }
 
-/** The ids of the next local state and of the reply list. */
+/** The result of an acceptor step: the ids of the next local state and of the list of replies. */
 interface StepIds {
   readonly state: number;
   readonly replyId: number;
 }
 
 /**
- * The rows found so far. Local states and histories are interned separately, because many rows
- * share one of them and the machine's step depends only on the local state.
+ * The rows of an acceptor's transition table that were found so far. A row is a local state with a
+ * message history. The two parts are interned separately, because many rows share one part and the
+ * acceptor's step depends only on the local state.
  */
 export class RowInterner {
   readonly list: Acceptor[] = [];
@@ -149,16 +156,24 @@ export class RowInterner {
   private readonly replyLists = new Interner<readonly Reply[]>((replies) =>
     JSON.stringify(replies),
   );
-  /** By reply id, the encoded messages that the replies add to a history. */
+  /**
+   * For each reply list id, the encoded messages that those replies add to an acceptor's history.
+   */
   private readonly messages: string[] = [];
-  /** The local state id of each row. `historyOf` has its history id. */
+  /**
+   * The id of the local state in each transition-table row. `historyOf` holds the id of the row's
+   * message history.
+   */
   private readonly stateOf: number[] = [];
   private readonly historyOf: number[] = [];
   /** The cached machine steps, keyed by state * inputCount + input. */
   private readonly stepCache = new Map<number, StepIds>();
   /** Maps a reply id and a history id to the id of the extended history. */
   private readonly extendedHistories = new PairMap();
-  /** The next row at index row * inputCount + input, or -1 if it has not been computed. */
+  /**
+   * The transition table: the next row is at index row * inputCount + input, or is -1 if it has not
+   * been computed yet.
+   */
   readonly next: number[] = [];
 
   constructor(
@@ -171,14 +186,17 @@ export class RowInterner {
     return this.internRow(this.states.idOf(state), this.histories.interner.idOf(history));
   }
 
-  /** Returns the row's index, or -1 if it is unknown. */
+  /**
+   * Returns the index of this acceptor state in the transition table, or -1 if the table does not
+   * contain it.
+   */
   find({ state, history }: Acceptor): number {
     return this.ids.get(this.states.find(state), this.histories.interner.find(history)) ?? -1;
   }
 
   /**
-   * Maps each row to its image under a permutation of values, or to -1 if there is none.
-   * rows.test.ts compares this with renaming each row directly.
+   * Maps each transition-table row to the row with its values permuted, or to -1 if there is no
+   * such row. rows.test.ts compares the result with renaming each row directly.
    */
   permuteValues(permutation: readonly Value[]): Int32Array {
     const states = this.states.list.map((state) =>
@@ -203,7 +221,7 @@ export class RowInterner {
     return this.localStep(this.stateOf[row]!, input).replyId;
   }
 
-  /** Returns the id of the row's message history. */
+  /** Returns the id of the acceptor's message history in this transition-table row. */
   historyIdOf(row: number): number {
     return this.historyOf[row]!;
   }
@@ -213,8 +231,8 @@ export class RowInterner {
   }
 
   private internRow(state: number, history: number): number {
-    const existing = this.ids.get(state, history);
-    if (existing !== undefined) return existing;
+    const existingRow = this.ids.get(state, history);
+    if (existingRow !== undefined) return existingRow;
     if (this.list.length >= MAX_ROWS)
       throw new LimitError(
         'ACCEPTOR_TOO_LARGE',
@@ -249,8 +267,8 @@ export class RowInterner {
 
   private localStep(state: number, input: number): StepIds {
     const key = state * this.inputs.actions.length + input;
-    const existing = this.stepCache.get(key);
-    if (existing !== undefined) return existing;
+    const cachedStep = this.stepCache.get(key);
+    if (cachedStep !== undefined) return cachedStep;
     const { state: nextState, replies } = localStep(
       this.machine,
       this.states.list[state],
@@ -265,15 +283,15 @@ export class RowInterner {
   }
 
   private extendHistory(historyId: number, replyId: number): number {
-    const withReplies = (history: History): History =>
+    const addReplies = (history: History): History =>
       afterStep(this.protocol.leader, history, {
         state: null,
         replies: this.replyLists.list[replyId]!,
       }).history;
     // A history is a set that only grows, so a reply adds the same messages to every history.
-    const messages = (this.messages[replyId] ??= this.histories.keyOf(withReplies(EMPTY_HISTORY)));
+    const messages = (this.messages[replyId] ??= this.histories.keyOf(addReplies(EMPTY_HISTORY)));
     return this.histories.extend(historyId, messages, () =>
-      withReplies(this.histories.interner.list[historyId]!),
+      addReplies(this.histories.interner.list[historyId]!),
     );
   }
 }

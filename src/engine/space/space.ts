@@ -35,30 +35,33 @@ export interface StateSpace {
   readonly leader: LeaderTable;
   readonly stepInvariants: readonly StepInvariant[];
   /**
-   * Whether every state-changing step adds exactly one message. Then all paths to a state have the
-   * same length, so a state can recur only within its own level.
+   * Whether every state-changing step adds exactly one message. If so, all paths to a state have
+   * the same length, so breadth-first search can find a state again only within the same level.
    */
   readonly isGraded: boolean;
   /** The state in which counterexamples start. */
   readonly start: TabulatedState;
   /**
-   * The state in which the exploration starts: `start`, with all prepares sent if that reduction
-   * applies.
+   * The state in which the exploration starts. It equals `start`, unless the reduction that sends
+   * all prepare messages first applies.
    */
   readonly searchStart: TabulatedState;
   /** The reductions that were applied, or null if none was requested. */
   readonly reduced: AppliedReductions | null;
 }
 
-/** A cluster state as a mask of sent leader messages and one table row per acceptor. */
+/**
+ * A cluster state, stored as a bit mask of the sent leader messages and, for each acceptor, the
+ * index of its local state in its transition table.
+ */
 export interface TabulatedState {
   readonly sentMessages: number;
   readonly rows: Int32Array;
 }
 
 /**
- * Builds the state space. Each distinct machine is tabulated once, from `startCluster` on. Throws
- * LimitError if the bounds are too large.
+ * Builds the state space. Computes one transition table for each distinct acceptor machine,
+ * starting from `startCluster`. Throws LimitError if the bounds are too large.
  */
 export function buildStateSpace(
   protocol: Synod,
@@ -130,7 +133,10 @@ export function buildStateSpace(
   };
 }
 
-/** Converts a mask of sent messages and the acceptors' rows to a cluster. */
+/**
+ * Converts a bit mask of sent messages and the acceptors' transition-table rows to the model's
+ * cluster state.
+ */
 export function decodeCluster(
   { inputs, tables }: Pick<StateSpace, 'inputs' | 'tables'>,
   sentMessages: number,
@@ -145,7 +151,10 @@ export function decodeCluster(
   };
 }
 
-/** Converts a cluster to its tabulated form, or returns null if an acceptor is not in its table. */
+/**
+ * Converts the model's cluster state to a message mask and transition-table rows. Returns null if
+ * an acceptor's state is not in its table.
+ */
 export function encodeCluster(
   { inputs, tables }: Pick<StateSpace, 'inputs' | 'tables'>,
   cluster: Cluster,
@@ -163,8 +172,8 @@ export function encodeCluster(
 }
 
 /**
- * Returns the canonical packed form of the state, or null if its rows cannot occur with its
- * proposals.
+ * Returns the canonical packed form of the state, or null if an acceptor's local state cannot occur
+ * with the state's proposals.
  */
 export function canonicalKeyOf(
   { layout, canonical, blocks, inputs }: StateSpace,
@@ -177,14 +186,18 @@ export function canonicalKeyOf(
     block < 0 ? -1 : rowOffsetInBlock(blocks, acceptor, block, row),
   );
   if (rowOffsets.includes(-1)) return null;
-  // Sorted rows can have representatives that are not sorted.
+  // Sort the acceptors again, because replacing their states with representatives of equivalence
+  // classes can change their order.
   if (blocks.representatives !== null) canonical.sort(rowOffsets);
   const key = new Uint32Array(layout.words);
   packState(layout, canonicalMessages, rowOffsets, key);
   return key;
 }
 
-/** Converts the packed state at `offset` to its tabulated form. */
+/**
+ * Unpacks the state at `offset` into a mask of sent messages and one transition-table row per
+ * acceptor.
+ */
 export function stateFromKey(
   { layout, blocks, inputs }: StateSpace,
   words: Uint32Array,

@@ -11,7 +11,7 @@ import { inputAction } from './space.js';
 export interface StepVisitor {
   /** Called when a leader can send the message with this bit index. */
   onLeaderStep(bit: number): void;
-  /** Called when the acceptor can take the input and move to `row`. */
+  /** Called when the acceptor can receive `input`, which moves it to the local state `row`. */
   onAcceptorStep(acceptor: number, input: number, row: number): void;
 }
 
@@ -40,14 +40,14 @@ export function forEachStep(
           space.protocol,
           rows.map((row, acceptor) => space.tables[acceptor]!.votes[row]!),
         );
-  const deliverable = deliverableInputs(space.inputs, sentMessages);
+  const deliverableMask = deliverableInputs(space.inputs, sentMessages);
   for (let acceptor = 0; acceptor < rows.length; acceptor++) {
     const table = space.tables[acceptor]!;
     const row = rows[acceptor]!;
     const spontaneousInputs =
       learnInputs === null ? spontaneous : (spontaneous & ~learn) | learnInputs[acceptor]!;
     for (
-      let pendingInputs = table.changes[row]! & (deliverable | spontaneousInputs);
+      let pendingInputs = table.changes[row]! & (deliverableMask | spontaneousInputs);
       pendingInputs !== 0;
       pendingInputs &= pendingInputs - 1
     ) {
@@ -66,7 +66,8 @@ export function leaderAction({ inputs }: StateSpace, bit: number): Action {
 }
 
 /**
- * Returns copies of the successors with their actions. It allocates, so the search does not use it.
+ * Returns the successor states, each with the action that leads to it. The function allocates
+ * arrays, so the search's hot loop does not use it.
  */
 export function successorsOf(
   space: StateSpace,

@@ -13,13 +13,13 @@ it('readBits at any offset matches reading bit by bit', () => {
       arbitraryWords,
       fc.nat(WORDS * 32 - 1),
       fc.nat(WORDS * 32),
-      (bits, from, requestedCount) => {
-        const count = Math.min(requestedCount, WORDS * 32 - from);
+      (bits, firstBit, requestedCount) => {
+        const count = Math.min(requestedCount, WORDS * 32 - firstBit);
         const to = new Uint32Array(WORDS + 1);
-        readBits(Uint32Array.of(...bits, 0), from, count, to);
+        readBits(Uint32Array.of(...bits, 0), firstBit, count, to);
         expect(setBitIndices(to)).toEqual(
           Array.from({ length: count }, (_, index) => index).filter((index) =>
-            hasBit(bits, from + index),
+            hasBit(bits, firstBit + index),
           ),
         );
       },

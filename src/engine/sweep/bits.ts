@@ -46,7 +46,7 @@ export function setBits(
   for (let index = 0; index < words; index++, word++) {
     const sourceWord = source[index]!;
     const shiftedBits = (sourceWord << shift) | carry;
-    // Skip empty words, so that their memory pages are never touched.
+    // Skip the write if there are no bits to add, so that unused memory pages are never touched.
     if (shiftedBits !== 0) bits[word]! |= shiftedBits;
     carry = (sourceWord >>> 1) >>> (31 - shift);
   }

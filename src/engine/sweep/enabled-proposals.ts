@@ -1,7 +1,8 @@
 /**
- * Caches the proposals that are enabled in the states of a line (see line.ts). They depend only on
- * each acceptor's promises, and many rows have the same promises. So the leaders' guards are
- * evaluated once per combination of promises at the other positions.
+ * Caches the proposals that are enabled in a line, which is a run of states that differ only in the
+ * first acceptor's local state (see line.ts). Enabled proposals depend only on each acceptor's
+ * promises, and many local states have the same promises. So the leaders' guards are evaluated once
+ * per combination of the other acceptors' promises.
  */
 import { setBits } from './bits.js';
 import { lowestBit } from '../space/inputs.js';
@@ -11,32 +12,47 @@ import type { StateSpace } from '../space/space.js';
 import { classifyByJson } from '../space/symmetry.js';
 
 export interface EnabledProposals {
-  /** The bitset of the first-position rows in which any proposal is enabled. */
+  /** The bitset of the first acceptor's local states in which at least one proposal is enabled. */
   readonly rows: Uint32Array;
-  /** For each proposal, the bitset of the first-position rows in which it is enabled. */
+  /**
+   * For each proposal, the bitset of the first acceptor's local states in which the proposal is
+   * enabled.
+   */
   readonly moves: readonly { readonly move: LeaderMove; readonly rows: Uint32Array }[];
-  /** The number of enabled proposals, by the first position's promise class. */
+  /**
+   * The number of enabled proposals, indexed by the class of promises that the first acceptor has
+   * sent.
+   */
   readonly proposals: Uint8Array;
 }
 
 export class EnabledProposalCache {
-  /** The results by the other positions' promise key. Null means that no proposal is enabled. */
+  /**
+   * The enabled proposals, keyed by the promises of all acceptors except the first. Null means that
+   * no proposal is enabled.
+   */
   private readonly cache = new Map<number, EnabledProposals | null>();
-  /** The promise class of each row at the first position. */
+  /**
+   * The promise class of each local state of the first acceptor. States with the same promises
+   * share a class.
+   */
   readonly firstPromiseClass: Int32Array;
   /**
-   * The promise class of each position and row, weighted so that the sum over the other positions
-   * is a unique key.
+   * The promise class of each acceptor's local states, multiplied by a weight. The sum over all
+   * acceptors except the first is a unique cache key.
    */
   readonly promiseWeights: readonly Float64Array[];
   /**
-   * The bitset of first-position rows in each promise class. `representativeRows` has one row of
-   * each.
+   * For each promise class, the bitset of the first acceptor's local states in that class.
+   * `representativeRows` holds one state of each class.
    */
   private readonly rowsByClass: Uint32Array[] = [];
   private readonly representativeRows: number[] = [];
   private readonly firstAcceptor: number;
-  /** False if there are so many acceptors that the keys lose precision. Nothing is cached then. */
+  /**
+   * Whether the numeric cache keys are exact integers. With too many acceptors they are not, and
+   * nothing is cached.
+   */
   private readonly isExact: boolean;
 
   constructor(
@@ -55,9 +71,9 @@ export class EnabledProposalCache {
     this.firstPromiseClass = promiseClasses[0]!;
     let weight = 1;
     this.promiseWeights = promiseClasses.map((rowClasses, position) => {
-      const weighted = Float64Array.from(rowClasses, (classId) => classId * weight);
+      const weightedClasses = Float64Array.from(rowClasses, (classId) => classId * weight);
       if (position > 0) weight *= Math.max(...rowClasses) + 1;
-      return weighted;
+      return weightedClasses;
     });
     this.isExact = weight <= Number.MAX_SAFE_INTEGER;
     this.firstAcceptor = positions.acceptor[0]!;
@@ -74,7 +90,10 @@ export class EnabledProposalCache {
     return new Uint32Array((this.rowTables[0]!.entry.length + 31) >>> 5);
   }
 
-  /** Numbers the acceptor's rows from 0, so that rows with the same promises share a number. */
+  /**
+   * Assigns a class number to each local state of the acceptor, so that states with the same
+   * promises share a number.
+   */
   private classifyRows(acceptor: number, { entry }: RowTable): Int32Array {
     const { leader, blocks } = this.space;
     return classifyByJson(
@@ -87,14 +106,15 @@ export class EnabledProposalCache {
   }
 
   /**
-   * Returns the enabled proposals, given the promise key and the entries of the other positions.
+   * Returns the enabled proposals, given the combined promises (`promiseKey`) and the local states
+   * (`entries`) of all acceptors except the first.
    */
   enabledFor(promiseKey: number, entries: Int32Array): EnabledProposals | null {
-    const cached = this.cache.get(promiseKey);
-    if (cached !== undefined) return cached;
-    const enabled = this.evaluateGuards(entries);
-    if (this.isExact) this.cache.set(promiseKey, enabled);
-    return enabled;
+    const cachedProposals = this.cache.get(promiseKey);
+    if (cachedProposals !== undefined) return cachedProposals;
+    const enabledProposals = this.evaluateGuards(entries);
+    if (this.isExact) this.cache.set(promiseKey, enabledProposals);
+    return enabledProposals;
   }
 
   private evaluateGuards(entries: Int32Array): EnabledProposals | null {

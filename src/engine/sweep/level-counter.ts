@@ -1,4 +1,7 @@
-/** Counts the states of a bitset's lines, and their outgoing steps, by run length. */
+/**
+ * Counts the states that the sweep visits, and their outgoing steps, by their distance from the
+ * start state.
+ */
 import { setBitIndices } from './bits.js';
 import { lowestBit } from '../space/inputs.js';
 import type { LineCursor } from './line.js';
@@ -11,11 +14,15 @@ const degreeIndex = (length: number, degree: number): number =>
   length * (MAX_DEGREE + 1) + Math.min(degree, MAX_DEGREE);
 
 export class LevelCounter {
-  /** The number of step counters per level: one per input, plus prepares and proposals. */
+  /**
+   * The number of step counters per level: one per acceptor input, one for prepares and one for
+   * proposals.
+   */
   private readonly columns: number;
 
   /**
-   * `baseLength` is the number of leader messages, minus the number of messages in the start state.
+   * `baseLength` is the number of leader messages sent in this bitset's states, minus the number of
+   * messages in the start state.
    */
   constructor(
     private readonly context: PassContext,
@@ -28,8 +35,8 @@ export class LevelCounter {
   }
 
   /**
-   * Counts what the pattern alone does not determine: the other positions' rows, the proposals, and
-   * the out-degrees.
+   * Updates the statistics that do not follow from the first acceptor's states alone: the local
+   * states of the other acceptors, the enabled proposals, and the out-degrees.
    */
   count(line: LineCursor, pattern: LinePattern, enabledProposals: EnabledProposals | null): void {
     const {
@@ -39,14 +46,14 @@ export class LevelCounter {
       },
     } = this;
     const { lineCounts, minMessages, states, degreeGroups } = pattern;
-    const otherMessages = this.baseLength + line.messageCount;
-    const otherSteps = this.prepareCount + line.stepCount;
+    const otherMessageCount = this.baseLength + line.messageCount;
+    const otherStepCount = this.prepareCount + line.stepCount;
     lineCounts[line.messageCount]!++;
     for (let position = 1; position < rowTables.length; position++) {
       const { visitCounts, entry } = rowTables[position]!;
       for (
         let extraMessages = 0,
-          index = (otherMessages + minMessages) * entry.length + line.row[position]!;
+          index = (otherMessageCount + minMessages) * entry.length + line.row[position]!;
         extraMessages < states.length;
         extraMessages++, index += entry.length
       )
@@ -54,16 +61,22 @@ export class LevelCounter {
     }
     for (let index = 0; index < degreeGroups.length; index += 3)
       degrees[
-        degreeIndex(otherMessages + degreeGroups[index]!, otherSteps + degreeGroups[index + 1]!)
+        degreeIndex(
+          otherMessageCount + degreeGroups[index]!,
+          otherStepCount + degreeGroups[index + 1]!,
+        )
       ]! += degreeGroups[index + 2]!;
     if (enabledProposals !== null)
-      this.countProposals(otherMessages, otherSteps, pattern, enabledProposals);
+      this.countProposals(otherMessageCount, otherStepCount, pattern, enabledProposals);
   }
 
-  /** Counts the proposals, and moves the states that have any to their higher out-degree. */
+  /**
+   * Counts the enabled proposals, and corrects the out-degree histogram for each state in which a
+   * proposal is enabled.
+   */
   private countProposals(
-    otherMessages: number,
-    otherSteps: number,
+    otherMessageCount: number,
+    otherStepCount: number,
     { rows, firstRow }: LinePattern,
     enabledProposals: EnabledProposals,
   ): void {
@@ -82,8 +95,8 @@ export class LevelCounter {
         remainingBits &= remainingBits - 1
       ) {
         const row = firstRow + word * 32 + lowestBit(remainingBits);
-        const length = otherMessages + messageCounts[row]!;
-        const degree = otherSteps + firstStep[row + 1]! - firstStep[row]!;
+        const length = otherMessageCount + messageCounts[row]!;
+        const degree = otherStepCount + firstStep[row + 1]! - firstStep[row]!;
         const proposals = enabledProposals.proposals[promiseClasses[row]!]!;
         counts[(length + 1) * columns - 1]! += proposals;
         degrees[degreeIndex(length, degree)]!--;
@@ -93,8 +106,8 @@ export class LevelCounter {
   }
 
   /**
-   * Converts the visit counts of patterns and rows to state and step counts. Call it once, at the
-   * end.
+   * Converts the recorded visits of line patterns and acceptor states to state counts and step
+   * counts. Call it once, at the end of the pass.
    */
   finish(patterns: readonly LinePattern[]): void {
     const {
@@ -104,18 +117,18 @@ export class LevelCounter {
     const { messageCounts: messagesByRow, visitCounts: firstVisitCounts } = this.rowTables[0]!;
     for (const { lineCounts, rows, firstRow, minMessages, states } of patterns) {
       const rowIndices = setBitIndices(rows);
-      for (let otherMessages = 0; otherMessages < lineCounts.length; otherMessages++) {
-        const occurrences = lineCounts[otherMessages]!;
+      for (let otherMessageCount = 0; otherMessageCount < lineCounts.length; otherMessageCount++) {
+        const occurrences = lineCounts[otherMessageCount]!;
         if (occurrences === 0) continue;
         for (let extraMessages = 0; extraMessages < states.length; extraMessages++) {
           const stateCount = states[extraMessages]!;
-          const length = this.baseLength + otherMessages + minMessages + extraMessages;
+          const length = this.baseLength + otherMessageCount + minMessages + extraMessages;
           tally.states[length]! += occurrences * stateCount;
           tally.counts[(length + 1) * columns - 2]! += occurrences * stateCount * this.prepareCount;
         }
         for (const bit of rowIndices)
           firstVisitCounts[
-            (this.baseLength + otherMessages + messagesByRow[firstRow + bit]!) *
+            (this.baseLength + otherMessageCount + messagesByRow[firstRow + bit]!) *
               messagesByRow.length +
               firstRow +
               bit

@@ -1,7 +1,7 @@
 /**
- * Interns the patterns of lines (see line.ts). A line's pattern is the set of first-position rows
- * whose states are reached. A bitset has many lines but few patterns, so whatever depends only on
- * the pattern is computed once.
+ * Interns line patterns. A line is a run of cluster states that differ only in the first acceptor's
+ * local state (see line.ts), and its pattern tells which of these states are reached. A bitset has
+ * many lines but few patterns, so everything that depends only on the pattern is computed once.
  */
 import { readBits } from './bits.js';
 import { lowestBit } from '../space/inputs.js';
@@ -9,37 +9,48 @@ import type { RowTable } from './pass-tables.js';
 
 export interface LinePattern {
   /**
-   * Bit i of `reachedRows` and `rows` stands for row `firstRow` + i. `reachedRows` were set on
-   * arrival; `rows` is their closure under the first position's own steps.
+   * Bit i of `reachedRows` and `rows` stands for the first acceptor's local state `firstRow` + i.
+   * `reachedRows` has the states that were already marked when the sweep arrived. `rows` adds the
+   * states that the first acceptor reaches from them by its own steps.
    */
   readonly firstRow: number;
   readonly reachedRows: Uint32Array;
   readonly rows: Uint32Array;
-  /** The number of states in a line with this pattern. */
+  /** The number of possible states, reached or not, in a line with this pattern. */
   readonly width: number;
   /**
-   * Successor rows outside the line, where the first acceptor overtakes an interchangeable second
-   * one.
+   * The first acceptor's successor states that lie outside this line, because they sort after the
+   * state of an interchangeable second acceptor.
    */
   readonly overflowRows: readonly number[];
   /**
-   * The number of rows. `states` is their histogram by message count, starting at `minMessages`.
+   * The number of reached states in the line. `states` is their histogram by message count,
+   * starting at `minMessages`.
    */
   readonly size: number;
   readonly minMessages: number;
   readonly states: readonly number[];
-  /** Triples of a message count, an out-degree, and the number of rows with both. */
+  /**
+   * A flat list of triples: a message count, an out-degree, and the number of the first acceptor's
+   * states with that count and degree.
+   */
   readonly degreeGroups: readonly number[];
-  /** The union of the rows' vote masks. `settled` is the intersection of their settled masks. */
+  /**
+   * The union of the first acceptor's vote masks over all reached states of the line. `settled` is
+   * the intersection of its settled masks.
+   */
   readonly votes: number;
   readonly settled: number;
-  /** Whether a step from one of the rows violates a step invariant. */
+  /** Whether the first acceptor can violate a step invariant in some reached state of the line. */
   readonly hasViolatingStep: boolean;
-  /** The number of lines seen with this pattern, by the other positions' total message count. */
+  /**
+   * The number of lines seen with this pattern, indexed by the total number of messages that the
+   * other acceptors have sent.
+   */
   readonly lineCounts: number[];
 }
 
-/** The size of an allocation that many patterns share. */
+/** The size, in 32-bit words, of one memory arena from which many patterns are allocated. */
 const ARENA_WORDS = 1 << 12;
 
 export class LinePatterns {
@@ -49,7 +60,8 @@ export class LinePatterns {
   private lastPattern: LinePattern | null = null;
 
   /**
-   * `rowTable` belongs to the first position. `lengthCount` is the number of possible run lengths.
+   * `rowTable` describes the local states of the first acceptor. `lengthCount` is the number of
+   * possible run lengths.
    */
   constructor(
     private readonly rowTable: RowTable,
@@ -59,8 +71,8 @@ export class LinePatterns {
   }
 
   /**
-   * Returns the pattern of the `width` states that start at bit `start`. No row before `firstRow`
-   * is reached.
+   * Returns the pattern of reached states among the `width` bits that begin at bit `start`. The
+   * caller guarantees that no state before offset `firstRow` is reached.
    */
   patternAt(bits: Uint32Array, start: number, width: number, firstRow: number): LinePattern {
     const words = (width - firstRow + 31) >>> 5;
@@ -71,11 +83,11 @@ export class LinePatterns {
     for (let word = 0; word < words; word++)
       hash = Math.imul(hash ^ this.lineBits[word]!, 0x9e3779b1) ^ (hash >>> 15);
     const bucket = this.byHash.get(hash);
-    const existing = bucket?.find((pattern) => this.matchesLine(pattern, width, firstRow));
+    const existingPattern = bucket?.find((pattern) => this.matchesLine(pattern, width, firstRow));
     this.lastPattern =
-      existing ?? this.buildPattern(this.copy(this.lineBits, words), width, firstRow);
+      existingPattern ?? this.buildPattern(this.copy(this.lineBits, words), width, firstRow);
     if (bucket === undefined) this.byHash.set(hash, [this.lastPattern]);
-    else if (existing === undefined) bucket.push(this.lastPattern);
+    else if (existingPattern === undefined) bucket.push(this.lastPattern);
     return this.lastPattern;
   }
 
@@ -139,7 +151,8 @@ export class LinePatterns {
       hasViolatingStep ||= violatingInputs[row] !== 0;
       for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++) {
         const nextBit = stepTarget[step]! - firstRow;
-        // Steps always lead to higher rows, so this loop will still visit them.
+        // A step always leads to a state with a higher index, so the enclosing loop will still
+        // visit the successor.
         if (nextBit >= width - firstRow) {
           if (!overflowRows.includes(nextBit + firstRow)) overflowRows.push(nextBit + firstRow);
         } else if (((rows[nextBit >>> 5]! >>> (nextBit & 31)) & 1) === 0) {

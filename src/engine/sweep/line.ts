@@ -1,25 +1,28 @@
 /**
- * A cursor over the lines of a state bitset. A line is the run of consecutive states that differ
- * only in the row of the acceptor at the first position. This file has what the other positions
- * determine about a line; line-patterns.ts has what its reached states determine.
+ * A cursor over the lines of a state bitset. A line is a run of consecutive cluster states that
+ * differ only in the local state of the first acceptor. This file computes the data that depends on
+ * the other acceptors; line-patterns.ts computes the data that depends on which states of the line
+ * are reached.
  */
 import type { EnabledProposalCache } from './enabled-proposals.js';
 import type { RowTable } from './pass-tables.js';
 import type { AcceptorPositions, StateBitset } from './state-bitset.js';
 
 export class LineCursor {
-  /** The range of the line's state indices. */
+  /** The range of bitset indices that the current line of states covers; `end` is exclusive. */
   start = 0;
   end = 0;
   /**
-   * The row at each position. The first position has the row of the state that is being checked.
+   * The local state of the acceptor at each position. Position 0 varies within a line, and holds
+   * the state that is currently being checked.
    */
   readonly row: Int32Array;
-  /** The same rows as block entries (see blocks.ts), indexed by acceptor. */
+  /** The acceptors' local states as block entries (see blocks.ts), indexed by acceptor. */
   readonly entries: Int32Array;
   /**
-   * Totals over all positions but the first: messages sent, enabled steps, the key of their
-   * promises (see `EnabledProposalCache`), and whether a step violates a step invariant.
+   * Totals over all acceptors except the first: the messages sent, the enabled steps, the cache key
+   * of their promises (see `EnabledProposalCache`), and whether one of their steps violates a step
+   * invariant.
    */
   messageCount = 0;
   stepCount = 0;
@@ -74,8 +77,9 @@ export class LineCursor {
   }
 
   /**
-   * Returns the first state index of the line reached when `position` steps to `nextRow`. For
-   * position 0, returns the index of the single state reached.
+   * Returns the bitset index at which the successor line starts, when the acceptor at `position`
+   * moves to local state `nextRow`. For position 0, returns the index of the single successor
+   * state.
    */
   successorIndex(position: number, nextRow: number): number {
     const {
@@ -85,7 +89,8 @@ export class LineCursor {
     } = this;
     let stateIndex =
       position === 0 ? this.start : this.start - rankTerms[position * maxRows + row[position]!]!;
-    // Interchangeable acceptors stay sorted, so the rows in between move down by one position.
+    // Interchangeable acceptors are kept sorted by state, so each acceptor that the stepping
+    // acceptor passes moves down by one position.
     for (; positions.isLastInGroup[position] === 0 && row[position + 1]! < nextRow; position++)
       stateIndex +=
         rankTerms[position * maxRows + row[position + 1]!]! -
@@ -93,7 +98,10 @@ export class LineCursor {
     return stateIndex + rankTerms[position * maxRows + nextRow]!;
   }
 
-  /** Selects the state of the line in which the first position has this row. */
+  /**
+   * Selects the cluster state of the current line in which the first acceptor is in local state
+   * `row`.
+   */
   selectRow(row: number): void {
     this.row[0] = row;
     this.entries[this.positions.acceptor[0]!] = this.rowTables[0]!.entry[row]!;
@@ -101,20 +109,21 @@ export class LineCursor {
 }
 
 /**
- * Returns the last row whose rank term is at most `stateIndex`. Terms ascend from `firstTerm`, and
- * the search starts at row `guess`, which is usually right.
+ * Returns the last acceptor state whose rank term (its contribution to a bitset index) is at most
+ * `stateIndex`. The terms ascend from index `firstTerm`. The search starts at `guessedRow`, which
+ * is usually the answer.
  */
 function findRowByTerm(
   stateIndex: number,
   terms: Int32Array,
   firstTerm: number,
   rowCount: number,
-  guess: number,
+  guessedRow: number,
 ): number {
   let low = 0;
   let high = rowCount;
-  if (terms[firstTerm + guess]! <= stateIndex) low = guess;
-  else high = guess;
+  if (terms[firstTerm + guessedRow]! <= stateIndex) low = guessedRow;
+  else high = guessedRow;
   for (let step = 1; low + step < high; step *= 2) {
     if (terms[firstTerm + low + step]! > stateIndex) {
       high = low + step;

@@ -1,6 +1,6 @@
 /**
- * The lookup tables for one pass over a state bitset: the steps of each acceptor row, and the
- * targets of leader messages.
+ * The lookup tables for one pass over a state bitset: the steps that an acceptor can take in each
+ * local state, and the states that each leader message leads to.
  */
 import { firstEntry } from '../space/blocks.js';
 import { lowestBit } from '../space/inputs.js';
@@ -16,21 +16,27 @@ export interface SweepTables {
   readonly space: StateSpace;
   readonly sweepLayout: SweepLayout;
   readonly blockTransitions: BlockTransitions;
-  /** For each machine, the number of messages sent in each table row. */
+  /** For each acceptor machine, the number of messages that it has sent in each local state. */
   readonly messageCounts: readonly Int32Array[];
-  /** For each machine, the storage for `RowTable.visitCounts`. */
+  /** For each acceptor machine, the memory that backs `RowTable.visitCounts`. */
   readonly visitCounts: readonly Float64Array[];
 }
 
 /** The state counts, step counts and out-degree histograms, each indexed by run length. */
 export interface LevelTally {
   readonly states: Float64Array;
-  /** Per run length, the step counts by input, then of prepares and accepts. */
+  /**
+   * For each run length, the number of steps per acceptor input, followed by the numbers of
+   * prepares and accepts sent.
+   */
   readonly counts: Float64Array;
   readonly degrees: Float64Array;
 }
 
-/** Everything that a pass needs from its sweep. */
+/**
+ * The tables, property monitor and counters that a pass over one bitset shares with the rest of the
+ * sweep.
+ */
 export interface PassContext extends SweepTables {
   readonly monitor: PropertyMonitor;
   readonly tally: LevelTally;
@@ -46,47 +52,65 @@ export interface PassContext extends SweepTables {
   ) => void;
 }
 
-/** The effect of one leader message: the target bitset, and how rows map into it. */
+/**
+ * The effect of sending one leader message: the bitset that holds the successor states, and how
+ * acceptor states map into that bitset.
+ */
 export interface LeaderMove {
   readonly bitset: StateBitset;
-  /** For each position, maps a source row to its row in the target bitset. */
+  /**
+   * For each acceptor position, maps a local state's index in the source bitset to its index in the
+   * target bitset.
+   */
   readonly rows: readonly Int32Array[];
   /**
-   * The target's rank term for each position and source row, or -1 if the row has no target. Null
-   * if the mapping can change the order of rows.
+   * For each acceptor position and source state, the amount that the acceptor contributes to the
+   * index in the target bitset, or -1 if the state has no target. Null if the leader message can
+   * change the sort order of acceptor states.
    */
   readonly terms: Int32Array | null;
 }
 
 export interface BallotMoves {
   readonly ballot: number;
-  /** The move for each value, or null if the value cannot be proposed. */
+  /**
+   * The effect of proposing each value in this ballot, or null for a value that cannot be proposed.
+   */
   readonly moveByValue: readonly (LeaderMove | null)[];
 }
 
-/** The properties of one machine's rows in one bitset, as arrays indexed by row. */
+/**
+ * Describes the local states that one acceptor machine can have in one bitset. The arrays are
+ * indexed by local state ("row").
+ */
 export interface RowTable {
   readonly entry: Int32Array;
   readonly messageCounts: Int32Array;
-  /** The masks of the same name in `Blocks`. */
+  /** The `votes` and `settled` masks of `MachineTable`, for each local state. */
   readonly votes: Int32Array;
   readonly settled: Int32Array;
-  /** The mask of the available inputs that violate a step invariant. */
+  /** For each local state, the bit mask of the deliverable inputs that violate a step invariant. */
   readonly violatingInputs: Int32Array;
-  /** The index of the row's first step. Its steps end where those of the next row begin. */
+  /**
+   * For each local state, the index of its first outgoing step in `stepTarget` and `stepInput`. Its
+   * steps end where those of the next state begin.
+   */
   readonly firstStep: Int32Array;
-  /** The target row of each step. */
+  /** The local state that each acceptor step leads to. */
   readonly stepTarget: Int32Array;
-  /** The input of each step. */
+  /** The input that the acceptor receives in each step. */
   readonly stepInput: Int32Array;
   /**
-   * How often an acceptor was seen in each row, by run length. Passes reuse this memory, so it is
-   * zero before and after each pass.
+   * How often an acceptor was seen in each local state, by run length. All passes share this
+   * memory, so each pass must leave it zeroed.
    */
   readonly visitCounts: Float64Array;
 }
 
-/** Builds the row table of each machine. `lengthCount` is the number of possible run lengths. */
+/**
+ * Builds the table of local states for each acceptor machine. `lengthCount` is the number of
+ * possible run lengths.
+ */
 export const buildRowTables = (
   sources: SweepTables,
   bitset: StateBitset,
@@ -139,7 +163,10 @@ function buildRowTable(
   };
 }
 
-/** Builds the moves for all leader messages that can be sent from this bitset. */
+/**
+ * Computes the effect of every leader message that can be sent in the states of the `source`
+ * bitset.
+ */
 export function buildLeaderMoves(
   { space, blockTransitions, sweepLayout }: SweepTables,
   source: StateBitset,
@@ -192,7 +219,10 @@ function buildTargetTerms(
   return result;
 }
 
-/** Returns whether the map preserves the order of rows, ignoring rows without a target. */
+/**
+ * Returns whether a mapping of acceptor states preserves their order, ignoring states that have no
+ * target.
+ */
 const preservesOrder = (rows: Int32Array): boolean =>
   rows
     .filter((row) => row >= 0)

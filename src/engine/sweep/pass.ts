@@ -1,8 +1,8 @@
 /**
- * One pass over a state bitset in index order: the sweep's hot loop. It handles a line at a time
- * (see line.ts). A step at any position but the first maps each state of the line to the same
- * offset in another line, so one OR moves 32 states. Leader messages likewise map the line into a
- * later bitset.
+ * One pass over a state bitset in index order: the sweep's hot loop. It handles one line at a time,
+ * that is, a run of states that differ only in the first acceptor (see line.ts). A step of any
+ * other acceptor maps each state of the line to the same offset in another line, so one OR moves 32
+ * states. A leader message likewise maps the line into a later bitset.
  */
 import { SINGLE_BIT, setBitIndices, setBits } from './bits.js';
 import { LevelCounter } from './level-counter.js';
@@ -18,7 +18,9 @@ import { LinePatterns } from './line-patterns.js';
 import type { StateBitset } from './state-bitset.js';
 import type { CurrentState } from '../invariants/property-monitor.js';
 
-/** The most words, and states, to process between two checks for interruption. */
+/**
+ * The maximum numbers of bitset words and of states to process between two checks for interruption.
+ */
 const SLICE_WORDS = 1 << 18;
 const SLICE_STATES = 1 << 14;
 
@@ -26,23 +28,26 @@ const SLICE_STATES = 1 << 14;
 const PAGE_SHIFT = 15;
 
 export class BitsetPass {
-  /** The row table of each position. */
+  /** The table of local states for the acceptor at each position. */
   private readonly rowTables: readonly RowTable[];
   private readonly prepareMoves: readonly LeaderMove[];
   private readonly proposalCache: EnabledProposalCache | null;
   private readonly patterns: LinePatterns;
   private readonly line: LineCursor;
   private readonly counter: LevelCounter;
-  /** The number of leader messages, minus the number of messages in the start state. */
+  /**
+   * The number of leader messages sent in this bitset's states, minus the number of messages in the
+   * start state.
+   */
   private readonly baseLength: number;
   /** The range of state indices that remains to be processed. */
   private cursor = 0;
   private end = 0;
-  /** No other thread writes to the words strictly between these two. */
+  /** The range of bitset words that only this thread writes to. Both bounds are exclusive. */
   private exclusiveWords = { after: -1, before: 0 };
   /**
-   * A scratch bitset of first-position rows after a leader message. `targetRows` has one row per
-   * position.
+   * A scratch bitset of the first acceptor's local states after a leader message. `targetRows` is
+   * scratch space for one local state per acceptor.
    */
   private readonly movedRows: Uint32Array;
   private readonly targetRows: Int32Array;
@@ -87,28 +92,34 @@ export class BitsetPass {
     this.targetRows = new Int32Array(this.rowTables.length);
   }
 
-  /** Starts a pass over the whole bitset, which no other thread processes. */
+  /** Starts a pass over the whole bitset. No other thread may process the same bitset. */
   enterAll(): void {
     [this.cursor, this.end] = [0, this.bitset.size];
     this.exclusiveWords = { after: -1, before: this.bitset.words };
   }
 
   /**
-   * Returns the stripes that each stripe depends on. A stripe is the set of states with the same
-   * row at the last position.
+   * Returns, for each stripe, the stripes that must be processed before it. A stripe is the set of
+   * cluster states in which the last acceptor has the same local state.
    */
   stripeDependencies(): number[][] {
     return predecessorRows(this.rowTables.at(-1)!);
   }
 
-  /** Returns the number of rows that the second-to-last position can have in this stripe. */
+  /**
+   * Returns the number of local states that the second-to-last acceptor can have when the last
+   * acceptor is in local state `stripe`.
+   */
   widthOf(stripe: number): number {
     return areLastTwoInterchangeable(this.context.sweepLayout.positions)
       ? stripe + 1
       : this.rowTables.at(-2)!.entry.length;
   }
 
-  /** Starts on the states of the stripe whose second-to-last row is in [`firstRow`, `endRow`). */
+  /**
+   * Starts a pass over the states in which the last acceptor is in local state `stripe` and the
+   * second-to-last acceptor's state is in [`firstRow`, `endRow`).
+   */
   enterStripe(stripe: number, firstRow: number, endRow: number): void {
     const { rankTerms, maxRows, size } = this.bitset;
     const lastPosition = this.rowTables.length - 1;
@@ -121,7 +132,8 @@ export class BitsetPass {
       startOf(stripe, firstRow),
       endRow === this.widthOf(stripe) ? stripeEnd : startOf(stripe, endRow),
     ];
-    // Other threads may write to the boundary words.
+    // The first and last words of the range are not exclusive, because other threads may also write
+    // to them.
     this.exclusiveWords = { after: this.cursor >>> 5, before: (this.end - 1) >>> 5 };
   }
 
@@ -130,22 +142,22 @@ export class BitsetPass {
     return this.cursor / this.bitset.size;
   }
 
-  /** Whether the current range is finished. */
+  /** Whether all states in the current range of bitset indices have been processed. */
   get isFinished(): boolean {
     return this.cursor >= this.end;
   }
 
   /**
-   * The size of the pages that hold a reached state. The operating system does not allocate pages
-   * that are never written.
+   * The size, in bytes, of the memory pages that hold a reached state. The operating system does
+   * not allocate pages that are never written.
    */
   get bytes(): number {
     return this.pageCount << (PAGE_SHIFT - 3);
   }
 
   /**
-   * Processes one slice of the range, skipping lines beyond run length `maxLength`. Returns the
-   * number of states visited.
+   * Processes a limited number of states from the current range, skipping lines whose states are
+   * all more than `maxLength` actions from the start. Returns the number of states visited.
    */
   processSlice(maxLength: number): number {
     const { line, bitset } = this;
@@ -199,7 +211,8 @@ export class BitsetPass {
   }
 
   /**
-   * Checks the properties for the whole line at once, or state by state if that is not conclusive.
+   * Checks the properties for all states of the current line at once. If that check is
+   * inconclusive, checks them state by state.
    */
   private checkLine(pattern: LinePattern): void {
     const {
@@ -207,7 +220,7 @@ export class BitsetPass {
       bitset,
       context: { monitor, sweepLayout },
     } = this;
-    const otherMessages = this.baseLength + line.messageCount;
+    const otherMessageCount = this.baseLength + line.messageCount;
     const hasViolatingStep = line.hasViolatingStep || pattern.hasViolatingStep;
     const canSkip = monitor.canSkipGroup(
       bitset.sentMessages,
@@ -215,19 +228,22 @@ export class BitsetPass {
       sweepLayout.positions.acceptor[0]!,
       pattern.votes,
       pattern.settled,
-      otherMessages + pattern.minMessages,
+      otherMessageCount + pattern.minMessages,
     );
     if (canSkip && !hasViolatingStep) return;
     for (const bit of setBitIndices(pattern.rows)) {
       line.selectRow(pattern.firstRow + bit);
-      const length = otherMessages + this.rowTables[0]!.messageCounts[pattern.firstRow + bit]!;
+      const length = otherMessageCount + this.rowTables[0]!.messageCounts[pattern.firstRow + bit]!;
       if (!canSkip)
         monitor.checkState(bitset.sentMessages, line.entries, length, this.currentState);
       if (hasViolatingStep) this.checkSteps(length + 1);
     }
   }
 
-  /** Records the step invariant violations out of the current state. `length` includes the step. */
+  /**
+   * Records the violations of step invariants by steps from the current state. `length` is the run
+   * length including the violating step.
+   */
   private checkSteps(length: number): void {
     const {
       line,
@@ -247,13 +263,17 @@ export class BitsetPass {
     }
   }
 
-  /** Takes the steps of all positions but the first. Each maps the whole line to another line. */
+  /**
+   * Marks the successors reached by a step of any acceptor except the first. Each such step maps
+   * the whole line of states to another line.
+   */
   private stepOtherPositions({ rows, firstRow }: LinePattern): void {
     const { line, rowTables } = this;
     const { isLastInGroup } = this.context.sweepLayout.positions;
     for (let position = 1; position < rowTables.length; position++) {
       const row = line.row[position]!;
-      // Of interchangeable acceptors in the same row, only the last one steps.
+      // If several interchangeable acceptors are in the same local state, their steps are
+      // symmetric, so only the last of them takes a step.
       if (isLastInGroup[position] === 0 && line.row[position + 1] === row) continue;
       const { firstStep, stepTarget } = rowTables[position]!;
       for (let step = firstStep[row]!; step < firstStep[row + 1]!; step++)
@@ -262,7 +282,8 @@ export class BitsetPass {
   }
 
   /**
-   * Marks states of this bitset as reached, without atomics if no other thread can write to them.
+   * Marks states of this bitset as reached. Avoids atomic operations if no other thread can write
+   * to the same words.
    */
   private markReached(firstState: number, states: Uint32Array): void {
     const { bitset, exclusiveWords, context } = this;
@@ -273,8 +294,8 @@ export class BitsetPass {
   }
 
   /**
-   * Marks the states that a leader message leads to from this line, limited to `enabledRows` if
-   * given.
+   * Marks the successors that a leader message produces from the current line of states. If
+   * `enabledRows` is given, only those local states of the first acceptor are considered.
    */
   private applyMove(
     move: LeaderMove,
@@ -316,8 +337,8 @@ export class BitsetPass {
   }
 
   /**
-   * Marks the single state that the message leads to from first-position row `firstRow`, re-sorting
-   * the rows.
+   * Marks the single successor that a leader message produces when the first acceptor is in local
+   * state `firstRow`. Interchangeable acceptors are sorted again afterwards.
    */
   private applyMoveAndSort({ bitset, rows }: LeaderMove, firstRow: number): void {
     const {
@@ -330,14 +351,14 @@ export class BitsetPass {
     for (let position = 0; position < row.length; position++) {
       const targetRow = rows[position]![row[position]!]!;
       if (targetRow < 0) throw unmappedRowError(row[position]!, bitset);
-      let insertAt = position;
+      let insertionIndex = position;
       for (
         let remainingPeers = rank[position]!;
-        remainingPeers > 1 && targetRows[insertAt - 1]! > targetRow;
-        remainingPeers--, insertAt--
+        remainingPeers > 1 && targetRows[insertionIndex - 1]! > targetRow;
+        remainingPeers--, insertionIndex--
       )
-        targetRows[insertAt] = targetRows[insertAt - 1]!;
-      targetRows[insertAt] = targetRow;
+        targetRows[insertionIndex] = targetRows[insertionIndex - 1]!;
+      targetRows[insertionIndex] = targetRow;
     }
     let stateIndex = 0;
     for (let position = 0; position < targetRows.length; position++)
@@ -374,6 +395,9 @@ export class BitsetPass {
   }
 }
 
-/** Creates the internal error for a row that the layout planner missed. */
+/**
+ * Creates the internal error for an acceptor state that is reachable but missing from the planned
+ * bitset.
+ */
 const unmappedRowError = (row: number, { sentMessages }: StateBitset): Error =>
   new Error(`row ${row} leads to no state in which ${sentMessages} was sent`);

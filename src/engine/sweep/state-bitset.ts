@@ -1,17 +1,20 @@
 /**
- * A bitset with one bit for each possible state that has a given set of leader messages.
+ * A bitset with one bit for each possible cluster state that has a given set of leader messages.
  *
- * With the leader messages fixed, acceptors are independent, so a state is one row per acceptor,
- * and a multiset of rows for interchangeable acceptors. The combinatorial number system ranks
- * multisets without gaps: the sorted rows e1 <= e2 <= ... <= ek have index C(e1, 1) + C(e2 + 1, 2)
- * + ... + C(ek + k - 1, k). So a state needs no hashing, and an acceptor step changes only a few
- * rank terms. Rows are sorted by their number of messages, so every step leads to a larger index.
+ * With the leader messages fixed, acceptors are independent. So a cluster state is one local state
+ * ("row") per acceptor, or a multiset of rows for interchangeable acceptors. The combinatorial
+ * number system ranks multisets without gaps: the sorted rows e1 <= e2 <= ... <= ek have index
+ * C(e1, 1) + C(e2 + 1, 2) + ... + C(ek + k - 1, k). So a state needs no hashing, and an acceptor
+ * step changes only a few terms of this sum. Rows are sorted by their number of messages, so every
+ * step leads to a larger index.
  */
 import { messagesIn } from '../../../model/history.js';
 import { blockOf } from '../space/blocks.js';
 import type { StateSpace } from '../space/space.js';
 
-/** The largest usable bitset. State indices must fit into a signed 32-bit integer. */
+/**
+ * The maximum size of a state bitset, in bits. State indices must fit into a signed 32-bit integer.
+ */
 export const MAX_BITS = 2 ** 31 - 64;
 
 /**
@@ -22,16 +25,19 @@ export interface AcceptorPositions {
   readonly machineId: Int32Array;
   /** The 1-based rank of each position within its group of interchangeable acceptors. */
   readonly rank: Int32Array;
-  /** 1 at the last position of each group, else 0. */
+  /**
+   * One flag per acceptor position: 1 for the last acceptor of each group of interchangeable
+   * acceptors, otherwise 0.
+   */
   readonly isLastInGroup: Uint8Array;
 }
 
 export function assignPositions({ canonical, blocks }: StateSpace): AcceptorPositions {
   const { previousPeer, nextPeer } = canonical.peerLinks();
   const order: number[] = [];
-  for (const [first, previous] of previousPeer.entries()) {
-    if (previous < 0)
-      for (let member = first; member >= 0; member = nextPeer[member]!) order.push(member);
+  for (const [firstAcceptor, previousAcceptor] of previousPeer.entries()) {
+    if (previousAcceptor < 0)
+      for (let member = firstAcceptor; member >= 0; member = nextPeer[member]!) order.push(member);
   }
   const rank = new Int32Array(order.length);
   for (const [position, acceptor] of order.entries())
@@ -44,7 +50,9 @@ export function assignPositions({ canonical, blocks }: StateSpace): AcceptorPosi
   };
 }
 
-/** Returns, for each machine, the number of messages sent in each row. */
+/**
+ * Returns, for each acceptor machine, the number of messages that it has sent in each local state.
+ */
 export const messageCountsByRow = (space: StateSpace): readonly Int32Array[] =>
   [...new Set(space.tables)].map((table) =>
     Int32Array.from(table.rows, ({ history }) => messagesIn(history, space.inputs.slots)),
@@ -53,12 +61,16 @@ export const messageCountsByRow = (space: StateSpace): readonly Int32Array[] =>
 export class StateBitset {
   readonly block: number;
   /**
-   * For each machine, the block offsets of this bitset's rows, in order. `rowByOffset` is the
-   * inverse, with -1 for absent rows.
+   * For each acceptor machine, the block offsets (see blocks.ts) of the local states in this
+   * bitset, in order. `rowByOffset` is the inverse mapping, with -1 for states that are not in the
+   * bitset.
    */
   readonly rowOffsets: readonly Int32Array[];
   readonly rowByOffset: readonly Int32Array[];
-  /** The rank term of each position and row, at index position * maxRows + row. */
+  /**
+   * The amount that each acceptor position and local state contributes to a cluster state's bitset
+   * index. It is stored at position * maxRows + row.
+   */
   readonly rankTerms: Int32Array;
   readonly maxRows: number;
   /** The number of possible states. The bitset is unusable if this exceeds MAX_BITS. */
@@ -105,7 +117,10 @@ export class StateBitset {
   }
 }
 
-/** Returns the number of multisets of `rank` out of `rows` rows: C(rows + rank - 1, rank). */
+/**
+ * Returns the number of multisets of size `rank` over `rows` distinct elements: C(rows + rank - 1,
+ * rank).
+ */
 function countMultisets(rows: number, rank: number): number {
   let count = 1;
   for (let i = 1; i <= rank; i++) count = (count * (rows + i - 1)) / i;

@@ -1,32 +1,36 @@
 /**
- * Lets several threads process one bitset. A stripe is the set of states with the same row at the
- * last position, and each thread claims the next free stripe.
+ * Lets several threads process one bitset. A stripe is the set of cluster states in which the last
+ * acceptor has the same local state. Each thread claims the next free stripe.
  *
- * A step raises one acceptor's row, so a state's predecessors are earlier in the same stripe or in
- * an earlier stripe. If the last acceptor is not interchangeable, that is a stripe whose row has a
- * step to this one. If it is, rows are kept sorted, and a state with second-to-last row p can also
- * come from stripe p, when an acceptor overtakes the last one.
+ * A step always increases the index of one acceptor's local state, so a state's predecessors are
+ * earlier in the same stripe or in an earlier stripe. If the last acceptor is not interchangeable,
+ * stripe s depends on the stripes whose local state has a step to s. If it is interchangeable,
+ * acceptors are kept sorted by state. A cluster state whose second-to-last acceptor is in state p
+ * can then also be reached from stripe p, when another acceptor moves past the last one.
  */
 import type { RowTable } from './pass-tables.js';
 import type { AcceptorPositions, StateBitset } from './state-bitset.js';
 
-/** Smaller bitsets are finished before other threads could join. */
+/**
+ * The minimum size of a bitset that is split among threads. A smaller bitset is finished before
+ * other threads could join.
+ */
 const MIN_STRIPED_STATES = 2 ** 20;
 /**
- * A bitset is not worth striping if a thread's share of the layer is at least this many times its
- * size.
+ * A bitset is not worth splitting among threads if each thread's share of the layer's total work is
+ * at least this many times the bitset's size.
  */
 const SHARE_FACTOR = 2;
-/** How often a thread polls a stripe before it sleeps. */
+/** The number of times that a thread polls for other threads' progress before it sleeps. */
 const SPIN_COUNT = 2000;
 
-/** Returns whether the last two positions are interchangeable. */
+/** Returns whether the last two acceptors in the state index are interchangeable under symmetry. */
 export const areLastTwoInterchangeable = ({ isLastInGroup }: AcceptorPositions): boolean =>
   isLastInGroup.at(-2) === 0;
 
 /**
- * Returns, for each row of the last position, the rows with a step to it. Its stripe depends on
- * theirs.
+ * Returns, for each local state of the last acceptor, the local states that have a step to it.
+ * These give the dependencies between stripes of the bitset.
  */
 export function predecessorRows({ entry, firstStep, stepTarget }: RowTable): number[][] {
   const dependencies = Array.from(entry, (): number[] => []);
@@ -37,11 +41,15 @@ export function predecessorRows({ entry, firstStep, stepTarget }: RowTable): num
 }
 
 export interface StripeScheduler {
-  /** Claims the next free stripe, or returns -1 if none is left. */
+  /**
+   * Claims the next unclaimed stripe (a part of the bitset) for this thread, or returns -1 if all
+   * stripes are claimed.
+   */
   readonly claim: () => number;
   /**
-   * Returns the bound on the second-to-last row below which the stripe's states are ready, given
-   * the stripes that it depends on. Waits briefly if the bound does not exceed `previousBound`.
+   * Returns how much of the stripe is ready to process, given the stripes that it depends on. A
+   * state is ready if its second-to-last acceptor's local state is below the returned bound. Waits
+   * briefly if the bound does not exceed `previousBound`.
    */
   readonly readyBound: (
     stripe: number,
@@ -52,13 +60,16 @@ export interface StripeScheduler {
   readonly finish: (stripe: number) => void;
 }
 
-/** Returns the number of stripes in the bitset. */
+/** Returns the number of stripes in the bitset: one for each local state of the last acceptor. */
 export const countStripes = (
   { rowOffsets }: StateBitset,
   { machineId }: AcceptorPositions,
 ): number => rowOffsets[machineId.at(-1)!]!.length;
 
-/** Returns whether the bitset is large enough, and has enough acceptors, for several threads. */
+/**
+ * Returns whether the bitset has enough states and enough acceptors to be split among several
+ * threads.
+ */
 export const canStripe = (
   { size }: StateBitset,
   { rank }: AcceptorPositions,
@@ -66,8 +77,8 @@ export const canStripe = (
 ): boolean => rank.length > 2 && size >= minStates;
 
 /**
- * Returns the bitsets of a layer that could keep other threads waiting: the largest and the last
- * ones.
+ * Returns the bitsets of a layer that could keep other threads waiting: the very large bitsets, and
+ * the bitsets that are processed last.
  */
 export function findBottlenecks(
   reachedBitsets: readonly StateBitset[],
@@ -96,14 +107,19 @@ export function createStripeScheduler(
 ): StripeScheduler {
   const view = new Int32Array(memory);
   const isDone = (stripe: number): boolean => Atomics.load(view, 1 + stripe) === 1;
-  /** All stripes before this one are finished. */
-  let firstUnfinished = 0;
+  /**
+   * The index of the first stripe not yet known to be finished. All stripes with a lower index are
+   * finished.
+   */
+  let firstUnfinishedStripe = 0;
   const currentBound = (stripe: number, dependencies: readonly number[]): number => {
-    while (firstUnfinished < stripe && isDone(firstUnfinished)) firstUnfinished++;
-    if (firstUnfinished === stripe) return Infinity;
-    if (!dependencies.every((dependency) => dependency < firstUnfinished || isDone(dependency)))
+    while (firstUnfinishedStripe < stripe && isDone(firstUnfinishedStripe)) firstUnfinishedStripe++;
+    if (firstUnfinishedStripe === stripe) return Infinity;
+    if (
+      !dependencies.every((dependency) => dependency < firstUnfinishedStripe || isDone(dependency))
+    )
       return 0;
-    return isInterchangeable ? firstUnfinished : Infinity;
+    return isInterchangeable ? firstUnfinishedStripe : Infinity;
   };
   return {
     claim: () => {
@@ -116,8 +132,9 @@ export function createStripeScheduler(
         const bound = currentBound(stripe, dependencies);
         if (bound > previousBound) return bound;
       }
-      // Wait for the first unfinished stripe, because the ready bound can only rise with it.
-      Atomics.wait(view, 1 + firstUnfinished, 0, maxWaitMs);
+      // Sleep until the first unfinished stripe is done, because no more states can become ready
+      // before then.
+      Atomics.wait(view, 1 + firstUnfinishedStripe, 0, maxWaitMs);
       return currentBound(stripe, dependencies);
     },
     finish: (stripe) => {

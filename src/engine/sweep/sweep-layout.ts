@@ -11,11 +11,11 @@ import { MAX_BITS, StateBitset, messageCountsByRow, assignPositions } from './st
 import type { StateSpace } from '../space/space.js';
 import { canonicalKeyOf } from '../space/space.js';
 
-/** All bitsets of a space, in layers by the number of leader messages sent. */
+/** All state bitsets of a sweep, grouped into layers by the number of leader messages sent. */
 export interface SweepLayout {
   readonly positions: AcceptorPositions;
   readonly startBitset: StateBitset;
-  /** Each acceptor's row in the start state. */
+  /** Each acceptor's local state at the start, as an index into the states of `startBitset`. */
   readonly startRows: Int32Array;
   readonly layers: readonly (readonly StateBitset[])[];
   readonly bitsetByMessages: ReadonlyMap<number, StateBitset>;
@@ -23,29 +23,35 @@ export interface SweepLayout {
   readonly size: number;
   /** The largest number of messages in any state. */
   readonly maxMessages: number;
-  /** The largest number of rows that an acceptor has in any bitset. */
+  /** The largest number of local states that an acceptor has in any bitset. */
   readonly maxRows: number;
 }
 
-/** For each machine and block offset, 1 if the row is reachable. */
+/**
+ * One flag for each acceptor machine and local state (indexed by block offset): 1 if the state is
+ * reachable.
+ */
 type ReachableRows = Uint8Array[];
 
 /**
- * Plans the sweep. Returns null if only the search can handle the space: if it is not graded, if
- * the proposals do not determine the canonical value names, or if the bitsets are too large.
+ * Plans the bitsets of a sweep. Returns null if only breadth-first search can handle the state
+ * space. That is the case if some step does not add exactly one message, if the proposals do not
+ * determine the canonical value names, or if the bitsets are too large.
  */
 export function planSweepLayout(space: StateSpace, maxBytes: number): SweepLayout | null {
   if (!space.isGraded || space.blocks.mask === 0 || space.inputs.anyProposalBits !== 0) return null;
   return new LayoutPlanner(space).plan(maxBytes);
 }
 
-/** Finds the rows of every bitset before any state is visited. */
+/**
+ * Finds the acceptors' possible local states in every bitset, before any cluster state is visited.
+ */
 class LayoutPlanner {
   private readonly positions: AcceptorPositions;
   private readonly messageCounts: readonly Int32Array[];
   private readonly blockTransitions: BlockTransitions;
   private readonly machineCount: number;
-  /** One acceptor of each machine. */
+  /** For each distinct acceptor machine, the index of one acceptor that runs it. */
   private readonly acceptorByMachine: readonly number[];
 
   constructor(private readonly space: StateSpace) {
@@ -88,7 +94,7 @@ class LayoutPlanner {
           return null;
         bitsets.push(bitset);
       }
-      // Largest first, so that threads that arrive late get small bitsets.
+      // Sort the largest bitsets first, so that threads that arrive late get small bitsets.
       layers.push(bitsets.sort((a, b) => b.size - a.size));
       layer = nextLayer;
     }
@@ -138,8 +144,8 @@ class LayoutPlanner {
   }
 
   /**
-   * Closes the marked rows under acceptor steps and builds their bitset. Returns null if it is too
-   * large.
+   * Adds all acceptor states that are reachable from the marked states by acceptor steps, and
+   * builds the bitset over them. Returns null if the bitset is too large.
    */
   private buildBitset(sentMessages: number, reachableRows: ReachableRows): StateBitset | null {
     const { blocks, inputs } = this.space;
@@ -170,8 +176,8 @@ class LayoutPlanner {
   }
 
   /**
-   * Marks the rows that one more leader message leads to. Returns false if that depends on more
-   * than each row alone.
+   * Marks, in the next layer, the acceptor states that result when a leader sends one more message.
+   * Returns false if an acceptor's resulting state cannot be computed from its own state alone.
    */
   private markSuccessorRows(bitset: StateBitset, nextLayer: Map<number, ReachableRows>): boolean {
     const leaderMessages = possibleLeaderMessages(
@@ -202,17 +208,18 @@ class LayoutPlanner {
 interface LeaderMessage {
   /** The message's bit index, before values are renamed. */
   readonly bit: number;
-  /** The canonical mask of sent messages after this one. */
+  /** The canonical bit mask of all sent leader messages, including this message. */
   readonly sentMessages: number;
   /**
-   * For each acceptor, maps the old row offset to the new one or to -1. Null if no offset changes.
+   * For each acceptor, maps the block offset of its local state before the message to the offset
+   * afterwards, or to -1 if there is none. Null if no offset changes.
    */
   readonly rowOffsets: readonly Int32Array[] | null;
 }
 
 /**
- * Returns the leader messages that are not ruled out regardless of promises. Returns null if the
- * canonical value names depend on the rows.
+ * Returns the messages that a leader might send next, depending on the promises it receives.
+ * Returns null if the canonical value names depend on the acceptors' states.
  */
 export function possibleLeaderMessages(
   { inputs, leader, canonical }: StateSpace,

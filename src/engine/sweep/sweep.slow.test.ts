@@ -22,7 +22,10 @@ import { planSweepLayout } from './sweep-layout.js';
 import type { ThreadSweepResult } from './sweep.js';
 import { Sweep } from './sweep.js';
 
-/** Explores by sweeping, or returns null if the space cannot be swept. */
+/**
+ * Explores the protocol with the bitset sweep strategy, or returns null if that strategy cannot
+ * handle its state space.
+ */
 function exploreBySweeping(protocol: Synod, options: ExploreOptions): Exploration | null {
   const plan = planExploration(protocol, options);
   const sweepLayout = planSweepLayout(plan.space, Infinity);
@@ -31,7 +34,10 @@ function exploreBySweeping(protocol: Synod, options: ExploreOptions): Exploratio
   return buildExploration(plan, sweeper.combine([runToCompletion(sweeper.run())]));
 }
 
-/** Drops the memory use and thread count, which differ between strategies. */
+/**
+ * Removes the memory use and thread count from an exploration result, because they differ between
+ * exploration strategies.
+ */
 const comparableFields = ({
   bytes: _,
   threads: __,
@@ -307,12 +313,12 @@ function sweepInStripes(
   });
   const threadResults = new Map<number, ThreadSweepResult>();
   for (let round = 0; threadResults.size < 2; round++) {
-    // Alternate which participant is faster, so that each sometimes has to wait for the other.
+    // Alternate which simulated thread is faster, so that each sometimes has to wait for the other.
     const turns = round % 30 < 15 ? [0, 1, 1, 1, 1] : [1, 0, 0, 0, 0];
     for (const id of turns) {
       if (threadResults.has(id)) continue;
-      const next = sweeps[id]!.rounds.next();
-      if (next.done) threadResults.set(id, next.value);
+      const iteration = sweeps[id]!.rounds.next();
+      if (iteration.done) threadResults.set(id, iteration.value);
     }
   }
   return {
@@ -348,7 +354,8 @@ describe('a striped sweep agrees with the search', () => {
 });
 
 describe('a multi-threaded sweep', () => {
-  // H6 cannot be counted (see count.ts), so it is swept.
+  // The counting strategy (count.ts) cannot handle the protocol variant H6, so the engine uses the
+  // bitset sweep for it.
   const config = {
     acceptors: 3,
     ballots: 3,

@@ -42,20 +42,25 @@ export interface SweepScheduler {
    * is none.
    */
   readonly claim: (layer: number) => StateBitset | null;
-  /** Returns the bitset's stripe scheduler, or null if one thread processes it whole. */
+  /**
+   * Returns the scheduler that splits the bitset among threads, or null if a single thread
+   * processes the whole bitset.
+   */
   readonly stripeSchedulerOf: (layer: number, bitset: StateBitset) => StripeScheduler | null;
   /** Reports that a whole bitset or a stripe of the layer is finished. */
   readonly finish: (layer: number) => void;
-  /** Returns whether the layer is finished, after waiting briefly if it is not. */
+  /** Returns whether all bitsets of the layer are finished. Waits briefly if some are not. */
   readonly isDone: (layer: number) => boolean;
   /** Publishes this thread's state count and memory use, and returns the totals of all threads. */
   readonly shareProgress: (states: number, bytes: number) => SweepTotals;
   /**
-   * Publishes the length of this thread's shortest stopping finding (Infinity for none), and
-   * returns the minimum over all threads.
+   * Publishes the length of this thread's shortest counterexample that ends the exploration
+   * (Infinity if it has none), and returns the minimum over all threads.
    */
   readonly shareStopLength: (length: number) => number;
-  /** Returns whether the bitset has any reached state. An empty bitset is never striped. */
+  /**
+   * Returns whether the bitset has any reached state. An empty bitset is never split among threads.
+   */
   readonly isReached: (bitset: StateBitset) => boolean;
   /** Marks states as reached in a bitset that other threads may also write to. */
   readonly markReached: PassContext['markReached'];
@@ -77,7 +82,7 @@ function singleThreadScheduler({ layers }: SweepLayout): SweepScheduler {
   };
 }
 
-/** One thread's counts and findings. */
+/** The state counts and findings of one thread of a sweep. */
 export interface ThreadSweepResult extends LevelTally {
   readonly findings: ReadonlyMap<number, { readonly length: number; readonly key: Uint32Array }>;
   readonly bytes: number;
@@ -86,12 +91,15 @@ export interface ThreadSweepResult extends LevelTally {
 }
 
 /**
- * Estimates the cost of a pass. The larger a bitset is, the smaller the share of its states that is
- * reached.
+ * Estimates the cost of processing a bitset. The cost grows more slowly than the size, because a
+ * smaller fraction of a large bitset's states is reachable.
  */
 const estimateWork = ({ size }: StateBitset): number => Math.sqrt(size);
 
-/** Estimates the work that precedes each bitset, and the total. */
+/**
+ * Estimates, for progress reports, the amount of work that precedes each bitset and the total
+ * amount of work.
+ */
 function estimateSchedule({ layers }: SweepLayout): {
   readonly workBefore: ReadonlyMap<StateBitset, number>;
   readonly totalWork: number;
@@ -223,7 +231,7 @@ export class Sweep {
     yield* this.finishRange(pass, scheduler);
   }
 
-  /** Claims and processes stripes of the bitset until none is left. */
+  /** Claims and processes stripes (parts) of a shared bitset until all stripes are claimed. */
   private *processStripes(
     pass: BitsetPass,
     scheduler: SweepScheduler,
@@ -238,7 +246,8 @@ export class Sweep {
           width,
           stripeScheduler.readyBound(stripe, dependencies[stripe]!, row),
         );
-        // Yield here, so that tests that interleave threads can expose a bound that is too high.
+        // Yield here, so that tests can interleave threads and detect a stripe that is processed
+        // before its dependencies.
         yield;
         if (readyRows <= row) continue;
         pass.enterStripe(stripe, row, readyRows);
@@ -250,7 +259,7 @@ export class Sweep {
     }
   }
 
-  /** Processes the pass's current range, yielding between slices. */
+  /** Processes the current range of bitset indices to its end, yielding periodically. */
   private *finishRange(pass: BitsetPass, scheduler: SweepScheduler): Generator<undefined, void> {
     for (;;) {
       this.states += pass.processSlice(scheduler.shareStopLength(this.stopLength));
@@ -260,8 +269,8 @@ export class Sweep {
   }
 
   /**
-   * Returns the findings of an interrupted sweep. They are real, but shorter counterexamples may
-   * exist.
+   * Returns the findings of an interrupted sweep. The violations are real, but shorter
+   * counterexamples may exist.
    */
   partialResult(threadResults: readonly ThreadSweepResult[]): PartialSweep {
     const findings = [...pickShortestFindings(threadResults)].map(
@@ -279,8 +288,8 @@ export class Sweep {
   }
 
   /**
-   * Combines the results of all threads. After a stopping finding, it reports only the levels that
-   * a breadth-first search would have covered.
+   * Combines the results of all threads. If a violation ended the exploration, the result includes
+   * only the levels that a breadth-first search would have covered.
    */
   combine(threadResults: readonly ThreadSweepResult[]): StrategyOutcome {
     const shortestFindings = pickShortestFindings(threadResults);
@@ -291,7 +300,7 @@ export class Sweep {
       ),
     );
     const totals = sumTallies(threadResults);
-    // No level before the last one is empty.
+    // Empty levels occur only at the end, so removing them does not shift any level.
     const levels = [
       ...totals.states.subarray(0, Math.min(totals.states.length, lastLevel + 1)),
     ].filter((states) => states > 0);
@@ -330,7 +339,10 @@ export class Sweep {
     };
   }
 
-  /** The length of this thread's shortest finding that ends the exploration, or Infinity. */
+  /**
+   * The length of this thread's shortest counterexample that ends the exploration, or Infinity if
+   * it has none.
+   */
   private get stopLength(): number {
     const { properties, shouldStopAt } = this.goal;
     return properties.reduce(
@@ -342,17 +354,22 @@ export class Sweep {
     );
   }
 
-  /** Returns the index of the state in which each acceptor has the given row. */
+  /**
+   * Returns the bitset index of the cluster state whose acceptors are in the local states `rows`.
+   */
   private indexOf({ rankTerms, maxRows }: StateBitset, rows: Int32Array): number {
-    const sorted = rows.slice();
-    this.space.canonical.sort(sorted);
+    const sortedRows = rows.slice();
+    this.space.canonical.sort(sortedRows);
     return Array.from(
       this.sweepLayout.positions.acceptor,
-      (acceptor, position) => rankTerms[position * maxRows + sorted[acceptor]!]!,
+      (acceptor, position) => rankTerms[position * maxRows + sortedRows[acceptor]!]!,
     ).reduce((sum, term) => sum + term, 0);
   }
 
-  /** Returns the total number of messages in the state in which each acceptor has the given row. */
+  /**
+   * Returns the total number of messages sent in the cluster state whose acceptors are in the local
+   * states `rows`.
+   */
   private lengthOf({ sentMessages, block, rowOffsets }: StateBitset, rows: Int32Array): number {
     const { blocks } = this.space;
     return rows.reduce((sum, row, acceptor) => {
@@ -384,21 +401,28 @@ export class Sweep {
   }
 }
 
-/** Picks each property's shortest finding. Ties go to the largest state. */
+/**
+ * Picks the finding with the shortest run for each property. Among equally short runs, picks the
+ * largest packed state.
+ */
 function pickShortestFindings(
   threadResults: readonly ThreadSweepResult[],
 ): ThreadSweepResult['findings'] {
-  const best = new Map<number, { readonly length: number; readonly key: Uint32Array }>();
+  const shortestFindings = new Map<
+    number,
+    { readonly length: number; readonly key: Uint32Array }
+  >();
   for (const [index, finding] of threadResults.flatMap(({ findings }) => [...findings])) {
-    const current = best.get(index);
+    const shortestFinding = shortestFindings.get(index);
     if (
-      current === undefined ||
-      finding.length < current.length ||
-      (finding.length === current.length && isKeyGreater(finding.key, 0, current.key))
+      shortestFinding === undefined ||
+      finding.length < shortestFinding.length ||
+      (finding.length === shortestFinding.length &&
+        isKeyGreater(finding.key, 0, shortestFinding.key))
     )
-      best.set(index, finding);
+      shortestFindings.set(index, finding);
   }
-  return best;
+  return shortestFindings;
 }
 
 function sumTallies(threadResults: readonly LevelTally[]): LevelTally {

@@ -35,13 +35,19 @@ const VERSION = 1;
 const MANIFEST = 'checkpoint.json';
 const CHUNK_BYTES = 1 << 20;
 
-/** Describes the file that one partition wrote. The manifest stores these property names. */
+/**
+ * Describes the checkpoint file that one search partition wrote. The property names are stored in
+ * the checkpoint's manifest, so they must not change.
+ */
 export interface SavedPartition {
   readonly kind: 'saved';
   readonly serial: number;
   readonly file: string;
   readonly states: number;
-  /** The number of states per level. If the search retains levels, the file is in level order. */
+  /**
+   * The number of states in each breadth-first level. If the search stores its states level by
+   * level, the file is also in level order.
+   */
   readonly levels: readonly number[];
   readonly sha256: string;
   readonly counts: readonly number[];
@@ -77,7 +83,8 @@ const damagedError = (dir: string, problem: string): CheckpointError =>
  */
 export function prepareCheckpointFolder(dir: string): void {
   try {
-    // Not recursive, because a recursive mkdir under /proc never returns in Node 20.
+    // The folder is created non-recursively, because a recursive mkdir under /proc never returns in
+    // Node 20.
     if (!existsSync(dir)) mkdirSync(dir);
     if (!statSync(dir).isDirectory()) throw Object.assign(new Error(), { code: 'ENOTDIR' });
     accessSync(dir, constants.W_OK);
@@ -173,8 +180,8 @@ const checksum = (data: unknown): string =>
   createHash('sha256').update(JSON.stringify(data)).digest('hex');
 
 /**
- * Reads the checkpoint in the folder and verifies all its files. Returns null if there is none.
- * Throws CheckpointError.
+ * Reads the checkpoint in the folder and verifies all its files. Returns null if the folder has no
+ * checkpoint. Throws CheckpointError if the checkpoint is damaged or incompatible.
  */
 export function readCheckpoint(dir: string): Checkpoint | null {
   let text: string;
@@ -230,7 +237,10 @@ function verifyFile(dir: string, file: string, bytes: number, sha256: string): v
   if (hash.digest('hex') !== sha256) throw damagedError(dir, `the checksum of ${file} is wrong`);
 }
 
-/** Calls `visit` with successive chunks of `length` bytes of the file, from offset `start`. */
+/**
+ * Reads `length` bytes of the file from offset `start`, and calls `visit` with each successive
+ * chunk.
+ */
 function forEachChunk(
   path: string,
   visit: (chunk: Uint8Array<ArrayBuffer>) => void,
@@ -292,16 +302,16 @@ function restoreRange(
   lastLevel: number,
 ): void {
   const { words } = partition;
-  let leftover = new Uint8Array(0);
+  let leftoverBytes = new Uint8Array(0);
   const restoreChunk = (chunk: Uint8Array<ArrayBuffer>): void => {
-    const bytes = new Uint8Array(leftover.length + chunk.length);
-    bytes.set(leftover);
-    bytes.set(chunk, leftover.length);
+    const bytes = new Uint8Array(leftoverBytes.length + chunk.length);
+    bytes.set(leftoverBytes);
+    bytes.set(chunk, leftoverBytes.length);
     const completeBytes = bytes.length - (bytes.length % (words * 4));
     const states = new Uint32Array(bytes.buffer, 0, completeBytes / 4);
     for (let offset = 0; offset < states.length; offset += words)
       partition.restoreState(states, offset, lastLevel);
-    leftover = bytes.slice(completeBytes);
+    leftoverBytes = bytes.slice(completeBytes);
   };
   forEachChunk(path, restoreChunk, start, length);
 }
