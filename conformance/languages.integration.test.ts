@@ -189,7 +189,8 @@ describe.skipIf(process.env.PAXCHECK_SLOW === undefined)(
       const title = (behaviour: string): string => `${name}: ${behaviour} (needs: ${install})`;
       const isToolMissing = isMissing(language);
 
-      // adapters.integration.test.ts covers the verdicts for these two languages.
+      // JavaScript and Python are skipped here, because adapters.integration.test.ts already checks
+      // their verdicts.
       if (!['JavaScript', 'Python'].includes(name))
         test.skipIf(isToolMissing)(
           title('conforms, with a SIGKILL and a new process for each restart (A=3 B=2 V=2)'),

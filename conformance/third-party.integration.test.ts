@@ -5,8 +5,8 @@ import type { DriveOptions } from '../src/drive/drive.js';
 import { driveClusterCommand, driveCommandLine, driveRoleCommandLine } from '../src/drive/drive.js';
 
 /**
- * Uses two ballots. adapters/README.md has the results for three, with the commands to reproduce
- * them.
+ * Test options with two ballots. adapters/README.md has the results for three ballots, and the
+ * commands that reproduce them.
  */
 const twoBallotOptions: DriveOptions = {
   timeout: 20_000,
@@ -22,9 +22,9 @@ const adapterPath = (file: string): string =>
  * Defines a test of a third-party package. It is skipped unless `npm run test:subjects` has
  * installed the package next to its adapter.
  */
-const testPackage = (installedPath: string, claim: string, run: () => Promise<void>): void =>
+const testPackage = (installedPath: string, testTitle: string, run: () => Promise<void>): void =>
   test.skipIf(!existsSync(adapterPath(installedPath)))(
-    `${claim} (npm run test:subjects installs it)`,
+    `${testTitle} (npm run test:subjects installs it)`,
     run,
   );
 

@@ -21,7 +21,10 @@ interface WholeLogEvent {
 }
 
 const SEEDS = [1, 2, 3, 4, 5];
-/** The maximum number of injections per fault, spread evenly over a run. */
+/**
+ * The maximum number of positions in a trace at which one kind of fault is injected. The positions
+ * are spread evenly over the trace.
+ */
 const MAX_INJECTIONS_PER_FAULT = 20;
 const programs = {
   omnipaxos: 'omnipaxos/build/debug/omnipaxos-trace',
@@ -52,11 +55,11 @@ async function traceOf(name: ProgramName, seed: number): Promise<string[]> {
   if (name !== 'etcd-raft') return text.trimEnd().split('\n');
   const map = builtInMap(name)!;
   const bytes: Uint8Array[] = [];
-  for await (const sampledInjections of asTraceFile(
+  for await (const chunk of asTraceFile(
     await mapLogs(map, singleItem({ file: name, input: singleItem(Buffer.from(text)) })),
     map,
   ))
-    bytes.push(sampledInjections);
+    bytes.push(chunk);
   return Buffer.concat(bytes).toString().trimEnd().split('\n');
 }
 
@@ -82,7 +85,7 @@ interface Injection {
   readonly rule: string;
 }
 
-/** Yields every injection of one fault that the trace allows. */
+/** Yields every way to inject one kind of fault into the given trace events. */
 type FaultInjector = (events: readonly WholeLogEvent[]) => Iterable<Injection>;
 
 const lengthOf = ({ upto }: WholeLogEvent): number => Number(upto);
@@ -94,11 +97,11 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
     for (const [at, line] of events.entries()) {
       if (line.kind === 'accepted') previousByNode.delete(line.at);
       if (line.kind !== 'promise') continue;
-      const previous = previousByNode.get(line.at);
-      if (previous !== undefined && previous.to !== line.to)
+      const previousRecord = previousByNode.get(line.at);
+      if (previousRecord !== undefined && previousRecord.to !== line.to)
         yield {
           at,
-          changed: { ...line, ballot: previous.ballot },
+          changed: { ...line, ballot: previousRecord.ballot },
           violationIndex: at,
           rule: 'one-promise-per-ballot',
         };
@@ -109,16 +112,20 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
     const previousByNode = new Map<string, WholeLogEvent>();
     for (const [at, line] of events.entries()) {
       if (line.kind !== 'accepted') continue;
-      const previous = previousByNode.get(line.at);
+      const previousRecord = previousByNode.get(line.at);
       if (
-        previous !== undefined &&
+        previousRecord !== undefined &&
         line.last !== undefined &&
-        isSame(previous.ballot, line.ballot) &&
-        lengthOf(previous) > 1
+        isSame(previousRecord.ballot, line.ballot) &&
+        lengthOf(previousRecord) > 1
       )
         yield {
           at,
-          changed: { ...line, upto: lengthOf(previous) - 1, last: lengthOf(previous) - 1 },
+          changed: {
+            ...line,
+            upto: lengthOf(previousRecord) - 1,
+            last: lengthOf(previousRecord) - 1,
+          },
           violationIndex: at,
           rule: 'vote-keeps-log',
         };
@@ -146,8 +153,9 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
         ([, { kind, ballot, upto }]) =>
           kind === 'accepted' && isSame(ballot, line.ballot) && Number(upto) >= lengthOf(line),
       );
-      // Two of three nodes form a quorum. Deleting the second vote breaks it, provided that no
-      // event in between relied on it.
+      // Two of the three nodes form a quorum. Deleting the second vote leaves the `chosen` event
+      // without a quorum. That event is the first violation only if no earlier event relied on the
+      // deleted vote.
       const [at] = votes[1] ?? [violationIndex];
       if (
         votes.length === 2 &&
@@ -158,17 +166,24 @@ const FAULT_INJECTORS: Readonly<Record<string, FaultInjector>> = {
   },
   *'a node comes back without its last entry'(events) {
     for (const [at, line] of events.entries()) {
-      const [previous, ...earlierEntries] = [
+      const [previousRecord, ...earlierEntries] = [
         ...(line.kind === 'restart' ? (line.log ?? []) : []),
       ].reverse();
       const lastVote = events
         .slice(0, at)
         .filter((event) => event.at === line.at && event.kind === 'accepted')
         .at(-1);
-      if (previous !== undefined && lastVote !== undefined && lengthOf(lastVote) === previous[1])
+      if (
+        previousRecord !== undefined &&
+        lastVote !== undefined &&
+        lengthOf(lastVote) === previousRecord[1]
+      )
         yield {
           at,
-          changed: { ...line, log: [...earlierEntries.reverse(), [previous[0], previous[1] - 1]] },
+          changed: {
+            ...line,
+            log: [...earlierEntries.reverse(), [previousRecord[0], previousRecord[1] - 1]],
+          },
           violationIndex: at,
           rule: 'restart-remembers',
         };
@@ -207,8 +222,8 @@ describe.skipIf(process.env.PAXCHECK_SUBJECTS === undefined)(
         expect(runProgram(name, 1)).toBe(runProgram(name, 1));
       });
 
-      // etcd's decisions do not identify the leader that counted the votes, so they depend on the
-      // total order.
+      // etcd is skipped: its decision events do not name the leader that counted the votes, so they
+      // can be checked only in a totally ordered trace.
       test.skipIf(name === 'etcd-raft' || !existsSync(programPath(name)))(
         'also conforms as per-node logs',
         async () => {

@@ -16,13 +16,16 @@ import {
   withRewrittenReplies,
 } from '../subjects/occasional.js';
 
-const SLOW = process.env.PAXCHECK_SLOW !== undefined;
-/** Tests every implementation, which takes many minutes. */
-const ALL = process.env.PAXCHECK_SLOW === 'all';
+const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
+/** True if PAXCHECK_SLOW=all, which tests every implementation and takes many minutes. */
+const RUNS_ALL_TESTS = process.env.PAXCHECK_SLOW === 'all';
 const allEntries = acceptorEntries();
 const entryById = (id: string) => allEntries.find((entry) => entry.id === id)!;
 
-/** Returns the numbers of the differences (see spec/synod.md) that the titles mention. */
+/**
+ * Returns the numbers N from all titles that start with "difference N:". Each refers to a
+ * legitimate variation listed in spec/synod.md.
+ */
 const differencesIn = (suiteEntries: readonly { readonly title: string }[]): number[] =>
   [
     ...new Set(
@@ -48,12 +51,13 @@ describe('the mutation score of the acceptor suite', () => {
     expect(differencesIn(allEntries)).toEqual([1, 2, 3, 4, 5, 6, 7, 11, 14, 17, 18]);
   });
 
-  /** Only long input sequences detect these bugs. */
+  /** The ids of the acceptors whose bugs only long input sequences detect. */
   const LONG_SEQUENCE_IDS = ['after-duplicate', 'after-restart', 'map-order', 'same-value'];
   // suite.test.ts covers the mutants and variants of the catalogue.
   test.each(
     RARE_BUG_ACCEPTORS.filter(
-      ({ id, expected }) => expected === 'unsafe' && (SLOW || !LONG_SEQUENCE_IDS.includes(id)),
+      ({ id, expected }) =>
+        expected === 'unsafe' && (RUNS_SLOW_TESTS || !LONG_SEQUENCE_IDS.includes(id)),
     ).map(({ id, title }) => [id, title]),
   )('%s is detected as unsafe: %s', async (id) => {
     const score = await scoreOf(entryById(id));
@@ -63,14 +67,14 @@ describe('the mutation score of the acceptor suite', () => {
 
   test.each(
     ENCODING_ACCEPTORS.filter(
-      ({ id }) => SLOW || ['padded-text', 'owners-by-name'].includes(id),
+      ({ id }) => RUNS_SLOW_TESTS || ['padded-text', 'owners-by-name'].includes(id),
     ).map(({ id, title }) => [id, title]),
   )('%s gets its expected verdict from unusual ballots and values: %s', async (id) => {
     expect(await scoreOf(entryById(id))).toMatchObject({ asExpected: true });
   });
 
   test.each(
-    (SLOW
+    (RUNS_SLOW_TESTS
       ? ['equal-again', 'promise-as-no', 'duplicate-again', 'unprepared-unexpected', 'register']
       : ['promise-as-no']
     ).map((id) => [id]),
@@ -103,7 +107,7 @@ describe('the mutation score of the acceptor suite', () => {
     expect(describeSummary([score])[1]).toMatch(/^acceptor +0 of 1 +Z +0 of 0$/);
   });
 
-  test.runIf(ALL)('every implementation gets its expected verdict', async () => {
+  test.runIf(RUNS_ALL_TESTS)('every implementation gets its expected verdict', async () => {
     const scores: Score[] = [];
     for (const entry of allEntries) scores.push(await scoreOf(entry));
     expect(scores.filter(({ asExpected }) => !asExpected)).toEqual([]);
@@ -136,10 +140,12 @@ describe('the mutation score of leaders, learners and clusters', () => {
       .split('## What correct implementations differ in')[1]!
       .match(/^\| \d+ \|/gm)!;
     expect(tableRows).toHaveLength(18);
-    const legitimate = [...allEntries, ...suites.flat()].filter(
+    const legitimateEntries = [...allEntries, ...suites.flat()].filter(
       ({ expected }) => expected === 'legitimate',
     );
-    expect(differencesIn(legitimate)).toEqual(tableRows.map((row) => Number(row.slice(2, -2))));
+    expect(differencesIn(legitimateEntries)).toEqual(
+      tableRows.map((row) => Number(row.slice(2, -2))),
+    );
   });
 
   test('Multi-Paxos nodes that batch their messages conform (3 nodes, 10 schedules)', async () => {
@@ -178,7 +184,7 @@ describe('the mutation score of leaders, learners and clusters', () => {
     });
   });
 
-  test.runIf(ALL)('every implementation gets its expected verdict', async () => {
+  test.runIf(RUNS_ALL_TESTS)('every implementation gets its expected verdict', async () => {
     const scores: Score[] = [];
     for (const entry of suites.flat()) scores.push(await entry.score());
     expect(scores.filter(({ asExpected }) => !asExpected)).toEqual([]);
@@ -187,7 +193,9 @@ describe('the mutation score of leaders, learners and clusters', () => {
 
 describe('one wrong answer in 10,000 calls', () => {
   test.each(
-    (SLOW ? [0, 1500, 3000, 4500, 6000, 7500, 9000] : [6000]).map((earlierCalls) => [earlierCalls]),
+    (RUNS_SLOW_TESTS ? [0, 1500, 3000, 4500, 6000, 7500, 9000] : [6000]).map((earlierCalls) => [
+      earlierCalls,
+    ]),
   )('is detected as nondeterminism at any position (%i earlier calls)', async (earlierCalls) => {
     const report = await driveModule(periodicallyWrongAcceptor(10_000, earlierCalls), 'once');
     expect(report.verdict).toBe('inconclusive');
@@ -201,16 +209,16 @@ describe('a single refusal that mentions an impossible vote', () => {
    * otherwise a valid way to refuse.
    */
   const acceptorLyingAt = (call: number): AcceptorModule => {
-    let refusals = 0;
+    let refusalCount = 0;
     return withRewrittenReplies((replies) =>
-      replies[0]?.kind === 'nack' && ++refusals === call
+      replies[0]?.kind === 'nack' && ++refusalCount === call
         ? [{ kind: 'accepted', ballot: 3, value: 'z' }]
         : replies,
     );
   };
 
-  // The last 800 of 1,111 refusals occur in random walks, where the learned machine treats all
-  // refusals as equal.
+  // The suite causes 1,111 refusals. The last 800 occur in random walks, which compare answers with
+  // a learned state machine that does not distinguish between kinds of refusal.
   test.each([1, 30, 700])('is detected as nondeterminism (refusal %i) [TypeOK]', async (call) => {
     const report = await driveModule(acceptorLyingAt(call), 'liar', { length: 2, ballots: 2 });
     expect(report.verdict).toBe('inconclusive');
@@ -234,29 +242,39 @@ describe('pair ballots with equal counters', () => {
         verdict: 'unsafe',
         cluster: 12,
       });
-      const promisesOnce = await driveModule(strictCounterAcceptor(), 'counters', { length: 3 });
-      expect(promisesOnce.verdict).toBe('deviates');
-      expect(promisesOnce.bounds.cluster?.complete).toBe(true);
+      const promiseOnceReport = await driveModule(strictCounterAcceptor(), 'counters', {
+        length: 3,
+      });
+      expect(promiseOnceReport.verdict).toBe('deviates');
+      expect(promiseOnceReport.bounds.cluster?.complete).toBe(true);
     },
   );
 
   test.runIf(process.env.PAXCHECK_SLOW)(
     'if leaders have distinct ballots, promising one twice is safe, and the report states that assumption',
     async () => {
-      const promisesTwice = await driveModule(mutantModule('H3', { ballotKind: 'pair' }), 'H3', {
-        length: 3,
-        maxStates: 50_000,
-      });
-      expect(promisesTwice.bounds.safeAtAnyLength).toBe(true);
-      expect(promisesTwice.assumptions).toContain(distinctBallotsAssumption);
-      expect(promisesTwice.assumptions).toContain(
+      const promiseTwiceReport = await driveModule(
+        mutantModule('H3', { ballotKind: 'pair' }),
+        'H3',
+        {
+          length: 3,
+          maxStates: 50_000,
+        },
+      );
+      expect(promiseTwiceReport.bounds.safeAtAnyLength).toBe(true);
+      expect(promiseTwiceReport.assumptions).toContain(distinctBallotsAssumption);
+      expect(promiseTwiceReport.assumptions).toContain(
         'ballots are pairs, some of which tie in the counter: [1,p1], [1,p2], [2,p1]',
       );
-      const promisesOnce = await driveModule(mutantModule('H9', { ballotKind: 'pair' }), 'H9', {
-        length: 2,
-        maxStates: 1,
-      });
-      expect(promisesOnce.assumptions).not.toContain(distinctBallotsAssumption);
+      const promiseOnceReport = await driveModule(
+        mutantModule('H9', { ballotKind: 'pair' }),
+        'H9',
+        {
+          length: 2,
+          maxStates: 1,
+        },
+      );
+      expect(promiseOnceReport.assumptions).not.toContain(distinctBallotsAssumption);
     },
   );
 });

@@ -11,8 +11,9 @@ interface State {
 }
 
 /**
- * `updateTime` sets when a message affects the checks of later ones. `at once` is correct; with
- * `when written`, each waiting message is answered as if it were the only one.
+ * Creates the group-commit acceptor. `updateTime` sets when a request's state change becomes
+ * visible to later requests. `at once` is correct. `when written` is a bug: requests that wait for
+ * the same write do not see each other.
  */
 export function groupCommit(updateTime: 'at once' | 'when written'): AcceptorModule {
   const disks = new Map<string, State>();

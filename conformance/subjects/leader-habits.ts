@@ -73,10 +73,13 @@ class BaseLeader implements LocalLeader {
   }
 
   protected chooseValue(votes: readonly Vote[]): unknown {
-    return votes.reduce<Vote>((best, vote) => (vote.ballot > best.ballot ? vote : best), {
-      ballot: 0,
-      value: this.clientValue,
-    }).value;
+    return votes.reduce<Vote>(
+      (highestVote, vote) => (vote.ballot > highestVote.ballot ? vote : highestVote),
+      {
+        ballot: 0,
+        value: this.clientValue,
+      },
+    ).value;
   }
 
   protected sendProposal(): Message[] {
@@ -87,9 +90,12 @@ class BaseLeader implements LocalLeader {
     return [{ kind: 'accept', ...this.proposal }];
   }
 
-  /** Returns true if this many promises let the leader proceed without waiting for its timer. */
-  protected hasEnoughPromises(promises: number): boolean {
-    return promises >= this.majority;
+  /**
+   * Returns true if the given number of promises lets the leader propose without waiting for its
+   * timer.
+   */
+  protected hasEnoughPromises(promiseCount: number): boolean {
+    return promiseCount >= this.majority;
   }
 
   deliver(message: DriveReply, from: string): Message[] {
@@ -108,8 +114,8 @@ class BaseLeader implements LocalLeader {
 }
 
 /**
- * Adopts the most frequently reported value. That is correct if a majority is two acceptors,
- * because a tie goes to the higher ballot.
+ * A faulty leader that adopts the most frequently reported value. A tie goes to the higher ballot,
+ * so the bug cannot show when a majority is only two acceptors.
  */
 class PluralityLeader extends BaseLeader {
   protected override chooseValue(votes: readonly Vote[]): unknown {
@@ -145,9 +151,9 @@ class BallotResumingLeader extends BaseLeader {
 
 class LatestRequestLeader extends BaseLeader {
   override propose(value: unknown): Message[] {
-    const isFirst = this.clientValue === undefined;
+    const isFirstRequest = this.clientValue === undefined;
     this.clientValue = value;
-    return isFirst ? this.startBallot() : [];
+    return isFirstRequest ? this.startBallot() : [];
   }
 }
 
@@ -171,8 +177,8 @@ class ResendAfterRestartLeader extends BaseLeader {
 }
 
 class WaitForAllLeader extends BaseLeader {
-  protected override hasEnoughPromises(promises: number): boolean {
-    return promises === this.init.nodes.length;
+  protected override hasEnoughPromises(promiseCount: number): boolean {
+    return promiseCount === this.init.nodes.length;
   }
 
   override fire(): Message[] {
@@ -194,8 +200,8 @@ class RetrySameBallotLeader extends BaseLeader {
 }
 
 /**
- * Announces the highest reported value as chosen, even if it was reported after the leader's own
- * proposal.
+ * A faulty leader that announces the highest-ballot reported value as chosen, even if that report
+ * arrived after the leader had proposed another value.
  */
 class LateReportLeader extends BaseLeader {
   private highestReport: Vote = { ballot: 0, value: undefined };
@@ -203,7 +209,7 @@ class LateReportLeader extends BaseLeader {
   override deliver(message: DriveReply, from: string): Message[] {
     if (message.kind === 'promise')
       this.highestReport = (message.votes as unknown as readonly Vote[]).reduce(
-        (best, vote) => (vote.ballot > best.ballot ? vote : best),
+        (highestVote, vote) => (vote.ballot > highestVote.ballot ? vote : highestVote),
         this.highestReport,
       );
     return super
@@ -226,7 +232,10 @@ const truncatingLeader = (truncate: (ballot: number) => number): typeof BaseLead
       super.chooseValue(votes.map((vote) => ({ ...vote, ballot: truncate(vote.ballot) })));
   };
 
-/** Compares ballots as strings. It ignores nacks, so its own ballots rise slowly. */
+/**
+ * A faulty leader that compares ballots as strings. It ignores nacks, so its own ballots rise
+ * slowly.
+ */
 class StringCompareLeader extends BaseLeader {
   override deliver(message: DriveReply, from: string): Message[] {
     return message.kind === 'nack' ? [] : super.deliver(message, from);
@@ -235,8 +244,9 @@ class StringCompareLeader extends BaseLeader {
   protected override chooseValue(votes: readonly Vote[]): unknown {
     return votes.length === 0
       ? this.clientValue
-      : votes.reduce((best, vote) => (String(vote.ballot) > String(best.ballot) ? vote : best))
-          .value;
+      : votes.reduce((highestVote, vote) =>
+          String(vote.ballot) > String(highestVote.ballot) ? vote : highestVote,
+        ).value;
   }
 }
 
@@ -248,8 +258,8 @@ class EmptyValueLeader extends BaseLeader {
 }
 
 /**
- * Ignores older votes once a value is chosen. That would be correct only if each decision had its
- * own slot.
+ * A faulty leader that ignores older votes once a value is chosen. Ignoring them would be correct
+ * only if each decision had its own slot.
  */
 class VoteDiscardingLeader extends BaseLeader {
   private lastChosenBallot = 0;
@@ -264,9 +274,9 @@ class VoteDiscardingLeader extends BaseLeader {
   }
 
   override deliver(message: DriveReply, from: string): Message[] {
-    const out = super.deliver(message, from);
-    if (out.some(({ kind }) => kind === 'chosen')) this.lastChosenBallot = this.ballot;
-    return out;
+    const outgoingMessages = super.deliver(message, from);
+    if (outgoingMessages.some(({ kind }) => kind === 'chosen')) this.lastChosenBallot = this.ballot;
+    return outgoingMessages;
   }
 }
 
@@ -279,7 +289,10 @@ class BallotReusingLeader extends BaseLeader {
   }
 }
 
-/** Sorts its stored ballots as strings and continues above the last one. */
+/**
+ * A faulty leader that sorts its stored ballots as strings, and after a restart continues above the
+ * ballot that sorts last.
+ */
 class StringSortedDiskLeader extends BaseLeader {
   protected override write({ highestBallot, ...disk }: Partial<Disk>): void {
     super.write({
@@ -293,7 +306,10 @@ class StringSortedDiskLeader extends BaseLeader {
   }
 }
 
-/** Counts a promise only when it arrives a second time, and therefore sends each prepare twice. */
+/**
+ * A leader that counts a promise only when the promise arrives a second time, and therefore sends
+ * each prepare twice.
+ */
 class DoublePromiseLeader extends BaseLeader {
   private readonly seenPromises = new Set<string>();
 
@@ -302,10 +318,10 @@ class DoublePromiseLeader extends BaseLeader {
   }
 
   override deliver(message: DriveReply, from: string): Message[] {
-    const text = JSON.stringify([message.ballot, from]);
-    if (message.kind !== 'promise' || this.seenPromises.has(text))
+    const promiseKey = JSON.stringify([message.ballot, from]);
+    if (message.kind !== 'promise' || this.seenPromises.has(promiseKey))
       return super.deliver(message, from);
-    this.seenPromises.add(text);
+    this.seenPromises.add(promiseKey);
     return [];
   }
 }
@@ -376,8 +392,8 @@ export const UNSAFE_LEADER_VARIANTS: readonly NamedNodeModule[] = [
     'believes a promise when it comes the second time, and takes the first value that is reported',
     class extends DoublePromiseLeader {
       protected override chooseValue = ([
-        first = { ballot: 0, value: this.clientValue },
-      ]: readonly Vote[]): unknown => first.value;
+        firstVote = { ballot: 0, value: this.clientValue },
+      ]: readonly Vote[]): unknown => firstVote.value;
     },
   ),
   leaderVariant('truthy', 'takes an empty value for none', EmptyValueLeader),

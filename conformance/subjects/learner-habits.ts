@@ -13,19 +13,20 @@ interface Vote {
  * Returns true if the newest vote's value is decided, given the retained votes (newest last) and
  * the number of acceptors.
  */
-type DecisionRule = (votes: readonly Vote[], newest: Vote, acceptors: number) => boolean;
+type DecisionRule = (votes: readonly Vote[], newestVote: Vote, acceptorCount: number) => boolean;
 
 const countVoters = (votes: readonly Vote[]): number => new Set(votes.map(({ from }) => from)).size;
-const isMajority = (voters: number, acceptors: number): boolean => voters * 2 > acceptors;
+const isMajority = (voterCount: number, acceptorCount: number): boolean =>
+  voterCount * 2 > acceptorCount;
 const votesInSameBallot = (votes: readonly Vote[], { ballot }: Vote): readonly Vote[] =>
   votes.filter((vote) => vote.ballot === ballot);
 
 interface RetentionPolicy {
   /** Returns true if an old vote is retained when a new one arrives. */
-  readonly shouldKeep?: (oldVote: Vote, newest: Vote) => boolean;
+  readonly shouldKeep?: (oldVote: Vote, newestVote: Vote) => boolean;
   /**
-   * Returns a stored vote as it is recovered after a restart. If this is absent, the learner has no
-   * disk.
+   * Returns a stored vote as the learner recovers it after a restart. Without this function, the
+   * learner persists nothing.
    */
   readonly restore?: (vote: Vote) => Vote;
 }
@@ -48,19 +49,19 @@ const learnerVariant = (
       return {
         deliver(message: DriveReply, from) {
           if (message.kind !== 'accepted' || hasDecided) return [];
-          const newest = { from, ballot: Number(message.ballot), value: message.value };
-          votes = [...votes.filter((oldVote) => shouldKeep(oldVote, newest)), newest];
+          const newestVote = { from, ballot: Number(message.ballot), value: message.value };
+          votes = [...votes.filter((oldVote) => shouldKeep(oldVote, newestVote)), newestVote];
           if (restore !== undefined) disks.set(dir, votes);
-          hasDecided = isDecided(votes, newest, nodes.length);
-          return hasDecided ? [{ kind: 'decided', value: newest.value }] : [];
+          hasDecided = isDecided(votes, newestVote, nodes.length);
+          return hasDecided ? [{ kind: 'decided', value: newestVote.value }] : [];
         },
       };
     },
   }),
 });
 
-const hasMajorityInBallot: DecisionRule = (votes, newest, acceptors) =>
-  isMajority(countVoters(votesInSameBallot(votes, newest)), acceptors);
+const hasMajorityInBallot: DecisionRule = (votes, newestVote, acceptorCount) =>
+  isMajority(countVoters(votesInSameBallot(votes, newestVote)), acceptorCount);
 const FORGOTTEN_BALLOT = 0;
 const duplicatedVotes = (votes: readonly Vote[]): readonly Vote[] =>
   votes.filter(
@@ -73,16 +74,16 @@ export const UNSAFE_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   learnerVariant(
     'latest',
     'keeps the latest vote of each acceptor, and counts equal values',
-    (votes, { value }, acceptors) =>
-      isMajority(countVoters(votes.filter((vote) => vote.value === value)), acceptors),
+    (votes, { value }, acceptorCount) =>
+      isMajority(countVoters(votes.filter((vote) => vote.value === value)), acceptorCount),
     { shouldKeep: (oldVote, { from }) => oldVote.from !== from },
   ),
   learnerVariant(
     'of-those-heard',
     'wants a majority of the acceptors that it has heard of',
-    (votes, newest) =>
+    (votes, newestVote) =>
       countVoters(votes) > 1 &&
-      isMajority(countVoters(votesInSameBallot(votes, newest)), countVoters(votes)),
+      isMajority(countVoters(votesInSameBallot(votes, newestVote)), countVoters(votes)),
   ),
   learnerVariant(
     'tally-on-disk',
@@ -95,40 +96,40 @@ export const UNSAFE_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   learnerVariant(
     'ballots-forgotten',
     'forgets in a restart in which ballot the votes were',
-    (votes, newest, acceptors) =>
+    (votes, newestVote, acceptorCount) =>
       isMajority(
         countVoters(
-          votes.filter(({ ballot }) => ballot === newest.ballot || ballot === FORGOTTEN_BALLOT),
+          votes.filter(({ ballot }) => ballot === newestVote.ballot || ballot === FORGOTTEN_BALLOT),
         ),
-        acceptors,
+        acceptorCount,
       ),
     { restore: (vote) => ({ ...vote, ballot: FORGOTTEN_BALLOT }) },
   ),
   learnerVariant(
     'prefix',
     'compares ballots as text, and only as far as one goes',
-    (votes, newest, acceptors) =>
+    (votes, newestVote, acceptorCount) =>
       isMajority(
-        countVoters(votes.filter(({ ballot }) => `${ballot}`.startsWith(`${newest.ballot}`))),
-        acceptors,
+        countVoters(votes.filter(({ ballot }) => `${ballot}`.startsWith(`${newestVote.ballot}`))),
+        acceptorCount,
       ),
   ),
   learnerVariant(
     'table',
     'has a table of 64 ballots, and does not clear it',
-    (votes, newest, acceptors) =>
+    (votes, newestVote, acceptorCount) =>
       isMajority(
-        countVoters(votes.filter(({ ballot }) => ballot % 64 === newest.ballot % 64)),
-        acceptors,
+        countVoters(votes.filter(({ ballot }) => ballot % 64 === newestVote.ballot % 64)),
+        acceptorCount,
       ),
   ),
   learnerVariant(
     'twice',
     'believes a vote that came twice, and counts equal values',
-    (votes, { value }, acceptors) =>
+    (votes, { value }, acceptorCount) =>
       isMajority(
         countVoters(duplicatedVotes(votes).filter((vote) => vote.value === value)),
-        acceptors,
+        acceptorCount,
       ),
   ),
 ];
@@ -141,7 +142,8 @@ export const CORRECT_LEARNER_VARIANTS: readonly NamedNodeModule[] = [
   learnerVariant(
     'unanimous',
     'waits for the votes of all',
-    (votes, newest, acceptors) => countVoters(votesInSameBallot(votes, newest)) === acceptors,
+    (votes, newestVote, acceptorCount) =>
+      countVoters(votesInSameBallot(votes, newestVote)) === acceptorCount,
   ),
   learnerVariant('remembers', 'has all votes on disk', hasMajorityInBallot, {
     restore: (vote) => vote,

@@ -19,7 +19,8 @@ interface AcceptorMemory {
 }
 
 /**
- * The behaviours in which correct acceptors may differ. Omitted ones follow the reference acceptor.
+ * The behaviours in which correct acceptors may differ. An omitted behaviour is that of the
+ * reference acceptor.
  */
 interface AcceptorBehaviour {
   readonly refuse: (message: Prepare | Accept, memory: AcceptorMemory) => Released;
@@ -107,18 +108,18 @@ function writeThenReplyAcceptor(): AcceptorModule {
     capabilities: { crash: true, persist: true },
     disks: 'names',
     createAcceptor({ dir }) {
-      const durable = disks.get(dir) ?? { promised: 0, votes: [], answer: undefined };
-      let pending: State | null = null;
+      const durableState = disks.get(dir) ?? { promised: 0, votes: [], answer: undefined };
+      let pendingState: State | null = null;
       return {
         deliver(message) {
-          pending ??= nextState(disks.get(dir) ?? durable, message);
+          pendingState ??= nextState(disks.get(dir) ?? durableState, message);
           return undefined;
         },
         persist() {
-          if (pending === null) return undefined;
-          const { answer } = pending;
-          disks.set(dir, { ...pending, answer: undefined });
-          pending = null;
+          if (pendingState === null) return undefined;
+          const { answer } = pendingState;
+          disks.set(dir, { ...pendingState, answer: undefined });
+          pendingState = null;
           return answer;
         },
       };
@@ -127,8 +128,8 @@ function writeThenReplyAcceptor(): AcceptorModule {
 }
 
 /**
- * The CASPaxos acceptor (Rystsov 2018, section 2.2): a vote erases the promise, and requests are
- * compared with both.
+ * The CASPaxos acceptor (Rystsov 2018, section 2.2). A vote erases the promise, so each request is
+ * compared with both the promised ballot and the ballot of the last vote.
  */
 const casPaxosAcceptor: AcceptorMachine<AcceptorState> = {
   ...referenceAcceptor,
@@ -220,7 +221,10 @@ function replyCachingAcceptor(): AcceptorModule {
 export interface AcceptorVariant {
   readonly id: string;
   readonly title: string;
-  /** The variant's number in the table of differences in spec/synod.md. */
+  /**
+   * The row number of this variant in the table of spec/synod.md that lists how correct
+   * implementations differ.
+   */
   readonly difference: number;
   readonly module: () => AcceptorModule;
 }

@@ -107,8 +107,8 @@ class LogNode extends BaseNode<Message, Disk> {
   }
 
   /**
-   * Retries the undecided requests in a new ballot, because another node leads or messages were
-   * lost.
+   * Handles the retry timer: retries the undecided requests in a new ballot. They may have stalled
+   * because another node took over or messages were lost.
    */
   fire(): Effects {
     return this.runStep(() => {
@@ -149,10 +149,10 @@ class LogNode extends BaseNode<Message, Disk> {
   }
 
   /** Starts a new ballot for all slots. */
-  private startBallot(waiting: unknown[]): void {
+  private startBallot(waitingRequests: unknown[]): void {
     const ballot = this.ballotAbove(this.highestSeenBallot, this.disk.opened, this.disk.promised);
     this.disk.opened = ballot;
-    this.leaderState = { ballot, waiting, promises: new Map(), proposals: null };
+    this.leaderState = { ballot, waiting: waitingRequests, promises: new Map(), proposals: null };
     this.logEvent({ kind: 'prepare', ballot });
     this.broadcast({ kind: 'prepare', ballot });
     this.retryAfter();
@@ -176,8 +176,8 @@ class LogNode extends BaseNode<Message, Disk> {
   }
 
   /**
-   * Sends a nack and returns true if a higher ballot is promised. Otherwise raises the promise to
-   * this ballot.
+   * Sends a nack and returns true if a ballot above `ballot` is already promised. Otherwise raises
+   * the promise to `ballot` and returns false.
    */
   private refuseOrPromise(
     ballot: number,
@@ -193,8 +193,8 @@ class LogNode extends BaseNode<Message, Disk> {
   }
 
   /**
-   * Once a quorum has promised, proposes the highest vote in each slot up to the last reported one,
-   * and then the waiting requests.
+   * Records a promise. Once a quorum has promised, proposes the highest-ballot reported value (or a
+   * no-op) in every slot up to the last reported slot, and then the waiting client requests.
    */
   private onPromise(ballot: number, votes: readonly SlotVote[], from: string): void {
     const { leaderState } = this;

@@ -60,8 +60,8 @@ let promised = 0;
 let votes: { ballot: number; value: unknown }[] = [];
 
 /**
- * Answers as a correct acceptor would. It is written inline because tests start this program often,
- * and importing the driver library would dominate the run time.
+ * Answers a command as a correct acceptor would. The acceptor is written inline because tests start
+ * this program often, and importing the driver library would dominate the run time.
  */
 function answerTo(command: DriveCommand): DriveAnswer {
   const { id } = command;

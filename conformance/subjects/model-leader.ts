@@ -82,9 +82,9 @@ class ModelLeader implements LocalLeader {
       majoritiesBySize.get(init.nodes.length) ??
       majorities(init.nodes.length);
     this.histories = init.nodes.map(() => EMPTY_HISTORY);
-    const durable = store.load(init.dir) as DurableState | undefined;
-    if (durable !== undefined && options.forgetsBallot !== true)
-      this.highestSeenBallot = durable.ballot;
+    const durableState = store.load(init.dir) as DurableState | undefined;
+    if (durableState !== undefined && options.forgetsBallot !== true)
+      this.highestSeenBallot = durableState.ballot;
   }
 
   propose(value: unknown): Announced {
@@ -125,8 +125,8 @@ class ModelLeader implements LocalLeader {
   }
 
   /**
-   * Proposes at most once per ballot: the client's value if the guard allows it, and otherwise the
-   * first allowed value.
+   * Proposes at most once per ballot. The value is the client's if the model's proposal rule allows
+   * it, and otherwise the first value that the rule allows.
    */
   private proposeIfAllowed(): DriveAnnouncement[] {
     const { clientValue } = this;
@@ -154,14 +154,17 @@ class ModelLeader implements LocalLeader {
       histories: this.histories,
       quorums: this.quorums,
     };
-    const newlyChosen = (this.options.learner ?? referenceLearner)(messages).filter(
+    const newlyChosenValues = (this.options.learner ?? referenceLearner)(messages).filter(
       (value) => !this.announcedValues.includes(value),
     );
-    this.announcedValues = [...this.announcedValues, ...newlyChosen];
-    return newlyChosen.map((value) => ({ kind: 'chosen', value: this.values.token(value) }));
+    this.announcedValues = [...this.announcedValues, ...newlyChosenValues];
+    return newlyChosenValues.map((value) => ({ kind: 'chosen', value: this.values.token(value) }));
   }
 
-  /** Converts a ballot to the model's rank, in which the lowest ballot of any leader is 1. */
+  /**
+   * Converts a ballot from its message format to the model's numbering, in which the lowest ballot
+   * that any leader owns is 1.
+   */
   private rankOf(token: BallotToken): Ballot {
     return this.ballots.rankOf(token) - LEADER_IDS.length;
   }

@@ -54,8 +54,13 @@ class ModelLearner implements LocalLearner {
       histories: this.histories,
       quorums: majorities(this.init.nodes.length),
     };
-    const newlyDecided = this.learner(messages).filter((value) => !this.decided.includes(value));
-    this.decided = [...this.decided, ...newlyDecided];
-    return newlyDecided.map((value) => ({ kind: 'decided', value: this.values.token(value) }));
+    const newlyDecidedValues = this.learner(messages).filter(
+      (value) => !this.decided.includes(value),
+    );
+    this.decided = [...this.decided, ...newlyDecidedValues];
+    return newlyDecidedValues.map((value) => ({
+      kind: 'decided',
+      value: this.values.token(value),
+    }));
   }
 }

@@ -224,8 +224,8 @@ class ModelNode extends BaseNode<Message, Disk> {
   }
 
   /**
-   * Proposes at most once per ballot: the client's value if the guard allows it, and otherwise the
-   * value that must be adopted.
+   * Proposes at most once per ballot. The value is the client's if the model's proposal rule allows
+   * it, and otherwise the reported value that the leader must adopt.
    */
   private proposeIfAllowed(): void {
     const {
@@ -266,7 +266,10 @@ class ModelNode extends BaseNode<Message, Disk> {
   }
 }
 
-/** Clients request two values, and a node that is left alone is asked for a third. */
+/**
+ * The number of distinct values in a test. Clients request two, and the test may ask one node for a
+ * third.
+ */
 const VALUE_COUNT = 3;
 
 /**

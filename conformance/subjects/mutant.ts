@@ -1,7 +1,8 @@
 /**
- * Runs any acceptor of the catalogue as an adapter, such as `mutant.ts --id A7`, D1 (durability) or
- * H1 (legitimate). `--own-step at-once|persist|never` sets when the acceptor takes its internal
- * step (A21, D4). `--ballots pair` selects pair ballots.
+ * Runs any acceptor mutant of the bug catalogue as an adapter, for example `mutant.ts --id A7`.
+ * `--own-step at-once|persist|never` sets when the acceptor takes its internal step, which only
+ * mutants such as A21 and D4 have. `--ballots pair` selects ballots that are (counter, leader)
+ * pairs.
  */
 import { parseArgs } from 'node:util';
 import { mutantNamed } from '../../model/mutants/mutants.js';
@@ -15,8 +16,9 @@ import type {
 import { isEntryScript, serve } from '../../src/drive/module/serve.js';
 
 /**
- * D4 replies before it writes, so its write must still be pending at the crash. A21 keeps the
- * default, under which lock-step driving hides its race.
+ * Overrides, by mutant id, when an acceptor takes its internal step. Mutant D4 replies before it
+ * writes to disk, so the write must still be pending at the crash. Mutant A21, which has a race
+ * condition, keeps the default timing, which hides the race.
  */
 const OWN_STEP_BY_MUTANT: Readonly<Record<string, InternalStepTiming>> = { D4: 'never' };
 

@@ -21,9 +21,10 @@ const NO_EFFECTS: StepEffects = { out: [], events: [], timers: [] };
  * return.
  */
 async function resolveEffects(effects: Effects | Promise<Effects>): Promise<StepEffects> {
-  const resolved = await effects;
-  if (resolved !== undefined && 'skip' in resolved) throw new Error(resolved.skip.reason);
-  return { ...NO_EFFECTS, ...resolved };
+  const resolvedEffects = await effects;
+  if (resolvedEffects !== undefined && 'skip' in resolvedEffects)
+    throw new Error(resolvedEffects.skip.reason);
+  return { ...NO_EFFECTS, ...resolvedEffects };
 }
 
 const mergeEffects = (steps: readonly StepEffects[]): StepEffects => ({
@@ -87,7 +88,9 @@ function batchMessages(step: StepEffects): StepEffects {
     ...step,
     out: receivers.map((to) => ({
       to,
-      message: step.out.filter((sent) => sent.to === to).map(({ message }) => message),
+      message: step.out
+        .filter((sentMessage) => sentMessage.to === to)
+        .map(({ message }) => message),
     })),
   };
 }
@@ -165,7 +168,7 @@ function independentSlotsModule(): NodeModule {
   };
 }
 
-/** The message that announces that a decision exists. */
+/** The message with which a node tells its peers that a value has been decided. */
 const DECISION_NOTICE = 'known';
 
 /**
@@ -180,12 +183,12 @@ function durableDecisionModule(notifiesOthers = false): NodeModule {
     createNode: async (init) => {
       const node = await module.createNode(init);
       const finishStep = async (step: Effects | Promise<Effects>): Promise<Effects> => {
-        const { events, ...rest } = await resolveEffects(step);
-        const isNew = ({ kind }: NodeEvent): boolean =>
+        const { events, ...otherEffects } = await resolveEffects(step);
+        const isNewEvent = ({ kind }: NodeEvent): boolean =>
           kind !== 'decided' || !decidedDirs.has(init.dir);
-        const newEvents = events.filter(isNew);
+        const newEvents = events.filter(isNewEvent);
         if (newEvents.some(({ kind }) => kind === 'decided')) decidedDirs.add(init.dir);
-        return { ...rest, events: newEvents };
+        return { ...otherEffects, events: newEvents };
       };
       const unlessDecided = (step: () => Effects | Promise<Effects>): Promise<Effects> =>
         finishStep(decidedDirs.has(init.dir) ? undefined : step());
@@ -211,7 +214,10 @@ function durableDecisionModule(notifiesOthers = false): NodeModule {
 export interface NodeVariant {
   readonly id: string;
   readonly title: string;
-  /** The variant's number in the table of differences in spec/synod.md. */
+  /**
+   * The row number of this variant in the table of spec/synod.md that lists how correct
+   * implementations differ.
+   */
   readonly difference: number;
   readonly module: () => NodeModule;
 }

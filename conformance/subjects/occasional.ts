@@ -34,7 +34,7 @@ const voteUnconditionally = (state: FlaggedState, ballot: number, value: number)
   replies: [{ kind: 'accepted', ballot, value } as const],
 });
 
-/** Ignores its promise after the first restart. */
+/** A faulty acceptor that ignores its promise after the first restart. */
 const faultyAfterRestart: Machine<FlaggedState> = {
   initial: initialState,
   prepare,
@@ -45,7 +45,9 @@ const faultyAfterRestart: Machine<FlaggedState> = {
   restart: (state) => ({ ...state, isBugEnabled: true }),
 };
 
-/** Ignores its promise once it has received the same accept twice. */
+/**
+ * A faulty acceptor that ignores its promise once it has received the same accept request twice.
+ */
 const faultyAfterDuplicate: Machine<FlaggedState> = {
   initial: initialState,
   prepare,
@@ -59,7 +61,10 @@ const faultyAfterDuplicate: Machine<FlaggedState> = {
   restart: (state) => state,
 };
 
-/** Promises an equal ballot again, and then reports no vote. */
+/**
+ * A faulty acceptor that promises an already promised ballot again, and omits its vote from the
+ * second promise.
+ */
 const omitsVoteForEqualBallot: Machine<AcceptorState> = {
   ...referenceAcceptor,
   prepare: (state, ballot) =>
@@ -68,7 +73,7 @@ const omitsVoteForEqualBallot: Machine<AcceptorState> = {
       : referenceAcceptor.prepare(state, ballot),
 };
 
-/** Reports no vote in promises of ballot 3. */
+/** A faulty acceptor that omits its vote when it promises ballot 3. */
 const omitsVoteInThirdBallot: Machine<AcceptorState> = {
   ...referenceAcceptor,
   prepare(state, ballot) {
@@ -109,7 +114,7 @@ export const shortJournal = (recordCount: number): AcceptorModule => ({
 /** A value that no client requests. */
 const UNREQUESTED_VALUE = 2;
 
-/** Reports a different value than it voted for. */
+/** A faulty acceptor whose promises report a different value than it voted for. */
 const inventsValue: Machine<AcceptorState> = {
   ...referenceAcceptor,
   prepare(state, ballot) {
@@ -125,7 +130,7 @@ const inventsValue: Machine<AcceptorState> = {
   },
 };
 
-/** Reports a vote in ballot 1 that it never cast. */
+/** A faulty acceptor whose promises report a vote in ballot 1 that it never cast. */
 const inventsVote: Machine<AcceptorState> = {
   ...referenceAcceptor,
   prepare(state, ballot) {
@@ -142,7 +147,8 @@ const inventsVote: Machine<AcceptorState> = {
 };
 
 /**
- * Ignores a new vote for the value of its last vote, so that it keeps reporting the older ballot.
+ * A faulty acceptor that does not record a new vote for the same value as its last vote, and so
+ * keeps reporting the older ballot.
  */
 const keepsBallotOfSameValue: Machine<AcceptorState> = {
   ...referenceAcceptor,
@@ -155,11 +161,14 @@ const keepsBallotOfSameValue: Machine<AcceptorState> = {
 };
 
 interface VoteListState extends AcceptorState {
-  /** The last ballot of each value, in the insertion order of a Map. */
+  /**
+   * For each value, the last ballot in which the acceptor voted for it. Values are in the order of
+   * their first vote, as in a Map.
+   */
   readonly votes: readonly Vote[];
 }
 
-/** Mistakes the last entry of a value-to-ballot Map for its latest vote. */
+/** A faulty acceptor that mistakes the last entry of a value-to-ballot Map for its latest vote. */
 const reportsByMapOrder: Machine<VoteListState> = {
   initial: { ...referenceAcceptor.initial, votes: [] },
   prepare(state, ballot) {
@@ -192,8 +201,9 @@ const reportsByMapOrder: Machine<VoteListState> = {
 };
 
 /**
- * Creates an acceptor that compares only the counters of pair ballots, so ranks 1 and 2 tie, as do
- * 3 and 4. With `promisesEqual`, it also promises an equal counter again.
+ * Creates an acceptor that compares only the counter of a (counter, leader) ballot, so the model's
+ * ballots 1 and 2 tie, as do 3 and 4. With `promisesEqual`, it promises an already promised counter
+ * again.
  */
 const counterOnlyAcceptor = (promisesEqual: boolean): Machine<AcceptorState> => {
   const counter = (ballot: number): number => Math.ceil(ballot / 2);
@@ -226,12 +236,12 @@ const counterOnlyAcceptor = (promisesEqual: boolean): Machine<AcceptorState> => 
 export function withRewrittenReplies(
   transform: (replies: readonly DriveReply[], message: DriveRequest) => readonly DriveReply[],
 ): AcceptorModule {
-  const inner = modelAcceptor(referenceAcceptor);
+  const referenceModule = modelAcceptor(referenceAcceptor);
   return {
-    ...inner,
+    ...referenceModule,
     capabilities: {},
     createAcceptor: async (init) => {
-      const acceptor = await inner.createAcceptor(init);
+      const acceptor = await referenceModule.createAcceptor(init);
       return {
         deliver: async (message) =>
           transform([await acceptor.deliver(message)].flat() as readonly DriveReply[], message),

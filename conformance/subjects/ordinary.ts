@@ -8,26 +8,26 @@ import { counterOf } from '../../src/drive/module/token-text.js';
 
 type Token = DriveRequest['ballot'];
 
-interface Encoding<Stored> {
+interface Encoding<StoredBallot> {
   /** Converts the promised ballot to its stored form. */
-  readonly encodeBallot: (ballot: Token) => Stored;
+  readonly encodeBallot: (ballot: Token) => StoredBallot;
   /**
    * Compares an incoming ballot with the stored one. Negative means that the incoming ballot is
    * lower.
    */
-  readonly compare: (incoming: Token, stored: Stored) => number;
+  readonly compare: (incomingBallot: Token, storedBallot: StoredBallot) => number;
   /** Converts a value to its stored form. Undefined means that no vote is stored. */
   readonly encodeValue?: (value: unknown) => unknown;
 }
 
-function acceptorWithEncoding<Stored>(
-  { encodeBallot, compare, encodeValue = (value) => value }: Encoding<Stored>,
+function acceptorWithEncoding<StoredBallot>(
+  { encodeBallot, compare, encodeValue = (value) => value }: Encoding<StoredBallot>,
   moduleFields: Partial<AcceptorModule> = {},
 ): AcceptorModule {
   return {
     ...moduleFields,
     createAcceptor() {
-      let promised: Stored | undefined;
+      let promised: StoredBallot | undefined;
       let vote: { readonly ballot: Token; readonly value: unknown } | undefined;
       return {
         deliver(message) {
@@ -49,12 +49,13 @@ function acceptorWithEncoding<Stored>(
 const compareStrings = (a: string, b: string): number => (a === b ? 0 : a < b ? -1 : 1);
 const numericEncoding = {
   encodeBallot: Number as (ballot: Token) => number,
-  compare: (incoming: Token, stored: number): number => Number(incoming) - stored,
+  compare: (incomingBallot: Token, storedBallot: number): number =>
+    Number(incomingBallot) - storedBallot,
 };
-const paddedTextEncoding = (digits: number) => ({
-  encodeBallot: (ballot: Token) => String(ballot).padStart(digits, '0'),
-  compare: (incoming: Token, stored: string) =>
-    compareStrings(String(incoming).padStart(digits, '0'), stored),
+const paddedTextEncoding = (digitCount: number) => ({
+  encodeBallot: (ballot: Token) => String(ballot).padStart(digitCount, '0'),
+  compare: (incomingBallot: Token, storedBallot: string) =>
+    compareStrings(String(incomingBallot).padStart(digitCount, '0'), storedBallot),
 });
 const valueEncoding = (transform: (value: string) => string | undefined) => ({
   ...numericEncoding,
@@ -105,7 +106,7 @@ export const ENCODING_ACCEPTORS: readonly EncodingAcceptor[] = [
   unsafeAcceptor('difference', 'compares by a difference of 32 bits', () =>
     acceptorWithEncoding({
       ...numericEncoding,
-      compare: (incoming, stored) => (Number(incoming) - stored) | 0,
+      compare: (incomingBallot, storedBallot) => (Number(incomingBallot) - storedBallot) | 0,
     }),
   ),
   unsafeAcceptor('empty-value', 'takes an empty value for none', () =>
@@ -121,9 +122,9 @@ export const ENCODING_ACCEPTORS: readonly EncodingAcceptor[] = [
     acceptorWithEncoding(
       {
         encodeBallot: (ballot) => ballot,
-        compare: (incoming, stored) =>
-          Number(counterOf(incoming) - counterOf(stored)) ||
-          compareStrings(String(incoming), String(stored)),
+        compare: (incomingBallot, storedBallot) =>
+          Number(counterOf(incomingBallot) - counterOf(storedBallot)) ||
+          compareStrings(String(incomingBallot), String(storedBallot)),
       },
       { ballots: { kind: 'pair' } },
     ),

@@ -5,7 +5,10 @@
 import type { DriveReply, InitCommand } from '../../src/trace/wire/wire.js';
 import type { Announced, LocalLeader, NodeModule } from '../../src/drive/module/module.js';
 
-/** A reported vote, or the client's request with ballot 0. */
+/**
+ * A value that the leader could propose: a reported vote, or the client's request, which is given
+ * ballot 0.
+ */
 interface Candidate {
   readonly ballot: number;
   readonly value: unknown;
@@ -22,18 +25,24 @@ interface LeaderBehaviour {
    */
   readonly choose?: (candidates: readonly Candidate[], ballot: number) => Candidate;
   /** Returns the leader's next ballot, given the highest one that it has seen. */
-  readonly nextBallot?: (highestSeen: number, ownsBallot: (ballot: number) => boolean) => number;
-  /** Returns the reply that a nack is treated as. */
+  readonly nextBallot?: (
+    highestSeenBallot: number,
+    ownsBallot: (ballot: number) => boolean,
+  ) => number;
+  /** Converts a nack into the reply that the leader mistakes it for. */
   readonly interpretNack?: (refusal: DriveReply, ballot: number) => DriveReply;
 }
 
 const highestCandidate = (candidates: readonly Candidate[]): Candidate =>
-  candidates.reduce((best, vote) => (vote.ballot > best.ballot ? vote : best));
+  candidates.reduce((highestVote, vote) => (vote.ballot > highestVote.ballot ? vote : highestVote));
 
-function nextOwnedBallot(highestSeen: number, ownsBallot: (ballot: number) => boolean): number {
-  return ownsBallot(highestSeen + 1)
-    ? highestSeen + 1
-    : nextOwnedBallot(highestSeen + 1, ownsBallot);
+function nextOwnedBallot(
+  highestSeenBallot: number,
+  ownsBallot: (ballot: number) => boolean,
+): number {
+  return ownsBallot(highestSeenBallot + 1)
+    ? highestSeenBallot + 1
+    : nextOwnedBallot(highestSeenBallot + 1, ownsBallot);
 }
 
 const moduleWith = (createBehaviour: () => LeaderBehaviour) => (): NodeModule => ({
@@ -53,13 +62,13 @@ function createLeaderWith(
     accepted: new Map<string, readonly Candidate[]>(),
   };
   const majority = Math.floor(nodes.length / 2) + 1;
-  let [ballot, highestSeen]: [number, number] = [0, 0];
+  let [ballot, highestSeenBallot]: [number, number] = [0, 0];
   let request: Candidate | undefined;
   const fire = (): Announced => {
     if (request === undefined) return [];
     for (const kind of [answers.promise, answers.accepted]) kind.clear();
-    ballot = highestSeen = nextBallot(
-      highestSeen,
+    ballot = highestSeenBallot = nextBallot(
+      highestSeenBallot,
       (candidateBallot) => leaders?.[(candidateBallot - 1) % leaders.length] === node,
     );
     return { kind: 'prepare', ballot };
@@ -72,7 +81,8 @@ function createLeaderWith(
       return fire();
     },
     deliver(reply, from) {
-      if (reply.kind === 'nack') highestSeen = Math.max(highestSeen, Number(reply.promised ?? 0));
+      if (reply.kind === 'nack')
+        highestSeenBallot = Math.max(highestSeenBallot, Number(reply.promised ?? 0));
       const message = reply.kind === 'nack' ? interpretNack(reply, ballot) : reply;
       if (message.kind === 'nack' || message.ballot !== ballot) return [];
       const repliesOfKind = answers[message.kind];
@@ -111,15 +121,16 @@ const usesEachVoteOnce = (): LeaderBehaviour => {
 };
 
 const ignoresVotesFromThirdBallot = (): LeaderBehaviour => {
-  let ballots = 0;
+  let ballotCount = 0;
   return {
-    choose: (candidates) => (++ballots < 3 ? highestCandidate(candidates) : candidates[0]!),
+    choose: (candidates) => (++ballotCount < 3 ? highestCandidate(candidates) : candidates[0]!),
   };
 };
 
 /**
- * Treats a nack of its own ballot as a promise without a vote. The real promise was lost, together
- * with its report.
+ * Creates a faulty leader behaviour: a nack that names the leader's own ballot as promised counts
+ * as a promise without a vote. The acceptor's real promise, which may have reported a vote, was
+ * lost.
  */
 const treatsNackAsPromise = (): LeaderBehaviour => ({
   interpretNack: (refusal, ballot) =>
@@ -129,19 +140,25 @@ const treatsNackAsPromise = (): LeaderBehaviour => ({
 });
 
 const usesForeignBallots = (): LeaderBehaviour => ({
-  nextBallot: (highestSeen, ownsBallot) =>
-    highestSeen === 0 ? nextOwnedBallot(highestSeen, ownsBallot) : highestSeen + 1,
+  nextBallot: (highestSeenBallot, ownsBallot) =>
+    highestSeenBallot === 0
+      ? nextOwnedBallot(highestSeenBallot, ownsBallot)
+      : highestSeenBallot + 1,
 });
 
 /**
- * Adopts the highest vote ever reported to it. That is safe, because no other value can be chosen
- * between that vote and a lower one that a majority reports.
+ * Creates a correct leader behaviour: adopt the highest vote reported in any ballot so far. This is
+ * safe even if the current majority reports only a lower vote, because no other value can have been
+ * chosen in the ballots between the two votes.
  */
 const remembersHighestVote = (): LeaderBehaviour => {
-  let highest: Candidate | undefined;
+  let highestVoteSoFar: Candidate | undefined;
   return {
     choose: (candidates) =>
-      (highest = highestCandidate([...candidates, ...(highest === undefined ? [] : [highest])])),
+      (highestVoteSoFar = highestCandidate([
+        ...candidates,
+        ...(highestVoteSoFar === undefined ? [] : [highestVoteSoFar]),
+      ])),
   };
 };
 

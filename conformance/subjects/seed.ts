@@ -1,7 +1,7 @@
 /**
- * The acceptor of a widely copied blog post, verbatim, adapted to the driver's messages. Its
- * numbers start at 0, a refusal carries no number, and a vote does not raise the promise. It can be
- * imported as a module or run as an adapter.
+ * The acceptor from a widely copied blog post, unchanged, wrapped for the driver protocol. Its
+ * promised and accepted ballots start at 0, its refusals carry no ballot, and a vote does not raise
+ * its promise. It can be imported as a module or run as an adapter.
  */
 import type { AcceptorModule, LocalAcceptor } from '../../src/drive/module/module.js';
 import { isEntryScript, serve } from '../../src/drive/module/serve.js';

@@ -71,13 +71,13 @@ export class CephCluster {
       for (const [name, child] of this.processes)
         if (!isRunning(child)) throw new Error(`mon.${name} exited:\n${this.endOfLog(name)}`);
       const statuses = await Promise.all(names.map((name) => this.status(name)));
-      const isFormed = statuses.every(
+      const hasQuorum = statuses.every(
         (status) =>
           (status?.state === 'leader' || status?.state === 'peon') &&
           status.quorum.length === names.length,
       );
       const leader = names[statuses.findIndex((status) => status?.state === 'leader')];
-      if (isFormed && leader !== undefined) return leader;
+      if (hasQuorum && leader !== undefined) return leader;
     }
     throw new Error(`no quorum of ${names.join(', ')}:\n${this.endOfLog(names[0]!)}`);
   }
@@ -97,10 +97,9 @@ export class CephCluster {
 
   /** Ceph's disaster recovery: gives a stopped monitor a monitor map in which it is the only member. */
   async makeSoleMember(name: Monitor): Promise<void> {
-    const removalArgs = MONITORS.filter((other) => other !== name).flatMap((other) => [
-      '--rm',
-      other,
-    ]);
+    const removalArgs = MONITORS.filter((otherMonitor) => otherMonitor !== name).flatMap(
+      (otherMonitor) => ['--rm', otherMonitor],
+    );
     await this.tool('ceph-mon', ...this.options(name), '--extract-monmap', 'alone');
     await this.tool('monmaptool', 'alone', ...removalArgs);
     await this.tool('ceph-mon', ...this.options(name), '--inject-monmap', 'alone');
@@ -190,8 +189,8 @@ function requireSuccess(command: string, { status, stdout, stderr }: Output): st
  */
 async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
-  for (let tries = 0; ports.size < count; tries++) {
-    if (tries === 100) throw new Error(`found no free port on ${LOOPBACK}`);
+  for (let attemptCount = 0; ports.size < count; attemptCount++) {
+    if (attemptCount === 100) throw new Error(`found no free port on ${LOOPBACK}`);
     const port = randomInt(20_000, 30_000);
     if (await isPortFree(port)) ports.add(port);
   }

@@ -36,7 +36,10 @@ async function leaderChange(cluster: CephCluster): Promise<string> {
   return `conforms after the leader changed from mon.${firstLeader} to mon.${secondLeader} and back`;
 }
 
-/** An operator recovers the cluster from the one monitor that missed an acknowledged write. */
+/**
+ * Runs a scenario that loses a write: an operator recovers the cluster from the one monitor that
+ * missed the acknowledged write.
+ */
 async function lostWrite(cluster: CephCluster): Promise<string> {
   await cluster.start(...MONITORS);
   await write(cluster, 'before');

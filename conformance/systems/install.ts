@@ -18,7 +18,10 @@ const SERVICE_TOOLS = [
 const isInstalled = (program: string): boolean =>
   spawnSync('sh', ['-c', 'command -v "$0"', program], { stdio: 'ignore' }).status === 0;
 
-/** Makes the programs available. Returns the reason if that is not possible here. */
+/**
+ * Installs the packages if any of the programs is missing. Returns the reason if the programs
+ * cannot be installed on this machine.
+ */
 export function ensureInstalled(
   programs: readonly string[],
   packages: readonly string[],
@@ -35,19 +38,20 @@ export function ensureInstalled(
 
 /** Installs the packages. Returns the reason, usually apt's last line, if that fails. */
 function install(packages: readonly string[]): string | undefined {
-  // dpkg finds these stubs first. Unlike a policy-rc.d file, they affect no other installation.
-  const stubs = mkdtempSync(join(tmpdir(), 'paxcheck-stubs-'));
+  // Put no-op stubs of the service tools first in dpkg's PATH, so that no service starts. Unlike a
+  // policy-rc.d file, the stubs affect no other installation.
+  const stubFolder = mkdtempSync(join(tmpdir(), 'paxcheck-stubs-'));
   try {
     for (const tool of SERVICE_TOOLS)
-      writeFileSync(join(stubs, tool), '#!/bin/sh\nexit 0\n', { mode: 0o755 });
-    if (spawnSync(join(stubs, 'service')).status !== 0)
+      writeFileSync(join(stubFolder, tool), '#!/bin/sh\nexit 0\n', { mode: 0o755 });
+    if (spawnSync(join(stubFolder, 'service')).status !== 0)
       return `programs in ${tmpdir()} cannot be run, so services could not be kept from starting`;
     const command = [
       'install',
       '--yes',
       '--no-install-recommends',
       '--no-remove',
-      `--option=DPkg::Path=${stubs}:/usr/sbin:/usr/bin:/sbin:/bin`,
+      `--option=DPkg::Path=${stubFolder}:/usr/sbin:/usr/bin:/sbin:/bin`,
       '--option=DPkg::Lock::Timeout=120',
       ...packages,
     ];
@@ -55,7 +59,7 @@ function install(packages: readonly string[]): string | undefined {
     aptGet(['update']);
     return aptGet(command);
   } finally {
-    rmSync(stubs, { recursive: true });
+    rmSync(stubFolder, { recursive: true });
   }
 }
 

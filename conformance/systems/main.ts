@@ -21,11 +21,13 @@ const { values: options } = parseArgs({
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function runScenario({ name, run }: Scenario, folder: string): Promise<void> {
-  const started = Date.now();
+  const startTimeMs = Date.now();
   mkdirSync(folder);
   try {
-    const confirmed = await run(await CephCluster.create(folder));
-    print(`ok      ceph ${name}: ${confirmed} (${Math.round((Date.now() - started) / 1000)} s)`);
+    const resultSummary = await run(await CephCluster.create(folder));
+    print(
+      `ok      ceph ${name}: ${resultSummary} (${Math.round((Date.now() - startTimeMs) / 1000)} s)`,
+    );
   } catch (error) {
     print(`FAILED  ceph ${name}: ${String(error)}`);
     process.exitCode = 1;
@@ -42,7 +44,8 @@ function saveLogs(folder: string, target: string): void {
 
 async function runAll(): Promise<void> {
   const root = mkdtempSync(join(tmpdir(), 'paxcheck-ceph-'));
-  // This runs after the handler in processes.ts, which kills the monitors.
+  // This exit handler runs after the one in processes.ts, so the monitors are killed before their
+  // folder is removed.
   process.on('exit', () => rmSync(root, { recursive: true, force: true, maxRetries: 10 }));
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.on(

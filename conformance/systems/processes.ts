@@ -25,7 +25,10 @@ export function start(
   return child;
 }
 
-/** Sends the signal and waits for the process to end. Kills it if it does not. */
+/**
+ * Sends the signal and waits for the process to exit. Sends SIGKILL if the process is still running
+ * after TIMEOUT_MS.
+ */
 export async function stop(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   if (!isRunning(child)) return;
   const timer = setTimeout(() => child.kill('SIGKILL'), TIMEOUT_MS);

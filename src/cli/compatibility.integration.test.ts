@@ -1,6 +1,7 @@
 /**
- * Pins what users depend on. `.ci/consumer/surface.json` records it: additions pass, and removals
- * fail. When you release a new export, option or field, add it there.
+ * Guards the released public API. `.ci/consumer/surface.json` lists the released exports, options
+ * and JSON fields. These tests fail if one is removed, and allow additions. When you release a new
+ * export, option or field, add it to that file.
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -14,8 +15,11 @@ import * as index from '../index.js';
 import * as model from '../model.js';
 import { createProgram } from './cli.js';
 
-/** Each list of names is one string, separated by spaces. */
-interface Surface {
+/**
+ * The contents of surface.json: the released exports, options and JSON fields. Each list of names
+ * is one space-separated string.
+ */
+interface PublicApi {
   readonly exports: Record<keyof typeof MODULES, { values: string; types: string }>;
   readonly options: Record<string, string>;
   readonly commands: Record<string, { exit: number; fields: string }>;
@@ -23,10 +27,12 @@ interface Surface {
 
 const MODULES = { index, model, drive };
 const root = fileURLToPath(new URL('../../', import.meta.url));
-const surface = JSON.parse(readFileSync(`${root}.ci/consumer/surface.json`, 'utf8')) as Surface;
+const releasedApi = JSON.parse(
+  readFileSync(`${root}.ci/consumer/surface.json`, 'utf8'),
+) as PublicApi;
 
-const missingNames = (recorded: string, actual: readonly string[]): string[] =>
-  recorded.split(' ').filter((name) => name !== '' && !actual.includes(name));
+const missingNames = (releasedNames: string, actualNames: readonly string[]): string[] =>
+  releasedNames.split(' ').filter((name) => name !== '' && !actualNames.includes(name));
 
 /** Returns the paths of all fields, such as `findings[].rule`. */
 function fieldPaths(value: unknown, path = ''): string[] {
@@ -42,33 +48,38 @@ describe('the entry points', () => {
   const entries = Object.keys(MODULES) as (keyof typeof MODULES)[];
 
   it.each(entries)('%s exports every released value', (entry) => {
-    expect(missingNames(surface.exports[entry].values, Object.keys(MODULES[entry]))).toEqual([]);
+    expect(missingNames(releasedApi.exports[entry].values, Object.keys(MODULES[entry]))).toEqual(
+      [],
+    );
   });
 
   it('export every released type', () => {
     const fileOf = (entry: string): string => `${root}src/${entry}.ts`;
     const options = { module: ts.ModuleKind.NodeNext, noLib: true, types: [] };
-    const compiled = ts.createProgram(entries.map(fileOf), options);
-    const checker = compiled.getTypeChecker();
+    const typeScriptProgram = ts.createProgram(entries.map(fileOf), options);
+    const checker = typeScriptProgram.getTypeChecker();
     for (const entry of entries) {
-      const module = checker.getSymbolAtLocation(compiled.getSourceFile(fileOf(entry))!)!;
+      const module = checker.getSymbolAtLocation(typeScriptProgram.getSourceFile(fileOf(entry))!)!;
       const names = checker.getExportsOfModule(module).map(({ name }) => name);
-      expect(missingNames(surface.exports[entry].types, names), entry).toEqual([]);
+      expect(missingNames(releasedApi.exports[entry].types, names), entry).toEqual([]);
     }
   }, 60_000);
 });
 
 describe('the command line', () => {
-  it.each(Object.entries(surface.options))('%s keeps its options', async (name, recorded) => {
-    const words = name.split(' ');
-    let command: CommandUnknownOpts = await createProgram(words[0]);
-    for (const word of words)
-      command = command.commands.find((subcommand) => subcommand.name() === word)!;
-    const flags = command.options.flatMap(({ short, long }) => [short ?? '', long ?? '']);
-    expect(missingNames(recorded, flags)).toEqual([]);
-  });
+  it.each(Object.entries(releasedApi.options))(
+    '%s keeps its options',
+    async (name, releasedNames) => {
+      const words = name.split(' ');
+      let command: CommandUnknownOpts = await createProgram(words[0]);
+      for (const word of words)
+        command = command.commands.find((subcommand) => subcommand.name() === word)!;
+      const flags = command.options.flatMap(({ short, long }) => [short ?? '', long ?? '']);
+      expect(missingNames(releasedNames, flags)).toEqual([]);
+    },
+  );
 
-  it.each(Object.entries(surface.commands))(
+  it.each(Object.entries(releasedApi.commands))(
     '%s keeps its exit code and JSON fields',
     (line, { exit, fields }) => {
       const { status, stdout } = spawnSync(

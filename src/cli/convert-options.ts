@@ -9,8 +9,8 @@ import { UsageError } from './terminal/usage-error.js';
 const splitNames = (text: string): string[] => text.split(',').map((name) => name.trim());
 
 /**
- * Parses both options. Throws UsageError. The names and sizes are validated later, as part of the
- * trace header.
+ * Parses `--acceptors` and `--quorums`. Throws UsageError on bad syntax. The acceptor names and
+ * quorum sizes are validated later, as part of the trace header.
  */
 export const parseClusterOptions = (
   acceptors: string | undefined,

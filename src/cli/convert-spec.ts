@@ -9,8 +9,8 @@ import { saveText } from './terminal/save-text.js';
 import { UsageError } from './terminal/usage-error.js';
 
 /**
- * Writes the .tla and .cfg files. `recordsFile` is the converted trace, unless that goes to
- * standard output. Throws UsageError.
+ * Writes the .tla and .cfg files. `recordsFile` is the path of the converted trace, or undefined if
+ * the trace goes to standard output. Throws UsageError.
  */
 export function saveTraceSpec(file: string, trace: Trace, recordsFile: string | undefined): void {
   const moduleName = basename(file).replace(/\.tla$/, '');

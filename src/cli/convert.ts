@@ -130,14 +130,14 @@ export const convertCommand = () =>
 const MULTI_SLOT_FORMATS: ReadonlySet<OutputFormat> = new Set(['paxos-trace', 'shiviz', 'mermaid']);
 
 /**
- * Returns the slot selected by `--slot`, or the whole trace. Throws UsageError if the output format
- * cannot represent it.
+ * Returns the part of the trace for the slot selected by `--slot`, or the whole trace without that
+ * option. Throws UsageError if the output format cannot represent the result.
  */
-function selectSlot(trace: Trace, to: OutputFormat, slot: number | undefined): Trace {
+function selectSlot(trace: Trace, outputFormat: OutputFormat, slot: number | undefined): Trace {
   const isSingleDecree = !isMultiPaxos(trace.header);
-  if (isFastPaxos(trace.header) && !MULTI_SLOT_FORMATS.has(to))
+  if (isFastPaxos(trace.header) && !MULTI_SLOT_FORMATS.has(outputFormat))
     throw new UsageError(
-      `in this log clients propose in some ballots, and --to ${to} has ballots of one value only`,
+      `in this log clients propose in some ballots, and --to ${outputFormat} has ballots of one value only`,
       'paxcheck check judges it; --to mermaid and --to shiviz show it',
     );
   if (isSingleDecree && slot !== undefined)
@@ -145,13 +145,13 @@ function selectSlot(trace: Trace, to: OutputFormat, slot: number | undefined): T
       '--slot is for logs of many decisions',
       'leave it out: this trace is about a single one',
     );
-  if (!isSingleDecree && slot === undefined && !MULTI_SLOT_FORMATS.has(to))
+  if (!isSingleDecree && slot === undefined && !MULTI_SLOT_FORMATS.has(outputFormat))
     throw new UsageError(
-      `this is a log of many decisions, and --to ${to} shows one`,
+      `this is a log of many decisions, and --to ${outputFormat} shows one`,
       'name it: --slot 7',
     );
   if (slot === undefined) return trace;
-  return to === 'shiviz' || to === 'mermaid'
+  return outputFormat === 'shiviz' || outputFormat === 'mermaid'
     ? projectSlot(trace, slot)
     : projectSlotForExport(trace, slot);
 }
@@ -171,12 +171,14 @@ function looksLikeModelCheckerRun(path: string): boolean {
 /** Reads the single trace that the files contain, importing it from TLC or ITF if necessary. */
 async function readInputTrace(
   paths: readonly string[],
-  from: InputFormat | undefined,
+  inputFormat: InputFormat | undefined,
   line: number | undefined,
   clusterOptions: ImportOptions,
 ): Promise<Trace> {
   const isModelCheckerRun =
-    from === undefined ? paths.every(looksLikeModelCheckerRun) : from !== 'paxos-trace';
+    inputFormat === undefined
+      ? paths.every(looksLikeModelCheckerRun)
+      : inputFormat !== 'paxos-trace';
   if (!isModelCheckerRun) {
     if (clusterOptions.acceptors !== undefined || clusterOptions.quorums !== undefined)
       throw new UsageError(
@@ -191,20 +193,20 @@ async function readInputTrace(
       `${paths.length} files: a run in itf or tlc is one file`,
       'convert them one by one',
     );
-  return toOrderedTrace([await importRun(path, from, clusterOptions)]);
+  return toOrderedTrace([await importRun(path, inputFormat, clusterOptions)]);
 }
 
 async function importRun(
   path: string,
-  from: InputFormat | undefined,
+  inputFormat: InputFormat | undefined,
   clusterOptions: ImportOptions,
 ): Promise<Trace> {
   for await (const { file, input } of openInputFiles(path, MODEL_CHECKER_RUN_FILES)) {
     const text = await readDocumentText(input, file);
-    if (from !== 'itf' && isTlcConsoleOutput(text))
+    if (inputFormat !== 'itf' && isTlcConsoleOutput(text))
       return fromTlcConsole(text, file, clusterOptions);
     const document = parseJsonDocument(text, file);
-    return (from ?? (isItf(document) ? 'itf' : 'tlc')) === 'itf'
+    return (inputFormat ?? (isItf(document) ? 'itf' : 'tlc')) === 'itf'
       ? fromItf(document, file, clusterOptions)
       : fromTlc(document, file, clusterOptions);
   }
@@ -253,8 +255,8 @@ function selectOnlyRun(traces: readonly Trace[], paths: readonly string[]): Prom
 }
 
 /**
- * Returns the run as a totally ordered trace. For per-node logs, it searches for an order that
- * makes the events valid.
+ * Returns the run as a totally ordered trace. For per-node logs, searches for an interleaving in
+ * which every event is valid.
  */
 async function toOrderedTrace(run: readonly [Trace, ...Trace[]]): Promise<Trace> {
   const { trace, isExplained } = await mergeIntoTotalOrder(run);

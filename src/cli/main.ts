@@ -8,11 +8,15 @@ import type * as Start from './start.js';
 
 const commandName = process.argv[2] === 'help' ? process.argv[3] : process.argv[2];
 const isBuilt = import.meta.url.endsWith('.js');
-/** The compile cache lives beside the code, where other users cannot write to it. */
+/**
+ * The folder of the compile cache. It is beside the installed code, where other users cannot write
+ * to it.
+ */
 const cacheFolder = new URL('../../.cache/', import.meta.url);
 
-// `explore` and `check` often finish faster than they compile, so they run from cached bundles.
-// That is safe because they load no user modules, which would import a second copy of paxcheck.
+// Compiling `explore` or `check` often takes longer than running it, so both run from bundles with
+// cached bytecode. This is safe because neither command loads user modules, which would import a
+// second copy of paxcheck.
 if (isBuilt && (commandName === 'explore' || commandName === 'check')) {
   const scripts = new CachedScriptLoader(new URL('../../scripts/', import.meta.url), cacheFolder);
   await (scripts.load(`${commandName}.cjs`) as typeof Start).start(commandName);

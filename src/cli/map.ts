@@ -93,7 +93,7 @@ const modifiedTimeMs = (file: string): number =>
 const MAX_SHOWN_LINES = 200;
 
 async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
-  const unmatchedShapes = new MessagePatternCounter();
+  const unmatchedPatterns = new MessagePatternCounter();
   const sampleByMissingField = new Map<string, LogRecord>();
   const preparedBallots = new Set<string>();
   let firstUnpreparedAccept: string | undefined;
@@ -114,7 +114,7 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
       }
       if (mappedRecord.rules.length === 0 && record.text === '' && !sampleByMissingField.has(''))
         sampleByMissingField.set('', record);
-      if (mappedRecord.rules.length === 0) unmatchedShapes.add(record);
+      if (mappedRecord.rules.length === 0) unmatchedPatterns.add(record);
       else if (mappedRecord.events.length > 0 && ++matchedLineCount <= MAX_SHOWN_LINES) {
         print(`${toPrintable(file)}:${record.line}: ${toPrintable(joinRecordLines(record.text))}`);
         for (const { loc: _, 'x-line': __, order: ___, ...event } of mappedRecord.events)
@@ -150,11 +150,12 @@ async function previewMap(map: LogMap, logs: readonly string[]): Promise<void> {
       `${firstUnpreparedAccept}, and no line before says that it prepared it.\n  If this log ` +
         'begins in the middle, add its older rotated files or set "since" in the header.',
     );
-  const candidates = unmatchedShapes.sortedPatterns
+  const likelyEventPatterns = unmatchedPatterns.sortedPatterns
     .filter(({ kind }) => kind !== undefined)
     .slice(0, 10);
-  if (candidates.length > 0) print('Lines that fit nothing, and sound like steps of the protocol:');
-  for (const { count, kind, sample } of candidates)
+  if (likelyEventPatterns.length > 0)
+    print('Lines that fit nothing, and sound like steps of the protocol:');
+  for (const { count, kind, sample } of likelyEventPatterns)
     print(`  ${String(count).padStart(8)}  ${kind}?  ${toPrintable(sample.slice(0, 200))}`);
   if (events === 0) process.exitCode = EXIT.nothingTested;
 }
@@ -184,20 +185,22 @@ const newCommand = () =>
           ? null
           : guessFieldRoles(await sampleRecords(logs, { source: { input } }));
       const nodes = logs.map(nodeIdFromFile);
-      const shapes = new MessagePatternCounter(logs.length > 1 ? nodes : guessNodeNames(lines));
+      const messagePatterns = new MessagePatternCounter(
+        logs.length > 1 ? nodes : guessNodeNames(lines),
+      );
       const recordFormat = {
         ...(recordStartPattern !== undefined && { begin: new RegExp(recordStartPattern) }),
         source: { input, ...(fields !== null && { text: fields.text }) },
       };
       for await (const { file, input: log } of openLogFiles(logs))
         for await (const records of readRecords(log, recordFormat, file))
-          for (const record of records) shapes.add(record, nodeIdFromFile(file));
-      if (shapes.sortedPatterns.length === 0)
+          for (const record of records) messagePatterns.add(record, nodeIdFromFile(file));
+      if (messagePatterns.sortedPatterns.length === 0)
         throw new UsageError(
           'these logs have no messages',
           'name files with lines of text, or of JSON',
         );
-      print(draftMap(shapes.sortedPatterns, { fields, input, begin: recordStartPattern }));
+      print(draftMap(messagePatterns.sortedPatterns, { fields, input, begin: recordStartPattern }));
     });
 
 /** Guesses the node ID from a log file's name. */

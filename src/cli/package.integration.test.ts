@@ -40,8 +40,8 @@ const helpOf = (command: Command): string => {
 };
 
 /**
- * Matches paths of this project's files. Example paths that stand for the user's files are never in
- * these folders.
+ * Matches paths of this project's own files in help text. Example paths that stand for a user's
+ * files do not match, because they never start with one of these folders.
  */
 const PROJECT_PATH_PATTERN =
   /(?<![\w./-])(?:conformance|model|spec|src|traces|\.ci)\/[\w./-]*\w|\b[A-Z]+\.md\b/g;
@@ -50,8 +50,8 @@ describe('the npm package contains every file that it mentions', () => {
   it.each(Object.keys(COMMANDS))('paxcheck %s --help', async (name) => {
     const mentionedPaths =
       helpOf((await COMMANDS[name]!.load()) as Command).match(PROJECT_PATH_PATTERN) ?? [];
-    // If the package has only the compiled file, the help names that file instead (see
-    // terminal/shipped.ts).
+    // If the package ships only the compiled form of a source file, the installed help names the
+    // compiled file (see terminal/shipped.ts), so build entry points are allowed here.
     expect(
       mentionedPaths.filter((path) => !containsPath(files, path) && !buildEntries.includes(path)),
     ).toEqual([]);

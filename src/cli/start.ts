@@ -10,16 +10,18 @@ import { goToUserFolder } from './terminal/paths.js';
 import { ignoreBrokenPipes } from './terminal/print.js';
 
 /**
- * V8 interrupt budgets: how much of a function Node 20 executes before it considers optimizing it.
+ * V8 interrupt budgets: how many bytes of a function's bytecode Node 20 executes before it
+ * considers optimizing the function.
  */
 const INTERRUPT_BUDGET = { nodeDefault: 67_584, raised: 400_000 };
 
 /**
- * Runs `action` with a higher optimization threshold on Node 20. Much of the code of `explore` and
- * `drive` runs only briefly, and Node 20 spends more time optimizing it than it saves; later
- * versions have a faster mid-tier compiler. V8 accepts cached code, including Node's own, only
- * under the flags it was compiled with, so the flag is set after loading and restored before the
- * cache is written.
+ * Runs `action` with a higher V8 optimization threshold on Node 20. Much of the code of `explore`
+ * and `drive` runs only briefly, so optimizing it costs Node 20 more time than it saves. Later Node
+ * versions have a faster mid-tier compiler.
+ *
+ * V8 accepts cached code, including Node's own, only under the flags it was compiled with. The flag
+ * is therefore set after modules have loaded, and restored before the cache is written.
  */
 async function withDelayedOptimization(action: () => Promise<unknown>): Promise<unknown> {
   if (!process.versions.node.startsWith('20.')) return action();

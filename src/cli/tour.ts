@@ -47,9 +47,9 @@ function exploreReference(): Exploration {
   return exploration;
 }
 
-function exploreSeed(): Exploration {
-  const seed = requireMutant('A1');
-  const protocolWithBallots = (ballots: number): Synod => synodWith(seed, 3, ballots, 2);
+function exploreBlogPostMutant(): Exploration {
+  const blogPostMutant = requireMutant('A1');
+  const protocolWithBallots = (ballots: number): Synod => synodWith(blogPostMutant, 3, ballots, 2);
   console.log(formatTitle('2. Twenty lines from a blog post'));
   console.log(
     'Its acceptor stores a vote and does not raise its promise, so that a later, lower accept overwrites the vote.',
@@ -81,10 +81,10 @@ function explainLostVote({ transitions }: Run): string {
   );
   const lowerVote = votes.find((vote) =>
     votes.some(
-      (earlier) =>
-        earlier.line < vote.line &&
-        earlier.acceptor === vote.acceptor &&
-        earlier.ballot > vote.ballot,
+      (earlierVote) =>
+        earlierVote.line < vote.line &&
+        earlierVote.acceptor === vote.acceptor &&
+        earlierVote.ballot > vote.ballot,
     ),
   );
   const lostVote = votes.find(
@@ -114,8 +114,8 @@ interface TourAcceptor {
 }
 
 /**
- * Returns the command that runs a conformance subject: from TypeScript source in a checkout, or
- * compiled in an installed package.
+ * Returns the command that runs a sample implementation from conformance/: its TypeScript source in
+ * a checkout, or its compiled file in an installed package.
  */
 function subjectCommand(path: string): readonly string[] {
   const source = fileURLToPath(new URL(`../../conformance/${path}.ts`, import.meta.url));
@@ -160,7 +160,7 @@ function tourAcceptors(): TourAcceptor[] {
   ];
 }
 
-async function driveAll(): Promise<boolean> {
+async function testTourAcceptors(): Promise<boolean> {
   console.log(formatTitle('3. Real acceptors, message by message'));
   console.log(
     'Each runs as a process of its own and gets every short sequence of messages; its machine is learned from the',
@@ -209,9 +209,9 @@ ${shippedPath('README.md')} has the rest; ${shippedPath('spec/synod.md')} every 
 /** Runs the tour, and returns true if every verdict is the expected one. */
 async function runTour(): Promise<boolean> {
   console.log(`${paint('bold', 'paxcheck')}: what can your Paxos do?`);
-  const reference = exploreReference();
-  const seed = exploreSeed();
-  const areAcceptorsAsExpected = await driveAll();
+  const referenceExploration = exploreReference();
+  const blogPostExploration = exploreBlogPostMutant();
+  const areAcceptorsAsExpected = await testTourAcceptors();
   console.log(formatTitle('What you saw'));
   console.log(
     '  Paxos is safe within those bounds; an acceptor that looks right is not; and real acceptors can be judged from',
@@ -219,7 +219,11 @@ async function runTour(): Promise<boolean> {
   console.log('  outside. Nothing is claimed beyond the bounds that are named.');
   console.log(formatTitle('What to try next').trimEnd());
   console.log(NEXT_STEPS_TEXT);
-  return reference.verdict === 'conforms' && seed.verdict === 'unsafe' && areAcceptorsAsExpected;
+  return (
+    referenceExploration.verdict === 'conforms' &&
+    blogPostExploration.verdict === 'unsafe' &&
+    areAcceptorsAsExpected
+  );
 }
 
 export const tourCommand = () =>

@@ -34,7 +34,10 @@ interface LeaderState {
 }
 
 class FastNode extends SingleDecreeNode<Message, FastVote> {
-  /** The client values that this acceptor has received. It votes for the first. */
+  /**
+   * The client values that this acceptor has received, oldest first. When a fast ballot opens, the
+   * acceptor votes for the oldest.
+   */
   private clientValues: unknown[] = [];
   /** The fast ballot in which this acceptor may vote for a client value, or 0. */
   private openFastBallot = 0;
@@ -133,11 +136,13 @@ class FastNode extends SingleDecreeNode<Message, FastVote> {
     leaderState.promises.set(from, vote);
     if (leaderState.promises.size < this.majority) return;
     const voteToAdopt = this.findVoteToAdopt(
-      [...leaderState.promises.values()].flatMap((reported) => reported ?? []),
+      [...leaderState.promises.values()].flatMap((reportedVote) => reportedVote ?? []),
       leaderState.promises.size,
     );
     // If no value must be adopted, either nobody has voted yet or earlier votes collided.
-    const hasNoReports = [...leaderState.promises.values()].every((reported) => reported === null);
+    const hasNoReports = [...leaderState.promises.values()].every(
+      (reportedVote) => reportedVote === null,
+    );
     const quorum = [...leaderState.promises.keys()];
     if (voteToAdopt === undefined && !hasNoReports && this.clientValues.length === 0) return;
     leaderState.hasProposed = true;
@@ -156,17 +161,17 @@ class FastNode extends SingleDecreeNode<Message, FastVote> {
    * is one.
    */
   private findVoteToAdopt(
-    reported: readonly FastVote[],
+    reportedVotes: readonly FastVote[],
     promiseCount: number,
   ): FastVote | undefined {
-    const highestVotes = reported.filter(
-      ({ ballot }) => ballot === Math.max(...reported.map((vote) => vote.ballot)),
+    const highestVotes = reportedVotes.filter(
+      ({ ballot }) => ballot === Math.max(...reportedVotes.map((vote) => vote.ballot)),
     );
     if (this.bug === 'F2' || highestVotes[0]?.fast !== true) return highestVotes[0];
-    const silentCount = this.init.nodes.length - promiseCount;
+    const silentAcceptorCount = this.init.nodes.length - promiseCount;
     return highestVotes.find(
       ({ value }) =>
-        highestVotes.filter((vote) => vote.value === value).length + silentCount >=
+        highestVotes.filter((vote) => vote.value === value).length + silentAcceptorCount >=
         this.fastQuorumSize,
     );
   }

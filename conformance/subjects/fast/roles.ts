@@ -2,13 +2,17 @@
 import type { Announced, NodeModule } from '../../../src/drive/module/module.js';
 import type { DriveVote } from '../../../src/trace/wire/wire.js';
 
-export const majority = (acceptors: number): number => Math.floor(acceptors / 2) + 1;
+export const majority = (acceptorCount: number): number => Math.floor(acceptorCount / 2) + 1;
 
 /**
  * Returns the number of votes needed in a ballot. `fastQuorumSize` is the size that the `init`
  * command declares.
  */
-export type QuorumSizeRule = (isFast: boolean, acceptors: number, fastQuorumSize: number) => number;
+export type QuorumSizeRule = (
+  isFast: boolean,
+  acceptorCount: number,
+  fastQuorumSize: number,
+) => number;
 
 export const fastLearner = (quorumSize: QuorumSizeRule): NodeModule => ({
   profiles: ['fast'],
@@ -31,21 +35,35 @@ export const fastLearner = (quorumSize: QuorumSizeRule): NodeModule => ({
 
 /** The behaviours in which Fast Paxos leaders differ. */
 export interface FastLeaderOptions {
-  /** Opens a fast ballot if no value must be adopted. */
+  /** If true, the leader opens a fast ballot when the promises do not force it to adopt a value. */
   readonly opens?: boolean;
-  /** If no value must be adopted, prefers a reported value to its own client's. */
+  /**
+   * If true, and the promises do not force a value, the leader prefers a reported value to its own
+   * client's value.
+   */
   readonly prefersOthers?: boolean;
-  /** Waits for promises from all acceptors. */
+  /** If true, the leader waits for promises from all acceptors, not just a majority. */
   readonly patient?: boolean;
-  /** Also uses votes that it received before the current ballot. */
+  /**
+   * If true, the leader also uses votes that it received in earlier ballots to decide which values
+   * may have been chosen.
+   */
   readonly remembers?: boolean;
-  /** Bug F2: adopts any value reported for a fast ballot. */
+  /**
+   * If true, the leader has bug F2: it adopts an arbitrary value among those reported for a fast
+   * ballot.
+   */
   readonly takesAny?: boolean;
-  /** A variant of bug F2: adopts the value in the last promise. */
+  /**
+   * If true, the leader has a variant of bug F2: among the votes of the highest ballot, it adopts
+   * the one reported last.
+   */
   readonly takesLast?: boolean;
-  /** Opens a fast ballot whatever the promises report. */
+  /**
+   * If true, the leader has a bug: it opens a fast ballot even when it must adopt a reported value.
+   */
   readonly alwaysOpens?: boolean;
-  /** Bug F1: treats a simple majority as a quorum in a fast ballot. */
+  /** If true, the leader has bug F1: it treats a simple majority as a quorum in a fast ballot. */
   readonly hasty?: boolean;
 }
 
@@ -63,7 +81,7 @@ export const fastLeader = ({
   createLeader({ node, nodes, leaders, fastQuorums }) {
     const leaderIndex = leaders!.indexOf(node);
     const fastQuorumSize = fastQuorums?.kind === 'flexible' ? fastQuorums.phase2 : NaN;
-    let [ballot, highest, hasProposed]: [number, number, boolean] = [0, 0, false];
+    let [ballot, highestSeenBallot, hasProposed]: [number, number, boolean] = [0, 0, false];
     let clientValue: unknown;
     let promises = new Map<string, readonly DriveVote[]>();
     let votes = new Map<unknown, Set<string>>();
@@ -71,9 +89,9 @@ export const fastLeader = ({
     const knownVotes = new Map<string, unknown>();
     const startBallot = (): Announced => {
       if (clientValue === undefined) return [];
-      do highest++;
-      while ((highest - 1) % leaders!.length !== leaderIndex);
-      [ballot, hasProposed] = [highest, false];
+      do highestSeenBallot++;
+      while ((highestSeenBallot - 1) % leaders!.length !== leaderIndex);
+      [ballot, hasProposed] = [highestSeenBallot, false];
       promises = new Map();
       votes = new Map();
       return { kind: 'prepare', ballot };
@@ -82,7 +100,8 @@ export const fastLeader = ({
       const reportedVotes = [...promises.values()].flat();
       const highestVotes = reportedVotes.filter(
         (vote) =>
-          Number(vote.ballot) === Math.max(...reportedVotes.map((other) => Number(other.ballot))),
+          Number(vote.ballot) ===
+          Math.max(...reportedVotes.map((otherVote) => Number(otherVote.ballot))),
       );
       const values = [...new Set(highestVotes.map(({ value }) => value))];
       if (alwaysOpens) return { any: true };
@@ -94,7 +113,8 @@ export const fastLeader = ({
         (knownVotes.get(`${silentAcceptor} ${Number(highestVotes[0]?.ballot)}`) ?? value) === value;
       const mayBeChosen = (value: unknown): boolean =>
         highestVotes.filter((vote) => vote.value === value).length +
-          nodes.filter((other) => !promises.has(other) && mayHaveVotedFor(value, other)).length >=
+          nodes.filter((acceptor) => !promises.has(acceptor) && mayHaveVotedFor(value, acceptor))
+            .length >=
         fastQuorumSize;
       const [valueToAdopt] = highestVotes.some(({ fast }) => fast === true)
         ? values.filter(mayBeChosen)
@@ -108,7 +128,8 @@ export const fastLeader = ({
       propose: (value) => ((clientValue ??= value), ballot > 0 ? [] : startBallot()),
       fire: startBallot,
       deliver(message, from) {
-        if (message.kind === 'nack') highest = Math.max(highest, Number(message.promised ?? 0));
+        if (message.kind === 'nack')
+          highestSeenBallot = Math.max(highestSeenBallot, Number(message.promised ?? 0));
         for (const vote of message.kind === 'promise'
           ? message.votes
           : message.kind === 'accepted'

@@ -1,6 +1,6 @@
 /**
- * A Multi-Paxos leader built on the model's guards, including mutants. It prepares once for all
- * slots and then proposes slot by slot.
+ * A Multi-Paxos leader built on the proposal rules of the model, or of one of its mutants. It runs
+ * phase 1 once for all slots and then proposes slot by slot.
  */
 import type { History } from '../../../model/history.js';
 import { EMPTY_HISTORY, addReply } from '../../../model/history.js';
@@ -108,8 +108,8 @@ class LogLeader implements LocalLeader {
   }
 
   /**
-   * Proposes in every slot up to the last reported one, and in further slots while client requests
-   * are waiting.
+   * Proposes in every slot up to the last slot with a reported vote, and in further slots while
+   * client requests are waiting.
    */
   private proposals(): DriveAnnouncement[] {
     const { trimmedSlotPolicy } = this.options;
@@ -119,7 +119,7 @@ class LogLeader implements LocalLeader {
       this.accepts.filter(({ ballot }) => ballot === this.ballot).map(({ value }) => value);
     const floor = Math.max(0, ...promises.flat().map((promise) => promise.floor ?? 0));
     if (floor > 0 && trimmedSlotPolicy === 'resigns') return [];
-    const out: DriveAnnouncement[] = [];
+    const acceptMessages: DriveAnnouncement[] = [];
     for (const slot of slotsOf(SLOT_LAYOUT)) {
       if (proposedValues().some((value) => slotOf(SLOT_LAYOUT, value) === slot)) continue;
       const nextRequest = this.clientValues.find(
@@ -140,9 +140,9 @@ class LogLeader implements LocalLeader {
       if (value === undefined && slot < floor && trimmedSlotPolicy !== 'waits') continue;
       if (value === undefined) break;
       this.accepts = [...this.accepts, { ballot: this.ballot, value }];
-      out.push({ kind: 'accept', ballot: this.ballot, ...slotValue(value) });
+      acceptMessages.push({ kind: 'accept', ballot: this.ballot, ...slotValue(value) });
     }
-    return out;
+    return acceptMessages;
   }
 
   /**
@@ -158,8 +158,8 @@ class LogLeader implements LocalLeader {
   }
 
   /**
-   * Returns the first value that the guard allows in the slot: the waiting request, a no-op, or the
-   * value that must be adopted.
+   * Returns the first of these values that the model's proposal rule allows in the slot: the
+   * waiting client request, a no-op, or the reported value that must be adopted.
    */
   private chooseValue(
     slot: number,
@@ -186,12 +186,12 @@ class LogLeader implements LocalLeader {
   }
 
   private decisions(): DriveAnnouncement[] {
-    const newlyChosen = referenceLearner({
+    const newlyChosenValues = referenceLearner({
       accepts: this.accepts,
       histories: this.histories,
       quorums: this.quorums,
     }).filter((value) => !this.announcedValues.includes(value));
-    this.announcedValues = [...this.announcedValues, ...newlyChosen];
-    return newlyChosen.map((value) => ({ kind: 'chosen', ...slotValue(value) }));
+    this.announcedValues = [...this.announcedValues, ...newlyChosenValues];
+    return newlyChosenValues.map((value) => ({ kind: 'chosen', ...slotValue(value) }));
   }
 }

@@ -29,7 +29,7 @@ const inFirstSlot = (vote: Vote): Vote => ({
   value: vote.value % valuesInSlot(SLOT_LAYOUT),
 });
 
-/** Counts votes in any slot as votes in the first slot. */
+/** A faulty learner that counts votes in any slot as votes in the first slot. */
 export const slotMixingLearner: Learner = (messages) =>
   referenceLearner({
     ...messages,
@@ -39,7 +39,7 @@ export const slotMixingLearner: Learner = (messages) =>
     })),
   });
 
-/** Reports each chosen value in the following slot. */
+/** A faulty learner that reports each chosen value one slot too high. */
 export const offByOneSlotLearner: Learner = (messages) =>
   referenceLearner(messages).map((value) => value + valuesInSlot(SLOT_LAYOUT));
 
@@ -72,8 +72,10 @@ class LogLearner implements LocalLearner {
       histories: this.histories,
       quorums: majorities(this.init.nodes.length),
     };
-    const newlyDecided = this.learner(messages).filter((value) => !this.decided.includes(value));
-    this.decided = [...this.decided, ...newlyDecided];
-    return newlyDecided.map((value) => ({ kind: 'decided', ...slotValue(value) }));
+    const newlyDecidedValues = this.learner(messages).filter(
+      (value) => !this.decided.includes(value),
+    );
+    this.decided = [...this.decided, ...newlyDecidedValues];
+    return newlyDecidedValues.map((value) => ({ kind: 'decided', ...slotValue(value) }));
   }
 }

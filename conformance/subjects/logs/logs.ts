@@ -26,45 +26,55 @@ const mutantLeaderSubject = (id: string): LogSubject => {
 };
 
 const withFloor = (
-  received: PromisesByAcceptor,
+  receivedPromises: PromisesByAcceptor,
   floorOf: (promise: PromiseMessage) => number,
 ): PromisesByAcceptor =>
-  received.map((promises) => promises.map((promise) => ({ ...promise, floor: floorOf(promise) })));
-const floorsIn = (received: PromisesByAcceptor): number[] =>
-  received.flatMap(([promise]) => (promise === undefined ? [] : [promise.floor ?? 0]));
+  receivedPromises.map((promises) =>
+    promises.map((promise) => ({ ...promise, floor: floorOf(promise) })),
+  );
+const floorsIn = (receivedPromises: PromisesByAcceptor): number[] =>
+  receivedPromises.flatMap(([promise]) => (promise === undefined ? [] : [promise.floor ?? 0]));
 
-type Misreading = readonly [id: string, title: string, takes: PromiseInterpreter];
+type MisreadingLeader = readonly [id: string, title: string, takes: PromiseInterpreter];
 
-/** Leaders that misread promises which omit trimmed slots. */
-const MISREADINGS: readonly Misreading[] = [
+/**
+ * Faulty leaders that misinterpret a promise from an acceptor that has trimmed some slots and no
+ * longer reports votes for them.
+ */
+const TRIM_MISREADING_LEADERS: readonly MisreadingLeader[] = [
   [
     'log-no-floor',
     'takes silence about a trimmed slot for "no vote"',
-    (received) => withFloor(received, () => 0),
+    (receivedPromises) => withFloor(receivedPromises, () => 0),
   ],
   [
     'log-lowest-floor',
     'goes by the lowest floor of all promises',
-    (received) => withFloor(received, () => Math.min(...floorsIn(received))),
+    (receivedPromises) =>
+      withFloor(receivedPromises, () => Math.min(...floorsIn(receivedPromises))),
   ],
   [
     'log-old-votes',
     'proposes below a floor what another acceptor voted for',
-    (received, slot) =>
-      received.flat().some(({ vote }) => vote !== null && slotOf(SLOT_LAYOUT, vote.value) === slot)
-        ? withFloor(received, () => 0)
-        : received,
+    (receivedPromises, slot) =>
+      receivedPromises
+        .flat()
+        .some(({ vote }) => vote !== null && slotOf(SLOT_LAYOUT, vote.value) === slot)
+        ? withFloor(receivedPromises, () => 0)
+        : receivedPromises,
   ],
   [
     'log-floor-too-low',
     'takes the last trimmed slot for the first that is not',
-    (received) => withFloor(received, ({ floor = 0 }) => Math.max(0, floor - 1)),
+    (receivedPromises) => withFloor(receivedPromises, ({ floor = 0 }) => Math.max(0, floor - 1)),
   ],
 ];
 
-const reportedSlots = (received: PromisesByAcceptor): number[] =>
+const reportedSlots = (receivedPromises: PromisesByAcceptor): number[] =>
   distinct(
-    received.flat().flatMap(({ vote }) => (vote === null ? [] : [slotOf(SLOT_LAYOUT, vote.value)])),
+    receivedPromises
+      .flat()
+      .flatMap(({ vote }) => (vote === null ? [] : [slotOf(SLOT_LAYOUT, vote.value)])),
   );
 
 /**
@@ -72,10 +82,10 @@ const reportedSlots = (received: PromisesByAcceptor): number[] =>
  * null.
  */
 const moveVotes = (
-  received: PromisesByAcceptor,
+  receivedPromises: PromisesByAcceptor,
   slotFor: (slot: number) => number | null,
 ): PromisesByAcceptor =>
-  received.map((promises) =>
+  receivedPromises.map((promises) =>
     promises.map((promise) => {
       const slot = promise.vote && slotOf(SLOT_LAYOUT, promise.vote.value);
       const targetSlot = slot === null ? null : slotFor(slot);
@@ -92,32 +102,35 @@ const moveVotes = (
     }),
   );
 
-/** Faulty leaders that behave correctly with only two slots. */
-const LONG_LOG_MISREADINGS: readonly Misreading[] = [
+/** Faulty leaders whose bugs show only in replicated logs of more than two slots. */
+const LONG_LOG_FAULTY_LEADERS: readonly MisreadingLeader[] = [
   [
     'log-last-two',
     'takes over what is reported in the last two slots',
-    (received) =>
-      moveVotes(received, (slot) =>
-        slot < Math.max(...reportedSlots(received)) - 1 ? null : slot,
+    (receivedPromises) =>
+      moveVotes(receivedPromises, (slot) =>
+        slot < Math.max(...reportedSlots(receivedPromises)) - 1 ? null : slot,
       ),
   ],
   [
     'log-one-gap',
     'after a gap goes on with the next slot in which a vote is reported, however large the gap is',
-    (received) => {
-      const slots = reportedSlots(received);
-      return moveVotes(received, (slot) => slot - Math.max(0, slot - slots.indexOf(slot) - 1));
+    (receivedPromises) => {
+      const slots = reportedSlots(receivedPromises);
+      return moveVotes(
+        receivedPromises,
+        (slot) => slot - Math.max(0, slot - slots.indexOf(slot) - 1),
+      );
     },
   ],
 ];
 
-const M13 = logMutantNamed('M13')!;
+const learnerMutantM13 = logMutantNamed('M13')!;
 
 export const LOG_SUBJECTS: Readonly<Record<RoleName, readonly LogSubject[]>> = {
   leader: [
     ...['M4', 'M5', 'M7', 'M9'].map(mutantLeaderSubject),
-    ...[...MISREADINGS, ...LONG_LOG_MISREADINGS].map(
+    ...[...TRIM_MISREADING_LEADERS, ...LONG_LOG_FAULTY_LEADERS].map(
       ([id, title, interpretPromises]): LogSubject => ({
         id,
         title: `of a log: ${title}`,
@@ -165,9 +178,9 @@ export const LOG_SUBJECTS: Readonly<Record<RoleName, readonly LogSubject[]>> = {
   learner: [
     {
       id: 'M13',
-      title: M13.title,
+      title: learnerMutantM13.title,
       expected: 'unsafe',
-      module: () => logLearner(M13.parts(SLOT_LAYOUT, 3).learner, 'M13'),
+      module: () => logLearner(learnerMutantM13.parts(SLOT_LAYOUT, 3).learner, 'M13'),
     },
     {
       id: 'log-mixes-slots',

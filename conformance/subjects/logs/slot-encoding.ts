@@ -8,13 +8,13 @@ import type { DriveReply } from '../../../src/trace/wire/wire.js';
 
 export const NOOP = 'noop';
 
-/** The values of each slot. The last one is the no-op. */
+/** The values that can be proposed in each slot. The last value is the no-op. */
 const VALUE_TOKENS = ['x', 'y', 'z', NOOP];
 
 /** The model's slot layout, with more slots than any test uses. */
 export const SLOT_LAYOUT: Slots = { slots: 6, values: 6 * VALUE_TOKENS.length };
 
-/** Returns the model's value for a token in a zero-based slot. */
+/** Returns the model's integer encoding of the value `token` in the given zero-based slot. */
 export const valueAt = (slot: number, token: unknown): Value =>
   slot * valuesInSlot(SLOT_LAYOUT) + VALUE_TOKENS.indexOf(token as string);
 export const tokenOf = (value: Value): string => VALUE_TOKENS[value % valuesInSlot(SLOT_LAYOUT)]!;

@@ -39,9 +39,9 @@ export abstract class BaseNode<Message, Disk extends object> implements LocalNod
     return this.store.load(this.init.dir) as Disk | undefined;
   }
 
-  protected runStep(work: () => void): Effects {
+  protected runStep(stepBody: () => void): Effects {
     this.effects = { out: [], events: [], timers: [] };
-    work();
+    stepBody();
     this.store.save(this.init.dir, this.durableState());
     return this.effects;
   }

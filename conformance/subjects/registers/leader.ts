@@ -1,6 +1,6 @@
 /**
- * Correct and faulty register leaders. A correct one computes the next value from the value of the
- * highest reported vote.
+ * Correct and faulty leaders of a replicated register. A correct leader computes the register's
+ * next value from the value of the highest reported vote.
  */
 import { applyRegisterRequest } from '../../../src/drive/adapter/client-request.js';
 import type { ClientRequest } from '../../../src/drive/adapter/client-request.js';
@@ -13,8 +13,8 @@ interface Vote {
 }
 
 /**
- * The selectable bugs. `right` selects the correct leader, and `plain` one that does not declare
- * the register profile and so handles only writes.
+ * The selectable leader bugs. `right` selects the correct leader. `plain` selects a leader that
+ * does not declare the register profile, and so handles only writes.
  */
 export const LEADER_BUGS = [
   'right',
@@ -65,8 +65,11 @@ class RegisterLeader implements LocalLeader {
     const { value } = this.proposal!;
     this.cachedValue = value;
     this.request = undefined;
-    const [chosen, nextMessages] = [{ kind: 'chosen', value } as const, this.startNextRequest()];
-    return [chosen, ...(nextMessages as readonly never[])];
+    const [chosenMessage, nextMessages] = [
+      { kind: 'chosen', value } as const,
+      this.startNextRequest(),
+    ];
+    return [chosenMessage, ...(nextMessages as readonly never[])];
   }
 
   private get quorumSize(): number {

@@ -129,7 +129,8 @@ class RegisterNode extends OneVoteNode<Message> {
         this.highestSeenBallot = Math.max(this.highestSeenBallot, message.promised);
         break;
       case 'commit':
-        // Forgetting the promise lets an older ballot succeed.
+        // The bug `prunes-promise` forgets the promise on commit, which lets an older ballot
+        // succeed.
         if (this.bug === 'prunes-promise' && this.disk.vote?.ballot === message.ballot)
           this.disk.promised = 0;
     }
@@ -147,10 +148,10 @@ class RegisterNode extends OneVoteNode<Message> {
       });
   }
 
-  private startBallot(lead: LeaderState): void {
+  private startBallot(currentLeaderState: LeaderState): void {
     const ballot = this.ballotAbove(this.highestSeenBallot, this.disk.opened, this.disk.promised);
     this.disk.opened = ballot;
-    this.leaderState = { ...lead, ballot, promises: new Map(), votes: new Set() };
+    this.leaderState = { ...currentLeaderState, ballot, promises: new Map(), votes: new Set() };
     this.sendPrepare(ballot);
   }
 
@@ -184,16 +185,16 @@ class RegisterNode extends OneVoteNode<Message> {
     if (leaderState.promises.size === this.majority) this.proposeUpdate(leaderState);
   }
 
-  private proposeUpdate(lead: LeaderState): void {
-    const votes = [...lead.promises.values()]
+  private proposeUpdate(currentLeaderState: LeaderState): void {
+    const votes = [...currentLeaderState.promises.values()]
       .filter((vote) => vote !== null)
       .sort((a, b) => b.ballot - a.ballot);
     const adoptedVote = (this.bug === 'any-value' ? votes.at(-1) : votes[0]) ?? {
       ballot: 0,
       value: null,
     };
-    const { request, ballot, proposal: earlierProposal } = lead;
-    const doReportsAgree = [...lead.promises.values()].every(
+    const { request, ballot, proposal: earlierProposal } = currentLeaderState;
+    const doReportsAgree = [...currentLeaderState.promises.values()].every(
       (vote) => (vote?.ballot ?? 0) === adoptedVote.ballot,
     );
     if (
@@ -203,8 +204,8 @@ class RegisterNode extends OneVoteNode<Message> {
       this.finish({ value: adoptedVote.value });
       return;
     }
-    // The request was proposed before. Unless that proposal is the highest vote, it is unknown
-    // whether it took effect.
+    // This request was already proposed in an earlier ballot. Unless that proposal is the highest
+    // reported vote, the leader cannot know whether the request took effect.
     if (
       earlierProposal !== null &&
       earlierProposal.ballot !== adoptedVote.ballot &&
@@ -217,12 +218,12 @@ class RegisterNode extends OneVoteNode<Message> {
       earlierProposal !== null && earlierProposal.ballot === adoptedVote.ballot
         ? { nextValue: earlierProposal.nextValue, response: earlierProposal.response }
         : outcomeOf(request, adoptedVote.value);
-    lead.proposal = { ballot, value: outcome.nextValue, ...outcome };
+    currentLeaderState.proposal = { ballot, value: outcome.nextValue, ...outcome };
     this.logEvent({
       kind: 'accept',
       ballot,
       value: outcome.nextValue,
-      quorum: [...lead.promises.keys()],
+      quorum: [...currentLeaderState.promises.keys()],
     });
     this.broadcast({ kind: 'accept', ballot, value: outcome.nextValue });
   }

@@ -43,7 +43,10 @@ export interface CheckedTrace extends TallyEntry {
   /** The line number of the trace header. */
   readonly line: number;
 
-  /** The reporter's rendering of this trace, or the full result if the reporter needs that. */
+  /**
+   * The reporter's rendering of this trace's result, or the full CheckResult if the reporter cannot
+   * render traces one at a time.
+   */
   readonly reportFragment: unknown;
 }
 
@@ -56,8 +59,8 @@ export interface InputFailure {
 }
 
 /**
- * Summarizes all traces of a file, across all shards. Per-node logs are listed by run ID instead of
- * being counted.
+ * Summarizes all traces of a file, whichever shard they belong to. Totally ordered traces are
+ * counted in `traceCount`, and per-node logs are listed in `runIds`.
  */
 export interface FileSummary {
   readonly kind: 'census';
@@ -69,8 +72,8 @@ export interface FileSummary {
   /** The number of log file lines that are not part of a trace. */
   readonly passedOver: number;
   /**
-   * The first repeated header. A restarted program may write its header again, so that one run is
-   * checked as two.
+   * The first trace header in the file that repeats an earlier header. A restarted program may
+   * write its header again, which would make one run be checked as two.
    */
   readonly repeatedHeader?: Pick<TraceFingerprint, 'line' | 'id'> & { readonly repeats: number };
 }
@@ -79,8 +82,8 @@ export interface FileSummary {
 export interface NodeLogPart {
   readonly trace: Trace;
   /**
-   * Set if the events were not retained and must be reread once all parts of the run are known (see
-   * NodeLog).
+   * Set if the log's events were not kept in memory. They are reread once all per-node logs of the
+   * run are known (see NodeLog).
    */
   readonly deferredEvents?: { readonly hasUnknownVotes: boolean };
   /** Reopens the input, for sources that cannot be reopened by file name. */
@@ -100,8 +103,8 @@ export type FileOutcome =
   | { readonly kind: 'refused'; readonly trace: Trace };
 
 /**
- * The traces of a file that one thread checks: those whose index modulo the thread count equals the
- * thread's index.
+ * Selects the traces of a file that one thread checks: every trace whose index modulo `threadCount`
+ * equals `threadIndex`.
  */
 export interface ThreadShare {
   readonly threadIndex: number;
@@ -111,8 +114,8 @@ export interface ThreadShare {
 const ALL_TRACES: ThreadShare = { threadIndex: 0, threadCount: 1 };
 
 /**
- * Wraps a trace consumer so that it receives only the traces of one thread's share. The other
- * traces are skipped.
+ * Wraps a trace consumer so that it receives only the traces assigned to one thread. The other
+ * traces of the file are skipped.
  */
 class ShareFilter {
   private traceIndex = -1;
@@ -123,20 +126,24 @@ class ShareFilter {
   ) {}
 
   /**
-   * True if the current trace belongs to this share. Input before the first trace belongs to the
-   * first share.
+   * True if the current trace is assigned to this thread. Input before the first trace is assigned
+   * to thread 0.
    */
   get isInShare(): boolean {
     return Math.max(0, this.traceIndex) % this.share.threadCount === this.share.threadIndex;
   }
 
-  readonly next: TraceConsumerFactory<FirstPassResult | null> = (context, place, done) => {
+  readonly next: TraceConsumerFactory<FirstPassResult | null> = (
+    context,
+    headerLocation,
+    onDone,
+  ) => {
     this.traceIndex++;
     return this.isInShare
-      ? this.createConsumer(context, place, done)
+      ? this.createConsumer(context, headerLocation, onDone)
       : {
           event: () => undefined,
-          end: () => done(null),
+          end: () => onDone(null),
           ignored: () => undefined,
           skip: SKIP_ALL_EVENTS,
         };
@@ -154,8 +161,8 @@ export async function* checkFile(
   share = ALL_TRACES,
 ): AsyncGenerator<FileOutcome> {
   const { shard } = task;
-  const pending = new PendingTraces(reopen, task, reporter);
-  const contents = new TraceHasher();
+  const pendingTraces = new PendingTraces(reopen, task, reporter);
+  const traceHasher = new TraceHasher();
   const shareFilter = new ShareFilter(
     share,
     createFirstPassConsumer(task, isPipe === true && canAlwaysReopen !== true),
@@ -165,11 +172,12 @@ export async function* checkFile(
   let hashSum = 0n;
   let previousHash = '';
   let repeatedHeader: FileSummary['repeatedHeader'];
-  const recordContent = (content: TraceFingerprint): void => {
-    const { isPart, id, sha256, line, repeats } = content;
+  const recordFingerprint = (fingerprint: TraceFingerprint): void => {
+    const { isPart, id, sha256, line, repeats } = fingerprint;
     hashSum = addHash(hashSum, sha256);
-    // An identical copy of the previous trace does not count as a repeated header. A repeat with an
-    // ID takes precedence, because without one it is unknown whether the traces are one run.
+    // An identical copy of the previous trace does not count as a repeated header. A repeated
+    // header with an ID is reported in preference to one without, because only an ID shows that the
+    // two traces belong to one run.
     const isCopy = sha256 === previousHash;
     previousHash = sha256;
     if (
@@ -182,47 +190,49 @@ export async function* checkFile(
     else traceCount++;
   };
   try {
-    const hashedInput = contents.hashStream(input);
+    const hashedInput = traceHasher.hashStream(input);
     const shardInput =
       shard === null
         ? { input: hashedInput, lastHeaderLine: Infinity }
-        : await selectShardInput(hashedInput, contents, shard);
+        : await selectShardInput(hashedInput, traceHasher, shard);
     if (shardInput !== null) {
       for await (const firstPass of consumeTraces(shardInput.input, file, shareFilter.next)) {
-        const content = contents.fingerprints.shift()!;
-        recordContent(content);
-        if (firstPass !== null && mayBeInShard(shard, content)) {
+        const fingerprint = traceHasher.fingerprints.shift()!;
+        recordFingerprint(fingerprint);
+        if (firstPass !== null && mayBeInShard(shard, fingerprint)) {
           if ('finish' in firstPass) {
-            pending.add(firstPass, content);
-            if (pending.areReady) yield* pending.results();
+            pendingTraces.add(firstPass, fingerprint);
+            if (pendingTraces.areReady) yield* pendingTraces.results();
           } else {
-            yield* pending.results();
+            yield* pendingTraces.results();
             if (isRefused(firstPass.trace, task)) yield { kind: 'refused', trace: firstPass.trace };
             else
               yield {
                 kind: 'part',
-                content,
+                content: fingerprint,
                 ...firstPass,
                 ...(firstPass.deferredEvents !== undefined &&
                   canAlwaysReopen === true && { reopen }),
               };
           }
         }
-        if (content.line === shardInput.lastHeaderLine) break;
+        if (fingerprint.line === shardInput.lastHeaderLine) break;
       }
     }
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
-    yield* pending.results();
+    yield* pendingTraces.results();
     const { line = 0 } = error.location;
-    const failingTrace = contents.fingerprints.filter((content) => content.line <= line).at(-1);
-    // An error without a line number concerns every share.
+    const failingTrace = traceHasher.fingerprints
+      .filter((fingerprint) => fingerprint.line <= line)
+      .at(-1);
+    // An error without a line number cannot be assigned to one trace, so every thread reports it.
     const isInShare = shareFilter.isInShare || error.location.line === undefined;
     if (isInShare && (failingTrace === undefined || mayBeInShard(shard, failingTrace)))
       yield toInputFailure(error);
   }
-  yield* pending.results();
-  contents.fingerprints.forEach(recordContent);
+  yield* pendingTraces.results();
+  traceHasher.fingerprints.forEach(recordFingerprint);
   yield {
     kind: 'census',
     file,
@@ -240,27 +250,37 @@ export async function* checkFile(
  */
 const createFirstPassConsumer =
   (task: CheckTask, isPipe: boolean): TraceConsumerFactory<FirstPassResult> =>
-  (context, place, done) => {
+  (context, headerLocation, onDone) => {
     const { header } = context;
     if (header.order === 'total')
-      return createCheckingConsumer(trustOf(task), checkOptionsOf(task))(context, place, done);
+      return createCheckingConsumer(trustOf(task), checkOptionsOf(task))(
+        context,
+        headerLocation,
+        onDone,
+      );
     if (isPipe || checkProfileOf(header).analyzeNodeLogs === undefined)
-      return collectTrace(context, place, MAX_EVENTS, (trace) => done({ trace }));
-    return scanPart(context, place, done);
+      return collectTrace(context, headerLocation, MAX_EVENTS, (trace) => onDone({ trace }));
+    return scanNodeLog(context, headerLocation, onDone);
   };
 
 const SKIP_ALL_EVENTS = createLineSkipper([]);
 const SKIP_EVENTS_WITHOUT_UPTO = createLineSkipper(['upto']);
 
-const scanPart: TraceConsumerFactory<NodeLogPart> = ({ header }, place, done) => {
+const scanNodeLog: TraceConsumerFactory<NodeLogPart> = ({ header }, headerLocation, onDone) => {
   let hasUnknownVotes = false;
   return {
     event: (event) => {
       hasUnknownVotes ||= isUnknownVote(event, header);
     },
     end: ({ warnings }) =>
-      done({
-        trace: { file: place.file, header, headerLine: place.line, events: [], warnings },
+      onDone({
+        trace: {
+          file: headerLocation.file,
+          header,
+          headerLine: headerLocation.line,
+          events: [],
+          warnings,
+        },
         deferredEvents: { hasUnknownVotes },
       }),
     ignored: () => undefined,
@@ -271,8 +291,8 @@ const scanPart: TraceConsumerFactory<NodeLogPart> = ({ header }, place, done) =>
 const MAX_PENDING_TRACES = 100;
 
 /**
- * Buffers the traces of a file after their first pass, so that those needing a second pass can
- * share one reread.
+ * Buffers the traces of a file after their first pass, so that the file is reread only once for all
+ * buffered traces that need a second pass.
  */
 class PendingTraces {
   private pending: { readonly read: ReadTrace; readonly content: TraceFingerprint }[] = [];
@@ -283,8 +303,8 @@ class PendingTraces {
     private readonly reporter: CheckReporter,
   ) {}
 
-  add(firstPass: ReadTrace, content: TraceFingerprint): void {
-    this.pending.push({ read: firstPass, content });
+  add(firstPass: ReadTrace, fingerprint: TraceFingerprint): void {
+    this.pending.push({ read: firstPass, content: fingerprint });
   }
 
   get areReady(): boolean {
@@ -295,28 +315,29 @@ class PendingTraces {
   }
 
   async *results(): AsyncGenerator<FileOutcome> {
-    const { pending, task } = this;
+    const { pending: pendingTraces, task } = this;
     this.pending = [];
     try {
       await replayAll(
-        pending
+        pendingTraces
           .map(({ read: firstPass }) => firstPass)
           .filter(({ traceInfo }) => !isRefused(traceInfo, task)),
         this.reopen,
       );
     } catch (error) {
-      // The first pass could read the file, so it must have changed since.
+      // The first pass read the file without error, so the file must have changed between the two
+      // passes.
       if (!(error instanceof TraceError)) throw error;
       yield toInputFailure(error);
       return;
     }
-    for (const { read: firstPass, content } of pending) {
+    for (const { read: firstPass, content: fingerprint } of pendingTraces) {
       if (isRefused(firstPass.traceInfo, task))
         yield { kind: 'refused', trace: { ...firstPass.traceInfo, events: [] } };
       else
         yield toCheckedTrace(
           await withLogLines(firstPass.finish()),
-          { checker: VERSION, sha256: content.sha256 },
+          { checker: VERSION, sha256: fingerprint.sha256 },
           this.reporter,
         );
     }

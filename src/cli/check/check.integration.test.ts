@@ -76,8 +76,8 @@ function runCli(
 }
 
 /**
- * Runs the CLI lazily and caches the result, because several tests inspect it and each start takes
- * a second.
+ * Returns a function that runs the CLI once and caches the result. Several tests inspect the same
+ * output, and each CLI start takes a second.
  */
 function cachedRun(args: readonly string[]): () => ReturnType<typeof runCli> {
   let result: ReturnType<typeof runCli> | undefined;
@@ -85,11 +85,11 @@ function cachedRun(args: readonly string[]): () => ReturnType<typeof runCli> {
 }
 
 describe('paxcheck check: per-node logs, one of them compressed', () => {
-  const asText = cachedRun(['check', '.', '--linearize', 'order.txt']);
-  const asJson = cachedRun(['check', '--json', '.']);
+  const runWithTextOutput = cachedRun(['check', '.', '--linearize', 'order.txt']);
+  const runWithJsonOutput = cachedRun(['check', '--json', '.']);
 
   it('locates the violation in its file, and writes the event order', () => {
-    const { code, stdout } = asText();
+    const { code, stdout } = runWithTextOutput();
     expect(code).toBe(1);
     expect(stdout).toContain('a1.ndjson:4: wrong: promise-reports-highest-vote at a1');
     expect(stdout).toContain('see       a1.ndjson:3');
@@ -102,13 +102,13 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
   });
 
   it('wraps piped output at 80 columns, except for the headline of each trace and finding', () => {
-    const { stdout } = asText();
-    const [title, ...rest] = stdout.trimEnd().split('\n');
+    const { stdout } = runWithTextOutput();
+    const [title, ...remainingLines] = stdout.trimEnd().split('\n');
     expect(title!.length).toBeGreaterThan(80);
     expect(title).toMatch(
       /^a1\.ndjson:1 and 3 more files: unsafe: .*, and this can cost agreement$/,
     );
-    for (const line of rest.filter((text) => text.startsWith(' ')))
+    for (const line of remainingLines.filter((text) => text.startsWith(' ')))
       expect(line.length).toBeLessThanOrEqual(80);
     expect(stdout).toContain(
       'see       a1.ndjson:3: a1 accepted 1 "x"\n    before    a1.ndjson:2: a1 promise 1, no vote\n',
@@ -116,7 +116,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
   });
 
   it.runIf(process.env.PAXCHECK_SLOW)('names the files in JSON output', () => {
-    const { stdout } = asJson();
+    const { stdout } = runWithJsonOutput();
     expect(JSON.parse(stdout.split('\n')[0]!)).toMatchObject({
       verdict: 'unsafe',
       first: { file: 'a1.ndjson', line: 4, rule: 'promise-reports-highest-vote' },
@@ -136,7 +136,7 @@ describe('paxcheck check: per-node logs, one of them compressed', () => {
       .map((file) => ({ file, line: 1, sha256: sha256(bytesOf(file)) }))
       .sort((a, b) => (a.sha256 < b.sha256 ? -1 : 1));
     const combinedHash = sha256(parts.map((part) => `${part.sha256}\n`).join(''));
-    const [verdict, summaryLine] = asJson().stdout.split('\n');
+    const [verdict, summaryLine] = runWithJsonOutput().stdout.split('\n');
     expect(JSON.parse(verdict!)).toMatchObject({ sha256: combinedHash, parts, checker: VERSION });
     expect(JSON.parse(summaryLine!)).toEqual({
       format: 'paxcheck-summary',
@@ -320,7 +320,8 @@ describe('paxcheck shrink', () => {
       stdout: '',
       stderr: expect.stringContaining('there is nothing to shrink') as unknown,
     });
-    // Run the remaining cases in-process for speed. The case above already covers the exit code.
+    // Run the remaining cases in this process for speed. The case that starts the CLI already
+    // covers the exit code.
     const shrink = (file: string, ...options: string[]): Promise<unknown> =>
       shrinkCommand().parseAsync([join(folder, file), ...options], { from: 'user' });
     await expect(shrink('a1.ndjson', '--line', '7')).rejects.toThrow(

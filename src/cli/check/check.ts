@@ -147,7 +147,7 @@ async function checkFiles(
     else if (format === 'json') console.log(JSON.stringify(run.summaryJson));
     else if (shard !== null) console.error(run.summary);
     process.exitCode = exitCodeForTally(run.tally, strict);
-    // Save the order last, so that the findings are reported even if saving fails.
+    // Save the `--linearize` output last, so that the findings are reported even if saving fails.
     if (run.tally.badFiles === 0) orderOutput?.save();
     else if (orderOutput !== undefined)
       console.error(
@@ -159,8 +159,9 @@ async function checkFiles(
 }
 
 /**
- * Returns the sources for the paths, read through the named map, as plain traces (`none`), or by
- * detecting each file's format.
+ * Returns the inputs to check for the given paths. If `map` names a map, every file is read through
+ * it. If `map` is `none`, every file is read as a trace. Without `map`, each file's format is
+ * detected.
  */
 async function sourcesFor(
   files: readonly string[],

@@ -12,11 +12,14 @@ import { EVENT_FIELDS } from '../../trace/wire/fields.js';
 import { TRACE_FORMAT } from '../../trace/wire/validate.js';
 
 /**
- * How much of a log file is searched for a matching map. The first leader election may come late in
- * the file.
+ * The number of bytes at the start of a log file that are searched for lines matching a built-in
+ * map. The limit is large because the first leader election may come late in the file.
  */
 const DETECTION_BYTES = 2 ** 20;
-/** Enough bytes for a trace header and the lines before it. */
+/**
+ * The number of bytes at the start of a file that are searched for a trace header, which other log
+ * lines may precede.
+ */
 const HEADER_SEARCH_BYTES = 2 ** 16;
 
 export type InputFileFormat =
@@ -27,17 +30,20 @@ export type InputFileFormat =
 export const isFile = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
-/** Detects the format of a regular file. With `tracesOnly`, histories and maps are not tried. */
+/**
+ * Detects the format of a regular file. With `tracesOnly`, it does not test whether the file is a
+ * client history or matches a built-in map.
+ */
 export async function detectFormat(path: string, tracesOnly = false): Promise<InputFileFormat> {
   try {
     if (beginsWithHeader(path)) return { as: 'trace' };
-    const beginning = await readPrefix(openTrace(path).input, DETECTION_BYTES);
-    const text = new TextDecoder().decode(beginning);
+    const prefixBytes = await readPrefix(openTrace(path).input, DETECTION_BYTES);
+    const text = new TextDecoder().decode(prefixBytes);
     if (TRACE_FILES.matchesStart(text.trimStart().slice(0, HEADER_SEARCH_BYTES)))
       return { as: 'trace' };
     if (tracesOnly) return { as: 'unknown' };
     if (isJepsenHistory(text)) return { as: 'history' };
-    const map = await (await import('../../map/built-in-maps.js')).detectMap(path, beginning);
+    const map = await (await import('../../map/built-in-maps.js')).detectMap(path, prefixBytes);
     return map === undefined ? { as: 'unknown' } : { as: 'mapped', map };
   } catch (error) {
     // An error with a line number means that a trace header was found.
@@ -47,8 +53,8 @@ export async function detectFormat(path: string, tracesOnly = false): Promise<In
 }
 
 /**
- * A fast path for plain traces that avoids opening a stream, because a folder may hold many
- * thousands of them.
+ * Returns true if the file starts with a trace header. This fast path avoids opening a stream,
+ * because a folder may hold many thousands of plain traces.
  */
 const beginsWithHeader = (path: string): boolean => TRACE_FILES.matchesStart(peekText(path, 4096));
 
@@ -63,8 +69,8 @@ async function readPrefix(input: AsyncIterable<Uint8Array>, bytes: number): Prom
 }
 
 /**
- * Returns the built-in map that matches some of the files, or undefined if none does or different
- * ones do.
+ * Returns the built-in map that matches at least one of the files. Returns undefined if no map
+ * matches, if different files match different maps, or if a file is a client history.
  */
 export async function detectMap(files: readonly string[]): Promise<LogMap | undefined> {
   const formats = await Promise.all(files.filter(isFile).map((file) => detectFormat(file)));
@@ -75,8 +81,8 @@ export async function detectMap(files: readonly string[]): Promise<LogMap | unde
 
 export async function timestampOf(file: string): Promise<Timestamp | undefined> {
   try {
-    const beginning = await readPrefix(openLogFile(file).input, HEADER_SEARCH_BYTES);
-    return firstTimestamp(new TextDecoder().decode(beginning));
+    const prefixBytes = await readPrefix(openLogFile(file).input, HEADER_SEARCH_BYTES);
+    return firstTimestamp(new TextDecoder().decode(prefixBytes));
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
     return undefined;
@@ -103,13 +109,13 @@ const PAXCHECK_DOCUMENT_PATTERN = /^\s*\{\s*"format"\s*:\s*"(?:paxcheck|paxos(?!
 
 /** Returns true if a trace header or event occurs anywhere in the file. */
 export async function hasTraceEvents(file: string): Promise<boolean> {
-  let isFirst = true;
+  let isFirstWindow = true;
   for await (const window of overlappingWindows(file)) {
     const text = window.toString('latin1');
-    if (isFirst && PAXCHECK_DOCUMENT_PATTERN.test(text)) return false;
+    if (isFirstWindow && PAXCHECK_DOCUMENT_PATTERN.test(text)) return false;
     if (HEADER_PATTERN.test(text) || (KIND_PATTERN.test(text) && NODE_FIELD_PATTERN.test(text)))
       return true;
-    isFirst = false;
+    isFirstWindow = false;
   }
   return false;
 }
@@ -131,12 +137,12 @@ export async function mapWithEvents(
 
 /** Yields the file's contents in overlapping windows, stopping at the first read error. */
 async function* overlappingWindows(file: string): AsyncGenerator<Buffer> {
-  let overlap = Buffer.alloc(0);
+  let overlapBytes = Buffer.alloc(0);
   try {
     for await (const chunk of openLogFile(file).input) {
-      const window = Buffer.concat([overlap, chunk]);
+      const window = Buffer.concat([overlapBytes, chunk]);
       yield window;
-      overlap = window.subarray(-HEADER_SEARCH_BYTES);
+      overlapBytes = window.subarray(-HEADER_SEARCH_BYTES);
     }
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;

@@ -1,6 +1,7 @@
 /**
- * Turns the paths on a command line into sources. Files in folders are read like named files,
- * rotated files are joined, and every file that is not read is reported with the reason.
+ * Turns the paths on the command line into the inputs to check. A file inside a folder is read like
+ * a file named directly, rotated files are joined, and every skipped file is reported with the
+ * reason.
  */
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -61,23 +62,23 @@ class SourceDiscovery {
 
   async *sources(paths: readonly string[]): AsyncGenerator<CheckSource> {
     for (const path of paths) await this.addPath(path);
-    const candidates = this.entries.filter((entry) => typeof entry !== 'string' && 'file' in entry);
-    const logs = await rotationsOf(candidates);
+    const inputFiles = this.entries.filter((entry) => typeof entry !== 'string' && 'file' in entry);
+    const logs = await rotationsOf(inputFiles);
     for (const log of new Set(logs.values())) shareFormat(log.map(({ candidate }) => candidate));
-    await this.resolveUnknownFormats(candidates, logs);
+    await this.resolveUnknownFormats(inputFiles, logs);
     for (const entry of this.entries) {
       if (typeof entry === 'string') yield* catchInputErrors(openTraces(entry));
       else if ('kind' in entry) yield entry;
       else if (entry.format.as === 'trace') yield* tracesFrom(entry, logs.get(entry));
     }
-    yield* this.emptyFolders(candidates);
+    yield* this.emptyFolders(inputFiles);
     if (this.skipped.length > 0)
       yield {
         kind: 'inputs',
         skipped: this.skipped.sort((a, b) => (a.file < b.file ? -1 : 1)),
       };
-    yield* historiesIn(candidates);
-    yield* mappedLogsIn(candidates);
+    yield* historiesIn(inputFiles);
+    yield* mappedLogsIn(inputFiles);
   }
 
   private async addPath(path: string): Promise<void> {
@@ -109,13 +110,16 @@ class SourceDiscovery {
     this.entries.push({ file, folder, format: await detectFormat(file, this.tracesOnly) });
   }
 
-  /** Each file of no known format is given to a map, read as a trace for the error, or skipped. */
+  /**
+   * Decides what to do with each file of unknown format. The file is read through a map that
+   * matched other files, read as a trace so that its parse error is reported, or skipped.
+   */
   private async resolveUnknownFormats(
-    candidates: readonly InputFile[],
+    inputFiles: readonly InputFile[],
     logs: Rotations,
   ): Promise<void> {
-    const maps = [...groupByMap(candidates).values()].map(({ map }) => map);
-    for (const candidate of candidates) {
+    const maps = [...groupByMap(inputFiles).values()].map(({ map }) => map);
+    for (const candidate of inputFiles) {
       const { file, folder, format } = candidate;
       if (format.as !== 'unknown' && format.as !== 'unreadable') continue;
       const map = await mapWithEvents(file, maps);
@@ -142,8 +146,8 @@ class SourceDiscovery {
       : { file, reason: 'not a trace, and --map none reads only traces', hasEvents: true };
   }
 
-  private *emptyFolders(candidates: readonly InputFile[]): Generator<InputFailure> {
-    const foldersWithInputs = new Set(candidates.filter(isRead).map(({ folder }) => folder));
+  private *emptyFolders(inputFiles: readonly InputFile[]): Generator<InputFailure> {
+    const foldersWithInputs = new Set(inputFiles.filter(isRead).map(({ folder }) => folder));
     for (const [folder, files] of this.fileCountByFolder)
       if (!foldersWithInputs.has(folder)) yield toInputFailure(noFilesError(folder, files));
   }
@@ -176,19 +180,19 @@ type RotatedLog = readonly RotatedFile<{ readonly file: string; readonly candida
 /** Maps each file of a rotated log to all files of that log, oldest first. */
 type Rotations = ReadonlyMap<InputFile, RotatedLog>;
 
-async function rotationsOf(candidates: readonly InputFile[]): Promise<Rotations> {
+async function rotationsOf(inputFiles: readonly InputFile[]): Promise<Rotations> {
   // A file that is named twice is checked twice, and is not treated as its own continuation.
-  const distinct = new Map<string, InputFile>();
-  for (const candidate of candidates) {
+  const fileByPath = new Map<string, InputFile>();
+  for (const candidate of inputFiles) {
     const path = resolve(candidate.file);
-    if (!distinct.has(path)) distinct.set(path, candidate);
+    if (!fileByPath.has(path)) fileByPath.set(path, candidate);
   }
   const rotations = new Map<InputFile, RotatedLog>();
-  const files = [...distinct.values()].map((candidate) => ({ file: candidate.file, candidate }));
-  for (const byName of groupRotatedLogs(files)) {
-    if (byName.length === 1) continue;
+  const files = [...fileByPath.values()].map((candidate) => ({ file: candidate.file, candidate }));
+  for (const filesWithSameBaseName of groupRotatedLogs(files)) {
+    if (filesWithSameBaseName.length === 1) continue;
     const timestampedFiles = [];
-    for (const rotatedFile of byName)
+    for (const rotatedFile of filesWithSameBaseName)
       timestampedFiles.push({ ...rotatedFile, timestamp: await timestampOf(rotatedFile.file) });
     const log = groupRotatedLogs(timestampedFiles).flat();
     for (const { candidate } of log) rotations.set(candidate, log);
@@ -197,8 +201,8 @@ async function rotationsOf(candidates: readonly InputFile[]): Promise<Rotations>
 }
 
 /**
- * Applies a rotated log's format to those of its files that have no header or no line that
- * identifies a map.
+ * Some files of a rotated log have no trace header and no line that identifies a map. Assigns those
+ * files the format detected in the log's other files.
  */
 function shareFormat(log: readonly InputFile[]): void {
   let format = log.find((candidate) => candidate.format.as === 'mapped')?.format;
@@ -209,8 +213,8 @@ function shareFormat(log: readonly InputFile[]): void {
 }
 
 /**
- * Turns a TraceError into a source, so that one unreadable input does not stop the others from
- * being checked.
+ * Yields a TraceError as an input failure instead of throwing it, so that one unreadable input does
+ * not stop the other inputs from being checked.
  */
 async function* catchInputErrors(sources: AsyncIterable<CheckSource>): AsyncGenerator<CheckSource> {
   try {
@@ -222,8 +226,8 @@ async function* catchInputErrors(sources: AsyncIterable<CheckSource>): AsyncGene
 }
 
 /**
- * Opens a trace file. The files of a rotated trace are joined and yielded once, at the position of
- * the oldest.
+ * Opens a trace file. The files of a rotated trace are joined into one source, which is yielded
+ * only when `candidate` is the oldest of those files.
  */
 async function* tracesFrom(candidate: InputFile, log?: RotatedLog): AsyncGenerator<CheckSource> {
   const files = log?.filter((rotatedFile) => isTrace(rotatedFile.candidate));
@@ -231,16 +235,16 @@ async function* tracesFrom(candidate: InputFile, log?: RotatedLog): AsyncGenerat
   else if (files[0]!.candidate === candidate) yield* await joinRotated(files);
 }
 
-function* historiesIn(candidates: readonly InputFile[]): Generator<CheckSource> {
-  for (const { file, format } of candidates)
+function* historiesIn(inputFiles: readonly InputFile[]): Generator<CheckSource> {
+  for (const { file, format } of inputFiles)
     if (format.as === 'history') yield { kind: 'history', file };
 }
 
 function groupByMap(
-  candidates: readonly InputFile[],
+  inputFiles: readonly InputFile[],
 ): Map<string, { map: LogMap; files: string[] }> {
   const groups = new Map<string, { map: LogMap; files: string[] }>();
-  for (const { file, format } of candidates) {
+  for (const { file, format } of inputFiles) {
     if (format.as !== 'mapped') continue;
     const group = groups.get(format.map.name) ?? { map: format.map, files: [] };
     group.files.push(file);
@@ -249,8 +253,8 @@ function groupByMap(
   return groups;
 }
 
-async function* mappedLogsIn(candidates: readonly InputFile[]): AsyncGenerator<CheckSource> {
-  for (const { map, files } of groupByMap(candidates).values())
+async function* mappedLogsIn(inputFiles: readonly InputFile[]): AsyncGenerator<CheckSource> {
+  for (const { map, files } of groupByMap(inputFiles).values())
     yield* catchInputErrors(sourcesByMap(files, map));
 }
 

@@ -1,4 +1,7 @@
-/** Runs `paxcheck check` on incomplete logs, and reads the evidence from every output format. */
+/**
+ * Runs `paxcheck check` on incomplete logs, and verifies that every output format says which files
+ * were read and which rules could not be checked.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,13 +27,13 @@ const HEADER = {
  * Returns a node's log for a run in which n1 proposes in slots 0 to 2, and every node votes and
  * learns.
  */
-function logOf(at: string): string {
+function logOf(nodeId: string): string {
   const events = [0, 1, 2].flatMap((slot) => [
-    ...(at === 'n1' ? [{ kind: 'accept', ballot: 1, slot, value: `v${slot}` }] : []),
+    ...(nodeId === 'n1' ? [{ kind: 'accept', ballot: 1, slot, value: `v${slot}` }] : []),
     { kind: 'accepted', ballot: 1, slot, value: `v${slot}` },
     { kind: 'decided', slot, value: `v${slot}` },
   ]);
-  return [HEADER, ...events.map((event, i) => ({ at, i, ...event }))]
+  return [HEADER, ...events.map((event, i) => ({ at: nodeId, i, ...event }))]
     .map((line) => `${JSON.stringify(line)}\n`)
     .join('');
 }
@@ -39,7 +42,7 @@ let folder = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'evidence-formats-'));
   mkdirSync(join(folder, 'logs'));
-  // The leader's log is absent.
+  // Leave the log of the leader n1 out of the folder.
   for (const node of ['n2', 'n3'])
     writeFileSync(join(folder, 'logs', `${node}.ndjson`), logOf(node));
   writeFileSync(join(folder, 'logs', 'notes.txt'), 'copied on Monday\n');
@@ -78,7 +81,7 @@ describe.each(['text', 'json', 'junit', 'sarif', 'github', 'html'])('--format %s
     }
   });
 
-  it('names the blind spots of a pass', () => {
+  it('says what a passing check could not have detected', () => {
     const { status, outputs } = check(format, 'logs', 'n1.ndjson');
     expect(status).toBe(0);
     for (const output of outputs)

@@ -14,17 +14,17 @@ import { printLiveResult } from './follow.js';
 import { mappedSources } from './mapped.js';
 import { CheckRun } from './run.js';
 
-/** The minimum interval between checks for new lines. */
+/** The minimum interval between two polls of the log files for new lines. */
 const MIN_POLL_INTERVAL_MS = 200;
 /**
- * The pause is at least this multiple of the last reading's duration, so that a long log is not
- * reread continuously.
+ * The pause before the next poll is at least this multiple of the time that the last check took, so
+ * that long log files are not reread continuously.
  */
 const PAUSE_PER_READ_TIME = 4;
 
 /**
- * Reports violations as the files grow. When the signal aborts, returns the results for their
- * contents at that time.
+ * Reports violations as the log files grow. When `stopSignal` aborts, checks the files once more
+ * and returns those results.
  */
 export async function followLogs(
   files: readonly string[],
@@ -34,13 +34,13 @@ export async function followLogs(
 ): Promise<CheckResult[]> {
   let [reportedFindings, checkedSizes] = ['', ''];
   for (;;) {
-    const isLast = stopSignal.aborted;
+    const isFinalCheck = stopSignal.aborted;
     const startMs = performance.now();
     const sizes = await fileSizesKey(files);
-    if (sizes !== checkedSizes || isLast) {
+    if (sizes !== checkedSizes || isFinalCheck) {
       checkedSizes = sizes;
-      const results = await checkCurrentContents(files, map, options, isLast);
-      if (isLast) return results;
+      const results = await checkCurrentContents(files, map, options, isFinalCheck);
+      if (isFinalCheck) return results;
       const failingResults = results.filter(({ findings }) => findings.length > 0);
       const currentFindings = JSON.stringify(
         failingResults.map(({ findings }) => findings.map(({ rule, line }) => [rule, line])),
@@ -71,7 +71,7 @@ async function checkCurrentContents(
   files: readonly string[],
   map: LogMap,
   { json: _, ...options }: FollowOptions,
-  isLast: boolean,
+  isFinalCheck: boolean,
 ): Promise<CheckResult[]> {
   const results: CheckResult[] = [];
   const rethrow = (error: unknown): never => {
@@ -93,7 +93,7 @@ async function checkCurrentContents(
   try {
     await run.check(mappedSources(files, map), 1);
   } catch (error) {
-    if (isLast || !(error instanceof TraceError) || error.code !== 'EMPTY_FILE') throw error;
+    if (isFinalCheck || !(error instanceof TraceError) || error.code !== 'EMPTY_FILE') throw error;
   }
   return results;
 }

@@ -38,22 +38,22 @@ function startCheck(args: readonly string[]): RunningCheck {
     env: { ...process.env, INIT_CWD: folder, NO_COLOR: '1', TMPDIR: folder },
   });
   let stdout = '';
-  let wake: () => void = () => undefined;
+  let notifyOutput: () => void = () => undefined;
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     stdout += text;
-    wake();
+    notifyOutput();
   });
-  const closed = new Promise<number | null>((resolve) => child.on('close', resolve));
+  const exitCodePromise = new Promise<number | null>((resolve) => child.on('close', resolve));
   return {
     write: (text) => void child.stdin.write(text),
     async waitForOutput(text) {
-      while (!stdout.includes(text)) await new Promise<void>((resolve) => (wake = resolve));
+      while (!stdout.includes(text)) await new Promise<void>((resolve) => (notifyOutput = resolve));
       return stdout;
     },
     async end(signal) {
       if (signal === undefined) child.stdin.end();
       else child.kill(signal);
-      return { code: await closed, stdout };
+      return { code: await exitCodePromise, stdout };
     },
   };
 }
@@ -66,12 +66,12 @@ describe('checking a log that is still being written', () => {
       const text = corpusTraceText(id);
       const splitOffset = text.length - 20;
       writeFileSync(file, text.slice(0, 100));
-      const running = startCheck(['--follow', '--json', file]);
+      const runningCheck = startCheck(['--follow', '--json', file]);
       appendFileSync(file, text.slice(100, splitOffset));
       appendFileSync(file, text.slice(splitOffset));
-      await running.waitForOutput('"verdict":"unsafe"');
+      await runningCheck.waitForOutput('"verdict":"unsafe"');
       appendFileSync(file, '{"at":"a1","ki');
-      const { code, stdout } = await running.end('SIGINT');
+      const { code, stdout } = await runningCheck.end('SIGINT');
       expect(code).toBe(1);
       const lastVerdict = JSON.parse(stdout.trim().split('\n').at(-1)!) as {
         verdict: string;
@@ -105,12 +105,12 @@ describe('checking a log that is still being written', () => {
     appendLogLines(0, 'collect with pn 100', 'begin for 6 297 bytes');
     appendLogLines(1, 'accepting value for 6 pn 100');
     appendLogLines(2, 'collect with pn 202');
-    const running = startCheck(['--follow', ...mapArguments, '--json', ...logs]);
+    const runningCheck = startCheck(['--follow', ...mapArguments, '--json', ...logs]);
     appendLogLines(0, 'commit 6');
     appendLogLines(2, 'begin for 6 300 bytes', 'commit 6');
     appendLogLines(1, 'accepting value for 6 pn 202');
-    await running.waitForOutput('"verdict":"unsafe"');
-    const { code, stdout } = await running.end('SIGINT');
+    await runningCheck.waitForOutput('"verdict":"unsafe"');
+    const { code, stdout } = await runningCheck.end('SIGINT');
     expect([code, JSON.parse(stdout.trim().split('\n').at(-1)!)]).toEqual([
       1,
       expect.objectContaining({ verdict: 'unsafe' }),
@@ -118,9 +118,9 @@ describe('checking a log that is still being written', () => {
   });
 
   it('checks a piped Multi-Paxos trace that needs two passes, and leaves no temporary files', async () => {
-    const running = startCheck(['-']);
-    running.write(corpusTraceText('rule-promise-covers-slots-broken'));
-    const { code, stdout } = await running.end();
+    const runningCheck = startCheck(['-']);
+    runningCheck.write(corpusTraceText('rule-promise-covers-slots-broken'));
+    const { code, stdout } = await runningCheck.end();
     expect([code, stdout]).toEqual([
       1,
       expect.stringContaining('promise-covers-slots at a2 in slot 1'),

@@ -48,12 +48,12 @@ export async function followTraceFile(
   const results: CheckResult[] = [];
   let currentTrace: LiveTrace | undefined;
   let endedTraces: LiveTrace[] = [];
-  const openLiveTrace: TraceOpener = (context, place) => {
+  const openLiveTrace: TraceOpener = (context, headerLocation) => {
     const { header } = context;
     if (header.order !== 'total')
       throw traceError(
         'UNSUPPORTED',
-        { ...place, field: 'order' },
+        { ...headerLocation, field: 'order' },
         {
           expected: '"total"',
           got: '"per-node"',
@@ -63,7 +63,7 @@ export async function followTraceFile(
     if (currentTrace !== undefined) {
       if (header.id !== undefined && header.id === currentTrace.header.id)
         throw repeatedHeaderError(file, {
-          line: place.line,
+          line: headerLocation.line,
           id: header.id,
           repeats: currentTrace.headerLine,
         });
@@ -71,9 +71,9 @@ export async function followTraceFile(
     }
     const liveTrace: LiveTrace = {
       header,
-      headerLine: place.line,
+      headerLine: headerLocation.line,
       check: new TraceCheck(header, trustOf(options), checkOptionsOf(options), { isLive: true }),
-      lastLine: place.line,
+      lastLine: headerLocation.line,
       mayHaveNewViolation: false,
       reportedFindings: '',
     };
@@ -106,7 +106,10 @@ export async function followTraceFile(
   return currentTrace === undefined ? results : [...results, await resultOf(file, currentTrace)];
 }
 
-/** Reports the trace so far if its violations have changed. */
+/**
+ * Checks the events received so far, and prints the result if its violations differ from the ones
+ * last printed.
+ */
 async function reportNewFindings(
   file: string,
   currentTrace: LiveTrace,
@@ -144,8 +147,8 @@ async function resultOf(
  * Ctrl-C ends the process as usual.
  */
 export function createInterruptSignal(): AbortSignal {
-  const stopSignal = new AbortController();
-  process.once('SIGINT', () => stopSignal.abort());
-  process.stdout.once('error', () => stopSignal.abort());
-  return stopSignal.signal;
+  const abortController = new AbortController();
+  process.once('SIGINT', () => abortController.abort());
+  process.stdout.once('error', () => abortController.abort());
+  return abortController.signal;
 }

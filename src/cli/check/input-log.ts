@@ -11,7 +11,10 @@ export class InputLog {
   private readonly skippedFiles = new Map<string, SkippedFile>();
   private readonly notes = new Map<string, InputNote>();
 
-  /** A later entry for the same file replaces the earlier one. */
+  /**
+   * Records files that were read or skipped, and notes. A new entry for a file replaces the old
+   * one, unless the old one says that a skipped file contains events.
+   */
   add({ read = [], skipped = [], notes = [] }: Partial<InputSummary>): void {
     for (const entry of read) this.readFiles.set(entry.file, entry);
     for (const entry of skipped)
@@ -21,7 +24,7 @@ export class InputLog {
   }
 
   /**
-   * Removes a file that turned out to be unreadable, because it is reported as an error instead.
+   * Removes a file from the list of files read. An unreadable file is reported as an error instead.
    */
   retract(file: string): void {
     this.readFiles.delete(file);

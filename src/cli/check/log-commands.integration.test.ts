@@ -184,7 +184,8 @@ describe.skipIf(!RUN_SLOW_TESTS)('commands on per-node Multi-Paxos logs', () => 
       0,
       '6 events of 11 are left; logs/a1.ndjson:5 breaks promise-covers-slots\n',
     ]);
-    // One prepare stays, because a complete kind without any event would be a blind spot.
+    // One prepare event stays. The header declares prepare events completely logged, and a trace
+    // without any would be reported as lacking evidence.
     expect(
       parseJsonLines(stdout)
         .slice(1)

@@ -12,8 +12,8 @@ type EventWithLogLine = TraceEvent & { 'x-line'?: string };
 
 const MAX_LINE_CHARACTERS = 300;
 /**
- * How much of an unfinished line is carried over to the next chunk. UTF-8 needs at most four bytes
- * per character.
+ * The maximum number of bytes of an unfinished line that are carried over to the next chunk. UTF-8
+ * needs at most four bytes per character.
  */
 const MAX_CARRY_BYTES = 4 * MAX_LINE_CHARACTERS;
 
@@ -44,7 +44,7 @@ async function attachLinesFromFile(
 ): Promise<void> {
   const lastNeededLine = Math.max(...eventsByLine.keys());
   let line = 1;
-  let carry = Buffer.alloc(0);
+  let unfinishedLine = Buffer.alloc(0);
   const attachLines = (bytes: Buffer): void => {
     for (const text of bytes.toString().split('\n')) {
       for (const event of eventsByLine.get(line) ?? [])
@@ -53,9 +53,9 @@ async function attachLinesFromFile(
     }
   };
   for await (const chunk of openLogFile(file).input) {
-    const bytes = Buffer.concat([carry, chunk]);
+    const bytes = Buffer.concat([unfinishedLine, chunk]);
     const end = bytes.lastIndexOf(0x0a);
-    carry = Buffer.from(bytes.subarray(end + 1, end + 1 + MAX_CARRY_BYTES));
+    unfinishedLine = Buffer.from(bytes.subarray(end + 1, end + 1 + MAX_CARRY_BYTES));
     if (end < 0) continue;
     const nextLine = line + countNewlines(bytes, 0, end + 1);
     if ([...eventsByLine.keys()].some((neededLine) => neededLine >= line && neededLine < nextLine))
@@ -63,5 +63,5 @@ async function attachLinesFromFile(
     line = nextLine;
     if (line > lastNeededLine) return;
   }
-  attachLines(carry);
+  attachLines(unfinishedLine);
 }

@@ -32,7 +32,10 @@ function write(files: Readonly<Record<string, string>>): string[] {
   });
 }
 
-/** Returns each node's votes, as ballot/slot, and the causes of its gaps. */
+/**
+ * Returns a list for each node that contains its votes, written as "ballot/slot", and the cause of
+ * each gap in its log.
+ */
 async function eventsOf(paths: readonly string[]): Promise<Record<string, string[]>> {
   const nodes: Record<string, string[]> = {};
   for await (const source of mappedSources(paths, MAP)) {

@@ -49,13 +49,13 @@ export function loadMap(name: string): LogMap {
 }
 
 function readMapFile(file: string): string {
-  const unreadableMapError = (got: string): TraceError =>
+  const unreadableMapError = (problem: string): TraceError =>
     traceError(
       'FILE_NOT_READABLE',
       { file },
       {
         expected: 'a map',
-        got: showText(got),
+        got: showText(problem),
         hint: 'spec/maps.md describes the format; "paxcheck map ceph" shows one that works',
       },
     );

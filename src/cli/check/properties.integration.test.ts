@@ -1,7 +1,8 @@
 /**
- * Properties 4 and 5 of the evidence model; the others are in src/check/evidence/properties.slow.test.ts.
- * Starting the command is slow, so each start checks a whole sample of runs. A failure prints the
- * shortest run that fails.
+ * Property-based tests that the verdict survives log rotation (property 4) and is the same from
+ * every entry point (property 5). The other properties of the evidence model are in
+ * src/check/evidence/properties.slow.test.ts. Starting the CLI is slow, so each start checks a
+ * whole sample of runs. A failure prints the shortest failing run.
  */
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -106,7 +107,10 @@ function checkIncrementally(log: GeneratedLog): Outcome {
   return checker.result();
 }
 
-/** `--follow` reports a violation at once, so this trace shows that it has read all the others. */
+/**
+ * An unsafe trace that is appended last. `--follow` reports its violation at once, which shows that
+ * all earlier traces have been read.
+ */
 const END_MARKER = singleFile({
   id: 'end-marker',
   profile: 'synod',
@@ -152,9 +156,9 @@ describe.each(ORDERS)('every profile in %s order', (order) => {
   });
 
   // `--follow` and `createChecker` need a total order.
-  const callers =
+  const entryPointNames =
     order === 'total' ? 'check, --follow, checkAll and createChecker' : 'check and checkAll';
-  it(`property 5: ${callers} agree on a trace with an event count`, async () => {
+  it(`property 5: ${entryPointNames} agree on a trace with an event count`, async () => {
     const logs = sampleLogs(order).map((log) => ({
       ...log,
       hasEventCount: true,

@@ -25,7 +25,10 @@ const header = (fields: object = {}): object => ({
   ...fields,
 });
 
-/** Returns six events in which two acceptors report no votes and then choose the value. */
+/**
+ * Returns the six events of one ballot, in which two acceptors promise without reporting votes and
+ * then vote for `value`.
+ */
 const choosingEvents = (ballot: number, value: string, acceptors: string[], slot?: number) => [
   { at: 'p1', kind: 'prepare', ballot },
   ...acceptors.map((at) => ({ at, kind: 'promise', ballot, votes: [] })),
@@ -68,8 +71,8 @@ interface CheckOutput {
 }
 
 /**
- * Writes the files, then checks their folder or the named ones. Paths in the result are relative to
- * the folder.
+ * Writes the files into the test folder, then checks the folder, or only the files in `names`.
+ * Paths in the result are relative to the folder.
  */
 async function check(files: Record<string, string | Buffer>, names = ['']): Promise<CheckOutput> {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
@@ -163,12 +166,12 @@ describe('a rotated trace', () => {
     ['with an event count', header({ events: 6 }), FIRST_ROUND],
     ['in per-node order', header({ order: 'per-node' }), withEventIndexes(FIRST_ROUND)],
   ])('conforms wherever a correct run is split: %s', async (_, traceHeader, events) => {
-    for (let split = 0; split <= events.length; split++) {
+    for (let splitIndex = 0; splitIndex <= events.length; splitIndex++) {
       const { code } = await check({
-        'n.log.1': toNdjson(traceHeader, ...events.slice(0, split)),
-        'n.log': toNdjson(...events.slice(split)),
+        'n.log.1': toNdjson(traceHeader, ...events.slice(0, splitIndex)),
+        'n.log': toNdjson(...events.slice(splitIndex)),
       });
-      expect([split, code]).toEqual([split, 0]);
+      expect([splitIndex, code]).toEqual([splitIndex, 0]);
     }
   });
 
@@ -262,7 +265,7 @@ describe('a folder with a correct trace', () => {
   });
 
   it('checks per-node traces and the logs of a built-in map as separate runs', async () => {
-    const ceph = ['a', 'b', 'c', 'd', 'e']
+    const cephLogFiles = ['a', 'b', 'c', 'd', 'e']
       .map((id) => `mon.${id}.log`)
       .map((name): [string, Buffer] => [
         name,
@@ -270,7 +273,7 @@ describe('a folder with a correct trace', () => {
       ]);
     const { lines } = await check({
       'run.ndjson': toNdjson(header({ order: 'per-node' }), ...withEventIndexes(FIRST_ROUND)),
-      ...Object.fromEntries(ceph),
+      ...Object.fromEntries(cephLogFiles),
     });
     expect(lines).toMatchObject([
       { file: 'run.ndjson', verdict: 'conforms' },

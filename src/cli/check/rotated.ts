@@ -1,6 +1,6 @@
 /**
- * A rotated trace is checked as one stream whose lines are numbered throughout. This module
- * translates those numbers back to files and lines, in results and in errors.
+ * The files of a rotated trace are checked as one stream with continuous line numbers. This module
+ * translates those line numbers back to the original files and lines, in results and in errors.
  */
 import type { CheckResult } from '../../check/pipeline.js';
 import type { JoinedSource } from '../../trace/files/joined.js';
@@ -50,7 +50,7 @@ export class LineRelocator {
     return this.segments.has(source);
   }
 
-  readonly place = <Located extends SourcePosition>(place: Located): Located => {
+  readonly place = <Position extends SourcePosition>(place: Position): Position => {
     const segments = this.segments.get(place.file);
     return segments === undefined || place.line === undefined
       ? place

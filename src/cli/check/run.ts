@@ -47,7 +47,7 @@ export const describeSkippedLines = (file: string, lines: number): string =>
 
 /**
  * The warning printed when an input error prevents checking per-node logs. `paxcheck merge` prints
- * it too.
+ * the same warning.
  */
 export const RUNS_NOT_CHECKED_WARNING =
   'paxcheck: the logs of single nodes are not checked: one that was not understood may be a part of their run';
@@ -130,7 +130,8 @@ export class CheckRun {
   }
 
   /**
-   * The final line of JSON output. Its absence tells consumers that the output may be truncated.
+   * The summary object that ends the JSON output. If it is missing, consumers know that the output
+   * may be truncated.
    */
   get summaryJson(): Readonly<Record<string, unknown>> & { readonly inputs: InputSummary } {
     const { shard, strict } = this.task;
@@ -158,22 +159,25 @@ export class CheckRun {
     return this.traceCount + this.runKeys.size;
   }
 
-  /** Adds every source to the input summary, and yields those that have something to check. */
+  /**
+   * Adds every source to the summary of files read and skipped, and yields the sources that contain
+   * something to check.
+   */
   private async *recordSources(sources: AsyncGenerator<CheckSource>): AsyncGenerator<CheckSource> {
-    let map: string | undefined;
+    let mapName: string | undefined;
     for await (const source of sources) {
       if ('kind' in source) {
         if (source.kind === 'inputs') {
           this.inputs.add(source);
-          map = source.read?.find((entry) => entry.as === 'mapped')?.map;
+          mapName = source.read?.find((entry) => entry.as === 'mapped')?.map;
           continue;
         }
         if (source.kind === 'history')
           this.inputs.add({ read: [{ file: source.file, as: 'history' }] });
       } else if ('segments' in source) this.recordJoined(source as JoinedSource);
-      // A stored source that is not a joined trace comes from a map, whose log files are already in
-      // the summary.
-      else if (source.canAlwaysReopen === true) this.mapNameBySource.set(source.file, map);
+      // A source that can always be reopened, and is not a joined rotated trace, was produced by a
+      // map. The log files behind it are already in the input summary.
+      else if (source.canAlwaysReopen === true) this.mapNameBySource.set(source.file, mapName);
       else this.inputs.add({ read: [toReadFileEntry(source.file, 0)] });
       yield source;
     }
@@ -193,7 +197,8 @@ export class CheckRun {
     requestedThreads: number | undefined,
   ): Promise<AsyncGenerator<FileOutcome>> {
     if (requestedThreads === 1) return this.checkInMainThread(allSources);
-    // An explicit thread count is honoured regardless of the file's size.
+    // If the user gave a thread count, share a single file among the threads however small the file
+    // is.
     const { file, sources } = await findShareableFile(
       allSources,
       requestedThreads === undefined ? undefined : 0,
@@ -259,21 +264,24 @@ export class CheckRun {
    */
   private reportRepeatedHeader({ file, repeatedHeader }: FileSummary): void {
     if (repeatedHeader === undefined) return;
-    const place = this.relocator.place({ file, line: repeatedHeader.line });
-    const earlierPlace = this.relocator.place({ file, line: repeatedHeader.repeats });
+    const headerLocation = this.relocator.place({ file, line: repeatedHeader.line });
+    const earlierHeaderLocation = this.relocator.place({ file, line: repeatedHeader.repeats });
     const error = repeatedHeaderError(
-      place.file,
-      { ...repeatedHeader, line: place.line, repeats: earlierPlace.line },
-      earlierPlace.file,
+      headerLocation.file,
+      { ...repeatedHeader, line: headerLocation.line, repeats: earlierHeaderLocation.line },
+      earlierHeaderLocation.file,
     );
     if (repeatedHeader.id !== undefined) this.reportError(error);
     else if (!this.hasNotedRepeatedHeader) {
       this.hasNotedRepeatedHeader = true;
-      const locationPrefix = earlierPlace.file === place.file ? 'line ' : `${earlierPlace.file}:`;
+      const locationPrefix =
+        earlierHeaderLocation.file === headerLocation.file
+          ? 'line '
+          : `${earlierHeaderLocation.file}:`;
       const message =
-        `the header of ${locationPrefix}${earlierPlace.line} is repeated without ` +
+        `the header of ${locationPrefix}${earlierHeaderLocation.line} is repeated without ` +
         'an "id", so what follows is checked as a separate run';
-      this.inputs.add({ notes: [{ ...place, message, hint: error.hint }] });
+      this.inputs.add({ notes: [{ ...headerLocation, message, hint: error.hint }] });
     }
   }
 
@@ -283,8 +291,8 @@ export class CheckRun {
       this.inputs.add({ read: [toReadFileEntry(file, passedOver)] });
   }
 
-  private recordCheckedTrace({ reportFragment, ...counted }: CheckedTrace): void {
-    addToTally(this.tally, counted);
+  private recordCheckedTrace({ reportFragment, ...tallyEntry }: CheckedTrace): void {
+    addToTally(this.tally, tallyEntry);
     if (this.reporter.fragments === null)
       this.reporter.result(this.relocator.result(reportFragment as CheckResult));
     else this.reporter.fragments.add(reportFragment);
@@ -315,18 +323,19 @@ export class CheckRun {
       console.error(RUNS_NOT_CHECKED_WARNING);
       return;
     }
-    for (const group of this.partsByRun()) {
-      const contents = group.map((trace) => ({
+    for (const runLogs of this.partsByRun()) {
+      const partFingerprints = runLogs.map((trace) => ({
         ...this.relocator.place({ file: trace.file, line: trace.headerLine }),
         sha256: this.parts.get(trace)!.content.sha256,
       }));
-      const sha256 = hashOfParts(contents);
-      // A run with an ID was already assigned to this shard while it was being read.
-      if (group[0].header.id === undefined && !isInShard(this.task.shard, sha256)) continue;
-      await this.checkRun(group, {
+      const sha256 = hashOfParts(partFingerprints);
+      // A run without an ID is assigned to a shard here, by the hash of all its logs. Runs with an
+      // ID were already filtered by shard while being read.
+      if (runLogs[0].header.id === undefined && !isInShard(this.task.shard, sha256)) continue;
+      await this.checkRun(runLogs, {
         checker: VERSION,
         sha256,
-        parts: contents.sort((a, b) => (a.sha256 < b.sha256 ? -1 : 1)),
+        parts: partFingerprints.sort((a, b) => (a.sha256 < b.sha256 ? -1 : 1)),
       });
     }
   }
@@ -338,17 +347,17 @@ export class CheckRun {
   private partsByRun(): [Trace, ...Trace[]][] {
     const traces = [...this.parts.keys()];
     const mapNameOf = ({ file }: Trace): string | undefined => this.mapNameBySource.get(file);
-    return [...new Set(traces.map(mapNameOf))].flatMap((map) =>
-      groupParts(traces.filter((trace) => mapNameOf(trace) === map)),
+    return [...new Set(traces.map(mapNameOf))].flatMap((mapName) =>
+      groupParts(traces.filter((trace) => mapNameOf(trace) === mapName)),
     );
   }
 
   private async checkRun(
-    group: readonly [Trace, ...Trace[]],
+    runLogs: readonly [Trace, ...Trace[]],
     identity: TraceIdentity,
   ): Promise<void> {
     try {
-      const logs = group.map((trace) => this.toNodeLog(trace));
+      const logs = runLogs.map((trace) => this.toNodeLog(trace));
       const result = await checkNodeLogs(
         logs,
         trustOf(this.task),

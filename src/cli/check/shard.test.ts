@@ -101,20 +101,20 @@ describe('sharding', () => {
   test.each([1, 3, 7])(
     'checks each trace exactly once across %i shards (10 traces, 30 in slow tests)',
     async (shardCount) => {
-      const unsharded = await outcomesOf(corpus.join(''), null);
+      const unshardedResults = await outcomesOf(corpus.join(''), null);
       const shardOutcomes = await Promise.all(
         shardsOf(shardCount).map((shard) => outcomesOf(corpus.join(''), shard)),
       );
-      expect(checkedFragments(unsharded)).toHaveLength(corpus.length);
+      expect(checkedFragments(unshardedResults)).toHaveLength(corpus.length);
       expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(
-        checkedFragments(unsharded).sort(),
+        checkedFragments(unshardedResults).sort(),
       );
       for (const outcomes of shardOutcomes)
         expect(fileSummaryOf(outcomes)).toMatchObject({
           kind: 'census',
           traceCount: corpus.length,
           runIds: [],
-          hashSum: hashSumOf(unsharded),
+          hashSum: hashSumOf(unshardedResults),
         });
     },
   );
@@ -148,15 +148,15 @@ describe('sharding', () => {
   ])(
     'reports %s once across all shards, and still checks the traces before it',
     async (_name, text) => {
-      const unsharded = await outcomesOf(text, null);
-      expect(inputFailures(unsharded)).toHaveLength(1);
+      const unshardedResults = await outcomesOf(text, null);
+      expect(inputFailures(unshardedResults)).toHaveLength(1);
       for (const shardCount of [1, 2, 5]) {
         const shardOutcomes = await Promise.all(
           shardsOf(shardCount).map((shard) => outcomesOf(text, shard)),
         );
-        expect(shardOutcomes.flatMap(inputFailures)).toEqual(inputFailures(unsharded));
+        expect(shardOutcomes.flatMap(inputFailures)).toEqual(inputFailures(unshardedResults));
         expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(
-          checkedFragments(unsharded).sort(),
+          checkedFragments(unshardedResults).sort(),
         );
       }
     },
@@ -169,11 +169,11 @@ describe('sharding', () => {
   ])(
     'reports a file with %s in every shard, because it cannot be assigned to one',
     async (_name, text) => {
-      const [unsharded, ...shardOutcomes] = await Promise.all(
+      const [unshardedResults, ...shardOutcomes] = await Promise.all(
         [null, ...shardsOf(3)].map(async (shard) => inputFailures(await outcomesOf(text, shard))),
       );
-      expect(unsharded).toHaveLength(1);
-      expect(shardOutcomes).toEqual([unsharded, unsharded, unsharded]);
+      expect(unshardedResults).toHaveLength(1);
+      expect(shardOutcomes).toEqual([unshardedResults, unshardedResults, unshardedResults]);
     },
   );
 
@@ -206,9 +206,9 @@ describe('sharding', () => {
     const text = `${firstTrace.replace(/,"events":\d+/, '')}${padding}${secondTrace}${thirdTrace}`;
     const shardOutcomes = await Promise.all(shardsOf(2).map((shard) => outcomesOf(text, shard)));
     const unshardedOutcomes = await outcomesOf(text, null);
-    const unsharded = checkedFragments(unshardedOutcomes);
-    expect(unsharded).toHaveLength(3);
-    expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(unsharded.sort());
+    const unshardedResults = checkedFragments(unshardedOutcomes);
+    expect(unshardedResults).toHaveLength(3);
+    expect(shardOutcomes.flatMap(checkedFragments).sort()).toEqual(unshardedResults.sort());
     expect(shardOutcomes.map(fileSummaryOf)).toMatchObject([
       { kind: 'census', traceCount: 3, runIds: [], hashSum: hashSumOf(unshardedOutcomes) },
       { kind: 'census', traceCount: 3, runIds: [], hashSum: hashSumOf(unshardedOutcomes) },

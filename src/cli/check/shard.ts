@@ -31,8 +31,8 @@ export function parseShardOption(text: string): Shard {
 export const formatShard = ({ number, shardCount }: Shard): string => `${number}/${shardCount}`;
 
 /**
- * Returns true if the hash belongs to the shard. It uses 48 bits, which fit exactly in a number and
- * far exceed any shard count.
+ * Returns true if the hash belongs to the shard. Only the first 48 bits of the hash are used: they
+ * fit exactly in a JavaScript number, and their range far exceeds any shard count.
  */
 export const isInShard = (shard: Shard | null, sha256: string): boolean =>
   shard === null || parseInt(sha256.slice(0, 12), 16) % shard.shardCount === shard.number - 1;
@@ -59,22 +59,26 @@ export interface ShardInput {
 }
 
 /**
- * Returns the prefix of the input that the shard needs, or null if it needs none. `contents` must
- * be the hasher that the input passes through.
+ * Returns the prefix of the input that contains all traces of the shard, or null if the shard has
+ * none. `traceHasher` must be the hasher that `input` passes through.
  */
 export async function selectShardInput(
   input: AsyncIterable<Uint8Array>,
-  contents: TraceHasher,
+  traceHasher: TraceHasher,
   shard: Shard,
 ): Promise<ShardInput | null> {
   const source = input[Symbol.asyncIterator]();
   const chunks: Uint8Array[] = [];
-  let bytes = 0;
+  let bufferedByteCount = 0;
   try {
-    for (let next = await source.next(); next.done !== true; next = await source.next()) {
-      chunks.push(next.value);
-      bytes += next.value.length;
-      if (bytes > MAX_BUFFERED_BYTES)
+    for (
+      let nextChunk = await source.next();
+      nextChunk.done !== true;
+      nextChunk = await source.next()
+    ) {
+      chunks.push(nextChunk.value);
+      bufferedByteCount += nextChunk.value.length;
+      if (bufferedByteCount > MAX_BUFFERED_BYTES)
         return {
           input: concatChunks(chunks, { [Symbol.asyncIterator]: () => source }),
           lastHeaderLine: Infinity,
@@ -84,10 +88,12 @@ export async function selectShardInput(
     // Still check the data that was read before the error.
     return { input: concatChunks(chunks, failingStream(error)), lastHeaderLine: Infinity };
   }
-  // Input without any trace is passed on, so that the reader reports the error.
-  if (contents.fingerprints.length === 0)
+  // If the input contains no trace, pass all of it on, so that the trace reader reports the error.
+  if (traceHasher.fingerprints.length === 0)
     return { input: concatChunks(chunks), lastHeaderLine: Infinity };
-  const lastTrace = contents.fingerprints.filter((content) => mayBeInShard(shard, content)).at(-1);
+  const lastTrace = traceHasher.fingerprints
+    .filter((fingerprint) => mayBeInShard(shard, fingerprint))
+    .at(-1);
   return lastTrace === undefined
     ? null
     : {
@@ -98,10 +104,10 @@ export async function selectShardInput(
 
 async function* concatChunks(
   chunks: Iterable<Uint8Array>,
-  rest?: AsyncIterable<Uint8Array>,
+  remainingChunks?: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array> {
   yield* chunks;
-  if (rest !== undefined) yield* rest;
+  if (remainingChunks !== undefined) yield* remainingChunks;
 }
 
 // eslint-disable-next-line require-yield
@@ -109,8 +115,8 @@ async function* failingStream(error: unknown): AsyncGenerator<Uint8Array> {
   throw error;
 }
 
-function* takeBytes(chunks: readonly Uint8Array[], bytes: number): Generator<Uint8Array> {
-  let remainingBytes = bytes;
+function* takeBytes(chunks: readonly Uint8Array[], byteCount: number): Generator<Uint8Array> {
+  let remainingBytes = byteCount;
   for (const chunk of chunks) {
     if (remainingBytes <= 0) return;
     yield chunk.subarray(0, remainingBytes);

@@ -41,15 +41,15 @@ export const shrinkCommand = () =>
     .addHelpText('after', EXAMPLES)
     .action(async (files, { line, output }) => {
       if (output !== undefined) assertNotAnInput('--output', output, files);
-      const shrunk = await shrinkFirstViolation(files, line);
-      const text = writeTrace(shrunk.header, shrunk.events);
+      const minimizedTrace = await shrinkFirstViolation(files, line);
+      const text = writeTrace(minimizedTrace.header, minimizedTrace.events);
       if (output === undefined) process.stdout.write(text);
       else saveText(output, text);
       console.error(
-        `${plural(shrunk.events.length, 'event')} of ${shrunk.whole} ` +
-          `${shrunk.events.length === 1 ? 'is' : 'are'} left; ` +
-          `${shrunk.place.file}:${shrunk.place.line} breaks ` +
-          `${shrunk.finding.rule}${describeReducedImpact(shrunk)}`,
+        `${plural(minimizedTrace.events.length, 'event')} of ${minimizedTrace.whole} ` +
+          `${minimizedTrace.events.length === 1 ? 'is' : 'are'} left; ` +
+          `${minimizedTrace.place.file}:${minimizedTrace.place.line} breaks ` +
+          `${minimizedTrace.finding.rule}${describeReducedImpact(minimizedTrace)}`,
       );
     });
 
@@ -93,15 +93,15 @@ async function shrinkFirstViolation(
         if (line !== undefined && trace.headerLine !== line) continue;
         traceCount++;
         if (trace.header.order === 'per-node') nodeLogs.push(trace);
-        const shrunk = trace.header.order === 'total' ? shrink(trace) : null;
-        if (shrunk !== null) return shrunk;
+        const minimizedTrace = trace.header.order === 'total' ? shrink(trace) : null;
+        if (minimizedTrace !== null) return minimizedTrace;
         if (hasDisjointQuorums(trace)) disjointQuorumLocation ??= `${file}:${trace.headerLine}`;
       }
     }
   }
   for (const group of groupParts(nodeLogs)) {
-    const shrunk = shrink((await mergeIntoTotalOrder(group)).trace);
-    if (shrunk !== null) return shrunk;
+    const minimizedTrace = shrink((await mergeIntoTotalOrder(group)).trace);
+    if (minimizedTrace !== null) return minimizedTrace;
   }
   if (traceCount === 0)
     throw new UsageError(

@@ -10,24 +10,34 @@ import type { InputFailure } from './check-file.js';
 import type { HistoryFile } from './histories.js';
 import { MAX_THREADS } from '../terminal/options.js';
 
-/** Entries for the input summary. They contain nothing to check. */
+/**
+ * Files that were read or skipped, to be listed in the report's input summary. This kind of source
+ * contains no events to check.
+ */
 export interface InputEntries extends Partial<InputSummary> {
   readonly kind: 'inputs';
 }
 
 export type CheckSource = TraceSourceFile | InputFailure | HistoryFile | InputEntries;
 
-/** Starting a thread takes about as long as checking this many short files. */
+/**
+ * The number of short files that justifies one more thread. Starting a thread takes about as long
+ * as checking that many files.
+ */
 const FILES_PER_THREAD = 100;
 
-/** The size of a short file. A longer file counts as several when estimating work. */
+/**
+ * The size up to which a file counts as one unit of work when choosing the thread count. A larger
+ * file counts as several units.
+ */
 const SHORT_FILE_BYTES = 2 ** 18;
 
 export const maxUsableThreads = (): number => Math.min(availableParallelism(), MAX_THREADS);
 
 /**
- * Chooses a thread count from the amount of work: one for a single file or little work. The
- * returned `sources` includes those consumed for the estimate.
+ * Chooses a thread count from the estimated amount of work: one thread for a single file or little
+ * work. Estimating consumes some of `sources`, so the result includes a generator that yields all
+ * sources again.
  */
 export async function planThreads(
   sources: AsyncGenerator<CheckSource>,
@@ -36,10 +46,10 @@ export async function planThreads(
   const peekedSources: CheckSource[] = [];
   let estimatedWork = 0;
   while (peekedSources.length < maxThreads || estimatedWork < maxThreads * FILES_PER_THREAD) {
-    const next = await sources.next();
-    if (next.done === true) break;
-    peekedSources.push(next.value);
-    estimatedWork += estimateWork(next.value);
+    const nextSource = await sources.next();
+    if (nextSource.done === true) break;
+    peekedSources.push(nextSource.value);
+    estimatedWork += estimateWork(nextSource.value);
   }
   return {
     threads: Math.max(
@@ -54,16 +64,21 @@ export async function planThreads(
 const PEEKED_BYTES = 2 ** 22;
 
 /**
- * If the only source is a large file with several traces, returns it so that threads can share it.
- * Also returns an equivalent of the consumed `sources`.
+ * If the only source is a large file with several traces, returns that file so that threads can
+ * divide its traces. Peeking consumes some of `sources`, so the result includes a generator that
+ * yields all sources again.
  */
 export async function findShareableFile(
   sources: AsyncGenerator<CheckSource>,
   minBytes = FILES_PER_THREAD * SHORT_FILE_BYTES,
 ): Promise<{ file: TraceSourceFile | null; sources: AsyncGenerator<CheckSource> }> {
   const peekedSources: CheckSource[] = [];
-  for (let next = await sources.next(); next.done !== true; next = await sources.next())
-    if (peekedSources.push(next.value) > 1) break;
+  for (
+    let nextSource = await sources.next();
+    nextSource.done !== true;
+    nextSource = await sources.next()
+  )
+    if (peekedSources.push(nextSource.value) > 1) break;
   const [onlySource] = peekedSources;
   const isSingleLargeFile =
     peekedSources.length === 1 &&
@@ -77,18 +92,18 @@ export async function findShareableFile(
 }
 
 async function hasSeveralTraces(file: string): Promise<boolean> {
-  const contents = new TraceHasher();
-  let bytes = 0;
+  const traceHasher = new TraceHasher();
+  let bytesRead = 0;
   try {
-    for await (const chunk of contents.hashStream(openTrace(file).input)) {
-      bytes += chunk.length;
-      if (contents.fingerprints.length > 0) return true;
-      if (bytes > PEEKED_BYTES) return false;
+    for await (const chunk of traceHasher.hashStream(openTrace(file).input)) {
+      bytesRead += chunk.length;
+      if (traceHasher.fingerprints.length > 0) return true;
+      if (bytesRead > PEEKED_BYTES) return false;
     }
   } catch (error) {
     if (!(error instanceof TraceError)) throw error;
   }
-  return contents.fingerprints.length > 1;
+  return traceHasher.fingerprints.length > 1;
 }
 
 function estimateWork(source: CheckSource): number {
@@ -102,8 +117,8 @@ function estimateWork(source: CheckSource): number {
 
 async function* prependSources(
   peekedSources: readonly CheckSource[],
-  rest: AsyncGenerator<CheckSource>,
+  remainingSources: AsyncGenerator<CheckSource>,
 ): AsyncGenerator<CheckSource> {
   yield* peekedSources;
-  yield* rest;
+  yield* remainingSources;
 }

@@ -12,8 +12,8 @@ export interface Tally {
   /** The number of traces that exercised no rule. They also count as inconclusive. */
   untested: number;
   /**
-   * How many of the untested traces are keys of a keyed input. They do not fail the check if
-   * another key was tested.
+   * The number of traces that exercised no rule and are one key of an input split by key, such as
+   * one register of a client history. They do not fail the check if another trace was tested.
    */
   untestedKeys: number;
   /** The number of traces with a definite violation, whatever its impact. */
@@ -34,12 +34,15 @@ export const emptyTally = (): Tally => ({
   skippedWithEvents: 0,
 });
 
-/** The fields of one result that the tally needs. */
+/** The fields of one check result that are needed to count verdicts. */
 export interface TallyEntry {
   readonly verdict: Verdict;
   readonly isUntested: boolean;
   readonly hasViolation: boolean;
-  /** True for one key of an input that a reader split by key. */
+  /**
+   * True if the trace is one key of an input that was split by key, such as one register of a
+   * client history.
+   */
   readonly isKey: boolean;
 }
 
@@ -58,7 +61,7 @@ export function addToTally(tally: Tally, entry: TallyEntry): void {
 }
 
 export const countTraces = ({ verdicts }: Tally): number =>
-  Object.values(verdicts).reduce((sum, times) => sum + times, 0);
+  Object.values(verdicts).reduce((sum, traceCount) => sum + traceCount, 0);
 
 /**
  * Returns the exit code for a tally. `isComplete` is false if some traces may be missing, in which
@@ -79,12 +82,13 @@ export function exitCodeForTally(
 }
 
 /**
- * Formats the one-line summary. `totalTraces` may exceed the tally if other shards check the rest.
+ * Formats the one-line summary of verdict counts. `totalTraces` exceeds the number of tallied
+ * traces if other shards check the remaining traces.
  */
 export function formatTally(tally: Tally, totalTraces = countTraces(tally)): string {
   const parts = (Object.entries(tally.verdicts) as [Verdict, number][])
-    .filter(([, times]) => times > 0)
-    .map(([verdict, times]) => `${times} ${paintVerdict(verdict)}`);
+    .filter(([, traceCount]) => traceCount > 0)
+    .map(([verdict, traceCount]) => `${traceCount} ${paintVerdict(verdict)}`);
   const { badFiles, untested, skippedWithEvents } = tally;
   if (badFiles > 0) parts.push(`${plural(badFiles, 'file')} not understood`);
   if (untested > 0) parts.push(`${untested} put no rule to the test`);

@@ -18,11 +18,11 @@ const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 let folder = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'check-threads-test-'));
-  for (const [index, stored] of storedTraces()
+  for (const [index, storedTrace] of storedTraces()
     .filter(({ file }) => file.startsWith('accepted/'))
     .slice(0, 20)
     .entries())
-    writeFileSync(join(folder, `${index}.ndjson`), bytesOf(stored));
+    writeFileSync(join(folder, `${index}.ndjson`), bytesOf(storedTrace));
   writeFileSync(join(folder, '11.ndjson'), 'nonsense\n');
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -48,9 +48,9 @@ async function* checkLocally(source: CheckSource): AsyncGenerator<FileOutcome> {
 }
 
 async function collectAll<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const collected: T[] = [];
-  for await (const item of items) collected.push(item);
-  return collected;
+  const collectedItems: T[] = [];
+  for await (const item of items) collectedItems.push(item);
+  return collectedItems;
 }
 
 /**
@@ -98,7 +98,8 @@ describe('checking files in threads', () => {
     const pendingOutcomes = collectAll(
       checkInThreads(traceSources([folder]), task, 2, checkLocally, writeWorkerScript(statement)),
     );
-    // The worker may not have reported earlier files yet, so the error may name one of those.
+    // The worker may fail before it has sent the outcomes of earlier files, so the error may name
+    // an earlier file than 7.ndjson.
     await expect(pendingOutcomes).rejects.toThrow(
       /a thread failed while it checked .*\d\.ndjson, or a file after it/,
     );
@@ -117,7 +118,7 @@ describe('checking files in threads', () => {
       storedTraces()
         .filter(({ file }) => file.endsWith('.ndjson') && !file.includes('per-node'))
         .slice(0, 12)
-        .map((stored) => new TextDecoder().decode(bytesOf(stored)).replace(/\n?$/, '\n'));
+        .map((storedTrace) => new TextDecoder().decode(bytesOf(storedTrace)).replace(/\n?$/, '\n'));
     const TRUNCATED_LINE = '{"at":"a1","kind":"promise"\n';
 
     test.each(

@@ -11,7 +11,7 @@ import type { TraceSourceFile } from '../../trace/files/files.js';
 export interface FileJob {
   readonly id: number;
   readonly file: string;
-  /** Set if several threads share the file's traces. */
+  /** Which of the file's traces this thread checks. Set only if several threads divide one file. */
   readonly share?: ThreadShare;
 }
 
@@ -29,13 +29,13 @@ interface SourceEntry {
 }
 
 /**
- * How many files are queued on a worker besides its current one, so that it never idles. Queued
- * files are delayed if the current one is long.
+ * The maximum number of files queued on a worker besides the file it is checking. A queue keeps the
+ * worker from idling, but queued files wait if the current file is long.
  */
 const MAX_QUEUED_PER_THREAD = 8;
 /**
- * How many files per thread may be in progress or buffered behind the first unfinished one. This
- * bounds memory use.
+ * The maximum number of files per thread that may be in progress or buffered while the earliest
+ * file is unfinished. This limit bounds memory use.
  */
 const MAX_LOOKAHEAD_PER_THREAD = 64;
 
@@ -49,11 +49,11 @@ const WORKER_URL = new URL('./worker.js', import.meta.url);
 export async function* checkInThreads(
   sources: AsyncGenerator<CheckSource>,
   task: CheckTask,
-  threads: number,
+  threadCount: number,
   checkLocally: (source: CheckSource) => AsyncGenerator<FileOutcome>,
   worker = WORKER_URL,
 ): AsyncGenerator<FileOutcome> {
-  const pool = new WorkerPool(task, threads, worker);
+  const pool = new WorkerPool(task, threadCount, worker);
   try {
     let hasMoreSources = true;
     while (hasMoreSources || pool.entries.length > 0) {
@@ -64,8 +64,8 @@ export async function* checkInThreads(
         yield* checkLocally(firstEntry.source);
         firstEntry.isDone = true;
       }
-      // Read the flag before draining the outcomes, so that none can arrive after the entry is
-      // considered finished.
+      // Read `isDone` before draining the outcomes. Otherwise outcomes could arrive after the drain
+      // and be lost when the entry is removed.
       const { isDone } = firstEntry;
       yield* pool.drainOutcomes(firstEntry);
       if (isDone) pool.entries.shift();
@@ -84,10 +84,10 @@ export async function* checkInThreads(
 export async function* checkSharedFile(
   source: TraceSourceFile,
   task: CheckTask,
-  threads: number,
+  threadCount: number,
   worker = WORKER_URL,
 ): AsyncGenerator<FileOutcome> {
-  const pool = new WorkerPool(task, threads, worker);
+  const pool = new WorkerPool(task, threadCount, worker);
   try {
     const shares = pool
       .splitFile(source)
@@ -95,8 +95,8 @@ export async function* checkSharedFile(
     for (;;) {
       for (const { entry, outcomes } of shares)
         for (const outcome of pool.drainOutcomes(entry)) outcomes.push(outcome);
-      // The next outcome in file order is known once every share has an outcome pending or has
-      // finished.
+      // The next outcome in file order is known once every thread has either delivered an outcome
+      // that is not yet yielded, or finished.
       while (
         shares.every(
           ({ entry, outcomes, nextIndex }) => nextIndex < outcomes.length || entry.isDone,
@@ -157,8 +157,8 @@ class WorkerPool {
   private isEnding = false;
   private wake: () => void = () => undefined;
 
-  constructor(task: CheckTask, threads: number, worker: URL) {
-    this.workers = Array.from({ length: threads }, () => ({
+  constructor(task: CheckTask, threadCount: number, worker: URL) {
+    this.workers = Array.from({ length: threadCount }, () => ({
       thread: new Worker(worker, { workerData: task }),
       jobs: new Map<number, SourceEntry>(),
     }));
@@ -182,9 +182,9 @@ class WorkerPool {
 
   /** Queues the next source. Returns false if there are no more. */
   async enqueueNext(sources: AsyncGenerator<CheckSource>): Promise<boolean> {
-    const next = await sources.next();
-    if (next.done === true) return false;
-    const entry = { source: next.value, outcomes: [], isDone: false };
+    const nextSource = await sources.next();
+    if (nextSource.done === true) return false;
+    const entry = { source: nextSource.value, outcomes: [], isDone: false };
     this.entries.push(entry);
     if (canRunInWorker(entry.source)) this.unassignedEntries.push(entry);
     this.assignJobs();
@@ -222,12 +222,12 @@ class WorkerPool {
   }
 
   /**
-   * Waits for a worker message unless the first entry already has outcomes or is done. Throws if a
-   * worker has failed.
+   * Waits for a worker message, unless the earliest queued source already has outcomes or is done.
+   * Throws if a worker has failed.
    */
   async waitForFirstEntry(): Promise<void> {
-    const [first] = this.entries;
-    if (this.failure === null && first?.outcomes.length === 0 && !first.isDone)
+    const [firstEntry] = this.entries;
+    if (this.failure === null && firstEntry?.outcomes.length === 0 && !firstEntry.isDone)
       await new Promise<void>((resolve) => (this.wake = resolve));
     if (this.failure !== null) throw this.failure;
   }

@@ -70,8 +70,8 @@ it('finds traces embedded in a folder of log files, and reports the skipped line
     [join(logs, 'broken.log.1'), 'unsafe'],
     [join(logs, 'kept.log.1'), 'conforms'],
   ]);
-  // The header is on line 2 of the log file. Without the line before it, the violation would be on
-  // line 9.
+  // Line numbers refer to the log file. The violation is on line 9 of the trace, and one unrelated
+  // log line precedes the trace.
   expect(verdicts[0]!.first!.line).toBe(10);
   expect(notes).toEqual([]);
   expect(summary).toMatchObject({

@@ -20,12 +20,12 @@ function runDrive(...args: string[]) {
   return { status, stdout, stderr };
 }
 
-function moduleFile(name: string, deliver: string): string {
+function moduleFile(name: string, deliverBody: string): string {
   const file = join(tempFolder, name);
   writeFileSync(
     file,
     'export function createAcceptor() { return { deliver(message: { kind: ' +
-      `string; ballot: number }) { ${deliver} } }; }\n`,
+      `string; ballot: number }) { ${deliverBody} } }; }\n`,
   );
   return file;
 }
@@ -50,7 +50,7 @@ describe('paxcheck drive', () => {
           'a1: votes for y in ballot 2\n  2. accept(1, x) -> a1: votes for x in ballot 1\n',
       );
       expect(stdout).toContain('consequence: 17 actions break Agreement');
-      // Several shortest runs exist, so either value may be chosen first.
+      // Several counterexamples are equally short, so either value may be chosen first.
       expect(stdout).toMatch(
         /=> ([xy]) is chosen in ballot 2\n[^]*\n {2}17\. .*\n {6}=> (?!\1)[xy] is chosen in ballot 3\n/,
       );

@@ -39,8 +39,8 @@ export interface DriveOutputOptions {
 }
 
 /**
- * Guesses the adapter's file: the module, else the last argument that names a file, else the
- * program.
+ * Guesses the adapter's source file. Returns the `--module` path if given, otherwise the last
+ * command argument that names a file, and otherwise the program name.
  */
 export const adapterFile = (command: readonly string[], module?: string): string =>
   module ??
@@ -85,12 +85,12 @@ export function printDriveOutput(
     print(format === 'json' ? JSON.stringify(report) : text().join('\n'));
     return;
   }
-  const formatted = formatter.report(subject);
-  if (formatted !== '') print(formatted);
+  const formattedReport = formatter.report(subject);
+  if (formattedReport !== '') print(formattedReport);
   finishFormat(formatter);
 }
 
-/** Appends the job summary, if the format has one. */
+/** Appends the GitHub job summary, if the output format produces one. */
 export function finishFormat(format: SubjectFormat | SubjectGithubFormat): void {
   if ('summary' in format) appendSummary(format.summary);
 }
@@ -152,7 +152,7 @@ function findingsOf({
 }: AcceptorReport): SubjectFinding[] {
   const severityOf = (id: string): SubjectFinding['gravity'] =>
     severityRankOf(rules.find((rule) => rule.id === id)?.severity ?? 'deviation');
-  const cases = [symptom, proof, ...others]
+  const ruleFindings = [symptom, proof, ...others]
     .filter((violation) => violation !== undefined)
     .map((violation): SubjectFinding => ({
       id: violation.rule,
@@ -179,7 +179,7 @@ function findingsOf({
     facts: [['because', because]],
   }));
   return [
-    ...cases,
+    ...ruleFindings,
     ...counterexampleFindings,
     ...deviationFindings,
     ...nondeterminismFindings(nondeterministic),

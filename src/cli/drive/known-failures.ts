@@ -63,13 +63,16 @@ export interface KnownFailureMatch {
   readonly report: SubjectReport;
   /** True if there are findings and all of them are known. */
   readonly areAllKnown: boolean;
-  /** Listed rules that were exercised and satisfied, and should be removed from the list. */
+  /**
+   * The rules that are listed as known failures but were exercised without a violation. The user
+   * should remove them from the list.
+   */
   readonly fixedRules: readonly string[];
 }
 
 /**
- * Attaches issue links to known findings. A violated safety property counts as known if every
- * violated rule is known.
+ * Attaches issue links to findings that are listed as known failures. A violated safety property,
+ * such as agreement, counts as a known failure if every violated rule is listed.
  */
 export function applyKnownFailures(
   report: SubjectReport,

@@ -230,8 +230,8 @@ function reportLearnFailure(
 function checkUsage(
   command: readonly string[],
   { module, load }: AcceptorSource,
-  acceptors: number,
-  faulty: number | undefined,
+  acceptorCount: number,
+  faultyCount: number | undefined,
 ): void {
   const givenSources = [
     command.length > 0 ? ['a command'] : [],
@@ -245,10 +245,10 @@ function checkUsage(
     );
   if (givenSources.length > 1)
     throw new UsageError(`${givenSources.join(' and ')} were given`, 'give one of them');
-  if (faulty !== undefined && faulty > acceptors)
+  if (faultyCount !== undefined && faultyCount > acceptorCount)
     throw new UsageError(
-      `--faulty ${faulty} of ${acceptors} acceptors`,
-      `give at most ${acceptors}, or more --acceptors`,
+      `--faulty ${faultyCount} of ${acceptorCount} acceptors`,
+      `give at most ${acceptorCount}, or more --acceptors`,
     );
 }
 

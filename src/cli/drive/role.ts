@@ -73,7 +73,7 @@ function findingsOf({
   consequence,
   nondeterministic,
 }: RoleReport): SubjectFinding[] {
-  const cases = [symptom, proof, ...others]
+  const ruleFindings = [symptom, proof, ...others]
     .filter((violation) => violation !== undefined)
     .map((violation): SubjectFinding => ({
       id: violation.rule,
@@ -101,5 +101,9 @@ function findingsOf({
     first: [...nondeterministic.inputs, ...nondeterministic.first],
     second: nondeterministic.second,
   };
-  return [...cases, ...counterexampleFindings, ...nondeterminismFindings(conflictingAnswers)];
+  return [
+    ...ruleFindings,
+    ...counterexampleFindings,
+    ...nondeterminismFindings(conflictingAnswers),
+  ];
 }

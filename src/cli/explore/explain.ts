@@ -1,6 +1,6 @@
 /**
- * `paxcheck explain`: explains why an invariant holds, and what happens without the rules that it
- * depends on.
+ * `paxcheck explain`: explains why an invariant holds, and what goes wrong when a protocol rule
+ * that it depends on is removed.
  */
 import { Command } from '@commander-js/extra-typings';
 import { PROPERTIES } from '../../../model/properties/invariants.js';
@@ -44,7 +44,7 @@ function listLines(): string[] {
   ]);
 }
 
-/** Searches for the shortest counterexample in a model without the rule, and formats it. */
+/** Model-checks a mutant that violates the given rule, and formats the shortest counterexample. */
 function counterexampleLines(
   { checkedProperties }: TopicExplanation,
   { id, shortestMutant }: SupportingRule,
@@ -91,14 +91,18 @@ export const explainCommand = () =>
     .action((name, options) => {
       process.exitCode = EXIT.conforms;
       if (name === undefined) {
-        const list = listExplainTopics().map(({ name: topicName, kind, sentence }) => ({
+        const topicSummaries = listExplainTopics().map(({ name: topicName, kind, sentence }) => ({
           name: topicName,
           kind,
           sentence,
         }));
         console.log(
           options.json
-            ? JSON.stringify({ format: 'paxcheck-explanations', version: 1, explanations: list })
+            ? JSON.stringify({
+                format: 'paxcheck-explanations',
+                version: 1,
+                explanations: topicSummaries,
+              })
             : listLines().join('\n'),
         );
         return;

@@ -111,13 +111,16 @@ export const modelConfigFor = ({
 });
 
 /**
- * Returns true if one thread finishes within seconds, so that more threads would not repay their
- * start-up and memory-sharing cost.
+ * Returns true if the model is small enough for one thread to explore within seconds. More threads
+ * would then cost more in start-up and memory sharing than they save.
  */
-const isSmall = ({ acceptors, ballots, slots = 1, values }: ModelConfig): boolean =>
+const isSmallModel = ({ acceptors, ballots, slots = 1, values }: ModelConfig): boolean =>
   (acceptors * ballots) ** 2 * (values + 1) ** slots <= 800;
 
-/** Returns the default memory limit in bytes: three quarters of what this process may use. */
+/**
+ * Returns the default memory limit in bytes: three quarters of the memory available to this
+ * process.
+ */
 const defaultMemoryBytes = (): number =>
   Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) * 0.75);
 
@@ -174,29 +177,34 @@ interface SearchLimitOptions {
 
 const secondsSince = (startMs: number): number => Math.round(performance.now() - startMs) / 1000;
 
-/** Runs the model checker within the limits, showing progress on the terminal. */
+/**
+ * Runs the model checker within the given state, time and memory limits, showing progress on the
+ * terminal.
+ */
 export async function runExploration(
-  recipe: ModelConfig,
+  modelConfig: ModelConfig,
   mutant: Mutant | undefined,
   options: SearchLimitOptions,
 ): Promise<ExploreReport> {
   const threads =
-    options.threads ?? (isSmall(recipe) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
+    options.threads ??
+    (isSmallModel(modelConfig) ? 1 : Math.min(availableParallelism(), MAX_THREADS));
   const startMs = performance.now();
   const progressLine = createProgressLine(options.json);
-  const interruption = watchForInterrupt();
+  const interruptWatcher = watchForInterrupt();
   const isPastDeadline = (): boolean =>
     options.maxSeconds !== undefined && performance.now() - startMs > options.maxSeconds * 1000;
   try {
-    const exploration = await exploreConfig(recipe, {
+    const exploration = await exploreConfig(modelConfig, {
       threads,
       ...(options.maxStates !== undefined && { maxStates: options.maxStates }),
       maxBytes: options.memory ?? defaultMemoryBytes(),
-      // With a time limit, avoid the sweep, so that the report can say up to which length all runs
-      // were explored.
+      // With a time limit, disable the engine's sweep mode, which does not visit states in
+      // breadth-first order. The report can then state the length up to which all runs were
+      // explored.
       sweep: options.maxSeconds === undefined,
       interrupted: () =>
-        interruption.wasInterrupted() ? 'interrupt' : isPastDeadline() ? 'time' : null,
+        interruptWatcher.wasInterrupted() ? 'interrupt' : isPastDeadline() ? 'time' : null,
       warn: (message) => console.error(`paxcheck: ${message}`),
       progress: (currentProgress) =>
         progressLine.update(() => formatProgress(currentProgress, performance.now() - startMs)),
@@ -209,14 +217,14 @@ export async function runExploration(
       }),
     });
     return {
-      protocol: buildProtocol(recipe),
+      protocol: buildProtocol(modelConfig),
       mutant,
       exploration,
       threads: exploration.threads,
       seconds: secondsSince(startMs),
     };
   } finally {
-    interruption.dispose();
+    interruptWatcher.dispose();
     progressLine.clear();
   }
 }
@@ -237,17 +245,17 @@ interface RandomOptions {
  * is no partial result worth keeping.
  */
 export function runRandomWalks(
-  recipe: ModelConfig,
+  modelConfig: ModelConfig,
   mutant: Mutant | undefined,
   { random, depth = 100, seed = 1, exhaust, invariant, quorums, maxSeconds, json }: RandomOptions,
 ): WalkReport {
-  const protocol = buildProtocol(recipe);
+  const protocol = buildProtocol(modelConfig);
   const options = { runs: random, depth, seed, exhaust: exhaust === true };
   const startMs = performance.now();
   const progressLine = createProgressLine(json);
   const result = walk(protocol, {
     ...options,
-    properties: propertiesFor(invariant, recipe.protocol),
+    properties: propertiesFor(invariant, modelConfig.protocol),
     interrupted: () =>
       maxSeconds !== undefined && performance.now() - startMs > maxSeconds * 1000 ? 'time' : null,
     progress: ({ walks, steps, distinct }) =>
@@ -261,7 +269,7 @@ export function runRandomWalks(
     mutant,
     options,
     result,
-    window: recipe.window,
+    window: modelConfig.window,
     seconds: secondsSince(startMs),
     ...(quorums !== 'majority' && { quorums }),
   };

@@ -51,8 +51,9 @@ describe('paxcheck explore reports partial results as inconclusive, with exit co
   it.runIf(process.env.PAXCHECK_SLOW).each(['1', '2'])(
     'with %s threads (A=6 B=4 V=2, grid quorums)',
     async (threads) => {
-      // A grid breaks acceptor symmetry, so the counting shortcut does not apply, and no machine
-      // finishes this search in 5 seconds.
+      // Grid quorums break acceptor symmetry, so the engine cannot shorten the search by counting
+      // symmetric states. No computer finishes this search within the 5 seconds before the
+      // interrupt.
       const { code, stdout } = await explore(
         ['-a', '6', '-b', '4', '--quorums', '2x3', '-t', threads, '--json'],
         5000,

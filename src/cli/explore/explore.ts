@@ -214,7 +214,10 @@ type PaxosOptions = Omit<
   'protocol' | 'entries' | 'stamp'
 > & { readonly protocol: ProtocolName };
 
-/** Resolves the protocol and the mutant, and fills in their default bounds. */
+/**
+ * Determines the protocol and the mutant from the options, and fills in default bounds (acceptors,
+ * ballots, slots and values).
+ */
 function resolveModel(options: PaxosOptions): { recipe: ModelConfig; mutant: Mutant | undefined } {
   const protocol = impliedProtocol(options);
   const { profile, defaultAcceptors, defaultBallots } = protocolRowOf(protocol);
@@ -299,8 +302,8 @@ const showInPage = async (trace: string | undefined): Promise<void> =>
   (await import('../terminal/browser.js')).showRunInBrowser('run.ndjson', trace);
 
 /**
- * Checks the `--trace` path up front, so that a bad path fails before a long search instead of
- * after it.
+ * Throws UsageError if the `--trace` file cannot be written. Checking up front makes a bad path
+ * fail before a long search instead of after it.
  */
 function assertWritable(file: string): void {
   try {

@@ -51,17 +51,19 @@ const linesOf = (
 ): Generator<string> => (format === 'dot' ? graphDot : graphNdjson)(graph, { mutant });
 
 /**
- * Calls `fill` with a write function, and replaces the file with the written text when `fill`
- * returns.
+ * Calls `writeContents` with a function that writes text. The file is replaced with that text only
+ * when `writeContents` returns.
  */
-function writeAtomically<T>(file: string, fill: (write: (text: string) => void) => T): T {
+function writeAtomically<T>(file: string, writeContents: (write: (text: string) => void) => T): T {
   const { target, writePath } = withUsageErrors(file, () => resolveOutputPaths(file));
   // Open the file first, so that a bad path fails before the graph is built.
   const descriptor = withUsageErrors(file, () =>
     openSync(writePath, writePath === target ? 'w' : 'wx'),
   );
   try {
-    const result = fill((text) => withUsageErrors(file, () => writeFileSync(descriptor, text)));
+    const result = writeContents((text) =>
+      withUsageErrors(file, () => writeFileSync(descriptor, text)),
+    );
     closeSync(descriptor);
     if (writePath !== target) withUsageErrors(file, () => renameSync(writePath, target));
     return result;

@@ -39,13 +39,13 @@ interface MutantRow {
 
 function exploreMutant(mutant: Mutant, protocol: ProtocolFamily | undefined): MutantRow {
   const bounds = protocolRowOf(protocol).mutantBounds(mutant);
-  const recipe = {
+  const modelConfig = {
     mutant: mutant.id,
     values: 0,
     ...bounds,
     ...(protocol !== undefined && { protocol }),
   };
-  return { mutant, protocol, bounds, exploration: explore(buildProtocol(recipe)) };
+  return { mutant, protocol, bounds, exploration: explore(buildProtocol(modelConfig)) };
 }
 
 /**
@@ -66,12 +66,12 @@ function isAsExpected({ mutant, protocol, exploration }: MutantRow): boolean {
   if (mutant.breaks === 'nothing') return exploration.verdict === 'conforms';
   const isUnsafe =
     (mutant.breaks === 'agreement' || mutant.breaks === 'validity') && knownBounds?.length !== null;
-  const length = exploration.properties.find(
+  const counterexampleLength = exploration.properties.find(
     ({ name }) => name === (knownBounds?.property ?? 'Agreement'),
   )?.run?.transitions.length;
   return isUnsafe
     ? exploration.verdict === 'unsafe' &&
-        (knownBounds === undefined || length === knownBounds.length)
+        (knownBounds === undefined || counterexampleLength === knownBounds.length)
     : exploration.verdict === 'deviates';
 }
 

@@ -7,7 +7,7 @@ import { UsageError } from '../terminal/usage-error.js';
 import type { ProtocolName } from './protocols.js';
 import { impliedProtocol, protocolRowOf } from './protocols.js';
 
-/** The most slots that an exhaustive search can finish. */
+/** The largest number of slots for which an exhaustive search can finish. */
 export const MAX_EXHAUSTIVE_SLOTS = 4;
 
 interface CombinedOptions {
@@ -33,8 +33,8 @@ interface CombinedOptions {
 }
 
 /**
- * Throws UsageError for options that would have no effect, or would make the result weaker than it
- * appears.
+ * Throws UsageError for an option that would have no effect, or that would make the check less
+ * thorough than its report suggests.
  */
 export function rejectConflictingOptions(options: CombinedOptions): void {
   requireOption(
@@ -50,12 +50,12 @@ export function rejectConflictingOptions(options: CombinedOptions): void {
     'it is for random runs: --random <n>; a search is limited by --max-states, --max-seconds or --memory',
   );
   rejectOptionsForProtocol(options);
-  const ignoredByRandom = (
+  const optionsIgnoredByRandom = (
     ['graph', 'checkpoint', 'threads', 'reduce', 'maxStates'] as const
   ).filter((name) => options[name] !== undefined);
-  if (options.random !== undefined && ignoredByRandom.length > 0)
+  if (options.random !== undefined && optionsIgnoredByRandom.length > 0)
     throw new UsageError(
-      `--random does not go together with ${ignoredByRandom.map(flagOf).join(', ')}`,
+      `--random does not go together with ${optionsIgnoredByRandom.map(flagOf).join(', ')}`,
       'random runs are taken one after the other and keep no states; leave out one or the other',
     );
   if (

@@ -1,4 +1,7 @@
-/** The table of protocols that `--protocol` selects: their mutants, default bounds and wording. */
+/**
+ * The table of protocols that `--protocol` selects. For each protocol it holds the mutants, the
+ * default bounds and the phrase used in error messages.
+ */
 import { BALLOTS_OF_FAST_MUTANTS } from '../../../model/mutants/fast-mutants.js';
 import { smallestBounds } from '../../../model/mutants/known-lengths.js';
 import { BALLOTS_OF_LOG_MUTANTS } from '../../../model/mutants/log-mutants.js';
@@ -17,7 +20,9 @@ export const PROTOCOLS_HELP =
   'synod: one decision; multi: a log (Multi-Paxos); reconfiguration: a log that decides about ' +
   'its members; fast: clients propose in ballot 1 (Fast Paxos); register: a value that changes';
 
-/** The size of a model. `paxcheck mutants` prints the fields in the order in which they are set. */
+/**
+ * The size of a model. `paxcheck mutants` prints these numbers in property order, such as 3x3x2.
+ */
 export interface ModelBounds {
   readonly acceptors: number;
   readonly ballots: number;
@@ -30,7 +35,10 @@ interface ProtocolRow {
   readonly profile: ModelProfileId;
   /** The phrase that names the protocol in error messages. */
   readonly phrase: string;
-  /** True if membership changes take effect after `--window` slots. */
+  /**
+   * True if the protocol supports `--window`, the number of slots after which a membership change
+   * takes effect.
+   */
   readonly hasWindow: boolean;
   readonly defaultAcceptors: number;
   /** Returns the default number of ballots, which is enough to expose the mutant's bug. */
@@ -105,17 +113,25 @@ const PROTOCOL_ROWS: Readonly<Record<ProtocolName, ProtocolRow>> = {
   },
 };
 
-/** Returns a protocol's row. The default is single-decree Paxos. */
+/**
+ * Returns the protocol's entry in the protocol table. The default protocol is single-decree Paxos.
+ */
 export const protocolRowOf = (protocol: ProtocolName = 'synod'): ProtocolRow =>
   PROTOCOL_ROWS[protocol];
 
-/** Converts a `--protocol` value for the engine, where single-decree Paxos is undefined. */
+/**
+ * Converts a `--protocol` value to the form that the model checker takes, in which `undefined`
+ * stands for single-decree Paxos.
+ */
 export const toEngineProtocol = <Name extends ProtocolName>(
   name: Name,
 ): Exclude<Name, 'synod'> | undefined =>
   name === 'synod' ? undefined : (name as Exclude<Name, 'synod'>);
 
-/** Returns the protocol to explore. `--slots`, or a mutant of another protocol, implies that protocol. */
+/**
+ * Returns the protocol to explore. If `--protocol` has its default value, `--slots` implies
+ * Multi-Paxos, and a mutant implies the protocol that it belongs to.
+ */
 export function impliedProtocol({
   protocol,
   slots,

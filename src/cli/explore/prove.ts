@@ -108,16 +108,16 @@ export const proveCommand = () =>
           `use "paxcheck explore --mutant ${mutant.id}", or write them into ` +
             'src/prove/system/variants-acceptor.ts or variants-leader.ts',
         );
-      const rule = quorumRuleFor(mutant?.id, options.quorums);
-      const system = systemFor(protocol, mutant?.id, rule);
-      if (options.smt2 !== undefined) writeObligations(system, rule, options.smt2);
+      const quorumRule = quorumRuleFor(mutant?.id, options.quorums);
+      const system = systemFor(protocol, mutant?.id, quorumRule);
+      if (options.smt2 !== undefined) writeObligations(system, quorumRule, options.smt2);
       const solver = await tryLoadSolver();
       if (solver === null) return;
       const timeoutMs = (options.maxSeconds ?? 20) * 1000;
       try {
         process.exitCode = options.mutants
           ? await proveAll(solver, protocol, options.quorums, timeoutMs, options.json)
-          : await proveOne(solver, system, rule, timeoutMs, options.json);
+          : await proveOne(solver, system, quorumRule, timeoutMs, options.json);
       } finally {
         solver.close();
       }
@@ -129,16 +129,19 @@ type ProvedProtocol = System['profile'];
 const SYSTEM_BUILDERS: Readonly<
   Record<
     NonNullable<ProvedProtocol> | 'synod',
-    (mutantId: string | undefined, rule: QuorumRule) => System
+    (mutantId: string | undefined, quorumRule: QuorumRule) => System
   >
 > = {
   synod: systemNamed,
-  multi: (_mutantId, rule) => logSystem(rule),
+  multi: (_mutantId, quorumRule) => logSystem(quorumRule),
   register: registerSystemNamed,
 };
 
-const systemFor = (protocol: ProvedProtocol, id: string | undefined, rule: QuorumRule): System =>
-  SYSTEM_BUILDERS[protocol ?? 'synod'](id, rule);
+const systemFor = (
+  protocol: ProvedProtocol,
+  id: string | undefined,
+  quorumRule: QuorumRule,
+): System => SYSTEM_BUILDERS[protocol ?? 'synod'](id, quorumRule);
 
 /**
  * Loads Z3. If it is not installed, prints an error, sets the "nothing tested" exit code and
@@ -158,15 +161,15 @@ async function tryLoadSolver(): Promise<Solver | null> {
 async function proveOne(
   solver: Solver,
   system: System,
-  rule: QuorumRule,
+  quorumRule: QuorumRule,
   timeoutMs: number,
   json: true | undefined,
 ): Promise<number> {
   const progressLine = createProgressLine(json);
-  const proof = await prove(system, rule, solver, {
+  const proof = await prove(system, quorumRule, solver, {
     milliseconds: timeoutMs,
-    onResult: ({ obligation }, done, total) =>
-      progressLine.update(() => `${done} of ${total}: ${obligation.id}`),
+    onResult: ({ obligation }, completedCount, obligationCount) =>
+      progressLine.update(() => `${completedCount} of ${obligationCount}: ${obligation.id}`),
   });
   progressLine.clear();
   console.log(
@@ -198,11 +201,16 @@ async function proveAll(
   const mutants = mutantsOf(protocol);
   for (const mutant of mutants) {
     progressLine.update(() => `${proofs.length + 1} of ${mutants.length}: ${mutant.id}`);
-    const rule = quorumRuleFor(mutant.id, quorums);
-    const proof = await prove(systemFor(protocol, mutant.id, rule), rule, cachingSolver, {
-      milliseconds: timeoutMs,
-      counterexamples: json ? Infinity : 1,
-    });
+    const quorumRule = quorumRuleFor(mutant.id, quorums);
+    const proof = await prove(
+      systemFor(protocol, mutant.id, quorumRule),
+      quorumRule,
+      cachingSolver,
+      {
+        milliseconds: timeoutMs,
+        counterexamples: json ? Infinity : 1,
+      },
+    );
     proofs.push({ mutant, proof });
     progressLine.clear();
     if (!json) console.log(mutantLine(mutant, proof));
@@ -232,7 +240,7 @@ function mutantLine({ id, title }: Mutant, { results, verdict }: Proof): string 
   return `${id.padEnd(4)} ${paintProof(verdict)}${failedText}: ${title}`;
 }
 
-function writeObligations(system: System, rule: QuorumRule, folder: string): void {
+function writeObligations(system: System, quorumRule: QuorumRule, folder: string): void {
   try {
     mkdirSync(folder, { recursive: true });
   } catch (error) {
@@ -243,6 +251,6 @@ function writeObligations(system: System, rule: QuorumRule, folder: string): voi
   }
   obligationsOf(system).forEach((obligation, index) => {
     const name = `${String(index + 1).padStart(3, '0')}-${obligation.id.replace(/[^A-Za-z0-9]+/g, '-')}.smt2`;
-    saveText(join(folder, name), smtOf(obligation, sortNamesFor(rule, system)));
+    saveText(join(folder, name), smtOf(obligation, sortNamesFor(quorumRule, system)));
   });
 }

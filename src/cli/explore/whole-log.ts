@@ -35,7 +35,8 @@ export interface WholeLogOptions {
 }
 
 /**
- * The default state limit. States are stored as strings here, so this many take about a gigabyte.
+ * The default state limit. The generic model checker stores states as strings, so 2 million states
+ * take about a gigabyte.
  */
 const MAX_STATES = 2_000_000;
 

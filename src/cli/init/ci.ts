@@ -1,6 +1,6 @@
 /**
- * Generates a CI job that runs the starter test: a workflow for GitHub, or a fragment of
- * .gitlab-ci.yml for GitLab.
+ * Generates a CI job that runs the sample test written by `paxcheck init`: a workflow for GitHub,
+ * or a fragment of .gitlab-ci.yml for GitLab.
  */
 import { hasAnyFile, dependenciesOf } from './project.js';
 import type { CiService } from './project.js';
@@ -10,7 +10,7 @@ export interface CiJob {
   /** The project's folder. */
   readonly folder: string;
   readonly relativePath: string;
-  /** The shell commands that run the starter (see `Starter.run`). */
+  /** The shell commands that run the generated sample test (see `Starter.run`). */
   readonly run: readonly string[];
   /** The URL from which npm installs paxcheck. */
   readonly url: string;
@@ -29,7 +29,10 @@ const GITHUB_TOOLS: Readonly<Record<string, (relativePath: string) => string>> =
     "      - uses: actions/setup-java@v5\n        with: { distribution: temurin, java-version: '21' }\n",
 };
 
-/** The Debian packages that each language needs. The Node images are based on Debian. */
+/**
+ * The Debian packages that each language needs in the GitLab job, whose Node Docker image is based
+ * on Debian.
+ */
 const DEBIAN_TOOLS: Readonly<Record<string, string>> = {
   python: 'python3-pytest',
   go: 'golang',
@@ -38,14 +41,14 @@ const DEBIAN_TOOLS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns the job's commands. If paxcheck is a dependency of the project, installing the
- * dependencies provides it.
+ * Returns the shell commands of the CI job. If paxcheck is a dependency of the project, the job
+ * installs the project's dependencies; otherwise it installs paxcheck from `url`.
  */
 function jobCommands({ folder, run, url }: CiJob, ...tools: string[]): string[] {
-  const install = hasAnyFile(folder, ['package-lock.json']) ? 'npm ci' : 'npm install';
+  const installCommand = hasAnyFile(folder, ['package-lock.json']) ? 'npm ci' : 'npm install';
   return [
     ...tools,
-    dependenciesOf(folder).has('paxcheck') ? install : `npm install --no-save "${url}"`,
+    dependenciesOf(folder).has('paxcheck') ? installCommand : `npm install --no-save "${url}"`,
     ...run.map((line) => line.replace(/^paxcheck /, 'npx --no paxcheck ')),
   ];
 }

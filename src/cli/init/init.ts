@@ -90,8 +90,8 @@ interface InitResult {
 const URL_PLACEHOLDER = 'git+<url of the repository of paxcheck>';
 
 /**
- * Writes the starter files that the project lacks. Throws UsageError if the language is neither
- * given nor detectable.
+ * Writes the template files (a sample test or adapter) that the project does not have yet. Throws
+ * UsageError if the language is neither given nor detectable.
  */
 export async function initProject(
   { language: requestedLanguage, what, ci, dir }: InitOptions,
@@ -111,18 +111,18 @@ export async function initProject(
   }));
 
   const { root, relativePath } = repositoryOf(dir);
-  const service = ci ?? detectCiService(root) ?? 'none';
+  const ciService = ci ?? detectCiService(root) ?? 'none';
   const job =
-    service === 'none'
+    ciService === 'none'
       ? ''
-      : CI_JOB_GENERATORS[service]({
+      : CI_JOB_GENERATORS[ciService]({
           language,
           folder: dir,
           relativePath,
           run: starter.run,
           url: packageUrl() ?? URL_PLACEHOLDER,
         });
-  if (service === 'github')
+  if (ciService === 'github')
     files.push({ path: relative('', join(root, '.github/workflows/paxcheck.yml')), text: job });
 
   const writtenPaths = files
@@ -137,14 +137,14 @@ export async function initProject(
     written: writtenPaths,
     kept: existingPaths,
     next: commandsFor(starter, what, dir),
-    ...(service === 'gitlab' && { gitlab: job }),
+    ...(ciService === 'gitlab' && { gitlab: job }),
     ...(job.includes(URL_PLACEHOLDER) && { missesUrl: true }),
   };
 }
 
 /**
- * Detects the project's language. If there are several and the terminal is interactive, it asks the
- * user.
+ * Detects the project's language. If several languages are detected and the terminal is
+ * interactive, asks the user to choose one.
  */
 async function chooseLanguage(
   folder: string,
@@ -176,8 +176,8 @@ async function chooseLanguage(
 async function promptUser(question: string): Promise<string> {
   const terminal = createInterface({ input: process.stdin, output: process.stdout });
   try {
-    // Ctrl-D rejects the question, while Ctrl-C closes the interface and leaves the question
-    // pending forever.
+    // Wait for either outcome: Ctrl-D rejects the `question` promise, while Ctrl-C closes the
+    // readline interface and leaves that promise pending forever.
     const answer = await Promise.race([
       terminal.question(question).catch(() => ''),
       once(terminal, 'close').then(() => ''),
@@ -238,10 +238,10 @@ function withLoader(line: string): string {
   const loaderPaths = ['src', 'dist/src'].map((folder) =>
     packagePath(`${folder}/cli/loader/register.mjs`),
   );
-  const register = loaderPaths.find((path) => existsSync(path)) ?? loaderPaths[0]!;
+  const loaderPath = loaderPaths.find((path) => existsSync(path)) ?? loaderPaths[0]!;
   return runsTypeScript
     ? line
-    : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quotePath(register)} `);
+    : line.replace(/ node (?=\S+\.mts$)/, () => ` node --import ${quotePath(loaderPath)} `);
 }
 
 function printResult({

@@ -1,6 +1,6 @@
 /**
- * The languages that have a starter: how to detect a project in each, which files it gets, and how
- * to run them.
+ * The languages for which `paxcheck init` has a starter (a set of template files). For each
+ * language: how to detect a project, which files to copy, and how to run them.
  */
 import { join } from 'node:path';
 import { hasAnyFile, hasFile, dependenciesOf, testFolder, readProjectFile } from './project.js';
@@ -25,9 +25,12 @@ export interface Starter {
 
 export interface Language {
   readonly isUsedIn: (folder: string) => boolean;
-  /** A weaker test, used only if no language is detected for certain. */
+  /** A less reliable test for the language, used only if `isUsedIn` matches no language. */
   readonly mayBeUsedIn?: (folder: string) => boolean;
-  /** Returns the starter for trace logging. Undefined if the language has none. */
+  /**
+   * Returns the template files for trace logging in this language. The property is absent if the
+   * language has no such template.
+   */
   readonly logs?: (folder: string) => Starter;
   readonly acceptor: Starter;
 }
@@ -37,7 +40,10 @@ const adapterStarter = (file: string, targetPath: string, ...run: string[]): Sta
   run,
 });
 
-/** Returns a starter that puts a logger and its test into the project's test folder. */
+/**
+ * Returns a starter (a set of template files) that copies a trace logger and its test into the
+ * project's test folder.
+ */
 function starterInTestFolder(
   folder: string,
   testFilePattern: RegExp,
@@ -57,7 +63,10 @@ function starterInTestFolder(
   };
 }
 
-/** Returns a starter whose files keep the relative paths that they have in the starter folder. */
+/**
+ * Returns a starter (a set of template files) whose files have the same relative paths in the
+ * project as in the template folder.
+ */
 const starterWithSameLayout = (
   starterName: string,
   files: readonly string[],
@@ -84,7 +93,8 @@ function typescriptStarter(folder: string): Starter {
       ? starter
       : { ...starter, run: ['npm install --save-dev vitest', ...starter.run] };
   }
-  // Jest also picks up the test, but its compilers do not resolve a .js import to a .ts file.
+  // Adapt the Vitest template for Jest. Jest's compilers do not resolve a .js import to a .ts file,
+  // so the extension is dropped.
   return starterInTestFolder(folder, SCRIPT_TEST_PATTERN, 'typescript', files, 'npx jest', (text) =>
     text.replace("'vitest'", "'@jest/globals'").replaceAll("'./paxos-trace.js'", "'./paxos-trace'"),
   );
@@ -221,7 +231,7 @@ export const LANGUAGES: Readonly<Record<string, Language>> = {
   },
 };
 
-/** Returns the languages that have a starter of this kind. */
+/** Returns the languages that have template files of the given kind (`logs` or `acceptor`). */
 export const languagesFor = (kind: StarterKind): string[] =>
   Object.keys(LANGUAGES).filter((name) => LANGUAGES[name]![kind] !== undefined);
 

@@ -31,8 +31,8 @@ export function paxcheckCommandFor(folder: string): { command: string; isInstall
 }
 
 /**
- * Returns the URL from which npm can install paxcheck: the origin of this checkout. Undefined if
- * there is no network origin.
+ * Returns the URL from which npm can install paxcheck, which is the git remote `origin` of this
+ * checkout. Returns undefined if that remote is missing or is not a network URL.
  */
 export function packageUrl(): string | undefined {
   if (!existsSync(packagePath('.git'))) return undefined;

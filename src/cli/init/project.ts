@@ -13,8 +13,11 @@ export function readProjectFile(folder: string, file: string): string | undefine
 export const hasAnyFile = (folder: string, files: readonly string[]): boolean =>
   files.some((file) => existsSync(join(folder, file)));
 
-/** Returns true if a file name matches in the folder or in one of its direct subfolders. */
-export function hasFile(folder: string, name: RegExp): boolean {
+/**
+ * Returns true if the name of a file in the folder, or in one of its direct subfolders, matches the
+ * pattern.
+ */
+export function hasFile(folder: string, namePattern: RegExp): boolean {
   const entries = readdirSync(folder, { withFileTypes: true });
   const subfolders = entries.filter(
     (entry) => entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== 'node_modules',
@@ -22,7 +25,7 @@ export function hasFile(folder: string, name: RegExp): boolean {
   return [
     entries,
     ...subfolders.map((entry) => readdirSync(join(folder, entry.name), { withFileTypes: true })),
-  ].some((files) => files.some((file) => file.isFile() && name.test(file.name)));
+  ].some((files) => files.some((file) => file.isFile() && namePattern.test(file.name)));
 }
 
 /** Returns the names of the dependencies and devDependencies in package.json. */
@@ -40,19 +43,19 @@ export function dependenciesOf(folder: string): ReadonlySet<string> {
 }
 
 /**
- * Returns the folder that holds the project's tests, because the test runner may look nowhere else.
- * Returns '' for the project folder itself.
+ * Returns the subfolder that holds the project's tests, or '' for the project folder itself. A new
+ * test must go there, because the test runner may not look anywhere else.
  */
 export function testFolder(folder: string, testFilePattern: RegExp): string {
   const folders = ['tests', 'test', 'src'].filter((name) =>
     statSync(join(folder, name), { throwIfNoEntry: false })?.isDirectory(),
   );
-  const withTests = folders.find((name) =>
+  const folderWithTests = folders.find((name) =>
     readdirSync(join(folder, name), { recursive: true, encoding: 'utf8' }).some((path) =>
       testFilePattern.test(path),
     ),
   );
-  return withTests ?? folders.find((name) => name !== 'src') ?? '';
+  return folderWithTests ?? folders.find((name) => name !== 'src') ?? '';
 }
 
 /** Returns the root of the enclosing git repository and the folder's path relative to it. */

@@ -33,7 +33,10 @@ function versionOf(name) {
   }
 }
 
-/** TypeScript 7 has no API that ts-node can call. */
+/**
+ * True if ts-node is installed together with TypeScript 5 or 6. TypeScript 7 has no API that
+ * ts-node can call.
+ */
 const hasTsNode =
   versionOf('ts-node') !== undefined && /^[56]\./.test(versionOf('typescript') ?? '');
 

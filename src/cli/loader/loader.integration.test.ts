@@ -6,8 +6,8 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 /**
- * A copy of the loader outside the checkout, because its location determines which compilers it
- * finds.
+ * A temporary folder with a copy of the loader. It is outside the checkout, because the loader's
+ * location determines which compilers it finds.
  */
 let folder: string;
 beforeAll(() => {

@@ -4,7 +4,8 @@
  * separate thread, which register.mjs starts.
  */
 import { createHash } from 'node:crypto';
-// Synchronous reads are faster, and this thread has nothing else to do.
+// Synchronous file reads are faster, and blocking is harmless because the module hooks run in their
+// own thread.
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import process from 'node:process';
@@ -17,7 +18,8 @@ import { compilerKey, createCompiler } from './compiler.mjs';
 let compiler;
 
 /**
- * The compile cache exists only in a checkout. Without it, start-up takes about a second longer.
+ * The folder that caches compiled TypeScript. It exists only in a checkout. Without the cache,
+ * start-up takes about a second longer.
  */
 const CACHE_FOLDER = new URL('../../../node_modules/.cache/paxcheck/', import.meta.url);
 
@@ -38,7 +40,8 @@ export async function resolve(specifier, context, nextResolve) {
       try {
         return await nextResolve(candidate, context);
       } catch {
-        // Rethrow the first error, which names the specifier that the author wrote.
+        // Try the next candidate. If all fail, the original error is rethrown, because it names the
+        // specifier that the author wrote.
       }
     }
     throw error;

@@ -1,11 +1,12 @@
 /**
- * Runs the bundles that .ci/bundle.mjs builds, and caches V8's compiled code for the next run. Node
- * 20 has no compile cache, and the cache in later versions omits lazily compiled functions, which
- * are nearly all of them.
+ * Runs the bundles that .ci/bundle.mjs builds, and caches V8's compiled code for the next run.
+ * Node's own compile cache is not enough: Node 20 has none, and later versions omit lazily compiled
+ * functions, which are nearly all functions.
  */
 import type { Script } from 'node:vm';
 
-// A static import would load every export of these modules, which is slower.
+// Use getBuiltinModule, because a static import would load every export of these modules, which is
+// slower.
 const fs = process.getBuiltinModule('node:fs');
 const vm = process.getBuiltinModule('node:vm');
 
@@ -18,14 +19,14 @@ interface LoadedScript {
 }
 
 /**
- * The cache is rewritten for this many runs, because each may call different functions and the
- * first may only print help.
+ * The number of runs that rewrite the code cache before it is left unchanged. One run is not
+ * enough, because each run may compile different functions and the first may only print help.
  */
 const MAX_CACHE_UPDATES = 3;
 /**
- * A cache file starts with a checksum of the source and the rest of the file, followed by one byte
- * for the run count. The checksum is needed because V8 compares only lengths and executes whatever
- * it is given.
+ * The length of the checksum at the start of a cache file. The checksum covers the script's source
+ * and the rest of the cache file, and is followed by one byte for the run count. It is needed
+ * because V8 validates cached code only by length, and would execute stale or corrupt code.
  */
 const CHECKSUM_BYTES = 4;
 
@@ -44,8 +45,8 @@ export class CachedScriptLoader {
 
   /** Loads the named bundle and returns its exports. */
   load(name: string): unknown {
-    const alreadyLoaded = this.loaded.get(name);
-    if (alreadyLoaded !== undefined) return alreadyLoaded.exports;
+    const loadedScript = this.loaded.get(name);
+    if (loadedScript !== undefined) return loadedScript.exports;
     const url = new URL(name, this.folder);
     const source = fs.readFileSync(url);
     const cacheEntry = this.readCache(name, source);

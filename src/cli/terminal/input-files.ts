@@ -14,7 +14,10 @@ export const openInputFiles = (
 
 const MAX_LISTED_FILES = 20;
 
-/** Lists only the first few skipped files, which is enough to show what kind they are. */
+/**
+ * Prints the first few skipped files to standard error. A few are enough to show the user what kind
+ * of file was skipped.
+ */
 function reportSkippedFiles(files: readonly SkippedFile[]): void {
   for (const { file, reason } of files.slice(0, MAX_LISTED_FILES))
     console.error(`paxcheck: ${toPrintable(file)}: not read: ${reason}`);

@@ -49,10 +49,11 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
 /** Parses a memory size such as `512M` or `4G` into bytes. The default unit is megabytes. */
 export function parseMemorySize(text: string): number {
   const match = /^(\d+(?:\.\d+)?)([kmg]?)b?$/i.exec(text);
-  const amount = match === null ? 0 : Number(match[1]) * BYTES_PER_UNIT[match[2]!.toLowerCase()]!;
-  if (!(amount >= 1) || !Number.isSafeInteger(Math.floor(amount)))
+  const byteCount =
+    match === null ? 0 : Number(match[1]) * BYTES_PER_UNIT[match[2]!.toLowerCase()]!;
+  if (!(byteCount >= 1) || !Number.isSafeInteger(Math.floor(byteCount)))
     throw new InvalidArgumentError('Expected an amount of memory such as 512M or 4G.');
-  return Math.floor(amount);
+  return Math.floor(byteCount);
 }
 
 /**
@@ -63,13 +64,13 @@ export function quorumsFor(text: string, acceptors: number): Quorums {
   if (text === 'majority') return majorities(acceptors);
   const sizes = /^(\d+),(\d+)$/.exec(text);
   if (sizes) {
-    const [q1, q2] = [Number(sizes[1]), Number(sizes[2])];
-    if (q1 < 1 || q2 < 1 || q1 > acceptors || q2 > acceptors)
+    const [phase1Size, phase2Size] = [Number(sizes[1]), Number(sizes[2])];
+    if (phase1Size < 1 || phase2Size < 1 || phase1Size > acceptors || phase2Size > acceptors)
       throw new UsageError(
         `--quorums ${text}: sizes must be from 1 to ${acceptors}, the number of acceptors`,
         'for example: --acceptors 4 --quorums 3,2',
       );
-    return flexible(acceptors, q1, q2);
+    return flexible(acceptors, phase1Size, phase2Size);
   }
   const gridMatch = /^(\d+)x(\d+)$/.exec(text);
   if (gridMatch && Number(gridMatch[1]) * Number(gridMatch[2]) === acceptors)
@@ -98,4 +99,4 @@ export function parseFileName(text: string): string {
 
 /** Returns the flag of a parsed option's property, such as `--max-states` for `maxStates`. */
 export const flagOf = (name: string): string =>
-  `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+  `--${name.replace(/[A-Z]/g, (capitalLetter) => `-${capitalLetter.toLowerCase()}`)}`;

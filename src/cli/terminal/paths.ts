@@ -1,6 +1,7 @@
 /**
- * Changes to the user's folder, so that relative paths work as typed. `npm start` runs in the
- * package's folder and passes the user's in INIT_CWD.
+ * Changes the working directory to the one in which the user typed the command, so that relative
+ * paths work. `npm start` runs in the package's folder and passes the original directory in
+ * INIT_CWD.
  */
 export function goToUserFolder(): void {
   const { INIT_CWD, npm_lifecycle_event: script, npm_package_name: name } = process.env;

@@ -13,8 +13,9 @@ export function print(text: string): void {
 }
 
 /**
- * Redirects all other writes from standard output to standard error, and protects `print` from a
- * module that replaces the output functions. Call this before loading a user module.
+ * Redirects all writes to standard output, except those of `print`, to standard error. Also keeps
+ * `print` working if a user module replaces the output functions. Call this before loading a user
+ * module.
  */
 export function redirectModuleOutput(): void {
   if (originalWrite !== undefined) return;
@@ -36,8 +37,9 @@ export async function printChunks(chunks: Iterable<string>): Promise<void> {
 const isBrokenPipe = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'EPIPE';
 
 /**
- * Ignores a closed pipe, as with `| head -1`, so that the exit code still reflects the verdict. Any
- * other write error loses the report, and exits as inconclusive.
+ * Ignores a closed output pipe, as with `| head -1`, so that the exit code still reflects the
+ * verdict. Any other write error means that the report is lost, so the process exits as
+ * inconclusive.
  */
 export function ignoreBrokenPipes(): void {
   process.stdout.on('error', (error) => {

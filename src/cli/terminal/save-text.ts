@@ -11,8 +11,8 @@ const appendText = (file: string, text: string): void =>
   withUsageErrors(file, () => appendFileSync(file, text));
 
 /**
- * Appends to the step summary when running in GitHub Actions, within the space that earlier
- * commands of the step have left.
+ * Appends to the step summary file when running in GitHub Actions. The text is limited to the bytes
+ * that remain below GitHub's size limit for that file.
  */
 export function appendSummary(formatSummary: (maxBytes: number) => string): void {
   const file = process.env.GITHUB_STEP_SUMMARY;
@@ -42,8 +42,8 @@ export function savePieces(file: string, pieces: Iterable<string>): void {
 const CHUNK_LENGTH = 1 << 20;
 
 /**
- * Joins small pieces into large chunks, because one write per line would take longer than producing
- * the line.
+ * Joins small strings into large chunks for writing, because one write call per line would take
+ * longer than producing the line.
  */
 export function* inChunks(pieces: Iterable<string>): Generator<string> {
   let chunk = '';

@@ -6,16 +6,17 @@ import { mayBeTrace } from '../../trace/files/folder.js';
 import { UsageError } from './usage-error.js';
 
 /**
- * Returns the final path of an output file, with links resolved, and the path to write to: a
- * temporary file beside it, or the target itself for a device or pipe.
+ * Returns two paths for an output file. `target` is the final path, with links resolved.
+ * `writePath` is where to write: a temporary file beside the target, or the target itself if it is
+ * a device or pipe.
  */
 export function resolveOutputPaths(file: string): { target: string; writePath: string } {
-  const exists = existsSync(file);
-  const isDeviceOrPipe = exists && !statSync(file).isFile();
+  const fileExists = existsSync(file);
+  const isDeviceOrPipe = fileExists && !statSync(file).isFile();
   // A pipe has no real path to resolve.
-  const target = exists && !isDeviceOrPipe ? realpathSync(file) : file;
+  const target = fileExists && !isDeviceOrPipe ? realpathSync(file) : file;
   // Check permissions, because renaming would replace even a read-only file.
-  if (exists) accessSync(target, constants.W_OK);
+  if (fileExists) accessSync(target, constants.W_OK);
   return {
     target,
     writePath: isDeviceOrPipe
@@ -38,16 +39,16 @@ export function closeQuietly(descriptor: number): void {
  */
 export function assertNotAnInput(option: string, file: string, inputs: readonly string[]): void {
   if (!existsSync(file)) return;
-  const target = statSync(file);
+  const outputStats = statSync(file);
   const path = realpathSync(file);
   const isInput = inputs.some((input) => {
-    if (input === '-' || !target.isFile() || !existsSync(input)) return false;
+    if (input === '-' || !outputStats.isFile() || !existsSync(input)) return false;
     const { dev, ino, isDirectory } = ((stats) => ({
       dev: stats.dev,
       ino: stats.ino,
       isDirectory: stats.isDirectory(),
     }))(statSync(input));
-    if (!isDirectory) return dev === target.dev && ino === target.ino;
+    if (!isDirectory) return dev === outputStats.dev && ino === outputStats.ino;
     return path.startsWith(`${realpathSync(input)}${sep}`) && mayBeTrace(path);
   });
   if (isInput)

@@ -1,10 +1,10 @@
 /** Reads the package version from package.json, whether running from src/ or dist/. */
 import { existsSync, readFileSync } from 'node:fs';
 
-const candidates = ['../../../package.json', '../../../../package.json'].map(
+const packageJsonCandidates = ['../../../package.json', '../../../../package.json'].map(
   (path) => new URL(path, import.meta.url),
 );
-const packageJsonUrl = candidates.find((url) => existsSync(url));
+const packageJsonUrl = packageJsonCandidates.find((url) => existsSync(url));
 
 export const VERSION: string =
   packageJsonUrl === undefined

@@ -20,7 +20,7 @@ export const MAX_TRACE_BYTES = 64 * 2 ** 20;
 
 export interface EmbeddedTrace {
   readonly name: string;
-  /** The raw contents. The page itself checks whether they are text. */
+  /** The raw bytes of the trace file. The web page checks whether they are valid text. */
   readonly bytes: Buffer;
 }
 
@@ -50,11 +50,11 @@ export function loadTrace(file: string): EmbeddedTrace {
 export async function loadExtractedTrace(file: string): Promise<EmbeddedTrace> {
   const rawFile = loadTrace(file);
   const chunks: Uint8Array[] = [];
-  let bytes = 0;
+  let bytesRead = 0;
   try {
     for await (const chunk of openTrace(file).input) {
-      bytes += chunk.length;
-      if (bytes > MAX_TRACE_BYTES) return rawFile;
+      bytesRead += chunk.length;
+      if (bytesRead > MAX_TRACE_BYTES) return rawFile;
       chunks.push(chunk);
     }
   } catch (error) {

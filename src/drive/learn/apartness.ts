@@ -8,8 +8,8 @@ import type { ObservationCursor, Observations } from '../acceptor/observations.j
 import { answerKey } from '../acceptor/observations.js';
 
 /**
- * Caches witnesses by pair of input sequences. A witness stays valid when more observations are
- * added.
+ * Caches, for each pair of input sequences, a suffix that got different answers after the two. Such
+ * a suffix stays valid when more observations are added.
  */
 const witnessCache = new WeakMap<Observations, Map<string, Map<string, InputWord>>>();
 
@@ -35,9 +35,9 @@ function getOrCreateMap<K, T, V>(
 }
 
 /**
- * Returns an observed suffix that separates the two input sequences, or null if there is none. The
- * suffix was the shortest one when it was first found; later observations may contain a shorter
- * one.
+ * Returns a suffix that was observed after both input sequences and got different answers, or null
+ * if there is none. The suffix was the shortest such suffix when it was first found; later
+ * observations may contain a shorter one.
  */
 export function findWitness(
   observations: Observations,
@@ -55,7 +55,10 @@ export function findWitness(
   return word;
 }
 
-/** Searches both observation subtrees breadth-first for a common suffix with different answers. */
+/**
+ * Searches the observation subtrees below the two input sequences breadth-first, for a common
+ * suffix that got different answers.
+ */
 function searchForWitness(
   observations: Observations,
   firstWord: InputWord,
@@ -75,15 +78,19 @@ function searchForWitness(
     const nextPairs: typeof pairs = [];
     for (const pair of pairs) {
       for (const inputIndex of observations.alphabet.inputs.keys()) {
-        const [a, b] = [
+        const [firstStep, secondStep] = [
           observations.step(pair.firstCursor, inputIndex),
           observations.step(pair.secondCursor, inputIndex),
         ];
-        if (a === null || b === null) continue;
+        if (firstStep === null || secondStep === null) continue;
         const word = [...pair.word, inputIndex];
-        if (a.answer !== b.answer && answerKey(a.answer) !== answerKey(b.answer)) return word;
-        if (a.cursor.node.edges.size > 0 && b.cursor.node.edges.size > 0)
-          nextPairs.push({ firstCursor: a.cursor, secondCursor: b.cursor, word });
+        if (
+          firstStep.answer !== secondStep.answer &&
+          answerKey(firstStep.answer) !== answerKey(secondStep.answer)
+        )
+          return word;
+        if (firstStep.cursor.node.edges.size > 0 && secondStep.cursor.node.edges.size > 0)
+          nextPairs.push({ firstCursor: firstStep.cursor, secondCursor: secondStep.cursor, word });
       }
     }
     pairs = nextPairs;

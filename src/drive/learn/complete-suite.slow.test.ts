@@ -25,7 +25,7 @@ function findDifference(
   const queue: { a: number; b: number; proposals: ProposalCode; word: InputWord }[] = [
     { a: 0, b: 0, proposals: NO_PROPOSALS, word: [] },
   ];
-  const visited = new Set<string>();
+  const visitedKeys = new Set<string>();
   for (const { a, b, proposals, word } of queue) {
     for (const index of allowedInputs) {
       const nextProposals = alphabet.addProposal(proposals, index);
@@ -37,8 +37,8 @@ function findDifference(
       if (answerKey(firstTransition.answer) !== answerKey(secondTransition.answer))
         return [...word, index];
       const key = [firstTransition.to, secondTransition.to, nextProposals].join();
-      if (visited.has(key)) continue;
-      visited.add(key);
+      if (visitedKeys.has(key)) continue;
+      visitedKeys.add(key);
       queue.push({
         a: firstTransition.to,
         b: secondTransition.to,
@@ -72,13 +72,13 @@ interface TransitionChange {
 function mutateMachine(
   machine: Hypothesis,
   duplicatedStates: readonly number[],
-  changes: readonly TransitionChange[],
+  transitionChanges: readonly TransitionChange[],
 ): Hypothesis {
   const states: MachineState[] = [
     ...machine,
     ...duplicatedStates.map((state) => machine[state % machine.length]!),
   ].map(({ access, moves }) => ({ access, moves: new Map(moves) }));
-  for (const { state, input, to, answer } of changes) {
+  for (const { state, input, to, answer } of transitionChanges) {
     const changedState = states[state % states.length]!;
     const move: MealyTransition = changedState.moves.get(input)!;
     const donorTransition = machine[answer % machine.length]!.moves.get(input)!;
@@ -91,7 +91,7 @@ function mutateMachine(
 }
 
 const allInputs = [...alphabet.inputs.keys()];
-const changes = (maxChanges: number) =>
+const arbitraryChanges = (maxChanges: number) =>
   fc.array(
     fc.record({
       state: fc.nat(29),
@@ -103,37 +103,40 @@ const changes = (maxChanges: number) =>
   );
 
 /**
- * Generates random acceptors with extra states, and counts how many differ from the machine and how
- * many of those pass the suite.
+ * Generates random mutations of the machine with extra states. Returns how many of them behave
+ * differently from the machine, and how many of those faulty acceptors still pass the suite.
  */
 function countMissedFaults(
   machine: Hypothesis,
   extraStates: number,
-  k: number,
+  suiteExtraStates: number,
   withoutRestarts: boolean,
   numRuns: number,
 ): { faultyCount: number; missedCount: number } {
-  const suite = generateCompleteSuite(alphabet, machine, { extraStates: k, withoutRestarts });
+  const suite = generateCompleteSuite(alphabet, machine, {
+    extraStates: suiteExtraStates,
+    withoutRestarts,
+  });
   expect(suite.isComplete).toBe(true);
   const allowedInputs = allInputs.filter(
     (index) => !(withoutRestarts && alphabet.isRestart(index)),
   );
-  const count = { faultyCount: 0, missedCount: 0 };
+  const faultCounts = { faultyCount: 0, missedCount: 0 };
   fc.assert(
     fc.property(
       fc.array(fc.nat(29), { minLength: extraStates, maxLength: extraStates }),
-      changes(extraStates + 2),
+      arbitraryChanges(extraStates + 2),
       (duplicatedStates, transitionChanges) => {
         const subject = mutateMachine(machine, duplicatedStates, transitionChanges);
         const word = findDifference(subject, machine, allowedInputs);
         if (word === null) return;
-        count.faultyCount++;
-        if (passesSuite(subject, machine, suite.words)) count.missedCount++;
+        faultCounts.faultyCount++;
+        if (passesSuite(subject, machine, suite.words)) faultCounts.missedCount++;
       },
     ),
     { numRuns, seed: 11 },
   );
-  return count;
+  return faultCounts;
 }
 
 /**
@@ -141,7 +144,7 @@ function countMissedFaults(
  * reaches the end of the chain, where the answer differs.
  */
 function machineWithHiddenFault(depth: number): Hypothesis {
-  const start = 0;
+  const initialState = 0;
   const refusedAccept = alphabet.accept(1, 0);
   const promisedState = runMachine(reference, [alphabet.prepare(3)])!.states.at(-1)!;
   const chain = Array.from({ length: depth }, () => promisedState);
@@ -150,15 +153,15 @@ function machineWithHiddenFault(depth: number): Hypothesis {
     moves: new Map(moves),
   }));
   // After prepare(3), each refused accept(1, x) moves to the next state in the chain. The last
-  // state votes.
+  // state of the chain wrongly votes for it.
   const chainStates = [promisedState, ...chain.map((_, position) => reference.length + position)];
   for (const [position, state] of chainStates.entries()) {
     const move = states[state]!.moves.get(refusedAccept)!;
-    const isLast = position === chainStates.length - 1;
+    const isLastState = position === chainStates.length - 1;
     states[state]!.moves.set(
       refusedAccept,
-      isLast
-        ? { to: state, answer: reference[start]!.moves.get(refusedAccept)!.answer }
+      isLastState
+        ? { to: state, answer: reference[initialState]!.moves.get(refusedAccept)!.answer }
         : { ...move, to: chainStates[position + 1]! },
     );
   }
@@ -168,17 +171,17 @@ function machineWithHiddenFault(depth: number): Hypothesis {
 describe('the complete test suite for n + k states', () => {
   test('has the expected sizes for the reference acceptor (B=3 V=2, restarts)', () => {
     expect(reference.length).toBe(10);
-    const sizes = [0, 1, 2].map((extraStates) =>
+    const suites = [0, 1, 2].map((extraStates) =>
       generateCompleteSuite(alphabet, reference, { extraStates, withoutRestarts: false }),
     );
     expect(
-      sizes.map(({ states, cover, isComplete }) => [states, cover.length, isComplete]),
+      suites.map(({ states, cover, isComplete }) => [states, cover.length, isComplete]),
     ).toEqual([
       [10, 10, true],
       [10, 10, true],
       [10, 10, true],
     ]);
-    expect(sizes.map(({ words }) => words.length)).toEqual([243, 2225, 19103]);
+    expect(suites.map(({ words }) => words.length)).toEqual([243, 2225, 19103]);
   });
 
   test('contains only sequences that a correct cluster can send, and none is a prefix of another', () => {
@@ -197,11 +200,11 @@ describe('the complete test suite for n + k states', () => {
     [2, 2, 60],
   ])(
     'detects every faulty acceptor of n + %i states that the product search detects (suite for k = %i)',
-    (extraStates, k, numRuns) => {
+    (extraStates, suiteExtraStates, numRuns) => {
       const { faultyCount, missedCount } = countMissedFaults(
         reference,
         extraStates,
-        k,
+        suiteExtraStates,
         false,
         numRuns,
       );
@@ -219,20 +222,20 @@ describe('the complete test suite for n + k states', () => {
     const passResults = cover
       .filter((word) => word.length > 0)
       .flatMap((word) => {
-        const [from, correctTarget] = runMachine(reference, word)!.states.slice(-2);
+        const [sourceState, correctTarget] = runMachine(reference, word)!.states.slice(-2);
         return [...reference.keys()]
           .filter((to) => to !== correctTarget)
           .map((to) => {
             const subject = mutateMachine(reference, [], []);
-            const move = subject[from!]!.moves.get(word.at(-1)!)!;
-            subject[from!]!.moves.set(word.at(-1)!, { ...move, to });
+            const move = subject[sourceState!]!.moves.get(word.at(-1)!)!;
+            subject[sourceState!]!.moves.set(word.at(-1)!, { ...move, to });
             return passesSuite(subject, reference, words);
           });
       });
     expect(passResults).toEqual(Array.from({ length: 9 * 9 }, () => false));
   });
 
-  test('covers a state twice if it is reached with incomparable ballot-value bindings (A15)', () => {
+  test('covers a state twice if two sequences reach it with incomparable sets of proposals (mutant A15)', () => {
     const machine = computeMinimalMachine(mutantNamed('A15')!.machine!(0, 3), alphabet);
     const { cover, states } = generateCompleteSuite(alphabet, machine, {
       extraStates: 1,

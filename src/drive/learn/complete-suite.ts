@@ -6,18 +6,19 @@
  * from the other states. The suite therefore has on the order of cover size × inputs^(k + 1) ×
  * identifiers sequences.
  *
- * Why it is complete: suppose the learned machine has n states, the acceptor has at most n + k, and
- * they answer `q w` differently, where q is in the state cover and w is as short as possible. If w
- * has at most k + 1 inputs, the suite contains `q w`. Otherwise, consider the k + 1 acceptor states
- * reached by the first k + 1 prefixes of w. Where the machine is in the same state after two
- * prefixes, the acceptor is not, or the inputs between them could be removed. Each acceptor state
- * also differs from the one that the cover reaches for the same machine state with no more ballots
- * bound to values, or w could start there. Where the machine states differ, the identifiers have
- * separated the acceptor states. With the n states of the cover, the acceptor would have n + k + 1
- * states, a contradiction.
+ * Why it is complete: suppose the learned machine has n states, the acceptor has at most n + k and
+ * passes the suite, and yet they answer `q w` differently. Here q is in the state cover and w is as
+ * short as possible. If w has at most k + 1 inputs, the suite contains `q w`, so w must be longer.
+ * Consider the k + 1 acceptor states reached by the first k + 1 prefixes of w. If two prefixes lead
+ * to the same machine state, they lead to different acceptor states; otherwise the inputs between
+ * them could be removed from w. Each of these acceptor states also differs from the acceptor state
+ * that a cover sequence reaches for the same machine state without binding additional ballots to
+ * values; otherwise a shorter w could start from that cover sequence. If two sequences lead to
+ * different machine states, the identifiers have shown that their acceptor states differ. Together
+ * with the n states of the cover, the acceptor would have n + k + 1 states, a contradiction.
  *
- * complete-suite.slow.test.ts compares the suite with a search of the product machine, on random faulty
- * acceptors.
+ * complete-suite.slow.test.ts compares the suite with a search of the product machine, on random
+ * faulty acceptors.
  */
 import type { Alphabet, ProposalCode, InputWord } from '../acceptor/alphabet.js';
 import { NO_PROPOSALS } from '../acceptor/alphabet.js';
@@ -40,19 +41,20 @@ export interface CompleteSuite extends CompleteSuiteOptions {
   /** The number n of machine states that the sequences reach. */
   readonly states: number;
   /**
-   * The state cover: sequences that reach each state while binding as few ballots to values as
-   * possible.
+   * The state cover: input sequences that together reach every machine state. Each proposes values
+   * in as few ballots as possible, because a ballot's value cannot change later.
    */
   readonly cover: readonly InputWord[];
   /**
-   * False if some pair of states cannot always be separated by inputs from a correct cluster. The
-   * suite then gives no completeness guarantee.
+   * False if, for some pair of states, the inputs that a correct cluster can send do not always
+   * tell the two states apart. The suite then gives no completeness guarantee.
    */
   readonly isComplete: boolean;
 }
 
 /**
- * A machine state, the value bound to each ballot so far, and the input sequence that reached them.
+ * A node of the search: a machine state, the value proposed in each ballot so far, and the input
+ * sequence that reached this state.
  */
 interface SearchNode {
   readonly state: number;
@@ -67,7 +69,7 @@ export function generateCompleteSuite(
   options: CompleteSuiteOptions,
 ): CompleteSuite {
   const allowedInputs = [...alphabet.inputs.keys()].filter(
-    (index) => !(options.withoutRestarts && alphabet.isRestart(index)),
+    (inputIndex) => !(options.withoutRestarts && alphabet.isRestart(inputIndex)),
   );
   const cover = computeStateCover(alphabet, machine, allowedInputs);
   const nodesByWord = new Map(
@@ -93,20 +95,20 @@ export function generateCompleteSuite(
 }
 
 /**
- * Applies one input. Returns null if a correct cluster cannot send it here or the machine has no
- * transition for it.
+ * Returns the search node after one more input. Returns null if a correct cluster cannot send that
+ * input after the earlier ones, or if the machine has no transition for it.
  */
 function applyInput(
   alphabet: Alphabet,
   machine: Hypothesis,
   { state, proposals, word }: SearchNode,
-  index: number,
+  inputIndex: number,
 ): SearchNode | null {
-  const nextProposals = alphabet.addProposal(proposals, index);
-  const transition = machine[state]!.moves.get(index);
+  const nextProposals = alphabet.addProposal(proposals, inputIndex);
+  const transition = machine[state]!.moves.get(inputIndex);
   return nextProposals === null || transition === undefined
     ? null
-    : { state: transition.to, proposals: nextProposals, word: [...word, index] };
+    : { state: transition.to, proposals: nextProposals, word: [...word, inputIndex] };
 }
 
 /** Returns `start` and every search node within `maxInputs` inputs of it. */
@@ -114,14 +116,14 @@ function nodesWithin(
   alphabet: Alphabet,
   machine: Hypothesis,
   allowedInputs: readonly number[],
-  start: SearchNode,
+  startNode: SearchNode,
   maxInputs: number,
 ): SearchNode[] {
-  const reachedNodes = [start];
-  let frontier = [start];
+  const reachedNodes = [startNode];
+  let frontier = [startNode];
   for (let depth = 0; depth < maxInputs; depth++) {
     frontier = frontier.flatMap((node) =>
-      allowedInputs.flatMap((index) => applyInput(alphabet, machine, node, index) ?? []),
+      allowedInputs.flatMap((inputIndex) => applyInput(alphabet, machine, node, inputIndex) ?? []),
     );
     reachedNodes.push(...frontier);
   }
@@ -129,8 +131,9 @@ function nodesWithin(
 }
 
 /**
- * Computes the state cover. For each state it keeps the search nodes with minimal ballot-value
- * bindings: any suffix that is legal in that state is also legal after one of them.
+ * Computes the state cover: input sequences that reach every machine state. For each state it keeps
+ * only the sequences whose set of proposed (ballot, value) pairs is minimal. Any suffix that a
+ * correct cluster can send in that state can also follow one of the kept sequences.
  */
 function computeStateCover(
   alphabet: Alphabet,
@@ -138,21 +141,21 @@ function computeStateCover(
   allowedInputs: readonly number[],
 ): SearchNode[] {
   const nodes: SearchNode[] = [{ state: 0, proposals: NO_PROPOSALS, word: [] }];
-  const visited = new Set(['0/0']);
+  const visitedKeys = new Set(['0/0']);
   for (const node of nodes) {
-    for (const index of allowedInputs) {
-      const next = applyInput(alphabet, machine, node, index);
-      if (next === null || visited.has(`${next.state}/${next.proposals}`)) continue;
-      visited.add(`${next.state}/${next.proposals}`);
-      nodes.push(next);
+    for (const inputIndex of allowedInputs) {
+      const nextNode = applyInput(alphabet, machine, node, inputIndex);
+      if (nextNode === null || visitedKeys.has(`${nextNode.state}/${nextNode.proposals}`)) continue;
+      visitedKeys.add(`${nextNode.state}/${nextNode.proposals}`);
+      nodes.push(nextNode);
     }
   }
   const hasMinimalBindings = ({ state, proposals }: SearchNode): boolean =>
     !nodes.some(
-      (other) =>
-        other.state === state &&
-        other.proposals !== proposals &&
-        alphabet.extends(proposals, other.proposals),
+      (otherNode) =>
+        otherNode.state === state &&
+        otherNode.proposals !== proposals &&
+        alphabet.extends(proposals, otherNode.proposals),
     );
   return nodes.filter(hasMinimalBindings);
 }
@@ -162,10 +165,10 @@ function computeStateCover(
  * sequence also tests its prefixes.
  */
 function removePrefixes(words: readonly InputWord[]): InputWord[] {
-  const sorted = [...new Map(words.map((word) => [`${word.join()},`, word]))].sort(([a], [b]) =>
-    a < b ? -1 : 1,
+  const sortedWords = [...new Map(words.map((word) => [`${word.join()},`, word]))].sort(
+    ([a], [b]) => (a < b ? -1 : 1),
   );
-  return sorted.flatMap(([text, word], position) =>
-    word.length === 0 || sorted[position + 1]?.[0].startsWith(text) === true ? [] : [word],
+  return sortedWords.flatMap(([text, word], position) =>
+    word.length === 0 || sortedWords[position + 1]?.[0].startsWith(text) === true ? [] : [word],
   );
 }

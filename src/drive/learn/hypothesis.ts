@@ -35,12 +35,12 @@ export interface HypothesisOptions {
 }
 
 /**
- * Determines when two input sequences are merged into one state.
- * - `quick`: no existing observation separates them.
- * - `careful`: additional queries, one input deeper, do not separate them either.
- * - `separate`: no observation separates them and they bind the same values to the same ballots.
- *   This creates more states, but every suffix that is legal after one sequence is legal after the
- *   other.
+ * Determines when two input sequences are treated as reaching the same state.
+ * - `quick`: no existing observation tells the sequences apart.
+ * - `careful`: additional queries, one input deeper, do not tell them apart either.
+ * - `separate`: no observation tells them apart, and they propose the same values in the same
+ *   ballots. This creates more states, but every suffix that is legal after one sequence is legal
+ *   after the other.
  */
 export type MergePolicy = 'quick' | 'careful' | 'separate';
 
@@ -53,28 +53,29 @@ class HypothesisBuilder {
   ) {}
 
   /**
-   * Visits every reachable pair of a state and its ballot-value bindings, so that every transition
-   * a correct cluster can trigger is defined. Returns null if a limit is exceeded.
+   * Builds the machine by visiting every reachable combination of a state and the values proposed
+   * in each ballot. This defines every transition that a correct cluster can trigger. Returns null
+   * if the state limit or the query budget is exceeded.
    */
   async build(): Promise<Hypothesis | null> {
     const { alphabet } = this.observations;
     const queue: { state: number; proposals: ProposalCode; word: InputWord }[] = [
       { state: 0, proposals: NO_PROPOSALS, word: [] },
     ];
-    const visited = new Set(['0/0']);
+    const visitedKeys = new Set(['0/0']);
     for (const { state, proposals, word } of queue) {
-      for (const index of alphabet.inputs.keys()) {
-        const nextProposals = alphabet.addProposal(proposals, index);
+      for (const inputIndex of alphabet.inputs.keys()) {
+        const nextProposals = alphabet.addProposal(proposals, inputIndex);
         if (nextProposals === null) continue;
-        const extendedWord = [...word, index];
+        const extendedWord = [...word, inputIndex];
         const transition =
-          this.states[state]!.moves.get(index) ??
-          (await this.defineTransition(state, index, extendedWord, nextProposals));
+          this.states[state]!.moves.get(inputIndex) ??
+          (await this.defineTransition(state, inputIndex, extendedWord, nextProposals));
         if (this.states.length > this.options.maxStates || this.options.isBudgetExhausted())
           return null;
         const key = `${transition.to}/${nextProposals}`;
-        if (!visited.has(key)) {
-          visited.add(key);
+        if (!visitedKeys.has(key)) {
+          visitedKeys.add(key);
           queue.push({ state: transition.to, proposals: nextProposals, word: extendedWord });
         }
       }
@@ -84,19 +85,19 @@ class HypothesisBuilder {
 
   private async defineTransition(
     state: number,
-    index: number,
+    inputIndex: number,
     word: InputWord,
     proposals: ProposalCode,
   ): Promise<MealyTransition> {
     const answers = await this.observations.query(word);
     const transition = { to: await this.identifyState(word, proposals), answer: answers.at(-1)! };
-    this.states[state]!.moves.set(index, transition);
+    this.states[state]!.moves.set(inputIndex, transition);
     return transition;
   }
 
   /**
-   * Returns the state that the sequence leads to, creating a new state if the sequence is apart
-   * from all existing ones.
+   * Returns the machine state that the input sequence leads to. Creates a new state if observations
+   * distinguish the sequence from every existing state.
    */
   private async identifyState(word: InputWord, proposals: ProposalCode): Promise<number> {
     const { alphabet } = this.observations;
@@ -105,21 +106,22 @@ class HypothesisBuilder {
       (state) =>
         !mustMatchBindings || alphabet.proposalsIn(this.states[state]!.access) === proposals,
     );
-    let [candidate] = await this.narrowCandidates(word, eligibleStates);
+    let [candidateState] = await this.narrowCandidates(word, eligibleStates);
     for (
       let needsConfirmation = this.options.mergePolicy === 'careful';
-      needsConfirmation && candidate !== undefined;
+      needsConfirmation && candidateState !== undefined;
     ) {
-      const previousCandidate = candidate;
+      const previousCandidate = candidateState;
       await this.probeSuccessors(word, this.states[previousCandidate]!.access);
-      [candidate] = await this.narrowCandidates(word, eligibleStates);
-      needsConfirmation = candidate !== previousCandidate;
+      [candidateState] = await this.narrowCandidates(word, eligibleStates);
+      needsConfirmation = candidateState !== previousCandidate;
     }
-    return candidate ?? this.states.push({ access: word, moves: new Map() }) - 1;
+    return candidateState ?? this.states.push({ access: word, moves: new Map() }) - 1;
   }
 
   /**
-   * Runs separating queries after the sequence, and returns the states that it may still lead to.
+   * Queries the acceptor with `word` followed by suffixes that distinguish the candidate states.
+   * Returns the states that `word` may still lead to.
    */
   private async narrowCandidates(
     word: InputWord,
@@ -142,17 +144,18 @@ class HypothesisBuilder {
   }
 
   /**
-   * Extends both sequences by each legal input and then by the identifiers of the expected next
-   * state, to expose a difference between them.
+   * Tries to show that `word` and `accessWord` lead to different acceptor states. Queries both
+   * sequences extended by each legal input, and then by each suffix that identifies the expected
+   * next state.
    */
-  private async probeSuccessors(word: InputWord, access: InputWord): Promise<void> {
+  private async probeSuccessors(word: InputWord, accessWord: InputWord): Promise<void> {
     const { observations } = this;
     const isLegal = (sequence: InputWord): boolean =>
       observations.alphabet.proposalsIn(sequence) !== null;
-    for (const index of observations.alphabet.inputs.keys()) {
+    for (const inputIndex of observations.alphabet.inputs.keys()) {
       const [extendedWord, extendedAccess] = [
-        [...word, index],
-        [...access, index],
+        [...word, inputIndex],
+        [...accessWord, inputIndex],
       ];
       if (!isLegal(extendedWord) || !isLegal(extendedAccess)) continue;
       await observations.query(extendedWord);
@@ -167,7 +170,9 @@ class HypothesisBuilder {
     }
   }
 
-  /** Returns the observed suffixes that separate the state from the other states. */
+  /**
+   * Returns the observed input suffixes whose answers distinguish this state from the other states.
+   */
   private identifiers(state: number): InputWord[] {
     const words = this.states.flatMap((otherState, stateNumber) => {
       const separatingSuffix =
@@ -183,9 +188,12 @@ class HypothesisBuilder {
    * Returns a suffix that separates two of the candidate states and is legal after `word`, or null
    * if there is none.
    */
-  private findSeparatingSuffix(candidates: readonly number[], word: InputWord): InputWord | null {
-    for (const firstState of candidates) {
-      for (const secondState of candidates) {
+  private findSeparatingSuffix(
+    candidateStates: readonly number[],
+    word: InputWord,
+  ): InputWord | null {
+    for (const firstState of candidateStates) {
+      for (const secondState of candidateStates) {
         if (secondState <= firstState) continue;
         const separatingSuffix = findWitness(
           this.observations,
@@ -219,7 +227,10 @@ export const buildHypothesis = (
 export const runMachine = (machine: Hypothesis, word: InputWord): MachineRun | null =>
   runMachineFrom(machine, 0, word);
 
-/** The states that a run visits, including the first, and the answer to each input. */
+/**
+ * The result of running an input sequence on a machine: the states visited, including the starting
+ * state, and the answer to each input.
+ */
 export interface MachineRun {
   readonly states: readonly number[];
   readonly answers: readonly AcceptorAnswer[];
@@ -232,8 +243,8 @@ export function runMachineFrom(
 ): MachineRun | null {
   const states = [state];
   const answers: AcceptorAnswer[] = [];
-  for (const index of word) {
-    const transition = machine[states.at(-1)!]!.moves.get(index);
+  for (const inputIndex of word) {
+    const transition = machine[states.at(-1)!]!.moves.get(inputIndex);
     if (transition === undefined) return null;
     states.push(transition.to);
     answers.push(transition.answer);
@@ -257,11 +268,11 @@ export function findDisagreement(
   while (frontier.length > 0) {
     const nextFrontier: typeof frontier = [];
     for (const { node, state, word } of frontier) {
-      for (const [index, edge] of node.edges) {
-        const transition = machine[state]!.moves.get(index);
+      for (const [inputIndex, edge] of node.edges) {
+        const transition = machine[state]!.moves.get(inputIndex);
         if (transition === undefined || answerKey(transition.answer) !== answerKey(edge.answer))
-          return [...word, index];
-        nextFrontier.push({ node: edge.node, state: transition.to, word: [...word, index] });
+          return [...word, inputIndex];
+        nextFrontier.push({ node: edge.node, state: transition.to, word: [...word, inputIndex] });
       }
     }
     frontier = nextFrontier;

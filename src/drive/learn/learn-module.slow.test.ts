@@ -56,9 +56,9 @@ describe('comparing a learned machine with the reference acceptor', () => {
       ['prepare(1)', 'crash and restart', 'prepare(1)'],
     ],
   ])('mutant %s: %s', (id, kind, inputs) => {
-    const [shortest] = findDifferences(alphabet, machineOf(id), true);
-    expect(shortest).toMatchObject({ kind, inputs });
-    expect(shortest!.answers).not.toBe(shortest!.reference);
+    const [shortestDifference] = findDifferences(alphabet, machineOf(id), true);
+    expect(shortestDifference).toMatchObject({ kind, inputs });
+    expect(shortestDifference!.answers).not.toBe(shortestDifference!.reference);
   });
 
   test('reports one sequence per kind of difference, shortest first', () => {
@@ -92,7 +92,7 @@ describe('paxcheck learn: dialect probes', () => {
   test.runIf(process.env.PAXCHECK_SLOW)(
     'distinguishes the reference, an acceptor that repeats promises, and one whose votes do not raise its promise',
     async () => {
-      const [referenceReport, repeatedResult, lowPromiseReport] = await Promise.all(
+      const [referenceReport, secondResult, lowPromiseReport] = await Promise.all(
         ['H9', 'H3', 'H11'].map(
           async (id) => (await learn(mutantModule(id), { maxStates: 1 })).report,
         ),
@@ -106,7 +106,7 @@ describe('paxcheck learn: dialect probes', () => {
         ballots: 'integers',
         restarts: 'by the command crash',
       });
-      expect(traitsById(repeatedResult!)['equal-prepare']).toBe('promised again');
+      expect(traitsById(secondResult!)['equal-prepare']).toBe('promised again');
       expect(traitsById(lowPromiseReport!)['vote-raises-promise']).toBe(
         'promised: a vote does not raise the promise',
       );
@@ -180,8 +180,8 @@ describe('paxcheck learn: verdicts', () => {
     'reports inconclusive when the acceptor does not reproduce the counterexample',
     async () => {
       /**
-       * Returns a module whose first `faultyCount` acceptors are mutant A2 and whose later ones are
-       * correct.
+       * Returns a module whose first `faultyCount` acceptors vote below their promise (mutant A2),
+       * and whose later acceptors are correct.
        */
       const initiallyFaultyModule = (
         faultyCount: number,
@@ -198,8 +198,8 @@ describe('paxcheck learn: verdicts', () => {
           createdCount: () => createdCount,
         };
       };
-      const alwaysFaulty = initiallyFaultyModule(Infinity);
-      const faultyReport = await driveModule(alwaysFaulty.module, 'A2', {
+      const alwaysFaultySubject = initiallyFaultyModule(Infinity);
+      const faultyReport = await driveModule(alwaysFaultySubject.module, 'A2', {
         length: 3,
         extraStates: 0,
       });
@@ -207,7 +207,8 @@ describe('paxcheck learn: verdicts', () => {
         verdict: 'unsafe',
         consequence: { replay: { confirmed: true } },
       });
-      const faultyCount = alwaysFaulty.createdCount() - faultyReport.consequence!.replay!.acceptors;
+      const faultyCount =
+        alwaysFaultySubject.createdCount() - faultyReport.consequence!.replay!.acceptors;
       const switchedReport = await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', {
         length: 3,
         extraStates: 0,
@@ -219,8 +220,8 @@ describe('paxcheck learn: verdicts', () => {
           replay: { confirmed: false, parted: { expected: 'accepted(1, x)', got: 'a refusal' } },
         },
       });
-      // Testing for extra states sends more queries after the switch, and their answers contradict
-      // earlier ones.
+      // With the default `extraStates`, the suite sends more queries after the module has switched
+      // to correct acceptors. Their answers contradict the earlier, faulty answers.
       expect(
         await driveModule(initiallyFaultyModule(faultyCount).module, 'A2', { length: 3 }),
       ).toMatchObject({
@@ -239,11 +240,11 @@ describe('machine files', () => {
     '%s: writing, reading and relearning a machine yields the same machine',
     async (id) => {
       const file = await learnMachineFile(mutantModule(id, { ownStep: 'persist' }));
-      const repeatedResult = await learnMachineFile(
+      const secondResult = await learnMachineFile(
         storedAcceptor(readMachine(formatMachineFile(file))),
       );
-      expect({ ...repeatedResult, implementation: file.implementation }).toEqual(file);
-      expect(repeatedResult.implementation.name).toBe(
+      expect({ ...secondResult, implementation: file.implementation }).toEqual(file);
+      expect(secondResult.implementation.name).toBe(
         `the stored machine of ${file.implementation.name}`,
       );
     },
@@ -254,9 +255,9 @@ describe('machine files', () => {
       formatMachineFile(await learnMachineFile(mutantModule('H9'))),
     ) as MachineFile;
     const corruptedText = (change: (file: MachineFile) => void): string => {
-      const copy = structuredClone(validFile);
-      change(copy);
-      return JSON.stringify(copy);
+      const fileCopy = structuredClone(validFile);
+      change(fileCopy);
+      return JSON.stringify(fileCopy);
     };
     expect(readMachine(JSON.stringify(validFile)).machine).toHaveLength(10);
     const cases: [string, RegExp][] = [

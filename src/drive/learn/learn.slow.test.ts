@@ -58,8 +58,8 @@ function countMinimalStates(
   const states = new Map([[JSON.stringify(machine.initial), machine.initial]]);
   for (const state of states.values()) {
     for (const index of alphabet.inputs.keys()) {
-      const next = applyInput(machine, alphabet, state, index).state;
-      states.set(JSON.stringify(next), next);
+      const nextState = applyInput(machine, alphabet, state, index).state;
+      states.set(JSON.stringify(nextState), nextState);
     }
   }
   let classOf = new Map([...states.keys()].map((key) => [key, '']));
@@ -102,7 +102,7 @@ function findDifference(
       word: [] as number[],
     },
   ];
-  const visited = new Set<string>();
+  const visitedKeys = new Set<string>();
   for (const { a, b, proposals, word } of queue) {
     for (const index of alphabet.inputs.keys()) {
       const nextProposals = alphabet.addProposal(proposals, index);
@@ -114,8 +114,8 @@ function findDifference(
       if (JSON.stringify(firstStep.replies) !== JSON.stringify(secondStep.replies))
         return [...word, index];
       const key = JSON.stringify([firstStep.state, secondStep.state, nextProposals]);
-      if (visited.has(key)) continue;
-      visited.add(key);
+      if (visitedKeys.has(key)) continue;
+      visitedKeys.add(key);
       queue.push({
         a: firstStep.state,
         b: secondStep.state,
@@ -153,7 +153,7 @@ describe('the learned machine', () => {
     },
   );
 
-  // These mutants have the largest machines in their categories.
+  // These mutants were chosen because they have the largest state machines in their bug categories.
   test.each(
     RUN_SLOW_TESTS
       ? ['A1', 'A5', 'A13', 'A24', 'D1', 'D6', 'H1', 'H3', 'H4', 'H8']
@@ -180,7 +180,7 @@ describe('the learned machine', () => {
           [{ kind: 'accepted', ballot: 1, value: 0 }],
         );
       // The 7 inputs are prepare(1), prepare(2), accept(1..2, x..y) and restart.
-      const row = fc.tuple(
+      const arbitraryTransitionRow = fc.tuple(
         ...Array.from({ length: 7 }, (_, input) =>
           fc.record({
             state: fc.nat(2),
@@ -189,35 +189,42 @@ describe('the learned machine', () => {
         ),
       );
       await fc.assert(
-        fc.asyncProperty(fc.array(row, { minLength: 3, maxLength: 3 }), async (table) => {
-          const lookUpStep = (state: unknown, input: number): Step<unknown> =>
-            table[state as number]![input]!;
-          const machine: AcceptorMachine = {
-            initial: 0,
-            prepare: (state, ballot) => lookUpStep(state, ballot - 1),
-            accept: (state, ballot, value) => lookUpStep(state, 2 + (ballot - 1) * 2 + value),
-            restart: (state) => lookUpStep(state, 6).state,
-          };
-          const {
-            machine: learnedMachine,
-            alphabet,
-            review,
-          } = await learnAcceptor(machine, { ballots: 2, walks: { count: 20, length: 12 } });
-          if (review.promises + review.votes === 0) return;
-          expect(learnedMachine).not.toBeNull();
-          // A reply with a higher ballot than the request counts as a refusal, so normalize such
-          // replies before comparing.
-          const normalizedMachine: AcceptorMachine = {
-            ...machine,
-            prepare: (state, ballot) =>
-              normalizeRefusals(machine.prepare(state, ballot), ballot, 'prepare'),
-            accept: (state, ballot, value) =>
-              normalizeRefusals(machine.accept(state, ballot, value), ballot, 'accept'),
-          };
-          expect(
-            findDifference(normalizedMachine, toModelAcceptor(alphabet, learnedMachine!), alphabet),
-          ).toBeNull();
-        }),
+        fc.asyncProperty(
+          fc.array(arbitraryTransitionRow, { minLength: 3, maxLength: 3 }),
+          async (transitionTable) => {
+            const lookUpStep = (state: unknown, input: number): Step<unknown> =>
+              transitionTable[state as number]![input]!;
+            const machine: AcceptorMachine = {
+              initial: 0,
+              prepare: (state, ballot) => lookUpStep(state, ballot - 1),
+              accept: (state, ballot, value) => lookUpStep(state, 2 + (ballot - 1) * 2 + value),
+              restart: (state) => lookUpStep(state, 6).state,
+            };
+            const {
+              machine: learnedMachine,
+              alphabet,
+              review,
+            } = await learnAcceptor(machine, { ballots: 2, walks: { count: 20, length: 12 } });
+            if (review.promises + review.votes === 0) return;
+            expect(learnedMachine).not.toBeNull();
+            // A reply with a higher ballot than the request counts as a refusal, so normalize such
+            // replies before comparing.
+            const normalizedMachine: AcceptorMachine = {
+              ...machine,
+              prepare: (state, ballot) =>
+                normalizeRefusals(machine.prepare(state, ballot), ballot, 'prepare'),
+              accept: (state, ballot, value) =>
+                normalizeRefusals(machine.accept(state, ballot, value), ballot, 'accept'),
+            };
+            expect(
+              findDifference(
+                normalizedMachine,
+                toModelAcceptor(alphabet, learnedMachine!),
+                alphabet,
+              ),
+            ).toBeNull();
+          },
+        ),
         { numRuns: RUN_SLOW_TESTS ? 12 : 3, seed: 7 },
       );
     },
@@ -230,9 +237,9 @@ const normalizeRefusals = (
   requestKind: 'prepare' | 'accept',
 ): Step<unknown> => ({
   ...step,
-  replies: step.replies.map((arbitraryReplies) =>
-    arbitraryReplies.kind === 'nack' || arbitraryReplies.ballot > ballot
+  replies: step.replies.map((reply) =>
+    reply.kind === 'nack' || reply.ballot > ballot
       ? { kind: 'nack', ballot, of: requestKind }
-      : arbitraryReplies,
+      : reply,
   ),
 });

@@ -27,8 +27,8 @@ export interface LearnOptions {
   /** Learning fails if the machine would need more states than this. Default: 400. */
   readonly maxStates?: number;
   /**
-   * Sequences that the machine must agree with in addition to those in the observation tree, which
-   * may store them with renamed values.
+   * Additional input sequences on which the machine must agree with the acceptor. They are checked
+   * separately because the observation tree may store them only with renamed values.
    */
   readonly requiredWords?: readonly InputWord[];
   /** Returns true once the query budget is exhausted. Default: no budget. */
@@ -58,13 +58,14 @@ export async function learnMachine(
     });
     if (machine === null)
       return { failure: isBudgetExhausted() ? 'too many questions' : 'too many states' };
-    const mismatch =
+    const counterexample =
       findDisagreement(observations, machine) ??
       requiredWords.find((word) => !agreesWithObservation(observations, machine, word)) ??
       null;
-    if (mismatch === null) return { machine };
-    await queryCounterexampleSuffixes(observations, machine, mismatch);
-    // New observations may separate states that this round merged, so retry with the same policy.
+    if (counterexample === null) return { machine };
+    await queryCounterexampleSuffixes(observations, machine, counterexample);
+    // The new observations may distinguish states that this round merged, so retry with the same
+    // merge policy.
     if (observations.size > observationCount) continue;
     mergePolicies.shift();
     if (mergePolicies.length === 0) return { failure: 'no machine explains it' };
@@ -90,17 +91,18 @@ export function agreesWithObservation(
 }
 
 /**
- * Runs each suffix of the counterexample after the access sequence of the state where that suffix
- * starts. One of those states must be split (Rivest, Schapire 1993).
+ * Queries the acceptor with each suffix of the counterexample, preceded by the access sequence of
+ * the machine state where that suffix starts. The answers show which of those states must be split
+ * (Rivest, Schapire 1993).
  */
 async function queryCounterexampleSuffixes(
   observations: Observations,
   machine: Hypothesis,
-  mismatch: InputWord,
+  counterexample: InputWord,
 ): Promise<void> {
-  const path = runMachine(machine, mismatch.slice(0, -1));
-  for (const [position, state] of (path?.states ?? []).entries()) {
-    const word = [...machine[state]!.access, ...mismatch.slice(position)];
+  const machineRun = runMachine(machine, counterexample.slice(0, -1));
+  for (const [position, state] of (machineRun?.states ?? []).entries()) {
+    const word = [...machine[state]!.access, ...counterexample.slice(position)];
     if (observations.alphabet.proposalsIn(word) !== null) await observations.query(word);
   }
 }

@@ -13,7 +13,10 @@ import { isSafetyRule } from '../acceptor/review.js';
 export interface MachineCheck {
   /** A shortest violating input sequence for each violated rule. */
   readonly violations: ReadonlyMap<string, InputWord>;
-  /** False if the search stopped before it had visited every reachable node. */
+  /**
+   * False if the search stopped before it had visited every reachable combination of machine state
+   * and message history.
+   */
   readonly isComplete: boolean;
   /** The number of search nodes, each a machine state combined with a message history. */
   readonly nodeCount: number;
@@ -27,17 +30,18 @@ interface SearchNode {
 }
 
 /**
- * Searches breadth-first until a safety rule is violated, `limit` nodes have been found, or the
- * search is complete.
+ * Checks the learned machine against the acceptor rules by breadth-first search. The search stops
+ * when a safety rule is violated, when `maxNodes` search nodes have been found, or when no new
+ * nodes remain.
  */
 export function checkMachine(
   alphabet: Alphabet,
   machine: Hypothesis,
-  limit = 100_000,
+  maxNodes = 100_000,
 ): MachineCheck {
   const violations = new Map<string, InputWord>();
-  // Treat every prepare as already sent, which shrinks the search. Only the harmless rule
-  // promise-has-prepare could notice.
+  // Treat every prepare as already sent, which shrinks the search. This affects only the rule
+  // promise-has-prepare, which is not needed for safety.
   const prepares = Array.from({ length: alphabet.ballots }, (_, index) => index + 1);
   const nodes: SearchNode[] = [
     {
@@ -47,12 +51,13 @@ export function checkMachine(
       word: [],
     },
   ];
-  const visited = new Set<string>();
+  const visitedKeys = new Set<string>();
   for (const { state, proposals, context, word } of nodes) {
     for (const [index, transition] of machine[state]!.moves) {
       const nextProposals = alphabet.addProposal(proposals, index);
       if (nextProposals === null) continue;
-      // No rule depends on nacks or their claims, and keeping them would enlarge the search.
+      // Drop nacks, and the ballots and votes that refusals mention. No rule depends on them, and
+      // keeping them would enlarge the search.
       const stepResult = checkAnswer(
         context,
         alphabet.input(index),
@@ -69,9 +74,10 @@ export function checkMachine(
       if (stepResult.violations.some(({ rule }) => isSafetyRule(rule)))
         return { violations, isComplete: false, nodeCount: nodes.length };
       const key = `${transition.to} ${nextProposals} ${JSON.stringify(stepResult.context.history)}`;
-      if (visited.has(key)) continue;
-      if (nodes.length >= limit) return { violations, isComplete: false, nodeCount: nodes.length };
-      visited.add(key);
+      if (visitedKeys.has(key)) continue;
+      if (nodes.length >= maxNodes)
+        return { violations, isComplete: false, nodeCount: nodes.length };
+      visitedKeys.add(key);
       nodes.push({
         state: transition.to,
         proposals: nextProposals,

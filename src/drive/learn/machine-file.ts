@@ -28,10 +28,10 @@ const toStoredReply = (reply: Reply): StoredReply =>
     ? { kind: 'promise', ballot: reply.ballot, votes: reply.vote === null ? [] : [reply.vote] }
     : reply;
 
-const fromStoredReply = (stored: StoredReply): Reply =>
-  stored.kind === 'promise'
-    ? { kind: 'promise', ballot: stored.ballot, vote: stored.votes[0] ?? null }
-    : stored;
+const fromStoredReply = (storedReply: StoredReply): Reply =>
+  storedReply.kind === 'promise'
+    ? { kind: 'promise', ballot: storedReply.ballot, vote: storedReply.votes[0] ?? null }
+    : storedReply;
 
 /** Converts a learned machine to its file representation. The output is deterministic. */
 export function toMachineFile(
@@ -45,7 +45,8 @@ export function toMachineFile(
       .sort(([a], [b]) => a - b)
       .flatMap(([index, { to, answer }]) => {
         const input = alphabet.input(index);
-        // A machine file covers a single slot, where acceptors receive no `decided` inputs.
+        // Omit `decided` inputs. A machine file describes a single-decree acceptor, which never
+        // receives them.
         return input.kind === 'decided'
           ? []
           : [
@@ -130,10 +131,10 @@ function readTransitions(
   alphabet: Alphabet,
   stateCount: number,
   state: number,
-  stored: readonly StoredMove[],
+  storedMoves: readonly StoredMove[],
 ): Map<number, MealyTransition> {
   const moves = new Map<number, MealyTransition>();
-  for (const [position, { input, to, out, skip }] of stored.entries()) {
+  for (const [position, { input, to, out, skip }] of storedMoves.entries()) {
     const fail = (problem: string): never => {
       throw new MachineFileError(`states[${state}].moves[${position}]: ${problem}`);
     };
@@ -161,7 +162,7 @@ function assertAllTransitionsDefined(alphabet: Alphabet, machine: Hypothesis): v
   const queue: { readonly state: number; readonly proposals: ProposalCode }[] = [
     { state: 0, proposals: NO_PROPOSALS },
   ];
-  const visited = new Set(['0/0']);
+  const visitedKeys = new Set(['0/0']);
   for (const { state, proposals } of queue) {
     for (const index of alphabet.inputs.keys()) {
       const nextProposals = alphabet.addProposal(proposals, index);
@@ -173,8 +174,8 @@ function assertAllTransitionsDefined(alphabet: Alphabet, machine: Hypothesis): v
             `${formatAcceptorInput(alphabet.input(index))}, which a correct cluster ` +
             'can give it there',
         );
-      if (visited.has(`${move.to}/${nextProposals}`)) continue;
-      visited.add(`${move.to}/${nextProposals}`);
+      if (visitedKeys.has(`${move.to}/${nextProposals}`)) continue;
+      visitedKeys.add(`${move.to}/${nextProposals}`);
       queue.push({ state: move.to, proposals: nextProposals });
     }
   }

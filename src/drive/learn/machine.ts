@@ -25,7 +25,8 @@ export function toModelAcceptor(
   return {
     initial: 0,
     prepare: (state, ballot) => applyInput(state, alphabet.prepare(ballot)),
-    // The alphabet has no input for a value that was never sent to the acceptor.
+    // Ignore an accept for a value that was not used in learning, because the learned machine has
+    // no transition for it.
     accept: (state, ballot, value) =>
       value < alphabet.values
         ? applyInput(state, alphabet.accept(ballot, value))

@@ -36,7 +36,10 @@ interface ReachedState {
   readonly access: InputWord;
 }
 
-/** Returns the reachable states in breadth-first order, each with a shortest access sequence. */
+/**
+ * Returns the reachable states in breadth-first order, each with a shortest input sequence that
+ * reaches it.
+ */
 function findReachableStates(
   machine: AcceptorMachine,
   alphabet: Alphabet,
@@ -46,9 +49,9 @@ function findReachableStates(
   ]);
   for (const { state, access } of states.values()) {
     for (const index of alphabet.inputs.keys()) {
-      const next = stepModelAcceptor(machine, alphabet, state, index).state;
-      if (!states.has(JSON.stringify(next)))
-        states.set(JSON.stringify(next), { state: next, access: [...access, index] });
+      const nextState = stepModelAcceptor(machine, alphabet, state, index).state;
+      if (!states.has(JSON.stringify(nextState)))
+        states.set(JSON.stringify(nextState), { state: nextState, access: [...access, index] });
     }
   }
   return states;
@@ -65,32 +68,35 @@ export function computeMinimalMachine(machine: AcceptorMachine, alphabet: Alphab
     inputs.map((index) => stepModelAcceptor(machine, alphabet, state, index)),
   );
   const indexByKey = new Map(states.map(([key], stateIndex) => [key, stateIndex]));
-  const successors = steps.map((row) =>
-    row.map((step) => indexByKey.get(JSON.stringify(step.state))!),
+  const successorsByState = steps.map((stateRow) =>
+    stateRow.map((step) => indexByKey.get(JSON.stringify(step.state))!),
   );
-  let classes = states.map(() => 0);
+  let classByState = states.map(() => 0);
   for (let classCount = 0; ;) {
     const classBySignature = new Map<string, number>();
-    const refinedClasses = successors.map((row, stateIndex) => {
+    const refinedClasses = successorsByState.map((stateRow, stateIndex) => {
       const signature = JSON.stringify([
-        classes[stateIndex],
-        row.map((next, input) => [steps[stateIndex]![input]!.replies, classes[next]]),
+        classByState[stateIndex],
+        stateRow.map((nextState, input) => [
+          steps[stateIndex]![input]!.replies,
+          classByState[nextState],
+        ]),
       ]);
       if (!classBySignature.has(signature)) classBySignature.set(signature, classBySignature.size);
       return classBySignature.get(signature)!;
     });
-    classes = refinedClasses;
+    classByState = refinedClasses;
     if (classBySignature.size === classCount) break;
     classCount = classBySignature.size;
   }
-  return [...new Set(classes)].map((classId) => {
-    const stateIndex = classes.indexOf(classId);
+  return [...new Set(classByState)].map((classId) => {
+    const stateIndex = classByState.indexOf(classId);
     const moves = inputs.map(
       (index) =>
         [
           index,
           {
-            to: classes[successors[stateIndex]![index]!]!,
+            to: classByState[successorsByState[stateIndex]![index]!]!,
             answer: { replies: steps[stateIndex]![index]!.replies, mentions: [] },
           },
         ] as const,

@@ -14,7 +14,10 @@ import { stepModelAcceptor } from './minimal-machine.js';
 import { formatAcceptorInput, formatAcceptorReplies } from '../acceptor/format.js';
 
 export interface ReferenceDifference {
-  /** A short description. Sequences that differ from the reference in the same way share it. */
+  /**
+   * A short description of the difference. Input sequences that show the same kind of difference
+   * from the reference acceptor have the same description.
+   */
   readonly kind: string;
   readonly inputs: readonly string[];
   /** The learned machine's answer to the last input. */
@@ -48,11 +51,11 @@ function classifyReaction({
 function describeDifferenceKind(
   input: Input,
   answer: AcceptorAnswer,
-  expected: readonly Reply[],
+  expectedReplies: readonly Reply[],
 ): string {
   const [actualReaction, expectedReaction] = [
     classifyReaction(answer),
-    classifyReaction({ replies: expected }),
+    classifyReaction({ replies: expectedReplies }),
   ];
   const inputName =
     input.kind === 'restart'
@@ -94,15 +97,15 @@ export function findDifferences(
   const queue: ProductState[] = [
     { state: 0, reference: reference.initial, proposals: NO_PROPOSALS, word: [] },
   ];
-  const visited = new Set<string>();
-  for (const current of queue) {
-    for (const [index, { to, answer }] of [...machine[current.state]!.moves].sort(
+  const visitedKeys = new Set<string>();
+  for (const productState of queue) {
+    for (const [index, { to, answer }] of [...machine[productState.state]!.moves].sort(
       ([a], [b]) => a - b,
     )) {
-      const proposals = alphabet.addProposal(current.proposals, index);
+      const proposals = alphabet.addProposal(productState.proposals, index);
       if (proposals === null) continue;
-      const step = stepModelAcceptor(reference, alphabet, current.reference, index);
-      const word = [...current.word, index];
+      const step = stepModelAcceptor(reference, alphabet, productState.reference, index);
+      const word = [...productState.word, index];
       if (
         answer.skipped !== undefined ||
         JSON.stringify(withoutNacks(answer.replies)) !== JSON.stringify(withoutNacks(step.replies))
@@ -121,8 +124,8 @@ export function findDifferences(
         continue;
       }
       const key = JSON.stringify([to, step.state, proposals]);
-      if (visited.has(key)) continue;
-      visited.add(key);
+      if (visitedKeys.has(key)) continue;
+      visitedKeys.add(key);
       queue.push({ state: to, reference: step.state, proposals, word });
     }
   }

@@ -21,8 +21,8 @@ const answersKey = (machine: Hypothesis, state: number, word: InputWord): string
   runMachineFrom(machine, state, word)?.answers.map(answerKey).join() ?? null;
 
 /**
- * Returns the shortest sequence of allowed inputs that is legal in both states and gets different
- * answers, or null if there is none.
+ * Returns the shortest sequence of allowed inputs that a correct cluster can send in both states
+ * and that the two states answer differently. Returns null if there is none.
  */
 function findSeparatingWord(
   alphabet: Alphabet,
@@ -32,7 +32,7 @@ function findSeparatingWord(
   secondState: StateWithBindings,
 ): InputWord | null {
   const queue = [{ a: firstState, b: secondState, word: [] as InputWord }];
-  const visited = new Set<string>();
+  const visitedKeys = new Set<string>();
   for (const { a, b, word } of queue) {
     for (const index of allowedInputs) {
       const [leftTransition, rightTransition] = [
@@ -49,8 +49,8 @@ function findSeparatingWord(
       if (answerKey(leftTransition.answer) !== answerKey(rightTransition.answer))
         return extendedWord;
       const key = `${leftTransition.to} ${rightTransition.to} ${leftProposals} ${rightProposals}`;
-      if (leftTransition.to === rightTransition.to || visited.has(key)) continue;
-      visited.add(key);
+      if (leftTransition.to === rightTransition.to || visitedKeys.has(key)) continue;
+      visitedKeys.add(key);
       queue.push({
         a: { state: leftTransition.to, proposals: leftProposals },
         b: { state: rightTransition.to, proposals: rightProposals },
@@ -62,18 +62,22 @@ function findSeparatingWord(
 }
 
 /**
- * Holds the separating suffixes of a machine's states, for the ballot-value bindings with which the
- * test suite reaches them.
+ * Holds, for each state of a machine, input suffixes that distinguish it from the other states.
+ * Which suffixes are legal depends on the values already proposed in each ballot, so they are
+ * chosen for each way in which the test suite reaches the state.
  */
 export class StateIdentifiers {
   /**
-   * True if every pair of different states can be separated, under all of their ballot-value
-   * bindings.
+   * True if every two different states can be distinguished by a legal suffix, whatever values were
+   * proposed on the way to them.
    */
   isComplete = true;
   private readonly wordsByPair = new Map<string, readonly InputWord[]>();
   private readonly bindingsByState = new Map<number, ReadonlySet<ProposalCode>>();
-  /** Caches all identifiers of a state, which is reached many times with different bindings. */
+  /**
+   * Caches the distinguishing suffixes of each state, because the suite reaches a state many times
+   * with different proposed values.
+   */
   private readonly wordsByState = new Map<number, readonly InputWord[]>();
 
   constructor(
@@ -104,8 +108,8 @@ export class StateIdentifiers {
   }
 
   /**
-   * Returns the state's identifiers that a correct cluster can send under these ballot-value
-   * bindings.
+   * Returns the state's distinguishing suffixes that a correct cluster can still send, given the
+   * values already proposed in each ballot.
    */
   forState(state: number, proposals: ProposalCode): InputWord[] {
     const words = this.wordsByState.get(state) ?? this.collectIdentifiers(state);
@@ -134,8 +138,9 @@ export class StateIdentifiers {
   }
 
   /**
-   * Greedily collects a small set of sequences without accepts that separates every pair such
-   * sequences can separate. They bind no values, so they are legal everywhere.
+   * Greedily collects a small set of accept-free input sequences that distinguishes as many state
+   * pairs as accept-free sequences can. These sequences propose no values, so they are legal after
+   * any prefix.
    */
   private findAcceptFreeWords(pairs: readonly (readonly [number, number])[]): InputWord[] {
     const { alphabet, machine } = this;
@@ -168,8 +173,9 @@ export class StateIdentifiers {
   }
 
   /**
-   * Returns separating suffixes for two states, such that every combination of their bindings
-   * permits at least one. Clears `isComplete` if that is impossible.
+   * Returns suffixes that distinguish two states. Whatever values were proposed on the way to the
+   * two states, at least one suffix is legal in both. Sets `isComplete` to false if no such set of
+   * suffixes exists.
    */
   private separatePair(
     firstState: number,

@@ -18,8 +18,8 @@ let folder = '';
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'merge-test-'));
   mkdirSync(join(folder, 'logs'));
-  const stored = storedTraces().filter(({ file }) => file.startsWith('accepted/rule-'));
-  for (const [index, item] of stored.slice(0, 9).entries())
+  const acceptedTraces = storedTraces().filter(({ file }) => file.startsWith('accepted/rule-'));
+  for (const [index, item] of acceptedTraces.slice(0, 9).entries())
     writeFileSync(join(folder, `logs/${index}.ndjson`), bytesOf(item));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -233,8 +233,10 @@ describe('merging verdict lines', () => {
   it('deduplicates errors across shards, and drops per-node runs if there is an error', async () => {
     const error = verdict({ error: { code: 'EMPTY_FILE' } });
     const run = verdict({ sha256: fakeHash('b'), parts: [], verdict: 'unsafe' });
-    const withoutErrors = await mergeLines(false, run, verdict());
-    expect([withoutErrors.tally.verdicts.unsafe, withoutErrors.runsNotChecked]).toEqual([1, false]);
+    const mergerWithoutErrors = await mergeLines(false, run, verdict());
+    expect([mergerWithoutErrors.tally.verdicts.unsafe, mergerWithoutErrors.runsNotChecked]).toEqual(
+      [1, false],
+    );
     const { tally, runsNotChecked } = await mergeLines(
       false,
       error,
@@ -280,11 +282,11 @@ describe('merging verdict lines', () => {
   });
 
   it('names missing shards, and shards that saw other files', async () => {
-    const shards = async (...declared: [string, number][]): Promise<readonly string[]> =>
+    const shards = async (...shardSummaries: [string, number][]): Promise<readonly string[]> =>
       (
         await mergeLines(
           false,
-          ...declared.map(([shard, totalTraces]) => summaryLine({ shard, of: totalTraces })),
+          ...shardSummaries.map(([shard, totalTraces]) => summaryLine({ shard, of: totalTraces })),
         )
       ).incomplete;
     expect(await shards(['1/2', 7], ['2/2', 7], ['1/2', 7])).toEqual([]);
@@ -310,7 +312,11 @@ describe('merging verdict lines', () => {
   });
 
   it('reports a file as incomplete unless its line count matches its summaries', () => {
-    const findProblems = (lines: number, declared: number | null, isCut = false): number => {
+    const findProblems = (
+      lines: number,
+      declaredLines: number | null,
+      isTruncated = false,
+    ): number => {
       const merger = new VerdictMerger(false);
       merger.add(
         {
@@ -328,8 +334,8 @@ describe('merging verdict lines', () => {
       merger.endFile(
         'v',
         { ...ZERO_LINE_COUNTS, lines },
-        declared === null ? null : { ...ZERO_LINE_COUNTS, lines: declared },
-        isCut,
+        declaredLines === null ? null : { ...ZERO_LINE_COUNTS, lines: declaredLines },
+        isTruncated,
       );
       return merger.incomplete.length;
     };
@@ -344,14 +350,14 @@ describe('merging verdict lines', () => {
 
   it('detects a lost line even if a duplicated line makes the total match', () => {
     const findProblems = (
-      actual: Partial<LineCounts>,
-      declared: Partial<LineCounts>,
+      actualCounts: Partial<LineCounts>,
+      declaredLines: Partial<LineCounts>,
     ): readonly string[] => {
       const merger = new VerdictMerger(false);
       merger.endFile(
         'v',
-        { ...ZERO_LINE_COUNTS, lines: 2, ...actual },
-        { ...ZERO_LINE_COUNTS, lines: 2, ...declared },
+        { ...ZERO_LINE_COUNTS, lines: 2, ...actualCounts },
+        { ...ZERO_LINE_COUNTS, lines: 2, ...declaredLines },
         false,
       );
       return merger.incomplete.slice(0, 1);
@@ -370,7 +376,7 @@ describe('merging verdict lines', () => {
   it('reports a mix of strict and non-strict jobs as incomplete', async () => {
     const findProblems = async (strict: boolean, ...jobs: boolean[]): Promise<readonly string[]> =>
       (await mergeLines(strict, ...jobs.map((item) => summaryLine({ strict: item })))).incomplete;
-    const declared = [
+    const expectedProblems = [
       '1 job ran without --strict: what a strict one says of the same traces is not known; run it again with --strict',
     ];
     expect([
@@ -378,7 +384,7 @@ describe('merging verdict lines', () => {
       await findProblems(true, false, true),
       await findProblems(true, true),
       await findProblems(false, false, false),
-    ]).toEqual([declared, declared, [], []]);
+    ]).toEqual([expectedProblems, expectedProblems, [], []]);
   });
 
   it.each([

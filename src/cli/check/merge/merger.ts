@@ -29,7 +29,10 @@ const LINE_KIND_LABELS: Readonly<Record<(typeof LINE_KINDS)[number], string>> = 
 };
 
 export class VerdictMerger {
-  /** The number of verdicts for traces that already had one. */
+  /**
+   * The number of duplicate verdicts, that is, verdicts for a trace that an earlier line already
+   * covered.
+   */
   duplicates = 0;
   /** True if the merge or any of the jobs ran with `--strict`. */
   strict: boolean;
@@ -38,7 +41,8 @@ export class VerdictMerger {
   private readonly errors = new Set<string>();
   private readonly versions = new Map<string, string>();
   /**
-   * By shard count: the shard numbers that reported a summary, and the set of traces that each saw.
+   * For each shard count n: which of the n shards wrote a summary line, and the distinct sets of
+   * input traces that those shards saw.
    */
   private readonly shards = new Map<
     number,
@@ -59,15 +63,15 @@ export class VerdictMerger {
    * Adds one line of a verdict file. Throws TraceError if the same paxcheck version gave the same
    * trace a different verdict.
    */
-  add(line: VerdictLine | ErrorLine | SummaryLine, place: Required<SourcePosition>): void {
+  add(line: VerdictLine | ErrorLine | SummaryLine, sourcePosition: Required<SourcePosition>): void {
     if (line.kind === 'error') this.errors.add(line.key);
     else if (line.kind === 'summary') this.addSummary(line);
-    else this.addVerdict(line, place);
+    else this.addVerdict(line, sourcePosition);
   }
 
   /**
-   * Finishes a verdict file by comparing the lines it contained with the counts that its summaries
-   * declare. `isTruncated` means that it ended within a line.
+   * Finishes a verdict file by comparing the lines it contained with the counts that its summary
+   * lines declare. `isTruncated` means that the file ends in the middle of a line.
    */
   endFile(
     file: string,
@@ -85,8 +89,8 @@ export class VerdictMerger {
           `${count(declaredCounts.lines)}: a job may have died, or lines are lost`,
       );
     else {
-      // The totals match, but the counts per verdict differ if some lines were lost and others
-      // duplicated.
+      // The total line counts match. The counts per verdict can still differ, if some lines were
+      // lost and others were duplicated.
       const [kind] = LINE_KINDS.filter(
         (lineKind) => declaredCounts[lineKind] !== actualCounts[lineKind],
       );
@@ -124,7 +128,10 @@ export class VerdictMerger {
       : [];
   }
 
-  /** The shards without a summary line, as `i/n`, up to 100 per shard count. */
+  /**
+   * The shards that wrote no summary line, each formatted as `i/n`. At most 100 are listed for each
+   * shard count n.
+   */
   get missing(): readonly string[] {
     return [...this.shards.keys()].flatMap((shardCount) => this.missingShards(shardCount, 100));
   }
@@ -155,10 +162,10 @@ export class VerdictMerger {
   }
 
   private get badFiles(): number {
-    let files = this.errors.size;
+    let badFileCount = this.errors.size;
     for (const { filesWithWarnings } of this.verdictByHash.values())
-      if (this.isRefused(filesWithWarnings)) files += filesWithWarnings;
-    return files;
+      if (this.isRefused(filesWithWarnings)) badFileCount += filesWithWarnings;
+    return badFileCount;
   }
 
   private isRefused(filesWithWarnings: number): boolean {
@@ -167,13 +174,13 @@ export class VerdictMerger {
 
   private addVerdict(
     { kind: _, sha256, ...verdictLine }: VerdictLine,
-    place: Required<SourcePosition>,
+    sourcePosition: Required<SourcePosition>,
   ): void {
     const key = Buffer.from(sha256, 'hex').toString('latin1');
     const checker = this.internVersion(verdictLine.checker);
     const earlierVerdict = this.verdictByHash.get(key);
     if (earlierVerdict === undefined) {
-      this.verdictByHash.set(key, { ...verdictLine, checker, ...place });
+      this.verdictByHash.set(key, { ...verdictLine, checker, ...sourcePosition });
       return;
     }
     this.duplicates++;
@@ -181,7 +188,7 @@ export class VerdictMerger {
     if (earlierVerdict.checker === checker) {
       throw traceError(
         'BAD_VALUE',
-        { ...place, field: 'verdict' },
+        { ...sourcePosition, field: 'verdict' },
         {
           expected:
             `"${earlierVerdict.verdict}", as in ` +
@@ -195,7 +202,7 @@ export class VerdictMerger {
       );
     }
     if (VERDICTS.indexOf(verdictLine.verdict) < VERDICTS.indexOf(earlierVerdict.verdict))
-      this.verdictByHash.set(key, { ...verdictLine, checker, ...place });
+      this.verdictByHash.set(key, { ...verdictLine, checker, ...sourcePosition });
   }
 
   private addSummary({ checker, shard, strict, totalTraces, contents, inputs }: SummaryLine): void {
@@ -219,9 +226,9 @@ export class VerdictMerger {
 
   /** Interns a version string, so that all verdicts share one copy. */
   private internVersion(checker: string): string {
-    const interned = this.versions.get(checker) ?? checker;
-    this.versions.set(interned, interned);
-    return interned;
+    const internedVersion = this.versions.get(checker) ?? checker;
+    this.versions.set(internedVersion, internedVersion);
+    return internedVersion;
   }
 
   private shardProblems(shardCount: number): string[] {

@@ -63,11 +63,14 @@ export interface SummaryLine {
   readonly checker: string;
   readonly shard: Shard | null;
   readonly strict: boolean;
-  /** The number of lines that the job says it wrote before the summary. */
+  /**
+   * The numbers of lines, in total and by verdict, that the job says it wrote before the summary
+   * line.
+   */
   readonly declaredCounts: LineCounts;
   /**
-   * The number of traces in all shards. Like `contents`, the sum of their hashes, it must be equal
-   * in every shard.
+   * The number of traces in all shards together. Every shard must report the same number, and the
+   * same sum of trace hashes in `contents`.
    */
   readonly totalTraces: number;
   readonly contents: string;
@@ -83,8 +86,8 @@ const VERDICTS: Readonly<Record<Verdict, true>> = {
 };
 
 /**
- * A verdict line holds all findings of a trace, so it can be long, but paxcheck cannot have written
- * one that exceeds the string size limit.
+ * The maximum length of an input line. A verdict line holds all findings of a trace and can be
+ * long, but paxcheck cannot write a line that exceeds JavaScript's string size limit.
  */
 const MAX_LINE_BYTES = 2 ** 28;
 
@@ -120,12 +123,12 @@ const INVALID_LINE_HINT =
   'give it the lines that "paxcheck check --json" of this version has written, and nothing else';
 
 function parseOutputLine(line: Line, file: string): VerdictLine | ErrorLine | SummaryLine {
-  const place = { file, line: line.number };
+  const sourcePosition = { file, line: line.number };
   const data = parseLine(line, file);
   if (data.format !== 'paxcheck-verdict' && data.format !== 'paxcheck-summary')
     throw traceError(
       'UNKNOWN_FORMAT',
-      { ...place, field: 'format' },
+      { ...sourcePosition, field: 'format' },
       {
         expected: '"paxcheck-verdict" or "paxcheck-summary"',
         got: showJson(data.format),
@@ -135,38 +138,38 @@ function parseOutputLine(line: Line, file: string): VerdictLine | ErrorLine | Su
   if (data.version !== 1)
     throw traceError(
       'UNKNOWN_VERSION',
-      { ...place, field: 'version' },
+      { ...sourcePosition, field: 'version' },
       {
         expected: '1',
         got: showJson(data.version),
         hint: 'merge verdicts with the version of paxcheck that wrote them, or a later one',
       },
     );
-  if (data.format === 'paxcheck-summary') return parseSummary(data, place);
-  return data.error === undefined ? parseVerdict(data, place) : parseError(data);
+  if (data.format === 'paxcheck-summary') return parseSummary(data, sourcePosition);
+  return data.error === undefined ? parseVerdict(data, sourcePosition) : parseError(data);
 }
 
-function parseVerdict(data: JsonObject, place: SourcePosition): VerdictLine {
+function parseVerdict(data: JsonObject, sourcePosition: SourcePosition): VerdictLine {
   return {
     kind: 'verdict',
-    sha256: requireString(data, 'sha256', place, SHA256_PATTERN, '64 hexadecimal digits'),
-    checker: requireString(data, 'checker', place),
+    sha256: requireString(data, 'sha256', sourcePosition, SHA256_PATTERN, '64 hexadecimal digits'),
+    checker: requireString(data, 'checker', sourcePosition),
     verdict: requireField(
       data,
       'verdict',
-      place,
+      sourcePosition,
       (value): value is Verdict => typeof value === 'string' && Object.hasOwn(VERDICTS, value),
       Object.keys(VERDICTS).join(', '),
     ),
     isUntested:
-      !requireField(data, 'tested', place, isBoolean, 'true or false') &&
+      !requireField(data, 'tested', sourcePosition, isBoolean, 'true or false') &&
       data.first === undefined &&
       !hasGaps(data),
     hasViolation: data.first !== undefined,
     isKey: evidenceIn(data).map !== undefined && data.id !== undefined,
     isRun: data.parts !== undefined,
     filesWithWarnings: new Set(
-      requireField(data, 'warnings', place, isList, 'a list').map(
+      requireField(data, 'warnings', sourcePosition, isList, 'a list').map(
         (warning) => (warning as { file?: unknown } | null)?.file,
       ),
     ).size,
@@ -190,31 +193,49 @@ const parseError = ({ file, line, field, error }: JsonObject): ErrorLine => ({
   key: JSON.stringify([file, line, field, error]),
 });
 
-function parseSummary(data: JsonObject, place: SourcePosition): SummaryLine {
+function parseSummary(data: JsonObject, sourcePosition: SourcePosition): SummaryLine {
   return {
     kind: 'summary',
-    checker: requireString(data, 'checker', place),
+    checker: requireString(data, 'checker', sourcePosition),
     shard:
       data.shard === undefined
         ? null
-        : parseShard(requireField(data, 'shard', place, isShard, 'i/n, i from 1 to n')),
-    strict: requireField(data, 'strict', place, isBoolean, 'true or false'),
+        : parseShard(requireField(data, 'shard', sourcePosition, isShard, 'i/n, i from 1 to n')),
+    strict: requireField(data, 'strict', sourcePosition, isBoolean, 'true or false'),
     declaredCounts: {
       ...pickVerdictCounts(
-        requireField(data, 'verdicts', place, isVerdicts, 'how many times there was each verdict'),
+        requireField(
+          data,
+          'verdicts',
+          sourcePosition,
+          isVerdicts,
+          'how many times there was each verdict',
+        ),
       ),
-      lines: requireField(data, 'lines', place, isCount, 'a number of lines'),
-      notUnderstood: requireField(data, 'notUnderstood', place, isCount, 'a number of files'),
+      lines: requireField(data, 'lines', sourcePosition, isCount, 'a number of lines'),
+      notUnderstood: requireField(
+        data,
+        'notUnderstood',
+        sourcePosition,
+        isCount,
+        'a number of files',
+      ),
     },
-    totalTraces: requireField(data, 'of', place, isCount, 'a number of traces'),
-    contents: requireString(data, 'contents', place, SHA256_PATTERN, '64 hexadecimal digits'),
+    totalTraces: requireField(data, 'of', sourcePosition, isCount, 'a number of traces'),
+    contents: requireString(
+      data,
+      'contents',
+      sourcePosition,
+      SHA256_PATTERN,
+      '64 hexadecimal digits',
+    ),
     inputs:
       data.inputs === undefined
         ? {}
         : requireField(
             data,
             'inputs',
-            place,
+            sourcePosition,
             isInputs,
             'lists of files read, files skipped and notes',
           ),
@@ -250,14 +271,14 @@ const isCount = (value: unknown): value is number =>
 const requireString = (
   data: JsonObject,
   name: string,
-  place: SourcePosition,
+  sourcePosition: SourcePosition,
   pattern = /^[^]+$/,
   expected = 'a text',
 ): string =>
   requireField(
     data,
     name,
-    place,
+    sourcePosition,
     (value): value is string => typeof value === 'string' && pattern.test(value),
     expected,
   );
@@ -265,7 +286,7 @@ const requireString = (
 function requireField<T>(
   data: JsonObject,
   name: string,
-  place: SourcePosition,
+  sourcePosition: SourcePosition,
   isValid: (value: unknown) => value is T,
   expected: string,
 ): T {
@@ -273,7 +294,7 @@ function requireField<T>(
   if (isValid(value)) return value;
   throw traceError(
     value === undefined ? 'MISSING_FIELD' : 'BAD_VALUE',
-    { ...place, field: name },
+    { ...sourcePosition, field: name },
     { expected, got: showJson(value), hint: INVALID_LINE_HINT },
   );
 }
