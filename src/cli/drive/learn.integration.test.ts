@@ -74,13 +74,13 @@ describe('paxcheck learn', () => {
         version: 1,
         error: { code: 'ADAPTER_NOT_FOUND' },
       });
-      const silentSubject = join(tempFolder, 'silent.ts');
+      const silentFixture = join(tempFolder, 'silent.ts');
       writeFileSync(
-        silentSubject,
+        silentFixture,
         'export function createAcceptor() { return { deliver() { return []; } }; }\n',
       );
       const outputFile = join(tempFolder, 'silent.json');
-      expect(runLearn('--length', '2', '--module', silentSubject, '-o', outputFile)).toMatchObject({
+      expect(runLearn('--length', '2', '--module', silentFixture, '-o', outputFile)).toMatchObject({
         status: 5,
         stderr: expect.stringContaining('was not written'),
       });
@@ -94,9 +94,9 @@ describe('paxcheck learn', () => {
     [['--faulty', '4', '--', 'x'], /--faulty 4 of 3 acceptors/],
     [['--extra-states', '3', '--', 'x'], /whole number from 0 to 2/],
   ])('rejects the arguments %j', async (args, message) => {
-    const silentSubject = learnCommand()
+    const silentFixture = learnCommand()
       .exitOverride()
       .configureOutput({ writeErr: () => undefined });
-    await expect(silentSubject.parseAsync(args, { from: 'user' })).rejects.toThrow(message);
+    await expect(silentFixture.parseAsync(args, { from: 'user' })).rejects.toThrow(message);
   });
 });
