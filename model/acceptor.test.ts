@@ -165,8 +165,8 @@ describe('the reference acceptor satisfies every acceptor rule for any request s
   it('has a state that is determined by its message history [restart-remembers]', () => {
     fc.assert(
       fc.property(requestSequences, (requests) => {
-        feedRequests(requests, (before, reply, state) => {
-          const history = addReply(before, reply);
+        feedRequests(requests, (historyBefore, reply, state) => {
+          const history = addReply(historyBefore, reply);
           expect(state).toEqual({ promised: maxBal(history), vote: highestVote(history) });
           expect(allows(restartRemembers, { history, ...referenceAcceptor.restart(state) })).toBe(
             true,

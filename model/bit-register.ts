@@ -16,7 +16,7 @@ import type { Synod } from './synod.js';
 import { synod } from './synod.js';
 import type { Value } from './types.js';
 
-/** The two values of the bit. It starts as `CLEAR`. */
+/** The two values of the one-bit register, which starts as `CLEAR`. */
 export const [CLEAR, SET]: readonly [Value, Value] = [0, 1];
 
 /**

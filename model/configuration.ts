@@ -12,7 +12,9 @@ export interface Configuration {
   readonly epoch: number;
   readonly from: number;
   readonly members: AcceptorSet;
-  /** Quorums as sets over all known acceptors. Non-members appear in none of them. */
+  /**
+   * The quorums, as sets over all known acceptors. An acceptor outside `members` is in no quorum.
+   */
   readonly quorums: Quorums;
 }
 
@@ -25,9 +27,10 @@ export const configurationOf = <C extends Configuration>(
   configurations: readonly C[],
 ): C | undefined =>
   configurations.reduce<C | undefined>(
-    (latest, candidate) =>
-      candidate.from <= slot && (latest === undefined || candidate.epoch > latest.epoch)
+    (latestConfiguration, candidate) =>
+      candidate.from <= slot &&
+      (latestConfiguration === undefined || candidate.epoch > latestConfiguration.epoch)
         ? candidate
-        : latest,
+        : latestConfiguration,
     undefined,
   );

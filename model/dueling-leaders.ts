@@ -38,7 +38,9 @@ export interface Duel {
   readonly leaders: number;
   readonly values: number;
   readonly quorums: Quorums;
-  /** The acceptor. It may compare ballots but must not depend on their numeric values. */
+  /**
+   * The acceptor state machine. It may compare ballots but must not depend on their numeric values.
+   */
   readonly machine: AcceptorMachine<AcceptorState>;
   readonly leader: Leader;
   readonly retry: RetryPolicy;
@@ -48,7 +50,7 @@ export interface Duel {
 export type DuelReply = null | 'refused' | 'voted' | PromiseMessage;
 
 export interface LeaderAttempt {
-  /** The leader's current ballot, or 0 before it opens the first. */
+  /** The leader's current ballot, or 0 if the leader has not opened a ballot yet. */
   readonly ballot: Ballot;
   /** The value proposed in the ballot; null during phase 1. */
   readonly value: Value | null;
@@ -88,8 +90,8 @@ export type DuelAction =
   | { readonly kind: 'crash'; readonly acceptor: AcceptorIndex };
 
 /**
- * A transition. `action` uses the ballot numbers of the previous state, plus any new ballot; `next`
- * is renumbered.
+ * A transition of the liveness model. `action` uses the ballot numbers of the previous state, plus
+ * any new ballot. In the resulting state `next`, ballots are renumbered 1, 2, ...
  */
 export interface DuelStep {
   readonly action: DuelAction;
@@ -136,19 +138,21 @@ export function duelSteps(duel: Duel, state: DuelState, environment: DuelEnviron
 }
 
 const crashSteps = ({ machine }: Duel, state: DuelState): DuelStep[] =>
-  state.acceptors.map((before, acceptor) => ({
+  state.acceptors.map((stateBefore, acceptor) => ({
     action: { kind: 'crash', acceptor },
     next: renumberBallots({
       ...state,
-      acceptors: state.acceptors.map((other, index) =>
-        index === acceptor ? machine.restart(before) : other,
+      acceptors: state.acceptors.map((otherState, index) =>
+        index === acceptor ? machine.restart(stateBefore) : otherState,
       ),
     }),
   }));
 
 const withAttempt = (state: DuelState, leader: number, attempt: LeaderAttempt): DuelState => ({
   ...state,
-  attempts: state.attempts.map((other, index) => (index === leader ? attempt : other)),
+  attempts: state.attempts.map((otherAttempt, index) =>
+    index === leader ? attempt : otherAttempt,
+  ),
 });
 
 function prepareSteps(
@@ -163,14 +167,14 @@ function prepareSteps(
     (!duel.retry.again || (environment.patient && !isRefused(duel, state, leader, environment)))
   )
     return [];
-  // Adding 0.5 places the ballot between the leader's previous one and the next higher one.
-  // Renumbering makes it an integer again.
+  // Adding 0.5 places the new ballot between the leader's previous ballot and the next higher
+  // ballot in use. `renumberBallots` then makes it an integer again.
   const ballot =
     duel.retry.above === 'all'
       ? Math.max(...ballotsIn(state), NO_BALLOT) + 1
       : previousBallot + 0.5;
-  const next = withAttempt(state, leader, { ballot, value: null, answers: noReplies(duel) });
-  return [{ action: { kind: 'prepare', leader, ballot }, next: renumberBallots(next) }];
+  const nextState = withAttempt(state, leader, { ballot, value: null, answers: noReplies(duel) });
+  return [{ action: { kind: 'prepare', leader, ballot }, next: renumberBallots(nextState) }];
 }
 
 /**
@@ -253,8 +257,8 @@ function proposableValues(
 }
 
 function proposalSteps(duel: Duel, state: DuelState, leader: number): DuelStep[] {
-  const { ballot, value: proposed } = state.attempts[leader]!;
-  if (ballot === NO_BALLOT || proposed !== null) return [];
+  const { ballot, value: proposedValue } = state.attempts[leader]!;
+  if (ballot === NO_BALLOT || proposedValue !== null) return [];
   return proposableValues(duel, state, leader).map((value) => ({
     action: { kind: 'accept', leader, ballot, value },
     next: renumberBallots(withAttempt(state, leader, { ballot, value, answers: noReplies(duel) })),
@@ -271,11 +275,11 @@ function deliverySteps(
   if (ballot === NO_BALLOT) return [];
   return answers.flatMap((answer, acceptor): DuelStep[] => {
     if (answer !== null || ((alive >> acceptor) & 1) === 0) return [];
-    const before = state.acceptors[acceptor]!;
-    const { state: after, replies } =
+    const stateBefore = state.acceptors[acceptor]!;
+    const { state: stateAfter, replies } =
       value === null
-        ? duel.machine.prepare(before, ballot)
-        : duel.machine.accept(before, ballot, value);
+        ? duel.machine.prepare(stateBefore, ballot)
+        : duel.machine.accept(stateBefore, ballot, value);
     const firstReply =
       replies.map((reply): DuelReply =>
         reply.kind === 'promise' ? reply : reply.kind === 'accepted' ? 'voted' : 'refused',
@@ -288,17 +292,21 @@ function deliverySteps(
     const attempt = {
       ballot,
       value,
-      answers: answers.map((other, index) => (index === acceptor ? firstReply : other)),
+      answers: answers.map((unchangedEntry, index) =>
+        index === acceptor ? firstReply : unchangedEntry,
+      ),
     };
-    const next = withAttempt(
+    const nextState = withAttempt(
       {
         ...state,
-        acceptors: state.acceptors.map((other, index) => (index === acceptor ? after : other)),
+        acceptors: state.acceptors.map((unchangedEntry, index) =>
+          index === acceptor ? stateAfter : unchangedEntry,
+        ),
       },
       leader,
       attempt,
     );
-    return [{ action, next: renumberBallots({ ...next, decided: isDecided(duel, attempt) }) }];
+    return [{ action, next: renumberBallots({ ...nextState, decided: isDecided(duel, attempt) }) }];
   });
 }
 
@@ -335,10 +343,10 @@ function ballotsIn({ acceptors, attempts }: DuelState): Ballot[] {
  * identically in the result.
  */
 export function renumberBallots(state: DuelState): DuelState {
-  const sorted = ballotsIn(state);
-  if (sorted.every((ballot, index) => ballot === index + 1)) return state;
+  const sortedBallots = ballotsIn(state);
+  if (sortedBallots.every((ballot, index) => ballot === index + 1)) return state;
   return mapBallots(state, (ballot) =>
-    ballot === NO_BALLOT ? NO_BALLOT : sorted.indexOf(ballot) + 1,
+    ballot === NO_BALLOT ? NO_BALLOT : sortedBallots.indexOf(ballot) + 1,
   );
 }
 
@@ -347,8 +355,8 @@ export function mapBallots(
   { acceptors, attempts, decided }: DuelState,
   rename: (ballot: Ballot) => Ballot,
 ): DuelState {
-  const renameVote = <V extends { readonly ballot: Ballot }>(original: V | null): V | null =>
-    original && { ...original, ballot: rename(original.ballot) };
+  const renameVote = <V extends { readonly ballot: Ballot }>(originalVote: V | null): V | null =>
+    originalVote && { ...originalVote, ballot: rename(originalVote.ballot) };
   return {
     acceptors: acceptors.map((acceptor) => ({
       ...acceptor,

@@ -73,7 +73,7 @@ export function possiblyChosenValues(
  */
 type SelectionRule = (
   quorums: Quorums,
-  highest: Ballot,
+  highestBallot: Ballot,
   votes: ReadonlyMap<number, Vote | null>,
 ) => readonly Value[];
 
@@ -84,22 +84,23 @@ const reportedIn = (ballot: Ballot, votes: ReadonlyMap<number, Vote | null>): Va
  * Figure 2 of "Fast Paxos": pick the only reported value or, if there are several, the one that may
  * have been chosen.
  */
-const onlyOrChoosable: SelectionRule = (quorums, highest, votes) => {
-  const reportedValues = reportedIn(highest, votes);
+const onlyOrChoosable: SelectionRule = (quorums, highestBallot, votes) => {
+  const reportedValues = reportedIn(highestBallot, votes);
   return reportedValues.length === 1
     ? reportedValues
-    : possiblyChosenValues(quorums, highest, votes);
+    : possiblyChosenValues(quorums, highestBallot, votes);
 };
 
 /**
- * A weaker selection rule. If clients proposed in a ballot, nothing was chosen below it, so a value
- * that cannot have been chosen there does not constrain the leader, even if it is the only one
+ * A value selection rule that constrains the leader less than Figure 2 of "Fast Paxos". If clients
+ * proposed in a ballot, nothing was chosen in a lower ballot. A value that cannot have been chosen
+ * in that fast ballot therefore does not constrain the leader, even if it is the only value
  * reported.
  */
-const onlyChoosable: SelectionRule = (quorums, highest, votes) =>
-  isFastIn(quorums, highest)
-    ? possiblyChosenValues(quorums, highest, votes)
-    : reportedIn(highest, votes);
+const onlyChoosable: SelectionRule = (quorums, highestBallot, votes) =>
+  isFastIn(quorums, highestBallot)
+    ? possiblyChosenValues(quorums, highestBallot, votes)
+    : reportedIn(highestBallot, votes);
 
 /**
  * Returns whether the selection rule allows the proposed value, or null if the rule leaves the
@@ -154,8 +155,8 @@ const anyPromisesAllow = (context: ProposalContext): boolean =>
 
 function createFastLeader(allows: (context: ProposalContext) => boolean): Leader {
   const {
-    'accept-has-quorum': hasQuorum,
-    'accept-takes-highest-vote': adopts,
+    'accept-has-quorum': quorumConjunct,
+    'accept-takes-highest-vote': adoptionConjunct,
     ...otherConjuncts
   } = referenceLeader.mayAccept;
   const hasPromiseQuorum = (context: ProposalContext): boolean =>
@@ -165,9 +166,9 @@ function createFastLeader(allows: (context: ProposalContext) => boolean): Leader
     'ballot that they report; or nothing can, and the leader is free';
   const mayAccept = {
     ...otherConjuncts,
-    'accept-has-quorum': { ...hasQuorum!, holds: hasPromiseQuorum },
+    'accept-has-quorum': { ...quorumConjunct!, holds: hasPromiseQuorum },
     'accept-takes-highest-vote': {
-      ...adopts!,
+      ...adoptionConjunct!,
       formula,
       holds: (context: ProposalContext) => !hasPromiseQuorum(context) || allows(context),
     },
@@ -185,7 +186,8 @@ export const fastLeader = (anyValue: Value): Leader =>
 export const lenientFastLeader: Leader = createFastLeader(anyPromisesAllow);
 
 /**
- * Returns the smallest fast quorums: any two of them intersect every majority in a common acceptor.
+ * Returns the smallest valid fast quorums: any two fast quorums and any majority must share an
+ * acceptor.
  */
 export function fastQuorums(acceptors: number): readonly AcceptorSet[] {
   const majority = Math.floor(acceptors / 2) + 1;
@@ -193,8 +195,8 @@ export function fastQuorums(acceptors: number): readonly AcceptorSet[] {
 }
 
 /**
- * Creates a Fast Paxos model. Only ballot 1 is fast unless `fast` says otherwise. `values` counts
- * client values, excluding "any".
+ * Creates a Fast Paxos model. The `fast` option lists the fast ballots, by default only ballot 1.
+ * `values` is the number of client values, excluding the special value "any".
  */
 export function fastPaxos(
   acceptors: number,
@@ -235,13 +237,19 @@ export function findAmbiguousQuorums({
 }: Pick<Quorums, 'phase1' | 'fast'>): readonly [AcceptorSet, AcceptorSet, AcceptorSet] | null {
   if (fast === undefined) return null;
   const pairsByIntersection = new Map(
-    fast.sets.flatMap((first, index) =>
-      fast.sets.slice(index).map((second) => [first & second, [first, second]] as const),
+    fast.sets.flatMap((firstFastQuorum, index) =>
+      fast.sets
+        .slice(index)
+        .map(
+          (secondFastQuorum) =>
+            [firstFastQuorum & secondFastQuorum, [firstFastQuorum, secondFastQuorum]] as const,
+        ),
     ),
   );
   for (const phase1Quorum of [...phase1, ...(fast.phase1 ?? fast.sets)])
-    for (const [intersection, [first, second]] of pairsByIntersection)
-      if ((phase1Quorum & intersection) === 0) return [phase1Quorum, first, second];
+    for (const [intersection, [firstFastQuorum, secondFastQuorum]] of pairsByIntersection)
+      if ((phase1Quorum & intersection) === 0)
+        return [phase1Quorum, firstFastQuorum, secondFastQuorum];
   return null;
 }
 
@@ -251,12 +259,12 @@ export const fastQuorumsIntersect: Guard<Quorums> = {
       'every quorum of phase 1 and any two quorums of a fast ballot have an acceptor in common',
     holds: (quorums) => findAmbiguousQuorums(quorums) === null,
     numbers: (quorums, names) => {
-      const [phase1Quorum, first, second] = (findAmbiguousQuorums(quorums) ?? [0, 0, 0]).map(
-        (set) => `{${membersOf(set).map(names.acceptor).join(', ')}}`,
-      );
+      const [phase1Quorum, firstFastQuorum, secondFastQuorum] = (
+        findAmbiguousQuorums(quorums) ?? [0, 0, 0]
+      ).map((set) => `{${membersOf(set).map(names.acceptor).join(', ')}}`);
       return (
-        `${phase1Quorum ?? ''} (phase 1) leaves open which of ${first ?? ''} ` +
-        `and ${second ?? ''} has chosen in a fast ballot`
+        `${phase1Quorum ?? ''} (phase 1) leaves open which of ${firstFastQuorum ?? ''} ` +
+        `and ${secondFastQuorum ?? ''} has chosen in a fast ballot`
       );
     },
   },

@@ -34,9 +34,9 @@ describe('guard', () => {
         const clearBits = Array.from({ length: width }, (_, i) => i).filter(
           (i) => ((n >> i) & 1) === 0,
         );
-        expect(blockedBy(bitGuard(width), n).map((blocked) => blocked.conjunct)).toEqual(
-          clearBits.map((i) => `bit-${i}`),
-        );
+        expect(
+          blockedBy(bitGuard(width), n).map((falseConjuncts) => falseConjuncts.conjunct),
+        ).toEqual(clearBits.map((i) => `bit-${i}`));
       }),
     );
   });
@@ -54,9 +54,9 @@ describe('guard', () => {
   it('dropping a conjunct allows exactly the inputs that no other conjunct forbids', () => {
     fc.assert(
       fc.property(numbers, fc.nat({ max: 7 }), (n, droppedBit) => {
-        const blocked = blockedBy(bitGuard(8), n).map(({ conjunct }) => conjunct);
+        const falseConjuncts = blockedBy(bitGuard(8), n).map(({ conjunct }) => conjunct);
         expect(allows(without(bitGuard(8), `bit-${droppedBit}`), n)).toBe(
-          blocked.every((conjunct) => conjunct === `bit-${droppedBit}`),
+          falseConjuncts.every((conjunct) => conjunct === `bit-${droppedBit}`),
         );
       }),
     );

@@ -38,15 +38,17 @@ describe('history (B=4 V=3)', () => {
   });
 
   it('serializes identically whatever the order of the replies', () => {
-    const shuffled = replySequences.chain((sentReplies) =>
+    const shuffledPairs = replySequences.chain((sentReplies) =>
       fc.tuple(
         fc.constant(sentReplies),
         fc.shuffledSubarray(sentReplies, { minLength: sentReplies.length }),
       ),
     );
     fc.assert(
-      fc.property(shuffled, ([original, reordered]) => {
-        expect(JSON.stringify(historyOf(original))).toBe(JSON.stringify(historyOf(reordered)));
+      fc.property(shuffledPairs, ([originalReplies, reorderedReplies]) => {
+        expect(JSON.stringify(historyOf(originalReplies))).toBe(
+          JSON.stringify(historyOf(reorderedReplies)),
+        );
       }),
     );
   });
@@ -54,10 +56,13 @@ describe('history (B=4 V=3)', () => {
   it('keeps all earlier promises and votes when a reply is added', () => {
     fc.assert(
       fc.property(replySequences, replies, (sentReplies, reply) => {
-        const [before, after] = [historyOf(sentReplies), historyOf([...sentReplies, reply])];
-        expect(after.promises).toEqual(expect.arrayContaining([...before.promises]));
-        expect(after.votes).toEqual(expect.arrayContaining([...before.votes]));
-        expect(maxBal(after)).toBeGreaterThanOrEqual(maxBal(before));
+        const [historyBefore, historyAfter] = [
+          historyOf(sentReplies),
+          historyOf([...sentReplies, reply]),
+        ];
+        expect(historyAfter.promises).toEqual(expect.arrayContaining([...historyBefore.promises]));
+        expect(historyAfter.votes).toEqual(expect.arrayContaining([...historyBefore.votes]));
+        expect(maxBal(historyAfter)).toBeGreaterThanOrEqual(maxBal(historyBefore));
       }),
     );
   });
@@ -74,9 +79,9 @@ describe('history (B=4 V=3)', () => {
     fc.assert(
       fc.property(replySequences, (sentReplies) => {
         const history = historyOf(sentReplies);
-        const highest = highestVote(history);
-        if (highest !== null) expect(votedFor(history, highest.ballot, highest.value)).toBe(true);
-        for (const vote of history.votes) expect(vote.ballot).toBeLessThanOrEqual(highest!.ballot);
+        const topVote = highestVote(history);
+        if (topVote !== null) expect(votedFor(history, topVote.ballot, topVote.value)).toBe(true);
+        for (const vote of history.votes) expect(vote.ballot).toBeLessThanOrEqual(topVote!.ballot);
       }),
     );
   });

@@ -20,8 +20,10 @@ const justification: Justification = {
     { highest: 1, quiet: ALL_ACCEPTORS, reporters: 0b100 },
   ],
 };
-const falseConjuncts = (narrowed: Justification): string[] =>
-  blockedBy(hasJustification, { foundation: narrowed, quorums }).map(({ conjunct }) => conjunct);
+const falseConjuncts = (narrowedJustification: Justification): string[] =>
+  blockedBy(hasJustification, { foundation: narrowedJustification, quorums }).map(
+    ({ conjunct }) => conjunct,
+  );
 
 describe('a proposal whose promises were not logged (A=3)', () => {
   it('is justified as long as a quorum may have promised its ballot', () => {
@@ -42,9 +44,11 @@ describe('a proposal whose promises were not logged (A=3)', () => {
 
   it('is justified by a reported vote for its value as long as the reporter may have promised', () => {
     const lowerVote = { ballot: 1, value: y };
-    const afterVotes = withVote(withVote(justification, a1, lowerVote), a2, lowerVote);
-    expect(falseConjuncts(afterVotes)).toEqual([]);
-    expect(falseConjuncts(withoutPromise(afterVotes, 2))).toEqual(['accept-takes-highest-vote']);
+    const justificationAfterVotes = withVote(withVote(justification, a1, lowerVote), a2, lowerVote);
+    expect(falseConjuncts(justificationAfterVotes)).toEqual([]);
+    expect(falseConjuncts(withoutPromise(justificationAfterVotes, 2))).toEqual([
+      'accept-takes-highest-vote',
+    ]);
   });
 
   it('is unaffected by votes in its own ballot or above', () => {
@@ -52,11 +56,11 @@ describe('a proposal whose promises were not logged (A=3)', () => {
   });
 
   it('names the acceptors that may still have promised', () => {
-    const [blocked] = blockedBy(hasJustification, {
+    const [failedConjunct] = blockedBy(hasJustification, {
       foundation: withoutPromise(withoutPromise(justification, a1), a2),
       quorums,
     });
-    expect(blocked!.numbers).toBe(
+    expect(failedConjunct!.numbers).toBe(
       'only {a3} can have promised ballot 3 before y was proposed in it',
     );
   });

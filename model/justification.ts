@@ -10,8 +10,9 @@ import { includesQuorum, membersOf } from './quorum.js';
 import type { Ballot, Names, Vote } from './types.js';
 
 /**
- * One set of reports that would allow value v: no reported vote is above `highest`, and one is for
- * v in that ballot. A `highest` of 0 means that no vote was reported.
+ * One combination of phase 1 reports that would allow the leader to propose value v: no reported
+ * vote is in a ballot above `highest`, and some acceptor reported a vote for v in ballot `highest`.
+ * A `highest` of 0 means that no vote was reported.
  */
 export interface AdoptionCase {
   readonly highest: Ballot;
@@ -43,8 +44,9 @@ export function withoutPromise(justification: Justification, acceptor: number): 
 }
 
 /**
- * Records a vote that precedes any promise of the proposal's ballot. If the vote is in a lower
- * ballot, the promise must report it or a higher vote.
+ * Records a vote that the acceptor cast before it could have promised the proposal's ballot. If the
+ * vote is in a lower ballot than the proposal, the acceptor's promise must report that vote or a
+ * higher one.
  */
 export function withVote(
   justification: Justification,
@@ -83,7 +85,8 @@ export const isJustifiedAfterVotes = (
 ): boolean =>
   allows(hasJustification, {
     foundation: voters.reduce(
-      (narrowed, acceptor) => narrowByVote(narrowed, acceptor, vote, isAfterProposal),
+      (narrowedJustification, acceptor) =>
+        narrowByVote(narrowedJustification, acceptor, vote, isAfterProposal),
       justification,
     ),
     quorums,

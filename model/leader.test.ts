@@ -25,8 +25,8 @@ const promise = (ballot: number, vote: Vote | null = null): PromiseMessage => ({
 const voteIn = (ballot: number, value: number): Vote => ({ ballot, value });
 
 /**
- * Builds the context of a leader that has opened ballot 3 among three acceptors. `heard` lists the
- * promises by acceptor.
+ * Builds the context of a leader that has opened ballot 3 among three acceptors. `promisesHeld`
+ * lists the leader's promises, indexed by acceptor.
  */
 const context = (
   promisesHeld: readonly (readonly PromiseMessage[])[],
@@ -126,9 +126,11 @@ describe('the adoption rule', () => {
     () => {
       fc.assert(
         fc.property(promises, fc.nat({ max: 2 }), (promisesHeld, value) => {
-          const reported = promisesHeld.flatMap(({ vote }) => vote ?? []);
-          const isSupported = reported.every((vote) =>
-            reported.some((other) => other.value === value && other.ballot >= vote.ballot),
+          const reportedVotes = promisesHeld.flatMap(({ vote }) => vote ?? []);
+          const isSupported = reportedVotes.every((vote) =>
+            reportedVotes.some(
+              (otherVote) => otherVote.value === value && otherVote.ballot >= vote.ballot,
+            ),
           );
           expect(adoptsHighest(promisesHeld, value, 5)).toBe(isSupported);
         }),
@@ -163,7 +165,7 @@ describe('the fast search for a quorum that allows a value', () => {
     );
     const promisesHeld = fc.array(
       fc.array(
-        vote.map((reported) => promise(3, reported)),
+        vote.map((reportedVotes) => promise(3, reportedVotes)),
         { maxLength: 3 },
       ),
       { minLength: 4, maxLength: 4 },

@@ -19,7 +19,10 @@ export interface ProposalContext {
   readonly opened: boolean;
   /** The values already proposed in this ballot. */
   readonly proposed: readonly Value[];
-  /** The promises that the leader counts for this ballot, indexed by acceptor. */
+  /**
+   * The promises that the leader counts toward a phase 1 quorum for this ballot, indexed by
+   * acceptor.
+   */
   readonly heard: readonly (readonly PromiseMessage[])[];
   readonly quorums: Quorums;
   /**
@@ -35,17 +38,20 @@ export interface ProposalContext {
 }
 
 /**
- * A leader, defined by the promises it counts and the guard on its proposals. A mutant replaces one
- * of the two.
+ * A leader, defined by the promises that it counts toward a quorum (`hears`) and the guard on its
+ * proposals (`mayAccept`). A mutant replaces one of these two parts.
  */
 export interface Leader {
   readonly hears: (history: History, ballot: Ballot) => readonly PromiseMessage[];
   readonly mayAccept: Guard<ProposalContext>;
-  /** Whether the leader reacts to nacks, so that histories must record them. Only a mutant does. */
+  /**
+   * Whether the leader reacts to nacks, so that message histories must record them. The correct
+   * leader ignores nacks.
+   */
   readonly hearsNacks?: boolean;
   /**
    * Registers only: whether the leader reapplies a client's change to a value that already contains
-   * it. Only a mutant does.
+   * that change. The correct leader never does.
    */
   readonly appliesAgain?: boolean;
 }
@@ -64,14 +70,15 @@ export const reportedVotes = (promises: readonly PromiseMessage[]): Vote[] =>
   promises.flatMap((promise) => (promise.vote === null ? [] : [promise.vote]));
 
 /**
- * Phase 2a, which maintains P2c: propose the value of the highest reported vote, or any value if no
- * vote is reported.
+ * The adoption rule of phase 2a (condition P2c of "Paxos Made Simple"): propose the value of the
+ * highest reported vote, or any value if no vote is reported.
  */
 export const adoptsHighest: Adopts = (promises, value) => {
   const votes = reportedVotes(promises);
-  const highest = Math.max(...votes.map((vote) => vote.ballot));
+  const highestBallot = Math.max(...votes.map((vote) => vote.ballot));
   return (
-    votes.length === 0 || votes.some((vote) => vote.ballot === highest && vote.value === value)
+    votes.length === 0 ||
+    votes.some((vote) => vote.ballot === highestBallot && vote.value === value)
   );
 };
 
@@ -159,8 +166,8 @@ export const oneQuorumAdopts = (context: ProposalContext): boolean =>
   );
 
 /**
- * An equally safe adoption rule: the leader uses any set of promises that contains a quorum. With
- * majorities it is equivalent to `oneQuorumAdopts`.
+ * An adoption rule that is as safe as `oneQuorumAdopts`, but lets the leader use any set of
+ * promises that contains a quorum. With majority quorums the two rules are equivalent.
  */
 export const anyPromisesAdopt = (context: ProposalContext): boolean =>
   [...adoptionCases(context)].some(

@@ -81,13 +81,15 @@ describe('learners (A=3 B=3 V=2)', () => {
   it('a chosen value stays chosen after any further vote [decision-stable]', () => {
     fc.assert(
       fc.property(clusters, fc.nat({ max: 2 }), votes, (cluster, acceptor, vote) => {
-        const before = messagesOf(cluster.map((castVotes) => historyWith(...castVotes)));
-        const after = messagesOf(
+        const messagesBefore = messagesOf(cluster.map((castVotes) => historyWith(...castVotes)));
+        const messagesAfter = messagesOf(
           cluster.map((castVotes, a) =>
             historyWith(...castVotes, ...(a === acceptor ? [vote] : [])),
           ),
         );
-        expect(chosenValues(after)).toEqual(expect.arrayContaining(chosenValues(before)));
+        expect(chosenValues(messagesAfter)).toEqual(
+          expect.arrayContaining(chosenValues(messagesBefore)),
+        );
       }),
     );
   });

@@ -32,9 +32,9 @@ export function tally({ histories }: Pick<ObservedVotes, 'histories'>): Tally[] 
   histories.forEach(({ votes }, acceptor) => {
     for (const vote of votes) {
       const key = vote.ballot * MAX_VALUES + vote.value;
-      const existing = tallies.get(key);
-      if (existing === undefined) tallies.set(key, { vote, voters: 1 << acceptor });
-      else existing.voters |= 1 << acceptor;
+      const existingTally = tallies.get(key);
+      if (existingTally === undefined) tallies.set(key, { vote, voters: 1 << acceptor });
+      else existingTally.voters |= 1 << acceptor;
     }
   });
   return [...tallies.values()];

@@ -35,8 +35,8 @@ export interface LogParts {
   /** Returns the votes that a promise reports. A correct acceptor reports every slot. */
   readonly report: (votes: VotesInSlots) => VotesInSlots;
   /**
-   * Returns the votes that remain after the acceptor learns that `slot` is decided. If absent, the
-   * acceptor keeps all votes and has no learn action.
+   * Returns the votes that remain after the acceptor learns that `slot` is decided. An acceptor
+   * without a `trim` function keeps all its votes and has no learn action.
    */
   readonly trim?: (votes: VotesInSlots, slot: number) => VotesInSlots;
 }
@@ -118,9 +118,9 @@ export function trimmingAcceptor(
   return {
     initial: { ...baseAcceptor.initial, isDecided: baseAcceptor.initial.votes.map(() => false) },
     prepare(state, ballot) {
-      const { state: after, replies } = baseAcceptor.prepare(state, ballot);
+      const { state: stateAfter, replies } = baseAcceptor.prepare(state, ballot);
       return {
-        state: { ...state, ...after },
+        state: { ...state, ...stateAfter },
         replies: replies.map((reply) =>
           reply.kind === 'promise' && floorOf(state) > 0
             ? { ...reply, floor: floorOf(state) }
@@ -131,8 +131,8 @@ export function trimmingAcceptor(
     accept(state, ballot, value) {
       if (!acknowledgesTrimmed && slotOf(layout, value) < floorOf(state))
         return { state, replies: [{ kind: 'nack', ballot, of: 'accept' }] };
-      const { state: after, replies } = baseAcceptor.accept(state, ballot, value);
-      return { state: trimDecided({ ...state, ...after }), replies };
+      const { state: stateAfter, replies } = baseAcceptor.accept(state, ballot, value);
+      return { state: trimDecided({ ...state, ...stateAfter }), replies };
     },
     restart: (state) => state,
     learn: (state, value = 0) =>

@@ -15,7 +15,10 @@ export interface ModelProfile {
    * are not interchangeable, and their number follows from the number of ballots.
    */
   readonly hasDerivedValues: boolean;
-  /** Whether later ballots may choose other values, so that safety means that no update is lost. */
+  /**
+   * Whether later ballots may choose different values, as in a register. Safety then means that no
+   * update is lost.
+   */
   readonly allowsUpdates: boolean;
   /** The `profile` in the header of a trace of this protocol. */
   readonly traceProfile: 'synod' | 'register' | 'multi' | 'fast';

@@ -25,8 +25,9 @@ export interface ProtocolStep<S, A> {
 }
 
 /**
- * A property of every state, of every step, or of at least one reachable state. The last kind
- * catches protocols that are safe only because they do nothing.
+ * A property to check. It must hold in every state (`state`), for every step (`step`), or in at
+ * least one reachable state (`possibility`). A `possibility` property catches protocols that are
+ * safe only because they do nothing.
  */
 export type ProtocolProperty<S, A> =
   | {
@@ -37,5 +38,5 @@ export type ProtocolProperty<S, A> =
   | {
       readonly name: string;
       readonly kind: 'step';
-      readonly holds: (before: S, step: ProtocolStep<S, A>) => boolean;
+      readonly holds: (stateBefore: S, step: ProtocolStep<S, A>) => boolean;
     };

@@ -50,11 +50,12 @@ describe('quorums', () => {
 
   it('disjointQuorums returns a disjoint pair with one quorum of each phase [quorums-intersect]', () => {
     const quorums = flexible(5, 2, 3);
-    const [first, second] = disjointQuorums(quorums)!;
-    expect(first & second).toBe(0);
-    expect([includesQuorum(quorums.phase1, first), includesQuorum(quorums.phase2, second)]).toEqual(
-      [true, true],
-    );
+    const [firstOperand, secondOperand] = disjointQuorums(quorums)!;
+    expect(firstOperand & secondOperand).toBe(0);
+    expect([
+      includesQuorum(quorums.phase1, firstOperand),
+      includesQuorum(quorums.phase2, secondOperand),
+    ]).toEqual([true, true]);
   });
 
   it('a set is a majority exactly if it has more than half of the acceptors (n to 7)', () => {
@@ -100,8 +101,12 @@ describe('quorums', () => {
   );
 
   it('majority and flexible quorums are marked symmetric, and grid quorums are not', () => {
-    const swapAcceptors = (set: number, first: number, second: number) =>
-      setOf(membersOf(set).map((a) => (a === first ? second : a === second ? first : a)));
+    const swapAcceptors = (set: number, firstOperand: number, secondOperand: number) =>
+      setOf(
+        membersOf(set).map((a) =>
+          a === firstOperand ? secondOperand : a === secondOperand ? firstOperand : a,
+        ),
+      );
     for (const quorums of [majorities(4), flexible(4, 3, 2), grid(2, 2)]) {
       const isSymmetric = [0, 1, 2].every((a) =>
         quorums.phase1.every((set) => quorums.phase1.includes(swapAcceptors(set, a, a + 1))),

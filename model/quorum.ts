@@ -62,7 +62,8 @@ export const setOf = (members: Iterable<AcceptorIndex>): AcceptorSet =>
 /** Returns the acceptors in the set, in ascending order. */
 export function membersOf(set: AcceptorSet): AcceptorIndex[] {
   const members: AcceptorIndex[] = [];
-  for (let rest = set; rest !== 0; rest &= rest - 1) members.push(31 - Math.clz32(rest & -rest));
+  for (let remainingBits = set; remainingBits !== 0; remainingBits &= remainingBits - 1)
+    members.push(31 - Math.clz32(remainingBits & -remainingBits));
   return members;
 }
 

@@ -28,8 +28,8 @@ export interface Members {
 }
 
 /**
- * Returns the initial configuration plus those chosen early enough to govern `slot`, or null while
- * one of those earlier slots is undecided.
+ * Returns the initial configuration plus the configurations chosen early enough to govern `slot`.
+ * Returns null while an earlier slot that could change the configuration is undecided.
  */
 export type DecidedConfigurations = (slot: number) => readonly Configuration[] | null;
 
@@ -43,12 +43,15 @@ export interface ReconfigurationParts {
   readonly inForce: (
     slot: number,
     decidedBy: DecidedConfigurations,
-    layout: readonly Configuration[],
+    candidates: readonly Configuration[],
   ) => readonly Configuration[];
   /**
    * Returns the values treated as decided in a slot, given the values chosen and proposed there.
    */
-  readonly decision: (chosen: readonly Value[], proposed: readonly Value[]) => readonly Value[];
+  readonly decision: (
+    chosenValues: readonly Value[],
+    proposed: readonly Value[],
+  ) => readonly Value[];
   /** Returns the minimal phase 2 quorums for `members`, out of `acceptors` acceptors in total. */
   readonly choosing: (members: AcceptorSet, acceptors: number) => readonly AcceptorSet[];
   readonly leader: Leader;
@@ -110,30 +113,33 @@ function quorumsBySlot(
    * by earlier slots.
    */
   const decidedBy = (
-    observed: ObservedVotes,
+    observedVotes: ObservedVotes,
     lastSlot: number,
   ): readonly Configuration[] | null => {
-    const decided = [initialConfiguration];
-    const votes = lastSlot < 0 ? [] : tally(observed);
+    const decidedConfigurations = [initialConfiguration];
+    const votes = lastSlot < 0 ? [] : tally(observedVotes);
     for (let slot = 0; slot <= lastSlot; slot++) {
-      const { phase2 } = configurationOf(slot, decided)!.quorums;
+      const { phase2 } = configurationOf(slot, decidedConfigurations)!.quorums;
       const isInSlot = (value: Value): boolean => slotOf(layout, value) === slot;
-      const chosen = votes
+      const chosenValues = votes
         .filter(({ vote, voters }) => isInSlot(vote.value) && includesQuorum(phase2, voters))
         .map(({ vote }) => vote.value);
-      const values = decision(chosen, observed.accepts.map(({ value }) => value).filter(isInSlot));
+      const values = decision(
+        chosenValues,
+        observedVotes.accepts.map(({ value }) => value).filter(isInSlot),
+      );
       if (values.length === 0) return null;
       if (values.some((value) => isConfiguration(layout, value)))
-        decided.push(configurationBySlot[slot]!);
+        decidedConfigurations.push(configurationBySlot[slot]!);
     }
-    return decided;
+    return decidedConfigurations;
   };
   return {
     ...quorums,
-    inForce: (observed, value) => {
+    inForce: (observedVotes, value) => {
       const activeConfigurations = inForce(
         slotOf(layout, value),
-        (slot) => decidedBy(observed, slot - window),
+        (slot) => decidedBy(observedVotes, slot - window),
         [initialConfiguration, ...configurationBySlot],
       );
       return activeConfigurations.length === 1
@@ -151,8 +157,9 @@ const formatAcceptors = (set: AcceptorSet): string =>
   `{${membersOf(set).map(PLAIN_NAMES.acceptor).join(', ')}}`;
 
 /**
- * A leader must know which slots are decided, so it also receives votes. They are encoded as
- * promises of ballot 0, which count towards no quorum.
+ * Returns the messages that a reconfiguring leader receives from an acceptor. The leader must know
+ * which slots are decided, so it receives votes as well as promises. Each vote is encoded as a
+ * promise of ballot 0, which counts toward no quorum.
  */
 const receivedMessages: Leader['hears'] = (history, ballot) => [
   ...promisesForBallot(history, ballot),
@@ -161,10 +168,10 @@ const receivedMessages: Leader['hears'] = (history, ballot) => [
 
 /** Returns the quorums of a slot according to the votes that the leader has received. */
 export function quorumsKnownToLeader(
-  { ballot, quorums, log: layout }: ProposalContext,
+  { ballot, quorums, log: logContext }: ProposalContext,
   slot: number,
 ): Quorums {
-  const { slots, proposed, heard } = layout!;
+  const { slots, proposed, heard } = logContext!;
   const histories = heard.map((messages) => ({
     votes: messages.flatMap((message) =>
       message.ballot === NO_BALLOT && message.vote !== null ? [message.vote] : [],
@@ -207,16 +214,16 @@ const evaluatedInSlot = (conjunct: Conjunct<ProposalContext>): Conjunct<Proposal
  * The reconfiguring leader reuses the reference conjuncts, evaluated with the quorums of the slot.
  */
 const {
-  'accept-has-quorum': hasQuorum,
-  'accept-takes-highest-vote': adopts,
+  'accept-has-quorum': quorumConjunct,
+  'accept-takes-highest-vote': adoptionConjunct,
   ...otherConjuncts
 } = referenceLeader.mayAccept;
 export const reconfiguringLeader: Leader = {
   hears: receivedMessages,
   mayAccept: {
     ...otherConjuncts,
-    'accept-has-quorum': evaluatedInSlot(hasQuorum!),
-    'accept-takes-highest-vote': evaluatedInSlot(adopts!),
+    'accept-has-quorum': evaluatedInSlot(quorumConjunct!),
+    'accept-takes-highest-vote': evaluatedInSlot(adoptionConjunct!),
   },
 };
 
@@ -228,14 +235,14 @@ export function configurationsInForce(
   slot: number,
   decidedBy: DecidedConfigurations,
 ): readonly Configuration[] {
-  const activeConfigurations = configurationOf(slot, decidedBy(slot) ?? []);
-  return activeConfigurations === undefined ? [] : [activeConfigurations];
+  const activeConfiguration = configurationOf(slot, decidedBy(slot) ?? []);
+  return activeConfiguration === undefined ? [] : [activeConfiguration];
 }
 
 export const referenceReconfiguration: ReconfigurationParts = {
   window: 1,
   inForce: configurationsInForce,
-  decision: (chosen) => chosen,
+  decision: (chosenValues) => chosenValues,
   choosing: majoritiesOf,
   leader: reconfiguringLeader,
 };
@@ -246,8 +253,8 @@ export const referenceReconfiguration: ReconfigurationParts = {
  */
 export function splitMembership(acceptors: number): Members {
   const size = Math.ceil(acceptors / 2);
-  const initialConfiguration = 2 ** size - 1;
-  return { old: initialConfiguration, new: initialConfiguration << (acceptors - size) };
+  const oldMembers = 2 ** size - 1;
+  return { old: oldMembers, new: oldMembers << (acceptors - size) };
 }
 
 /**
@@ -261,9 +268,9 @@ export function reconfiguration(
   parts: Partial<ReconfigurationParts> = {},
   members = splitMembership(acceptors),
 ): Synod {
-  const layout = { ...referenceReconfiguration, ...parts };
+  const allParts = { ...referenceReconfiguration, ...parts };
   return log(acceptors, ballots, slots, values, {
-    leader: layout.leader,
-    quorums: quorumsBySlot({ slots, values: slots * values }, acceptors, members, layout),
+    leader: allParts.leader,
+    quorums: quorumsBySlot({ slots, values: slots * values }, acceptors, members, allParts),
   });
 }

@@ -23,8 +23,8 @@ import type { Ballot, Names, Vote } from './types.js';
 import { NO_BALLOT, PLAIN_NAMES } from './types.js';
 
 /**
- * P2c for registers: the new value derives from the highest reported vote, or from the initial
- * value if no vote is reported.
+ * The adoption rule for registers: the new value derives from the highest reported vote, or from
+ * the initial value if no vote is reported.
  */
 export const derivesFromHighest: Adopts = (promises, origin) =>
   origin === Math.max(NO_BALLOT, ...reportedVotes(promises).map(({ ballot }) => ballot));
@@ -49,15 +49,16 @@ export function registerLeaderWith(adopts: Adopts): Leader {
 export const registerLeader: Leader = registerLeaderWith(derivesFromHighest);
 
 /**
- * The correct register learner. It returns ballots instead of values: those whose value is chosen
- * and may be returned to clients.
+ * The correct register learner. Instead of values, it returns the ballots whose value is chosen and
+ * may therefore be returned to clients.
  */
 export const registerLearner: Learner = (messages) =>
   distinct(chosenVotes(messages).map(({ ballot }) => ballot));
 
 /**
- * Creates a register model, by default with the reference roles and majority quorums. Reported
- * votes are below the promised ballot, so the highest ballot is never an origin.
+ * Creates a register model, by default with the reference roles and majority quorums. A model value
+ * is the number of the ballot from which a proposal was derived. That ballot is always lower than
+ * the proposal's own, so values range from 0 to `ballots` - 1.
  */
 export const register = (acceptors: number, ballots: number, parts: Partial<Synod> = {}): Synod =>
   synod(acceptors, ballots, ballots, {

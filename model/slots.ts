@@ -30,10 +30,10 @@ export function promisesIn(
   promises: readonly PromiseMessage[],
   slot: number,
 ): PromiseMessage[] {
-  const projected: PromiseMessage[] = [];
+  const slotPromises: PromiseMessage[] = [];
   for (const { ballot, floor = 0 } of promises) {
-    if (floor > slot || projected.some((promise) => promise.ballot === ballot)) continue;
-    const countBefore = projected.length;
+    if (floor > slot || slotPromises.some((promise) => promise.ballot === ballot)) continue;
+    const countBefore = slotPromises.length;
     for (const { ballot: reportBallot, floor: reportFloor = 0, vote } of promises) {
       if (
         reportBallot === ballot &&
@@ -41,15 +41,16 @@ export function promisesIn(
         vote !== null &&
         slotOf(layout, vote.value) === slot
       )
-        projected.push({
+        slotPromises.push({
           kind: 'promise',
           ballot,
           vote: { ballot: vote.ballot, value: vote.value % valuesInSlot(layout) },
         });
     }
-    if (projected.length === countBefore) projected.push({ kind: 'promise', ballot, vote: null });
+    if (slotPromises.length === countBefore)
+      slotPromises.push({ kind: 'promise', ballot, vote: null });
   }
-  return projected;
+  return slotPromises;
 }
 
 export const historyIn = (

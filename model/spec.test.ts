@@ -123,8 +123,8 @@ describe('spec/synod.md and the model', () => {
 });
 
 /**
- * The recorded searches: which properties each mutant violates with three acceptors, as shown in
- * spec/results.md.
+ * The recorded model checking results, as shown in spec/results.md. They say which properties each
+ * mutant violates with three acceptors.
  */
 const { searches } = JSON.parse(readSpec('results.json')) as {
   searches: { protocol: string; id?: string; breaks: Record<string, number | null> }[];
@@ -165,7 +165,7 @@ describe('spec/invariants.md and the model', () => {
   it.each(PROPERTIES.map(({ name }) => name))(
     'agree on the mutants for which %s fails first',
     (name) => {
-      const first = searches.flatMap(({ protocol, id, breaks }) => {
+      const earliestFailingIds = searches.flatMap(({ protocol, id, breaks }) => {
         const lengths = Object.values(breaks).map((length) => length ?? 0);
         return protocol === 'synod' &&
           id !== undefined &&
@@ -175,7 +175,7 @@ describe('spec/invariants.md and the model', () => {
           : [];
       });
       expect(namesIn(field(sections.get(name)!, 'First to fail')).sort()).toEqual(
-        [...new Set(first)].sort(),
+        [...new Set(earliestFailingIds)].sort(),
       );
     },
   );
@@ -235,10 +235,15 @@ describe('spec/bugs.md and the model', () => {
  * and `!` is an internal step.
  */
 function inputOf(text: string): Action {
-  const [, kind, ballot, letter] = /^([PAX!])(\d?)([ab]?)$/.exec(text)!;
+  const [, kind, ballot, valueLetter] = /^([PAX!])(\d?)([ab]?)$/.exec(text)!;
   if (kind === 'P') return { kind: 'promise', acceptor: 0, ballot: Number(ballot) };
   if (kind === 'A')
-    return { kind: 'vote', acceptor: 0, ballot: Number(ballot), value: letter === 'b' ? 1 : 0 };
+    return {
+      kind: 'vote',
+      acceptor: 0,
+      ballot: Number(ballot),
+      value: valueLetter === 'b' ? 1 : 0,
+    };
   return { kind: kind === 'X' ? 'crash' : 'act', acceptor: 0 };
 }
 
@@ -295,17 +300,17 @@ function sequences(length: number, hasInternalStep: boolean): Action[][] {
     'X',
     ...(hasInternalStep ? ['!'] : []),
   ].map(inputOf);
-  const isConflicting = (first: Action, second: Action): boolean =>
-    first.kind === 'vote' &&
-    second.kind === 'vote' &&
-    first.ballot === second.ballot &&
-    first.value !== second.value;
+  const isConflicting = (firstAction: Action, secondAction: Action): boolean =>
+    firstAction.kind === 'vote' &&
+    secondAction.kind === 'vote' &&
+    firstAction.ballot === secondAction.ballot &&
+    firstAction.value !== secondAction.value;
   return Array.from({ length }).reduce<Action[][]>(
-    (shorter) =>
-      shorter.flatMap((start) =>
+    (shorterSequences) =>
+      shorterSequences.flatMap((prefix) =>
         inputs
-          .filter((input) => !start.some((earlier) => isConflicting(earlier, input)))
-          .map((input) => [...start, input]),
+          .filter((input) => !prefix.some((earlierInput) => isConflicting(earlierInput, input)))
+          .map((input) => [...prefix, input]),
       ),
     [[]],
   );
@@ -327,10 +332,13 @@ describe('the input sequences in spec/bugs.md (A=1 B=3 V=2)', () => {
     (id, _rule, mutant) => {
       const inputs = requireDocumented(id, inputSequences.get(id)).split(' ').map(inputOf);
       expect(firstViolatingInput(mutant, inputs)).toBe(inputs.length);
-      const shorter = sequences(inputs.length - 1, mutant.machine!(0, 1).act !== undefined);
-      expect(shorter.filter((sequence) => firstViolatingInput(mutant, sequence) !== null)).toEqual(
-        [],
+      const shorterSequences = sequences(
+        inputs.length - 1,
+        mutant.machine!(0, 1).act !== undefined,
       );
+      expect(
+        shorterSequences.filter((sequence) => firstViolatingInput(mutant, sequence) !== null),
+      ).toEqual([]);
     },
   );
 

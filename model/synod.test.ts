@@ -48,7 +48,7 @@ function walk(picks: readonly number[]): Cluster[] {
 
 describe('the Synod protocol (A=3 B=2 V=2)', () => {
   it('chooses a value in six actions: the happy path', () => {
-    const end = run([
+    const finalState = run([
       prepare(1),
       promise(0, 1),
       promise(1, 1),
@@ -56,23 +56,23 @@ describe('the Synod protocol (A=3 B=2 V=2)', () => {
       vote(0, 1, 0),
       vote(1, 1, 0),
     ]);
-    expect(chosenValues(messageHistoryOf(protocol, end))).toEqual([0]);
+    expect(chosenValues(messageHistoryOf(protocol, finalState))).toEqual([0]);
   });
 
   it('never removes a sent message', () => {
     fc.assert(
       fc.property(walks, (picks) => {
         const states = walk(picks);
-        states.slice(1).forEach((after, index) => {
-          const before = states[index]!;
-          expect(after.prepares).toEqual(expect.arrayContaining([...before.prepares]));
-          expect(after.accepts).toEqual(expect.arrayContaining([...before.accepts]));
-          after.acceptors.forEach(({ history }, a) => {
+        states.slice(1).forEach((stateAfter, index) => {
+          const stateBefore = states[index]!;
+          expect(stateAfter.prepares).toEqual(expect.arrayContaining([...stateBefore.prepares]));
+          expect(stateAfter.accepts).toEqual(expect.arrayContaining([...stateBefore.accepts]));
+          stateAfter.acceptors.forEach(({ history }, a) => {
             expect(history.votes).toEqual(
-              expect.arrayContaining([...before.acceptors[a]!.history.votes]),
+              expect.arrayContaining([...stateBefore.acceptors[a]!.history.votes]),
             );
             expect(history.promises).toEqual(
-              expect.arrayContaining([...before.acceptors[a]!.history.promises]),
+              expect.arrayContaining([...stateBefore.acceptors[a]!.history.promises]),
             );
           });
         });
@@ -85,12 +85,12 @@ describe('the Synod protocol (A=3 B=2 V=2)', () => {
     fc.assert(
       fc.property(walks, (picks) => {
         const states = walk(picks);
-        const end = states.at(-1)!;
+        const finalState = states.at(-1)!;
         const persistentActions = actionsOf(protocol).filter((action) => action.kind !== 'accept');
         for (const state of states)
           for (const action of persistentActions)
             if (isEnabled(protocol, state, action))
-              expect(isEnabled(protocol, end, action)).toBe(true);
+              expect(isEnabled(protocol, finalState, action)).toBe(true);
       }),
       { numRuns: 30 },
     );
@@ -102,8 +102,10 @@ describe('the Synod protocol (A=3 B=2 V=2)', () => {
         const state = walk(picks).at(-1)!;
         for (const action of actionsOf(protocol)) {
           if (!isEnabled(protocol, state, action)) continue;
-          const afterFirstDelivery = take(protocol, state, action).next;
-          expect(take(protocol, afterFirstDelivery, action).next).toEqual(afterFirstDelivery);
+          const stateAfterFirstDelivery = take(protocol, state, action).next;
+          expect(take(protocol, stateAfterFirstDelivery, action).next).toEqual(
+            stateAfterFirstDelivery,
+          );
         }
       }),
       { numRuns: 50 },
@@ -118,11 +120,11 @@ describe('the Synod protocol (A=3 B=2 V=2)', () => {
   });
 
   it("explains a disabled action by an unsent message or by the leader's guard", () => {
-    const start = initialCluster(protocol);
-    expect(blockers(protocol, start, promise(0, 1)).map(({ numbers }) => numbers)).toEqual([
+    const initialState = initialCluster(protocol);
+    expect(blockers(protocol, initialState, promise(0, 1)).map(({ numbers }) => numbers)).toEqual([
       'prepare(1) was not sent',
     ]);
-    expect(blockers(protocol, start, accept(1, 0)).map(({ conjunct }) => conjunct)).toEqual([
+    expect(blockers(protocol, initialState, accept(1, 0)).map(({ conjunct }) => conjunct)).toEqual([
       'ballot-opened',
       'accept-has-quorum',
     ]);

@@ -50,7 +50,10 @@ export interface AcceptedMessage extends Vote {
   readonly kind: 'accepted';
 }
 
-/** A refusal of a prepare or accept request. Nacks are optional; safety never depends on them. */
+/**
+ * A refusal of a prepare or accept request. Sending nacks is optional, and safety never depends on
+ * a nack.
+ */
 export interface NackMessage {
   readonly kind: 'nack';
   readonly ballot: Ballot;
@@ -102,8 +105,9 @@ const rankWithinBallot = (reply: Reply): number =>
       : 0;
 
 /**
- * Orders replies that were sent in the same step: by ballot, with a promise before the vote of its
- * ballot unless it reports that vote. If any order satisfies the rules, this one does.
+ * Orders replies that were sent in the same step by ballot. Within a ballot, a promise comes before
+ * the vote, unless the promise reports that vote. If any order of the replies satisfies the
+ * acceptor rules, this order does.
  */
 export const compareReplies = (a: Reply, b: Reply): number =>
   a.ballot - b.ballot || rankWithinBallot(a) - rankWithinBallot(b);

@@ -22,8 +22,9 @@ describe('reads under a lease', () => {
     },
   );
 
-  // Acquiring a lease takes ask, grant and hear; a stale read takes decide and read. A 3-tick grant
-  // can expire after 2 ticks of the holder's clock.
+  // Acquiring a lease takes the actions `ask`, `grant` and `hear`. A stale read then takes `decide`
+  // and `read`. Because clocks drift, a 3-tick grant can expire after 2 ticks of the lease holder's
+  // clock.
   it.each([
     ['a majority decides while the lease runs', ['ask', 'grant', 'hear', 'decide', 'read']],
     [

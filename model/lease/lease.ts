@@ -20,8 +20,8 @@ export interface Leases {
   /** The maximum difference between two clocks' measurements of the same interval. */
   readonly drift: Ticks;
   /**
-   * The exploration bounds: the highest reading of the holder's clock, and the number of slots that
-   * other nodes may decide.
+   * The exploration bounds: the highest reading of the lease holder's clock, and the number of
+   * slots that other nodes may decide.
    */
   readonly bounds: { readonly time: Ticks; readonly slots: number };
 }
@@ -34,14 +34,15 @@ export interface LeaseState {
   readonly time: Ticks;
   readonly ahead: Ticks;
   /**
-   * The latest request and answer, each of which may be delayed, duplicated or lost; earlier ones
-   * count as lost. `request` and `asked` hold the time at which the holder sent the request.
+   * The latest lease request and the latest answer. Each may be delayed, duplicated or lost, and
+   * older messages are treated as lost. `request` and `asked` store the time at which the lease
+   * holder sent the request.
    */
   readonly request: Ticks | null;
   readonly answer: { readonly asked: Ticks; readonly upto: number } | null;
-  /** The holder may serve reads before this time on its own clock. */
+  /** The lease holder may serve reads until its own clock reaches this time. */
   readonly readsUntil: Ticks;
-  /** Nothing is decided without the holder before this time of the granter's clock. */
+  /** No slot is decided without the lease holder until the granter's clock reaches this time. */
   readonly grantedUntil: Ticks;
   /**
    * `decided` counts the slots decided without the holder, and `applied` counts those that the
@@ -55,11 +56,14 @@ export type LeaseAction =
   | { readonly kind: 'ask' | 'grant' | 'hear' | 'read' | 'decide' | 'restart' }
   | { readonly kind: 'tick'; readonly ahead: Ticks };
 
-/** The rules of the holder and the granter. A mutant replaces one of them. */
+/** The rules of the lease holder and the granter. A mutant replaces one rule. */
 export interface LeaseRules {
-  /** When the holder may serve a read from local state. */
+  /** The condition under which the lease holder may serve a read from local state. */
   readonly mayRead: Guard<LeaseState>;
-  /** When the granter may join a majority that decides without the holder. */
+  /**
+   * The condition under which the granter may join a majority that decides without the lease
+   * holder.
+   */
   readonly mayDecide: Guard<LeaseState>;
   /**
    * Returns the lease's expiry on the holder's clock, given when it sent the request and when it
@@ -89,7 +93,8 @@ export const referenceLease: LeaseRules = {
   },
   // The grant started no earlier than the request, and the granter's clock may run faster.
   readsUntil: ({ term, drift }, requestedAt) => requestedAt + term - drift,
-  // The granter has forgotten its grant, so it assumes the latest possible start.
+  // After a restart the granter has forgotten its grant, so it assumes that the grant began just
+  // now.
   afterRestart: ({ term }, now) => now + term,
 };
 
@@ -123,17 +128,17 @@ function stepsFrom(
   addStep({ kind: 'restart' }, { grantedUntil: rules.afterRestart(leases, granterTime(state)) });
   // During one tick of the holder's clock, the granter's clock advances by 0, 1 or 2.
   const nextOffsets = [ahead - 1, ahead, ahead + 1].filter(
-    (next) => time < leases.bounds.time && next >= 0 && next <= leases.drift,
+    (nextOffset) => time < leases.bounds.time && nextOffset >= 0 && nextOffset <= leases.drift,
   );
-  for (const next of nextOffsets)
-    addStep({ kind: 'tick', ahead: next }, { time: time + 1, ahead: next });
+  for (const nextOffset of nextOffsets)
+    addStep({ kind: 'tick', ahead: nextOffset }, { time: time + 1, ahead: nextOffset });
   return steps;
 }
 
 const leaseProperties = ({
   mayRead,
 }: LeaseRules): readonly ProtocolProperty<LeaseState, LeaseAction>[] => [
-  // A read sees every slot decided before it.
+  // A read observes every slot that was decided before the read.
   {
     name: 'ReadsAreFresh',
     kind: 'step',

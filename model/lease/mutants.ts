@@ -3,8 +3,8 @@ import type { LeaseRules } from './lease.js';
 
 export const LEASE_MUTANTS = {
   /**
-   * A bug in Ceph's monitors before pull request 1478: the third node kept serving reads from stale
-   * state.
+   * Ceph's monitors had this bug before pull request 1478: two nodes decided while the third kept
+   * serving reads from stale state.
    */
   'a majority decides while the lease runs': { mayDecide: {} },
   'the lease is counted from the answer, not from the request': {

@@ -54,7 +54,10 @@ const acceptorMutant = (
   machine: () => machine,
 });
 
-/** A18: acknowledges every accept, but stores only the votes that its promise allows. */
+/**
+ * Mutant A18: an acceptor that acknowledges every accept request, but stores only the votes that
+ * its promise allows.
+ */
 const acknowledgesRefused: AcceptorMachine<AcceptorState> = {
   ...referenceAcceptor,
   accept: (state, ballot, value) => ({
@@ -64,8 +67,8 @@ const acknowledgesRefused: AcceptorMachine<AcceptorState> = {
 };
 
 /**
- * A21: checks an accept against its promise, then stores the vote in a later step without checking
- * again.
+ * The state of mutant A21, an acceptor that checks an accept request against its promise and then
+ * stores the vote in a later step without checking again.
  */
 interface RacingState extends AcceptorState {
   readonly checked: Vote | null;
@@ -90,7 +93,10 @@ const checkThenAct: AcceptorMachine<RacingState> = {
         },
 };
 
-/** A19 and A20: the acceptor skips a rule for ballots of the leader on its own node. */
+/**
+ * Mutants A19 and A20: the acceptor skips a safety rule for the ballots of the leader that runs on
+ * the same node.
+ */
 const trustsItself = (acceptor: number, acceptors: number): AcceptorMachine => {
   const uncheckedAcceptor = acceptorWith({ mayVote: {} });
   return {
@@ -251,7 +257,7 @@ const A26 = acceptorWith({
   vote: (_state, vote) => ({ promised: vote.ballot, vote: withOtherValue(vote) }),
 });
 
-/** D4: replies before its write is durable. */
+/** The state of mutant D4, an acceptor that replies before its write is durable. */
 interface BufferedState extends AcceptorState {
   readonly durable: AcceptorState;
 }
@@ -271,8 +277,8 @@ const repliesBeforeSync: AcceptorMachine<BufferedState> = {
 };
 
 /**
- * D6: stores a vote with two writes, so a crash between them leaves the new value with the old
- * ballot.
+ * The state of mutant D6, an acceptor that stores a vote with two writes. A crash between the
+ * writes leaves the new value with the old ballot.
  */
 interface TornWriteState extends AcceptorState {
   readonly before: Ballot;

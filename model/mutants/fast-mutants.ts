@@ -1,4 +1,4 @@
-/** Fast Paxos mutants. They need clusters of different sizes to fail. */
+/** Fast Paxos mutants. The smallest cluster that exposes the bug differs from mutant to mutant. */
 import { isFinished } from '../draft.js';
 import { fastAcceptor, fastLeader, fastPaxos, fastQuorums } from '../fast.js';
 import { distinct } from '../learner.js';
@@ -12,14 +12,15 @@ export interface FastMutant extends Mutant {
   /** The smallest number of acceptors that exposes the bug, with two ballots and two values. */
   readonly acceptors: number;
   /**
-   * Returns the parts that replace the reference, given the numbers of acceptors and client values.
+   * Returns the protocol parts that replace those of the correct model, given the numbers of
+   * acceptors and client values.
    */
   readonly parts: (acceptors: number, values: number) => Parameters<typeof fastPaxos>[3];
 }
 
 /**
- * F2: after a collision in a fast ballot, the leader adopts any reported value, even if another may
- * have been chosen.
+ * Mutant F2: after a collision in a fast ballot, the leader adopts any reported value, even if
+ * another value may have been chosen.
  */
 function takesAnyReported(values: number): Partial<Synod> {
   const leader = fastLeader(values);

@@ -17,7 +17,7 @@ export interface KnownLength {
   readonly property?: string;
 }
 
-type Row = readonly [
+type KnownLengthTuple = readonly [
   id: string,
   acceptors: number,
   ballots: number,
@@ -27,7 +27,7 @@ type Row = readonly [
 ];
 
 /** Counterexample lengths in the smallest cluster that exposes each mutant. */
-const SMALLEST: readonly Row[] = [
+const SMALLEST_CLUSTER_LENGTHS: readonly KnownLengthTuple[] = [
   ['A1', 3, 3, 2, 17],
   ['A2', 1, 2, 2, 8],
   ['A3', 1, 2, 2, 8],
@@ -74,10 +74,10 @@ const SMALLEST: readonly Row[] = [
 ];
 
 /**
- * Counterexample lengths with three acceptors, where that is not the smallest cluster, and for Q3
- * with two and four.
+ * Counterexample lengths with three acceptors, for mutants that also fail in a smaller cluster. The
+ * quorum mutant Q3 is listed with two and four acceptors.
  */
-const LARGER_CLUSTERS: readonly Row[] = [
+const LARGER_CLUSTER_LENGTHS: readonly KnownLengthTuple[] = [
   ['A2', 3, 2, 2, 12],
   ['A3', 3, 2, 2, 12],
   ['A4', 3, 2, 2, 12],
@@ -106,8 +106,11 @@ const LARGER_CLUSTERS: readonly Row[] = [
   ['Q3', 4, 2, 2, 12],
 ];
 
-/** Violations of other properties, which occur before or without a loss of agreement. */
-const OTHER_PROPERTIES: readonly Row[] = [
+/**
+ * Counterexample lengths for properties other than agreement. These violations occur before
+ * agreement is violated, or without any agreement violation.
+ */
+const OTHER_PROPERTY_LENGTHS: readonly KnownLengthTuple[] = [
   ['A23', 3, 2, 2, 0, 'FreshBallotDecides'],
   ['A24', 3, 3, 2, 10, 'FreshBallotDecides'],
   ['A25', 3, 2, 2, 11, 'OneValuePerBallot'],
@@ -120,7 +123,7 @@ const OTHER_PROPERTIES: readonly Row[] = [
 ];
 
 /** The safe variants, with the bounds at which every property was verified. */
-const SAFE: readonly Row[] = [
+const SAFE_VARIANT_BOUNDS: readonly KnownLengthTuple[] = [
   ['H1', 3, 3, 2, null],
   ['H3', 3, 3, 2, null],
   ['H4', 3, 2, 2, null],
@@ -130,7 +133,14 @@ const SAFE: readonly Row[] = [
   ['H11', 3, 3, 2, null],
 ];
 
-const toKnownLength = ([id, acceptors, ballots, values, length, property]: Row): KnownLength => ({
+const toKnownLength = ([
+  id,
+  acceptors,
+  ballots,
+  values,
+  length,
+  property,
+]: KnownLengthTuple): KnownLength => ({
   id,
   acceptors,
   ballots,
@@ -140,17 +150,23 @@ const toKnownLength = ([id, acceptors, ballots, values, length, property]: Row):
 });
 
 export const KNOWN_LENGTHS: readonly KnownLength[] = [
-  ...SMALLEST,
-  ...LARGER_CLUSTERS,
-  ...OTHER_PROPERTIES,
-  ...SAFE,
+  ...SMALLEST_CLUSTER_LENGTHS,
+  ...LARGER_CLUSTER_LENGTHS,
+  ...OTHER_PROPERTY_LENGTHS,
+  ...SAFE_VARIANT_BOUNDS,
 ].map(toKnownLength);
 
-/** Returns the mutant's first row, which has the smallest cluster that exposes its behaviour. */
+/**
+ * Returns the mutant's first entry in `KNOWN_LENGTHS`, which has the smallest cluster that exposes
+ * the mutant's behaviour.
+ */
 export const smallestBounds = (id: string): KnownLength | undefined =>
   KNOWN_LENGTHS.find((row) => row.id === id);
 
-/** Returns the row for the mutant's shortest violation of agreement or validity, if it has one. */
+/**
+ * Returns the `KNOWN_LENGTHS` entry for the mutant's shortest violation of agreement or validity,
+ * if there is one.
+ */
 export const knownCounterexample = (id: string): KnownLength | undefined =>
   KNOWN_LENGTHS.find(
     (row) =>

@@ -52,20 +52,20 @@ const adoptsMostFrequent: Adopts = (promises, value) => {
 };
 
 /**
- * P6: writes ballots 1, 2, 3, ... as 9, 10, 11, ... and compares them as strings, so the lowest
- * sorts highest.
+ * Mutant P6: the leader writes ballots 1, 2, 3, ... as 9, 10, 11, ... and compares them as strings,
+ * so the lowest ballot sorts highest.
  */
 const highestAsString: Adopts = (promises, value) => {
   const votes = reportedVotes(promises);
   const ballotString = (ballot: Ballot): string => String(ballot + 8);
-  const highest = votes.reduce(
+  const highestBallotString = votes.reduce(
     (highestSoFar, vote) =>
       ballotString(vote.ballot) > highestSoFar ? ballotString(vote.ballot) : highestSoFar,
     '',
   );
   return (
     votes.length === 0 ||
-    votes.some((vote) => ballotString(vote.ballot) === highest && vote.value === value)
+    votes.some((vote) => ballotString(vote.ballot) === highestBallotString && vote.value === value)
   );
 };
 
@@ -80,8 +80,8 @@ const duplicatesCount: IsQuorum = (acceptors) => acceptors.length > 0;
 
 const emptyPromise = (ballot: Ballot): PromiseMessage => ({ kind: 'promise', ballot, vote: null });
 
-const withoutPhase1 = (skips: (ballot: Ballot) => boolean): Leader => {
-  const reference = referenceLeader.mayAccept;
+const leaderSkippingPhase1 = (shouldSkipPhase1: (ballot: Ballot) => boolean): Leader => {
+  const referenceGuard = referenceLeader.mayAccept;
   const skippedConjuncts = [
     'ballot-opened',
     'accept-has-quorum',
@@ -91,13 +91,13 @@ const withoutPhase1 = (skips: (ballot: Ballot) => boolean): Leader => {
     skippedConjuncts.map((name) => [
       name,
       {
-        ...reference[name]!,
-        holds: (context: Parameters<(typeof reference)[string]['holds']>[0]) =>
-          skips(context.ballot) || reference[name]!.holds(context),
+        ...referenceGuard[name]!,
+        holds: (context: Parameters<(typeof referenceGuard)[string]['holds']>[0]) =>
+          shouldSkipPhase1(context.ballot) || referenceGuard[name]!.holds(context),
       },
     ]),
   );
-  return { ...referenceLeader, mayAccept: { ...reference, ...relaxedGuard } };
+  return { ...referenceLeader, mayAccept: { ...referenceGuard, ...relaxedGuard } };
 };
 
 export const LEADER_MUTANTS: readonly Mutant[] = [
@@ -135,7 +135,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
     'P9',
     'skips phase 1 on a ballot that is not the lowest',
     'accept-has-quorum',
-    withoutPhase1(() => true),
+    leaderSkippingPhase1(() => true),
   ),
   leaderMutant('P10', 'reuses a ballot after a restart', 'one-value-per-ballot', {
     mayAccept: without(referenceLeader.mayAccept, 'one-value-per-ballot'),
@@ -160,7 +160,7 @@ export const LEADER_MUTANTS: readonly Mutant[] = [
   ),
 ];
 
-export const LOWEST_BALLOT_WITHOUT_PHASE1 = withoutPhase1((ballot) => ballot === 1);
+export const LOWEST_BALLOT_WITHOUT_PHASE1 = leaderSkippingPhase1((ballot) => ballot === 1);
 
 export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
@@ -210,8 +210,8 @@ const countsAcrossBallots: Learner = (messages) =>
   );
 
 /**
- * L4: treats a value as decided if a quorum reports it in the promises of a ballot that reached
- * phase 2.
+ * Mutant L4: the learner treats a value as decided if a quorum reports it in the promises of a
+ * ballot that reached phase 2.
  */
 const decidesFromPromises: Learner = (messages) => {
   const ballots = distinct(messages.accepts.map((proposal) => proposal.ballot));
@@ -229,7 +229,10 @@ const decidesFromPromises: Learner = (messages) => {
   ]);
 };
 
-/** L5: the leader also counts acknowledgements from lower ballots towards its own proposal. */
+/**
+ * Mutant L5: the leader also counts acknowledgements from lower ballots toward the quorum for its
+ * own proposal.
+ */
 const countsAnyAcknowledgement: Learner = (messages) =>
   distinct(
     messages.accepts
@@ -242,8 +245,8 @@ const countsAnyAcknowledgement: Learner = (messages) =>
   );
 
 /**
- * L6: on hearing that a ballot is chosen, a node decides the value of its own last vote, whatever
- * that vote's ballot.
+ * Mutant L6: on hearing that a ballot is chosen, a node decides the value of its own last vote,
+ * even if that vote is from another ballot.
  */
 const decidesStaleValue: Learner = (messages) =>
   distinct([

@@ -1,6 +1,7 @@
 /**
- * Multi-Paxos mutants, whose bugs span slots. M10, M11 and M14 concern execution and are in
- * `model/replica`; M12 is in reconfiguration-mutants.ts.
+ * Multi-Paxos mutants, whose bugs span slots. The mutants that execute the log incorrectly (M10,
+ * M11 and M14) are in `model/replica`. M12, which exceeds the reconfiguration window, is in
+ * reconfiguration-mutants.ts.
  */
 import { isFinished } from '../draft.js';
 import type { AcceptorMachine } from '../acceptor.js';
@@ -19,7 +20,8 @@ import type { Mutant } from './mutant.js';
 
 export interface LogMutant extends Mutant {
   /**
-   * Returns the parts that replace the reference, given the log's size and the number of acceptors.
+   * Returns the protocol parts that replace those of the correct model, given the log's size and
+   * the number of acceptors.
    */
   readonly parts: (layout: Slots, acceptors: number) => Partial<Synod>;
 }
@@ -74,7 +76,10 @@ const highestBallot = (votes: readonly Vote[]): number =>
 const logLength = (votes: readonly Vote[], layout: Slots): number =>
   Math.max(0, ...votes.map(({ value }) => slotOf(layout, value) + 1));
 
-/** M7: may propose a no-op (the slot's last value) in any slot below a reported vote. */
+/**
+ * Mutant M7: the leader may propose a no-op (encoded as the slot's last value) in any slot below a
+ * slot with a reported vote.
+ */
 const fillsGaps = (context: ProposalContext): boolean => {
   const { slot, slots, heard } = context.log!;
   const isNoop = context.value === valuesInSlot(slots) - 1;
@@ -85,8 +90,8 @@ const fillsGaps = (context: ProposalContext): boolean => {
 };
 
 /**
- * M13: votes do not name their slot, so the learner also counts a vote from the previous slot in
- * the same ballot.
+ * Mutant M13: votes do not name their slot, so the learner also counts a vote from the previous
+ * slot in the same ballot.
  */
 const countsPreviousSlot =
   (layout: Slots): Learner =>

@@ -17,8 +17,8 @@ const catalogue = <M extends Mutant>(
 ): MutantCatalogue<M> => ({ mutants, find });
 
 /**
- * The mutants of each protocol. `mutants` excludes drafts; `find` includes them for `synod` and
- * `multi`.
+ * The mutants of each protocol. The `mutants` lists exclude drafts (unfinished mutants). For the
+ * `synod` and `multi` protocols, `find` also finds drafts.
  */
 export const MUTANT_CATALOGUES = {
   synod: catalogue(MUTANTS, mutantNamed),

@@ -13,7 +13,7 @@ import type { Synod } from '../synod.js';
 import type { Mutant } from './mutant.js';
 
 export interface ReconfigurationMutant extends Mutant {
-  /** The parts that replace the reference. */
+  /** The protocol parts that replace those of the correct reconfiguration model. */
   readonly parts: Partial<ReconfigurationParts>;
 }
 
@@ -31,8 +31,8 @@ function countLowestBallotOwners(context: ProposalContext): number {
 }
 
 /**
- * R3: each node that believes it owns the lowest ballot proposes in it without phase 1, unaware of
- * other proposals.
+ * Mutant R3: each node that believes it owns the lowest ballot proposes in that ballot without
+ * phase 1, unaware of other proposals.
  */
 function skipsPhase1(): Partial<ReconfigurationParts> {
   const mayPropose = (context: ProposalContext): boolean =>

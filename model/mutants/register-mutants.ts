@@ -1,7 +1,8 @@
 /**
- * Register mutants. Most are single-decree mutants, because the acceptors are the same; ids C.. are
- * specific to registers. The register model identifies a value by its ballot, so mutants that pair
- * a value with the wrong ballot are omitted, except for A9.
+ * Register mutants. Most are single-decree mutants, because the acceptors are the same; ids
+ * starting with C are specific to registers. The register model identifies a value by its ballot,
+ * so mutants that pair a value with the wrong ballot are omitted. The exception is A9, which has
+ * its own register version.
  */
 import type { AcceptorMachine, AcceptorState } from '../acceptor.js';
 import { acceptorMachine, referenceAcceptor, referenceParts } from '../acceptor.js';
@@ -27,12 +28,12 @@ import { MUTANTS } from './mutants.js';
 const lastVoteBallot = ({ vote }: AcceptorState): Ballot => vote?.ballot ?? NO_BALLOT;
 
 /**
- * A9 for registers reports the previously promised ballot, because the newly promised ballot has no
- * value yet.
+ * The register version of mutant A9, which reports its vote with the wrong ballot. It reports the
+ * previously promised ballot, because the newly promised ballot has no value yet.
  */
 const A9 = acceptorWith({ report: ({ promised, vote }) => vote && { ...vote, ballot: promised } });
 
-/** C2: a read returns the highest vote that a quorum reports, without writing it back. */
+/** Mutant C2: a read returns the highest vote that a quorum reports, without writing it back. */
 const readsWithoutWriteBack: Learner = (messages) => {
   const ballots = distinct(
     messages.histories.flatMap(({ promises }) => promises.map(({ ballot }) => ballot)),
@@ -67,8 +68,8 @@ const forgetsPromise: AcceptorMachine<AcceptorState> = {
 };
 
 /**
- * The state of C5, whose Paxos state expires. `isCommitted` means that its vote is known to be
- * chosen, so the value is stored with the data and does not expire.
+ * The state of mutant C5, an acceptor whose promises and votes expire. `isCommitted` means that its
+ * vote is known to be chosen, so the value is stored with the data and does not expire.
  */
 interface ExpiringState extends AcceptorState {
   readonly isCommitted: boolean;
@@ -162,8 +163,8 @@ function toRegisterMutant(mutant: Mutant): Mutant[] {
   if (mutant.id === 'A9') return [{ ...mutant, machine: () => A9 }];
   if (mutant.machine !== undefined || mutant.quorums !== undefined)
     return INEXPRESSIBLE_IDS.has(mutant.id) ? [] : [mutant];
-  // A leader mutant carries over only if it changes which promises are counted and keeps the
-  // reference guard.
+  // A leader mutant applies to registers only if it keeps the correct leader's guard and merely
+  // changes which promises count toward a quorum.
   return mutant.leader?.mayAccept === referenceLeader.mayAccept
     ? [{ ...mutant, leader: { ...mutant.leader, mayAccept: registerLeader.mayAccept } }]
     : [];
@@ -178,15 +179,16 @@ export const REGISTER_MUTANTS: readonly Mutant[] = [
 const THREE_BALLOT_IDS: ReadonlySet<string> = new Set(['A1', 'A9', 'A12', 'A14', 'C4']);
 
 /**
- * Returns enough ballots to expose the mutant. Two are used where possible, because three make some
- * state spaces too large.
+ * Returns the number of ballots needed to expose the mutant. It returns two where possible, because
+ * three ballots make some state spaces too large.
  */
 export const ballotsForRegisterMutant = ({ id, breaks }: Mutant): number =>
   THREE_BALLOT_IDS.has(id) || (breaks === 'nothing' && id !== 'H3' && id !== 'H4') ? 3 : 2;
 
 /**
- * Creates a register model with the mutant's parts. It has one extra value, because a mutant may
- * report a vote in any ballot and each can be an origin.
+ * Creates a register model with the mutant's parts. A model value is the ballot from which a
+ * proposal derives. A mutant may report a vote even in the highest ballot, so this model needs one
+ * more value than the correct one.
  */
 export const registerWith = (
   mutant: Mutant,

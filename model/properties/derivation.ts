@@ -10,7 +10,7 @@ export interface DerivationStep extends PropertyDescription {
   readonly implies?: string;
   /** The ids of the rules (see rules.ts) that this requirement depends on. */
   readonly needs: readonly string[];
-  /** The properties in invariants.ts that express this requirement, or part of it. */
+  /** The properties in invariants.ts that express all or part of this requirement. */
   readonly properties: readonly string[];
 }
 

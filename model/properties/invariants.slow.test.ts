@@ -10,10 +10,10 @@ import type { Reply, Vote } from '../types.js';
 
 const [x, y] = [0, 1];
 const vote = (ballot: number, value: number): Vote => ({ ballot, value });
-const promise = (ballot: number, reported: Vote | null = null) => ({
+const promise = (ballot: number, reportedVote: Vote | null = null) => ({
   kind: 'promise' as const,
   ballot,
-  vote: reported,
+  vote: reportedVote,
 });
 const accepted = (ballot: number, value: number) => ({ kind: 'accepted' as const, ballot, value });
 
@@ -126,12 +126,13 @@ describe('state invariants (A=3 B=3 V=2)', () => {
   );
 
   it('each state invariant except FreshBallotDecides has a violating test case', () => {
-    const states = PROPERTIES.filter(
+    const stateInvariantNames = PROPERTIES.filter(
       ({ kind, name }) => kind === 'state' && name !== 'FreshBallotDecides',
     ).map(({ name }) => name);
-    // Extra cases are allowed, because drafts may already have one.
+    // Additional test cases are allowed, because a draft (unfinished) invariant may already have a
+    // case.
     expect(
-      states.filter((name) => !violatingCases.some(([caseName]) => caseName === name)),
+      stateInvariantNames.filter((name) => !violatingCases.some(([caseName]) => caseName === name)),
       'write a state that breaks it into the list above',
     ).toEqual([]);
   });
@@ -150,14 +151,14 @@ describe('state invariants (A=3 B=3 V=2)', () => {
   });
 
   it('SafeAt uses phase 1 quorums: a row of a 2x2 grid is enough, but a column is not [quorums-intersect]', () => {
-    const onGrid = synod(4, 2, 2, { quorums: grid(2, 2) });
+    const gridProtocol = synod(4, 2, 2, { quorums: grid(2, 2) });
     const promisedBy = (...acceptors: number[]) =>
       cluster(
         [vote(2, y)],
         ...[0, 1, 2, 3].map((a) => (acceptors.includes(a) ? [promise(2)] : [])),
       );
-    expect(explainState('SafeAt', promisedBy(0, 1), onGrid)).toBe('');
-    expect(explainState('SafeAt', promisedBy(0, 2), onGrid)).not.toBe('');
+    expect(explainState('SafeAt', promisedBy(0, 1), gridProtocol)).toBe('');
+    expect(explainState('SafeAt', promisedBy(0, 2), gridProtocol)).not.toBe('');
   });
 
   it('the properties that define consensus are two state invariants', () => {
@@ -165,9 +166,9 @@ describe('state invariants (A=3 B=3 V=2)', () => {
   });
 });
 
-/** Builds a step in which a1 sends `reply` after having sent `before`. */
-function step(before: readonly Reply[], reply: Reply): [Cluster, Transition] {
-  const state = cluster([], before, [], []);
+/** Builds a step in which acceptor a1 sends `reply` after having sent `earlierReplies`. */
+function step(earlierReplies: readonly Reply[], reply: Reply): [Cluster, Transition] {
+  const state = cluster([], earlierReplies, [], []);
   return [state, { action: { kind: 'act', acceptor: 0 }, replies: [reply], next: state }];
 }
 const explainStep = (name: string, [state, transition]: [Cluster, Transition]): string => {
@@ -246,12 +247,16 @@ describe('progress properties', () => {
 
   it('FreshBallotDecides: holds after an acceptor has promised a lower ballot (A=3 B=2 V=2)', () => {
     const twoBallots = synod(3, 2, 2);
-    const opened = take(twoBallots, initialCluster(twoBallots), {
+    const stateAfterPrepare = take(twoBallots, initialCluster(twoBallots), {
       kind: 'prepare',
       ballot: 1,
     }).next;
-    const promised = take(twoBallots, opened, { kind: 'promise', acceptor: 0, ballot: 1 }).next;
-    expect(explainState('FreshBallotDecides', promised, twoBallots)).toBe('');
+    const stateAfterPromise = take(twoBallots, stateAfterPrepare, {
+      kind: 'promise',
+      acceptor: 0,
+      ballot: 1,
+    }).next;
+    expect(explainState('FreshBallotDecides', stateAfterPromise, twoBallots)).toBe('');
   });
 
   it('FreshBallotDecides: names the acceptors with whom a leader gets stuck [needless-refusal]', () => {
@@ -278,17 +283,17 @@ describe('the lemma behind the induction (A=2 B=3 V=2, all 1501 reachable states
       .map((proposal) => JSON.stringify(proposal));
 
   it('a safe proposal stays safe, so a leader may rely on old promises', () => {
-    const pending = [initialCluster(smallProtocol)];
+    const pendingStates = [initialCluster(smallProtocol)];
     const safeByState = new Map(
-      pending.map((state) => [JSON.stringify(state), safeProposals(state)]),
+      pendingStates.map((state) => [JSON.stringify(state), safeProposals(state)]),
     );
-    for (let state = pending.pop(); state !== undefined; state = pending.pop()) {
-      const before = safeByState.get(JSON.stringify(state))!;
+    for (let state = pendingStates.pop(); state !== undefined; state = pendingStates.pop()) {
+      const safeBefore = safeByState.get(JSON.stringify(state))!;
       for (const { next } of successors(smallProtocol, state)) {
         const text = JSON.stringify(next);
         const safeAfter = safeByState.get(text) ?? safeProposals(next);
-        expect(before.filter((proposal) => !safeAfter.includes(proposal))).toEqual([]);
-        if (!safeByState.has(text)) pending.push(next);
+        expect(safeBefore.filter((proposal) => !safeAfter.includes(proposal))).toEqual([]);
+        if (!safeByState.has(text)) pendingStates.push(next);
         safeByState.set(text, safeAfter);
       }
     }

@@ -79,22 +79,22 @@ function liftStateInvariant(property: StateInvariant): StateInvariant {
 
 function liftStepInvariant(property: StepInvariant, layout: Slots): StepInvariant {
   const slots = slotsOf(layout);
-  const findViolatingSlot = (before: Cluster, transition: Transition): number | undefined =>
+  const findViolatingSlot = (stateBefore: Cluster, transition: Transition): number | undefined =>
     slots.find(
       (slot) =>
         !property.holds(
-          historiesInSlot(layout, before, slot),
+          historiesInSlot(layout, stateBefore, slot),
           transitionInSlot(layout, transition, slot),
         ),
     );
   return {
     ...property,
     symmetric: true,
-    holds: (before, transition) => findViolatingSlot(before, transition) === undefined,
-    because: (before, transition, names = PLAIN_NAMES) => {
-      const slot = findViolatingSlot(before, transition)!;
+    holds: (stateBefore, transition) => findViolatingSlot(stateBefore, transition) === undefined,
+    because: (stateBefore, transition, names = PLAIN_NAMES) => {
+      const slot = findViolatingSlot(stateBefore, transition)!;
       return property.because(
-        historiesInSlot(layout, before, slot),
+        historiesInSlot(layout, stateBefore, slot),
         transitionInSlot(layout, transition, slot),
         namesIn(layout, names, slot),
       );

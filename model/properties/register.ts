@@ -1,8 +1,8 @@
 /**
  * The properties of a register, where "no update is lost" replaces Agreement. A chosen value need
  * not derive directly from the previous chosen value: it may derive from an intermediate ballot
- * that was never chosen. As in single-decree Paxos, the weaker properties are lemmas for the last
- * one and fail earlier.
+ * that was never chosen. As in single-decree Paxos, the weaker properties are lemmas for the main
+ * safety property and fail in shorter runs.
  */
 import { cannotVoteAt } from '../history.js';
 import { SET } from '../bit-register.js';
@@ -31,21 +31,25 @@ export const isPassedOver = ({ histories, quorums }: MessageHistory, ballot: Bal
     ),
   );
 
-/** Returns the ballots strictly between a proposal's origin and its own ballot. */
+/**
+ * Returns the ballots strictly between the ballot from which a proposal was derived and the
+ * proposal's own ballot.
+ */
 export const ballotsBetween = ({ ballot, value: origin }: Vote): Ballot[] =>
   Array.from({ length: Math.max(0, ballot - origin - 1) }, (_, index) => origin + 1 + index);
 
 /**
- * Returns the first ballot in `committed` whose update is missing from a higher ballot in
- * `laterBallots`, paired with that ballot, or null.
+ * Finds a lost update: returns the first ballot in `committedBallots` whose update is missing from
+ * a higher ballot in `laterBallots`, paired with that higher ballot. Returns null if no update is
+ * lost.
  */
 export function lostUpdate(
   accepts: readonly Vote[],
-  committed: readonly Ballot[],
-  laterVote: readonly Ballot[],
+  committedBallots: readonly Ballot[],
+  laterBallots: readonly Ballot[],
 ): readonly [Ballot, Ballot] | null {
-  for (const earlierBallot of committed)
-    for (const laterBallot of laterVote)
+  for (const earlierBallot of committedBallots)
+    for (const laterBallot of laterBallots)
       if (earlierBallot < laterBallot && !lineageOf(accepts, laterBallot).includes(earlierBallot))
         return [earlierBallot, laterBallot];
   return null;
@@ -194,8 +198,9 @@ const NoLostUpdate: StateInvariant = {
 };
 
 /**
- * Returns the ballots that applied a client's change on the way to this ballot's value, assuming
- * that all of them retried the same change. A client that gets no reply always retries.
+ * Returns the ballots that applied a client's change in the derivation of this ballot's value. It
+ * assumes that every ballot in the derivation retried the same change, because a client that gets
+ * no reply always retries.
  */
 export function ballotsApplyingChange(
   { leader }: Pick<Synod, 'leader'>,
@@ -222,18 +227,22 @@ const AppliedOnce: StateInvariant = {
   holds: (protocol, cluster) => findDoubleApplication(protocol, cluster) === undefined,
   because: (protocol, cluster, names = PLAIN_NAMES) => {
     const observedBallot = findDoubleApplication(protocol, cluster)!;
-    const [first, second] = ballotsApplyingChange(protocol, cluster.accepts, observedBallot);
+    const [firstApplyingBallot, secondApplyingBallot] = ballotsApplyingChange(
+      protocol,
+      cluster.accepts,
+      observedBallot,
+    );
     return (
       `the value of ballot ${names.ballot(observedBallot)} has a change twice, if ballot ` +
-      `${names.ballot(second!)} tried that of ballot ${names.ballot(first!)} again`
+      `${names.ballot(secondApplyingBallot!)} tried that of ballot ${names.ballot(firstApplyingBallot!)} again`
     );
   },
 };
 
 /** Returns a chosen vote that sets the bit and a later chosen vote that does not, or null. */
-export function findClearedBit(chosen: readonly Vote[]): readonly [Vote, Vote] | null {
-  for (const setVote of chosen)
-    for (const laterVote of chosen)
+export function findClearedBit(votesChosen: readonly Vote[]): readonly [Vote, Vote] | null {
+  for (const setVote of votesChosen)
+    for (const laterVote of votesChosen)
       if (setVote.value === SET && setVote.ballot < laterVote.ballot && laterVote.value !== SET)
         return [setVote, laterVote];
   return null;

@@ -25,38 +25,39 @@ const withinStateLimit = (maxStates: number, bounds: readonly Bounds[]): readonl
   bounds.filter(([, , , states]) => process.env.PAXCHECK_SLOW !== undefined || states <= maxStates);
 
 /**
- * Maps every reachable step to the level above, and counts states, steps and stutters. Stops at the
- * first impossible step.
+ * Maps every reachable step to the next more abstract level, and counts states, real steps and
+ * stuttering steps. Stops at the first step that is impossible at the abstract level.
  */
 function mapAll<S>(
-  start: S,
-  next: (state: S) => readonly S[],
-  step: (before: S, after: S) => MappedStep<unknown>,
+  initialState: S,
+  successorsOf: (state: S) => readonly S[],
+  step: (stateBefore: S, stateAfter: S) => MappedStep<unknown>,
 ): { states: number; step: number; stutters: number; impossible: string[] } {
-  const pending = [start];
-  const seen = new Set([JSON.stringify(start)]);
+  const pendingStates = [initialState];
+  const seenStates = new Set([JSON.stringify(initialState)]);
   const counts = { step: 0, stutters: 0 };
-  for (const state of pending) {
-    for (const after of next(state)) {
-      const mapped = step(state, after);
-      if (mapped.kind === 'impossible')
+  for (const state of pendingStates) {
+    for (const stateAfter of successorsOf(state)) {
+      const mappingResult = step(state, stateAfter);
+      if (mappingResult.kind === 'impossible')
         return {
-          states: seen.size,
+          states: seenStates.size,
           ...counts,
-          impossible: mapped.why.map(({ conjunct }) => conjunct),
+          impossible: mappingResult.why.map(({ conjunct }) => conjunct),
         };
-      counts[mapped.kind]++;
-      if (seen.size < seen.add(JSON.stringify(after)).size) pending.push(after);
+      counts[mappingResult.kind]++;
+      if (seenStates.size < seenStates.add(JSON.stringify(stateAfter)).size)
+        pendingStates.push(stateAfter);
     }
   }
-  return { states: seen.size, ...counts, impossible: [] };
+  return { states: seenStates.size, ...counts, impossible: [] };
 }
 
 const mapSynod = (protocol: Synod) =>
   mapAll<Cluster>(
     initialCluster(protocol),
     (state) => successors(protocol, state).map(({ next }) => next),
-    (before, after) => synodStep(protocol, before, after),
+    (stateBefore, stateAfter) => synodStep(protocol, stateBefore, stateAfter),
   );
 
 describe('Synod refines Voting', () => {
@@ -67,9 +68,9 @@ describe('Synod refines Voting', () => {
       [3, 2, 2, 3921],
     ]),
   )('for the reference (A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
-    const mapped = mapSynod(synod(acceptors, ballots, values));
-    expect(mapped).toMatchObject({ states, impossible: [] });
-    expect(mapped.step).toBeGreaterThan(0);
+    const mappingResult = mapSynod(synod(acceptors, ballots, values));
+    expect(mappingResult).toMatchObject({ states, impossible: [] });
+    expect(mappingResult.step).toBeGreaterThan(0);
   });
 
   it.each(['H1', 'H3', 'H4', 'H8', 'H9'])('for the safe variant %s (A=2 B=2 V=2)', (id) => {
@@ -92,13 +93,13 @@ describe('Voting refines Consensus', () => {
     ]),
   )('in every step (A=%i B=%i V=%i: all %i states)', (acceptors, ballots, values, states) => {
     const voting: Voting = { ballots, values, quorums: majorities(acceptors) };
-    const mapped = mapAll<VotingState>(
+    const mappingResult = mapAll<VotingState>(
       initialVoting(voting),
       (state) => votingSuccessors(voting, state).map(({ next }) => next),
-      (before, after) => consensusStep(voting, before, after),
+      (stateBefore, stateAfter) => consensusStep(voting, stateBefore, stateAfter),
     );
-    expect(mapped).toMatchObject({ states, impossible: [] });
-    expect(mapped.step).toBeGreaterThan(0);
+    expect(mappingResult).toMatchObject({ states, impossible: [] });
+    expect(mappingResult.step).toBeGreaterThan(0);
   });
 });
 
@@ -133,26 +134,28 @@ describe('definitions shared by Synod and Voting (A=2 B=3 V=2, all states)', () 
 });
 
 /**
- * Returns, for each upper level, the false conjuncts of the first impossible step in a shortest
- * counterexample to agreement.
+ * Finds a shortest counterexample to agreement. For Voting and for Consensus, returns the false
+ * conjuncts of the first step in that counterexample that is impossible at that level.
  */
 function firstImpossible(id: string, ballots: number): { voting: string[]; consensus: string[] } {
   const protocol = synodWith(mutantNamed(id)!, 3, ballots, 2);
   const run = explore(protocol).properties.find(({ name }) => name === 'Agreement')!.run!;
   const states = [run.start, ...run.transitions.map(({ next }) => next)];
   const firstFailure = (
-    step: (before: Cluster, after: Cluster) => MappedStep<unknown>,
+    step: (stateBefore: Cluster, stateAfter: Cluster) => MappedStep<unknown>,
   ): string[] => {
-    const mapped = states
+    const mappingResult = states
       .slice(1)
-      .map((after, index) => step(states[index]!, after))
+      .map((stateAfter, index) => step(states[index]!, stateAfter))
       .find(({ kind }) => kind === 'impossible');
-    return mapped?.kind === 'impossible' ? mapped.why.map(({ conjunct }) => conjunct) : [];
+    return mappingResult?.kind === 'impossible'
+      ? mappingResult.why.map(({ conjunct }) => conjunct)
+      : [];
   };
   return {
-    voting: firstFailure((before, after) => synodStep(protocol, before, after)),
-    consensus: firstFailure((before, after) =>
-      consensusStep(votingOf(protocol), asVoting(before), asVoting(after)),
+    voting: firstFailure((stateBefore, stateAfter) => synodStep(protocol, stateBefore, stateAfter)),
+    consensus: firstFailure((stateBefore, stateAfter) =>
+      consensusStep(votingOf(protocol), asVoting(stateBefore), asVoting(stateAfter)),
     ),
   };
 }
@@ -187,13 +190,18 @@ describe('a counterexample to agreement contains a step that is impossible in Vo
 
 describe('state changes that are not Voting steps (A=2 B=2 V=2)', () => {
   const voting: Voting = { ballots: 2, values: 2, quorums: majorities(2) };
-  const start = initialVoting(voting);
-  const bothInBallot1: VotingState = { ...start, maxBal: [1, 1] };
-  const voted = takeVoting(bothInBallot1, { kind: 'voteFor', acceptor: 0, ballot: 1, value: 0 });
+  const initialState = initialVoting(voting);
+  const bothInBallot1: VotingState = { ...initialState, maxBal: [1, 1] };
+  const stateAfterVote = takeVoting(bothInBallot1, {
+    kind: 'voteFor',
+    acceptor: 0,
+    ballot: 1,
+    value: 0,
+  });
 
   it.each<[string, VotingState, VotingState, string]>([
-    ['two acceptors at once', start, bothInBallot1, '2 = 1'],
-    ['a vote taken back', voted, bothInBallot1, '1 = 0'],
+    ['two acceptors at once', initialState, bothInBallot1, '2 = 1'],
+    ['a vote taken back', stateAfterVote, bothInBallot1, '1 = 0'],
     [
       'two votes at once',
       bothInBallot1,
@@ -213,17 +221,17 @@ describe('state changes that are not Voting steps (A=2 B=2 V=2)', () => {
     [
       'a vote that does not take its acceptor to the ballot',
       bothInBallot1,
-      { ...voted, maxBal: [2, 1] },
+      { ...stateAfterVote, maxBal: [2, 1] },
       '2 = 1',
     ],
-  ])('rejects %s', (_description, before, after, numbers) => {
-    const mapped = votingStep(voting, before, after);
-    expect(mapped.kind === 'impossible' && mapped.why.map((failure) => failure.numbers)).toEqual([
-      numbers,
-    ]);
+  ])('rejects %s', (_description, stateBefore, stateAfter, numbers) => {
+    const mappingResult = votingStep(voting, stateBefore, stateAfter);
+    expect(
+      mappingResult.kind === 'impossible' && mappingResult.why.map((failure) => failure.numbers),
+    ).toEqual([numbers]);
   });
 
   it('treats an unchanged state as a stuttering step', () => {
-    expect(votingStep(voting, voted, voted)).toEqual({ kind: 'stutters' });
+    expect(votingStep(voting, stateAfterVote, stateAfterVote)).toEqual({ kind: 'stutters' });
   });
 });

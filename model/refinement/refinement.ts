@@ -16,8 +16,8 @@ import type { AcceptorIndex, Vote } from '../types.js';
 import { sameVote } from '../types.js';
 
 /**
- * The image of a step under a refinement mapping. For an impossible step, `why` lists the false
- * conjuncts of the only action that could match.
+ * The result of mapping a step to the next more abstract level. If the step is impossible at that
+ * level, `why` lists the false conjuncts of the only action that could match.
  */
 export type MappedStep<A> =
   | { readonly kind: 'stutters' }
@@ -55,27 +55,28 @@ export const asConsensus = (voting: Voting, state: VotingState): Consensus => ({
 /** Maps a step of Synod to Voting. */
 export const synodStep = (
   protocol: Synod,
-  before: Cluster,
-  after: Cluster,
-): MappedStep<VotingAction> => votingStep(votingOf(protocol), asVoting(before), asVoting(after));
+  stateBefore: Cluster,
+  stateAfter: Cluster,
+): MappedStep<VotingAction> =>
+  votingStep(votingOf(protocol), asVoting(stateBefore), asVoting(stateAfter));
 
-/** Identifies the Voting action that leads from `before` to `after`, if there is one. */
+/** Identifies the Voting action that leads from `stateBefore` to `stateAfter`, if there is one. */
 export function votingStep(
   voting: Voting,
-  before: VotingState,
-  after: VotingState,
+  stateBefore: VotingState,
+  stateAfter: VotingState,
 ): MappedStep<VotingAction> {
-  const changedAcceptors = [...before.maxBal.keys()].filter(
-    (a) => acceptorKey(before, a) !== acceptorKey(after, a),
+  const changedAcceptors = [...stateBefore.maxBal.keys()].filter(
+    (a) => acceptorKey(stateBefore, a) !== acceptorKey(stateAfter, a),
   );
   if (changedAcceptors.length === 0) return { kind: 'stutters' };
   if (changedAcceptors.length > 1)
     return impossible(null, effectMismatch('one acceptor changes', changedAcceptors.length, 1));
-  const action = inferAction(before, after, changedAcceptors[0]!);
+  const action = inferAction(stateBefore, stateAfter, changedAcceptors[0]!);
   if ('formula' in action) return impossible(null, action);
-  const failures = guardedVoting(voting, before, action, blockedBy);
+  const failures = guardedVoting(voting, stateBefore, action, blockedBy);
   if (failures.length > 0) return impossible(action, ...failures);
-  const [actual, expected] = [after.maxBal[action.acceptor]!, action.ballot];
+  const [actual, expected] = [stateAfter.maxBal[action.acceptor]!, action.ballot];
   return actual === expected
     ? { kind: 'step', action }
     : impossible(action, effectMismatch("maxBal'[a] = b", actual, expected));
@@ -85,28 +86,28 @@ const acceptorKey = ({ votes, maxBal: ballots }: VotingState, a: AcceptorIndex):
   JSON.stringify([ballots[a], votes[a]]);
 
 /**
- * Infers the only action that could explain one acceptor's change, or returns the reason why none
- * can.
+ * Infers the only action that could explain the change in one acceptor's state. If no action can,
+ * returns the reason.
  */
 function inferAction(
-  before: VotingState,
-  after: VotingState,
+  stateBefore: VotingState,
+  stateAfter: VotingState,
   acceptor: AcceptorIndex,
 ): VotingAction | FailedConjunct {
   const [lostVotes, newVotes] = [
-    subtractVotes(before.votes[acceptor]!, after.votes[acceptor]!),
-    subtractVotes(after.votes[acceptor]!, before.votes[acceptor]!),
+    subtractVotes(stateBefore.votes[acceptor]!, stateAfter.votes[acceptor]!),
+    subtractVotes(stateAfter.votes[acceptor]!, stateBefore.votes[acceptor]!),
   ];
   if (lostVotes.length > 0) return effectMismatch('no vote is taken back', lostVotes.length, 0);
   if (newVotes.length > 1) return effectMismatch('one vote at a time', newVotes.length, 1);
   const vote = newVotes[0];
   return vote === undefined
-    ? { kind: 'increaseMaxBal', acceptor, ballot: after.maxBal[acceptor]! }
+    ? { kind: 'increaseMaxBal', acceptor, ballot: stateAfter.maxBal[acceptor]! }
     : { kind: 'voteFor', acceptor, ...vote };
 }
 
-const subtractVotes = (votes: readonly Vote[], excluded: readonly Vote[]): Vote[] =>
-  votes.filter((vote) => !excluded.some((other) => sameVote(other, vote)));
+const subtractVotes = (votes: readonly Vote[], excludedVotes: readonly Vote[]): Vote[] =>
+  votes.filter((vote) => !excludedVotes.some((excludedVote) => sameVote(excludedVote, vote)));
 
 const effectMismatch = (formula: string, actual: number, expected: number): FailedConjunct => ({
   conjunct: 'effect',
@@ -117,20 +118,20 @@ const effectMismatch = (formula: string, actual: number, expected: number): Fail
 /** Maps a step of Voting to Consensus. */
 export function consensusStep(
   voting: Voting,
-  before: VotingState,
-  after: VotingState,
+  stateBefore: VotingState,
+  stateAfter: VotingState,
 ): MappedStep<ConsensusAction> {
-  const [oldState, newState] = [asConsensus(voting, before), asConsensus(voting, after)];
-  const newlyChosen = newState.chosen.filter((value) => !oldState.chosen.includes(value));
-  if (newState.chosen.length < oldState.chosen.length + newlyChosen.length)
+  const [oldState, newState] = [asConsensus(voting, stateBefore), asConsensus(voting, stateAfter)];
+  const newlyChosenValues = newState.chosen.filter((value) => !oldState.chosen.includes(value));
+  if (newState.chosen.length < oldState.chosen.length + newlyChosenValues.length)
     return impossible(
       null,
       effectMismatch('what is chosen stays chosen', newState.chosen.length, oldState.chosen.length),
     );
-  if (newlyChosen.length === 0) return { kind: 'stutters' };
-  if (newlyChosen.length > 1)
-    return impossible(null, effectMismatch('one value is chosen', newlyChosen.length, 1));
-  const action: ConsensusAction = { kind: 'choose', value: newlyChosen[0]! };
+  if (newlyChosenValues.length === 0) return { kind: 'stutters' };
+  if (newlyChosenValues.length > 1)
+    return impossible(null, effectMismatch('one value is chosen', newlyChosenValues.length, 1));
+  const action: ConsensusAction = { kind: 'choose', value: newlyChosenValues[0]! };
   const failures = blockedBy(mayChoose, { state: oldState, value: action.value });
   return failures.length === 0 ? { kind: 'step', action } : impossible(action, ...failures);
 }

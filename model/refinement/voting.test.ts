@@ -37,18 +37,18 @@ const stateOf = (
 const vote = (ballot: number, value: number): Vote => ({ ballot, value });
 
 /** All reachable states, and the depth as TLC counts it. */
-function reachable(voting: Voting): { states: VotingState[]; depth: number } {
+function exploreReachableStates(voting: Voting): { states: VotingState[]; depth: number } {
   const states = [initialVoting(voting)];
-  const seen = new Set(states.map((state) => JSON.stringify(state)));
+  const seenStates = new Set(states.map((state) => JSON.stringify(state)));
   let depth = 0;
   for (let levelStart = 0; levelStart < states.length; depth++) {
-    const end = states.length;
-    for (const state of states.slice(levelStart, end)) {
+    const levelEnd = states.length;
+    for (const state of states.slice(levelStart, levelEnd)) {
       for (const { next } of votingSuccessors(voting, state)) {
-        if (seen.size < seen.add(JSON.stringify(next)).size) states.push(next);
+        if (seenStates.size < seenStates.add(JSON.stringify(next)).size) states.push(next);
       }
     }
-    levelStart = end;
+    levelStart = levelEnd;
   }
   return { states, depth };
 }
@@ -80,10 +80,10 @@ describe('Voting', () => {
     [4, 2, 2, 3009, 15],
   ])(
     "has TLC's number of states, and its invariants hold in all of them (A=%i B=%i V=%i: %i states, depth %i)",
-    (acceptors, ballots, values, distinct, depth) => {
+    (acceptors, ballots, values, stateCount, depth) => {
       const voting = votingOf(acceptors, ballots, values);
-      const stateSpace = reachable(voting);
-      expect([stateSpace.states.length, stateSpace.depth]).toEqual([distinct, depth]);
+      const stateSpace = exploreReachableStates(voting);
+      expect([stateSpace.states.length, stateSpace.depth]).toEqual([stateCount, depth]);
       for (const { name, holds } of VOTING_INVARIANTS)
         expect([name, stateSpace.states.filter((state) => !holds(voting, state)).length]).toEqual([
           name,
@@ -94,9 +94,11 @@ describe('Voting', () => {
 
   it('violates agreement if quorums do not intersect (A=2 B=2 V=2) [quorums-intersect]', () => {
     const voting = { ...votingOf(2, 2, 2), quorums: flexible(2, 1, 1) };
-    expect(reachable(voting).states.some((state) => chosenByVotes(voting, state).length > 1)).toBe(
-      true,
-    );
+    expect(
+      exploreReachableStates(voting).states.some(
+        (state) => chosenByVotes(voting, state).length > 1,
+      ),
+    ).toBe(true);
   });
 });
 
@@ -154,7 +156,7 @@ describe('IncreaseMaxBal and VoteFor (A=3 B=3 V=2)', () => {
 
   it('ShowsSafeAt implies SafeAt, but not the reverse (all states, A=3 B=3 V=2)', () => {
     let safeButNotShownCount = 0;
-    for (const state of reachable(voting).states) {
+    for (const state of exploreReachableStates(voting).states) {
       for (const proposal of [1, 2, 3].flatMap((ballot) => [vote(ballot, x), vote(ballot, y)])) {
         const isShownSafe = voting.quorums.phase1.some((quorum) =>
           showsSafeAt(state, quorum, proposal),

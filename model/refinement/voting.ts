@@ -47,10 +47,10 @@ export const initialVoting = ({ quorums }: Voting): VotingState => ({
 });
 
 const VotedFor = ({ votes }: VotingState, a: AcceptorIndex, vote: Vote): boolean =>
-  votes[a]!.some((existing) => sameVote(existing, vote));
+  votes[a]!.some((castVote) => sameVote(castVote, vote));
 
 const DidNotVoteAt = ({ votes }: VotingState, a: AcceptorIndex, b: Ballot): boolean =>
-  votes[a]!.every((existing) => existing.ballot !== b);
+  votes[a]!.every((castVote) => castVote.ballot !== b);
 
 const CannotVoteAt = (state: VotingState, a: AcceptorIndex, b: Ballot): boolean =>
   state.maxBal[a]! > b && DidNotVoteAt(state, a, b);
@@ -151,7 +151,7 @@ export const mayVoteFor: Guard<VoteForContext> = {
     formula: 'for every c /= a, w: VotedFor(c, b, w) => w = v',
     holds: ({ state, acceptor, ballot, value }) =>
       otherAcceptors(state, acceptor).every((c) =>
-        state.votes[c]!.every((existing) => existing.ballot !== ballot || existing.value === value),
+        state.votes[c]!.every((castVote) => castVote.ballot !== ballot || castVote.value === value),
       ),
     numbers: ({ state, acceptor, ballot, value }, names) =>
       `${formatVotes(state, otherAcceptors(state, acceptor), ballot, names)} = ${names.value(value)}`,
@@ -205,8 +205,8 @@ export function takeVoting(state: VotingState, action: VotingAction): VotingStat
   const vote = { ballot, value: action.value };
   return {
     maxBal,
-    votes: state.votes.map((existing, a) =>
-      a === acceptor ? [...existing, vote].sort(byVote) : existing,
+    votes: state.votes.map((ownVotes, a) =>
+      a === acceptor ? [...ownVotes, vote].sort(byVote) : ownVotes,
     ),
   };
 }
@@ -250,7 +250,11 @@ export const VOTING_INVARIANTS: readonly (PropertyDescription & {
       votes
         .flat()
         .every((vote) =>
-          votes.flat().every((other) => other.ballot !== vote.ballot || other.value === vote.value),
+          votes
+            .flat()
+            .every(
+              (otherVote) => otherVote.ballot !== vote.ballot || otherVote.value === vote.value,
+            ),
         ),
   },
   {

@@ -52,7 +52,7 @@ export const referenceReplica: ReplicaParts = {
 const EMPTY_MACHINE: StateMachine = { effects: [], next: 1 };
 
 const insertSorted = (slots: readonly number[], slot: number): number[] =>
-  [...slots, slot].sort((a, peer) => a - peer);
+  [...slots, slot].sort((a, b) => a - b);
 
 const withSnapshot = (replica: Replica, snapshot: StateMachine): Replica => ({
   ...replica,
@@ -97,8 +97,8 @@ function stepsOf(
 }
 
 /**
- * Returns true if every replica has executed exactly slots 1, 2, ... in order, so that of any two
- * executions one is a prefix of the other.
+ * Returns true if every replica has executed exactly slots 1, 2, ... in order. Any two replicas'
+ * executions then agree on their common prefix.
  */
 const isInOrder = ({ nodes }: Replicas): boolean =>
   nodes.every(({ machine }) => machine.effects.every((slot, index) => slot === index + 1));
@@ -110,7 +110,7 @@ export function replicas(
 ): Protocol<Replicas, ReplicaAction> {
   const parts = { ...referenceReplica, ...overrides };
   const allSlots = Array.from({ length: slots }, (_, index) => index + 1);
-  const next = (state: Replicas): ProtocolStep<Replicas, ReplicaAction>[] => [
+  const nextSteps = (state: Replicas): ProtocolStep<Replicas, ReplicaAction>[] => [
     ...allSlots
       .filter((slot) => !state.chosen.includes(slot))
       .map((slot) => ({
@@ -118,11 +118,11 @@ export function replicas(
         next: { ...state, chosen: insertSorted(state.chosen, slot) },
       })),
     ...state.nodes.flatMap((_, node) =>
-      stepsOf(parts, state, node).map(([action, after]) => ({
+      stepsOf(parts, state, node).map(([action, replicaAfter]) => ({
         action,
         next: {
           ...state,
-          nodes: state.nodes.map((peer, index) => (index === node ? after : peer)),
+          nodes: state.nodes.map((peer, index) => (index === node ? replicaAfter : peer)),
         },
       })),
     ),
@@ -138,7 +138,7 @@ export function replicas(
     },
     // Stop at a violation, because a replica that re-executes slots would make the state space
     // infinite.
-    next: (state) => (isInOrder(state) ? next(state) : []),
+    next: (state) => (isInOrder(state) ? nextSteps(state) : []),
     properties: [
       { name: 'ExecutedInOrder', kind: 'state', holds: isInOrder },
       {

@@ -25,10 +25,10 @@ import type { Reply, Vote } from '../types.js';
 
 const [x, y] = [0, 1];
 const vote = (ballot: number, value: number): Vote => ({ ballot, value });
-const promise = (ballot: number, reported: Vote | null = null) => ({
+const promise = (ballot: number, reportedVote: Vote | null = null) => ({
   kind: 'promise' as const,
   ballot,
-  vote: reported,
+  vote: reportedVote,
 });
 const accepted = (ballot: number, value: number) => ({ kind: 'accepted' as const, ballot, value });
 const historyOf = (...replies: readonly Reply[]): History =>
@@ -127,8 +127,8 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
       promise(2, value === null ? null : { ballot: 1, value }),
     );
     expect(
-      repeatedPromises.map((next) =>
-        falseConjuncts(promiseReportsHighestVote, { history, promise: next }),
+      repeatedPromises.map((candidateMessage) =>
+        falseConjuncts(promiseReportsHighestVote, { history, promise: candidateMessage }),
       ),
     ).toEqual([[], ['reported-vote-was-cast'], ['no-higher-vote-was-cast']]);
   });
@@ -136,8 +136,8 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
   it('allows repeating a vote, but not voting for a second value in the ballot [one-vote-per-ballot]', () => {
     const history = historyOf(accepted(1, x), accepted(2, x));
     expect(
-      [vote(2, x), vote(2, y), vote(3, y)].map((next) =>
-        allows(oneVotePerBallot, { history, vote: next }),
+      [vote(2, x), vote(2, y), vote(3, y)].map((candidateMessage) =>
+        allows(oneVotePerBallot, { history, vote: candidateMessage }),
       ),
     ).toEqual([true, false, true]);
   });
@@ -145,8 +145,8 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
   it('a vote needs a proposal with the same ballot and value [vote-has-proposal]', () => {
     const accepts = [vote(1, x), vote(2, y)];
     expect(
-      [vote(2, y), vote(2, x), vote(3, x)].map((next) =>
-        allows(voteHasProposal, { accepts, vote: next }),
+      [vote(2, y), vote(2, x), vote(3, x)].map((candidateMessage) =>
+        allows(voteHasProposal, { accepts, vote: candidateMessage }),
       ),
     ).toEqual([true, false, false]);
     expect(blockedBy(voteHasProposal, { accepts, vote: vote(2, x) })[0]!.numbers).toContain(
@@ -180,7 +180,8 @@ describe('rules of an acceptor (A=1 B=3 V=2)', () => {
 });
 
 /**
- * The rules enforced on a lax acceptor, which nondeterministically sends any reply that they allow.
+ * The rules enforced on a lax acceptor, which is a nondeterministic acceptor that may send any
+ * reply that the enforced rules allow.
  */
 type EnforcedRules = Readonly<
   Record<
@@ -200,55 +201,62 @@ const ALL_ENFORCED: EnforcedRules = {
   'promise-has-prepare': true,
 };
 
-/** Returns every reply that a lax acceptor may send. */
+/** Returns every reply that the enforced rules allow an acceptor with this history to send. */
 function allowedReplies(
   protocol: Synod,
   { prepares, accepts }: Cluster,
   history: History,
-  enforced: EnforcedRules,
+  enforcedRules: EnforcedRules,
 ): Reply[] {
   const ballots = Array.from({ length: protocol.ballots }, (_, index) => index + 1);
   const votes = ballots.flatMap((ballot) =>
     Array.from({ length: protocol.values }, (_, value) => vote(ballot, value)),
   );
   const promises = ballots
-    .filter((ballot) => !enforced['promise-has-prepare'] || prepares.includes(ballot))
-    .flatMap((ballot) => [null, ...votes].map((reported) => promise(ballot, reported)))
+    .filter((ballot) => !enforcedRules['promise-has-prepare'] || prepares.includes(ballot))
+    .flatMap((ballot) => [null, ...votes].map((reportedVote) => promise(ballot, reportedVote)))
     .filter(
       (candidate) =>
-        !enforced['promise-reports-highest-vote'] ||
+        !enforcedRules['promise-reports-highest-vote'] ||
         allows(promiseReportsHighestVote, { history, promise: candidate }),
     );
-  const newVote = votes
-    .filter((next) => !enforced['promise-kept'] || allows(promiseKept, { history, vote: next }))
+  const allowedVotes = votes
     .filter(
-      (next) =>
-        !enforced['one-vote-per-ballot'] || allows(oneVotePerBallot, { history, vote: next }),
+      (candidateMessage) =>
+        !enforcedRules['promise-kept'] || allows(promiseKept, { history, vote: candidateMessage }),
     )
     .filter(
-      (next) => !enforced['vote-has-proposal'] || allows(voteHasProposal, { accepts, vote: next }),
+      (candidateMessage) =>
+        !enforcedRules['one-vote-per-ballot'] ||
+        allows(oneVotePerBallot, { history, vote: candidateMessage }),
+    )
+    .filter(
+      (candidateMessage) =>
+        !enforcedRules['vote-has-proposal'] ||
+        allows(voteHasProposal, { accepts, vote: candidateMessage }),
     );
-  return [...promises, ...newVote.map(({ ballot, value }) => accepted(ballot, value))];
+  return [...promises, ...allowedVotes.map(({ ballot, value }) => accepted(ballot, value))];
 }
 
 /**
- * Creates a lax acceptor as a memoized function from the requests sent and its history to its
- * possible next histories.
+ * Creates a lax acceptor, which may send any reply that the enforced rules allow. The result is a
+ * memoized function from the requests sent so far and the acceptor's history to its possible next
+ * histories.
  */
 function laxAcceptor(
   protocol: Synod,
-  enforced: EnforcedRules,
+  enforcedRules: EnforcedRules,
 ): (cluster: Cluster, history: History) => readonly History[] {
   const cache = new Map<string, readonly History[]>();
   return (cluster, history) => {
     const key = JSON.stringify([cluster.prepares, cluster.accepts]) + historyJson(history);
-    const after =
+    const nextHistories =
       cache.get(key) ??
-      allowedReplies(protocol, cluster, history, enforced)
+      allowedReplies(protocol, cluster, history, enforcedRules)
         .map((reply) => addReply(history, reply))
         .filter((nextHistory) => nextHistory !== history);
-    cache.set(key, after);
-    return after;
+    cache.set(key, nextHistories);
+    return nextHistories;
   };
 }
 
@@ -262,50 +270,54 @@ function historyJson(history: History): string {
 /** Canonicalizes a cluster by sorting its acceptors by history, which is their only state. */
 const canonicalize = (cluster: Cluster): Cluster => ({
   ...cluster,
-  acceptors: [...cluster.acceptors].sort((a, flipValue) =>
-    historyJson(a.history) < historyJson(flipValue.history) ? -1 : 1,
+  acceptors: [...cluster.acceptors].sort((a, b) =>
+    historyJson(a.history) < historyJson(b.history) ? -1 : 1,
   ),
 });
 const keyOf = ({ prepares, accepts, acceptors }: Cluster): string =>
   JSON.stringify([prepares, accepts]) + acceptors.map(({ history }) => historyJson(history)).join();
 
-const consensus = ['Validity', 'Agreement'].map((name) => propertyNamed(name) as StateInvariant);
+const consensusProperties = ['Validity', 'Agreement'].map(
+  (name) => propertyNamed(name) as StateInvariant,
+);
 
 /**
- * Explores a cluster of lax acceptors up to symmetry, and stops at the first violation of Agreement
- * or Validity.
+ * Explores, up to symmetry, a cluster whose acceptors may send any reply that the enforced rules
+ * allow. Stops at the first violation of Agreement or Validity.
  */
 function exploreLax(
   protocol: Synod,
-  enforced: EnforcedRules = ALL_ENFORCED,
+  enforcedRules: EnforcedRules = ALL_ENFORCED,
 ): { distinct: number; violation: string | null } {
-  const next = laxAcceptor(protocol, enforced);
+  const nextHistoriesOf = laxAcceptor(protocol, enforcedRules);
   const leaderActions = actionsOf(protocol).filter(
     ({ kind }) => kind === 'prepare' || kind === 'accept',
   );
-  const pending = [{ cluster: initialCluster(protocol), length: 0 }];
-  const seen = new Set(pending.map(({ cluster }) => keyOf(cluster)));
-  for (const { cluster, length } of pending) {
+  const pendingStates = [{ cluster: initialCluster(protocol), length: 0 }];
+  const seenKeys = new Set(pendingStates.map(({ cluster }) => keyOf(cluster)));
+  for (const { cluster, length } of pendingStates) {
     const leaderSuccessors = leaderActions
       .filter((action) => isEnabled(protocol, cluster, action))
       .map((action) => take(protocol, cluster, action).next);
     const acceptorSuccessors = cluster.acceptors.flatMap((acceptor, a) =>
-      next(cluster, acceptor.history).map((history) => ({
+      nextHistoriesOf(cluster, acceptor.history).map((history) => ({
         ...cluster,
-        acceptors: cluster.acceptors.map((unchanged, b) =>
-          a === b ? { ...acceptor, history } : unchanged,
+        acceptors: cluster.acceptors.map((unchangedAcceptor, b) =>
+          a === b ? { ...acceptor, history } : unchangedAcceptor,
         ),
       })),
     );
-    for (const after of [...leaderSuccessors, ...acceptorSuccessors].map(canonicalize)) {
-      if (seen.size === seen.add(keyOf(after)).size) continue;
-      const violated = consensus.find((property) => !property.holds(protocol, after));
-      if (violated !== undefined)
-        return { distinct: seen.size, violation: `${violated.name} ${length + 1}` };
-      pending.push({ cluster: after, length: length + 1 });
+    for (const nextCluster of [...leaderSuccessors, ...acceptorSuccessors].map(canonicalize)) {
+      if (seenKeys.size === seenKeys.add(keyOf(nextCluster)).size) continue;
+      const violatedProperty = consensusProperties.find(
+        (property) => !property.holds(protocol, nextCluster),
+      );
+      if (violatedProperty !== undefined)
+        return { distinct: seenKeys.size, violation: `${violatedProperty.name} ${length + 1}` };
+      pendingStates.push({ cluster: nextCluster, length: length + 1 });
     }
   }
-  return { distinct: seen.size, violation: null };
+  return { distinct: seenKeys.size, violation: null };
 }
 
 const twoValuesPerBallot = {
@@ -391,7 +403,10 @@ const voteOnceAcceptor = acceptorWith({
 const agreementLength = (protocol: Synod): number | undefined =>
   explore(protocol).properties.find(({ name }) => name === 'Agreement')?.run?.transitions.length;
 
-/** This and the next two acceptors each violate exactly one rule, without any safety impact. */
+/**
+ * The acceptors `keepsHighestVote`, `lowerPromise` and `unsolicitedPromiser` each violate exactly
+ * one rule, without any safety impact.
+ */
 const keepsHighestVote = acceptorWith({
   vote: (state, newVote) => ({
     ...state,

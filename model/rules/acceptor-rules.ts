@@ -10,21 +10,21 @@ import { hasVote, highestPromise, highestVote, highestVoteBelow } from '../histo
 import type { Names, PromiseMessage, Value, Vote } from '../types.js';
 import { NO_BALLOT, sameVote, showVote } from '../types.js';
 
-/** A vote and the acceptor's history before it. */
+/** A vote, together with the messages that the acceptor sent before casting it. */
 export interface VoteContext {
   readonly history: History;
   readonly vote: Vote;
 }
 
-/** A promise and the acceptor's history before it. */
+/** A promise, together with the messages that the acceptor sent before making it. */
 export interface PromiseContext {
   readonly history: History;
   readonly promise: PromiseMessage;
 }
 
 /**
- * Rule S1: a new vote must not be below a promised ballot. An earlier vote may be announced again
- * at any time.
+ * Rule S1 of spec/synod.md: a new vote must not be in a ballot below one that the acceptor
+ * promised. The acceptor may announce an earlier vote again at any time.
  */
 export const promiseKept: Guard<VoteContext> = {
   'promise-kept': {
@@ -35,15 +35,18 @@ export const promiseKept: Guard<VoteContext> = {
   },
 };
 
-/** A vote that is revealed now but may have been cast, unlogged, at any earlier time. */
+/**
+ * A vote that first becomes visible now, but that the acceptor may have cast at any earlier time
+ * without logging it.
+ */
 export interface HiddenVoteContext extends VoteContext {
   /** Whether the acceptor had already promised a ballot above b when accept(b, v) was sent. */
   readonly cameLate: boolean;
 }
 
 /**
- * A vote revealed after it was cast must be consistent with every promise that the acceptor made
- * before it was revealed.
+ * A vote that was not logged when it was cast must be consistent with every promise that the
+ * acceptor made before the vote became visible.
  */
 export const hiddenVoteWasPossible: Guard<HiddenVoteContext> = {
   'promise-kept': {
@@ -68,8 +71,8 @@ export const hiddenVoteWasPossible: Guard<HiddenVoteContext> = {
 };
 
 /**
- * Rule S2: the reported vote was really cast, and the acceptor cast no higher vote below the
- * promised ballot.
+ * Rule S2 of spec/synod.md: the vote that a promise reports was really cast, and the acceptor cast
+ * no higher vote below the promised ballot.
  */
 export const promiseReportsHighestVote: Guard<PromiseContext> = {
   'reported-vote-was-cast': {
@@ -136,8 +139,8 @@ export const oneVotePerBallot: Guard<VoteContext> = {
 };
 
 /**
- * The reference never promises a ballot below an earlier promise. Doing so is harmless if the
- * report is truthful.
+ * The reference acceptor never promises a ballot below an earlier promise. Such a promise is
+ * harmless if it reports the acceptor's highest vote truthfully.
  */
 export const promiseMonotone: Guard<PromiseContext> = {
   'promise-monotone': {
@@ -151,8 +154,8 @@ export const promiseMonotone: Guard<PromiseContext> = {
 };
 
 /**
- * The reference never votes below an earlier vote. Doing so is harmless if the acceptor keeps its
- * highest vote.
+ * The reference acceptor never votes in a ballot below an earlier vote. Such a vote is harmless if
+ * the acceptor keeps its highest vote.
  */
 export const voteMonotone: Guard<VoteContext> = {
   'vote-monotone': {

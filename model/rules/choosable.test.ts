@@ -10,11 +10,14 @@ import { register } from '../register.js';
 const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 /** Returns all reachable states of a small cluster. */
-function reachable(protocol: Synod): Cluster[] {
-  const seen = new Map([[JSON.stringify(initialCluster(protocol)), initialCluster(protocol)]]);
-  for (const cluster of seen.values())
-    for (const { next } of successors(protocol, cluster)) seen.set(JSON.stringify(next), next);
-  return [...seen.values()];
+function reachableStates(protocol: Synod): Cluster[] {
+  const statesByJson = new Map([
+    [JSON.stringify(initialCluster(protocol)), initialCluster(protocol)],
+  ]);
+  for (const cluster of statesByJson.values())
+    for (const { next } of successors(protocol, cluster))
+      statesByJson.set(JSON.stringify(next), next);
+  return [...statesByJson.values()];
 }
 
 const votesOf = ({ ballots, values }: Synod) =>
@@ -29,7 +32,7 @@ describe('choosableAt', () => {
       'NoneOtherChoosableAt excludes the value (A=2 B=2 V=2)',
     () => {
       const protocol = synod(2, 2, 2, { quorums: flexible(2, 1, 2) });
-      const states = reachable(protocol);
+      const states = reachableStates(protocol);
       let [choosableCount, unchoosableCount] = [0, 0];
       for (const cluster of states) {
         const messages = messageHistoryOf(protocol, cluster);
@@ -37,7 +40,8 @@ describe('choosableAt', () => {
           const isChoosable = choosableAt(messages, vote);
           if (isChoosable) choosableCount++;
           else unchoosableCount++;
-          // This follows because every phase 1 quorum intersects every phase 2 quorum.
+          // If a value is choosable in a ballot, NoneOtherChoosableAt must be false for the other
+          // value, because every phase 1 quorum intersects every phase 2 quorum.
           if (isChoosable)
             expect(noneOtherChoosableAt(messages, vote.ballot, 1 - vote.value)).toBe(false);
           if (
@@ -60,13 +64,14 @@ describe('choosableAt', () => {
   it('never changes from false to true (A=3 B=2 V=1)', () => {
     const protocol = synod(3, 2, 1);
     let becameFalseCount = 0;
-    for (const cluster of reachable(protocol)) {
-      const before = messageHistoryOf(protocol, cluster);
+    for (const cluster of reachableStates(protocol)) {
+      const messagesBefore = messageHistoryOf(protocol, cluster);
       for (const { next } of successors(protocol, cluster)) {
-        const after = messageHistoryOf(protocol, next);
+        const messagesAfter = messageHistoryOf(protocol, next);
         for (const vote of votesOf(protocol)) {
-          if (!choosableAt(before, vote)) expect(choosableAt(after, vote)).toBe(false);
-          else if (!choosableAt(after, vote)) becameFalseCount++;
+          if (!choosableAt(messagesBefore, vote))
+            expect(choosableAt(messagesAfter, vote)).toBe(false);
+          else if (!choosableAt(messagesAfter, vote)) becameFalseCount++;
         }
       }
     }
@@ -76,7 +81,7 @@ describe('choosableAt', () => {
 
 /** Returns every reachable state with the votes that are chosen in it or in some later state. */
 function statesWithFutureChoices(protocol: Synod) {
-  const states = reachable(protocol);
+  const states = reachableStates(protocol);
   const indexByState = new Map(states.map((cluster, index) => [JSON.stringify(cluster), index]));
   const predecessors = states.map((): number[] => []);
   states.forEach((cluster, index) =>
@@ -84,13 +89,13 @@ function statesWithFutureChoices(protocol: Synod) {
       predecessors[indexByState.get(JSON.stringify(next))!]!.push(index),
     ),
   );
-  const reached = states.map(() => new Set<string>());
-  const propagateBackwards = (from: number, vote: string): void => {
-    for (const todo = [from]; todo.length > 0;) {
-      const index = todo.pop()!;
-      if (reached[index]!.has(vote)) continue;
-      reached[index]!.add(vote);
-      todo.push(...predecessors[index]!);
+  const futureChoicesByState = states.map(() => new Set<string>());
+  const propagateBackwards = (startIndex: number, vote: string): void => {
+    for (const pendingIndices = [startIndex]; pendingIndices.length > 0;) {
+      const index = pendingIndices.pop()!;
+      if (futureChoicesByState[index]!.has(vote)) continue;
+      futureChoicesByState[index]!.add(vote);
+      pendingIndices.push(...predecessors[index]!);
     }
   };
   states.forEach((cluster, index) =>
@@ -100,7 +105,7 @@ function statesWithFutureChoices(protocol: Synod) {
   );
   return states.map((cluster, index) => ({
     said: messageHistoryOf(protocol, cluster),
-    reached: reached[index]!,
+    reached: futureChoicesByState[index]!,
   }));
 }
 
@@ -132,7 +137,8 @@ describe('createObstacleFinder', () => {
         ).length;
       }
       expect(mismatches).toEqual([]);
-      // `choosableAt` must over-approximate somewhere, or the test would not distinguish the two.
+      // `choosableAt` must over-approximate in some state. Otherwise this test could not
+      // distinguish it from the exact `createObstacleFinder`.
       expect(overApproximations).toBeGreaterThan(0);
     },
   );

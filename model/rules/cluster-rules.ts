@@ -40,8 +40,8 @@ interface Decision {
   readonly quorums: Quorums;
   readonly value: Value;
   /**
-   * The evidence that the learner cites, if any: the ballot and the acceptors whose votes it
-   * counted.
+   * The evidence that the learner cites for its decision, if any: the ballot, and the acceptors
+   * whose votes it counted toward a quorum.
    */
   readonly ballot?: Ballot | undefined;
   readonly counted?: AcceptorSet | undefined;
@@ -63,13 +63,13 @@ export const decisionHasQuorum: Guard<Decision> = {
           includesQuorum(quorumsIn(quorums, vote.ballot).phase2, counted ?? voters),
       ),
     numbers: ({ tallies, value }, names) => {
-      const byBallot = tallies
+      const voterTextsByBallot = tallies
         .filter(({ vote }) => vote.value === value)
         .map(
           ({ vote, voters }) =>
             `${membersOf(voters).map(names.acceptor).join(', ')} in ballot ${names.ballot(vote.ballot)}`,
         );
-      return `votes for ${names.value(value)}: ${byBallot.join('; ') || 'none'}`;
+      return `votes for ${names.value(value)}: ${voterTextsByBallot.join('; ') || 'none'}`;
     },
   },
 };
@@ -78,7 +78,8 @@ const formatValues = (values: readonly Value[], names: Names): string =>
   values.map(names.value).join(' and ');
 
 /**
- * The acceptors that a learner counted must form a quorum, whether or not their votes were logged.
+ * The acceptors that a learner cites for its decision must form a quorum, whether or not their
+ * votes were logged.
  */
 export const countedIsQuorum: Guard<{ readonly counted: AcceptorSet; readonly quorums: Quorums }> =
   {

@@ -6,7 +6,7 @@ import type { AcceptorSet } from '../quorum.js';
 import { membersOf } from '../quorum.js';
 import type { Names, Value } from '../types.js';
 
-/** A state machine applies only what is chosen in its slot. */
+/** A replica's state machine applies a value in a slot only if that value is chosen in the slot. */
 export const appliedIsDecided: Guard<{
   readonly value: Value;
   readonly decided: readonly Value[];
@@ -20,8 +20,8 @@ export const appliedIsDecided: Guard<{
 };
 
 /**
- * An acceptor may trim a slot in which it voted only after a value is chosen there, because it can
- * no longer report the vote.
+ * An acceptor may trim (discard) a slot in which it voted only after a value is chosen in that
+ * slot, because the acceptor can no longer report the vote afterwards.
  */
 export const trimmedIsChosen: Guard<{
   readonly voted: boolean;
@@ -39,7 +39,7 @@ export const trimmedIsChosen: Guard<{
  * but excluding, `next`.
  */
 export interface ApplyProgress {
-  /** The next slot to apply; undefined until the node applies its first. */
+  /** The next slot to apply; undefined until the node has applied a slot. */
   readonly next: number | undefined;
   /** Whether slots may be applied again, because a restart may have restored an older state. */
   readonly mayRepeat: boolean;
@@ -55,7 +55,7 @@ export interface ApplyContext {
   readonly mayPass: boolean;
 }
 
-/** A state machine applies each slot once, in order, none left out. */
+/** A state machine applies the slots in order, each exactly once and without gaps. */
 export const appliedInOrder: Guard<ApplyContext> = {
   'not-again': {
     formula: 'slot >= the one that comes next, or the node has restarted',
@@ -92,7 +92,10 @@ export interface ConfigureContext {
   readonly first: Configuration | undefined;
   /** The known configurations of other epochs. */
   readonly others: readonly Configuration[];
-  /** A slot governed by this configuration that was already used without it, if any. */
+  /**
+   * A slot that this configuration governs but that was used before the configuration was adopted,
+   * if there is such a slot.
+   */
   readonly prematureSlot: number | undefined;
 }
 

@@ -15,14 +15,20 @@ import { findLosableUpdate } from './lost-updates.js';
  */
 const UNSAFE_READ_MUTANT = REGISTER_MUTANTS.find(({ id }) => id === 'C2')!;
 
-/** A chosen ballot, its origin, and the updates that its value contains. */
+/**
+ * A ballot in which a value is chosen, the ballot from which that value was derived, and the
+ * updates that the value contains.
+ */
 interface Lineage {
   readonly ballot: Ballot;
   readonly origin: Ballot;
   readonly updates: readonly Ballot[];
 }
 
-/** Returns every reachable state with the lineages that are chosen in it or in some later state. */
+/**
+ * Returns every reachable state, paired with the value histories (`Lineage`) that are chosen in
+ * that state or in some later state.
+ */
 function statesWithFutureLineages(
   protocol: Synod,
 ): { readonly cluster: Cluster; readonly lineages: readonly Lineage[] }[] {
@@ -42,13 +48,13 @@ function statesWithFutureLineages(
       states[indexByState.get(key)!]!.before.push(index);
     }
   }
-  const propagateBackwards = (from: number, lineage: Lineage): void => {
+  const propagateBackwards = (startIndex: number, lineage: Lineage): void => {
     const key = JSON.stringify(lineage);
-    for (const todo = [from]; todo.length > 0;) {
-      const state = states[todo.pop()!]!;
+    for (const pendingIndices = [startIndex]; pendingIndices.length > 0;) {
+      const state = states[pendingIndices.pop()!]!;
       if (state.lineages.has(key)) continue;
       state.lineages.set(key, lineage);
-      todo.push(...state.before);
+      pendingIndices.push(...state.before);
     }
   };
   states.forEach(({ cluster }, index) =>
@@ -77,7 +83,7 @@ describe('findLosableUpdate', () => {
       const mismatches: string[] = [];
       let losableCount = 0;
       for (const { cluster, lineages } of statesWithFutureLineages(protocol)) {
-        const observed = observedBallots(protocol, cluster);
+        const ballotsObserved = observedBallots(protocol, cluster);
         const obstacleOf = createObstacleFinder(messageHistoryOf(protocol, cluster), protocol);
         for (let ballot = 1; ballot <= protocol.ballots; ballot++) {
           for (let origin = 0; origin < ballot; origin++) {
@@ -85,12 +91,12 @@ describe('findLosableUpdate', () => {
             const matchingLineages = lineages.filter(
               (lineage) => lineage.ballot === ballot && lineage.origin === origin,
             );
-            const lostUpdates = observed.filter((update) =>
+            const lostUpdates = ballotsObserved.filter((update) =>
               update < ballot
                 ? matchingLineages.some(({ updates }) => !updates.includes(update))
                 : update > ballot && !lineageOf(cluster.accepts, update).includes(ballot),
             );
-            const reportedUpdate = findLosableUpdate(obstacleOf, observed, {
+            const reportedUpdate = findLosableUpdate(obstacleOf, ballotsObserved, {
               ballot,
               value: origin,
             });

@@ -12,14 +12,14 @@ const canBeProposed = (obstacle: Obstacle | null): boolean =>
   obstacle === null || obstacle === 'tooFewVotes';
 
 /**
- * Returns an update that could be lost if this value is chosen, or undefined. `observed` lists the
- * ballots that are chosen or known to clients. The result is either an observed ballot that the
- * value may lack, or the value's own ballot if a later observed value may lack it. `obstacleOf`
- * comes from `createObstacleFinder`.
+ * Returns the ballot of an update that could be lost if the given value is chosen, or undefined.
+ * `observedBallots` lists the ballots that are chosen or known to clients. The result is either an
+ * observed ballot whose update the value may lack, or the value's own ballot if a later observed
+ * value may lack its update. `obstacleOf` comes from `createObstacleFinder`.
  */
 export function findLosableUpdate(
   obstacleOf: (vote: Vote) => Obstacle | null,
-  observed: readonly Ballot[],
+  observedBallots: readonly Ballot[],
   { ballot, value: origin }: Vote,
 ): Ballot | undefined {
   const originsOf = (laterBallot: Ballot): Ballot[] =>
@@ -31,8 +31,8 @@ export function findLosableUpdate(
     (laterBallot > update &&
       originsOf(laterBallot).some((lowerBallot) => mayLack(lowerBallot, update)));
   return (
-    observed.find((update) => update < ballot && mayLack(origin, update)) ??
-    (observed.some((laterBallot) => laterBallot > ballot && mayLack(laterBallot, ballot))
+    observedBallots.find((update) => update < ballot && mayLack(origin, update)) ??
+    (observedBallots.some((laterBallot) => laterBallot > ballot && mayLack(laterBallot, ballot))
       ? ballot
       : undefined)
   );

@@ -9,8 +9,8 @@ import { hiddenVoteWasPossible } from './acceptor-rules.js';
 import type { PromiseMessage, Vote } from '../types.js';
 
 /**
- * Rules S1 and S2: returns true if the promise omits the vote and also forbids casting it later, so
- * the acceptor never casts it.
+ * Returns true if the promise proves that the acceptor never casts the vote: the promise does not
+ * report the vote (rule S2 of spec/synod.md) and forbids casting it later (rule S1).
  */
 export const promiseRulesOutVote = (promise: PromiseMessage, vote: Vote): boolean =>
   !allows(hiddenVoteWasPossible, {
@@ -20,8 +20,8 @@ export const promiseRulesOutVote = (promise: PromiseMessage, vote: Vote): boolea
   });
 
 /**
- * Rule S1: returns true if the vote cannot be cast after the promise. If it was cast before, S2
- * requires the promise to report it or a higher vote.
+ * Returns true if the vote cannot be cast after the promise (rule S1 of spec/synod.md). If the vote
+ * was cast before the promise, the promise must report it or a higher vote (rule S2).
  */
 export const promiseForbidsVote = (
   promise: Pick<PromiseMessage, 'ballot'>,

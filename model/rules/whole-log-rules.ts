@@ -1,6 +1,7 @@
 /**
- * The rules of whole-log protocols. Their guards are in whole-log/whole-log.ts, along with
- * whole-log versions of agreement and restart-remembers.
+ * The rules of whole-log protocols such as Raft, in which a leader adopts an entire log. The guards
+ * of these rules are in whole-log/whole-log.ts, along with whole-log versions of the `agreement`
+ * and `restart-remembers` rules.
  */
 
 const rule = (id: string, sentence: string) => ({ id, severity: 'safety' as const, sentence });

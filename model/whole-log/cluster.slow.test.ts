@@ -25,7 +25,8 @@ const REQUIRED_RULES: readonly (readonly [
   ['vote-keeps-promise', 12, {}],
   ['adopts-most-up-to-date', 12, {}],
   ['vote-keeps-log', 13, { length: 2 }],
-  // Figure 8 of the Raft paper.
+  // This case reproduces Figure 8 of the Raft paper: an entry of an older term is committed by
+  // counting its copies.
   ['chosen-has-votes', 20, { ballots: 4 }],
 ];
 it.each(REQUIRED_RULES.filter(([without]) => runsAllSlowTests || without !== 'chosen-has-votes'))(

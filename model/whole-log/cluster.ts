@@ -22,8 +22,8 @@ export interface WholeLogAcceptor {
   readonly promised: Ballot;
   readonly log: WholeLog;
   /**
-   * The ballot whose leader's log the acceptor adopted most recently. Tracked only with the
-   * `history` stamp.
+   * The ballot of the leader whose log the acceptor adopted most recently. Tracked only if `stamp`
+   * is `history`, where a log belongs to a ballot as soon as it contains that leader's initial log.
    */
   readonly follows: Ballot;
   /**
@@ -43,8 +43,8 @@ export interface WholeState {
   readonly acceptors: readonly WholeLogAcceptor[];
   readonly leaders: readonly BallotLog[];
   /**
-   * The logs that some node considered chosen, correctly or not. Absent if no decisions are
-   * tracked.
+   * The logs that some node considered chosen, correctly or not. The field is omitted if the model
+   * does not track decisions.
    */
   readonly believed?: readonly WholeLog[];
 }
@@ -111,14 +111,14 @@ export function promise(
 ): WholeLogStep | null {
   const acceptor = state.acceptors[acceptorIndex]!;
   if (acceptor.promised >= ballotOfLeader(ballot)) return null;
-  const next = {
+  const updatedAcceptor = {
     ...acceptor,
     promised: ballotOfLeader(ballot),
     reports: sortByBallot([...acceptor.reports, { ballot, log: acceptor.log }]),
   };
   return {
     action: { kind: 'promise', acceptor: acceptorIndex, ballot },
-    next: { ...state, acceptors: replaceAt(state.acceptors, acceptorIndex, next) },
+    next: { ...state, acceptors: replaceAt(state.acceptors, acceptorIndex, updatedAcceptor) },
   };
 }
 
@@ -141,7 +141,7 @@ export function lead(
   if (log === undefined || reports.includes(undefined)) return null;
   if (
     without !== 'adopts-most-up-to-date' &&
-    reports.some((other) => compareEnds(logEndOf(other!, stamp), logEndOf(log, stamp)) > 0)
+    reports.some((otherLog) => compareEnds(logEndOf(otherLog!, stamp), logEndOf(log, stamp)) > 0)
   )
     return null;
   const acceptors = state.acceptors.map((acceptor) => ({
@@ -195,7 +195,7 @@ export function vote(
     return null;
   const countsAsVote =
     without === 'chosen-has-votes' || endOf(votedPrefix, stamp).ballot === ballot;
-  const next = {
+  const updatedAcceptor = {
     ...acceptor,
     promised: Math.max(acceptor.promised, ballotOfLeader(ballot)),
     log: alreadyHasPrefix && without !== 'vote-keeps-log' ? acceptor.log : votedPrefix,
@@ -210,7 +210,7 @@ export function vote(
   };
   return {
     action: { kind: 'vote', acceptor: acceptorIndex, ballot, upto },
-    next: { ...state, acceptors: replaceAt(state.acceptors, acceptorIndex, next) },
+    next: { ...state, acceptors: replaceAt(state.acceptors, acceptorIndex, updatedAcceptor) },
   };
 }
 
@@ -257,7 +257,7 @@ export const chosenLogIn = (
 
 export const areLogsConsistent = (logs: readonly WholeLog[]): boolean =>
   logs.every((log, acceptorIndex) =>
-    logs.slice(acceptorIndex + 1).every((other) => arePrefixRelated(log, other)),
+    logs.slice(acceptorIndex + 1).every((otherLog) => arePrefixRelated(log, otherLog)),
   );
 
 /** Returns the minimal sets of acceptors that can elect a leader. */

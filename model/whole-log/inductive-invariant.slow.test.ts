@@ -11,12 +11,12 @@ const keyOf = ({ acceptors, leaders }: WholeState): string =>
 /** Returns the first `maxStates` reachable states in breadth-first order. */
 function statesOf(bounds: WholeBounds, maxStates: number): WholeState[] {
   const { initial, next } = wholeCluster(bounds);
-  const seen = new Set([keyOf(initial)]);
+  const seenKeys = new Set([keyOf(initial)]);
   const states = [initial];
   for (const state of states) {
     for (const step of next(state)) {
-      if (states.length >= maxStates || seen.has(keyOf(step.next))) continue;
-      seen.add(keyOf(step.next));
+      if (states.length >= maxStates || seenKeys.has(keyOf(step.next))) continue;
+      seenKeys.add(keyOf(step.next));
       states.push(step.next);
     }
   }

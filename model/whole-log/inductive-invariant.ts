@@ -1,7 +1,8 @@
 /**
  * An inductive invariant for whole-log protocols. If it holds in a state, chosen logs agree in
- * every rule-abiding continuation, whatever was violated earlier. inductive-invariant.test.ts
- * checks that it holds initially, is preserved by every correct step, and implies agreement.
+ * every continuation that obeys the rules, even if a rule was violated earlier.
+ * inductive-invariant.slow.test.ts checks that it holds initially, is preserved by every correct
+ * step, and implies agreement.
  */
 import type { AcceptorSet } from '../quorum.js';
 import { includesQuorum, membersOf, setOf } from '../quorum.js';
@@ -47,8 +48,9 @@ function isWellFormedLog({ leaders }: WholeState, log: WholeLog): boolean {
 }
 
 /**
- * Returns true if every other leader's log and adoptable log of at least this ballot contains the
- * prefix that may be chosen in this ballot.
+ * Takes the prefix that may be chosen in the given leader's ballot. Returns true if that prefix is
+ * contained in every log of another leader, and every log that a leader could adopt, whose ballot
+ * is at least as high.
  */
 function isContainedInHigherLogs(
   { quorums, stamp }: WholeLogRules,
@@ -60,19 +62,22 @@ function isContainedInHigherLogs(
   const higherLogs = [
     ...state.leaders
       .filter(
-        (other) =>
-          other.ballot !== ballot && ballotOfLeader(other.ballot) >= ballotOfLeader(ballot),
+        (otherLeaderOrLog) =>
+          otherLeaderOrLog.ballot !== ballot &&
+          ballotOfLeader(otherLeaderOrLog.ballot) >= ballotOfLeader(ballot),
       )
-      .map((other) => other.log),
+      .map((otherLeaderOrLog) => otherLeaderOrLog.log),
     ...adoptableLogs(state).filter(
-      (other) =>
-        endOf(other, stamp).ballot !== ballot &&
-        logEndOf(other, stamp).ballot >= ballotOfLeader(ballot),
+      (otherLeaderOrLog) =>
+        endOf(otherLeaderOrLog, stamp).ballot !== ballot &&
+        logEndOf(otherLeaderOrLog, stamp).ballot >= ballotOfLeader(ballot),
     ),
   ];
   return choosableLength === Infinity
     ? higherLogs.length === 0
-    : higherLogs.every((other) => isLogPrefixOf(logPrefix(log, choosableLength), other));
+    : higherLogs.every((otherLeaderOrLog) =>
+        isLogPrefixOf(logPrefix(log, choosableLength), otherLeaderOrLog),
+      );
 }
 
 /**
@@ -90,8 +95,8 @@ function reportedLog(
 }
 
 /**
- * Returns true if every quorum that can elect a later leader reports a sufficiently up-to-date log
- * containing the prefix that may be chosen in this ballot.
+ * Takes the prefix that may be chosen in the given leader's ballot. Returns true if every quorum
+ * that can elect a later leader reports a sufficiently up-to-date log that contains that prefix.
  */
 function isReportedToLaterLeaders(
   { quorums, stamp }: WholeLogRules,
@@ -113,7 +118,7 @@ function isReportedToLaterLeaders(
       const reportedLogs = members.map((position) =>
         reportedLog(acceptors[position]!, laterBallot),
       );
-      // After promising the later ballot, the quorum's members cast no more votes in this one.
+      // After promising `laterBallot`, the quorum's members cast no more votes in `ballot`.
       const length = longestQuorumPrefix(
         quorums.phase2,
         acceptors.map((acceptor, position) =>
@@ -152,8 +157,8 @@ const blocksLowerBallots = (
   );
 
 /**
- * A candidate leader, whether it has started leading, and the acceptors that promised it its
- * ballot.
+ * A candidate for leadership of a ballot: its id, whether it has started leading, and the acceptors
+ * that promised the ballot to this candidate.
  */
 interface Candidacy {
   readonly leader: Ballot;
@@ -190,7 +195,7 @@ function hasOneLeaderPerBallot(
         (candidacy.isLeading && rival.isLeading)
       )
         return true;
-      const unpromised = setOf(
+      const unpromisedAcceptors = setOf(
         acceptors.flatMap(({ promised }, index) =>
           promised < ballotOfLeader(candidacy.leader) ? [index] : [],
         ),
@@ -198,9 +203,13 @@ function hasOneLeaderPerBallot(
       const winningQuorums = ({ isLeading, promised }: Candidacy): readonly AcceptorSet[] =>
         isLeading
           ? [0]
-          : quorums.phase1.filter((quorum) => includesQuorum([quorum], promised | unpromised));
+          : quorums.phase1.filter((quorum) =>
+              includesQuorum([quorum], promised | unpromisedAcceptors),
+            );
       return !winningQuorums(candidacy).some((quorum) =>
-        winningQuorums(rival).some((second) => (quorum & second & unpromised) === 0),
+        winningQuorums(rival).some(
+          (rivalQuorum) => (quorum & rivalQuorum & unpromisedAcceptors) === 0,
+        ),
       );
     }),
   );
@@ -208,10 +217,12 @@ function hasOneLeaderPerBallot(
 
 export function holdsInductiveInvariant(rules: WholeLogRules, state: WholeState): boolean {
   const { acceptors, leaders, believed = [] } = state;
-  const chosen = chosenLogs(state, rules.quorums.phase2);
+  const chosenPrefixes = chosenLogs(state, rules.quorums.phase2);
   return (
-    areLogsConsistent(chosen) &&
-    believed.every((log) => chosen.some((candidateLog) => isLogPrefixOf(log, candidateLog))) &&
+    areLogsConsistent(chosenPrefixes) &&
+    believed.every((log) =>
+      chosenPrefixes.some((candidateLog) => isLogPrefixOf(log, candidateLog)),
+    ) &&
     [...adoptableLogs(state), ...leaders.map(({ log }) => log)].every((log) =>
       isWellFormedLog(state, log),
     ) &&

@@ -25,8 +25,8 @@ export interface WholeLog {
 export const EMPTY_LOG: WholeLog = { runs: [], length: 0 };
 
 /**
- * How up to date a log is, compared first by ballot and then by length. A leader adopts the
- * highest.
+ * A measure of how up to date a log is, compared first by ballot and then by length. A new leader
+ * adopts the most up-to-date log that its quorum reports.
  */
 export interface LogEnd {
   readonly ballot: Ballot;
@@ -34,9 +34,11 @@ export interface LogEnd {
 }
 
 /**
- * When a log counts as belonging to a ballot: with its first `entry` from that ballot, as in Raft,
- * or as soon as it contains the leader's initial log (`history`). With `entry`, a new entry must be
- * written before older ones can be chosen; with `history`, older entries are voted for again.
+ * Determines when a log counts as belonging to a ballot.
+ * - `entry`: once the log has an entry written in that ballot, as in Raft. The leader must write a
+ *   new entry before older entries can be chosen.
+ * - `history`: once the log contains the leader's initial log. Acceptors vote for the older entries
+ *   again.
  */
 export type Stamp = 'entry' | 'history';
 
@@ -47,8 +49,8 @@ export const endOf = ({ runs, length }: WholeLog, stamp: Stamp): LogEnd => ({
   length,
 });
 
-export const compareEnds = (first: LogEnd, second: LogEnd): number =>
-  first.ballot - second.ballot || first.length - second.length;
+export const compareEnds = (firstEnd: LogEnd, secondEnd: LogEnd): number =>
+  firstEnd.ballot - secondEnd.ballot || firstEnd.length - secondEnd.length;
 
 /** Returns the first `upto` entries of a log. */
 export const logPrefix = ({ runs, length }: WholeLog, upto: number): WholeLog => ({
@@ -61,28 +63,28 @@ export const ballotOfEntry = ({ runs }: WholeLog, entry: number): Ballot =>
   runs.filter(({ start }) => start < entry).at(-1)?.ballot ?? NO_BALLOT;
 
 /** Returns the length of the common prefix of two logs. */
-export function commonPrefixLength(first: WholeLog, second: WholeLog): number {
-  const minLength = Math.min(first.length, second.length);
-  const boundaries = [...first.runs, ...second.runs]
+export function commonPrefixLength(firstLog: WholeLog, secondLog: WholeLog): number {
+  const minLength = Math.min(firstLog.length, secondLog.length);
+  const boundaries = [...firstLog.runs, ...secondLog.runs]
     .map(({ start }) => start)
     .filter((start) => start < minLength)
     .sort((a, b) => a - b);
   return (
     boundaries.find(
-      (start) => ballotOfEntry(first, start + 1) !== ballotOfEntry(second, start + 1),
+      (start) => ballotOfEntry(firstLog, start + 1) !== ballotOfEntry(secondLog, start + 1),
     ) ?? minLength
   );
 }
 
-export const isLogPrefixOf = (first: WholeLog, second: WholeLog): boolean =>
-  commonPrefixLength(first, second) === first.length;
+export const isLogPrefixOf = (firstLog: WholeLog, secondLog: WholeLog): boolean =>
+  commonPrefixLength(firstLog, secondLog) === firstLog.length;
 
 /**
  * Returns true if one log is a prefix of the other, which is the whole-log counterpart of equal
  * values.
  */
-export const arePrefixRelated = (first: WholeLog, second: WholeLog): boolean =>
-  isLogPrefixOf(first, second) || isLogPrefixOf(second, first);
+export const arePrefixRelated = (firstLog: WholeLog, secondLog: WholeLog): boolean =>
+  isLogPrefixOf(firstLog, secondLog) || isLogPrefixOf(secondLog, firstLog);
 
 export const formatLogEnd = ({ ballot, length }: LogEnd, names: Names): string =>
   length === 0
@@ -146,8 +148,8 @@ export const leaderHasQuorum: Guard<Election> = {
 };
 
 /**
- * The leader's quorum intersects every quorum that chose entries, so its most up-to-date log
- * contains everything that can be chosen.
+ * A new leader must adopt the most up-to-date log that its quorum reports. That quorum intersects
+ * every quorum that chose entries, so the adopted log contains every entry that can be chosen.
  */
 export const adoptsMostUpToDate: Guard<Election> = {
   'adopts-most-up-to-date': {
@@ -196,8 +198,8 @@ export const voteHasAccept: Guard<{ readonly upto: number; readonly log: WholeLo
 };
 
 /**
- * A vote must not drop entries that the leader's log also has, because they may already have been
- * counted.
+ * When an acceptor votes, it must not truncate entries that the leader's log also has, because
+ * those entries may already count toward a quorum.
  */
 export const voteKeepsLog: Guard<{ readonly length: number; readonly kept: number }> = {
   'vote-keeps-log': {
@@ -208,8 +210,9 @@ export const voteKeepsLog: Guard<{ readonly length: number; readonly kept: numbe
 };
 
 /**
- * Entries are chosen by votes in one ballot. Copies in logs of older ballots do not count, because
- * a log from an intermediate ballot can still replace them.
+ * Entries are chosen only by a quorum of votes in one ballot. Copies of the entries in logs of
+ * older ballots do not count toward that quorum, because a log from an intermediate ballot can
+ * still replace them.
  */
 export const chosenHasVotes: Guard<{
   readonly quorums: readonly AcceptorSet[];
@@ -262,12 +265,12 @@ export const restartRemembersLog: Guard<{
 export const logsAgree: Guard<{ readonly one: WholeLog; readonly other: WholeLog }> = {
   agreement: {
     formula: 'of two chosen logs one is a beginning of the other',
-    holds: ({ one: first, other: second }) => arePrefixRelated(first, second),
-    numbers: ({ one: first, other: second }, names) => {
-      const entry = commonPrefixLength(first, second) + 1;
+    holds: ({ one: firstLog, other: secondLog }) => arePrefixRelated(firstLog, secondLog),
+    numbers: ({ one: firstLog, other: secondLog }, names) => {
+      const entry = commonPrefixLength(firstLog, secondLog) + 1;
       return (
-        `entry ${entry} is of ballot ${names.ballot(ballotOfEntry(first, entry))} in one, and ` +
-        `of ballot ${names.ballot(ballotOfEntry(second, entry))} in the other`
+        `entry ${entry} is of ballot ${names.ballot(ballotOfEntry(firstLog, entry))} in one, and ` +
+        `of ballot ${names.ballot(ballotOfEntry(secondLog, entry))} in the other`
       );
     },
   },

@@ -141,21 +141,21 @@ function entryOf({ id, about, events, expected, wrong }: Example): CorpusEntry {
 }
 
 /**
- * Returns the variant in which `configure` is not declared complete. A late `configure` event then
- * proves no violation.
+ * Returns a variant of the trace whose header does not claim that every `configure` event was
+ * logged. In that variant, a late `configure` event proves no violation.
  */
 function incompleteConfigureForm(entry: CorpusEntry): CorpusEntry {
   const {
     wrong,
     lines: [header, ...events],
-    ...rest
+    ...otherFields
   } = entry;
   const [id, about] = [
     `${entry.id}-unsaid`,
     `${entry.about} (configure not complete: it may have been known)`,
   ];
   return {
-    ...rest,
+    ...otherFields,
     id,
     about,
     lines: [

@@ -1,6 +1,7 @@
 /**
- * The entry type of the trace corpus, which is generated deterministically into traces Each entry
- * has a trace, an expected result, and a reason that must not rely on our own checker's output.
+ * The entry type of the trace corpus, which is generated deterministically into the `traces`
+ * folder. Each entry has a trace, an expected result, and a reason that must not rely on our own
+ * checker's output.
  *
  * The rule examples are handwritten (rule-entries.ts). The mutant counterexamples
  * (mutant-entries.ts) and the correct runs (coverage-entries.ts) come from the model.

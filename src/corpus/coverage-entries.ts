@@ -19,15 +19,15 @@ interface SearchNode {
 const stateKey = (cluster: Cluster): string => JSON.stringify(cluster);
 
 /** Yields the reachable states in breadth-first order, each linked to its predecessor. */
-function* reachable(protocol: Synod, start: Cluster): Generator<SearchNode> {
-  const seen = new Set([stateKey(start)]);
-  const queue: SearchNode[] = [{ cluster: start, parent: undefined, transition: undefined }];
+function* reachableNodes(protocol: Synod, startState: Cluster): Generator<SearchNode> {
+  const seenKeys = new Set([stateKey(startState)]);
+  const queue: SearchNode[] = [{ cluster: startState, parent: undefined, transition: undefined }];
   for (let index = 0; index < queue.length; index++) {
     const node = queue[index]!;
     yield node;
     for (const transition of successors(protocol, node.cluster)) {
-      if (seen.has(stateKey(transition.next))) continue;
-      seen.add(stateKey(transition.next));
+      if (seenKeys.has(stateKey(transition.next))) continue;
+      seenKeys.add(stateKey(transition.next));
       queue.push({ cluster: transition.next, parent: node, transition });
     }
   }
@@ -41,37 +41,38 @@ function pathTo(node: SearchNode): Transition[] {
 }
 
 /**
- * Returns the coverage key of a delivery: the acceptor's state and the request. Other actions have
- * no key; crashes do not affect the reference.
+ * Returns the coverage key of a message delivery, which consists of the acceptor's state and the
+ * request. Other actions have no key. Crashes need none, because they do not change the reference
+ * acceptor.
  */
-function coverageKey(before: Cluster, action: Action): string | undefined {
+function coverageKey(stateBefore: Cluster, action: Action): string | undefined {
   if (action.kind !== 'promise' && action.kind !== 'vote') return undefined;
   const { acceptor, ...message } = action;
-  return JSON.stringify([before.acceptors[acceptor]!.state, message]);
+  return JSON.stringify([stateBefore.acceptors[acceptor]!.state, message]);
 }
 
-function coverageKeysOf(start: Cluster, run: readonly Transition[]): string[] {
+function coverageKeysOf(startState: Cluster, run: readonly Transition[]): string[] {
   return run.flatMap(
     (transition, index) =>
-      coverageKey(index === 0 ? start : run[index - 1]!.next, transition.action) ?? [],
+      coverageKey(index === 0 ? startState : run[index - 1]!.next, transition.action) ?? [],
   );
 }
 
-/** Returns a shortest run from `start` to a state with a chosen value. */
-function shortestPathToDecision(protocol: Synod, start: Cluster): Transition[] {
-  for (const node of reachable(protocol, start))
+/** Returns a shortest run from `startState` to a state with a chosen value. */
+function shortestPathToDecision(protocol: Synod, startState: Cluster): Transition[] {
+  for (const node of reachableNodes(protocol, startState))
     if (chosenValues(messageHistoryOf(protocol, node.cluster)).length > 0) return pathTo(node);
   throw new Error('no run from here chooses a value');
 }
 
 /**
- * Returns runs that cover every key. The deepest keys are handled first, because their runs also
- * cover many others.
+ * Returns runs that together cover every reachable pair of acceptor state and request. The pairs
+ * that need the longest runs are handled first, because those runs also cover many other pairs.
  */
 export function coveringRuns(protocol: Synod): Transition[][] {
-  const start = initialCluster(protocol);
+  const startState = initialCluster(protocol);
   const targets = new Map<string, { reached: SearchNode; delivery: Transition }>();
-  for (const node of reachable(protocol, start)) {
+  for (const node of reachableNodes(protocol, startState)) {
     for (const delivery of successors(protocol, node.cluster)) {
       const targetKey = coverageKey(node.cluster, delivery.action);
       if (targetKey !== undefined && !targets.has(targetKey))
@@ -83,7 +84,7 @@ export function coveringRuns(protocol: Synod): Transition[][] {
   for (const [targetKey, { reached: node, delivery }] of [...targets].reverse()) {
     if (coveredKeys.has(targetKey)) continue;
     const run = [...pathTo(node), delivery, ...shortestPathToDecision(protocol, delivery.next)];
-    for (const coveredKey of coverageKeysOf(start, run)) coveredKeys.add(coveredKey);
+    for (const coveredKey of coverageKeysOf(startState, run)) coveredKeys.add(coveredKey);
     runs.push(run);
   }
   return runs;

@@ -5,10 +5,13 @@ import { inNodeOrder } from './rule-forms.js';
 
 export interface Example {
   readonly id: string;
-  /** What happens, and why the expected verdict follows. */
+  /** A description of what happens in the trace, and why the expected verdict follows. */
   readonly about: string;
   readonly events: readonly TraceEvent[];
-  /** Makes the expected verdict `unsafe`. Without it, the example conforms. */
+  /**
+   * The violating line and rule, which make the expected verdict `unsafe`. An example without this
+   * field is expected to conform.
+   */
   readonly wrong?: CorpusEntry['wrong'];
   readonly header?: Partial<TraceHeader>;
   /** True if the expected result depends on the order of different nodes' events. */
@@ -18,24 +21,24 @@ export interface Example {
 /** Builds a trace in which `event` is the first to violate `rule`. The header is line 1. */
 export const violating = (
   rule: string,
-  before: readonly TraceEvent[],
+  eventsBefore: readonly TraceEvent[],
   event: TraceEvent,
-  after: readonly TraceEvent[] = [],
+  eventsAfter: readonly TraceEvent[] = [],
 ): Pick<Example, 'events' | 'wrong'> => ({
-  events: [...before, event, ...after],
-  wrong: { line: before.length + 2, rule },
+  events: [...eventsBefore, event, ...eventsAfter],
+  wrong: { line: eventsBefore.length + 2, rule },
 });
 
 export function entriesOf(
   { id: name, about, events, wrong, header, needsTotalOrder = false }: Example,
-  base: TraceHeader,
+  baseHeader: TraceHeader,
   bounds: CorpusEntry['bounds'],
 ): CorpusEntry[] {
-  const id = `${base.profile}-${name}`;
+  const id = `${baseHeader.profile}-${name}`;
   const entry: CorpusEntry = {
     id,
     about,
-    lines: [{ ...base, ...header, id, title: about, events: events.length }, ...events],
+    lines: [{ ...baseHeader, ...header, id, title: about, events: events.length }, ...events],
     bounds,
     expected: wrong === undefined ? 'conforms' : 'unsafe',
     ...(wrong !== undefined && { wrong }),

@@ -1,6 +1,7 @@
 /**
- * Fast Paxos traces. The handwritten ones cover collisions, and satisfy or violate each rule whose
- * meaning differs in fast ballots. The generated ones are each mutant's shortest counterexample.
+ * Fast Paxos traces. The handwritten traces cover collisions, and satisfy or violate each rule
+ * whose meaning differs in fast ballots. The generated traces are each mutant's shortest
+ * counterexample.
  */
 import { findAmbiguousQuorums, fastPaxos } from '../../model/fast.js';
 import type { FastMutant } from '../../model/mutants/fast-mutants.js';
@@ -55,7 +56,10 @@ const COLLISION = [
   'a3 accepted 1 y',
   'a4 accepted 1 y',
 ];
-/** x has two of the three votes it needs, and a4 may have cast the third. */
+/**
+ * Events after which value x may be chosen: x has two of the three votes it needs, and acceptor a4
+ * may have cast the third.
+ */
 const POSSIBLY_CHOSEN_X = [
   ...FAST_BALLOT_START,
   'a1 accepted 1 x',
@@ -255,8 +259,8 @@ const EXAMPLES: readonly Example[] = [
 function parseFastEvent(text: string): TraceEvent {
   const event = eventOf(text);
   if (event.kind !== 'accept' || event.value !== 'any') return event;
-  const { value: _, ...rest } = event;
-  return { ...rest, any: true };
+  const { value: _, ...otherFields } = event;
+  return { ...otherFields, any: true };
 }
 
 function entryOf({
@@ -309,12 +313,13 @@ function entryOf({
  */
 function isViolatingStep(
   mutant: FastMutant,
-  before: Cluster,
+  stateBefore: Cluster,
   { action, next }: Transition,
 ): boolean {
   if (action.kind === 'accept')
     return (
-      blockers(fastPaxos(mutant.acceptors, BALLOTS_OF_FAST_MUTANTS, 2), before, action).length > 0
+      blockers(fastPaxos(mutant.acceptors, BALLOTS_OF_FAST_MUTANTS, 2), stateBefore, action)
+        .length > 0
     );
   return (
     action.kind === 'vote' &&

@@ -9,7 +9,7 @@ interface LogExample {
   readonly rule: string;
   readonly keeps: readonly TraceEvent[];
   readonly breaks: readonly TraceEvent[];
-  /** The violating line in `breaks`. The header is line 1. */
+  /** The line number of the violation in the `breaks` trace. The header is line 1. */
   readonly line: number;
   /** The reason why the violation is unsafe. */
   readonly because: string;
@@ -28,7 +28,7 @@ const propose = (slot: number, value: string): TraceEvent[] => [
   { at: 'p1', kind: 'propose', value },
   { at: 'p1', kind: 'accept', ballot: 1, slot, value },
 ];
-/** Slot 0 chooses x, slot 1 chooses y. */
+/** Events in which value x is chosen in slot 0 and value y in slot 1. */
 const TWO_SLOTS: readonly TraceEvent[] = [
   ...PHASE_1,
   ...propose(0, 'x'),

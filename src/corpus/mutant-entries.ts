@@ -20,8 +20,9 @@ import { traceOfRun } from '../trace/from-run.js';
 import type { CorpusEntry } from './corpus.js';
 
 /**
- * The expected verdict for each kind of mutant. `invariant` (A25) is unsafe because a trace is
- * checked assuming that the other acceptors are correct, and one A25 among correct acceptors can
+ * The expected verdict for each kind of mutant. The only `invariant` mutant is A25, an acceptor
+ * that votes for its old value in a new ballot. It is expected to be unsafe, because trace checking
+ * assumes that the other acceptors are correct, and one such acceptor among correct ones can
  * violate agreement.
  */
 const EXPECTED_VERDICTS: Readonly<Record<Mutant['breaks'], Verdict>> = {
@@ -46,28 +47,30 @@ const RULE_BY_INVARIANT: Readonly<Record<string, string>> = {
  */
 function violatedRuleOf(
   protocol: Synod,
-  before: Cluster,
+  stateBefore: Cluster,
   transition: Transition,
 ): string | undefined {
   const { action, next } = transition;
-  const reference = synod(protocol.machines.length, protocol.ballots, protocol.values, {
+  const referenceProtocol = synod(protocol.machines.length, protocol.ballots, protocol.values, {
     quorums: protocol.quorums,
     leader: LOWEST_BALLOT_WITHOUT_PHASE1,
   });
   if (action.kind === 'accept') {
-    const falseConjuncts = blockers(reference, before, action).map(({ conjunct }) => conjunct);
+    const falseConjuncts = blockers(referenceProtocol, stateBefore, action).map(
+      ({ conjunct }) => conjunct,
+    );
     if (falseConjuncts.length > 0)
       return falseConjuncts.find((rule) => rule !== 'ballot-opened') ?? falseConjuncts[0];
   }
   if (
     action.kind === 'crash' &&
-    JSON.stringify(before.acceptors[action.acceptor]!.state) !==
+    JSON.stringify(stateBefore.acceptors[action.acceptor]!.state) !==
       JSON.stringify(next.acceptors[action.acceptor]!.state)
   )
     return 'restart-remembers';
   const property = PROPERTIES.find((candidate) =>
     candidate.kind === 'step'
-      ? !candidate.holds(before, transition)
+      ? !candidate.holds(stateBefore, transition)
       : candidate.name === 'VoteHasProposal' &&
         candidate.kind === 'state' &&
         !candidate.holds(protocol, next),
@@ -80,20 +83,20 @@ function violatedRuleOf(
 }
 
 /**
- * Finds the first violating line. A prefix of the run yields a prefix of its trace, so the length
- * of that prefix gives the line number.
+ * Finds the first violating line of the run's trace. The steps before the violation produce a
+ * prefix of the trace, so the length of that prefix gives the line number.
  */
 function findFirstViolation(protocol: Synod, run: Run): CorpusEntry['wrong'] {
   if (disjointQuorums(protocol.quorums) !== null) return { line: 1, rule: 'quorums-intersect' };
   const linesAfter = (steps: number): number =>
     traceOfRun(protocol, { start: run.start, transitions: run.transitions.slice(0, steps) }).length;
-  let before = run.start;
+  let stateBefore = run.start;
   for (const [index, transition] of run.transitions.entries()) {
-    const rule = violatedRuleOf(protocol, before, transition);
+    const rule = violatedRuleOf(protocol, stateBefore, transition);
     const isLastLineOfStep = rule === 'decision-has-quorum' || rule === 'restart-remembers';
     if (rule !== undefined)
       return { line: isLastLineOfStep ? linesAfter(index + 1) : linesAfter(index) + 1, rule };
-    before = transition.next;
+    stateBefore = transition.next;
   }
   return undefined;
 }

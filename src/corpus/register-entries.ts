@@ -53,7 +53,7 @@ const withoutValues = (event: TraceEvent): TraceEvent =>
     JSON.stringify(event, (key, value: unknown) => (key === 'value' ? undefined : value)),
   ) as TraceEvent;
 
-/** c1 writes x and then y; afterwards, c2 starts a read. */
+/** Events in which client c1 writes x and then y, and client c2 then starts a read. */
 const BEFORE_READ: TraceEvent[] = [
   { at: 'c1', kind: 'propose', does: 'write', value: 'x' },
   ...WRITE_X,
@@ -64,7 +64,10 @@ const BEFORE_READ: TraceEvent[] = [
   { at: 'c2', kind: 'propose', does: 'read', value: null },
 ];
 
-/** Linearizability depends on real time, so these examples have no per-node form. */
+/**
+ * Options for the examples with client operations. Linearizability depends on real time, so these
+ * examples need a total order of events and have no variant ordered per node.
+ */
 const WITH_CLIENTS = { header: { complete: [...KINDS, 'propose'] }, needsTotalOrder: true };
 
 const EXAMPLES: readonly Example[] = [

@@ -29,29 +29,29 @@ const parseVotes = (words: readonly string[]) =>
 
 /** Parses an event such as `a1 promise 2 1:x`: the node, the kind, and the kind's arguments. */
 export function eventOf(text: string): TraceEvent {
-  const [at = '', kind = '', ...rest] = text.split(' ');
-  const ballot = Number(rest[0]);
+  const [at = '', kind = '', ...eventArguments] = text.split(' ');
+  const ballot = Number(eventArguments[0]);
   switch (kind) {
     case 'prepare':
       return { at, kind, ballot };
     case 'promise':
-      return { at, kind, ballot, votes: parseVotes(rest.slice(1)) };
+      return { at, kind, ballot, votes: parseVotes(eventArguments.slice(1)) };
     case 'accept':
     case 'accepted':
-      return { at, kind, ballot, value: rest[1] };
+      return { at, kind, ballot, value: eventArguments[1] };
     case 'nack':
-      return { at, kind, ballot, of: rest[1] === 'accept' ? 'accept' : 'prepare' };
+      return { at, kind, ballot, of: eventArguments[1] === 'accept' ? 'accept' : 'prepare' };
     case 'decided':
     case 'propose':
-      return { at, kind, value: rest[0] };
+      return { at, kind, value: eventArguments[0] };
     case 'crash':
       return { at, kind };
     case 'restart':
       return {
         at,
         kind,
-        promised: rest[0] === 'none' ? [] : ballot,
-        votes: parseVotes(rest.slice(1)),
+        promised: eventArguments[0] === 'none' ? [] : ballot,
+        votes: parseVotes(eventArguments.slice(1)),
       };
     default:
       throw new Error(`the corpus does not know ${text}`);
@@ -117,12 +117,12 @@ function buildEntry(example: RuleExample, satisfiesRule: boolean): CorpusEntry {
 /** Returns an example's entry with its Multi-Paxos, partial and per-node variants. */
 function entriesOf(example: RuleExample, satisfiesRule: boolean): CorpusEntry[] {
   const baseEntry = buildEntry(example, satisfiesRule);
-  const perNode = perNodeForm(baseEntry, example.rule);
+  const perNodeEntry = perNodeForm(baseEntry, example.rule);
   return [
     baseEntry,
     multiForm(baseEntry),
     partialForm(baseEntry, example.rule),
-    ...(perNode === null ? [] : [perNode]),
+    ...(perNodeEntry === null ? [] : [perNodeEntry]),
   ];
 }
 
@@ -153,7 +153,10 @@ export function hiddenEntry({
   const numberedEvents = events.map((event, index): TraceEvent =>
     order === undefined
       ? event
-      : { ...event, i: events.slice(0, index).filter((other) => other.at === event.at).length },
+      : {
+          ...event,
+          i: events.slice(0, index).filter((earlierEvent) => earlierEvent.at === event.at).length,
+        },
   );
   return {
     id,

@@ -9,19 +9,25 @@ export interface RuleExample {
   readonly rule: string;
   readonly keeps: readonly string[];
   readonly breaks: readonly string[];
-  /** The violating line in `breaks`. The header is line 1. */
+  /** The line number of the violation in the `breaks` trace. The header is line 1. */
   readonly line: number;
   readonly verdict: Verdict;
   /** The reason for the expected verdict. */
   readonly because: string;
   readonly quorums?: { readonly keeps: QuorumRule; readonly breaks: QuorumRule };
-  /** The event kinds that the header declares complete. Defaults to all protocol events. */
+  /**
+   * The event kinds that the header declares to be logged without gaps. Defaults to all protocol
+   * events.
+   */
   readonly complete?: readonly string[];
 }
 
 const OPEN_1 = ['p1 prepare 1', 'a1 promise 1', 'a2 promise 1', 'p1 accept 1 x'];
 const CHOSEN_1 = [...OPEN_1, 'a1 accepted 1 x', 'a2 accepted 1 x'];
-/** a2 and a3 promise ballot 2 before voting, so its leader is free to propose y. */
+/**
+ * Acceptors a2 and a3 promise ballot 2 without having voted, so the leader of ballot 2 is free to
+ * propose y.
+ */
 const OPEN_2_FREE = ['p2 prepare 2', 'a2 promise 2', 'a3 promise 2'];
 
 export const RULE_EXAMPLES: readonly RuleExample[] = [

@@ -37,7 +37,7 @@ function withLines(
   };
 }
 
-/** Valid events for slot 0, which have no bearing on slot 1. */
+/** Valid events for slot 0. They do not affect slot 1, into which the example is moved. */
 const OTHER_SLOT: Events = [
   { at: 'p1', kind: 'prepare', ballot: 1, slot: 0 },
   { at: 'a3', kind: 'promise', ballot: 1, slot: 0, votes: [] },
@@ -69,8 +69,8 @@ export function multiForm(entry: CorpusEntry): CorpusEntry {
 }
 
 /**
- * The event kind to omit for each rule whose example depends on `prepare`, the kind omitted by
- * default.
+ * The event kind that the partial variant of a trace omits, by rule. The default is `prepare`; the
+ * rules listed here need their `prepare` events, so another kind is omitted.
  */
 const OMITTED_KIND_BY_RULE: Readonly<Record<string, TraceEvent['kind']>> = {
   'promise-has-prepare': 'accepted',
@@ -80,8 +80,8 @@ const OMITTED_KIND_BY_RULE: Readonly<Record<string, TraceEvent['kind']>> = {
 };
 
 /**
- * Omits one event kind. The expected result is unchanged, because its reason does not use those
- * events and omitting events creates no violation.
+ * Returns a variant of the entry that omits all events of one kind. The expected result is
+ * unchanged, because it does not depend on those events and omitting events creates no violation.
  */
 export function partialForm(entry: CorpusEntry, rule: string): CorpusEntry {
   const omittedKind = OMITTED_KIND_BY_RULE[rule] ?? 'prepare';
@@ -99,8 +99,8 @@ export function partialForm(entry: CorpusEntry, rule: string): CorpusEntry {
 }
 
 /**
- * The rules whose violation lies within one node, or depends on an event that is absent altogether,
- * so that it is on the same line in every interleaving.
+ * The rules whose violation is on the same trace line in every interleaving of the nodes. Such a
+ * violation lies within one node, or depends on an event that is missing from the whole trace.
  */
 const ORDER_INDEPENDENT_RULES: ReadonlySet<string> = new Set([
   'promise-kept',
@@ -117,7 +117,10 @@ const ORDER_INDEPENDENT_RULES: ReadonlySet<string> = new Set([
   'quorums-intersect',
 ]);
 
-/** Returns the per-node variant, or null if another interleaving could change the result. */
+/**
+ * Returns the variant of the entry whose events are ordered only per node, or null if another
+ * interleaving of the nodes could change the result.
+ */
 export function perNodeForm(entry: CorpusEntry, rule: string): CorpusEntry | null {
   return entry.wrong === undefined || ORDER_INDEPENDENT_RULES.has(rule) ? inNodeOrder(entry) : null;
 }
@@ -126,10 +129,10 @@ export function perNodeForm(entry: CorpusEntry, rule: string): CorpusEntry | nul
 export function inNodeOrder(entry: CorpusEntry): CorpusEntry {
   const lines = entry.lines.slice(1) as Events;
   const nodes = [...new Set(lines.map(({ at }) => at))];
-  const sorted = nodes.flatMap((node) => lines.filter(({ at }) => at === node));
-  const numberedEvents = sorted.map((event): TraceEvent => ({
+  const eventsGroupedByNode = nodes.flatMap((node) => lines.filter(({ at }) => at === node));
+  const numberedEvents = eventsGroupedByNode.map((event): TraceEvent => ({
     ...event,
-    i: sorted.filter(({ at }) => at === event.at).indexOf(event),
+    i: eventsGroupedByNode.filter(({ at }) => at === event.at).indexOf(event),
   }));
   return withLines(
     entry,
@@ -137,6 +140,6 @@ export function inNodeOrder(entry: CorpusEntry): CorpusEntry {
     'node by node, without a common clock',
     { order: 'per-node' },
     numberedEvents,
-    (index) => sorted.indexOf(lines[index]!),
+    (index) => eventsGroupedByNode.indexOf(lines[index]!),
   );
 }

@@ -22,15 +22,15 @@ const HEADER: TraceHeader = {
 };
 
 /** The last ballot and the length of a node's log. */
-type Last = [ballot: number, length: number];
-const EMPTY: Last = [0, 0];
+type LogEndTuple = [ballot: number, length: number];
+const EMPTY_LOG_END: LogEndTuple = [0, 0];
 
-const promise = (at: string, ballot: number, to: string, last: Last): TraceEvent => ({
+const promise = (at: string, ballot: number, to: string, logEnd: LogEndTuple): TraceEvent => ({
   at,
   kind: 'promise',
   ballot,
   to,
-  last,
+  last: logEnd,
 });
 
 const eventsOf =
@@ -40,20 +40,20 @@ const accept = eventsOf('accept');
 const accepted = eventsOf('accepted');
 const chosen = eventsOf('chosen');
 
-/** n1 wins ballot 1 with n2's promise, and appends entry 1 to its own log. */
+/** Node n1 becomes leader of ballot 1 with n2's promise, and appends entry 1 to its own log. */
 const APPEND = [
-  promise('n1', 1, 'n1', EMPTY),
-  promise('n2', 1, 'n1', EMPTY),
+  promise('n1', 1, 'n1', EMPTY_LOG_END),
+  promise('n2', 1, 'n1', EMPTY_LOG_END),
   accept('n1', 1, 0),
   accept('n1', 1, 1),
   accepted('n1', 1, 1),
 ];
 const COMMIT = [...APPEND, accepted('n2', 1, 1), chosen('n1', 1, 1)];
 
-/** n2, which has entry 1, wins ballot 2 with n3's promise. */
+/** Node n2, which has entry 1, becomes leader of ballot 2 with n3's promise. */
 const FAILOVER = [
   promise('n2', 2, 'n2', [1, 1]),
-  promise('n3', 2, 'n2', EMPTY),
+  promise('n3', 2, 'n2', EMPTY_LOG_END),
   accept('n2', 2, 1),
 ];
 
@@ -87,8 +87,8 @@ const EXAMPLES: readonly Example[] = [
     about: 'only n1 has entry 1 of ballot 1, so ballot 2 may replace it',
     events: [
       ...APPEND,
-      promise('n3', 2, 'n3', EMPTY),
-      promise('n2', 2, 'n3', EMPTY),
+      promise('n3', 2, 'n3', EMPTY_LOG_END),
+      promise('n2', 2, 'n3', EMPTY_LOG_END),
       accept('n3', 2, 0),
       accept('n3', 2, 1),
       accepted('n3', 2, 1),
@@ -102,7 +102,7 @@ const EXAMPLES: readonly Example[] = [
       'n2 votes in ballot 1 after promising ballot 2, so entry 1 is chosen and n3 can replace it',
     ...violating(
       'vote-keeps-promise',
-      [...APPEND, promise('n3', 2, 'n3', EMPTY), promise('n2', 2, 'n3', EMPTY)],
+      [...APPEND, promise('n3', 2, 'n3', EMPTY_LOG_END), promise('n2', 2, 'n3', EMPTY_LOG_END)],
       accepted('n2', 1, 1),
       [chosen('n1', 1, 1)],
     ),
@@ -112,8 +112,8 @@ const EXAMPLES: readonly Example[] = [
     about: 'n2 reports an empty log although it has the chosen entry 1, so n3 can replace it',
     ...violating(
       'promise-reports-log',
-      [...COMMIT, promise('n3', 2, 'n3', EMPTY)],
-      promise('n2', 2, 'n3', EMPTY),
+      [...COMMIT, promise('n3', 2, 'n3', EMPTY_LOG_END)],
+      promise('n2', 2, 'n3', EMPTY_LOG_END),
     ),
   },
   {
@@ -121,7 +121,7 @@ const EXAMPLES: readonly Example[] = [
     about: 'n3 leads with an empty log although n2 reported the chosen entry 1',
     ...violating(
       'adopts-most-up-to-date',
-      [...COMMIT, promise('n3', 2, 'n3', EMPTY), promise('n2', 2, 'n3', [1, 1])],
+      [...COMMIT, promise('n3', 2, 'n3', EMPTY_LOG_END), promise('n2', 2, 'n3', [1, 1])],
       accept('n3', 2, 0),
     ),
   },
@@ -131,7 +131,7 @@ const EXAMPLES: readonly Example[] = [
       'n3 leads with only its own promise and an empty log, so it can replace the chosen entry 1',
     ...violating(
       'leader-has-quorum',
-      [...COMMIT, promise('n3', 2, 'n3', EMPTY)],
+      [...COMMIT, promise('n3', 2, 'n3', EMPTY_LOG_END)],
       accept('n3', 2, 0),
     ),
   },
@@ -142,7 +142,10 @@ const EXAMPLES: readonly Example[] = [
   },
 ];
 
-/** Whole logs carry no values, so `values` bounds the length of a log. */
+/**
+ * Returns the corpus entries of the whole-log profile. These traces carry no values, so the
+ * `values` bound limits the length of a log instead.
+ */
 export const wholeLogEntries = (): CorpusEntry[] =>
   EXAMPLES.flatMap((example) =>
     entriesOf(example, HEADER, { acceptors: 3, ballots: 2, values: 2 }),

@@ -33,9 +33,12 @@ export interface Counterexample {
   readonly scope: Scope;
   readonly quorums: Quorums;
   readonly before: Interpretation;
-  /** The state after the move. Equals `before` if the obligation involves no move. */
+  /**
+   * The state after the transition (`move`) of the obligation. Equals `before` if the obligation
+   * involves no transition.
+   */
   readonly after: Interpretation;
-  /** The values of the move's parameters. */
+  /** The values of the parameters of the obligation's transition (`move`). */
   readonly moveArguments: Readonly<Record<string, number>>;
   /** The variable assignment for which the clause is false. */
   readonly falsifyingAssignment: Readonly<Record<string, number>> | null;
@@ -102,20 +105,20 @@ async function solveInScope(
   const { answer, truePropositions } = await solver.solve(text, timeoutMs);
   if (answer !== 'sat') return null;
   const bindings = choices.find((_, index) => truePropositions.has(`chosen!${index}`))!;
-  const before: Interpretation = (relation, args) =>
+  const stateBefore: Interpretation = (relation, args) =>
     fixedAtom(system, scope, relation, args) ??
     truePropositions.has(propositionName(relation, args));
-  const after =
+  const stateAfter =
     obligation.move === null
-      ? before
-      : interpretationAfter(system, obligation.move, scope, before, bindings);
+      ? stateBefore
+      : interpretationAfter(system, obligation.move, scope, stateBefore, bindings);
   return {
     scope,
-    before,
-    after,
+    before: stateBefore,
+    after: stateAfter,
     moveArguments: bindings,
     falsifyingAssignment:
-      obligation.clause && findFalsifyingAssignment(obligation.clause.formula, scope, after),
+      obligation.clause && findFalsifyingAssignment(obligation.clause.formula, scope, stateAfter),
   };
 }
 

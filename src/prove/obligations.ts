@@ -1,6 +1,6 @@
 /**
- * Generates the proof obligations of a system. Except for `possible`, each is an SMT problem that
- * must be unsatisfiable.
+ * Generates the proof obligations of a system. Each obligation is an SMT problem that must be
+ * unsatisfiable, except for those of kind `possible`, which must be satisfiable.
  */
 import { modelProfileOf } from '../../model/profiles.js';
 import type { Formula, Term } from './formula/formula.js';
@@ -32,7 +32,10 @@ export type ObligationKind =
 
 export interface Obligation {
   readonly id: string;
-  /** The system that the obligation belongs to: the one being proved, or a level above it. */
+  /**
+   * The system that the obligation belongs to: either the system being proved or a more abstract
+   * system that it refines.
+   */
   readonly system: System;
   readonly kind: ObligationKind;
   readonly clause: Clause | null;
@@ -112,8 +115,8 @@ export function obligationsOf(system: System): Obligation[] {
 }
 
 /**
- * Returns the refinement obligations. They may assume the invariant both before and after the move,
- * because the other obligations establish it.
+ * Returns the refinement obligations. They may assume the invariant both before and after a
+ * transition, because the other obligations prove that invariant.
  */
 const refinementObligations = (system: System, refinement: Refinement): Obligation[] =>
   refinementClaims(system, refinement).map(({ name, move, constants, assumed, formula }) => {

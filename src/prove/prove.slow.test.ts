@@ -77,8 +77,8 @@ describe('the proof', () => {
           .map(({ obligation }) => obligation.id),
       ).toEqual([]);
       expect(proof.verdict).toBe('proved');
-      // This counts clauses, moves and implications. The refinement obligations and the upper
-      // levels are excluded.
+      // The expected count covers initiation, consecution, enabledness and implication obligations.
+      // It excludes the refinement obligations and those of Voting and Consensus.
       expect(
         proof.results.filter(
           ({ obligation: { system, kind } }) => system.id === 'reference' && kind !== 'refinement',
@@ -99,10 +99,10 @@ describe('the proof', () => {
         'consecution: accept, the highest vote reported: SafeAt',
         'Voting: consecution: voteFor: VotesSafe',
       ]);
-      for (const judged of proof.results.filter(
+      for (const failedResult of proof.results.filter(
         ({ outcome, counterexample }) => outcome === 'fails' && counterexample,
       ))
-        checkCounterexample(proof, judged);
+        checkCounterexample(proof, failedResult);
     },
   );
 
@@ -141,11 +141,14 @@ describe('the proof', () => {
       expect(proof.verdict).toBe(
         breaks === 'nothing' || breaks === 'progress' ? 'proved' : 'fails',
       );
-      const failing = proof.results.filter(({ outcome }) => outcome === 'fails');
+      const failedResults = proof.results.filter(({ outcome }) => outcome === 'fails');
       // Some failed obligations have no counterexample within the search bounds.
-      const withCounterexample = failing.filter(({ counterexample }) => counterexample);
-      for (const judged of withCounterexample) checkCounterexample(proof, judged);
-      expect(withCounterexample.length > 0).toBe(proof.verdict === 'fails');
+      const resultsWithCounterexample = failedResults.filter(
+        ({ counterexample }) => counterexample,
+      );
+      for (const failedResult of resultsWithCounterexample)
+        checkCounterexample(proof, failedResult);
+      expect(resultsWithCounterexample.length > 0).toBe(proof.verdict === 'fails');
     },
   );
 
@@ -229,7 +232,7 @@ const SCOPE: Scope = { acceptors: 2, ballots: 2, values: 2, phase1: [3], phase2:
  * Encodes a finite structure in SMT-LIB, with one constant per element, closed sorts and fixed
  * atoms, and asserts the formula in it.
  */
-function structureAsSmt(formula: Formula, truth: (name: string) => boolean): string {
+function structureAsSmt(formula: Formula, isAtomTrue: (name: string) => boolean): string {
   const system = systemNamed(undefined, 'majority');
   const names = SHARED_QUORUM_SORT;
   const sorts: Sort[] = ['acceptor', 'ballot', 'value', 'quorum1'];
@@ -240,7 +243,7 @@ function structureAsSmt(formula: Formula, truth: (name: string) => boolean): str
       .filter((element) => nameOf(sort, element) !== 'none')
       .map((element) => ({ name: nameOf(sort, element), sort })),
   );
-  const head = smtFile({
+  const smtPreamble = smtFile({
     comment: [],
     signature: signatureOf(system),
     names,
@@ -266,13 +269,13 @@ function structureAsSmt(formula: Formula, truth: (name: string) => boolean): str
       `(${relation} ` +
       args.map((arg, index) => nameOf(system.relations[relation]!.sorts[index]!, arg)).join(' ') +
       ')';
-    return `(assert ${truth([relation, ...args].join()) ? text : `(not ${text})`})`;
+    return `(assert ${isAtomTrue([relation, ...args].join()) ? text : `(not ${text})`})`;
   });
   const members = elementsOf(SCOPE, 'acceptor').map(
     (element) => `(assert (member acceptor!${element} quorum1!0))`,
   );
   return [
-    head,
+    smtPreamble,
     '(assert (below none ballot!1))',
     '(assert (below ballot!1 ballot!2))',
     ...closureAxioms,
@@ -289,8 +292,8 @@ describe('the evaluator and Z3 agree on the value of a formula', () => {
     { timeout: 120_000 },
     async () => {
       const system = systemNamed(undefined, 'majority');
-      const next = randomNumbers(7, 0);
-      const random = (): number => next() / 2 ** 32;
+      const nextRandomInteger = randomNumbers(7, 0);
+      const random = (): number => nextRandomInteger() / 2 ** 32;
       const outcomeCounts = new Map<boolean, number>([
         [true, 0],
         [false, 0],
@@ -322,8 +325,8 @@ describe('the evaluator and Z3 agree on the value of a formula', () => {
 
   test('for the guard of every move, with fixed parameters (A=2 B=2 V=2)', async () => {
     const system = systemNamed(undefined, 'majority');
-    const next = randomNumbers(11, 0);
-    const random = (): number => next() / 2 ** 32;
+    const nextRandomInteger = randomNumbers(11, 0);
+    const random = (): number => nextRandomInteger() / 2 ** 32;
     const facts = new Set(
       [...atomsOf(system, SCOPE)]
         .filter(() => random() < 0.3)
@@ -358,10 +361,10 @@ describe('the evaluator and Z3 agree on the value of a formula', () => {
 
 /** Replaces parameters with constants in an atomic formula. */
 function rename(part: Formula, names: readonly (readonly [string, string])[]): Formula {
-  const createSystem = new Map(names);
+  const constantByParameter = new Map(names);
   const renameTerm = <T extends { readonly name: string }>(term: T): T => ({
     ...term,
-    name: createSystem.get(term.name) ?? term.name,
+    name: constantByParameter.get(term.name) ?? term.name,
   });
   if (part.op === 'atom') return { ...part, args: part.args.map(renameTerm) };
   return part.op === 'below' || part.op === 'equal'

@@ -1,6 +1,6 @@
 /**
  * Discharges the proof obligations of a system, and searches for a small counterexample to each
- * that fails.
+ * obligation that fails.
  */
 import type { Counterexample } from './counterexample.js';
 import { findCounterexample } from './counterexample.js';
@@ -34,8 +34,8 @@ export interface Proof {
   readonly solver: string;
   readonly results: readonly ObligationResult[];
   /**
-   * Also `inconclusive` if every obligation holds but the system models only some of its mutant's
-   * steps.
+   * The overall result. It is `inconclusive` if an obligation is undecided, or if every obligation
+   * holds but the system models only some of its mutant's steps.
    */
   readonly verdict: 'proved' | 'fails' | 'inconclusive';
 }
@@ -44,10 +44,11 @@ export interface ProveOptions {
   /** The solver timeout for each obligation. */
   readonly milliseconds?: number;
   readonly now?: () => number;
-  readonly onResult?: (judged: ObligationResult, done: number, total: number) => void;
+  readonly onResult?: (result: ObligationResult, doneCount: number, totalCount: number) => void;
   /**
    * The maximum number of failed obligations to find counterexamples for; unlimited by default.
-   * Undecided obligations are always searched unless this is 0.
+   * Unless this limit is 0, the prover always searches for a counterexample to an obligation that
+   * the solver left undecided.
    */
   readonly counterexamples?: number;
 }
@@ -99,11 +100,11 @@ async function checkObligation(
 ): Promise<ObligationResult> {
   const { milliseconds = DEFAULT_TIMEOUT_MS, now = () => performance.now() } = options;
   const names = sortNamesFor(rule, system);
-  const cycle = undecidableSort(obligation, names);
-  if (cycle !== null)
+  const cyclicSort = undecidableSort(obligation, names);
+  if (cyclicSort !== null)
     throw new Error(
       `${system.id}: ${obligation.id} is not in the decidable fragment: ` +
-        `Skolem functions lead from ${cycle} to ${cycle}`,
+        `Skolem functions lead from ${cyclicSort} to ${cyclicSort}`,
     );
   const startTime = now();
   const { answer, reason } = await solver.solve(smtOf(obligation, names), milliseconds);
@@ -119,7 +120,8 @@ async function checkObligation(
       outcome: answer === 'sat' ? 'holds' : answer === 'unsat' ? 'fails' : 'unknown',
     };
   if (answer === 'unsat') return { ...result, outcome: 'holds' };
-  // Refinement obligations and upper levels have no cluster states to show.
+  // A counterexample is a cluster state, so none can be shown for refinement obligations or for the
+  // more abstract systems (Voting and Consensus).
   const hasStates = obligation.system === system && obligation.kind !== 'refinement';
   if (!hasStates || (!wantsCounterexample && (answer === 'sat' || options.counterexamples === 0)))
     return { ...result, outcome: answer === 'sat' ? 'fails' : 'unknown' };

@@ -143,8 +143,9 @@ class MultiPaxosSimulator {
   }
 
   /**
-   * Adds a configuration that starts at an unused slot, if there is room, and lets a random node
-   * catch up on configurations.
+   * Adds a configuration that starts at an unused slot, unless the slots or the limit of four
+   * configurations are exhausted. A random node then adopts every configuration that it does not
+   * know yet.
    */
   private configure(): void {
     const from =
@@ -156,10 +157,10 @@ class MultiPaxosSimulator {
 
   /** Picks two to four acceptors at random. */
   private randomMembers(): string[] {
-    const first = this.randomBelow(this.acceptorIds.length);
+    const firstMemberIndex = this.randomBelow(this.acceptorIds.length);
     return Array.from(
       { length: 2 + this.randomBelow(3) },
-      (_, index) => this.acceptorIds[(first + index) % this.acceptorIds.length]!,
+      (_, index) => this.acceptorIds[(firstMemberIndex + index) % this.acceptorIds.length]!,
     ).sort();
   }
 
@@ -201,10 +202,10 @@ class MultiPaxosSimulator {
 
   private prepare(): void {
     const node = this.pick(LEADERS);
-    const decided = this.learners.get(this.pick(LEARNERS))!.next;
+    const appliedSlotCount = this.learners.get(this.pick(LEARNERS))!.next;
     this.leaders.set(node, {
       ballot: (this.highestBallot += 1),
-      from: this.randomBelow(decided + 1),
+      from: this.randomBelow(appliedSlotCount + 1),
       promises: new Map(),
       proposed: new Map(),
     });
@@ -213,20 +214,20 @@ class MultiPaxosSimulator {
   }
 
   private promise(): void {
-    const [node, to] = [this.pick(this.acceptorIds), this.pick(LEADERS)];
+    const [node, leaderId] = [this.pick(this.acceptorIds), this.pick(LEADERS)];
     const acceptor = this.acceptors.get(node)!;
-    const { ballot, from, promises } = this.leaders.get(to)!;
+    const { ballot, from, promises } = this.leaders.get(leaderId)!;
     if (ballot === 0 || ballot <= acceptor.promised) return;
     if (!this.hasBug('votes below its promise', node) || this.randomBelow(2) === 0)
       acceptor.promised = ballot;
-    const reported = [...acceptor.votes]
+    const reportableVotes = [...acceptor.votes]
       .filter(([slot]) => slot >= from && slot >= acceptor.floor)
       .sort(([a], [b]) => a - b);
     const votes = this.hasBug('forgets its votes in promises', node)
       ? []
       : this.hasBug('reports only its first vote', node)
-        ? reported.slice(0, 1)
-        : reported;
+        ? reportableVotes.slice(0, 1)
+        : reportableVotes;
     promises.set(node, { votes: new Map(votes), floor: acceptor.floor });
     const reportedVotes = votes.map(([slot, vote]): ReportedVote => ({
       slot,
@@ -260,14 +261,14 @@ class MultiPaxosSimulator {
     if (!this.isQuorum(slot, promises.keys()) && !this.hasBug('leader does not wait for promises'))
       return;
     if (!this.hasBug('adopts after it proposed')) this.adopt(node, slot);
-    const reported = [...promises.values()]
+    const reportedVotes = [...promises.values()]
       .flatMap(({ votes }) => votes.get(slot) ?? [])
       .sort((a, b) => b.ballot - a.ballot);
     const ownValue = this.randomBelow(5) === 0 ? 'noop' : `v${(this.valueCount += 1)}`;
     const value =
-      reported.length === 0 || this.hasBug('leader takes its own value')
+      reportedVotes.length === 0 || this.hasBug('leader takes its own value')
         ? ownValue
-        : reported[0]!.value;
+        : reportedVotes[0]!.value;
     if (value === ownValue && ownValue !== 'noop')
       this.events.push({ at: node, kind: 'propose', value });
     proposed.set(slot, value);
@@ -277,9 +278,9 @@ class MultiPaxosSimulator {
   }
 
   private vote(node = this.pick(this.acceptorIds), isUnlogged = false): void {
-    const to = this.pick(LEADERS);
+    const leaderId = this.pick(LEADERS);
     const acceptor = this.acceptors.get(node)!;
-    const { ballot, proposed } = this.leaders.get(to)!;
+    const { ballot, proposed } = this.leaders.get(leaderId)!;
     const unvotedProposals = [...proposed].filter(
       ([slot]) => slot >= acceptor.floor && acceptor.votes.get(slot)?.ballot !== ballot,
     );
@@ -296,12 +297,12 @@ class MultiPaxosSimulator {
   }
 
   private decide(): void {
-    const chosen = [...this.tallies].filter(([key, voters]) =>
+    const chosenTallies = [...this.tallies].filter(([key, voters]) =>
       this.isQuorum(Number(key.split(' ')[0]), voters),
     );
-    if (chosen.length === 0) return;
+    if (chosenTallies.length === 0) return;
     const [slot, value] = ((keyParts: string[]) =>
-      [Number(keyParts[0]), keyParts.at(-1)!] as const)(this.pick(chosen)[0].split(' '));
+      [Number(keyParts[0]), keyParts.at(-1)!] as const)(this.pick(chosenTallies)[0].split(' '));
     const node = this.pick(LEARNERS);
     const { decided } = this.learners.get(node)!;
     if (decided.has(slot)) return;
@@ -341,10 +342,10 @@ class MultiPaxosSimulator {
   private trim(): void {
     const node = this.pick(this.acceptorIds);
     const acceptor = this.acceptors.get(node)!;
-    const applied = Math.min(...[...this.learners.values()].map(({ next }) => next));
+    const appliedSlotCount = Math.min(...[...this.learners.values()].map(({ next }) => next));
     const upto = this.hasBug('trims what is not decided', node)
       ? this.randomBelow(this.options.slots)
-      : this.randomBelow(applied + 1) - 1;
+      : this.randomBelow(appliedSlotCount + 1) - 1;
     if (upto < acceptor.floor) return;
     acceptor.floor = upto + 1;
     for (const slot of [...acceptor.votes.keys()]) if (slot <= upto) acceptor.votes.delete(slot);

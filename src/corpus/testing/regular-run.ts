@@ -15,11 +15,11 @@ export function regularRun(
   random: () => number,
 ): TraceEvent[] {
   const events: TraceEvent[] = [];
-  const happens = (chance: number): boolean => random() < chance;
+  const occursWithChance = (chance: number): boolean => random() < chance;
   const pick = <T>(items: readonly T[]): T => items[Math.floor(random() * items.length)]!;
   let [ballot, leader] = [0, 'p1'];
   for (let slot = 0; slot < slots; slot++) {
-    if (slot === 0 || happens(anomalyRate)) {
+    if (slot === 0 || occursWithChance(anomalyRate)) {
       ballot += 1;
       leader = pick(['p1', 'p2']);
       const from = slot === 0 ? {} : { from: Math.max(0, slot - pick([0, 0, 1])) };
@@ -34,37 +34,38 @@ export function regularRun(
         })),
       );
     }
-    const value = slot > slots / 2 && happens(anomalyRate) ? 'something else' : pick(values);
+    const value =
+      slot > slots / 2 && occursWithChance(anomalyRate) ? 'something else' : pick(values);
     if (anomalyRate < 0.05) events.push({ at: 'p1', kind: 'propose', value });
     const emit = (node: string, kind: string): void => {
-      if (happens(anomalyRate)) return;
-      const corruption = happens(anomalyRate)
+      if (occursWithChance(anomalyRate)) return;
+      const corruption = occursWithChance(anomalyRate)
         ? { value: 'another' }
-        : happens(anomalyRate)
+        : occursWithChance(anomalyRate)
           ? { slot: Math.max(0, slot - pick([1, 6])) }
           : {};
       events.push({
         at: node,
         kind,
         ...((kind === 'accept' || kind === 'accepted') && {
-          ballot: happens(anomalyRate) ? pick([1, ballot + 1]) : ballot,
+          ballot: occursWithChance(anomalyRate) ? pick([1, ballot + 1]) : ballot,
         }),
         value,
         slot,
         ...corruption,
       } as TraceEvent);
     };
-    emit(happens(anomalyRate) ? pick(['p1', 'p2']) : leader, 'accept');
+    emit(occursWithChance(anomalyRate) ? pick(['p1', 'p2']) : leader, 'accept');
     for (const node of ['a1', 'a2', 'a3']) emit(node, 'accepted');
     for (const kind of ['decided', 'applied']) for (const node of ['l1', 'l2']) emit(node, kind);
     const node = pick(['a1', 'p1', 'p2', 'l1']);
-    if (happens(anomalyRate))
+    if (occursWithChance(anomalyRate))
       events.push(
         { at: node, kind: 'crash' },
-        ...(happens(0.8) ? [{ at: node, kind: 'restart' } as const] : []),
+        ...(occursWithChance(0.8) ? [{ at: node, kind: 'restart' } as const] : []),
       );
-    if (happens(anomalyRate)) events.push({ at: node, kind: 'lost' });
-    if (happens(anomalyRate))
+    if (occursWithChance(anomalyRate)) events.push({ at: node, kind: 'lost' });
+    if (occursWithChance(anomalyRate))
       events.push(
         ...['a1', 'a2', 'a3'].map((acceptor): TraceEvent => ({
           at: acceptor,
@@ -72,7 +73,7 @@ export function regularRun(
           upto: Math.max(0, slot - 3),
         })),
       );
-    if (happens(anomalyRate / 4))
+    if (occursWithChance(anomalyRate / 4))
       events.push({
         at: 'p1',
         kind: 'configure',

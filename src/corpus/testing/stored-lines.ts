@@ -1,6 +1,6 @@
 /**
- * The lines of the stored traces and the general event parser, which tests compare with the fast
- * paths.
+ * Provides the lines of the stored corpus traces and the general-purpose event parser. Tests use
+ * both to check the optimized parsers.
  */
 import { parseLine } from '../../trace/parse/parse.js';
 import type { TraceContext } from '../../trace/wire/validate.js';
@@ -12,8 +12,8 @@ export const storedLines = (): {
   readonly context: TraceContext;
   readonly lines: readonly string[];
 }[] =>
-  storedTraces().map((stored) => {
-    const [headerLine, ...lines] = Buffer.from(bytesOf(stored)).toString().trim().split('\n');
+  storedTraces().map((storedTrace) => {
+    const [headerLine, ...lines] = Buffer.from(bytesOf(storedTrace)).toString().trim().split('\n');
     return {
       context: validateHeader(JSON.parse(headerLine!) as Record<string, unknown>, {
         file: 'log',

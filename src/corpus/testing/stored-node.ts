@@ -36,8 +36,8 @@ export const bytesOf = ({ file }: StoredTrace): Uint8Array =>
  */
 export function tracesIn(content: Uint8Array | string, file = 'log.ndjson'): Trace[] {
   const traces: Trace[] = [];
-  const reader = new TraceReader(file, (context, place) =>
-    collectTrace(context, place, Infinity, (trace) => traces.push(trace)),
+  const reader = new TraceReader(file, (context, sourceLocation) =>
+    collectTrace(context, sourceLocation, Infinity, (trace) => traces.push(trace)),
   );
   reader.push(typeof content === 'string' ? new TextEncoder().encode(content) : content);
   reader.end();
@@ -49,7 +49,7 @@ export const traceIn = (content: Uint8Array | string, file?: string): Trace =>
   tracesIn(content, file)[0]!;
 
 /** Returns every corpus trace with its manifest entry. */
-export const storedCorpus = (): (readonly [stored: StoredTrace, trace: Trace])[] =>
-  storedTraces().flatMap((stored) =>
-    tracesIn(bytesOf(stored), stored.file).map((trace) => [stored, trace] as const),
+export const storedCorpus = (): (readonly [storedTrace: StoredTrace, trace: Trace])[] =>
+  storedTraces().flatMap((storedTrace) =>
+    tracesIn(bytesOf(storedTrace), storedTrace.file).map((trace) => [storedTrace, trace] as const),
   );

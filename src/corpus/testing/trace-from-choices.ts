@@ -17,9 +17,9 @@ export function traceFromChoices(
   const start = initialCluster(protocol);
   const transitions: Transition[] = [];
   for (const choice of choices) {
-    const before = transitions.at(-1)?.next ?? start;
-    const changingSteps = successors(protocol, before).filter(
-      ({ next: after }) => JSON.stringify(after) !== JSON.stringify(before),
+    const stateBefore = transitions.at(-1)?.next ?? start;
+    const changingSteps = successors(protocol, stateBefore).filter(
+      ({ next: stateAfter }) => JSON.stringify(stateAfter) !== JSON.stringify(stateBefore),
     );
     if (changingSteps.length === 0) break;
     transitions.push(changingSteps[choice % changingSteps.length]!);

@@ -98,14 +98,18 @@ export const applyUpdates = (
     part.op === 'atom' ? (updates[part.relation]?.(...part.args) ?? part) : part,
   );
 
-/** Substitutes the terms in `to` for the free variables in `from`. */
-export function substitute(formula: Formula, from: readonly Term[], to: readonly Term[]): Formula {
-  const otherBallot = (variable: Term): Term =>
-    to[from.findIndex(({ name }) => name === variable.name)] ?? variable;
+/** Replaces each free variable in `variables` with the term at the same index in `replacements`. */
+export function substitute(
+  formula: Formula,
+  variables: readonly Term[],
+  replacements: readonly Term[],
+): Formula {
+  const replaceTerm = (variable: Term): Term =>
+    replacements[variables.findIndex(({ name }) => name === variable.name)] ?? variable;
   return mapFormula(formula, (part) => {
-    if (part.op === 'atom') return { ...part, args: part.args.map(otherBallot) };
+    if (part.op === 'atom') return { ...part, args: part.args.map(replaceTerm) };
     return part.op === 'below' || part.op === 'equal'
-      ? { ...part, left: otherBallot(part.left), right: otherBallot(part.right) }
+      ? { ...part, left: replaceTerm(part.left), right: replaceTerm(part.right) }
       : part;
   });
 }
@@ -143,9 +147,9 @@ function formatNegation(operand: Formula): string {
 /** Formats a disjunction, writing `not A or B` as `A => B`. */
 function formatDisjunction(parts: readonly Formula[]): string {
   if (parts.length === 0) return 'false';
-  const [first, ...others] = parts;
-  if (first?.op === 'not' && others.length > 0)
-    return `${formatOperand(first.of)} => ${others.map(formatOperand).join(' or ')}`;
+  const [firstOperand, ...otherOperands] = parts;
+  if (firstOperand?.op === 'not' && otherOperands.length > 0)
+    return `${formatOperand(firstOperand.of)} => ${otherOperands.map(formatOperand).join(' or ')}`;
   return parts.map(formatOperand).join(' or ');
 }
 

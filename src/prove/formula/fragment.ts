@@ -29,8 +29,9 @@ export function alternations(assertions: readonly Formula[], names: SortNames): 
         const isUniversal = (formula.op === 'all') === isPositive;
         const sorts = formula.variables.map(({ sort }) => sort);
         if (!isUniversal)
-          for (const from of universalSorts)
-            for (const to of sorts) edges.add(`${names[from]} -> ${names[to]}`);
+          for (const sourceSort of universalSorts)
+            for (const targetSort of sorts)
+              edges.add(`${names[sourceSort]} -> ${names[targetSort]}`);
         visit(formula.of, isPositive, isUniversal ? [...universalSorts, ...sorts] : universalSorts);
         return;
       }
@@ -45,12 +46,15 @@ export function alternations(assertions: readonly Formula[], names: SortNames): 
 export function findCyclicSort(edges: ReadonlySet<string>): string | null {
   const successorsBySort = new Map<string, string[]>();
   for (const edge of edges) {
-    const [from, to] = edge.split(' -> ') as [string, string];
-    successorsBySort.set(from, [...(successorsBySort.get(from) ?? []), to]);
+    const [sourceSort, targetSort] = edge.split(' -> ') as [string, string];
+    successorsBySort.set(sourceSort, [...(successorsBySort.get(sourceSort) ?? []), targetSort]);
   }
-  const reaches = (from: string, target: string, seen: Set<string>): boolean =>
-    (successorsBySort.get(from) ?? []).some(
-      (to) => to === target || (!seen.has(to) && reaches(to, target, seen.add(to))),
+  const reaches = (sourceSort: string, target: string, visitedSorts: Set<string>): boolean =>
+    (successorsBySort.get(sourceSort) ?? []).some(
+      (targetSort) =>
+        targetSort === target ||
+        (!visitedSorts.has(targetSort) &&
+          reaches(targetSort, target, visitedSorts.add(targetSort))),
     );
   return [...successorsBySort.keys()].find((sort) => reaches(sort, sort, new Set())) ?? null;
 }
@@ -61,21 +65,21 @@ export function findCyclicSort(edges: ReadonlySet<string>): string | null {
  */
 export function findShadowedVariable(
   formula: Formula,
-  bound: ReadonlySet<string> = new Set(),
+  boundVariables: ReadonlySet<string> = new Set(),
 ): string | null {
   switch (formula.op) {
     case 'not':
-      return findShadowedVariable(formula.of, bound);
+      return findShadowedVariable(formula.of, boundVariables);
     case 'and':
     case 'or':
-      return firstNonNull(formula.of, (part) => findShadowedVariable(part, bound));
+      return firstNonNull(formula.of, (part) => findShadowedVariable(part, boundVariables));
     case 'all':
     case 'some':
       return (
-        formula.variables.find(({ name }) => bound.has(name))?.name ??
+        formula.variables.find(({ name }) => boundVariables.has(name))?.name ??
         findShadowedVariable(
           formula.of,
-          new Set([...bound, ...formula.variables.map(({ name }) => name)]),
+          new Set([...boundVariables, ...formula.variables.map(({ name }) => name)]),
         )
       );
     default:

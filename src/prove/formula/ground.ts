@@ -40,13 +40,14 @@ export function* assignments(
   scope: Scope,
   variables: readonly Term[],
 ): Generator<Record<string, number>> {
-  const [first, ...others] = variables;
-  if (first === undefined) {
+  const [firstVariable, ...otherVariables] = variables;
+  if (firstVariable === undefined) {
     yield {};
     return;
   }
-  for (const element of elementsOf(scope, first.sort))
-    for (const rest of assignments(scope, others)) yield { [first.name]: element, ...rest };
+  for (const element of elementsOf(scope, firstVariable.sort))
+    for (const otherBindings of assignments(scope, otherVariables))
+      yield { [firstVariable.name]: element, ...otherBindings };
 }
 
 export const groundNot = (operand: GroundFormula): GroundFormula =>

@@ -22,19 +22,22 @@ const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 const isSampled = (_: unknown, index: number): boolean =>
   process.env.PAXCHECK_SLOW !== undefined || index % 2 === 0;
 
-/** Returns the states visited by random runs, which include deep states. */
+/**
+ * Returns the states visited by random runs. Such runs also reach states far from the initial
+ * state.
+ */
 function randomWalkStates(protocol: Synod, runs: number, length: number, seed: number): Cluster[] {
-  const numbers = randomNumbers(seed, 0);
-  const random = (): number => numbers() / 2 ** 32;
+  const nextRandomInteger = randomNumbers(seed, 0);
+  const random = (): number => nextRandomInteger() / 2 ** 32;
   const states = new Map<string, Cluster>();
   for (let run = 0; run < runs; run++) {
     let state = initialCluster(protocol);
     for (let step = 0; step < length; step++) {
-      const next = successors(protocol, state)
-        .map((decidedValue) => decidedValue.next)
-        .filter((decidedValue) => JSON.stringify(decidedValue) !== JSON.stringify(state));
-      if (next.length === 0) break;
-      state = next[Math.floor(random() * next.length)]!;
+      const nextStates = successors(protocol, state)
+        .map((candidate) => candidate.next)
+        .filter((candidate) => JSON.stringify(candidate) !== JSON.stringify(state));
+      if (nextStates.length === 0) break;
+      state = nextStates[Math.floor(random() * nextStates.length)]!;
       states.set(JSON.stringify(state), state);
     }
   }
@@ -42,9 +45,10 @@ function randomWalkStates(protocol: Synod, runs: number, length: number, seed: n
 }
 
 const property = (name: string) =>
-  [...PROPERTIES, ...REGISTER_PROPERTIES].find(
-    (decidedValue) => decidedValue.name === name,
-  ) as Extract<(typeof PROPERTIES)[number], { kind: 'state' }>;
+  [...PROPERTIES, ...REGISTER_PROPERTIES].find((candidate) => candidate.name === name) as Extract<
+    (typeof PROPERTIES)[number],
+    { kind: 'state' }
+  >;
 
 describe('the invariant of the prover', () => {
   const [decidedValue, proposedValue] = [value('one'), value('other')];
@@ -113,21 +117,21 @@ describe('the invariant of the prover', () => {
         2,
       );
       const system = systemNamed(id, 'majority');
-      let decisions = 0;
+      let decisionCount = 0;
       for (const state of randomWalkStates(protocol, RUNS_ALL_SLOW_TESTS ? 60 : 10, 40, 5)) {
-        const truth = interpretationOf(system, protocol, state);
+        const interpretation = interpretationOf(system, protocol, state);
         for (const v of [0, 1]) {
           const decides = [LEARNER_FORMULAS[id]!(decidedValue), chosen(decidedValue)].some(
-            (formula) => holds(formula, scopeOf(protocol), truth, { one: v }),
+            (formula) => holds(formula, scopeOf(protocol), interpretation, { one: v }),
           );
           expect(decides, `${v} in ${JSON.stringify(state)}`).toBe(
             [...protocol.learner(messageHistoryOf(protocol, state))].includes(v) ||
-              holds(chosen(decidedValue), scopeOf(protocol), truth, { one: v }),
+              holds(chosen(decidedValue), scopeOf(protocol), interpretation, { one: v }),
           );
-          if (decides) decisions++;
+          if (decides) decisionCount++;
         }
       }
-      expect(decisions).toBeGreaterThan(0);
+      expect(decisionCount).toBeGreaterThan(0);
     },
   );
 
@@ -137,14 +141,14 @@ describe('the invariant of the prover', () => {
     () => {
       const protocol = synod(1, 2, 2);
       const system = systemNamed(undefined, 'majority');
-      const takeSteps = (from: Cluster, kinds: readonly string[], ballot: number): Cluster =>
+      const takeSteps = (startState: Cluster, kinds: readonly string[], ballot: number): Cluster =>
         kinds.reduce(
           (state, kind) =>
             successors(protocol, state).find(
               ({ action }) =>
                 action.kind === kind && 'ballot' in action && action.ballot === ballot,
             )!.next,
-          from,
+          startState,
         );
       const safeIn2 = (state: Cluster): boolean[] =>
         [0, 1].map((v) =>
@@ -158,13 +162,16 @@ describe('the invariant of the prover', () => {
             },
           ),
         );
-      const afterBallot1 = takeSteps(
+      const stateAfterBallot1 = takeSteps(
         initialCluster(protocol),
         ['prepare', 'promise', 'accept', 'vote'],
         1,
       );
-      expect(safeIn2(afterBallot1)).toEqual([false, false]);
-      expect(safeIn2(takeSteps(afterBallot1, ['prepare', 'promise'], 2))).toEqual([true, false]);
+      expect(safeIn2(stateAfterBallot1)).toEqual([false, false]);
+      expect(safeIn2(takeSteps(stateAfterBallot1, ['prepare', 'promise'], 2))).toEqual([
+        true,
+        false,
+      ]);
     },
   );
 });

@@ -41,9 +41,10 @@ const Q = term('Q', 'quorum1');
 const R = term('R', 'quorum2');
 
 /**
- * SafeAt(b, v): no other value can be chosen below b, because every phase 2 quorum has a member
- * that left the ballot without voting for it. The model states this with a phase 1 quorum instead,
- * but that form has a cycle between quorums and values and is not in EPR.
+ * SafeAt(b, v): no value other than v can be chosen in a ballot below b. For each such ballot and
+ * value, every phase 2 quorum has a member that promised a higher ballot without casting that vote.
+ * The model states this with a phase 1 quorum instead, but that form has a cycle between quorums
+ * and values, which puts it outside the decidable logic EPR.
  */
 export const safeAt = (b: Term, v: Term): Formula =>
   all(
@@ -161,13 +162,13 @@ export const chosenAt = (b: Term, v: Term): Formula =>
 export const chosen = (v: Term): Formula => some([B], chosenAt(B, v));
 
 /**
- * Builds P2, P2a or P2b of the paper: if v is chosen in b, then any value chosen, voted for or
- * proposed in a higher ballot is v.
+ * Builds condition P2, P2a or P2b of "Paxos Made Simple": if v is chosen in ballot b, then any
+ * value chosen, voted for or proposed in a higher ballot is v.
  */
 function higherHasValue(
   name: string,
   sentence: string,
-  happens: (c: Term, w: Term) => Formula,
+  occursInBallot: (c: Term, w: Term) => Formula,
 ): Clause {
   return {
     name,
@@ -175,7 +176,7 @@ function higherHasValue(
     sentence,
     formula: all(
       [B, C, V, W],
-      implies(and(chosenAt(B, V), below(B, C), happens(C, W)), equal(V, W)),
+      implies(and(chosenAt(B, V), below(B, C), occursInBallot(C, W)), equal(V, W)),
     ),
   };
 }

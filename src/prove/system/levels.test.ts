@@ -24,10 +24,10 @@ import { z3Solver } from '../formula/z3-node.js';
 
 const RUNS_SLOW_TESTS = process.env.PAXCHECK_SLOW === '1';
 
-function reachable<T>(first: T, next: (state: T) => readonly T[]): T[] {
-  const states = new Map([[JSON.stringify(first), first]]);
+function reachableStates<T>(initialState: T, successorsOf: (state: T) => readonly T[]): T[] {
+  const states = new Map([[JSON.stringify(initialState), initialState]]);
   for (const state of states.values())
-    for (const candidate of next(state))
+    for (const candidate of successorsOf(state))
       states.set(JSON.stringify(candidate), states.get(JSON.stringify(candidate)) ?? candidate);
   return [...states.values()];
 }
@@ -64,8 +64,8 @@ describe('Voting as formulas', () => {
       const scope = scopeOf(protocol);
       const keyOf = (state: VotingState): string =>
         interpretationKey(system, scope, interpretationOf(system, protocol, clusterOf(state)));
-      for (const state of reachable(initialVoting(voting), (from) =>
-        votingSuccessors(voting, from).map(({ next }) => next),
+      for (const state of reachableStates(initialVoting(voting), (sourceState) =>
+        votingSuccessors(voting, sourceState).map(({ next }) => next),
       )) {
         const interpretation = interpretationOf(system, protocol, clusterOf(state));
         for (const { name, formula } of [...system.clauses, ...system.goals])
@@ -96,8 +96,8 @@ describe('the refinement mapping from Synod to Voting', () => {
   const protocol = synod(2, 2, 2);
   const system = systemNamed(undefined, 'majority');
   const { as, upper, witness } = refinesVoting('majority');
-  const states = reachable(initialCluster(protocol), (from) =>
-    successors(protocol, from).map(({ next }) => next),
+  const states = reachableStates(initialCluster(protocol), (sourceState) =>
+    successors(protocol, sourceState).map(({ next }) => next),
   );
   const scope = scopeOf(protocol);
 
@@ -123,10 +123,10 @@ describe('the refinement mapping from Synod to Voting', () => {
       }
       expect(state.acceptors.map(({ history }) => maxBal(history))).toEqual(asVoting(state).maxBal);
       const { isChosen } = upper.refines!.as;
-      const chosen = [0, 1].filter((value) =>
+      const chosenValues = [0, 1].filter((value) =>
         holds(isChosen!({ name: 'x', sort: 'value' }), scope, interpretation, { x: value }),
       );
-      expect(chosen).toEqual(asConsensus(votingOf(protocol), asVoting(state)).chosen);
+      expect(chosenValues).toEqual(asConsensus(votingOf(protocol), asVoting(state)).chosen);
     }
   });
 

@@ -68,8 +68,9 @@ const CONSENSUS: System = {
 const passed = relation('passed');
 
 /**
- * someVoted(b, v) means that some acceptor voted for v in b. Naming the voter in VotesSafe would
- * create a Skolem cycle on acceptors.
+ * someVoted(b, v) means that some acceptor voted for v in b. The VotesSafe clause uses this
+ * relation, because naming the voter there would create a cycle of Skolem functions on acceptors
+ * and make the problem undecidable.
  */
 const someVoted = relation('someVoted');
 
@@ -198,8 +199,8 @@ export const refinesVoting = (rule: QuorumRule): Refinement => ({
 });
 
 /**
- * A clause that only the refinement needs. Safety does not: variants that promise an equal or lower
- * ballot violate it and are safe.
+ * An invariant clause that only the refinement proof needs. Safety does not depend on it: acceptor
+ * variants that promise an equal or lower ballot violate the clause and are still safe.
  */
 export const REPORT_IS_LOWER: Clause = {
   name: 'ReportIsLower',

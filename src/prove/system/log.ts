@@ -1,7 +1,7 @@
 /**
  * Multi-Paxos as seen from one slot. It is single-decree Paxos, except that a vote in another slot
- * raises the shared promise. A property that holds in one slot regardless of the others holds for
- * any number of slots.
+ * raises the shared promise. A property that holds in one slot, whatever happens in the other
+ * slots, holds for any number of slots.
  */
 import { and, equal, NONE, not } from '../formula/formula.js';
 import type { QuorumRule } from './invariant.js';

@@ -41,8 +41,8 @@ import type { StoredVote } from './relations.js';
 import type { Clause, Conditions, Move, Relation, System, Updates } from './system.js';
 
 /**
- * The parameters of moves: acceptor a, ballot b, value v and phase 1 quorum q. Cases may also use
- * the ballots c and d, values w and u, and acceptors r and s.
+ * The parameters of transitions (moves): acceptor a, ballot b, value v and phase 1 quorum q. The
+ * branches of an action may also use the ballots c and d, values w and u, and acceptors r and s.
  */
 export const a = acceptor('a');
 export const b = ballot('b');
@@ -84,14 +84,17 @@ export interface SystemParts {
   readonly votes: readonly StepCase[];
   readonly crashes: readonly StepCase[];
   readonly acts: readonly StepCase[];
-  /** The conjuncts of `acceptGuard` that are common to all cases in `adopts`. */
+  /**
+   * The conjuncts of the leader's phase 2a guard that apply to every value adoption case in
+   * `adopts`.
+   */
   readonly mayAccept: Conditions;
   readonly adopts: readonly ActionCase[];
   /** Additional updates made by a proposal. */
   readonly proposes: Updates;
   /** States that a learner may decide v. */
   readonly decides: (v: Term) => Formula;
-  /** Additional moves that are specific to a mutant. */
+  /** Additional transitions that are specific to a mutant. */
   readonly moves: readonly Move[];
   readonly relations: Readonly<Record<string, Relation>>;
   readonly axioms: readonly Clause[];
@@ -102,15 +105,21 @@ export interface SystemParts {
 
 const isBallot: Conditions = { 'is-ballot': not(equal(b, NONE)) };
 
-/** States that every member of q promised b and reported no vote above the given ballot. */
-export const quorumQuietAbove = (above: Term): Formula =>
-  all([A], implies(member1(A, q), quiet(A, b, above)));
+/**
+ * States that every member of quorum q promised ballot b and reported no vote above the given
+ * ballot.
+ */
+export const quorumQuietAbove = (highestReportedBallot: Term): Formula =>
+  all([A], implies(member1(A, q), quiet(A, b, highestReportedBallot)));
 
 export const quorumPromised: Formula = all([A], implies(member1(A, q), promised(A, b)));
 
 export const otherProposalsAgree: Formula = all([W], implies(proposed(b, W), equal(W, v)));
 
-/** b > promised[a], expressed as: some ballot below b is not barred. */
+/**
+ * States that b > promised[a]. The formula says that some ballot below b is not below the
+ * acceptor's stored promise.
+ */
 export const abovePromise: Formula = some([E], and(below(E, b), not(barred(a, E))));
 
 export const reportsStored: readonly ReportCase[] = [

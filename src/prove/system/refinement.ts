@@ -1,6 +1,7 @@
 /**
- * Generates the claims that a system refines the level above: each move is a move there or
- * stutters. Moves of the two levels share parameters by name.
+ * Generates the claims that a system refines a more abstract system: each transition (move) either
+ * matches a transition of the abstract system or leaves its state unchanged. Transitions of the two
+ * systems share parameters by name.
  */
 import type { Formula, Term } from '../formula/formula.js';
 import { applyUpdates, all, and, iff, NONE, not, substitute, term } from '../formula/formula.js';
@@ -48,7 +49,7 @@ function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
     args,
     now: afterMove(as[name]!(...args), move),
   }));
-  const unchanged = and(
+  const stutterFormula = and(
     ...atoms.map(({ name, args, now }) => all(args, iff(now, as[name]!(...args)))),
   );
   const step = steps[move.kind];
@@ -59,7 +60,7 @@ function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
         move,
         constants: move.parameters,
         assumed: {},
-        formula: unchanged,
+        formula: stutterFormula,
       },
     ];
   const constants = [
@@ -73,7 +74,7 @@ function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
       constants.some((parameter) => parameter.name === name),
     ) === true;
   const assumed = {
-    'something changes there': not(unchanged),
+    'something changes there': not(stutterFormula),
     ...(isWitnessed && { 'the value was shown safe': witness.formula }),
   };
   const effect = and(
@@ -105,8 +106,8 @@ function stepClaims(move: Move, refinement: Refinement): RefinementClaim[] {
 }
 
 /**
- * Returns the claims that the `madeBy` move establishes the witness and that every move preserves
- * it.
+ * Returns the claims that the `madeBy` transition establishes the witness formula (such as "a
+ * quorum shows this value safe"), and that every transition preserves that formula.
  */
 function witnessClaims(move: Move, { parameters, madeBy, formula }: Witness): RefinementClaim[] {
   const freshParameters = parameters.map(({ name, sort }) => term(`${name}0`, sort));
@@ -119,7 +120,8 @@ function witnessClaims(move: Move, { parameters, madeBy, formula }: Witness): Re
     formula: afterMove(earlierWitness, move),
   };
   if (move.kind !== madeBy) return [preservationClaim];
-  // If no vote was reported, the move has no parameter for its ballot, so `none` is used.
+  // If no vote was reported, the transition has no parameter for the reported vote's ballot, so the
+  // constant `none` is used.
   const missingParameters = parameters.filter(
     ({ name }) => !move.parameters.some((parameter) => parameter.name === name),
   );

@@ -1,7 +1,7 @@
 /**
  * The register as a first-order system. Acceptors, messages, quorums and their mutants are those of
- * single-decree Paxos. A value is its origin ballot (see `model/register.ts`), and `contains`
- * tracks which updates it includes.
+ * single-decree Paxos. A value is represented by its origin, the ballot from which it was derived
+ * (see `model/register.ts`). The `contains` relation tracks which updates a value includes.
  */
 import { ballotsApplyingChange } from '../../../model/properties/register.js';
 import { lineageOf } from '../../../model/register.js';
@@ -50,8 +50,9 @@ const CONTAINS: Relation = {
 };
 
 /**
- * After a proposal in b, every value that contains b also contains b's origin and its updates. With
- * correct leaders, only b itself is affected.
+ * The update of `contains` for a proposal in ballot b: every value that contains b's update now
+ * also contains the updates of the value from which b was derived. With correct leaders, only b's
+ * own value is affected.
  */
 const lineageUpdates: SystemParts['proposes'] = {
   contains: (x, y) =>
@@ -73,23 +74,23 @@ const TWICE: Relation = {
   sorts: ['ballot'],
   initially: false,
   holdsIn: ({ accepts }, [x], protocol) =>
-    accepts.some(({ ballot: target }) => target === x) &&
+    accepts.some(({ ballot: targetBallot }) => targetBallot === x) &&
     ballotsApplyingChange(protocol, accepts, x!).length > 1,
 };
 const inheritsDoubleApplication: SystemParts['proposes'] = {
   twice: (x) => or(twice(x), and(equal(x, b), twice(v))),
 };
 /**
- * C1: reapplies the change to any origin other than the initial value, which then includes it
- * twice.
+ * Mutant C1: the leader reapplies the client's change to any value other than the initial one, so
+ * the result includes the change twice.
  */
 export const appliesAgain: SystemParts['proposes'] = {
   twice: (x) => or(twice(x), and(equal(x, b), not(equal(v, NONE)))),
 };
 
 /**
- * States that nothing can be chosen in the ballot: every phase 2 quorum has a member that left it
- * without voting.
+ * States that nothing can be chosen in the ballot: every phase 2 quorum has a member that promised
+ * a higher ballot without voting in this one.
  */
 const passedOver = (ballotTerm: Term): Formula =>
   all([W, R], some([A], and(member2(A, R), left(A, ballotTerm), not(voted(A, ballotTerm, W)))));
@@ -138,8 +139,8 @@ const withLineageClauses = (clauses: readonly Clause[]): readonly Clause[] =>
   );
 
 /**
- * Adapts an adoption case to registers: the origin is the reported ballot c, or the initial value
- * if nothing is reported.
+ * Adapts a case of the leader's adoption rule to registers: the new value derives from the reported
+ * ballot c, or from the initial value if no vote is reported.
  */
 function toRegisterCase({ label, with: parameters, when }: ActionCase): ActionCase {
   const isReported = parameters.some(({ name }) => name === c.name);
@@ -153,8 +154,9 @@ function toRegisterCase({ label, with: parameters, when }: ActionCase): ActionCa
  * ballots can always be observed.
  */
 function registerGoals(decides: (b: Term) => Formula): readonly Clause[] {
-  const isChosen = (target: Term): Formula => some([X], chosenAt(target, X));
-  const isObserved = (target: Term): Formula => or(isChosen(target), decides(target));
+  const isChosen = (targetBallot: Term): Formula => some([X], chosenAt(targetBallot, X));
+  const isObserved = (targetBallot: Term): Formula =>
+    or(isChosen(targetBallot), decides(targetBallot));
   return [
     goalsFor(decides).find(({ name }) => name === 'OneValuePerBallot')!,
     {

@@ -25,7 +25,9 @@ export const stored = relation('stored');
 export const member1 = relation('member1');
 export const member2 = relation('member2');
 
-/** Returns an acceptor's reference variables, which every mutant's state also has. */
+/**
+ * Returns an acceptor's `promised` and `vote` variables, which the state of every mutant also has.
+ */
 export const variablesOf = (cluster: Cluster, acceptor: number): AcceptorState =>
   cluster.acceptors[acceptor]!.state as AcceptorState;
 
@@ -117,7 +119,10 @@ const matchesPair =
   (x: Term, y: Term): Formula =>
     and(equal(x, a), equal(y, b));
 
-/** Returns the updates for sending a's promise of b. `report` is null if no vote is reported. */
+/**
+ * Returns the relation updates for acceptor a sending a promise of ballot b. `report` is null if no
+ * vote is reported.
+ */
 export const sendsPromise = (a: Term, b: Term, report: StoredVote | null, none: Term): Updates => ({
   promised: (x, y) => or(promised(x, y), matchesPair(a, b)(x, y)),
   quiet: (x, y, z) =>

@@ -27,14 +27,14 @@ const RUNS_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 const isSampled = (_: unknown, index: number): boolean =>
   process.env.PAXCHECK_SLOW !== undefined || index % 3 === 0;
 
-/** Returns the model's reachable states, stopping at about `limit` states. */
-function reachable(protocol: Synod, limit: number): Cluster[] {
+/** Returns the model's reachable states, stopping at about `maxStates` states. */
+function reachableStates(protocol: Synod, maxStates: number): Cluster[] {
   const states = new Map([[JSON.stringify(initialCluster(protocol)), initialCluster(protocol)]]);
   for (const state of states.values()) {
-    if (states.size >= limit) break;
-    for (const { next } of successors(protocol, state)) {
-      const key = JSON.stringify(next);
-      if (!states.has(key)) states.set(key, next);
+    if (states.size >= maxStates) break;
+    for (const { next: allowedNextKeys } of successors(protocol, state)) {
+      const key = JSON.stringify(allowedNextKeys);
+      if (!states.has(key)) states.set(key, allowedNextKeys);
     }
   }
   return [...states.values()];
@@ -70,13 +70,18 @@ function stepsOf(
   const interpretation = interpretationOf(system, protocol, cluster);
   const currentKey = interpretationKey(system, scope, interpretation);
   const model = new Set<string>();
-  for (const { action, next } of successors(protocol, cluster)) {
-    const nextKey = interpretationKey(system, scope, interpretationOf(system, protocol, next));
+  for (const { action, next: allowedNextKeys } of successors(protocol, cluster)) {
+    const nextKey = interpretationKey(
+      system,
+      scope,
+      interpretationOf(system, protocol, allowedNextKeys),
+    );
     if (nextKey !== currentKey) model.add(`${keyOfAction(action)} ${nextKey}`);
     else
-      expect(JSON.stringify(next), `${keyOfAction(action)} changes what no relation shows`).toBe(
-        JSON.stringify(cluster),
-      );
+      expect(
+        JSON.stringify(allowedNextKeys),
+        `${keyOfAction(action)} changes what no relation shows`,
+      ).toBe(JSON.stringify(cluster));
   }
   const formulas = new Set<string>();
   for (const move of system.moves) {
@@ -100,21 +105,24 @@ function stepsOf(
 function compareSteps(
   system: System,
   protocol: Synod,
-  limit: number,
-  sample = Infinity,
+  maxStates: number,
+  sampleSize = Infinity,
 ): { states: number; steps: number } {
-  const layout = reachable(protocol, limit);
-  const stride = Math.max(1, Math.ceil(layout.length / sample));
-  const states = layout.filter((_, index) => index % stride === 0);
+  const allStates = reachableStates(protocol, maxStates);
+  const stride = Math.max(1, Math.ceil(allStates.length / sampleSize));
+  const states = allStates.filter((_, index) => index % stride === 0);
   let steps = 0;
   for (const cluster of states) {
     const { model, formulas } = stepsOf(system, protocol, cluster);
-    const expected =
+    const expectedSteps =
       system.partial === undefined || protocol.ballots <= 2
         ? model
         : new Set([...model].filter((step) => formulas.has(step)));
-    if (formulas.size !== expected.size || [...formulas].some((step) => !expected.has(step)))
-      expect([...formulas].sort(), JSON.stringify(cluster)).toEqual([...expected].sort());
+    if (
+      formulas.size !== expectedSteps.size ||
+      [...formulas].some((step) => !expectedSteps.has(step))
+    )
+      expect([...formulas].sort(), JSON.stringify(cluster)).toEqual([...expectedSteps].sort());
     steps += model.size;
   }
   return { states: states.length, steps };
@@ -215,7 +223,7 @@ describe('Multi-Paxos projected onto one slot', () => {
       const scope = scopeOf(singleDecree);
       const allowedByState = new Map<string, Set<string>>();
       const observedSteps = new Set<string>();
-      for (const cluster of reachable(protocol, Infinity)) {
+      for (const cluster of reachableStates(protocol, Infinity)) {
         for (const slot of [0, 1]) {
           const interpretation = interpretationOf(
             system,
@@ -223,7 +231,7 @@ describe('Multi-Paxos projected onto one slot', () => {
             projectOntoSlot(slot, cluster),
           );
           const currentKey = interpretationKey(system, scope, interpretation);
-          const next =
+          const allowedNextKeys =
             allowedByState.get(currentKey) ??
             new Set([
               currentKey,
@@ -239,38 +247,44 @@ describe('Multi-Paxos projected onto one slot', () => {
                   ),
               ),
             ]);
-          allowedByState.set(currentKey, next);
+          allowedByState.set(currentKey, allowedNextKeys);
           for (const step of successors(protocol, cluster)) {
             const nextKey = interpretationKey(
               system,
               scope,
               interpretationOf(system, singleDecree, projectOntoSlot(slot, step.next)),
             );
-            expect(next.has(nextKey), `${keyOfAction(step.action)} seen from slot ${slot}`).toBe(
-              true,
-            );
+            expect(
+              allowedNextKeys.has(nextKey),
+              `${keyOfAction(step.action)} seen from slot ${slot}`,
+            ).toBe(true);
             observedSteps.add(`${currentKey} ${nextKey}`);
           }
         }
       }
-      // The formulas allow more steps than the model, because a vote in another slot needs no
-      // proposal.
+      // The formulas allow more steps than the model, because in the formulas a vote in another
+      // slot needs no proposal.
       expect(observedSteps.size).toBeGreaterThan(200);
     },
   );
 });
 
 describe('the formulas of a register allow exactly the steps of the model', () => {
-  // Values are ballots, so one extra value is needed for `none`.
-  const withNone = (acceptors: number, ballots: number): Synod => ({
+  // Register values are ballot numbers, so one extra value is needed for the constant `none` (no
+  // ballot).
+  const registerWithExtraValue = (acceptors: number, ballots: number): Synod => ({
     ...register(acceptors, ballots),
     values: ballots + 1,
   });
 
   test('reference: same steps from all states (A=2 B=2)', { timeout: 600_000 }, () => {
-    const { distinct, transitions } = explore(withNone(2, 2), []);
+    const { distinct, transitions } = explore(registerWithExtraValue(2, 2), []);
     expect(
-      compareSteps(registerSystemNamed(undefined, 'majority'), withNone(2, 2), Infinity),
+      compareSteps(
+        registerSystemNamed(undefined, 'majority'),
+        registerWithExtraValue(2, 2),
+        Infinity,
+      ),
     ).toEqual({
       states: distinct,
       steps: transitions,
@@ -282,7 +296,12 @@ describe('the formulas of a register allow exactly the steps of the model', () =
     { timeout: 600_000 },
     () => {
       expect(
-        compareSteps(registerSystemNamed(undefined, 'majority'), withNone(3, 3), 20_000, 400).steps,
+        compareSteps(
+          registerSystemNamed(undefined, 'majority'),
+          registerWithExtraValue(3, 3),
+          20_000,
+          400,
+        ).steps,
       ).toBeGreaterThan(1000);
     },
   );

@@ -65,11 +65,11 @@ export function* atomsOf(
 }
 
 function* tuples(scope: Scope, sorts: readonly Sort[]): Generator<number[]> {
-  const [first, ...others] = sorts;
-  if (first === undefined) yield [];
+  const [firstSort, ...otherSorts] = sorts;
+  if (firstSort === undefined) yield [];
   else
-    for (const element of elementsOf(scope, first))
-      for (const rest of tuples(scope, others)) yield [element, ...rest];
+    for (const element of elementsOf(scope, firstSort))
+      for (const otherElements of tuples(scope, otherSorts)) yield [element, ...otherElements];
 }
 
 /** Encodes an interpretation as a bit string, for comparison. */
@@ -129,15 +129,15 @@ export function splitUniversalPrefix(formula: Formula): {
   readonly of: Formula;
 } {
   if (formula.op === 'all') {
-    const inner = splitUniversalPrefix(formula.of);
-    return { variables: [...formula.variables, ...inner.variables], of: inner.of };
+    const innerSplit = splitUniversalPrefix(formula.of);
+    return { variables: [...formula.variables, ...innerSplit.variables], of: innerSplit.of };
   }
-  const last = formula.op === 'or' ? formula.of.at(-1) : undefined;
-  if (formula.op !== 'or' || last?.op !== 'all') return { variables: [], of: formula };
-  const inner = splitUniversalPrefix(last);
+  const lastOperand = formula.op === 'or' ? formula.of.at(-1) : undefined;
+  if (formula.op !== 'or' || lastOperand?.op !== 'all') return { variables: [], of: formula };
+  const innerSplit = splitUniversalPrefix(lastOperand);
   return {
-    variables: inner.variables,
-    of: { op: 'or', of: [...formula.of.slice(0, -1), inner.of] },
+    variables: innerSplit.variables,
+    of: { op: 'or', of: [...formula.of.slice(0, -1), innerSplit.of] },
   };
 }
 

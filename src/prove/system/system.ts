@@ -10,7 +10,10 @@ export type Updates = Readonly<Record<string, Update>>;
 /** The conjuncts of a guard, named as in `model/` where they have a counterpart. */
 export type Conditions = Readonly<Record<string, Formula>>;
 
-/** One case of a model action, as a parameterized guard and updates. */
+/**
+ * A transition of the first-order system: one case of a model action, given as a parameterized
+ * guard and updates.
+ */
 export interface Move {
   readonly name: string;
   readonly kind:
@@ -48,7 +51,7 @@ export interface Relation {
   readonly sorts: Signature[string];
   readonly initially: boolean;
   readonly holdsIn: (cluster: Cluster, args: readonly number[], protocol: Synod) => boolean;
-  /** Set if the relation is a constant of the cluster that no move changes. */
+  /** True if the relation is a constant of the cluster that no transition changes. */
   readonly fixed?: true;
 }
 
@@ -65,8 +68,8 @@ export interface System {
   readonly clauses: readonly Clause[];
   readonly goals: readonly Clause[];
   /**
-   * Describes the limitation if only some of the mutant's steps are modelled. Failures are then
-   * real, but success proves nothing.
+   * Set if the system models only some of the mutant's steps; the text describes that limitation. A
+   * failed proof then shows a real bug, but a successful proof guarantees nothing.
    */
   readonly partial?: string;
   /** The refinement to prove, if any. */
@@ -74,8 +77,9 @@ export interface System {
 }
 
 /**
- * A refinement mapping. `as` defines the upper level's relations, and `steps` maps move kinds to
- * upper moves. All other moves must stutter.
+ * A refinement mapping to the more abstract system `upper`. `as` defines the abstract system's
+ * relations, and `steps` maps transition kinds to abstract transitions. All other transitions must
+ * leave the abstract state unchanged.
  */
 export interface Refinement {
   readonly upper: System;
@@ -87,9 +91,9 @@ export interface Refinement {
 }
 
 /**
- * Evidence that an earlier move establishes and an upper-level guard needs, such as the quorum that
- * shows a value safe. Its parts are explicit parameters, because "for every ballot there is a
- * ballot" would be undecidable.
+ * Evidence that an earlier transition establishes and that a guard of the abstract system needs,
+ * such as the quorum that shows a value to be safe. The evidence is passed as explicit parameters,
+ * because a formula of the form "for every ballot there is a ballot" would be undecidable.
  */
 export interface Witness {
   readonly parameters: readonly Term[];
@@ -116,7 +120,7 @@ export const initially = (formula: Formula, { relations }: System): Formula =>
     ),
   );
 
-/** Returns the weakest precondition of the formula for the move. */
+/** Returns the weakest precondition under which the formula holds after the transition. */
 export const afterMove = (formula: Formula, { updates }: Move): Formula =>
   applyUpdates(formula, updates);
 

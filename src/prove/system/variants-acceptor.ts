@@ -72,13 +72,19 @@ const promisesAndStores = (storedVote: { ballot: Term; value: Term }): Updates =
   ...storesVote(a, storedVote),
 });
 
-/** A3 and A6 compare with the ballot of the last vote instead of the promise. */
-const aboveVote = all([C, W], implies(stored(a, C, W), below(C, b)));
+/**
+ * The guard of mutants A3 and A6, which compare a request with the ballot of the last vote instead
+ * of the promise.
+ */
+const aboveLastVoteGuard = all([C, W], implies(stored(a, C, W), below(C, b)));
 const firstVote = { label: 'the first', with: [], when: never(a) };
 const laterVote = { label: 'a later one', with: [c, w], when: stored(a, c, w) };
 const oldValue = { ballot: b, value: w };
 
-/** For A19 and A20: the leader of ballot b runs on the same node as acceptor a. */
+/**
+ * States that the leader of ballot b runs on the same node as acceptor a. Mutants A19 and A20 skip
+ * a rule for such ballots.
+ */
 const ownsBallot = relation('own');
 const BALLOT_OWNERSHIP: Partial<SystemParts> = {
   relations: {
@@ -101,7 +107,10 @@ const BALLOT_OWNERSHIP: Partial<SystemParts> = {
   ],
 };
 
-/** For A21: the accept that passed the check and is waiting to be stored. */
+/**
+ * The accept request that passed the promise check and is waiting to be stored. Used by mutant A21,
+ * which has a check-then-act race.
+ */
 const pendingVote = relation('checked');
 const PENDING_VOTE: Relation = {
   sorts: ['acceptor', 'ballot', 'value'],
@@ -133,10 +142,10 @@ const votesAsStored = REFERENCE.votes[0]!;
 export const ACCEPTOR_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
   A1: { votes: [voteCase(storesVote(a, requestedVote))] },
   A2: { mayVote: {} },
-  A3: { mayVote: { 'ballot-above-vote': aboveVote } },
+  A3: { mayVote: { 'ballot-above-vote': aboveLastVoteGuard } },
   A4: { promise: {} },
   A5: { mayPromise: {} },
-  A6: { mayPromise: { 'ballot-above-vote': aboveVote } },
+  A6: { mayPromise: { 'ballot-above-vote': aboveLastVoteGuard } },
   A7: { reports: [{ label: 'reports no vote', with: [], when: TRUE, report: null }] },
   A8: { reports: lowestReport('reports its vote as one in the lowest ballot') },
   A9: {
@@ -249,7 +258,10 @@ export const ACCEPTOR_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> =
   },
 };
 
-/** For D4: the acceptor's state on disk, which may lag behind its state in memory. */
+/**
+ * The acceptor's state on disk, which may lag behind its state in memory. Used by mutant D4, which
+ * replies before its write is durable.
+ */
 const [diskBarred, diskNever, diskStored] = [
   relation('diskBarred'),
   relation('diskNever'),
@@ -275,12 +287,19 @@ const DISK: Readonly<Record<string, Relation>> = {
   },
 };
 type AtomBuilder = ReturnType<typeof relation>;
-const copyRelation = (to: AtomBuilder, from: AtomBuilder) => (x?: Term, y?: Term, z?: Term) => {
-  const args = [x, y, z].filter((candidate) => candidate !== undefined);
-  return or(and(equal(x!, a), from(...args)), and(not(equal(x!, a)), to(...args)));
-};
+const copyRelation =
+  (targetRelation: AtomBuilder, sourceRelation: AtomBuilder) => (x?: Term, y?: Term, z?: Term) => {
+    const args = [x, y, z].filter((candidate) => candidate !== undefined);
+    return or(
+      and(equal(x!, a), sourceRelation(...args)),
+      and(not(equal(x!, a)), targetRelation(...args)),
+    );
+  };
 
-/** For D6: the ballot of the acceptor's previous vote. */
+/**
+ * The ballot of the acceptor's previous vote. Used by mutant D6, whose torn write pairs that ballot
+ * with the new value.
+ */
 const previousVoteBallot = relation('before');
 const PREVIOUS_VOTE_BALLOT: Relation = {
   sorts: ['acceptor', 'ballot'],
@@ -389,8 +408,8 @@ export const DURABILITY_FORMULAS: Readonly<Record<string, Partial<SystemParts>>>
 };
 
 /**
- * For H1 and H11, whose votes do not raise the promise: b is below the ballot of acceptor a's
- * stored vote.
+ * States that ballot b is below the ballot of acceptor a's stored vote. Used by the safe variants
+ * H1 and H11, whose votes do not raise the promise.
  */
 const belowStoredVote = relation('under');
 const BELOW_STORED_VOTE: Relation = {

@@ -64,13 +64,14 @@ const adoptionCase = (label: string, parameters: readonly Term[], when: Formula)
 });
 const forAllMembers = (condition: (member: Term) => Formula): Formula =>
   all([A], implies(member1(A, q), condition(A)));
-const { 'accept-has-quorum': hasQuorum, ...guardWithoutQuorum } = REFERENCE.mayAccept;
-const oneValue: Conditions = { 'one-value-per-ballot': otherProposalsAgree };
-const anyValue: readonly ActionCase[] = [{ label: '', with: [], when: TRUE }];
+const { 'accept-has-quorum': quorumCondition, ...guardWithoutQuorum } = REFERENCE.mayAccept;
+const oneValuePerBallotGuard: Conditions = { 'one-value-per-ballot': otherProposalsAgree };
+const anyValueCases: readonly ActionCase[] = [{ label: '', with: [], when: TRUE }];
 
 /**
- * For P6: `quiet` under string comparison, where ballots 1, 2, 3 are written "9", "10", "11" and
- * the lowest sorts highest. `d` is the lowest ballot.
+ * The `quiet` relation (acceptor a promised b and reported no vote above c) for mutant P6, which
+ * compares ballots as strings. Ballots 1, 2, 3 are written "9", "10", "11", so the lowest ballot
+ * sorts highest. The term `d` stands for the lowest ballot.
  */
 const quietAsString = relation('quietAsString');
 const QUIET_AS_STRING: Relation = {
@@ -89,7 +90,10 @@ const promiseWithStringOrder = (isQuiet: (z: Term) => Formula): Updates => ({
 });
 const reportAsString = (z: Term): Formula => or(equal(z, d), and(not(equal(c, d)), notAbove(c, z)));
 
-/** For P11: acceptor a sent a nack for ballot b, which the leader counts as an empty promise. */
+/**
+ * States that acceptor a sent a nack for ballot b. The leader of mutant P11 counts such a nack as a
+ * promise without a vote.
+ */
 const refused = relation('refused');
 const REFUSED: Relation = {
   sorts: ['acceptor', 'ballot'],
@@ -107,11 +111,11 @@ const refusal = (
   guard,
   updates: { refused: (x, y) => or(refused(x, y), and(equal(x, a), equal(y, b))) },
 });
-const orRefused = (formula: (member: Term) => Formula): Formula =>
+const allMembersRefusedOr = (formula: (member: Term) => Formula): Formula =>
   forAllMembers((member) => or(refused(member, b), formula(member)));
 
 export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
-  P1: { adopts: anyValue },
+  P1: { adopts: anyValueCases },
   P2: {
     adopts: [
       adoptionCase(
@@ -197,19 +201,19 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
       ),
     ],
   },
-  P9: { mayAccept: oneValue, adopts: anyValue },
-  P10: { mayAccept: { 'ballot-opened': prepared(b), 'accept-has-quorum': hasQuorum! } },
+  P9: { mayAccept: oneValuePerBallotGuard, adopts: anyValueCases },
+  P10: { mayAccept: { 'ballot-opened': prepared(b), 'accept-has-quorum': quorumCondition! } },
   P11: {
     relations: { refused: REFUSED },
     mayAccept: {
       ...guardWithoutQuorum,
-      'accept-has-quorum': orRefused((member) => promised(member, b)),
+      'accept-has-quorum': allMembersRefusedOr((member) => promised(member, b)),
     },
     adopts: [
       adoptionCase(
         'nothing reported, or refused',
         [],
-        orRefused((member) => quiet(member, b, NONE)),
+        allMembersRefusedOr((member) => quiet(member, b, NONE)),
       ),
       adoptionCase(
         'the highest vote reported, or refused',
@@ -217,7 +221,7 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
         and(
           member1(r, q),
           reported(r, b, c, v),
-          orRefused((member) => quiet(member, b, c)),
+          allMembersRefusedOr((member) => quiet(member, b, c)),
         ),
       ),
     ],
@@ -266,7 +270,7 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
         name: 'accept, in the lowest ballot without phase 1',
         kind: 'accept',
         parameters: [b, v],
-        guard: { 'is-lowest': isLowest(b), ...oneValue },
+        guard: { 'is-lowest': isLowest(b), ...oneValuePerBallotGuard },
         updates: { proposed: (x, y) => or(proposed(x, y), and(equal(x, b), equal(y, v))) },
       },
     ],
@@ -274,8 +278,8 @@ export const LEADER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> = {
 };
 
 /**
- * These variables have unique names, so that the formulas that embed a learner's formula cannot
- * capture them.
+ * The bound variables of the learner formulas. Their names are unique, so that an enclosing formula
+ * cannot capture them.
  */
 const [AL, BL, CL, DL] = [acceptor('AL'), ballot('BL'), ballot('CL'), ballot('DL')];
 const [WL, UL] = [value('WL'), value('UL')];

@@ -1,6 +1,7 @@
 /**
- * The register mutants as formulas: those specific to registers (ids C..), and A9, which differs
- * from its single-decree form.
+ * The register mutants as formulas. This file has the mutants specific to registers (ids starting
+ * with C) and the acceptor mutant A9, whose register version differs from its single-decree
+ * version.
  */
 import type { Cluster } from '../../../model/synod.js';
 import {
@@ -63,7 +64,7 @@ const localCase = (
   updates: Updates,
 ): StepCase => ({ label, with: parameters, when, updates, announces: null });
 
-/** States that the highest vote of acceptor a, for w in c, is chosen. */
+/** States that the highest vote of acceptor a, which is for value w in ballot c, is chosen. */
 const isChosen = and(
   voted(a, c, w),
   all([C, W], implies(voted(a, C, W), notAbove(C, c))),
@@ -72,7 +73,10 @@ const isChosen = and(
 const learnMove = (updates: Updates): Move =>
   localMove('learn', localCase('', [c, w, t], isChosen, updates));
 
-/** For C5: the acceptor knows that its vote is chosen. */
+/**
+ * States that the acceptor knows that its vote is chosen. Used by mutant C5, whose uncommitted
+ * state expires.
+ */
 const committed = relation('committed');
 const COMMITTED: Relation = {
   sorts: ['acceptor'],
@@ -80,11 +84,11 @@ const COMMITTED: Relation = {
   holdsIn: (cluster: Cluster, [x]) =>
     (cluster.acceptors[x!]!.state as { isCommitted: boolean }).isCommitted,
 };
-const notCommitted: Updates = { committed: (x) => and(not(equal(x, a)), committed(x)) };
+const clearsCommitted: Updates = { committed: (x) => and(not(equal(x, a)), committed(x)) };
 
 /**
- * These variables have unique names, so that the formulas that embed the learner's formula cannot
- * capture them.
+ * The bound variables of the learner formula. Their names are unique, so that an enclosing formula
+ * cannot capture them.
  */
 const [AL, ML, BL, WL, QL] = [
   acceptor('AL'),
@@ -135,10 +139,10 @@ export const REGISTER_FORMULAS: Readonly<Record<string, Partial<SystemParts>>> =
   C5: {
     relations: { committed: COMMITTED },
     votes: [
-      voteCase('the first', [], never(a), { ...storesVote(a, requestedVote), ...notCommitted }),
+      voteCase('the first', [], never(a), { ...storesVote(a, requestedVote), ...clearsCommitted }),
       voteCase('in another ballot', [c, w], and(stored(a, c, w), not(equal(c, b))), {
         ...storesVote(a, requestedVote),
-        ...notCommitted,
+        ...clearsCommitted,
       }),
       voteCase('again in the same ballot', [w], stored(a, b, w), storesVote(a, requestedVote)),
     ],

@@ -15,8 +15,8 @@ import { LEADER_FORMULAS, LEARNER_FORMULAS } from './variants-leader.js';
 import { REGISTER_FORMULAS } from './variants-register.js';
 
 /**
- * The mutants that this logic cannot express fully, each with a description of the steps that are
- * modelled.
+ * The mutants that first-order logic cannot express fully, each with a description of the steps
+ * that are modelled.
  */
 const PARTIAL_MODEL_NOTES: Readonly<Record<string, string>> = {
   P4: 'formulas do not count: only the case of at most two votes reported is here',
@@ -43,7 +43,10 @@ export const quorumRuleFor = (
   requestedRule: QuorumRule = 'majority',
 ): QuorumRule => (id !== undefined && QUORUM_MUTANT_IDS.has(id) ? 'any' : requestedRule);
 
-/** Returns true if the mutant has formulas. Only a draft may lack them. */
+/**
+ * Returns true if the mutant has a first-order definition for the prover. Only a draft (unfinished)
+ * mutant may lack one.
+ */
 export const hasFormulas = (id: string): boolean =>
   QUORUM_MUTANT_IDS.has(id) || id in LEARNER_FORMULAS || id in PARTS_BY_MUTANT;
 

@@ -1,7 +1,8 @@
 /**
- * Constraints that make a first-order structure correspond to a model state: for example, `left`
- * follows from the promises, and at most one vote is stored. The proof does not use them, and they
- * are undecidable without bounds. They restrict counterexamples to states that can be displayed.
+ * Constraints that make a first-order structure correspond to a model state. For example, the
+ * `left` relation follows from the promises, and an acceptor stores at most one vote. The
+ * constraints restrict counterexamples to states that can be displayed. The proof itself does not
+ * use them, and they are undecidable without bounds.
  */
 import {
   acceptor,
@@ -42,7 +43,10 @@ const [V, W] = [value('V'), value('W')];
 
 type AtomBuilder = (...args: Term[]) => Formula;
 
-/** States that the relation encodes one ballot per acceptor, as the set of ballots below it. */
+/**
+ * States that the relation encodes one ballot per acceptor. A ballot is encoded as the set of all
+ * lower ballots.
+ */
 const encodesBallot = (isBelow: AtomBuilder): Formula =>
   and(
     all([A, B, C], implies(and(isBelow(A, B), below(C, B)), isBelow(A, C))),
@@ -84,8 +88,8 @@ const VARIABLE_CONSTRAINTS: readonly Formula[] = [
   encodesStoredVote(stored, never),
 ];
 
-const notAboveAsString = (x: Term, z: Term, lowest: Term): Formula =>
-  or(equal(z, lowest), and(not(equal(x, lowest)), not(equal(z, NONE)), notAbove(x, z)));
+const notAboveAsString = (x: Term, z: Term, lowestBallot: Term): Formula =>
+  or(equal(z, lowestBallot), and(not(equal(x, lowestBallot)), not(equal(z, NONE)), notAbove(x, z)));
 
 /** The constraints on relations that only some variants have. */
 const VARIANT_CONSTRAINTS: Readonly<Record<string, Formula>> = {
@@ -101,7 +105,8 @@ const VARIANT_CONSTRAINTS: Readonly<Record<string, Formula>> = {
     ),
   ),
   under: all([A, B], iff(relation('under')(A, B), some([C, V], and(below(B, C), stored(A, C, V))))),
-  // Origins must be lower ballots; otherwise the recursive definition would admit cyclic solutions.
+  // A value must derive from a lower ballot; otherwise the recursive definition of `contains` would
+  // admit cyclic solutions.
   contains: and(
     all([B, V], implies(proposed(B, V), below(V, B))),
     all(
@@ -150,8 +155,9 @@ export const wellFormed = ({ relations }: System): Formula =>
   );
 
 /**
- * Extra facts about the reference that make counterexamples easier to read. The search tries them
- * first, because not every failure has such a counterexample.
+ * Extra facts about the reference protocol that make counterexamples easier to read. The search
+ * first looks for a counterexample that satisfies these facts. It then tries without them, because
+ * not every failure has such a counterexample.
  */
 export const READABLE_STATE: Formula = and(
   all([A, B, C, V], implies(reported(A, B, C, V), below(C, B))),

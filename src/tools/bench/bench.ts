@@ -38,13 +38,16 @@ import {
   STANDARD_WORKLOADS,
 } from './peers/workloads.js';
 
-/** A contender whose first run takes longer than this is not run again. */
+/** A benchmarked program whose first run takes longer than this many seconds is not run again. */
 const MAX_REPEAT_SECONDS = 120;
 const QUICK_SAMPLES = 3;
 
 export interface PeerAvailability {
   readonly present: readonly Peer[];
-  /** By peer name, what is missing and the command that installs it. */
+  /**
+   * Maps the name of each unavailable model checker to a message that says what is missing and how
+   * to install it.
+   */
   readonly skipped: Readonly<Record<string, string>>;
 }
 

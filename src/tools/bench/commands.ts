@@ -1,6 +1,6 @@
 /**
- * Benchmark tasks that no peer has: short commands dominated by start-up, and `drive` with correct
- * adapters.
+ * Benchmark tasks that only paxcheck can run: short commands dominated by start-up time, and
+ * `paxcheck drive` with correct adapters.
  */
 import { join } from 'node:path';
 import type { PaxcheckBuild } from './peers/paxcheck.js';

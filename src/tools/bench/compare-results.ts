@@ -1,6 +1,7 @@
 /**
- * Compares two benchmark results by row name: paxcheck's tasks and the microbenchmarks. New rows
- * without an old counterpart are omitted and counted in a note.
+ * Compares the timings of paxcheck's tasks and microbenchmarks in two benchmark results, matching
+ * them by name. New timings without an old counterpart are left out of the table, and a note says
+ * how many there are.
  */
 import { PAXCHECK_NAME } from './peers/paxcheck.js';
 import type { BenchResults } from './results.js';
@@ -32,8 +33,11 @@ function timingsByName({
 const formatTiming = ({ value, unit }: Timing): string =>
   `${value.toFixed(unit === 's' ? 2 : 1)} ${unit}`;
 
-export function describeChange(baseline: BenchResults, current: BenchResults): string[] {
-  const [oldTimings, newTimings] = [timingsByName(baseline), timingsByName(current)];
+export function describeChange(
+  baselineResults: BenchResults,
+  currentResults: BenchResults,
+): string[] {
+  const [oldTimings, newTimings] = [timingsByName(baselineResults), timingsByName(currentResults)];
   const commonRows = [...newTimings].filter(([name]) => oldTimings.has(name));
   const rows = commonRows.map(([name, row]) => [
     name,
@@ -43,16 +47,17 @@ export function describeChange(baseline: BenchResults, current: BenchResults): s
   ]);
   const unmatchedCount = newTimings.size - commonRows.length;
   const machineWarning =
-    baseline.machine.cpu === current.machine.cpu && baseline.machine.node === current.machine.node
+    baselineResults.machine.cpu === currentResults.machine.cpu &&
+    baselineResults.machine.node === currentResults.machine.node
       ? []
       : [
           '  warning: the old results are of another machine or Node: ' +
-            `${baseline.machine.cpu}, ${baseline.machine.node}`,
+            `${baselineResults.machine.cpu}, ${baselineResults.machine.node}`,
         ];
   const unmatchedNote =
     unmatchedCount === 0 ? [] : [`  ${unmatchedCount} rows have no counterpart in the old results`];
   return [
-    `Against ${baseline.startedAt} (above 1: faster now)`,
+    `Against ${baselineResults.startedAt} (above 1: faster now)`,
     ...formatTable([['what', 'old', 'new', 'old/new'], ...rows], 1),
     ...machineWarning,
     ...unmatchedNote,

@@ -73,7 +73,8 @@ class BufferedLineWriter {
 }
 
 /**
- * The map that converts the plain-text logs, which also contain irrelevant lines, back to events.
+ * The log map that converts the generated plain-text logs back to trace events. Those logs also
+ * contain lines that match no event.
  */
 const MAP_YAML = `format: paxcheck-map
 version: 1
@@ -158,15 +159,15 @@ export function writeLogs(folder: string, events: number, termSlots = TERM_SLOTS
       },
     ]),
   );
-  let count = 0;
+  let eventCount = 0;
   let invalidLine = 0;
   const addEvent = (nodeId: string, fieldsJson: string, value?: string): void => {
     const line = `{"at":"${nodeId}",${fieldsJson}${value === undefined ? '' : `,"value":"${value}"`}`;
-    count++;
+    eventCount++;
     validWriter.add(`${line}}`);
     const isInvalid =
-      invalidLine === 0 && count > events * 0.99 && fieldsJson.startsWith('"kind":"accepted"');
-    if (isInvalid) invalidLine = count + 1;
+      invalidLine === 0 && eventCount > events * 0.99 && fieldsJson.startsWith('"kind":"accepted"');
+    if (isInvalid) invalidLine = eventCount + 1;
     invalidWriter.add(
       isInvalid ? `{"at":"${nodeId}",${fieldsJson},"value":"not proposed"}` : `${line}}`,
     );
@@ -174,7 +175,7 @@ export function writeLogs(folder: string, events: number, termSlots = TERM_SLOTS
     node.file.add(`${line},"i":${node.next++}}`);
     node.log.add(formatPlainTextLines(nodeId, JSON.parse(`{${fieldsJson}}`) as EventFields, value));
   };
-  for (let slot = 0, round = 0; count < events; slot += WINDOW_SLOTS) {
+  for (let slot = 0, round = 0; eventCount < events; slot += WINDOW_SLOTS) {
     if (slot % termSlots === 0) logElection(addEvent, ++round, slot);
     logDecisions(addEvent, round, slot);
   }
@@ -189,7 +190,7 @@ export function writeLogs(folder: string, events: number, termSlots = TERM_SLOTS
     invalidLine,
     perNodeTraces: [...nodes.values()].map(({ path }) => path),
     plainTextLogs: [...nodes.values()].map(({ mapped }) => mapped),
-    events: count,
+    events: eventCount,
   };
 }
 
@@ -204,7 +205,10 @@ function logElection(addEvent: AddEvent, round: number, slot: number): void {
     addEvent(nodeId, `"kind":"promise","ballot":${ballot},"from":${slot},"votes":[]`);
 }
 
-/** Logs the deciding of one window of slots, in parallel. Some votes are omitted. */
+/**
+ * Logs the events that decide one window of slots in parallel. Some acceptors do not vote in some
+ * slots.
+ */
 function logDecisions(addEvent: AddEvent, round: number, firstSlot: number): void {
   const ballot = `[${round},"${leaderOf(round)}"]`;
   const slots = Array.from({ length: WINDOW_SLOTS }, (_, index) => firstSlot + index);

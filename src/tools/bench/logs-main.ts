@@ -47,58 +47,65 @@ const parsePositiveInteger = (text: string): number => {
   return Number(text);
 };
 
-/** Lists the commands to measure. `electionHeavy` holds the traces with many elections. */
+/** Lists the commands to measure. `electionHeavyFiles` holds the traces with many elections. */
 function benchCases(
-  main: string,
-  { totalOrderTrace: log, invalidTrace, invalidLine, perNodeTraces, map, plainTextLogs }: LogFiles,
-  electionHeavy: LogFiles,
+  cliEntryPath: string,
+  {
+    totalOrderTrace: tracePath,
+    invalidTrace,
+    invalidLine,
+    perNodeTraces,
+    map,
+    plainTextLogs,
+  }: LogFiles,
+  electionHeavyFiles: LogFiles,
 ): LogBenchCase[] {
   return [
     {
       name: 'JSON.parse',
-      args: ['--input-type=module', '-e', PARSE_SCRIPT, log],
+      args: ['--input-type=module', '-e', PARSE_SCRIPT, tracePath],
       exitCode: 0,
       expectedOutput: '',
     },
     {
       name: 'check, real order',
-      args: [main, 'check', log],
+      args: [cliEntryPath, 'check', tracePath],
       exitCode: 0,
       expectedOutput: 'conforms',
     },
     {
       name: 'check, one line wrong',
-      args: [main, 'check', invalidTrace],
+      args: [cliEntryPath, 'check', invalidTrace],
       exitCode: 1,
       expectedOutput: `line ${invalidLine} breaks vote-has-proposal`,
     },
     {
       name: 'check, node by node',
-      args: [main, 'check', ...perNodeTraces],
+      args: [cliEntryPath, 'check', ...perNodeTraces],
       exitCode: 0,
       expectedOutput: 'conforms',
     },
     {
       name: 'check, by a map',
-      args: [main, 'check', '--map', map, ...plainTextLogs],
+      args: [cliEntryPath, 'check', '--map', map, ...plainTextLogs],
       exitCode: 0,
       expectedOutput: 'conforms',
     },
     {
       name: 'check, many elections',
-      args: [main, 'check', electionHeavy.totalOrderTrace],
+      args: [cliEntryPath, 'check', electionHeavyFiles.totalOrderTrace],
       exitCode: 0,
       expectedOutput: 'conforms',
     },
     {
       name: '  one line wrong',
-      args: [main, 'check', electionHeavy.invalidTrace],
+      args: [cliEntryPath, 'check', electionHeavyFiles.invalidTrace],
       exitCode: 1,
-      expectedOutput: `line ${electionHeavy.invalidLine} breaks vote-has-proposal`,
+      expectedOutput: `line ${electionHeavyFiles.invalidLine} breaks vote-has-proposal`,
     },
     {
       name: '  node by node',
-      args: [main, 'check', ...electionHeavy.perNodeTraces],
+      args: [cliEntryPath, 'check', ...electionHeavyFiles.perNodeTraces],
       exitCode: 0,
       expectedOutput: 'conforms',
     },

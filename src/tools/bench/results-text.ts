@@ -21,17 +21,18 @@ export function formatTable(rows: readonly (readonly string[])[], textColumns: n
 const formatCount = (count: number): string => count.toLocaleString('en');
 
 /**
- * Returns paxcheck's median time, which all ratios refer to, or undefined if it has no valid time.
+ * Returns paxcheck's median time in seconds, against which the other programs are compared, or
+ * undefined if paxcheck has no valid time.
  */
 const baselineSeconds = ({ results }: TaskResults): number | undefined => {
-  const [first] = results;
-  return first?.who === PAXCHECK_NAME && first.status === 'measured'
-    ? median(first.times)
+  const [firstResult] = results;
+  return firstResult?.who === PAXCHECK_NAME && firstResult.status === 'measured'
+    ? median(firstResult.times)
     : undefined;
 };
 
 export function describeTask(task: TaskResults): string[] {
-  const baseline = baselineSeconds(task);
+  const paxcheckSeconds = baselineSeconds(task);
   const countsStates = task.unit === 'states';
   const header = [
     'who',
@@ -42,7 +43,7 @@ export function describeTask(task: TaskResults): string[] {
     'theirs/ours',
     ...(countsStates ? ['peak bytes/state'] : []),
   ];
-  const rows = task.results.map((result) => resultRow(result, baseline, countsStates));
+  const rows = task.results.map((result) => resultRow(result, paxcheckSeconds, countsStates));
   const problemLines = task.results.flatMap(({ who, mode, status, detail }) =>
     status === 'measured'
       ? []
@@ -52,18 +53,21 @@ export function describeTask(task: TaskResults): string[] {
     `${task.id}: ${task.title}`,
     ...formatTable([header, ...rows], 2),
     ...problemLines,
-    ...describeGoal(task, baseline),
+    ...describeGoal(task, paxcheckSeconds),
     ...describeThreads(task),
     '',
   ];
 }
 
 /**
- * Reports whether paxcheck meets the task's speed goal. Returns no lines if either side was not
- * measured.
+ * Reports whether paxcheck meets the task's speed goal. Returns no lines if paxcheck or the program
+ * that it is compared with was not measured.
  */
-function describeGoal({ goal, results }: TaskResults, baseline: number | undefined): string[] {
-  if (goal === undefined || baseline === undefined) return [];
+function describeGoal(
+  { goal, results }: TaskResults,
+  paxcheckSeconds: number | undefined,
+): string[] {
+  if (goal === undefined || paxcheckSeconds === undefined) return [];
   const { most: limit, of: reference, reason } = goal;
   const result =
     reference === 'seconds'
@@ -73,54 +77,57 @@ function describeGoal({ goal, results }: TaskResults, baseline: number | undefin
             who === reference.who && mode === reference.mode && status === 'measured',
         );
   if (reference !== 'seconds' && result === undefined) return [];
-  const achieved = result === undefined ? baseline : baseline / median(result.times);
+  const achievedValue =
+    result === undefined ? paxcheckSeconds : paxcheckSeconds / median(result.times);
   const unit = reference === 'seconds' ? 's' : `of ${reference.who}, ${reference.mode}`;
-  const outcome = achieved <= limit ? 'met' : 'missed';
+  const outcome = achievedValue <= limit ? 'met' : 'missed';
   return [
     `  goal: at most ${limit} ${unit}; ${outcome} with ` +
-      `${achieved.toFixed(2)}${outcome === 'missed' && reason !== undefined ? `: ${reason}` : ''}`,
+      `${achievedValue.toFixed(2)}${outcome === 'missed' && reason !== undefined ? `: ${reason}` : ''}`,
   ];
 }
 
 /**
- * The goal for two threads, as a fraction of one thread's time. It applies from `minSeconds` on.
+ * The speed goal for two threads, as a fraction of the single-thread time. It applies only if the
+ * single-thread run takes at least `minSeconds`.
  */
 const TWO_THREAD_GOAL = { maxRatio: 0.6, minSeconds: 2 };
 
 function describeThreads({ results }: TaskResults): string[] {
-  const [oneThread, twoThreads] = THREAD_MODES.map((threadMode) =>
+  const [oneThreadResult, twoThreadResult] = THREAD_MODES.map((threadMode) =>
     results.find(
       ({ who, mode, status }) =>
         who === PAXCHECK_NAME && mode === threadMode && status === 'measured',
     ),
   );
-  if (oneThread === undefined || twoThreads === undefined) return [];
-  const limit = median(oneThread.times) < TWO_THREAD_GOAL.minSeconds ? 1 : TWO_THREAD_GOAL.maxRatio;
-  const achieved = median(twoThreads.times) / median(oneThread.times);
+  if (oneThreadResult === undefined || twoThreadResult === undefined) return [];
+  const limit =
+    median(oneThreadResult.times) < TWO_THREAD_GOAL.minSeconds ? 1 : TWO_THREAD_GOAL.maxRatio;
+  const achievedValue = median(twoThreadResult.times) / median(oneThreadResult.times);
   const goal = `  goal: two threads in at most ${limit} of the time of one`;
-  if (achieved <= limit) return [`${goal}; met with ${achieved.toFixed(2)}`];
+  if (achievedValue <= limit) return [`${goal}; met with ${achievedValue.toFixed(2)}`];
   const busyCoresNote =
-    oneThread.cores === undefined
+    oneThreadResult.cores === undefined
       ? ''
       : `, and with V8's compiler and collector one thread keeps ` +
-        `${median(oneThread.cores).toFixed(2)} cores busy already`;
+        `${median(oneThreadResult.cores).toFixed(2)} cores busy already`;
   const reason =
-    twoThreads.answer?.threads === 1
+    twoThreadResult.answer?.threads === 1
       ? 'the run is too short for a second thread, and none was started'
       : 'each thread of Node makes its own tables and compiles its own code, ' +
         `writes to shared memory are atomic${busyCoresNote}`;
-  return [`${goal}; missed with ${achieved.toFixed(2)}: ${reason}`];
+  return [`${goal}; missed with ${achievedValue.toFixed(2)}: ${reason}`];
 }
 
 function resultRow(
   { who, mode, status, answer, times, peakBytes }: ContenderResult,
-  baseline: number | undefined,
+  paxcheckSeconds: number | undefined,
   countsStates: boolean,
 ): string[] {
   const count = answer === undefined ? '-' : formatCount(answer.count);
   if (status !== 'measured') return [who, mode, count, status, '', ''];
-  const time = median(times);
-  const memory = countsStates
+  const medianSeconds = median(times);
+  const memoryCells = countsStates
     ? [
         peakBytes === undefined || answer === undefined
           ? '-'
@@ -131,10 +138,10 @@ function resultRow(
     who,
     mode,
     count,
-    time.toFixed(2),
+    medianSeconds.toFixed(2),
     formatRange(times, 2),
-    baseline === undefined ? '-' : (time / baseline).toFixed(2),
-    ...memory,
+    paxcheckSeconds === undefined ? '-' : (medianSeconds / paxcheckSeconds).toFixed(2),
+    ...memoryCells,
   ];
 }
 

@@ -21,9 +21,9 @@ export interface BenchResults {
   readonly startedAt: string;
   readonly machine: HostInfo;
   readonly runs: number;
-  /** Each peer's version string, by name. */
+  /** The version string of each model checker that was benchmarked, keyed by its name. */
   readonly peers: Readonly<Record<string, string>>;
-  /** The reason why each skipped peer was unavailable, by name. */
+  /** The reason why each skipped model checker was unavailable, keyed by its name. */
   readonly skipped: Readonly<Record<string, string>>;
   readonly tasks: readonly TaskResults[];
   readonly micro: readonly MicroResult[];

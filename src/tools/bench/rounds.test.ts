@@ -9,7 +9,7 @@ import type { BenchTask } from './task.js';
 
 const EXPECTED = { count: 17, depth: 3 };
 
-/** Creates a contender that immediately gives this answer. */
+/** Creates a fake benchmark program that immediately reports the given state count and depth. */
 const fakeContender = (name: string, count: number, depth = EXPECTED.depth): Contender => ({
   who: name,
   mode: 'fake',
@@ -139,12 +139,12 @@ describe('benchmark rounds', () => {
   });
 
   it('report a contender that does not compile as failed', async () => {
-    const uncompilable: Contender = {
+    const uncompilableContender: Contender = {
       ...fakeContender('peer', 17),
       prepare: () => Promise.reject(new Error('gcc failed')),
     };
     const { results, tasks } = await runRounds(
-      taskWith(fakeContender('paxcheck', 17), uncompilable),
+      taskWith(fakeContender('paxcheck', 17), uncompilableContender),
     );
     expect(results[1]).toMatchObject({ status: 'failed', detail: 'gcc failed' });
     expect(exitCodeOf(tasks)).toBe(1);
@@ -153,9 +153,9 @@ describe('benchmark rounds', () => {
 
 describe('peer detection', () => {
   it('reports a missing peer as skipped, with the command that installs it', () => {
-    const fakePeer = (name: string, missing?: string): Peer => ({
+    const fakePeer = (name: string, missingToolsMessage?: string): Peer => ({
       name,
-      findMissingTools: () => missing,
+      findMissingTools: () => missingToolsMessage,
       version: () => '1',
       contenders: () => [],
     });

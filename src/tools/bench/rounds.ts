@@ -1,15 +1,15 @@
 /**
- * Runs a task's contenders in turn for several rounds, in alternating order, so that a temporary
- * slowdown affects all of them equally. A contender with a wrong answer is dropped, and its times
- * are not compared.
+ * Runs the programs that compete in a benchmark task in turn for several rounds, in alternating
+ * order, so that a temporary slowdown affects all programs equally. A program with a wrong answer
+ * is dropped, and its times are not compared.
  */
 import type { BenchAnswer, Contender, Program } from './peers/peers.js';
 import type { ProcessRun } from './stopwatch.js';
 import type { BenchTask } from './task.js';
 
 /**
- * `gave up`: the run hit the time limit. `failed`: the program did not compile or did not finish
- * normally.
+ * The outcome of benchmarking one program. `gave up` means that a run hit the time limit. `failed`
+ * means that the program did not compile or did not finish normally.
  */
 export type ContenderStatus = 'measured' | 'wrong' | 'failed' | 'gave up';
 
@@ -30,7 +30,7 @@ export interface ContenderResult {
 
 export interface RoundOptions {
   readonly runs: number;
-  /** A contender whose first run takes longer than this is not run again. */
+  /** A benchmarked program whose first run takes longer than this many seconds is not run again. */
   readonly maxRepeatSeconds: number;
 }
 
@@ -46,7 +46,10 @@ interface Participant {
   readonly result: ContenderResult;
 }
 
-/** Measures all contenders of the task, and returns their results in the task's order. */
+/**
+ * Measures every program that competes in the task, and returns the results in the order of
+ * `task.contenders`.
+ */
 export async function measureInRounds(
   task: BenchTask,
   options: RoundOptions,

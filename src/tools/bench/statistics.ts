@@ -2,9 +2,11 @@
 
 /** Returns the median of a non-empty list. For an even count, it is the mean of the middle two. */
 export function median(numbers: readonly number[]): number {
-  const sorted = [...numbers].sort((a, b) => a - b);
-  const middle = sorted.length >> 1;
-  return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
+  const sortedNumbers = [...numbers].sort((a, b) => a - b);
+  const middleIndex = sortedNumbers.length >> 1;
+  return sortedNumbers.length % 2 === 1
+    ? sortedNumbers[middleIndex]!
+    : (sortedNumbers[middleIndex - 1]! + sortedNumbers[middleIndex]!) / 2;
 }
 
 export const minimum = (numbers: readonly number[]): number => Math.min(...numbers);

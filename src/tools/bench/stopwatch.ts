@@ -10,7 +10,10 @@ import type { Program } from './peers/peers.js';
 
 export interface ProcessRun {
   readonly seconds: number;
-  /** The CPU time of all its threads. On a busy machine it is more reliable than `seconds`. */
+  /**
+   * The CPU time of all the process's threads. On a busy machine it is more reliable than the
+   * wall-clock time in `seconds`.
+   */
   readonly cpuSeconds?: number;
   readonly peakBytes: number | undefined;
   readonly output: string;
@@ -25,8 +28,8 @@ const GNU_TIME = '/usr/bin/time';
 const STDERR_TAIL_CHARS = 500;
 
 /**
- * With extra CA certificates, Node loads all certificates at start-up. That takes longer than the
- * start-up itself, so the variable is unset.
+ * The environment of measured processes. NODE_EXTRA_CA_CERTS is unset, because it makes Node load
+ * all certificates at start-up, which takes longer than the rest of the start-up.
  */
 const CHILD_ENV = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 
@@ -52,13 +55,14 @@ export class Stopwatch {
    */
   async run({ command, args }: Program): Promise<ProcessRun> {
     const usageFile = join(this.folder, 'usage');
-    // GNU time reads the usage from the kernel after the process ends. It adds a millisecond to
-    // every contender.
+    // GNU time reads the resource usage from the kernel after the process ends. It adds a
+    // millisecond to the time of every measured program.
     const [program, ...programArgs] = this.measuresMemory
       ? [GNU_TIME, '-o', usageFile, '-f', '%M %U %S', command, ...args]
       : [command, ...args];
     const startTime = performance.now();
-    // Use a separate process group, so that killing it also kills its children.
+    // Start the program in its own process group, so that killing the group also kills the
+    // program's children.
     const child = spawn(program, programArgs, {
       cwd: this.folder,
       env: CHILD_ENV,
@@ -112,14 +116,14 @@ export class Stopwatch {
  */
 function readUsageFile(file: string): Pick<ProcessRun, 'cpuSeconds' | 'peakBytes'> {
   try {
-    const [kilobytes, user, system] = readFileSync(file, 'utf8')
+    const [kilobytes, userSeconds, systemSeconds] = readFileSync(file, 'utf8')
       .trim()
       .split('\n')
       .at(-1)!
       .split(' ')
       .map(Number) as [number, number, number];
-    return Number.isFinite(kilobytes + user + system)
-      ? { peakBytes: kilobytes * 1024, cpuSeconds: user + system }
+    return Number.isFinite(kilobytes + userSeconds + systemSeconds)
+      ? { peakBytes: kilobytes * 1024, cpuSeconds: userSeconds + systemSeconds }
       : { peakBytes: undefined };
   } catch {
     return { peakBytes: undefined };

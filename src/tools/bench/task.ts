@@ -1,4 +1,7 @@
-/** Defines benchmark tasks. A task has one expected answer and a list of contenders. */
+/**
+ * Defines benchmark tasks. A task has one expected answer and a list of competing programs
+ * (contenders).
+ */
 import type { BenchAnswer, Contender, Peer, ModelEncoding } from './peers/peers.js';
 import type { PaxcheckBuild } from './peers/paxcheck.js';
 import { paxcheckA1Contender, paxcheckContenders } from './peers/paxcheck.js';
@@ -7,8 +10,9 @@ import { FASTEST_PEER } from './peers/stateright.js';
 import { A1_ACTIONS, workloadId, expectedDepth } from './peers/workloads.js';
 
 /**
- * The speed goal for the first contender: at most `most` seconds, or that fraction of the time of
- * the peer in `of`.
+ * The speed goal for paxcheck, which is the first program of a task. If `of` is 'seconds', `most`
+ * is a time limit in seconds. Otherwise `most` is a fraction of the time of the model checker that
+ * `of` names.
  */
 export interface SpeedGoal {
   readonly most: number;
@@ -18,14 +22,20 @@ export interface SpeedGoal {
 }
 
 export interface BenchTask {
-  /** A unique id that is stable across versions, because results are compared by it. */
+  /**
+   * A unique task id. It must stay the same across versions, because old and new results are
+   * matched by id.
+   */
   readonly id: string;
   readonly title: string;
   readonly unit: 'states' | 'actions' | 'answers';
   /** The expected answer. Results files contain this property name. */
   readonly right: BenchAnswer;
   readonly goal?: SpeedGoal;
-  /** Ratios refer to the first contender. */
+  /**
+   * The programs to measure. Time ratios in the report are relative to the first program in this
+   * list.
+   */
   readonly contenders: readonly Contender[];
 }
 
@@ -42,7 +52,9 @@ const titleOf = ({ acceptors, ballots, slots, isRegister, values, symmetry }: Wo
 
 const A1_GOAL_SECONDS = 0.3;
 
-/** Below this many states, a peer finishes before Node has loaded paxcheck. */
+/**
+ * With fewer states than this, a competing model checker finishes before Node has loaded paxcheck.
+ */
 const STARTUP_BOUND_STATES = 1_000_000;
 const COLD_START_REASON =
   'the time is the start of Node, and code that runs once, before anything is compiled for speed';

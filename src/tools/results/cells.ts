@@ -10,7 +10,8 @@ export const formatOutcome = (outcome: EngineOutcome | TlcOutcome | undefined): 
 };
 
 /**
- * Formats TLC's result relative to the engine's. Its time is shown only if the machine is recorded.
+ * Formats TLC's result by saying whether it matches the engine's result. TLC's time is shown only
+ * if the machine that measured it is recorded.
  */
 export function formatTlcCell({ agrees, tlc, why: skipReason, taken }: Comparison): string {
   if (tlc === undefined || tlc.kind === 'not finished') return skipReason ?? '';

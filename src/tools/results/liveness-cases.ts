@@ -25,7 +25,10 @@ export interface RecordedLiveness extends LivenessCase {
    * it always decides.
    */
   readonly stuckAfter: number | null;
-  /** The stem and cycle lengths of an infinite run without a decision, or null if there is none. */
+  /**
+   * The lengths of the initial path (stem) and of the repeated cycle of an infinite run without a
+   * decision, or null if there is no such run.
+   */
   readonly endless: readonly [stem: number, cycle: number] | null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Renders spec/results.md: the results within each set of bounds, and which other tools confirm
- * them.
+ * Renders spec/results.md, which shows the model checking results for each set of bounds and which
+ * other tools confirm those results.
  */
 import { MUTANTS } from '../../../model/mutants/mutants.js';
 import type { TimingOrigin } from '../bench/machine.js';
@@ -26,10 +26,10 @@ export interface RecordedResults {
 function describeTimingOrigins(allOrigins: readonly (TimingOrigin | undefined)[]): string {
   const origins = allOrigins.filter((candidate) => candidate !== undefined);
   const dates = origins.map(({ date }) => date).sort();
-  const [first, last] = [dates[0], dates.at(-1)];
+  const [firstDate, lastDate] = [dates[0], dates.at(-1)];
   return (
     `${[...new Set(origins.map(({ machine }) => machine))].join('; ')}; ` +
-    `${first === last ? first : `${first} to ${last}`}`
+    `${firstDate === lastDate ? firstDate : `${firstDate} to ${lastDate}`}`
   );
 }
 

@@ -14,7 +14,8 @@ const formatTotalSeconds = (milliseconds: readonly number[]): string =>
   `${(milliseconds.reduce((sum, duration) => sum + duration, 0) / 1000).toFixed(1)} s`;
 
 /**
- * Summarizes a group of obligations, such as "15 hold, 1.2 s", and names those that are not proved.
+ * Summarizes a group of obligations, such as "15 hold, 1.2 s", and names the obligations that are
+ * not proved.
  */
 function summarizeGroup(
   { obligations = {}, fails, unknown }: RecordedProof,
@@ -23,16 +24,16 @@ function summarizeGroup(
   const ids = Object.keys(obligations).filter(
     (id) => group === undefined || obligationGroupOf(id) === group,
   );
-  const unproved = [
+  const unprovedObligations = [
     ...fails.map((id) => ({ id, word: 'FAILS' })),
     ...unknown.map((id) => ({ id, word: 'unknown' })),
   ].filter(({ id }) => ids.includes(id));
   const time = formatTotalSeconds(ids.map((id) => obligations[id]!));
   return [
-    `${count(ids.length - unproved.length)} hold`,
+    `${count(ids.length - unprovedObligations.length)} hold`,
     ...(group === undefined
-      ? [`${unproved.length} do not`]
-      : unproved.map(({ id, word }) => `${id.slice(group.length + 2)} ${word}`)),
+      ? [`${unprovedObligations.length} do not`]
+      : unprovedObligations.map(({ id, word }) => `${id.slice(group.length + 2)} ${word}`)),
     time,
   ].join(', ');
 }

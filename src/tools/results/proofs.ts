@@ -1,6 +1,6 @@
 /**
- * Records Z3's results so that they can be shown without running it: every obligation of the
- * reference protocol, and the failed ones of each mutant.
+ * Records Z3's results so that they can be shown without running Z3. The records hold every
+ * obligation of the reference protocol, and the failed obligations of each mutant.
  */
 import { createHash } from 'node:crypto';
 import type { Mutant } from '../../../model/mutants/mutant.js';
@@ -18,7 +18,7 @@ import { registerSystemNamed, quorumRuleFor, systemNamed } from '../../prove/sys
 
 /** What to prove: the reference protocol, or the mutant with this id. */
 export interface ProofTarget {
-  /** Absent for single-decree Paxos. */
+  /** The protocol family. The field is omitted for single-decree Paxos. */
   readonly protocol?: 'register';
   readonly id?: string;
   readonly quorums: QuorumRule;
@@ -34,7 +34,7 @@ export interface RecordedProof extends ProofTarget {
   readonly unknown: readonly string[];
   /** For the reference protocol only, the CPU milliseconds of each obligation. */
   readonly obligations?: Readonly<Record<string, number>>;
-  /** Where and when those times were measured. */
+  /** The machine and date on which the times in `obligations` were measured. */
   readonly taken?: TimingOrigin;
 }
 
@@ -68,15 +68,15 @@ export function fingerprint(target: ProofTarget): string {
   return hash.digest('hex');
 }
 
-/** Returns the CPU time of all threads, because Z3 runs on its own. */
+/** Returns the CPU time of all threads of this process, because Z3 runs in separate threads. */
 function cpuMilliseconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
 }
 
 /**
- * Proves every target whose record is missing or outdated. After each one, calls `onProof` with all
- * records and the new one.
+ * Proves every target whose record is missing or outdated. After each proof, calls `onProof` with
+ * the updated list of records and the new record.
  */
 export async function proveMissing(
   existingRecords: readonly RecordedProof[],
@@ -91,7 +91,8 @@ export async function proveMissing(
     const sha256 = fingerprint(target);
     if (records.some((proof) => isSameProofTarget(target, proof) && proof.sha256 === sha256))
       continue;
-    // Only the reference protocol is timed, so it must bypass the cache.
+    // Proof times are recorded only for the reference protocol, so its proofs must bypass the
+    // solver cache.
     const proof = await prove(
       systemFor(target),
       target.quorums,

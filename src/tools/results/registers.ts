@@ -12,8 +12,8 @@ const ROW_NAME_PREFIX = 'Register ';
 export const isRegisterRow = ({ name }: Comparison): boolean => name.startsWith(ROW_NAME_PREFIX);
 
 /**
- * Extracts the mutant id from a row name such as "Register A1 (3,3)". Returns undefined for the
- * reference protocol.
+ * Extracts the mutant id from the name of a TLC comparison, such as "Register A1 (3,3)". Returns
+ * undefined for the reference protocol.
  */
 const mutantIdOf = ({ name }: Comparison): string | undefined =>
   /^Register ([A-Z]\d+) /.exec(name)?.[1];
@@ -29,8 +29,8 @@ export function registerLines({
 }): string[] {
   const rows = tlc.rows.filter(isRegisterRow);
   const registerProofs = proofs.filter(({ protocol }) => protocol === 'register');
-  const references = registerProofs.filter(({ id }) => id === undefined);
-  const mutants = REGISTER_MUTANTS.map(({ id, title }) => {
+  const referenceProofs = registerProofs.filter(({ id }) => id === undefined);
+  const mutantTableRows = REGISTER_MUTANTS.map(({ id, title }) => {
     const row = rows.find((candidate) => mutantIdOf(candidate) === id);
     const proof = registerProofs.find((candidate) => candidate.id === id);
     const recordedSearch = searches.find(
@@ -63,13 +63,13 @@ export function registerLines({
     '',
     ...markdownTable(
       ['obligations', 'majorities', 'flexible quorums'],
-      obligationRows(references.filter(({ quorums }) => quorums !== 'any')),
+      obligationRows(referenceProofs.filter(({ quorums }) => quorums !== 'any')),
     ),
     '',
-    ...references
+    ...referenceProofs
       .filter(({ quorums }) => quorums === 'any')
       .map(({ fails }) => `With quorums that need not meet, these fail: ${fails.join('; ')}.`),
     '',
-    ...markdownTable(['mutant', 'what it does', 'explore', 'prove', 'TLC'], mutants),
+    ...markdownTable(['mutant', 'what it does', 'explore', 'prove', 'TLC'], mutantTableRows),
   ];
 }

@@ -47,12 +47,12 @@ function save(): void {
 }
 
 function recordSearches(): void {
-  for (const pending of SEARCHES.filter(
+  for (const pendingCase of SEARCHES.filter(
     (candidate) => !searches.some((recordedEntry) => isSameSearch(candidate, recordedEntry)),
   )) {
-    const searchResult = runSearch(pending);
+    const searchResult = runSearch(pendingCase);
     searches = SEARCHES.flatMap((candidate) =>
-      candidate === pending
+      candidate === pendingCase
         ? [searchResult]
         : searches.filter((recordedEntry) => isSameSearch(candidate, recordedEntry)),
     );
@@ -77,19 +77,19 @@ async function record(): Promise<void> {
   } finally {
     solver.close();
   }
-  for (const pending of LIVENESS_CASES.filter(
+  for (const pendingCase of LIVENESS_CASES.filter(
     (candidate) =>
       !livenessResults.some((livenessResult) => isSameLivenessCase(candidate, livenessResult)),
   )) {
-    const livenessResult = runLivenessCase(pending);
+    const livenessResult = runLivenessCase(pendingCase);
     livenessResults = LIVENESS_CASES.flatMap((candidate) =>
-      candidate === pending
+      candidate === pendingCase
         ? [livenessResult]
         : livenessResults.filter((recordedEntry) => isSameLivenessCase(candidate, recordedEntry)),
     );
     save();
     print(
-      `live ${pending.mutant ?? pending.retry ?? 'the reference'}: ${describeLiveness(livenessResult)}`,
+      `live ${pendingCase.mutant ?? pendingCase.retry ?? 'the reference'}: ${describeLiveness(livenessResult)}`,
     );
   }
 }

@@ -11,11 +11,15 @@ const { searches } = readSpecJson('results.json') as { searches: RecordedSearch[
 const { rows } = readSpecJson('tla/results.json') as RecordedComparisons;
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
-/** Selects every search for the slow tests, except that the longest needs PAXCHECK_SLOW=all. */
+/**
+ * Returns true if the slow tests repeat this search. They repeat every search, except that the
+ * longest one needs PAXCHECK_SLOW=all.
+ */
 const isInSlowSuite = ({ id }: RecordedSearch): boolean =>
   RUN_SLOW_TESTS && (id !== 'chosen-has-votes' || process.env.PAXCHECK_SLOW === 'all');
 /**
- * Selects the searches that `npm test` repeats. The engine's own tests cover the other families.
+ * Returns true if `npm test` repeats this search. It repeats only small single-decree and register
+ * searches; the engine's own tests cover the other protocol families.
  */
 const isInFastSuite = ({ protocol, id, bounds, states }: RecordedSearch): boolean =>
   id !== undefined &&
@@ -33,8 +37,8 @@ describe('the recorded searches (spec/results.json)', () => {
     );
   });
 
-  // After an intended change to a model, delete its lines from the file and run "npm run results --
-  // --record".
+  // After an intended change to a model, delete that model's lines from spec/results.json and run
+  // "npm run results -- --record".
   it.each(searches.filter((search) => isInSlowSuite(search) || isInFastSuite(search)))(
     'match the current engine: $protocol $id $bounds',
     (search) => {

@@ -59,8 +59,9 @@ const findMutant = <M extends MutantSummary>(mutants: readonly M[], id: string):
   mutants.find((candidate) => candidate.id === id)!;
 
 /**
- * Extra bounds: A24 violates nothing in two ballots, A25 violates more in three, and H8 has few
- * states.
+ * Additional bounds to explore, by mutant id. A24 (refuses a second value) violates nothing in two
+ * ballots, A25 (votes for its old value) violates more properties in three ballots, and the safe
+ * variant H8 has few enough states to explore four.
  */
 const EXTRA_BOUNDS: Readonly<Record<string, readonly SearchBounds[]>> = {
   A24: [[3, 2, 2]],
@@ -89,8 +90,8 @@ const RECONFIGURATION_BOUNDS = [
 const LEASE_TITLES = Object.keys(LEASE_MUTANTS) as (keyof typeof LEASE_MUTANTS)[];
 
 /**
- * Returns a function that explores a mutant with the packed engine. Bounds are acceptors, ballots,
- * then slots and values where they apply.
+ * Returns a function that explores a mutant with the main model checking engine. The bounds are
+ * acceptors and ballots, followed by slots and values if the protocol has them.
  */
 const exploreWithEngine =
   (protocol?: ProtocolFamily): Family['explore'] =>
@@ -142,7 +143,8 @@ export const FAMILIES = {
     title: 'Logs that decide about their members',
     boundsLegend: 'acceptors, ballots, slots, values of each slot',
     mutants: RECONFIGURATION_MUTANTS,
-    // With five acceptors, {a1, a2, a3} is replaced by {a3, a4, a5}.
+    // In the five-acceptor search, the reconfiguration replaces the members {a1, a2, a3} with {a3,
+    // a4, a5}.
     bounds: (id) => [RECONFIGURATION_BOUNDS, ...(id === 'R1' ? [[5, 2, 1, 2]] : [])],
     explore: exploreWithEngine('reconfiguration'),
   },
@@ -195,15 +197,18 @@ export type FamilyName = keyof typeof FAMILIES;
 
 export interface SearchSpec {
   readonly protocol: FamilyName;
-  /** The mutant's id. If absent, the reference protocol is explored with `--reduce`. */
+  /**
+   * The id of the mutant to explore. A search without an id explores the reference protocol with
+   * `--reduce`.
+   */
   readonly id?: string;
   readonly bounds: SearchBounds;
 }
 
 export interface RecordedSearch extends SearchSpec {
   /**
-   * The counterexample length of each violated property, shortest first. Null marks an unreachable
-   * possibility.
+   * The counterexample length of each violated property, shortest first. Null means that a property
+   * that should hold in some reachable state holds in none.
    */
   readonly breaks: Readonly<Record<string, number | null>>;
   /** For a safe variant, the number of states. `renamed` is the number up to symmetry. */

@@ -17,7 +17,9 @@ export const formatViolations = ({ breaks }: RecordedSearch): string =>
     .map(([name, length]) => `${name} ${length ?? 'never'}`)
     .join(', ') || 'nothing';
 
-/** Formats the mutant's known lengths for clusters that do not have three acceptors. */
+/**
+ * Formats the mutant's known counterexample lengths for clusters that do not have three acceptors.
+ */
 const formatOtherClusterSizes = (id: string): string =>
   KNOWN_LENGTHS.flatMap((row) =>
     row.id === id && row.acceptors !== 3 && row.length !== null
@@ -53,8 +55,8 @@ const mutantRows = (searches: readonly RecordedSearch[], protocol: FamilyName): 
   );
 
 /**
- * Formats TLC's results for a replicated log mutant. Their rows have names such as "Log M1
- * (3,2,2,2)".
+ * Formats TLC's results for a replicated log mutant. The recorded comparisons of such mutants have
+ * names such as "Log M1 (3,2,2,2)".
  */
 const formatLogTlcCell = (rows: readonly Comparison[], id: string): string =>
   rows

@@ -117,8 +117,8 @@ const readRecordedReports = (root: string): readonly RecordedImplementation[] =>
     : [];
 
 /**
- * Tests the implementations in `folders` (default: all) that can run on this machine. The others
- * keep their recorded reports. Throws if a folder is unknown.
+ * Tests the implementations in `folders` (default: all) that can run on this machine. All other
+ * implementations keep their recorded reports. Throws if a folder is unknown.
  */
 export function recordImplementations(root: string, folders: readonly string[] = []): void {
   const unknownFolder = folders.find(
@@ -154,7 +154,10 @@ export function recordImplementations(root: string, folders: readonly string[] =
   );
 }
 
-/** Installs and tests one implementation. Returns its report, or the reason why there is none. */
+/**
+ * Installs and tests one implementation. Returns its report, or a message that says why no report
+ * was produced.
+ */
 function testImplementation(
   root: string,
   cwd: string,
@@ -163,7 +166,7 @@ function testImplementation(
   const installResult = spawnSync('bash', ['-c', entry.install], { cwd, encoding: 'utf8' });
   if (installResult.status !== 0)
     return installResult.stderr.trim().split('\n').at(-1) ?? 'not installed';
-  const paxcheck = [
+  const paxcheckArgs = [
     '--import',
     join(root, 'src/cli/loader/register.mjs'),
     join(root, 'src/cli/main.ts'),
@@ -175,11 +178,11 @@ function testImplementation(
       entry.check,
       entry.implementation,
       cwd,
-      `'${process.execPath}' ${paxcheck}`,
+      `'${process.execPath}' ${paxcheckArgs}`,
     );
   const { stdout, stderr } = spawnSync(
     'bash',
-    ['-c', `'${process.execPath}' ${paxcheck} drive --json ${entry.drive}`],
+    ['-c', `'${process.execPath}' ${paxcheckArgs} drive --json ${entry.drive}`],
     { cwd, encoding: 'utf8', maxBuffer: 2 ** 28 },
   );
   const report = JSON.parse(stdout === '' ? 'null' : stdout) as
@@ -202,9 +205,9 @@ const nameOf = ({
 
 /** Renders a page and badges for each implementation, and an index page. */
 export function implementationPages(root: string): Map<string, string> {
-  const recorded = readRecordedReports(root);
+  const allRecords = readRecordedReports(root);
   const folders = new Map(
-    recorded.map(({ folder }) => [folder, recorded.filter((entry) => entry.folder === folder)]),
+    allRecords.map(({ folder }) => [folder, allRecords.filter((entry) => entry.folder === folder)]),
   );
   const pages = new Map(
     [...folders].flatMap(([folder, records]) => {
@@ -246,8 +249,8 @@ verdict</th><th scope="col">within</th></tr></thead>
   return pages;
 }
 
-function renderSection(recorded: RecordedImplementation): Html {
-  const { folder, install, report } = recorded;
+function renderSection(record: RecordedImplementation): Html {
+  const { folder, install, report } = record;
   return html`<section aria-labelledby="${report.role}"><h2 id="${report.role}">As ${report.role}</h2>
 <p><img src="${folder}-${report.role}.svg" alt="${report.verdict}: ${toSubjectReport(report).boundsText}"/></p>
 <p>To see it again, in <code>conformance/adapters/${folder}</code>:</p>
@@ -256,7 +259,7 @@ function renderSection(recorded: RecordedImplementation): Html {
       ? ''
       : html`${install}
 `
-  }${commandOf(recorded)}</pre>
+  }${commandOf(record)}</pre>
 <pre class="scroll" tabindex="0">${toSubjectReport(report).textLines.map(
     (line) => html`${line}
 `,

@@ -1,6 +1,6 @@
 /**
- * Reports on libraries that are tested by checking the traces of seeded runs, because they have no
- * acceptor that could be driven alone.
+ * Reports on libraries that are tested by checking the traces of seeded runs. These libraries have
+ * no acceptor that `paxcheck drive` could test in isolation.
  */
 import { spawnSync } from 'node:child_process';
 import { ruleNamed } from '../../../model/rules/rules.js';
@@ -36,25 +36,29 @@ interface CheckSummary {
 }
 
 /**
- * Checks the seeded runs. Returns the report, or the reason why there is none. `paxcheck` is the
- * shell command that starts the CLI.
+ * Checks the traces of the seeded runs. Returns the report, or a message that says why no report
+ * was produced. `paxcheckCommand` is the shell command that starts the CLI.
  */
 export function checkSeededRuns(
   check: string,
   implementation: RunsReport['implementation'],
   cwd: string,
-  paxcheck: string,
+  paxcheckCommand: string,
 ): RunsReport | string {
   const exercised: Record<string, number> = {};
   let [runs, events] = [0, 0];
   for (;;) {
     const run = (flag: string): ReturnType<typeof spawnSync> =>
-      spawnSync('bash', ['-c', check.replace('npx paxcheck check', `${paxcheck} check ${flag}`)], {
-        cwd,
-        encoding: 'utf8',
-        maxBuffer: 2 ** 28,
-        env: { ...process.env, seed: String(runs + 1), NO_COLOR: '1' },
-      });
+      spawnSync(
+        'bash',
+        ['-c', check.replace('npx paxcheck check', `${paxcheckCommand} check ${flag}`)],
+        {
+          cwd,
+          encoding: 'utf8',
+          maxBuffer: 2 ** 28,
+          env: { ...process.env, seed: String(runs + 1), NO_COLOR: '1' },
+        },
+      );
     const { stdout, stderr } = run('--json');
     const [line = ''] = String(stdout).split('\n');
     const summary = JSON.parse(line === '' ? 'null' : line) as CheckSummary | null;

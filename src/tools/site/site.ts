@@ -29,7 +29,8 @@ for (const [path, content] of pages) {
   writeFileSync(file, content);
 }
 const teachingPagePath = join(folder, 'learn.html');
-// The page is written even if it exceeds its size budget, which is checked elsewhere.
+// The build script writes the teaching page even if the page exceeds its size budget. The budget is
+// checked elsewhere.
 const { stderr } = spawnSync(process.execPath, [join(ROOT, '.ci/page.mjs'), teachingPagePath], {
   encoding: 'utf8',
 });

@@ -49,7 +49,7 @@ export function buildEngineGraph({ acceptors, ballots, values }: TlcBounds): Tex
   };
 }
 
-const formatEdge = (from: string, to: string): string => `${from} -> ${to}`;
+const formatEdge = (sourceKey: string, targetKey: string): string => `${sourceKey} -> ${targetKey}`;
 
 /**
  * Parses TLC's DOT dump, in which each node is labelled with its variables and edges refer to node
@@ -89,8 +89,8 @@ const voteOf = ({ ballot, value }: TlaVote): Vote | null =>
   ballot === 0 ? null : { ballot, value: Number(value.slice(1)) - 1 };
 
 /**
- * Converts TLA+ variables to a cluster: an acceptor's memory becomes its state, and its sent
- * messages its history.
+ * Converts TLA+ variables to a cluster state. An acceptor's `memory` variable becomes its local
+ * state, and the messages that it sent become its history.
  */
 export function clusterOf(variables: Record<string, TlaValue>): Cluster {
   const { memory, prepares, promises, accepts, votes } = variables as unknown as {

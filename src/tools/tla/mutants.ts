@@ -34,8 +34,8 @@ export const MODULE_FILES: readonly string[] = [
 ].map(moduleFile);
 
 /**
- * Scans the modules for overrides, by mutant id. A definition must start at the beginning of a
- * line, and none may be inside a comment.
+ * Scans the TLA+ modules for operator overrides and returns them by mutant id. The scan finds only
+ * definitions at the beginning of a line, and does not skip TLA+ comments.
  */
 function scanOverrides(modules: readonly string[]): Map<string, OperatorOverrides> {
   const mutants = new Map<string, OperatorOverrides>();
@@ -57,14 +57,17 @@ export const synodOverrides = (): Map<string, OperatorOverrides> => scanOverride
 export const logOverrides = (): Map<string, OperatorOverrides> => scanOverrides([LOG_MODULE]);
 
 /**
- * Returns the overrides of register mutants: their own, or else those of the single-decree mutant
- * with the same id.
+ * Returns the operator overrides of each register mutant. A mutant without register-specific
+ * overrides uses those of the single-decree mutant with the same id.
  */
 export function registerOverrides(): Map<string, OperatorOverrides> {
-  const [registerSpecific, singleDecree] = [scanOverrides([REGISTER_MODULE]), synodOverrides()];
+  const [registerSpecificOverrides, singleDecreeOverrides] = [
+    scanOverrides([REGISTER_MODULE]),
+    synodOverrides(),
+  ];
   return new Map(
     REGISTER_MUTANTS.flatMap(({ id }) => {
-      const overrides = registerSpecific.get(id) ?? singleDecree.get(id);
+      const overrides = registerSpecificOverrides.get(id) ?? singleDecreeOverrides.get(id);
       return overrides === undefined ? [] : [[id, { ...overrides, module: REGISTER_MODULE }]];
     }),
   );

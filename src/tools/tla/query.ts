@@ -15,7 +15,7 @@ export interface TlcBounds {
 
 export interface TlcQuery extends TlcBounds {
   readonly module: string;
-  /** Set for a register, whose values are ballots, so that `values` is ignored. */
+  /** True for a register. A register's values are its ballots, so `values` is ignored. */
   readonly isRegister?: boolean;
   /** The number of slots of a replicated log, each with `values` values. */
   readonly slots?: number;
@@ -32,7 +32,7 @@ export interface TlcQuery extends TlcBounds {
   readonly mutant?: { readonly id: string; readonly overrides?: OperatorOverrides };
 }
 
-/** A named query, which is one row of spec/tla/results.json. */
+/** A query with the name under which spec/tla/results.json records its result. */
 export interface NamedQuery {
   readonly name: string;
   readonly query: TlcQuery;
@@ -54,13 +54,13 @@ const numberedNames = (prefix: string, count: number): string =>
 function quorumSizes({ acceptors, mutant }: TlcQuery): readonly [phase1: number, phase2: number] {
   const { phase1, phase2 } =
     mutantNamed(mutant?.id ?? '')?.quorums?.(acceptors) ?? majorities(acceptors);
-  const smallest = (quorums: readonly number[]): number => Math.min(...quorums.map(sizeOf));
-  return [smallest(phase1), smallest(phase2)];
+  const smallestSize = (quorums: readonly number[]): number => Math.min(...quorums.map(sizeOf));
+  return [smallestSize(phase1), smallestSize(phase2)];
 }
 
 /**
- * Generates TLC's configuration. Acceptors are model values under symmetry, and otherwise numbers,
- * which some mutants need.
+ * Generates TLC's configuration file. With symmetry reduction, acceptors are TLC model values.
+ * Without it they are numbers, because some mutants compute with an acceptor's number.
  */
 export function formatTlcConfig(query: TlcQuery): string {
   const {
@@ -75,7 +75,7 @@ export function formatTlcConfig(query: TlcQuery): string {
     refines,
     mutant,
   } = query;
-  const [size1, size2] = quorumSizes(query);
+  const [phase1Size, phase2Size] = quorumSizes(query);
   const constants = [
     'Value = {' +
       (isRegister
@@ -90,8 +90,8 @@ export function formatTlcConfig(query: TlcQuery): string {
       : [
           `Acceptor = {${numberedNames(symmetric ? 'a' : '', acceptors)}}`,
           `MaxBallot = ${ballots}`,
-          `Size1 = ${size1}`,
-          `Size2 = ${size2}`,
+          `Size1 = ${phase1Size}`,
+          `Size2 = ${phase2Size}`,
         ]),
     ...(module === 'Consensus' || module === 'Voting' ? [] : ['None = None']),
     ...Object.entries(mutant?.overrides?.operators ?? {}).map(

@@ -53,7 +53,8 @@ function mutantRow(
   const operators = overridesByMutant.get(id);
   const queryFields = {
     module: operators?.module ?? 'Register',
-    // A19 and A20 depend on an acceptor's identity, so they are not symmetric.
+    // Mutants A19 and A20 treat the ballots of their own node specially, so their acceptors are not
+    // interchangeable.
     symmetric: id !== 'A19' && id !== 'A20',
     invariants:
       id === 'C1' ? ['AppliedOnce'] : breaks === 'agreement' ? ['NoLostUpdate'] : INVARIANTS,

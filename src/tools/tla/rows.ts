@@ -34,7 +34,9 @@ const SYMMETRIC_BOUNDS: readonly SynodBounds[] = [
   [4, 3, 2],
   [5, 2, 2],
 ];
-/** These are too large for TLC, which finds a few thousand states per second. */
+/**
+ * Bounds whose state spaces are too large for TLC, which explores a few thousand states per second.
+ */
 const LARGE_BOUNDS: readonly SynodBounds[] = [
   [3, 4, 1],
   [3, 4, 2],
@@ -135,8 +137,8 @@ function mutantRows(): NamedQuery[] {
       role === 'legitimate'
         ? [3, 2, 'Agreement']
         : [knownBounds.acceptors, knownBounds.ballots, knownBounds.property ?? 'Agreement'];
-    // Use symmetry unless the mutant depends on an acceptor's identity. Without it TLC takes
-    // minutes.
+    // Use symmetry reduction, without which TLC takes minutes, unless the mutant depends on an
+    // acceptor's identity.
     const symmetric = acceptors > 2 && id !== 'A19' && id !== 'A20';
     const query = {
       module: operators?.module ?? 'Synod',

@@ -203,7 +203,7 @@ describe('state graphs (A=1 B=1 V=1)', () => {
 });
 
 describe('the recorded comparisons (spec/tla/results.json)', () => {
-  const recorded = JSON.parse(
+  const recordedComparisons = JSON.parse(
     readFileSync(new URL('../../../spec/tla/results.json', import.meta.url), 'utf8'),
   ) as {
     rows: {
@@ -218,16 +218,18 @@ describe('the recorded comparisons (spec/tla/results.json)', () => {
       };
     }[];
   };
-  const byName = new Map(allQueries().map((row) => [row.name, row]));
+  const queriesByName = new Map(allQueries().map((row) => [row.name, row]));
 
   it('cover every query and show no difference', () => {
-    expect(recorded.rows.map(({ name }) => name)).toEqual([...byName.keys()]);
-    expect(recorded.rows.filter(({ agrees }) => agrees === false)).toEqual([]);
-    expect(recorded.rows.filter(({ agrees }) => agrees === true).length).toBeGreaterThan(60);
+    expect(recordedComparisons.rows.map(({ name }) => name)).toEqual([...queriesByName.keys()]);
+    expect(recordedComparisons.rows.filter(({ agrees }) => agrees === false)).toEqual([]);
+    expect(recordedComparisons.rows.filter(({ agrees }) => agrees === true).length).toBeGreaterThan(
+      60,
+    );
   });
 
   it.each(
-    recorded.rows
+    recordedComparisons.rows
       .filter(
         ({ tlc }) =>
           tlc !== undefined &&
@@ -237,6 +239,6 @@ describe('the recorded comparisons (spec/tla/results.json)', () => {
       )
       .map((row) => [row.name, row] as const),
   )('match the current engine: %s', (name, { tlc }) => {
-    expect(tlc).toMatchObject(runEngineQuery(byName.get(name)!.query));
+    expect(tlc).toMatchObject(runEngineQuery(queriesByName.get(name)!.query));
   });
 });

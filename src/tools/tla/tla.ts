@@ -56,8 +56,10 @@ async function main(): Promise<number> {
   }
   const tempDirs = new TempDirs();
   try {
-    const recorded = JSON.parse(readFileSync(RESULTS_FILE, 'utf8')) as RecordedComparisons;
-    const recordedByName = new Map(recorded.rows.map((row) => [row.name, row]));
+    const recordedComparisons = JSON.parse(
+      readFileSync(RESULTS_FILE, 'utf8'),
+    ) as RecordedComparisons;
+    const recordedByName = new Map(recordedComparisons.rows.map((row) => [row.name, row]));
     const isUnfinished = (name: string): boolean =>
       recordedByName.get(name)?.tlc === undefined ||
       recordedByName.get(name)!.tlc!.kind === 'not finished';
@@ -85,7 +87,7 @@ async function main(): Promise<number> {
             tlc: tlcVersion(jar),
             seconds: options.seconds,
             rows: allRows,
-            graphs: graphs.length > 0 ? graphs : recorded.graphs,
+            graphs: graphs.length > 0 ? graphs : recordedComparisons.graphs,
           },
           null,
           1,

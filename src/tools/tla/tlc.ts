@@ -9,8 +9,9 @@ import { formatTlcConfig } from './query.js';
 import { MODULE_FILES } from './mutants.js';
 
 /**
- * TLC's result. `seconds` is CPU time, which does not grow on a busy machine, and is absent if it
- * could not be measured. For an unfinished run it is wall-clock time.
+ * TLC's result. For a finished run, `seconds` is CPU time, which does not grow on a busy machine;
+ * the field is omitted if CPU time could not be measured. For an unfinished run, `seconds` is
+ * wall-clock time.
  */
 export type TlcOutcome =
   | {
@@ -21,8 +22,8 @@ export type TlcOutcome =
       readonly seconds?: number;
     }
   /**
-   * `length` is that of the counterexample, which is a shortest one because TLC searches breadth
-   * first.
+   * An invariant violation. `length` is the number of steps in the counterexample, which is as
+   * short as possible because TLC searches breadth first.
    */
   | {
       readonly kind: 'broken';

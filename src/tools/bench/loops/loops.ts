@@ -1,6 +1,6 @@
 /**
- * Microbenchmarks of the engine's inner loops, each next to its simpler version if it has one.
- * sample.ts provides the states that they run on.
+ * Microbenchmarks of the engine's inner loops. Where a loop has a simpler reference version, both
+ * versions are measured. sample.ts provides the input states.
  */
 import { synod } from '../../../../model/synod.js';
 import { PROPERTIES } from '../../../../model/properties/invariants.js';
@@ -24,9 +24,9 @@ import { canonicalEntriesOf, successorSample } from './sample.js';
 export interface MicroResult {
   /** An id that is stable across versions. */
   readonly id: string;
-  /** The unit of work that a sample refers to. */
+  /** The unit of work that each timing sample measures, such as one state. */
   readonly per: string;
-  /** The nanoseconds per unit in each sample. */
+  /** The measured nanoseconds per unit of work, with one entry for each timing sample. */
   readonly samples: readonly number[];
 }
 
@@ -124,11 +124,11 @@ function checkLoops(space: StateSpace, sampleStates: readonly TabulatedState[]):
     (property) => property.kind === 'state' && isInCombinedCheck(space, property),
   ).map((property) => createStateCheck(space, property));
   const states = sampleStates.map((state) => ({ state, ...canonicalEntriesOf(space, state) }));
-  const per = 'state, A5 B3 V2 full';
+  const workUnit = 'state, A5 B3 V2 full';
   return [
     {
       id: 'all invariants',
-      per,
+      per: workUnit,
       run: () =>
         assertCount(
           states.length,
@@ -139,7 +139,7 @@ function checkLoops(space: StateSpace, sampleStates: readonly TabulatedState[]):
     },
     {
       id: 'all invariants, one by one',
-      per,
+      per: workUnit,
       run: () =>
         assertCount(
           states.length,
@@ -157,7 +157,9 @@ function assertCount(expected: number, count: number): number {
   return count;
 }
 
-/** Short loops are repeated for at least this long, so that the clock can measure them. */
+/**
+ * Short loops are repeated for at least this many milliseconds, so that the clock can measure them.
+ */
 const MIN_SAMPLE_MS = 50;
 
 function nanosecondsPerUnit({ run }: MicroBenchmark): number {

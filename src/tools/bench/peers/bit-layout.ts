@@ -4,9 +4,9 @@
  */
 import type { Workload } from './workloads.js';
 
-/** Returns the integers from `first` up to, but excluding, `end`. */
-export const range = (first: number, end: number): number[] =>
-  Array.from({ length: Math.max(0, end - first) }, (_, index) => first + index);
+/** Returns the integers from `start` up to, but excluding, `end`. */
+export const range = (start: number, end: number): number[] =>
+  Array.from({ length: Math.max(0, end - start) }, (_, index) => start + index);
 
 /** Returns the mask with these distinct bit positions set. */
 export const maskOfBits = (positions: readonly number[]): number =>
@@ -44,17 +44,19 @@ export class ColumnLayout {
 
   /**
    * Returns the mask and expected bits for "the acceptor promised `ballot` and reports no vote in
-   * `lowest` or above".
+   * `lowestBallot` or above".
    */
   reportsNoneFrom = (
     acceptor: number,
     ballot: number,
-    lowest: number,
+    lowestBallot: number,
   ): readonly [mask: number, bits: number] => {
     const promise = maskOfBits([this.promise(acceptor, ballot)]);
     return [
       promise +
-        maskOfBits(range(lowest, ballot).map((votedBallot) => this.vote(acceptor, votedBallot))),
+        maskOfBits(
+          range(lowestBallot, ballot).map((votedBallot) => this.vote(acceptor, votedBallot)),
+        ),
       promise,
     ];
   };

@@ -1,6 +1,6 @@
 /**
- * The model hand-written in C, which shows how fast one thread can be. It is a lower bound to
- * compare with, not a competing tool.
+ * The Paxos model hand-written in C, which shows how fast one thread can explore it. Its time is a
+ * lower bound to compare with; it is not a competing tool.
  */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

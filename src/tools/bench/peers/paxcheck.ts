@@ -3,7 +3,7 @@ import type { BenchAnswer, Contender } from './peers.js';
 import type { Workload } from './workloads.js';
 
 export const PAXCHECK_NAME = 'paxcheck';
-/** The contender name of another checkout, given with --beside. */
+/** The name under which the report lists a second paxcheck checkout, given with --beside. */
 export const OTHER_CHECKOUT_NAME = 'earlier';
 
 export interface PaxcheckBuild {
@@ -50,7 +50,8 @@ function readViolationLength(output: string): BenchAnswer | undefined {
 }
 
 /**
- * Returns the contenders for one thread, which is the baseline of all ratios, and for two threads.
+ * Returns two benchmark entries for paxcheck: one with a single thread, which is the baseline of
+ * all time ratios, and one with two threads.
  */
 export function paxcheckContenders(
   { acceptors, ballots, slots, isRegister, values, symmetry }: Workload,

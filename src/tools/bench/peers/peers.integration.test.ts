@@ -59,9 +59,9 @@ describe('generated peer models', () => {
   const cases = installedPeers.flatMap((peer) =>
     [synodWorkload, ...(peer.supportsAllProtocols ? [logWorkload, registerWorkload] : [])].flatMap(
       (bounds) =>
-        encodings.flatMap((text) =>
+        encodings.flatMap((encoding) =>
           peer
-            .contenders(bounds, text)
+            .contenders(bounds, encoding)
             .map((contender) => ({ ...contender, states: bounds.states })),
         ),
     ),

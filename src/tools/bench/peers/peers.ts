@@ -1,9 +1,11 @@
 /**
- * The types of the programs that are measured.
+ * The types of the programs that the benchmark measures. A peer is another model checker that
+ * paxcheck is compared with.
  *
- * Each peer has its own file in this folder: stateright, spin, rumur, tlc, limit (hand-written C)
- * and paxcheck. workloads.ts has the bounds that they explore, and tools.ts and files.ts help to
- * build them. A peer's model is either hand-packed or faithful to Paxos.tla.
+ * Each program has its own file in this folder: stateright, spin, rumur, tlc, limit (hand-written
+ * C) and paxcheck. workloads.ts has the bounds that the programs explore, and tools.ts and files.ts
+ * help to build the programs. A peer's model either packs its state into bits by hand or keeps
+ * every variable of Paxos.tla.
  */
 import type { Workload } from './workloads.js';
 
@@ -31,24 +33,34 @@ export interface Program {
 export interface Contender {
   /** The name of the program, as it appears in results files. */
   readonly who: string;
-  /** How the model is encoded and searched. Together with `who`, it is unique within a task. */
+  /**
+   * How the model is encoded and searched. The pair of program name (`who`) and mode is unique
+   * within a task.
+   */
   readonly mode: string;
   /**
-   * Generates and compiles the program in this empty folder, outside the timing. Throws ToolError.
+   * Generates and compiles the program in the given empty folder. This step is not timed. Throws
+   * ToolError if a build tool fails.
    */
   readonly prepare: (folder: string) => Promise<Program>;
 }
 
-/** How a peer's model is written: packed by hand, or with every variable of Paxos.tla. */
+/**
+ * How the Paxos model for another model checker is written: with its state packed into bits by
+ * hand, or with every variable of Paxos.tla.
+ */
 export type ModelEncoding = 'packed' | 'faithful';
 
-/** Another model checker. */
+/** Another model checker that paxcheck is benchmarked against. */
 export interface Peer {
   readonly name: string;
-  /** Returns what is not installed and how to get it, or undefined if the peer can run. */
+  /**
+   * Returns a message that names the missing tools and how to install them, or undefined if the
+   * model checker can run.
+   */
   readonly findMissingTools: () => string | undefined;
   readonly version: () => string;
-  /** Set if the peer's model also covers replicated logs and registers. */
+  /** True if this model checker's Paxos model also covers replicated logs and registers. */
   readonly supportsAllProtocols?: true;
   readonly contenders: (bounds: Workload, encoding: ModelEncoding) => readonly Contender[];
 }

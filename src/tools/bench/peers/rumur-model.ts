@@ -5,22 +5,23 @@
 import type { Workload } from './workloads.js';
 import { ColumnLayout, maskOfBits, range } from './bit-layout.js';
 
-const rule = (name: string, guard: string, next: string): string =>
-  `rule "${name}" ${guard} ==> begin s := ${next}; end;`;
-const routine = (head: string, locals: readonly string[], lines: readonly string[]): string =>
-  `function ${head}; var ${locals.map((name) => `${name}: Word;`).join(' ')}\nbegin\n${lines.join('\n')}\nend;`;
+const rule = (name: string, guard: string, nextStateExpression: string): string =>
+  `rule "${name}" ${guard} ==> begin s := ${nextStateExpression}; end;`;
+const routine = (signature: string, locals: readonly string[], lines: readonly string[]): string =>
+  `function ${signature}; var ${locals.map((name) => `${name}: Word;`).join(' ')}\nbegin\n${lines.join('\n')}\nend;`;
 
 /**
- * The mask must come first: rumur parses `w & mask` as a logical AND, but `mask & w` as a bitwise
- * one.
+ * Generates a test of the masked bits of a word. The mask must be the left operand, because rumur
+ * parses `w & mask` as a logical AND, but `mask & w` as a bitwise AND.
  */
 const matches = (word: string, [mask, expectedBits]: readonly [number, number]): string =>
   `(${mask} & ${word}) = ${expectedBits}`;
 
 /**
- * The state has the acceptors' columns, one bit per prepare, and two bits for each ballot's value.
- * With symmetry, columns are kept sorted and values are numbered in order of first use, which is as
- * exact as rumur's own reduction and much faster.
+ * Writes the Murphi model. Its state has a bit field (column) per acceptor, one bit per prepare,
+ * and two bits for each ballot's value. With symmetry, the columns are kept sorted and values are
+ * numbered in order of first use. That is as exact as rumur's own symmetry reduction and much
+ * faster.
  */
 class RumurModelWriter {
   readonly #columns: ColumnLayout;
@@ -40,7 +41,8 @@ class RumurModelWriter {
   text(): string {
     const { acceptors, ballots } = this.#columns;
     return [
-      // Use a full machine word, which rumur reads faster than only the bits in use.
+      // Declare the state as a full machine word, which rumur reads faster than a type with only
+      // the bits in use.
       'type Word: 0..9223372036854775806;',
       'var s: Word;',
       ...ballots.map((ballot) => this.#showsSafe(ballot)),
@@ -90,12 +92,16 @@ class RumurModelWriter {
     const position = this.#valuePosition(ballot);
     const prepareMask = maskOfBits([this.#preparePosition(ballot)]);
     const isOpen = matches('s', [maskOfBits([position, position + 1]) + prepareMask, prepareMask]);
-    const next = (value: number): string =>
+    const nextStateExpression = (value: number): string =>
       this.#columns.hasFullSymmetry
         ? `numberValues(s + ${value * 2 ** position})`
         : `s + ${value * 2 ** position}`;
     return this.#columns.values.map((value) =>
-      rule(`accept ${ballot} ${value}`, `${isOpen} & showsSafe${ballot}(s, ${value})`, next(value)),
+      rule(
+        `accept ${ballot} ${value}`,
+        `${isOpen} & showsSafe${ballot}(s, ${value})`,
+        nextStateExpression(value),
+      ),
     );
   }
 
@@ -105,10 +111,10 @@ class RumurModelWriter {
    */
   #showsSafe(ballot: number): string {
     const { acceptors, majority, promise, reports, reportsNoneFrom } = this.#columns;
-    const noneFrom = (lowest: number): string[] =>
+    const noneFrom = (lowestBallot: number): string[] =>
       acceptors.map(
         (acceptor) =>
-          `if ${matches('w', reportsNoneFrom(acceptor, ballot, lowest))} then n := n + 1; end;`,
+          `if ${matches('w', reportsNoneFrom(acceptor, ballot, lowestBallot))} then n := n + 1; end;`,
       );
     const highestIn = (votedBallot: number): string[] => [
       `if ${this.#valueIn(votedBallot)} = v then n := 0; hit := 0;`,
@@ -152,8 +158,8 @@ class RumurModelWriter {
   }
 
   /**
-   * Generates the routine that re-sorts the columns. Only this acceptor's column grew, so one pass
-   * to the right is enough.
+   * Generates the routine that re-sorts the acceptors' bit fields (columns) after a step. Only the
+   * given acceptor's field increased, so one pass to the right is enough.
    */
   #sortColumns(acceptor: number): string {
     const { acceptors, start, width } = this.#columns;

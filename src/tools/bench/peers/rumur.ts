@@ -1,6 +1,7 @@
 /**
- * The rumur peer, which compiles Murphi to C. The faithful model uses rumur's exhaustive symmetry
- * reduction; the packed model has its own canonical form.
+ * Benchmarks the rumur model checker, which compiles Murphi to C. The model with every variable of
+ * Paxos.tla uses rumur's exhaustive symmetry reduction; the hand-packed model computes its own
+ * canonical form.
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,7 +12,10 @@ import { compileC, firstLineOf, missingPrograms, matchNumber, runTool } from './
 
 const BYTES_PER_SLOT = 8;
 const MAX_LOAD_FACTOR = 0.75;
-/** With only a few kilobytes, rumur's verifier crashes with a segmentation fault. */
+/**
+ * The minimum size of the state table. With a table of only a few kilobytes, rumur's verifier
+ * crashes with a segmentation fault.
+ */
 const MIN_CAPACITY_BYTES = 2 ** 20;
 
 async function loadFaithfulModel({ acceptors, ballots, values }: Workload): Promise<string> {

@@ -8,9 +8,9 @@ import { ToolError } from './tools.js';
 const sum = (terms: readonly string[]): string => terms.map((term) => `(${term})`).join(' + ');
 
 /**
- * In the generated model, `said` has one column per acceptor, and `asked` has one bit per prepare
- * and two bits for each ballot's value. With symmetry, columns are kept sorted and values are
- * numbered in order of first use.
+ * Writes the Promela model. Its variable `said` has one bit field (column) per acceptor, and
+ * `asked` has one bit per prepare and two bits for each ballot's value. With symmetry, the columns
+ * are kept sorted and values are numbered in order of first use.
  */
 class SpinModelWriter {
   readonly #columns: ColumnLayout;
@@ -69,12 +69,12 @@ class SpinModelWriter {
 
   #accepts(ballot: number): string[] {
     const position = this.#valuePosition(ballot);
-    const rename = this.#columns.hasFullSymmetry ? '; c_code { numberValues(); }' : '';
+    const renumberCall = this.#columns.hasFullSymmetry ? '; c_code { numberValues(); }' : '';
     return this.#columns.values.map(
       (value) =>
         `(asked & ${maskOfBits([ballot, position, position + 1])}) == ` +
         `${maskOfBits([ballot])} && ${this.#showsSafe(ballot, value)} -> ` +
-        `asked = asked | ${value * 2 ** position}${rename}`,
+        `asked = asked | ${value * 2 ** position}${renumberCall}`,
     );
   }
 
@@ -87,10 +87,12 @@ class SpinModelWriter {
     const quorum = this.#isMajority(
       sum(acceptors.map((acceptor) => `(said & ${maskOfBits([promise(acceptor, ballot)])}) != 0`)),
     );
-    const noneFrom = (lowest: number): string =>
+    const noneFrom = (lowestBallot: number): string =>
       this.#isMajority(
         sum(
-          acceptors.map((acceptor) => this.#matchesBits(reportsNoneFrom(acceptor, ballot, lowest))),
+          acceptors.map((acceptor) =>
+            this.#matchesBits(reportsNoneFrom(acceptor, ballot, lowestBallot)),
+          ),
         ),
       );
     const highestIn = (otherBallot: number): string =>
@@ -127,7 +129,7 @@ class SpinModelWriter {
 
   /**
    * Generates the canonicalization in embedded C, so that no helper variable becomes part of the
-   * state. Only one column grew, so one pass re-sorts them.
+   * state. A step increases only one acceptor's bit field, so one pass re-sorts the fields.
    */
   #canonicalForm(): string {
     const { acceptors, ballots, width } = this.#columns;

@@ -1,7 +1,7 @@
 /**
- * The spin peer, which compiles Promela to C. The model is one process with one d_step per action,
- * and asserts Agreement. It runs depth first, which is spin's default, and breadth first like
- * paxcheck.
+ * Benchmarks the spin model checker, which compiles Promela to C. The model is one process with one
+ * d_step per action, and asserts Agreement. It is run both depth first, which is spin's default,
+ * and breadth first like paxcheck.
  */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,8 +14,8 @@ import { compileC, firstLineOf, missingPrograms, matchNumber, runTool } from './
 type SearchOrder = 'depth first' | 'breadth first';
 
 /**
- * Parses spin's output. Its depth is that of the state graph only in a breadth-first search, and it
- * counts actions instead of states.
+ * Parses spin's output. The depth that spin reports counts actions instead of states, and is the
+ * depth of the state graph only in a breadth-first search.
  */
 function parseSpinOutput(order: SearchOrder, output: string): BenchAnswer | undefined {
   const count = matchNumber(output, /^\s*(\d+) states, stored/m);
@@ -47,8 +47,8 @@ async function prepare(
     '-o',
     'pan',
   ]);
-  // A table with about one slot per state was fastest. Runs are short, because no action happens
-  // twice.
+  // A hash table with about one slot per state was fastest. The search depth stays small, because
+  // no action happens twice in a run.
   const log2Slots = Math.max(16, Math.ceil(Math.log2(bounds.states)));
   return {
     command: join(folder, 'pan'),

@@ -1,6 +1,7 @@
 /**
- * The Stateright peer (Rust), run depth first, which is its fastest mode. It stores only a hash of
- * each state, so its count is exact with high probability.
+ * Benchmarks the Stateright model checker (Rust) with depth-first search, which is its fastest
+ * mode. Stateright stores only a hash of each state, so its state count is exact with high
+ * probability.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +10,9 @@ import type { Contender, Peer, Program } from './peers.js';
 import type { Workload } from './workloads.js';
 import { firstLineOf, missingPrograms, matchNumber, runTool } from './tools.js';
 
-/** The fastest of all peers, which speed goals refer to. */
+/**
+ * The fastest of the other model checkers. The speed goals of paxcheck are fractions of its time.
+ */
 export const FASTEST_PEER = { who: 'stateright', mode: 'depth first' } as const;
 
 const CRATE_DIR = fileURLToPath(new URL('stateright', import.meta.url));
@@ -26,8 +29,8 @@ async function prepare(
     SYNOD_SLOTS: String(slots),
     SYNOD_REGISTER: isRegister ? '1' : '0',
   };
-  // Build next to the folder so that all bounds share the dependencies, which take a minute to
-  // compile.
+  // Put Cargo's target directory outside the task's folder, so that the builds for all bounds share
+  // the dependencies, which take a minute to compile.
   const targetDir = join(folder, '..', 'stateright');
   await runTool(
     folder,

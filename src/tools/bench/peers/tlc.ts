@@ -1,5 +1,5 @@
 /**
- * The peer for TLC, the TLA+ model checker. Its jar is not bundled: it comes from --tlc,
+ * Benchmarks TLC, the TLA+ model checker. Its jar is not bundled: it comes from --tlc,
  * TLA2TOOLS_JAR, or tla2tools.jar in the current folder.
  */
 import { copyFile, writeFile } from 'node:fs/promises';

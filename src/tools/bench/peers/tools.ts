@@ -1,10 +1,13 @@
-/** Finds the external tools that peers need, and runs them outside the timing. */
+/**
+ * Finds and runs the external build tools that the benchmarked model checkers need. These runs are
+ * not timed.
+ */
 import { execFile, spawnSync } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 
-/** Thrown if a tool fails while a peer is being built. */
+/** Thrown if a build tool fails while a benchmarked program is being compiled. */
 export class ToolError extends Error {
   override readonly name = 'ToolError';
 }
@@ -28,11 +31,11 @@ const isInstalled = (program: string): boolean =>
  * `packages` maps each program to its Debian package.
  */
 export function missingPrograms(packages: Readonly<Record<string, string>>): string | undefined {
-  const missing = Object.keys(packages).filter((program) => !isInstalled(program));
-  if (missing.length === 0) return undefined;
+  const missingNames = Object.keys(packages).filter((program) => !isInstalled(program));
+  if (missingNames.length === 0) return undefined;
   return (
-    `no ${missing.join(', ')} here; on Debian: apt-get install ` +
-    `${missing.map((program) => packages[program]).join(' ')}`
+    `no ${missingNames.join(', ')} here; on Debian: apt-get install ` +
+    `${missingNames.map((program) => packages[program]).join(' ')}`
   );
 }
 
@@ -66,7 +69,7 @@ export async function runTool(
   }
 }
 
-/** Compiles C code with the same flags for every peer. */
+/** Compiles C code, using the same compiler flags for every benchmarked program. */
 export const compileC = (folder: string, args: readonly string[]): Promise<void> =>
   runTool(folder, 'gcc', ['-O3', '-march=native', '-w', ...args]);
 

@@ -20,7 +20,7 @@ export interface Workload {
   readonly symmetry: 'none' | 'full';
   /** The expected number of distinct states. */
   readonly states: number;
-  /** The speed goal, as a fraction of the fastest peer's time. */
+  /** The speed goal for paxcheck, as a fraction of the time of the fastest other model checker. */
   readonly goal?: number;
 }
 
@@ -42,19 +42,28 @@ export const STANDARD_WORKLOADS: readonly Workload[] = [
   { ...workload(5, 3, 'full', 1_988_593, 1), isRegister: true },
 ];
 
-/** Workloads for paxcheck only, because no peer finishes them in ordinary amounts of memory. */
+/**
+ * Workloads for paxcheck only, because no other model checker finishes them in ordinary amounts of
+ * memory.
+ */
 export const LARGE_WORKLOADS: readonly Workload[] = [
   workload(3, 5, 'full', 29_730_227),
   workload(5, 4, 'full', 1_001_028_437),
 ];
 
-/** A workload long enough to show the gain from a second thread. Peers would take minutes. */
+/**
+ * A workload long enough to show the gain from a second thread. The other model checkers would take
+ * minutes on it.
+ */
 export const THREADING_WORKLOAD: Workload = {
   ...workload(5, 3, 'none', 196_430_945),
   isRegister: true,
 };
 
-/** Workloads that take seconds, to check that every peer is installed and counts correctly. */
+/**
+ * Workloads that take seconds, to check that every model checker is installed and counts states
+ * correctly.
+ */
 export const QUICK_WORKLOADS: readonly Workload[] = [
   workload(3, 3, 'none', 185_369),
   workload(3, 3, 'full', 17_153),
@@ -84,5 +93,8 @@ export const workloadId = ({
 export const expectedDepth = ({ acceptors, ballots, slots = 1 }: Workload): number =>
   (1 + slots) * ballots * (acceptors + 1) + 1;
 
-/** The length of the shortest agreement violation of mutant A1, the acceptor from the blog post. */
+/**
+ * The number of actions in the shortest agreement violation of mutant A1, an acceptor that does not
+ * raise its promise when it votes.
+ */
 export const A1_ACTIONS = 17;
