@@ -40,7 +40,7 @@ const EVENTS_BY_NODE: Readonly<Record<string, readonly object[]>> = {
   l1: [{ kind: 'decided', slot: 4, value: 'y' }],
 };
 
-const parts = Object.entries(EVENTS_BY_NODE).map(([at, events]): Trace => ({
+const perNodeTraces = Object.entries(EVENTS_BY_NODE).map(([at, events]): Trace => ({
   file: `${at}.ndjson`,
   header: {
     ...logHeader('', ['prepare', 'promise', 'accept', 'accepted', 'decided']),
@@ -54,7 +54,7 @@ const parts = Object.entries(EVENTS_BY_NODE).map(([at, events]): Trace => ({
   })),
 })) as [Trace, ...Trace[]];
 
-const mergedTrace = async (): Promise<Trace> => (await mergeIntoTotalOrder(parts)).trace;
+const mergedTrace = async (): Promise<Trace> => (await mergeIntoTotalOrder(perNodeTraces)).trace;
 const nameOf = ({ at, i }: TraceEvent): string => `${at}:${i}`;
 
 it('finds the causes of events slot by slot after per-node traces are merged', async () => {

@@ -69,8 +69,8 @@ const EVENTS: readonly object[] = [
 ];
 
 /**
- * Builds TLC states that each add one message. Sets and fields are reversed, because TLC's order is
- * arbitrary.
+ * Builds TLC states that each add one message. The order of set members and record fields is
+ * reversed, because the importer must not rely on the order in which TLC writes them.
  */
 const tlcStates = (messages: readonly object[]): [number, Json][] =>
   [...messages, {}].map((_, index) => [
@@ -276,8 +276,8 @@ describe('importing runs of Paxos.tla', () => {
   });
 
   it('takes acceptors and quorums from options or first-state constants, and otherwise gives a hint', async () => {
-    const minimalRun = (extra: object = {}): object => ({
-      states: [{ msgs: { '#set': [] }, ...extra }],
+    const minimalRun = (extraVariables: object = {}): object => ({
+      states: [{ msgs: { '#set': [] }, ...extraVariables }],
     });
     expect(await importErrorOf(fromItf, minimalRun())).toMatchObject({
       code: 'MISSING_FIELD',
@@ -413,8 +413,8 @@ describe('invalid runs', () => {
       { '#meta': { 'paxos-trace': 7 }, states: [{}] },
       { code: 'BAD_VALUE' },
     ],
-  ])('rejects %s', async (_, importer, document, expected) => {
-    expect(await importErrorOf(importer, document)).toMatchObject(expected);
+  ])('rejects %s', async (_, importer, document, expectedError) => {
+    expect(await importErrorOf(importer, document)).toMatchObject(expectedError);
   });
 
   it('arbitrary input either throws a TraceError or can be exported in every format', async () => {

@@ -8,7 +8,7 @@ import { fromItf } from './from-itf.js';
 import { projectSlotForExport, projectSlot } from './one-slot.js';
 import { formatItf } from './to-itf.js';
 
-it('a projected slot has the quorums of the configuration in force there', () => {
+it('a trace projected onto one slot has the quorums of the configuration in force in that slot', () => {
   const ids = ['a1', 'a2', 'a3', 'a4', 'a5'];
   const header = {
     format: 'paxos-trace',
@@ -109,7 +109,7 @@ describe('every slot of every Multi-Paxos trace in the corpus', () => {
     ),
   ];
 
-  it('round-trips through NDJSON and ITF, unless it was trimmed', () => {
+  it('round-trips through NDJSON and ITF, unless an acceptor trimmed the slot', () => {
     const outcomes = { read: 0, trimmed: 0, applied: 0 };
     for (const multiTrace of multiTraces) {
       for (const slot of slotsIn(multiTrace)) {

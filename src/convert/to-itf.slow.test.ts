@@ -19,15 +19,16 @@ async function* stream(text: string): AsyncGenerator<Uint8Array> {
 
 const corpusOf = (folder: string): Trace[] => {
   const url = new URL(`../../traces/${folder}/`, import.meta.url);
-  // The converter needs values. The command infers omitted ones first, and whole-log traces have
-  // none.
+  // Skip traces without logged values, because the ITF exporter needs values. `paxcheck convert`
+  // infers omitted values before exporting, and whole-log traces have no values at all.
   return readdirSync(url)
     .filter((file) => !/no-values|^whole-log-/.test(file))
     .map((file) => traceIn(readFileSync(new URL(file, url), 'utf8')));
 };
 
 /**
- * Validates an ITF expression against ADR-015. Returns the path to the first invalid part, or null.
+ * Validates an ITF expression against the format's specification (Apalache ADR-015). Returns the
+ * path to the first invalid part, or null if the expression is valid.
  */
 function findInvalidPath(expression: Json, path: string): string | null {
   if (typeof expression === 'string' || typeof expression === 'boolean') return null;
@@ -70,7 +71,8 @@ function findInvalidPath(expression: Json, path: string): string | null {
 }
 
 /**
- * Validates an ITF document against ADR-015. Returns a description of the first problem, or null.
+ * Validates an ITF document against the format's specification (Apalache ADR-015). Returns a
+ * description of the first problem, or null if the document is valid.
  */
 function itfProblem(document: Json): string | null {
   const { vars, states, ...otherFields } = document;
@@ -145,33 +147,35 @@ describe('ITF export', () => {
       'chosen',
       'decided',
     ]);
-    const one = { '#bigint': '1' };
-    const zero = { '#bigint': '0' };
+    const itfOne = { '#bigint': '1' };
+    const itfZero = { '#bigint': '0' };
     const perAcceptor = (...values: unknown[]): object => ({
       '#map': ['a1', 'a2', 'a3'].map((id, index) => [id, values[index]]),
     });
-    // The eighth event is the second vote.
+    // The value becomes chosen with the eighth event, which is the second acceptor's vote.
     expect(states.map(({ chosen }: Json) => chosen['#set'].length)).toEqual([
       0, 0, 0, 0, 0, 0, 0, 0, 1, 1, 1, 1,
     ]);
     expect(states[8]).toMatchObject({
-      action: { kind: 'accepted', at: 'a2', ballot: one, value: 'x' },
-      prepares: { '#set': [one] },
-      accepts: { '#set': [{ ballot: one, value: 'x' }] },
+      action: { kind: 'accepted', at: 'a2', ballot: itfOne, value: 'x' },
+      prepares: { '#set': [itfOne] },
+      accepts: { '#set': [{ ballot: itfOne, value: 'x' }] },
       votes: perAcceptor(
-        { '#set': [{ ballot: one, value: 'x' }] },
-        { '#set': [{ ballot: one, value: 'x' }] },
+        { '#set': [{ ballot: itfOne, value: 'x' }] },
+        { '#set': [{ ballot: itfOne, value: 'x' }] },
         { '#set': [] },
       ),
-      maxBal: perAcceptor(one, one, one),
-      maxVBal: perAcceptor(one, one, zero),
+      maxBal: perAcceptor(itfOne, itfOne, itfOne),
+      maxVBal: perAcceptor(itfOne, itfOne, itfZero),
       maxVal: perAcceptor('x', 'x', 'none'),
       chosen: { '#set': ['x'] },
       decided: { '#map': [] },
     });
     expect(states[5].promises).toEqual(
       perAcceptor(
-        ...[1, 2, 3].map(() => ({ '#set': [{ ballot: one, maxVBal: zero, maxVal: 'none' }] })),
+        ...[1, 2, 3].map(() => ({
+          '#set': [{ ballot: itfOne, maxVBal: itfZero, maxVal: 'none' }],
+        })),
       ),
     );
     expect(states.at(-1).decided).toEqual({
@@ -183,7 +187,7 @@ describe('ITF export', () => {
     expect(states[0]).toMatchObject({
       action: { kind: 'init' },
       prepares: { '#set': [] },
-      maxBal: perAcceptor(zero, zero, zero),
+      maxBal: perAcceptor(itfZero, itfZero, itfZero),
     });
   });
 
@@ -238,9 +242,9 @@ it('rejects a trace whose ITF output exceeds the size limit', () => {
 describe('importing exported ITF', () => {
   it('recovers all events when a tool has removed the first state', () => {
     const trace = traceIn(EXAMPLE);
-    const { states, ...rest } = exportToItf(trace);
+    const { states, ...otherFields } = exportToItf(trace);
     expect(
-      fromItf({ ...rest, states: states.slice(1) }, 'run.itf.json').events.map(
+      fromItf({ ...otherFields, states: states.slice(1) }, 'run.itf.json').events.map(
         ({ event }) => event,
       ),
     ).toEqual(trace.events.map(({ event }) => event));

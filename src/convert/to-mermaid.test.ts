@@ -19,7 +19,10 @@ interface ParsedDiagram {
   readonly lines: readonly (readonly [string, string, string] | readonly [string, string])[];
 }
 
-/** Decodes the entities in a text, and asserts that it has no other special characters. */
+/**
+ * Decodes the numeric entities in a Mermaid label, and asserts that the label contains no unescaped
+ * special characters.
+ */
 function decodeEntities(text: string): string {
   expect(text.replace(/#[0-9]+;/g, '')).not.toMatch(/[#;:<>&%{}\n\r\u2028\u2029\\`@]/);
   expect(text.trim()).not.toBe('');
@@ -101,8 +104,8 @@ describe('Mermaid export', () => {
       for (const file of readdirSync(url)) {
         const trace = traceIn(readFileSync(new URL(file, url), 'utf8'));
         const { lines } = parseDiagram(diagram(trace));
-        const arrows = lines.filter((line) => line.length === 3).length;
-        expect(lines.length - arrows / 2).toBe(trace.events.length);
+        const arrowCount = lines.filter((line) => line.length === 3).length;
+        expect(lines.length - arrowCount / 2).toBe(trace.events.length);
       }
     }
   });

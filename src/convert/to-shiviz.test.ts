@@ -33,8 +33,8 @@ interface ShivizEntry {
 }
 
 /**
- * Exports a trace and parses it as ShiViz does: line 1 is the parser, line 2 the delimiter, and the
- * rest is matched repeatedly.
+ * Exports a trace and parses the output as ShiViz does: line 1 is the regular expression for log
+ * entries, line 2 is the delimiter between runs, and the remaining text holds the entries.
  */
 function exportAndParse(trace: Trace): ShivizEntry[] {
   const [parser, delimiter, ...lines] = [...formatShiviz(trace)].join('').split('\n') as [
@@ -50,20 +50,20 @@ function exportAndParse(trace: Trace): ShivizEntry[] {
 }
 
 /**
- * A reference implementation that finds the messages causing an event by scanning all earlier
- * events.
+ * A reference implementation that scans all earlier events to find the messages that caused an
+ * event.
  */
-function messagesTo(events: readonly Json[], at: number): number[] {
-  const { kind, ballot, value, of } = events[at];
-  const earlierEvents = [...events.slice(0, at).entries()];
+function messagesTo(events: readonly Json[], targetIndex: number): number[] {
+  const { kind, ballot, value, of } = events[targetIndex];
+  const earlierEvents = [...events.slice(0, targetIndex).entries()];
   const firstMatch = (matches: (event: Json) => boolean): number[] =>
     earlierEvents
       .filter(([, event]) => matches(event))
       .slice(0, 1)
       .map(([eventIndex]) => eventIndex);
   /**
-   * Returns the first matching events of two distinct acceptors, which form a quorum, or fewer if
-   * there are not two.
+   * Returns the earliest matching events from two distinct acceptors, which form a quorum. Returns
+   * fewer events if fewer than two acceptors match.
    */
   const firstQuorum = (
     matches: (event: Json) => boolean,
@@ -72,8 +72,8 @@ function messagesTo(events: readonly Json[], at: number): number[] {
       ([eventIndex, event]) =>
         matches(event) &&
         !earlierEvents.some(
-          ([otherIndex, { at: node, ...rest }]) =>
-            otherIndex < eventIndex && node === event.at && matches({ at: node, ...rest }),
+          ([otherIndex, { at: node, ...otherFields }]) =>
+            otherIndex < eventIndex && node === event.at && matches({ at: node, ...otherFields }),
         ),
     );
     return {
@@ -91,32 +91,35 @@ function messagesTo(events: readonly Json[], at: number): number[] {
   if (kind === 'accept')
     return firstQuorum((event) => event.kind === 'promise' && event.ballot === ballot).eventIndices;
   if (kind !== 'decided') return [];
-  const inBallot = (b: number) =>
+  const votesInBallot = (b: number) =>
     firstQuorum(
       (event) => event.kind === 'accepted' && event.ballot === b && event.value === value,
     );
-  if (ballot !== undefined) return inBallot(ballot).eventIndices;
-  const ballots = [
+  if (ballot !== undefined) return votesInBallot(ballot).eventIndices;
+  const votesPerBallot = [
     ...new Set(
       earlierEvents
         .filter(([, event]) => event.kind === 'accepted' && event.value === value)
         .map(([, event]) => event.ballot as number),
     ),
-  ].map(inBallot);
-  return (ballots.find(({ isQuorum }) => isQuorum) ?? ballots[0])?.eventIndices ?? [];
+  ].map(votesInBallot);
+  return (votesPerBallot.find(({ isQuorum }) => isQuorum) ?? votesPerBallot[0])?.eventIndices ?? [];
 }
 
-/** Returns each event's causal past by definition: the closure of program order and messages. */
+/**
+ * Returns each event's causal past, computed directly as the transitive closure of program order
+ * and message delivery.
+ */
 function causalPasts(events: readonly Json[]): Set<number>[] {
   const result: Set<number>[] = [];
-  for (const [at, { at: node }] of events.entries()) {
-    const countsByHost = [...events.entries()]
-      .filter(([eventIndex, event]) => eventIndex < at && event.at === node)
+  for (const [targetIndex, { at: node }] of events.entries()) {
+    const earlierEventsOfNode = [...events.entries()]
+      .filter(([eventIndex, event]) => eventIndex < targetIndex && event.at === node)
       .map(([eventIndex]) => eventIndex);
     result.push(
       new Set([
-        at,
-        ...[...countsByHost, ...messagesTo(events, at)].flatMap((eventIndex) => [
+        targetIndex,
+        ...[...earlierEventsOfNode, ...messagesTo(events, targetIndex)].flatMap((eventIndex) => [
           ...result[eventIndex]!,
         ]),
       ]),
@@ -151,9 +154,9 @@ describe('ShiViz export', () => {
     fc.assert(
       fc.property(fc.array(event, { minLength: 1, maxLength: 14 }), (events) => {
         const lines = exportAndParse(traceOf(events));
-        for (const [at, past] of causalPasts(events).entries()) {
+        for (const [at, causalPast] of causalPasts(events).entries()) {
           const counts: Record<string, number> = {};
-          for (const eventIndex of past)
+          for (const eventIndex of causalPast)
             counts[events[eventIndex]!.at] = (counts[events[eventIndex]!.at] ?? 0) + 1;
           expect(lines[at]).toMatchObject({ host: events[at]!.at, clock: counts });
           expect(Object.keys(lines[at]!.clock).sort()).toEqual(Object.keys(counts).sort());

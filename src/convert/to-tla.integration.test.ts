@@ -77,7 +77,8 @@ describe('TLA+ records', () => {
   it('have the same non-null fields and types throughout the corpus, so that TLC can compare them', () => {
     for (const folder of ['accepted', 'rejected']) {
       for (const file of readdirSync(new URL(`../../traces/${folder}/`, import.meta.url))) {
-        // The command infers omitted values before it converts a trace.
+        // Skip traces without logged values: `paxcheck convert` infers the omitted values before it
+        // calls this exporter.
         if (file.includes('no-values')) continue;
         const trace = corpusTrace(`${folder}/${file.replace('.ndjson', '')}`);
         const records = recordsOf(trace);
@@ -105,22 +106,23 @@ describe('TLA+ records', () => {
 });
 
 /**
- * Strips comments from a module and empties its strings. Fails if a comment or string is unclosed.
+ * Removes the comments from a TLA+ module and empties its string literals. Fails if a comment or
+ * string is unclosed.
  */
 function stripCommentsAndStrings(module: string): string {
-  const stripped = module.replace(/\(\*[^]*?\*\)|\\\*[^\n]*|"[^"\\\n]*"/g, (part) =>
+  const strippedModule = module.replace(/\(\*[^]*?\*\)|\\\*[^\n]*|"[^"\\\n]*"/g, (part) =>
     part.startsWith('"') ? '""' : ' ',
   );
-  expect(stripped.replaceAll('""', '')).not.toMatch(/"|\(\*|\*\)/);
-  return stripped;
+  expect(strippedModule.replaceAll('""', '')).not.toMatch(/"|\(\*|\*\)/);
+  return strippedModule;
 }
 
 function isBalanced(text: string): boolean {
   const openBrackets: string[] = [];
   for (const [bracket] of text.matchAll(/<<|>>|[()[\]{}]/g)) {
-    const opening = { ')': '(', ']': '[', '}': '{', '>>': '<<' }[bracket];
-    if (opening === undefined) openBrackets.push(bracket);
-    else if (openBrackets.pop() !== opening) return false;
+    const openingBracket = { ')': '(', ']': '[', '}': '{', '>>': '<<' }[bracket];
+    if (openingBracket === undefined) openBrackets.push(bracket);
+    else if (openBrackets.pop() !== openingBracket) return false;
   }
   return openBrackets.length === 0;
 }
@@ -141,11 +143,11 @@ describe('the generated trace specification', () => {
     expect(module).toContain('Acceptor == {"node2", "node3", "node4", "node5", "node6", "node1"}');
     expect(module).toContain('Quorum2 == {\n  {"node2", "node1"}, \n  {"node3"}}');
     expect(recordsOf(trace)).toMatchObject([{ at: 'node4' }]);
-    // Not every TLA+ parser accepts non-ASCII characters.
+    // The module must be pure ASCII, because not every TLA+ parser accepts other characters.
     expect(module).toMatch(/^[\n -~]*$/);
   });
 
-  it('lists the complete kinds, excluding those of a node that lost lines', async () => {
+  it('lists the completely logged event kinds, excluding the kinds logged by a node that lost lines', async () => {
     const loggedKinds = async (events: readonly object[]): Promise<string> =>
       /Logged == (.*)/.exec(formatTraceSpec(traceOf(events), 'T', 'f'))![1]!;
     expect(await loggedKinds([])).toBe('{"prepare", "promise", "accept", "accepted"}');

@@ -70,15 +70,15 @@ const readPage = (page: Page): Promise<PageSnapshot> =>
   });
 
 /**
- * Asserts that the page shows the model's state at the cursor. A long run renders only its visible
- * rows, so only those are compared.
+ * Asserts that the page shows the model's state after `cursor` steps. For a long run the page
+ * renders only the visible steps, so only those steps are compared.
  */
 const expectPageShows = async (page: Page, run: Run, cursor: number): Promise<void> => {
   const snapshot = await readPage(page);
-  const expected = expectedSnapshot(run, cursor);
+  const modelSnapshot = expectedSnapshot(run, cursor);
   expect(snapshot).toEqual({
-    ...expected,
-    steps: expected.steps.filter((step) => snapshot.steps.includes(step)),
+    ...modelSnapshot,
+    steps: modelSnapshot.steps.filter((step) => snapshot.steps.includes(step)),
   });
   expect(snapshot.steps.length).toBeGreaterThan(Math.min(9, run.actions.length));
 };
@@ -87,7 +87,7 @@ const expectPageShows = async (page: Page, run: Run, cursor: number): Promise<vo
 const waitForStep = (page: Page, cursor: number, length: number): Promise<void> =>
   page.locator('.count', { hasText: new RegExp(`^${cursor}/${length}$`) }).waitFor();
 
-/** Computes from the model what the page should show at the cursor. */
+/** Computes from the Paxos model what the page should show after `cursor` steps. */
 function expectedSnapshot(run: Run, cursor: number): PageSnapshot {
   const execution = executeRun(run);
   const cluster = clusterAt(execution, cursor);
@@ -221,10 +221,11 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
 
   it('advances to the next lesson with one key, and leaves the lesson when the user picks another step', async () => {
     await loadFresh('');
-    for (let presses = 0; presses < 8; presses++) await page.keyboard.press('ArrowRight');
+    for (let pressCount = 0; pressCount < 8; pressCount++) await page.keyboard.press('ArrowRight');
     await page.getByRole('heading', { name: LESSONS[1]!.title }).waitFor();
     await page.getByRole('button', { name: 'Your turn' }).click();
-    // Choice 1 would be the lesson's own next step.
+    // Press key 2, because key 1 would take the lesson's own next step instead of leaving the
+    // lesson.
     await page.keyboard.press('2');
     await page.getByText('This run is your own now').waitFor();
     await page.getByRole('button', { name: 'Back to the lesson' }).first().click();
@@ -254,12 +255,12 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
   });
 
   it('matches the model at every step of random walks', async () => {
-    let comparedSteps = 0;
+    let comparedStepCount = 0;
     for (let seed = 1; seed <= 8; seed++) {
       const { config, actions } = randomRun(seededNumbers(seed, 3));
       await loadFresh(writeLink({ config, actions }, 0));
       let run: Run = { config, actions };
-      for (const pick of seededNumbers(100 + seed, 14)) {
+      for (const randomNumber of seededNumbers(100 + seed, 14)) {
         const execution = executeRun(run);
         const enabledChoices = stateChangingChoices(
           listChoices(
@@ -270,9 +271,10 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
           ),
         );
         if (enabledChoices.length === 0) break;
-        const index = Math.floor(pick * enabledChoices.length);
+        const index = Math.floor(randomNumber * enabledChoices.length);
         run = { config, actions: [...run.actions, enabledChoices[index]!.action] };
-        // The digest in the URL covers the whole state, of which the page shows only a part.
+        // Compare the checksum in the URL too, because it covers the whole cluster state and the
+        // page shows only part of that state.
         const state = `state=${stateChecksum(clusterAt(executeRun(run), run.actions.length))}`;
         await page.evaluate(
           async ([position, expected]) => {
@@ -287,10 +289,10 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
         );
         expect(urlFragment(page)).toContain(state);
         await expectPageShows(page, run, run.actions.length);
-        comparedSteps++;
+        comparedStepCount++;
       }
     }
-    expect(comparedSteps).toBeGreaterThan(80);
+    expect(comparedStepCount).toBeGreaterThan(80);
   });
 
   it('restores the same run, step and state from every link (random runs)', async () => {
@@ -298,7 +300,8 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
       const run = randomRun(seededNumbers(1000 + seed, 20));
       const cursor = seed % (run.actions.length + 1);
       const link = writeLink(run, cursor);
-      // Some links are loaded from scratch, and the others are followed from an open page.
+      // Load every fourth link into a fresh page, and follow the other links from the page that is
+      // already open.
       if (seed % 4 === 1) await loadFresh(link);
       else await page.goto(pageUrl(link));
       await waitForStep(page, cursor, run.actions.length);
@@ -374,19 +377,20 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
     ]);
     const svg = await text(await file.createReadStream());
     const figure = await page.evaluate((figureText) => {
-      const parsed = new DOMParser().parseFromString(figureText, 'image/svg+xml');
-      const elements = [...parsed.querySelectorAll('*')];
+      const svgDocument = new DOMParser().parseFromString(figureText, 'image/svg+xml');
+      const elements = [...svgDocument.querySelectorAll('*')];
       return {
-        root: parsed.documentElement.tagName,
-        shapes: parsed.querySelectorAll('circle, rect').length,
-        outside: parsed.querySelectorAll('script, image, use, a, style, [href], [class], [style]')
-          .length,
+        root: svgDocument.documentElement.tagName,
+        shapes: svgDocument.querySelectorAll('circle, rect').length,
+        outside: svgDocument.querySelectorAll(
+          'script, image, use, a, style, [href], [class], [style]',
+        ).length,
         variables: elements.filter((element) =>
           [...element.attributes].some(({ value }) => value.includes('var(')),
         ).length,
       };
     }, svg);
-    // The 18 shapes are one glyph per step and the background.
+    // The figure has 18 shapes: one symbol for each of the 17 steps, and the background rectangle.
     expect(figure).toEqual({ root: 'svg', shapes: 18, outside: 0, variables: 0 });
     expect(svg).toContain('✗ ');
     expect(svg).toContain('Two values are chosen: y in ballot 2, x in ballot 3.');
@@ -404,17 +408,17 @@ describe.skipIf(PAGE_PATH === undefined)('runs in Chromium (npm run test:page)',
       page.waitForEvent('download'),
       page.getByRole('button', { name: 'The page, one file' }).click(),
     ]);
-    const copy = join(mkdtempSync(join(tmpdir(), 'paxcheck-copy-')), 'page.html');
-    await file.saveAs(copy);
+    const copyPath = join(mkdtempSync(join(tmpdir(), 'paxcheck-copy-')), 'page.html');
+    await file.saveAs(copyPath);
     const copiedPage = await openPage(browser);
-    await copiedPage.page.goto(`${pathToFileURL(copy).href}#lesson=4&at=12&present`);
+    await copiedPage.page.goto(`${pathToFileURL(copyPath).href}#lesson=4&at=12&present`);
     await copiedPage.page.getByText('What would you do as p1?').waitFor();
     expect([await copiedPage.page.locator('header').isVisible(), copiedPage.errors]).toEqual([
       false,
       [],
     ]);
     await copiedPage.page.context().close();
-    rmSync(dirname(copy), { recursive: true });
+    rmSync(dirname(copyPath), { recursive: true });
   });
 
   it('presentation mode follows remote control keys and stops autoplay at the question', async () => {

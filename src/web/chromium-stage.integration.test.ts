@@ -34,15 +34,16 @@ const LESSON_RUNS = LESSONS.flatMap(({ runs }, lesson) =>
 
 interface LayoutReport {
   /**
-   * Describes each element that was clipped, missing, out of view or displaced, and at which step.
+   * One message for each page element that was clipped, missing, out of view or displaced, with the
+   * lesson step at which that happened.
    */
   readonly problems: readonly string[];
   readonly checkedStates: number;
 }
 
 /**
- * Steps through every lesson run to its answer, trying each answer on the way, and then steps back.
- * At each step it checks that the main elements are fully visible and have not moved.
+ * Steps through every lesson run to its end, tries each answer option on the way, and then steps
+ * back. At each step it checks that the page's main elements are fully visible and have not moved.
  */
 const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> =>
   page.evaluate(
@@ -63,16 +64,16 @@ const checkAllLessonLayouts = (page: Page, flag: string): Promise<LayoutReport> 
           problems.push(`${runLabel} at ${counterText}: ${problem}`);
         const checkInside = (
           name: string,
-          inner: DOMRect | undefined,
-          outer: { top: number; bottom: number; left: number; right: number },
+          innerBox: DOMRect | undefined,
+          outerBox: { top: number; bottom: number; left: number; right: number },
           tolerancePx = 1.5,
         ): void => {
-          if (inner === undefined || inner.height === 0) reportProblem(`${name} is missing`);
+          if (innerBox === undefined || innerBox.height === 0) reportProblem(`${name} is missing`);
           else if (
-            inner.top < outer.top - tolerancePx ||
-            inner.bottom > outer.bottom + tolerancePx ||
-            inner.left < outer.left - tolerancePx ||
-            inner.right > outer.right + tolerancePx
+            innerBox.top < outerBox.top - tolerancePx ||
+            innerBox.bottom > outerBox.bottom + tolerancePx ||
+            innerBox.left < outerBox.left - tolerancePx ||
+            innerBox.right > outerBox.right + tolerancePx
           )
             reportProblem(`${name} is outside`);
         };

@@ -34,11 +34,11 @@ const headerLine = (headerFields: object = {}): string =>
   });
 
 /**
- * Returns a trace of `lines` events made of prepares and promises. Line `violationLine` holds a
- * vote that violates a promise.
+ * Returns a trace of `lineCount` events that consists of prepares and promises, except that line
+ * `violationLine` holds a vote that violates a promise.
  */
-function largeTrace(lines: number, violationLine: number): string {
-  const events = Array.from({ length: lines }, (_, index) => {
+function largeTrace(lineCount: number, violationLine: number): string {
+  const events = Array.from({ length: lineCount }, (_, index) => {
     const ballot = Math.floor(index / 4) + 1;
     if (index + 2 === violationLine) return { at: 'a1', kind: 'accepted', ballot: 1, value: 'x' };
     return index % 4 === 0
@@ -124,12 +124,12 @@ describe.skipIf(PAGE_PATH === undefined)('traces in Chromium (npm run test:page)
     await page.locator('.log').waitFor();
     for (const width of [1280, 390]) {
       await page.setViewportSize({ width, height: 900 });
-      const overflowing = await page.evaluate(() =>
+      const overflowingElements = await page.evaluate(() =>
         [document.documentElement, ...document.querySelectorAll('.ballots td, .lane-name')]
           .filter((box) => box.scrollWidth > box.clientWidth + 1)
           .map((box) => `${box.tagName} ${box.className}`),
       );
-      expect([width, overflowing]).toEqual([width, []]);
+      expect([width, overflowingElements]).toEqual([width, []]);
     }
     await page.setViewportSize({ width: 1280, height: 900 });
     await page.getByRole('button', { name: 'Close the log' }).click();

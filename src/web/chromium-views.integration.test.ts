@@ -88,7 +88,8 @@ const VIEWS: readonly ViewCase[] = [
     hash: MUTANT_RUN_HASH,
     show: async (page) => {
       const helpHeading = page.getByRole('heading', { name: 'Keys and signs' });
-      // A key press is lost if the page is not listening yet, so repeat it.
+      // A key press is lost if the page has not registered its listener yet, so press the key until
+      // the help panel appears.
       while (!(await helpHeading.isVisible())) {
         await page.keyboard.press('?');
         await page.waitForTimeout(200);
@@ -153,8 +154,8 @@ const VIEWS: readonly ViewCase[] = [
 ];
 
 /**
- * Lists layout problems: horizontal overflow, steps that are not level with their diagram glyphs,
- * and overlapping labels.
+ * Lists the page's layout problems: horizontal overflow, step descriptions that are not aligned
+ * with their diagram symbols, and overlapping labels.
  */
 const findLayoutProblems = (page: Page): Promise<string[]> =>
   page.evaluate(() => {

@@ -32,7 +32,7 @@ import { buildBallotTable } from './playback/ballot-table.js';
 import { nextViolationStep, propertyVerdicts } from './run/verdicts.js';
 import { scrollOffsetForRow, visibleRowRange } from './diagram/visible-rows.js';
 
-const randomPicks = fc.noBias(
+const randomNumberLists = fc.noBias(
   fc.array(
     fc.integer({ min: 0, max: 9999 }).map((number) => number / 10_000),
     { minLength: 3, maxLength: 30, size: 'max' },
@@ -44,8 +44,8 @@ const parseRun = (text: string, mutants: readonly string[] = []): Run => ({
 });
 
 /**
- * The agreement counterexample of mutant A1, the acceptor from a blog post whose votes do not raise
- * its promise.
+ * A run that violates agreement with mutant A1, an acceptor taken from a blog post that does not
+ * raise its promise when it votes.
  */
 const BLOG_POST_RUN = parseRun(
   'prepare1 prepare1~a1 prepare1~a2 accept1x prepare2 prepare2~a1 ' +
@@ -62,7 +62,7 @@ describe('next-step choices', () => {
   it('offers exactly the actions that the model enables, with its reasons for the others (random runs)', () => {
     const kindCounts = { new: 0, refused: 0, again: 0, blocked: 0 };
     fc.assert(
-      fc.property(randomPicks, (numbers) => {
+      fc.property(randomNumberLists, (numbers) => {
         const run = randomRun(numbers);
         const { protocol } = executeRun(run);
         const cluster = statesOf(run).at(-1)!;
@@ -129,7 +129,7 @@ describe('ballot table', () => {
   it('marks each cell as voted, never or open in agreement with the model (random runs)', () => {
     const kinds = new Set<string>();
     fc.assert(
-      fc.property(randomPicks, (numbers) => {
+      fc.property(randomNumberLists, (numbers) => {
         const run = randomRun(numbers);
         const cluster = statesOf(run).at(-1)!;
         for (const { ballot, cells } of tableAt(run).rows) {
@@ -147,7 +147,7 @@ describe('ballot table', () => {
     expect([...kinds].sort()).toEqual(['never', 'open', 'voted']);
   });
 
-  it('shows a vote in a cell marked never, and two chosen values [A1]', () => {
+  it('shows a vote in a ballot that the acceptor had already left, and two chosen values [A1]', () => {
     const { rows, chosen } = tableAt(BLOG_POST_RUN);
     expect(
       rows.map(({ cells }) =>
@@ -165,7 +165,8 @@ describe('ballot table', () => {
       tableAt(BLOG_POST_RUN, steps).rows.map(({ outlooks }) =>
         outlooks.flatMap(({ kind, value }) => (kind === 'out' ? [] : [value])),
       );
-    // Once y is chosen, no other value can be, until a2 reports only x to the leader of ballot 3.
+    // After y is chosen, no other value can be chosen, until the faulty acceptor a2 reports only x
+    // to the leader of ballot 3.
     expect(choosableValuesAt(10)).toEqual([[], [1], [1]]);
     expect(choosableValuesAt(13)).toEqual([[], [1], [0, 1]]);
   });
@@ -212,7 +213,7 @@ describe('registers', () => {
   const run = currentRun(lostUpdateState);
 
   it('have one value per ballot, and the table names the lost update [C3]', () => {
-    const { rows, chosen, lostUpdateBallot: update } = tableAt(run);
+    const { rows, chosen, lostUpdateBallot: lostBallot } = tableAt(run);
     expect(
       rows.map(({ cells }) =>
         cells
@@ -223,7 +224,7 @@ describe('registers', () => {
           .join(' '),
       ),
     ).toEqual(['never f(v0)! f(v0)', 'f(v0) f(v0) open']);
-    expect([chosen, update, tableAt(run, 12).lostUpdateBallot]).toEqual([[1, 2], 1, undefined]);
+    expect([chosen, lostBallot, tableAt(run, 12).lostUpdateBallot]).toEqual([[1, 2], 1, undefined]);
     expect(runOutcomeAt(playbackOfRun(run), 13)).toEqual({
       isUnsafe: true,
       text: 'The update of ballot 1 is lost: the value of ballot 2 was made without it.',
@@ -238,14 +239,17 @@ describe('registers', () => {
     const readRun = currentRun(stateFromHash('#lesson=13')!);
     const lostUpdatesAt = (cursor: number) =>
       tableAt(readRun, cursor).rows.map(({ outlooks }) =>
-        outlooks.map(({ kind, losesUpdateOf: update }) => (kind === 'second' ? update : kind)),
+        outlooks.map(({ kind, losesUpdateOf: lostBallot }) =>
+          kind === 'second' ? lostBallot : kind,
+        ),
       );
     expect(lostUpdatesAt(7)).toEqual([
       ['possible'],
       ['possible', 'possible'],
       ['possible', 'possible', 'possible'],
     ]);
-    // p2 has returned v1 to its client, but a majority without a1 has never seen v1.
+    // Leader p2 has returned v1 to its client, although only a1 voted for v1, so a quorum without
+    // a1 can still lose that update.
     expect(lostUpdatesAt(8)).toEqual([['possible'], [1, 'possible'], [1, 'possible', 1]]);
     expect(lostUpdatesAt(12)).toEqual([['out'], ['out', 'out'], [1, 'out', 'out']]);
   });
@@ -307,7 +311,7 @@ describe('registers', () => {
 describe('invariants', () => {
   it('finds the same first violation of each property as a direct scan of the run (random runs)', () => {
     fc.assert(
-      fc.property(randomPicks, (numbers) => {
+      fc.property(randomNumberLists, (numbers) => {
         const execution = executeRun(randomRun(numbers));
         const { protocol, steps } = execution;
         for (const { property, firstStep } of propertyVerdicts(execution)) {
@@ -343,7 +347,7 @@ describe('invariants', () => {
 });
 
 describe('playback', () => {
-  it('has a row for each step, with arrows from the message it answers or the quorum it counts', () => {
+  it('has a row for each step, with arrows from the request it answers or the promises it relies on', () => {
     const { rows, lanes } = playbackOfRun(BLOG_POST_RUN);
     expect(lanes.map(({ id }) => id)).toEqual(['p1', 'p2', 'a1', 'a2', 'a3']);
     expect(rows.map(({ causes }) => causes.map((index) => index + 1).join())).toEqual([
@@ -390,9 +394,9 @@ describe('playback', () => {
       ),
     );
     expect(rows[7]!.violations).toContain('PromiseKept');
-    const fences = visiblePromiseBars(rows, 0, rows.length, createDiagramLayout(40));
+    const promiseBars = visiblePromiseBars(rows, 0, rows.length, createDiagramLayout(40));
     expect(
-      fences.map(({ promiseRow: index, violatingRow }) => [
+      promiseBars.map(({ promiseRow: index, violatingRow }) => [
         index + 1,
         violatingRow === null ? null : violatingRow + 1,
       ]),
@@ -401,7 +405,7 @@ describe('playback', () => {
       [3, null],
       [6, 8],
     ]);
-    expect(visiblePromiseBars(rows, 8, 8, createDiagramLayout(40))).toEqual(fences.slice(2));
+    expect(visiblePromiseBars(rows, 8, 8, createDiagramLayout(40))).toEqual(promiseBars.slice(2));
   });
 
   it('describes a lost message, a refusal, and the state that a crash loses', () => {
@@ -581,17 +585,17 @@ describe('lesson flow', () => {
     let state = reducePageState(INITIAL_PAGE_STATE, openLesson(1));
     const labels: string[] = [];
     for (
-      let next = lessonFlowOf(state).next;
-      next !== null && labels.length < 400;
-      next = lessonFlowOf(state).next
+      let nextAction = lessonFlowOf(state).next;
+      nextAction !== null && labels.length < 400;
+      nextAction = lessonFlowOf(state).next
     ) {
       const { isAtQuestion, hidesSpoilers } = lessonFlowOf(state);
       expect([isAtQuestion, isAtQuestion && !hidesSpoilers]).toEqual([
-        next.label === 'See what happens',
+        nextAction.label === 'See what happens',
         false,
       ]);
-      labels.push(next.label);
-      state = reducePageState(state, next.command);
+      labels.push(nextAction.label);
+      state = reducePageState(state, nextAction.command);
     }
     expect(
       ['See what happens', 'The answer', 'Next lesson'].map(
@@ -629,7 +633,7 @@ describe('lesson flow', () => {
       lessonFlowOf(returnedState).isAtQuestion,
       currentRun(returnedState),
     ]).toEqual([10, true, currentRun(questionState)]);
-    // The other answer continues the lesson's own run.
+    // The first answer option continues the lesson's scripted run.
     expect(
       lessonFlowOf(
         reducePageState(questionState, openAnswer(9, lessonRun!, lessonRun!.answerOptions[0]!)),
@@ -710,7 +714,7 @@ describe('keyboard and scrolling', () => {
     expect(scrollOffsetForRow(5, 40, 0, 400)).toBe(0);
     expect(scrollOffsetForRow(50_000, 40, 0, 400)).toBe(50_002 * 40 - 400);
     expect(scrollOffsetForRow(10, 40, 4000, 400)).toBe(360);
-    // If only one row fits, it is the requested row.
+    // If the viewport has room for only one row, the requested row is the one shown.
     expect(scrollOffsetForRow(10, 40, 0, 60)).toBe(400);
   });
 });

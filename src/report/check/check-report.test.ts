@@ -47,14 +47,14 @@ describe('text report of a finding', () => {
 
   it('lists 12 related lines and counts the rest', () => {
     const [finding] = forgottenVoteResult.findings;
-    const manyRelatedLines: CheckResult = {
+    const resultWithManyRelatedLines: CheckResult = {
       ...forgottenVoteResult,
       findings: [{ ...finding!, because: Array.from({ length: 40 }, (_, index) => index + 100) }],
     };
     expect(
-      describeCheck(manyRelatedLines).filter((line) => line.startsWith('    see ')),
+      describeCheck(resultWithManyRelatedLines).filter((line) => line.startsWith('    see ')),
     ).toHaveLength(13);
-    expect(describeCheck(manyRelatedLines)).toContain(
+    expect(describeCheck(resultWithManyRelatedLines)).toContain(
       '    see       28 more lines, up to line 139',
     );
   });

@@ -55,7 +55,7 @@ const unresolvedGap = (...blindSpots: BlindSpot[]): EvidenceGap => ({
   count: 3,
 });
 
-/** An example of every kind. The types make a missing kind a compile error. */
+/** A table with one example for each `kind` of item. Omitting a kind is a compile error. */
 type Examples<Item extends { kind: string }> = Record<Item['kind'], Item>;
 const absentMember: BlindSpot = { kind: 'absent-member', node: 'n1' };
 const BLIND_SPOTS = Object.values({
@@ -135,7 +135,7 @@ function renderAllFormats(result: CheckResult, inputs = INPUTS, width = Infinity
 }
 
 describe('evidence wording', () => {
-  it('gives every kind a sentence, and every gap and blind spot a remedy', () => {
+  it('describes every kind of evidence, and suggests a fix for each kind of missing evidence', () => {
     const notes = [
       ...GAPS.map((gap) => describeGap(gap, passingResult)),
       ...BLIND_SPOTS.map((blindSpot) => describeBlindSpots([blindSpot], passingResult)),
@@ -178,7 +178,7 @@ describe('the text report', () => {
     ]);
   });
 
-  it('opens an inconclusive report with the first gap, and does not repeat it', () => {
+  it('opens an inconclusive report with the first evidence gap, and does not repeat that gap', () => {
     const result = inconclusiveResult({
       gaps: [unresolvedGap(absentMember)],
       blindSpots: [absentMember],
@@ -193,7 +193,7 @@ describe('the text report', () => {
     ]);
   });
 
-  it('adds nothing to a violation that a harness recorded', () => {
+  it('prints no evidence section for a violation that a test harness recorded', () => {
     const evidence = { blindSpots: BLIND_SPOTS, assumptions: ASSUMPTIONS };
     expect(describeCheck(withEvidence(unsafeResult, { ...evidence, trust: 'harness' }))).toEqual(
       describeCheck(withEvidence(unsafeResult, { trust: 'harness' })),
@@ -285,7 +285,8 @@ describe('evidence in every report format', () => {
       skipped: [{ file: 'n4.log', reason: hostileText, hasEvents: true }],
       notes: [{ file: hostileText, message: hostileText, hint: hostileText }],
     };
-    // The narrow width moves each word to the start of a line.
+    // The narrow width wraps the text so that each word starts a line, where GitHub would execute
+    // `::` as a workflow command.
     const reports = renderAllFormats(result, inputs, 20);
     for (const report of Object.values(reports)) expect(report).not.toContain('\u001b');
     expect(reports.text).not.toMatch(/^\s*::|##\[/m);

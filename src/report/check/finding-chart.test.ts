@@ -27,7 +27,10 @@ const findingAt = (line: number, because: readonly number[] = []): Finding => ({
   got: '',
 });
 
-/** Returns each line of the finding's chart with the lines that it answers. */
+/**
+ * Returns each trace line in the finding's chart, paired with the lines of the messages to which
+ * its event replies.
+ */
 function answeredLines(trace: Trace, finding: Finding): [line: number, answers: number[]][] {
   const { rows } = buildFindingChart(trace, finding)!;
   return rows.map(({ line, answeredRows }) => [

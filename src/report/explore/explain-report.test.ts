@@ -20,14 +20,14 @@ describe('explain', () => {
   });
 
   test('the derivation steps lead from P2c to Agreement and name only existing properties', () => {
-    const chain = ['P2c'];
+    const implicationChain = ['P2c'];
     for (
       let step = DERIVATION.find(({ name }) => name === 'P2c');
       step?.implies !== undefined;
       step = DERIVATION.find(({ name }) => name === step.implies)
     )
-      chain.push(step.implies);
-    expect(chain).toEqual(['P2c', 'P2b', 'P2a', 'P2', 'Agreement']);
+      implicationChain.push(step.implies);
+    expect(implicationChain).toEqual(['P2c', 'P2b', 'P2a', 'P2', 'Agreement']);
     for (const { properties } of DERIVATION)
       for (const name of properties)
         expect(PROPERTIES.map((property) => property.name)).toContain(name);
@@ -59,7 +59,7 @@ describe('explain', () => {
     ]);
   });
 
-  test('each level is supported by the obligations that it refines the level above', () => {
+  test('each specification level is supported by the obligations that prove it refines the level above', () => {
     const obligationKinds = (name: string): string[] => [
       ...new Set(
         explainTopic(name)!.obligations.map((id) => id.split(': ').slice(0, -1).join(': ')),

@@ -57,7 +57,7 @@ describe('Graphviz export', () => {
     expect(stripStringsAndComments(dot).replaceAll('""', '')).not.toContain('"');
   });
 
-  it('colours only states that violate agreement red: none for the reference, some for A7 (A=1 B=2 V=2)', () => {
+  it('colours exactly the states that violate agreement red, for the reference and mutant A7 (A=1 B=2 V=2)', () => {
     const countRedStates = (protocol: Synod): number =>
       countMatches([...graphDot(graphFor(protocol))].join(''), /penwidth=3/g);
     const mutantA7 = synodWith(mutantNamed('A7')!, 1, 2, 2);

@@ -51,7 +51,7 @@ describe('reports of random walks', () => {
     );
   });
 
-  it('a violation includes its walk number, both lengths and its trace (A7 A=3 B=2 V=2)', () => {
+  it('a violation includes its walk number, its length before and after shrinking, and its trace (A7 A=3 B=2 V=2)', () => {
     const report = reportOf('A7', OPTIONS);
     const agreement = report.result.properties.find(({ name }) => name === 'Agreement')!;
     const length = agreement.run!.transitions.length;

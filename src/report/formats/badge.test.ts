@@ -42,13 +42,13 @@ describe('badge', () => {
   it('is green only for a tested, conforming implementation, and always has enough contrast', () => {
     const colourOf = (overrides: Partial<SubjectReport>): string =>
       (badgeJson(overrides) as { color: string }).color;
-    const green = colourOf({});
+    const greenColour = colourOf({});
     const otherColours = [
       colourOf({ tested: false }),
       ...(['deviates', 'unsafe', 'inconclusive'] as const).map((verdict) => colourOf({ verdict })),
     ];
-    expect(otherColours).not.toContain(green);
-    for (const colour of [green, ...otherColours])
+    expect(otherColours).not.toContain(greenColour);
+    for (const colour of [greenColour, ...otherColours])
       expect(contrastWithWhite(colour)).toBeGreaterThan(4.5);
   });
 

@@ -48,8 +48,8 @@ function parseElements(page: string): Element[] {
     ] = match;
     expect(strayCharacter, page.slice(index, index + 80)).toBeUndefined();
     index += token.length;
-    const withoutEntities = (text ?? attributes).replace(/&(?:amp|lt|gt|quot|#39);/g, '');
-    expect(withoutEntities).not.toContain('&');
+    const textWithoutEntities = (text ?? attributes).replace(/&(?:amp|lt|gt|quot|#39);/g, '');
+    expect(textWithoutEntities).not.toContain('&');
     if (text !== undefined) for (const element of openElements) element.text += unescapeHtml(text);
     else if (closingSlash === '/') {
       expect(openElements.at(-1)?.name).toBe(name);
@@ -203,8 +203,8 @@ describe('a finding in the HTML report', () => {
       expect(text).toContain(item);
   });
 
-  // The promise in line 9 omits the vote in line 7. That vote answers the accept in line 5, and the
-  // promise answers the prepare in line 8.
+  // The promise in line 9 omits the vote in line 7. The vote replies to the accept in line 5, and
+  // the promise replies to the prepare in line 8.
   it('charts the contradicted lines and the messages that they answer, with arrows between lanes', () => {
     const parts = elementsNamed(pageElements, 'g')
       .filter(({ attributes }) => attributes.id !== undefined)

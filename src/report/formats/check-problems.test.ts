@@ -190,7 +190,7 @@ describe('source locations', () => {
   const checkWithLocations = (locOf: (line: number) => string): CheckResult =>
     check(traceOf(lines.slice(1).map((event, index) => ({ ...event, loc: locOf(index + 2) }))));
 
-  // Line 9 violates the rule by contradicting line 7.
+  // In this trace, the promise in line 9 violates the rule by omitting the vote in line 7.
   it('SARIF lists the source locations of the violating and contradicted lines as related locations', () => {
     const [result] = sarifResults((reporter) =>
       reporter.result(

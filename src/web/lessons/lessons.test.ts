@@ -37,10 +37,10 @@ const lessonRunAt = (lesson: number, run: number) => LESSONS[lesson - 1]!.runs[r
 const mainSafetyProperty = (protocol: Synod): string => safetyPropertyNames(protocol).at(-1)!;
 
 /**
- * Restricts the protocol as in lesson 13: ballot 2 only reads and never proposes, and no other
- * ballot returns reported values to clients.
+ * Restricts the register protocol as lesson 13 does: ballot 2 only reads and never proposes, and it
+ * is the only ballot that returns a reported value to a client.
  */
-const withReadOnlyBallot = (protocol: Synod): Synod => ({
+const restrictBallot2ToReads = (protocol: Synod): Synod => ({
   ...protocol,
   leader: {
     ...protocol.leader,
@@ -98,7 +98,8 @@ describe('lessons', () => {
     for (const [lesson, run, steps, , , unsafeStep] of LESSON_OUTCOMES) {
       if (unsafeStep === null) continue;
       const { config } = runOfLesson(lessonRunAt(lesson, run));
-      // Exploring a replicated log is too slow here, so compare with the lengths in spec/bugs.md.
+      // Model-checking a replicated log is too slow for this test, so compare with the
+      // counterexample lengths recorded in spec/bugs.md.
       if (config.slots !== undefined) {
         expect([config.mutants, steps]).toEqual(
           config.mutants[0] === 'M7' ? [['M7'], 14] : [['M8'], 13],
@@ -114,7 +115,7 @@ describe('lessons', () => {
       );
       const shortestLength =
         knownCounterexample?.length ??
-        explore(lesson === 13 ? withReadOnlyBallot(protocol) : protocol, {
+        explore(lesson === 13 ? restrictBallot2ToReads(protocol) : protocol, {
           properties: [],
         }).properties.find(({ name }) => name === mainSafetyProperty(protocol))!.run!.transitions
           .length;
@@ -170,7 +171,7 @@ describe('lessons', () => {
     }
   });
 
-  it('in both runs of lesson 6, a1 votes against its promise in a cell marked never', () => {
+  it('in both runs of lesson 6, a1 votes in a ballot that it had promised to reject', () => {
     for (const lessonRun of LESSONS[5]!.runs) {
       const execution = executeRun(runOfLesson(lessonRun));
       const table = buildBallotTable(execution.protocol, [
@@ -208,7 +209,7 @@ describe('lessons', () => {
       );
       const lasso = findLasso(graph)!;
       expect(lessonRun.cycle).toEqual([lasso.stem.length, lasso.stem.length + lasso.cycle.length]);
-      // `replay` throws unless the cycle returns to the same state up to ballot renaming.
+      // `replayLasso` throws unless the cycle returns to the same state, up to renaming of ballots.
       expect(actions.slice(0, lessonRun.cycle![1])).toEqual(
         replayLasso(duel, graph, lasso, 1).actions,
       );
@@ -232,8 +233,11 @@ describe('lessons', () => {
       for (const lessonRun of runs) {
         const run = runOfLesson(lessonRun);
         if (enabledMutants(run.config).length === 0) continue;
-        const withoutMutant = executeRun({ ...run, config: { ...run.config, mutants: [] } });
-        const hasViolation = propertyVerdicts(withoutMutant).some(
+        const executionWithoutMutant = executeRun({
+          ...run,
+          config: { ...run.config, mutants: [] },
+        });
+        const hasViolation = propertyVerdicts(executionWithoutMutant).some(
           ({ property, firstStep: firstViolation }) =>
             property.kind !== 'possibility' && firstViolation !== null,
         );
@@ -275,7 +279,8 @@ describe('lessons', () => {
               buildBallotTable(execution.protocol, [clusterAt(execution, execution.steps.length)]),
             ),
           ).toBe(false);
-          // The answer's run must share the lesson's steps up to the question.
+          // The run for an alternative answer must have the same steps as the lesson's run up to
+          // the question.
           expect(
             text.startsWith(
               lessonRun.actions.split(' ').slice(0, lessonRun.questionStep).join(' '),

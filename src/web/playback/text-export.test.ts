@@ -34,14 +34,14 @@ describe('exporting a run as text', () => {
   });
 
   it('escapes Markdown and LaTeX special characters', () => {
-    const withSpecialCharacters = {
+    const playbackWithSpecialCharacters = {
       ...playback,
       rows: [{ ...playback.rows[0]!, actionText: 'a_1 | 50% {x} \\y ~ $', resultText: '<b>' }],
     };
-    expect(formatRunTable(withSpecialCharacters, 1, 'T', 'Markdown')).toContain(
+    expect(formatRunTable(playbackWithSpecialCharacters, 1, 'T', 'Markdown')).toContain(
       '| 1 | a\\_1 \\| 50% {x} \\\\y ~ $ | \\<b\\> |',
     );
-    expect(formatRunTable(withSpecialCharacters, 1, 'T', 'LaTeX')).toContain(
+    expect(formatRunTable(playbackWithSpecialCharacters, 1, 'T', 'LaTeX')).toContain(
       '  1 & a\\_1 $|$ 50\\% \\{x\\} \\textbackslash{}y \\textasciitilde{} \\$ & $<$b$>$ \\\\\n',
     );
   });

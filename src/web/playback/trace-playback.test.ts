@@ -26,7 +26,10 @@ import { buildBallotTable } from './ballot-table.js';
 import type { LoadedTrace } from './trace-file.js';
 import { loadLogs } from './trace-file.js';
 
-/** Tests every 16th trace of the corpus, or all of them in a slow run. */
+/**
+ * The sampling interval for corpus traces: every 16th trace is tested, or every trace if
+ * PAXCHECK_SLOW is set.
+ */
 const CORPUS_STRIDE = process.env.PAXCHECK_SLOW === undefined ? 16 : 1;
 
 const corpusUrl = new URL('../../../traces/', import.meta.url);
@@ -73,32 +76,36 @@ describe("loading a user's trace", () => {
   it.each([
     [{ profile: 'whole-log', stamp: 'entry' }, 'logs that are adopted as a whole'],
     [{ profile: 'fast', fastQuorums: { kind: 'majority' } }, 'ballots in which clients propose'],
-  ])('rejects an unsupported profile before reading its events (%j)', async (fields, got) => {
-    const header = {
-      format: 'paxos-trace',
-      version: '1.0',
-      nodes: [{ id: 'a1', roles: ['acceptor'] }],
-      quorums: { kind: 'majority' },
-      ballots: { kind: 'integer' },
-      order: 'total',
-      complete: [],
-      durable: 'before-send',
-      source: { implementation: 'mine' },
-      ...fields,
-    };
-    expect(await loadText(`${JSON.stringify(header)}\n{}\n`)).toEqual({
-      kind: 'error',
-      message: expect.stringContaining(
-        `UNSUPPORTED: field "profile": expected decisions, slot by slot, got ${got}`,
-      ),
-    });
-  });
+  ])(
+    'rejects an unsupported profile before reading its events (%j)',
+    async (fields, unsupportedFeature) => {
+      const header = {
+        format: 'paxos-trace',
+        version: '1.0',
+        nodes: [{ id: 'a1', roles: ['acceptor'] }],
+        quorums: { kind: 'majority' },
+        ballots: { kind: 'integer' },
+        order: 'total',
+        complete: [],
+        durable: 'before-send',
+        source: { implementation: 'mine' },
+        ...fields,
+      };
+      expect(await loadText(`${JSON.stringify(header)}\n{}\n`)).toEqual({
+        kind: 'error',
+        message: expect.stringContaining(
+          `UNSUPPORTED: field "profile": expected decisions, slot by slot, got ${unsupportedFeature}`,
+        ),
+      });
+    },
+  );
 
   it("opens at the first violation, with the checker's state [A1]", async () => {
     const trace = await loadCorpusTrace('rejected/mutant-A1.ndjson');
     expect(trace.firstViolationStep).toBe(14);
     const playback = trace.playback!;
-    // The acceptors are symmetric, so which one it is depends on the run stored in the corpus.
+    // The pattern matches any acceptor, because the acceptors are symmetric and the corpus trace
+    // could use any of them.
     expect(playback.rows[13]).toMatchObject({
       actionText: expect.stringMatching(/^a\d promise 3, vote 1 "x"$/) as string,
       resultText: 'line 15',
@@ -129,7 +136,8 @@ describe("loading a user's trace", () => {
     expect(trace.selectedIndex).toBe(0);
     expect(trace.firstViolationStep).toBe(trace.stepOfLine(first!.line));
     expect(trace.playback!.rows[trace.firstViolationStep! - 1]!.violations).toEqual(['agreement']);
-    // The trace already contains the disagreement, so there is no further impact to show.
+    // The trace itself contains the disagreement, so the page offers no counterexample run that
+    // continues from it.
     expect(impactRunOf(trace.result.consequence!, 'line 8')).toBeNull();
   });
 
@@ -205,13 +213,13 @@ describe("loading a user's trace", () => {
       for (const file of readdirSync(new URL(folder, corpusUrl)).filter(
         (_, index) => index % CORPUS_STRIDE === 0,
       )) {
-        const loaded = await loadLogs([{ bytes: bytesOf(`${folder}/${file}`), name: file }]);
-        if (loaded.kind === 'error') {
-          // The corpus includes profiles that the page does not support.
-          expect(loaded.message).toContain('UNSUPPORTED: field "profile"');
+        const loadResult = await loadLogs([{ bytes: bytesOf(`${folder}/${file}`), name: file }]);
+        if (loadResult.kind === 'error') {
+          // Some corpus traces belong to protocol families that the page does not support.
+          expect(loadResult.message).toContain('UNSUPPORTED: field "profile"');
           continue;
         }
-        const { playback, result, firstViolationStep, stepOfLine } = loaded.trace;
+        const { playback, result, firstViolationStep, stepOfLine } = loadResult.trace;
         if (playback === null) continue;
         drawnCount++;
         if (firstViolationStep !== null) violatingCount++;
@@ -319,7 +327,7 @@ describe('per-node log files', () => {
       expect(trace.playback!.originAt(trace.firstViolationStep!)).toMatchObject({
         title: 'line 4 of n2.ndjson',
       });
-      // `lineAt` returns the event without abbreviation.
+      // `lineAt` returns the event's complete JSON instead of the summary that the step list shows.
       expect(trace.playback!.lineAt(trace.firstViolationStep!)).toMatch(
         /^n2\.ndjson, line 4:\n\{"at":"n2","kind":"promise","ballot":2,"votes":\[\]/,
       );
@@ -388,13 +396,14 @@ describe('verdicts shown for a trace', () => {
       buildBallotTable(playback!.protocol, [playback!.clusterAt(playback!.rows.length)]).chosen
         .length,
     ]).toEqual(['conforms', 1]);
-    // These are the same events with decisions added, declared as a single-decree trace.
-    const decided = (value: string): object => ({ at: 'p1', kind: 'decided', value });
+    // This trace has the same events as the register trace above, plus two decisions, and is
+    // declared as single-decree.
+    const decidedEvent = (value: string): object => ({ at: 'p1', kind: 'decided', value });
     const changingDecisions = [
       ...events.slice(0, 6),
-      decided('x'),
+      decidedEvent('x'),
       ...events.slice(6),
-      decided('y'),
+      decidedEvent('y'),
     ];
     expect(await loadText(traceTextOf('synod', changingDecisions))).toMatchObject({
       kind: 'loaded',
@@ -529,7 +538,8 @@ describe('continuing from a trace', () => {
         .replace(/\n(?=\{"at")/, `\n${extraEvents.join('\n')}\n`);
     };
     expect(await originOf(after('accept'))).toContain('Too much is under way');
-    // Ballots that no acceptor answered are dropped, so they do not count towards the limit.
+    // Ballots that no acceptor answered are left out of the starting state, so they do not count
+    // towards the limit on ballots.
     expect(await originOf(after('prepare'))).toMatchObject({ bounds: { acceptors: 3 } });
   });
 });
@@ -551,8 +561,8 @@ describe('export', () => {
         if (chosen.size > slots.size) expect(result.trace.result.verdict).toBe('unsafe');
         if (run.config.mutants.length === 0 && run.config.quorums === 'majority')
           expect(result.trace.result.verdict).toBe('conforms');
-        // The page shows a replicated log one slot at a time, so the total votes cannot be
-        // compared.
+        // The page shows a replicated log one slot at a time, so its vote counts cannot be compared
+        // with those of the whole run.
         if (protocol.slots !== undefined) continue;
         const { playback } = result.trace;
         const after = playback!.clusterAt(playback!.rows.length);

@@ -6,7 +6,7 @@ import { readLink, writeLink } from './link.js';
 import { randomRun } from './testing/random-run.js';
 import { clusterAt, executeRun } from './run.js';
 
-const randomPicks = fc.noBias(
+const randomNumberLists = fc.noBias(
   fc.array(
     fc.integer({ min: 0, max: 9999 }).map((number) => number / 10_000),
     { minLength: 3, maxLength: 30, size: 'max' },
@@ -14,8 +14,8 @@ const randomPicks = fc.noBias(
 );
 
 /** Replaces a part of a link, and asserts that the link changed. */
-const editLink = (link: string, from: RegExp | string, to: string): string => {
-  const editedLink = link.replace(from, to);
+const editLink = (link: string, pattern: RegExp | string, replacement: string): string => {
+  const editedLink = link.replace(pattern, replacement);
   expect(editedLink).not.toBe(link);
   return editedLink;
 };
@@ -44,14 +44,17 @@ describe('run links', () => {
 
   it('round-trips the run, step and state for every cluster and mutant (random runs)', () => {
     fc.assert(
-      fc.property(randomPicks, fc.nat(), (numbers, cursorPick) => {
+      fc.property(randomNumberLists, fc.nat(), (numbers, cursorPick) => {
         const run = randomRun(numbers);
         const cursor = cursorPick % (run.actions.length + 1);
         const parsedLink = readLink(`#${writeLink(run, cursor)}`)!;
         expect(parsedLink).toEqual({ run, cursor, problem: null });
-        const [original, restored] = [executeRun(run), executeRun(parsedLink.run)];
-        expect(clusterAt(restored, restored.steps.length)).toEqual(
-          clusterAt(original, original.steps.length),
+        const [originalExecution, restoredExecution] = [
+          executeRun(run),
+          executeRun(parsedLink.run),
+        ];
+        expect(clusterAt(restoredExecution, restoredExecution.steps.length)).toEqual(
+          clusterAt(originalExecution, originalExecution.steps.length),
         );
         // URL normalization must leave the link unchanged.
         expect(new URL(`file:///page.html#${writeLink(run, cursor)}`).hash.slice(1)).toBe(

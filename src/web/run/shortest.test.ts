@@ -98,7 +98,7 @@ describe('searching for the shortest run', () => {
       isEnabled(execution.protocol, clusterAt(execution, 5), action),
       isEnabled(execution.protocol, clusterAt(execution, 6), action),
     ]).toEqual([false, true]);
-    // Once x is chosen, no run can propose y.
+    // Once x is chosen, no continuation of the run lets a leader propose y.
     expect(
       searchFor(
         {},
