@@ -32,7 +32,8 @@ class DeferredWriteAcceptor implements LocalAcceptor {
       return [{ kind: 'promise', ballot, votes: [...votes] }];
     if (message.kind === 'prepare' ? ballot <= promised : ballot < promised)
       return [{ kind: 'nack', ballot, of: message.kind, promised }];
-    // Only one write of each kind is pending. Messages that arrive meanwhile are dropped.
+    // At most one promise and one vote wait to be written. A further request of the same kind is
+    // dropped.
     const kind = message.kind === 'accept' ? 'accepted' : 'promise';
     if (this.pendingReplies.some((pendingReply) => pendingReply.kind === kind)) return [];
     this.currentState = {

@@ -12,14 +12,15 @@ import { createNameOnlyDisks } from './adapter/temp-folder.js';
 
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 
-const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+const resolvePath = (relativePath: string): string =>
+  fileURLToPath(new URL(relativePath, import.meta.url));
 
 /**
- * Returns the command for a correct in-memory acceptor that declares `caps`. At delivery number
- * `faultAt` it runs the code `faultCode` instead of answering; that code sees the correct answer as
- * `held`.
+ * Returns the command for a correct in-memory acceptor that declares the capabilities `caps`. At
+ * the delivery numbered `faultyDeliveryNumber`, the acceptor runs `faultCode` instead of answering.
+ * That code can read the correct answer from the variable `held`.
  */
-const adapterCommand = (caps: DriveCaps, faultCode = '', faultAt = 0): string[] => [
+const adapterCommand = (caps: DriveCaps, faultCode = '', faultyDeliveryNumber = 0): string[] => [
   process.execPath,
   '-e',
   `
@@ -46,7 +47,7 @@ ${JSON.stringify({ pipelining: true, ...caps })} }),
     if (broken) return;
     const command = JSON.parse(text);
     const held = { id: command.id, ...(answers[command.command]?.(command) ?? { unsupported: true }) };
-    if (command.command === 'deliver' && ++delivered === ${faultAt}) { ${faultCode} }
+    if (command.command === 'deliver' && ++delivered === ${faultyDeliveryNumber}) { ${faultCode} }
     else say(JSON.stringify(held));
   });`,
 ];
@@ -81,9 +82,9 @@ async function runSession(command: readonly string[], lockStep: boolean): Promis
       for (const input of INPUTS) await subject.sendInput(input);
     }
     return { lines, error: null };
-  } catch (thrown) {
-    if (!(thrown instanceof DriverError)) throw thrown;
-    const { code, message, command: lastCommand, stderr, hint } = thrown;
+  } catch (thrownError) {
+    if (!(thrownError instanceof DriverError)) throw thrownError;
+    const { code, message, command: lastCommand, stderr, hint } = thrownError;
     return {
       lines,
       error: {
@@ -154,12 +155,15 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
     'reports the same error and transcript as in lock-step for an adapter that %s mid-run',
     async (_, faultCode) => {
       const command = adapterCommand({}, faultCode, 3);
-      const [pipelined, lockStep] = await Promise.all([
+      const [pipelinedResult, lockStep] = await Promise.all([
         runSession(command, false),
         runSession(command, true),
       ]);
-      // Only the hint may mention pipelining.
-      expect({ ...pipelined, error: pipelined.error && { ...pipelined.error, hint: '' } }).toEqual({
+      // The results with and without pipelining may differ only in the error's hint.
+      expect({
+        ...pipelinedResult,
+        error: pipelinedResult.error && { ...pipelinedResult.error, hint: '' },
+      }).toEqual({
         ...lockStep,
         error: lockStep.error && { ...lockStep.error, hint: '' },
       });
@@ -167,7 +171,7 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
         lockStep.lines.length === 2 + 2 * 2 * (1 + INPUTS.length),
       );
       if (lockStep.error?.code === 'ADAPTER_TIMEOUT')
-        expect(pipelined.error?.hint).toContain('claims pipelining');
+        expect(pipelinedResult.error?.hint).toContain('claims pipelining');
       expect(lockStep.error?.hint ?? '').not.toContain('pipelining');
     },
   );
@@ -176,12 +180,12 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
     "detects an omitted answer from the next answer's id and blames the same command as in lock-step",
     async () => {
       const command = adapterCommand({}, '', 3);
-      const [pipelined, lockStep] = await Promise.all([
+      const [pipelinedResult, lockStep] = await Promise.all([
         runSession(command, false),
         runSession(command, true),
       ]);
-      expect(pipelined.lines).toEqual(lockStep.lines);
-      expect(pipelined.error).toMatchObject({
+      expect(pipelinedResult.lines).toEqual(lockStep.lines);
+      expect(pipelinedResult.error).toMatchObject({
         code: 'ADAPTER_WRONG_ID',
         message: 'the adapter answered with id 6 to command 5 (deliver)',
         command: lockStep.error!.command,
@@ -207,7 +211,7 @@ name: 'patient' }, roles: ['acceptor'], caps: ${JSON.stringify(caps)} }));
         });
         await subject.startFresh();
         await subject.sendInput(prepare(1));
-        // Wait until both lines have arrived.
+        // Wait until both the real answer and the premature answer have arrived.
         await new Promise((resolve) => setTimeout(resolve, 200));
         await expect(subject.sendInput(prepare(2))).rejects.toMatchObject({
           code: 'ADAPTER_WRONG_ID',
@@ -259,10 +263,10 @@ describe('pipelining: suite results are identical to lock-step', () => {
         lines,
       };
     };
-    const [pipelined, lockStep] = [await run(false), await run(true)];
-    expect(pipelined).toEqual(lockStep);
-    expect(pipelined.lines.length).toBeGreaterThan(50);
-    return pipelined.report;
+    const [pipelinedResult, lockStep] = [await run(false), await run(true)];
+    expect(pipelinedResult).toEqual(lockStep);
+    expect(pipelinedResult.lines.length).toBeGreaterThan(50);
+    return pipelinedResult.report;
   }
 
   test.each<readonly [string, DriveCaps, Partial<AcceptorReport['bounds']>]>([
@@ -354,9 +358,9 @@ describe('pipelining: suite results are identical to lock-step', () => {
       );
       return { report, lines };
     };
-    const pipelined = await run(false);
-    expect(pipelined).toEqual(await run(true));
-    expect(pipelined.report.verdict).toBe('conforms');
-    expect(pipelined.lines.join()).toContain('"pipelining":true');
+    const pipelinedResult = await run(false);
+    expect(pipelinedResult).toEqual(await run(true));
+    expect(pipelinedResult.report.verdict).toBe('conforms');
+    expect(pipelinedResult.lines.join()).toContain('"pipelining":true');
   });
 });

@@ -1,8 +1,8 @@
 /**
- * Alternative wire tokens for rerunning sequences. An acceptor's answers may depend only on the
- * order of ballots and the equality of values, so they must match those for 1, 2, 3 and x, y, z.
- * This finds acceptors that compare ballots as text, store them in too few bits or treat an empty
- * value as no value.
+ * Alternative ways to write ballots and values in messages, used to rerun input sequences. An
+ * acceptor's answers may depend only on the order of ballots and the equality of values, so they
+ * must match its answers for the default ballots 1, 2, 3 and values x, y, z. This finds acceptors
+ * that compare ballots as text, store them in too few bits or treat an empty value as no value.
  */
 import type { BallotToken } from '../../trace/wire/wire.js';
 import type { BallotKind, TokenNaming } from '../module/tokens.js';
@@ -19,17 +19,20 @@ export interface NamingOptions {
 }
 
 export interface AlternativeNaming extends TokenNaming {
-  /** Which tokens differ from the default naming. */
+  /** Says whether the ballots or the values are written differently from the default. */
   readonly variedTokens: 'ballots' | 'values';
-  /** True if this naming is worth testing across restarts that need a new process. */
+  /**
+   * True if these ballots and values should also be tested across restarts that need a new process.
+   */
   readonly restart: boolean;
 }
 
 /** The smallest numbers that do not fit into 7, 8, 15, 16, 24, 31, 32, 53 and 63 bits. */
 const BIT_WIDTH_BOUNDS = [7n, 8n, 15n, 16n, 24n, 31n, 32n, 53n, 63n].map((bits) => 1n << bits);
 /**
- * Digit counts at which text order differs from numeric order (as text, 10 < 9 < 99). Three such
- * ballots suffice to violate agreement.
+ * The digit counts used to build ballots whose text order differs from their numeric order (as
+ * text, 10 < 9 < 99). Three such ballots are enough to violate agreement in an acceptor that
+ * compares ballots as text.
  */
 const DIGIT_COUNTS = [1, 2, 3, 4, 5, 6, 8, 10, 12];
 const countersMisorderedAsText = (digits: number): bigint[] =>
@@ -63,8 +66,8 @@ const EDGE_CASE_STRINGS = [
   ['a'.repeat(5000), 'a'.repeat(5001), 'a'.repeat(4999)],
 ];
 /**
- * How many of the string sets are also tested across process restarts, where a line- or field-based
- * file may corrupt them.
+ * The number of edge-case string sets that are also tested across process restarts, where a
+ * line-based or field-based file format may corrupt them.
  */
 const STRING_SETS_WITH_RESTART = 2;
 const EDGE_CASE_JSON_VALUES = [
@@ -75,13 +78,13 @@ const EDGE_CASE_JSON_VALUES = [
 ];
 
 /**
- * Returns consecutive ballots around the bound, half of them (rounded down) below it. For pair
- * ballots, those at the bound share a counter.
+ * Returns consecutive ballots around `bound`, with half of them (rounded down) below it. If ballots
+ * are (counter, owner) pairs, the ballots at the bound share one counter.
  */
 function ballotsAround(bound: bigint, { kind, ballots }: NamingOptions): BallotToken[] {
-  const countBelow = Math.floor(ballots / 2);
+  const countBelowBound = Math.floor(ballots / 2);
   return Array.from({ length: ballots }, (_, index): BallotToken => {
-    const steps = index - countBelow;
+    const steps = index - countBelowBound;
     if (kind === 'integer') return encodeCounter(bound + BigInt(steps));
     return [
       encodeCounter(bound + BigInt(Math.floor(steps / BALLOT_OWNERS.length))),
@@ -104,7 +107,8 @@ function highestBallots({ kind, ballots, maxBallot }: NamingOptions): BallotToke
 }
 
 /**
- * Returns pair ballots whose owners sort differently as text (p9, p10) and do not fit into 3 bits.
+ * Returns (counter, owner) ballots with the owners p9 and p10, which sort wrongly as text and do
+ * not fit into 3 bits.
  */
 const ballotsWithHighOwners = ({ ballots }: NamingOptions): BallotToken[] =>
   Array.from({ length: ballots }, (_, index): BallotToken =>
@@ -134,15 +138,15 @@ function alternativeBallotSets(options: NamingOptions): BallotToken[][] {
     counterOf(tokens.at(-1)!) <= maxBallot &&
     counterOf(tokens[0]!) > 0n &&
     tokens.join() !== defaults;
-  const sorted = candidates
+  const sortedBallotSets = candidates
     .filter(isUsable)
     .sort((a, b) => compareBallotTokens(a.at(-1)!, b.at(-1)!));
-  return [...new Map(sorted.map((tokens) => [tokens.join(), tokens])).values()];
+  return [...new Map(sortedBallotSets.map((tokens) => [tokens.join(), tokens])).values()];
 }
 
 /**
- * Returns the alternative namings: first those for ballots, in ascending order, then those for
- * values.
+ * Returns the alternative ways to write ballots and values. The ballot variants come first, in
+ * ascending order, followed by the value variants.
  */
 export function alternativeNamings(options: NamingOptions): AlternativeNaming[] {
   const { kind, ballots, values, valueKind } = options;

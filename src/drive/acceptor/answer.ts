@@ -22,8 +22,9 @@ export interface AcceptorAnswer {
   /** The state that the acceptor reports having recovered after a restart. */
   readonly recoveredState?: ReportedState;
   /**
-   * Multi-Paxos only: the decisions that the acceptor reports, and its unmodified replies. In the
-   * outer `replies`, a promise does not cover slots up to the last decided one.
+   * Multi-Paxos only: the decisions that the acceptor reports, together with its unmodified
+   * replies. In `AcceptorAnswer.replies`, by contrast, promises exclude all slots up to the last
+   * decided slot.
    */
   readonly reportedDecisions?: {
     readonly decisions: readonly { readonly slot: number; readonly value: Value }[];

@@ -22,9 +22,9 @@ export function findViolationsInRun(
     return run.transitions.flatMap(({ action, replies }, index): RuleViolationInRun[] => {
       const input = inputForAcceptor(action, acceptor);
       if (input === null) return [];
-      const checked = checkAnswer(context, input, { replies, mentions: [] }, alphabet);
-      ({ context } = checked);
-      return checked.violations.map(({ rule }) => ({
+      const checkResult = checkAnswer(context, input, { replies, mentions: [] }, alphabet);
+      ({ context } = checkResult);
+      return checkResult.violations.map(({ rule }) => ({
         rule,
         acceptor: alphabet.names.acceptor(acceptor),
         action: index + 1,

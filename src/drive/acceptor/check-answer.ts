@@ -29,7 +29,10 @@ import type { BallotMention } from '../module/tokens.js';
 
 /** Everything that the tester has sent to an acceptor and received from it so far. */
 export interface AcceptorContext extends AcceptorHistory {
-  /** A promise that a nack reported for a ballot above all ballots used at that time. */
+  /**
+   * A promise that a nack reported for a ballot higher than any that the test had sent at that
+   * time.
+   */
   readonly reservedPromise?: BallotMention;
 }
 
@@ -42,7 +45,10 @@ export const INITIAL_ACCEPTOR_CONTEXT: AcceptorContext = {
 /** A rule that an answer violates, with the conjunct that is false. */
 export interface AcceptorViolation extends FailedConjunct {
   readonly rule: string;
-  /** For restart-remembers: the rule that is violated only because of the restart. */
+  /**
+   * For a violation of the rule restart-remembers, the id of the other rule that the acceptor
+   * violates only after a restart.
+   */
   readonly shownBy?: string;
 }
 
@@ -122,8 +128,8 @@ export function recordInput(context: AcceptorContext, input: Input): AcceptorCon
 }
 
 /**
- * Checks one answer. Returns the updated context and the violations, formatted with the alphabet's
- * names.
+ * Checks one acceptor answer against the rules. Returns the updated history of the acceptor and any
+ * violations, formatted with `alphabet.names`.
  */
 export function checkAnswer(
   contextBefore: AcceptorContext,

@@ -1,6 +1,7 @@
 /**
- * Determines which rules an input exercises: those that some possible answer to it would violate. A
- * rule that no input exercised is reported as "not tested", not as satisfied.
+ * Determines which rules an input exercises. An input exercises a rule if some possible answer to
+ * the input would violate the rule. A rule that no input exercised is reported as "not tested"
+ * rather than as satisfied.
  */
 import type { Reply, Vote } from '../../../model/types.js';
 import type { Alphabet, Input } from './alphabet.js';

@@ -1,7 +1,7 @@
 /**
  * Wrappers that make an acceptor answer immediately, because pending work creates too many states
- * to learn. One follows each input with `persist`. The other repeats each message for acceptors
- * that refuse it at first.
+ * for automaton learning. One wrapper sends `persist` after each input. The other repeats each
+ * message, for acceptors that refuse the first copy.
  */
 import type { DriveCaps } from '../../trace/wire/wire.js';
 import type { TokenNaming, TokenCodec } from '../module/tokens.js';
@@ -57,8 +57,8 @@ class ExpandingSubject implements AcceptorSubject {
     this.subject.announceSequences?.(sequences.map((inputs) => this.expandInputs(inputs)));
   }
 
-  startFresh(coming: readonly Input[] = []): Promise<void> {
-    return this.subject.startFresh(this.expandInputs(coming));
+  startFresh(upcomingInputs: readonly Input[] = []): Promise<void> {
+    return this.subject.startFresh(this.expandInputs(upcomingInputs));
   }
 
   async sendInput(input: Input): Promise<AcceptorAnswer> {

@@ -1,5 +1,6 @@
 /**
- * Finds the safety impact of an acceptor's behaviour by model-checking a cluster of three copies.
+ * Finds the safety impact of an acceptor's behaviour by model-checking a cluster of three such
+ * acceptors.
  */
 import type { AcceptorMachine } from '../../../model/acceptor.js';
 import type { Leader } from '../../../model/leader.js';
@@ -53,8 +54,8 @@ export interface ImpactSearchResult {
   readonly faulty?: number;
   readonly protocol: Synod;
   /**
-   * The number of values that clients propose. The model may have more, which only acceptors
-   * mention.
+   * The number of values that clients propose. The model may contain further values that only
+   * faulty acceptors mention.
    */
   readonly clientValueCount: number;
   readonly exploration: Exploration;
@@ -73,29 +74,30 @@ export interface ClusterMembers {
  */
 export function mixWithReferenceAcceptors(
   machine: AcceptorMachine,
-  acceptors: number,
-  faulty: number,
+  acceptorCount: number,
+  faultyCount: number,
   description?: string,
 ): ClusterMembers {
-  const machines = Array.from({ length: acceptors }, (_, index) =>
-    index < faulty ? machine : (referenceAcceptor as AcceptorMachine),
+  const machines = Array.from({ length: acceptorCount }, (_, index) =>
+    index < faultyCount ? machine : (referenceAcceptor as AcceptorMachine),
   );
-  if (acceptors === faulty && description === undefined)
-    return { machines, members: `${acceptors} acceptors like this one` };
-  const names = Array.from({ length: faulty }, (_, index) => `a${index + 1}`).join(', ');
+  if (acceptorCount === faultyCount && description === undefined)
+    return { machines, members: `${acceptorCount} acceptors like this one` };
+  const names = Array.from({ length: faultyCount }, (_, index) => `a${index + 1}`).join(', ');
   return {
     machines,
     members:
       `${names} ` +
-      `${description ?? (faulty === 1 ? 'is one like this' : 'are like this one')}` +
-      `; the other ${acceptors - faulty} are correct`,
+      `${description ?? (faultyCount === 1 ? 'is one like this' : 'are like this one')}` +
+      `; the other ${acceptorCount - faultyCount} are correct`,
   };
 }
 
 /**
- * Model-checks a cluster of these machines, first with two ballots, where violations are found
- * faster, then with all. Returns null if the model checker cannot handle the bounds.
- * `unproposedValues` counts the values that the machines mention but no client proposes.
+ * Model-checks a cluster of these acceptor machines. It first uses two ballots, which finds
+ * violations faster, and then the full ballot bound. Returns null if the model checker cannot
+ * handle the bounds. `unproposedValues` counts the values that the machines mention but no client
+ * proposes.
  */
 export function exploreCluster(
   { machines, members }: ClusterMembers,
@@ -135,8 +137,9 @@ export function exploreCluster(
 }
 
 /**
- * Retries with state-space reduction, and returns the original result if that also hits a limit.
- * Earlier findings are kept, because their counterexamples are the shortest.
+ * Repeats the model check with state-space reduction, and returns the original result if the retry
+ * also hits a limit. Violations from the original result are kept, because their counterexamples
+ * are the shortest.
  */
 function retryWithReduction(
   cluster: ImpactSearchResult,
@@ -291,8 +294,8 @@ export function findSafetyViolation({
 }
 
 /**
- * Relabels the result after the implementation has reproduced every acceptor's role in the
- * counterexample.
+ * Marks all acceptors in the result as behaving like the implementation under test. Call it once
+ * the implementation has reproduced every acceptor's steps in the counterexample.
  */
 export const withAllAcceptorsFaulty = (cluster: ImpactSearchResult): ImpactSearchResult => {
   const { length } = cluster.protocol.machines;

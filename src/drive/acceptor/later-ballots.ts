@@ -1,7 +1,8 @@
 /**
- * Tests whether an acceptor that refuses every ballot within the bounds accepts a later one.
- * Refusing is always safe, and some acceptors do so for a while because they reserved ballots on
- * disk, hold a lease or are busy. This test retries with higher ballots, as a real leader would.
+ * Tests whether an acceptor that refuses every ballot within the test bounds accepts a higher
+ * ballot. Refusing is always safe, and some acceptors refuse for a while because they reserved
+ * ballots on disk, hold a lease or are busy. This test retries with higher ballots, as a real
+ * leader would.
  */
 import type { BallotToken } from '../../trace/wire/wire.js';
 import { BALLOT_OWNERS } from '../module/tokens.js';
@@ -16,8 +17,8 @@ import type { Alphabet, Input, InputWord } from './alphabet.js';
 const ATTEMPT_COUNT = 21;
 
 /**
- * Returns true if, after each of these sequences, a new acceptor promises and votes in the last of
- * the later ballots. Throws DriverError.
+ * Runs each sequence on a new acceptor and then sends it increasingly high ballots. Returns true if
+ * the acceptor always promises and votes in the highest of these ballots. Throws DriverError.
  */
 export async function acceptsLaterBallots(
   subject: AcceptorSubject,
@@ -50,8 +51,9 @@ export async function acceptsLaterBallots(
 }
 
 /**
- * Prepares all later ballots, then repeats prepare and accept for the last one. If the acceptor
- * answers both, a cluster of such acceptors can decide in that ballot.
+ * Sends a prepare for each of the higher ballots, then repeats the prepare and the accept of the
+ * highest ballot. Returns true if the acceptor promises and votes in that ballot, since a cluster
+ * of such acceptors could then decide.
  */
 async function acceptsLastBallot(
   subject: AcceptorSubject,

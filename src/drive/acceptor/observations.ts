@@ -23,7 +23,10 @@ export interface ObservationNode {
   readonly edges: Map<number, ObservationEdge>;
 }
 
-/** A position in the tree, with the renaming from the caller's values to the canonical ones. */
+/**
+ * A position in the prefix tree of observations, with the renaming from the caller's values to the
+ * canonical values.
+ */
 export interface ObservationCursor {
   readonly node: ObservationNode;
   readonly renaming: ValueRenaming;
@@ -61,7 +64,10 @@ export const isSameAnswer = (a: AcceptorAnswer, b: AcceptorAnswer): boolean =>
     (a.mentions.length + b.mentions.length === 0 ||
       JSON.stringify(a.mentions) === JSON.stringify(b.mentions)));
 
-/** The number of sequences that are examined together for common prefixes. */
+/**
+ * The number of input sequences per batch. Within a batch, a sequence that is a prefix of an
+ * earlier sequence is not run separately.
+ */
 const BATCH_SIZE = 256;
 
 const newNode = (): ObservationNode => ({ edges: new Map() });
@@ -71,7 +77,10 @@ export class Observations {
   readonly startCursor: ObservationCursor;
   /** The first nondeterminism found. The tree keeps the answer that was observed first. */
   nondeterminism: Nondeterminism | null = null;
-  /** The number of nodes excluding the root, that is, of sequences whose last answer is cached. */
+  /**
+   * The number of tree nodes other than the root, which equals the number of cached input
+   * sequences.
+   */
   size = 0;
   /** Caches answers translated back to the caller's values, by answer and renaming. */
   private readonly translations = new Map<AcceptorAnswer, Map<string, AcceptorAnswer>>();
@@ -84,12 +93,18 @@ export class Observations {
     this.startCursor = { node: this.root, renaming: initialRenaming(alphabet, useValueSymmetry) };
   }
 
-  /** Returns the answers to the word, running it unless they are cached. */
+  /**
+   * Returns the acceptor's answers to an input sequence, running the sequence unless the answers
+   * are cached.
+   */
   async query(word: InputWord): Promise<readonly AcceptorAnswer[]> {
     return this.cachedAnswers(word) ?? this.run(word);
   }
 
-  /** Runs all uncached words in order. Batching makes this faster than calling `query` for each. */
+  /**
+   * Runs all uncached input sequences in order. Batching makes this faster than calling `query` for
+   * each sequence.
+   */
   async queryAll(inputWords: Iterable<InputWord>): Promise<void> {
     const batch: InputWord[] = [];
     for (const word of inputWords)
@@ -115,7 +130,10 @@ export class Observations {
     for (const word of wordsToRun) await this.run(word);
   }
 
-  /** Returns the answers to the word, or null unless all of them are cached. */
+  /**
+   * Returns the cached answers to an input sequence, or null if any answer is missing from the
+   * cache.
+   */
   cachedAnswers(word: InputWord): readonly AcceptorAnswer[] | null {
     const answers: AcceptorAnswer[] = [];
     let cursor = this.startCursor;
@@ -128,7 +146,10 @@ export class Observations {
     return answers;
   }
 
-  /** Follows one input in the tree. Returns null if that input has not been observed here. */
+  /**
+   * Follows one input from a position in the prefix tree. Returns null if that input has not been
+   * observed at that position.
+   */
   step(
     { node, renaming }: ObservationCursor,
     index: number,
@@ -147,16 +168,19 @@ export class Observations {
     const translations = this.translations.get(answer) ?? new Map<string, AcceptorAnswer>();
     this.translations.set(answer, translations);
     const renamingKey = renaming.join();
-    let translated = translations.get(renamingKey);
-    if (translated === undefined)
+    let translatedAnswer = translations.get(renamingKey);
+    if (translatedAnswer === undefined)
       translations.set(
         renamingKey,
-        (translated = translateAnswer(answer, renaming, this.alphabet.values)),
+        (translatedAnswer = translateAnswer(answer, renaming, this.alphabet.values)),
       );
-    return translated;
+    return translatedAnswer;
   }
 
-  /** Returns the cursor at the end of the word, or null if the word has not been observed. */
+  /**
+   * Returns the tree position at the end of an input sequence, or null if the sequence has not been
+   * observed.
+   */
   cursorAt(word: InputWord): ObservationCursor | null {
     let cursor = this.startCursor;
     for (const index of word) {
@@ -190,7 +214,7 @@ export class Observations {
     return sequences;
   }
 
-  /** Runs the word without renaming its values, bypassing the cache and not adding to it. */
+  /** Runs an input sequence without renaming its values. Neither reads nor updates the cache. */
   async runUncached(word: InputWord): Promise<readonly AcceptorAnswer[]> {
     return (await this.runner.run(word, true)).answers;
   }
@@ -202,10 +226,10 @@ export class Observations {
     return this.cachedAnswers(word)!;
   }
 
-  private add(word: InputWord, from: number, answers: readonly AcceptorAnswer[]): void {
+  private add(word: InputWord, firstAnswerIndex: number, answers: readonly AcceptorAnswer[]): void {
     let node = this.root;
     word.forEach((index, position) => {
-      const answer = answers[position - from];
+      const answer = answers[position - firstAnswerIndex];
       let edge = node.edges.get(index);
       if (edge === undefined) {
         if (answer === undefined) throw new Error('an answer is missing');

@@ -65,9 +65,9 @@ async function probeAfterRestart(command: readonly string[]) {
   try {
     const alphabet = new Alphabet({ ballots: 4, values: 1, restart: true, persist: false });
     const runner = new SequenceRunner(subject, alphabet);
-    const last = [];
+    const lastReplies = [];
     for (const ballot of [1, 2, 3, 4])
-      last.push(
+      lastReplies.push(
         (
           await runner.run([
             alphabet.accept(1, 0),
@@ -76,7 +76,7 @@ async function probeAfterRestart(command: readonly string[]) {
           ])
         ).answers.at(-1)!.replies[0],
       );
-    return { last, processes: runner.processes };
+    return { last: lastReplies, processes: runner.processes };
   } finally {
     await subject.close();
     disks.remove();
@@ -90,7 +90,7 @@ const EXPECTED_REPLIES = [
 ];
 
 test('sequences with the same prefix up to a restart share one process', async () => {
-  // The second process is the test that disk copies work.
+  // The second process is started to test that the acceptor recovers from disk copies.
   expect(await probeAfterRestart(writeAdapter('true'))).toEqual({
     last: EXPECTED_REPLIES,
     processes: 2,
@@ -115,14 +115,14 @@ test.runIf(process.env.PAXCHECK_SLOW)(
     });
     try {
       const alphabet = new Alphabet({ ballots: 2, values: 1, restart: true, persist: false });
-      const words = [...restartSequences(alphabet, { length: 3, useValueSymmetry: true })];
+      const inputSequences = [...restartSequences(alphabet, { length: 3, useValueSymmetry: true })];
       const observations = new Observations(alphabet, new SequenceRunner(subject, alphabet), true);
-      await observations.queryAll(words);
-      // One of the two processes is the test that disk copies work.
+      await observations.queryAll(inputSequences);
+      // One of the two processes is started to test that the acceptor recovers from disk copies.
       expect(observations.runner.processes).toBe(2);
       expect(observations.nondeterminism).toBeNull();
-      expect(words).toHaveLength(16);
-      for (const word of words)
+      expect(inputSequences).toHaveLength(16);
+      for (const word of inputSequences)
         expect(observations.cachedAnswers(word)!.map(answerKey)).toEqual(
           (await observations.runUncached(word)).map(answerKey),
         );

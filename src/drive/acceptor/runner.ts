@@ -1,7 +1,8 @@
 /**
- * Runs input sequences on an acceptor, each on a new instance or, if snapshots are supported, from
- * the point where it diverges from the previous sequence. If restarts need a new process, sequences
- * share one: each continues from a copy of the disk taken when its process was killed or suspended.
+ * Runs input sequences on an acceptor. Each sequence runs on a new instance or, if snapshots are
+ * supported, from the point where it diverges from the previous sequence. If a restart needs a new
+ * process, several sequences share that process: each continues from a copy of the disk that was
+ * taken when the old process was killed or suspended.
  */
 import type { DiskCopy } from '../adapter/temp-folder.js';
 import type { Alphabet, Input, InputWord } from './alphabet.js';
@@ -15,15 +16,15 @@ export interface RunResult {
 }
 
 /**
- * Whether a disk copy behaves like the original, if taken after a kill and if taken during a
- * suspension.
+ * Records whether an acceptor recovers from a copy of its disk as it does from the original,
+ * separately for copies taken after a kill and copies taken while the process is suspended.
  */
 interface DiskCopySupport {
   readonly worksAfterKill: boolean;
   readonly worksAfterSuspend: boolean;
 }
 
-/** Caches the disk copy test, which runs at most once per acceptor under test. */
+/** Caches, for each acceptor under test, whether it recovers correctly from a copy of its disk. */
 const diskCopySupportCache = new WeakMap<AcceptorSubject, DiskCopySupport>();
 
 export class SequenceRunner {
@@ -58,10 +59,10 @@ export class SequenceRunner {
   async run(word: InputWord, fromScratch = false): Promise<RunResult> {
     this.runs++;
     const useSnapshots = this.subject.caps.snapshot === true && !fromScratch;
-    const resumed = useSnapshots || fromScratch ? null : await this.resumeFromDiskCopy(word);
-    const from = useSnapshots ? await this.restoreCommonPrefix(word) : (resumed?.from ?? 0);
-    if (from === 0 && resumed === null) await this.startFresh(useSnapshots ? [] : word);
-    const answers: AcceptorAnswer[] = resumed === null ? [] : [resumed.answer];
+    const resumePoint = useSnapshots || fromScratch ? null : await this.resumeFromDiskCopy(word);
+    const from = useSnapshots ? await this.restoreCommonPrefix(word) : (resumePoint?.from ?? 0);
+    if (from === 0 && resumePoint === null) await this.startFresh(useSnapshots ? [] : word);
+    const answers: AcceptorAnswer[] = resumePoint === null ? [] : [resumePoint.answer];
     for (let position = from + answers.length; position < word.length; position++) {
       this.inputs++;
       answers.push(await this.subject.sendInput(this.alphabet.input(word[position]!)));
@@ -84,7 +85,8 @@ export class SequenceRunner {
   }
 
   /**
-   * Starts a new acceptor. `upcomingWord` lists the inputs that will follow without interruption.
+   * Starts a new acceptor instance. `upcomingWord` lists the inputs that will be sent next, so that
+   * they can be pipelined.
    */
   private async startFresh(upcomingWord: InputWord): Promise<void> {
     this.snapshotTrail.length = 0;
@@ -97,21 +99,22 @@ export class SequenceRunner {
 
   /**
    * Prepares the disk copies that these sequences need after their restart, so that one new process
-   * serves them all. Returns the prefixes that it ran, or none if each sequence needs its own
-   * process.
+   * can serve all the sequences. Returns the prefixes that it ran, or an empty list if each
+   * sequence needs its own process.
    */
   async prepareDiskCopies(
     inputWords: readonly InputWord[],
   ): Promise<readonly { readonly word: InputWord; readonly answers: readonly AcceptorAnswer[] }[]> {
     const { subject, alphabet } = this;
-    const restart = alphabet.indexOfKind('restart');
+    const restartInputIndex = alphabet.indexOfKind('restart');
     const prefixes = new Map(
       inputWords
         .filter(
           (word) =>
-            word.indexOf(restart) > 0 && word.indexOf(restart) === word.lastIndexOf(restart),
+            word.indexOf(restartInputIndex) > 0 &&
+            word.indexOf(restartInputIndex) === word.lastIndexOf(restartInputIndex),
         )
-        .map((word) => word.slice(0, word.indexOf(restart) + 1))
+        .map((word) => word.slice(0, word.indexOf(restartInputIndex) + 1))
         .map((prefix) => [prefix.join(), prefix]),
     );
     for (const prefix of this.diskCopies.keys()) prefixes.delete(prefix);
@@ -136,38 +139,38 @@ export class SequenceRunner {
   }
 
   /**
-   * Resumes from the latest restart in the word that has a disk copy. Returns that restart's index
-   * and answer, or null if there is none.
+   * Resumes an input sequence from its latest restart that has a saved disk copy. Returns that
+   * restart's index and answer, or null if no restart has a usable copy.
    */
   private async resumeFromDiskCopy(
     word: InputWord,
   ): Promise<{ readonly from: number; readonly answer: AcceptorAnswer } | null> {
     const { subject, alphabet, diskCopies } = this;
     for (let from = word.length - 2; from >= 0 && diskCopies.size > 0; from--) {
-      const cached = alphabet.isRestart(word[from]!)
+      const savedCopy = alphabet.isRestart(word[from]!)
         ? diskCopies.get(word.slice(0, from + 1).join())
         : undefined;
       // A process must not resume from a disk that it wrote itself, since it may still hold that
       // state in memory.
-      if (cached === undefined || cached.processes >= subject.restartCount!) continue;
+      if (savedCopy === undefined || savedCopy.processes >= subject.restartCount!) continue;
       if (!(await this.diskCopySupport()).worksAfterKill) return null;
       return {
         from,
-        answer: await subject.restartFrom!(cached.disk, this.inputsOf(word.slice(from + 1))),
+        answer: await subject.restartFrom!(savedCopy.disk, this.inputsOf(word.slice(from + 1))),
       };
     }
     return null;
   }
 
   private async diskCopySupport(): Promise<DiskCopySupport> {
-    const cached = diskCopySupportCache.get(this.subject) ?? (await this.testDiskCopies());
-    diskCopySupportCache.set(this.subject, cached);
-    return cached;
+    const copySupport = diskCopySupportCache.get(this.subject) ?? (await this.testDiskCopies());
+    diskCopySupportCache.set(this.subject, copySupport);
+    return copySupport;
   }
 
   /**
-   * Tests whether the acceptor recovers a vote from a disk copy as it does from the original. It
-   * may not if its files contain their own path.
+   * Tests whether the acceptor recovers a vote from a copy of its disk as it does from the
+   * original. Recovery from a copy can fail if the acceptor's files contain their own path.
    */
   private async testDiskCopies(): Promise<DiskCopySupport> {
     const { subject, alphabet } = this;

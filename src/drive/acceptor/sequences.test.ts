@@ -6,7 +6,7 @@ import { restartSequences, enumerateSequences } from './sequences.js';
 
 const alphabet = new Alphabet({ ballots: 3, values: 2, restart: true, persist: false });
 
-/** Enumerates every word of this length by brute force. */
+/** Enumerates every input sequence of this length by brute force. */
 const allWords = (length: number): InputWord[] =>
   length === 0
     ? [[]]

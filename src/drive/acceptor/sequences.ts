@@ -51,14 +51,14 @@ export function* restartSequences(
   alphabet: Alphabet,
   options: SequenceOptions,
 ): Generator<InputWord> {
-  const restart = alphabet.indexOfKind('restart');
-  if (restart < 0) return;
+  const restartInputIndex = alphabet.indexOfKind('restart');
+  if (restartInputIndex < 0) return;
   for (const word of enumerateSequences(alphabet, {
     ...options,
     length: options.length - 1,
     withoutRestarts: true,
   })) {
     for (let position = 1; position < word.length; position++)
-      yield [...word.slice(0, position), restart, ...word.slice(position)];
+      yield [...word.slice(0, position), restartInputIndex, ...word.slice(position)];
   }
 }

@@ -88,13 +88,13 @@ export function translateAnswer(
       : reply.kind === 'accepted'
         ? translateVote(reply as R & Vote)
         : reply;
-  const { recoveredState: canonicalValue } = answer;
+  const { recoveredState: canonicalState } = answer;
   return {
     ...answer,
     replies: answer.replies.map(translateReply),
     mentions: answer.mentions.map(translateReply),
-    ...(canonicalValue?.vote !== undefined && {
-      recoveredState: { ...canonicalValue, vote: translateVote(canonicalValue.vote) },
+    ...(canonicalState?.vote !== undefined && {
+      recoveredState: { ...canonicalState, vote: translateVote(canonicalState.vote) },
     }),
   };
 }

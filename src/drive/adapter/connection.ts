@@ -17,10 +17,10 @@ export interface Connection {
   /** Sends the command and waits for its answer. Throws DriverError. */
   call(body: CommandBody): Promise<DriveAnswer>;
   /**
-   * Announces the next commands that `call` will receive, in order and regardless of the answers,
+   * Announces, in order, the commands that will next be passed to `call` whatever the answers are,
    * so that the connection can pipeline them.
    */
-  sendAhead?(bodies: readonly CommandBody[]): void;
+  sendAhead?(commandBodies: readonly CommandBody[]): void;
   /**
    * Starts a spare process for the `start` that follows the next `kill`. Call it only if several
    * processes of the implementation may run at once.

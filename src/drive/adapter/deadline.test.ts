@@ -25,19 +25,19 @@ describe('Deadline', () => {
   afterEach(() => void vi.useRealTimers());
 
   /**
-   * Runs the waits, each a timeout and an answer delay, then one wait without an answer. Returns
-   * the times at which waits expired.
+   * Runs a series of waits, each given as a timeout and an answer delay, followed by one wait that
+   * is never answered. Returns the times at which waits timed out.
    */
   async function measureExpiryTimes(
     DeadlineClass: typeof Deadline | typeof ReferenceDeadline,
-    waits: readonly (readonly [wait: number, answerDelay: number])[],
+    waits: readonly (readonly [timeoutMs: number, answerDelayMs: number])[],
   ): Promise<number[]> {
     const startTime = performance.now();
     const expiryTimes: number[] = [];
     const deadline = new DeadlineClass(() => void expiryTimes.push(performance.now() - startTime));
-    for (const [wait, answerDelay] of waits) {
-      deadline.set(wait);
-      await vi.advanceTimersByTimeAsync(answerDelay);
+    for (const [timeoutMs, answerDelayMs] of waits) {
+      deadline.set(timeoutMs);
+      await vi.advanceTimersByTimeAsync(answerDelayMs);
       deadline.endWait();
       await vi.advanceTimersByTimeAsync(3);
     }
@@ -92,7 +92,7 @@ describe('Deadline', () => {
     const expiryTimes = await measureExpiryTimes(Deadline, waits);
     expect(expiryTimes).toEqual(await measureExpiryTimes(ReferenceDeadline, waits));
     expect(expiryTimes.length).toBe(
-      1 + waits.filter(([wait, answerDelay]) => answerDelay > wait).length,
+      1 + waits.filter(([wait, answerDelayMs]) => answerDelayMs > wait).length,
     );
   });
 

@@ -1,7 +1,7 @@
 /**
- * A timeout for many short waits that shares one timer. Starting and ending a wait only updates a
- * number; the timer is rescheduled only if it fires before the deadline or would fire after it.
- * deadline.test.ts compares this with one timer per wait.
+ * A timeout that shares one timer among many short waits. Starting or ending a wait only updates a
+ * number. The timer is rescheduled only if it fires before the deadline or would fire after the
+ * deadline. deadline.test.ts compares this class with one timer per wait.
  */
 const NEVER = Infinity;
 

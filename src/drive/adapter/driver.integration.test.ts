@@ -11,7 +11,8 @@ import { DriverError } from './error.js';
 import { openAcceptorSubject } from '../acceptor/acceptor.js';
 import { createNameOnlyDisks } from './temp-folder.js';
 
-const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+const resolvePath = (relativePath: string): string =>
+  fileURLToPath(new URL(relativePath, import.meta.url));
 const misbehavingAdapter = (faultName: string, ...args: string[]): string[] => [
   process.execPath,
   bundled('conformance/subjects/misbehave.js'),
@@ -299,8 +300,8 @@ describe('cleanup of adapter processes and temporary folders', () => {
         readyFile,
       ];
       const driveProcess = spawnDrive(['--start-timeout', '300', '--', ...hangingAdapter], tempDir);
-      // Counting processes would be unreliable: a fork of paxcheck has its command line until it
-      // execs.
+      // Wait for a file rather than counting processes, because a forked child shows paxcheck's
+      // command line until it calls exec.
       await waitUntil(() => existsSync(readyFile));
       expect(leftoverFolders(tempDir)).toHaveLength(1);
       driveProcess.kill('SIGKILL');

@@ -71,7 +71,7 @@ const PIPELINING_HINT =
   'the answer to hello; if it is only slow, raise --timeout';
 
 /**
- * Maximum JSON nesting depth of an answer, as for traces, because later code traverses answers
+ * The maximum JSON nesting depth of an answer. It is limited because later code traverses answers
  * recursively.
  */
 const MAX_NESTING_DEPTH = 64;
@@ -106,7 +106,7 @@ export class AdapterProcess implements Connection {
     private readonly options: DriverOptions = {},
   ) {}
 
-  /** The id of the process group; undefined before the start. */
+  /** The id of the adapter's process group, or undefined before the adapter has started. */
   get pid(): number | undefined {
     return this.group?.child.pid;
   }
@@ -160,10 +160,10 @@ export class AdapterProcess implements Connection {
     });
   }
 
-  sendAhead(bodies: readonly CommandBody[]): void {
+  sendAhead(commandBodies: readonly CommandBody[]): void {
     if (this.failure !== undefined || this.options.lockStep === true) return;
     const firstId = this.lastCommandId + this.sentAhead.length + 1;
-    const lines = bodies.map((body, index) => ({
+    const lines = commandBodies.map((body, index) => ({
       body,
       line: `{"id":${firstId + index},${JSON.stringify(body).slice(1)}`,
     }));
@@ -216,7 +216,7 @@ export class AdapterProcess implements Connection {
   }
 
   private async stopGroup(group: ProcessGroup): Promise<void> {
-    const exited = new Promise((resolve) => group.child.once('exit', resolve));
+    const exitPromise = new Promise((resolve) => group.child.once('exit', resolve));
     if (this.pendingCall === undefined) this.group = undefined;
     if (this.failure === undefined && group.child.exitCode === null) {
       group.child.stdin.end(
@@ -226,7 +226,7 @@ export class AdapterProcess implements Connection {
         } satisfies DriveCommand)}` + '\n',
       );
       await Promise.race([
-        exited,
+        exitPromise,
         new Promise((resolve) => setTimeout(resolve, EXIT_GRACE_MS).unref()),
       ]);
     }
@@ -274,7 +274,7 @@ export class AdapterProcess implements Connection {
     });
     child.on('exit', () => this.onProcessEnded(group, 'ended'));
     child.stdout.on('end', () => this.onProcessEnded(group, 'closed its output'));
-    // The callback in `write` handles these errors.
+    // Ignore stdin errors here, because the callback in `write` handles them.
     child.stdin.on('error', () => undefined);
   }
 

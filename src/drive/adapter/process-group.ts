@@ -57,7 +57,8 @@ export function killMarkedProcesses(marker: string): void {
 
 /**
  * Starts the command without a shell. The child's `error` event reports a failure to start.
- * `marker` is for `killMarkedProcesses`.
+ * `marker` is put into the child's environment so that `killMarkedProcesses` can find its
+ * descendants.
  */
 export function startProcessGroup(command: readonly string[], marker: string): ProcessGroup {
   const [file = '', ...args] = command;
@@ -67,7 +68,7 @@ export function startProcessGroup(command: readonly string[], marker: string): P
     windowsHide: true,
     env: { ...process.env, [MARKER_VARIABLE]: marker },
   });
-  const exited = new Promise<void>((resolve) => {
+  const exitPromise = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
     child.once('error', () => resolve());
   });
@@ -77,7 +78,7 @@ export function startProcessGroup(command: readonly string[], marker: string): P
     killGroup(child);
     unwatch();
   });
-  // Descendants may outlive the child, so kill the group when it exits.
+  // Descendants may outlive the child process, so kill the whole group when the child exits.
   child.once('exit', cleanup);
   return {
     child,
@@ -93,7 +94,7 @@ export function startProcessGroup(command: readonly string[], marker: string): P
     },
     async kill() {
       cleanup();
-      await exited;
+      await exitPromise;
       // A process that left the group could keep the pipes open forever.
       for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
     },

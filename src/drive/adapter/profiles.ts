@@ -16,7 +16,10 @@ export interface DriveProfile {
   readonly hasFastBallots: boolean;
   /** True if later ballots may change the chosen value, as in a CASPaxos register. */
   readonly hasMutableValue: boolean;
-  /** True if only one value is ever decided, so a node that knows it has nothing left to do. */
+  /**
+   * True if only one value is ever decided, so a node that knows the decision has nothing left to
+   * do.
+   */
   readonly isSingleDecree: boolean;
   /** The operations that clients can request. If there are none, clients send plain proposals. */
   readonly operationTypes: readonly ClientDeed[];
@@ -32,8 +35,9 @@ export interface DriveProfile {
    */
   readonly scenarioTraceProfile: Exclude<DriveProfileId, 'register'>;
   /**
-   * The `profile` field of a leader or learner report. Single-decree Paxos has none. A register's
-   * is set separately, because it depends on whether the leader was tested as one.
+   * The `profile` field of a leader or learner report. It is absent for single-decree Paxos. For a
+   * register it is set elsewhere, because it depends on whether the leader was checked against the
+   * register rules.
    */
   readonly roleReportProfile?: 'multi' | 'fast';
   /** Names the family's safety failure in reports, as a noun and as two verb phrases. */
@@ -58,7 +62,10 @@ const SINGLE_DECREE: DriveProfile = {
   failureWording: { noun: 'disagreement', possible: 'cost agreement', actual: 'breaks agreement' },
 };
 
-/** The rows are in order of precedence, which applies if an adapter declares several profiles. */
+/**
+ * The protocol families that can be tested. If an adapter declares several families, the first one
+ * listed here is used.
+ */
 const DRIVE_PROFILES: Readonly<Record<DriveProfileId, DriveProfile>> = {
   multi: {
     ...SINGLE_DECREE,
@@ -77,7 +84,7 @@ const DRIVE_PROFILES: Readonly<Record<DriveProfileId, DriveProfile>> = {
     // A register may answer its client without a new decision.
     completionKinds: [...SINGLE_DECREE.completionKinds, 'returned'],
     clusterHeaderFields: { version: '1.1', initial: null },
-    // The checker searches once for each of a register's latest updates.
+    // The checker runs one counterexample search for each of a register's most recent updates.
     searchesPerViolation: 14,
     failureWording: { noun: 'lost update', possible: 'lose an update', actual: 'loses an update' },
   },

@@ -36,13 +36,16 @@ export interface Disks {
    * Removes the current disk and returns a new one that contains only the given empty subfolders.
    */
   next(subfolders?: readonly string[]): string;
-  /** Creates and returns the folder that `next` will return after `offset` other folders. */
+  /**
+   * Creates in advance the data folder that `next` will return after `offset` other folders, and
+   * returns its path.
+   */
   reserve(offset: number): string;
   /** Discards all reserved folders, because pipelined commands may have written to them. */
   discardReserved(): void;
   /** Saves a copy of the current disk. With `replaceEarlier`, deletes all earlier copies first. */
   saveCopy(replaceEarlier: boolean): DiskCopy;
-  /** Like `next`, but fills the new disk from a saved copy. */
+  /** Replaces the current data folder with a new one that is filled from a saved copy. */
   nextFromCopy(diskCopy: DiskCopy): string;
   /**
    * Throws TempFolderError if the file system is full, which makes correct implementations fail.
@@ -58,11 +61,11 @@ export interface Disks {
 const SHARED_MEMORY_PATH = '/dev/shm';
 
 /**
- * Creates a private folder in `parent`. The watchdog is told first, so that a SIGKILL in between
- * cannot leak the folder.
+ * Creates a private folder in `parentFolder`. The folder is registered with the cleanup watchdog
+ * before it is created, so that a SIGKILL cannot leave it behind.
  */
-function createWatchedFolder(parent: string): { root: string; unwatch: () => void } {
-  const root = join(parent, `paxcheck-${randomUUID()}`);
+function createWatchedFolder(parentFolder: string): { root: string; unwatch: () => void } {
+  const root = join(parentFolder, `paxcheck-${randomUUID()}`);
   const unwatch = watchFolder(root);
   try {
     mkdirSync(root, { mode: 0o700 });
@@ -88,8 +91,8 @@ const forceRemove = (path: string): void =>
   rmSync(path, { recursive: true, force: true, maxRetries: 3 });
 
 /**
- * Removes a disk, faster than `rmSync` for the usual case of few files. `mayBeEmpty` says that all
- * earlier disks were empty; the result says whether that still holds.
+ * Removes a data folder. This is faster than `rmSync` in the usual case of few files. `mayBeEmpty`
+ * is true if all earlier folders were empty. Returns true if this folder was empty as well.
  */
 function removeDisk(path: string, mayBeEmpty = false): boolean {
   try {
@@ -118,7 +121,10 @@ const folderSizeInBytes = (path: string): number =>
     0,
   );
 
-/** Creates disks backed by real folders. Throws TempFolderError, as `next` does, if it cannot. */
+/**
+ * Creates the provider of real temporary data folders. Throws TempFolderError if a folder cannot be
+ * created.
+ */
 export function createTemporaryDisks(): Disks {
   const { root, unwatch } = createRootFolder();
   const remove = cleanUpAtExit(() => {
@@ -133,14 +139,16 @@ export function createTemporaryDisks(): Disks {
   let copyCount = 0;
   let wereAllEmpty = true;
   const withWriteErrors = <T>(action: () => T): T => writingBelow(dirname(root), action);
-  const copy = (from: string, to: string): void =>
-    withWriteErrors(() => cpSync(from, to, { recursive: true, verbatimSymlinks: true }));
+  const copy = (sourcePath: string, destinationPath: string): void =>
+    withWriteErrors(() =>
+      cpSync(sourcePath, destinationPath, { recursive: true, verbatimSymlinks: true }),
+    );
   const pathOf = (diskNumber: number): string => `${root}${sep}disk-${diskNumber}`;
   const createDisksUpTo = (diskNumber: number): void =>
     withWriteErrors(() => {
       for (; createdCount < diskNumber; createdCount++) mkdirSync(pathOf(createdCount + 1));
     });
-  const next = (subfolders: readonly string[] = []): string => {
+  const nextDisk = (subfolders: readonly string[] = []): string => {
     if (currentDisk !== undefined) wereAllEmpty = removeDisk(currentDisk, wereAllEmpty);
     createDisksUpTo(++usedCount);
     const disk = pathOf(usedCount);
@@ -151,7 +159,7 @@ export function createTemporaryDisks(): Disks {
   };
   return {
     root,
-    next,
+    next: nextDisk,
     reserve(offset) {
       createDisksUpTo(usedCount + offset + 1);
       return pathOf(usedCount + offset + 1);
@@ -167,7 +175,7 @@ export function createTemporaryDisks(): Disks {
       return { path, bytes: folderSizeInBytes(path) };
     },
     nextFromCopy({ path }) {
-      const disk = next();
+      const disk = nextDisk();
       copy(path, disk);
       return disk;
     },
@@ -180,18 +188,21 @@ export function createTemporaryDisks(): Disks {
   };
 }
 
-/** Creates disks that are only names, for in-memory implementations that use the name as a key. */
+/**
+ * Creates a provider of folder names without real folders, for in-memory implementations that use
+ * the name only as a key.
+ */
 export function createNameOnlyDisks(): Disks {
   let usedCount = 0;
-  const next = (): string => `memory/disk-${++usedCount}`;
+  const nextDisk = (): string => `memory/disk-${++usedCount}`;
   const reserve = (offset: number): string => `memory/disk-${usedCount + offset + 1}`;
   return {
     root: 'memory',
-    next,
+    next: nextDisk,
     reserve,
     discardReserved: () => undefined,
     saveCopy: () => ({ path: '', bytes: 0 }),
-    nextFromCopy: next,
+    nextFromCopy: nextDisk,
     checkFreeSpace: () => undefined,
     remove: () => undefined,
   };

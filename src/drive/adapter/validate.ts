@@ -36,8 +36,8 @@ const ACCEPTOR_DEFINITIONS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The role that answers. Acceptors, leaders and learners, and complete nodes answer the same
- * command with different messages and states.
+ * The role of the implementation that answers a command. Each role answers the same command with
+ * different messages and states, so each has its own schema.
  */
 export type AnsweringRole = 'acceptor' | 'leader or learner' | 'node';
 
@@ -54,7 +54,10 @@ const DEFINITIONS_BY_ROLE: Readonly<Record<AnsweringRole, Readonly<Record<string
 
 let schemas: Ajv2020 | undefined;
 
-/** Loads the schemas without validating them; protocol.test.ts does that, to keep start-up fast. */
+/**
+ * Loads the JSON schemas. To keep start-up fast, it does not validate the schemas themselves;
+ * protocol.test.ts does.
+ */
 function loadSchemas(): Ajv2020 {
   const ajv = new Ajv2020({
     discriminator: true,

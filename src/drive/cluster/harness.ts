@@ -21,7 +21,8 @@ export interface ClusterRun {
   readonly cluster: DrivenCluster;
   readonly stuckNode: StuckNode | null;
   /**
-   * The schedule in replayable form. A liveness phase that got stuck is a single `quiet` action.
+   * The schedule in replayable form. A fault-free liveness phase that got stuck is recorded as a
+   * single `quiet` action.
    */
   readonly actions: readonly NodeAction[];
   /** The index of an action that could not be performed, or null if all could. */
@@ -84,9 +85,8 @@ export class ClusterHarness {
   }
 
   /**
-   * Returns true if schedules may still include optional crashes. If each crash needs a new
-   * process, they would dominate the run time, so only the fraction `share` of `options.kills` is
-   * allowed.
+   * Returns true if schedules may still include optional crashes. Crashes that need a new process
+   * would dominate the run time, so their number is limited to `share` times `options.kills`.
    */
   mayKill(share = 1): boolean {
     const { hosts, options, crashCount } = this;
@@ -111,7 +111,8 @@ export class ClusterHarness {
       hosts,
       options: { quietSteps: steps, values },
     } = this;
-    // A read reveals lost updates. The write gives nodes without reads something to decide.
+    // The read reveals lost updates. The write lets nodes that do not support reads make a
+    // decision.
     return {
       node,
       steps,
@@ -123,8 +124,8 @@ export class ClusterHarness {
   }
 
   /**
-   * Builds a register request of the preferred type, or of a supported one. Each write has a unique
-   * value, so that a read identifies it.
+   * Builds a register request of the preferred type, or of another type if the nodes do not support
+   * it. Each write has a unique value, so a read shows which write it observed.
    */
   registerRequest(
     preferredType: ClientDeed,
@@ -151,7 +152,8 @@ export class ClusterHarness {
     if (node !== null && this.options.quietSteps > 0 && !cluster.recorder.shouldStop('consensus')) {
       this.livenessPhaseCount++;
       stuckNode = await runLivenessPhase(cluster, this.livenessPhaseAt(node, cluster));
-      // Getting stuck may be a consequence of the rule violation, so do not report it separately.
+      // A stuck node may be a consequence of a rule violation, so do not report it if a rule was
+      // violated.
       if (cluster.recorder.firstViolation !== undefined) stuckNode = null;
     }
     return this.recordStatistics({
@@ -169,8 +171,8 @@ export class ClusterHarness {
   }
 
   /**
-   * Runs a schedule until the stop condition. With `skipImpossible`, actions that cannot be
-   * performed are omitted; otherwise the run ends at the first one.
+   * Runs a schedule until the stop condition holds. With `skipImpossible`, actions that cannot be
+   * performed are omitted. Otherwise the run ends at the first such action.
    */
   async run(
     actions: readonly NodeAction[],

@@ -38,14 +38,15 @@ export interface NodeHosts {
 }
 
 /**
- * Returns all operation types for a register and none otherwise. One is removed when a node answers
- * `unsupported`.
+ * Returns all register operation types if the nodes implement a register, and none otherwise. The
+ * cluster later removes a type from this set if a node answers `unsupported` to it.
  */
 const initialOperationTypes = (hello: HelloAnswer): Set<ClientDeed> =>
   new Set(driveProfileOf(hello).operationTypes);
 
 /**
- * Returns a view of the same nodes as an undeclared register. Clients still send plain proposals.
+ * Returns a view of the same nodes that treats them as a register, although the adapter did not
+ * declare one. Clients still send plain proposals.
  */
 export const asRegisterHosts = (hosts: NodeHosts): NodeHosts => ({
   hello: { ...hosts.hello, profiles: ['register'] },
@@ -60,8 +61,8 @@ export const asRegisterHosts = (hosts: NodeHosts): NodeHosts => ({
 });
 
 /**
- * Starts the processes for the nodes through `connect`. On failure, closes them and throws
- * DriverError.
+ * Starts the adapter processes for the nodes through `connect`. If that fails, closes all
+ * connections and throws DriverError.
  */
 export async function openHosts(
   nodes: readonly string[],

@@ -6,7 +6,7 @@ import type { DrivenCluster, PendingTimer } from './cluster.js';
 import type { StopCondition } from './trace-recorder.js';
 import type { ClientRequest } from '../adapter/client-request.js';
 
-/** A node that got no value decided in the liveness phase. */
+/** A node that failed to get a value decided during the fault-free liveness phase. */
 export interface StuckNode {
   readonly node: string;
   readonly steps: number;
@@ -35,9 +35,9 @@ const PROTOCOL_EVENT_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Runs the liveness phase. Returns null if a value is decided or the stop condition is met. Each
- * step delivers a message, fires a timer (of this node, or one that delays another node's reply) or
- * sends a client request.
+ * Runs the fault-free liveness phase and returns the stuck node, or null if a value is decided or
+ * the stop condition is met. Each step delivers a message, sends a client request or fires a timer.
+ * Only the proposing node's timers fire, and timers that delay another node's reply.
  */
 export async function runLivenessPhase(
   cluster: DrivenCluster,
@@ -52,7 +52,7 @@ export async function runLivenessPhase(
       await cluster.apply({ do: 'restart', node: memberNode });
   // In single-decree Paxos, a node that has decided since its last restart has nothing left to do.
   const nodeEvents = recorder.events.filter((event) => event.at === node);
-  const alreadyDecided =
+  const hasAlreadyDecided =
     profile.isSingleDecree &&
     nodeEvents
       .slice(nodeEvents.map(({ kind }) => kind).lastIndexOf('restart') + 1)
@@ -61,16 +61,17 @@ export async function runLivenessPhase(
   // not report it again.
   const mayHaveRecoveredDecision =
     profile.isSingleDecree && nodeEvents.some(({ kind }) => isDecision(kind));
-  const firstPhaseEvent = recorder.events.length;
+  const phaseStartEventIndex = recorder.events.length;
   const reportsProtocolEvents = recorder.events.some(({ kind }) => PROTOCOL_EVENT_KINDS.has(kind));
   const nextTimer = (): PendingTimer | undefined =>
     cluster.timers.find((pendingTimer) => pendingTimer.node === node || pendingTimer.mayDeferReply);
   const isDecided = (): boolean =>
-    alreadyDecided || recorder.events.slice(firstPhaseEvent).some(({ kind }) => isDecision(kind));
-  let [ignoredRequests, requestCount] = [0, 0];
+    hasAlreadyDecided ||
+    recorder.events.slice(phaseStartEventIndex).some(({ kind }) => isDecision(kind));
+  let [ignoredRequestCount, requestCount] = [0, 0];
   // Count the requests and timeouts since the last protocol event. A node that knows the decision
   // may answer its clients without opening a ballot.
-  let [stepsWithoutEvents, seenEventCount] = [0, firstPhaseEvent];
+  let [stepsWithoutEvents, seenEventCount] = [0, phaseStartEventIndex];
   for (let step = 0; step < steps; step++) {
     const oldestMessage = step === 0 ? undefined : cluster.inFlight[0];
     // Deliver the remaining messages even after the decision.
@@ -92,9 +93,9 @@ export async function runLivenessPhase(
     else {
       await cluster.apply({ do: 'propose', node, ...requests[requestCount++ % requests.length]! });
       const isIdle = cluster.inFlight.length === 0 && nextTimer() === undefined;
-      ignoredRequests = isIdle ? ignoredRequests + 1 : 0;
-      if (ignoredRequests > MAX_IGNORED_REQUESTS && mayHaveRecoveredDecision) return null;
-      if (ignoredRequests > MAX_IGNORED_REQUESTS && !isDecided())
+      ignoredRequestCount = isIdle ? ignoredRequestCount + 1 : 0;
+      if (ignoredRequestCount > MAX_IGNORED_REQUESTS && mayHaveRecoveredDecision) return null;
+      if (ignoredRequestCount > MAX_IGNORED_REQUESTS && !isDecided())
         return {
           node,
           steps: step + 1,

@@ -1,6 +1,6 @@
 /**
- * A schedule is the list of actions that the harness applies to a cluster. It identifies messages
- * by content, so that it can be shrunk and replayed.
+ * A schedule is the list of actions that the test harness applies to a cluster. A schedule
+ * identifies messages by their content, so that it can be shrunk and replayed.
  */
 import { truncateText } from '../../report/text/lines.js';
 import { didYouMean } from '../../trace/parse/spelling.js';

@@ -44,8 +44,8 @@ export function clusterTraceHeader(
     ballots: ballotsFor(ballots, nodes),
     quorums: quorumsFor(hello),
     ...fastQuorumsFor(hello, nodes),
-    // Every client request goes through the harness, so `propose` is complete, except for a
-    // register without operation ids.
+    // Every client request goes through the harness, so the trace declares that it contains all
+    // `propose` events. The exception is a register whose requests have no operation ids.
     complete:
       profile.hasMutableValue && !hasOperationIds
         ? complete.filter((kind) => kind !== 'propose')
@@ -109,8 +109,8 @@ export function createRecorderFactory(
   const factories = new Map<boolean, () => TraceRecorder>();
   const createFactory = (hasOperationIds: boolean): (() => TraceRecorder) => {
     const header = clusterTraceHeader(hello, nodes, hasOperationIds);
-    const checkers = createCheckerFactory(header);
-    return () => new TraceRecorder(driveProfileOf(hello), header, checkers);
+    const checkerFactory = createCheckerFactory(header);
+    return () => new TraceRecorder(driveProfileOf(hello), header, checkerFactory);
   };
   return (hasOperationIds) => {
     if (!factories.has(hasOperationIds))
@@ -140,11 +140,11 @@ export class TraceRecorder {
   constructor(
     private readonly profile: DriveProfile,
     private readonly header: CheckerHeader,
-    checkers: ReturnType<typeof createCheckerFactory>,
+    checkerFactory: ReturnType<typeof createCheckerFactory>,
   ) {
-    // Skip impact searches here. They run once, in `analyze`, after the schedule has been
-    // shortened.
-    this.checker = checkers({ explorations: { left: 0 } });
+    // Do not search for the safety impact of violations during a run. That search runs once, in
+    // `analyze`, after the failing schedule has been shortened.
+    this.checker = checkerFactory({ explorations: { left: 0 } });
   }
 
   /** Returns true if the run has met its stop condition. */
@@ -203,8 +203,8 @@ export class TraceRecorder {
       `${this.historyByNode.get(event.at) ?? ''}${JSON.stringify(event)}\n`,
     );
     this.noteFindings(findings);
-    // After a violation, the incremental checker does not revisit the slot, so compute the full
-    // result to detect a disagreement.
+    // After a violation, the incremental checker stops checking the affected slot, so compute the
+    // full result to detect a later disagreement.
     if (
       this.isNewDecision(event) &&
       this.firstViolation !== undefined &&
@@ -221,10 +221,10 @@ export class TraceRecorder {
   private isNewDecision(event: TraceEvent): boolean {
     if (event.kind !== 'decided' && event.kind !== 'chosen' && event.kind !== 'applied')
       return false;
-    const countBefore = this.reportedDecisions.size;
+    const decisionCountBefore = this.reportedDecisions.size;
     return (
       this.reportedDecisions.add(canonicalJson([event.slot ?? null, event.value])).size >
-      countBefore
+      decisionCountBefore
     );
   }
 
@@ -246,7 +246,8 @@ export class TraceRecorder {
     const explorations = { left: 0, isLate, maxStates };
     const checker = createChecker(this.header, { explorations });
     for (const event of this.events) checker.add(event);
-    // Grant the budget only now, so that the searches run once and not after every event.
+    // Allow counterexample searches only after all events are added, so that the searches run once
+    // rather than after every event.
     explorations.left = maxImpactSearches * this.profile.searchesPerViolation;
     return checker.result();
   }

@@ -1,6 +1,6 @@
 /**
- * Base class for connections to a module in this process. They have no timeouts and cannot be
- * killed.
+ * Base class for connections to a module in this process. Such connections have no timeouts, and
+ * the module cannot be killed.
  */
 import type {
   DriveAnswer,

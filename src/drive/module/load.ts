@@ -19,8 +19,8 @@ const FACTORY_EXAMPLES = {
 const TYPESCRIPT_ERROR_CODES = ['ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX', 'ERR_UNKNOWN_FILE_EXTENSION'];
 
 /**
- * Returns the hint for an import error: use a TypeScript loader if that is the cause, otherwise
- * `defaultHint`.
+ * Returns the hint for a failed import. If Node could not run TypeScript, the hint advises using a
+ * loader; otherwise it is `defaultHint`.
  */
 const loadingHint = (error: unknown, defaultHint: string): string =>
   error instanceof Error && 'code' in error && TYPESCRIPT_ERROR_CODES.includes(String(error.code))

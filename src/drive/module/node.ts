@@ -32,7 +32,7 @@ export interface LocalNode {
   deliver(message: unknown, from: string): Effects | Promise<Effects>;
   /** Fires a timer that the node has set. */
   fire?(timer: string): Effects | Promise<Effects>;
-  /** Returns the node's effects at start-up. */
+  /** Returns the messages, events and timers that the node produces at start-up. */
   start?(): Effects | Promise<Effects>;
   /** Returns all state that affects the node's behaviour. Needs `capabilities.state`. */
   state?(): unknown;
@@ -59,8 +59,8 @@ export interface NodeModule extends Partial<
   readonly createNode: (init: InitCommand) => LocalNode | Promise<LocalNode>;
   readonly capabilities?: DriveCaps;
   /**
-   * With `names`, `init.dir` is only a name, not a real folder. Default: a folder if
-   * `capabilities.crash` is set.
+   * With `names`, `init.dir` is only an identifier and no folder is created. By default, a real
+   * folder is created if `capabilities.crash` is set.
    */
   readonly disks?: 'names' | 'folders';
 }
@@ -126,10 +126,10 @@ export class NodeResponder {
       capabilities,
       disks: __,
       implementation = { name: this.name },
-      ...rest
+      ...otherExports
     } = this.module;
     const declaredFields = Object.fromEntries(
-      Object.entries(rest).filter(([field]) =>
+      Object.entries(otherExports).filter(([field]) =>
         [
           'ballots',
           'values',

@@ -1,4 +1,4 @@
-/** Disks and transcript recording, which every kind of `drive` run needs. */
+/** Sets up the data folders and transcript recording that every kind of `drive` run needs. */
 import type { Connection, TranscriptRecorder } from '../adapter/connection.js';
 import type { DriverOptions } from '../adapter/driver.js';
 import { AdapterProcess } from '../adapter/driver.js';
@@ -22,25 +22,29 @@ export interface TranscriptOptions {
 }
 
 /**
- * Creates a recorder that writes the transcript. It replaces the disks' root folder with `DISK`, so
- * that the text does not depend on the machine. `of` names the node that owns the process.
+ * Creates a recorder that writes the transcript. It replaces the path of the temporary root folder
+ * with `DISK`, so that the text does not depend on the machine. `nodeId` names the node that the
+ * adapter process hosts.
  */
 export function createRecorder(
   { transcript }: TranscriptOptions,
   { root }: Disks,
-  of?: string,
+  nodeId?: string,
 ): TranscriptRecorder {
   if (transcript === undefined) return () => undefined;
   const folder = JSON.stringify(root).slice(1, -1);
   return (line) =>
     transcript(
-      JSON.stringify(of === undefined ? line : { ...line, of }).replaceAll(folder, 'DISK'),
+      JSON.stringify(nodeId === undefined ? line : { ...line, of: nodeId }).replaceAll(
+        folder,
+        'DISK',
+      ),
     );
 }
 
 /**
- * Runs `work`, then removes the disks. If the adapter failed while the file system is full, throws
- * TempFolderError instead of the DriverError.
+ * Runs `work`, then removes the temporary data folders. If the adapter failed while the file system
+ * is full, throws TempFolderError instead of the DriverError.
  */
 export async function withDisks<T>(disks: Disks, work: () => Promise<T>): Promise<T> {
   try {
@@ -59,7 +63,10 @@ export interface DriveTarget {
   readonly disks: Disks;
 }
 
-/** Creates the target for an adapter command. The caller must close it and remove its disks. */
+/**
+ * Creates the connection and data folders for an adapter command. The caller must close the
+ * connection and remove the folders.
+ */
 export function createCommandTarget(
   command: readonly string[],
   options: TranscriptOptions & Omit<DriverOptions, 'record'>,
@@ -71,7 +78,10 @@ export function createCommandTarget(
   };
 }
 
-/** Creates the target for a module in this process. The caller must remove its disks. */
+/**
+ * Creates the connection and data folders for a module in this process. The caller must remove the
+ * folders.
+ */
 export function createModuleTarget(
   module: NodeModule,
   name: string,

@@ -14,7 +14,7 @@ import type {
 import type { BallotKind, BallotMention, ReportedState, TokenNaming } from './tokens.js';
 import { TokenCodec } from './tokens.js';
 
-/** A vote on the wire. It may omit its slot if there is only one. */
+/** A vote in a wire message. The slot may be omitted if only one slot is tested. */
 type SlotVote = Pick<DriveVote, 'slot' | 'ballot' | 'value'>;
 
 export class SlotTokenCodec extends TokenCodec {
@@ -72,25 +72,28 @@ export class SlotTokenCodec extends TokenCodec {
     const ballot = this.rankOf(message.ballot);
     if (message.kind === 'accepted')
       return this.decodeVotes([message]).map((vote) => ({ kind: 'accepted', ...vote }));
-    const trimmedSlots = (message.floor ?? 1) - 1;
-    if (trimmedSlots >= this.slots) return [];
+    const trimmedSlotCount = (message.floor ?? 1) - 1;
+    if (trimmedSlotCount >= this.slots) return [];
     const votes = this.decodeVotes(message.votes);
     const highestVotes = votes.filter((vote) =>
       votes.every(
-        (other) =>
-          slotOf(this, other.value) !== slotOf(this, vote.value) || other.ballot <= vote.ballot,
+        (otherVote) =>
+          slotOf(this, otherVote.value) !== slotOf(this, vote.value) ||
+          otherVote.ballot <= vote.ballot,
       ),
     );
     const reportedVotes = [
       ...new Map(
-        highestVotes.sort((a, other) => a.value - other.value).map((vote) => [vote.value, vote]),
+        highestVotes
+          .sort((a, otherVote) => a.value - otherVote.value)
+          .map((vote) => [vote.value, vote]),
       ).values(),
     ];
     return (reportedVotes.length > 0 ? reportedVotes : [null]).map((vote): PromiseMessage => ({
       kind: 'promise',
       ballot,
       vote,
-      ...(trimmedSlots > 0 && { floor: trimmedSlots }),
+      ...(trimmedSlotCount > 0 && { floor: trimmedSlotCount }),
     }));
   }
 
@@ -101,7 +104,8 @@ export class SlotTokenCodec extends TokenCodec {
   }
 
   /**
-   * With several slots, only the promise is decoded; later promises reveal which votes were
+   * Decodes the state that an acceptor reports after a restart. With several slots, only the
+   * promised ballot is decoded, because the acceptor's later promises reveal which votes it
    * recovered.
    */
   override decodeState({ promised, votes }: DriveKnowledge): ReportedState {

@@ -39,13 +39,13 @@ describe('temporary disks', () => {
     ],
   ])(
     'removes a disk that holds %s when the next one is created, and nothing outside it',
-    (_, fill) => {
+    (_, fillDisk) => {
       const outsideFolder = mkdtempSync(join(tmpdir(), 'disks-test-'));
       writeFileSync(join(outsideFolder, 'mine'), '');
       const disks = createTemporaryDisks();
       try {
         const firstDisk = disks.next();
-        fill(firstDisk, outsideFolder);
+        fillDisk(firstDisk, outsideFolder);
         const secondDisk = disks.next();
         expect(readdirSync(disks.root)).toEqual([secondDisk.slice(disks.root.length + 1)]);
         expect(readdirSync(secondDisk)).toEqual([]);

@@ -40,7 +40,10 @@ const RULES_BY_ROLE: Readonly<Record<RoleName, readonly string[]>> = {
   learner: ['decision-has-quorum', 'decision-stable', 'validity', 'agreement'],
 };
 
-/** The output kinds of which a role must send at least one for the run to count as a test. */
+/**
+ * For each role, the output kinds that count as real work. An implementation that sends none of
+ * these outputs is reported as not tested.
+ */
 const REQUIRED_OUTPUT_KINDS: Readonly<Record<RoleName, readonly string[]>> = {
   leader: ['accept'],
   learner: ['decided', 'chosen'],
@@ -54,8 +57,8 @@ export function composeRoleReport(session: RoleSession): RoleReport {
       severityRank(a) - severityRank(b),
   );
   const { unsafeViolation } = findings;
-  // If the unsafe case is also the shortest violation of its rule, show it as the symptom instead
-  // of as a separate proof.
+  // If the scenario that leads to disagreement is also the shortest violation of its rule, report
+  // it once, as `symptom`, and omit the separate `proof` section.
   const primaryViolation =
     unsafeViolation !== undefined &&
     violations[0]?.finding.rule === unsafeViolation.finding.rule &&
@@ -73,7 +76,7 @@ export function composeRoleReport(session: RoleSession): RoleReport {
   );
   const verdict = decideVerdict(session, wasTested);
   const consequence = unsafeViolation && describeImpact(unsafeViolation);
-  const nondeterministic = describeNondeterminism(session);
+  const nondeterminismReport = describeNondeterminism(session);
   return {
     format: 'paxcheck-drive',
     version: 1,
@@ -92,7 +95,7 @@ export function composeRoleReport(session: RoleSession): RoleReport {
       .map((violation) => buildRoleCase(violation, subject.implementation.name)),
     ...(consequence && { consequence }),
     deviations: [],
-    ...(nondeterministic && { nondeterministic }),
+    ...(nondeterminismReport && { nondeterministic: nondeterminismReport }),
     rules: summarizeRules(session),
     bounds: {
       situations: situationResults.map(({ observed: _, ...situation }) => situation),
@@ -120,18 +123,18 @@ const severityRank = ({ finding }: RoleViolation): number =>
 
 /** Describes each limit that left something unexamined, and the option that raises it. */
 function describeLimitsReached({ findings, situationResults, maxStates }: RoleSession): string[] {
-  const limit = maxStates.toLocaleString('en');
+  const formattedStateLimit = maxStates.toLocaleString('en');
   return [
     ...situationResults
       .filter(({ complete }) => !complete)
       .map(
         ({ name }) =>
-          `the situation "${name}" has more than ${limit} states: --max-states raises that`,
+          `the situation "${name}" has more than ${formattedStateLimit} states: --max-states raises that`,
       ),
     ...(findings.skippedImpactSearches > 0
       ? [
           `it breaks a rule of safety in ${findings.skippedImpactSearches} more ways than were ` +
-            `followed to what they can cost: a higher --max-states than ${limit} follows more`,
+            `followed to what they can cost: a higher --max-states than ${formattedStateLimit} follows more`,
         ]
       : []),
     ...[...findings.inconclusiveReasons].map(
@@ -209,15 +212,16 @@ const rewordPromiseCount = (numbers: string): string =>
   numbers.replace(/^\d+ of \d+ acceptors promised/, 'it was told that $&');
 
 /**
- * Removes the ballot from a `chosen` or `decided` description. The trace added it; the
- * implementation names none.
+ * Removes the ballot from the description of a `chosen` or `decided` event. That ballot was
+ * inferred when the trace was built; the implementation did not report it.
  */
 const stripInferredBallot = (description: string): string =>
   description.replace(/^((?:chosen|decided): .*) in ballot .*$/, '$1');
 
 /**
- * Rewrites a register's accept-takes-highest-vote finding with the real values from the scenario,
- * because the checked trace has lineages instead of values (lineages.ts).
+ * Rewrites a register's accept-takes-highest-vote finding with the real values from the scenario.
+ * The checked trace does not contain them, because lineages.ts replaces each value with the first
+ * value of its update chain.
  */
 function registerCaseDetails(
   config: ScenarioConfig,

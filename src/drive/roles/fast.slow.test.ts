@@ -11,7 +11,7 @@ import { driveRoleModule, loadRoleModule } from '../drive.js';
 const RUN_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
-/** Limits the inputs per situation to what the test needs, except in the full slow run. */
+/** Returns options that limit the inputs explored per situation, except when PAXCHECK_SLOW=all. */
 const withLength = (length: number): { readonly length?: number } =>
   RUN_ALL_SLOW_TESTS ? {} : { length };
 

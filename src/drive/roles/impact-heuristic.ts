@@ -59,10 +59,11 @@ export function estimateImpact({
   const messageHistory = messageHistoryOf(protocol, cluster);
   const hasChoosableRival = (ballot: Ballot, value: Value): boolean =>
     cluster.accepts.some(
-      (other) =>
-        other.value !== value &&
-        other.ballot <= ballot &&
-        (other.ballot === ballot || !noneOtherChoosableAt(messageHistory, other.ballot, value)),
+      (otherProposal) =>
+        otherProposal.value !== value &&
+        otherProposal.ballot <= ballot &&
+        (otherProposal.ballot === ballot ||
+          !noneOtherChoosableAt(messageHistory, otherProposal.ballot, value)),
     );
   if (cluster.accepts.some(({ ballot, value }) => hasChoosableRival(ballot, value)))
     return 'likely';
@@ -74,8 +75,8 @@ export function estimateImpact({
   )
     return 'likely';
   return cluster.accepts.every(({ ballot, value }) =>
-    relevantBallotsBelow(ballot, cluster).every((lower) =>
-      noneOtherChoosableAt(messageHistory, lower, value),
+    relevantBallotsBelow(ballot, cluster).every((lowerBallot) =>
+      noneOtherChoosableAt(messageHistory, lowerBallot, value),
     ),
   )
     ? 'unlikely'
@@ -83,9 +84,9 @@ export function estimateImpact({
 }
 
 /**
- * Returns the lower ballots in which a value must be checked to be safe in all of them (there may
- * be billions): those with a proposal, and the highest without one, which the fewest acceptors have
- * promised to reject.
+ * Returns the lower ballots that must be examined to show that a value is safe at `ballot`, since
+ * there may be billions of lower ballots. These are the ballots with a proposal, plus the highest
+ * ballot without one, which the fewest acceptors have promised to reject.
  */
 function relevantBallotsBelow(
   ballot: Ballot,
@@ -95,14 +96,15 @@ function relevantBallotsBelow(
   let highestUnusedBallot = ballot - 1;
   while (proposedBallots.includes(highestUnusedBallot)) highestUnusedBallot--;
   return [
-    ...proposedBallots.filter((other) => other < ballot),
+    ...proposedBallots.filter((proposedBallot) => proposedBallot < ballot),
     ...(highestUnusedBallot > 0 ? [highestUnusedBallot] : []),
   ];
 }
 
 /**
- * Returns true if a new leader's quorum may report no vote for the value, or a vote for another
- * value that is at least as high, counting votes that can still be cast.
+ * Returns true if a new leader could propose another value. That is the case if some quorum may
+ * report no vote for `value`, or an equally high or higher vote for another value. Votes that can
+ * still be cast are included.
  */
 const canBeOverwritten = (
   { protocol, cluster }: Pick<SimulatedEnvironment, 'protocol' | 'cluster'>,

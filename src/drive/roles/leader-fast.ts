@@ -13,7 +13,7 @@ import { BASE_FAULT_BUDGET } from './leader-moves.js';
 import type { LeaderState, RivalBallot } from './leader-state.js';
 import { messageKey } from './leader-state.js';
 
-/** A rival's fast ballot in which the first acceptors vote for these client values. */
+/** Builds a rival leader's fast ballot in which acceptor i votes for the i-th client value. */
 const fastRivalBallot = (
   quorum: readonly number[],
   ...clientValues: readonly Value[]
@@ -24,8 +24,8 @@ const fastRivalBallot = (
 });
 
 /**
- * Returns the leader's latest accept if its ballot is fast, which shows as several values in that
- * ballot.
+ * Returns the leader's latest accept if it belongs to a fast ballot. A fast ballot is recognized by
+ * having accepts for several values.
  */
 function latestFastAccept({ sentMessages }: LeaderState) {
   const accepts = sentMessages.flatMap((message) => (message.kind === 'accept' ? [message] : []));
@@ -93,9 +93,9 @@ export function fastSituations(
       [rivalsVote(fastRivalBallot(quorumOfThree, X, Y)), propose],
       3,
     ),
-    // With four acceptors any three are a fast quorum, so the silent acceptor may have voted like
-    // two of the others. A leader that takes the first or the last reported value fails one of
-    // these two cases.
+    // With four acceptors, any three form a fast quorum, so the acceptor that did not answer may
+    // have completed a quorum for the value with two reported votes. A leader that adopts the first
+    // or the last reported value fails one of these two cases.
     ...(
       [
         [X, Y, Y],
@@ -115,7 +115,7 @@ export function fastSituations(
       [rivalsVote(fastRivalBallot(quorumOfFive, X, Y, Y)), propose, promise],
       3,
     ),
-    // The rival in the following ballot was free to propose any value.
+    // The rival leader of the ballot after the fast ballot was free to propose any value.
     situation(
       'clients proposed in a ballot, and a rival in the next',
       3,

@@ -1,4 +1,4 @@
-/** The steps from which the scripts of leader situations are built. */
+/** Script steps that set up the starting situation of each leader test. */
 import { membersOf } from '../../../model/quorum.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
 import { LEADER_IDS } from '../scenario/ballots.js';
@@ -7,7 +7,10 @@ import type { LeaderScriptStep } from './leader-space.js';
 import type { Interference, LeaderState, RivalBallot } from './leader-state.js';
 import { messageKey } from './leader-state.js';
 
-/** Runs these rival ballots, unseen by the leader. */
+/**
+ * Creates a script step in which rival leaders run these ballots without the leader under test
+ * seeing them.
+ */
 export const rivalsVote =
   (...ballots: readonly RivalBallot[]): LeaderScriptStep =>
   () => ({ kind: 'rivals', ballots });
@@ -157,8 +160,8 @@ export const optional =
 const FIRST_TWO_DIGIT_BALLOT = 10;
 
 /**
- * Fires the timer until the leader's ballot has two digits. If it never does, the situation is not
- * reached.
+ * Returns steps that fire the retry timer until the leader's ballot has two digits. If the ballot
+ * never gets that high, the test situation is reported as not reached.
  */
 export function retryUntilBallotTen(ballots: BallotNumbering): LeaderScriptStep[] {
   const rankOfTen = ballots.rankOf(
@@ -180,14 +183,14 @@ export function retryUntilBallotTen(ballots: BallotNumbering): LeaderScriptStep[
  * of its rivals. Some leaders take their next ballot regardless of the nack's contents.
  */
 export function retryUntilAboveRivals(maxRetries: number, canFire: boolean): LeaderScriptStep[] {
-  const unlessAbove =
+  const unlessAboveRivals =
     (scriptStep: LeaderScriptStep): LeaderScriptStep =>
     (state) =>
       (latestSent(state, 'prepare')?.ballot ?? 0) > Math.max(...rivalBallots(state.environment))
         ? 'not needed'
         : optional(scriptStep)(state);
   return Array.from({ length: maxRetries }, () =>
-    [promise, ...(canFire ? [retry] : [])].map(unlessAbove),
+    [promise, ...(canFire ? [retry] : [])].map(unlessAboveRivals),
   ).flat();
 }
 

@@ -1,4 +1,7 @@
-/** The situations in which every leader is tested: a script, then a bounded exhaustive search. */
+/**
+ * The situations in which every leader is tested. Each consists of a setup script followed by a
+ * bounded exhaustive search.
+ */
 import type { ValueKind } from '../acceptor/acceptor.js';
 import type { BallotNumbering } from '../scenario/ballots.js';
 import { LEADER_IDS } from '../scenario/ballots.js';
@@ -30,9 +33,9 @@ import {
 import type { LeaderSetting } from './leader-state.js';
 
 /**
- * Returns the situation with a budget of one more fault, for leaders that violated a rule in it.
- * With `allowRepeatedPromises`, acceptors promise the same ballot again, which is safe if each
- * ballot has one leader.
+ * Returns a copy of the test situation that allows one more fault. It is used to rerun a situation
+ * in which the leader violated a rule. With `allowRepeatedPromises`, acceptors promise the same
+ * ballot again, which is safe if each ballot has one leader.
  */
 export const withExtraFault = (
   { name, setting, budget, ...situation }: Situation,
@@ -97,14 +100,14 @@ const BOUNDARY_BALLOTS = [
 ];
 
 /**
- * From this ballot on, an adapter failure is tolerated because the leader's ballot type may
- * overflow.
+ * For ballots at or above this number, an adapter failure is tolerated because the leader's ballot
+ * type may overflow.
  */
 export const MIN_OVERFLOWING_BALLOT = 2 ** 31;
 
 /**
- * From this ballot on, a leader that counts up one ballot at a time is slow, so each situation
- * makes it do so only once.
+ * A leader that counts up one ballot at a time is slow to pass ballots at or above this number, so
+ * each test makes it pass such a ballot only once.
  */
 export const MIN_SLOW_BALLOT = 2 ** 15;
 
@@ -129,7 +132,7 @@ interface LeaderCapabilities {
   readonly requests?: LeaderSetting['requests'];
 }
 
-/** The inputs that all groups of situations share. */
+/** The parameters and helpers that all builders of leader test situations share. */
 interface SituationContext extends LeaderCapabilities {
   readonly ballots: BallotNumbering;
   readonly values: ValueTable;
@@ -137,7 +140,7 @@ interface SituationContext extends LeaderCapabilities {
   readonly retryIfPossible: readonly LeaderScriptStep[];
   /** A budget that allows every kind of fault that the leader supports. */
   readonly allFaults: Omit<FaultBudget, 'maxTotalFaults'>;
-  /** Builds a situation with three acceptors and no faults, unless the overrides say otherwise. */
+  /** Builds a test situation. By default it has three acceptors and no faults. */
   readonly situation: (
     name: string,
     script: readonly LeaderScriptStep[],
@@ -207,15 +210,16 @@ function firstBallotSituations({
 }: SituationContext): Situation[] {
   return [
     situation('a client asks', [propose], 3, allFaults),
-    // This situation is cheap, and a violation here lets later searches stop earlier.
+    // This test situation is cheap, so it runs early: a violation found here limits the depth of
+    // later searches.
     situation(
       'two acceptors report votes for the same value in different ballots',
       [sameValueInTwoBallots, propose, promise, ...retryIfPossible, promise, promise],
       2,
       { repeats: 1 },
     ),
-    // One leader has rivals in ballots 2 and 3, the other in 1 and 2. A leader that drops a
-    // ballot's lowest bit treats one of these pairs as equal.
+    // In one test the rivals use ballots 2 and 3, and in the other they use 1 and 2. A leader that
+    // drops a ballot's lowest bit treats one of these pairs as equal.
     ...([LEADER_IDS[0], LEADER_IDS[2]] as const).map((node) =>
       situation(
         `two acceptors report votes in neighbouring ballots, to ${node}`,
@@ -273,7 +277,10 @@ function ballotBoundarySituations({
   ];
 }
 
-/** Tests which value the leader adopts if reported votes are empty, late or newer than its own. */
+/**
+ * Tests which value the leader adopts when a reported vote has an empty value, arrives late or is
+ * newer than the leader's own proposal.
+ */
 function reportedVoteSituations({
   situation,
   values,
@@ -311,7 +318,7 @@ function reportedVoteSituations({
           ),
         ]
       : []),
-    // The value that the leader cached is no longer the register's value.
+    // In this test a rival overwrites the register, so any value that the leader cached is stale.
     ...(requests === undefined
       ? []
       : [
@@ -325,7 +332,7 @@ function reportedVoteSituations({
   ];
 }
 
-/** Tests a leader that goes on after promises, votes or a chosen value. */
+/** Tests how a leader continues after it has received promises or votes, or got a value chosen. */
 function laterBallotSituations({
   situation,
   canFire,
@@ -398,7 +405,8 @@ function restartSituations({
           ),
         ]
       : []),
-    // If ballots on disk are sorted as text, the last one is not the highest.
+    // A leader that sorts its stored ballots as text recovers the wrong highest ballot once a
+    // ballot has two digits.
     ...(canFire
       ? [
           situation(

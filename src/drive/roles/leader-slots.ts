@@ -9,8 +9,8 @@ import { BASE_FAULT_BUDGET } from './leader-moves.js';
 import type { RivalBallot } from './leader-state.js';
 
 /**
- * Gets a value chosen in `chosenSlot`. The second acceptor misses that and votes only in
- * `otherSlot`, in a higher ballot.
+ * Creates a script step in which a rival gets a value chosen in `chosenSlot` without the second
+ * acceptor. That acceptor then votes only in `otherSlot`, in a higher ballot.
  */
 const votesInSlots = (chosenSlot: number, otherSlot: number): LeaderScriptStep =>
   rivalsVote(
@@ -45,7 +45,8 @@ export function slotSituations(
   noop: unknown,
   canFire: boolean,
 ): Situation[] {
-  // As p2, the leader's first ballot is above those of both rivals.
+  // The leader under test runs as p2, so that its first ballot is higher than the ballots of both
+  // rivals.
   const setting = { node: LEADER_IDS[2], acceptors: 3, ballots, values, noop };
   const situation: SituationBuilder = (name, script, { slots = 2, ...budgetOverrides } = {}) => ({
     name,
@@ -138,7 +139,10 @@ function trimmedSlotSituations(situation: SituationBuilder, canFire: boolean): S
   ];
 }
 
-/** Catches a leader that handles only two slots, or only one gap, and so passes the other tests. */
+/**
+ * Builds three-slot tests. They catch a leader that handles only two slots or only one gap, which
+ * would pass the two-slot tests.
+ */
 function threeSlotSituations(situation: SituationBuilder): Situation[] {
   const threeSlots = { slots: 3, rivals: 0, fires: 0 };
   return [

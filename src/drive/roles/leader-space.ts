@@ -1,6 +1,6 @@
 /**
- * The state space for testing a leader: from a situation that a script sets up, every possible next
- * move.
+ * The state space for testing a leader. It contains every possible continuation of the situation
+ * that a setup script creates.
  */
 import type { RoleStateSpace } from './explore.js';
 import type { FaultBudget } from './leader-moves.js';
@@ -63,13 +63,13 @@ export interface Situation {
   readonly script: readonly LeaderScriptStep[];
   readonly budget: FaultBudget;
   /**
-   * The default number of inputs to explore after the script; with `roundTrigger`, the number of
-   * rounds.
+   * The default number of inputs to explore after the setup script. If `roundTrigger` is set, this
+   * is the number of ballots instead.
    */
   readonly length: number;
   /**
-   * If set, the situation runs fault-free ballots one after another, and this event starts each new
-   * one.
+   * If set, the test runs fault-free ballots one after another, and this event starts each new
+   * ballot.
    */
   readonly roundTrigger?: RoundTrigger;
 }

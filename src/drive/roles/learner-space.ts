@@ -65,8 +65,8 @@ export interface LearnerSetting {
   /** True if the first ballot is fast, so that clients propose in it. */
   readonly hasFastFirstBallot?: boolean;
   /**
-   * If set, all ballots belong to one leader and use this numbering, which puts a gap after the
-   * first.
+   * If set, all ballots belong to one leader and use this numbering, which leaves a gap between the
+   * first and the second ballot.
    */
   readonly spacedBallots?: BallotNumbering;
   /** The values to propose instead of the default letters. */
@@ -90,7 +90,7 @@ const restartLearner = (): LearnerMove => ({ kind: 'restart' });
 /** Distinct values that JavaScript's `String()` converts to the same text. */
 const OBJECT_VALUES = [{ of: 'x' }, { of: 'y' }, { of: 'z' }] as const;
 
-/** Builds a setting with three acceptors and no faults, unless the overrides say otherwise. */
+/** Builds the configuration of a learner test. By default it has three acceptors and no faults. */
 const createSetting = (
   name: string,
   ballotCount: number,
@@ -107,7 +107,10 @@ const createSetting = (
   ...overrides,
 });
 
-/** Returns the settings in which every learner is tested, as far as it supports them. */
+/**
+ * Returns the configurations in which a learner is tested, omitting those that need features that
+ * it lacks.
+ */
 export function learnerSettings(
   restartMode: 'crash' | 'kill' | 'none',
   ballots: BallotNumbering,
@@ -116,7 +119,8 @@ export function learnerSettings(
 ): LearnerSetting[] {
   const withNumbering = (name: string, spacedBallots: BallotNumbering | null): LearnerSetting[] =>
     spacedBallots === null ? [] : [createSetting(name, 2, 2, { spacedBallots })];
-  // Restarts that need a new process are slow, so place them where there is a vote to forget.
+  // Restarts that need a new process are slow, so restart only after the learner has received a
+  // vote that it could forget.
   const restartAfterVote = createSetting('it restarts after a vote', 2, 2, {
     script: [openBallot, deliverVote, restartLearner],
     maxDuplicates: 1,
@@ -136,8 +140,8 @@ export function learnerSettings(
     ...withNumbering('3 acceptors, ballots 1 and 10', ballots.withBallotsOneAndTen()),
     ...(valueKind === 'json' ? [objectValues] : []),
     createSetting('3 acceptors, 3 ballots', 3, 4),
-    // A learner that counts only duplicated votes gets too few duplicates in the other settings to
-    // decide wrongly.
+    // This test catches a learner that counts a vote only when it arrives twice. The other tests
+    // send too few duplicates to make such a learner decide wrongly.
     createSetting('3 acceptors, 3 ballots, votes come twice', 3, 2, {
       script: [openBallot, deliverVote, redeliverVote],
       maxDuplicates: 2,
@@ -148,8 +152,8 @@ export function learnerSettings(
 }
 
 /**
- * Returns the Fast Paxos settings: each setting with a fast first ballot, plus the one-ballot
- * settings unchanged.
+ * Returns the learner test configurations for Fast Paxos: every given configuration with its first
+ * ballot made fast, plus the one-ballot configurations unchanged.
  */
 export const fastSettings = (settings: readonly LearnerSetting[]): LearnerSetting[] => [
   // A fast ballot doubles the number of possible next votes, so limit the length.
@@ -258,8 +262,8 @@ function learnerMoves(
 }
 
 /**
- * Returns true for a first vote for y in a fast ballot, which is skipped because it is symmetric to
- * one for x.
+ * Returns true if this would be the first vote in a fast ballot and it is for value y. The search
+ * skips that vote because it is symmetric to a first vote for x.
  */
 const isSymmetricFastVote = (
   { protocol, cluster }: SimulatedEnvironment,
@@ -415,7 +419,10 @@ function prepareLearnerMove(
       return reply === undefined
         ? null
         : deliverVote(
-            { ...state, delayedReplies: state.delayedReplies.filter((other) => other !== reply) },
+            {
+              ...state,
+              delayedReplies: state.delayedReplies.filter((otherReply) => otherReply !== reply),
+            },
             reply,
           );
     }

@@ -20,9 +20,9 @@ const [FIRST_VALUE, LATER_VALUE] = ['x', 'u'];
 const PLAIN_PROPOSALS: RequestPair = [{ value: FIRST_VALUE }, { value: LATER_VALUE }];
 
 /**
- * Request pairs in order of preference. The first compare-and-set expects an empty register, so it
- * succeeds correctly only if the leader considers all reported votes. The second request replaces
- * that value.
+ * Pairs of register requests, in order of preference. In the compare-and-set pair, the first
+ * request expects an empty register, so the leader handles it correctly only if it considers all
+ * reported votes. The second request of each pair replaces the first request's value.
  */
 const TYPED_REQUEST_PAIRS: readonly RequestPair[] = [
   [
@@ -100,8 +100,10 @@ const DECLARE_REGISTER_ADVICE =
   'one; if its value was to stay, it chooses two';
 
 /**
- * Returns the report, unless it is unsafe and the leader behaves like an undeclared register. In
- * that case, reruns the suite as a register through `runSuite` and returns that report.
+ * Returns the report unchanged, unless it is unsafe and the leader behaves like a register without
+ * declaring one. If the leader knowingly changed a chosen value, reruns the suite under the
+ * register rules through `runSuite` and returns that report. If it changed the value without
+ * announcing the first as chosen, only adds advice.
  */
 export async function retestIfUndeclaredRegister(
   report: RoleReport,
@@ -132,7 +134,8 @@ export function asUndeclaredRegisterReport<
   registerReport: R,
   hasNoViolation: (registerReport: R) => boolean,
 ): R & { readonly changes: true } {
-  // The implementation is unsafe under either profile, so report the register violation.
+  // The implementation is unsafe both as single-decree Paxos and as a register, so report the
+  // register violation.
   if (registerReport.verdict === 'unsafe')
     return {
       ...registerReport,

@@ -73,12 +73,16 @@ const formatSlotSuffix = ({ slot }: { readonly slot?: number | undefined }): str
   slot === undefined ? '' : ` in slot ${slot}`;
 
 /**
- * Counts the acceptors in a case. The report states the number because it determines the quorums.
+ * Counts the acceptors in a failing scenario. The report states this number because it determines
+ * the quorum size.
  */
 const countAcceptors = ({ trace: [{ nodes }] }: RoleCase): number =>
   nodes.filter(({ roles }) => roles.includes('acceptor')).length;
 
-/** Returns a case's title, steps and facts, for output formats that lay them out themselves. */
+/**
+ * Returns the title, steps and labelled details of a failing scenario, for output formats that do
+ * their own layout.
+ */
 export const describeRoleCase = (
   roleCase: RoleCase,
 ): {

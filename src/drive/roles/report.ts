@@ -52,8 +52,8 @@ export interface RoleReport {
   readonly tested: boolean;
   readonly summary: string;
   /**
-   * Set if the implementation changed a decided value without declaring a register, and was
-   * therefore retested as one.
+   * Set if the implementation changed a decided value without declaring the register profile, and
+   * was therefore retested under the register rules.
    */
   readonly changes?: true;
   readonly symptom?: RoleCase;
@@ -85,8 +85,8 @@ export interface RoleReport {
       readonly complete: boolean;
     }[];
     /**
-     * The number of sequences run from the start. `observed` counts the distinct sequences with a
-     * known answer.
+     * The number of input sequences that were run on a new instance. The separate field `observed`
+     * counts the distinct sequences whose answer is known.
      */
     readonly sequences: number;
     readonly observed: number;

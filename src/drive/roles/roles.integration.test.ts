@@ -54,7 +54,7 @@ const LEADER_MUTANTS: Record<string, [rule: string, inputCount: number]> = {
 /** Mutants that the suite finds late, which takes minutes on a busy machine. */
 const SLOW_MUTANTS = ['P3', 'P4', 'P6', 'P8', 'P10', 'P11', 'Q3', 'L1', 'L2', 'L4', 'L5', 'L6'];
 const RUN_ALL_SLOW_TESTS = process.env.PAXCHECK_SLOW === 'all';
-/** Without this, only a sample of similar cases runs. */
+/** If false, only a sample of each group of similar test cases runs. */
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 describe('leader suite: mutants', () => {
@@ -80,11 +80,11 @@ describe('leader suite: mutants', () => {
  * tie, it adopts the last one received.
  */
 function halvingLeader(offset: 0 | 1): NodeModule {
-  const reference = modelLeader();
+  const referenceModule = modelLeader();
   return {
-    ...reference,
+    ...referenceModule,
     createLeader: async (init) => {
-      const leader = await reference.createLeader!(init);
+      const leader = await referenceModule.createLeader!(init);
       let receivedVoteCount = 0;
       const distortBallot = (ballot: BallotToken): number =>
         2 * Math.floor((Number(ballot) + offset) / 2) - offset + Math.min(1, receivedVoteCount++);
@@ -111,7 +111,7 @@ function halvingLeader(offset: 0 | 1): NodeModule {
 
 describe('leader suite: votes in neighbouring ballots', () => {
   test.each(RUN_SLOW_TESTS ? ([0, 1] as const) : ([1] as const))(
-    'a leader that treats them as equal is unsafe (ballot + %i, halved)',
+    'a leader that treats votes in adjacent ballots as equally high is unsafe (ballot + %i, halved)',
     async (offset) => {
       const report = await driveLeader(halvingLeader(offset));
       expect(report.verdict).toBe('unsafe');
@@ -141,7 +141,8 @@ describe('leader suite: state carried over from earlier ballots', () => {
     expect((report.proof ?? report.symptom)?.inputs).toHaveLength(inputCount);
   });
 
-  // These leaders use remembered state only from their third ballot on.
+  // These correct leaders use remembered state only from their third ballot on, so they need the
+  // full test length.
   test
     .skipIf(!RUN_ALL_SLOW_TESTS)
     .each(CORRECT_STATEFUL_LEADERS.map(({ id, title, module }) => [id, title, module] as const))(
@@ -212,12 +213,12 @@ describe('leader suite: common implementation mistakes and quirks', () => {
   });
 
   test('makes a leader pass each very high rival ballot only once', async () => {
-    const reference = modelLeader();
+    const referenceModule = modelLeader();
     let highNackCount = 0;
     const countingLeader: NodeModule = {
-      ...reference,
+      ...referenceModule,
       createLeader: async (init) => {
-        const leader = await reference.createLeader!(init);
+        const leader = await referenceModule.createLeader!(init);
         const deliver = (message: DriveReply, from: string) => (
           message.kind === 'nack' && Number(message.promised) > 2 ** 28 && highNackCount++,
           leader.deliver(message, from)
@@ -262,7 +263,7 @@ describe('leader suite: common implementation mistakes and quirks', () => {
     ]);
   });
 
-  test('names the limit that cut a situation short and the option that raises it', async () => {
+  test('reports the state limit that ended a search early and the option that raises it', async () => {
     const report = await driveRoleModule('leader', modelLeader(), 'leader', {
       length: 1,
       maxStates: 3,
@@ -295,19 +296,19 @@ describe.skipIf(!RUN_ALL_SLOW_TESTS)(
     });
 
     test('a leader may send accepts to only a quorum of acceptors', async () => {
-      const reference = modelLeader();
+      const referenceModule = modelLeader();
       const module: NodeModule = {
-        ...reference,
+        ...referenceModule,
         createLeader: async (init) => {
-          const leader = await reference.createLeader!(init);
-          const limited = async (out: ReturnType<LocalLeader['deliver']>) =>
+          const leader = await referenceModule.createLeader!(init);
+          const limitAcceptsToQuorum = async (out: ReturnType<LocalLeader['deliver']>) =>
             ((await out) as readonly { kind: string }[]).map((message) =>
               message.kind === 'accept' ? { ...message, to: init.nodes.slice(0, 2) } : message,
             ) as never;
           return {
             propose: (value) => leader.propose(value),
             fire: (timer) => leader.fire!(timer),
-            deliver: (message, from) => limited(leader.deliver(message, from)),
+            deliver: (message, from) => limitAcceptsToQuorum(leader.deliver(message, from)),
           };
         },
       };
@@ -366,8 +367,8 @@ describe('leader suite: quorum errors, adapter errors and nondeterminism', () =>
             .createLeader!(init),
       };
       const report = await driveLeader(halfQuorumLeader, 3);
-      // Two promises out of four intersect every three votes, so this violates the rule but is not
-      // unsafe.
+      // Any two of four acceptors intersect any three voters, so accepting two promises violates
+      // the rule but is not unsafe.
       expect(['deviates', 'inconclusive']).toContain(report.verdict);
       expect(report.symptom).toMatchObject({
         rule: 'accept-has-quorum',
@@ -412,10 +413,10 @@ describe('leader suite: quorum errors, adapter errors and nondeterminism', () =>
   });
 
   test('reports two different answers to the same inputs as inconclusive and shows both', async () => {
-    let calls = 0;
+    let callCount = 0;
     const flakyLeader: NodeModule = {
       createLeader: () => ({
-        propose: () => (++calls > 3 ? [] : { kind: 'prepare', ballot: 2 }),
+        propose: () => (++callCount > 3 ? [] : { kind: 'prepare', ballot: 2 }),
         deliver: () => [],
       }),
     };
@@ -430,13 +431,14 @@ describe('leader suite: quorum errors, adapter errors and nondeterminism', () =>
   });
 
   test('reruns reported cases, so a violation that does not recur is flagged as nondeterministic', async () => {
-    let calls = 0;
-    // This leader counts a duplicate promise, but only the first time that it gets one.
+    let callCount = 0;
+    // This leader counts a duplicate promise toward its quorum, but only the first time that it
+    // receives one.
     const onceWrongLeader: NodeModule = {
       createLeader: (init) =>
         countingLeader((promiseSenders) =>
           new Set(promiseSenders).size < 2 && promiseSenders.length === 2
-            ? ++calls === 1
+            ? ++callCount === 1
             : new Set(promiseSenders).size >= 2,
         ).createLeader!(init),
     };
@@ -452,8 +454,8 @@ describe('leader suite: quorum errors, adapter errors and nondeterminism', () =>
   test("the trace checker finds the same violation in a reported case's trace", async () => {
     const { symptom } = await driveLeader(mutantLeader('P1'));
     const [header, ...events] = symptom!.trace;
-    const { order: _, events: __, ...rest } = header;
-    const checker = createChecker(rest);
+    const { order: _, events: __, ...checkerHeader } = header;
+    const checker = createChecker(checkerHeader);
     const findings = events.flatMap((event) => checker.add(event));
     expect(findings.map(({ rule }) => rule)).toEqual([symptom!.rule]);
     expect(checker.result().verdict).toBe('unsafe');
@@ -515,21 +517,21 @@ describe('learner suite', () => {
   });
 
   test('does not use ballots above the declared maximum, and reports that limit', async () => {
-    const limited = await driveLearner(
+    const limitedResult = await driveLearner(
       {
         ...UNSAFE_LEARNER_VARIANTS.find(({ id }) => id === 'table')!.module(),
         ballots: { kind: 'integer', max: 63 },
       },
       2,
     );
-    expect(limited).toMatchObject({
+    expect(limitedResult).toMatchObject({
       verdict: 'conforms',
       notChecked: expect.arrayContaining(['ballots above 63']) as string[],
     });
   });
 
   test.skipIf(!RUN_ALL_SLOW_TESTS)(
-    'L4 conforms, because its bug needs promises and learners receive none',
+    'mutant L4 conforms as a learner, because its bug needs promises and learners receive none',
     async () => {
       expect(await driveLearner(mutantLearner('L4'))).toMatchObject({
         verdict: 'conforms',

@@ -14,7 +14,7 @@ export interface RoleSession {
   readonly findings: RoleFindings;
   readonly situationResults: readonly SituationResult[];
   readonly runners: readonly ScenarioRunner[];
-  /** True if the leader was tested as a register. */
+  /** True if the leader was checked against the rules for a register, whose value may change. */
   readonly isRegister: boolean;
   readonly seed: number;
   /** The maximum number of faults in one situation. */

@@ -29,7 +29,7 @@ const unsafeVariants = (['leader', 'learner'] as const).flatMap((role) =>
     .map(({ id, title, module }) => [role, id, title, module] as const),
 );
 
-/** Variants that propose in a slot that too few promises cover. */
+/** Leader variants that propose in a slot even though too few promises cover that slot. */
 const FLOOR_IGNORING_VARIANTS = [
   'log-no-floor',
   'log-lowest-floor',
@@ -84,7 +84,7 @@ describe('Multi-Paxos leaders and learners', () => {
     );
   });
 
-  test("shows the impact of ignoring a promise's floor on acceptors that have not trimmed the slot", async () => {
+  test('shows the safety impact of a leader that counts a promise for a slot that the acceptor has trimmed', async () => {
     const { symptom, consequence } = await driveLeader(
       LOG_SUBJECTS.leader.find(({ id }) => id === 'log-no-floor')!.module(),
     );
@@ -97,7 +97,7 @@ describe('Multi-Paxos leaders and learners', () => {
     expect(consequence!.run.join()).toMatch(/-> a2: .*-> a3: /);
   });
 
-  // The other correct variants are covered above or by the mutation score.
+  // The other correct leader variants are tested earlier in this file or by the mutation score.
   test.each(RUN_SLOW_TESTS ? ['log', 'log-waits', 'log-resigns', 'log-repeats'] : ['log-repeats'])(
     'accepts every correct way of handling trimmed slots: %s',
     async (id) => {
@@ -136,7 +136,9 @@ describe('Multi-Paxos leaders and learners', () => {
   /** Removes the slot numbers, as in an adapter that was written before the protocol had them. */
   const withoutSlots = (out: readonly DriveAnnouncement[]): DriveAnnouncement[] =>
     out.map((message) =>
-      message.kind === 'prepare' ? message : (({ slot: _, ...rest }) => rest)(message),
+      message.kind === 'prepare'
+        ? message
+        : (({ slot: _, ...messageWithoutSlot }) => messageWithoutSlot)(message),
     );
 
   test('tests only one slot, and says so, if the implementation never names a slot', async () => {

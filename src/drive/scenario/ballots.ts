@@ -1,4 +1,7 @@
-/** Converts the ballots of several leaders between ranks and the implementation's wire tokens. */
+/**
+ * Converts the ballots of several leaders between the model's consecutive numbers (ranks) and the
+ * implementation's wire format.
+ */
 import type { Ballot } from '../../../model/types.js';
 import type { DriveBallot } from '../../trace/wire/wire.js';
 import { DriverError } from '../adapter/error.js';
@@ -6,22 +9,22 @@ import { DriverError } from '../adapter/error.js';
 export type BallotKind = 'integer' | 'pair';
 
 /**
- * The leaders of the simulated cluster. The implementation is usually the middle one, so that
- * ballots below its first exist.
+ * The leaders of the simulated cluster. The implementation under test is usually the middle leader,
+ * so that a rival owns a ballot below its first ballot.
  */
 export const LEADER_IDS = ['p0', 'p1', 'p2'] as const;
 
 /**
- * A gap in ranks that makes a leader's first and second ballots collide when truncated to fewer
- * than 28 bits, or reduced modulo common table sizes.
+ * A gap between a leader's first and second ballots. It makes the two ballots collide when they are
+ * truncated to fewer than 28 bits or reduced modulo common table sizes.
  */
 const LARGE_RANK_GAP = LEADER_IDS.length * (2 ** 28 - 1);
 
 const FIRST_TWO_DIGIT_BALLOT = 10;
 
 /**
- * A ballot numbering. Ranks count (counter, leader) pairs from 1 at [0, p0]. The integer ballot 1
- * corresponds to [1, p0].
+ * Numbers the (counter, leader) ballots consecutively, starting with rank 1 for [0, p0]. For
+ * implementations with integer ballots, ballot 1 corresponds to [1, p0].
  */
 export class BallotNumbering {
   /**
@@ -72,7 +75,7 @@ export class BallotNumbering {
     return Math.floor((this.positionOf(rank) - 1) / LEADER_IDS.length);
   }
 
-  /** The lowest rank that has a wire token. */
+  /** The lowest model ballot that the implementation's wire format can express. */
   get lowestRank(): Ballot {
     return this.kind === 'pair' ? 1 : LEADER_IDS.length + 1;
   }
@@ -83,8 +86,8 @@ export class BallotNumbering {
   }
 
   /**
-   * Returns the minimum rank for the given rival's ballot: just below `limit` for rival 0, above it
-   * for the others.
+   * Returns the lowest model ballot that the given rival may use. It is just below `limit` for the
+   * first rival and above `limit` for later rivals.
    */
   rankNear(limit: number, rival: number): Ballot {
     return this.kind === 'pair'
@@ -142,7 +145,10 @@ export class BallotNumbering {
     );
   }
 
-  /** Converts a pair's position among all pairs, including the gap, to its rank. */
+  /**
+   * Converts a (counter, owner) ballot's position among all such ballots to its model ballot, by
+   * removing the gap after the first ballots.
+   */
   rankAtPosition(position: number): Ballot {
     return position < this.secondRoundRank ? position : position - this.gap;
   }

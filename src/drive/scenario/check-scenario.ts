@@ -30,8 +30,8 @@ export interface StepCheckResult {
   /** The ids of the rules that the last outputs exercised. */
   readonly exercisedRules: readonly string[];
   /**
-   * False if there is no violation other than ballot-owned. Ballots have no owners in Paxos.tla, so
-   * that rule alone cannot cause disagreement.
+   * True if a rule other than ballot-owned is violated. Ballots have no owners in Paxos.tla, so
+   * violating ballot-owned alone cannot cause disagreement.
    */
   readonly mayHaveImpact: boolean;
 }
@@ -42,7 +42,8 @@ const EMPTY_RESULT: StepCheckResult = { findings: [], exercisedRules: [], mayHav
 const optionsWithoutImpactSearch = () => ({ explorations: { left: 0 }, maxErrors: 50 });
 
 /**
- * Returns the scenario in the form that is checked: a register's is reduced to single-decree form.
+ * Returns the scenario in the form that the checker needs. A register scenario is reduced to a
+ * single-decree scenario, and others are returned unchanged.
  */
 export const toCheckedScenario = (config: ScenarioConfig, scenario: Scenario): Scenario =>
   config.isRegister === true ? reduceToSingleDecree(config, scenario) : scenario;
@@ -53,11 +54,11 @@ export function checkLastStep(config: ScenarioConfig, originalScenario: Scenario
   if (lastStep?.kind !== 'input' || lastStep.outcome.out.length === 0) return EMPTY_RESULT;
   const scenario = toCheckedScenario(config, originalScenario);
   const { trace } = scenarioToTrace(config, scenario, config.node);
-  const firstNewEvent = trace.events.length - lastStep.outcome.out.length;
+  const firstNewEventIndex = trace.events.length - lastStep.outcome.out.length;
   const slotResults = affectedSlots(config, lastStep.outcome.out).map((slot) =>
     checkLastStepInSlot(config, scenario, {
       trace: projectTraceOntoSlot(trace, slot),
-      firstNewEvent,
+      firstNewEvent: firstNewEventIndex,
       slot,
     }),
   );
@@ -97,17 +98,17 @@ function checkLastStepInSlot(
   scenario: Scenario,
   {
     trace,
-    firstNewEvent,
+    firstNewEvent: firstNewEventIndex,
     slot,
   }: { readonly trace: Trace; readonly firstNewEvent: number; readonly slot: number | undefined },
 ): StepCheckResult {
-  const { exercisedRules, violatedRules } = quickCheck(trace, firstNewEvent);
+  const { exercisedRules, violatedRules } = quickCheck(trace, firstNewEventIndex);
   const unexcusedRules = violatedRules.filter((rule) => !isExcused(config, scenario, rule, slot));
   if (unexcusedRules.length === 0) return { findings: [], exercisedRules, mayHaveImpact: false };
   const findings = checkTrace(trace, 'harness', optionsWithoutImpactSearch()).findings.filter(
     ({ line, at, rule }) =>
       at === activeNode(config, scenario) &&
-      line > firstNewEvent + 1 &&
+      line > firstNewEventIndex + 1 &&
       !isExcused(config, scenario, rule, slot),
   );
   return {
@@ -152,7 +153,8 @@ function proposalsIn(
 
 /**
  * Returns true if the leader has seen a majority of votes for the value that it proposes in this
- * slot. It then needs no promises for the slot, which acceptors that trimmed it cannot give.
+ * slot. The leader then needs no promises for the slot. This matters because acceptors that have
+ * trimmed the slot cannot give such promises.
  */
 function proposesKnownChosenValue(
   config: ScenarioConfig,
@@ -207,7 +209,7 @@ function isOnlyChoosableFastValue(
     ...votesReportedFor(ballot, receivedReplies).map((vote) => vote.ballot),
   );
   if (!findFastBallots(config, scenario).includes(highestBallot)) return false;
-  const promisers = receivedReplies.flatMap(({ from, replies: [reply] }) =>
+  const promisingAcceptors = receivedReplies.flatMap(({ from, replies: [reply] }) =>
     reply?.kind === 'promise' && reply.ballot === ballot ? [[from, null] as const] : [],
   );
   const votesInHighestBallot = receivedReplies.flatMap(({ from, replies }) =>
@@ -222,34 +224,37 @@ function isOnlyChoosableFastValue(
   return possiblyChosenValues(
     quorums,
     highestBallot,
-    new Map<number, Vote | null>([...promisers, ...votesInHighestBallot]),
-  ).every((other) => other === value);
+    new Map<number, Vote | null>([...promisingAcceptors, ...votesInHighestBallot]),
+  ).every((choosableValue) => choosableValue === value);
 }
 
 /**
- * Checks each event once, without the full pipeline, and returns the rules that are exercised from
- * `firstNewEvent` on and those that are violated. For a complete trace without violations, this is
- * all that `check` does.
+ * Checks each event once, without the full checker pipeline. Returns the rules that are exercised
+ * from `firstNewEventIndex` on, and the rules that are violated. For a complete trace without
+ * violations, `paxcheck check` does no more than this.
  */
 function quickCheck(
   trace: Trace,
-  firstNewEvent: number,
+  firstNewEventIndex: number,
 ): { readonly exercisedRules: string[]; readonly violatedRules: string[] } {
   const context = createCheckerContext(compileTrace(trace));
-  const isNew = ({ line }: { readonly line: number }): boolean => line > firstNewEvent + 1;
+  const isNew = ({ line }: { readonly line: number }): boolean => line > firstNewEventIndex + 1;
   for (const { event, line } of trace.events.filter((entry) => !isNew(entry)))
     checkEvent(context, event, line);
-  const exercisedBefore = { ...context.exercised };
+  const exercisedCountsBefore = { ...context.exercised };
   for (const { event, line } of trace.events.filter(isNew)) checkEvent(context, event, line);
   return {
     exercisedRules: Object.keys(context.exercised).filter(
-      (rule) => context.exercised[rule]! > exercisedBefore[rule]!,
+      (rule) => context.exercised[rule]! > exercisedCountsBefore[rule]!,
     ),
     violatedRules: context.findings.map(({ rule }) => rule),
   };
 }
 
-/** The whole story with what it can cost a cluster in which everybody is correct from there on; of a log, in this slot. */
+/**
+ * Checks the whole scenario and searches for the safety impact of its violations, assuming that all
+ * nodes behave correctly afterwards. For Multi-Paxos, only the given slot is checked.
+ */
 export const findScenarioImpact = (
   config: ScenarioConfig,
   scenario: Scenario,

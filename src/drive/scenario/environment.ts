@@ -44,8 +44,8 @@ const registerRival: Leader = {
 
 export interface EnvironmentOptions {
   /**
-   * True if acceptors promise the same ballot again (variant H3). This matters only if a ballot has
-   * two leaders.
+   * True if acceptors promise the same ballot again when asked again (model variant H3). This
+   * matters only if two leaders use the same ballot.
    */
   readonly allowsRepeatedPromises?: boolean;
   readonly isRegister?: boolean;
@@ -105,7 +105,10 @@ const initialEnvironment = (protocol: Synod): SimulatedEnvironment => ({
   rivalProposals: [],
 });
 
-/** Returns the distinct ballots of rivals. In Multi-Paxos, each has one proposal per slot. */
+/**
+ * Returns the distinct ballots of rival leaders. In Multi-Paxos, each of these ballots has one
+ * proposal per slot.
+ */
 export const rivalBallots = ({ rivalProposals }: SimulatedEnvironment): Ballot[] => [
   ...new Set(rivalProposals.map(({ ballot }) => ballot)),
 ];
@@ -205,19 +208,19 @@ export function openRivalBallot(
   );
   while (ballots.ownerOf(ballot) !== leader || environment.cluster.prepares.includes(ballot))
     ballot++;
-  const afterPhase1 = quorum.reduce(
+  const updateAfterPhase1 = quorum.reduce(
     (updateSoFar, acceptor) => applyAction(updateSoFar, { kind: 'promise', acceptor, ballot }),
     applyAction(update, { kind: 'prepare', ballot }),
   );
   if (
     opensFastBallot &&
-    isEnabled(withFastBallot(environment.protocol, ballot), afterPhase1.environment.cluster, {
+    isEnabled(withFastBallot(environment.protocol, ballot), updateAfterPhase1.environment.cluster, {
       kind: 'accept',
       ballot,
       value: ANY_VALUE,
     })
   ) {
-    const nextUpdate = openFastBallot(afterPhase1, ballot);
+    const nextUpdate = openFastBallot(updateAfterPhase1, ballot);
     return {
       ...nextUpdate,
       environment: {
@@ -231,12 +234,15 @@ export function openRivalBallot(
   }
   const proposals = slotsOf(environment.protocol).flatMap(
     (slot) =>
-      proposalFor(afterPhase1.environment, { ballot, value: slot * VALUES_IN_SLOT + value }) ?? [],
+      proposalFor(updateAfterPhase1.environment, {
+        ballot,
+        value: slot * VALUES_IN_SLOT + value,
+      }) ?? [],
   );
   if (proposals.length === 0) return null;
   const nextUpdate = proposals.reduce(
     (updateSoFar, proposal) => applyAction(updateSoFar, { kind: 'accept', ...proposal }),
-    afterPhase1,
+    updateAfterPhase1,
   );
   return {
     ...nextUpdate,
@@ -269,9 +275,9 @@ function proposalFor(
   { ballot, value }: Vote,
 ): Vote | undefined {
   const proposalsInSlot = [...cluster.accepts, ...rivalProposals].filter(
-    (other) => slotOf(protocol, other.value) === slotOf(protocol, value),
+    (otherProposal) => slotOf(protocol, otherProposal.value) === slotOf(protocol, value),
   );
-  return [value, ...proposalsInSlot.map((other) => other.value)]
+  return [value, ...proposalsInSlot.map((otherProposal) => otherProposal.value)]
     .map((candidate) => ({ ballot, value: candidate }))
     .find((proposal) => isEnabled(protocol, cluster, { kind: 'accept', ...proposal }));
 }
@@ -304,11 +310,12 @@ export function trimDecidedSlots(
   acceptor: number,
 ): EnvironmentUpdate | null {
   const { protocol, cluster } = update.environment;
-  const chosen = chosenValues(messageHistoryOf(protocol, cluster));
+  const chosenValueList = chosenValues(messageHistoryOf(protocol, cluster));
   const firstUndecidedSlot =
-    slotsOf(protocol).find((slot) => !chosen.some((value) => slotOf(protocol, value) === slot)) ??
-    Infinity;
-  const nextUpdate = chosen
+    slotsOf(protocol).find(
+      (slot) => !chosenValueList.some((value) => slotOf(protocol, value) === slot),
+    ) ?? Infinity;
+  const nextUpdate = chosenValueList
     .filter((value) => slotOf(protocol, value) < firstUndecidedSlot)
     .reduce(
       (updateSoFar, value) => applyAction(updateSoFar, { kind: 'learn', acceptor, value }),
@@ -321,19 +328,20 @@ export function trimDecidedSlots(
 }
 
 /**
- * Returns the minimal phase 1 quorums up to symmetry: untouched acceptors, other than the
- * `distinguished` ones, are used in index order.
+ * Returns the minimal phase 1 quorums up to symmetry. Acceptors that have received nothing yet are
+ * interchangeable, so they are used in index order, except for those in `distinguishedAcceptors`.
  */
 export function quorumsToTry(
   environment: SimulatedEnvironment,
-  distinguished: readonly number[] = [],
+  distinguishedAcceptors: readonly number[] = [],
 ): number[][] {
   const quorums = environment.protocol.quorums.phase1.map(membersOf);
   return quorums.filter((quorum) => {
-    const untouched = membersOf((1 << environment.protocol.machines.length) - 1).filter(
-      (acceptor) => isUntouched(environment, acceptor) && !distinguished.includes(acceptor),
+    const untouchedAcceptors = membersOf((1 << environment.protocol.machines.length) - 1).filter(
+      (acceptor) =>
+        isUntouched(environment, acceptor) && !distinguishedAcceptors.includes(acceptor),
     );
-    const untouchedMembers = untouched.filter((acceptor) => quorum.includes(acceptor));
-    return untouchedMembers.every((acceptor, index) => untouched[index] === acceptor);
+    const untouchedMembers = untouchedAcceptors.filter((acceptor) => quorum.includes(acceptor));
+    return untouchedMembers.every((acceptor, index) => untouchedAcceptors[index] === acceptor);
   });
 }

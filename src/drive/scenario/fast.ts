@@ -8,7 +8,10 @@ import type { QuorumRule } from '../../trace/wire/wire.js';
 
 const quorumSizeCache = new Map<number, readonly [majority: number, fast: number]>();
 
-/** Returns the majority and fast quorum sizes. They are cached because every answer needs them. */
+/**
+ * Returns the majority and fast quorum sizes. They are cached because they are needed to check
+ * every answer.
+ */
 function quorumSizes(acceptors: number): readonly [majority: number, fast: number] {
   const sizes =
     quorumSizeCache.get(acceptors) ??

@@ -40,15 +40,19 @@ export function highestReportedValue(
   receivedReplies: readonly AcceptorReply[],
   values: ValueTable,
 ): unknown {
-  const highest = votesReportedFor(ballot, receivedReplies).reduce<Vote | null>(
-    (best, vote) => (best === null || vote.ballot > best.ballot ? vote : best),
+  const highestVote = votesReportedFor(ballot, receivedReplies).reduce<Vote | null>(
+    (highestVoteSoFar, vote) =>
+      highestVoteSoFar === null || vote.ballot > highestVoteSoFar.ballot ? vote : highestVoteSoFar,
     null,
   );
-  return highest && values.token(highest.value);
+  return highestVote && values.token(highestVote.value);
 }
 
 class LineageTracker {
-  /** Maps each "ballot value" proposal to the first value of its lineage. */
+  /**
+   * Maps each proposal, keyed by ballot and value, to the first value of its lineage (the chain of
+   * register updates that it extends).
+   */
   private readonly lineageRoots = new Map<string, Value>();
   private readonly proposals: Vote[] = [];
   /** The votes reported in promises, each with the ballot that was promised. */
@@ -91,16 +95,16 @@ class LineageTracker {
   }
 
   /**
-   * Returns the vote from which a rival in this ballot derives its value. Rivals always use the
-   * highest one.
+   * Returns the vote from which a rival leader in this ballot derives its value. Rivals always use
+   * the highest reported vote.
    */
   private rivalBaseVote(ballot: Ballot): Vote | undefined {
     const votes = this.reportedVotes.flatMap(({ to, vote }) => (to === ballot ? [vote] : []));
     return votes.reduce<Vote | undefined>(
-      (highestSoFar, candidate) =>
-        highestSoFar === undefined || candidate.ballot > highestSoFar.ballot
+      (highestVoteSoFar, candidate) =>
+        highestVoteSoFar === undefined || candidate.ballot > highestVoteSoFar.ballot
           ? candidate
-          : highestSoFar,
+          : highestVoteSoFar,
       undefined,
     );
   }
@@ -134,8 +138,8 @@ class LineageTracker {
   }
 
   /**
-   * Records the implementation's proposal. A valid one derives from the highest reported vote, or
-   * from a higher vote that the leader knows of.
+   * Records the implementation's proposal. A valid proposal is derived from the highest reported
+   * vote, or from a higher vote that the leader knows of.
    */
   private recordProposal(proposal: Vote, receivedReplies: readonly AcceptorReply[]): void {
     const { values } = this.config;
@@ -153,9 +157,9 @@ class LineageTracker {
       [baseValue, ...this.requests.map((request) => applyRegisterRequest(request, baseValue))].some(
         (derivedValue) => values.indexOf(derivedValue) === proposal.value,
       );
-    const base = candidateBases.find(({ value }) => isDerivedFrom(values.token(value)));
-    if (base !== undefined || (highestBallot === 0 && isDerivedFrom(null)))
-      this.assignLineage(proposal, base);
+    const baseVote = candidateBases.find(({ value }) => isDerivedFrom(values.token(value)));
+    if (baseVote !== undefined || (highestBallot === 0 && isDerivedFrom(null)))
+      this.assignLineage(proposal, baseVote);
     else
       this.assignLineage(
         proposal,
@@ -170,18 +174,20 @@ class LineageTracker {
   }
 
   /**
-   * Assigns a proposal to a lineage. A second value in one ballot starts its own lineage even if it
-   * has the same base, so that one-value-per-ballot catches it.
+   * Assigns a proposal to a lineage, that is, a chain of register updates. A second value in the
+   * same ballot starts its own lineage even if it derives from the same vote, so that the rule
+   * one-value-per-ballot catches it.
    */
   private assignLineage(
     proposal: Vote,
-    base: Vote | undefined,
-    lineage: Value = base === undefined ? proposal.value : this.lineageOf(base),
+    baseVote: Vote | undefined,
+    lineage: Value = baseVote === undefined ? proposal.value : this.lineageOf(baseVote),
   ): void {
     const { ballot, value } = proposal;
     const { values } = this.config;
     const isSecondValueInBallot = this.proposals.some(
-      (other) => other.ballot === ballot && this.lineageOf(other) === lineage,
+      (otherProposal) =>
+        otherProposal.ballot === ballot && this.lineageOf(otherProposal) === lineage,
     );
     this.lineageRoots.set(
       `${ballot} ${value}`,

@@ -59,25 +59,25 @@ async function runInBothModes(
 
 describe('pipelined sequences give the same results as sequential ones', () => {
   it('gives the same report if a situation ends before all pipelined sequences are checked', async () => {
-    const [pipelined, sequential] = await runInBothModes(
+    const [pipelinedReport, sequentialReport] = await runInBothModes(
       'learner',
       2,
       'voters.size * 2 > acceptors',
       'voters.size > 0',
     );
-    expect(pipelined).toMatchObject({ verdict: 'unsafe' });
-    expect(pipelined).toEqual(sequential);
+    expect(pipelinedReport).toMatchObject({ verdict: 'unsafe' });
+    expect(pipelinedReport).toEqual(sequentialReport);
   });
 
   it('gives the same report if the adapter fails on a sequence that is no longer needed', async () => {
-    const [pipelined, sequential] = await runInBothModes(
+    const [pipelinedReport, sequentialReport] = await runInBothModes(
       'learner',
       2,
       'voters.size * 2 > acceptors',
       "(from !== 'a3' || process.exit(1))",
     );
-    expect(pipelined).toMatchObject({ verdict: 'unsafe' });
-    expect(pipelined).toEqual(sequential);
+    expect(pipelinedReport).toMatchObject({ verdict: 'unsafe' });
+    expect(pipelinedReport).toEqual(sequentialReport);
   });
 
   it('recovers if the adapter fails in the middle of a batch and is restarted', async () => {

@@ -12,8 +12,8 @@ export interface RoleNondeterminism {
   readonly second: RoleOutcome;
 }
 
-const isSameOutcome = (cachedOutcome: RoleOutcome, other: RoleOutcome): boolean =>
-  cachedOutcome === other || cachedJson(cachedOutcome) === JSON.stringify(other);
+const isSameOutcome = (cachedOutcome: RoleOutcome, newOutcome: RoleOutcome): boolean =>
+  cachedOutcome === newOutcome || cachedJson(cachedOutcome) === JSON.stringify(newOutcome);
 
 /** A node of the prefix tree, with the cached outcome of its last input. */
 class OutcomeNode {
@@ -60,7 +60,8 @@ export class ScenarioRunner {
       currentInputs?.length === inputs.length - 1 &&
       currentInputs.every((input, index) => input === inputs[index]);
     if (!continuesCurrentRun) await this.startFresh(inputs);
-    // If the implementation fails below, the instance must not be continued.
+    // If the implementation fails while handling these inputs, its instance must not be reused for
+    // the next sequence.
     this.currentInputs = undefined;
     let outcome: RoleOutcome = { out: [] };
     for (

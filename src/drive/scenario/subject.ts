@@ -24,8 +24,8 @@ export type RoleInput =
   | { readonly kind: 'fire' }
   | { readonly kind: 'restart' }
   /**
-   * Isolates the current node for good. Later inputs go to a new node that runs the same
-   * implementation.
+   * An input that permanently isolates the current node. Later inputs go to a new node that runs
+   * the same implementation.
    */
   | { readonly kind: 'another'; readonly node: string }
   | { readonly kind: 'deliver'; readonly from: string; readonly message: DriveReply };
@@ -186,16 +186,16 @@ class ConnectedRole implements RoleSubject {
   }
 
   pipeline(placement: NodePlacement, sequences: readonly (readonly RoleInput[])[]): void {
-    const bodies: CommandBody[] = [];
+    const commandBodies: CommandBody[] = [];
     this.cachedCommandFor = memoizeByKey(commandFor);
     for (const inputs of sequences)
-      bodies.push(
+      commandBodies.push(
         ...this.commandsFor(
           this.initCommand(placement, this.disks.reserve(this.pipelinedCount++)),
           inputs,
         ),
       );
-    this.connection.sendAhead?.(bodies);
+    this.connection.sendAhead?.(commandBodies);
   }
 
   private sendAhead(): void {
@@ -212,13 +212,13 @@ class ConnectedRole implements RoleSubject {
 
   /** Returns `init` and the commands for the inputs, up to the first input that ends pipelining. */
   private commandsFor(init: CommandBody, inputs: readonly RoleInput[]): CommandBody[] {
-    const bodies = [init];
+    const commandBodies = [init];
     for (const input of inputs) {
       if (this.endsPipelining(input)) break;
-      if (input.kind === 'restart') bodies.push({ command: 'crash' }, init);
-      else if (input.kind !== 'another') bodies.push(this.cachedCommandFor(input));
+      if (input.kind === 'restart') commandBodies.push({ command: 'crash' }, init);
+      else if (input.kind !== 'another') commandBodies.push(this.cachedCommandFor(input));
     }
-    return bodies;
+    return commandBodies;
   }
 
   async sendInput(input: RoleInput): Promise<RoleOutcome> {

@@ -18,12 +18,15 @@ import { ANY_VALUE, FAST_CLIENT_VALUES } from './values.js';
 /** The fixed parameters of a scenario: the role under test, the cluster size and the encodings. */
 export interface ScenarioConfig {
   readonly role: RoleName;
-  /** The id of the node under test at the start. Another may take over later; see `activeNode`. */
+  /**
+   * The id of the node under test at the start of the scenario. A second node that runs the same
+   * implementation may take over later (see `activeNode`).
+   */
   readonly node: string;
   readonly acceptors: number;
   readonly ballots: BallotNumbering;
   readonly values: ValueTable;
-  /** True for a register leader; see lineages.ts. */
+  /** True if the leader implements a register, whose value can change (see lineages.ts). */
   readonly isRegister?: boolean;
   /** For Multi-Paxos: the no-op value, which needs no client request, if there is one. */
   readonly noop?: unknown;
@@ -96,9 +99,9 @@ export function scenarioToTrace(
 const CLIENT_ID = 'c1';
 
 /**
- * Returns the events that precede the scenario. The checker exempts the lowest ballot in a trace
- * from phase 1, so the true lowest ballot is prepared here unless the node under test owns it. In
- * Fast Paxos, the client also proposes its values here.
+ * Returns the trace events that precede the scenario. The checker exempts the lowest ballot in a
+ * trace from phase 1, so these events include a prepare for the lowest possible ballot, unless the
+ * node under test owns that ballot. In Fast Paxos, they also include the client's proposals.
  */
 function preludeEvents({ ballots, node, values }: ScenarioConfig): TraceEvent[] {
   const owner = ballots.ownerOf(ballots.lowestRank);
@@ -205,8 +208,8 @@ export const votesInReplies = (replies: readonly Reply[]): Vote[] =>
     .filter((vote) => vote !== null);
 
 /**
- * Returns a promise's wire `floor`, the first slot that it covers. The model instead counts the
- * slots that it does not cover.
+ * Returns a promise's `floor` for wire messages, which is the first slot that the promise covers.
+ * The model's `floor` is instead the number of slots that the promise does not cover.
  */
 export const wireFloorOf = ({ floor }: PromiseMessage): { readonly floor?: number } =>
   floor === undefined ? {} : { floor: floor + 1 };
@@ -266,13 +269,13 @@ function outputEvent(
     case 'chosen':
     case 'decided': {
       const value = values.decodeProposal(message);
-      const best = bestSupportedBallot(receivedReplies, value, extraVotes);
+      const bestBallot = bestSupportedBallot(receivedReplies, value, extraVotes);
       return {
         at: node,
         kind: message.kind,
         ...values.encodeValue(value),
-        ...(best.ballot > 0 && { ballot: ballots.toPair(best.ballot) }),
-        quorum: best.voters.map(acceptorId),
+        ...(bestBallot.ballot > 0 && { ballot: ballots.toPair(bestBallot.ballot) }),
+        quorum: bestBallot.voters.map(acceptorId),
       };
     }
   }
@@ -311,15 +314,15 @@ export function bestSupportedBallot(
       if (vote.value === value)
         voters.set(vote.ballot, (voters.get(vote.ballot) ?? new Set()).add(from));
   }
-  let best: { ballot: Ballot; voters: readonly number[]; score: number } = {
+  let bestBallot: { ballot: Ballot; voters: readonly number[]; score: number } = {
     ballot: 0,
     voters: [],
     score: -Infinity,
   };
   for (const [ballot, ballotVoters] of voters) {
     const score = ballotVoters.size - extraVotes(ballot);
-    if (score > best.score)
-      best = { ballot, voters: [...ballotVoters].sort((a, b) => a - b), score };
+    if (score > bestBallot.score)
+      bestBallot = { ballot, voters: [...ballotVoters].sort((a, b) => a - b), score };
   }
-  return best;
+  return bestBallot;
 }

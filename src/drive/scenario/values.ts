@@ -25,8 +25,8 @@ export const FAST_CLIENT_VALUES: readonly Value[] = [X, Y];
 export const VALUES_IN_SLOT = 2 ** 20;
 
 /**
- * The "any" value, which opens a fast ballot (model/fast.ts). Its index would belong to slot 2, but
- * Multi-Paxos has no fast ballots here.
+ * The "any" value, which opens a fast ballot (model/fast.ts). Its index lies in the range of slot
+ * 2, which causes no conflict because the Multi-Paxos tests have no fast ballots.
  */
 export const ANY_VALUE: Value = fastAnyValue({ values: VALUES_IN_SLOT + 1 });
 
@@ -94,7 +94,7 @@ export class ValueTable {
     const identicalValue = [X, Y, Z].find((value) => this.token(value) === token);
     if (identicalValue !== undefined) return identicalValue;
     const key = jsonValueKey(token);
-    const isEqual = (other: unknown): boolean => jsonValueKey(other) === key;
+    const isEqual = (otherToken: unknown): boolean => jsonValueKey(otherToken) === key;
     const equalValue = [X, Y, Z].find((value) => isEqual(this.token(value)));
     if (equalValue !== undefined) return equalValue;
     const extraIndex = this.extraValues.findIndex(isEqual);

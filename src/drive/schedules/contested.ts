@@ -1,8 +1,8 @@
 /**
  * Scripted schedules in which two values have one vote each and a third ballot adopts the older
- * one. Safety then depends on the third ballot's voters: one that forgets its promise, or keeps the
- * old ballot for its repeated vote, lets the other value be chosen. In other schedules these bugs
- * violate a rule without any safety impact.
+ * value. Safety then depends on the acceptors of the third ballot. If one of them forgets its
+ * promise, or records its repeated vote under the old ballot, the other value can be chosen too. In
+ * other schedules these bugs violate a rule without any safety impact.
  */
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import type { BallotScript } from './partial-ballots.js';

@@ -27,8 +27,8 @@ import { runClusterSuite, replaySchedule } from './search.js';
 export interface DriveClusterOptions
   extends Partial<ClusterOptions>, Pick<DriverOptions, 'timeout' | 'startTimeout' | 'maxBytes'> {
   /**
-   * Receives every command and answer as a line of NDJSON, tagged with the process's node. The same
-   * implementation and options give the same transcript.
+   * Receives every command and answer as a line of NDJSON, tagged with the node whose process it
+   * belongs to. The same implementation and options give the same transcript.
    */
   readonly transcript?: (line: string) => void;
   /** Receives short descriptions of the current activity. */
@@ -40,8 +40,9 @@ export interface DriveClusterOptions
 }
 
 /**
- * Runs the cluster suite on an adapter command, started without a shell, once or once per node.
- * Throws DriverError. Always removes its processes and temporary files.
+ * Runs the cluster suite on an adapter command. The command is started without a shell, either once
+ * for all nodes or once per node. Throws DriverError. Always removes its processes and temporary
+ * files.
  */
 export async function driveClusterCommand(
   command: readonly string[],
@@ -89,11 +90,11 @@ function replayOrSearch(
   options: DriveClusterOptions,
 ): Promise<ClusterReport> {
   const { replay, maxSeconds = Infinity } = options;
-  const deadline = performance.now() + 1000 * maxSeconds;
+  const deadlineMs = performance.now() + 1000 * maxSeconds;
   return withDisks(disks, () =>
     replay === undefined
       ? searchClusterSizes(connect, disks, {
-          isLate: () => performance.now() > deadline,
+          isLate: () => performance.now() > deadlineMs,
           ...options,
         })
       : withNodes(connect, replay.nodes, (hosts) => replaySchedule(hosts, disks, replay, options)),
@@ -116,7 +117,10 @@ async function withNodes<R>(
   }
 }
 
-/** Runs the suite with the requested number of nodes, and with one more where that finds more bugs. */
+/**
+ * Runs the cluster suite with the requested number of nodes. If an extra node can expose more bugs,
+ * also runs tests with one more node.
+ */
 async function searchClusterSizes(
   connect: ConnectToNode,
   disks: Disks,
@@ -131,7 +135,8 @@ async function searchClusterSizes(
   const runHalvesOnly = (hosts: NodeHosts, nodeCount: number): Promise<ClusterReport> =>
     runSuite(hosts, { ...HALVES_ONLY_OPTIONS, nodes: nodeCount });
 
-  // An even split takes only two short runs and finds quorum bugs that no other schedule does.
+  // Partitioning a cluster into equal halves takes only two short runs and finds quorum bugs that
+  // no other schedule finds.
   const evenSplitReport = needsExtraNodeToSplit(nodes)
     ? await catchAdapterFailure(() =>
         withNodes(connect, nodes + 1, async (hosts) =>
@@ -139,7 +144,8 @@ async function searchClusterSizes(
         ),
       )
     : null;
-  // If the requested cluster size shows the same bug, report it with that smaller size instead.
+  // Report the bug in the larger cluster only if the requested, smaller cluster does not show a bug
+  // too.
   if (
     isUnsafe(evenSplitReport) &&
     !isUnsafe(await withNodes(connect, nodes, (hosts) => runHalvesOnly(hosts, nodes)))
@@ -188,8 +194,8 @@ const isUnsafe = (report: ClusterReport | DriverError | null): report is Cluster
   report !== null && !(report instanceof DriverError) && report.verdict === 'unsafe';
 
 /**
- * Returns the result, or the adapter's error for this cluster size. Rethrows a failure in `hello`,
- * which does not depend on the size.
+ * Runs `action` and returns its result, or the DriverError if the adapter fails with this cluster
+ * size. A failure in `hello` is rethrown, because it does not depend on the cluster size.
  */
 async function catchAdapterFailure<R>(action: () => Promise<R>): Promise<R | DriverError> {
   try {
@@ -202,8 +208,9 @@ async function catchAdapterFailure<R>(action: () => Promise<R>): Promise<R | Dri
 }
 
 /**
- * Combines the report with that of the run with one more node, which replaces it if it has
- * findings. `ranFullSuite` is false if that run only split the cluster in halves.
+ * Combines the main report with the report of the run that had one more node. If the larger run has
+ * findings, its report replaces the main report. `ranFullSuite` is false if the larger run only
+ * partitioned the cluster into halves.
  */
 function mergeExtraNodeReport(
   report: ClusterReport,

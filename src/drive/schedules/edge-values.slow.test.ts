@@ -65,8 +65,8 @@ test.each([
   async (bug, verdict) => {
     const module = nodeModule(bug);
     const keepOnlyDecisions = async (effects: unknown) => {
-      const { events = [], ...rest } = (await effects) as { events?: { kind: string }[] };
-      return { ...rest, events: events.filter(({ kind }) => kind === 'decided') };
+      const { events = [], ...otherEffects } = (await effects) as { events?: { kind: string }[] };
+      return { ...otherEffects, events: events.filter(({ kind }) => kind === 'decided') };
     };
     const createNode: NodeModule['createNode'] = async (init) => {
       const node = await module.createNode(init);

@@ -1,7 +1,7 @@
 /**
- * Scripted schedules in which an edge-case value, one that programs mistake for "none" or truncate
- * on disk, is chosen and must be adopted by another leader. All other schedules use letters as
- * values.
+ * Scripted schedules in which an edge-case value is chosen and must then be adopted by another
+ * leader. Edge-case values are those that programs mistake for "no value" or truncate on disk. All
+ * other schedules use letters as values.
  */
 import { canonicalJson } from '../../trace/wire/values.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';

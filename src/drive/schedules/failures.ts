@@ -11,8 +11,8 @@ import type { ClusterRun } from '../cluster/harness.js';
 import type { SystematicResult } from './systematic.js';
 
 /**
- * The kinds of failure, most severe first. `consensus`: the run itself violates consensus.
- * `safety`: it violates a rule that agreement may depend on.
+ * The kinds of failure, most severe first. `consensus` means that the run itself violates agreement
+ * or validity, and `safety` that it violates a rule that agreement may depend on.
  */
 export type FailureKind = 'consensus' | 'safety' | 'stuck' | 'deviation';
 
@@ -27,9 +27,12 @@ export interface ReportedFailure {
 
 export interface SearchCoverage {
   readonly systematic: SystematicResult | null;
-  /** The number of runs with partial ballots, or null if that stage was skipped. */
+  /**
+   * The number of scripted runs in which only some nodes vote in each ballot, or null if those runs
+   * were skipped.
+   */
   readonly partialBallotRuns: number | null;
-  /** The number of random runs, or null if that stage was skipped. */
+  /** The number of random runs, or null if the random search was skipped. */
   readonly randomRuns: number | null;
   readonly values?: EdgeValueCoverage;
 }
@@ -114,7 +117,10 @@ export function describeRunDifference(firstRun: ClusterRun, secondRun: ClusterRu
   return null;
 }
 
-/** Impact searches are expensive, so they are limited per violation signature and in total. */
+/**
+ * Searches for a violation's safety impact are expensive, so they are limited both per group of
+ * similar violations and in total.
+ */
 const MAX_SEARCHES_PER_SIGNATURE = 2;
 const MAX_IMPACT_SEARCHES = 20;
 
@@ -122,13 +128,15 @@ const MAX_IMPACT_SEARCHES = 20;
 function firstFindingPerRule(recorder: TraceRecorder): readonly Finding[] {
   const seriousFindings = recorder.currentResult().findings.filter(isSafetyFinding);
   return seriousFindings.filter(
-    ({ rule }, index) => seriousFindings.findIndex((other) => other.rule === rule) === index,
+    ({ rule }, index) =>
+      seriousFindings.findIndex((otherFinding) => otherFinding.rule === rule) === index,
   );
 }
 
 /**
- * Returns a signature of the violated rules and of what was at stake by then. The same bug is
- * harmless if a value is already decided or only one was ever proposed.
+ * Returns a key that groups similar violations. It lists the violated rules, how many values and
+ * ballots were involved by then, and whether a value was decided. These details matter because the
+ * same bug is harmless if a value is already decided or only one value was ever proposed.
  */
 export function violationSignature(recorder: TraceRecorder): string {
   const { events } = recorder;
@@ -151,8 +159,9 @@ export function violationSignature(recorder: TraceRecorder): string {
 }
 
 /**
- * Searches for the safety impact, assuming that all nodes behave correctly from here on. If several
- * rules are violated, more than the first is examined, since the first may be harmless.
+ * Searches for the safety impact of a run's violations, assuming that all nodes behave correctly
+ * after the run. If several rules are violated, later violations are examined too, because the
+ * first violation may be harmless.
  */
 export const searchImpactVerdict = (recorder: TraceRecorder, limits: ImpactSearchLimits): Verdict =>
   recorder.analyze(

@@ -18,14 +18,16 @@ function sequenceNumberNodes(
     ...(links && { links }),
     createNode({ node, nodes }) {
       let [count, lastCount]: [number, number] = [0, 0];
-      let decided: unknown;
+      let decidedValue: unknown;
       const decide = (value: unknown): Effects => {
-        const events = decided === undefined ? [{ kind: 'decided', value }] : [];
-        decided ??= value;
+        const events = decidedValue === undefined ? [{ kind: 'decided', value }] : [];
+        decidedValue ??= value;
         return {
           events,
           ...(node === 'n1' && {
-            out: nodes.slice(1).map((to) => ({ to, message: { count: ++count, value: decided } })),
+            out: nodes
+              .slice(1)
+              .map((to) => ({ to, message: { count: ++count, value: decidedValue } })),
           }),
         };
       };

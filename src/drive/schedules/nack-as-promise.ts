@@ -1,14 +1,17 @@
 /**
- * A scripted schedule that exposes leaders that count a nack as a promise. A leader promises only
- * its own next ballot and so rejects a rival's, while its earlier proposal is still in flight. A
- * rival that miscounts proposes its own value, and both are chosen. Random schedules rarely delay
- * the right messages.
+ * A scripted schedule that exposes leaders that count a nack as a promise. One node has a proposal
+ * in flight, promises its own next ballot and therefore rejects a rival's prepare. A rival that
+ * counts this nack as a promise proposes its own value, and both values are chosen. Random
+ * schedules rarely delay the right messages.
  */
 import type { DrivenCluster, InFlightMessage } from '../cluster/cluster.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import { deliverMatching, dropMatching, supportsPairScripts } from './partial-ballots.js';
 
-/** Yields one run for nodes that retry on a timer. */
+/**
+ * Yields one run that tests whether a leader counts a nack as a promise. The script needs nodes
+ * that retry on a timer.
+ */
 export async function* nackAsPromiseRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const {
     nodes: [leader = '', voter = '', rival = ''],
@@ -35,7 +38,8 @@ export async function* nackAsPromiseRuns(harness: ClusterHarness): AsyncGenerato
 }
 
 /**
- * Delivers messages within the group until the node proposes, for at most the two waves of phase 1.
+ * Delivers messages within the group until the node sends an accept. It delivers at most two rounds
+ * of messages, the prepares and the promises.
  */
 async function deliverUntilAccept(
   cluster: DrivenCluster,

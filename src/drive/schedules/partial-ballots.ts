@@ -1,8 +1,8 @@
 /**
- * Scripted schedules of consecutive partial ballots: each gets a majority in phase 1, but only some
- * nodes vote, or few learn of the votes. This leaves votes for different values, the case that most
- * Paxos rules exist for. Random schedules rarely delay enough messages at the right points to get
- * there.
+ * Scripted schedules of consecutive partial ballots. A partial ballot gets a majority in phase 1,
+ * but only some nodes vote or few nodes learn of the votes. This leaves votes for different values,
+ * which is the case that most Paxos rules exist for. Random schedules rarely delay enough messages
+ * at the right points to reach that case.
  */
 import type { DrivenCluster, InFlightMessage } from '../cluster/cluster.js';
 import { quorumsFor } from '../cluster/trace-recorder.js';
@@ -40,12 +40,15 @@ export const supportsPairScripts = ({
   operationTypes.size === 0;
 
 /**
- * The number of ballots that a leader may open per script, because its first may be rejected by a
- * higher promise.
+ * The number of ballots that a leader may open per script. It may need a second ballot because
+ * acceptors with a higher promise reject the first.
  */
 const MAX_BALLOT_ATTEMPTS = 2;
 
-/** The number of delivery waves that phase 1 takes, for nodes that do not report when it ends. */
+/**
+ * The number of message rounds in phase 1: prepares, then promises. It limits delivery for nodes
+ * that do not report when phase 1 ends.
+ */
 const PHASE_1_WAVES = 2;
 
 export async function* partialBallotRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
@@ -58,7 +61,8 @@ export async function* partialBallotRuns(harness: ClusterHarness): AsyncGenerato
     const run = await runBallotScripts(harness, scripts);
     yield run;
     const { firstViolation, consensusViolation } = run.cluster.recorder;
-    // After a rule violation, append a complete ballot by each pair to turn it into a disagreement.
+    // After a rule violation, rerun the script with a complete ballot appended, once for each pair
+    // of nodes, to try to turn the violation into a disagreement.
     for (const finalBallot of firstViolation !== undefined && consensusViolation === undefined
       ? completeBallots
       : [])
@@ -98,12 +102,12 @@ const pairsOf = (nodes: readonly string[]): BallotScript['pair'][] =>
     nodes.filter((node) => node !== leader).map((partner) => [leader, partner] as const),
   );
 
-/** The number of restarts in each restart plan. */
+/** The number of node restarts in each script that `restartPlans` returns. */
 const RESTARTS_PER_PLAN = 2;
 
 /**
- * Returns plans of two ballots whose common node restarts after each, so it must recover its
- * promise or vote.
+ * Returns scripts of two ballots. The node that takes part in both ballots restarts after each, so
+ * it must recover its promise or vote.
  */
 function restartPlans([
   firstNode = '',
@@ -131,8 +135,8 @@ function restartPlans([
 }
 
 /**
- * Returns plans of three ballots, since fewer reveal few bugs. Plans with more distinct voters come
- * first.
+ * Returns scripts of three ballots, because shorter scripts reveal few bugs. Scripts with more
+ * distinct voters come first.
  */
 function threeBallotPlans(nodes: readonly string[]): BallotScript[][] {
   const pairs = pairsOf(nodes);
@@ -143,18 +147,18 @@ function threeBallotPlans(nodes: readonly string[]): BallotScript[][] {
       voters,
     })),
   );
-  // Nodes are symmetric, so fix the first pair. It gets only one vote, because a chosen value would
-  // rule out conflicts.
+  // Nodes are symmetric, so the first ballot always uses the same pair of nodes. That ballot gets
+  // only one vote, because a chosen value would rule out later conflicts.
   const firstBallots = pair.map((voter): BallotScript => ({ pair, voters: [voter] }));
   const finalBallots = allBallots.filter(({ pair: [, partner], voters }) =>
     voters.includes(partner),
   );
-  // Alternatively, an acceptor votes in a ballot that it has not promised, and only then receives
-  // an earlier proposal.
+  // In another group of scripts, an acceptor votes in a ballot that it has not promised, and only
+  // then receives an earlier proposal.
   const ballotWithoutVotes: BallotScript = { pair, voters: [] };
-  const ballotsWithOutsideVoter = pairs.map((promisers): BallotScript => ({
-    pair: promisers,
-    voters: [promisers[0], ...nodes.filter((node) => !promisers.includes(node))],
+  const ballotsWithOutsideVoter = pairs.map((promisingPair): BallotScript => ({
+    pair: promisingPair,
+    voters: [promisingPair[0], ...nodes.filter((node) => !promisingPair.includes(node))],
   }));
   const countVoters = (scripts: readonly BallotScript[]): number =>
     new Set(scripts.flatMap(({ voters }) => voters)).size;
@@ -185,13 +189,14 @@ export async function runBallotScript(
     });
   await isolate(pair);
   const [firstEventIndex, delayedMessages] = [recorder.events.length, new Set(cluster.inFlight)];
-  // The phase 1 messages. A node that has not received them by phase 2 votes without a promise.
+  // Track the phase 1 messages. Those still in flight when phase 2 starts are withheld, so their
+  // recipients vote without having promised.
   let phase1Messages = delayedMessages;
   const isPhase2 = (): boolean =>
     recorder.events.slice(firstEventIndex).some(({ kind }) => kind === 'accept');
   for (let ballot = 0; ballot < MAX_BALLOT_ATTEMPTS && !isPhase2(); ballot++) {
     await startBallot(harness, cluster, pair[0], ballot === 0 ? request : undefined);
-    for (let wave = 0; wave < PHASE_1_WAVES && !isPhase2(); wave++) {
+    for (let deliveryRound = 0; deliveryRound < PHASE_1_WAVES && !isPhase2(); deliveryRound++) {
       phase1Messages = new Set(cluster.inFlight);
       await deliverMatching(cluster, (message) => !delayedMessages.has(message));
     }
@@ -213,15 +218,16 @@ export async function runBallotScript(
   if (restartedNode !== undefined) {
     for (const action of ['crash', 'restart'] as const)
       await cluster.apply({ do: action, node: restartedNode });
-    // Heal, so that delayed messages from the isolated node arrive too.
+    // Heal the partition, so that delayed messages from the isolated node arrive too.
     await cluster.apply({ do: 'heal' });
   }
   await deliverMatching(cluster, (message) => delayedMessages.has(message));
 }
 
 /**
- * Makes the leader open a ballot by firing its timer or sending a client request. If no client has
- * contacted it since it started, its timer may serve another purpose, so it gets a request as well.
+ * Makes the leader open a ballot by firing its timer or sending it a client request. If the leader
+ * has received no request since it started, the timer may serve another purpose, so the leader also
+ * gets a request.
  */
 export async function startBallot(
   harness: ClusterHarness,

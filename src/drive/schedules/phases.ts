@@ -13,8 +13,8 @@ import type { Envelope, NodeAction } from '../cluster/schedule.js';
 export type SingleAction = Exclude<NodeAction, { do: 'quiet' }>;
 
 /**
- * A phase's weight for each kind of action (a delivery has `HIGH_WEIGHT`), and its choice of slow
- * messages.
+ * The parameters of one phase of a random run: the weight of each kind of action, and which
+ * messages are slow. Deliveries normally have the weight `HIGH_WEIGHT`.
  */
 export interface PhaseWeights extends Readonly<
   Record<Exclude<SingleAction['do'], 'deliver'>, number>
@@ -29,17 +29,20 @@ export interface PhaseWeights extends Readonly<
    * other nodes.
    */
   readonly slowLinks: 'none' | 'to' | 'from' | 'both' | 'others';
-  /** The slow node, as an offset from the node that received the last request before the phase. */
+  /**
+   * Identifies the slow node by its offset from the node that received the last client request
+   * before this phase of the run.
+   */
   readonly slowNodeOffset: number;
   /**
    * The probability, in sixteenths, that a broadcast is slow for all recipients. `slowMessageRate`
-   * is the same for single messages.
+   * is the corresponding probability for a single message.
    */
   readonly slowBroadcastRate: number;
   readonly slowMessageRate: number;
   /** True if a node's messages to itself can be randomly slow too. */
   readonly maySlowSelfMessages: boolean;
-  /** The weight of delivering a slow message when only slow ones are deliverable. */
+  /** The selection weight of a message delivery when only slow messages are deliverable. */
   readonly slowDeliveryWeight: number;
   readonly salt: number;
 }
@@ -48,7 +51,7 @@ export interface PhaseWeights extends Readonly<
  * The random numbers for one step: the first, below `KIND_RANGE`, selects the kind of action, and
  * the second selects among actions of that kind.
  */
-export type RandomDraw = readonly [kind: number, pick: number];
+export type RandomDraw = readonly [kind: number, randomPick: number];
 
 export interface Phase {
   readonly weights: PhaseWeights;
@@ -129,11 +132,11 @@ const partitionByMask = (nodes: readonly string[], mask: number): string[][] => 
   nodes.filter((_, index) => (mask >> index) % 2 === 0),
 ];
 
-const pickFrom = <T>(list: readonly T[], pick: number): T => list[pick % list.length]!;
+const pickFrom = <T>(list: readonly T[], randomPick: number): T => list[randomPick % list.length]!;
 
 /**
- * The context of a running phase: its weights, the index of the node that gets the first request,
- * and the slow node.
+ * The context of one phase of a random run: the action weights, the index of the node that gets the
+ * first client request, and the id of the slow node.
  */
 export interface PhaseContext {
   readonly weights: PhaseWeights;
@@ -141,7 +144,7 @@ export interface PhaseContext {
   readonly node: string;
 }
 
-/** Creates the context at the start of a phase. */
+/** Creates the context for a new phase of a random run, which includes choosing the slow node. */
 export const startPhase = (
   cluster: DrivenCluster,
   weights: PhaseWeights,
@@ -159,7 +162,7 @@ export const startPhase = (
 interface WeightedChoice {
   readonly weight: number;
   /** Returns the action of this kind that the random number selects. */
-  readonly actionFor: (pick: number) => SingleAction;
+  readonly actionFor: (randomPick: number) => SingleAction;
 }
 
 const envelopeOf = ({ from, to, message }: InFlightMessage): Envelope => ({ from, to, message });
@@ -183,16 +186,16 @@ function normalChoices(
         ? 0
         : weights.slowDeliveryWeight;
   // Nine times out of ten, client requests go to the nodes in turn.
-  const requestTarget = (pick: number): string =>
-    pick % 10 < 9
+  const requestTarget = (randomPick: number): string =>
+    randomPick % 10 < 9
       ? pickFrom(runningNodes, firstRequestNode + cluster.proposalCount)
-      : pickFrom(runningNodes, Math.floor(pick / 10));
+      : pickFrom(runningNodes, Math.floor(randomPick / 10));
   return [
     {
       weight: deliveryWeight,
-      actionFor: (pick: number): SingleAction => ({
+      actionFor: (randomPick: number): SingleAction => ({
         do: 'deliver',
-        ...envelopeOf(pickMessage(promptMessages, slowMessages, weights, pick)),
+        ...envelopeOf(pickMessage(promptMessages, slowMessages, weights, randomPick)),
       }),
     },
     {
@@ -201,10 +204,10 @@ function normalChoices(
           ? HIGH_WEIGHT
           : weights.propose
         : 0,
-      actionFor: (pick: number): SingleAction => ({
+      actionFor: (randomPick: number): SingleAction => ({
         do: 'propose',
-        node: requestTarget(pick),
-        ...harness.nextRequest(cluster, Math.floor(pick / 100)),
+        node: requestTarget(randomPick),
+        ...harness.nextRequest(cluster, Math.floor(randomPick / 100)),
       }),
     },
     {
@@ -214,10 +217,10 @@ function normalChoices(
             ? HIGH_WEIGHT
             : weights.fire
           : 0,
-      actionFor: (pick: number): SingleAction => ({
+      actionFor: (randomPick: number): SingleAction => ({
         do: 'fire',
-        node: pickFrom(timers, pick).node,
-        timer: pickFrom(timers, pick).timer,
+        node: pickFrom(timers, randomPick).node,
+        timer: pickFrom(timers, randomPick).timer,
       }),
     },
   ];
@@ -235,9 +238,9 @@ function faultChoices(
   return [
     {
       weight: crashedNodes.size > 0 ? weights.restart : 0,
-      actionFor: (pick: number): SingleAction => ({
+      actionFor: (randomPick: number): SingleAction => ({
         do: 'restart',
-        node: pickFrom([...crashedNodes], pick),
+        node: pickFrom([...crashedNodes], randomPick),
       }),
     },
     {
@@ -246,16 +249,16 @@ function faultChoices(
     },
     {
       weight: inFlight.length > 0 && cluster.links.once !== true ? weights.duplicate : 0,
-      actionFor: (pick: number): SingleAction => ({
+      actionFor: (randomPick: number): SingleAction => ({
         do: 'duplicate',
-        ...envelopeOf(pickFrom(inFlight, pick)),
+        ...envelopeOf(pickFrom(inFlight, randomPick)),
       }),
     },
     {
       weight: inFlight.length > 0 ? weights.drop : 0,
-      actionFor: (pick: number): SingleAction => ({
+      actionFor: (randomPick: number): SingleAction => ({
         do: 'drop',
-        ...envelopeOf(pickFrom(inFlight, pick)),
+        ...envelopeOf(pickFrom(inFlight, randomPick)),
       }),
     },
     {
@@ -266,16 +269,16 @@ function faultChoices(
         harness.mayKill()
           ? weights.crash
           : 0,
-      actionFor: (pick: number): SingleAction => ({
+      actionFor: (randomPick: number): SingleAction => ({
         do: 'crash',
-        node: pickFrom(runningNodes, pick),
+        node: pickFrom(runningNodes, randomPick),
       }),
     },
     {
       weight: nodes.length > 1 && !cluster.isPartitioned ? weights.partition : 0,
-      actionFor: (pick: number): SingleAction => ({
+      actionFor: (randomPick: number): SingleAction => ({
         do: 'partition',
-        groups: partitionByMask(nodes, 1 + (pick % (2 ** nodes.length - 2))),
+        groups: partitionByMask(nodes, 1 + (randomPick % (2 ** nodes.length - 2))),
       }),
     },
   ];
@@ -286,11 +289,13 @@ function pickMessage(
   promptMessages: readonly InFlightMessage[],
   slowMessages: readonly InFlightMessage[],
   { order }: PhaseWeights,
-  pick: number,
+  randomPick: number,
 ): InFlightMessage {
-  const [takesFirst, messagePick] = [pick % 10 < 9, Math.floor(pick / 10)];
+  const [takesFirstMessage, messagePick] = [randomPick % 10 < 9, Math.floor(randomPick / 10)];
   if (promptMessages.length === 0) return pickFrom(slowMessages, messagePick);
-  return takesFirst && order !== 'any' ? promptMessages[0]! : pickFrom(promptMessages, messagePick);
+  return takesFirstMessage && order !== 'any'
+    ? promptMessages[0]!
+    : pickFrom(promptMessages, messagePick);
 }
 
 /** Returns the deliverable messages in delivery order, split into prompt and slow ones. */
@@ -298,7 +303,7 @@ function splitDeliverable(
   cluster: DrivenCluster,
   { weights, node }: PhaseContext,
 ): readonly [InFlightMessage[], InFlightMessage[]] {
-  const deliverable = sortForDelivery(
+  const deliverableMessages = sortForDelivery(
     cluster.inFlight.filter((message) => cluster.canDeliver(message)),
     weights,
   );
@@ -323,7 +328,10 @@ function splitDeliverable(
         return from !== node && to !== node && from !== to;
     }
   };
-  return [deliverable.filter((message) => !isSlow(message)), deliverable.filter(isSlow)];
+  return [
+    deliverableMessages.filter((message) => !isSlow(message)),
+    deliverableMessages.filter(isSlow),
+  ];
 }
 
 function sortForDelivery(
@@ -374,17 +382,18 @@ export function chooseAction(
   cluster: DrivenCluster,
   harness: ClusterHarness,
   context: PhaseContext,
-  [kind, pick]: RandomDraw,
+  [kind, randomPick]: RandomDraw,
 ): SingleAction | null {
-  // Harmless kinds come first, so that shrinking towards small numbers removes faults.
+  // Harmless kinds of action come first in the list, so that shrinking the random numbers towards
+  // zero removes faults.
   const choices = [
     ...normalChoices(cluster, harness, context),
     ...faultChoices(cluster, harness, context),
   ].filter(({ weight }) => weight > 0);
-  const total = choices.reduce((sum, { weight }) => sum + weight, 0);
-  let remainingWeight = (kind / KIND_RANGE) * total;
+  const totalWeight = choices.reduce((sum, { weight }) => sum + weight, 0);
+  let remainingWeight = (kind / KIND_RANGE) * totalWeight;
   for (const { weight, actionFor } of choices) {
-    if (remainingWeight < weight) return actionFor(pick);
+    if (remainingWeight < weight) return actionFor(randomPick);
     remainingWeight -= weight;
   }
   return null;

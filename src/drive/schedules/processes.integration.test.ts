@@ -1,6 +1,6 @@
 /**
- * Tests clusters of real processes, one per node or one for all, and that nothing is left behind
- * however they end.
+ * Tests clusters of real processes, with one process per node or one process for all nodes. Also
+ * tests that no process or folder is left behind, however a run ends.
  */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,8 @@ import { bundled } from '../../../.ci/bundled.mjs';
 import { driveClusterCommand } from './drive.js';
 import { describeClusterReport } from './report-text.js';
 
-const resolvePath = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+const resolvePath = (relativePath: string): string =>
+  fileURLToPath(new URL(relativePath, import.meta.url));
 const tempDir = mkdtempSync(join(tmpdir(), 'cluster-test-'));
 afterAll(() => rmSync(tempDir, { recursive: true }));
 
@@ -57,8 +58,8 @@ const processesWith = (text: string): string[] =>
   });
 
 async function waitUntil(condition: () => boolean): Promise<void> {
-  const deadline = Date.now() + 120_000;
-  while (!condition() && Date.now() < deadline)
+  const deadlineMs = Date.now() + 120_000;
+  while (!condition() && Date.now() < deadlineMs)
     await new Promise((resolve) => setTimeout(resolve, 20));
   expect(condition()).toBe(true);
 }

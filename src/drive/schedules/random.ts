@@ -7,8 +7,8 @@ import { StateArchive, AbstractStateTracker } from './state-archive.js';
 
 interface RunPlan {
   /**
-   * Selects the start state: a negative number starts a new cluster, and others select a rarely
-   * visited state.
+   * Selects the start state of the run. A negative number starts from a new cluster, and any other
+   * number selects a rarely visited state from the archive.
    */
   readonly startSelector: number;
   readonly phases: readonly Phase[];
@@ -70,7 +70,7 @@ export interface RandomBatch {
 }
 
 export interface RandomResult {
-  /** The number of runs up to and including the first failing one. */
+  /** The number of random runs performed, up to and including the first failing run. */
   readonly runs: number;
   /** The first failing run. `shrunkRun` is the result of shrinking it. */
   readonly firstFailingRun: ClusterRun | null;
@@ -104,8 +104,8 @@ export async function runRandomSchedules(
   let thrownError: unknown;
   const archive = new StateArchive();
   const property = fc.asyncProperty(await plansArbitrary(nodes, actions), async (plan) => {
-    // After an error, the deadline or the shrink budget, pass all remaining cases so that
-    // fast-check finishes quickly.
+    // After an error, or once the deadline or the shrink budget is reached, report all remaining
+    // test cases as passing so that fast-check finishes quickly.
     if (
       thrownError !== undefined ||
       isLate() ||

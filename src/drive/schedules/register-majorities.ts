@@ -1,14 +1,17 @@
 /**
- * Scripted schedules for registers: a write is partly delivered, then two different majorities
- * serve clients in isolation, one after the other. The second must respect what the first returned,
- * and the original write must not be applied again. Random schedules rarely lose enough messages at
- * the right points.
+ * Scripted schedules for registers. A write is partly delivered, and then two different majorities
+ * serve clients in isolation, one after the other. The second majority must respect the result that
+ * the first majority returned, and the original write must not be applied again. Random schedules
+ * rarely lose enough messages at the right points.
  */
 import { membersOf, setsOfSize } from '../../../model/quorum.js';
 import type { DrivenCluster } from '../cluster/cluster.js';
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 
-/** Larger clusters have too many pairs of majorities. */
+/**
+ * The largest cluster for which these scripts run. Larger clusters have too many pairs of
+ * majorities.
+ */
 const MAX_CLUSTER_SIZE = 3;
 
 /** How often a waiting node's timer is fired before its request is abandoned. */

@@ -58,8 +58,8 @@ export interface ClusterReport {
   readonly tested: boolean;
   readonly summary: string;
   /**
-   * Set if the nodes changed a decided value without declaring a register, and were therefore
-   * retested as one.
+   * Set if the nodes changed a decided value without declaring the register profile, and were
+   * therefore retested under the register rules.
    */
   readonly changes?: true;
   readonly findings: readonly ClusterFinding[];
@@ -77,8 +77,8 @@ export interface ClusterReport {
     readonly crashes: number;
     readonly restarts: 'crash' | 'kill' | 'none';
     /**
-     * The number of processes killed, if the kill limit caused schedules with crashes to be
-     * skipped.
+     * The number of processes killed. Present only if the limit on kills (`--kills`) caused
+     * schedules with crashes to be skipped.
      */
     readonly kills?: number;
     readonly seed: number;
@@ -90,7 +90,7 @@ export interface ClusterReport {
       readonly pruned: number | null;
     } | null;
     readonly random: { readonly runs: number } | null;
-    /** The number of scripted runs with two or three partial ballots. */
+    /** The number of scripted runs of two or three ballots in which only some nodes vote. */
     readonly halfWay?: number;
     readonly replayed: number | null;
     /** The size of the additional cluster that was split into equal halves. */
@@ -118,7 +118,7 @@ export function composeClusterReport(results: ClusterSuiteResults): ClusterRepor
   const findings = failures
     .map((a) => buildFinding(a))
     .sort((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict));
-  // A finding counts as a test result even if no node decided.
+  // The nodes count as tested if a safety violation was found, even if no node decided.
   const wasTested =
     harness.hasDecided ||
     (replayed !== undefined && findings.length > 0) ||
@@ -409,8 +409,8 @@ function listUnchecked({
 }
 
 /**
- * For each quorum rule, the event that a node may count but not report: its own promise or vote,
- * obtained by a local call.
+ * For each quorum rule, the kind of event that a node may count toward its quorum without reporting
+ * it: its own promise or vote, obtained by a local call.
  */
 const SELF_COUNTED_KINDS: Readonly<Record<string, 'promise' | 'accepted'>> = {
   'accept-has-quorum': 'promise',

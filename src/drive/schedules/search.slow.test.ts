@@ -47,7 +47,7 @@ const scheduleOf = ({ findings, bounds }: ClusterReport): Schedule => ({
   actions: findings[0]!.actions,
 });
 
-/** Enables the cases whose impact searches take seconds. */
+/** Enables the test cases whose counterexample searches take seconds. */
 const RUN_SLOW_TESTS = process.env.PAXCHECK_SLOW !== undefined;
 
 describe('cluster suite: a correct node', () => {
@@ -87,7 +87,7 @@ describe('cluster suite: a correct node', () => {
     },
   );
 
-  test('the systematic search covers all schedules with one deviation within 20 actions (2 nodes)', async () => {
+  test('the systematic search covers all schedules with one deviation from in-order delivery (2 nodes, 20 actions)', async () => {
     const bounds = {
       nodes: 2,
       departures: 1,
@@ -103,9 +103,9 @@ describe('cluster suite: a correct node', () => {
       bounds: { systematic: { complete: 1, exhausted: true }, random: { runs: 0 } },
     });
     // Reference run: nodes do not report their state, so no run is pruned.
-    const { capabilities, ...rest } = nodeModule('right');
+    const { capabilities, ...otherExports } = nodeModule('right');
     const unprunedReport = await driveNodes(
-      { ...rest, capabilities: { ...capabilities, state: false } },
+      { ...otherExports, capabilities: { ...capabilities, state: false } },
       bounds,
     );
     expect(unprunedReport).toMatchObject({
@@ -167,7 +167,7 @@ describe('cluster suite: nodes with a bug', () => {
   );
 
   test.runIf(RUN_SLOW_TESTS)(
-    'shares-ballots: continues past violations without an impact until two values are decided [agreement]',
+    'keeps searching past harmless violations until nodes that share ballots decide two values [agreement]',
     async () => {
       const report = await driveNodes(nodeModule('shares-ballots'), { schedules: 300 });
       expect(report).toMatchObject({
@@ -213,7 +213,7 @@ describe('cluster suite: nodes with a bug', () => {
   );
 
   test.skipIf(!RUN_SLOW_TESTS)(
-    'partial ballots catch a node that adds up votes for a value across ballots (L2)',
+    'ballots with few voters catch mutant L2, which adds up votes for a value across ballots',
     async () => {
       expect(
         await driveNodes(modelNode('L2'), {
@@ -227,7 +227,7 @@ describe('cluster suite: nodes with a bug', () => {
   );
 
   test.skipIf(!RUN_SLOW_TESTS)(
-    'overwrites: finds the bug with a late vote, shrinks it and reports it as unsafe [promise-reports-highest-vote]',
+    'a late vote exposes a node that overwrites its higher vote as unsafe [promise-reports-highest-vote]',
     async () => {
       const report = await driveNodes(nodeModule('overwrites'), {
         schedules: 600,
@@ -434,13 +434,15 @@ describe('cluster suite: reproducibility', () => {
   });
 
   test('reports a violation of nondeterministic nodes and notes that it did not recur', async () => {
-    let calls = 0;
+    let callCount = 0;
     const module: NodeModule = {
       ...nodeModule('right'),
       capabilities: {},
       complete: ['decided'],
       createNode: () => ({
-        propose: () => ({ events: [{ kind: 'decided', value: ++calls % 7 === 0 ? 'y' : 'x' }] }),
+        propose: () => ({
+          events: [{ kind: 'decided', value: ++callCount % 7 === 0 ? 'y' : 'x' }],
+        }),
         deliver: () => undefined,
       }),
     };
@@ -557,9 +559,11 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
 
   test.runIf(RUN_SLOW_TESTS)('treats messages as equal regardless of field order', async () => {
     const module = nodeModule('never-retries');
-    let calls = 0;
+    let callCount = 0;
     const reorderFields = (message: unknown): unknown =>
-      ++calls % 2 === 0 ? message : Object.fromEntries(Object.entries(message as object).reverse());
+      ++callCount % 2 === 0
+        ? message
+        : Object.fromEntries(Object.entries(message as object).reverse());
     const reorderMessages = (effects: Effects): Effects =>
       effects === undefined || 'skip' in effects
         ? effects
@@ -642,13 +646,13 @@ describe('cluster suite: configuration, adapter errors and reports', () => {
 
   test('finds two decided values in one slot of a replicated log', async () => {
     const replicatedLogModule = (
-      value: (requested: unknown, nodeId: string) => unknown,
+      value: (requestedValue: unknown, nodeId: string) => unknown,
     ): NodeModule => ({
       profiles: ['multi'],
       complete: ['decided'],
       createNode: ({ node: nodeId }) => ({
-        propose: (requested) => ({
-          events: [{ kind: 'decided', slot: 4, value: value(requested, nodeId) }],
+        propose: (requestedValue) => ({
+          events: [{ kind: 'decided', slot: 4, value: value(requestedValue, nodeId) }],
         }),
         deliver: () => undefined,
       }),

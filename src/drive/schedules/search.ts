@@ -97,21 +97,24 @@ export async function replaySchedule(
 }
 
 /**
- * The maximum number of runs without a safety impact that are shrunk in case a shorter one has an
- * impact.
+ * The maximum number of apparently harmless violating runs that are shrunk to check whether a
+ * shorter version is unsafe.
  */
 const MAX_SPECULATIVE_SHRINKS = 8;
 
 class ClusterSuite {
   private readonly failures: ReportedFailure[] = [];
-  /** The shortest run of each kind of failure that does not end the search. */
+  /** The shortest run found for each kind of failure that is too mild to end the search. */
   private stuckRun: ClusterRun | null = null;
   private deviatingRun: ClusterRun | null = null;
   private harmlessRun: ClusterRun | null = null;
   private inconclusiveRun: ClusterRun | null = null;
 
   private readonly impactEstimator: ImpactEstimator;
-  /** The rules and violation signatures for which a run has been shrunk. */
+  /**
+   * The rule ids and violation signatures for which a run has already been shrunk, so that similar
+   * runs are not shrunk again.
+   */
   private readonly shrunkSignatures = new Set<string>();
 
   constructor(
@@ -127,7 +130,7 @@ class ClusterSuite {
     const systematic = this.hasFoundUnsafe ? null : await this.runSystematic();
     const partialBallotRuns = this.hasFoundUnsafe ? null : await this.runPartialBallots();
     const randomRuns = this.hasFoundUnsafe ? null : await this.runRandom();
-    // These scripts come last because the other searches find shorter schedules.
+    // These scripted schedules run late because the other searches find shorter failing schedules.
     for (const runs of [nackAsPromiseRuns, twoDigitBallotRuns, contestedValueRuns, latePromiseRuns])
       await this.examineAll(runs(this.harness));
     if (!this.hasFoundUnsafe) {
@@ -151,15 +154,15 @@ class ClusterSuite {
 
   private async examineAll(runs: AsyncGenerator<ClusterRun>): Promise<void> {
     while (!this.hasFoundUnsafe) {
-      const next = await runs.next();
-      if (next.done === true) return;
-      await this.examine(next.value);
+      const nextRun = await runs.next();
+      if (nextRun.done === true) return;
+      await this.examine(nextRun.value);
     }
   }
 
   /**
-   * Tests the edge-case values. This runs last, because a node may fail on such a value and nothing
-   * can run after that.
+   * Tests edge-case values such as the empty string. These tests run last, because a node may fail
+   * on such a value and no test can run after that failure.
    */
   private async runEdgeValues(): Promise<EdgeValueCoverage> {
     const testedValues: unknown[] = [];
@@ -180,12 +183,12 @@ class ClusterSuite {
   }
 
   private async runSystematic(): Promise<SystematicResult> {
-    const systematic = new DelayBoundedSearch(this.harness);
-    for await (const run of systematic.runs(this.progress)) {
+    const systematicSearch = new DelayBoundedSearch(this.harness);
+    for await (const run of systematicSearch.runs(this.progress)) {
       await this.examine(run);
       if (this.hasFoundUnsafe) break;
     }
-    return systematic.result;
+    return systematicSearch.result;
   }
 
   private async runPartialBallots(): Promise<number> {
@@ -210,8 +213,8 @@ class ClusterSuite {
       const callbacks: SearchCallbacks = {
         isFailing,
         shouldStop: () => this.hasFoundUnsafe,
-        isStillFailing: (first: ClusterRun, run: ClusterRun) =>
-          hasSameFailure(first, classifyFailure(first)!, run),
+        isStillFailing: (originalRun: ClusterRun, run: ClusterRun) =>
+          hasSameFailure(originalRun, classifyFailure(originalRun)!, run),
         progress: this.progress,
       };
       const {
@@ -236,8 +239,8 @@ class ClusterSuite {
   }
 
   /**
-   * Shrinks a run whose violation has no known impact. The shorter run may be unsafe, because less
-   * has been decided by then.
+   * Shrinks a run whose violation has no known safety impact. The shorter run may be unsafe,
+   * because fewer values have been decided when its violation occurs.
    */
   private async examineShrunk(run: ClusterRun): Promise<void> {
     const { firstViolation } = run.cluster.recorder;
@@ -251,7 +254,7 @@ class ClusterSuite {
           recorder.firstViolation !== undefined && violationSignature(recorder) === signature,
       ],
     ]);
-    for (const [name, isSame] of shrinkTargets) {
+    for (const [name, isSameFailure] of shrinkTargets) {
       if (
         this.hasFoundUnsafe ||
         this.shrunkSignatures.has(name) ||
@@ -259,12 +262,15 @@ class ClusterSuite {
       )
         continue;
       this.shrunkSignatures.add(name);
-      const shrunkRun = await this.shrink(run, 'safety', isSame);
+      const shrunkRun = await this.shrink(run, 'safety', isSameFailure);
       if (this.isUnsafe(shrunkRun)) await this.reportFailure(shrunkRun);
     }
   }
 
-  /** Returns true if the run is unsafe. Otherwise remembers it if it has a lesser failure. */
+  /**
+   * Returns true if the run is unsafe. A run with a milder failure is remembered for the report if
+   * it is the shortest of its kind.
+   */
   private triage(run: ClusterRun): boolean {
     const failure = classifyFailure(run);
     if (failure === 'consensus') return true;
@@ -307,8 +313,9 @@ class ClusterSuite {
   }
 
   /**
-   * Shrinks a failing run. If its first rule violation alone is unsafe, prefers that, since it is
-   * shorter than a run to two decided values.
+   * Shrinks a failing run for the report. If the first rule violation can by itself lead to
+   * disagreement, the run is cut off there, which is shorter than continuing until two values are
+   * decided.
    */
   private async shrinkForReport(
     run: ClusterRun,
@@ -320,8 +327,8 @@ class ClusterSuite {
       const shrunkRun = await this.shrink(preShrunkRun, 'safety');
       if (this.isUnsafe(await this.harness.run(shrunkRun.actions, 'rule')))
         return { failure: 'safety', actions: shrunkRun.actions };
-      // Searching for the impact at every shrink step is slow, so do it only if plain shrinking
-      // lost the impact.
+      // Searching for the safety impact at every shrink step is slow, so do it only if ordinary
+      // shrinking produced a run that is no longer unsafe.
       if (failure === 'safety' && this.isUnsafe(preShrunkRun))
         return {
           failure,
@@ -340,14 +347,14 @@ class ClusterSuite {
   private shrink(
     run: ClusterRun,
     failureKind: FailureKind,
-    isSame = (candidate: ClusterRun): boolean => hasSameFailure(run, failureKind, candidate),
+    isSameFailure = (candidate: ClusterRun): boolean => hasSameFailure(run, failureKind, candidate),
   ): Promise<ClusterRun> {
     return shrinkSchedule(
       this.harness,
       truncateAtFinding(run, failureKind),
       {
         stopCondition: stopConditionFor(failureKind),
-        hasSameFailure: isSame,
+        hasSameFailure: isSameFailure,
         progress: this.progress,
       },
       this.harness.options.shrinkRuns,
@@ -366,7 +373,10 @@ class ClusterSuite {
   }
 }
 
-/** Checks the run for the report. A consensus violation needs no impact search. */
+/**
+ * Checks a run's trace for the report. If the run already violates consensus, no search for its
+ * safety impact is needed.
+ */
 const analyzeRun = (
   { options }: ClusterHarness,
   failure: FailureKind,
@@ -381,5 +391,7 @@ const sortBySeverity = (failures: readonly ReportedFailure[]): ReportedFailure[]
     (a, b) => VERDICTS.indexOf(a.result.verdict) - VERDICTS.indexOf(b.result.verdict),
   );
 
-const shorterOf = (current: ClusterRun | null, candidate: ClusterRun): ClusterRun =>
-  current === null || candidate.actions.length < current.actions.length ? candidate : current;
+const shorterOf = (currentRun: ClusterRun | null, candidate: ClusterRun): ClusterRun =>
+  currentRun === null || candidate.actions.length < currentRun.actions.length
+    ? candidate
+    : currentRun;

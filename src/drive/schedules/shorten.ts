@@ -14,9 +14,9 @@ export interface ShrinkTarget {
 }
 
 /**
- * Removes chunks of halving size, from the end backwards and down to single actions, while
- * `hasSameFailure` holds. Actions that become impossible are removed too. Uses at most `maxRuns`
- * runs and returns the shortest failing one.
+ * Removes chunks of actions from a failing schedule as long as `hasSameFailure` holds. It works
+ * backwards from the end and halves the chunk size down to single actions. Actions that become
+ * impossible are removed too. Uses at most `maxRuns` runs and returns the shortest failing run.
  */
 export async function shrinkSchedule(
   harness: ClusterHarness,

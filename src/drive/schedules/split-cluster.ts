@@ -6,13 +6,14 @@
 import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 
 /**
- * Yields two runs in which the first node of each half receives a different value, in either order.
+ * Yields two runs in which the cluster is partitioned and one node of each half receives a
+ * different client value. The two runs send the requests in opposite orders.
  */
 export async function* splitClusterRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const { nodes, options } = harness;
   if (nodes.length < 2) return;
-  const middle = Math.floor(nodes.length / 2);
-  const groups = [nodes.slice(0, middle), nodes.slice(middle)];
+  const middleIndex = Math.floor(nodes.length / 2);
+  const groups = [nodes.slice(0, middleIndex), nodes.slice(middleIndex)];
   for (const requestOrder of [groups, [...groups].reverse()]) {
     const cluster = await harness.createCluster();
     await cluster.apply({ do: 'partition', groups });

@@ -12,11 +12,11 @@ interface ArchivedState {
   /** The number of distinct ballots that nodes have mentioned. */
   readonly ballotCount: number;
   /**
-   * The number of distinct proposed values plus that of voted or decided values, each in the slot
-   * with the most. Disagreement needs more than one value.
+   * The number of distinct proposed values plus the number of distinct voted or decided values.
+   * Each count is taken from the slot where it is highest. Disagreement needs more than one value.
    */
   readonly valueCount: number;
-  /** True if a safety rule was violated on the way here, so a disagreement may be near. */
+  /** True if a safety rule was violated on the way to this state, so a disagreement may be near. */
   readonly hasViolation: boolean;
   /** The number of runs that passed through the state. `starts` counts those that began there. */
   visits: number;
@@ -28,11 +28,17 @@ const IGNORED_EVENT_KINDS = new Set(['propose', 'crash', 'restart', 'nack', 'pre
 
 export class StateArchive {
   private readonly statesByKey = new Map<string, ArchivedState>();
-  /** The schedule that each selector has chosen, so that shrinking can repeat the choice. */
+  /**
+   * The schedule that each random selector value has chosen, so that shrinking can repeat the same
+   * choice.
+   */
   private readonly schedulesBySelector = new Map<number, readonly NodeAction[]>();
   private isFrozen = false;
 
-  /** Stops all updates, so that a selector keeps choosing the same state while a run is shrunk. */
+  /**
+   * Stops all updates to the archive, so that each selector value keeps choosing the same state
+   * while a run is shrunk.
+   */
   freeze(): void {
     this.isFrozen = true;
   }
@@ -43,12 +49,12 @@ export class StateArchive {
    */
   record(cluster: DrivenCluster, tracker: AbstractStateTracker, visitedKeys: Set<string>): void {
     if (this.isFrozen || cluster.recorder.consensusViolation !== undefined) return;
-    const current = tracker.update(cluster);
-    if (current === null || visitedKeys.has(current.key)) return;
-    const { key, ballotCount, valueCount } = current;
+    const currentState = tracker.update(cluster);
+    if (currentState === null || visitedKeys.has(currentState.key)) return;
+    const { key, ballotCount, valueCount } = currentState;
     visitedKeys.add(key);
-    const archived = this.statesByKey.get(key);
-    if (archived === undefined)
+    const archivedState = this.statesByKey.get(key);
+    if (archivedState === undefined)
       this.statesByKey.set(key, {
         schedule: [...cluster.performedActions],
         ballotCount,
@@ -58,9 +64,9 @@ export class StateArchive {
         starts: 0,
       });
     else {
-      archived.visits++;
-      if (cluster.performedActions.length < archived.schedule.length)
-        archived.schedule = [...cluster.performedActions];
+      archivedState.visits++;
+      if (cluster.performedActions.length < archivedState.schedule.length)
+        archivedState.schedule = [...cluster.performedActions];
     }
   }
 

@@ -28,7 +28,8 @@ type SchedulingMove =
 const DEFAULT_MOVE: SchedulingMove = { move: 'next' };
 
 /**
- * The fraction of the kill limit that the systematic search may use. Random schedules get the rest.
+ * The fraction of the allowed process kills (`--kills`) that the systematic search may use. The
+ * rest is left for random schedules.
  */
 export const SYSTEMATIC_KILL_SHARE = 0.7;
 
@@ -39,8 +40,8 @@ interface Branch {
   readonly moves: readonly SchedulingMove[];
   readonly deviationCount: number;
   /**
-   * Delivers a node's messages to itself last. A node that reaches a quorum without its own reply
-   * may not have persisted its ballot.
+   * If true, a node's messages to itself are delivered last. A node that reaches a quorum without
+   * its own reply may not have persisted its ballot.
    */
   readonly deliversSelfLast: boolean;
   /**
@@ -73,9 +74,12 @@ export class DelayBoundedSearch {
   private readonly queues: Branch[][];
   private readonly random: RandomNumbers;
   private readonly visited: VisitedStates | null;
-  /** Branches that are likely to fail. Every second run takes one of them. */
+  /** Pending schedules that are likely to fail. Every second run is taken from this list. */
   private readonly promisingBranches: Branch[] = [];
-  /** The lowest number of deviations at which a schedule was skipped because of the kill limit. */
+  /**
+   * The lowest number of deviations from the default order at which a schedule was skipped because
+   * too many processes had been killed.
+   */
   private lowestSkippedLevel = Infinity;
   private runCount = 0;
   private level = 0;
@@ -94,13 +98,13 @@ export class DelayBoundedSearch {
   }
 
   get result(): SystematicResult {
-    const { runCount, visited, lowestSkippedLevel } = this;
+    const { runCount, visited: visitedStates, lowestSkippedLevel } = this;
     const level = Math.min(this.level, lowestSkippedLevel);
     return {
       schedules: runCount,
       complete: level === 0 ? null : level - 1,
       exhausted: level > this.harness.options.departures,
-      pruned: visited?.pruned ?? null,
+      pruned: visitedStates?.pruned ?? null,
     };
   }
 
@@ -114,8 +118,8 @@ export class DelayBoundedSearch {
       )
         this.level++;
       if (this.level > departures) return;
-      // Pick a random branch, because neighbouring branches are similar and the budget may not
-      // cover all of them.
+      // Pick a pending schedule at random, because neighbouring schedules are similar and the run
+      // budget may not cover all of them.
       const levelQueue = this.queues[this.level]!;
       const queue =
         this.promisingBranches.length > 0 && (this.runCount % 2 === 1 || levelQueue.length === 0)
@@ -152,12 +156,13 @@ function swapRemove<T>(list: T[], index: number): T {
 }
 
 /**
- * Runs a branch and queues the branches that deviate from it. Returns null if the run was pruned.
+ * Runs one pending schedule and queues the schedules that add one more deviation to it. Returns
+ * null if the run was pruned at an already visited state.
  */
 async function runBranch(
   harness: ClusterHarness,
   branch: Branch,
-  visited: VisitedStates | null,
+  visitedStates: VisitedStates | null,
   enqueue: (branch: Branch) => void,
 ): Promise<ClusterRun | null> {
   const { moves, deviationCount, deliversSelfLast } = branch;
@@ -169,7 +174,7 @@ async function runBranch(
     if (
       isPastPrefix &&
       consensusViolation === undefined &&
-      (await visited?.checkAndRecord(cluster, branch)) === true
+      (await visitedStates?.checkAndRecord(cluster, branch)) === true
     )
       return null;
     const move = moves[performedMoves.length] ?? DEFAULT_MOVE;
@@ -200,8 +205,8 @@ async function runBranch(
 }
 
 /**
- * Returns true for a request to a node that has just restarted, before any message can remind it of
- * lost state.
+ * Returns true if the move sends a client request to a node that has just restarted, before any
+ * message can remind the node of lost state.
  */
 const isRequestAfterRestart = (
   { performedActions }: DrivenCluster,
@@ -212,14 +217,14 @@ const isRequestAfterRestart = (
 
 /** Returns the index of the next message in the default order, or -1 if none is deliverable. */
 function nextMessageIndex(cluster: DrivenCluster, deliversSelfLast: boolean): number {
-  const firstToOtherNode = deliversSelfLast
+  const firstIndexToOtherNode = deliversSelfLast
     ? cluster.inFlight.findIndex(
         (message) => message.from !== message.to && cluster.canDeliver(message),
       )
     : -1;
-  return firstToOtherNode < 0
+  return firstIndexToOtherNode < 0
     ? cluster.inFlight.findIndex((message) => cluster.canDeliver(message))
-    : firstToOtherNode;
+    : firstIndexToOtherNode;
 }
 
 /** Returns true if the latest answer contained a message or an event. */
@@ -242,7 +247,7 @@ function possibleDeviations(
   const nextIndex = nextMessageIndex(cluster, deliversSelfLast);
   const runningNodes = nodes.filter((node) => !crashedNodes.has(node));
   // Crash only the node that just acted, and only if it produced output. Any other crash commutes
-  // with the previous action, so another branch covers it.
+  // with the previous action, so another schedule covers it.
   const lastActingNode = cluster.performedActions
     .map(actingNode)
     .filter((node) => node !== null)
@@ -335,8 +340,8 @@ async function performMove(
 async function performIdleMove(cluster: DrivenCluster, harness: ClusterHarness): Promise<boolean> {
   const [crashedNode] = cluster.crashedNodes;
   if (crashedNode !== undefined) return cluster.apply({ do: 'restart', node: crashedNode });
-  // Leave one request of the budget for deviations. The last node gets its request in the liveness
-  // phase.
+  // Keep one of the allowed client requests for deviations from the default order. The last node
+  // gets its request later, in the fault-free liveness phase.
   const requestCount = cluster.proposalCount;
   if (requestCount >= Math.max(1, harness.options.proposals - 1)) return false;
   return cluster.apply({
@@ -356,26 +361,26 @@ class VisitedStates {
   private readonly visitsByDigest = new Map<string, (readonly [number, number])[]>();
 
   /**
-   * Returns true if another run reached this state with no more deviations and actions. Otherwise
-   * records the visit.
+   * Returns true if another run reached this state using no more deviations and no more actions
+   * than the current run. Otherwise records the visit.
    */
   async checkAndRecord(
     cluster: DrivenCluster,
     { deviationCount, deliversSelfLast }: Branch,
   ): Promise<boolean> {
-    const actions = cluster.performedActions.length;
+    const actionCount = cluster.performedActions.length;
     const digest = await digestOf(cluster, deliversSelfLast);
     const earlierVisits = this.visitsByDigest.get(digest) ?? [];
     if (
       earlierVisits.some(
         ([earlierDeviations, earlierActions]) =>
-          earlierDeviations <= deviationCount && earlierActions <= actions,
+          earlierDeviations <= deviationCount && earlierActions <= actionCount,
       )
     ) {
       this.pruned++;
       return true;
     }
-    this.visitsByDigest.set(digest, [...earlierVisits, [deviationCount, actions]]);
+    this.visitsByDigest.set(digest, [...earlierVisits, [deviationCount, actionCount]]);
     return false;
   }
 }

@@ -7,14 +7,14 @@ import type { ClusterHarness, ClusterRun } from '../cluster/harness.js';
 import { startBallot, supportsPairScripts, runBallotScript } from './partial-ballots.js';
 
 /**
- * The number of ballots to open if nodes do not report them: enough to get from 2 to two digits in
- * steps of one.
+ * The number of ballots to open if nodes do not report their ballot numbers. It is enough to count
+ * from ballot 2 to a two-digit ballot in steps of one.
  */
 const BALLOTS_TO_REACH_TEN = 9;
 
 /**
- * Yields two runs for nodes that retry on a timer. In the second, a node recovers its votes from
- * disk.
+ * Yields two runs with votes in a one-digit and a two-digit ballot, for nodes that retry on a
+ * timer. In the second run, a node recovers its votes from disk.
  */
 export async function* twoDigitBallotRuns(harness: ClusterHarness): AsyncGenerator<ClusterRun> {
   const {
@@ -24,7 +24,7 @@ export async function* twoDigitBallotRuns(harness: ClusterHarness): AsyncGenerat
   } = harness;
   if (!supportsPairScripts(harness) || options.schedules === 0) return;
   let cluster = await harness.createCluster();
-  // 1 sorts before 10 as text too, so skip a ballot before the first vote.
+  // Ballot 1 sorts before ballot 10 even as text, so skip one ballot before the first vote.
   await openIsolatedBallots(harness, cluster, firstNode, 1);
   await runBallotScript(harness, cluster, { pair: [firstNode, secondNode], voters: [firstNode] });
   await openIsolatedBallots(harness, cluster, secondNode, BALLOTS_TO_REACH_TEN);

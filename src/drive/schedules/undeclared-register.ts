@@ -36,7 +36,10 @@ async function behavesLikeRegister(harness: ClusterHarness): Promise<boolean> {
   );
 }
 
-/** Returns true if an isolated node decides. Such a cluster is not a register either. */
+/**
+ * Returns true if an isolated node decides on its own. Such nodes are faulty rather than an
+ * undeclared register.
+ */
 async function decidesAlone(harness: ClusterHarness): Promise<boolean> {
   const [node, ...otherNodes] = harness.nodes;
   if (otherNodes.length === 0) return false;
@@ -48,8 +51,9 @@ async function decidesAlone(harness: ClusterHarness): Promise<boolean> {
 }
 
 /**
- * Returns the report, unless it is unsafe and the nodes behave like an undeclared register. In that
- * case, reruns the suite as a register through `runSuite` and returns that report.
+ * Returns the report unchanged, unless it is unsafe and the nodes behave like a register without
+ * declaring one. In that case, reruns the suite under the register rules through `runSuite` and
+ * returns that report.
  */
 export async function retestClusterIfRegister(
   report: ClusterReport,

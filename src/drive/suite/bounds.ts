@@ -1,6 +1,6 @@
 /**
- * Describes the guarantee given by the complete test suite, which compares an acceptor with its
- * learned machine.
+ * Describes the guarantee given by the conformance suite that compares an acceptor with its learned
+ * state machine.
  */
 import { count } from '../../base/base.js';
 import type { AcceptorStudy } from './study.js';
@@ -10,8 +10,8 @@ export interface SuiteBounds {
   /** The number n of machine states that the sequences reach. */
   readonly states: number;
   /**
-   * The bound k: the suite detects any acceptor with at most n + k states that differs from the
-   * machine.
+   * The number of extra states allowed. The suite detects any acceptor that differs from the
+   * learned machine and has at most `states + extraStates` states.
    */
   readonly extraStates: number;
   /**
@@ -28,8 +28,8 @@ export interface SuiteBounds {
    */
   readonly valuesAlike: boolean;
   /**
-   * False if some pair of states cannot always be separated, in which case the suite gives no
-   * guarantee.
+   * False if valid inputs cannot always distinguish some pair of machine states, in which case the
+   * suite gives no guarantee.
    */
   readonly complete: boolean;
 }

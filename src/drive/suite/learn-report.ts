@@ -1,6 +1,7 @@
 /**
- * The report of `paxcheck learn` (format `paxcheck-learn`, version 1): the acceptor suite's report,
- * plus the learned machine, its differences from the reference acceptor, and its dialect.
+ * The report of `paxcheck learn` (format `paxcheck-learn`, version 1). It extends the acceptor
+ * suite's report with the learned state machine, its differences from the reference acceptor, and
+ * its dialect (the choices on which correct acceptors differ).
  */
 import type { MachineFile } from '../../trace/wire/wire.js';
 import type { AcceptorReport } from './acceptor-report.js';

@@ -180,8 +180,8 @@ class ScheduleRunner {
           ),
         );
     for (const slot of slots) {
-      // A leader uses a promise only for slots that it prepared and for which the reply carries no
-      // decision.
+      // A leader uses a promise only for slots that the leader prepared and that the acceptor's
+      // answer does not report as decided.
       const isUsedByLeader = ({ kind, ballot }: Reply): boolean =>
         kind === 'accepted' ||
         (kind === 'promise' &&

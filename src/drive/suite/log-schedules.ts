@@ -35,8 +35,8 @@ export const LOG_TEST_BALLOTS = 4;
 export const VALUES_PER_SLOT = 2;
 
 /**
- * How many replicated logs to generate for each slot count. The long ones catch acceptors that
- * report or trim in batches.
+ * How many replicated logs to generate for each slot count. The long replicated logs catch
+ * acceptors that report or trim slots in batches.
  */
 export const LOG_TEST_SIZES = [
   { slots: 3, logs: 120 },
@@ -53,9 +53,9 @@ const QUORUM_CHOICES = [
 
 /**
  * Returns fixed schedules for a case that random generation rarely produces. The first two slots
- * are decided over an older vote and then discarded, in each way the acceptor supports, while the
- * other slots stay open. The acceptor then restarts, even if that needs a new process, and receives
- * the older proposal.
+ * are decided while another acceptor holds an older vote. The acceptor under test then discards
+ * those slots, in each way that it supports, while the other slots stay undecided. Finally it
+ * restarts, even if that needs a new process, and receives the older proposal.
  */
 export function scriptedSchedules(slots: number, caps: DriveCaps): LogMove[][] {
   const [staleAcceptor, partner, decidedSlots] = [1, 2, [0, 1]];
@@ -91,7 +91,7 @@ export function scriptedSchedules(slots: number, caps: DriveCaps): LogMove[][] {
 
 /** Generates a random schedule that uses only the capabilities the adapter declares. */
 export function generateSchedule(slots: number, caps: DriveCaps, random: RandomNumbers): LogMove[] {
-  const chanceInTen = (times: number): boolean => randomBelow(random, 10) < times;
+  const chanceInTen = (tenths: number): boolean => randomBelow(random, 10) < tenths;
   const randomSlots = (): number[] => {
     const density = chanceInTen(5) ? 10 : 6;
     return Array.from({ length: slots }, (_, slot) => slot).filter(() => chanceInTen(density));

@@ -42,13 +42,14 @@ import type { LogViolation } from './log-schedule-runner.js';
 import { SINGLE_SLOT_PROTOCOL, runLogSchedule } from './log-schedule-runner.js';
 
 /**
- * How many failing schedules are minimized and model-checked: in total, and per kind of violation.
+ * The maximum number of failing schedules that are minimized and model-checked, both in total and
+ * per kind of violation.
  */
 const MAX_ANALYZED_VIOLATIONS = { total: 40, perKind: 2 };
 
 /**
- * After a violation, the number of schedules is multiplied by this factor to find one with a safety
- * impact.
+ * After a violation is found, the number of schedules is multiplied by this factor, to look for a
+ * violation that can lead to disagreement.
  */
 const SCHEDULE_FACTOR_AFTER_VIOLATION = 4;
 
@@ -126,7 +127,8 @@ const violationKind = ({ ruleViolation }: LogViolation): string =>
   ruleViolation.numbers.replace(/ in slot \d+/g, '');
 
 /**
- * Adds the long-log results to a report. A violation replaces the report's verdict if it is worse.
+ * Adds the results of the tests on long replicated logs to a report. If those tests found a
+ * violation with a worse verdict, that verdict replaces the report's.
  */
 export function withLongLogs(
   report: AcceptorReport,

@@ -1,7 +1,8 @@
 /**
  * Shows the safety impact of a lost vote when there are too many ballots to model-check a cluster.
- * The vote may belong to one majority, and the promise that omits it to another, whose leader then
- * proposes a different value. This module constructs that run directly.
+ * The lost vote may have helped one majority choose a value. The promise that omits the vote may
+ * then help another majority's leader propose a different value. This module constructs that run
+ * directly.
  */
 import { chosenValues } from '../../../model/learner.js';
 import type { Action, Cluster, Transition } from '../../../model/synod.js';

@@ -85,8 +85,9 @@ async function confirmLostVote(
 }
 
 /**
- * Returns the ballot sets with which to search for a safety impact: first the lowest ballots, then
- * those of the violating sequence. Returns none if the sequence needs too many ballots.
+ * Returns the sets of ballots with which to search for a violation's safety impact: first the
+ * lowest ballots, then the ballots of the violating sequence. Returns an empty list if that
+ * sequence uses too many ballots.
  */
 function ballotSetsToTry(
   violation: ViolatingSequence | null,
@@ -163,12 +164,15 @@ async function findViolatingSequence(
 }
 
 /**
- * Generates sequences of rising ballots. Every ballot gets a prepare, the first and some random
- * others get an accept, and the acceptor restarts occasionally.
+ * Generates input sequences with rising ballots. Every ballot gets a prepare. The first ballot and
+ * some randomly chosen others also get an accept, and the acceptor restarts occasionally.
  */
 function generateRisingBallotSequences(alphabet: Alphabet, seed: number): InputWord[] {
   const random = randomSequence(seed);
-  const [restart, persist] = [alphabet.indexOfKind('restart'), alphabet.indexOfKind('persist')];
+  const [restartInputIndex, persistInputIndex] = [
+    alphabet.indexOfKind('restart'),
+    alphabet.indexOfKind('persist'),
+  ];
   return RISING_BALLOT_TESTS.votesPerTenBallots.flatMap((votesPerTenBallots) =>
     Array.from({ length: RISING_BALLOT_TESTS.sequencesPerRate }, () =>
       Array.from({ length: alphabet.ballots }, (_, index) => index + 1).flatMap((ballot) => {
@@ -177,9 +181,11 @@ function generateRisingBallotSequences(alphabet: Alphabet, seed: number): InputW
             ? [alphabet.accept(ballot, randomBelow(random, alphabet.values))]
             : [];
         const inputs = [alphabet.prepare(ballot), ...vote].flatMap((input) =>
-          persist < 0 ? [input] : [input, persist],
+          persistInputIndex < 0 ? [input] : [input, persistInputIndex],
         );
-        return restart >= 0 && randomBelow(random, 10) === 0 ? [...inputs, restart] : inputs;
+        return restartInputIndex >= 0 && randomBelow(random, 10) === 0
+          ? [...inputs, restartInputIndex]
+          : inputs;
       }),
     ),
   );

@@ -72,9 +72,12 @@ function inputFromGroups(groups: Readonly<Record<string, string | undefined>>): 
       };
 }
 
-/** Replaces ballot tokens by their ranks and value tokens by their indices. */
+/**
+ * Converts the parsed inputs to model inputs, replacing each ballot with its position in ascending
+ * order and each value with its index.
+ */
 function toRankedInputs(steps: readonly ParsedInput[]): NamedInputs {
-  const unique = <T>(items: readonly (T | undefined)[], toKey: (item: T) => string): T[] => [
+  const uniqueItems = <T>(items: readonly (T | undefined)[], toKey: (item: T) => string): T[] => [
     ...new Map(
       items.filter((item) => item !== undefined).map((item) => [toKey(item), item]),
     ).values(),
@@ -82,11 +85,11 @@ function toRankedInputs(steps: readonly ParsedInput[]): NamedInputs {
   const indexOfToken = <T>(items: readonly T[], item: T, toKey: (item: T) => string): number =>
     items.findIndex((candidate) => toKey(candidate) === toKey(item));
   const slots = Math.max(...steps.map(({ slot }) => slot)) + 1;
-  const ballots = unique(
+  const ballots = uniqueItems(
     steps.map(({ ballot }) => ballot),
     formatBallotToken,
   ).sort(compareBallotTokens);
-  const mentionedValues = unique(
+  const mentionedValues = uniqueItems(
     steps.map(({ value }) => value),
     jsonValueKey,
   );

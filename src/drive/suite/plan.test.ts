@@ -6,14 +6,17 @@ type InputTuple = readonly [kind: 'prepare' | 'accept' | 'restart', ballot: numb
 const range = (count: number): number[] => [...Array(count).keys()];
 const allSequences = <T>(inputs: readonly T[], length: number): T[][] =>
   range(length).reduce<T[][]>(
-    (words) => words.flatMap((word) => inputs.map((input) => [...word, input])),
+    (sequences) => sequences.flatMap((word) => inputs.map((input) => [...word, input])),
     [[]],
   );
 const permutations = (items: readonly number[]): number[][] =>
   items.length === 0
     ? [[]]
     : items.flatMap((item) =>
-        permutations(items.filter((other) => other !== item)).map((rest) => [item, ...rest]),
+        permutations(items.filter((otherItem) => otherItem !== item)).map((remainingItems) => [
+          item,
+          ...remainingItems,
+        ]),
       );
 
 /**
@@ -24,12 +27,18 @@ function countByOrbits(ballots: number, values: number, length: number, restarts
     ['prepare', ballot, 0],
     ...range(values).map((value): InputTuple => ['accept', ballot, value]),
   ]);
-  const words = allSequences(restarts ? [...inputs, ['restart', 0, 0] as const] : inputs, length);
+  const sequences = allSequences(
+    restarts ? [...inputs, ['restart', 0, 0] as const] : inputs,
+    length,
+  );
   const isPossible = (word: readonly InputTuple[]): boolean =>
     word.every(
       ([kind, ballot, value]) =>
         kind !== 'accept' ||
-        word.every((other) => other[0] !== 'accept' || other[1] !== ballot || other[2] === value),
+        word.every(
+          (otherInput) =>
+            otherInput[0] !== 'accept' || otherInput[1] !== ballot || otherInput[2] === value,
+        ),
     );
   const canonicalKey = (word: readonly InputTuple[]): string =>
     permutations(range(values))
@@ -43,12 +52,13 @@ function countByOrbits(ballots: number, values: number, length: number, restarts
         ),
       )
       .sort()[0]!;
-  return new Set(words.filter(isPossible).map(canonicalKey)).size;
+  return new Set(sequences.filter(isPossible).map(canonicalKey)).size;
 }
 
 /**
- * Counts the same sequences by formula: the accepts use m distinct ballots, which their values
- * partition into at most V classes.
+ * Counts by formula the sequences with at most one value per ballot, up to renaming of values. The
+ * accepts use m distinct ballots, and their values partition those ballots into at most `values`
+ * classes.
  */
 function countByFormula(
   ballots: number,
@@ -85,7 +95,8 @@ describe('the acceptor suite plan', () => {
       reference.states,
     ]);
     expect(complete.byLength.reduce((sum, count) => sum + count, 0)).toBe(complete.sequences);
-    // Each transition of the reference is followed by k more inputs and then by a state identifier.
+    // Each test sequence takes one transition of the reference acceptor, then `extraStates` more
+    // inputs, then inputs that identify the resulting state.
     expect(complete.byLength.slice(0, 2)).toEqual([0, 0]);
     expect(complete.sequences).toBeGreaterThan(reference.transitions);
     expect(all.byLength).toEqual([0, 0, countByOrbits(3, 2, 3, true)]);

@@ -44,11 +44,14 @@ export interface SuitePlan extends PlanOptions {
   readonly format: 'paxcheck-suite';
   readonly version: 1;
   readonly role: 'acceptor';
-  /** The size of the reference acceptor's machine within the bounds. */
+  /** The size of the reference acceptor's state machine within the ballot and value bounds. */
   readonly reference: { readonly states: number; readonly transitions: number };
   /** The coverage of all sequences of the configured length. */
   readonly all: SuiteCoverage;
-  /** The coverage of the suite that is complete for the reference's states plus `extraStates`. */
+  /**
+   * The coverage of the conformance suite, which detects every differing acceptor that has at most
+   * `extraStates` more states than the reference acceptor.
+   */
   readonly complete: SuiteCoverage & { readonly cover: number };
 }
 
@@ -90,8 +93,11 @@ export function planSuite(options: PlanOptions): SuitePlan {
 const permutations = (values: readonly number[]): number[][] =>
   values.length === 0
     ? [[]]
-    : values.flatMap((first) =>
-        permutations(values.filter((value) => value !== first)).map((rest) => [first, ...rest]),
+    : values.flatMap((firstValue) =>
+        permutations(values.filter((value) => value !== firstValue)).map((remainingValues) => [
+          firstValue,
+          ...remainingValues,
+        ]),
       );
 
 const renameValues = (alphabet: Alphabet, word: InputWord, values: readonly number[]): InputWord =>
@@ -105,15 +111,15 @@ function countReachableTransitions(alphabet: Alphabet, machine: Hypothesis): num
   const queue: { readonly state: number; readonly proposals: ProposalCode }[] = [
     { state: 0, proposals: NO_PROPOSALS },
   ];
-  const visited = new Set(['0/0']);
+  const visitedKeys = new Set(['0/0']);
   const reachedTransitions = new Set<string>();
   for (const { state, proposals } of queue) {
     for (const [index, { to }] of machine[state]!.moves) {
       const nextProposals = alphabet.addProposal(proposals, index);
       if (nextProposals === null) continue;
       reachedTransitions.add(`${state}/${index}`);
-      if (visited.has(`${to}/${nextProposals}`)) continue;
-      visited.add(`${to}/${nextProposals}`);
+      if (visitedKeys.has(`${to}/${nextProposals}`)) continue;
+      visitedKeys.add(`${to}/${nextProposals}`);
       queue.push({ state: to, proposals: nextProposals });
     }
   }
@@ -133,7 +139,8 @@ function measureCoverage(
   );
   for (const word of words) {
     byLength[word.length - 1] = (byLength[word.length - 1] ?? 0) + 1;
-    // Each sequence represents all of its value renamings.
+    // Each sequence stands for all sequences that differ from it only by renaming values, so count
+    // the coverage of every renaming.
     for (const renamedWord of valuePermutations.map((values) =>
       renameValues(alphabet, word, values),
     )) {
@@ -160,17 +167,17 @@ function countExercisedRules(
   words: readonly InputWord[],
 ): Record<string, number> {
   const counts = new Map<string, number>();
-  const visited = new Set<string>();
+  const visitedKeys = new Set<string>();
   for (const word of words) {
     const { answers } = runMachine(machine, word)!;
     let context = INITIAL_ACCEPTOR_CONTEXT;
     for (const [position, index] of word.entries()) {
       const key = word.slice(0, position + 1).join();
       const input = alphabet.input(index);
-      if (!visited.has(key))
+      if (!visitedKeys.has(key))
         for (const rule of findExercisedRules(alphabet, context, input))
           counts.set(rule, (counts.get(rule) ?? 0) + 1);
-      visited.add(key);
+      visitedKeys.add(key);
       ({ context } = checkAnswer(context, input, answers[position]!, alphabet));
     }
   }
@@ -203,7 +210,7 @@ export function describePlan({
       ` inputs; ${count(withRestart)} with a restart`,
     `  reference    ${states} of ${reference.states} states, ${transitions} of ${reference.transitions} transitions`,
     ...Object.entries(rules).map(
-      ([rule, times]) => `  ${rule.padEnd(29)} tempted ${count(times)} times`,
+      ([rule, exercisedCount]) => `  ${rule.padEnd(29)} tempted ${count(exercisedCount)} times`,
     ),
   ];
   return [

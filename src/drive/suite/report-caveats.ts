@@ -30,8 +30,8 @@ export function listAssumptions({
         ]
       : [];
   const skippedInputNotes = [...study.review.skipped].map(
-    ([reason, times]) =>
-      `${times} sequences end with an input that was not given to the implementation: ${reason}`,
+    ([reason, sequenceCount]) =>
+      `${sequenceCount} sequences end with an input that was not given to the implementation: ${reason}`,
   );
   return [
     subject.isFast

@@ -15,7 +15,7 @@ interface StorageVariant<Stored> {
    * Compares a received ballot with the stored one. A negative result means that the received
    * ballot is lower.
    */
-  readonly compare: (received: DriveRequest['ballot'], stored: Stored) => number;
+  readonly compare: (receivedBallot: DriveRequest['ballot'], storedBallot: Stored) => number;
   /** Converts a value to the form that the acceptor stores. Undefined drops the vote. */
   readonly storeValue?: (value: unknown) => unknown;
 }
@@ -47,10 +47,10 @@ const createAcceptorModule = <Stored>(
 
 const numericBallots = {
   storeBallot: Number,
-  compare: (received: unknown, stored: number) => Number(received) - stored,
+  compare: (receivedBallot: unknown, storedBallot: number) => Number(receivedBallot) - storedBallot,
 };
-const compareText = (received: string, stored: string): number =>
-  received === stored ? 0 : received < stored ? -1 : 1;
+const compareText = (receivedBallot: string, storedBallot: string): number =>
+  receivedBallot === storedBallot ? 0 : receivedBallot < storedBallot ? -1 : 1;
 
 describe('retesting with other tokens: token-dependent bugs', () => {
   test.each<[string, AcceptorModule, string[]]>([
@@ -58,7 +58,8 @@ describe('retesting with other tokens: token-dependent bugs', () => {
       'compares ballots as text',
       createAcceptorModule({
         storeBallot: String,
-        compare: (received, stored) => compareText(String(received), stored),
+        compare: (receivedBallot, storedBallot) =>
+          compareText(String(receivedBallot), storedBallot),
       }),
       ['prepare(10)', 'accept(9, x)'],
     ],
@@ -80,7 +81,8 @@ describe('retesting with other tokens: token-dependent bugs', () => {
       createAcceptorModule(
         {
           storeBallot: String,
-          compare: (received, stored) => compareText(String(received), stored),
+          compare: (receivedBallot, storedBallot) =>
+            compareText(String(receivedBallot), storedBallot),
         },
         { ballots: { kind: 'pair' } },
       ),
@@ -132,7 +134,8 @@ describe('retesting with other tokens: correct acceptors', () => {
           : value,
       {
         storeBallot: BigInt as (ballot: unknown) => bigint,
-        compare: (received: unknown, stored: bigint) => Number(BigInt(received as string) - stored),
+        compare: (receivedBallot: unknown, storedBallot: bigint) =>
+          Number(BigInt(receivedBallot as string) - storedBallot),
       },
     ];
     const report = await drive(

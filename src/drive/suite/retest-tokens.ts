@@ -1,6 +1,7 @@
 /**
- * Repeats the state-identifying sequences with other ballot and value tokens, such as large numbers
- * and empty strings. If the answers change, the acceptor is relearned with those tokens.
+ * Repeats the input sequences that distinguish the learned machine's states with other ballots and
+ * values, such as large numbers and empty strings. If the answers change, the acceptor's machine is
+ * learned again with those ballots and values.
  */
 import type { Verdict } from '../../../model/rules/rules.js';
 import type { AcceptorSubject } from '../acceptor/acceptor.js';
@@ -37,8 +38,9 @@ const VERDICT_RANK: Readonly<Record<Verdict, number>> = {
 const MAX_RELEARNINGS = { otherwise: 3, unsafe: 6 };
 
 /**
- * Running more sequences than this for each of about thirty token sets takes a minute. A larger
- * suite is replaced by one that separates the states without testing every transition.
+ * The maximum number of sequences for each of the roughly thirty alternative sets of ballots and
+ * values, since more would take over a minute. A larger suite is replaced by one that distinguishes
+ * the states without testing every transition.
  */
 const MAX_SEQUENCES = 2_000;
 
@@ -50,7 +52,10 @@ const MAX_TIMEOUTS = 2;
  */
 const MIN_OPTIONAL_BALLOT = 1n << 31n;
 
-/** Two ways to analyze the acceptor with its current tokens. Both throw DriverError. */
+/**
+ * Two ways to analyze the acceptor again with the ballots and values currently in use. Both throw
+ * DriverError.
+ */
 export interface Reanalyzer {
   /** Learns the acceptor's machine again. */
   readonly relearn: () => Promise<SuiteFindings>;
@@ -59,8 +64,8 @@ export interface Reanalyzer {
 }
 
 /**
- * Retests with other tokens, and returns those findings if they are worse than `baseline`. Throws
- * DriverError.
+ * Retests the acceptor with alternative ballots and values, and returns the new findings if they
+ * are worse than `baseline`. Throws DriverError.
  */
 export async function retestWithOtherTokens(
   subject: AcceptorSubject,
@@ -90,8 +95,8 @@ class TokenRetester {
   private readonly words: readonly InputWord[];
   private worstFindings: SuiteFindings;
   /**
-   * The answers that have already triggered relearning. Identical answers are assumed to give the
-   * same machine.
+   * The answers that have already caused the machine to be learned again. Identical answers are
+   * assumed to give the same machine.
    */
   private readonly relearnedAnswers = { otherwise: new Set<string>(), unsafe: new Set<string>() };
   private timeouts = 0;
@@ -143,8 +148,8 @@ class TokenRetester {
       ...tokenSets.filter(({ variedTokens }) => variedTokens === 'values'),
     ]) {
       if (names === null) {
-        // Storing a ballot on disk with fewer bits than in memory shows only with the largest
-        // ballots, after a restart.
+        // If an acceptor stores ballots on disk with fewer bits than in memory, the bug shows only
+        // with the largest ballots and after a restart.
         if (
           baseline.study.restarts === 'kill' &&
           this.largestSupportedBallots !== null &&
@@ -160,8 +165,8 @@ class TokenRetester {
   }
 
   /**
-   * Tests with these tokens, relearns the machine if the answers differ, and returns true if the
-   * acceptor is unsafe.
+   * Tests the acceptor with these ballots and values, and learns its machine again if the answers
+   * differ. Returns true if the acceptor is unsafe.
    */
   private async isUnsafeWith(names: AlternativeNaming): Promise<boolean> {
     const { subject, renaming } = this;
@@ -170,8 +175,12 @@ class TokenRetester {
     this.baseline.options.progress?.(`asking again with ${tokensText}`);
     let outcome: RetestResult['outcome'] = 'as before';
     try {
-      const { outcome: how, answers, observations } = await this.compareWithMachine(names.restart);
-      outcome = how;
+      const {
+        outcome: comparisonOutcome,
+        answers,
+        observations,
+      } = await this.compareWithMachine(names.restart);
+      outcome = comparisonOutcome;
       if (outcome === 'refused')
         this.recordUnsupported(names, 'it refuses some of them, also as a new acceptor');
       else if (!renaming.testedNamings.includes(tokensText))
@@ -228,7 +237,10 @@ class TokenRetester {
     );
   }
 
-  /** Relearns the acceptor with its current tokens, and returns true if it is unsafe. */
+  /**
+   * Learns the acceptor's machine again with the ballots and values currently in use. Returns true
+   * if the acceptor is unsafe.
+   */
   private async study(tokensText: string): Promise<boolean> {
     const findings = await this.reanalyzer.relearn();
     const verdict = acceptorVerdict(findings);
@@ -243,33 +255,34 @@ class TokenRetester {
 
   private recordUnsupported(names: AlternativeNaming, reason: string): void {
     const text = `${describeTokens(this.subject, names)}: ${reason}`;
-    const isBallots = names.variedTokens === 'ballots';
-    if (isBallots) this.renaming.lowestUnsupportedBallots ??= describeTokens(this.subject, names);
-    (isBallots && counterOf(names.ballots.at(-1)!) < MIN_OPTIONAL_BALLOT
+    const variesBallots = names.variedTokens === 'ballots';
+    if (variesBallots)
+      this.renaming.lowestUnsupportedBallots ??= describeTokens(this.subject, names);
+    (variesBallots && counterOf(names.ballots.at(-1)!) < MIN_OPTIONAL_BALLOT
       ? this.renaming.unsupportedSmallBallots
       : this.renaming.unsupportedTokens
     ).push(text);
   }
 
   /**
-   * Returns true if the acceptor only orders ballot owners by name. Any order is valid as long as
-   * all nodes share it.
+   * Returns true if the acceptor's answers differ only because it orders ballot owners by name. Any
+   * order of owners is valid as long as all nodes share it.
    */
   private async ordersOwnersByName({
     variedTokens,
     ballots,
     values,
   }: AlternativeNaming): Promise<boolean> {
-    const sorted = [...ballots].sort((a, b) =>
+    const ballotsSortedByOwnerName = [...ballots].sort((a, b) =>
       counterOf(a) === counterOf(b) ? (String(a) < String(b) ? -1 : 1) : 0,
     );
     if (
       variedTokens === 'values' ||
       this.subject.tokens.kind === 'integer' ||
-      sorted.join() === ballots.join()
+      ballotsSortedByOwnerName.join() === ballots.join()
     )
       return false;
-    return this.matchesMachineWith({ ballots: sorted, values });
+    return this.matchesMachineWith({ ballots: ballotsSortedByOwnerName, values });
   }
 
   private async matchesMachineWith(naming: TokenNaming): Promise<boolean> {
@@ -281,8 +294,9 @@ class TokenRetester {
   }
 
   /**
-   * Runs the state-identifying sequences and compares the answers with the machine. With
-   * `withRestart`, it also tests restarts that require killing the process.
+   * Runs the sequences that distinguish the learned machine's states and compares the acceptor's
+   * answers with the machine's. With `withRestart`, it also tests restarts that require killing the
+   * process.
    */
   private async compareWithMachine(withRestart: boolean): Promise<RetestResult> {
     const {
@@ -309,9 +323,9 @@ class TokenRetester {
     await observations.queryAll(words);
     for (const word of words) {
       const answers = await observations.query(word);
-      const expected = runMachine(machine, word)!.answers;
+      const expectedAnswers = runMachine(machine, word)!.answers;
       const position = answers.findIndex(
-        (answer, index) => answerKey(answer) !== answerKey(expected[index]!),
+        (answer, index) => answerKey(answer) !== answerKey(expectedAnswers[index]!),
       );
       if (position < 0) continue;
       mismatches.push({ word, at: position });
@@ -356,10 +370,10 @@ function describeTokens({ tokens }: AcceptorSubject, { variedTokens }: Alternati
  * must report a vote cast before it.
  */
 const restartTests = ({ alphabet }: AcceptorStudy): InputWord[] => {
-  const restart = alphabet.indexOfKind('restart');
+  const restartInputIndex = alphabet.indexOfKind('restart');
   return [
-    [alphabet.prepare(2), restart, alphabet.accept(1, 0)],
-    [alphabet.accept(1, 0), restart, alphabet.prepare(2)],
+    [alphabet.prepare(2), restartInputIndex, alphabet.accept(1, 0)],
+    [alphabet.accept(1, 0), restartInputIndex, alphabet.prepare(2)],
   ];
 };
 

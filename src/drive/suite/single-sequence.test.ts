@@ -40,10 +40,12 @@ describe('parsing input sequences', () => {
           ),
         fc.constantFrom('; ', ', ', ';', '\n;'),
         ([kind, texts], separator) => {
-          const parsed = parseInputs(texts.join(separator));
-          if ('errorOffset' in parsed) throw new Error(`from ${parsed.errorOffset} on`);
-          const { names } = new TokenCodec(kind, parsed);
-          expect(parsed.inputs.map((input) => formatAcceptorInput(input, names))).toEqual(texts);
+          const parsedInputs = parseInputs(texts.join(separator));
+          if ('errorOffset' in parsedInputs) throw new Error(`from ${parsedInputs.errorOffset} on`);
+          const { names } = new TokenCodec(kind, parsedInputs);
+          expect(parsedInputs.inputs.map((input) => formatAcceptorInput(input, names))).toEqual(
+            texts,
+          );
         },
       ),
     );
@@ -68,12 +70,12 @@ describe('parsing input sequences', () => {
 });
 
 const runOnSeedAcceptor = async (text: string): ReturnType<typeof driveModuleOnce> => {
-  const parsed = parseInputs(text);
-  if ('errorOffset' in parsed) throw new Error(text);
+  const parsedInputs = parseInputs(text);
+  if ('errorOffset' in parsedInputs) throw new Error(text);
   return driveModuleOnce(
     await loadModule(new URL('../../../conformance/subjects/seed.ts', import.meta.url).pathname),
     'seed.ts',
-    parsed,
+    parsedInputs,
   );
 };
 

@@ -59,8 +59,9 @@ export interface CaseReport {
 const MAX_FOLLOW_UP_INPUTS = 50;
 
 /**
- * Converts ballot tokens to the acceptor's ballot kind. An integer denotes the pair of that rank.
- * Returns null if pairs were given for an acceptor with integer ballots.
+ * Converts ballots to the kind that the acceptor uses. For an acceptor with (counter, owner)
+ * ballots, the integer n denotes the n-th such ballot. Returns null if pairs were given for an
+ * acceptor with integer ballots.
  */
 function convertNaming(kind: BallotKind, { ballots, values }: TokenNaming): TokenNaming | null {
   if (ballots.every((ballot) => Array.isArray(ballot) === (kind === 'pair')))
@@ -216,12 +217,17 @@ async function findFollowUpViolation(
         otherInput.ballot !== input.ballot ||
         otherInput.value === input.value,
     );
-  const highestFirst = new Alphabet({ ballots, values, restart: false, persist: false }).inputs
+  const inputsByDescendingBallot = new Alphabet({
+    ballots,
+    values,
+    restart: false,
+    persist: false,
+  }).inputs
     .filter(isLegalNext)
     .sort((input, otherInput) =>
       'ballot' in input && 'ballot' in otherInput ? otherInput.ballot - input.ballot : 0,
     );
-  for (const input of highestFirst.slice(0, MAX_FOLLOW_UP_INPUTS)) {
+  for (const input of inputsByDescendingBallot.slice(0, MAX_FOLLOW_UP_INPUTS)) {
     const followUpInputs: Input[] =
       subject.caps.persist === true ? [input, { kind: 'persist' }] : [input];
     const { steps } = await runAndCheck(subject, [...inputs, ...followUpInputs]);

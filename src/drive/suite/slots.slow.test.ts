@@ -7,7 +7,10 @@ import type { AcceptorModule } from '../drive.js';
 import { driveModule } from '../drive.js';
 
 const VALUE_NAMES = ['x', 'y', 'z'];
-/** More slots than the suite uses, so that no test can depend on the slot count. */
+/**
+ * The model's bounds, with more slots than the suite uses so that no test can depend on the slot
+ * count.
+ */
 const LOG_BOUNDS = { slots: 41, values: 41 * VALUE_NAMES.length };
 
 /**
@@ -90,7 +93,7 @@ describe('Multi-Paxos acceptors', () => {
     TIMEOUT_MS,
   );
 
-  // The effect of deciding slot 1 becomes visible only after slot 2 is decided.
+  // For this acceptor, the effect of deciding slot 1 becomes visible only after slot 2 is decided.
   it.runIf(RUN_SLOW_TESTS)(
     'an acceptor that trims a slot only once the next one is decided conforms',
     async () => {

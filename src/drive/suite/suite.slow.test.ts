@@ -13,7 +13,8 @@ const drive = (id: string, options: DriveOptions = {}): Promise<AcceptorReport> 
   driveModule(mutantModule(id), id, { length: 3, ...options });
 
 /**
- * Mutants that driving one acceptor exposes differently or not at all. They have separate tests.
+ * Mutants that have their own tests below, because testing a single acceptor exposes their bugs
+ * differently or not at all.
  */
 const SEPARATELY_TESTED_MUTANTS = ['A19', 'A20', 'A21', 'D6'];
 
@@ -28,7 +29,8 @@ const unsafeMutants = MUTANTS.filter(
 /** One mutant per rule, or all of them in slow tests. */
 const testedMutants = unsafeMutants.filter(
   ({ rule }, index) =>
-    RUN_SLOW_TESTS || unsafeMutants.slice(0, index).every((other) => other.rule !== rule),
+    RUN_SLOW_TESTS ||
+    unsafeMutants.slice(0, index).every((earlierMutant) => earlierMutant.rule !== rule),
 );
 const violatedRules = ({ symptom, proof, others }: AcceptorReport): string[] =>
   [symptom, proof, ...others].flatMap((result) => result?.rule ?? []);
@@ -47,17 +49,17 @@ describe('acceptor suite: mutants', () => {
     },
   );
 
-  test("finds violations of A19 and A20, whose bugs affect only the ballots of their own node's leader", async () => {
-    // Each is driven as the acceptor of node 1, which leads ballot 1. A19 votes in that ballot
-    // despite a higher promise, and A20 forgets that it promised it.
+  test('finds the violations of mutants A19 and A20, whose bugs affect only ballots led by their own node', async () => {
+    // Each mutant runs as the acceptor of node 1, which leads ballot 1. Mutant A19 votes in that
+    // ballot despite a higher promise, and mutant A20 forgets that it promised that ballot.
     expect((await drive('A19')).symptom?.inputs).toEqual(['prepare(2)', 'accept(1, x)']);
-    // With ballots 1 to 3, A20 forgets only the lowest promise, which nothing can violate. With 9,
-    // 10 and 90, it forgets the second.
+    // With ballots 1 to 3, mutant A20 forgets only its promise of the lowest ballot, which no vote
+    // can violate. When retested with ballots 9 and 10, it forgets its promise of ballot 10.
     expect((await drive('A20')).symptom?.inputs).toEqual(['prepare(10)', 'accept(9, x)']);
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'finds the race in A21 only if the adapter exposes its pause as a persist step',
+    "finds the race in mutant A21 only if the adapter exposes the acceptor's pause as a persist step",
     async () => {
       const lockStepReport = await drive('A21');
       expect(lockStepReport.verdict).toBe('conforms');
@@ -109,7 +111,7 @@ describe('acceptor suite: legitimate variants', () => {
   });
 
   test.runIf(process.env.PAXCHECK_SLOW)(
-    'H4, which truthfully promises lower ballots, deviates even if its cluster exceeds the state limit',
+    'variant H4, which truthfully promises lower ballots, deviates even if its cluster exceeds the state limit',
     async () => {
       const report = await drive('H4', { maxStates: 500 });
       expect(report).toMatchObject({
@@ -300,16 +302,16 @@ describe('acceptor suite: ignoring the first copies of each message creates too 
   );
 });
 
-/** Returns a correct acceptor that refuses `times` prepares after each promise or vote. */
-const stickyAcceptor = (times: number): AcceptorModule => ({
+/** Returns a correct acceptor that refuses `refusalCount` prepares after each promise or vote. */
+const stickyAcceptor = (refusalCount: number): AcceptorModule => ({
   createAcceptor(init) {
     const correctAcceptor = acceptorWithRefusal(() => undefined).createAcceptor(
       init,
     ) as LocalAcceptor;
-    let refusedCount = times;
+    let refusedCount = refusalCount;
     return {
       deliver(message) {
-        if (message.kind === 'prepare' && refusedCount++ < times) return undefined;
+        if (message.kind === 'prepare' && refusedCount++ < refusalCount) return undefined;
         const answer = correctAcceptor.deliver(message);
         if (answer !== undefined) refusedCount = 0;
         return answer;
@@ -422,7 +424,7 @@ describe('acceptor suite: safety impact of violations', () => {
     },
   });
 
-  test('shows the rule that the cluster run violates, even if the symptom violates a different one', async () => {
+  test('shows the rule that the cluster run violates, even if the shortest failing input violates another rule', async () => {
     const twoBugReport = await driveModule(
       promiseIgnoringAcceptor(() => []),
       'two',
@@ -492,7 +494,7 @@ describe('acceptor suite: nondeterminism', () => {
     'reports a flaky acceptor as unsafe if one observed violation ' +
       'breaks agreement among correct acceptors',
     async () => {
-      let calls = 0;
+      let callCount = 0;
       const innerModule = mutantModule('A2');
       const module: AcceptorModule = {
         ...innerModule,
@@ -501,7 +503,7 @@ describe('acceptor suite: nondeterminism', () => {
           const acceptor = await innerModule.createAcceptor(init);
           return {
             deliver: async (message) =>
-              message.kind === 'prepare' && message.ballot === 3 && ++calls % 2 === 0
+              message.kind === 'prepare' && message.ballot === 3 && ++callCount % 2 === 0
                 ? undefined
                 : acceptor.deliver(message),
           };
@@ -518,8 +520,8 @@ describe('acceptor suite: nondeterminism', () => {
   );
 });
 
-describe('acceptor suite: the seed acceptor', () => {
-  test('is unsafe, with a 2-delivery symptom, a violating promise and a 17-action counterexample', async () => {
+describe('acceptor suite: the faulty example acceptor in seed.ts', () => {
+  test('is unsafe, with a violation after 2 deliveries, a wrong promise and a 17-action counterexample', async () => {
     const report = await driveModule(seed, 'seed');
     expect(report.verdict).toBe('unsafe');
     expect(report.symptom).toMatchObject({
@@ -619,12 +621,12 @@ describe('acceptor suite: adapter capabilities', () => {
   test.runIf(RUN_SLOW_TESTS)(
     'detects asymmetric handling of values, and then runs every sequence with each value',
     async () => {
-      const reference = mutantModule('H9');
+      const referenceModule = mutantModule('H9');
       const module: AcceptorModule = {
-        ...reference,
+        ...referenceModule,
         capabilities: {},
         createAcceptor: async (init) => {
-          const acceptor = await reference.createAcceptor(init);
+          const acceptor = await referenceModule.createAcceptor(init);
           return {
             deliver: (message) =>
               message.kind === 'accept' && message.value === 'y'

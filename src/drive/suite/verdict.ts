@@ -12,8 +12,8 @@ import { isSafetyRule } from '../acceptor/review.js';
  */
 export function acceptorVerdict(findings: SuiteFindings): Verdict {
   const verdict = verdictWithinBounds(findings);
-  // A long sequence violates a safety rule, but it uses more ballots than the model checker can
-  // explore.
+  // The verdict is inconclusive if a long sequence violates a safety rule but uses more ballots
+  // than the model checker can explore.
   if (verdict !== 'unsafe' && findings.risingBallotCase) return 'inconclusive';
   return verdict === 'conforms' && (findings.renaming?.unsupportedSmallBallots.length ?? 0) > 0
     ? 'deviates'
@@ -53,7 +53,7 @@ const safetyFailurePhrases = (
 export function summarizeVerdict(
   findings: SuiteFindings,
   verdict: Verdict,
-  tested: boolean,
+  wasTested: boolean,
 ): string {
   const { subject, study, cases, cluster, options, replay, renaming } = findings;
   const [failureInfinitive, failureThirdPerson] = safetyFailurePhrases(subject.isRegister);
@@ -62,7 +62,7 @@ export function summarizeVerdict(
     `${options.acceptors} acceptors, ${options.ballots} ` +
     `ballots${options.slots === undefined ? '' : `, ${options.slots} slots`} and ` +
     `${plural(values, 'value')}${options.slots === undefined ? '' : ' in each'}`;
-  if (!tested)
+  if (!wasTested)
     return `nothing was tested: ${study.failure ?? 'it promised nothing and voted for nothing'}`;
   switch (verdict) {
     case 'unsafe':
