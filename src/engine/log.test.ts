@@ -145,7 +145,7 @@ it('random runs of the reference replicated log give conforming traces (A=3 B=3,
   }
 });
 
-it('random walks find the agreement violation of M3 when given the single-decree properties', () => {
+it('random walks find the agreement violation of mutant M3 when given the single-decree properties', () => {
   const { verdict, properties } = walk(logWith(findMutant('M3'), 3, 2, 2, 2), {
     runs: 3000,
     depth: 40,

@@ -37,7 +37,7 @@ const isViolatedOnlyAtEnd = (violations: boolean[]): boolean =>
   violations.indexOf(true) === violations.length - 1;
 
 describe('random walks find violations', () => {
-  it('A1 is unsafe, and its shortened run replays to an Agreement violation (A=3 B=3 V=2, seed 1)', () => {
+  it('mutant A1 is unsafe, and its shortened run replays to an Agreement violation (A=3 B=3 V=2, seed 1)', () => {
     const protocol = buildMutant('A1', 3, 3, 2);
     const result = walk(protocol, { runs: 20_000, depth: 40, seed: 1 });
     const { run, foundLength, walk: walkNumber, because } = propertyResult(result, 'Agreement');
@@ -72,7 +72,7 @@ describe('random walks find violations', () => {
     },
   );
 
-  it('A25 violates only auxiliary invariants, so the verdict is inconclusive (A=3 B=2 V=2)', () => {
+  it('mutant A25, which votes for its own old value, violates only auxiliary invariants (A=3 B=2 V=2)', () => {
     const result = walk(buildMutant('A25', 3, 2, 2), { runs: 1000, depth: 40, seed: 1 });
     expect(result.verdict).toBe('inconclusive');
     expect(propertyResult(result, 'OneValuePerBallot').holds).toBe(false);
@@ -218,7 +218,7 @@ describe('random walks of replicated logs too large to tabulate (A=3 B=3, 4 slot
     ).toEqual([['CanChoose', true]]);
   });
 
-  it('find the violation of M3 and shorten it to 12 actions', () => {
+  it('find the agreement violation of mutant M3 and shorten it to 12 actions', () => {
     const { verdict, properties } = walk(buildProtocol({ ...config, mutant: 'M3' }), {
       runs: 2000,
       depth: 100,

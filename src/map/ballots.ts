@@ -2,8 +2,8 @@
 import type { MapFile } from '../trace/wire/wire.js';
 
 /**
- * A ballot order that a map can declare, or `moments` for timestamps in any format, including
- * version 1 UUIDs.
+ * How to sort names: one of the ballot orders that a map can declare, or `moments` for timestamps
+ * in any format, including version 1 UUIDs.
  */
 type NameOrder = NonNullable<MapFile['ballots']> | 'moments';
 
@@ -12,8 +12,8 @@ const TIME_UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-1[0-9a-f]{3}-[0-9a-f]{4}-[0-9a-f]{12
 const numbersIn = (text: string): readonly bigint[] => (text.match(DIGIT_RUNS) ?? []).map(BigInt);
 
 /**
- * For each order, the function that turns a ballot into the numbers by which it is compared
- * lexicographically.
+ * For each ballot order, a function that converts a ballot to a list of numbers. Ballots are sorted
+ * by comparing these lists lexicographically.
  */
 const SORT_KEY_BY_ORDER: Readonly<Record<NameOrder, (ballot: string) => readonly bigint[]>> = {
   integer: (ballot) => [BigInt(ballot)],
@@ -23,12 +23,12 @@ const SORT_KEY_BY_ORDER: Readonly<Record<NameOrder, (ballot: string) => readonly
 };
 
 /**
- * Returns a version 1 UUID's timestamp, whose low digits are written first, followed by its clock
- * sequence and node.
+ * Returns the sort key of a version 1 UUID: its timestamp, then its clock sequence and node. The
+ * timestamp's parts are reordered, because a UUID has the low digits first.
  */
 function timeUuidSortKey(uuid: string): readonly bigint[] {
-  const [low = '0', middle = '0', high = '0', clock = '0', node = '0'] = uuid.split('-');
-  return [BigInt(`0x${high.slice(1)}${middle}${low}`), BigInt(`0x${clock}${node}`)];
+  const [timeLow = '0', timeMid = '0', timeHigh = '0', clock = '0', node = '0'] = uuid.split('-');
+  return [BigInt(`0x${timeHigh.slice(1)}${timeMid}${timeLow}`), BigInt(`0x${clock}${node}`)];
 }
 
 /**
@@ -40,14 +40,14 @@ export function sortBallotNames(ballots: Iterable<string>, order: NameOrder): st
     [...ballots].map((ballot) => [ballot, SORT_KEY_BY_ORDER[order](ballot)]),
   );
   return [...sortKeys.keys()].sort(
-    (first, second) =>
-      compareSortKeys(sortKeys.get(first)!, sortKeys.get(second)!) || (first < second ? -1 : 1),
+    (left, right) =>
+      compareSortKeys(sortKeys.get(left)!, sortKeys.get(right)!) || (left < right ? -1 : 1),
   );
 }
 
-function compareSortKeys(first: readonly bigint[], second: readonly bigint[]): number {
-  for (let index = 0; index < Math.max(first.length, second.length); index++) {
-    const [a = -1n, b = -1n] = [first[index], second[index]];
+function compareSortKeys(left: readonly bigint[], right: readonly bigint[]): number {
+  for (let index = 0; index < Math.max(left.length, right.length); index++) {
+    const [a = -1n, b = -1n] = [left[index], right[index]];
     if (a !== b) return a < b ? -1 : 1;
   }
   return 0;

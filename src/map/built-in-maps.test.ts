@@ -8,8 +8,8 @@ import { asTraceFile, mapLogs } from './map.js';
 import type { LogFile } from './map.js';
 
 /**
- * Returns the log files of one sample run, each introduced by `=== run/file`. They are synthetic
- * but use the system's wording.
+ * Returns the log files of one sample run. In the samples file, each log starts with a line `===
+ * run/file`. The logs are synthetic but use the real system's wording.
  */
 function logsOf(system: string, run: string): Map<string, string> {
   const text = readFileSync(new URL(`samples/${system}.txt`, import.meta.url), 'utf8');
@@ -33,16 +33,16 @@ async function* yieldOne<T>(item: T): AsyncGenerator<T> {
 }
 
 async function collectAll<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const collected: T[] = [];
-  for await (const item of items) collected.push(item);
-  return collected;
+  const collectedItems: T[] = [];
+  for await (const item of items) collectedItems.push(item);
+  return collectedItems;
 }
 
 async function verdictOf(system: string, run: string): Promise<string> {
   const map = builtInMap(system)!;
-  const mapped = await mapLogs(map, openLogs(logsOf(system, run)));
-  expect([...mapped.missingCaptureCounts]).toEqual([]);
-  const traces = await collectAll(readTraces(asTraceFile(mapped, map), system));
+  const mappingResult = await mapLogs(map, openLogs(logsOf(system, run)));
+  expect([...mappingResult.missingCaptureCounts]).toEqual([]);
+  const traces = await collectAll(readTraces(asTraceFile(mappingResult, map), system));
   return (await checkAll(traces)).map(({ verdict }) => verdict).join();
 }
 

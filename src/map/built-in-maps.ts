@@ -20,7 +20,7 @@ export const builtInMapText = (name: string): string | undefined =>
     : undefined;
 
 /**
- * The built-in maps are compiled once, because `detectMap` runs on every unrecognized file of a
+ * Caches the compiled built-in maps, because `detectMap` runs on every unrecognized file of a
  * folder.
  */
 let allMaps: readonly LogMap[] | undefined;
@@ -32,8 +32,9 @@ export const builtInMap = (name: string): LogMap | undefined => {
 };
 
 /**
- * Returns the map that finds the most events in the start of a log file, or else the one whose
- * signature matches. Returns undefined if there is none, or a tie.
+ * Returns the built-in map that finds the most events at the start of a log file. If no map finds
+ * any event, returns the map whose signature pattern matches. Returns undefined if no map fits, or
+ * if two fit equally well.
  */
 export async function detectMap(file: string, firstBytes: Uint8Array): Promise<LogMap | undefined> {
   const maps = (allMaps ??= builtInMapNames().map((name) => builtInMap(name)!));
@@ -54,8 +55,9 @@ export async function detectMap(file: string, firstBytes: Uint8Array): Promise<L
 }
 
 /**
- * Counts the events that a map finds in the start of a log file. An error counts as 0, except that
- * a line the map explicitly refuses counts as 1, because it identifies the system.
+ * Counts the events that a map finds at the start of a log file. Returns 0 if mapping fails.
+ * Returns 1 if the map explicitly refuses a line, because recognizing that line still identifies
+ * the system.
  */
 export async function countMappedEvents(
   map: LogMap,
@@ -68,7 +70,8 @@ export async function countMappedEvents(
       map,
       yieldOne({ file, input: yieldOne(firstBytes) }),
       (_file, _record, result) => {
-        // Damaged JSON matches no rule, and could be any system's.
+        // Ignore the gap events created for damaged JSON lines. They match no rule and could come
+        // from any system.
         if (result.rules.length > 0) count += result.events.length;
       },
     );

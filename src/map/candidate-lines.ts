@@ -23,8 +23,8 @@ export class CandidateLineFilter {
   private readonly finder: MarkerFinder;
 
   /**
-   * A line without any of the `literals` cannot match. Only the first `maxLineBytes` bytes of a
-   * line are kept.
+   * `literals` are strings of which a line must contain at least one to be a candidate. Only the
+   * first `maxLineBytes` bytes of a line are kept.
    */
   constructor(
     private readonly literals: readonly string[],
@@ -38,7 +38,7 @@ export class CandidateLineFilter {
     return this.line - 1;
   }
 
-  /** Returns the candidates among the lines that end in this chunk. */
+  /** Returns the lines that end in this chunk and contain one of the required literals. */
   push(bytes: Uint8Array): readonly LogLine[] {
     const chunk = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     let start = 0;
@@ -66,7 +66,10 @@ export class CandidateLineFilter {
     return this.drainCandidates();
   }
 
-  /** Returns the last line, if it is unterminated and a candidate. */
+  /**
+   * Ends the input. Returns the last line if it has no final newline and contains one of the
+   * required literals.
+   */
   end(): readonly LogLine[] {
     if (this.partialLineBytes > 0) this.finishPartialLine();
     return this.drainCandidates();

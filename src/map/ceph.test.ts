@@ -1,4 +1,7 @@
-/** The lines are worded as Ceph 16.2 writes them. The expected events follow from Ceph's protocol. */
+/**
+ * Tests the built-in Ceph map. The log lines are worded as Ceph 16.2 writes them, and the expected
+ * events follow from Ceph's protocol.
+ */
 import { describe, expect, it } from 'vitest';
 import { checkAll } from '../library/check.js';
 import type { Trace } from '../trace/trace.js';
@@ -8,7 +11,7 @@ import { asTraceFile, mapLogs } from './map.js';
 
 const CEPH = builtInMap('ceph')!;
 
-/** Writes the log of one monitor. */
+/** Builds the log text of one simulated Ceph monitor. */
 class Monitor {
   /** A counter shared by all monitors, so that no two lines have the same timestamp. */
   private static lines = 0;
@@ -54,7 +57,10 @@ class Monitor {
     return this.paxos('recovering', lastCommitted, `accepting pn ${pn} from 0`);
   }
 
-  /** Without `pn`, the monitor is alone and gets no reply. */
+  /**
+   * Logs a proposal and its commit in this slot. If the proposal number `pn` is omitted, the
+   * monitor is alone in its cluster and logs no reply.
+   */
   commits(slot: number, pn?: number): this {
     this.paxos('updating', slot - 1, `begin for ${slot} 20 bytes`);
     if (pn !== undefined)
@@ -72,7 +78,7 @@ class Monitor {
   }
 }
 
-const mon = (name: string): Monitor => new Monitor(name);
+const createMonitor = (name: string): Monitor => new Monitor(name);
 
 async function* toAsyncIterable<Item>(items: readonly Item[]): AsyncGenerator<Item> {
   for (const item of items) yield await Promise.resolve(item);
@@ -103,69 +109,74 @@ const commitsOf = async (monitor: Monitor): Promise<string[]> =>
 
 describe('the ballot of a commit', () => {
   it('comes from the first reply if debug output began after the election', async () => {
-    expect(await commitsOf(mon('a').commits(21, 300).commits(22, 300))).toEqual([
+    expect(await commitsOf(createMonitor('a').commits(21, 300).commits(22, 300))).toEqual([
       '300/21',
       '300/22',
     ]);
   });
 
   it('is never one from before an election that was not logged in full', async () => {
-    const a = mon('a').collects(500, 0).commits(1, 500).wins().commits(2, 800);
+    const a = createMonitor('a').collects(500, 0).commits(1, 500).wins().commits(2, 800);
     expect(await commitsOf(a)).toEqual(['500/1', 'lost', '800/2']);
   });
 
   it('follows a gap if slots were skipped', async () => {
-    const a = mon('a').collects(500, 0).commits(1, 500).commits(9, 500);
+    const a = createMonitor('a').collects(500, 0).commits(1, 500).commits(9, 500);
     expect(await commitsOf(a)).toEqual(['500/1', 'lost', '500/9']);
   });
 
   it('follows a gap if debug output returned between the proposal and the commit', async () => {
-    const a = mon('a').collects(500, 0).commits(1, 500).paxos('updating', 8, 'commit_start 9');
+    const a = createMonitor('a')
+      .collects(500, 0)
+      .commits(1, 500)
+      .paxos('updating', 8, 'commit_start 9');
     expect(await commitsOf(a)).toEqual(['500/1', 'lost', '500/9']);
   });
 
   it('follows no gap if the skipped slots were copied from another monitor', async () => {
-    const a = mon('a').collects(100, 0).commits(1, 100).collects(300, 1);
+    const a = createMonitor('a').collects(100, 0).commits(1, 100).collects(300, 1);
     a.paxos('recovering', 8, 'store_state [2..8]').commits(9, 300);
     expect(await commitsOf(a)).toEqual(['100/1', '300/9']);
   });
 });
 
 it('ignores the lines that a crash dump repeats', async () => {
-  const a = mon('a').collects(100, 0).commits(1, 100);
+  const a = createMonitor('a').collects(100, 0).commits(1, 100);
   a.text += a.text.replace(/^(?=.)/gm, '   -12> ');
   expect(await commitsOf(a)).toEqual(['100/1']);
 });
 
 it('recognises a log at the default level', async () => {
-  const map = await detectMap('mon.a.log', Buffer.from(mon('a').starts(1).text));
+  const map = await detectMap('mon.a.log', Buffer.from(createMonitor('a').starts(1).text));
   expect(map?.source.requires).toContain('debug_paxos');
 });
 
 describe('verdicts', () => {
   it('a lone monitor that gains a second one and is then replaced by it conforms', async () => {
-    const a = mon('a')
+    const a = createMonitor('a')
       .wins()
       .lists(1, 'a')
       .commits(1)
       .collects(100, 1)
       .lists(2, 'ab')
       .commits(2, 100);
-    const b = mon('b').promises(100, 1).follows(2, 100).wins().lists(3, 'b').commits(3);
+    const b = createMonitor('b').promises(100, 1).follows(2, 100).wins().lists(3, 'b').commits(3);
     expect(await verdictOf(a, b)).toBe('conforms');
   });
 
   it('a former leader may promise a lower ballot after a restart', async () => {
-    const b = mon('b').collects(401, 0).lists(1, 'abc').commits(1, 401);
-    const c = mon('c').promises(401, 0).follows(1, 401);
+    const b = createMonitor('b').collects(401, 0).lists(1, 'abc').commits(1, 401);
+    const c = createMonitor('c').promises(401, 0).follows(1, 401);
     b.starts(1).promises(400, 1).follows(2, 400);
-    expect(await verdictOf(mon('a').collects(400, 1).commits(2, 400), b, c)).toBe('conforms');
+    expect(await verdictOf(createMonitor('a').collects(400, 1).commits(2, 400), b, c)).toBe(
+      'conforms',
+    );
   });
 
   it('a monitor that commits alone under an injected monitor map is unsafe', async () => {
-    const a = mon('a').starts(2).wins().lists(2, 'a').commits(1);
-    const b = mon('b').collects(101, 0).lists(1, 'abc').commits(1, 101);
-    const c = mon('c').promises(101, 0).follows(1, 101);
+    const a = createMonitor('a').starts(2).wins().lists(2, 'a').commits(1);
+    const b = createMonitor('b').collects(101, 0).lists(1, 'abc').commits(1, 101);
+    const c = createMonitor('c').promises(101, 0).follows(1, 101);
     expect((await traceOf(a, b, c)).events.map(({ event }) => event.kind)).not.toContain(
       'configure',
     );
@@ -173,7 +184,7 @@ describe('verdicts', () => {
   });
 
   it('restored stores that reuse a ballot, a slot and a size are unsafe', async () => {
-    const [a, b] = [mon('a'), mon('b')];
+    const [a, b] = [createMonitor('a'), createMonitor('b')];
     for (let run = 0; run < 2; run++) {
       a.starts(1).collects(100, 0).commits(1, 100);
       b.starts(1).promises(100, 0).follows(1, 100);
@@ -182,9 +193,14 @@ describe('verdicts', () => {
   });
 
   it('a new value differs from one that was committed under a leader without a log', async () => {
-    const b = mon('b').promises(100, 0).follows(1, 100).starts(1).collects(201, 0).lists(1, 'abc');
-    expect(await verdictOf(b.commits(1, 201), mon('c').promises(201, 0).follows(1, 201))).toBe(
-      'unsafe',
-    );
+    const b = createMonitor('b')
+      .promises(100, 0)
+      .follows(1, 100)
+      .starts(1)
+      .collects(201, 0)
+      .lists(1, 'abc');
+    expect(
+      await verdictOf(b.commits(1, 201), createMonitor('c').promises(201, 0).follows(1, 201)),
+    ).toBe('unsafe');
   });
 });

@@ -15,7 +15,10 @@ interface NumericFields {
   readonly from?: string;
   readonly upto?: string;
   readonly votes?: readonly { readonly ballot: string; readonly slot?: string }[];
-  /** In an `accepted` event, this is just a length. */
+  /**
+   * The ballot and length at the end of the replicated log. An `accepted` event gives only the
+   * length.
+   */
   readonly last?: LogEnd | string;
   readonly log?: readonly LogEnd[];
 }
@@ -24,8 +27,8 @@ const isAbsentOrInteger = (text: string | undefined): boolean =>
   text === undefined || /^[0-9]+$/.test(text);
 
 /**
- * Throws a TraceError if a slot or length is not an integer, or if a ballot is not one although the
- * map requires it.
+ * Throws a TraceError if a slot or log length is not an integer, or if the map requires integer
+ * ballots and a ballot is not an integer.
  */
 export function validateMappedEvent(
   { kind, ballot, slot, from, upto, votes = [], last, log = [] }: NumericFields,

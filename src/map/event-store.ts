@@ -10,7 +10,10 @@ import { Spool } from '../trace/files/spool.js';
  * faster.
  */
 const MAX_LIST_BUFFER_LENGTH = 2 ** 18;
-/** All lists are written to disk once they buffer this many characters in total. */
+/**
+ * The maximum number of characters buffered across all lists. When it is reached, every list is
+ * written to disk.
+ */
 const MAX_TOTAL_BUFFER_LENGTH = 2 ** 25;
 
 interface StoredList {

@@ -4,12 +4,13 @@
  */
 
 /**
- * Returns each file's base name, prefixed with as many folders as are needed to distinguish it from
- * the others.
+ * Returns each file's base name, prefixed with as many parent folders as are needed to distinguish
+ * it from the other files.
  */
 export function distinguishingNames(files: readonly string[]): string[] {
   const pathSegments = files.map((file) => file.split(/[\\/]+/));
-  // Rotated files must get as many folders as the current file, or they would name another node.
+  // Compare paths without their rotation suffix, so that a rotated log file gets the same folder
+  // prefix as the current log file. Otherwise it would appear to belong to another node.
   const unrotatedPaths = pathSegments.map((path) => [
     ...path.slice(0, -1),
     path.at(-1)!.replace(/(?<=\.log)[.-].*$/, ''),

@@ -1,6 +1,6 @@
 /**
- * Turns the records of one log file into events by applying a map's rules. A capture keeps its
- * value until it is captured again.
+ * Turns the records of one log file into events by applying a map's rules. A value that a pattern
+ * captures stays available to later records until the same name is captured again.
  */
 import { traceError } from '../trace/parse/errors.js';
 import { showJson } from '../trace/parse/show.js';
@@ -19,7 +19,10 @@ import {
   findCapture,
 } from './templates.js';
 
-/** An event as a map produces it. Its numbers are still strings, and its value may be missing. */
+/**
+ * An event produced by applying a map to a log line. Its numbers are still strings, and its value
+ * may be missing.
+ */
 export interface MappedEvent {
   readonly kind: string;
   readonly at: string;
@@ -34,7 +37,9 @@ export interface MappedEvent {
   readonly from?: string;
   readonly upto?: string;
   readonly value?: unknown;
-  /** The ballot whose value this event repeats. */
+  /**
+   * The ballot whose value this event repeats, for log lines that do not contain the value itself.
+   */
   readonly sameAs?: string;
   readonly votes?: readonly {
     readonly ballot: string;
@@ -45,21 +50,30 @@ export interface MappedEvent {
 
 /** The result of interpreting one record. */
 export interface RecordResult {
-  /** The rules that applied. There are several only after `continue`. */
+  /**
+   * The map rules that applied to the record. More than one rule can apply only if a rule has
+   * `continue`.
+   */
   readonly rules: readonly LineRule[];
   readonly events: readonly MappedEvent[];
-  /** The key of its trace, or undefined if the captures do not determine one. */
+  /**
+   * The key of the trace that the record belongs to, or undefined if the captured values do not
+   * determine a key.
+   */
   readonly trace: string | undefined;
   readonly members?: MemberList;
-  /** The reason why a record that may be an event cannot be read. */
+  /** The reason why the record cannot be read, if it is unreadable and might be an event. */
   readonly unreadable?: string;
-  /** The name of the missing capture, if that is the reason. */
+  /**
+   * If the record is unreadable because a template needs a value that was never captured, the name
+   * of that capture.
+   */
   readonly missingCapture?: string;
 }
 
 /**
- * The result of matching a record: the rules whose patterns match, up to the first unconditional
- * one without `continue`.
+ * The map rules whose patterns match a log record. The list ends at the first matching rule that
+ * has neither a condition nor `continue`.
  */
 export interface RecordMatches {
   readonly rules: readonly {
@@ -81,15 +95,19 @@ const MAX_SOURCE_TEXT_LENGTH = 300;
 type RetainedCaptures = Record<string, string | undefined>;
 
 export class MapInterpreter {
-  /** The captures of earlier records, by scope. */
+  /**
+   * The values captured from earlier log records, keyed by the map's `scope` (for example, the node
+   * or thread).
+   */
   private retainedByScope = new Map<string, RetainedCaptures>();
-  /** The node of the last record that named one. */
+  /** The most recent node id that a log record mentioned. */
   private lastNode: string | undefined;
   private readonly fileNameCaptures: Captures;
 
   /**
-   * `name` distinguishes the file from others and is matched against the map's `file` pattern. With
-   * `keepsLines`, events include their source text.
+   * `name` is a short name that distinguishes this log file from other files, and the map's `file`
+   * pattern is matched against it. If `keepsLines` is set, events include the text of their source
+   * line.
    */
   constructor(
     private readonly map: LogMap,
@@ -101,10 +119,10 @@ export class MapInterpreter {
     this.fileNameCaptures = groupsOf(map.file?.exec(name));
   }
 
-  /** Takes over the captures of the previous rotated file. */
-  resume(previous: MapInterpreter): void {
-    this.retainedByScope = previous.retainedByScope;
-    this.lastNode = previous.lastNode;
+  /** Continues with the values that were captured from the previous file of a rotated log. */
+  resume(previousInterpreter: MapInterpreter): void {
+    this.retainedByScope = previousInterpreter.retainedByScope;
+    this.lastNode = previousInterpreter.lastNode;
   }
 
   /**
@@ -161,9 +179,9 @@ export class MapInterpreter {
   ): RecordResult {
     let result = EMPTY_RESULT;
     for (const { rule, captured, lists } of rules) {
-      const retained = this.retainedCapturesFor(sharedCaptures, captured);
-      if (!isApplicable(rule, [captured, retained, ...sharedCaptures])) continue;
-      Object.assign(retained, captured);
+      const retainedCaptures = this.retainedCapturesFor(sharedCaptures, captured);
+      if (!isApplicable(rule, [captured, retainedCaptures, ...sharedCaptures])) continue;
+      Object.assign(retainedCaptures, captured);
       if (rule.refuse !== undefined)
         throw traceError(
           'UNSUPPORTED',
@@ -174,10 +192,10 @@ export class MapInterpreter {
             hint: rule.refuse,
           },
         );
-      const captures = [retained, ...sharedCaptures];
+      const captures = [retainedCaptures, ...sharedCaptures];
       const ruleResult = this.applyRule(rule, record, captures, lists);
       result = result === EMPTY_RESULT ? ruleResult : mergeResults(result, ruleResult);
-      updateCaptures(retained, rule, captures);
+      updateCaptures(retainedCaptures, rule, captures);
       if (rule.continue !== true) break;
     }
     return result;
@@ -191,9 +209,9 @@ export class MapInterpreter {
       if (name === 'at') this.lastNode = value ??= this.lastNode;
       key += value === undefined ? '-' : `${value.length}:${value}`;
     }
-    let retained = this.retainedByScope.get(key);
-    if (retained === undefined) this.retainedByScope.set(key, (retained = {}));
-    return retained;
+    let retainedCaptures = this.retainedByScope.get(key);
+    if (retainedCaptures === undefined) this.retainedByScope.set(key, (retainedCaptures = {}));
+    return retainedCaptures;
   }
 
   private applyRule(
@@ -224,7 +242,10 @@ export class MapInterpreter {
     }
   }
 
-  /** Turns the record into a gap in its node's trace, if the node is known. */
+  /**
+   * Returns the result for an unreadable log record. If the record's node is known, the result has
+   * a gap event for that node.
+   */
   private unreadableResult(
     record: LogRecord,
     captures: CaptureLayers,
@@ -300,8 +321,8 @@ export class MapInterpreter {
 export const joinRecordLines = (text: string): string => text.trim().replace(/\s*\n\s*/g, ' | ');
 
 /**
- * Fills in an event template. Its field names were validated with the map, so none can reach a
- * prototype.
+ * Fills in an event template with captured values. The field names were validated when the map was
+ * loaded, so assigning them cannot modify an object's prototype.
  */
 function fillEventTemplate(
   template: Readonly<Record<string, unknown>>,
@@ -315,7 +336,10 @@ function fillEventTemplate(
   return event as unknown as MappedEvent;
 }
 
-/** Returns, for each list, the captures of each of its items. */
+/**
+ * Splits each list in a log line into items, and returns the values captured from each item, by
+ * list name.
+ */
 const matchLists = (patterns: NonNullable<LineRule['lists']>, captures: Captures): ListCaptures =>
   Object.fromEntries(
     Object.entries(patterns).map(([name, pattern]) => [
@@ -334,23 +358,26 @@ function groupsOf(match: RegExpExecArray | null | undefined): Record<string, str
   return groups;
 }
 
-const mergeResults = (first: RecordResult, second: RecordResult): RecordResult => ({
-  ...first,
-  ...second,
-  rules: [...first.rules, ...second.rules],
-  events: [...first.events, ...second.events],
-  trace: second.trace ?? first.trace,
+const mergeResults = (firstResult: RecordResult, secondResult: RecordResult): RecordResult => ({
+  ...firstResult,
+  ...secondResult,
+  rules: [...firstResult.rules, ...secondResult.rules],
+  events: [...firstResult.events, ...secondResult.events],
+  trace: secondResult.trace ?? firstResult.trace,
 });
 
-/** Applies `set` and `forget`. A template that cannot be filled leaves its capture unknown. */
+/**
+ * Applies a rule's `set` and `forget` actions to the retained captures. If a `set` template cannot
+ * be filled in, that capture becomes unknown.
+ */
 function updateCaptures(
-  retained: RetainedCaptures,
+  retainedCaptures: RetainedCaptures,
   { set, forget }: LineRule,
   captures: CaptureLayers,
 ): void {
   if (set !== undefined)
-    for (const name in set) retained[name] = tryFillTemplate(set[name]!, captures);
-  if (forget !== undefined) for (const name of forget) retained[name] = undefined;
+    for (const name in set) retainedCaptures[name] = tryFillTemplate(set[name]!, captures);
+  if (forget !== undefined) for (const name of forget) retainedCaptures[name] = undefined;
 }
 
 function fillMemberList(

@@ -16,20 +16,23 @@ interface Cursor {
 
 const QUANTIFIER = /[*+?]\??|\{([0-9]+)(?:,[0-9]*)?\}\??/y;
 /**
- * Matches an escape that starts with a letter or digit, which never stands for that character
- * itself.
+ * Matches a regular-expression escape that starts with a letter or digit, such as `\d`. Such an
+ * escape never stands for that letter or digit itself.
  */
 const ESCAPE = /\\(?:k<[^>]*>|x[0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|c[A-Za-z]|[0-9]+|[A-Za-z])/y;
 const CHARACTER_CLASS = /\[(?:\\[^]|[^\]\\])*\]/y;
 const GROUP_OPENING = /\((?:\?(?:<(?![=!])[^>]*>|[^<]|<[=!]))?/y;
-/** With more literals than this, searching for each one is no longer fast. */
+/**
+ * The maximum number of literals for the byte-search prefilter. With more, searching for each
+ * literal is no longer fast.
+ */
 const MAX_LITERALS = 16;
 
 type Literals = readonly string[] | null;
 
 /**
- * Returns ASCII strings of which at least one occurs in every text that the pattern matches, or
- * null if there is no useful set.
+ * Returns a set of ASCII strings such that every text matching the pattern contains at least one of
+ * them. Returns null if there is no useful set.
  */
 export function requiredLiterals({ source, flags }: RegExp): Literals {
   if (/[iuv]/.test(flags)) return null;
@@ -53,10 +56,11 @@ function parseAlternatives(source: string, cursor: Cursor): Literals {
 }
 
 function parseSequence(source: string, cursor: Cursor): Literals {
-  let best: Literals = null;
+  let bestLiterals: Literals = null;
   let literalRun = '';
   const keepIfBetter = (literals: Literals): void => {
-    if (literals !== null && shortestLength(literals) > shortestLength(best)) best = literals;
+    if (literals !== null && shortestLength(literals) > shortestLength(bestLiterals))
+      bestLiterals = literals;
   };
   const endLiteralRun = (): void => {
     if (literalRun !== '') keepIfBetter([literalRun]);
@@ -80,7 +84,7 @@ function parseSequence(source: string, cursor: Cursor): Literals {
     }
   }
   endLiteralRun();
-  return best;
+  return bestLiterals;
 }
 
 const shortestLength = (literals: Literals): number =>
@@ -92,8 +96,8 @@ function parseAtom(source: string, cursor: Cursor): string | Literals {
   if (group !== null) {
     const groupLiterals = parseAlternatives(source, cursor);
     cursor.offset++;
-    // Only capturing and plain non-capturing groups contribute. Lookarounds are not part of the
-    // match.
+    // Only capturing and plain non-capturing groups contribute required literals. Lookarounds are
+    // not part of the matched text.
     return ['(', '(?:'].includes(group[0]) || group[0].endsWith('>') ? groupLiterals : null;
   }
   if (matchAt(CHARACTER_CLASS, source, cursor) !== null || matchAt(ESCAPE, source, cursor) !== null)

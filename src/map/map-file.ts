@@ -20,7 +20,9 @@ export interface LineRule extends Pick<
   'when' | 'known' | 'once' | 'events' | 'refuse' | 'members' | 'set' | 'forget' | 'continue'
 > {
   readonly pattern: RegExp;
-  /** For each list name, the pattern that matches one item. */
+  /**
+   * For each list that the rule extracts from a log line, the pattern that matches one list item.
+   */
   readonly lists?: Readonly<Record<string, RegExp>>;
   /** The pattern as written in the map. */
   readonly match: string;
@@ -29,7 +31,7 @@ export interface LineRule extends Pick<
 }
 
 export interface LogMap {
-  /** The name to use in messages. */
+  /** The map's name, as shown in error messages. */
   readonly name: string;
   /** The name or path by which the map was requested, so that it can be loaded again. */
   readonly requestedName: string;
@@ -44,8 +46,8 @@ export interface LogMap {
 }
 
 /**
- * Returns true if a map must supply this required field. The others can be inferred from the rest
- * of the log file.
+ * Returns true if a map must supply this required event field. The other required fields can be
+ * inferred from the rest of the log file.
  */
 const isRequiredInMap = (kind: string, field: string): boolean =>
   field !== 'kind' &&
@@ -53,7 +55,10 @@ const isRequiredInMap = (kind: string, field: string): boolean =>
   field !== 'votes' &&
   !(field === 'value' && SLOT_KINDS.has(kind));
 
-/** Returns the pattern for the names of acceptors. Without one, every node is an acceptor. */
+/**
+ * Returns the map's pattern for the names of acceptors. If the map has no such pattern, every node
+ * is an acceptor.
+ */
 export const acceptorPatternOf = ({ header }: MapFile): string | undefined =>
   typeof header.quorums?.of === 'string' ? header.quorums.of : undefined;
 
@@ -64,16 +69,16 @@ const MAP_FORMAT_HINT =
 
 /** Parses and compiles a map. Throws a TraceError with the map's line at the first error. */
 export function readMap(text: string, file: string): LogMap {
-  const counter = new LineCounter();
-  const document = parseDocument(text, { lineCounter: counter, prettyErrors: false });
+  const lineCounter = new LineCounter();
+  const document = parseDocument(text, { lineCounter, prettyErrors: false });
   const [error] = document.errors;
   if (error !== undefined)
     throw traceError(
       'INVALID_JSON',
-      { file, line: counter.linePos(error.pos[0]).line },
+      { file, line: lineCounter.linePos(error.pos[0]).line },
       { expected: 'YAML or JSON', got: showText(error.message), hint: MAP_FORMAT_HINT },
     );
-  return new MapCompiler(document, counter, file).compile();
+  return new MapCompiler(document, lineCounter, file).compile();
 }
 
 class MapCompiler {
@@ -303,11 +308,11 @@ class MapCompiler {
     }
   }
 
-  private createError(path: Path, expected: string, got: string, hint: string): TraceError {
+  private createError(path: Path, expected: string, actual: string, hint: string): TraceError {
     return traceError(
       'BAD_VALUE',
       { file: this.file, line: this.lineOf(path), field: showPath(path) },
-      { expected, got, hint },
+      { expected, got: actual, hint },
     );
   }
 

@@ -8,14 +8,14 @@ import { asTraceFile, mapLogs } from './map.js';
 import type { LogFile } from './map.js';
 import { readTraces } from '../trace/trace.js';
 
-const inTwoChunks = async function* (text: string) {
+const splitIntoTwoChunks = async function* (text: string) {
   yield Buffer.from(text.slice(0, 37));
   yield Buffer.from(text.slice(37));
 };
 const openLogs = async function* (
   files: Readonly<Record<string, string>>,
 ): AsyncGenerator<LogFile> {
-  for (const [file, text] of Object.entries(files)) yield { file, input: inTwoChunks(text) };
+  for (const [file, text] of Object.entries(files)) yield { file, input: splitIntoTwoChunks(text) };
 };
 const mapOf = (text: string) => readMap(`format: paxcheck-map\nversion: 1\n${text}`, 'mine.yaml');
 const eventsOf = async (map: string, files: Readonly<Record<string, string>>) => {
@@ -28,9 +28,9 @@ const eventsOf = async (map: string, files: Readonly<Record<string, string>>) =>
   );
 };
 const collectAll = async <T>(items: AsyncIterable<T>): Promise<T[]> => {
-  const collected: T[] = [];
-  for await (const item of items) collected.push(item);
-  return collected;
+  const collectedItems: T[] = [];
+  for await (const item of items) collectedItems.push(item);
+  return collectedItems;
 };
 const HEADER = 'header: { profile: multi }\n';
 
@@ -370,8 +370,8 @@ describe('errors in maps', () => {
 
 describe('built-in maps', () => {
   /**
-   * Writes a monitor's log. In the cluster below, a 20-byte value is chosen in slot 1, and then the
-   * leader of ballot 200 proposes there again.
+   * Returns the log text of one Ceph monitor. In the test cluster, a 20-byte value is chosen in
+   * slot 1, and then the leader of ballot 200 proposes in that slot again.
    */
   const monitorLog = (name: string, ...messages: string[]) =>
     messages

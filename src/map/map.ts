@@ -25,20 +25,21 @@ export interface MappingResult {
   readonly traces: ReadonlyMap<string, readonly MappedEvent[]>;
   readonly records: number;
   readonly events: number;
-  /** The number of records that each rule matched. */
+  /** The number of log records that each rule of the map matched. */
   readonly matchCounts: ReadonlyMap<LineRule, number>;
   /**
-   * For each capture name, the number of records that needed it before any line had supplied it.
+   * For each capture name, the number of log records that needed its value before any line had
+   * supplied one.
    */
   readonly missingCaptureCounts: ReadonlyMap<string, number>;
-  /** By reason, the number of records that may be events and cannot be read. */
+  /** The number of log records that might be events but cannot be read, grouped by the reason. */
   readonly unreadable: ReadonlyMap<string, number>;
   readonly factsOf: (key: string) => TraceFacts;
 }
 
 /**
- * The time limit for matching. Patterns without catastrophic backtracking handle thousands of lines
- * within it.
+ * The time limit for matching a batch of log records against a map's patterns. Patterns without
+ * catastrophic backtracking handle thousands of lines in this time.
  */
 const MATCH_TIMEOUT_MS = 1000;
 const MAX_EVENTS = 2_000_000;
@@ -119,8 +120,8 @@ export function interpretRecords(
 }
 
 /**
- * Matches the records under a timeout. Only matching may be interrupted, because it has no side
- * effects.
+ * Matches the records against the map's patterns under a timeout. Only this matching step is safe
+ * to interrupt, because it has no side effects.
  */
 function matchWithTimeout(
   records: readonly LogRecord[],
@@ -165,7 +166,8 @@ export function sortRecords(
   { source: { sort } }: LogMap,
   file: string,
 ): readonly LogRecord[] {
-  // Plain text has no fields. Its events are sorted later, by a capture.
+  // Plain-text records have no fields to sort by. Their events are sorted later, by a captured
+  // value.
   if (sort === undefined || records.every(({ fields }) => fields[sort] === undefined))
     return records;
   const recordWithoutKey = records.find(({ fields }) => fields[sort] === undefined);

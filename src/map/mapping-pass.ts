@@ -12,14 +12,17 @@ import { MembershipTracker } from './members.js';
 export interface LogFile {
   readonly file: string;
   /**
-   * A name that distinguishes the file from others with the same base name (see
+   * A name that distinguishes the file from other files with the same base name (see
    * `distinguishingNames`).
    */
   readonly name?: string;
   readonly input: AsyncIterable<Uint8Array>;
   /** True if the file cannot be read a second time. */
   readonly isPipe?: boolean;
-  /** Present if the file continues the previous one's log, directly or after a missing rotated file. */
+  /**
+   * Set if this file continues the rotated log of the previous file: either directly, or after a
+   * rotated file that is missing.
+   */
   readonly follows?: 'previous-file' | 'missing-file';
 }
 
@@ -35,7 +38,10 @@ export interface TraceFacts {
 /** Receives the events of one trace, in the order of the log. */
 export type EventSink = (key: string, events: readonly MappedEvent[]) => void;
 
-/** A trace cannot pass if the map declares one of these kinds complete and it never occurs. */
+/**
+ * The event kinds that a meaningful check needs. A trace cannot pass if its map declares that one
+ * of these kinds is always logged, but no such event occurs.
+ */
 const ESSENTIAL_KINDS = ['accept', 'accepted', 'chosen', 'decided'];
 
 interface TraceState {
@@ -47,22 +53,34 @@ interface TraceState {
 
 export class MappingPass {
   events = 0;
-  /** By capture name, the number of records that lacked it. */
+  /**
+   * For each capture name, the number of log records that needed its value when none had been
+   * captured.
+   */
   readonly missingCaptureCounts = new Map<string, number>();
   /** The number of unreadable records for each reason, across all traces. */
   readonly unreadable = new Map<string, number>();
 
   private readonly traces = new Map<string, TraceState>();
-  /** Unreadable records that could belong to any trace. */
+  /**
+   * The number of unreadable log records that cannot be assigned to a particular trace, grouped by
+   * the reason.
+   */
   private readonly unattributedCounts = new Map<string, number>();
-  /** For each node, the first gap caused by a record that belongs to no known trace. */
+  /**
+   * For each node, the first gap event caused by an unreadable log record that cannot be assigned
+   * to a particular trace.
+   */
   private readonly unattributedGaps = new Map<string, MappedEvent>();
   private readonly loggedKinds = new Set<string>();
   private readonly files: string[] = [];
   private readonly emittedKeys = new Set<string>();
   private readonly members: MembershipTracker | undefined;
   private interpreter: MapInterpreter | undefined;
-  /** By trace, the nodes in the rotated files read so far, and whether they have events since the last join. */
+  /**
+   * For each trace, the nodes seen so far in the current series of rotated files. Each node maps to
+   * whether it has logged an event since the last file boundary.
+   */
   private nodesInLog = new Map<string, Map<string, boolean>>();
 
   constructor(
@@ -75,10 +93,11 @@ export class MappingPass {
 
   /** Starts the next file, and returns the interpreter for its records. */
   openFile({ file, name, follows }: LogFile, keepsLines = true): MapInterpreter {
-    const previous = this.interpreter;
+    const previousInterpreter = this.interpreter;
     this.interpreter = new MapInterpreter(this.map, file, this.emittedKeys, name, keepsLines);
     this.files.push(file);
-    if (follows === 'previous-file' && previous !== undefined) this.interpreter.resume(previous);
+    if (follows === 'previous-file' && previousInterpreter !== undefined)
+      this.interpreter.resume(previousInterpreter);
     else this.members?.endLog();
     if (follows === undefined) this.nodesInLog = new Map();
     else this.markGap(file, follows);
@@ -101,7 +120,10 @@ export class MappingPass {
         if (!this.unattributedGaps.has(gap.at)) this.unattributedGaps.set(gap.at, gap);
   }
 
-  /** If no record could be assigned to a trace, the gaps form one, so that there is a verdict. */
+  /**
+   * Ends the pass. If no record could be assigned to a trace, creates a trace from the gap events
+   * alone, so that the check still produces a verdict.
+   */
   finish(): void {
     if (this.events === 0 && this.unattributedGaps.size > 0)
       this.addEvents('', [...this.unattributedGaps.values()]);

@@ -1,11 +1,14 @@
 /** Works out the members of a cluster, and when they changed, from the member lists in its logs. */
 
-/** A member list that a log line contains. */
+/** A list of cluster members, extracted from one log line. */
 export interface MemberList {
   readonly names: readonly string[];
-  /** Present if the list may differ from earlier ones. It increases with each membership change. */
+  /**
+   * The configuration number, which increases with each membership change. It is present only if
+   * the membership can change.
+   */
   readonly epoch?: number;
-  /** The first slot in which the list is in force, if the line says so. */
+  /** The first slot in which this membership is in force, if the log line states it. */
   readonly from?: number;
   readonly loc: string;
 }
@@ -18,7 +21,7 @@ export interface Configuration {
 }
 
 export interface Membership {
-  /** The members at the first slot of the logs. */
+  /** The cluster's members at the lowest slot that the log files mention. */
   readonly initial: readonly string[];
   readonly changes: readonly Configuration[];
   /** True if some members are known only because they logged events. */
@@ -27,17 +30,17 @@ export interface Membership {
 
 interface PlacedList extends MemberList {
   /**
-   * The slot from which the list applies: `from`, or else the next slot that the same log file
-   * mentions.
+   * The first slot in which this member list applies. It is `from` if the log line states that, and
+   * otherwise the next slot that the same log file mentions.
    */
   slot: number;
 }
 
 export class MembershipTracker {
-  /** One entry for each distinct list, at the lowest slot where it was seen. */
+  /** Each distinct member list, with the lowest slot at which it was seen. */
   private readonly lists = new Map<string, PlacedList>();
   private listsAwaitingSlot: PlacedList[] = [];
-  /** By node, the lowest slot in which it voted. */
+  /** The lowest slot in which each node voted. */
   private readonly firstVotes = new Map<string, number>();
   private firstSlot = Infinity;
 
@@ -76,7 +79,8 @@ export class MembershipTracker {
     const earlierLists = listsWithoutEpoch.filter(({ slot }) => slot < firstEpoch.slot);
     if (earlierLists.length > 0)
       return this.buildMembership(namesIn(earlierLists), laterLists, false);
-    // Nothing suggests that the earliest list was a change.
+    // The earliest member list has no starting slot, so nothing suggests that it was a membership
+    // change. Treat it as the initial membership.
     if (firstEpoch.from === undefined)
       return this.buildMembership(firstEpoch.names, laterLists, false);
     const voters = [...this.firstVotes].filter(([, slot]) => slot < firstEpoch.slot);
@@ -87,9 +91,9 @@ export class MembershipTracker {
     );
   }
 
-  /** Returns the lists that were in force in some slot, oldest first. */
+  /** Returns the member lists that were in force in at least one slot, oldest first. */
   private effectiveLists(): PlacedList[] {
-    const newestFirst = [...this.lists.values()]
+    const listsNewestFirst = [...this.lists.values()]
       .filter(({ epoch }) => epoch !== undefined)
       .sort(
         (a, b) =>
@@ -98,26 +102,30 @@ export class MembershipTracker {
           Number(a.from === undefined) - Number(b.from === undefined),
       );
     const effectiveLists: PlacedList[] = [];
-    for (const list of newestFirst)
+    for (const list of listsNewestFirst)
       if (list.slot < (effectiveLists.at(-1)?.slot ?? Infinity)) effectiveLists.push(list);
     return effectiveLists.reverse();
   }
 
   private buildMembership(
-    initial: readonly string[],
+    initialMembers: readonly string[],
     laterLists: readonly PlacedList[],
     isGuessed: boolean,
   ): Membership {
     const changes: Configuration[] = [];
     for (const { names, epoch, slot, loc } of laterLists) {
-      const previous = changes.at(-1)?.members ?? initial;
-      if (names.length !== previous.length || names.some((name) => !previous.includes(name)))
-        // The header's members are epoch 0 of a trace.
+      const previousMembers = changes.at(-1)?.members ?? initialMembers;
+      if (
+        names.length !== previousMembers.length ||
+        names.some((name) => !previousMembers.includes(name))
+      )
+        // A change needs an epoch of at least 1, because epoch 0 is the membership in the trace
+        // header.
         changes.push({ epoch: Math.max(epoch!, 1), from: slot, members: names, loc });
     }
-    const listedNames = new Set([...initial, ...namesIn(laterLists)]);
+    const listedNames = new Set([...initialMembers, ...namesIn(laterLists)]);
     const hasUnlistedVoter = [...this.firstVotes.keys()].some((at) => !listedNames.has(at));
-    return { initial, changes, isInferred: isGuessed || hasUnlistedVoter };
+    return { initial: initialMembers, changes, isInferred: isGuessed || hasUnlistedVoter };
   }
 }
 

@@ -43,7 +43,7 @@ function expand(
       throw new SyntaxError(
         `${reference}: there is no pattern "${name}"; there are ${Object.keys(namedPatterns).join(', ')}`,
       );
-    const expanded = expand(namedPatterns[name]!, namedPatterns, depth + 1);
-    return capture === undefined ? `(?:${expanded})` : `(?<${capture}>${expanded})`;
+    const expandedPattern = expand(namedPatterns[name]!, namedPatterns, depth + 1);
+    return capture === undefined ? `(?:${expandedPattern})` : `(?<${capture}>${expandedPattern})`;
   });
 }

@@ -12,18 +12,21 @@ export interface LogRecord {
   readonly line: number;
   /** The text that the map's patterns are matched against. */
   readonly text: string;
-  /** The full line, if it contains more than `text`. */
+  /** The full log line, if it contains more than the message in `text`. */
   readonly raw?: string;
   /** The JSON fields or CSV columns, by name. */
   readonly fields: Readonly<Record<string, string>>;
-  /** Present if the record is JSON whose message cannot be read. */
+  /** Describes the damage, if the record is JSON whose message cannot be read. */
   readonly damage?: Damage;
 }
 
 export interface Damage {
   /** A sentence that describes the damage. */
   readonly reason: string;
-  /** The messages that can still be seen. If there are none, the record may have been any event. */
+  /**
+   * The log messages that are still recognizable in the damaged record. If there are none, the
+   * record may have been any event.
+   */
   readonly messages: readonly string[];
 }
 
@@ -33,8 +36,8 @@ type RecordFormat = Partial<Pick<LogMap, 'begin' | 'referencedNames'>> & {
 };
 
 /**
- * Longer records are truncated to this many characters. Patterns rarely need more, and matching a
- * large dump is slow.
+ * The number of characters to which a long log record is truncated. Patterns rarely need more, and
+ * matching a large dump is slow.
  */
 export const MAX_RECORD_LENGTH = 65_536;
 const NO_FIELDS = {};
@@ -70,9 +73,9 @@ export async function* readRecords(
   let pendingRecord: { line: number; text: string } | undefined;
   for await (const lines of readLines(input)) {
     const records: LogRecord[] = [];
-    for (const raw of lines) {
+    for (const rawLine of lines) {
       line++;
-      const text = raw.endsWith('\r') ? raw.slice(0, -1) : raw;
+      const text = rawLine.endsWith('\r') ? rawLine.slice(0, -1) : rawLine;
       if (map.begin === undefined) records.push(parseRecord(line, text, map));
       else if (pendingRecord === undefined || map.begin.test(text)) {
         if (pendingRecord !== undefined)
@@ -91,25 +94,27 @@ export function parseRecord(
   text: string,
   { source, referencedNames = NO_NAMES }: RecordFormat,
 ): LogRecord {
-  const truncated = text.slice(0, MAX_RECORD_LENGTH);
-  if (source.input !== 'json') return { line, text: truncated, fields: NO_FIELDS };
+  const truncatedText = text.slice(0, MAX_RECORD_LENGTH);
+  if (source.input !== 'json') return { line, text: truncatedText, fields: NO_FIELDS };
   const start = text.indexOf('{');
   const fieldNames = [source.text ?? 'msg', 'message'];
   const textBeforeJson = text.slice(0, Math.max(start, 0));
-  let parsed: unknown;
+  let parsedJson: unknown;
   try {
-    parsed = JSON.parse(quoteLongIntegers(start < 0 ? text : text.slice(start)));
+    parsedJson = JSON.parse(quoteLongIntegers(start < 0 ? text : text.slice(start)));
   } catch {
-    // Programs print other text between their JSON lines.
+    // Invalid JSON is not an error, because programs print other text between their JSON lines.
     const damage =
-      start < 0 ? undefined : describeDamage(textBeforeJson, truncated.slice(start), fieldNames);
-    return { line, text: truncated, fields: NO_FIELDS, ...(damage && { damage }) };
+      start < 0
+        ? undefined
+        : describeDamage(textBeforeJson, truncatedText.slice(start), fieldNames);
+    return { line, text: truncatedText, fields: NO_FIELDS, ...(damage && { damage }) };
   }
-  const fields = flattenFields(parsed, referencedNames);
+  const fields = flattenFields(parsedJson, referencedNames);
   const name = fieldNames.find((candidate) => fields[candidate] !== undefined);
   const message = name === undefined ? textBeforeJson : fields[name]!;
-  const record = { line, text: message.slice(0, MAX_RECORD_LENGTH), raw: truncated, fields };
-  if (message !== 'null' || fieldAt(parsed, name ?? '') !== null) return record;
+  const record = { line, text: message.slice(0, MAX_RECORD_LENGTH), raw: truncatedText, fields };
+  if (message !== 'null' || fieldAt(parsedJson, name ?? '') !== null) return record;
   const reason = `The field "${name!}" is null. For long messages, run journalctl with --all.`;
   return { ...record, text: '', damage: { reason, messages: [] } };
 }
@@ -121,7 +126,10 @@ const fieldAt = (value: unknown, path: string): unknown =>
 
 const STRING_FIELD = /"([^"\\]*)"\s*:\s*"((?:[^"\\]|\\.)*)"/g;
 
-/** Describes text that starts like a JSON object and is not one: it is truncated, or two records share a line. */
+/**
+ * Describes a line that starts like a JSON object but is not valid JSON, because it is truncated or
+ * holds two records. Returns undefined for other text.
+ */
 function describeDamage(
   textBeforeJson: string,
   json: string,
@@ -139,8 +147,8 @@ function describeDamage(
 const STRING_OR_NUMBER = /"(?:[^"\\]|\\.)*"|-?[0-9][-+.0-9eE]*/g;
 
 /**
- * Quotes integers of more than 15 digits. JSON.parse would round them, and two nanosecond
- * timestamps could become one ballot.
+ * Quotes integers of more than 15 digits. JSON.parse would round them, so two ballots that are
+ * distinct nanosecond timestamps could become equal.
  */
 const quoteLongIntegers = (json: string): string =>
   /[0-9]{16}/.test(json)
@@ -218,8 +226,10 @@ interface Row {
 /** Parses CSV, choosing the delimiter that occurs most often in the header line. */
 function parseRows(text: string, file: string): readonly Row[] {
   const headerLine = /^[^\r\n]*/.exec(text)![0];
-  const delimiter = [',', ';', '\t', '|'].reduce((best, candidate) =>
-    headerLine.split(candidate).length > headerLine.split(best).length ? candidate : best,
+  const delimiter = [',', ';', '\t', '|'].reduce((bestDelimiter, candidate) =>
+    headerLine.split(candidate).length > headerLine.split(bestDelimiter).length
+      ? candidate
+      : bestDelimiter,
   );
   try {
     return parse(text, {

@@ -15,7 +15,7 @@ import { storeLogs } from './stored-logs.js';
 
 type Logs = Readonly<Record<string, string>>;
 
-async function* inChunks(text: string, chunkSize: number): AsyncGenerator<Uint8Array> {
+async function* splitIntoChunks(text: string, chunkSize: number): AsyncGenerator<Uint8Array> {
   const bytes = Buffer.from(text);
   for (let at = 0; at < bytes.length; at += chunkSize)
     yield await Promise.resolve(bytes.subarray(at, at + chunkSize));
@@ -24,13 +24,17 @@ async function* inChunks(text: string, chunkSize: number): AsyncGenerator<Uint8A
 async function* openLogs(logs: Logs, chunkSize: number): AsyncGenerator<LogFile> {
   const names = distinguishingNames(Object.keys(logs));
   for (const [index, [file, text]] of Object.entries(logs).entries())
-    yield await Promise.resolve({ file, name: names[index]!, input: inChunks(text, chunkSize) });
+    yield await Promise.resolve({
+      file,
+      name: names[index]!,
+      input: splitIntoChunks(text, chunkSize),
+    });
 }
 
 async function collectAll<T>(items: AsyncIterable<T>): Promise<T[]> {
-  const collected: T[] = [];
-  for await (const item of items) collected.push(item);
-  return collected;
+  const collectedItems: T[] = [];
+  for await (const item of items) collectedItems.push(item);
+  return collectedItems;
 }
 
 /**
@@ -41,9 +45,9 @@ function eventsByNode(traces: readonly Trace[]): object {
   const nodes: Record<string, object[]> = {};
   for (const { header, events } of traces) {
     for (const { event } of events) {
-      const { 'x-line': _, ...rest } = event as { 'x-line'?: string } & typeof event;
+      const { 'x-line': _, ...eventWithoutSource } = event as { 'x-line'?: string } & typeof event;
       (nodes[`${header.id} ${header.nodes.map(({ id }) => id).join()}: ${event.at}`] ??= []).push(
-        rest,
+        eventWithoutSource,
       );
     }
   }
@@ -52,12 +56,12 @@ function eventsByNode(traces: readonly Trace[]): object {
 
 /** Maps the logs with both the in-memory and the streaming implementation. */
 async function mapBothWays(map: LogMap, logs: Logs, chunkSize: number): Promise<[object, object]> {
-  const inMemory = await collectAll(
+  const inMemoryEvents = await collectAll(
     readTraces(asTraceFile(await mapLogs(map, openLogs(logs, 2 ** 20)), map), 'log'),
   );
   const { parts } = await storeLogs(map, openLogs(logs, chunkSize));
   return [
-    eventsByNode(inMemory),
+    eventsByNode(inMemoryEvents),
     eventsByNode(
       (await Promise.all(parts.map(({ open }) => collectAll(readTraces(open(), 'log'))))).flat(),
     ),
@@ -88,9 +92,13 @@ const monitorLog = (name: string, ...messages: string[]): string =>
 describe('streaming and in-memory mapping yield the same events', () => {
   test.each(samples)('for the %s sample, run %s', async (system, _, logs) => {
     for (const chunkSize of [13, 1000, 2 ** 20]) {
-      const [inMemory, stored] = await mapBothWays(builtInMap(system)!, logs, chunkSize);
-      expect(stored).toEqual(inMemory);
-      expect(Object.keys(inMemory)).not.toEqual([]);
+      const [inMemoryEvents, streamedEvents] = await mapBothWays(
+        builtInMap(system)!,
+        logs,
+        chunkSize,
+      );
+      expect(streamedEvents).toEqual(inMemoryEvents);
+      expect(Object.keys(inMemoryEvents)).not.toEqual([]);
     }
   });
 
@@ -101,8 +109,12 @@ describe('streaming and in-memory mapping yield the same events', () => {
       'a.2': `${monitorLog('a', 'collect with pn 300', 'begin for 2 30 bytes', 'commit 2')}last, without an end`,
     };
     for (const chunkSize of [1, 50, 2 ** 20]) {
-      const [inMemory, stored] = await mapBothWays(builtInMap('ceph')!, logs, chunkSize);
-      expect(stored).toEqual(inMemory);
+      const [inMemoryEvents, streamedEvents] = await mapBothWays(
+        builtInMap('ceph')!,
+        logs,
+        chunkSize,
+      );
+      expect(streamedEvents).toEqual(inMemoryEvents);
     }
   });
 
@@ -120,9 +132,9 @@ describe('streaming and in-memory mapping yield the same events', () => {
       'a.2': 'a x votes 2 7\na x opens 12345678901\na x votes 2 "\na x votes 3 9',
     };
     for (const chunkSize of [7, 2 ** 20]) {
-      const [inMemory, stored] = await mapBothWays(map, logs, chunkSize);
-      expect(stored).toEqual(inMemory);
-      expect(Object.keys(inMemory)).toHaveLength(3);
+      const [inMemoryEvents, streamedEvents] = await mapBothWays(map, logs, chunkSize);
+      expect(streamedEvents).toEqual(inMemoryEvents);
+      expect(Object.keys(inMemoryEvents)).toHaveLength(3);
     }
   });
 
@@ -138,9 +150,9 @@ describe('streaming and in-memory mapping yield the same events', () => {
       '{"msg":"has promised","at":"a","b":1}\n{"msg":"h\\u0061s voted: ' +
       '\\"","at":"a","b":1,"v":"é"}\nnone\n{"msg":"has decided","at":"a","b":1}\n{"msg":"has ' +
       'promised","at":"a","b":2}\n{"msg":"has voted: \\"","at":"a","b":2,"v":"y"}';
-    const [inMemory, stored] = await mapBothWays(map, { log }, 10);
-    expect(stored).toEqual(inMemory);
-    expect(Object.values(inMemory)[0]).toHaveLength(5);
+    const [inMemoryEvents, streamedEvents] = await mapBothWays(map, { log }, 10);
+    expect(streamedEvents).toEqual(inMemoryEvents);
+    expect(Object.values(inMemoryEvents)[0]).toHaveLength(5);
   });
 });
 

@@ -24,7 +24,7 @@ import {
 } from './trace-lines.js';
 import { traceProfileOf } from '../trace/wire/profiles.js';
 
-/** The events of one trace that come from the log files of a group of nodes. */
+/** A part of one trace: the events that come from the log files of one group of nodes. */
 export interface StoredPart {
   readonly files: readonly string[];
   /** Returns the part as the bytes of a trace file. It can be called repeatedly. */
@@ -36,7 +36,7 @@ export interface StoredLogs {
   /** The number of lines or CSV rows read. */
   readonly records: number;
   readonly events: number;
-  /** By reason, the number of records that may be events and cannot be read. */
+  /** The number of log records that might be events but cannot be read, grouped by the reason. */
   readonly unreadable: ReadonlyMap<string, number>;
 }
 
@@ -54,13 +54,16 @@ interface FileContribution {
 export async function storeLogs(map: LogMap, logs: AsyncIterable<LogFile>): Promise<StoredLogs> {
   const store = new EventStore<MappedEvent>();
   const contributions = new Map<string, FileContribution>();
-  /** If true, final trace lines are stored directly, which saves parsing the events again. */
+  /**
+   * Whether events are stored directly as finished trace lines, which saves parsing them again
+   * later.
+   */
   const storesFinalLines = hasSelfContainedEvents(map.source);
   /** The number of events so far, by trace and node. */
   const eventCounts = new Map<string, Map<string, number>>();
   let records = 0;
   let file = '';
-  /** The contributions of the current file, by trace key. */
+  /** The events that the current log file contributes to each trace, by trace key. */
   const currentContributions = new Map<string, FileContribution & { readonly list: string }>();
   const contributionFor = (key: string): FileContribution & { readonly list: string } => {
     let contribution = currentContributions.get(key);
@@ -123,17 +126,17 @@ function buildParts(
   map: LogMap,
   pass: MappingPass,
 ): StoredPart[] {
-  const byTrace = new Map<string, string[]>();
+  const listsByTrace = new Map<string, string[]>();
   for (const [list, { key }] of contributions) {
-    const lists = byTrace.get(key);
-    if (lists === undefined) byTrace.set(key, [list]);
+    const lists = listsByTrace.get(key);
+    if (lists === undefined) listsByTrace.set(key, [list]);
     else lists.push(list);
   }
   const eventsOfLists = (lists: readonly string[]): Iterable<MappedEvent> => ({
     [Symbol.iterator]: () => concatIterables(lists.map((list) => store.itemsOf(list))),
   });
   const storesFinalLines = hasSelfContainedEvents(map.source);
-  return [...byTrace]
+  return [...listsByTrace]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .flatMap(([key, lists]) => {
       let cachedWriter: MappedTraceWriter | undefined;
@@ -166,14 +169,14 @@ async function* streamStoredLines(
 }
 
 /**
- * Above this many events in a file, the generated trace is cached on disk, because it is read two
- * or three times.
+ * If a log file yields more events than this, the generated trace is cached on disk, because the
+ * checker reads it two or three times.
  */
 const MIN_EVENTS_TO_CACHE = 20_000;
 
 /**
- * If `isLong`, wraps `generate` so that its first complete output is spooled and replayed to later
- * readers.
+ * Wraps `generate` so that its first complete output is saved to a temporary file and replayed to
+ * later readers. Returns `generate` unchanged unless `isLong` is set.
  */
 function cacheOnDisk(
   generate: () => AsyncIterable<Uint8Array>,
@@ -229,8 +232,8 @@ function groupByNodes(
 }
 
 /**
- * Yields batches of the records that may match the map. `countLines` receives the number of all
- * lines read.
+ * Yields batches of the log records that may match the map. `countLines` receives the number of
+ * lines read, including lines that were filtered out.
  */
 async function* readCandidateRecords(
   input: AsyncIterable<Uint8Array>,
@@ -252,8 +255,8 @@ async function* readCandidateRecords(
   );
   const toRecords = (candidates: ReturnType<CandidateLineFilter['end']>): LogRecord[] =>
     candidates.map(({ line, text }) => parseRecord(line, text, map));
-  // Use large batches: starting one timed matching run costs as much as matching a thousand
-  // records.
+  // Use large batches, because starting a regex run under a timeout costs as much as matching a
+  // thousand records.
   let candidates: LogRecord[] = [];
   for await (const chunk of input) {
     for (const record of toRecords(filter.push(chunk))) candidates.push(record);
@@ -276,8 +279,8 @@ const hasPlainLines = ({ source: { input = 'lines' }, begin }: LogMap): boolean 
   input === 'lines' && begin === undefined;
 
 /**
- * Returns strings of which every relevant line contains at least one, or null if lines cannot be
- * filtered that way.
+ * Returns a set of strings such that every log line relevant to the map contains at least one of
+ * them. Returns null if the map's lines cannot be prefiltered by literal strings.
  */
 function filterLiteralsOf({
   source: { input = 'lines', sort },
@@ -289,10 +292,15 @@ function filterLiteralsOf({
   if (literalsByRule.some((literals) => literals === null)) return null;
   const literals = [...new Set(literalsByRule.flatMap((ruleLiterals) => ruleLiterals!))];
   if (input === 'lines') return literals;
-  // JSON can write a string with escapes and a number in several ways, and a message may be null.
+  // A literal may not appear verbatim in a JSON line. So also keep lines with escapes or a null
+  // message, and do not filter at all if a literal could be part of a number, which JSON can write
+  // in several ways.
   return literals.every((text) => /[^-+.0-9a-z]/i.test(text)) ? [...literals, '\\', 'null'] : null;
 }
 
-/** A rule without any effect only hides lines from later rules, so its lines need not be found. */
+/**
+ * Returns whether a map rule produces events or changes any state. A rule without an effect only
+ * hides lines from later rules, so the prefilter need not find its lines.
+ */
 const hasEffect = ({ pattern, events, members, set, forget, refuse }: LineRule): boolean =>
   (events ?? members ?? set ?? forget ?? refuse) !== undefined || /\(\?<[^=!]/.test(pattern.source);

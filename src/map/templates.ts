@@ -6,12 +6,13 @@
 export type Captures = Readonly<Record<string, string | undefined>>;
 
 /**
- * The captures visible in a line, as layers in order of precedence. Merging them for every line
- * would cost more than the pattern matching.
+ * The captured values available to a log line, as a list of dictionaries. A name in an earlier
+ * dictionary hides the same name in a later one. Merging the dictionaries for every line would cost
+ * more than the pattern matching.
  */
 export type CaptureLayers = readonly Captures[];
 
-/** For each list in a line, by name, the captures of its items. */
+/** The values captured from each item of each list in a log line, by list name. */
 export type ListCaptures = Readonly<Record<string, readonly Captures[]>>;
 const NO_LISTS: ListCaptures = {};
 
@@ -91,8 +92,8 @@ function evaluateSum(name: string, addend: string, layers: CaptureLayers): strin
 }
 
 /**
- * Fills in every string within a value. An array item with `each` is repeated once for every item
- * of that list.
+ * Fills in every template string within a nested value. An array element with an `each` field is
+ * repeated once for every item of the list that `each` names.
  */
 export function fillNestedTemplates(
   template: unknown,
@@ -115,8 +116,8 @@ export function fillNestedTemplates(
 }
 
 /**
- * Returns the captures for each instance of a template: one per list item if it has `each`, and
- * otherwise just one.
+ * Returns the captured values for each instance of a template. A template with an `each` field has
+ * one instance per list item; any other template has a single instance.
  */
 export function capturesPerInstance(
   template: unknown,

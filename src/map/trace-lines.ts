@@ -25,16 +25,22 @@ export const mappedTraceLines = (
 ): Generator<string> => new MappedTraceWriter(events, source, facts).linesOf(events);
 
 /**
- * Writes the lines of a trace that may have several parts. One part may hold the values of another
- * part's events.
+ * Writes the lines of a trace that may be split into parts, one per group of nodes. An event in one
+ * part may take its value from an event in another part.
  */
 export class MappedTraceWriter {
   readonly header: string;
   private readonly values: ValueResolver;
-  /** The `configure` events that each node starts with. */
+  /**
+   * The `configure` events (membership changes) that are inserted at the start of each node's
+   * events.
+   */
   private readonly configurations: readonly object[];
 
-  /** `events` are the events of all parts. They are iterated at most once and not retained. */
+  /**
+   * `events` are the events of the whole trace, across all its parts. They are iterated at most
+   * once and are not retained.
+   */
   constructor(
     events: Iterable<MappedEvent>,
     private readonly source: MapFile,
@@ -49,7 +55,7 @@ export class MappedTraceWriter {
       if (needsBallotList) for (const ballot of ballotsOf(event)) ballots.add(ballot);
     }
     this.header = JSON.stringify(headerOf(source, facts, ballots));
-    const isAcceptor = acceptorTest(source);
+    const isAcceptor = createAcceptorPredicate(source);
     this.configurations = (facts.membership?.changes ?? []).map(({ members, ...change }) => ({
       kind: 'configure',
       ...change,
@@ -58,17 +64,22 @@ export class MappedTraceWriter {
     }));
   }
 
-  /** Yields the header and the lines of one part, which must contain all events of its nodes. */
+  /**
+   * Yields the trace header and the event lines of one part of the trace. The part must contain all
+   * events of its nodes.
+   */
   *linesOf(part: Iterable<MappedEvent>): Generator<string> {
     yield this.header;
     const countsByNode = new Map<string, number>();
     const isPerNode = this.source.header.order !== 'total';
     const hasNumericBallots = hasIntegerBallots(this.source);
-    const toLine = ignoresValues(this.source) ? asLogged : withValues;
+    const toLine = ignoresValues(this.source) ? toLineAsLogged : toLineWithValues;
     for (const event of this.sortIfNeeded(part)) {
       const { at, kind, loc } = event;
       let i = countsByNode.get(at) ?? 0;
-      // Only some nodes log a member list, and late. A configuration applies by slot, not by time.
+      // Start each node's events with all membership changes, because only some nodes log them, and
+      // often late. This is sound because a configuration applies from a slot, not from a point in
+      // time.
       for (; i < this.configurations.length; i++)
         yield JSON.stringify({ at, ...this.configurations[i], ...(isPerNode && { i }) });
       countsByNode.set(at, i + 1);
@@ -97,7 +108,10 @@ export class MappedTraceWriter {
   }
 }
 
-/** Returns true if the profile is checked by ballots alone, so that values need not be inferred. */
+/**
+ * Returns true if the trace's profile is checked using ballots alone, so that omitted values need
+ * not be inferred.
+ */
 const ignoresValues = ({ header }: MapFile): boolean => !traceProfileOf(header).comparesValues;
 
 const hasIntegerBallots = ({ ballots = 'integer' }: MapFile): boolean => ballots === 'integer';
@@ -120,7 +134,10 @@ export const hasSelfContainedEvents = (source: MapFile): boolean =>
   !hasSameAs(source) &&
   source.lines.every(({ members }) => members?.epoch === undefined);
 
-/** Serializes an event that needs no other event. `i` is its index within its node. */
+/**
+ * Serializes an event whose trace line does not depend on any other event. `i` is the event's index
+ * among the events of its node.
+ */
 export function serializeSelfContainedEvent(event: MappedEvent, i: number): string {
   const { at, kind, ballot, slot, value, loc } = event;
   if (isPlainSlotEvent(event))
@@ -142,8 +159,8 @@ export function serializeSelfContainedEvent(event: MappedEvent, i: number): stri
 }
 
 /**
- * Returns true for a plain event with a ballot and a slot. Most events are, and they serialize in a
- * third of the time.
+ * Returns true for an event with a ballot, a slot, at most a value, and no other optional field.
+ * Most events are like this, and a fast path serializes them in a third of the time.
  */
 const isPlainSlotEvent = (
   event: MappedEvent,
@@ -156,7 +173,10 @@ const isPlainSlotEvent = (
 /** Returns true if the map sorts its events, which requires holding all of them in memory. */
 export const needsSorting = ({ sort }: MapFile): boolean => sort !== undefined;
 
-/** Sorts events by their sort key. An event without one stays behind its predecessor. */
+/**
+ * Sorts events by their sort key. An event without a sort key stays directly after the event that
+ * preceded it.
+ */
 function sortByOrderKey(events: readonly MappedEvent[]): readonly MappedEvent[] {
   if (!events.some(({ order }) => order !== undefined)) return events;
   const ranks = new Map(
@@ -173,8 +193,11 @@ function sortByOrderKey(events: readonly MappedEvent[]): readonly MappedEvent[] 
   return rankedEvents.sort((a, b) => a.place - b.place).map(({ event }) => event);
 }
 
-/** Returns the event as logged, inferring a value only if it has `sameAs`. */
-const asLogged = (
+/**
+ * Returns the event as it was logged. A value is inferred only if the event has `sameAs`, which
+ * refers to another ballot's value.
+ */
+const toLineAsLogged = (
   { sameAs, order: _, ballot, ...event }: MappedEvent,
   values: ValueResolver,
   hasNumericBallots: boolean,
@@ -195,7 +218,7 @@ const capturesAllValues = ({ lines }: MapFile): boolean =>
   );
 
 /** Returns the event with every value that the logs determine. Unknown values are omitted. */
-function withValues(
+function toLineWithValues(
   { sameAs: _, order: __, ...event }: MappedEvent,
   values: ValueResolver,
   hasNumericBallots: boolean,
@@ -226,7 +249,7 @@ function withValues(
 const toNumberIfShort = (text: string): string | number =>
   /^(?:0|[1-9][0-9]{0,8})$/.test(text) ? Number(text) : text;
 
-function acceptorTest(source: MapFile): (id: string) => boolean {
+function createAcceptorPredicate(source: MapFile): (id: string) => boolean {
   const acceptorPattern = acceptorPatternOf(source);
   const pattern =
     acceptorPattern === undefined ? undefined : compilePattern(acceptorPattern, source.patterns);
@@ -241,7 +264,7 @@ function nodesAndQuorumsOf(
   const { initial = [], changes = [] } = membership ?? {};
   const listedMembers = [...initial, ...changes.flatMap(({ members }) => members)];
   const ids = source.header.nodes ?? [...new Set([...loggingNodes, ...listedMembers])].sort();
-  const isAcceptor = acceptorTest(source);
+  const isAcceptor = createAcceptorPredicate(source);
   const nodes = ids.map((id) => ({ id, roles: isAcceptor(id) ? ALL_ROLES : ALL_ROLES.slice(1) }));
   const isFixed = changes.length === 0 && source.header.nodes !== undefined;
   const acceptors = ids.filter(isAcceptor);
@@ -253,7 +276,8 @@ function nodesAndQuorumsOf(
     quorums.kind !== 'majority'
   )
     return { nodes, quorums };
-  // A header declares the acceptors of all configurations. Those that are not members yet weigh 0.
+  // The trace header lists the acceptors of all configurations. Acceptors that are not initial
+  // members get a voting weight of 0.
   const weights = Object.fromEntries(acceptors.map((id) => [id, Number(initial.includes(id))]));
   const majority = Math.floor(initialAcceptorCount / 2) + 1;
   return { nodes, quorums: { kind: 'weighted', weights, phase1: majority, phase2: majority } };
@@ -296,14 +320,15 @@ function headerOf(source: MapFile, facts: TraceFacts, ballotNames: ReadonlySet<s
     ...(since !== undefined && { since }),
     ...(finishes !== undefined && { finishes }),
     ...(stamp !== undefined && { stamp }),
-    // Makes reports cite the original log line instead of the trace line.
+    // This flag makes reports cite the original log line instead of the generated trace line.
     'x-mapped': true,
     'x-log': provenance,
   };
 }
 
-function* ballotsOf({ ballot, votes = [], ...rest }: MappedEvent): Generator<string> {
+function* ballotsOf({ ballot, votes = [], ...otherFields }: MappedEvent): Generator<string> {
   if (ballot !== undefined) yield ballot;
   for (const vote of votes) yield vote.ballot;
-  if ('promised' in rest && typeof rest.promised === 'string') yield rest.promised;
+  if ('promised' in otherFields && typeof otherFields.promised === 'string')
+    yield otherFields.promised;
 }

@@ -1,6 +1,7 @@
 /**
- * Supplies the values that log lines omit, from what other lines say about the same ballot and from
- * `sameAs`. A value that the logs do not determine stays unknown, and the checker reports that.
+ * Infers the proposal values that log lines omit. It uses other lines about the same ballot, and
+ * `sameAs` references from one ballot to another. A value that the logs do not determine stays
+ * unknown, and the checker reports it as unknown.
  */
 import type { MapFile } from '../trace/wire/wire.js';
 import { sortBallotNames } from './ballots.js';
@@ -13,14 +14,17 @@ type Slot = string | undefined;
 interface Proposal {
   /** The ballot, or `NO_BALLOT` for a line that has a value but no ballot. */
   readonly ballot: string;
-  /** The first value logged. */
+  /** The first value that any log line gave for this ballot and slot. */
   loggedValue: unknown;
-  /** The ballot whose value this one proposes again, or this ballot if the value is new. */
+  /**
+   * The ballot whose value this ballot proposes again. It equals `ballot` if the value is new, and
+   * is undefined if the logs do not say.
+   */
   sameAs: string | undefined;
 }
 
 const NO_BALLOT = '';
-/** The placeholder for a slot's value when an event needs one and no line gives it. */
+/** The placeholder for a slot's value when an event needs a value and no log line gives one. */
 const NOT_LOGGED = 'not logged';
 /**
  * Matches a value that is logged as a size: `412 bytes`, or with a distinguishing label, `412
@@ -88,15 +92,15 @@ export class ValueResolver {
 
   private record(slot: Slot, ballot: string, loggedValue: unknown, sameAs?: string): void {
     const slotProposals = this.slots.get(slot);
-    const existing =
+    const existingProposal =
       slotProposals instanceof Map
         ? slotProposals.get(ballot)
         : slotProposals?.ballot === ballot
           ? slotProposals
           : undefined;
-    if (existing !== undefined) {
-      existing.loggedValue ??= loggedValue;
-      existing.sameAs ??= sameAs;
+    if (existingProposal !== undefined) {
+      existingProposal.loggedValue ??= loggedValue;
+      existingProposal.sameAs ??= sameAs;
       return;
     }
     const proposal = { ballot, loggedValue, sameAs };
@@ -118,7 +122,10 @@ const nameForNewValue = ({ ballot }: Proposal): string => `proposed in ${ballot}
 class SlotValues {
   /** The value of each ballot, lowest ballot first. Ballots whose value is unknown are absent. */
   private readonly names = new Map<string, unknown>();
-  /** By size, the value of the highest ballot so far that has this size. */
+  /**
+   * For values that are logged only as a size, maps each size to the value of the highest ballot so
+   * far that has this size.
+   */
   private readonly bySize = new Map<string, unknown>();
   /**
    * The groups of ballots that share a value according to `sameAs`, keyed by the lowest ballot's
@@ -135,7 +142,8 @@ class SlotValues {
       sortBallotNames(ballotNames, ballots).map((ballot) => proposals.get(ballot)!),
     );
     for (const [origin, group] of this.groups) this.assignName(group, this.nameOf(origin, group));
-    // A register's value may change in any ballot, so other ballots say nothing about this one.
+    // A register's value may change in any ballot, so an unknown value cannot be inferred from
+    // other ballots.
     if (!isRegister(header)) this.nameUnknownValues();
   }
 
@@ -152,9 +160,9 @@ class SlotValues {
     return loggedValue === undefined || sizeOf(name) === loggedValue ? name : loggedValue;
   }
 
-  private groupBySameAs(ascending: readonly Proposal[]): void {
+  private groupBySameAs(proposalsByBallot: readonly Proposal[]): void {
     const groupOf = new Map<string | undefined, Proposal[]>();
-    for (const proposal of ascending) {
+    for (const proposal of proposalsByBallot) {
       let group = groupOf.get(proposal.sameAs);
       if (group === undefined || contradicts(proposal.loggedValue, firstLoggedValue(group)))
         this.groups.set(proposal, (group = []));
@@ -182,9 +190,11 @@ class SlotValues {
   }
 
   /**
-   * A trace can state that two values are equal, or differ, only by naming both. So an unknown value
-   * is named if a later ballot repeats it or declares a new one. It gets the name of the one value
-   * that it may equal, which claims no further difference, and none if there are several.
+   * Assigns names to unknown values where the logs relate them to other values, because a trace can
+   * express that two values are equal or different only by naming both. An unknown value needs a
+   * name if a later ballot repeats it or declares a new value. If exactly one known value could
+   * equal it, it takes that value's name, which avoids claiming a false difference. If several
+   * could, it stays unnamed.
    */
   private nameUnknownValues(): void {
     const origins = [...this.groups.keys()];
@@ -210,7 +220,10 @@ class SlotValues {
 const firstLoggedValue = (group: readonly Proposal[]): unknown =>
   group.find(({ loggedValue }) => loggedValue !== undefined)?.loggedValue;
 
-/** Returns true if two logged values differ. Logged values take precedence over `sameAs`. */
+/**
+ * Returns true if two logged values are known to differ. Such a difference overrides a `sameAs`
+ * claim that the values are equal.
+ */
 function contradicts(a: unknown, b: unknown): boolean {
   if (a === undefined || b === undefined) return false;
   if (isBareSize(a) || isBareSize(b)) return sizeOf(a) !== sizeOf(b);

@@ -216,7 +216,7 @@ describe('the packed search agrees with the reference implementation', () => {
     },
   );
 
-  it('A19 has no acceptor symmetry, because its acceptors run different machines', () => {
+  it('mutant A19 has no acceptor symmetry, because its acceptors run different machines', () => {
     const protocol = synodWith(mutantNamed('A19')!, 2, 2, 2);
     const engineResult = explore(protocol, { symmetry: 'full', exhaust: true });
     expect(engineResult.merged).toEqual({ acceptors: false, values: true });
@@ -357,7 +357,7 @@ describe('mutants violate the properties that the catalogue lists', () => {
     expect(explore(synodWith(mutantNamed(id)!, 3, ballots, 2)).verdict).toBe('conforms');
   });
 
-  it('A25 deviates: one ballot carries two values, agreement holds (A=3 B=3 V=2)', () => {
+  it('mutant A25 deviates: one ballot carries two values, but agreement holds (A=3 B=3 V=2)', () => {
     const { verdict, properties } = explore(synodWith(mutantNamed('A25')!, 3, 3, 2));
     expect(verdict).toBe('deviates');
     expect(properties.find(({ name }) => name === 'Agreement')?.holds).toBe(true);

@@ -36,7 +36,8 @@ const searchUntil = (config: ModelConfig, threads: number, maxStates: number): P
   exploreConfig(config, { ...checkpointOptions(threads), maxStates });
 
 describe('a checkpointed search', () => {
-  // D2 is not graded, so its states are compared with those of all earlier levels.
+  // In mutant D2 a crash changes the state without sending a message, so the search must compare
+  // new states with those of all earlier levels.
   const configs: ModelConfig[] = [
     { acceptors: 3, ballots: 3, values: 2 },
     { mutant: 'D2', acceptors: 3, ballots: 2, values: 2, exhaust: true },
@@ -104,9 +105,9 @@ describe('a checkpointed search', () => {
     ['the states gone', () => rmSync(stateFile())],
     ['the manifest empty', () => writeFileSync(join(dir, 'checkpoint.json'), '')],
     ['the manifest of something else', () => writeFileSync(join(dir, 'checkpoint.json'), '[1]')],
-  ])('is rejected if it is damaged: %s', async (_, damage) => {
+  ])('is rejected if it is damaged: %s', async (_, damageCheckpoint) => {
     await searchUntil({ acceptors: 3, ballots: 3, values: 2 }, 1, 5000);
-    damage();
+    damageCheckpoint();
     await expect(
       exploreConfig({ acceptors: 3, ballots: 3, values: 2 }, checkpointOptions(1)),
     ).rejects.toMatchObject({ name: 'CheckpointError', code: 'DAMAGED' });
@@ -137,20 +138,20 @@ async function runCli(threads: number, killAfterMs?: number): Promise<string> {
   );
   let output = '';
   child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
-  const closed = new Promise<void>((resolve) => child.on('close', () => resolve()));
+  const processClosed = new Promise<void>((resolve) => child.on('close', () => resolve()));
   if (killAfterMs !== undefined)
-    await Promise.race([closed, setTimeout(killAfterMs).then(() => child.kill('SIGKILL'))]);
-  await closed;
+    await Promise.race([processClosed, setTimeout(killAfterMs).then(() => child.kill('SIGKILL'))]);
+  await processClosed;
   return output;
 }
 
 describe('a search that is killed at a random moment', () => {
-  const times = process.env.PAXCHECK_SLOW ? 20 : 1;
+  const attemptCount = process.env.PAXCHECK_SLOW ? 20 : 1;
   it(
-    `resumes and ends with the same counts (A=3 B=3 V=2, ${times} times, 1 and 2 threads)`,
+    `resumes and ends with the same counts (A=3 B=3 V=2, ${attemptCount} times, 1 and 2 threads)`,
     { timeout: 600_000 },
     async () => {
-      for (let attempt = 0; attempt < times; attempt++) {
+      for (let attempt = 0; attempt < attemptCount; attempt++) {
         rmSync(dir, { recursive: true, force: true });
         await runCli(1 + (attempt % 2), 400 + Math.random() * 1000);
         await runCli(2 - (attempt % 2), 400 + Math.random() * 1000);

@@ -1,6 +1,6 @@
 /**
- * Counts states on several threads. Every thread repeats the first ballots, and the first to reach
- * a work item for the remaining ballots claims it.
+ * Counts states on several threads. Every thread computes the lowest ballots itself. The remaining
+ * ballots are divided into work items, and the first thread to reach an item claims it.
  */
 import type { PartialCount } from '../count/count.js';
 import { combinePartialCounts, countStates, countShare } from '../count/count.js';
@@ -11,7 +11,10 @@ import type { Progress } from '../bfs/search.js';
 import type { CountTask } from './tasks-node.js';
 import type { WorkerPool } from './workers-node.js';
 
-/** The shared counter holds the index of the next unclaimed work item, or this value to cancel. */
+/**
+ * The value that cancels counting when stored in the shared work counter. The counter normally
+ * holds the index of the next unclaimed work item.
+ */
 const CANCELLED = -1;
 
 function createWorkClaimer(workCounter: Int32Array): ClaimWork {
@@ -20,8 +23,8 @@ function createWorkClaimer(workCounter: Int32Array): ClaimWork {
 }
 
 /**
- * Counts a worker thread's share. Returns null if the space cannot be counted or the count was
- * cancelled.
+ * Counts a worker thread's share of the states. Returns null if the states cannot be counted or
+ * counting was cancelled.
  */
 export function countOnWorker(
   { space, goal }: ExplorationPlan,
@@ -38,7 +41,8 @@ export function countOnWorker(
 }
 
 /**
- * Returns a strategy that counts with worker threads. With `isEager`, they get their tasks at once.
+ * Returns a strategy that counts states with worker threads. If `isEager` is set, the workers get
+ * their tasks immediately, without waiting until they pay off.
  */
 export const createThreadedCount = (
   workers: WorkerPool,
@@ -55,9 +59,9 @@ export const createThreadedCount = (
     const partialCounts: (PartialCount | null)[] = [];
     const areWorkersAvailable = workers.createStartTrigger(threads - 1, isEager);
     let [activeThreads, lastProgress]: [number, Progress] = [1, { states: 0, bytes: 0, done: 0 }];
-    let next = countSteps.next();
-    for (; !next.done; next = countSteps.next()) {
-      lastProgress = next.value;
+    let iteration = countSteps.next();
+    for (; !iteration.done; iteration = countSteps.next()) {
+      lastProgress = iteration.value;
       while (activeThreads < threads && areWorkersAvailable(lastProgress.done!))
         workers.assign(
           activeThreads++,
@@ -66,10 +70,11 @@ export const createThreadedCount = (
         );
       yield lastProgress;
     }
-    if (next.value === null) Atomics.store(task.workCounter, 0, CANCELLED);
-    partialCounts.push(next.value);
+    if (iteration.value === null) Atomics.store(task.workCounter, 0, CANCELLED);
+    partialCounts.push(iteration.value);
     while (partialCounts.length < activeThreads) yield lastProgress;
-    // A count that exceeded one thread's share of the memory may fit into all of it.
+    // If a thread failed, retry on one thread: a count that exceeded one thread's share of the
+    // memory limit may fit within the whole limit.
     return partialCounts.every((partialCount) => partialCount !== null)
       ? combinePartialCounts(space, partialCounts)
       : yield* countStates(space, goal, maxBytes);

@@ -189,14 +189,17 @@ export class SearchCoordinator {
     this.onSaved(saveResult);
   }
 
-  /** Collects the partitions' save results, and writes the manifest once all have arrived. */
+  /**
+   * Collects the result of saving each search partition, and writes the checkpoint's manifest once
+   * all results have arrived.
+   */
   private onSaved(saveResult: SaveResult): void {
     this.saveResults.push(saveResult);
     if (this.saveResults.length < this.options.threads) return;
-    const savedPartitions = this.saveResults.flatMap((part) =>
-      part.kind === 'saved' ? [part] : [],
+    const savedPartitions = this.saveResults.flatMap((partitionResult) =>
+      partitionResult.kind === 'saved' ? [partitionResult] : [],
     );
-    const failure = this.saveResults.find((part) => part.kind === 'unsaved');
+    const failure = this.saveResults.find((partitionResult) => partitionResult.kind === 'unsaved');
     this.saveResults = [];
     try {
       if (failure !== undefined) throw new Error(failure.reason);

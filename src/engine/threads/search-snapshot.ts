@@ -4,11 +4,17 @@ import type { ResumePoint, Search, StepTally } from '../bfs/search.js';
 import { copyWithTag } from '../space/layout.js';
 
 export interface SearchSnapshot extends ResumePoint, StepTally {
-  /** The packed states with their level tags, in level order if the search retains levels. */
+  /**
+   * The packed states, each tagged with its breadth-first level. They are in level order if the
+   * search stores its states level by level.
+   */
   readonly states: Uint32Array;
 }
 
-/** Copies the search's states into shared memory. Call it at the end of a level. */
+/**
+ * Copies the search's states into shared memory. Must be called at the end of a breadth-first
+ * level.
+ */
 export function snapshotSearch({ partition, levels, findings }: Search): SearchSnapshot {
   const { words } = partition;
   const states = new Uint32Array(new SharedArrayBuffer(partition.storedCount * words * 4));

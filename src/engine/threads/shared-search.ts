@@ -12,7 +12,10 @@
 import type { PartitionGroup, PartitionStatus } from '../bfs/rounds.js';
 import { PeerThreadError } from './errors.js';
 
-/** The capacity of a mailbox. Further states wait for the next round. */
+/**
+ * The number of states that one thread can send to another in one round. Further states wait for
+ * the next round.
+ */
 const MAILBOX_STATES = 1 << 14;
 /**
  * The distance between mailbox counters, which keeps them on separate cache lines to avoid false
@@ -20,7 +23,7 @@ const MAILBOX_STATES = 1 << 14;
  */
 const COUNTER_STRIDE_WORDS = 32;
 const STATUS_FIELDS = 6;
-/** How often a thread polls the barrier before it sleeps. */
+/** The number of times that a thread polls the barrier before it sleeps. */
 const SPIN_COUNT = 4000;
 
 /** The memory that all threads of a search share. */
@@ -28,7 +31,10 @@ export interface SharedSearchMemory {
   readonly partitionCount: number;
   readonly words: number;
   readonly propertyCount: number;
-  /** Three counters: the threads that have arrived, the completed rounds, and a failure flag. */
+  /**
+   * The barrier's three counters: the number of threads that have arrived, the number of completed
+   * rounds, and a failure flag.
+   */
   readonly barrier: SharedArrayBuffer;
   readonly statusFields: SharedArrayBuffer;
   readonly findingKeys: SharedArrayBuffer;
@@ -76,10 +82,14 @@ export class SharedPartitionGroup implements PartitionGroup {
   private readonly mailboxCounts: Int32Array;
   private round = 0;
   /**
-   * The number of completed rounds when this thread arrived at the barrier, or -1 while it works.
+   * The number of rounds that were complete when this thread arrived at the barrier, or -1 if the
+   * thread is not waiting at the barrier.
    */
   private arrivedAt = -1;
-  /** For each partition, the words of the states that did not fit into its mailbox. */
+  /**
+   * For each destination partition, the packed states that did not fit into that partition's
+   * mailbox.
+   */
   private readonly overflow: number[][];
   private resentCount = 0;
 
@@ -99,8 +109,8 @@ export class SharedPartitionGroup implements PartitionGroup {
   }
 
   /**
-   * The number of overflow states that were sent in this round or still wait. No other count
-   * includes them.
+   * The number of states that overflowed a mailbox and were either resent in this round or are
+   * still waiting. No other counter includes these states.
    */
   private get backlog(): number {
     return (
@@ -113,8 +123,8 @@ export class SharedPartitionGroup implements PartitionGroup {
     return this.overflow.some((words) => words.length > 0);
   }
 
-  private mailboxIndex(round: number, from: number, target: number): number {
-    return ((round & 1) * this.partitionCount + from) * this.partitionCount + target;
+  private mailboxIndex(round: number, sourcePartition: number, target: number): number {
+    return ((round & 1) * this.partitionCount + sourcePartition) * this.partitionCount + target;
   }
 
   readonly post = (owner: number, keys: Uint32Array, offset: number): void => {
@@ -174,8 +184,8 @@ export class SharedPartitionGroup implements PartitionGroup {
     for (let spin = 0; spin < SPIN_COUNT; spin++)
       if (Atomics.load(this.barrier, ROUNDS) !== this.arrivedAt) return true;
     Atomics.wait(this.barrier, ROUNDS, this.arrivedAt, this.maxWaitMs);
-    // Check again after waking: a delayed thread's notification may be meant for the previous
-    // round.
+    // Check the round counter again after waking, because a delayed thread's notification may be
+    // meant for the previous round.
     return Atomics.load(this.barrier, ROUNDS) !== this.arrivedAt;
   }
 
@@ -217,7 +227,7 @@ export class SharedPartitionGroup implements PartitionGroup {
   }
 
   private readStatus(statusIndex: number): PartitionStatus {
-    const [unexpandedCount, nextLevelCount, storedCount, bytes, stopCode, save] =
+    const [unexpandedCount, nextLevelCount, storedCount, bytes, stopCode, checkpointFlag] =
       this.statusFields.subarray(
         statusIndex * STATUS_FIELDS,
         (statusIndex + 1) * STATUS_FIELDS,
@@ -235,7 +245,7 @@ export class SharedPartitionGroup implements PartitionGroup {
       storedCount,
       bytes,
       stopCode,
-      wantsCheckpoint: save === 1,
+      wantsCheckpoint: checkpointFlag === 1,
       findingKeys,
     };
   }

@@ -1,8 +1,8 @@
 /**
  * The multi-threaded sweep, over shared memory. Within a layer, each bitset is processed by one
- * thread, except that idle threads help with large ones (see stripes.ts). All threads write to the
- * bitsets of later layers, with atomic ORs. Nobody waits for a thread that is still starting; it
- * joins at the current layer.
+ * thread, except that idle threads help with large bitsets (see stripes.ts). All threads write to
+ * the bitsets of later layers with atomic ORs. No thread waits for a thread that is still starting;
+ * a late thread joins at the current layer.
  */
 import { memoizeByKey } from '../../base/memoize.js';
 import { setBits, setBitsAtomically } from '../sweep/bits.js';
@@ -24,26 +24,29 @@ import { PeerThreadError } from './errors.js';
 export interface SharedSweepMemory {
   readonly threadCount: number;
   /**
-   * A failure flag, the length of the shortest stopping finding, and two counters per layer: the
-   * bitsets claimed, and the bitsets and stripes finished.
+   * Shared control words: a failure flag, the length of the shortest counterexample that ends the
+   * exploration, and two counters per layer (bitsets claimed, and work items finished).
    */
   readonly control: SharedArrayBuffer;
-  /** For each thread, 1 once it has claimed a bitset. */
+  /** One flag per thread, set to 1 once the thread has claimed a bitset. */
   readonly hasWorked: SharedArrayBuffer;
   /** Each thread's number of visited states and their memory use. */
   readonly progress: SharedArrayBuffer;
   /**
-   * The words of every bitset in layer order, each followed by a flag that is set once it has a
-   * reached state.
+   * The shared memory of every bitset, in layer order. The last word of each is a flag that is set
+   * once the bitset has a reached state.
    */
   readonly bits: readonly SharedArrayBuffer[];
-  /** Each bitset's stripe scheduler memory, or null if it cannot be striped. */
+  /**
+   * For each bitset, the shared memory for splitting it among threads, or null if the bitset cannot
+   * be split.
+   */
   readonly stripeMemory: readonly (SharedArrayBuffer | null)[];
 }
 
 /**
- * Allocates the shared memory. `minStripedStates` is the size of the smallest bitset that can be
- * striped.
+ * Allocates the memory that the threads of a sweep share. `minStripedStates` is the size of the
+ * smallest bitset that may be split among threads.
  */
 export const allocateSweepMemory = (
   threadCount: number,
@@ -91,8 +94,8 @@ export const hasThreadWorked = ({ hasWorked }: SharedSweepMemory, id: number): b
 const isReached = ({ bits }: StateBitset): boolean => bits!.at(-1) === 1;
 
 /**
- * Selects the bitsets to stripe, and counts the layer's work items. All threads get the same result
- * once the previous layer is finished.
+ * Selects the layer's bitsets to split among threads, and counts the layer's work items. All
+ * threads get the same result once the previous layer is finished.
  */
 function planLayer(
   layer: readonly StateBitset[],
@@ -117,9 +120,9 @@ function planLayer(
 }
 
 /**
- * Backs this thread's bitsets with the shared memory and returns its scheduler. `maxWaitMs` limits
- * each wait for other threads. `isAlone` returns true while no other thread has the memory, which
- * avoids atomics.
+ * Backs this thread's bitsets with the shared memory and returns the thread's scheduler.
+ * `maxWaitMs` limits each wait for other threads. `isAlone` returns true while no other thread has
+ * access to the memory, so that atomic operations can be skipped.
  */
 export function joinSweep(
   { threadCount, control, hasWorked, progress, bits, stripeMemory }: SharedSweepMemory,
@@ -145,8 +148,8 @@ export function joinSweep(
     claim: (layer) => {
       throwIfFailed();
       const { stripedBitsets } = layerPlan(layer);
-      // Prefer an unclaimed bitset to a stripe, so that threads write to the same places less
-      // often.
+      // Prefer an unclaimed bitset to a part of a shared bitset, so that threads write to the same
+      // memory less often.
       const unclaimedBitset = layers[layer]![Atomics.add(view, claimedIndex(layer), 1)];
       const bitset =
         unclaimedBitset ??
@@ -173,9 +176,9 @@ export function joinSweep(
     },
     isDone: (layer) => {
       throwIfFailed();
-      const done = Atomics.load(view, finishedIndex(layer));
-      if (done < layerPlan(layer).workItems)
-        Atomics.wait(view, finishedIndex(layer), done, maxWaitMs);
+      const finishedCount = Atomics.load(view, finishedIndex(layer));
+      if (finishedCount < layerPlan(layer).workItems)
+        Atomics.wait(view, finishedIndex(layer), finishedCount, maxWaitMs);
       return Atomics.load(view, finishedIndex(layer)) === layerPlan(layer).workItems;
     },
     shareProgress: (states, bytes) => {

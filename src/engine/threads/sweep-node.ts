@@ -1,4 +1,7 @@
-/** Runs a sweep across threads. Workers join only if the space is large enough to pay for them. */
+/**
+ * Runs a bitset sweep across threads. Workers join only if the state space is large enough to
+ * justify their start-up cost.
+ */
 import { PeerThreadError } from './errors.js';
 import type { ExplorationPlan, SweepStrategy } from '../engine.js';
 import { nullIfOutOfMemory, planSweep, sweepOnOneThread, runUntilInterrupted } from '../engine.js';
@@ -14,7 +17,10 @@ import { WorkerPool } from './workers-node.js';
 import type { ThreadOptions } from './thread-options.js';
 import { DEFAULT_SOLO_STATES, MAIN_WAIT_MS, WORKER_WAIT_MS } from './thread-options.js';
 
-/** How many possible states a thread sweeps in the time that it takes to search one state. */
+/**
+ * The number of bitset positions that a sweep covers in the time that breadth-first search needs
+ * for one state.
+ */
 const SWEEP_SPEEDUP = 1 << 6;
 
 /** Runs a worker's share of a sweep. If the sweep is aborted, returns the results so far. */
@@ -52,8 +58,8 @@ export function* sweepWithWorkers(
     options.soloStates !== undefined,
   );
   let isShared = false;
-  const assignWorkersIfDue = (done: number): void => {
-    if (isShared || !areWorkersAvailable(done)) return;
+  const assignWorkersIfDue = (doneFraction: number): void => {
+    if (isShared || !areWorkersAvailable(doneFraction)) return;
     isShared = true;
     for (let id = 1; id < threads; id++)
       workers.assign(
@@ -65,9 +71,9 @@ export function* sweepWithWorkers(
   assignWorkersIfDue(0);
   return yield* runSharedSweep(plan, sweepLayout, sharedMemory, workerResults, () => !isShared, {
     ...options,
-    progress: (current) => {
-      assignWorkersIfDue(current.done!);
-      options.progress?.(current);
+    progress: (currentProgress) => {
+      assignWorkersIfDue(currentProgress.done!);
+      options.progress?.(currentProgress);
     },
   });
 }

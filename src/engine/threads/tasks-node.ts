@@ -27,7 +27,7 @@ export interface SweepTask {
 
 export interface SearchTask {
   readonly kind: 'search';
-  /** Null if the search has only one thread. */
+  /** The memory that the search's threads share, or null if the search has only one thread. */
   readonly sharedMemory: SharedSearchMemory | null;
   readonly id: number;
   readonly limits: Pick<SearchLimits, 'maxStates' | 'maxBytes'>;

@@ -1,18 +1,19 @@
 /**
- * Decides when worker threads pay off. Each must first build the same tables and compile the same
- * code, on a core that the main thread's JIT compiler would otherwise use.
+ * Decides when starting worker threads pays off. Each worker must first build the same tables and
+ * compile the same code as the main thread, on a core that the main thread's JIT compiler would
+ * otherwise use.
  */
 import type { ModelConfig } from '../model-config.js';
 
 /**
- * The size from which a protocol takes seconds, measured as (acceptors - 1) * (ballots - 1) *
- * slots.
+ * For each protocol family, the model size at which exploration starts to take seconds. Size is
+ * measured as (acceptors - 1) * (ballots - 1) * slots.
  */
 const MIN_SLOW_SIZE: Readonly<Record<string, number>> = { synod: 16, register: 9, multi: 9 };
 
 /**
- * Returns whether the bounds alone predict a run of seconds. Mutants are excluded because they may
- * fail at once.
+ * Returns whether the model's bounds alone predict an exploration that takes seconds. Mutants are
+ * excluded, because a violation may end their exploration immediately.
  */
 export const isExpectedToBeSlow = ({
   protocol,
@@ -30,12 +31,16 @@ export const isExpectedToBeSlow = ({
 
 /** The time that the JIT compiler takes to warm up. */
 const WARM_UP_MS = 400;
-/** Discounts the estimate of the remaining time, because the last work items are often empty. */
+/**
+ * The factor by which the estimated remaining time must exceed the workers' start-up time. The
+ * estimate tends to be too high, because the last work items are often empty.
+ */
 const SAFETY_FACTOR = 4;
 
 /**
- * Returns a function that tells, from the fraction done of work that starts now, whether to start
- * workers. `setupMs` is the time that building the tables took.
+ * Returns a predicate that decides whether to start worker threads, given the completed fraction of
+ * the work. The predicate measures time from this call. `setupMs` is the time that building the
+ * transition tables took.
  */
 export function createPayoffEstimator(setupMs: number): (doneFraction: number) => boolean {
   const startTime = performance.now();

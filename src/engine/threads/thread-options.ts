@@ -5,20 +5,21 @@ import type { SearchLimits } from '../bfs/search.js';
 export interface ThreadOptions extends SearchLimits, Pick<ExploreOptions, 'sweep'> {
   readonly threads: number;
   /**
-   * The number of states that one thread searches before the others join, whether or not they are
-   * ready. Setting it also starts the other threads at once for counting. By default they join when
-   * that pays off.
+   * The number of states that the main thread searches alone before worker threads join, whether or
+   * not the workers are ready. If this option is set, the counting strategy also starts the workers
+   * immediately. By default, workers join when that is expected to save time.
    */
   readonly soloStates?: number;
   readonly checkpoint?: CheckpointOptions;
-  /** Called with problems that do not end the search. */
+  /** A callback for warnings about problems that do not end the search. */
   readonly warn?: (message: string) => void;
 }
 
 export interface CheckpointOptions {
   readonly dir: string;
   /**
-   * The minimum time between checkpoints, in milliseconds. They are written at the end of a level.
+   * The minimum time between checkpoints, in milliseconds. A checkpoint is written only at the end
+   * of a breadth-first level.
    */
   readonly intervalMs: number;
   readonly resume: boolean;
@@ -28,5 +29,8 @@ export interface CheckpointOptions {
 export const MAIN_WAIT_MS = 20;
 /** How long a worker waits for other threads before it checks again. */
 export const WORKER_WAIT_MS = 1000;
-/** One thread searches this many states in the time that workers take to start. */
+/**
+ * The default number of states to search on one thread before workers join. Searching this many
+ * takes about as long as starting the workers.
+ */
 export const DEFAULT_SOLO_STATES = 1 << 20;

@@ -1,7 +1,7 @@
 /**
- * Runs an exploration on one or more threads without blocking the event loop. The search is divided
- * by state hash and can write checkpoints; the sweep is divided by bitset, and counting by work
- * item.
+ * Runs an exploration on one or more threads without blocking the event loop. Breadth-first search
+ * is divided among threads by state hash, and can write checkpoints. The sweep strategy is divided
+ * by bitset, and the counting strategy by work item.
  */
 import { countStates } from '../count/count.js';
 import { createThreadedCount } from './count-node.js';
@@ -63,10 +63,10 @@ async function exploreWithWorkers(
   const soloOptions: ThreadOptions = {
     ...options,
     interrupted: () => interrupted?.() ?? (snapshot === undefined ? null : 'states'),
-    progress: (current) => {
-      if (!isSwept && current.states > soloStates / 2) workers.start(threads - 1);
-      isLarge = !isSwept && current.states > soloStates;
-      progress?.(current);
+    progress: (currentProgress) => {
+      if (!isSwept && currentProgress.states > soloStates / 2) workers.start(threads - 1);
+      isLarge = !isSwept && currentProgress.states > soloStates;
+      progress?.(currentProgress);
     },
   };
   function* trySweep(): ReturnType<SweepStrategy> {
@@ -93,5 +93,8 @@ async function exploreWithWorkers(
   }
 }
 
-/** Once levels shrink, finishing alone is faster than copying all states to the other threads. */
+/**
+ * Returns whether the breadth-first levels are still growing. Once they shrink, finishing on one
+ * thread is faster than copying all states to other threads.
+ */
 const isGrowing = (levels: readonly number[]): boolean => levels.at(-1)! > (levels.at(-2) ?? 0);

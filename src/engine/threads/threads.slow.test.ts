@@ -11,7 +11,8 @@ import { SharedPartitionGroup, allocateSearchMemory } from './shared-search.js';
 import { exploreConfig } from './threads-node.js';
 
 /**
- * Drops the memory use and thread count. All other fields must not depend on the number of threads.
+ * Removes the memory use and thread count from an exploration result. No other field may depend on
+ * the number of threads.
  */
 const comparableFields = ({
   bytes: _,
@@ -25,7 +26,8 @@ describe('a multi-threaded search has the same counts, findings and runs as one 
     { acceptors: 3, ballots: 3, values: 2, symmetry: 'none', exhaust: true },
     { acceptors: 3, ballots: 3, values: 2 },
     { acceptors: 4, ballots: 2, values: 2, symmetry: 'acceptors' },
-    // These include spaces that are not graded, because a crash adds no message.
+    // In some of these mutants a crash changes the state without sending a message, so a state can
+    // recur in a later search level.
     ...(process.env.PAXCHECK_SLOW ? ['A1', 'A7', 'P9', 'L6', 'D2', 'Q1'] : ['A7', 'D2']).map(
       (mutant) => ({
         mutant,
@@ -159,25 +161,26 @@ describe('the shared partition group', () => {
       wantsCheckpoint: false,
       findingKeys: new Map(),
     };
-    const received: number[] = [];
+    const receivedStates: number[] = [];
     let rounds = 0;
-    for (let open = 1; open > 0; rounds++) {
+    for (let pendingCount = 1; pendingCount > 0; rounds++) {
       first.collect(() => expect.unreachable());
-      second.collect((keys, index) => received.push(keys[index]!));
-      let posted = 0;
+      second.collect((keys, index) => receivedStates.push(keys[index]!));
+      let postedCount = 0;
       if (rounds === 0)
-        for (; posted < 60_000; posted++) first.post(1, Uint32Array.of(posted + 1, 7), 0);
+        for (; postedCount < 60_000; postedCount++)
+          first.post(1, Uint32Array.of(postedCount + 1, 7), 0);
       expect(first.hasBacklog).toBe(rounds < 3);
-      expect(first.arriveAtBarrier({ ...status, unexpandedCount: posted })).toBe(false);
+      expect(first.arriveAtBarrier({ ...status, unexpandedCount: postedCount })).toBe(false);
       expect(second.arriveAtBarrier(status)).toBe(true);
       expect(first.arriveAtBarrier(status)).toBe(true);
-      open = first
+      pendingCount = first
         .statuses()
         .reduce((sum, partitionStatus) => sum + partitionStatus.unexpandedCount, 0);
       expect(second.statuses()).toEqual(first.statuses());
     }
     expect(rounds).toBeGreaterThan(3);
-    expect(received).toEqual(Array.from({ length: 60_000 }, (_, index) => index + 1));
+    expect(receivedStates).toEqual(Array.from({ length: 60_000 }, (_, index) => index + 1));
   });
 
   it('does not pass the barrier on a late notification from an earlier round', async () => {

@@ -38,8 +38,8 @@ export class WorkerPool {
   constructor(private readonly config: ModelConfig) {}
 
   /**
-   * Starts workers until there are `count`. Each builds its state space, which takes time, and then
-   * waits for a task.
+   * Starts worker threads until there are `count` of them. Each worker first builds its state
+   * space, which takes time, and then waits for a task.
    */
   start(count: number): void {
     while (this.workers.length < count) {
@@ -53,8 +53,9 @@ export class WorkerPool {
   }
 
   /**
-   * Returns a function to call with the fraction done of work that starts now. It starts `count`
-   * workers once that pays off, and returns whether they can be given tasks.
+   * Returns a function that the caller invokes periodically with the completed fraction of its
+   * work. The function starts `count` workers once that is expected to save time, and returns
+   * whether the workers can be given tasks.
    */
   createStartTrigger(count: number, isEager: boolean): (doneFraction: number) => boolean {
     const isWorthStarting = createPayoffEstimator(performance.now() - this.createdAt);
@@ -64,7 +65,7 @@ export class WorkerPool {
     };
   }
 
-  /** Whether there are workers and all have built their state space. */
+  /** Whether at least one worker exists and every worker has built its state space. */
   get areReady(): boolean {
     return this.readyCount > 0 && this.readyCount === this.workers.length;
   }

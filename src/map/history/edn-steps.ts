@@ -10,7 +10,7 @@ import type { HistoryStep } from './step.js';
 
 const STEP_TYPES: ReadonlySet<unknown> = new Set([':invoke', ':ok', ':fail', ':info']);
 const CLOSING_BRACKETS: Readonly<Record<string, string>> = { '[': ']', '(': ')' };
-/** A step longer than this is rejected. */
+/** The maximum length of one Jepsen history entry, in characters. A longer entry is rejected. */
 const MAX_STEP_LENGTH = 2 ** 20;
 
 type EdnMap = Readonly<Record<string, unknown>>;
@@ -22,12 +22,15 @@ export class EdnStepReader {
   /** The text that has not been parsed yet. `line` is the line on which it starts. */
   private unparsedText = '';
   private line = 1;
-  /** The bracket that closes the collection of steps, or `''` outside of one. */
+  /**
+   * The bracket that will close the enclosing vector or list of history entries, or `''` if the
+   * reader is not inside such a collection.
+   */
   private closingBracket = '';
 
   constructor(private readonly file: string) {}
 
-  /** Adds text and returns the steps that it completes. */
+  /** Appends text to the input and returns the history entries that are now complete. */
   push(text: string): readonly HistoryStep[] {
     const bufferedText = this.unparsedText + text;
     const reader = new EdnReader(bufferedText);
@@ -85,8 +88,8 @@ export class EdnStepReader {
   }
 
   /**
-   * Converts an EDN map to a step. A process without a number, such as `:nemesis`, injects faults
-   * and is ignored.
+   * Converts an EDN map to a history step. Returns no step for a process that has a name instead of
+   * a number, such as the fault injector `:nemesis`.
    */
   private toSteps(value: unknown): readonly HistoryStep[] {
     if (!isStep(value)) throw this.invalidStepError(showJson(value));
@@ -106,13 +109,13 @@ export class EdnStepReader {
       : [];
   }
 
-  private invalidStepError(got: string): TraceError {
+  private invalidStepError(actual: string): TraceError {
     return traceError(
       'BAD_VALUE',
       { file: this.file, line: this.line },
       {
         expected: 'a step of a history, such as {:process 0, :type :invoke, :f :read, :value nil}',
-        got,
+        got: actual,
         hint: 'a history is a map for each step, or a vector of them: history.edn, as Jepsen writes it',
       },
     );

@@ -87,16 +87,16 @@ export class EdnReader {
   }
 
   private readString(): string {
-    const raw = this.readMatch(STRING_LITERAL).slice(1, -1);
-    return raw.includes('\\')
-      ? raw.replace(
+    const escapedText = this.readMatch(STRING_LITERAL).slice(1, -1);
+    return escapedText.includes('\\')
+      ? escapedText.replace(
           /\\(?:u([0-9a-fA-F]{4})|([^]))/g,
           (_, code: string | undefined, escapedCharacter: string) =>
             code === undefined
               ? (ESCAPES[escapedCharacter] ?? escapedCharacter)
               : String.fromCharCode(parseInt(code, 16)),
         )
-      : raw;
+      : escapedText;
   }
 
   /**

@@ -8,15 +8,18 @@ import { EdnReader } from './edn.js';
 import { readJepsenHistory } from './history.js';
 import { isJepsenHistory, readSteps } from './steps.js';
 
-async function* inChunks(text: string, ...ends: readonly number[]): AsyncGenerator<Uint8Array> {
+async function* splitIntoChunks(
+  text: string,
+  ...chunkEnds: readonly number[]
+): AsyncGenerator<Uint8Array> {
   const bytes = Buffer.from(text);
-  const cuts = [0, ...[...ends].sort((a, b) => a - b), bytes.length];
-  for (let index = 1; index < cuts.length; index++)
-    yield await Promise.resolve(bytes.subarray(cuts[index - 1], cuts[index]));
+  const chunkBoundaries = [0, ...[...chunkEnds].sort((a, b) => a - b), bytes.length];
+  for (let index = 1; index < chunkBoundaries.length; index++)
+    yield await Promise.resolve(bytes.subarray(chunkBoundaries[index - 1], chunkBoundaries[index]));
 }
 
 const readRegisters = (text: string): Promise<readonly Trace[]> =>
-  readJepsenHistory('history.edn', inChunks(text));
+  readJepsenHistory('history.edn', splitIntoChunks(text));
 
 /** Returns, for each register, its key, its verdict and the location of its first violation. */
 const checkHistory = async (text: string): Promise<string[]> =>
@@ -171,7 +174,7 @@ describe('invalid histories', () => {
   ])('reports %s at line %s for %j', async (code, line, text) => {
     const error = await readRegisters(text).then(
       () => null,
-      (thrown: unknown) => thrown as { code: string; location: { line?: number } },
+      (thrownError: unknown) => thrownError as { code: string; location: { line?: number } },
     );
     expect(error?.code).toBe(code);
     if (line !== undefined) expect(error!.location.line).toBe(line);
@@ -213,7 +216,7 @@ it('reads a long history identically for any chunk boundaries (60 splits)', asyn
     return steps;
   };
   for (const text of [`; é\n[${STALE_READ_EDN.repeat(250)}]`, STALE_READ_TEXT.repeat(400)]) {
-    const unsplitSteps = await stepsOf(inChunks(text));
+    const unsplitSteps = await stepsOf(splitIntoChunks(text));
     expect(unsplitSteps.length % 6).toBe(0);
     expect(unsplitSteps.at(-1)).toMatchObject({
       line: text.trimEnd().split('\n').length - (text.endsWith(']') ? 1 : 0),
@@ -223,8 +226,8 @@ it('reads a long history identically for any chunk boundaries (60 splits)', asyn
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.nat(Buffer.byteLength(text)), { maxLength: 4 }),
-        async (ends) => {
-          expect(await stepsOf(inChunks(text, ...ends))).toEqual(unsplitSteps);
+        async (chunkEnds) => {
+          expect(await stepsOf(splitIntoChunks(text, ...chunkEnds))).toEqual(unsplitSteps);
         },
       ),
       { numRuns: 30 },

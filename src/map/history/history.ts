@@ -11,7 +11,7 @@ import { isKeyedHistory, readResultOf, operationOf } from './operations.js';
 import type { HistoryStep } from './step.js';
 import { readSteps } from './steps.js';
 
-/** The maximum number of steps in a file, across all registers. */
+/** The maximum number of entries in a Jepsen history file, across all registers. */
 const MAX_STEPS = 4_000_000;
 
 /** The client events of one register. */
@@ -51,7 +51,8 @@ export async function readJepsenHistory(
       );
   }
   const registers = groupByRegister(steps, file);
-  // A history without client operations still gets a trace, and so an inconclusive verdict.
+  // A history without client operations still gets an empty trace, so that its verdict is
+  // inconclusive.
   if (registers.size === 0) registers.set('', newRegister());
   return [...registers].map(([key, register]) => ({
     file,
@@ -134,8 +135,10 @@ const headerOf = (
   complete: ['propose'],
   durable: 'before-send',
   source: { implementation: 'clients of a Jepsen test' },
-  // Some systems read an unwritten register as 0, so assume that unless a client found it empty.
+  // Some systems return 0 for a register that was never written. Assume an initial value of 0,
+  // unless a client found the register empty.
   initial: wasSeenEmpty ? null : 0,
-  // Makes reports cite the history's lines instead of the generated ones.
+  // This flag makes reports cite the lines of the Jepsen history instead of the generated trace
+  // lines.
   'x-mapped': true,
 });

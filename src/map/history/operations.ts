@@ -24,7 +24,7 @@ const OPERATION_TYPES: ReadonlyMap<unknown, OperationType> = new Map([
   [':write', 'write'],
   [':cas', 'compare-and-set'],
 ]);
-/** The operation types within a transaction. */
+/** Maps the operation keywords used inside a Jepsen transaction to register operation types. */
 const TRANSACTION_OPERATION_TYPES: ReadonlyMap<unknown, OperationType> = new Map([
   [':r', 'read'],
   [':w', 'write'],
@@ -34,8 +34,8 @@ const isPair = (value: unknown): value is readonly [unknown, unknown] =>
   Array.isArray(value) && value.length === 2;
 
 /**
- * Returns true if the history has many registers, with values of the form `[key value]`. Reads are
- * then invoked with `[key nil]`.
+ * Returns true if the Jepsen history covers many registers, so that each `:value` has the form
+ * `[key value]`. In such a history, reads are invoked with `[key nil]`.
  */
 export function isKeyedHistory(steps: readonly HistoryStep[]): boolean {
   const invocations = steps.filter(({ type }) => type === ':invoke');

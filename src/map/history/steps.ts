@@ -6,7 +6,10 @@ import { EdnReader } from './edn.js';
 import { EdnStepReader, isStep } from './edn-steps.js';
 import type { HistoryStep } from './step.js';
 
-/** Matches a step in text form: process, type, function, and the value with anything after it. */
+/**
+ * Matches a Jepsen history entry in text form, capturing the process, the type, the function, and
+ * the rest of the line, which starts with the value.
+ */
 const TEXT_STEP = /(?:^|\s)([0-9]+)\s+(:invoke|:ok|:fail|:info)\s+(:[^\s]+)\s+([^]*)$/;
 const EDN_START = /^(?:[\s,\ufeff]|;[^\n]*\n)*[[(]?(?:[\s,]|;[^\n]*\n)*(?:#[\w.]+\s*)?\{/;
 
@@ -80,7 +83,8 @@ class TextStepReader {
 }
 
 /**
- * Parses a step's value as EDN, or else returns its text. A failed step may carry arbitrary text.
+ * Parses a history entry's value as EDN. Returns the plain text if it is not valid EDN, because a
+ * failed operation may carry arbitrary text.
  */
 function parseStepValue(text: string): unknown {
   try {

@@ -23,15 +23,21 @@ interface ColumnStatistics {
   count: number;
   /** The distinct values, collected only up to MAX_DISTINCT_VALUES. */
   readonly values: Set<string>;
-  /** For each value, the sets of field names that occurred with it. */
+  /**
+   * For each value of this column, the distinct sets of field names in the records that have the
+   * value.
+   */
   readonly fieldSetsByValue: Map<string, Set<string>>;
   isNumber: boolean;
 }
 
 /** Guesses the input format of a log file from its first lines. */
-export function guessInputFormat([first = '', second = '', ...laterLines]: readonly string[]):
-  'lines' | 'json' | 'csv' {
-  const lines = [first, second, ...laterLines].filter((line) => line.trim() !== '');
+export function guessInputFormat([
+  firstLine = '',
+  secondLine = '',
+  ...laterLines
+]: readonly string[]): 'lines' | 'json' | 'csv' {
+  const lines = [firstLine, secondLine, ...laterLines].filter((line) => line.trim() !== '');
   if (
     lines.filter((line) => /^[^{]*\{.*\}\s*$/.test(line) && isJson(line.slice(line.indexOf('{'))))
       .length >=
@@ -40,11 +46,11 @@ export function guessInputFormat([first = '', second = '', ...laterLines]: reado
     return 'json';
   const separator = [',', ';', '\t', '|'].find(
     (candidate) =>
-      first.split(candidate).length >= 3 &&
-      second.split(candidate).length >= first.split(candidate).length,
+      firstLine.split(candidate).length >= 3 &&
+      secondLine.split(candidate).length >= firstLine.split(candidate).length,
   );
   return separator !== undefined &&
-    first.split(separator).every((name) => /^\s*"?[A-Za-z_][\w .-]*"?\s*$/.test(name))
+    firstLine.split(separator).every((name) => /^\s*"?[A-Za-z_][\w .-]*"?\s*$/.test(name))
     ? 'csv'
     : 'lines';
 }
@@ -58,7 +64,10 @@ function isJson(text: string): boolean {
   }
 }
 
-/** Returns a pattern for the first line of a record if many lines are indented continuations. */
+/**
+ * Returns a pattern that matches the first line of a multi-line record, if many lines of the log
+ * are indented continuation lines. Otherwise returns undefined.
+ */
 export const guessRecordStart = (lines: readonly string[]): string | undefined =>
   lines.filter((line) => /^\s+\S/.test(line)).length > lines.length / 4 &&
   lines.some((line) => /^\S/.test(line))
@@ -67,8 +76,8 @@ export const guessRecordStart = (lines: readonly string[]): string | undefined =
 
 const MAX_DISTINCT_VALUES = 60;
 /**
- * The share of lines that counts as all of them. Programs print other text between their JSON
- * lines.
+ * The fraction of log lines that must share a feature for it to count as common to the whole file.
+ * It is below 1 because programs print other text between their JSON lines.
  */
 const MIN_COMMON_SHARE = 0.8;
 const MESSAGE_FIELD_NAME = /^(?:event|msg|message|kind|type|action|op|what|step)$/;
@@ -77,7 +86,7 @@ const NODE_FIELD_NAME =
 
 const lastSegment = (field: string): string => field.slice(field.lastIndexOf('.') + 1);
 /** Replaces numbers by 0, so that messages that differ only in numbers compare equal. */
-const withoutNumbers = (text: string): string => text.replace(/[0-9]+/g, '0');
+const maskNumbers = (text: string): string => text.replace(/[0-9]+/g, '0');
 
 /** Guesses the roles of the records' fields. Returns null for a plain-text log file. */
 export function guessFieldRoles(records: readonly LogRecord[]): LogFieldRoles | null {
@@ -110,7 +119,7 @@ export function guessFieldRoles(records: readonly LogRecord[]): LogFieldRoles | 
     fieldsOf: (message) =>
       [
         ...new Set(
-          [...(columns.get(text)?.fieldSetsByValue.get(withoutNumbers(message)) ?? [])].flatMap(
+          [...(columns.get(text)?.fieldSetsByValue.get(maskNumbers(message)) ?? [])].flatMap(
             (fields) => fields.split('\n'),
           ),
         ),
@@ -125,7 +134,7 @@ export function guessFieldRoles(records: readonly LogRecord[]): LogFieldRoles | 
   };
 }
 
-/** Drops empty cells. */
+/** Returns the record's fields without those whose value is the empty string. */
 const withoutEmptyCells = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([, text]) => text !== ''));
 
@@ -137,8 +146,8 @@ const isEventField = (field: string, { values, isNumber }: ColumnStatistics): bo
   (isNumber || values.size > 1 || !NODE_FIELD_NAME.test(lastSegment(field)));
 
 /**
- * Scores how likely a column is to hold the message: by its name, and by whether each of its values
- * comes with one fixed set of fields.
+ * Scores how likely a column is to hold the log message. The score is higher if the column has a
+ * typical name, and if each of its values always occurs with the same set of fields.
  */
 function messageColumnScore([field, { fieldSetsByValue }]: readonly [
   string,
@@ -157,7 +166,7 @@ function columnsOf(rows: readonly Fields[]): Map<string, ColumnStatistics> {
     const names = Object.keys(row).filter((field) => !/\.[0-9]+(?:\.|$)/.test(field));
     const fieldSet = names.join('\n');
     for (const field of names) {
-      const text = withoutNumbers(row[field]!);
+      const text = maskNumbers(row[field]!);
       const value = NODE_FIELD_NAME.test(lastSegment(field)) ? row[field]! : text;
       let column = columns.get(field);
       if (column === undefined)

@@ -1,6 +1,6 @@
 /**
- * Drafts a map for a log file that no built-in map fits. It groups messages by pattern and lists
- * those with consensus vocabulary first.
+ * Drafts a map for a log file that no built-in map fits. It groups log messages by pattern, and
+ * lists first the messages that use consensus vocabulary.
  */
 import { stringify } from 'yaml';
 import type { LogFieldRoles } from './fields.js';
@@ -21,15 +21,18 @@ const VARIABLE_PARTS: readonly (readonly [pattern: RegExp, name: string])[] = [
   [/^[0-9]{1,3}(?:\.[0-9]{1,3}){3}/, 'ip'],
   [/^"[^"]*"/, 'quoted'],
   [/^'[^']*'/, 'single quoted'],
-  // A list of any length, such as [], [3] or [3, 4].
+  // Matches a bracketed list of numbers of any length, such as [], [3] or [3, 4].
   [/^\[(?:[0-9][^\][]*)?\]/, 'list'],
-  // A ballot with its owner, such as 3.2 or 3.n2.
+  // Matches a ballot that includes the id of its proposer, such as 3.2 or 3.n2.
   [/^[0-9]+\.(?:[0-9]+|[a-z]+[0-9]+)\b(?!\.[0-9])/, 'name'],
   [/^(?=[a-f]*[0-9])(?=[0-9]*[a-f])[0-9a-f]{6,}\b/, 'hex'],
   [/^[0-9]+/, 'int'],
 ];
 
-/** Keywords and the event kinds that they usually indicate. The first match wins. */
+/**
+ * Keywords in log messages, and the event kind that each usually indicates. The first entry that
+ * matches is used.
+ */
 const KINDS_BY_KEYWORD: readonly (readonly [precedingWord: RegExp, kind: string])[] = [
   [/reject|refus|nack|stale|too old|ignor/i, 'nack'],
   [/promis|pledge|grant/i, 'promise'],
@@ -41,7 +44,7 @@ const KINDS_BY_KEYWORD: readonly (readonly [precedingWord: RegExp, kind: string]
 ];
 
 const guessKind = (text: string): string | undefined =>
-  KINDS_BY_KEYWORD.find(([precedingWord]) => precedingWord.test(text))?.[1];
+  KINDS_BY_KEYWORD.find(([keywordPattern]) => keywordPattern.test(text))?.[1];
 
 /**
  * Matches the prefix of a log line: everything up to the level, or leading timestamps and thread
@@ -62,8 +65,8 @@ function leadingNodeName(message: string): string | undefined {
 const MAX_NODES = 9;
 
 /**
- * Returns the node names in a log file that several nodes share. Leading names count as nodes only
- * if at least two of them log the same message.
+ * Guesses the node names in a log file that several nodes write to. Names at the start of messages
+ * count as node names only if at least two of the names log the same message.
  */
 export function guessNodeNames(lines: readonly string[]): string[] {
   const nodesByMessage = new Map<string, Set<string>>();
@@ -91,7 +94,10 @@ const MAX_PATTERNS = 100_000;
 export class MessagePatternCounter {
   private readonly countsByPattern = new Map<string, { sample: string; count: number }>();
 
-  /** `nodes` are node names, which are treated as variable parts. */
+  /**
+   * `nodes` are the known node names. They are treated as variable parts of a message, like
+   * numbers.
+   */
   constructor(private readonly nodes: readonly string[] = []) {}
 
   /** Adds a record. `fileNode` is the node that the log file belongs to. */
@@ -125,8 +131,8 @@ export class MessagePatternCounter {
 }
 
 /**
- * Converts a message to a pattern. Each variable part is captured under the name of the preceding
- * word, if there is one.
+ * Converts a log message to a pattern. Each variable part, such as a number, becomes a capture. The
+ * capture is named after the preceding word, if there is one.
  */
 function toPattern(
   message: string,
@@ -137,14 +143,14 @@ function toPattern(
   let pattern = '';
   let precedingWord = '';
   for (let offset = 0; offset < message.length;) {
-    const rest = message.slice(offset);
-    const ballotWithOwner = /^[0-9]+\.([A-Za-z][\w-]*)/.exec(rest);
+    const remainingText = message.slice(offset);
+    const ballotWithOwner = /^[0-9]+\.([A-Za-z][\w-]*)/.exec(remainingText);
     const variablePart = /[A-Za-z0-9]/.test(message[offset - 1] ?? '')
       ? undefined
       : ballotWithOwner !== null && nodes.includes(ballotWithOwner[1]!)
         ? ([ballotWithOwner[0], 'name'] as const)
         : VARIABLE_PARTS.map(
-            ([expression, name]) => [expression.exec(rest)?.[0], name] as const,
+            ([expression, name]) => [expression.exec(remainingText)?.[0], name] as const,
           ).find(([text]) => text !== undefined);
     if (variablePart?.[0] !== undefined) {
       const isSingleQuoted = variablePart[1] === 'single quoted';
@@ -164,7 +170,10 @@ function toPattern(
     }
     const node = /\w/.test(message[offset - 1] ?? '')
       ? undefined
-      : nodes.find((name) => rest.startsWith(name) && !/^[\w-]/.test(rest.slice(name.length)));
+      : nodes.find(
+          (name) =>
+            remainingText.startsWith(name) && !/^[\w-]/.test(remainingText.slice(name.length)),
+        );
     if (node !== undefined) {
       const name = node === fileNode && !captureCounts.has('at') ? 'at' : 'by';
       const occurrence = (captureCounts.get(name) ?? 0) + 1;
@@ -173,7 +182,7 @@ function toPattern(
       offset += node.length;
       continue;
     }
-    const literal = /^[A-Za-z]+/.exec(rest)?.[0] ?? rest[0]!;
+    const literal = /^[A-Za-z]+/.exec(remainingText)?.[0] ?? remainingText[0]!;
     if (/^[A-Za-z]/.test(literal)) precedingWord = literal;
     pattern += literal.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
     offset += literal.length;
@@ -184,8 +193,8 @@ function toPattern(
 const MAX_LISTED_PATTERNS = 12;
 
 /**
- * Common names for a ballot, matched against the last segment of a field's name. The following
- * patterns do the same for other roles.
+ * Matches common names for a ballot in the last segment of a field's name. The next constants do
+ * the same for slots, keys, values and proposers.
  */
 const BALLOT_NAME = /^(?:ballot|bal|bid|pn|proposal|term|view|epoch|round|number|n|uuid)[0-9]*$/i;
 const SLOT_NAME =
@@ -200,17 +209,17 @@ const lastSegment = (name: string): string => name.slice(name.lastIndexOf('.') +
 const inBraces = (name: string): string => `{${name}}`;
 
 /**
- * Returns the template for an event's ballot: its number, plus its owner if both are in the same
- * object.
+ * Returns the template for an event's ballot. It is the field with the ballot number, followed by
+ * the field with the proposer's id if both fields are in the same JSON object.
  */
 function guessBallotTemplate(
   names: readonly string[],
   isNumber: (name: string) => boolean,
 ): string {
-  const number =
+  const ballotField =
     names.find((name) => BALLOT_NAME.test(lastSegment(name))) ??
     names.find((name) => BALLOT_NAME.test(name.split('.')[0]!));
-  if (number === undefined)
+  if (ballotField === undefined)
     return inBraces(
       names.find(
         (name) =>
@@ -219,14 +228,14 @@ function guessBallotTemplate(
           !FIRST_SLOT_NAME.test(lastSegment(name)),
       ) ?? 'ballot',
     );
-  const owner = names.find(
+  const ownerField = names.find(
     (name) =>
-      name !== number &&
-      number.includes('.') &&
-      name.startsWith(number.slice(0, number.lastIndexOf('.') + 1)) &&
+      name !== ballotField &&
+      ballotField.includes('.') &&
+      name.startsWith(ballotField.slice(0, ballotField.lastIndexOf('.') + 1)) &&
       OWNER_NAME.test(lastSegment(name)),
   );
-  return `{${number}}${owner === undefined ? '' : `.{${owner}}`}`;
+  return `{${ballotField}}${ownerField === undefined ? '' : `.{${ownerField}}`}`;
 }
 
 function draftEvent(
@@ -267,7 +276,7 @@ function draftEvent(
         ...(slot !== undefined ? slotField : from !== undefined && { from: inBraces(from) }),
       };
     default:
-      // A decision need not name its ballot.
+      // A `decided` event need not have a ballot, so omit the field if no ballot was recognized.
       return {
         ...nodeField,
         kind,
@@ -279,9 +288,13 @@ function draftEvent(
 }
 
 /**
- * Treats a number with an owner, as in "accepted 3.n2", as the ballot, whatever word precedes it.
+ * Treats a number followed by a proposer id, as in "accepted 3.n2", as the event's ballot,
+ * whichever word precedes it.
  */
-function ownedBallot(pattern: string, names: readonly string[]): { readonly ballot?: string } {
+function guessBallotWithProposer(
+  pattern: string,
+  names: readonly string[],
+): { readonly ballot?: string } {
   const ballotCapture = [...pattern.matchAll(/%\{name:(\w+)\}/g)]
     .map(([, name]) => name!)
     .find((name) => !/^(?:at|by)[0-9]*$/.test(name));
@@ -301,10 +314,13 @@ function draftRule(
   readonly lists?: object;
   readonly events: readonly object[];
 } {
-  // A received message is another node's step, but its captures may supply the ballot for later
-  // events.
+  // A line about a received message describes another node's step, so it gets no event. The rule is
+  // still useful, because its captures may supply the ballot for later events.
   if (/\breceived?\b/i.test(sample)) return { match: pattern, sample, events: [] };
-  const event = { ...draftEvent(kind!, names, fieldRoles), ...ownedBallot(pattern, names) };
+  const event = {
+    ...draftEvent(kind!, names, fieldRoles),
+    ...guessBallotWithProposer(pattern, names),
+  };
   const list = 'slot' in event ? /^\{(\w+)\}$/.exec(String(event.slot))?.[1] : undefined;
   if (list === undefined || !pattern.includes(`%{list:${list}}`))
     return { match: pattern, sample, events: [event] };
@@ -321,7 +337,10 @@ const capturesIn = (pattern: string): string[] =>
     ([, name, groupName]) => (name ?? groupName)!,
   );
 
-/** Removes the slot fields, for a log with one consensus instance per key. */
+/**
+ * Removes the slot fields from a draft event. They do not apply to a system that runs one consensus
+ * instance per key.
+ */
 const withoutSlot = (event: object): object =>
   Object.fromEntries(
     Object.entries(event).filter(([field]) => field !== 'slot' && field !== 'from'),
@@ -379,7 +398,10 @@ export function draftMap(
   return formatDraft(map, protocolPatterns, otherPatterns, fieldRoles);
 }
 
-/** Returns the name that identifies a consensus instance, if every message has it and none has a slot. */
+/**
+ * Returns the name of the field that identifies a consensus instance, such as a key. Returns
+ * undefined unless every message has that field and no message has a slot.
+ */
 function guessTraceKey(namesByMessage: readonly (readonly string[])[]): string | undefined {
   if (namesByMessage.flat().some((name) => SLOT_NAME.test(lastSegment(name)))) return undefined;
   return namesByMessage[0]?.find(
